@@ -95,7 +95,8 @@ void Server::on_frame(host::ConnectionId id, const wire::Frame& frame) {
                  [&](const Stranger&) { on_hello(caller, id, frame); },
                  [&](const Peer& peer) {
                    if (frame.type != wire::FrameType::peer && frame.type != wire::FrameType::relay &&
-                       frame.type != wire::FrameType::group && frame.type != wire::FrameType::alive)
+                       frame.type != wire::FrameType::group && frame.type != wire::FrameType::alive &&
+                       frame.type != wire::FrameType::report)
                      return caller.connection->close("not a peer's frame");
                    const auto connection = caller.connection;
                    if (auto status = handlers_.peer_frame(peer.id, frame); !status)
@@ -119,6 +120,7 @@ void Server::on_hello(Caller& caller, host::ConnectionId id, const wire::Frame& 
     case wire::FrameType::relay:
     case wire::FrameType::group:
     case wire::FrameType::alive:
+    case wire::FrameType::report:
       return caller.connection->close("its first frame is not a hello");
   }
 }

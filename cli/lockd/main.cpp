@@ -149,7 +149,8 @@ std::optional<Failed> serve(const net::Log& start, const lockd::Options& options
                                   .holds_level = options.holds_level,
                                   .data = options.data,
                                   .reload = lockd::Reload(read, options, log, security.credentials),
-                                  .beside = services_beside(options, security)};
+                                  .beside = services_beside(options, security),
+                                  .loops = options.loops};
   for (const auto& each : {place, options.http, options.redis}) {
     const auto allowed =
         each ? net::check_allowed(*each, options.serves_everywhere()) : base::Status(base::Done{});

@@ -7,6 +7,7 @@
 #include <cstring>
 #include <filesystem>
 #include <limits>
+#include <sched.h>
 #include <set>
 #include <unistd.h>
 #include <utility>
@@ -22,6 +23,14 @@ namespace lockd {
 namespace {
 
 constexpr std::size_t kMembersMax = 9;
+constexpr std::uint64_t kLoopsMax = 64;
+
+// That this process may run on.
+std::uint64_t usable_cores() {
+  cpu_set_t cores;
+  return ::sched_getaffinity(0, sizeof cores, &cores) == 0 ? static_cast<std::uint64_t>(CPU_COUNT(&cores))
+                                                           : 1;
+}
 // For --listen.
 constexpr const char* kNoPort = "none";
 
@@ -43,6 +52,7 @@ struct Words {
   std::string join_within = "30s";
   bool insecure = false;
   bool hold_level = false;
+  std::optional<std::uint64_t> loops;
   std::string heartbeat = "50ms";
   std::string election_min = "300ms";
   std::string election_max = "600ms";
@@ -149,6 +159,9 @@ void describe(CLI::App& app, Words& words) {
   app.add_flag("--hold-level", words.hold_level,
                "After an upgrade keep what the former lockd can read, until lockctl members raise-level")
       ->envname("LOCKD_HOLD_LEVEL");
+  app.add_option("--loops", words.loops, "Threads on which several groups work; default: one for each core")
+      ->type_name("N")
+      ->envname("LOCKD_LOOPS");
   describe_tuning(app, words);
   app.add_flag("-v,--verbose", words.verbose, "Say more: every grant, end of a hold, status and connection");
   app.add_flag("-q,--quiet", words.quiet, "Say nothing but errors");
@@ -450,6 +463,9 @@ std::variant<Options, Answer, UsageError> read(const Words& words) {
   options.log_format = std::get<std::optional<net::LogFormat>>(log_format);
   if (auto wrong = read_security(words, options)) return *wrong;
   options.holds_level = words.hold_level;
+  options.loops = words.loops.value_or(std::min(usable_cores(), kLoopsMax));
+  if (options.loops == 0 || options.loops > kLoopsMax)
+    return usage("--loops", "is a whole number from 1 to " + std::to_string(kLoopsMax));
   if (words.quiet) options.verbosity = net::Verbosity::errors;
   if (words.verbose) options.verbosity = net::Verbosity::details;
   return options;

@@ -8,6 +8,7 @@
 #include <string>
 #include <sysexits.h>
 #include <unistd.h>
+#include <vector>
 
 #include "cli/lockd/refounding.hpp"
 #include "cli/lockd/removed.hpp"
@@ -30,7 +31,8 @@ for the one that was chosen:
   lockd recover --data three --yes
   lockd --data three
 
-The others come back with empty folders: lockd --join.
+The others come back with empty folders: lockd --join. Where names lived in several groups, give copies of all
+folders that are left: --with four --with five.
 
 Exit codes: 0 done; 1 not confirmed, nothing was changed; 64 wrong usage; 65 the store is damaged; 74 the disk
 refuses, or a server works in the folder; 78 the folder holds nothing to go on from.
@@ -40,6 +42,7 @@ constexpr int kNotConfirmed = 1;
 
 struct RecoverWords {
   std::string data;
+  std::vector<std::string> with;
   bool yes = false;
   std::string grant_after;
 };
@@ -83,6 +86,10 @@ std::string warn(const Remains& remains, lock::Token epoch, lock::Millis grant_a
             ") must never be started again: they would go on as the old cluster and grant the\n"
             "  same locks. Delete their folders; they come back empty, by lockd --join.\n";
   }
+  for (const auto& [group, servers] : remains.missing) {
+    text += "* The names of group " + std::to_string(group.value) + " are lost: it was on servers " +
+            lock::list_of(servers) + ". Give --with and the folder of one of them.\n";
+  }
   text += "* Tokens go on above " + std::to_string(epoch.value) +
           ", so that fencing refuses whoever still works under an old one.\n";
   return text + tell_of_grants(remains, grant_after, "behind the log's end");
@@ -121,6 +128,17 @@ int carry_out(store::Store& store, const Remains& remains, const NewCluster& clu
   return EX_OK;
 }
 
+std::optional<Failed> take_groups_of(const std::string& folder, base::ClusterId cluster,
+                                     std::map<base::GroupId, raft::Recovered>& groups) {
+  auto opened = store::Store::open(folder);
+  if (const auto* failure = std::get_if<store::Failure>(&opened)) return failed(*failure);
+  auto& store = *std::get<std::unique_ptr<store::Store>>(opened);
+  if (store.identity().cluster != cluster)
+    return Failed{folder + " is of another cluster: give folders of the same one", EX_CONFIG};
+  for (const auto group : store.groups()) node::take_newer(groups, group, store.recover(group));
+  return std::nullopt;
+}
+
 int run(const RecoverWords& words, std::optional<lock::Millis> told) {
   if (const auto removed = check_not_removed(words.data)) return fail(*removed);
   auto opened = store::Store::open(words.data);
@@ -128,6 +146,9 @@ int run(const RecoverWords& words, std::optional<lock::Millis> told) {
   auto& store = *std::get<std::unique_ptr<store::Store>>(opened);
   std::map<base::GroupId, raft::Recovered> groups;
   for (const auto group : store.groups()) groups.emplace(group, store.recover(group));
+  for (const auto& folder : words.with) {
+    if (const auto failure = take_groups_of(folder, store.identity().cluster, groups)) return fail(*failure);
+  }
   const auto remains = node::look_at(store.identity().node, store.identity().address, std::move(groups));
   if (!remains) return fail(words.data + ": " + remains.error(), EX_DATAERR);
   if (remains->members.members.empty()) {
@@ -159,6 +180,9 @@ int recover(int argc, char** argv) {
   RecoverWords words;
   app.footer(kFooter);
   app.add_option("--data", words.data, "The survivor's folder")->type_name("DIR")->required();
+  app.add_option("--with", words.with,
+                 "Another survivor's: of each group but the first the newest log counts")
+      ->type_name("DIR");
   app.add_flag("--yes", words.yes, "Do it; else it is asked for on a terminal");
   describe_grant_after(app, words.grant_after);
   if (const auto code = parse(app, argc, argv)) return *code;

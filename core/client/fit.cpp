@@ -58,6 +58,7 @@ bool fits(const lock::Query& query, const lock::Reply& r) {
                         [&](const GetBackup&) { return is_one_of<BackupPiece>(r); },
                         [&](const GetKeys&) { return is_one_of<Keys>(r); },
                         [&](const GetGroups&) { return is_one_of<Groups>(r); },
+                        [&](const FindRequest&) { return is_one_of<RequestFound>(r); },
                     },
                     query);
 }
@@ -77,6 +78,7 @@ bool fits(const lock::Admin& request, const lock::Reply& r) {
                         [&](const ChangePolicy&) { return is_one_of<PolicyChanged>(r); },
                         [&](const AddGroup&) { return is_one_of<GroupAdded>(r); },
                         [&](const MoveNames&) { return is_one_of<NamesMoved>(r); },
+                        [&](const ChangeMap&) { return is_one_of<MapChanged>(r); },
                     },
                     request);
 }
@@ -109,6 +111,7 @@ bool only_asks(const lock::Admin& request) {
                         [](const lock::ChangePolicy&) { return false; },
                         [](const lock::AddGroup&) { return false; },
                         [](const lock::MoveNames&) { return false; },
+                        [](const lock::ChangeMap&) { return false; },
                     },
                     request);
 }

@@ -155,6 +155,7 @@ Lines asked(const lock::Query& query) {
                         [](const GetSettings&) { return Lines(); },
                         [](const GetPolicy&) { return Lines(); },
                         [](const GetGroups&) { return Lines(); },
+                        [](const FindRequest&) { return Lines(); },
                         [](const GetBackup&) { return Lines(); },
                         [](const Watch&) { return Lines(); },
                         [](const GetKeys&) { return Lines(); },
@@ -306,6 +307,8 @@ std::optional<JsonObject> returned(const std::string& op, const lock::Reply& rep
           [](const Elsewhere&) -> Maybe { return std::nullopt; },
           [](const VisitBegun&) -> Maybe { return std::nullopt; },
           [](const LettersTaken&) -> Maybe { return std::nullopt; },
+          [](const MapChanged&) -> Maybe { return std::nullopt; },
+          [](const RequestFound&) -> Maybe { return std::nullopt; },
       },
       reply);
 }

@@ -1,17 +1,13 @@
 #include "core/host/circles.hpp"
 
 #include <algorithm>
-
-#include "core/host/host.hpp"
+#include <map>
 
 namespace host {
 namespace {
 
 using lock::SessionId;
 
-constexpr base::Duration kLookedForAgain = std::chrono::seconds(1);
-// Every lock and session is looked at: the more there are, the more rarely.
-constexpr std::size_t kLookedAtASecond = 10'000;
 constexpr std::size_t kWaitsMax = 10'000;
 
 // Sessions that end only together: what one waits for, all of them do.
@@ -30,43 +26,51 @@ class Parties {
   std::map<SessionId, SessionId> above_;
 };
 
-struct Wait {
-  SessionId from;
-  SessionId on;
-  std::string name;
-};
-
 }  // namespace
 
-std::vector<std::string> names_in_circles(const std::map<base::GroupId, const lock::Machine*>& machines,
-                                          Waits& before) {
-  Waits now;
-  std::vector<Wait> waits;
-  Parties parties;
-  std::map<lock::Token, SessionId> owners;
-  for (const auto& [group, machine] : machines) {
-    for (const auto& [name, lock] : machine->locks()) {
-      for (const auto& holding : lock.holders) owners.emplace(holding.token, holding.owner);
-      const SessionId* ahead = nullptr;
-      for (const auto& waiter : lock.queue) {
-        now.emplace(waiter.session, waiter.sequence);
-        if (before.contains({waiter.session, waiter.sequence}) && waits.size() < kWaitsMax) {
-          for (const auto& holding : lock.holders) waits.push_back({waiter.owner, holding.owner, name});
-          if (ahead != nullptr) waits.push_back({waiter.owner, *ahead, name});
+wire::Waits waits_in(const lock::Machine& machine, Waiters& before) {
+  Waiters now;
+  wire::Waits found;
+  const auto note_party = [&](SessionId id) {
+    const auto session = machine.sessions().find(id);
+    if (session == machine.sessions().end()) return;
+    const lock::Session& its = session->second;
+    if (!its.ancestors.empty() || !its.shown.empty()) found.parties[id] = {its.ancestors, its.shown};
+  };
+  for (const auto& [name, lock] : machine.locks()) {
+    const SessionId* ahead = nullptr;
+    for (const auto& waiter : lock.queue) {
+      now.emplace(waiter.session, waiter.sequence);
+      if (before.contains({waiter.session, waiter.sequence}) && found.waits.size() < kWaitsMax) {
+        note_party(waiter.owner);
+        for (const auto& holding : lock.holders) {
+          found.waits.push_back({waiter.owner, holding.owner, name});
+          if (found.owners.emplace(holding.token, holding.owner).second) note_party(holding.owner);
         }
-        ahead = &waiter.owner;
+        if (ahead != nullptr) found.waits.push_back({waiter.owner, *ahead, name});
       }
+      ahead = &waiter.owner;
     }
   }
   before = std::move(now);
-  if (waits.empty()) return {};
-  for (const auto& [group, machine] : machines) {
-    for (const auto& [id, session] : machine->sessions()) {
-      parties.join(id, session.owner);
-      for (const SessionId above : session.ancestors) parties.join(id, above);
-      for (const lock::Token token : session.shown) {
-        if (const auto owner = owners.find(token); owner != owners.end()) parties.join(id, owner->second);
-      }
+  return found;
+}
+
+void add_waits(wire::Waits& all, const wire::Waits& more) {
+  if (all.waits.size() >= kWaitsMax) return;
+  all.waits.insert(all.waits.end(), more.waits.begin(), more.waits.end());
+  all.parties.insert(more.parties.begin(), more.parties.end());
+  all.owners.insert(more.owners.begin(), more.owners.end());
+}
+
+std::vector<std::string> names_in_circles(wire::Waits all) {
+  auto& waits = all.waits;
+  Parties parties;
+  for (const auto& [id, party] : all.parties) {
+    for (const SessionId above : party.above) parties.join(id, above);
+    for (const lock::Token token : party.shown) {
+      if (const auto owner = all.owners.find(token); owner != all.owners.end())
+        parties.join(id, owner->second);
     }
   }
   // Who waits for nobody will go on, and whom nobody waits for is in no circle: they fall away, and so on.
@@ -105,28 +109,6 @@ std::vector<std::string> names_in_circles(const std::map<base::GroupId, const lo
     if (!is_over[i]) names.insert(waits[i].name);
   }
   return {names.begin(), names.end()};
-}
-
-// The server that leads the first group does it: all groups are here, as far as they are known.
-void Host::break_circles(Instant now) {
-  if (now < circles_looked_for_ || !node().raft().is_leader()) return;
-  std::map<GroupId, const lock::Machine*> machines;
-  std::size_t size = 0;
-  for (const auto& [id, group] : groups_) {
-    const auto& machine = group->node().machine();
-    machines.emplace(id, &machine);
-    size += machine.locks().size() + machine.sessions().size();
-  }
-  circles_looked_for_ = now + kLookedForAgain * (1 + size / kLookedAtASecond);
-  const auto names = names_in_circles(machines, waits_);
-  if (names.empty()) return;
-  const GroupId together = group_of(names.front());
-  for (const auto& name : names) {
-    const GroupId group = group_of(name);
-    if (group == together) continue;
-    ask(group, lock::Command(lock::MoveNames{lock::only(name), together}), {std::string(lock::kLocalRoot)},
-        [](const lock::Reply&) {});
-  }
 }
 
 }  // namespace host

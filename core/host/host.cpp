@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/base/check.hpp"
-#include "core/node/beginning.hpp"
 #include "core/wire/codec.hpp"
 
 namespace host {
@@ -30,96 +28,61 @@ wire::ServerHello hello_of(const node::Config& config, const raft::Configuration
 }
 
 Host::Host(node::Config config, node::Recovered recovered, Ports ports)
-    : ports_(ports), config_(std::move(config)), liveness_(config_.raft.tuning) {
-  begin(GroupId(0), std::move(recovered));
-}
-
-void Host::add(GroupId group, node::Recovered recovered) {
-  begin(group, std::move(recovered));
-}
-
-std::vector<GroupId> Host::groups() const {
-  std::vector<GroupId> groups;
-  for (const auto& [id, group] : groups_) groups.push_back(id);
-  return groups;
-}
-
-// Each draws its election timeouts for itself.
-void Host::begin(GroupId group, node::Recovered recovered) {
-  auto config = config_;
-  config.raft.seed += group.value << 32;
-  config.rests = group != GroupId(0);
-  auto& server = static_cast<Group::Server&>(*this);
-  auto& begun = groups_[group];
-  begun = std::make_unique<Group>(group, std::move(config), std::move(recovered), server);
-  for (const auto& [peer, announcement] : announced_) begun->tell(node::Announced{peer, announcement});
-  if (group && !members_.members.empty()) begun->tell(node::MembersOfFirst{members_});
-}
-
-// The first state is small: it has no names yet.
-void Host::begin(const node::NewGroup& group) {
-  if (groups_.contains(group.id) || unborn_.contains(group.id)) return;
-  auto first = node::beginning(*group.machine, group.meta, config_.snapshots.piece_bytes);
-  first.hard_state = raft::HardState{group.meta.at.term, std::nullopt};
-  std::uint64_t bytes = 0;
-  for (const auto& part : first.parts) bytes += part.bytes.size();
-  unborn_[group.id] = {{*first.hard_state, group.meta, {}, {}}, *group.machine, bytes};
-  write(group.id, std::move(first));
-}
-
-// Where the first group has come by a snapshot, the others have as well: they begin empty.
-void Host::follow_groups() {
-  const auto* placement = node().machine().placement();
-  if (placement == nullptr) return;
-  for (GroupId group = placement->gone.next(); group <= placement->last; group = group.next()) {
-    if (groups_.contains(group) || unborn_.contains(group)) continue;
-    auto nothing = node::recovered({}, config_.limits, config_.newest_level);
-    CHECK(nothing.ok());
-    begin(group, std::move(nothing).value());
-  }
-}
+    : ports_(ports),
+      groups_(std::move(config), std::move(recovered), ports, *this),
+      dispatcher_(groups_, ports),
+      driver_(groups_, dispatcher_, ports) {}
 
 base::Status Host::peer_frame(NodeId from, const wire::Frame& frame) {
-  liveness_.heard(now(), from);
-  if (frame.type == wire::FrameType::alive) return base::Done{};
-  if (frame.type != wire::FrameType::group) return groups_.at(GroupId(0))->peer_frame(from, frame);
-  const auto inner = wire::out_of_group(frame);
-  if (!inner.ok()) return inner.failure();
-  // This server will hear of it.
-  const auto group = groups_.find(inner->group);
-  return group == groups_.end() ? base::Done{} : group->second->peer_frame(from, inner->frame);
+  dispatcher_.heard(from);
+  auto status = groups_.peer_frame(from, frame);
+  switch (frame.type) {
+    case wire::FrameType::peer:
+    case wire::FrameType::group:
+    case wire::FrameType::alive:
+      return status;
+    case wire::FrameType::relay:
+      return dispatcher_.relay_frame(from, frame);
+    case wire::FrameType::report:
+      return driver_.report_frame(from, frame);
+    case wire::FrameType::peer_hello:
+    case wire::FrameType::client_hello:
+    case wire::FrameType::server_hello:
+    case wire::FrameType::request:
+    case wire::FrameType::reply:
+      break;
+  }
+  return base::Error{"a server sent a frame that only clients send"};
 }
 
 void Host::client_frame(ConnectionId from, const wire::Frame& frame, const lock::Identity& by) {
   if (frame.type != wire::FrameType::request) return ports_.clients.close(from, "a frame that is no request");
-  auto asked = wire::decode_request(frame.payload, frame.level);
-  if (!asked.ok()) return ports_.clients.close(from, asked.error());
+  auto decoded = wire::decode_request(frame.payload, frame.level);
+  if (!decoded.ok()) return ports_.clients.close(from, decoded.error());
+  const auto asked = std::make_shared<const wire::ClientRequest>(std::move(decoded).value());
   const auto* query = std::get_if<lock::Query>(&asked->request);
   const auto since = query && lock::stands(*query) ? std::nullopt : std::optional(ports_.clock.now());
-  const auto [at, is_new] = calls_[from].try_emplace(asked->call, Call{frame.level, since, by});
-  if (!is_new) {
+  if (!calls_[from].try_emplace(asked->call, Call{++last_serial_, frame.level, since, by, asked}).second)
     return ports_.clients.close(from, "call " + std::to_string(asked->call) + " is still under way");
-  }
-  if (has_several()) at->second.asked = std::make_shared<const wire::ClientRequest>(asked.value());
-  if (has_several() && is_for_all(asked->request)) return ask_all({from, asked->call});
-  const auto group = group_for(asked->request);
-  ask({from, asked->call}, group, asked.value(), is_passed_on(from, group, asked.value()));
+  route({from, asked->call});
 }
 
-void Host::ask(const CallId& id, GroupId group, const wire::ClientRequest& asked, bool pass_on) {
-  const auto at = groups_.find(group);
-  if (at == groups_.end()) return answer(id, lock::NotLeader{});
-  Call& call = calls_.at(id.first).at(id.second);
-  const auto ticket = at->second->ask(asked, call.by, pass_on);
-  call.tickets.emplace(group, ticket);
-  asked_[{group, ticket}] = id;
+Host::Then Host::while_open(const CallId& id, Then then) {
+  return [this, id, serial = call_of(id).serial, then = std::move(then)](lock::Reply reply) {
+    const auto calls = calls_.find(id.first);
+    if (calls == calls_.end()) return;
+    const auto call = calls->second.find(id.second);
+    if (call != calls->second.end() && call->second.serial == serial) then(std::move(reply));
+  };
 }
 
-void Host::ask(GroupId group, lock::Request request, const lock::Identity& by, Then then) {
-  const auto at = groups_.find(group);
-  if (at == groups_.end()) return then(lock::NotLeader{});
-  const wire::ClientRequest asked{0, lock::Consistency::linearizable, std::move(request)};
-  asked_[{group, at->second->ask(asked, by, true)}] = std::move(then);
+void Host::ask(const CallId& id, GroupId group, Dispatcher::Question question, bool pass_on) {
+  Call& call = call_of(id);
+  const auto answer = [this, id, group](node::Ticket ticket, lock::Reply reply) {
+    if (!lock::is_interim(reply)) std::erase(call_of(id).tickets, ticket);
+    take_answer(id, group, std::move(reply));
+  };
+  call.tickets.push_back(dispatcher_.ask(group, std::move(question), call.by, pass_on, answer));
 }
 
 void Host::client_gone(ConnectionId connection) {
@@ -130,198 +93,61 @@ void Host::client_gone(ConnectionId connection) {
 }
 
 void Host::forget_tickets(Call& call) {
-  for (const auto& [group, ticket] : std::exchange(call.tickets, {})) {
-    asked_.erase({group, ticket});
-    groups_.at(group)->forget(ticket);
-  }
+  for (const auto ticket : std::exchange(call.tickets, {})) dispatcher_.forget(ticket);
 }
 
 void Host::peer_announced(NodeId peer, std::optional<node::Announcement> announcement) {
-  for (const auto& [id, group] : groups_) group->tell(node::Announced{peer, announcement});
-  if (announcement) {
-    announced_[peer] = std::move(*announcement);
-  } else {
-    announced_.erase(peer);
-  }
+  announcement ? dispatcher_.heard(peer) : dispatcher_.lose_touch(peer);
+  groups_.peer_announced(peer, std::move(announcement));
 }
 
 void Host::member_moved(NodeId member, const std::string& address) {
   lock::ChangeMembers change;
   change.addresses.push_back({member, address});
   change.patience = kMovePatience;
-  ask(GroupId(0), lock::Admin(std::move(change)), {std::string(lock::kLocalRoot)}, [](const lock::Reply&) {});
-}
-
-void Host::durable(raft::WriteId write) {
-  std::map<GroupId, raft::WriteId> last;
-  for (; !writing_.empty() && writing_.front().id <= write; writing_.pop_front()) {
-    const auto& [id, group, its] = writing_.front();
-    if (its) {
-      last[group] = its;
-    } else {
-      begin(group, std::move(unborn_.extract(group).mapped()));
-    }
-  }
-  for (const auto& [group, its] : last) groups_.at(group)->tell(node::Durable{its});
-}
-
-void Host::disk_room(std::uint64_t bytes) {
-  for (const auto& [id, group] : groups_) group->tell(node::DiskRoom{bytes});
+  dispatcher_.ask(GroupId(0), lock::Admin(std::move(change)), this_server(), [](const lock::Reply&) {});
 }
 
 void Host::hand_over() {
-  for (const auto& [id, group] : groups_) {
-    if (group->node().raft().is_leader()) group->hand_over(NodeId());
+  for (const auto& [group, replica] : replicas()) {
+    if (replica->standing().leads)
+      dispatcher_.ask(group, lock::Admin(lock::TransferLeadership{}), this_server(),
+                      [](const lock::Reply&) {});
   }
-}
-
-void Host::wants_run(GroupId group) {
-  if (ready_.empty()) ports_.wakeups.soon();
-  ready_.insert(group);
-}
-
-void Host::wants_run(GroupId group, Instant by) {
-  const auto [at, is_new] = wakes_.try_emplace(group, by);
-  if (!is_new) due_.erase({at->second, group});
-  at->second = by;
-  if (by != base::kNever) due_.emplace(by, group);
-  arm();
-}
-
-void Host::arm() {
-  const auto groups = due_.empty() ? std::nullopt : std::optional(due_.begin()->first);
-  const auto servers = liveness_.wake_at();
-  if (groups || servers)
-    ports_.wakeups.at(std::min(groups.value_or(base::kNever), servers.value_or(base::kNever)));
 }
 
 void Host::run() {
   const auto now = ports_.clock.now();
-  for (const auto& [leader, group] : liveness_.fallen_silent(now))
-    groups_.at(group)->tell(node::Silent{leader});
-  auto running = std::exchange(ready_, {});
-  for (auto at = due_.begin(); at != due_.end() && at->first <= now; ++at) running.insert(at->second);
-  for (const auto group : running) groups_.at(group)->run(now);
-  if (!written_.empty()) ports_.disk.write(std::exchange(written_, {}));
-  if (running.contains(GroupId(0))) follow_groups();
-  if (!has_several()) return;
-  for (const auto group : running) liveness_.follow(now, group, node(group).raft());
-  if (liveness_.speaks(now)) tell_others_that_it_lives();
-  arm();
-  follow_members(running);
-  spread_leaders(now);
-  break_circles(now);
-}
-
-void Host::tell_others_that_it_lives() {
-  const auto& first = node().raft();
-  for (const auto& member : first.configuration().members) {
-    const auto level = std::min(first.known_level(member.id), config_.newest_level);
-    if (member.id != first.self() && level >= wire::kRelaysSince)
-      ports_.peers.send(member.id, wire::encode_frame(wire::FrameType::alive, {}, level));
-  }
-}
-
-namespace {
-
-bool is_settled(const raft::Raft& raft) {
-  return raft.log().configuration_index() <= raft.commit() && !raft.configuration().is_joint();
-}
-
-}  // namespace
-
-// Whether it has the members of the first group, as far as it can tell.
-bool Host::follows(GroupId group) const {
-  const auto& raft = node(group).raft();
-  return is_settled(raft) &&
-         std::ranges::equal(raft.configuration().members, members_.members, [](const auto& a, const auto& b) {
-           return a.id == b.id && a.suffrage == b.suffrage;
-         });
-}
-
-// `changed`: groups that have run.
-void Host::follow_members(const std::set<GroupId>& changed) {
-  const auto& first = node().raft();
-  if (!is_settled(first)) return;
-  const bool is_new = members_ != first.configuration();
-  if (is_new) members_ = first.configuration();
-  const bool followed = other_members_.empty();
-  const auto look_at = [&](GroupId group) {
-    if (!group) return;
-    if (is_new) groups_.at(group)->tell(node::MembersOfFirst{members_});
-    if (follows(group)) {
-      other_members_.erase(group);
-    } else {
-      other_members_.insert(group);
-    }
-  };
-  if (is_new) {
-    for (const auto& [group, its] : groups_) look_at(group);
-  } else {
-    for (const auto group : changed) look_at(group);
-  }
-  if (followed != other_members_.empty())
-    groups_.at(GroupId(0))->tell(node::OthersFollow{other_members_.empty()});
-}
-
-void Host::send(GroupId group, NodeId to, wire::FrameType type, std::string payload, base::Level level) {
-  if (!group) return ports_.peers.send(to, wire::encode_frame(type, payload, level));
-  ports_.peers.send(to,
-                    wire::encode_frame(wire::FrameType::group, wire::in_group(group, type, payload), level));
-}
-
-void Host::write(GroupId group, raft::Write write) {
-  last_write_ = last_write_.next();
-  writing_.push_back({last_write_, group, std::exchange(write.id, last_write_)});
-  write.group = group;
-  written_.push_back(std::move(write));
-}
-
-void Host::write_down(GroupId group, node::Effects& effects) {
-  if (effects.members && !group) ports_.peers.members(*effects.members);
-  if (effects.write) write(group, std::move(*effects.write));
-}
-
-void Host::carry_out(GroupId group, node::Effects& effects) {
-  for (const auto& note : effects.notes) ports_.observer.noted(group, note);
-  for (const auto& added : effects.new_groups) begin(added);
-  for (auto& [to, letters] : effects.mail) {
-    ask(to, lock::Command(std::move(letters)), {std::string(lock::kLocalRoot)},
-        [this, group, receiver = to](const lock::Reply& reply) {
-          const auto* taken = std::get_if<lock::LettersTaken>(&reply);
-          groups_.at(group)->tell(node::LettersArrived{receiver, taken ? taken->through : 0});
-        });
-  }
+  groups_.run(now);
+  dispatcher_.run(now);
+  driver_.run(now);
+  follow_groups();
+  ports_.wakeups.at(std::min({groups_.wake_at(), dispatcher_.wake_at(), driver_.wake_at()}));
 }
 
 void Host::answered(GroupId group, node::Ticket ticket, lock::Reply reply) {
-  const auto asked = asked_.find({group, ticket});
-  if (asked == asked_.end()) return;
-  const bool is_final = !lock::is_interim(reply);
-  if (auto* then = std::get_if<Then>(&asked->second)) {
-    if (!is_final) return;
-    const auto go = std::move(*then);
-    asked_.erase(asked);
-    return go(std::move(reply));
-  }
-  const auto id = std::get<CallId>(asked->second);
-  if (is_final) {
-    asked_.erase(asked);
-    calls_.at(id.first).at(id.second).tickets.erase({group, ticket});
-  }
-  if (Call& call = calls_.at(id.first).at(id.second); call.gathering) {
-    auto all = gathered(call, group, std::move(reply));
-    return all ? answer(id, std::move(*all)) : void();
-  }
+  dispatcher_.answered(group, ticket, std::move(reply));
+}
+
+void Host::post(GroupId from, node::Mail mail) {
+  dispatcher_.ask(mail.to, lock::Command(std::move(mail.letters)), this_server(),
+                  [this, from, to = mail.to](const lock::Reply& reply) {
+                    const auto* taken = std::get_if<lock::LettersTaken>(&reply);
+                    groups_.tell(from, node::LettersArrived{to, taken ? taken->through : 0});
+                  });
+}
+
+void Host::take_answer(const CallId& id, GroupId group, lock::Reply reply) {
+  Call& call = call_of(id);
+  if (call.gathering) return gather(id, group, std::move(reply));
+  // This server has heard of other groups only on the way to that answer.
+  if (has_several() && is_for_all(call.asked->request)) return ask_all_again(id);
   if (const auto* elsewhere = std::get_if<lock::Elsewhere>(&reply)) return go_on(id, group, *elsewhere);
   // Of this group it is true that nothing has happened. Another one, which was asked before, may have handed
   // the request over as one that waits.
   const bool is_nothing =
       std::holds_alternative<lock::NotLeader>(reply) || std::holds_alternative<lock::Busy>(reply);
-  if (is_nothing && calls_.at(id.first).at(id.second).asked_in_vain > 0)
-    return answer(id, lock::LeadershipLost{});
-  const auto* moved = std::get_if<lock::NamesMoved>(&reply);
-  if (moved != nullptr && go_on_moving(id, *moved)) return;
+  if (is_nothing && call.asked_in_vain > 0) return answer(id, lock::LeadershipLost{});
   if (translate_end(id, group, reply) || renew_guest(id, reply)) return;
   answer(id, std::move(reply));
 }
@@ -332,7 +158,10 @@ void Host::answer(const CallId& id, lock::Reply reply) {
   Call& call = calls.at(id.second);
   measure(call, is_final);
   const auto level = call.level;
-  if (is_final) calls.erase(id.second);
+  if (is_final) {
+    forget_tickets(call);
+    calls.erase(id.second);
+  }
   answer_client(id.first, id.second, level, std::move(reply));
 }
 
@@ -354,7 +183,7 @@ void Host::answer_client(ConnectionId connection, std::uint64_t call, base::Leve
     for (auto& row : ports_.observer.metrics()) metrics->metrics.push_back(std::move(row));
   }
   if (auto* health = std::get_if<lock::Health>(&reply)) health->certificates = ports_.observer.certificates();
-  if (level < config_.newest_level && wire::level_needed(reply) > level)
+  if (level < groups_.config().newest_level && wire::level_needed(reply) > level)
     reply = in_words_of_the_first_level(reply);
   const wire::ServerReply whole{call, std::move(reply)};
   ports_.clients.send(connection,

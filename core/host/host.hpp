@@ -2,22 +2,19 @@
 // become calls on ports, and bytes become inputs. lockd and every simulated server run this code.
 #pragma once
 
-#include <deque>
 #include <functional>
 #include <map>
-#include <memory>
 #include <optional>
 #include <set>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 #include "core/base/histogram.hpp"
-#include "core/host/circles.hpp"
 #include "core/host/detours.hpp"
-#include "core/host/group.hpp"
-#include "core/host/liveness.hpp"
+#include "core/host/dispatcher.hpp"
+#include "core/host/driver.hpp"
+#include "core/host/local_groups.hpp"
 #include "core/host/ports.hpp"
 
 namespace host {
@@ -28,7 +25,7 @@ wire::ServerHello hello_of(const node::Config& config, const raft::Configuration
 // Whether it may be about names of several groups.
 bool is_for_all(const lock::Request& request);
 
-class Host final : private Group::Server {
+class Host final : private LocalGroups::Listener {
  public:
   // `recovered`: of the first group.
   Host(node::Config config, node::Recovered recovered, Ports ports);
@@ -36,7 +33,7 @@ class Host final : private Group::Server {
   Host& operator=(const Host&) = delete;
 
   // Another group that was found on the disk. Before anything else is told.
-  void add(GroupId group, node::Recovered recovered);
+  void add(GroupId group, node::Recovered recovered) { groups_.add(group, std::move(recovered)); }
 
   // Frames arrive whole and with their checksum verified; what they contain may still be wrong. A peer's
   // frame that can't be decoded is an error for the caller to log and to close that connection with.
@@ -55,23 +52,28 @@ class Host final : private Group::Server {
   // The wish that was made of Wakeups has come true.
   void run();
 
-  void durable(raft::WriteId write);
+  void durable(raft::WriteId write) { groups_.durable(write); }
   // By how many bytes the store's files can still grow.
-  void disk_room(std::uint64_t bytes);
+  void disk_room(std::uint64_t bytes) { groups_.disk_room(bytes); }
 
-  // As a leader: to whoever is furthest. Nobody is answered; see raft().transfer_target() after the next run.
+  // Of every group that it leads: to whoever is furthest. Nobody is answered; see Replica::standing().
   void hand_over();
 
   // Of the first group.
-  const node::Node& node() const { return node(GroupId(0)); }
-  const node::Node& node(GroupId group) const { return groups_.at(group)->node(); }
-  std::vector<GroupId> groups() const;
+  const node::Node& node() const { return groups_.first(); }
+  const LocalGroups::Replicas& replicas() const { return groups_.replicas(); }
+  // Null: it has none on this server.
+  const Replica* replica(GroupId group) const { return groups_.find(group); }
 
  private:
-  // A question that all groups answer, each for its names.
+  // A question that several groups answer, each for its names.
   struct Gathering {
-    std::map<GroupId, lock::Reply> replies;    // the first of each
-    std::map<GroupId, std::uint64_t> through;  // of a watch, as last told
+    std::size_t groups = 0;  // that the map had when it was asked
+    std::set<GroupId> awaited;
+    std::vector<lock::Reply> replies;
+    // Of a watch.
+    std::map<GroupId, std::uint64_t> through;              // as last told
+    std::vector<std::pair<GroupId, lock::Changes>> early;  // before all have begun
   };
   // Of a session that other groups know, too: what is told rests on all of them.
   struct Renewal {
@@ -81,105 +83,76 @@ class Host final : private Group::Server {
   };
   // A client's request, until its last answer.
   struct Call {
-    base::Level level;  // of the question, and so of its answers
+    std::uint64_t serial;  // a client may use the number of a call again
+    base::Level level;     // of the question, and so of its answers
     // Of a question that is answered as soon as it can be.
     std::optional<Instant> since;
     lock::Identity by;
-    // Where there are several groups it may have to be asked again, of another.
-    std::shared_ptr<const wire::ClientRequest> asked = {};
+    Dispatcher::Question asked;
     std::uint32_t asked_in_vain = 0;
-    std::set<std::pair<GroupId, node::Ticket>> tickets = {};
-    std::optional<Gathering> gathering = {};
-    std::optional<Renewal> renewal = {};
+    std::vector<node::Ticket> tickets = {};
+    std::unique_ptr<Gathering> gathering = {};
+    std::unique_ptr<Renewal> renewal = {};
   };
   using CallId = std::pair<ConnectionId, std::uint64_t>;
-  using Then = std::function<void(lock::Reply)>;
+  using Then = Dispatcher::Then;
 
-  Instant now() const override { return ports_.clock.now(); }
-  void wants_run(GroupId group) override;
-  void wants_run(GroupId group, Instant by) override;
-  void send(GroupId group, NodeId to, wire::FrameType type, std::string payload, base::Level level) override;
-  void write_down(GroupId group, node::Effects& effects) override;
-  void carry_out(GroupId group, node::Effects& effects) override;
   void answered(GroupId group, node::Ticket ticket, lock::Reply reply) override;
+  void post(GroupId from, node::Mail mail) override;
+  void erased(GroupId group) override { dispatcher_.erased(group); }
 
-  void write(GroupId group, raft::Write write);
-  void begin(GroupId group, node::Recovered recovered);
-  void begin(const node::NewGroup& group);
-  void follow_groups();
-  void follow_members(const std::set<GroupId>& changed);
-  bool follows(GroupId group) const;
-  void arm();
-  void tell_others_that_it_lives();
-
-  void ask(const CallId& id, GroupId group, const wire::ClientRequest& asked, bool pass_on = true);
+  Call& call_of(const CallId& id) { return calls_.at(id.first).at(id.second); }
+  // It is dropped where the call is over by then.
+  Then while_open(const CallId& id, Then then);
+  void ask(const CallId& id, GroupId group, Dispatcher::Question question, bool pass_on = true);
+  void ask(const CallId& id, GroupId group) { ask(id, group, call_of(id).asked); }
+  void take_answer(const CallId& id, GroupId group, lock::Reply reply);
+  void forget_tickets(Call& call);
   void answer(const CallId& id, lock::Reply reply);
   void measure(Call& call, bool is_final);
   void answer_client(ConnectionId connection, std::uint64_t call, base::Level level, lock::Reply reply);
-  // What the server itself wants to know of a group, and what follows from the answer.
-  void ask(GroupId group, lock::Request request, const lock::Identity& by, Then then);
 
   // routing.cpp: which group is asked.
-  bool has_several() const { return groups_.size() > 1; }
+  bool has_several() const { return !groups_.map().groups.empty() || replicas().size() > 1; }
+  void route(const CallId& id, bool has_caught_up = false);
   GroupId group_for(const lock::Request& request) const;
-  GroupId group_of(const std::string& name) const;
+  GroupId group_of(const std::string& name) const { return groups_.map().directory.at(name); }
   GroupId home_of(lock::SessionId session) const;
-  std::optional<GroupId> group_of_request(lock::SessionId session, lock::Sequence acquire) const;
-  bool is_passed_on(ConnectionId from, GroupId group, const wire::ClientRequest& asked);
+  bool is_unheard_of(const lock::Request& request) const;
+  std::optional<NodeId> better_server(ConnectionId from, GroupId group, const wire::ClientRequest& asked);
+  bool steers(const CallId& id);
+  bool lacks_name(const CallId& id);
+  void find_request(const CallId& id, lock::FindRequest query, std::vector<GroupId> groups, std::size_t next,
+                    bool is_in_transit);
+  void name_request(const CallId& id, const std::string& name);
   void go_on(const CallId& id, GroupId asked, const lock::Elsewhere& elsewhere);
+
+  // guests.cpp: sessions in other groups than their home.
   void introduce(const CallId& id, GroupId group);
   bool translate_end(const CallId& id, GroupId group, const lock::Reply& reply);
   void read_clock(const CallId& id, GroupId group, const lock::Command& renewal,
                   std::function<void(lock::LogTime)> then);
-  bool go_on_moving(const CallId& id, const lock::NamesMoved& moved);
   bool renew_guest(const CallId& id, const lock::Reply& reply);
   void renew_in(const CallId& id, const std::vector<GroupId>& groups);
-  Renewal* renewal_of(const CallId& id);
   void guest_renewed(const CallId& id, const lock::Reply& reply);
-
-  void spread_leaders(Instant now);  // spreading.cpp
-  void break_circles(Instant now);   // circles.cpp
 
   // gathering.cpp: what is about names of all groups.
   void ask_all(const CallId& id);
-  void forget_tickets(Call& call);
-  // What is to be told now.
-  std::optional<lock::Reply> gathered(Call& call, GroupId group, lock::Reply reply);
+  void ask_for(const CallId& id, const std::vector<lock::KeyRange>& names);
+  void gather(const CallId& id, GroupId group, lock::Reply reply);
+  void tell_changes(const CallId& id, GroupId group, lock::Changes changes);
+  void conclude(const CallId& id);
+  void ask_all_again(const CallId& id);
+  void follow_groups();
 
   Ports ports_;
-  node::Config config_;
-  std::map<GroupId, std::unique_ptr<Group>> groups_;
-  std::map<GroupId, node::Recovered> unborn_;  // until what they begin with is durable
-
-  std::map<NodeId, node::Announcement> announced_;  // groups that begin later are told
-  raft::Configuration members_;                     // of the first group, as the others were last told
-  std::set<GroupId> other_members_;                 // groups that don't have them yet
-
-  Liveness liveness_;
-
-  std::map<GroupId, NodeId> leaders_;  // as last looked at
-  Instant leaders_looked_at_;
-  Instant leaders_since_;  // since when they have been the same
-
-  Instant circles_looked_for_;  // not before
-  Waits waits_;                 // as last looked at
-
-  std::set<GroupId> ready_;  // to run
-  std::set<std::pair<Instant, GroupId>> due_;
-  std::map<GroupId, Instant> wakes_;
-
-  // Writes are numbered for the disk, whatever group they are of.
-  raft::WriteId last_write_;
-  std::vector<raft::Write> written_;  // in this run
-  struct Writing {
-    raft::WriteId id;
-    GroupId group;
-    raft::WriteId its;  // 0: the beginning of a group
-  };
-  std::deque<Writing> writing_;
+  LocalGroups groups_;
+  Dispatcher dispatcher_;
+  Driver driver_;
 
   std::map<ConnectionId, std::map<std::uint64_t, Call>> calls_;
-  std::map<std::pair<GroupId, node::Ticket>, std::variant<CallId, Then>> asked_;
+  std::uint64_t last_serial_ = 0;
+  std::size_t groups_watched_ = 0;  // in the map, when watches were last looked at
   Detours detours_;
   base::Histogram answer_ns_;
 };

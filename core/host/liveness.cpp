@@ -9,32 +9,41 @@ namespace host {
 Liveness::Liveness(const raft::Tuning& tuning)
     : every_(tuning.election_min / 3), patience_(tuning.election_max) {}
 
-void Liveness::follow(Instant now, GroupId group, const raft::Raft& raft) {
-  const auto leader = raft.rests() ? raft.leader() : std::nullopt;
+void Liveness::rests_here(Instant now, GroupId group, std::vector<NodeId> servers) {
+  is_awake(group);
+  if (listeners_.empty()) speaks_at_ = now;
+  for (const NodeId server : servers) ++listeners_[server];
+  led_[group] = std::move(servers);
+}
+
+void Liveness::rests_on(Instant now, GroupId group, NodeId leader) {
   const auto known = leaders_.find(group);
-  if (known == leaders_.end() ? !leader : leader == known->second) return;
-  if (known != leaders_.end()) {
-    const auto resting = resting_on_.find(known->second);
-    if (resting != resting_on_.end() && resting->second.erase(group) != 0 && resting->second.empty())
-      resting_on_.erase(resting);
-    led_.erase(group);
-    leaders_.erase(known);
+  if (known != leaders_.end() && known->second == leader) return;
+  is_awake(group);
+  leaders_[group] = leader;
+  resting_on_[leader].insert(group);
+  heard_[leader] = now;  // that it may rest
+}
+
+void Liveness::is_awake(GroupId group) {
+  if (const auto led = led_.extract(group)) {
+    for (const NodeId server : led.mapped()) {
+      if (--listeners_.at(server) == 0) listeners_.erase(server);
+    }
   }
-  if (!leader) return;
-  leaders_[group] = *leader;
-  if (*leader == raft.self()) {
-    if (led_.empty()) speaks_at_ = now;
-    led_.insert(group);
-  } else {
-    resting_on_[*leader].insert(group);
-    heard_[*leader] = now;  // that it may rest
+  if (const auto leader = leaders_.extract(group)) {
+    auto& groups = resting_on_.at(leader.mapped());
+    groups.erase(group);
+    if (groups.empty()) resting_on_.erase(leader.mapped());
   }
 }
 
-bool Liveness::speaks(Instant now) {
-  if (led_.empty() || now < speaks_at_) return false;
+std::vector<NodeId> Liveness::listeners(Instant now) {
+  std::vector<NodeId> all;
+  if (listeners_.empty() || now < speaks_at_) return all;
   speaks_at_ = now + every_;
-  return true;
+  for (const auto& [server, groups] : listeners_) all.push_back(server);
+  return all;
 }
 
 std::vector<std::pair<NodeId, GroupId>> Liveness::fallen_silent(Instant now) {
@@ -43,14 +52,13 @@ std::vector<std::pair<NodeId, GroupId>> Liveness::fallen_silent(Instant now) {
     if (now - heard_[leader] < patience_) continue;
     for (const auto group : groups) all.emplace_back(leader, group);
   }
+  for (const auto& [leader, group] : all) is_awake(group);
   return all;
 }
 
-std::optional<Instant> Liveness::wake_at() const {
-  std::optional<Instant> at;
-  const auto by = [&](Instant instant) { at = std::min(at.value_or(instant), instant); };
-  if (!led_.empty()) by(speaks_at_);
-  for (const auto& [leader, groups] : resting_on_) by(heard_.at(leader) + patience_);
+Instant Liveness::wake_at() const {
+  Instant at = listeners_.empty() ? base::kNever : speaks_at_;
+  for (const auto& [leader, groups] : resting_on_) at = std::min(at, heard_.at(leader) + patience_);
   return at;
 }
 

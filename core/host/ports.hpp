@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -61,10 +62,29 @@ class Disk {
   virtual void write(std::vector<raft::Write> writes) = 0;
 };
 
+// Further event loops, on which groups make their steps side by side.
+class Loops {
+ public:
+  virtual ~Loops() = default;
+  // Beside the host's own; at least one.
+  virtual std::size_t count() const = 0;
+  // `work` on that loop, from 0, and then `done` on the host's, never from within. Both are dropped where the
+  // server ends.
+  virtual void run(std::size_t loop, std::function<void()> work, std::function<void()> done) = 0;
+};
+
+struct Decision;
+
 class Observer {
  public:
   virtual ~Observer() = default;
   virtual void noted(base::GroupId group, const node::Note& note) = 0;
+  // Before the effects of that step are carried out.
+  virtual void stepped(base::GroupId) {}
+  // This server's replica of that group is no more.
+  virtual void erased(base::GroupId, NodeId) {}
+  // The placement driver has carried it out.
+  virtual void decided(const Decision&) {}
   // What the ports have counted, told along with what the node has.
   virtual std::vector<lock::Metric> metrics() const { return {}; }
   // What the ports prove themselves by, told with the node's health.
@@ -78,6 +98,7 @@ struct Ports {
   Clients& clients;
   Disk& disk;
   Observer& observer;
+  Loops* loops = nullptr;  // none: all groups step on the host's
 };
 
 }  // namespace host

@@ -1,13 +1,13 @@
-// A client that reaches no leader is served all the same: whoever it has reached asks the leader for it.
+// Requests for groups that are led elsewhere: the server that a client has reached asks for it.
 //
 // A request is taken over at most once, since its number must be above all before it. Where its answer can't
 // be expected any more the client is told that leadership was lost, which leaves open whether it was done: it
 // asks again under the same session and sequence.
 #include <algorithm>
+#include <limits>
 #include <utility>
 
-#include "core/base/overload.hpp"
-#include "core/host/group.hpp"
+#include "core/host/dispatcher.hpp"
 
 namespace host {
 namespace {
@@ -19,134 +19,184 @@ constexpr base::Duration kSilenceMax = std::chrono::seconds(1);
 constexpr base::Duration kLastWordsWithin = std::chrono::milliseconds(300);
 // A server that says nothing for so long waits for no answer.
 constexpr base::Duration kTakenOverMax = std::chrono::seconds(5);
+constexpr std::uint32_t kRedirectionsMax = 3;
 
-bool is_for_leader(const lock::Request& request) {
-  if (std::holds_alternative<lock::Command>(request)) return true;
-  const auto* admin = std::get_if<lock::Admin>(&request);
-  return admin && !std::holds_alternative<lock::TakeSnapshot>(*admin) &&
-         !std::holds_alternative<lock::GetMetrics>(*admin);
+// A watch must not miss an answer. Of those to a command only the last one counts.
+bool needs_all_answers(const wire::ClientRequest& question) {
+  return std::holds_alternative<lock::Query>(question.request);
 }
 
 }  // namespace
 
-// Nothing: this server answers itself.
-std::optional<NodeId> Group::leader_for(const lock::Request& request) const {
-  const auto& raft = node_.raft();
-  const auto leader = raft.leader();
-  if (!leader || *leader == raft.self() || !is_for_leader(request)) return std::nullopt;
-  const auto level = std::min(raft.known_level(*leader), newest_level_);
-  return level < wire::kRelaysSince ? std::nullopt : leader;
+// Whoever has a part in a relay knows them.
+base::Level Dispatcher::level_for(NodeId server) const {
+  return std::max(groups_.level_of(server), wire::kRelaysSince);
 }
 
-void Group::pass_on(NodeId leader, node::Ticket ticket, const wire::ClientRequest& asked,
-                    const lock::Identity& by) {
-  const auto now = server_.now();
-  passed_on_.add(now, leader, ticket);
-  const auto level = std::min(node_.raft().known_level(leader), newest_level_);
-  send_relay(leader, {run_, wire::RelayedRequest{ticket.value, by, wire::encode(asked, level)}});
-  wake_at_ = std::min(wake_at_, now + kPollEvery);
-  server_.wants_run(id_, wake_at_);
+void Dispatcher::send(NodeId to, const wire::RelayMessage& message) {
+  ports_.peers.send(to, wire::encode_frame(wire::FrameType::relay, wire::encode(message), level_for(to)));
 }
 
-void Group::send_relay(NodeId to, const wire::RelayMessage& message) {
-  const auto level = std::min(node_.raft().known_level(to), newest_level_);
-  server_.send(id_, to, wire::FrameType::relay, wire::encode(message), level);
+void Dispatcher::pass_on(node::Ticket ticket, Asked& asked, NodeId to) {
+  const auto now = ports_.clock.now();
+  Away& away = *asked.away;
+  // The run sets the timer of its poll.
+  if (passed_on_.ways().empty()) ports_.wakeups.soon();
+  away.server = to;
+  away.number = passed_on_.add(now, to, ticket);
+  routes_.asked(now, to);
+  send(to, {run_, wire::RelayedRequest{away.number, away.by, wire::encode(*away.question, level_for(to)),
+                                       asked.group}});
 }
 
 // What is said of a client counts only from a member.
-base::Status Group::relay_frame(NodeId from, const wire::Frame& frame) {
+base::Status Dispatcher::relay_frame(NodeId from, const wire::Frame& frame) {
   if (frame.level < wire::kRelaysSince) return base::Error{"a relay at a level that has none"};
   const auto message = wire::decode_relay(frame.payload);
   if (!message.ok()) return message.failure();
-  if (!node_.raft().configuration().find(from)) return base::Done{};
+  if (groups_.first().raft().configuration().find(from) == nullptr) return base::Done{};
   return std::visit([&](const auto& what) { return on(from, message->run, what, frame.level); },
                     message->what);
 }
 
-base::Status Group::on(NodeId from, std::uint64_t run, const wire::RelayedRequest& m, base::Level level) {
+base::Status Dispatcher::on(NodeId from, std::uint64_t run, const wire::RelayedRequest& m,
+                            base::Level level) {
   std::vector<node::Ticket> abandoned;
-  auto& server = taken_over_.from(server_.now(), from, run, abandoned);
-  abandon(abandoned);
+  auto& server = taken_over_.from(ports_.clock.now(), from, run, abandoned);
+  for (const auto ticket : abandoned) forget(ticket);
   // It came twice, or late: its server is told that it is lost.
   if (m.number <= server.last) return base::Done{};
   auto asked = wire::decode_relayed_request(m.request, level);
   if (!asked.ok()) return asked.failure();
   server.last = m.number;
-  last_ticket_ = last_ticket_.next();
-  server.open[m.number] = last_ticket_;
-  asked_[last_ticket_] = ByServer{from, run, m.number};
-  tell(node::Submitted{last_ticket_, std::move(asked->request), asked->consistency, m.by});
+  const auto ticket = last_ticket_ = last_ticket_.next();
+  server.open[m.number] = ticket;
+  asked_.emplace_hint(asked_.end(), ticket, Asked{m.group, Origin{from, run, m.number}});
+  if (groups_.find(m.group) == nullptr) {
+    answer(ticket, lock::NotLeader{});
+  } else {
+    groups_.tell(m.group, node::Submitted{ticket, std::move(asked->request), asked->consistency, m.by});
+  }
   return base::Done{};
 }
 
-base::Status Group::on(NodeId from, std::uint64_t run, const wire::RelayedReply& m, base::Level level) {
-  const node::Ticket ticket(m.number);
-  if (run != run_ || !passed_on_.awaits(from, ticket)) return base::Done{};
-  auto reply = wire::decode_reply(m.reply, level);
-  if (!reply.ok()) return reply.failure();
-  passed_on_.heard(server_.now(), from);
-  if (!lock::is_interim(reply->reply)) passed_on_.forget(ticket);
-  answer(ticket, std::move(reply->reply));
+base::Status Dispatcher::on(NodeId from, std::uint64_t run, const wire::RelayedReply& m, base::Level level) {
+  const auto ticket = passed_on_.ticket_of(from, m.number);
+  if (run != run_ || !ticket) return base::Done{};
+  auto decoded = wire::decode_reply(m.reply, level);
+  if (!decoded.ok()) return decoded.failure();
+  passed_on_.heard(ports_.clock.now(), from);
+  auto& reply = decoded->reply;
+  Asked& asked = asked_.at(ticket);
+  if (lock::is_interim(reply) && needs_all_answers(*asked.away->question) && m.before != asked.told) {
+    if (m.before > asked.told) give_up({ticket});
+  } else if (!follows_redirection(ticket, asked, reply)) {
+    answer(ticket, std::move(reply));
+  }
   return base::Done{};
 }
 
-base::Status Group::on(NodeId from, std::uint64_t run, const wire::RelayPoll& m, base::Level) {
+// Who says that it doesn't lead has done nothing.
+bool Dispatcher::follows_redirection(node::Ticket ticket, Asked& asked, const lock::Reply& reply) {
+  Away& away = *asked.away;
+  if (!away.redirections) return false;
+  const auto* redirection = std::get_if<lock::NotLeader>(&reply);
+  if (redirection == nullptr) {
+    if (std::holds_alternative<lock::Command>(away.question->request))
+      routes_.led_by(asked.group, away.server);
+    return false;
+  }
+  const auto& members = groups_.first().raft().configuration().members;
+  const auto leader = std::ranges::find(members, redirection->leader, &raft::Member::address);
+  if (leader != members.end() && leader->id != groups_.self()) {
+    routes_.led_by(asked.group, leader->id);
+  } else {
+    routes_.pass_over(asked.group, away.server);
+  }
+  const auto servers = servers_of(asked.group);
+  if (asked.told != 0 || servers.empty() || ++*away.redirections > kRedirectionsMax) return false;
+  passed_on_.forget(away.server, away.number);
+  pass_on(ticket, asked, routes_.choose(ports_.clock.now(), asked.group, servers));
+  return true;
+}
+
+base::Status Dispatcher::on(NodeId from, std::uint64_t run, const wire::RelayPoll& m, base::Level) {
   std::vector<node::Ticket> abandoned;
-  auto& server = taken_over_.from(server_.now(), from, run, abandoned);
-  const std::set<std::uint64_t> open(m.open.begin(), m.open.end());
+  auto& server = taken_over_.from(ports_.clock.now(), from, run, abandoned);
   std::erase_if(server.open, [&](const auto& taken) {
-    if (taken.first > m.last || open.contains(taken.first)) return false;
-    abandoned.push_back(taken.second);
+    const auto& [number, ticket] = taken;
+    if (number > m.last) return false;
+    Asked& asked = asked_.at(ticket);
+    // What was sent before the last poll has had its time to arrive.
+    const auto due = std::exchange(std::get<Origin>(asked.asker).told_when_polled, asked.told);
+    if (const auto open = m.open.find(number); open != m.open.end() && open->second >= due) return false;
+    abandoned.push_back(ticket);
     return true;
   });
-  abandon(abandoned);
+  for (const auto ticket : abandoned) forget(ticket);
   // Nothing that was asked before this comes into force behind it.
   server.last = std::max(server.last, m.last);
   wire::RelayLost lost;
-  for (const auto number : open) {
+  for (const auto& [number, heard] : m.open) {
     if (!server.open.contains(number)) lost.numbers.push_back(number);
   }
-  if (node_.raft().known_level(from) >= wire::kRelaysSince) send_relay(from, {run, std::move(lost)});
+  send(from, {run, std::move(lost)});
   return base::Done{};
 }
 
-base::Status Group::on(NodeId from, std::uint64_t run, const wire::RelayLost& m, base::Level) {
+base::Status Dispatcher::on(NodeId from, std::uint64_t run, const wire::RelayLost& m, base::Level) {
   if (run != run_) return base::Done{};
-  passed_on_.heard(server_.now(), from);
-  for (const auto number : m.numbers) {
-    const node::Ticket ticket(number);
-    if (passed_on_.awaits(from, ticket) && passed_on_.forget(ticket)) answer(ticket, lock::LeadershipLost{});
-  }
+  passed_on_.heard(ports_.clock.now(), from);
+  for (const auto number : m.numbers) give_up({passed_on_.ticket_of(from, number)});
   return base::Done{};
 }
 
-void Group::abandon(const std::vector<node::Ticket>& tickets) {
-  for (const auto ticket : tickets) {
-    if (asked_.erase(ticket) != 0) tell(node::Abandoned{ticket});
-  }
+void Dispatcher::give_up(const std::vector<node::Ticket>& tickets) {
+  for (const auto ticket : tickets) answer(ticket, lock::LeadershipLost{});
 }
 
-void Group::follow_relays() {
-  const auto now = server_.now();
-  const auto& raft = node_.raft();
+void Dispatcher::lose_touch(NodeId peer) {
+  const auto now = ports_.clock.now();
+  routes_.lost(now, peer);
+  // They are given up in the next run.
+  if (const auto way = passed_on_.ways().find(peer); way != passed_on_.ways().end())
+    way->second.heard = now - kSilenceMax;
+}
+
+void Dispatcher::follow_relays(Instant now) {
+  std::vector<node::Ticket> lost;
   for (auto& [to, way] : passed_on_.ways()) {
-    if (way.open.empty()) continue;
-    const auto patience = raft.leader() == to ? kSilenceMax : kLastWordsWithin;
-    if (raft.known_level(to) < wire::kRelaysSince || now - way.heard >= patience) {
-      for (const auto ticket : std::exchange(way.open, {})) answer(ticket, lock::LeadershipLost{});
-      continue;
+    const auto silence = now - way.heard;
+    for (auto at = way.open.begin(); silence >= kLastWordsWithin && at != way.open.end(); ++at) {
+      const Asked& asked = asked_.at(at->second);
+      const bool may_lead = asked.away->redirections || leader_elsewhere(asked.group) == to;
+      if (may_lead && silence < kSilenceMax) continue;
+      routes_.pass_over(asked.group, to);
+      lost.push_back(at->second);
     }
-    if (now - way.polled >= kPollEvery) {
-      way.polled = now;
-      wire::RelayPoll poll{way.last.value, {}};
-      for (const auto ticket : way.open) poll.open.push_back(ticket.value);
-      send_relay(to, {run_, std::move(poll)});
-    }
-    wake_at_ = std::min(wake_at_, way.polled + kPollEvery);
+    if (now - way.polled < kPollEvery) continue;
+    way.polled = now;
+    poll(to, way);
   }
-  abandon(taken_over_.give_up(now - kTakenOverMax));
-  if (const auto heard = taken_over_.heard_first()) wake_at_ = std::min(wake_at_, *heard + kTakenOverMax);
-  server_.wants_run(id_, wake_at_);
+  give_up(lost);
+  for (const auto ticket : taken_over_.give_up(now - kTakenOverMax)) forget(ticket);
+}
+
+void Dispatcher::poll(NodeId to, const PassedOn::Way& way) {
+  wire::RelayPoll poll{way.last, {}};
+  for (const auto& [number, ticket] : way.open) {
+    const Asked& asked = asked_.at(ticket);
+    poll.open[number] =
+        needs_all_answers(*asked.away->question) ? asked.told : std::numeric_limits<std::uint32_t>::max();
+  }
+  send(to, {run_, std::move(poll)});
+}
+
+Instant Dispatcher::wake_at() const {
+  const auto heard = taken_over_.heard_first();
+  Instant at = heard ? *heard + kTakenOverMax : base::kNever;
+  for (const auto& [to, way] : passed_on_.ways()) at = std::min(at, way.polled + kPollEvery);
+  return at;
 }
 
 }  // namespace host

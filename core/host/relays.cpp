@@ -1,28 +1,27 @@
 #include "core/host/relays.hpp"
 
-#include <algorithm>
-
 namespace host {
 
-void PassedOn::add(base::Instant now, base::NodeId to, node::Ticket ticket) {
-  auto& way = ways_[to];
-  if (way.open.empty()) way.heard = way.polled = now;
-  way.open.insert(ticket);
-  way.last = ticket;
+std::uint64_t PassedOn::add(base::Instant now, base::NodeId to, node::Ticket ticket) {
+  auto& way = ways_.try_emplace(to, Way{{}, 0, now, now}).first->second;
+  way.open.emplace(way.last = ++last_, ticket);
+  return last_;
 }
 
-bool PassedOn::forget(node::Ticket ticket) {
-  return std::any_of(ways_.begin(), ways_.end(),
-                     [&](auto& way) { return way.second.open.erase(ticket) != 0; });
+void PassedOn::forget(base::NodeId to, std::uint64_t number) {
+  const auto way = ways_.find(to);
+  if (way != ways_.end() && way->second.open.erase(number) != 0 && way->second.open.empty()) ways_.erase(way);
 }
 
 void PassedOn::heard(base::Instant now, base::NodeId from) {
   if (const auto way = ways_.find(from); way != ways_.end()) way->second.heard = now;
 }
 
-bool PassedOn::awaits(base::NodeId from, node::Ticket ticket) const {
+node::Ticket PassedOn::ticket_of(base::NodeId from, std::uint64_t number) const {
   const auto way = ways_.find(from);
-  return way != ways_.end() && way->second.open.contains(ticket);
+  if (way == ways_.end()) return {};
+  const auto open = way->second.open.find(number);
+  return open == way->second.open.end() ? node::Ticket() : open->second;
 }
 
 TakenOver::From& TakenOver::from(base::Instant now, base::NodeId server, std::uint64_t run,

@@ -1,11 +1,10 @@
-// Who waits for what, where a server passes requests of its clients on to the leader. Nothing that is sent
+// Who waits for what, where a server passes requests of its clients on to another. Nothing that is sent
 // between servers is sure to arrive, so the one that passes on keeps asking what has become of it.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <set>
 #include <vector>
 
 #include "core/base/id.hpp"
@@ -14,30 +13,34 @@
 
 namespace host {
 
-// At the server that passes on: what other servers are to answer. The number of a request is its ticket.
+// At the server that passes on: what other servers are to answer.
 class PassedOn {
  public:
   struct Way {
-    std::set<node::Ticket> open;
-    node::Ticket last;
-    base::Instant heard;   // since `open` is not empty
-    base::Instant polled;  // likewise
+    std::map<std::uint64_t, node::Ticket> open;  // by number
+    std::uint64_t last = 0;
+    base::Instant heard;
+    base::Instant polled;
   };
 
-  void add(base::Instant now, base::NodeId to, node::Ticket ticket);
-  // Whether it was waited for.
-  bool forget(node::Ticket ticket);
+  // Answers its number there.
+  std::uint64_t add(base::Instant now, base::NodeId to, node::Ticket ticket);
+  void forget(base::NodeId to, std::uint64_t number);
   // Something came from there.
   void heard(base::Instant now, base::NodeId from);
-  bool awaits(base::NodeId from, node::Ticket ticket) const;
+  // 0: it isn't waited for.
+  node::Ticket ticket_of(base::NodeId from, std::uint64_t number) const;
 
+  // Those on which something is waited for.
   std::map<base::NodeId, Way>& ways() { return ways_; }
+  const std::map<base::NodeId, Way>& ways() const { return ways_; }
 
  private:
   std::map<base::NodeId, Way> ways_;
+  std::uint64_t last_ = 0;
 };
 
-// At the leader: what it does for clients of other servers.
+// At the server that was asked: what it does for clients of other servers.
 class TakenOver {
  public:
   struct From {

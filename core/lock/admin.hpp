@@ -1,6 +1,7 @@
 // What operators ask of a cluster beside its locks, and what they are told.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -43,11 +44,13 @@ struct ChangeMembers {
   // What hasn't begun by then is Refused, with what it waited for; 0: it waits for as long as its asker.
   Millis patience{0};
   std::vector<SetAddress> addresses = {};  // of members that have moved
+  std::vector<base::NodeId> demote = {};   // voters that become learners
   bool operator==(const ChangeMembers&) const = default;
 };
 // Answered Transferred once another server leads, Refused where the target did not take over in time.
 struct TransferLeadership {
   base::NodeId to;  // 0: whoever is furthest
+  base::GroupId group = {};
   bool operator==(const TransferLeadership&) const = default;
 };
 // Of the asked server's own state, at once: answered SnapshotTaken when it is on its disk.
@@ -81,9 +84,13 @@ struct ChangePolicy {
 struct RaiseLevel {
   bool operator==(const RaiseLevel&) const = default;
 };
-// One more Raft group, which has no names yet: in the log of the first, as Configure. Answered GroupAdded.
+// More Raft groups, which have no names yet: in the log of the first, as Configure. Answered GroupAdded once
+// they work.
 struct AddGroup {
   Identity by = {};
+  std::uint32_t count = 1;
+  std::vector<base::NodeId> servers = {};  // to choose from, rising: the leader says which
+  std::string why = {};                    // for the audit trail
   bool operator==(const AddGroup&) const = default;
 };
 // From now on that group has these names: in the log of the one that has them, a part in each entry. Names
@@ -94,8 +101,48 @@ struct MoveNames {
   Identity by = {};
   bool operator==(const MoveNames&) const = default;
 };
+// That group is to be on these servers, in rising order.
+struct PlaceReplicas {
+  base::GroupId group;
+  std::vector<base::NodeId> servers;
+  std::uint64_t version = 0;  // refused unless Replicas::version is still this; 0: whatever it is
+  bool operator==(const PlaceReplicas&) const = default;
+};
+// It has committed the members of that Replicas::version. Never said by a client.
+struct ReplicasPlaced {
+  base::GroupId group;
+  std::uint64_t version = 0;
+  bool operator==(const ReplicasPlaced&) const = default;
+};
+// What is given of Steering takes the place of what is there.
+struct Steer {
+  std::optional<bool> is_manual = {};
+  std::optional<std::uint32_t> replicas = {};
+  std::optional<std::uint32_t> groups_max = {};
+  std::optional<std::uint32_t> split_above = {};
+  std::optional<std::uint32_t> merge_below = {};
+  std::optional<Millis> split_after = {};
+  std::optional<Millis> merge_after = {};
+  std::optional<Millis> replace_after = {};
+  bool operator==(const Steer&) const = default;
+};
+// Something is about to be asked of other groups: for the audit trail. Refused where there is no such group.
+struct Announce {
+  base::GroupId group;
+  std::string what;
+  bool operator==(const Announce&) const = default;
+};
+using MapChange = std::variant<PlaceReplicas, ReplicasPlaced, Steer, Announce>;
+// In the log of the first group, as Configure. A retry finds done what was done. Answered MapChanged, or
+// Refused.
+struct ChangeMap {
+  MapChange change;
+  std::string why = {};  // for the audit trail
+  Identity by = {};
+  bool operator==(const ChangeMap&) const = default;
+};
 using Admin = std::variant<AddMember, ChangeMembers, TransferLeadership, TakeSnapshot, GetMembers, GetMetrics,
-                           Configure, RaiseLevel, ChangePolicy, AddGroup, MoveNames>;
+                           Configure, RaiseLevel, ChangePolicy, AddGroup, MoveNames, ChangeMap>;
 
 struct MemberAdded {
   base::NodeId id;
@@ -109,12 +156,16 @@ struct Transferred {
   base::NodeId leader;
   bool operator==(const Transferred&) const = default;
 };
+struct MapChanged {
+  bool operator==(const MapChanged&) const = default;
+};
 struct GroupAdded {
-  base::GroupId group;
+  base::GroupId group;  // the last of them
   bool operator==(const GroupAdded&) const = default;
 };
 struct NamesMoved {
   bool all = true;  // else there are more to move
+  std::vector<base::GroupId> elsewhere = {};  // other groups that may have some of the names
   bool operator==(const NamesMoved&) const = default;
 };
 struct SnapshotTaken {

@@ -46,6 +46,8 @@ const char* name_of(AuditWhat what) {
       return "created";
     case AuditWhat::erased:
       return "erased";
+    case AuditWhat::groups:
+      return "groups";
   }
   CHECK(!"a kind of audit entry");
   return "";

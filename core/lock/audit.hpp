@@ -28,9 +28,11 @@ enum class AuditWhat : std::uint8_t {
   limits,
   // Of keys; what they hold meanwhile is not told.
   created,
-  erased
+  erased,
+  // Raft groups were added, placed, split or merged.
+  groups
 };
-inline constexpr std::uint8_t kAuditWhatMax = 14;
+inline constexpr std::uint8_t kAuditWhatMax = 15;
 const char* name_of(AuditWhat what);
 
 struct AuditRecord {

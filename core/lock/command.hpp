@@ -259,11 +259,11 @@ struct DropLetters {
   bool operator==(const DropLetters&) const = default;
 };
 
-// Configure, ChangePolicy, AddGroup and MoveNames: never asked by a client as a command, but as an operator's
-// request (admin.hpp).
+// Configure, ChangePolicy, AddGroup, MoveNames and ChangeMap: never asked by a client as a command, but as an
+// operator's request (admin.hpp).
 using Command =
     std::variant<OpenSession, KeepAlive, CloseSession, Sequenced, Recover, Configure, ChangePolicy, FullDisks,
-                 AddGroup, MoveNames, BeginVisit, TakeLetters, DropLetters>;
+                 AddGroup, MoveNames, BeginVisit, TakeLetters, DropLetters, ChangeMap>;
 
 // Who asks, whatever he has written there himself. What groups ask of each other says nothing.
 inline void sign(Command& command, const Identity& by) {
@@ -333,14 +333,22 @@ struct GetPolicy {
 struct GetBackup {
   std::uint64_t index = 0;  // that the piece before told; 0: of everything that is applied now
   std::string cursor;       // the `next` of the piece before
+  base::GroupId group = {};
   bool operator==(const GetBackup&) const = default;
 };
 // The Raft groups of the cluster, as the asked server sees them: Groups.
 struct GetGroups {
   bool operator==(const GetGroups&) const = default;
 };
+// Which name a request of a session was about: servers ask it for a client that doesn't say, as 83c91c0's.
+// Answered RequestFound.
+struct FindRequest {
+  SessionId session;
+  Sequence sequence;
+  bool operator==(const FindRequest&) const = default;
+};
 using Query = std::variant<GetStatus, WaitStatus, List, CheckHold, GetHealth, GetAudit, GetSettings, Watch,
-                           GetPolicy, GetBackup, GetKeys, GetGroups>;
+                           GetPolicy, GetBackup, GetKeys, GetGroups, FindRequest>;
 // Whether it may be answered whenever something happens.
 inline bool stands(const Query& query) {
   return std::holds_alternative<WaitStatus>(query) || std::holds_alternative<Watch>(query);

@@ -95,7 +95,7 @@ class Hasher {
     (*this)(v.locks, v.place, v.detached, v.note, v.max_hold, v.lock_delay, v.newest, v.once);
     later(v.terms, v.any);
   }
-  void add(const Visit& v) { (*this)(v.to, v.acknowledged); }
+  void add(const Visit& v) { (*this)(v.to, v.acknowledged, v.is_dormant); }
   void add(const TakenEntry& v) { (*this)(v.token, v.acquire, v.why); }
   // What the first level doesn't know.
   void later(const auto&... values) {
@@ -104,7 +104,7 @@ class Hasher {
   void add(const Session& v) {
     (*this)(v.ttl, v.who, v.owner, v.end, v.acknowledged, v.overflowed, v.outcomes, v.waiting, v.taken);
     later(v.ancestors, v.shown, v.by);
-    if (!v.visits.empty() || !v.about.empty()) (*this)(v.visits, v.about);
+    if (!v.visits.empty() || !v.about.empty() || v.is_dormant) (*this)(v.visits, v.about, v.is_dormant);
   }
   void add(const HoldEntry& v) {
     (*this)(v.session, v.acquire, v.detached);
@@ -167,6 +167,9 @@ std::uint64_t Machine::digest() const {
     hasher(placement_->self, placement_->last, placement_->gone, placement_->places.pieces(),
            placement_->received);
     for (const auto& [to, outbox] : placement_->outboxes) hasher(to, outbox.last, outbox.waiting.size());
+    hasher(placement_->moves, placement_->knows_rules, placement_->map.version);
+    for (const auto& [id, its] : placement_->map.groups) hasher(id, its.wanted, its.leaving, its.version);
+    for (const auto& [name, its] : placement_->map.directory.pieces()) hasher(name, its.group, its.moves);
   }
   return hasher.value();
 }

@@ -40,6 +40,12 @@ const char* Rebuild::flaw_of(const Placement& placement) {
   for (const auto& [to, outbox] : placement.outboxes) {
     if (outbox.waiting.size() > outbox.last) return "a group has more letters to send than it has written";
   }
+  const auto& directory = placement.map.directory.pieces();
+  if (directory.empty() || !directory.begin()->first.empty()) return "a name is missing in the directory";
+  for (const auto& [group, replicas] : placement.map.groups) {
+    if (!group || replicas.wanted.empty() || replicas.founding.founders.empty())
+      return "a group is on no server";
+  }
   return nullptr;
 }
 

@@ -40,48 +40,64 @@ std::optional<Elsewhere> Machine::find_elsewhere(const Operation& operation) con
   return std::nullopt;
 }
 
-Reply Machine::add_group(const AddGroup& request, Applied& out) {
-  if (auto refused = refuse_operator(request.by)) return std::move(*refused);
-  if (group()) return Elsewhere{GroupId(0)};
-  if (!placement_) placement_ = std::make_shared<Placement>();
-  if (placement_->last.value + 1 >= kGroups)
-    return Refused{"there are " + std::to_string(kGroups) + " groups, the most there may be"};
-  const GroupId added = edit_placement().last.next();
-  edit_placement().last = added;
-  // Also to the new one: that it is there is told once it has taken them.
-  post_rules();
-  auto machine = std::make_shared<Machine>(limits_, level_);
-  machine->stamp_ = stamp_;
-  machine->last_.session = before_first_session_of(added);
-  machine->last_.token = last_.token;
-  machine->last_.revision = last_.revision;
-  machine->policy_ = policy_;
-  machine->count_usage();
-  machine->full_disks_ = full_disks_;
-  if (rest_) machine->rest_until(rest_->until);
-  machine->placement_ =
-      std::make_shared<Placement>(Placement{added, added, Places(GroupId(0)), {}, {}, placement_->gone});
-  out.added.emplace_back(added, std::move(machine));
-  return GroupAdded{added};
+std::vector<KeyRange> Machine::names_here(const KeyRange& names) const {
+  return placement_ ? placement_->places.all_at(group(), names) : std::vector{names};
+}
+
+RequestFound Machine::find_request(const FindRequest& query) const {
+  RequestFound found;
+  const auto at = sessions_.find(query.session);
+  if (at == sessions_.end()) return found;
+  const Session& session = at->second;
+  if (const auto waits = session.waiting.find(query.sequence); waits != session.waiting.end()) {
+    found.name = waits->second.locks.front().name;
+  } else if (const auto entry = session.entries.find(query.sequence); entry != session.entries.end()) {
+    found.name = holds_.at(entry->second).locks.front().name;
+  } else if (const auto about = session.about.find(query.sequence); about != session.about.end()) {
+    found.name = about->second;
+  }
+  for (const Visit& visit : session.visits) {
+    if (visit.is_dormant) continue;
+    found.visited.push_back(visit.to);
+    const auto outbox = placement_->outboxes.find(visit.to);
+    found.is_in_transit |= outbox != placement_->outboxes.end() && !outbox->second.waiting.empty();
+  }
+  return found;
 }
 
 void Machine::post(GroupId to, Letter letter) {
+  post(to, std::make_shared<const Letter>(std::move(letter)));
+}
+
+void Machine::post(GroupId to, std::shared_ptr<const Letter> letter) {
   Outbox& outbox = edit_placement().outboxes[to];
-  outbox.waiting.push_back(std::make_shared<const Letter>(std::move(letter)));
+  outbox.waiting.push_back(std::move(letter));
   posted_.push_back({to, ++outbox.last});
+  written_to_.push_back(to);
+}
+
+std::shared_ptr<const Letter> Machine::rules_letter() const {
+  return std::make_shared<const Letter>(
+      Letter{RulesChanged{stamp_, settings_of(limits_), policy_->state(), placement_->last}});
 }
 
 // To all that the first group has made.
 void Machine::post_rules() {
   if (!placement_ || group()) return;
-  for (GroupId to = placement_->gone.next(); to <= placement_->last; to = to.next())
-    post(to, Letter{RulesChanged{stamp_, settings_of(limits_), policy_->state(), placement_->last}});
+  const auto rules = rules_letter();
+  for (GroupId to = placement_->gone.next(); to <= placement_->last; to = to.next()) post(to, rules);
+}
+
+Visit& Machine::visit_to(Session& session, GroupId group) {
+  const auto place = std::ranges::lower_bound(session.visits, group, {}, &Visit::to);
+  if (place != session.visits.end() && place->to == group) return *place;
+  return *session.visits.insert(place, Visit{group, Sequence(), true});
 }
 
 Reply Machine::begin_visit(const BeginVisit& request) {
-  const auto at = sessions_.find(request.session);
+  auto at = sessions_.find(request.session);
   if (at == sessions_.end()) return SessionExpired{};
-  if (std::ranges::binary_search(at->second.visits, request.to, {}, &Visit::to)) {
+  if (!visit_to(sessions_.edit(at), request.to).is_dormant) {
     // It may still be on its way: from here, or from where it has gone on.
     const auto outbox = placement_->outboxes.find(request.to);
     if (outbox != placement_->outboxes.end()) posted_.push_back({request.to, outbox->second.last});
@@ -95,12 +111,15 @@ Reply Machine::begin_visit(const BeginVisit& request) {
 }
 
 Reply Machine::take_letters(const TakeLetters& request, Applied& out) {
+  // Without the rules it would let anybody have the names.
+  if (group() && !placement_->knows_rules && request.from && request.from != group()) return LettersTaken{};
   std::uint64_t number = request.first;
   for (const auto& letter : request.letters) {
     auto& received = edit_placement().received[request.from];
     if (number++ != received + 1) continue;
     ++received;
     std::visit(base::Overload{[&](const GuestMovedOn& what) { take_in(what); },
+                              [&](const NamesArrived& what) { take_in(what); },
                               [&](const auto& what) { take_in(what, out); }},
                letter->what);
   }
@@ -131,13 +150,12 @@ void Machine::take_in(const GuestLeft& letter, Applied& out) {
 void Machine::take_in(const GuestMovedOn& letter) {
   const auto at = sessions_.find(letter.session);
   if (at == sessions_.end()) return;
-  auto& visits = sessions_.edit(letter.session).visits;
-  const auto place = std::ranges::lower_bound(visits, letter.to, {}, &Visit::to);
-  if (place == visits.end() || place->to != letter.to) visits.insert(place, Visit{letter.to, Sequence()});
+  visit_to(sessions_.edit(letter.session), letter.to).is_dormant = false;
 }
 
 void Machine::take_in(const RulesChanged& letter, Applied& out) {
   edit_placement().last = letter.last;
+  placement_->knows_rules = true;
   for (const Setting& setting : letter.settings) CHECK(apply_setting(limits_, setting).ok());
   Policy::State state = letter.policy;
   for (auto& [digest, key] : state.keys) {

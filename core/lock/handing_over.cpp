@@ -42,6 +42,7 @@ Session person(const Session& session) {
   same.by = session.by;
   same.end = session.end;
   same.acknowledged = session.acknowledged;
+  same.is_dormant = true;
   return same;
 }
 
@@ -51,12 +52,18 @@ Reply Machine::move_names(const MoveNames& request, Applied& out) {
   if (auto refused = refuse_operator(request.by)) return std::move(*refused);
   if (cuts_the_keys(request.names))
     return Refused{"all keys stay in one group: move them together, as " + std::string(kKeyScope)};
+  // Whoever asks another group than the first has made sure of it there.
   const bool is_gone = request.to && placement_ && request.to <= placement_->gone;
-  if (is_gone || request.to > (placement_ ? placement_->last : GroupId(0)))
-    return Refused{"there is no group " + std::to_string(request.to.value)};
-  const auto here = placement_ && request.to != group() ? placement_->places.first_at(group(), request.names)
-                                                        : std::nullopt;
-  if (!here) return NamesMoved{};
+  const GroupId last = group() ? GroupId(kGroups - 1) : placement_ ? placement_->last : GroupId(0);
+  if (is_gone || request.to > last) return Refused{"there is no group " + std::to_string(request.to.value)};
+  if (!placement_) return NamesMoved{};
+  NamesMoved moved;
+  for (const GroupId other : placement_->places.groups_of(request.names)) {
+    if (other != group() && other != request.to) moved.elsewhere.push_back(other);
+  }
+  const auto here =
+      request.to != group() ? placement_->places.first_at(group(), request.names) : std::nullopt;
+  if (!here) return moved;
   if (introduce_sessions(request.to)) return NamesMoved{false};
   const Selection selection = select(*here);
   if (selection.tied.size() > kTiedMax) {
@@ -74,8 +81,10 @@ Reply Machine::move_names(const MoveNames& request, Applied& out) {
   hand_over_sessions(selection, request.to, letter.part);
   for (const KeyRange& names : letter.names) edit_placement().places.set(names, request.to);
   out.left.insert(out.left.end(), letter.names.begin(), letter.names.end());
+  letter.moves = ++edit_placement().moves;
   post(request.to, Letter{std::move(letter)});
-  return NamesMoved{!placement_->places.first_at(group(), request.names)};
+  moved.all = !placement_->places.first_at(group(), request.names);
+  return moved;
 }
 
 // Whether there are so many that names have to wait.
@@ -88,7 +97,7 @@ bool Machine::introduce_sessions(GroupId to) {
       post(to, Letter{std::move(letter)});
       return true;
     }
-    enlist(id, letter.part);
+    enlist_dormant(id, letter.part);
   }
   return false;
 }
@@ -151,6 +160,12 @@ void Machine::select_tied(Selection& selection) const {
 
 // Among those who go along; it stays here as well.
 Session& Machine::enlist(SessionId id, Part& part) const {
+  Session& there = enlist_dormant(id, part);
+  there.is_dormant = false;
+  return there;
+}
+
+Session& Machine::enlist_dormant(SessionId id, Part& part) const {
   const auto at = part.sessions.find(id);
   return at != part.sessions.end() ? at->second
                                    : part.sessions.emplace(id, person(sessions_.at(id))).first->second;
@@ -217,11 +232,11 @@ void Machine::hand_over_content(const Selection& selection, Part& part) {
 void Machine::hand_over_sessions(const Selection& selection, GroupId to, Part& part) {
   if (selection.row) {
     for (const auto& [id, session] : sessions_) {
-      if (knows_less(session, to)) enlist(id, part);
+      if (knows_less(session, to)) enlist_dormant(id, part);
       for (const auto& [sequence, outcome] : session.outcomes) {
         const auto about = session.about.find(sequence);
         if (about != session.about.end() && !about->second.empty() && !selection.has(about->second)) continue;
-        Session& there = enlist(id, part);
+        Session& there = enlist_dormant(id, part);
         there.outcomes.emplace(sequence, outcome);
         if (about != session.about.end()) there.about.insert(*about);
         there.overflowed = session.overflowed;
@@ -230,17 +245,14 @@ void Machine::hand_over_sessions(const Selection& selection, GroupId to, Part& p
   }
   for (auto& [id, there] : part.sessions) {
     Session& session = sessions_.edit(id);
-    std::erase_if(session.taken, [&, &its = there](const TakenEntry& entry) {
-      if (!part.blocks.contains(entry.token)) return false;
-      its.taken.push_back(entry);
-      return true;
-    });
-    const auto place = std::ranges::lower_bound(session.visits, to, {}, &Visit::to);
-    if (place != session.visits.end() && place->to == to) {
-      place->acknowledged = session.acknowledged;
-      continue;
+    // It stays here as well: a renewal may have been there already, and is to hear of it here.
+    for (const TakenEntry& entry : session.taken) {
+      if (part.blocks.contains(entry.token)) there.taken.push_back(entry);
     }
-    session.visits.insert(place, Visit{to, session.acknowledged});
+    there.is_dormant = there.is_dormant && there.taken.empty();
+    Visit& visit = visit_to(session, to);
+    visit.acknowledged = session.acknowledged;
+    if (there.is_dormant || !std::exchange(visit.is_dormant, false)) continue;
     if (is_guest(id) && home_of(id) != to) post(home_of(id), Letter{GuestMovedOn{id, to}});
   }
 }

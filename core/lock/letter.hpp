@@ -30,6 +30,13 @@ struct Part {
 struct NamesHandedOver {
   std::vector<KeyRange> names;
   Part part;
+  std::uint64_t moves = 0;  // the sender's count
+};
+// To the first group, for its directory.
+struct NamesArrived {
+  std::vector<KeyRange> names;
+  GroupId at;
+  std::uint64_t moves = 0;
 };
 // A session that has come there is over.
 struct GuestLeft {
@@ -50,7 +57,7 @@ struct RulesChanged {
 };
 
 struct Letter {
-  std::variant<NamesHandedOver, GuestLeft, GuestMovedOn, RulesChanged> what;
+  std::variant<NamesHandedOver, GuestLeft, GuestMovedOn, RulesChanged, NamesArrived> what;
 };
 
 }  // namespace lock

@@ -1,5 +1,7 @@
 #include "core/lock/machine.hpp"
 
+#include <utility>
+
 #include "core/base/check.hpp"
 #include "core/base/overload.hpp"
 
@@ -35,7 +37,8 @@ Applied Machine::apply(LogTime stamp, const std::vector<Command>& commands) {
                                   [&](const Configure& command) { return configure(command); },
                                   [&](const ChangePolicy& command) { return change_policy(command, out); },
                                   [&](const FullDisks& command) { return take_note(command); },
-                                  [&](const AddGroup& command) { return add_group(command, out); },
+                                  [&](const AddGroup& command) { return add_groups(command); },
+                                  [&](const ChangeMap& command) { return change_map(command); },
                                   [&](const MoveNames& command) { return move_names(command, out); },
                                   [&](const BeginVisit& command) { return begin_visit(command); },
                                   [&](const TakeLetters& command) { return take_letters(command, out); },
@@ -46,6 +49,7 @@ Applied Machine::apply(LogTime stamp, const std::vector<Command>& commands) {
     out.answers.push_back(std::move(answer));
   }
   account_ = {};
+  out.written_to = std::exchange(written_to_, {});
   return out;
 }
 

@@ -27,6 +27,7 @@ struct Part;
 struct GuestLeft;
 struct GuestMovedOn;
 struct NamesHandedOver;
+struct NamesArrived;
 struct RulesChanged;
 
 // Every command of an entry gets one answer with its place. Besides, a request that leaves the queue without
@@ -41,14 +42,12 @@ struct Answer {
   bool operator==(const Answer&) const = default;
 };
 
-class Machine;
 struct Applied {
   std::vector<Answer> answers;
   std::vector<Event> events;
   bool changed_rights = false;  // who may see what has to be judged anew
   std::vector<KeyRange> left = {};  // names that another group has from now on
-  // The first state of groups that were added.
-  std::vector<std::pair<GroupId, std::shared_ptr<const Machine>>> added = {};
+  std::vector<GroupId> written_to = {};  // groups for which there are new letters
   bool operator==(const Applied&) const = default;
 };
 
@@ -76,6 +75,9 @@ class Machine {
   // At the level of the log that it is to apply.
   explicit Machine(Limits limits = {}, base::Level level = base::kLevelNewest)
       : level_(level), limits_(limits), policy_(std::make_shared<const Policy>()) {}
+
+  // The first state of a group but the first. `gone`: as Placement has it.
+  static Machine founded(GroupId group, const Founding& founding, GroupId gone, const Limits& limits = {});
 
   // Applies one log entry: first ends everything the stamp has passed, in the order (end, kind, id), then
   // carries out the commands in order. `stamp` is at least the last one.
@@ -122,6 +124,11 @@ class Machine {
   const Placement* placement() const { return placement_.get(); }
   // That has the name, as scoped() writes it, as far as is known here; nothing: this one.
   std::optional<GroupId> elsewhere(std::string_view name) const;
+  // Of these names those that live here.
+  std::vector<KeyRange> names_here(const KeyRange& names) const;
+  // Only the first group's says anything.
+  const GroupMap& map() const;
+  RequestFound find_request(const FindRequest& query) const;
 
   // For whoever writes it down; Rebuild (rebuild.hpp) makes a machine of them again.
   const Sessions& sessions() const { return sessions_; }
@@ -193,15 +200,30 @@ class Machine {
   LogTime end_of(const Session& session) const { return std::max(session.end, stamp_ + Millis(1)); }
   Placement& edit_placement();
   std::optional<Elsewhere> find_elsewhere(const Operation& operation) const;
-  Reply add_group(const AddGroup& request, Applied& out);
+  // A dormant one where there was none.
+  static Visit& visit_to(Session& session, GroupId group);
   Reply begin_visit(const BeginVisit& request);
   void post(GroupId to, Letter letter);
+  void post(GroupId to, std::shared_ptr<const Letter> letter);
+  std::shared_ptr<const Letter> rules_letter() const;
   void post_rules();
   Reply take_letters(const TakeLetters& request, Applied& out);
   Reply drop_letters(const DropLetters& request);
   void take_in(const GuestLeft& letter, Applied& out);
   void take_in(const GuestMovedOn& letter);
   void take_in(const RulesChanged& letter, Applied& out);
+
+  // map_changes.cpp
+  GroupMap& edit_map();
+  std::optional<Refused> refuse_map_change(const Identity& by, const std::string& why);
+  Reply add_groups(const AddGroup& request);
+  Reply change_map(const ChangeMap& request);
+  // What the audit trail is to say; empty: nothing.
+  base::Result<std::string> carry_out(const PlaceReplicas& change);
+  base::Result<std::string> carry_out(const ReplicasPlaced& change);
+  base::Result<std::string> carry_out(const Steer& change);
+  base::Result<std::string> carry_out(const Announce& change);
+  void take_in(const NamesArrived& letter);
 
   // handing_over.cpp
   struct Selection;
@@ -210,6 +232,7 @@ class Machine {
   Selection select(const KeyRange& names) const;
   void select_tied(Selection& selection) const;
   Session& enlist(SessionId id, Part& part) const;
+  Session& enlist_dormant(SessionId id, Part& part) const;
   void hand_over_lock(const std::string& name, Part& part);
   void hand_over_content(const Selection& selection, Part& part);
   void hand_over_sessions(const Selection& selection, GroupId to, Part& part);
@@ -543,6 +566,7 @@ class Machine {
   base::Bytes account_;                   // whose command is carried out; empty: nobody's, or none is
   std::shared_ptr<Placement> placement_;  // shared with copies; null: it is alone
   std::vector<Posted> posted_;            // by the command that is carried out
+  std::vector<GroupId> written_to_;       // by the entry
 };
 
 template <class See>

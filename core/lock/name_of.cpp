@@ -114,6 +114,8 @@ const char* name_of(const Reply& reply) {
                         [](const VisitBegun&) { return "visit_begun"; },
                         [](const LettersTaken&) { return "letters_taken"; },
                         [](const Groups&) { return "groups"; },
+                        [](const MapChanged&) { return "map_changed"; },
+                        [](const RequestFound&) { return "request_found"; },
                     },
                     reply);
 }

@@ -10,6 +10,7 @@
 #include <memory>
 #include <vector>
 
+#include "core/lock/group_map.hpp"
 #include "core/lock/places.hpp"
 #include "core/lock/types.hpp"
 
@@ -49,13 +50,17 @@ struct Posted {
 
 struct Placement {
   GroupId self;
-  GroupId last;   // that was made, as far as is known here
+  GroupId last;   // that was made; only the first group knows of all
   Places places;  // where a name is, or was when it left: that group knows more
   std::map<GroupId, std::uint64_t> received = {};  // the last letter of each
   std::map<GroupId, Outbox> outboxes = {};
   // Groups up to this one, but the first, are no more: the cluster goes on from what one server had of them
   // (uniting.hpp). Their numbers aren't given again, since they are in those of sessions.
   GroupId gone = {};
+  // Above that of every group from which names have come here, and one more with each that leave.
+  std::uint64_t moves = 0;
+  bool knows_rules = false;  // of a group but the first: before that it takes no names
+  GroupMap map = {};         // of the first group
   bool operator==(const Placement&) const = default;
 };
 

@@ -3,8 +3,10 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/base/id.hpp"
 #include "core/lock/transaction.hpp"
@@ -27,6 +29,9 @@ class Places {
   void set(const KeyRange& names, GroupId group);
   // Of these names the first in a row that are there; nothing: none is.
   std::optional<KeyRange> first_at(GroupId group, const KeyRange& names) const;
+  // Of these names all that are there, in their order.
+  std::vector<KeyRange> all_at(GroupId group, KeyRange names) const;
+  std::set<GroupId> groups_of(const KeyRange& names) const;
 
   const Pieces& pieces() const { return pieces_; }
   bool operator==(const Places&) const = default;
@@ -36,5 +41,12 @@ class Places {
 
   Pieces pieces_;
 };
+
+// Of `wanted` what none of `ranges` has, in its order.
+std::vector<KeyRange> gaps(const KeyRange& wanted, const std::vector<KeyRange>& ranges);
+// Whether every name of `wanted` is in exactly one of `ranges`, which lie within it.
+bool is_partition(const KeyRange& wanted, std::vector<KeyRange> ranges);
+// For people: "all", "from a before b".
+std::string text_of(const KeyRange& names);
 
 }  // namespace lock

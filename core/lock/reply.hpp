@@ -10,6 +10,7 @@
 #include "core/base/bytes.hpp"
 #include "core/lock/admin.hpp"
 #include "core/lock/command.hpp"
+#include "core/lock/group_map.hpp"
 #include "core/lock/types.hpp"
 
 namespace lock {
@@ -39,6 +40,7 @@ struct KeptAlive {
   std::vector<Taken> taken = {};
   // Other groups that know the session: an end that was told may be counted by the clock of one of them.
   std::vector<base::GroupId> visited = {};
+  Sequence acknowledged = {};  // for those groups, where there are any
   bool operator==(const KeptAlive&) const = default;
 };
 struct SessionClosed {
@@ -225,12 +227,14 @@ struct NameView {
 struct Listing {
   std::vector<NameView> names;
   bool more = false;
+  // Between servers, of one group among several: which of the names that were asked for live there.
+  std::vector<KeyRange> covers = {};
   bool operator==(const Listing&) const = default;
 };
 struct AuditEntry {
   std::uint64_t number = 0;  // over all names, rising
   // granted, re-entered, downgraded, released, closed, expired, over-max, broken, superseded, refused,
-  // policy, limits
+  // policy, limits, created, erased, groups
   std::string what;
   Token token;
   std::string who;
@@ -302,6 +306,7 @@ struct Reset {
   std::vector<NameView> names;
   bool more = false;  // there are more names than fit; List tells them
   std::vector<KeyView> keys = {};  // in their place, of a watch of keys
+  std::vector<KeyRange> covers = {};  // as of a Listing
   bool operator==(const Reset&) const = default;
 };
 // What a backup is of.
@@ -317,6 +322,10 @@ struct BackupPiece {
   BackupSource source;
   base::Bytes bytes;  // of a machine's image
   std::string next;   // where the following piece begins; empty: this is the last
+  // With the first piece of one group among several: the names that live in it, and from the first group
+  // the others.
+  std::vector<KeyRange> covers = {};
+  std::vector<base::GroupId> others = {};
   bool operator==(const BackupPiece&) const = default;
 };
 struct HoldStands {
@@ -370,10 +379,15 @@ struct GroupView {
   std::uint64_t sessions = 0;   // that live there
   std::uint64_t locks = 0;      // names that are held or waited for
   std::uint64_t records = 0;    // and keys
+  std::vector<NodeId> servers = {};  // that vote in it, rising
   bool operator==(const GroupView&) const = default;
 };
 struct Groups {
   std::vector<GroupView> groups;
+  // Of the map.
+  std::uint64_t version = 0;
+  Steering steering = {};
+  std::map<base::GroupId, std::vector<NodeId>> moving = {};  // groups that are on their way to these servers
   bool operator==(const Groups&) const = default;
 };
 // Told to servers alone: nothing has happened, and that group knows more of the name. The group that was
@@ -383,6 +397,12 @@ struct Elsewhere {
   std::string name = {};
   bool operator==(const Elsewhere&) const = default;
 };
+struct RequestFound {
+  std::string name;                    // empty: that group doesn't know it
+  std::vector<base::GroupId> visited;  // other groups that know the session
+  bool is_in_transit = false;          // something of the session may be on its way to one of them
+  bool operator==(const RequestFound&) const = default;
+};
 struct VisitBegun {
   bool operator==(const VisitBegun&) const = default;
 };
@@ -391,14 +411,14 @@ struct LettersTaken {
   bool operator==(const LettersTaken&) const = default;
 };
 
-using Reply =
-    std::variant<SessionOpened, KeptAlive, SessionClosed, SessionExpired, Granted, Queued, Held, Released,
-                 Renewed, NotHeld, Cancelled, StatusSet, StatusCleared, RevisionMismatch, StaleToken, Refused,
-                 StaleSequence, NameView, Listing, HoldStands, Health, NotLeader, LeadershipLost, MemberAdded,
-                 MembersChanged, Transferred, SnapshotTaken, Members, Metrics, Superseded, Deadlock,
-                 Downgraded, Broken, OnceEnded, OnceFinished, AuditTrail, Settings, Changes, Reset,
-                 LevelRaised, PolicyView, PolicyChanged, Busy, BackupPiece, Committed, Conflict, Keys,
-                 GroupAdded, NamesMoved, Elsewhere, VisitBegun, LettersTaken, Groups>;
+using Reply = std::variant<SessionOpened, KeptAlive, SessionClosed, SessionExpired, Granted, Queued, Held,
+                           Released, Renewed, NotHeld, Cancelled, StatusSet, StatusCleared, RevisionMismatch,
+                           StaleToken, Refused, StaleSequence, NameView, Listing, HoldStands, Health,
+                           NotLeader, LeadershipLost, MemberAdded, MembersChanged, Transferred, SnapshotTaken,
+                           Members, Metrics, Superseded, Deadlock, Downgraded, Broken, OnceEnded,
+                           OnceFinished, AuditTrail, Settings, Changes, Reset, LevelRaised, PolicyView,
+                           PolicyChanged, Busy, BackupPiece, Committed, Conflict, Keys, GroupAdded,
+                           NamesMoved, Elsewhere, VisitBegun, LettersTaken, Groups, MapChanged, RequestFound>;
 
 // Whether another answer to the same request follows.
 inline bool is_interim(const Reply& reply) {

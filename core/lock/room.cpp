@@ -38,10 +38,10 @@ std::optional<Refused> Machine::refuse_growth(const Operation& operation) const 
                  },
                  operation);
   if (!grows) return std::nullopt;
-  std::string servers;
-  for (const auto id : full_disks_) servers += (servers.empty() ? "" : ", ") + std::to_string(id.value);
+  std::vector<NodeId> servers;
+  for (const auto id : full_disks_) servers.push_back(server_of(group(), id));
   return Refused{
-      "the disk of server " + servers +
+      "the disk of server " + list_of(servers) +
       " is full: nothing new is taken or written until it has room; what is held can be renewed and "
       "released"};
 }

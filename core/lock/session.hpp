@@ -52,6 +52,7 @@ inline constexpr std::size_t kTakenMax = 64;
 struct Visit {
   base::GroupId to;
   Sequence acknowledged;
+  bool is_dormant = false;  // as far as is known here
   bool operator==(const Visit&) const = default;
 };
 
@@ -77,6 +78,9 @@ struct Session {
   // each of its answers is about.
   std::vector<Visit> visits = {};
   std::map<Sequence, std::string> about = {};
+  // A guest that is here only so that late copies of its requests are known. It has nothing here and isn't
+  // renewed here; before it asks for anything, its home wakes it.
+  bool is_dormant = false;
 
   // As base::CowMap::shed: a session may hold very much.
   bool shed(std::size_t& budget) { return entries.shed(budget); }

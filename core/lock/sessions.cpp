@@ -183,7 +183,9 @@ Reply Machine::keep_alive(const KeepAlive& request, Applied& out) {
   if (!is_guest(at->first)) expiries_.move(expiry_of(at->first, session), end);
   session.end = end;
   KeptAlive kept{Lease{stamp_, end}};
+  if (!session.visits.empty()) kept.acknowledged = session.acknowledged;
   for (const Visit& visit : session.visits) {
+    if (visit.is_dormant) continue;
     kept.visited.push_back(visit.to);
     // What it holds may be on its way there, and is to be found when that group is asked.
     const auto outbox = placement_->outboxes.find(visit.to);
@@ -216,8 +218,11 @@ void Machine::end_session(Sessions::const_iterator at, EndReason reason, Freed& 
   const Session session = std::move(sessions_.edit(at));
   sessions_.erase(at);
   leave_families(id, session);
-  for (const Visit& visit : session.visits)
+  for (const Visit& visit : session.visits) {
     post(visit.to, Letter{GuestLeft{id, reason == EndReason::session_expired}});
+    // It has nothing there that anybody waits for.
+    if (visit.is_dormant) posted_.pop_back();
+  }
   out.events.push_back(SessionEnded{id, reason == EndReason::session_expired});
   for (const auto& [sequence, waiting] : session.waiting) {
     give_up(waiting, freed);

@@ -26,6 +26,11 @@ Outcome translated(Outcome outcome, const auto& here) {
 void Machine::take_in(const NamesHandedOver& letter, Applied& out) {
   const Part& part = letter.part;
   for (const KeyRange& names : letter.names) edit_placement().places.set(names, group());
+  if (!letter.names.empty()) {
+    placement_->moves = std::max(placement_->moves, letter.moves);
+    NamesArrived arrived{letter.names, group(), letter.moves};
+    group() ? post(GroupId(0), Letter{std::move(arrived)}) : take_in(arrived);
+  }
   last_.token = std::max(last_.token, part.token);
   last_.revision = std::max(last_.revision, part.revision);
   // Whose home this is and who isn't here any more has ended while his holds were on their way.
@@ -89,7 +94,11 @@ void Machine::take_in_session(SessionId id, const Part& part, Applied& out) {
     session.ancestors = there.ancestors;
     session.shown = there.shown;
     session.by = there.by;
-    session.end = here(there.end, part.stamp);
+    session.is_dormant = true;
+  }
+  if (session.is_dormant) {
+    session.end = std::max(session.end, here(there.end, part.stamp));
+    session.is_dormant = there.is_dormant;
   }
   acknowledge(id, session, there.acknowledged, out);
   session.overflowed = std::max(session.overflowed, there.overflowed);
@@ -107,7 +116,12 @@ void Machine::take_in_session(SessionId id, const Part& part, Applied& out) {
   for (const auto& [sequence, name] : there.about) {
     if (session.outcomes.contains(sequence)) session.about.emplace(sequence, name);
   }
-  session.taken.insert(session.taken.end(), there.taken.begin(), there.taken.end());
+  for (const TakenEntry& entry : there.taken) {
+    const auto is_it = [&](const TakenEntry& known) {
+      return known.token == entry.token && known.acquire == entry.acquire;
+    };
+    if (std::ranges::none_of(session.taken, is_it)) session.taken.push_back(entry);
+  }
   if (session.taken.size() > kTakenMax)
     session.taken.erase(session.taken.begin(), session.taken.end() - static_cast<std::ptrdiff_t>(kTakenMax));
   if (is_new) join_families(id, session);

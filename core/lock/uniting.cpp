@@ -23,13 +23,24 @@ class Reunion {
     GroupId last;
     for (const auto& [group, machine] : machines_) last = std::max({last, group, machine.placement()->last});
     for (auto& [group, machine] : machines_) {
-      if (machine.placement()->last < last) tell_of_groups(group, last);
+      const auto& its = *machine.placement();
+      if (group ? !its.knows_rules : its.last < last) tell_rules(group, last);
     }
     for (const auto& [behind, machine] : machines_) {
       for (const auto& [ahead, its] : machines_) {
         if (ahead != behind && received(ahead, behind) > written(behind, ahead)) yield(behind, ahead);
       }
     }
+  }
+
+  // Every name is in one of them: what is on its way says nothing new.
+  void drop_letters() {
+    for (const auto& [from, machine] : machines_) {
+      const auto outboxes = machine.placement()->outboxes;
+      for (const auto& [to, outbox] : outboxes) ask(from, DropLetters{to, outbox.last});
+      if (from && !machine.placement()->knows_rules) tell_rules(from, first().placement()->last);
+    }
+    renumbers_ = true;
   }
 
   // In one line, why not.
@@ -70,8 +81,10 @@ class Reunion {
         for (const auto& [to, outbox] : outboxes) {
           if (outbox.waiting.empty()) continue;
           any = true;
-          if (machines_.contains(to))
-            ask(to, TakeLetters{from, outbox.last - outbox.waiting.size() + 1, outbox.waiting});
+          if (machines_.contains(to)) {
+            const auto before = renumbers_ ? received(to, from) : outbox.last - outbox.waiting.size();
+            ask(to, TakeLetters{from, before + 1, outbox.waiting});
+          }
           ask(from, DropLetters{to, outbox.last});
         }
       }
@@ -110,9 +123,8 @@ class Reunion {
   }
 
   // As the first group tells the others.
-  void tell_of_groups(GroupId group, GroupId last) {
-    const Machine& machine = machines_.at(group);
-    const RulesChanged rules{machine.stamp(), machine.settings().settings, machine.policy().state(), last};
+  void tell_rules(GroupId group, GroupId last) {
+    const RulesChanged rules{first().stamp(), first().settings().settings, first().policy().state(), last};
     ask(group,
         TakeLetters{group, received(group, group) + 1, {std::make_shared<const Letter>(Letter{rules})}});
   }
@@ -140,6 +152,7 @@ class Reunion {
   }
 
   std::map<GroupId, Machine> machines_;
+  bool renumbers_ = false;  // letters follow those that their receiver has
 };
 
 // A grant may have been lost with the end of a log, and be known by the hold alone: whoever asks again is
@@ -158,13 +171,15 @@ void tell_of_grants(Session& session, LogTime stamp) {
 base::Result<Machine> alone(const Machine& machine, Machine::Counters counters) {
   const GroupId last = machine.placement()->last;
   for (const auto& [id, session] : machine.sessions()) counters.session = std::max(counters.session, id);
+  Placement placement{GroupId(0), last, Places(), {}, {}, last};
+  placement.map.steering = machine.map().steering;
   Rebuild rebuild(machine.limits());
   const auto& audit = machine.audit().entries();
   auto status =
       rebuild.begin({machine.level(), machine.stamp(), counters, machine.rest(), machine.settings().settings,
                      machine.sessions().size(), machine.holds().size(), machine.blocks().size(),
                      machine.records().size(), audit.size(), machine.policy().state(), machine.full_disks(),
-                     machine.keys().size(), Placement{GroupId(0), last, Places(), {}, {}, last}});
+                     machine.keys().size(), std::move(placement)});
   const auto add_all = [&](const auto& elements, const auto& image_of) {
     for (const auto& [key, element] : elements) {
       if (status) status = rebuild.add(key, image_of(element));
@@ -191,11 +206,15 @@ base::Result<Machine> alone(const Machine& machine, Machine::Counters counters) 
 
 }  // namespace
 
-base::Result<Machine> unite(std::map<GroupId, Machine> machines) {
+base::Result<Machine> unite(std::map<GroupId, Machine> machines, Moments moments) {
   if (machines.at(GroupId(0)).placement() == nullptr) return std::move(machines.at(GroupId(0)));
   Reunion reunion(std::move(machines));
-  reunion.settle_who_has_what();
-  reunion.deliver();
+  if (moments == Moments::of_one_placement) {
+    reunion.drop_letters();
+  } else {
+    reunion.settle_who_has_what();
+    reunion.deliver();
+  }
   if (const auto together = reunion.bring_together(); !together) return together.failure();
   reunion.end_guests();
   return alone(reunion.first(), reunion.counters());

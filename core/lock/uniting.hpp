@@ -1,6 +1,8 @@
-// What several groups have, as one machine of one group: where a cluster goes on from one server's folder.
+// What several groups have, as one machine of one group: where a cluster goes on from servers' folders, or
+// from a backup.
 #pragma once
 
+#include <cstdint>
 #include <map>
 
 #include "core/base/result.hpp"
@@ -8,9 +10,16 @@
 
 namespace lock {
 
-// Each as of the end of its own log here, the first among them. One log may end before another group has
-// taken in what was handed over behind that end: whoever has taken names in knows more of them. Sessions that
-// were opened in another group than the first are over, and so are their holds.
-base::Result<Machine> unite(std::map<GroupId, Machine> groups);
+// When the machines were what they are.
+enum class Moments : std::uint8_t {
+  // Each at the end of its own log. One log may end before another group has taken in what was handed over
+  // behind that end: whoever has taken names in knows more of them.
+  ends_of_logs,
+  // Every name lives in exactly one of them.
+  of_one_placement,
+};
+
+// The first is among them. Sessions that were opened in another group are over, and so are their holds.
+base::Result<Machine> unite(std::map<GroupId, Machine> groups, Moments moments = Moments::ends_of_logs);
 
 }  // namespace lock

@@ -47,6 +47,9 @@ base::Result<raft::Change> remaining(const raft::Configuration& now, const lock:
     const auto* member = now.find(id);
     if (!member || member->suffrage != raft::Suffrage::voter) change.promote.push_back(id);
   }
+  for (const auto id : wanted.demote) {
+    if (!now.find(id) || now.is_voter(id)) change.demote.push_back(id);
+  }
   for (const auto& [id, priority] : wanted.priorities) {
     if (std::find(wanted.remove.begin(), wanted.remove.end(), id) != wanted.remove.end()) continue;
     const auto* member = now.find(id);
@@ -64,33 +67,37 @@ base::Result<raft::Change> remaining(const raft::Configuration& now, const lock:
   return change;
 }
 
-// Of those who vote now.
-bool leaves_majority(const raft::Configuration& now, const std::vector<NodeId>& leave) {
-  const auto stays = std::ranges::count_if(now.members, [&](const raft::Member& member) {
-    return now.is_voter(member.id) && std::ranges::count(leave, member.id) == 0;
-  });
-  return 2 * static_cast<std::size_t>(stays) > now.voters();
+// Also those who will once they have caught up.
+std::size_t voters_after(const raft::Configuration& now, const raft::Change& change) {
+  const auto after = raft::changed(now, change);
+  return static_cast<std::size_t>(std::ranges::count_if(after->members, [](const raft::Member& member) {
+    return member.suffrage == raft::Suffrage::voter ||
+           (member.promote && member.suffrage != raft::Suffrage::leaving);
+  }));
 }
 
 bool is_nothing(const raft::Change& change) {
-  return change.add.empty() && change.promote.empty() && change.remove.empty() &&
+  return change.add.empty() && change.promote.empty() && change.remove.empty() && change.demote.empty() &&
          change.priorities.empty() && change.addresses.empty();
 }
 
 }  // namespace
 
 void Node::serve_admin(Instant now) {
-  auto asked = std::exchange(admin_, {});
-  for (auto& asking : asked) {
-    if (admin_.size() >= kAskingMax) {
+  // Each stays in the list while it is served: candidates() looks at all of them.
+  for (std::size_t waiting = 0; waiting < admin_.size();) {
+    auto& asking = admin_[waiting];
+    if (waiting >= kAskingMax) {
       respond(asking.ticket, lock::Refused{"too many requests of operators are under way; try again"});
     } else if (!raft_.is_leader() && !is_for_any_server(asking.request)) {
       respond(asking.ticket, asking.begun ? lock::Reply(lock::LeadershipLost{}) : redirection());
     } else if (auto refused = refuse(asking)) {
       respond(asking.ticket, std::move(*refused));
     } else if (!serve(now, asking)) {
-      admin_.push_back(std::move(asking));
+      ++waiting;
+      continue;
     }
+    admin_.erase(admin_.begin() + static_cast<std::ptrdiff_t>(waiting));
   }
 }
 
@@ -151,7 +158,11 @@ bool Node::serve(Instant now, Asking& asking, const lock::AddMember& request) {
   raft::Member member;
   member.address = request.address;
   member.incarnation = request.incarnation;
-  member.promote = request.promote;
+  const auto is_to_vote = [](const raft::Member& m) {
+    return m.suffrage == raft::Suffrage::voter || m.promote;
+  };
+  member.promote = request.promote &&
+                   static_cast<std::size_t>(std::ranges::count_if(members, is_to_vote)) < lock::kVotersMax;
   member.priority = request.priority;
   change.add.push_back(std::move(member));
   return !begin(now, asking, change, lock::Millis(0));
@@ -160,11 +171,12 @@ bool Node::serve(Instant now, Asking& asking, const lock::AddMember& request) {
 // Whether it has begun, or waits for what may pass by itself; else it is refused.
 bool Node::begin(Instant now, Asking& asking, const raft::Change& change, lock::Millis patience) {
   auto obstacle = raft_.obstacle(now, change);
-  const bool changes_votes = !change.add.empty() || !change.promote.empty() || !change.remove.empty();
-  if (!obstacle && changes_votes && !others_follow_)
-    obstacle = {"the cluster's other groups haven't followed the last change yet; try again", true};
-  if (!obstacle && machine_.placement() != nullptr && !leaves_majority(raft_.configuration(), change.remove))
-    obstacle = {"the other groups would stand still: remove fewer than half of those who vote at once"};
+  if (!obstacle && voters_after(raft_.configuration(), change) > lock::kVotersMax)
+    obstacle = {"at most " + std::to_string(lock::kVotersMax) + " servers vote; more may be learners"};
+  if (!obstacle && !change.remove.empty() && machine_.placement() != nullptr) {
+    asking.drains = true;
+    obstacle = replicas_in_the_way(change.remove);
+  }
   if (obstacle) {
     const bool waits = patience == lock::Millis(0) || now - asking.since < patience;
     if (obstacle->may_pass && waits) return true;
@@ -198,16 +210,19 @@ bool Node::serve(Instant now, Asking& asking, const lock::ChangeMembers& request
   return true;
 }
 
+// It is asked, and answers, in the numbers of servers.
 bool Node::serve(Instant now, Asking& asking, const lock::TransferLeadership& request) {
+  const auto server = [&](NodeId replica) { return lock::server_of(config_.group, replica); };
   const auto leader = raft_.leader();
   if (!raft_.is_leader()) {
     if (asking.begun && !leader) return false;
     if (!asking.begun) {
       respond(asking.ticket, redirection());
-    } else if (request.to && *leader != request.to) {
-      respond(asking.ticket, lock::Refused{"server " + std::to_string(leader->value) + " leads instead"});
+    } else if (request.to && server(*leader) != request.to) {
+      respond(asking.ticket,
+              lock::Refused{"server " + std::to_string(server(*leader).value) + " leads instead"});
     } else {
-      respond(asking.ticket, lock::Transferred{*leader});
+      respond(asking.ticket, lock::Transferred{server(*leader)});
     }
     return true;
   }
@@ -217,20 +232,28 @@ bool Node::serve(Instant now, Asking& asking, const lock::TransferLeadership& re
   }
   if (asking.begun) {
     respond(asking.ticket, lock::Refused{"the target did not take over in time; server " +
-                                         std::to_string(raft_.self().value) + " leads on"});
+                                         std::to_string(server(raft_.self()).value) + " leads on"});
     return true;
   }
-  if (request.to == raft_.self()) {
-    respond(asking.ticket, lock::Transferred{raft_.self()});
+  if (request.to == server(raft_.self())) {
+    respond(asking.ticket, lock::Transferred{request.to});
     return true;
   }
   if (raft_.awaits_first_answers(now)) return false;
-  const auto begun = raft_.transfer(now, request.to);
+  NodeId to = request.to;
+  for (const auto& member : raft_.configuration().members) {
+    if (server(member.id) == request.to) to = member.id;
+  }
+  const auto begun = raft_.transfer(now, to);
   if (begun) {
     asking.begun = true;
     return false;
   }
-  respond(asking.ticket, lock::Refused{begun.error()});
+  // Raft's words have the numbers of replicas.
+  const bool is_of_a_replica = config_.group && request.to;
+  respond(asking.ticket, lock::Refused{is_of_a_replica ? "server " + std::to_string(request.to.value) +
+                                                             " doesn't vote in that group, or doesn't answer"
+                                                       : begun.error()});
   return true;
 }
 

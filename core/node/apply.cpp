@@ -43,11 +43,7 @@ std::size_t Node::apply(const raft::Entry& entry) {
   const bool ends_a_key = machine_.policy().has_key_ended(machine_.stamp(), entry.stamp);
   auto applied = machine_.apply(entry.stamp, commands);
   if (applied.changed_rights || ends_a_key) judge_standing();
-  for (auto& [id, first] : applied.added) {
-    const raft::Position beginning{raft::Index(1), raft::Term(1)};
-    const auto members = raft::settled(raft_.log().meta_at(entry.at.index).configuration);
-    effects_.new_groups.push_back({id, {beginning, entry.stamp, members}, std::move(first)});
-  }
+  note_letters(applied.written_to);
   const auto* configuration = std::get_if<raft::Configuration>(&entry.payload);
   if (configuration && configuration->level > machine_.level()) machine_.raise(configuration->level);
   watches_.happened(entry.at.index.value, applied.events);

@@ -1,4 +1,5 @@
 // Backups: this server's state, frozen, and told to a client piece by piece.
+#include <algorithm>
 #include <utility>
 
 #include "core/node/node.hpp"
@@ -15,15 +16,11 @@ constexpr base::Duration kBackupKeptFor = std::chrono::minutes(1);
 
 // The image of one entry has the same pieces on every replica, so a backup is named by its entry alone.
 lock::Reply Node::backup(const lock::GetBackup& query) {
-  if (const auto* placement = machine_.placement();
-      placement != nullptr && placement->places != lock::Places())
-    return lock::Refused{
-        "names live in several groups, and a backup is of one: first `lockctl groups spread 1`"};
   auto at = query.index;
   if (at == 0) {
     if (applied_ < raft_.log().snapshot().at.index || !applied_) return redirection();
     at = applied_.value;
-    if (backups_.size() >= kBackupsMax && !backups_.contains(at))
+    if (backups_.size() >= kBackupsMax && !backups_.contains(at) && !forget_unread_backup())
       return lock::Refused{std::to_string(kBackupsMax) + " backups are under way here; try again"};
     if (!backups_.contains(at))
       backups_.emplace(at, Backup{raft_.log().meta_at(applied_), lock::Image(machine_), now_});
@@ -34,11 +31,28 @@ lock::Reply Node::backup(const lock::GetBackup& query) {
                          " under way: begin anew"};
   auto& backup = found->second;
   backup.asked = now_;
+  backup.is_being_read = !query.cursor.empty();
   auto piece = backup.image.piece(query.cursor, config_.snapshots.piece_bytes);
   if (piece.bytes.empty()) return lock::Refused{"no piece of a backup begins there"};
   lock::BackupSource source{config_.cluster.value, at, backup.meta.at.term.value, {}, LOCKD_VERSION};
   for (const auto& member : backup.meta.configuration.members) source.members.push_back(member.address);
-  return lock::BackupPiece{std::move(source), base::Bytes(std::move(piece.bytes)), std::move(piece.next)};
+  lock::BackupPiece told{std::move(source), base::Bytes(std::move(piece.bytes)), std::move(piece.next)};
+  if (const auto& frozen = backup.image.machine(); query.cursor.empty() && frozen.placement() != nullptr) {
+    told.covers = frozen.names_here({});
+    for (const auto& [group, replicas] : frozen.map().groups) told.others.push_back(group);
+  }
+  return told;
+}
+
+// Of several groups a client freezes all and then begins anew, where names have moved meanwhile.
+bool Node::forget_unread_backup() {
+  if (machine_.placement() == nullptr) return false;
+  const auto unread =
+      std::ranges::find_if(backups_, [](const auto& its) { return !its.second.is_being_read; });
+  if (unread == backups_.end()) return false;
+  discard(unread->second.image.machine());
+  backups_.erase(unread);
+  return true;
 }
 
 void Node::forget_backups() {

@@ -34,56 +34,19 @@ void Node::take(const LettersArrived& arrived) {
   }
 }
 
-// One difference after the other, each as soon as it may be. Who is to vote does so once he has caught up.
-void Node::follow_first_group(Instant now) {
-  has_members_to_change_ = false;
-  if (!members_of_first_ || !raft_.is_leader() || !raft_.commit_is_current() || raft_.change_is_under_way())
-    return;
-  raft::Change change;
-  const auto& mine = raft_.configuration();
-  for (auto member : members_of_first_->members) {
-    const auto* known = mine.find(member.id);
-    if (known == nullptr) {
-      // It has left: what is known here of the first group is old.
-      if (member.id <= mine.last_id) continue;
-      member.promote = member.promote || member.suffrage == raft::Suffrage::voter;
-      change.add.push_back(std::move(member));
-      continue;
-    }
-    if (known->priority != member.priority) change.priorities.emplace_back(member.id, member.priority);
-    if (known->address != member.address) change.addresses.emplace_back(member.id, member.address);
-    const bool is_to_vote = known->suffrage == raft::Suffrage::learner && !known->promote &&
-                            member.suffrage == raft::Suffrage::voter;
-    if (is_to_vote) change.promote.push_back(member.id);
-  }
-  if (change.add.empty()) {
-    for (const auto& member : mine.members) {
-      const bool is_newer = member.id > members_of_first_->last_id;
-      if (!is_newer && !members_of_first_->find(member.id)) change.remove.push_back(member.id);
-    }
-  }
-  has_members_to_change_ = !change.add.empty() || !change.remove.empty() || !change.priorities.empty() ||
-                           !change.addresses.empty() || !change.promote.empty();
-  if (has_members_to_change_) (void)raft_.change(now, change).ok();
-}
-
-// Every group begins with the members of the moment: not while some of them are about to come or go.
-bool Node::serve(Instant, Asking& asking, const lock::AddGroup&) {
-  const auto& members = raft_.configuration().members;
-  const bool all_vote = std::ranges::all_of(members, [](const raft::Member& m) { return !m.promote; });
-  if (!raft_.commit_is_current() || raft_.change_is_under_way() || !all_vote || !others_follow_) return false;
-  batch_.push_back(lock::AddGroup{asking.by});
-  batch_tickets_.push_back(asking.ticket);
-  return true;
+void Node::note_letters(const std::vector<base::GroupId>& to) {
+  if (!leads_) return;
+  for (const auto group : to) mailings_[group];
 }
 
 // Names go alone, since they may be many.
 void Node::send_letters(Instant now) {
-  const auto* placement = machine_.placement();
-  if (placement == nullptr || !raft_.is_leader() || !raft_.commit_is_current() || applied_ < raft_.commit())
+  if (mailings_.empty() || !raft_.is_leader() || !raft_.commit_is_current() || applied_ < raft_.commit())
     return;
-  for (const auto& [to, outbox] : placement->outboxes) {
-    auto& mailing = mailings_[to];
+  const auto* placement = machine_.placement();
+  std::erase_if(mailings_, [&](const auto& to) { return placement->outboxes.at(to.first).waiting.empty(); });
+  for (auto& [to, mailing] : mailings_) {
+    const auto& outbox = placement->outboxes.at(to);
     const auto dropped = outbox.last - outbox.waiting.size();
     mailing.arrived = std::max(mailing.arrived, dropped);
     if (mailing.again && now < *mailing.again) continue;
@@ -102,7 +65,9 @@ void Node::send_letters(Instant now) {
 bool Node::have_arrived(const std::vector<lock::Posted>& posted) const {
   return std::ranges::all_of(posted, [&](const lock::Posted& letter) {
     const auto mailing = mailings_.find(letter.to);
-    return mailing != mailings_.end() && mailing->second.arrived >= letter.number;
+    if (mailing != mailings_.end() && mailing->second.arrived >= letter.number) return true;
+    const auto& outbox = machine_.placement()->outboxes.at(letter.to);
+    return outbox.last - outbox.waiting.size() >= letter.number;
   });
 }
 

@@ -45,6 +45,7 @@ std::vector<std::string> names_asked_for(const lock::Query& query) {
                      [](const lock::GetSettings&) { return std::vector<std::string>(); },
                      [](const lock::GetPolicy&) { return std::vector<std::string>(); },
                      [](const lock::GetGroups&) { return std::vector<std::string>(); },
+                     [](const lock::FindRequest&) { return std::vector<std::string>(); },
                      [](const lock::GetBackup&) { return std::vector<std::string>(); },
                      [](const lock::GetKeys& q) { return std::vector{lock::scoped(q.range.first)}; },
                      [](const auto& q) { return std::vector{q.name}; }},
@@ -83,19 +84,17 @@ Effects Node::step(Instant now, std::span<const Input> inputs) {
   counters_.step_inputs.add(inputs.size());
   raft_.observe(now);
   for (const auto& input : inputs) {
-    std::visit(
-        base::Overload{[&](const Received& r) { receive(now, r); }, [&](const Submitted& s) { take(s); },
-                       [&](const Abandoned& a) { abandon(a.ticket); }, [&](const Announced& a) { take(a); },
-                       [&](const Silent& s) { raft_.lose_touch(now, s.peer); },
-                       [&](const DiskRoom& r) { room_ = r.bytes; },
-                       [&](const TimerFired&) { raft_.tick(now); }, [&](const LettersArrived& l) { take(l); },
-                       [&](const MembersOfFirst& m) { members_of_first_ = m.configuration; },
-                       [&](const OthersFollow& o) { others_follow_ = o.all; },
-                       [&](const Durable& d) {
-                         raft_.durable(now, d.write);
-                         saved(d.write);
-                       }},
-        input);
+    std::visit(base::Overload{
+                   [&](const Received& r) { receive(now, r); }, [&](const Submitted& s) { take(s); },
+                   [&](const Abandoned& a) { abandon(a.ticket); }, [&](const Announced& a) { take(a); },
+                   [&](const Silent& s) { raft_.lose_touch(now, s.peer); },
+                   [&](const DiskRoom& r) { room_ = r.bytes; }, [&](const TimerFired&) { raft_.tick(now); },
+                   [&](const LettersArrived& l) { take(l); }, [&](const WantedMembers& w) { wanted_ = w; },
+                   [&](const Durable& d) {
+                     raft_.durable(now, d.write);
+                     saved(d.write);
+                   }},
+               input);
   }
   tell_of_snapshot();
   apply_committed();
@@ -111,7 +110,7 @@ Effects Node::step(Instant now, std::span<const Input> inputs) {
   shed_some();
   offer_snapshot(now);
   send_letters(now);
-  raft_.let_rest(config_.rests && is_idle());
+  raft_.let_rest(config_.group && is_idle());
   auto output = raft_.flush(now);
   follow_members();
   if (saved_ && !saved_->write) {
@@ -186,11 +185,12 @@ void Node::serve(Instant now) {
   follow_level(now);
   follow_stall(now);
   follow_forgetful();
-  follow_first_group(now);
+  follow_wanted_members(now);
   serve_admin(now);
   set_aside_later_levels();
   const bool proposes = raft_.takes_proposals() && !gathers();
   if (proposes) propose_batch(now, 0, batch_.size());
+  if (proposes && !placing_) placing_ = raft_.log().last_index();
   if (raft_.takes_proposals()) {
     propose_tick(now);
   } else if (!raft_.is_leader()) {
@@ -270,9 +270,8 @@ Instant Node::wake_at(Instant now) const {
 
 // Nothing has a time at which it ends: the log clock may stand still until somebody comes.
 bool Node::is_idle() const {
-  const bool awaits_letters =
-      std::ranges::any_of(mailings_, [](const auto& to) { return to.second.again.has_value(); });
-  return !machine_.next_expiry() && !awaits_letters && !has_members_to_change_ &&
+  const bool has_members_to_change = raft_.is_leader() && wanted_ && placed() == 0;
+  return !machine_.next_expiry() && mailings_.empty() && !has_members_to_change &&
          applied_ == raft_.log().last_index() && proposals_.empty() && batch_.empty() && admin_.empty() &&
          reads_.empty() && confirmed_.empty() && withheld_.empty() && !saving_ && !saved_ &&
          backups_.empty() && discarded_.empty();
@@ -304,7 +303,15 @@ void Node::follow_leadership() {
     queued_.clear();
     mailings_.clear();
   }
-  if (leads) effects_.notes.push_back(BecameLeader{*leads});
+  if (leads) {
+    effects_.notes.push_back(BecameLeader{*leads});
+    placing_ = raft::Index(0);
+    if (const auto* placement = machine_.placement()) {
+      for (const auto& [to, outbox] : placement->outboxes) {
+        if (!outbox.waiting.empty()) mailings_[to];
+      }
+    }
+  }
   leads_ = leads;
 }
 

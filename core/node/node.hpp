@@ -52,8 +52,9 @@ struct Config {
   base::Level newest_level = base::kLevelNewest;
   // The cluster's level rises only when an operator says so, as long as this server is a member.
   bool holds_level = false;
-  // Its group sends nothing while there is nothing to do: raft::Raft::rests().
-  bool rests = false;
+  // Of any but the first `raft.self` is the number of a replica, and nothing is sent while there is nothing
+  // to do: raft::Raft::rests().
+  base::GroupId group;
   lock::Limits limits;
   SnapshotPolicy snapshots;
 };
@@ -113,16 +114,15 @@ struct LettersArrived {
   base::GroupId to;
   std::uint64_t through = 0;
 };
-// To another group: the members of the first, which it is to have as well.
-struct MembersOfFirst {
-  raft::Configuration configuration;
-};
-// To the first group: whether all others have its members.
-struct OthersFollow {
-  bool all = true;
+// To a group but the first: the members that the map wants it to have.
+struct WantedMembers {
+  std::vector<raft::Member> members;  // by id
+  NodeId last_id;
+  std::uint64_t version = 0;  // as lock::Replicas has it
+  bool operator==(const WantedMembers&) const = default;
 };
 using Input = std::variant<Received, Submitted, Abandoned, Announced, Silent, DiskRoom, TimerFired, Durable,
-                           LettersArrived, MembersOfFirst, OthersFollow>;
+                           LettersArrived, WantedMembers>;
 
 struct Response {
   Ticket ticket;
@@ -195,11 +195,11 @@ struct Mail {
   base::GroupId to;
   lock::TakeLetters letters;
 };
-// A group that every server is to have from now on, and what it begins with.
-struct NewGroup {
-  base::GroupId id;
-  raft::SnapshotMeta meta;
-  std::shared_ptr<const lock::Machine> machine;
+// A member that may have replicas of the other groups.
+struct Candidate {
+  NodeId server;
+  base::Duration silent_for{0};
+  bool operator==(const Candidate&) const = default;
 };
 
 struct Effects {
@@ -208,7 +208,6 @@ struct Effects {
   std::vector<Response> responses;
   std::vector<Note> notes;
   std::vector<Mail> mail;
-  std::vector<NewGroup> new_groups;
   // Who belongs to the cluster from now on; where that has changed, and in the first step.
   std::optional<raft::Configuration> members;
   Instant wake_at;  // step with TimerFired then, at the latest
@@ -253,6 +252,13 @@ class Node {
   std::size_t answers_owed() const;
   // Everything there is to count and to measure of this server.
   std::vector<lock::Metric> metrics() const;
+  // Of the first group's leader. Whoever is about to be removed is none of them, nor who doesn't vote unless
+  // the map asks for a number of replicas.
+  std::vector<Candidate> candidates(Instant now) const;
+  // Whether a change of the members waits for groups to leave a server.
+  bool drains() const;
+  // Of another group's leader: the WantedMembers::version whose members are committed; 0: none.
+  std::uint64_t placed() const;
 
  private:
   // Where the answers to the commands of an entry go, by place in it.
@@ -274,6 +280,7 @@ class Node {
     lock::Admin request;
     Instant since;  // when it came
     bool begun = false;
+    bool drains = false;  // nothing else is in the way of a removal but the groups on those servers
   };
   // This server's own state on its way to its disk.
   struct Saving {
@@ -288,6 +295,7 @@ class Node {
     raft::SnapshotMeta meta;
     lock::Image image;
     Instant asked;  // for the last piece
+    bool is_being_read = false;  // behind its first piece
   };
   // All of it handed out: done when the write is durable.
   struct Saved {
@@ -372,6 +380,7 @@ class Node {
   // backups.cpp
   lock::Reply backup(const lock::GetBackup& query);
   void forget_backups();
+  bool forget_unread_backup();
 
   // admin.cpp
   void serve_admin(Instant now);
@@ -392,18 +401,26 @@ class Node {
     return true;
   }
   bool serve(Instant now, Asking& asking, const lock::RaiseLevel& request);
-  bool serve(Instant now, Asking& asking, const lock::AddGroup& request);
   std::optional<lock::Refused> refuse(const Asking& asking) const;
 
   // groups.cpp
   void take(const LettersArrived& arrived);
-  void follow_first_group(Instant now);
+  void note_letters(const std::vector<base::GroupId>& to);
   void send_letters(Instant now);
   bool have_arrived(const std::vector<lock::Posted>& posted) const;
   void tell_withheld();
   // Who waits for what names have taken along is to ask there.
   void send_after(const std::vector<lock::KeyRange>& names);
   std::optional<lock::Elsewhere> elsewhere(const lock::Query& query) const;
+
+  // replicas.cpp
+  void follow_wanted_members(Instant now);
+  raft::Change change_towards(const WantedMembers& wanted) const;
+  bool serve(Instant now, Asking& asking, const lock::AddGroup& request);
+  bool serve(Instant now, Asking& asking, const lock::ChangeMap& request);
+  bool can_place() const;
+  void propose_placing(const Asking& asking, lock::Command command);
+  std::optional<raft::Obstacle> replicas_in_the_way(const std::vector<NodeId>& leaving) const;
 
   // stalled_disk.cpp
   void follow_stall(Instant now);
@@ -446,7 +463,7 @@ class Node {
   // What waits while this server leads.
   std::map<raft::Index, Proposal> proposals_;
   std::map<Asked, std::vector<Ticket>> queued_;  // Acquires in a queue, by whoever asked for them
-  // Letters to other groups.
+  // Of the groups for which there are letters.
   struct Mailing {
     std::uint64_t arrived = 0;
     std::optional<Instant> again;  // they are on their way until then
@@ -459,9 +476,9 @@ class Node {
     std::vector<lock::Posted> until;
   };
   std::vector<Withheld> withheld_;
-  std::optional<raft::Configuration> members_of_first_;
-  bool has_members_to_change_ = false;  // those of this group
-  bool others_follow_ = true;
+  std::optional<WantedMembers> wanted_;
+  // The last entry that puts a group on a server; nothing: its command is still in batch_.
+  std::optional<raft::Index> placing_ = raft::Index(0);
   // What waits on any server.
   std::map<raft::ReadId, std::vector<Reading>> reads_;
   std::map<raft::Index, std::vector<Reading>> confirmed_;  // until so much is applied

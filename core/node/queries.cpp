@@ -9,23 +9,23 @@
 namespace node {
 namespace {
 
-lock::GroupView view_of(const raft::Raft& raft, const lock::Machine& machine) {
-  const auto* placement = machine.placement();
-  lock::GroupView view{.id = placement ? placement->self : base::GroupId(0), .leader = {}, .names = {}};
-  const auto leader = raft.leader();
-  const auto* member = leader ? raft.configuration().find(*leader) : nullptr;
-  if (member != nullptr) view.leader = member->address;
-  lock::KeyRange rest;
-  while (const auto row = placement ? placement->places.first_at(view.id, rest) : std::optional(rest)) {
-    view.names.push_back(*row);
-    if (row->end.empty()) break;
-    rest.first = row->end;
-  }
+lock::Groups groups_of(base::GroupId group, const raft::Raft& raft, const lock::Machine& machine) {
+  lock::GroupView view{.id = group, .leader = {}, .names = machine.names_here({})};
   for (const auto& [session, its] : machine.sessions())
-    view.sessions += lock::home_of(session) == view.id ? 1 : 0;
+    view.sessions += lock::home_of(session) == group ? 1 : 0;
   view.locks = machine.locks().size();
   view.records = machine.records().size() + machine.keys().size();
-  return view;
+  for (const auto& member : raft.configuration().members) {
+    if (member.id == raft.leader()) view.leader = member.address;
+    if (raft.configuration().is_voter(member.id)) view.servers.push_back(lock::server_of(group, member.id));
+  }
+  std::ranges::sort(view.servers);
+  const auto& map = machine.map();
+  lock::Groups groups{{std::move(view)}, map.version, map.steering};
+  for (const auto& [other, replicas] : map.groups) {
+    if (!replicas.is_placed) groups.moving[other] = replicas.servers();
+  }
+  return groups;
 }
 
 // How old a leader's reading of the log clock may become: at the permitted drift it errs by 10 ms then.
@@ -130,6 +130,7 @@ std::optional<lock::Refused> Node::refuse(const lock::Identity& by, const lock::
           [](const lock::GetPolicy&) { return Refusal(); },
           [&](const lock::GetGroups&) { return machine_.refuse_any(by, now); },
           [&](const lock::GetBackup&) { return machine_.refuse(by, lock::Right::administer, "*", now); },
+          [&](const lock::FindRequest&) { return machine_.refuse(by, lock::Right::administer, "*", now); },
           [&](const lock::GetKeys& q) { return see(lock::pattern_of(q.range)); },
           [](const lock::GetHealth&) { return Refusal(); }},
       query);
@@ -153,7 +154,12 @@ void Node::answer(Ticket ticket, const lock::Identity& by, const lock::Query& qu
   std::visit(base::Overload{
                  [&](const lock::GetStatus& q) { respond(ticket, view(q, by)); },
                  [&](const lock::WaitStatus& q) { wait(ticket, by, q); },
-                 [&](const lock::List& q) { respond(ticket, machine_.list(q.prefix, q.after, now, by)); },
+                 [&](const lock::List& q) {
+                   auto listing = machine_.list(q.prefix, q.after, now, by);
+                   if (machine_.placement())
+                     listing.covers = machine_.names_here(lock::beginning_with(q.prefix));
+                   respond(ticket, std::move(listing));
+                 },
                  [&](const lock::CheckHold& q) {
                    const auto left = machine_.hold_left(q.name, q.token, now);
                    if (left) return respond(ticket, lock::HoldStands{*left});
@@ -162,7 +168,8 @@ void Node::answer(Ticket ticket, const lock::Identity& by, const lock::Query& qu
                  [&](const lock::GetAudit& q) { respond(ticket, machine_.audit(q, now)); },
                  [&](const lock::GetSettings&) { respond(ticket, machine_.settings()); },
                  [&](const lock::GetPolicy&) { respond(ticket, machine_.policy(by, now)); },
-                 [&](const lock::GetGroups&) { respond(ticket, lock::Groups{{view_of(raft_, machine_)}}); },
+                 [&](const lock::GetGroups&) { respond(ticket, groups_of(config_.group, raft_, machine_)); },
+                 [&](const lock::FindRequest& q) { respond(ticket, machine_.find_request(q)); },
                  [&](const lock::GetBackup& q) { respond(ticket, backup(q)); },
                  [&](const lock::Watch& q) { stand(ticket, by, q, is_confirmed); },
                  [&](const lock::GetKeys& q) { respond(ticket, machine_.keys(q, now)); },

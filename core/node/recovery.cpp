@@ -77,6 +77,15 @@ base::Result<std::map<base::GroupId, lock::Machine>> replay_others(
 
 }  // namespace
 
+// By the last term, then by length (Raft §5.4.1).
+void take_newer(std::map<base::GroupId, raft::Recovered>& mine, base::GroupId group, raft::Recovered other) {
+  const auto end_of = [](const raft::Recovered& log) {
+    const auto end = log.entries.empty() ? log.snapshot.at : log.entries.back().at;
+    return std::pair(end.term, end.index);
+  };
+  if (group && end_of(other) >= end_of(mine[group])) mine[group] = std::move(other);
+}
+
 base::Result<Remains> look_at(base::NodeId self, const std::string& address,
                               std::map<base::GroupId, raft::Recovered> recovered) {
   const auto first = recovered.extract(base::GroupId(0));
@@ -99,6 +108,11 @@ base::Result<Remains> look_at(base::NodeId self, const std::string& address,
   if (machine.placement() != nullptr) {
     auto machines = replay_others(std::move(recovered));
     if (!machines.ok()) return machines.failure();
+    for (const auto group : machine.map().directory.groups_of({})) {
+      const auto its = machine.map().groups.find(group);
+      if (its != machine.map().groups.end() && !machines->contains(group))
+        remains.missing[group] = its->second.servers();
+    }
     machines->emplace(base::GroupId(0), std::move(machine));
     auto united = lock::unite(std::move(machines).value());
     if (!united.ok()) return united.failure();

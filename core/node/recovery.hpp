@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "core/base/result.hpp"
 #include "core/lock/machine.hpp"
@@ -28,7 +29,11 @@ struct Remains {
   lock::Millis longest_lease{0};  // that anybody may have, by the bounds that were known here
   // Where names lived in several groups: all of them together. The cluster goes on with one.
   std::shared_ptr<const lock::Machine> united = {};
+  std::map<base::GroupId, std::vector<base::NodeId>> missing = {};  // had names, on these other servers
 };
+
+// Of every group but the first the newer log counts: `mine`, or that of another server's folder.
+void take_newer(std::map<base::GroupId, raft::Recovered>& mine, base::GroupId group, raft::Recovered other);
 
 // Reads the whole logs of all groups; error: what is there can't be gone on from. Term, entries and members
 // are those of the first.

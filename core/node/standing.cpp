@@ -74,7 +74,9 @@ lock::Reset Node::reset_of(const std::string& name, const lock::Identity& by) co
   }
   if (!name.empty() && name.back() != '/') return {applied_.value, {view(lock::GetStatus{name}, by)}, false};
   auto listing = machine_.list(name, "", read_time(), by);
-  return {applied_.value, std::move(listing.names), listing.more};
+  lock::Reset reset{applied_.value, std::move(listing.names), listing.more};
+  if (machine_.placement()) reset.covers = machine_.names_here(lock::beginning_with(name));
+  return reset;
 }
 
 void Node::judge_standing() {

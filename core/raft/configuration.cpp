@@ -57,7 +57,8 @@ std::size_t Configuration::voters() const {
 }
 
 bool is_sound(const Configuration& configuration) {
-  if (configuration.members.size() > 2 * kMembersMax || configuration.voters() == 0) return false;
+  if (configuration.members.size() > 2 * members_max(configuration.level) || configuration.voters() == 0)
+    return false;
   if (configuration.level < base::kLevelFirst) return false;
   NodeId last;
   for (const auto& member : configuration.members) {
@@ -95,6 +96,11 @@ base::Result<Configuration> changed(const Configuration& from, const Change& cha
     member->suffrage = Suffrage::voter;
     member->promote = false;
   }
+  for (const NodeId id : change.demote) {
+    Member* member = find(to, id);
+    if (!member || member->suffrage == Suffrage::leaving) return base::Error{name(id) + " is no member"};
+    member->suffrage = Suffrage::learner;
+  }
   for (const auto& [id, priority] : change.priorities) {
     Member* member = find(to, id);
     if (!member) return base::Error{name(id) + " is no member"};
@@ -115,9 +121,9 @@ base::Result<Configuration> changed(const Configuration& from, const Change& cha
     to.members.insert(place, std::move(member));
   }
   if (to.voters() == 0) return base::Error{"no voter would be left"};
-  if (settled(to).members.size() > kMembersMax) {
-    return base::Error{"a cluster has at most " + std::to_string(kMembersMax) + " servers"};
-  }
+  if (const auto most = members_max(to.level); settled(to).members.size() > most)
+    return base::Error{"a cluster has at most " + std::to_string(most) + " servers"};
+  to.last_id = std::max(to.last_id, change.last_id);
   return joined(from, std::move(to));
 }
 

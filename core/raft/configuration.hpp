@@ -35,7 +35,9 @@ struct Member {
   bool operator==(const Member&) const = default;
 };
 
-constexpr std::size_t kMembersMax = 9;
+constexpr std::size_t members_max(base::Level level) {
+  return level == base::kLevelFirst ? 9 : 256;
+}
 
 struct Configuration {
   std::vector<Member> members;  // sorted by id
@@ -66,6 +68,8 @@ struct Change {
   std::vector<NodeId> remove;
   std::vector<std::pair<NodeId, std::uint8_t>> priorities;
   std::vector<std::pair<NodeId, std::string>> addresses;
+  std::vector<NodeId> demote;  // voters that become learners
+  NodeId last_id;              // no id up to this one is given out any more
 };
 // The configuration after a change, joint where votes change. `from` isn't joint. In one line, why not: an
 // unknown server, no voter left, too many.

@@ -97,6 +97,8 @@ struct Write {
   // Of the log as it is from this write on, where that has changed: older programs must not open it.
   std::optional<base::Level> level = {};
   base::GroupId group = {};  // whose log it is: of several in one store
+  NodeId replica = {};       // of a group but the first: which of its members this server is
+  bool erases = false;       // and nothing else: the store has nothing of that group any more
 };
 
 // What a server finds on its disk when it starts.
@@ -105,6 +107,7 @@ struct Recovered {
   SnapshotMeta snapshot;            // of a server that has none: index 0, and what it was bootstrapped with
   std::vector<Entry> entries;       // without gaps; the first is at most the one behind the snapshot
   std::vector<base::Bytes> pieces;  // the snapshot's own, in order: opaque to Raft
+  NodeId replica = {};              // as its writes have said
 };
 
 // Of a log as it stands behind a snapshot: that of its newest configuration.

@@ -81,6 +81,7 @@ std::string encode(const Shelf& shelf) {
   base::Encoder out(bytes);
   out.text(encode(shelf.state));
   out.text(encode(shelf.snapshot));
+  out.varint(shelf.replica.value);
   return bytes;
 }
 
@@ -88,10 +89,11 @@ base::Result<Shelf> decode_shelf(std::string_view bytes) {
   base::Decoder in(bytes);
   const auto state = decode_state(in.text());
   auto snapshot = decode_snapshot(in.text());
+  const base::NodeId replica(in.varint());
   if (!state.ok()) return state.failure();
   if (!snapshot.ok()) return snapshot.failure();
   if (!in.finished()) return base::Error{"a group's row is malformed"};
-  return Shelf{state.value(), std::move(snapshot).value()};
+  return Shelf{state.value(), std::move(snapshot).value(), replica};
 }
 
 std::string encode(const SharedEntry& shared) {

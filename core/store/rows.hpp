@@ -44,6 +44,7 @@ base::Result<Snapshot> decode_snapshot(std::string_view bytes);
 struct Shelf {
   State state;
   Snapshot snapshot;
+  base::NodeId replica = {};  // as raft::Write has it
 };
 std::string encode(const Shelf& shelf);
 base::Result<Shelf> decode_shelf(std::string_view bytes);

@@ -65,6 +65,12 @@ void SharedEntries::sweep(std::uint64_t rows_min) {
   }
 }
 
+void SharedEntries::erase(base::GroupId group) {
+  cut(group, 0);
+  found_.logs.erase(group);
+  sweep(found_.left_over.size());
+}
+
 void SharedEntries::forget_all() {
   database_.prepare("DELETE FROM entries WHERE idx >= ?").bind(1, kSharedFrom).run();
   found_ = {};

@@ -31,6 +31,8 @@ class SharedEntries {
   std::optional<raft::Entry> at(base::GroupId group, std::uint64_t place);
   // Deletes some of what no longer counts, and always more than the transaction has added.
   void sweep(std::uint64_t rows_min);
+  // At once, and with it all that is left over: a later log of that group would take some of it for its own.
+  void erase(base::GroupId group);
   void forget_all();
   // With the last change of a transaction: rows that are missing later are missed.
   void put_count();

@@ -106,7 +106,7 @@ struct Store::Impl {
     meta = std::move(contents.meta);
     for (auto& [group, log] : contents.logs) {
       found[group] = {log.shelf.state.hard_state, std::move(log.shelf.snapshot.meta), std::move(log.entries),
-                      std::move(log.pieces)};
+                      std::move(log.pieces), log.shelf.replica};
     }
     address = address_in(found.at(base::GroupId(0)), meta.identity);
     return leave_identity(*options.files, folder, meta.identity);

@@ -93,19 +93,38 @@ void Writer::finish() {
 }
 
 // A group that isn't known begins with its first write.
-Writer::Log& Writer::log_of(base::GroupId group) {
-  auto [at, is_new] = logs_.try_emplace(group);
+Writer::Log& Writer::log_of(const raft::Write& write) {
+  auto [at, is_new] = logs_.try_emplace(write.group);
   if (is_new) {
-    at->second.group = group;
+    at->second.group = write.group;
+    at->second.shelf.replica = write.replica;
     at->second.is_new = at->second.is_changed = true;
   }
-  written_.insert(group);
+  CHECK(at->second.shelf.replica == write.replica);
+  written_.insert(write.group);
   return at->second;
+}
+
+// Its pieces are swept away in time.
+void Writer::erase(base::GroupId group) {
+  CHECK(group);
+  const auto erased = logs_.extract(group);
+  if (!erased) return;
+  const Log& log = erased.mapped();
+  written_.erase(group);
+  shared_.erase(group);
+  for (const auto generation : {log.shelf.snapshot.generation, log.staged.generation}) {
+    if (generation != 0) swept_.insert(generation);
+  }
+  // The table has the count of the entries, too.
+  if (log.is_new) return make_table_of_groups(database_);
+  database_.prepare("DELETE FROM groups WHERE id = ?").bind(1, static_cast<std::int64_t>(group.value)).run();
 }
 
 // In the order that raft::Write promises.
 void Writer::apply(const raft::Write& write) {
-  Log& log = log_of(write.group);
+  if (write.erases) return erase(write.group);
+  Log& log = log_of(write);
   bool completed = false;
   for (const auto& part : write.parts) {
     stage(log, part);
@@ -192,7 +211,7 @@ std::optional<raft::Entry> Writer::entry_at(const Log& log, raft::Index index) {
 
 // Once a snapshot: what this lets pass would be taken for damage when the store is opened.
 void Writer::check_snapshot_and_log_agree(const Log& log) {
-  const auto& [state, snapshot] = log.shelf;
+  const auto& [state, snapshot, replica] = log.shelf;
   const auto& at = snapshot.meta.at;
   CHECK(at.index.next() >= state.first_index && at.index <= state.last_index);
   if (at.index < state.first_index) return;

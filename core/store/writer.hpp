@@ -44,7 +44,8 @@ class Writer {
     bool is_changed = false;  // but for its entries
   };
 
-  Log& log_of(base::GroupId group);
+  Log& log_of(const raft::Write& write);
+  void erase(base::GroupId group);
   void forget_others();
   void apply(const raft::Write& write);
   void stage(Log& log, const raft::SnapshotPart& part);

@@ -74,6 +74,19 @@ template <>
 inline constexpr std::uint8_t kTag<lock::DropLetters> = 15;
 template <>
 inline constexpr base::Level kSince<lock::DropLetters> = base::Level(2);
+template <>
+inline constexpr std::uint8_t kTag<lock::ChangeMap> = 16;
+template <>
+inline constexpr base::Level kSince<lock::ChangeMap> = base::Level(2);
+
+template <>
+inline constexpr std::uint8_t kTag<lock::PlaceReplicas> = 1;
+template <>
+inline constexpr std::uint8_t kTag<lock::ReplicasPlaced> = 2;
+template <>
+inline constexpr std::uint8_t kTag<lock::Steer> = 3;
+template <>
+inline constexpr std::uint8_t kTag<lock::Announce> = 4;
 
 template <>
 inline constexpr std::uint8_t kTag<lock::Allow> = 1;
@@ -167,6 +180,10 @@ template <>
 inline constexpr std::uint8_t kTag<lock::GetGroups> = 12;
 template <>
 inline constexpr base::Level kSince<lock::GetGroups> = base::Level(2);
+template <>
+inline constexpr std::uint8_t kTag<lock::FindRequest> = 13;
+template <>
+inline constexpr base::Level kSince<lock::FindRequest> = base::Level(2);
 
 // Whether its certificate is a server's matters only to the server that it stands before.
 void fields(auto& archive, Is<lock::Identity> auto& v) {
@@ -254,7 +271,23 @@ void fields(auto& archive, Is<lock::FullDisks> auto& v) {
   archive(v.members);
 }
 void fields(auto& archive, Is<lock::AddGroup> auto& v) {
-  archive(v.by);
+  archive(v.by, v.count, v.servers, v.why);
+}
+void fields(auto& archive, Is<lock::PlaceReplicas> auto& v) {
+  archive(v.group, v.servers, v.version);
+}
+void fields(auto& archive, Is<lock::ReplicasPlaced> auto& v) {
+  archive(v.group, v.version);
+}
+void fields(auto& archive, Is<lock::Steer> auto& v) {
+  archive(v.is_manual, v.replicas, v.groups_max, v.split_above, v.merge_below, v.split_after, v.merge_after,
+          v.replace_after);
+}
+void fields(auto& archive, Is<lock::Announce> auto& v) {
+  archive(v.group, v.what);
+}
+void fields(auto& archive, Is<lock::ChangeMap> auto& v) {
+  archive(v.change, v.why, v.by);
 }
 void fields(auto& archive, Is<lock::MoveNames> auto& v) {
   archive(v.names, v.to, v.by);
@@ -332,7 +365,10 @@ void fields(auto& archive, Is<lock::Watch> auto& v) {
   archive(v.name, v.since);
 }
 void fields(auto& archive, Is<lock::GetBackup> auto& v) {
-  archive(v.index, v.cursor);
+  archive(v.index, v.cursor, v.group);
+}
+void fields(auto& archive, Is<lock::FindRequest> auto& v) {
+  archive(v.session, v.sequence);
 }
 
 void fields(auto& archive, Is<lock::AddMember> auto& v) {
@@ -348,10 +384,11 @@ void fields(auto& archive, Is<lock::SetAddress> auto& v) {
 void fields(auto& archive, Is<lock::ChangeMembers> auto& v) {
   archive(v.promote, v.remove, v.priorities);
   archive.known_since(base::Level(2), v.patience);
-  archive.since(base::Level(2), v.addresses);
+  archive.since(base::Level(2), v.addresses, v.demote);
 }
 void fields(auto& archive, Is<lock::TransferLeadership> auto& v) {
   archive(v.to);
+  archive.since(base::Level(2), v.group);
 }
 
 void fields(auto& archive, Is<ClientRequest> auto& v) {
@@ -372,12 +409,20 @@ const char* flaw_of_clients(const lock::Command& command) {
           [](const lock::ChangePolicy&) -> Flaw { return "rules are an operator's request, not a command"; },
           [](const lock::AddGroup&) -> Flaw { return "groups are an operator's request, not a command"; },
           [](const lock::MoveNames&) -> Flaw { return "groups are an operator's request, not a command"; },
+          [](const lock::ChangeMap&) -> Flaw { return "groups are an operator's request, not a command"; },
           [](const lock::BeginVisit&) -> Flaw { return "groups ask that of each other"; },
           [](const lock::TakeLetters&) -> Flaw { return "groups ask that of each other"; },
           [](const lock::DropLetters&) -> Flaw { return "groups ask that of each other"; },
           [](const auto&) -> Flaw { return nullptr; },
       },
       command);
+}
+
+const char* flaw_of_clients(const lock::Request& request) {
+  if (const auto* command = std::get_if<lock::Command>(&request)) return flaw_of_clients(*command);
+  const auto* change = std::get_if<lock::ChangeMap>(std::get_if<lock::Admin>(&request));
+  const bool is_a_groups = change != nullptr && std::holds_alternative<lock::ReplicasPlaced>(change->change);
+  return is_a_groups ? "a group says itself where it is" : nullptr;
 }
 
 }  // namespace
@@ -397,8 +442,7 @@ base::Level level_needed(const lock::Command& command) {
 
 base::Result<ClientRequest> decode_request(std::string_view bytes, base::Level level) {
   auto request = decode_relayed_request(bytes, level);
-  const auto* command = request ? std::get_if<lock::Command>(&request->request) : nullptr;
-  const char* flaw = command == nullptr ? nullptr : flaw_of_clients(*command);
+  const char* flaw = request ? flaw_of_clients(request->request) : nullptr;
   if (flaw != nullptr) return base::Error{std::string("a request can't be read: ") + flaw};
   return request;
 }

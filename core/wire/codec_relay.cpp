@@ -1,5 +1,6 @@
 #include "core/wire/archive.hpp"
 #include "core/wire/relay.hpp"
+#include "core/wire/report.hpp"
 
 namespace wire {
 
@@ -13,10 +14,10 @@ template <>
 inline constexpr std::uint8_t kTag<RelayLost> = 4;
 
 void fields(auto& archive, Is<RelayedRequest> auto& v) {
-  archive(v.number, v.by.name, v.by.key, v.by.is_server, v.by.is_stranger, v.request);
+  archive(v.number, v.by.name, v.by.key, v.by.is_server, v.by.is_stranger, v.request, v.group);
 }
 void fields(auto& archive, Is<RelayedReply> auto& v) {
-  archive(v.number, v.reply);
+  archive(v.number, v.reply, v.before);
 }
 void fields(auto& archive, Is<RelayPoll> auto& v) {
   archive(v.last, v.open);
@@ -26,6 +27,26 @@ void fields(auto& archive, Is<RelayLost> auto& v) {
 }
 void fields(auto& archive, Is<RelayMessage> auto& v) {
   archive(v.run, v.what);
+}
+
+void fields(auto& archive, Is<GroupReport> auto& v) {
+  archive(v.group, v.placed, v.rate, v.names, v.cut);
+}
+void fields(auto& archive, Is<Waits::Wait> auto& v) {
+  archive(v.from, v.on, v.name);
+}
+void fields(auto& archive, Is<Waits::Party> auto& v) {
+  archive(v.above, v.shown);
+}
+void fields(auto& archive, Is<Report> auto& v) {
+  archive(v.groups, v.waits.waits, v.waits.parties, v.waits.owners);
+}
+
+std::string encode(const Report& m) {
+  return write(m);
+}
+base::Result<Report> decode_report(std::string_view bytes) {
+  return read<Report>(bytes, "a server's report", base::kLevelNewest);
 }
 
 std::string encode(const RelayMessage& m) {

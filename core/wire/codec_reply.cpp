@@ -99,18 +99,29 @@ template <>
 inline constexpr std::uint8_t kTag<lock::Groups> = 53;
 template <>
 inline constexpr base::Level kSince<lock::Groups> = base::Level(2);
+template <>
+inline constexpr std::uint8_t kTag<lock::MapChanged> = 54;
+template <>
+inline constexpr base::Level kSince<lock::MapChanged> = base::Level(2);
+template <>
+inline constexpr std::uint8_t kTag<lock::RequestFound> = 55;
+template <>
+inline constexpr base::Level kSince<lock::RequestFound> = base::Level(2);
 
 void fields(auto& archive, Is<lock::GroupView> auto& v) {
-  archive(v.id, v.leader, v.names, v.sessions, v.locks, v.records);
+  archive(v.id, v.leader, v.names, v.sessions, v.locks, v.records, v.servers);
 }
 void fields(auto& archive, Is<lock::Groups> auto& v) {
-  archive(v.groups);
+  archive(v.groups, v.version, v.steering, v.moving);
+}
+void fields(auto& archive, Is<lock::RequestFound> auto& v) {
+  archive(v.name, v.visited, v.is_in_transit);
 }
 void fields(auto& archive, Is<lock::GroupAdded> auto& v) {
   archive(v.group);
 }
 void fields(auto& archive, Is<lock::NamesMoved> auto& v) {
-  archive(v.all);
+  archive(v.all, v.elsewhere);
 }
 void fields(auto& archive, Is<lock::Elsewhere> auto& v) {
   archive(v.group, v.name);
@@ -129,7 +140,7 @@ void fields(auto& archive, Is<lock::SessionOpened> auto& v) {
 }
 void fields(auto& archive, Is<lock::KeptAlive> auto& v) {
   archive(v.lease, v.taken);
-  archive.known_since(base::Level(2), v.visited);
+  archive.known_since(base::Level(2), v.visited, v.acknowledged);
 }
 void fields(auto& archive, Is<lock::Queued> auto& v) {
   archive(v.holder, v.held_for, v.ahead);
@@ -158,6 +169,7 @@ void fields(auto& archive, Is<lock::NameView> auto& v) {
 }
 void fields(auto& archive, Is<lock::Listing> auto& v) {
   archive(v.names, v.more);
+  archive.known_since(base::Level(2), v.covers);
 }
 void fields(auto& archive, Is<lock::AuditEntry> auto& v) {
   archive(v.number, v.what, v.token, v.who, v.why, v.age);
@@ -195,13 +207,13 @@ void fields(auto& archive, Is<lock::Changes> auto& v) {
 }
 void fields(auto& archive, Is<lock::Reset> auto& v) {
   archive(v.through, v.names, v.more);
-  archive.known_since(base::Level(2), v.keys);
+  archive.known_since(base::Level(2), v.keys, v.covers);
 }
 void fields(auto& archive, Is<lock::BackupSource> auto& v) {
   archive(v.cluster, v.index, v.term, v.members, v.version);
 }
 void fields(auto& archive, Is<lock::BackupPiece> auto& v) {
-  archive(v.source, v.bytes, v.next);
+  archive(v.source, v.bytes, v.next, v.covers, v.others);
 }
 void fields(auto& archive, Is<lock::HoldStands> auto& v) {
   archive(v.left);

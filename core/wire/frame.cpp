@@ -1,6 +1,7 @@
 #include "core/wire/frame.hpp"
 
 #include <algorithm>
+#include <limits>
 
 #include "core/base/bytes.hpp"
 #include "core/base/check.hpp"
@@ -19,7 +20,7 @@ bool is_hello(FrameType type) {
 
 bool is_known(std::uint8_t type) {
   return type >= static_cast<std::uint8_t>(FrameType::peer_hello) &&
-         type <= static_cast<std::uint8_t>(FrameType::alive);
+         type <= static_cast<std::uint8_t>(FrameType::report);
 }
 
 // `tail` ends in the payload, and has room for type and length right before it: one run over contiguous
@@ -57,22 +58,24 @@ std::string encode_frame(FrameType type, std::string_view payload, base::Level l
   return frame;
 }
 
-std::string in_group(base::GroupId group, FrameType type, std::string_view payload) {
+std::string in_group(const GroupFrame& frame) {
   std::string bytes;
   base::Encoder out(bytes);
-  out.varint(group.value);
-  out.u8(static_cast<std::uint8_t>(type));
-  bytes.append(payload);
+  out.varint(frame.group.value);
+  out.varint(frame.from.value);
+  out.varint(frame.to.value);
+  bytes.append(frame.message);
   return bytes;
 }
 
-base::Result<GroupFrame> out_of_group(const Frame& frame) {
-  base::Decoder in(frame.payload);
+base::Result<GroupFrame> out_of_group(std::string_view payload) {
+  base::Decoder in(payload);
   const base::GroupId group(in.varint());
-  const auto type = static_cast<FrameType>(in.u8());
-  if (!in.ok() || !group || (type != FrameType::peer && type != FrameType::relay))
+  const base::NodeId from(in.varint());
+  const base::NodeId to(in.varint());
+  if (!in.ok() || !group || from.value > std::numeric_limits<std::uint32_t>::max())
     return base::Error{"a group's frame can't be read"};
-  return GroupFrame{group, {type, std::string(in.rest()), frame.level}};
+  return GroupFrame{group, from, to, in.rest()};
 }
 
 base::Level level_of_frame(std::string_view frame) {

@@ -29,9 +29,10 @@ enum class FrameType : std::uint8_t {
   peer = 4,
   request = 5,
   reply = 6,
-  relay = 7,  // between servers, from level 2 on
-  group = 8,  // likewise: a peer or relay frame of a group but the first, as in_group() makes it
-  alive = 9   // likewise, and empty: what is to be known of a server whose groups rest
+  relay = 7,   // between servers, from level 2 on
+  group = 8,   // likewise: a peer frame of a group but the first, as in_group() makes it
+  alive = 9,   // likewise, and empty: what is to be known of a server whose groups rest
+  report = 10  // likewise
 };
 
 struct Frame {
@@ -42,13 +43,16 @@ struct Frame {
 
 std::string encode_frame(FrameType type, std::string_view payload, base::Level level = base::kLevelNewest);
 
-// The payload of a frame of that type which is of another group than the first.
-std::string in_group(base::GroupId group, FrameType type, std::string_view payload);
+// Between two replicas of a group but the first.
 struct GroupFrame {
   base::GroupId group;
-  Frame frame;
+  base::NodeId from;
+  base::NodeId to;
+  std::string_view message;  // as the payload of a peer frame
 };
-base::Result<GroupFrame> out_of_group(const Frame& frame);
+std::string in_group(const GroupFrame& frame);
+// It points into `payload`.
+base::Result<GroupFrame> out_of_group(std::string_view payload);
 
 // Of a whole frame.
 base::Level level_of_frame(std::string_view frame);

@@ -31,7 +31,7 @@ void fields(auto& archive, Is<lock::Waiting> auto& v) {
   archive.since(base::Level(2), v.terms, v.any);
 }
 void fields(auto& archive, Is<lock::Visit> auto& v) {
-  archive(v.to, v.acknowledged);
+  archive(v.to, v.acknowledged, v.is_dormant);
 }
 void fields(auto& archive, Is<lock::TakenEntry> auto& v) {
   archive(v.token, v.acquire, v.why);
@@ -39,7 +39,7 @@ void fields(auto& archive, Is<lock::TakenEntry> auto& v) {
 // Its holds are left out: they say whose they are.
 void fields(auto& archive, Is<lock::Session> auto& v) {
   archive(v.ttl, v.who, v.owner, v.end, v.acknowledged, v.overflowed, v.outcomes, v.waiting, v.taken);
-  archive.since(base::Level(2), v.ancestors, v.shown, v.by, v.visits, v.about);
+  archive.since(base::Level(2), v.ancestors, v.shown, v.by, v.visits, v.about, v.is_dormant);
 }
 void fields(auto& archive, Is<lock::HoldEntry> auto& v) {
   archive(v.session, v.acquire, v.detached);
@@ -79,12 +79,17 @@ template <>
 inline constexpr std::uint8_t kTag<lock::GuestMovedOn> = 3;
 template <>
 inline constexpr std::uint8_t kTag<lock::RulesChanged> = 4;
+template <>
+inline constexpr std::uint8_t kTag<lock::NamesArrived> = 5;
 
 void fields(auto& archive, Is<lock::Part> auto& v) {
   archive(v.stamp, v.token, v.revision, v.sessions, v.holds, v.blocks, v.records, v.keys);
 }
 void fields(auto& archive, Is<lock::NamesHandedOver> auto& v) {
-  archive(v.names, v.part);
+  archive(v.names, v.part, v.moves);
+}
+void fields(auto& archive, Is<lock::NamesArrived> auto& v) {
+  archive(v.names, v.at, v.moves);
 }
 void fields(auto& archive, Is<lock::GuestLeft> auto& v) {
   archive(v.session, v.expired);
@@ -108,15 +113,29 @@ void fields(auto& archive, Is<lock::Outbox> auto& v) {
   archive(v.last, v.waiting);
 }
 void fields(auto& archive, Is<lock::Placement> auto& v) {
-  archive(v.self, v.last, v.places, v.received, v.outboxes, v.gone);
+  archive(v.self, v.last, v.places, v.received, v.outboxes, v.gone, v.moves, v.knows_rules, v.map);
 }
-void fields(auto& archive, Is<lock::Places> auto& v) {
-  if constexpr (std::is_const_v<std::remove_reference_t<decltype(v)>>) {
+void fields(auto& archive, Is<lock::GroupMap> auto& v) {
+  archive(v.version, v.replicas_version, v.groups, v.directory, v.steering);
+}
+void fields(auto& archive, Is<lock::Replicas> auto& v) {
+  archive(v.wanted, v.leaving, v.last_id, v.version, v.is_placed, v.founding);
+}
+void fields(auto& archive, Is<lock::Founding> auto& v) {
+  archive(v.founders, v.stamp, v.level, v.rests_until);
+}
+void fields(auto& archive, Is<lock::Directory::Arrival> auto& v) {
+  archive(v.group, v.moves);
+}
+template <class V>
+requires Is<V, lock::Places> || Is<V, lock::Directory>
+void fields(auto& archive, V& v) {
+  if constexpr (std::is_const_v<V>) {
     archive(v.pieces());
   } else {
-    lock::Places::Pieces pieces;
+    typename V::Pieces pieces;
     archive(pieces);
-    v = lock::Places(std::move(pieces));
+    v = V(std::move(pieces));
   }
 }
 

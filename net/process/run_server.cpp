@@ -164,7 +164,8 @@ End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeO
                           .seed = random_seed(),
                           .holds_level = options.holds_level,
                           .security = options.security,
-                          .reached_at = reached_at},
+                          .reached_at = reached_at,
+                          .loops = options.loops},
                          {.failed = [&](const store::Failure& failure) { ending.failed(failure); },
                           .removed = [&] { ending.removed(); }});
     for (auto& [group, recovered] : groups) server.add(group, std::move(recovered));

@@ -33,6 +33,7 @@ struct ServeOptions {
   std::string data;                   // where the store is, for the log
   std::function<void()> reload = {};  // at each HUP, on the event loop
   Beside beside = {};
+  std::size_t loops = 1;  // see ServerProcess::Config
 };
 
 // TERM or INT came, and everything begun has been finished.

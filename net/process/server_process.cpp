@@ -85,13 +85,15 @@ ServerProcess::ServerProcess(boost::asio::io_context& io, const Log& log, std::u
                 handlers_.failed(failure);
               },
       });
+  if (config.loops > 1) loops_ = std::make_unique<Loops>(io, config.loops - 1);
   host_ = std::make_unique<host::Host>(its_config, std::move(recovered),
                                        host::Ports{.clock = clock_,
                                                    .wakeups = wakeups_,
                                                    .peers = *peers_,
                                                    .clients = *server_,
                                                    .disk = *disk_,
-                                                   .observer = *this});
+                                                   .observer = *this,
+                                                   .loops = loops_.get()});
 }
 
 ServerProcess::~ServerProcess() = default;
@@ -126,10 +128,10 @@ void ServerProcess::retire(std::function<void()> ready) {
   if (stopped_ || ready_) return;
   ready_ = std::move(ready);
   server_->stop_accepting();
-  for (const auto group : host_->groups()) {
-    if (host_->node(group).raft().is_leader()) led_.insert(group);
+  for (const auto& [group, replica] : host_->replicas()) {
+    if (replica->standing().leads && replica->standing().voters > 1) led_.insert(group);
   }
-  if (led_.empty() || host_->node().raft().configuration().voters() < 2) return retired({});
+  if (led_.empty()) return retired({});
   log_.event("handing leadership over");
   retirement_.expires_after(patience_);
   retirement_.async_wait(lifeline_.guard([this](const boost::system::error_code& cancelled) {
@@ -142,13 +144,15 @@ void ServerProcess::retire(std::function<void()> ready) {
 void ServerProcess::follow_retirement() {
   std::string how;
   for (const auto group : led_) {
-    const auto& raft = host_->node(group).raft();
-    if (raft.is_leader()) {
-      if (raft.transfer_target() || raft.awaits_first_answers(clock_.now())) return;
+    const auto* replica = host_->replica(group);
+    if (replica == nullptr) continue;
+    const auto& standing = replica->standing();
+    if (standing.leads) {
+      if (standing.hands_over || replica->is_stepping() || replica->has_inputs()) return;
       how = "leadership wasn't taken over";
     } else {
-      if (!raft.leader()) return;
-      if (how.empty()) how = "server " + std::to_string(raft.leader()->value) + " leads now";
+      if (!standing.leader) return;
+      if (how.empty()) how = "server " + std::to_string(standing.leader->value) + " leads now";
     }
   }
   retired(how);
@@ -166,6 +170,7 @@ void ServerProcess::stop() {
   ready_ = {};
   server_.reset();
   peers_.reset();
+  loops_.reset();
   disk_->finish();
 }
 
@@ -182,6 +187,10 @@ void ServerProcess::noted(host::GroupId group, const node::Note& note) {
     return;
   }
   log_.event((group ? "group " + std::to_string(group.value) + ": " : "") + to_line(note));
+}
+
+void ServerProcess::erased(host::GroupId group, host::NodeId) {
+  log_.event("group " + std::to_string(group.value) + " has left this server");
 }
 
 std::vector<lock::Metric> ServerProcess::metrics() const {

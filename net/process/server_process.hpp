@@ -1,4 +1,5 @@
 // One running server: the host, its ports over sockets and the real disk, and the store, on one event loop.
+// Several groups step on several.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -15,6 +16,7 @@
 #include "net/log.hpp"
 #include "net/peers.hpp"
 #include "net/process/disk.hpp"
+#include "net/process/loops.hpp"
 #include "net/security.hpp"
 #include "net/server.hpp"
 #include "net/turn.hpp"
@@ -33,6 +35,7 @@ class ServerProcess final : private host::Observer {
     bool holds_level = false;  // see node::Config
     Security security = {};
     std::string reached_at = {};  // as of ServeOptions; empty: where it is known
+    std::size_t loops = 1;        // on which groups step, its own among them
   };
   // Each is called at most once, on the event loop.
   struct Handlers {
@@ -71,6 +74,7 @@ class ServerProcess final : private host::Observer {
   void follow_retirement();
   void retired(const std::string& how);
   void noted(host::GroupId group, const node::Note& note) override;
+  void erased(host::GroupId group, host::NodeId replica) override;
   std::vector<lock::Metric> metrics() const override;
   std::vector<lock::CertificateExpiry> certificates() const override;
 
@@ -86,6 +90,7 @@ class ServerProcess final : private host::Observer {
   std::unique_ptr<Server> server_;
   std::unique_ptr<Disk> disk_;
   std::unique_ptr<host::Host> host_;
+  std::unique_ptr<Loops> loops_;  // null: it has one. They end before the host, whose groups they step
 
   base::Duration patience_;      // for a hand-over
   std::function<void()> ready_;  // while retiring

@@ -153,6 +153,7 @@ Permissions::Bar Permissions::bar_for(const lock::Command& command, const lock::
                         [](const lock::FullDisks&) { return Bar{}; },
                         [](const lock::AddGroup&) { return Bar{}; },
                         [](const lock::MoveNames&) { return Bar{}; },
+                        [](const lock::ChangeMap&) { return Bar{}; },
                         [](const lock::BeginVisit&) { return Bar{}; },
                         [](const lock::TakeLetters&) { return Bar{}; },
                         [](const lock::DropLetters&) { return Bar{}; },

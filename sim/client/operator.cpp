@@ -4,8 +4,12 @@
 #include <map>
 #include <utility>
 
+#include "core/base/check.hpp"
+#include "core/node/backup_parts.hpp"
 #include "core/wire/backup.hpp"
+#include "sim/client/group_operator.hpp"
 #include "sim/client/limit_changes.hpp"
+#include "sim/client/operator_requests.hpp"
 
 namespace sim {
 
@@ -23,7 +27,7 @@ bool votes(const raft::Configuration& configuration, base::NodeId id) {
 class Operator : public Program {
  public:
   Operator(Orders& orders, Site& site, Coverage& coverage)
-      : orders_(orders), site_(site), coverage_(coverage) {}
+      : orders_(orders), site_(site), coverage_(coverage), groups_(site, coverage) {}
 
   Task run(Agent& agent) override {
     while (!agent.winding_down()) {
@@ -80,7 +84,10 @@ class Operator : public Program {
         co_await configure(agent);
         break;
       case Order::Kind::move:
-        co_await move_names(agent, order);
+      case Order::Kind::place:
+      case Order::Kind::arrange:
+      case Order::Kind::list:
+        co_await groups_.carry_out(agent, order, until_);
         break;
     }
   }
@@ -109,25 +116,11 @@ class Operator : public Program {
     return id ? std::optional(id) : std::nullopt;
   }
 
-  // Until it is carried out or the order's time is over; `reply` says which.
   Task insist(Agent& agent, lock::Admin request, lock::Reply& reply) {
-    for (;;) {
-      co_await ask(agent, request, reply);
-      const bool in_vain =
-          std::holds_alternative<lock::Refused>(reply) || std::holds_alternative<lock::LeadershipLost>(reply);
-      if (!in_vain || over(agent)) co_return;
-      co_await agent.sleep(kAgain);
-    }
+    return sim::insist(agent, site_, std::move(request), until_, reply);
   }
-
   Task ask(Agent& agent, lock::Admin request, lock::Reply& reply) {
-    reply = lock::LeadershipLost{};
-    const auto call = agent.begin(request, std::chrono::seconds(3));
-    co_await agent.answer(call);
-    const auto* known = std::get_if<lock::Reply>(&agent.finished(call)->outcome);
-    if (known) reply = *known;
-    if (const auto* refused = std::get_if<lock::Refused>(&reply))
-      site_.tell("the operator is refused: " + refused->why);
+    return ask_cluster(agent, site_, std::move(request), reply);
   }
 
   // The server starts as soon as its id is known, with an empty disk.
@@ -253,25 +246,42 @@ class Operator : public Program {
     site_.end_backup(std::move(file));
   }
 
-  // As lockctl backup does: all but the first piece are of what the asked server has frozen. `file` stays
-  // empty where one of them is refused or doesn't come.
+  // As lockctl backup does: all but the first piece of a group are of what the asked server has frozen.
+  // `file` stays empty where one of them is refused or doesn't come, or names have moved meanwhile.
   Task copy(Agent& agent, std::string& file) {
+    std::optional<lock::BackupPiece> piece;
+    const lock::GetBackup first;
+    co_await fetch(agent, first, piece);
+    if (!piece) co_return;
     wire::BackupWriter writer;
-    std::string written;
-    lock::BackupPiece piece;
-    do {
-      const bool begins = written.empty();
-      const lock::Query question = lock::GetBackup{piece.source.index, piece.next};
-      const auto call = agent.begin(question, std::chrono::seconds(3),
-                                    begins ? lock::Consistency::linearizable : lock::Consistency::stale);
-      co_await agent.answer(call);
-      auto reply = agent.reply<lock::BackupPiece>(call);
-      if (!reply) co_return;
-      piece = std::move(*reply);
-      if (begins) written = writer.begin({.source = piece.source});
-      written += writer.piece(piece.bytes.view());
-    } while (!piece.next.empty());
+    std::string written = writer.begin({.source = piece->source});
+    if (piece->others.empty()) {
+      for (written += writer.piece(piece->bytes.view()); !piece->next.empty();) {
+        const lock::GetBackup question{piece->source.index, piece->next};
+        co_await fetch(agent, question, piece);
+        if (!piece) co_return;
+        written += writer.piece(piece->bytes.view());
+      }
+    } else {
+      node::BackupParts parts(*piece);
+      while (const auto question = parts.next()) {
+        co_await fetch(agent, *question, piece);
+        if (!piece) co_return;
+        parts.take(*piece);
+      }
+      if (parts.have_names_moved()) co_return;
+      const auto pieces = parts.finish();
+      CHECK(pieces.ok());
+      for (const auto& bytes : pieces.value()) written += writer.piece(bytes.view());
+    }
     file = written + writer.end();
+  }
+
+  static Task fetch(Agent& agent, lock::GetBackup question, std::optional<lock::BackupPiece>& piece) {
+    const auto consistency = question.index == 0 ? lock::Consistency::linearizable : lock::Consistency::stale;
+    const auto call = agent.begin(lock::Query(question), std::chrono::seconds(3), consistency);
+    co_await agent.answer(call);
+    piece = agent.reply<lock::BackupPiece>(call);
   }
 
   Task set_priority(Agent& agent, Order order) {
@@ -319,35 +329,10 @@ class Operator : public Program {
     if (std::holds_alternative<lock::Settings>(reply)) count(coverage_, "bounds_moved");
   }
 
-  // Any that are in a row, one of them or all; to the newest group while there are too few.
-  Task move_names(Agent& agent, Order order) {
-    lock::Reply reply;
-    lock::MoveNames move;
-    move.to = base::GroupId(agent.random().below(groups_ + 1));
-    if (groups_ + 1 < order.groups) {
-      const lock::Admin add = lock::AddGroup{};
-      co_await insist(agent, add, reply);
-      const auto* added = std::get_if<lock::GroupAdded>(&reply);
-      if (!added) co_return;
-      move.to = added->group;
-      groups_ = std::max(groups_, added->group.value);
-    }
-    const auto names = site_.names();
-    if (const auto first = any(agent, names)) move.names.first = *first;
-    if (const auto end = any(agent, names); end && *end > move.names.first) move.names.end = *end;
-    site_.tell("the operator moves names from '" + move.names.first + "' to before '" + move.names.end +
-               "' to group " + std::to_string(move.to.value));
-    const lock::Admin request = std::move(move);
-    co_await ask(agent, request, reply);
-    if (std::holds_alternative<lock::NamesMoved>(reply)) count(coverage_, "names_moved");
-    // Another cluster may have begun, with one.
-    if (std::holds_alternative<lock::Refused>(reply)) groups_ = 0;
-  }
-
   Orders& orders_;
   Site& site_;
   Coverage& coverage_;
-  std::uint64_t groups_ = 0;  // the last that is known of
+  GroupOperator groups_;
   Time until_{0};
   std::map<Place, std::uint64_t> incarnations_;  // of servers that asked to join, and may have
 };

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/base/level.hpp"
+#include "core/lock/reply.hpp"
 #include "core/raft/configuration.hpp"
 #include "sim/engine/event_queue.hpp"
 #include "sim/machine/installed_program.hpp"
@@ -29,6 +30,9 @@ struct Order {
     raise,      // the cluster's level, also where servers hold it down
     configure,  // one bound of the cluster's, by chance
     move,       // some names to another Raft group, by chance
+    place,      // one replica of a group on another server, by chance
+    arrange,    // how groups are steered, and the clients' names spread over `groups`
+    list,       // all names
   };
   Kind kind = Kind::add;
   std::optional<Place> target;  // nothing: any
@@ -36,6 +40,7 @@ struct Order {
   std::uint32_t groups = 3;                       // move: as many as there are to be at last
   Duration down{std::chrono::milliseconds(300)};  // rolling: for how long each
   std::optional<InstalledProgram> program = {};   // rolling: they start again with this one
+  lock::Steer steer = {};                         // arrange
 };
 using Orders = std::deque<Order>;
 
@@ -65,6 +70,11 @@ class Site {
   virtual void end_backup(std::string file) = 0;
   // Names that are held or waited for, in their order.
   virtual std::vector<std::string> names() const = 0;
+  // That the clients' programs take.
+  virtual std::vector<std::string> names_of_programs() const = 0;
+  // A listing of all names is asked for now, and has been told.
+  virtual void begin_listing() {}
+  virtual void end_listing(const lock::Listing&) {}
   virtual void tell(const std::string& text) = 0;
 };
 

@@ -19,6 +19,8 @@ const char* name_of(EventKind kind) {
       return "resend";
     case EventKind::server_run:
       return "server_run";
+    case EventKind::loop_done:
+      return "loop_done";
     case EventKind::server_turn:
       return "server_turn";
     case EventKind::server_wake:

@@ -37,6 +37,7 @@ enum class EventKind : std::uint8_t {
   start_again,    // detail: the place, whose server its disk has stopped
   retire,         // id: the node, which is no member any more; detail: its place
   phase,          // the timeline is over, or the time for converging
+  loop_done,      // detail: which of a server's further loops has done its work
 };
 const char* name_of(EventKind kind);
 

@@ -222,8 +222,8 @@ struct Anatomy {
   }
 
   void write(const Write& write) {
-    const auto& [its_id, parts, truncate_from, compact_to, list, hard, level, group] = write;
-    CHECK(!level && !group);
+    const auto& [its_id, parts, truncate_from, compact_to, list, hard, level, group, replica, erases] = write;
+    CHECK(!level && !group && !replica && !erases);
     write_id(its_id);
     id(parts.size());
     for (const auto& [number, bytes, completes] : parts) {
@@ -239,7 +239,8 @@ struct Anatomy {
     if (hard) hard_state(*hard);
   }
   void disk(const Recovered& disk) {
-    const auto& [hard, snapshot, list, pieces] = disk;
+    const auto& [hard, snapshot, list, pieces, replica] = disk;
+    CHECK(!replica);
     hard_state(hard);
     meta(snapshot);
     entries(list);

@@ -78,6 +78,7 @@ class Disk : public host::Disk {
 
   // What would survive a crash for certain.
   const raft::Recovered& kept(base::GroupId group = {}) const { return kept_.of(group); }
+  Recovered all_kept() const { return kept_.all(); }
   // How many writes wait, the ones being synced among them.
   std::size_t unsynced() const { return syncing_.size() + waiting_.size(); }
 

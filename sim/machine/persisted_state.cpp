@@ -40,6 +40,7 @@ void PersistedLog::carry_out(const raft::Write& write) {
     all_.entries.push_back(entry);
   }
   if (write.hard_state) all_.hard_state = *write.hard_state;
+  all_.replica = write.replica;
   // No hole between what the snapshot stands for and the log.
   CHECK(first_ <= all_.snapshot.at.index.next());
 }
@@ -78,6 +79,14 @@ PersistedState::PersistedState(Recovered found) {
   for (auto& [group, log] : found) logs_[group] = PersistedLog(std::move(log));
 }
 
+void PersistedState::carry_out(const raft::Write& write) {
+  if (write.erases) {
+    logs_.erase(write.group);
+  } else {
+    logs_[write.group].carry_out(write);
+  }
+}
+
 void PersistedState::forget_others() {
   std::erase_if(logs_, [](const auto& log) { return log.first != base::GroupId(0); });
 }
@@ -112,7 +121,7 @@ bool is_same(const Recovered& a, const Recovered& b) {
 
 bool is_same(const raft::Recovered& a, const raft::Recovered& b) {
   return a.hard_state == b.hard_state && a.snapshot == b.snapshot && a.entries == b.entries &&
-         a.pieces == b.pieces;
+         a.pieces == b.pieces && a.replica == b.replica;
 }
 
 }  // namespace sim

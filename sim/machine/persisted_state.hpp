@@ -44,7 +44,7 @@ class PersistedState {
   explicit PersistedState(Recovered found);
 
   // A group that isn't there begins with it.
-  void carry_out(const raft::Write& write) { logs_[write.group].carry_out(write); }
+  void carry_out(const raft::Write& write);
   void forget_others();  // all groups but the first
   const raft::Recovered& of(base::GroupId group) const;
   Recovered all() const;

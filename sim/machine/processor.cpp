@@ -6,9 +6,8 @@
 
 namespace sim {
 
-Processor::Processor(Queue& queue, Coverage& coverage, std::optional<Distribution> cost_ns,
-                     RandomStream& random)
-    : queue_(queue), coverage_(coverage), cost_ns_(std::move(cost_ns)), random_(random) {}
+Processor::Processor(Queue& queue, Coverage& coverage, ProcessorCosts costs, RandomStream& random)
+    : queue_(queue), coverage_(coverage), costs_(std::move(costs)), random_(random) {}
 
 void Processor::take(Event event, std::uint32_t epoch) {
   CHECK(is_slow());
@@ -24,8 +23,12 @@ void Processor::begin() {
   if (line.empty()) return;
   at_ = std::move(line.front());
   line.pop_front();
-  queue_.push(queue_.now() + Duration(cost_ns_->sample(random_)),
-              {.kind = EventKind::server_turn, .actor = at_->actor, .epoch = epoch_});
+  const bool is_of_peer = at_->kind == EventKind::peer_frame;
+  const auto& each_ns = is_of_peer && costs_.peer_message_ns ? costs_.peer_message_ns : costs_.message_ns;
+  const auto bytes = is_of_peer ? static_cast<std::int64_t>(at_->bytes.size()) : 0;
+  queue_.push(
+      queue_.now() + Duration(each_ns ? each_ns->sample(random_) : 0) + costs_.peer_kib * bytes / 1'024,
+      {.kind = EventKind::server_turn, .actor = at_->actor, .epoch = epoch_});
 }
 
 Event Processor::done() {

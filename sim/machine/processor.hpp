@@ -12,12 +12,20 @@
 
 namespace sim {
 
+struct ProcessorCosts {
+  std::optional<Distribution> message_ns;
+  std::optional<Distribution> peer_message_ns;  // in its place, of one from a server
+  Duration peer_kib{0};                         // beside that: entries are written and applied
+
+  bool takes_time() const { return message_ns || peer_message_ns || peer_kib > Duration(0); }
+};
+
 class Processor {
  public:
-  // `cost_ns` a message; nothing: they cost nothing, and nothing may be taken up.
-  Processor(Queue& queue, Coverage& coverage, std::optional<Distribution> cost_ns, RandomStream& random);
+  Processor(Queue& queue, Coverage& coverage, ProcessorCosts costs, RandomStream& random);
 
-  bool is_slow() const { return cost_ns_.has_value(); }
+  // Else nothing may be taken up.
+  bool is_slow() const { return costs_.takes_time(); }
   // A peer_frame or segment; done with at an EventKind::server_turn of the same actor and `epoch`.
   void take(Event event, std::uint32_t epoch);
   // EventKind::server_turn has come: the message that is to be handled.
@@ -30,7 +38,7 @@ class Processor {
 
   Queue& queue_;
   Coverage& coverage_;
-  std::optional<Distribution> cost_ns_;
+  ProcessorCosts costs_;
   RandomStream& random_;
   std::deque<Event> from_servers_;
   std::deque<Event> from_clients_;

@@ -12,6 +12,8 @@ namespace {
 // A timer that is late is late by much.
 constexpr std::int64_t kLateMin = 500'000'000;
 constexpr std::int64_t kLateMax = 5'000'000'000;
+// Long enough for messages and writes to come in meanwhile.
+constexpr std::int64_t kStepOnLoopMax = 2'000'000;
 // Who was refused asks again as soon as the real transport has connected anew, who hears nothing later.
 constexpr Duration kInquireAfter = std::chrono::milliseconds(50);
 constexpr Duration kAnswerWithin = std::chrono::seconds(1);
@@ -72,7 +74,8 @@ std::optional<store::Failure> Server::start() {
       host_->add(group, std::move(found).value());
     } else {
       host_.emplace(config, std::move(found).value(),
-                    host::Ports{clock_, *this, *this, *this, *disk_, *this});
+                    host::Ports{clock_, *this, *this, *this, *disk_, *this,
+                                loops_.empty() ? nullptr : static_cast<host::Loops*>(this)});
     }
   }
   return std::nullopt;
@@ -81,6 +84,8 @@ std::optional<store::Failure> Server::start() {
 void Server::end(Disk::End how) {
   CHECK(host_);
   host_.reset();
+  stepped_.clear();
+  for (auto& loop : loops_) loop.clear();
   ++epoch_;
   callers_.clear();
   ways_.clear();
@@ -188,6 +193,22 @@ bool Server::on_wake() {
 void Server::on_run() {
   run_soon_ = false;
   host_->run();
+}
+
+void Server::run(std::size_t loop, std::function<void()> work, std::function<void()> done) {
+  loops_.at(loop).emplace_back(std::move(work), std::move(done));
+  queue_.push(queue_.now() + Duration(timers_.between(0, kStepOnLoopMax)),
+              {.kind = EventKind::loop_done,
+               .actor = place_,
+               .epoch = epoch_,
+               .detail = static_cast<std::uint32_t>(loop)});
+}
+
+void Server::on_loop_done(std::size_t loop) {
+  const auto [work, done] = std::move(loops_.at(loop).front());
+  loops_.at(loop).pop_front();
+  work();
+  done();
 }
 
 std::optional<store::Failure> Server::on_disk_done() {

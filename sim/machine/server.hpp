@@ -2,12 +2,14 @@
 // again.
 #pragma once
 
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/host/host.hpp"
@@ -24,6 +26,9 @@ class Onlooker {
  public:
   virtual ~Onlooker() = default;
   virtual void noted(Place server, host::GroupId group, const node::Note& note) = 0;
+  // As host::Observer has them.
+  virtual void erased(Place, host::GroupId, host::NodeId) {}
+  virtual void decided(Place, const host::Decision&) {}
   virtual void sent(Place from, host::NodeId to, const std::string& frame) = 0;
   // Before the step that takes it in.
   virtual void received(Place at, host::NodeId from, const wire::Frame& frame) = 0;
@@ -36,7 +41,7 @@ class Onlooker {
 using Identify = std::function<lock::Identity(Place client)>;
 
 // A machine, and the server that lives on it, if any: one that has joined under an id of its own.
-class Server : host::Wakeups, host::Peers, host::Clients, host::Observer {
+class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::Loops {
  public:
   // `config` is without the id.
   Server(Place place, node::Config config, Queue& queue, Network& network, Onlooker& onlooker,
@@ -53,8 +58,13 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer {
   std::uint32_t epoch() const { return epoch_; }
   // Only while it is up.
   const node::Node& node() const { return host_->node(); }
-  const node::Node& node(host::GroupId group) const { return host_->node(group); }
-  std::vector<host::GroupId> groups() const { return host_->groups(); }
+  // Their nodes may always be read: a step on another loop is made in one moment, when that is done.
+  const host::LocalGroups::Replicas& replicas() const { return host_->replicas(); }
+  const host::Replica* replica(host::GroupId group) const { return host_->replica(group); }
+  // Groups that have made a step since this was last asked.
+  std::vector<host::GroupId> take_stepped() { return std::exchange(stepped_, {}); }
+  // Its own among them, from its next start on.
+  void use_loops(std::size_t loops) { loops_.resize(loops - 1); }
   const node::Config& config() const { return config_; }
   // Of another cluster from its next start on. Not while it is up.
   void belong_to(base::ClusterId cluster) { config_.cluster = cluster; }
@@ -83,6 +93,7 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer {
   // Whether the node has made a step.
   bool on_wake();
   void on_run();
+  void on_loop_done(std::size_t loop);
   // Why it must end.
   std::optional<store::Failure> on_disk_done();
   // Its clock has jumped: what is due now?
@@ -96,6 +107,13 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer {
   void send(host::ConnectionId to, std::string frame) override;
   void close(host::ConnectionId connection, const std::string& why) override;
   void noted(host::GroupId group, const node::Note& note) override { onlooker_.noted(place_, group, note); }
+  void stepped(host::GroupId group) override { stepped_.push_back(group); }
+  void erased(host::GroupId group, host::NodeId replica) override {
+    onlooker_.erased(place_, group, replica);
+  }
+  void decided(const host::Decision& decision) override { onlooker_.decided(place_, decision); }
+  std::size_t count() const override { return loops_.size(); }
+  void run(std::size_t loop, std::function<void()> work, std::function<void()> done) override;
 
   wire::ServerHello greeting() const;
   std::uint32_t name_of(host::NodeId id) const;
@@ -121,6 +139,9 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer {
   std::uint32_t epoch_ = 0;
   std::optional<host::Host> host_;
   bool run_soon_ = false;
+  std::vector<host::GroupId> stepped_;
+  // What each of its further loops is to do, and to say then.
+  std::vector<std::deque<std::pair<std::function<void()>, std::function<void()>>>> loops_;
   Instant wake_at_;
   // When the earliest wake-up in the queue is due: a later wish needs no second one.
   std::optional<Time> armed_;

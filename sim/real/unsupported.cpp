@@ -168,7 +168,9 @@ std::vector<Unplayed> unplayed(const sim::Scenario& scenario, bool skewed, bool 
     list.never("cluster.program", "the lockd of 83c91c0 is not there: name it with --released");
   if (scenario.has_accounts())
     list.never("workload.account", "servers are started without certificates, and take everybody for nobody");
-  if (scenario.cpu_ns) list.never("cluster.cpu", "the processor is this machine's own");
+  if (scenario.cpu.takes_time()) list.never("cluster.cpu", "the processor is this machine's own");
+  if (scenario.loops > 1) list.otherwise("cluster.loops", "lockd takes one for each core of this machine");
+  if (scenario.servers > lock::kVotersMax) list.never("cluster.servers", "at most 9 make a cluster");
   for (const auto& [place, clock] : scenario.own_clocks) {
     if (place >= scenario.machines() || skewed || !clock.drift_ppm) continue;
     list.never("clock.nodes", "of servers: the clock of this lockd can't be set: --lockd names a test build");

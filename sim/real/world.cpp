@@ -48,6 +48,7 @@ World::World(const sim::Scenario& scenario, std::uint64_t seed, Options options)
   // What is drawn here is drawn as the simulator draws it.
   sim::draw_sizes(scenario_.workload, tape_.stream("sizes"));
   clients_.build(tape_, orders_, *this);
+  if (scenario_.arrangement) orders_.push_back(*scenario_.arrangement);
 }
 
 World::~World() = default;

@@ -81,6 +81,7 @@ class World : sim::Stage, sim::Site {
   std::vector<Place> learners() const override { return places_of(true); }
   std::vector<Place> vacant() const override;
   std::vector<std::string> names() const override { return {}; }
+  std::vector<std::string> names_of_programs() const override { return scenario_.names(); }
   base::NodeId resident(Place place) const override;
   bool was_wiped(Place place) const override { return wiped_.contains(place); }
   const raft::Configuration& membership() const override { return membership_; }

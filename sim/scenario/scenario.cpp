@@ -2,12 +2,14 @@
 #include "sim/scenario/scenario.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "core/base/duration.hpp"
 #include "sim/check/read_text.hpp"
 #include "sim/engine/digest.hpp"
 #include "sim/engine/fault_overlaps.hpp"
 #include "sim/scenario/disk_fields.hpp"
+#include "sim/scenario/group_fields.hpp"
 #include "sim/scenario/json_fields.hpp"
 #include "sim/scenario/node_selectors.hpp"
 #include "sim/scenario/schedule_fields.hpp"
@@ -72,8 +74,8 @@ void read_tuning(const Field& field, raft::Tuning& tuning) {
 
 void read_cluster(const Field& field, Scenario& scenario) {
   field.only({"servers", "joiners", "clients", "priorities", "store", "tuning", "zones", "cpu", "program",
-              "hold_level"});
-  if (const auto f = field.find("servers")) scenario.servers = static_cast<std::uint32_t>(f->integer(1, 9));
+              "hold_level", "peer_cpu", "peer_cpu_per_kib", "loops", "groups"});
+  if (const auto f = field.find("servers")) scenario.servers = static_cast<std::uint32_t>(f->integer(1, 200));
   if (const auto f = field.find("joiners")) scenario.joiners = static_cast<std::uint32_t>(f->integer(0, 9));
   if (const auto f = field.find("priorities")) {
     for (const auto& one : f->elements())
@@ -83,7 +85,11 @@ void read_cluster(const Field& field, Scenario& scenario) {
   if (const auto f = field.find("clients"))
     scenario.clients = static_cast<std::uint32_t>(f->integer(1, 1000));
   if (const auto f = field.find("zones")) read_zones(*f, scenario);
-  if (const auto f = field.find("cpu")) scenario.cpu_ns = f->durations();
+  if (const auto f = field.find("cpu")) scenario.cpu.message_ns = f->durations();
+  if (const auto f = field.find("peer_cpu")) scenario.cpu.peer_message_ns = f->durations();
+  if (const auto f = field.find("peer_cpu_per_kib")) scenario.cpu.peer_kib = f->duration();
+  if (const auto f = field.find("loops")) scenario.loops = static_cast<std::uint32_t>(f->integer(1, 64));
+  if (const auto f = field.find("groups")) scenario.arrangement = read_arrangement(*f);
   if (const auto f = field.find("tuning")) {
     if (f->is_string()) {
       scenario.swarm_tuning = f->name("tuning", {"swarm"}) == "swarm";
@@ -96,6 +102,10 @@ void read_cluster(const Field& field, Scenario& scenario) {
   if (const auto f = field.find("hold_level")) f->only_true(), scenario.program.holds_level = true;
   const auto store = field.find("store");
   if (store && store->name("store", {"memory", "sqlite"}) == "sqlite") scenario.store = StoreKind::sqlite;
+  const bool begins_at_first_level =
+      scenario.store == StoreKind::sqlite || scenario.program.newest == base::kLevelFirst;
+  if (scenario.servers > lock::kVotersMax && begins_at_first_level)
+    field.find("servers")->fail("more than 9 begin only with the store 'memory' and the newest program");
 }
 
 const std::vector<std::string> kAlone = {"raft_invariants", "stale_reads", "fence_monotonic_at_store",
@@ -294,6 +304,14 @@ const Workload& Scenario::workload_of(std::uint32_t client) const {
   return *its;
 }
 
+std::vector<std::string> Scenario::names() const {
+  std::set<std::string> names;
+  for (const auto& load : workload) {
+    for (std::uint32_t key = 0; key < load.tuning.keys; ++key) names.insert(load.tuning.name_of(key));
+  }
+  return {names.begin(), names.end()};
+}
+
 bool Scenario::has_accounts() const {
   return std::ranges::any_of(workload, [](const Workload& load) { return !load.account.empty(); });
 }
@@ -311,7 +329,8 @@ bool Scenario::has_operator() const {
            std::holds_alternative<Restoration>(step.action) || std::holds_alternative<Order>(step.action) ||
            std::holds_alternative<Wipe>(step.action);
   };
-  return (disk.recoverable && disk.rot > 0) || std::any_of(timeline.begin(), timeline.end(), is_its);
+  return arrangement || (disk.recoverable && disk.rot > 0) ||
+         std::any_of(timeline.begin(), timeline.end(), is_its);
 }
 
 base::Result<Scenario> parse_scenario(std::string_view text, const std::string& file) {
@@ -329,10 +348,11 @@ base::Result<Scenario> parse_scenario(std::string_view text, const std::string& 
   if (const auto f = root.find("disk")) read_disk(*f, scenario.store, scenario.disk);
   if (const auto f = root.find("limits")) read_limits(*f, scenario);
   read_lists(root, scenario);
-  scenario.checks.names_move = std::ranges::any_of(scenario.timeline, [](const Step& step) {
-    const auto* order = std::get_if<Order>(&step.action);
-    return order && order->kind == Order::Kind::move;
-  });
+  scenario.checks.names_move =
+      scenario.arrangement || std::ranges::any_of(scenario.timeline, [](const Step& step) {
+        const auto* order = std::get_if<Order>(&step.action);
+        return order && order->kind == Order::Kind::move;
+      });
   const auto cluster = root.find("cluster");
   const bool is_upgraded = std::ranges::any_of(scenario.timeline, [](const Step& step) {
     const auto* order = std::get_if<Order>(&step.action);

@@ -18,6 +18,7 @@
 #include "sim/machine/disk_faults.hpp"
 #include "sim/machine/network.hpp"
 #include "sim/machine/partitions.hpp"
+#include "sim/machine/processor.hpp"
 
 namespace sim {
 
@@ -124,7 +125,7 @@ struct Checks {
   bool raft_invariants = false;
   bool stale_reads = false;
   std::vector<std::string> linearizable;  // patterns of names
-  bool names_move = false;                // between Raft groups, as the timeline says
+  bool names_move = false;                // between Raft groups
   bool fence_monotonic_at_store = false;
   bool each_once = false;
   std::optional<Duration> converge_within;
@@ -144,7 +145,7 @@ struct Scenario {
   std::string about;
   std::vector<std::uint64_t> seeds;
   std::optional<Schedule> schedule;  // instead of seeds: one run, whatever seed is named
-  std::uint32_t servers = 3;         // from the beginning; all vote
+  std::uint32_t servers = 3;         // from the beginning; the first nine vote
   std::uint32_t joiners = 0;         // machines on which none lives yet
   std::uint32_t clients = 3;
   InstalledProgram program;              // of every server, at first
@@ -152,7 +153,9 @@ struct Scenario {
   raft::Tuning tuning;
   node::SnapshotPolicy snapshots{.spare_bytes = 64 << 10};  // on disks as small as the stories
   std::map<std::string, std::vector<Place>> zones;
-  std::optional<Distribution> cpu_ns;  // what a message costs a server
+  ProcessorCosts cpu;
+  std::uint32_t loops = 1;           // of each server
+  std::optional<Order> arrangement;  // of groups, with which the operator begins
   // Each seed plays a part of the faults, or another tuning at least (sim/scenario/swarm.hpp).
   bool swarm = false;
   bool swarm_tuning = false;
@@ -180,6 +183,8 @@ struct Scenario {
   // What the client of this number (from 1) does: without work of its own, what the first program says.
   const Workload& workload_of(std::uint32_t client) const;
   bool has_accounts() const;
+  // That the programs take for their locks and records, in their order.
+  std::vector<std::string> names() const;
   // Whether a server is ever bootstrapped alone.
   bool has_strays() const;
   // Whether there is anything for an operator to do.

@@ -216,9 +216,12 @@ Action read_order(const Field& field, const std::string& name, std::vector<std::
   if (name == "configure") return order.kind = Order::Kind::configure, order;
   if (name == "snapshot") return order.kind = Order::Kind::snapshot, order;
   if (name == "backup") return order.kind = Order::Kind::backup, order;
+  if (name == "move_replica") return order.kind = Order::Kind::place, order;
+  if (name == "list_names") return order.kind = Order::Kind::list, order;
   if (name == "move_names") {
     keys.emplace_back("groups");
-    if (const auto f = field.find("groups")) order.groups = static_cast<std::uint32_t>(f->integer(2, 100));
+    if (const auto f = field.find("groups"))
+      order.groups = static_cast<std::uint32_t>(f->integer(2, lock::kGroups));
     return order.kind = Order::Kind::move, order;
   }
   if (name == "restart") {
@@ -264,10 +267,10 @@ Action read_action(const Field& field, const Scenario& scenario, std::vector<std
   const auto name = action->text();
   (void)action->name(
       "action",
-      {"partition", "crash",       "restart",   "pause",   "suspend",     "clock_jump", "reset_connections",
-       "overload",  "bootstrap",   "wipe",      "disk",    "reconfigure", "transfer",   "snapshot",
-       "upgrade",   "raise_level", "configure", "recover", "backup",      "restore",    "heal",
-       "move_names"});
+      {"partition",  "crash",        "restart",   "pause",   "suspend",     "clock_jump", "reset_connections",
+       "overload",   "bootstrap",    "wipe",      "disk",    "reconfigure", "transfer",   "snapshot",
+       "upgrade",    "raise_level",  "configure", "recover", "backup",      "restore",    "heal",
+       "move_names", "move_replica", "list_names"});
   const auto takes = [&](const std::vector<std::string>& more) {
     keys.insert(keys.end(), more.begin(), more.end());
   };
@@ -279,7 +282,8 @@ Action read_action(const Field& field, const Scenario& scenario, std::vector<std
   if (name == "recover") return Recovery{};
   if (name == "restore") return Restoration{};
   if (name == "bootstrap") return takes({"for"}), Bootstrap{};
-  if (name == "raise_level" || name == "configure" || name == "backup" || name == "move_names")
+  if (name == "raise_level" || name == "configure" || name == "backup" || name == "move_names" ||
+      name == "move_replica" || name == "list_names")
     return read_order(field, name, keys);
   if (name != "heal" && name != "partition") takes({"select"});
   if (name == "reconfigure" || name == "transfer" || name == "snapshot" || name == "upgrade")

@@ -74,7 +74,7 @@ Row server_row(const Server& server, const std::string& up) {
 
 // Of a group but the first.
 Row group_row(const Server& server, host::GroupId group) {
-  const auto& node = server.node(group);
+  const auto& node = server.replica(group)->node();
   const auto& raft = node.raft();
   std::string letters;
   if (const auto* placement = node.machine().placement()) {
@@ -149,8 +149,8 @@ std::string describe(const WorldView& world) {
   text += table(rows);
   rows = {{"", "group", "role", "term", "leader", "commit", "applied", "locks", "letters", "members"}};
   for (const auto& server : world.servers) {
-    if (!server->is_up() || server->groups().size() < 2) continue;
-    for (const auto group : server->groups()) rows.push_back(group_row(*server, group));
+    if (!server->is_up() || server->replicas().size() < 2) continue;
+    for (const auto& [group, replica] : server->replicas()) rows.push_back(group_row(*server, group));
   }
   if (rows.size() > 1) text += "groups\n" + table(rows);
   text += "disks, and clocks\n";

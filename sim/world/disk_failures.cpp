@@ -23,14 +23,9 @@ void World::start_server(Server& server) {
   rules_.started(server.node().raft());
   if (const auto found = invariants_.restarted(server.id(), server.node()))
     violate({"raft_invariants", found->check + ": " + found->what});
-  for (const auto group : server.groups()) {
-    if (!group || violation_) continue;
-    auto& [invariants, rules] = rules_of(group);
-    rules.started(server.node(group).raft());
-    begun_[group].insert({server.id(), server.epoch()});
-    if (const auto found = invariants.restarted(server.id(), server.node(group)))
-      violate({"raft_invariants",
-               "group " + std::to_string(group.value) + ": " + found->check + ": " + found->what});
+  for (const auto& [group, replica] : server.replicas()) {
+    auto found = group ? other_groups_.stepped(server, group) : std::nullopt;
+    if (found) violate(std::move(*found));
   }
 }
 

@@ -59,7 +59,8 @@ std::vector<std::string> World::unsettled() {
   const auto core = this->core();
   auto lines = owed_between_servers(view_, core, *to_reach_);
   if (core.empty() || !lines.empty() || !convergence_.has_begun() || recovered_) return lines;
-  return leftovers(view_);
+  if (!faults_.go_on()) lines = owed_by_groups(servers_, membership_.configuration);
+  return lines.empty() ? leftovers(view_) : lines;
 }
 
 void World::judge_convergence() {

@@ -21,22 +21,17 @@ void World::observe(Server& server) {
   }
   if (!violation_) follow_commit(server);
   if (!violation_) look_at_access(server);
-  if (!violation_) look_at_lines(server);
+  const auto stepped = server.take_stepped();
+  for (const auto group : stepped) {
+    const auto* replica = server.replica(group);
+    if (replica != nullptr && !violation_) look_at_lines(group, replica->node());
+  }
   if (!scenario_.checks.raft_invariants || violation_) return;
   if (const auto found = rules_.observe(server.node().raft()))
     violate({"raft_invariants", found->check + ": " + found->what});
-  for (const auto group : server.groups()) {
-    if (!group || violation_) continue;
-    auto& [invariants, rules] = rules_of(group);
-    const auto& node = server.node(group);
-    // Also one that the server had before it fell, and not on its disk yet.
-    const bool is_new = begun_[group].insert({server.id(), server.epoch()}).second;
-    if (is_new) rules.started(node.raft());
-    auto found = is_new ? invariants.restarted(server.id(), node) : invariants.observe(server.id(), node);
-    if (!found) found = rules.observe(server.node(group).raft());
-    if (found)
-      violate({"raft_invariants",
-               "group " + std::to_string(group.value) + ": " + found->check + ": " + found->what});
+  for (const auto group : stepped) {
+    auto found = group ? other_groups_.stepped(server, group) : std::nullopt;
+    if (found) violate(std::move(*found));
   }
 }
 
@@ -57,15 +52,41 @@ void World::look_at_access(const Server& server) {
 }
 
 // Of each state once: replicas are compared elsewhere.
-void World::look_at_lines(const Server& server) {
-  for (const auto group : server.groups()) {
-    const auto& node = server.node(group);
-    if (node.applied() <= lines_seen_[group]) continue;
-    lines_seen_[group] = node.applied();
-    if (const auto waits = check::waits_in_vain(node.machine()))
-      violate({"core_check", "waits_in_vain: " + *waits + " (state after index " +
-                                 std::to_string(node.applied().value) + ")"});
-    if (!violation_ && !recovered_) look_at_holds(node.machine());
+void World::look_at_lines(host::GroupId group, const node::Node& node) {
+  if (node.applied() <= lines_seen_[group]) return;
+  lines_seen_[group] = node.applied();
+  if (const auto waits = check::waits_in_vain(node.machine()))
+    violate({"core_check", "waits_in_vain: " + *waits + " (state after index " +
+                               std::to_string(node.applied().value) + ")"});
+  if (!violation_ && !recovered_) look_at_holds(node.machine());
+}
+
+std::set<std::pair<std::string, lock::Token>> World::holds_relied_on() const {
+  std::set<std::pair<std::string, lock::Token>> holds;
+  for (const auto& agent : clients_.agents()) {
+    if (!agent->is_up()) continue;
+    for (const auto& [name, token] : agent->relies_on()) {
+      if (is_judged(scenario_.checks, name)) holds.emplace(name, token);
+    }
+  }
+  return holds;
+}
+
+void World::begin_listing() {
+  held_at_listing_ = holds_relied_on();
+}
+
+// What was held from before the question until its answer is in it.
+void World::end_listing(const lock::Listing& listing) {
+  if (recovered_ || listing.more) return;
+  for (const auto& hold : holds_relied_on()) {
+    if (!held_at_listing_.contains(hold) ||
+        std::ranges::count(listing.names, hold.first, &lock::NameView::name) == 1)
+      continue;
+    violate({"core_check",
+             "missing_in_listing: " + hold.first + " was held all the while, with token " +
+                 std::to_string(hold.second.value),
+             {}});
   }
 }
 
@@ -135,6 +156,9 @@ void World::look_at_progress() {
   Peace peace{core(), faults_.changes()};
   if (clients_.crowd().is_here() || faults_.slows_disks() || strays_.any_up() ||
       !membership_.can_decide_alone(peace.core))
+    peace.core.clear();
+  // A fault that leaves the first group its majority may take that of a group which is on a few servers.
+  if (scenario_.arrangement && scenario_.arrangement->steer.replicas && faults_.any_in_force())
     peace.core.clear();
   for (const auto& server : servers_) peace.troubles += server->epoch();
   const auto reaches = [&](Place client) {

@@ -87,11 +87,8 @@ void World::retire(const Event& event) {
 
 std::vector<std::string> World::names() const {
   std::set<std::string> names;
-  for (const auto& server : servers_) {
-    if (!server->is_up()) continue;
-    for (const auto group : server->groups()) {
-      for (const auto& [name, lock] : server->node(group).machine().locks()) names.insert(name);
-    }
+  for (const auto& [group, node] : newest_nodes(servers_)) {
+    for (const auto& [name, lock] : node->machine().locks()) names.insert(name);
   }
   return {names.begin(), names.end()};
 }

@@ -63,7 +63,24 @@ bool Membership::may_rot(Place place) const {
     votes |= at == place && servers_.at(at).id() == member.id;
     if (at == place || wiped.contains(at) || servers_.at(at).disk().is_rotten()) ++bad;
   }
-  return votes && bad <= (voting - 1) / 2;
+  return votes && bad <= (voting - 1) / 2 && groups_outlive(place);
+}
+
+// Their members lag behind those of the first, and may be fewer.
+bool Membership::groups_outlive(Place place) const {
+  const auto is_other_bad = [&](const auto& server) {
+    return server->place() != place && (wiped.contains(server->place()) || server->disk().is_rotten());
+  };
+  for (const auto& server : servers_) {
+    if (!server->is_up()) continue;
+    const auto& groups = server->node().machine().map().groups;
+    if (!groups.empty() && std::ranges::any_of(servers_, is_other_bad)) return false;
+    const auto is_frail = [](const auto& group) {
+      return !group.second.is_placed || group.second.wanted.size() < 3;
+    };
+    if (std::ranges::any_of(groups, is_frail)) return false;
+  }
+  return true;
 }
 
 bool Membership::can_decide() const {
@@ -131,7 +148,7 @@ bool Membership::may_be_wiped(Place place) const {
   // One that is joint may need the server that would be lost, and be in the log of one that can still win.
   const bool is_changing = std::ranges::any_of(
       servers_, [&](const auto& other) { return other->id() && check::is_joint(in_logs[other->place()]); });
-  return wiped.empty() && !rotten && !is_changing && voters().size() >= 3 &&
+  return wiped.empty() && !rotten && !is_changing && voters().size() >= 3 && groups_outlive(place) &&
          configuration.find(servers_.at(place).id()) != nullptr;
 }
 

@@ -53,6 +53,7 @@ class Membership {
 
  private:
   std::vector<Place> places_of(bool learners) const;
+  bool groups_outlive(Place place) const;
 
   const Servers& servers_;
   const Pauses& pauses_;

@@ -4,6 +4,7 @@
 
 #include "core/base/duration.hpp"
 #include "sim/check/configurations.hpp"
+#include "sim/world/group_checks.hpp"
 
 namespace sim {
 
@@ -69,14 +70,9 @@ std::vector<std::string> owed_between_servers(const WorldView& world, const std:
   return lines;
 }
 
-std::vector<std::string> leftovers(const WorldView& world) {
-  const Server* newest = nullptr;
-  for (const auto& server : world.servers) {
-    if (server->is_up() && (!newest || server->node().applied() > newest->node().applied()))
-      newest = server.get();
-  }
-  if (!newest) return {};
-  const auto& machine = newest->node().machine();
+namespace {
+
+std::vector<std::string> leftovers_in(const WorldView& world, const lock::Machine& machine) {
   const auto is_kept = [&](lock::SessionId id) {
     return std::ranges::any_of(world.surroundings.open_sessions, [&](const auto& open) {
       return open.second == id && !world.clients.at(open.first).done();
@@ -111,6 +107,16 @@ std::vector<std::string> leftovers(const WorldView& world) {
                     base::format_duration(written.ttl));
   }
   return lines;
+}
+
+}  // namespace
+
+std::vector<std::string> leftovers(const WorldView& world) {
+  for (const auto& [group, node] : newest_nodes(world.servers)) {
+    auto lines = leftovers_in(world, node->machine());
+    if (!lines.empty()) return lines;
+  }
+  return {};
 }
 
 }  // namespace sim

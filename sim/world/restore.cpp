@@ -37,7 +37,9 @@ void World::end_backup(std::string file) {
                         "; when it was asked for, entry " + std::to_string(backup_covers_.value) +
                         " was committed",
                     {}});
-  if (scenario_.checks.raft_invariants && invariants_.applied({}, at, backup->machine.digest()))
+  // What was made of several groups is a state that none of them has had.
+  if (scenario_.checks.raft_invariants && backup->machine.placement() == nullptr &&
+      invariants_.applied({}, at, backup->machine.digest()))
     return violate({"core_check",
                     "backup_state: a backup that ends with entry " + entry +
                         " holds another state than the servers had there",
@@ -61,6 +63,10 @@ bool World::restore() {
   end_cluster();
   raft::Recovered snapshot;
   snapshot.snapshot = {remains.last, remains.stamp, remains.members};
+  if (backup->machine.placement() != nullptr) {
+    invariants_ = check::RaftInvariants();
+    invariants_.begin_behind(snapshot.snapshot);
+  }
   invariants_.refounded(snapshot);
   begin_anew(home, remains);
   home.move_in(node::kFirstServer, remains.members,

@@ -39,46 +39,38 @@ void World::harvest(const Server& server) {
   add("lease_reads", counters.reads_by_lease);
 }
 
-// Raft's rules are those of every group.
-void World::sent_in_group(Place from, host::NodeId to, const std::string& frame) {
-  wire::FrameReader reader;
-  reader.feed(frame);
-  const auto inner = wire::out_of_group(*reader.next().value());
-  CHECK(inner.ok());
-  if (inner->frame.type != wire::FrameType::peer || !scenario_.checks.raft_invariants || violation_) return;
-  const auto message = wire::decode_message(inner->frame.payload, inner->frame.level);
-  CHECK(message.ok());
-  const auto& server = servers_.at(from);
-  auto& [invariants, rules] = rules_of(inner->group);
-  if (const auto found = invariants.sent(server.id(), to, message.value()))
-    return violate({"raft_invariants", "group " + std::to_string(inner->group.value) + ": " + found->check +
-                                           ": " + found->what});
-  rules.sent(server.id(), to, message.value());
-  const auto missing = check::missing_promise(message.value(), to, server.node(inner->group).raft(),
-                                              server.disk().kept(inner->group));
-  if (!missing) return;
-  violate({"raft_invariants", "persist_before_send: server " + std::to_string(from + 1) + ", group " +
-                                  std::to_string(inner->group.value) + " sends " +
-                                  raft::name_of(message.value()) + " without having on its disk " +
-                                  *missing});
+void World::erased(Place server, host::GroupId group, host::NodeId replica) {
+  count(coverage_, "replicas_erased");
+  tell("server " + std::to_string(server + 1) + " erases its replica of group " +
+       std::to_string(group.value));
+  if (!scenario_.checks.raft_invariants) return;
+  if (auto found = other_groups_.erased(servers_.at(server), group, replica)) violate(std::move(*found));
 }
 
-// Its first servers have made it of the same beginning.
-World::GroupRules& World::rules_of(host::GroupId group) {
-  const auto [at, is_new] =
-      other_groups_.try_emplace(group, GroupRules{check::RaftInvariants(), check::RaftRules(leases_hold_)});
-  if (!is_new) return at->second;
-  for (const auto& server : servers_) {
-    const auto& beginning = server->disk().kept(group).snapshot;
-    if (beginning.at.index != raft::Index(1)) continue;
-    at->second.invariants.begin_behind(beginning);
-    break;
-  }
-  return at->second;
+void World::decided(Place server, const host::Decision& decision) {
+  const char* counter = std::visit(
+      Overload{[](const lock::PlaceReplicas&) { return "replicas_moved"; },
+               [](const lock::ReplicasPlaced&) { return ""; }, [](const lock::AddGroup&) { return ""; },
+               [](const lock::TransferLeadership&) { return "leaders_spread"; },
+               [](const lock::ChangeMembers&) { return "votes_replaced"; },
+               [&](const lock::MoveNames& move) {
+                 return move.names.first.empty() && decision.group ? "groups_merged" : "groups_split";
+               }},
+      decision.action);
+  if (*counter == '\0') return;
+  count(coverage_, counter);
+  tell("server " + std::to_string(server + 1) + "  " + counter + ", group " +
+       std::to_string(decision.group.value) + " (" + decision.why + ")");
 }
 
 void World::sent(Place from, host::NodeId to, const std::string& frame) {
-  if (wire::type_of_frame(frame) == wire::FrameType::group) return sent_in_group(from, to, frame);
+  if (wire::type_of_frame(frame) == wire::FrameType::report) return;
+  if (wire::type_of_frame(frame) == wire::FrameType::group) {
+    if (!scenario_.checks.raft_invariants || violation_) return;
+    auto found = other_groups_.sent(servers_.at(from), std::string_view(frame).substr(wire::kHeaderBytes),
+                                    wire::level_of_frame(frame));
+    return found ? violate(std::move(*found)) : void();
+  }
   if (wire::type_of_frame(frame) == wire::FrameType::alive) return count(coverage_, "shared_heartbeats");
   // What clients ask by way of a follower is judged by its answers.
   if (wire::type_of_frame(frame) == wire::FrameType::relay) {
@@ -114,18 +106,8 @@ void World::sent(Place from, host::NodeId to, const std::string& frame) {
 }
 
 void World::received(Place at, host::NodeId from, const wire::Frame& frame) {
-  if (frame.type == wire::FrameType::group) {
-    const auto inner = wire::out_of_group(frame);
-    if (!inner.ok() || inner->frame.type != wire::FrameType::peer || !scenario_.checks.raft_invariants)
-      return;
-    const auto message = wire::decode_message(inner->frame.payload, inner->frame.level);
-    const auto groups = servers_.at(at).groups();
-    if (!message.ok() || std::ranges::count(groups, inner->group) == 0) return;
-    auto& [invariants, rules] = rules_of(inner->group);
-    rules.received(servers_.at(at).node(inner->group).raft(), from, message.value(),
-                   servers_.at(at).clock().now(), invariants.committed());
-    return;
-  }
+  if (frame.type == wire::FrameType::group && scenario_.checks.raft_invariants)
+    other_groups_.received(servers_.at(at), frame);
   if (frame.type != wire::FrameType::peer) return;
   if (recorder_) recorder_->received(at, servers_.home_of(from), frame.payload);
   if (!scenario_.checks.raft_invariants || violation_) return;
@@ -234,7 +216,7 @@ void World::noted_in(Place server, host::GroupId group, const lock::Event& what)
              {}});
   }
   if (!is_new(what)) return;
-  if (grant) look_at_grant(servers_.at(server).node(group).machine(), *grant);
+  if (grant) look_at_grant(servers_.at(server).replica(group)->node().machine(), *grant);
   const auto happening = std::visit(event, what);
   count(coverage_, happening.event);
   happened(server, happening);

@@ -45,6 +45,7 @@ void Strays::take(const Event& event) {
   auto& server = *all_.at(event.actor);
   if (event.kind == EventKind::segment && !server.is_up()) return network_.refuse(event.id, event.actor);
   if (!server.is_up() || (event.epoch != 0 && event.epoch != server.epoch())) return;
+  (void)server.take_stepped();
   if (event.kind == EventKind::segment) return server.on_segment(event.id, event.bytes);
   if (event.kind == EventKind::reset) return server.on_reset(event.id);
   if (event.kind == EventKind::server_run) return server.on_run();

@@ -19,6 +19,11 @@ raft::Configuration first_configuration(const Scenario& scenario) {
   auto configuration = raft::bootstrap(scenario.servers, addresses);
   for (std::size_t i = 0; i < scenario.priorities.size(); ++i)
     configuration.members[i].priority = scenario.priorities[i];
+  // As if they had joined once the level had risen.
+  for (std::size_t i = lock::kVotersMax; i < scenario.servers; ++i) {
+    configuration.members[i].suffrage = raft::Suffrage::learner;
+    configuration.level = base::kLevelNewest;
+  }
   return configuration;
 }
 
@@ -84,7 +89,7 @@ World::World(const Scenario& scenario, std::uint64_t seed, RunOptions options)
       membership_(servers_, pauses_, scenario.machines()),
       faults_(scenario_.timeline, queue_, network_, coverage_, *this, tape_.stream("faults")),
       rules_(clocks_keep_their_bound(scenario)),
-      leases_hold_(clocks_keep_their_bound(scenario)),
+      other_groups_(clocks_keep_their_bound(scenario), scenario.loops == 1),
       snapshots_seen_(scenario.machines()),
       programs_(scenario.machines(), scenario.program.newest),
       random_(tape_.stream("membership")),
@@ -118,7 +123,7 @@ void World::build_server(Place place) {
   const auto clock = draw_clock(scenario_, place, scenario_.drift_ppm, tape_.stream("clock s" + number));
   auto config = config_of(scenario_);
   config.raft.seed = tape_.stream("elections " + number).next();
-  processors_.emplace_back(queue_, coverage_, scenario_.cpu_ns, tape_.stream("cpu " + number));
+  processors_.emplace_back(queue_, coverage_, scenario_.cpu, tape_.stream("cpu " + number));
   disks_drawn_.push_back(&tape_.stream("disk " + number));
   servers_.add(std::make_unique<Server>(
       place, std::move(config), queue_, network_, static_cast<Onlooker&>(*this),
@@ -132,15 +137,24 @@ void World::build_server(Place place) {
                                     happened(place, {"page_rotten", place, {}, "", "", ""});
                                   }}),
       tape_.stream("timer " + number)));
+  servers_.at(place).use_loops(scenario_.loops);
 }
 
 void World::start() {
   membership_.configuration = first_configuration(scenario_);
+  // Learners that ask whether they were removed would pass for candidates among servers with empty logs.
+  std::vector<raft::Write> beginning;
+  if (scenario_.servers > lock::kVotersMax) {
+    auto& write = beginning.emplace_back();
+    write.entries.push_back({{raft::Index(1), raft::Term(1)}, {}, membership_.configuration});
+    write.hard_state = raft::HardState{raft::Term(1), std::nullopt};
+  }
   for (Place place = 0; place < scenario_.servers; ++place) {
     membership_.residents.insert(host::NodeId(place + 1));
-    servers_.at(place).move_in(host::NodeId(place + 1), membership_.configuration);
+    servers_.at(place).move_in(host::NodeId(place + 1), membership_.configuration, beginning);
     start_server(servers_.at(place));
   }
+  if (scenario_.arrangement) orders_.push_back(*scenario_.arrangement);
   clients_.start();
   faults_.record(options_.deeds);
   faults_.start();
@@ -265,6 +279,7 @@ void World::dispatch_server(Server& server, Event& event) {
   if (event.kind == EventKind::segment) return server.on_segment(event.id, event.bytes);
   if (event.kind == EventKind::reset) return server.on_reset(event.id);
   if (event.kind == EventKind::disk_done) return disk_done(server);
+  if (event.kind == EventKind::loop_done) return server.on_loop_done(event.detail);
   if (event.kind == EventKind::server_run) {
     server.on_run();
     return observe(server);

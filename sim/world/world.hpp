@@ -32,6 +32,7 @@
 #include "sim/world/clients.hpp"
 #include "sim/world/convergence.hpp"
 #include "sim/world/faults.hpp"
+#include "sim/world/group_checks.hpp"
 #include "sim/world/membership.hpp"
 #include "sim/world/pauses.hpp"
 #include "sim/world/progress.hpp"
@@ -88,12 +89,6 @@ struct RunOptions {
 };
 
 class World : Onlooker, Stage, Site {
-  // Of groups but the first.
-  struct GroupRules {
-    check::RaftInvariants invariants;
-    check::RaftRules rules;
-  };
-
  public:
   World(const Scenario& scenario, std::uint64_t seed, RunOptions options = {});
   ~World() override;
@@ -115,10 +110,11 @@ class World : Onlooker, Stage, Site {
 
   // judging.cpp
   void observe(Server& server);
-  void look_at_lines(const Server& server);
+  void look_at_lines(host::GroupId group, const node::Node& node);
   void look_at_holds(const lock::Machine& machine);
   void look_at_grant(const lock::Machine& machine, const lock::LockGranted& grant);
   void look_at_progress();
+  std::set<std::pair<std::string, lock::Token>> holds_relied_on() const;
   void look_at_disks(const Server& server, raft::Position position);
   void look_at_snapshot(Server& server);
   void look_at_access(const Server& server);
@@ -137,8 +133,8 @@ class World : Onlooker, Stage, Site {
   void noted(Place server, host::GroupId group, const node::Note& note) override;
   void noted_in(Place server, host::GroupId group, const lock::Event& event);
   void noted_in_other(Place server, host::GroupId group, const node::Note& note);
-  GroupRules& rules_of(host::GroupId group);
-  void sent_in_group(Place from, host::NodeId to, const std::string& frame);
+  void erased(Place server, host::GroupId group, host::NodeId replica) override;
+  void decided(Place server, const host::Decision& decision) override;
   void sent(Place from, host::NodeId to, const std::string& frame) override;
   void received(Place at, host::NodeId from, const wire::Frame& frame) override;
   void asked(Place at, ConnectionNumber from, const wire::Frame& frame, const lock::Identity& by) override;
@@ -160,6 +156,9 @@ class World : Onlooker, Stage, Site {
   std::vector<Place> learners() const override { return membership_.learners(); }
   std::vector<Place> vacant() const override;
   std::vector<std::string> names() const override;
+  std::vector<std::string> names_of_programs() const override { return scenario_.names(); }
+  void begin_listing() override;
+  void end_listing(const lock::Listing& listing) override;
   host::NodeId resident(Place place) const override { return membership_.resident(place); }
   bool was_wiped(Place place) const override { return membership_.wiped.contains(place); }
   const raft::Configuration& membership() const override { return membership_.configuration; }
@@ -246,10 +245,7 @@ class World : Onlooker, Stage, Site {
 
   check::RaftInvariants invariants_;
   check::RaftRules rules_;
-  std::map<host::GroupId, GroupRules> other_groups_;  // but the first
-  std::map<host::GroupId, std::set<std::pair<host::NodeId, std::uint32_t>>>
-      begun_;  // by which run of a server
-  bool leases_hold_;
+  GroupChecks other_groups_;
   std::map<host::GroupId, raft::Index> lines_seen_;  // of the state as of there
   // Where clients have accounts, until a forced recovery.
   std::optional<AccessWatch> access_;
@@ -283,7 +279,8 @@ class World : Onlooker, Stage, Site {
   std::optional<raft::Index> to_reach_;  // by servers, once the clients are done
   std::optional<Time> recovered_;        // by force, first: what was acknowledged may be lost
   TokenHistory tokens_;
-  std::string backup_;         // the newest, as a file
+  std::set<std::pair<std::string, lock::Token>> held_at_listing_;  // when that was asked for
+  std::string backup_;                                             // the newest, as a file
   raft::Index backup_covers_;  // what the one that is being taken must hold at least
   bool is_restored_ = false;   // from backup_, already
   bool over_ = false;

@@ -25,7 +25,7 @@ node::Node make(std::uint64_t id, std::uint64_t seed) {
   config.raft.self = base::NodeId(id);
   config.raft.seed = seed * kServers + id;
   config.cluster = base::ClusterId(seed + 1);
-  config.rests = true;
+  config.group = base::GroupId(1);
   raft::Recovered recovered;
   recovered.snapshot.configuration = raft::bootstrap(kServers, {"host1:7420", "host2:7420", "host3:7420"});
   return {config, node::recovered(recovered, {}).value(), {}};

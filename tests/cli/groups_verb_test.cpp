@@ -7,32 +7,13 @@
 #include <sstream>
 #include <unistd.h>
 
-#include "cli/lockctl/groups/cuts.hpp"
 #include "lockctl_world.hpp"
 
 namespace {
 
 namespace fs = std::filesystem;
 using nlohmann::json;
-using testing::ElementsAre;
 using testing::HasSubstr;
-
-TEST(CutsOfNames, AreWhereFirstSegmentsChange) {
-  const std::vector<std::string> names{"a/1", "a/2", "a/3", "b/1", "b/2", "b/3", "c", "d/1"};
-  EXPECT_THAT(lockctl::cuts(names, 2), ElementsAre("b/"));
-  EXPECT_THAT(lockctl::cuts(names, 1), ElementsAre());
-}
-
-TEST(CutsOfNames, AreWithinASegmentThatHasTooMany) {
-  std::vector<std::string> names{"a"};
-  for (int i = 100; i < 200; ++i) names.push_back("b/" + std::to_string(i));
-  EXPECT_THAT(lockctl::cuts(names, 4), ElementsAre("b/124", "b/149", "b/174"));
-}
-
-TEST(CutsOfNames, AreFewerThanAskedForWhereThereAreTooFewNames) {
-  EXPECT_THAT(lockctl::cuts({}, 3), ElementsAre());
-  EXPECT_THAT(lockctl::cuts({"a", "b"}, 3), ElementsAre("b"));
-}
 
 class LockctlGroups : public testing::Test {
  protected:

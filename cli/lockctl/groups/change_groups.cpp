@@ -1,26 +1,41 @@
 #include "cli/lockctl/groups/change_groups.hpp"
 
 #include <algorithm>
+#include <thread>
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
-#include "cli/lockctl/groups/cuts.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
+#include "core/lock/cuts.hpp"
+#include "net/clock.hpp"
 
 namespace lockctl {
 namespace {
 
-// Rising; their numbers may have gaps.
-int list_groups(const Global& global, std::vector<base::GroupId>& ids) {
-  return ask_once(global, {"groups", lock::Query(lock::GetGroups{})}, [&](const lock::Reply& reply) -> int {
-    const auto* groups = std::get_if<lock::Groups>(&reply);
-    if (!groups) return unexpected(reply);
-    ids.clear();
-    for (const auto& view : groups->groups) ids.push_back(view.id);
-    std::ranges::sort(ids);
+constexpr std::size_t kLeewayPercent = 25;
+constexpr std::chrono::milliseconds kLookedAgainAfter{100};
+
+std::string group_named(base::GroupId group) {
+  return "group " + std::to_string(group.value);
+}
+
+template <class Done>
+int ask_for(const Global& global, const lock::Admin& request, Within within, Done* done = nullptr) {
+  const OneShot asking{"groups", request, within, lock::Consistency::linearizable, cli::kNo};
+  return ask_once(global, asking, [&](const lock::Reply& reply) -> int {
+    if (!std::holds_alternative<Done>(reply)) return unexpected(reply);
+    if (done != nullptr) *done = std::get<Done>(reply);
     return cli::kYes;
   });
+}
+
+int move_ranges(const Global& global, const std::vector<lock::KeyRange>& ranges, base::GroupId to,
+                Within within) {
+  for (const auto& names : ranges) {
+    if (const int code = move_names(global, {names, to}, within); code != cli::kYes) return code;
+  }
+  return cli::kYes;
 }
 
 int list_names(const Global& global, std::vector<std::string>& names) {
@@ -40,53 +55,127 @@ int list_names(const Global& global, std::vector<std::string>& names) {
 
 }  // namespace
 
-int add_groups(const Global& global, std::uint64_t count, std::optional<base::Duration> within) {
-  const OneShot request{"groups", lock::Admin(lock::AddGroup{}), within, lock::Consistency::linearizable,
-                        cli::kNo};
-  int code = cli::kYes;
-  for (; count > 0 && code == cli::kYes; --count) {
-    code = ask_once(global, request, [&](const lock::Reply& reply) -> int {
-      const auto* added = std::get_if<lock::GroupAdded>(&reply);
-      if (!added) return unexpected(reply);
-      if (global.output == Output::json) print(json_object({{"group", added->group.value}}));
-      print_notice(global.quiet, "group " + std::to_string(added->group.value) + " is there");
-      return cli::kYes;
-    });
-  }
-  return code;
-}
-
-int move_names(const Global& global, const lock::MoveNames& move, std::optional<base::Duration> within) {
-  const OneShot request{"groups", lock::Admin(move), within, lock::Consistency::linearizable, cli::kNo};
+int list_groups(const Global& global, lock::Groups& groups, lock::Consistency consistency) {
+  const OneShot request{"groups", lock::Query(lock::GetGroups{}), {}, consistency};
   return ask_once(global, request, [&](const lock::Reply& reply) -> int {
-    return std::holds_alternative<lock::NamesMoved>(reply) ? cli::kYes : unexpected(reply);
+    if (!std::holds_alternative<lock::Groups>(reply)) return unexpected(reply);
+    groups = std::get<lock::Groups>(reply);
+    return cli::kYes;
   });
 }
 
-int spread_names(const Global& global, std::uint32_t parts, std::optional<base::Duration> within) {
-  std::vector<base::GroupId> groups;
-  if (const int code = list_groups(global, groups); code != cli::kYes) return code;
+int add_groups(const Global& global, std::uint32_t count, Within within) {
+  lock::GroupAdded added;
+  if (const int code = ask_for(global, lock::AddGroup{.count = count}, within, &added); code != cli::kYes)
+    return code;
+  const auto last = added.group.value, first = last + 1 - count;
+  for (auto group = first; group <= last && global.output == Output::json; ++group)
+    print(json_object({{"group", group}}));
+  print_notice(global.quiet,
+               count == 1 ? group_named(added.group) + " is there"
+                          : "groups " + std::to_string(first) + " to " + std::to_string(last) + " are there");
+  return cli::kYes;
+}
+
+int move_names(const Global& global, const lock::MoveNames& move, Within within) {
+  return ask_for<lock::NamesMoved>(global, move, within);
+}
+
+int spread_names(const Global& global, std::uint32_t parts, Within within) {
+  lock::Groups now;
+  if (const int code = list_groups(global, now); code != cli::kYes) return code;
+  // What lives in the first group is written on every server.
+  const std::size_t spared = now.steering.replicas != 0 && parts > 1 ? 1 : 0;
   std::vector<std::string> names;
   if (const int code = list_names(global, names); code != cli::kYes) return code;
-  auto begins = cuts(names, parts);
+  auto begins = lock::cuts(names, parts, kLeewayPercent);
   if (begins.size() + 1 < parts) {
     return fail("there are too few names for " + std::to_string(parts) +
                     " groups: " + std::to_string(names.size()) +
                     " are in use; `lockctl groups move` takes names that are still to come",
                 cli::kNo);
   }
-  if (groups.size() < parts) {
-    if (const int code = add_groups(global, parts - groups.size(), within); code != cli::kYes) return code;
-    if (const int code = list_groups(global, groups); code != cli::kYes) return code;
+  if (now.groups.size() < spared + parts) {
+    const auto missing = static_cast<std::uint32_t>(spared + parts - now.groups.size());
+    if (const int code = add_groups(global, missing, within); code != cli::kYes) return code;
+    if (const int code = list_groups(global, now); code != cli::kYes) return code;
   }
   begins.insert(begins.begin(), "");
   begins.emplace_back();
   for (std::uint32_t part = 0; part < parts; ++part) {
-    const lock::MoveNames move{{begins[part], begins[part + 1]}, groups.at(part)};
+    const lock::MoveNames move{{begins[part], begins[part + 1]}, now.groups.at(spared + part).id};
     if (const int code = move_names(global, move, within); code != cli::kYes) return code;
   }
   print_notice(global.quiet, parts == 1 ? "all names live in one group"
                                         : "names live in " + std::to_string(parts) + " groups");
+  return cli::kYes;
+}
+
+int split_group(const Global& global, const std::string& name, Within within) {
+  lock::Groups now;
+  if (const int code = list_groups(global, now); code != cli::kYes) return code;
+  const auto has_it = [&](const lock::KeyRange& names) { return lock::contains(names, name); };
+  const auto from = std::ranges::find_if(
+      now.groups, [&](const auto& its) { return std::ranges::any_of(its.names, has_it); });
+  if (from == now.groups.end()) return fail(name + " is on its way to another group; try again", cli::kNo);
+  if (from->names.front().first == name) {
+    print_notice(global.quiet, group_named(from->id) + " begins there already");
+    return cli::kYes;
+  }
+  std::vector<lock::KeyRange> ranges(std::ranges::find_if(from->names, has_it), from->names.end());
+  ranges.front().first = name;
+  const auto empty = std::ranges::find_if(
+      now.groups, [](const auto& its) { return its.id && its.names.empty() && !its.leader.empty(); });
+  lock::GroupAdded to{empty == now.groups.end() ? base::GroupId() : empty->id};
+  if (const int code = to.group ? cli::kYes : ask_for(global, lock::AddGroup{}, within, &to);
+      code != cli::kYes)
+    return code;
+  if (const int code = move_ranges(global, ranges, to.group, within); code != cli::kYes) return code;
+  if (global.output == Output::json) print(json_object({{"group", to.group.value}}));
+  print_notice(global.quiet, group_named(to.group) + " has the names of " + group_named(from->id) + " from " +
+                                 name + " on");
+  return cli::kYes;
+}
+
+int merge_groups(const Global& global, base::GroupId from, base::GroupId into, Within within) {
+  lock::Groups now;
+  if (const int code = list_groups(global, now); code != cli::kYes) return code;
+  for (const auto group : {from, into}) {
+    if (std::ranges::count(now.groups, group, &lock::GroupView::id) == 0)
+      return fail("there is no " + group_named(group), cli::kNo);
+  }
+  const auto& names = std::ranges::find(now.groups, from, &lock::GroupView::id)->names;
+  if (const int code = move_ranges(global, names, into, within); code != cli::kYes) return code;
+  print_notice(global.quiet, group_named(into) + " has the names of " + group_named(from));
+  return cli::kYes;
+}
+
+int place_group(const Global& global, const lock::PlaceReplicas& place, Within within) {
+  if (const int code = ask_for<lock::MapChanged>(global, lock::ChangeMap{place}, within); code != cli::kYes)
+    return code;
+  const auto where = " servers " + lock::list_of(place.servers);
+  for (const auto until = net::now() + within.value_or(global.timeout);;
+       std::this_thread::sleep_for(kLookedAgainAfter)) {
+    lock::Groups now;
+    if (const int code = list_groups(global, now); code != cli::kYes) return code;
+    const auto view = std::ranges::find(now.groups, place.group, &lock::GroupView::id);
+    if (!now.moving.contains(place.group) && view != now.groups.end()) {
+      if (view->servers == place.servers) break;
+      return fail(group_named(place.group) + " was placed anew meanwhile, on servers " +
+                      lock::list_of(view->servers) + ": lockctl audit says why",
+                  cli::kNo);
+    }
+    if (net::now() >= until)
+      return fail(group_named(place.group) + " is still on its way to" + where, cli::kNotInTime);
+  }
+  print_notice(global.quiet, group_named(place.group) + " is on" + where);
+  return cli::kYes;
+}
+
+int lead_group(const Global& global, const lock::TransferLeadership& transfer, Within within) {
+  if (const int code = ask_for<lock::Transferred>(global, transfer, within); code != cli::kYes) return code;
+  print_notice(global.quiet,
+               "server " + std::to_string(transfer.to.value) + " leads " + group_named(transfer.group));
   return cli::kYes;
 }
 

@@ -1,9 +1,10 @@
 // lockctl groups: which Raft group has which names.
+#include <algorithm>
+
 #include "cli/common/exit_code.hpp"
 #include "cli/common/table.hpp"
 #include "cli/lockctl/args/lock_flags.hpp"
 #include "cli/lockctl/args/values.hpp"
-#include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/groups/change_groups.hpp"
 #include "cli/lockctl/groups/verbs.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
@@ -14,36 +15,43 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kGroupsHelp = R"(
-  lockctl groups                    which groups there are, who leads each, and which names it has
+  lockctl groups                    which groups there are, where each is, and which names it has
+  lockctl groups set --max 8        the cluster may split into 8 by itself; see lockctl groups set --help
   lockctl groups spread 8           names live in 8 groups from now on, about as many in each
   lockctl groups spread 1           all names live in one group again
+  lockctl groups split m            what its group has from m on goes to another
+  lockctl groups merge 3 2          group 2 gets all names of group 3
   lockctl groups add                one more, which has no names yet
   lockctl groups move builds/ 2     names that begin with builds/ live in group 2 from now on
+  lockctl groups place 2 4 5 6      group 2 is on servers 4, 5 and 6 from now on
+  lockctl groups lead 2 5           server 5 leads group 2
 
 One group is enough until its leader's processor is busy: docs/groups.md. Holds, queues and records go along
 while they are in use. All keys of `lockctl kv` stay together: lockctl groups move kv: 2
 
 Exit codes: 0 done, or so already; 1 refused by the servers, who say why; 120 nobody knows whether it was
-done (ask again: what is done is not done twice); 124 not in time. As JSON, a line for each group: group,
-leader (its address), sessions, locks (held or waited for), records (and keys), names (a list of first and
-end: from the one on and before the other; empty: from the beginning, to the end).)";
+done (ask again: but for `add`, nothing is done twice); 124 not in time. As JSON, a line for each group: group,
+leader (its address), servers, sessions, locks (held or waited for), records (and keys), names (a list of first
+and end: from the one on and before the other; empty: from the beginning, to the end).)";
 
-// A range whose end is the first name behind another says that one.
-std::string text_of(const lock::KeyRange& names) {
-  if (names == lock::only(names.first)) return names.first;
-  const bool is_through = names.end.ends_with('\0');
-  const auto end =
-      is_through ? "through " + names.end.substr(0, names.end.size() - 1) : "before " + names.end;
-  if (names.first.empty()) return names.end.empty() ? "all" : end;
-  return "from " + names.first + (names.end.empty() ? "" : " " + end);
-}
-
-std::vector<std::string> row_of(const lock::GroupView& group) {
+std::vector<std::string> row_of(const lock::GroupView& group, const lock::Groups& all) {
   std::string names;
-  for (const auto& range : group.names) names += (names.empty() ? "" : ", ") + text_of(range);
-  return {std::to_string(group.id.value), group.leader.empty() ? "-" : group.leader,
-          std::to_string(group.sessions), std::to_string(group.locks),
-          std::to_string(group.records),  names.empty() ? "-" : names};
+  for (const auto& range : group.names) names += (names.empty() ? "" : ", ") + lock::text_of(range);
+  auto servers = lock::list_of(group.servers);
+  if (const auto moving = all.moving.find(group.id); moving != all.moving.end())
+    servers += " -> " + lock::list_of(moving->second);
+  std::erase(servers, ' ');
+  // Of a group that doesn't answer nothing is known but what the map says.
+  const auto count = [&](std::uint64_t number) {
+    return group.leader.empty() && number == 0 ? "-" : std::to_string(number);
+  };
+  return {std::to_string(group.id.value),
+          group.leader.empty() ? "-" : group.leader,
+          servers,
+          count(group.sessions),
+          count(group.locks),
+          count(group.records),
+          names.empty() ? "-" : names};
 }
 
 struct ListGroups {
@@ -51,22 +59,23 @@ struct ListGroups {
 };
 
 int carry_out(const Global& global, const ListGroups& list) {
-  const OneShot request{"groups", lock::Query(lock::GetGroups{}), {}, list.consistency};
-  return ask_once(global, request, [&](const lock::Reply& reply) -> int {
-    const auto* groups = std::get_if<lock::Groups>(&reply);
-    if (!groups) return unexpected(reply);
-    std::vector<std::vector<std::string>> rows;
-    for (const auto& group : groups->groups) {
-      rows.push_back(row_of(group));
-      if (global.output == Output::json) print(json_of(group));
-    }
-    if (global.output != Output::json)
-      print(cli::table({"GROUP", "LEADER", "SESSIONS", "LOCKS", "RECORDS", "NAMES"}, rows));
-    return cli::kYes;
-  });
+  lock::Groups all;
+  if (const int code = list_groups(global, all, list.consistency); code != cli::kYes) return code;
+  std::vector<std::vector<std::string>> rows;
+  for (const auto& group : all.groups) {
+    rows.push_back(row_of(group, all));
+    if (global.output == Output::json) print(json_of(group));
+  }
+  if (global.output != Output::json)
+    print(cli::table({"GROUP", "LEADER", "SERVERS", "SESSIONS", "LOCKS", "RECORDS", "NAMES"}, rows));
+  return cli::kYes;
 }
 
 constexpr auto kGroupsMax = static_cast<std::uint32_t>(lock::kGroups);
+
+base::GroupId read_group(const std::string& text) {
+  return base::GroupId(read_number<std::uint32_t>("the group", text, 0, kGroupsMax - 1));
+}
 
 struct GroupsFlags {
   ConsistencyFlags consistency;
@@ -109,7 +118,7 @@ struct MoveFlags : WaitFlag {
   }
   Action read(const Global& global) const {
     const auto at_most = read_wait();
-    const base::GroupId to(read_number<std::uint32_t>("the group", group, 0, kGroupsMax - 1));
+    const auto to = read_group(group);
     const auto whole = prefix == lock::kKeyScope ? prefix : global.full_name(prefix);
     const lock::MoveNames move{lock::beginning_with(whole), to};
     return [global, move, at_most] { return move_names(global, move, at_most); };
@@ -130,32 +139,87 @@ struct SpreadFlags : WaitFlag {
   }
 };
 
+struct SplitFlags : WaitFlag {
+  std::string name;
+
+  void declare(Flags& flags) {
+    flags.operand("NAME", name, "The first that goes, or what it begins with");
+    declare_wait(flags);
+  }
+  Action read(const Global& global) const {
+    const auto first = name == lock::kKeyScope ? name : global.full_name(name);
+    return [global, first, at_most = read_wait()] { return split_group(global, first, at_most); };
+  }
+};
+
+struct MergeFlags : WaitFlag {
+  std::string from, into;
+
+  void declare(Flags& flags) {
+    flags.operand("GROUP", from, "That gives its names away");
+    flags.operand("INTO", into, "The group that gets them");
+    declare_wait(flags);
+  }
+  Action read(const Global& global) const {
+    const auto one = read_group(from), other = read_group(into);
+    if (one == other) throw UsageError("give two groups, not group " + from + " twice");
+    return [global, one, other, at_most = read_wait()] { return merge_groups(global, one, other, at_most); };
+  }
+};
+
+struct PlaceFlags : WaitFlag {
+  std::string group;
+  std::vector<std::string> servers;
+
+  void declare(Flags& flags) {
+    flags.operand("GROUP", group, "As `lockctl groups` shows it");
+    flags.operand("SERVER", servers, "Each as `lockctl members` shows it");
+    declare_wait(flags);
+  }
+  Action read(const Global& global) const {
+    lock::PlaceReplicas place{read_group(group), {}};
+    for (const auto& server : servers) place.servers.push_back(read_server_id(server));
+    std::ranges::sort(place.servers);
+    if (const auto twice = std::ranges::adjacent_find(place.servers); twice != place.servers.end())
+      throw UsageError("server " + std::to_string(twice->value) + " is given twice");
+    return [global, place, at_most = read_wait()] { return place_group(global, place, at_most); };
+  }
+};
+
+struct LeadFlags : WaitFlag {
+  std::string group, server;
+
+  void declare(Flags& flags) {
+    flags.operand("GROUP", group, "As `lockctl groups` shows it");
+    flags.operand("SERVER", server, "One of its servers");
+    declare_wait(flags);
+  }
+  Action read(const Global& global) const {
+    const lock::TransferLeadership transfer{read_server_id(server), read_group(group)};
+    return [global, transfer, at_most = read_wait()] { return lead_group(global, transfer, at_most); };
+  }
+};
+
+template <class Words>
+Verb below_groups(const char* name, const char* about) {
+  return {.name = name, .about = about, .help = kGroupsHelp, .declare = declare<Words>};
+}
+
 }  // namespace
 
 Verb groups_verb() {
-  return {.name = "groups",
-          .about = "Which Raft group has which names, and moving them",
-          .help = std::string(kGroupsHelp) + "\n" + kConsistencyHelp,
-          .declare = declare<GroupsFlags>,
-          .below = {groups_spread_verb(), groups_add_verb(), groups_move_verb()}};
-}
-
-Verb groups_add_verb() {
-  return {.name = "add", .about = "One more group", .help = kGroupsHelp, .declare = declare<AddFlags>};
-}
-
-Verb groups_move_verb() {
-  return {.name = "move",
-          .about = "Let names live in another group",
-          .help = kGroupsHelp,
-          .declare = declare<MoveFlags>};
-}
-
-Verb groups_spread_verb() {
-  return {.name = "spread",
-          .about = "Let names live in so many groups",
-          .help = kGroupsHelp,
-          .declare = declare<SpreadFlags>};
+  return {
+      .name = "groups",
+      .about = "Which Raft group has which names, and moving them",
+      .help = std::string(kGroupsHelp) + "\n" + kConsistencyHelp,
+      .declare = declare<GroupsFlags>,
+      .below = {groups_set_verb(), below_groups<SpreadFlags>("spread", "Let names live in so many groups"),
+                below_groups<SplitFlags>("split", "Cut a group in two"),
+                below_groups<MergeFlags>("merge", "Give all names of a group to another"),
+                below_groups<AddFlags>("add", "One more group"),
+                below_groups<MoveFlags>("move", "Let names live in another group"),
+                below_groups<PlaceFlags>("place", "Put a group on other servers"),
+                below_groups<LeadFlags>("lead", "Let another server lead a group")}};
 }
 
 }  // namespace lockctl

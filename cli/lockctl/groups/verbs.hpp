@@ -6,9 +6,6 @@
 namespace lockctl {
 
 Verb groups_verb();
-
-Verb groups_add_verb();
-Verb groups_move_verb();
-Verb groups_spread_verb();
+Verb groups_set_verb();
 
 }  // namespace lockctl

@@ -20,8 +20,11 @@ std::string json_of(const lock::Members& members) {
 std::string json_of(const lock::GroupView& group) {
   json names = json::array();
   for (const auto& range : group.names) names.push_back({{"first", range.first}, {"end", range.end}});
+  json servers = json::array();
+  for (const auto server : group.servers) servers.push_back(server.value);
   return json_line({{"group", group.id.value},
                     {"leader", group.leader},
+                    {"servers", std::move(servers)},
                     {"sessions", group.sessions},
                     {"locks", group.locks},
                     {"records", group.records},

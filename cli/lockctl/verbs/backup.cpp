@@ -14,6 +14,7 @@
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/process/signals.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
+#include "core/node/backup_parts.hpp"
 
 namespace lockctl {
 namespace {
@@ -80,28 +81,58 @@ class BackupTransfer {
 
   // Answers an exit code.
   int copy_to(Destination& destination) {
-    wire::BackupWriter writer;
-    do {
-      if (const int code = ask(); code != cli::kYes) return code;
-      std::string text = begun_ ? "" : writer.begin({.taken_ms = now_ms(), .source = piece_.source});
-      begun_ = true;
-      text += writer.piece(piece_.bytes.view());
-      if (piece_.next.empty()) text += writer.end();
-      // Ends with kFailed: check_printed() tells what went wrong at standard output.
-      if (!destination.write(text)) return cli::kNo;
-    } while (!piece_.next.empty());
-    return cli::kYes;
+    for (int attempt = 0; attempt < kAttemptsMax; ++attempt) {
+      if (const int code = ask({}); code != cli::kYes) return code;
+      source_ = piece_.source;
+      if (piece_.others.empty()) return copy_one_group(destination);
+      node::BackupParts parts(piece_);
+      while (const auto question = parts.next()) {
+        if (const int code = ask(*question); code != cli::kYes) return code;
+        parts.take(piece_);
+      }
+      if (!parts.have_names_moved()) return write_all(parts, destination);
+    }
+    return fail("names kept moving between the groups; try again when they rest: lockctl groups set --manual",
+                cli::kNo);
   }
-  const lock::BackupSource& source() const { return piece_.source; }
+  const lock::BackupSource& source() const { return source_; }
 
  private:
-  int ask() {
-    const lock::Query question = lock::GetBackup{piece_.source.index, piece_.next};
+  static constexpr int kAttemptsMax = 20;
+
+  // False: as Destination::write(). That ends with kFailed: check_printed() tells what went wrong at standard
+  // output.
+  bool write(Destination& destination, std::string_view piece, bool is_last) {
+    std::string text =
+        std::exchange(begun_, true) ? "" : writer_.begin({.taken_ms = now_ms(), .source = source_});
+    text += writer_.piece(piece);
+    return destination.write(is_last ? text + writer_.end() : text);
+  }
+
+  int copy_one_group(Destination& destination) {
+    while (write(destination, piece_.bytes.view(), piece_.next.empty())) {
+      if (piece_.next.empty()) return cli::kYes;
+      if (const int code = ask({source_.index, piece_.next}); code != cli::kYes) return code;
+    }
+    return cli::kNo;
+  }
+
+  int write_all(node::BackupParts& parts, Destination& destination) {
+    const auto pieces = parts.finish();
+    if (!pieces.ok()) return fail(pieces.error());
+    for (const auto& piece : pieces.value()) {
+      if (!write(destination, piece.view(), &piece == &pieces->back())) return cli::kNo;
+    }
+    return cli::kYes;
+  }
+
+  int ask(const lock::GetBackup& wanted) {
+    const lock::Query question = wanted;
     const OneShot request{.doing = "backup", .question = question, .refused_code = cli::kNo};
     std::optional<client::Finished> answer;
     cluster_.begin(
         question, global_.timeout, [&](const client::Finished& finished) { answer = finished; }, {},
-        begun_ ? lock::Consistency::stale : lock::Consistency::linearizable);
+        wanted.index != 0 ? lock::Consistency::stale : lock::Consistency::linearizable);
     while (!answer && signal_ == 0) cluster_.io().run_one();
     if (signal_ != 0) return ended_by(signal_);
     return conclude(global_, request, cluster_, answer->outcome, [this](const lock::Reply& reply) -> int {
@@ -117,7 +148,9 @@ class BackupTransfer {
   Signals signals_;
   int signal_ = 0;
   bool begun_ = false;
-  lock::BackupPiece piece_;
+  wire::BackupWriter writer_;
+  lock::BackupSource source_;  // of the first group
+  lock::BackupPiece piece_;    // the last that was told
 };
 
 int carry_out(const Global& global, const Backup& backup) {

@@ -18,7 +18,7 @@ lock::Acquire wish(const std::string& name) {
 // Two groups that know the same three sessions.
 struct CirclesOfGroups : testing::Test {
   lock::World one, two;
-  Waits before;
+  Waiters before_in_one, before_in_two;
 
   CirclesOfGroups() {
     for (int i = 0; i < 3; ++i) {
@@ -27,7 +27,9 @@ struct CirclesOfGroups : testing::Test {
     }
   }
   std::vector<std::string> found() {
-    return names_in_circles({{base::GroupId(0), &one.machine}, {base::GroupId(1), &two.machine}}, before);
+    auto all = waits_in(one.machine, before_in_one);
+    add_waits(all, waits_in(two.machine, before_in_two));
+    return names_in_circles(std::move(all));
   }
 };
 

@@ -5,6 +5,7 @@
 #include "core/base/overload.hpp"
 #include "core/lock/letter.hpp"
 #include "core/lock/uniting.hpp"
+#include "founding.hpp"
 #include "story.hpp"
 
 namespace lock {
@@ -34,10 +35,8 @@ class Groups {
  public:
   explicit Groups(std::size_t more) {
     machines_.emplace_back();
-    for (std::size_t i = 0; i < more; ++i) {
-      auto applied = machines_[0].apply(LogTime(), {AddGroup{}});
-      machines_.push_back(*applied.added.at(0).second);
-    }
+    for (std::size_t i = 0; i < more; ++i) machines_.push_back(add_group(machines_[0]));
+    deliver();
   }
 
   void pass(LogTime stamp) {
@@ -114,6 +113,7 @@ class Groups {
     for (int name = 0; name < kNames; ++name) {
       const auto here = [&](const Machine& machine) { return !machine.elsewhere(name_at(name)); };
       RC_ASSERT(std::ranges::count_if(machines_, here) == 1);
+      RC_ASSERT(here(machines_[machines_[0].map().directory.at(name_at(name)).value]));
     }
   }
 

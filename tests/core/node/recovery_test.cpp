@@ -37,7 +37,7 @@ TEST(Recovery, HasNothingToGoOnFromWhereAServerWasNeverSentAnything) {
 // The cluster of a backup may have had other groups, without names.
 TEST(Restore, BeginsWithOneGroup) {
   lock::Machine machine;
-  machine.apply({1'000}, {lock::AddGroup{}});
+  machine.apply({1'000}, {lock::AddGroup{.servers = {base::NodeId(1)}}});
   wire::BackupWriter writer;
   auto file = writer.begin({});
   for (const auto& part : beginning(machine, {}, 1'000).parts) file += writer.piece(part.bytes.view());

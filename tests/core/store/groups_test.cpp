@@ -52,6 +52,25 @@ TEST_F(StoreOfGroups, GivesEachItsOwnLog) {
   EXPECT_EQ(store->recover(kTwo).entries, (std::vector{an_entry(1, 2), an_entry(2, 2), an_entry(3, 2)}));
 }
 
+TEST_F(StoreOfGroups, HasNothingOfAReplicaThatWasErased) {
+  auto erasure = of(kOne, {});
+  erasure.erases = true;
+  auto heir = of(kOne, voting(5));
+  heir.replica = base::NodeId(65'537);
+  EXPECT_FALSE(write_one(*must(Store::open(scratch_.folder())), erasure));
+  {
+    const auto store = must(Store::open(scratch_.folder()));
+    EXPECT_EQ(store->groups(), (std::vector{kFirst, kTwo}));
+    EXPECT_FALSE(store->write(std::vector{of(kOne, voting(3)), erasure, heir}));
+  }
+  const auto store = must(Store::open(scratch_.folder()));
+  const auto found = store->recover(kOne);
+  EXPECT_EQ(found.replica, heir.replica);
+  EXPECT_EQ(found.hard_state, heir.hard_state);
+  EXPECT_EQ(found.entries, std::vector<raft::Entry>());
+  EXPECT_EQ(store->recover(kTwo).entries.size(), 3u);
+}
+
 TEST_F(StoreOfGroups, IsRefusedWhenAnEntryIsMissing) {
   EXPECT_NE(
       refusal_after("DELETE FROM entries WHERE idx = " + row(3)).find("group 1: log entry 2 is missing"),

@@ -121,7 +121,7 @@ TEST(WireTags, OfRequestsAreForEver) {
   EXPECT_EQ(encode(request(lock::Command(Configure{}))).at(3), 7);
   EXPECT_EQ(encode(request(lock::Command(ChangePolicy{}))).at(3), 9);
   expect_tags<Query, GetStatus, WaitStatus, List, CheckHold, GetHealth, GetAudit, GetSettings, Watch,
-              GetPolicy, GetBackup, GetKeys, GetGroups>(3, request);
+              GetPolicy, GetBackup, GetKeys, GetGroups, FindRequest>(3, request);
   using First = std::variant<AddMember, ChangeMembers, TransferLeadership, TakeSnapshot, GetMembers,
                              GetMetrics, Configure, RaiseLevel, ChangePolicy>;
   expect_tags<First, AddMember, ChangeMembers, TransferLeadership, TakeSnapshot, GetMembers, GetMetrics,
@@ -131,6 +131,9 @@ TEST(WireTags, OfRequestsAreForEver) {
   // 10 is a command's.
   EXPECT_EQ(encode(request(Admin(AddGroup{}))).at(3), 11);
   EXPECT_EQ(encode(request(Admin(MoveNames{}))).at(3), 12);
+  EXPECT_EQ(encode(request(Admin(ChangeMap{}))).at(3), 16);
+  const auto map = [&](MapChange c) { return request(Admin(ChangeMap{std::move(c)})); };
+  expect_tags<MapChange, PlaceReplicas, ReplicasPlaced, Steer, Announce>(4, map);
   const auto policy = [&](PolicyChange c) { return request(Admin(ChangePolicy{{std::move(c)}, {}})); };
   expect_tags<PolicyChange, Allow, Disallow, JoinGroup, LeaveGroup, AddKey, RevokeKey, SetQuota>(5, policy);
   const auto operation = [&](Operation o) {
@@ -155,7 +158,7 @@ TEST(WireTags, OfRepliesAreForEver) {
               MembersChanged, Transferred, SnapshotTaken, Members, Metrics, Superseded, Deadlock, Downgraded,
               Broken, OnceEnded, OnceFinished, AuditTrail, Settings, Changes, Reset, LevelRaised, PolicyView,
               PolicyChanged, Busy, BackupPiece, Committed, Conflict, Keys, GroupAdded, NamesMoved, Elsewhere,
-              VisitBegun, LettersTaken, Groups>(1, [](Reply reply) {
+              VisitBegun, LettersTaken, Groups, MapChanged, RequestFound>(1, [](Reply reply) {
     return ServerReply{0, std::move(reply)};
   });
 }

@@ -129,14 +129,27 @@ class Filler {
   void fill(lock::Quota& v) { (*this)(v.locks, v.waiters, v.records, v.bytes, v.requests); }
   void fill(lock::SetQuota& v) { (*this)(v.names, v.quota); }
   void fill(lock::FullDisks& v) { fill(v.members); }
-  void fill(lock::AddGroup& v) { fill(v.by); }
+  void fill(lock::AddGroup& v) { (*this)(v.by, v.count, v.servers, v.why); }
+  void fill(lock::PlaceReplicas& v) { (*this)(v.group, v.servers, v.version); }
+  void fill(lock::ReplicasPlaced& v) { (*this)(v.group, v.version); }
+  template <class T>
+  requires std::same_as<T, lock::Steer> || std::same_as<T, lock::Steering>
+  void fill(T& v) {
+    (*this)(v.is_manual, v.replicas, v.groups_max, v.split_above, v.merge_below, v.split_after, v.merge_after,
+            v.replace_after);
+  }
+  void fill(lock::Announce& v) { (*this)(v.group, v.what); }
+  void fill(lock::ChangeMap& v) { (*this)(v.change, v.why, v.by); }
+  void fill(lock::MapChanged&) {}
+  void fill(lock::FindRequest& v) { (*this)(v.session, v.sequence); }
+  void fill(lock::RequestFound& v) { (*this)(v.name, v.visited, v.is_in_transit); }
   void fill(lock::MoveNames& v) { (*this)(v.names, v.to, v.by); }
   void fill(lock::BeginVisit& v) { (*this)(v.session, v.to); }
   void fill(lock::DropLetters& v) { (*this)(v.to, v.through); }
   // Letters are compared by what becomes of them (tests/core/wire/letters_test.cpp).
   void fill(lock::TakeLetters& v) { (*this)(v.from, v.first); }
   void fill(lock::GroupAdded& v) { fill(v.group); }
-  void fill(lock::NamesMoved& v) { fill(v.all); }
+  void fill(lock::NamesMoved& v) { (*this)(v.all, v.elsewhere); }
   void fill(lock::Elsewhere& v) { (*this)(v.group, v.name); }
   void fill(lock::VisitBegun&) {}
   void fill(lock::LettersTaken& v) { fill(v.through); }
@@ -171,9 +184,11 @@ class Filler {
   void fill(lock::GetAudit& v) { (*this)(v.name, v.before, v.after); }
   void fill(lock::GetPolicy&) {}
   void fill(lock::GetGroups&) {}
-  void fill(lock::GroupView& v) { (*this)(v.id, v.leader, v.names, v.sessions, v.locks, v.records); }
-  void fill(lock::Groups& v) { fill(v.groups); }
-  void fill(lock::GetBackup& v) { (*this)(v.index, v.cursor); }
+  void fill(lock::GroupView& v) {
+    (*this)(v.id, v.leader, v.names, v.sessions, v.locks, v.records, v.servers);
+  }
+  void fill(lock::Groups& v) { (*this)(v.groups, v.version, v.steering, v.moving[base::GroupId(1)]); }
+  void fill(lock::GetBackup& v) { (*this)(v.index, v.cursor, v.group); }
   void fill(lock::KeyRange& v) { (*this)(v.first, v.end); }
   void fill(lock::KeyRead& v) { (*this)(v.key, v.revision); }
   void fill(lock::RangeRead& v) { (*this)(v.range, v.keys, v.newest); }
@@ -194,10 +209,10 @@ class Filler {
   void fill(lock::AddMember& v) { (*this)(v.address, v.incarnation, v.promote, v.priority, v.newest); }
   void fill(lock::SetPriority& v) { (*this)(v.member, v.priority); }
   void fill(lock::ChangeMembers& v) {
-    (*this)(v.promote, v.remove, v.priorities, v.patience, v.addresses);
+    (*this)(v.promote, v.remove, v.priorities, v.patience, v.addresses, v.demote);
   }
   void fill(lock::SetAddress& v) { (*this)(v.member, v.address); }
-  void fill(lock::TransferLeadership& v) { fill(v.to); }
+  void fill(lock::TransferLeadership& v) { (*this)(v.to, v.group); }
   void fill(lock::TakeSnapshot&) {}
   void fill(lock::GetMembers&) {}
   void fill(lock::GetMetrics&) {}
@@ -206,7 +221,7 @@ class Filler {
   void fill(lock::Lease& v) { (*this)(v.stamp, v.end); }
   void fill(lock::SessionOpened& v) { (*this)(v.session, v.lease); }
   void fill(lock::Taken& v) { (*this)(v.token, v.why); }
-  void fill(lock::KeptAlive& v) { (*this)(v.lease, v.taken, v.visited); }
+  void fill(lock::KeptAlive& v) { (*this)(v.lease, v.taken, v.visited, v.acknowledged); }
   void fill(lock::SessionClosed&) {}
   void fill(lock::SessionExpired&) {}
   void fill(lock::Granted& v) { (*this)(v.token, v.lease, v.waited, v.ends_by, v.entries, v.attempt); }
@@ -259,11 +274,11 @@ class Filler {
     (*this)(v.index, v.name, v.what, v.token, v.who, v.detail, v.code, v.revision);
   }
   void fill(lock::Changes& v) { (*this)(v.through, v.changes); }
-  void fill(lock::Reset& v) { (*this)(v.through, v.names, v.more, v.keys); }
-  void fill(lock::Listing& v) { (*this)(v.names, v.more); }
+  void fill(lock::Reset& v) { (*this)(v.through, v.names, v.more, v.keys, v.covers); }
+  void fill(lock::Listing& v) { (*this)(v.names, v.more, v.covers); }
   void fill(lock::HoldStands& v) { fill(v.left); }
   void fill(lock::BackupSource& v) { (*this)(v.cluster, v.index, v.term, v.members, v.version); }
-  void fill(lock::BackupPiece& v) { (*this)(v.source, v.bytes, v.next); }
+  void fill(lock::BackupPiece& v) { (*this)(v.source, v.bytes, v.next, v.covers, v.others); }
   void fill(lock::CertificateExpiry& v) { (*this)(v.is_authority, v.name, v.left); }
   void fill(lock::Health& v) {
     (*this)(v.node, v.cluster, v.version, v.role, v.term, v.leader, v.commit, v.last_index, v.members);

@@ -4,6 +4,7 @@
 
 #include "core/wire/codec.hpp"
 #include "core/wire/image.hpp"
+#include "tests/core/lock/founding.hpp"
 #include "tests/core/lock/story.hpp"
 
 namespace lock {
@@ -32,7 +33,7 @@ RC_GTEST_PROP(Letters, SayTheSameBehindTheLog, ()) {
   story.tell(told, [](const Chapter&) {});
   Machine& from = story.machine;
   const auto now = from.stamp();
-  Machine to = *from.apply(now, {AddGroup{}}).added.at(0).second;
+  Machine to = add_group(from);
   from.apply(now, {MoveNames{{"a", "c"}, GroupId(1)}});
   RC_ASSERT(behind_its_image(from).digest() == from.digest());
   const auto letters = from.placement()->outboxes.at(GroupId(1)).waiting;

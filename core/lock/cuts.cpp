@@ -1,10 +1,10 @@
-#include "cli/lockctl/groups/cuts.hpp"
+#include "core/lock/cuts.hpp"
 
 #include <algorithm>
 #include <optional>
 #include <string_view>
 
-namespace lockctl {
+namespace lock {
 namespace {
 
 std::string_view segment_of(std::string_view name) {
@@ -14,12 +14,13 @@ std::string_view segment_of(std::string_view name) {
 
 }  // namespace
 
-std::vector<std::string> cuts(const std::vector<std::string>& names, std::size_t parts) {
+std::vector<std::string> cuts(const std::vector<std::string>& names, std::size_t parts,
+                              std::size_t leeway_percent) {
   std::vector<std::string> found;
   std::size_t last = 0;
   for (std::size_t part = 1; part < parts; ++part) {
     const std::size_t even = names.size() * part / parts;
-    const std::size_t slack = names.size() / parts / 4;
+    const std::size_t slack = names.size() / parts * leeway_percent / 100;
     const auto cut = [&](std::size_t at) -> std::optional<std::string> {
       if (at <= last || at >= names.size()) return std::nullopt;
       const auto segment = segment_of(names[at]);
@@ -34,9 +35,14 @@ std::vector<std::string> cuts(const std::vector<std::string>& names, std::size_t
       at = even - away;
       first = cut(at);
     }
-    if (!first && even > last && even < names.size()) {
-      at = even;
-      first = names[even];
+    if (!first && even < names.size()) {
+      // Before or behind all copies of that name, whichever is nearer.
+      const auto before =
+          static_cast<std::size_t>(std::ranges::lower_bound(names, names[even]) - names.begin());
+      const auto behind =
+          static_cast<std::size_t>(std::ranges::upper_bound(names, names[even]) - names.begin());
+      at = before > last && (even - before <= behind - even || behind == names.size()) ? before : behind;
+      if (at > last && at < names.size() && even > last) first = names[at];
     }
     if (!first) continue;
     found.push_back(std::move(*first));
@@ -45,4 +51,4 @@ std::vector<std::string> cuts(const std::vector<std::string>& names, std::size_t
   return found;
 }
 
-}  // namespace lockctl
+}  // namespace lock

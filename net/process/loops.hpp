@@ -1,0 +1,31 @@
+// Event loops beside the server's own, a thread each, on which its groups make their steps.
+#pragma once
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/thread_pool.hpp>
+#include <deque>
+#include <functional>
+
+#include "core/host/ports.hpp"
+#include "net/lifeline.hpp"
+
+namespace net {
+
+class Loops final : public host::Loops {
+ public:
+  // `io`: the server's own.
+  Loops(boost::asio::io_context& io, std::size_t count);
+  // A step under way ends; those that wait are dropped.
+  ~Loops() override;
+
+  std::size_t count() const override { return count_; }
+  void run(std::size_t loop, std::function<void()> work, std::function<void()> done) override;
+
+ private:
+  boost::asio::io_context& io_;
+  std::size_t count_;
+  Lifeline lifeline_;
+  std::deque<boost::asio::thread_pool> loops_;
+};
+
+}  // namespace net

@@ -1,0 +1,149 @@
+#include "sim/world/group_checks.hpp"
+
+#include <algorithm>
+
+#include "core/base/check.hpp"
+#include "sim/check/persist_before_send.hpp"
+
+namespace sim {
+namespace {
+
+std::string group_named(host::GroupId group) {
+  return "group " + std::to_string(group.value);
+}
+
+std::optional<Violation> in_group(host::GroupId group, const std::optional<check::Violation>& found) {
+  if (!found) return std::nullopt;
+  return Violation{"raft_invariants", group_named(group) + ": " + found->check + ": " + found->what, {}};
+}
+
+}  // namespace
+
+GroupChecks::Rules& GroupChecks::rules_of(host::GroupId group) {
+  const auto at = groups_.find(group);
+  if (at != groups_.end()) return at->second;
+  return groups_.emplace(group, Rules{check::RaftInvariants(), check::RaftRules(leases_hold_)}).first->second;
+}
+
+std::optional<Violation> GroupChecks::sent(const Server& from, std::string_view payload, base::Level level) {
+  const auto inner = wire::out_of_group(payload);
+  CHECK(inner.ok());
+  const auto& [group, sender, receiver, bytes] = inner.value();
+  const auto message = wire::decode_message(bytes, level);
+  CHECK(message.ok());
+  Rules& its = rules_of(group);
+  if (const auto found = its.invariants.sent(sender, receiver, message.value()))
+    return in_group(group, found);
+  if (knows_inputs_) its.rules.sent(sender, receiver, message.value());
+  // The disk may still have the replica that was here before.
+  static const raft::Recovered nothing;
+  const auto& kept = from.disk().kept(group);
+  const auto missing = check::missing_promise(message.value(), receiver, from.replica(group)->node().raft(),
+                                              kept.replica == sender ? kept : nothing);
+  if (!missing) return std::nullopt;
+  return in_group(group, {{"persist_before_send", "server " + std::to_string(from.place() + 1) + " sends " +
+                                                      raft::name_of(message.value()) +
+                                                      " without having on its disk " + *missing}});
+}
+
+// What is dropped there is dropped here.
+void GroupChecks::received(const Server& at, const wire::Frame& frame) {
+  const auto inner = wire::out_of_group(frame.payload);
+  if (!knows_inputs_ || !inner.ok()) return;
+  const auto* replica = at.replica(inner->group);
+  const auto message = wire::decode_message(inner->message, frame.level);
+  if (replica == nullptr || replica->id() != inner->to || !message.ok()) return;
+  // It is seen as it has begun, before its first step.
+  if (!rules_of(inner->group).begun.contains({replica->id(), at.epoch()})) (void)stepped(at, inner->group);
+  Rules& its = rules_of(inner->group);
+  its.rules.received(replica->node().raft(), inner->from, message.value(), at.clock().now(),
+                     its.invariants.committed());
+}
+
+std::optional<Violation> GroupChecks::stepped(const Server& server, host::GroupId group) {
+  const auto* replica = server.replica(group);
+  if (replica == nullptr) return std::nullopt;
+  const auto& node = replica->node();
+  const auto& raft = node.raft();
+  Rules& its = rules_of(group);
+  // Its founders have made it of the same beginning.
+  if (!its.invariants.committed() && raft.log().snapshot().at.index)
+    its.invariants.begin_behind(raft.log().snapshot());
+  // Also one that the server had before it fell, and not on its disk yet.
+  const bool is_new = its.begun.insert({replica->id(), server.epoch()}).second;
+  if (is_new && knows_inputs_) its.rules.started(raft);
+  auto found =
+      is_new ? its.invariants.restarted(replica->id(), node) : its.invariants.observe(replica->id(), node);
+  if (!found && knows_inputs_) found = its.rules.observe(raft);
+  if (raft.commit() > its.committed && raft.log().configuration_index() <= raft.commit()) {
+    its.committed = raft.commit();
+    if (its.members != raft.configuration()) its.members = raft.configuration();
+  }
+  return in_group(group, found);
+}
+
+std::optional<Violation> GroupChecks::erased(const Server& server, host::GroupId group,
+                                             host::NodeId replica) {
+  if (rules_of(group).members.find(replica) == nullptr) return std::nullopt;
+  return in_group(group, {{"member_erased", "server " + std::to_string(server.place() + 1) +
+                                                " erases its replica, which is still a member"}});
+}
+
+std::map<host::GroupId, const node::Node*> newest_nodes(const Servers& servers) {
+  std::map<host::GroupId, const node::Node*> newest;
+  for (const auto& server : servers) {
+    if (!server->is_up()) continue;
+    for (const auto& [group, replica] : server->replicas()) {
+      auto& known = newest[group];
+      if (known == nullptr || replica->node().applied() > known->applied()) known = &replica->node();
+    }
+  }
+  return newest;
+}
+
+std::vector<std::string> owed_by_groups(const Servers& servers, const raft::Configuration& members) {
+  const auto nodes = newest_nodes(servers);
+  if (nodes.empty()) return {};
+  const auto& map = nodes.begin()->second->machine().map();
+  std::vector<std::string> lines;
+  const auto is_up = [&](host::NodeId id) {
+    const auto place = servers.home_of(id);
+    return place && servers.at(*place).is_up();
+  };
+  for (const auto& [group, replicas] : map.groups) {
+    if (!nodes.contains(group)) lines.push_back(group_named(group) + " is on no server");
+    if (!replicas.is_placed && std::ranges::all_of(replicas.servers(), is_up))
+      lines.push_back(group_named(group) + " has not come to servers " + lock::list_of(replicas.servers()));
+    for (const auto server : replicas.servers()) {
+      if (members.find(server) == nullptr)
+        lines.push_back(group_named(group) + " is on server " + std::to_string(server.value) +
+                        ", which is no member");
+    }
+  }
+  for (const auto& server : servers) {
+    if (!server->is_up() || members.find(server->id()) == nullptr) continue;
+    for (const auto& [group, replica] : server->replicas()) {
+      const auto where = group_named(group) + " on server " + std::to_string(server->place() + 1);
+      if (group && (!map.groups.contains(group) || map.groups.at(group).on(server->id()) != replica->id()))
+        lines.push_back(where + " is not erased");
+      if (const auto owed = replica->node().answers_owed(); owed != 0 && group)
+        lines.push_back(where + " owes " + std::to_string(owed) + " answers");
+    }
+  }
+  if (map.groups.empty() || !lines.empty()) return lines;
+  std::map<host::GroupId, std::vector<lock::KeyRange>> listed;
+  for (auto& range : map.directory.ranges()) listed[range.group].push_back(std::move(range.names));
+  for (const auto& [group, node] : nodes) {
+    const auto* placement = node->machine().placement();
+    if (placement == nullptr) return {group_named(group) + " has no state on any server"};
+    for (const auto& [to, outbox] : placement->outboxes) {
+      if (!outbox.waiting.empty())
+        lines.push_back(group_named(group) + " has letters for " + group_named(to));
+    }
+    if (node->machine().names_here({}) != listed[group])
+      lines.push_back(group_named(group) + " has other names than the directory says");
+  }
+  return lines;
+}
+
+}  // namespace sim

@@ -1,0 +1,195 @@
+#include "core/host/planner.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "core/base/overload.hpp"
+#include "core/host/driver.hpp"
+#include "core/host/load.hpp"
+
+namespace host {
+namespace {
+
+using namespace std::chrono_literals;
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+// Five servers. Group 1 has the names before "m" on servers 1 to 3, group 2 the others on 3 to 5.
+class Planning : public testing::Test {
+ protected:
+  Planning() : members_(raft::bootstrap(5)) {
+    map_.steering.replicas = 3;
+    for (const auto& member : members_.members) silence_[member.id] = 0s;
+    add(1, {1, 2, 3});
+    add(2, {3, 4, 5});
+    map_.directory.note({"", "m"}, {GroupId(1), 1});
+    map_.directory.note({"m", ""}, {GroupId(2), 1});
+  }
+
+  void add(std::uint64_t group, const std::vector<std::uint64_t>& servers) {
+    auto& replicas = map_.groups[GroupId(group)];
+    for (const auto server : servers) replicas.wanted.emplace_back(server);
+    replicas.version = 1;
+    reports_[GroupId(group)] = {NodeId(servers.front()), {GroupId(group), 1, 1'000, 10, "g"}};
+  }
+  wire::GroupReport& report_of(std::uint64_t group) { return reports_.at(GroupId(group)).second; }
+
+  // The first that are made within that time, in words.
+  std::vector<std::string> decisions_within(std::chrono::seconds time) {
+    std::vector<std::string> all;
+    for (const auto end = now_ + time; now_ < end && all.empty(); now_ = now_ + 1s) {
+      for (const auto& [group, its] : reports_) planner_.take(now_, its.first, {{its.second}}, map_.steering);
+      Planner::Cluster cluster{map_, members_, {}};
+      for (const auto& [server, silent_for] : silence_) cluster.candidates.push_back({server, silent_for});
+      for (const auto& decision : planner_.decide(now_, cluster)) {
+        all.push_back(words_for(decision) + ": " + decision.why);
+        planner_.done(now_, decision);
+      }
+    }
+    return all;
+  }
+  static std::string words_for(const Decision& decision) {
+    const auto group = "group " + std::to_string(decision.group.value);
+    return std::visit(
+        base::Overload{
+            [&](const lock::PlaceReplicas& place) { return group + " on " + lock::list_of(place.servers); },
+            [&](const lock::ReplicasPlaced&) { return group + " is placed"; },
+            [](const lock::TransferLeadership& transfer) { return announcement_of(transfer).what; },
+            [&](const lock::MoveNames& move) { return announcement_of(move, decision.group).what; },
+            [](const lock::AddGroup&) { return std::string("one more"); },
+            [](const lock::ChangeMembers& change) {
+              return lock::list_of(change.promote) + " for " + lock::list_of(change.demote);
+            }},
+        decision.action);
+  }
+
+  Instant now_{1h};
+  lock::GroupMap map_;
+  raft::Configuration members_;
+  std::map<NodeId, base::Duration> silence_;
+  std::map<GroupId, std::pair<NodeId, wire::GroupReport>> reports_;
+  Planner planner_;
+};
+
+TEST_F(Planning, LeavesAClusterAloneThatIsWell) {
+  EXPECT_THAT(decisions_within(1h), IsEmpty());
+}
+
+TEST_F(Planning, ReplacesAServerAfterTheTimeThatIsSaid) {
+  silence_[NodeId(2)] = 299s;
+  EXPECT_THAT(decisions_within(5s), IsEmpty());
+  silence_[NodeId(2)] = 300s;
+  silence_[NodeId(4)] = 2s;
+  EXPECT_THAT(decisions_within(1s), ElementsAre("group 1 on 1, 3, 5: server 2 has not answered for 5m"));
+}
+
+TEST_F(Planning, LetsALearnerVoteForAServerThatIsGone) {
+  members_.members[3].suffrage = raft::Suffrage::learner;
+  map_.groups.clear();
+  silence_[NodeId(2)] = 1h;
+  EXPECT_THAT(decisions_within(20s), ElementsAre("4 for 2: server 2 has not answered for 1h"));
+}
+
+TEST_F(Planning, DoesNothingByHandButLeaveAServerThatIsRemoved) {
+  map_.steering.is_manual = true;
+  map_.steering.groups_max = 8;
+  silence_[NodeId(2)] = 1h;
+  report_of(1).rate = 1'000'000;
+  EXPECT_THAT(decisions_within(1h), IsEmpty());
+  silence_.erase(NodeId(2));
+  EXPECT_THAT(decisions_within(1s), ElementsAre("group 1 on 1, 3, 4: server 2 is being removed"));
+}
+
+TEST_F(Planning, HasGroupsOnAllWhoVoteUnlessTold) {
+  map_.steering.replicas = 0;
+  map_.groups.erase(GroupId(2));
+  EXPECT_THAT(decisions_within(1s),
+              ElementsAre("group 1 on 1, 2, 3, 4, 5: groups are on all servers that vote"));
+}
+
+TEST_F(Planning, GivesANewServerItsShare) {
+  members_ = raft::bootstrap(6);
+  silence_[NodeId(6)] = 0s;
+  EXPECT_THAT(decisions_within(10s), IsEmpty()) << "it may be gone again";
+  EXPECT_THAT(decisions_within(1s),
+              ElementsAre("group 1 on 1, 2, 6: server 3 has 2 replicas, server 6 has 0"));
+}
+
+TEST_F(Planning, LetsGoOfWhoLeavesOnceTheGroupSaysSo) {
+  auto& replicas = map_.groups.at(GroupId(1));
+  replicas.is_placed = false;
+  replicas.version = 2;
+  EXPECT_THAT(decisions_within(1min), IsEmpty());
+  report_of(1).placed = 2;
+  EXPECT_THAT(decisions_within(1s), ElementsAre("group 1 is placed: "));
+}
+
+TEST_F(Planning, SplitsOnlyWhereItIsAllowedTo) {
+  report_of(1).rate = 20'000;
+  EXPECT_THAT(decisions_within(1min), IsEmpty());
+  map_.steering.groups_max = 2;
+  EXPECT_THAT(decisions_within(1min), IsEmpty());
+  map_.steering.groups_max = 3;
+  const std::string why = ": group 1 has 20000 requests a second, and has had more than 10000 for 10s";
+  EXPECT_THAT(decisions_within(1s), ElementsAre("one more" + why));
+  add(3, {2, 4, 5});
+  EXPECT_THAT(decisions_within(1s), ElementsAre("names from g of group 1 go to group 3" + why));
+}
+
+TEST_F(Planning, SplitsNeitherForABurstNorForOneName) {
+  map_.steering.groups_max = 8;
+  for (const std::uint64_t rate : {20'000, 10'000, 20'000}) {
+    report_of(1).rate = rate;
+    EXPECT_THAT(decisions_within(9s), IsEmpty());
+  }
+  report_of(1).cut.clear();
+  EXPECT_THAT(decisions_within(1min), IsEmpty());
+}
+
+TEST_F(Planning, MergesNeighboursThatAreColdAndSmall) {
+  map_.steering.groups_max = 8;
+  report_of(1).rate = 99;
+  EXPECT_THAT(decisions_within(1h), IsEmpty());
+  report_of(2).rate = 0;
+  report_of(2).names = 100'000;
+  EXPECT_THAT(decisions_within(1h), IsEmpty());
+  report_of(2).names = 5;
+  EXPECT_THAT(
+      decisions_within(1s),
+      ElementsAre(
+          "all names of group 2 go to group 1: both have had fewer than 100 requests a second for 10m"));
+}
+
+TEST_F(Planning, SpreadsLeadersAmongTheHighestPriority) {
+  reports_.at(GroupId(1)).first = NodeId(3);
+  members_.members[0].priority = 0;
+  EXPECT_THAT(decisions_within(10s), IsEmpty());
+  EXPECT_THAT(decisions_within(1s),
+              ElementsAre("server 2 is to lead group 1: server 3 leads 2 busy groups, server 2 leads 0"));
+}
+
+Load::Measure load_of(const std::vector<std::pair<std::string, int>>& requests) {
+  Load load{Instant(1h)};
+  for (int round = 0; round < 1'000; ++round) {
+    for (const auto& [name, times] : requests) {
+      for (int i = 0; i < times; ++i) load.count(lock::Query(lock::GetStatus{name}));
+    }
+    load.count(lock::Command(lock::KeepAlive{}));
+  }
+  return load.measure(Instant(1h + 2s));
+}
+
+TEST(LoadOfAGroup, IsCutBetweenFirstSegmentsWhileItCanBe) {
+  const auto load = load_of({{"a/1", 3}, {"a/2", 4}, {"b/1", 3}});
+  EXPECT_EQ(load.rate, 5'000u);
+  EXPECT_EQ(load.cut, "b/");
+  EXPECT_EQ(load_of({{"a/1", 10}, {"a/2", 9}, {"b/1", 1}}).cut, "a/2");
+}
+
+TEST(LoadOfAGroup, IsNotCutWhereNearlyAllIsForOneNameOrForKeys) {
+  EXPECT_EQ(load_of({{"a/1", 19}, {"b/1", 1}}).cut, "");
+  EXPECT_EQ(load_of({{"kv:a", 1}, {"kv:b", 1}}).cut, "");
+}
+
+}  // namespace
+}  // namespace host

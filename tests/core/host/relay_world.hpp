@@ -1,0 +1,144 @@
+// Hosts whose messages a test carries.
+#pragma once
+
+#include <functional>
+#include <gtest/gtest.h>
+#include <memory>
+#include <set>
+
+#include "core/host/host.hpp"
+
+namespace host {
+
+using namespace std::chrono_literals;
+
+class RelayWorld;
+
+// A server whose messages the test carries.
+struct RelayServer : Clock, Wakeups, Peers, Clients, Disk, Observer {
+  RelayServer(RelayWorld& its_world, std::uint64_t number);
+
+  Instant now() const override;
+  void soon() override { wants_run = true; }
+  void at(Instant when) override { wish = when; }
+  void send(NodeId to, std::string frame) override;
+  void send(ConnectionId to, std::string frame) override {
+    replies.emplace_back(to, wire::decode_reply(std::string_view(frame).substr(wire::kHeaderBytes)).value());
+  }
+  void close(ConnectionId, const std::string& why) override { ADD_FAILURE() << why; }
+  void members(const raft::Configuration&) override {}
+  void write(std::vector<raft::Write> some) override {
+    for (const auto& write : some) writes.push_back(write.id);
+  }
+  void noted(base::GroupId, const node::Note&) override {}
+
+  void run() {
+    wants_run = false;
+    host->run();
+    for (const auto write_id : std::exchange(writes, {})) host->durable(write_id);
+  }
+
+  RelayWorld& world;
+  NodeId id;
+  bool wants_run = false;
+  Instant wish;
+  std::vector<raft::WriteId> writes;
+  std::vector<std::pair<ConnectionId, wire::ServerReply>> replies;
+  std::optional<Host> host;
+};
+
+class RelayWorld {
+ public:
+  explicit RelayWorld(std::uint64_t count = 3) {
+    for (std::uint64_t id = 1; id <= count; ++id)
+      addresses.push_back(std::string(1, static_cast<char>('a' + id - 1)) + ":1");
+    for (std::uint64_t id = 1; id <= count; ++id) servers.push_back(std::make_unique<RelayServer>(*this, id));
+    for (auto& server : servers) {
+      for (const auto& other : servers) {
+        if (other != server)
+          server->host->peer_announced(other->id, node::Announcement{base::kLevelNewest, false, "test"});
+      }
+    }
+  }
+
+  RelayServer& at(std::uint64_t id) { return *servers.at(id - 1); }
+
+  void settle() {
+    for (bool idle = false; !idle;) {
+      idle = true;
+      for (auto& [from, to, bytes] : std::exchange(sent, {})) {
+        idle = false;
+        wire::FrameReader reader;
+        reader.feed(bytes);
+        EXPECT_TRUE(at(to.value).host->peer_frame(from, reader.next().value().value()).ok());
+      }
+      for (auto& server : servers) {
+        if (!server->wants_run && server->wish > now) continue;
+        idle = false;
+        server->run();
+      }
+    }
+  }
+  void run(base::Duration length) {
+    for (const auto end = now + length; now < end; now = now + 10ms) settle();
+  }
+
+  // Its clock runs ahead of the others' until it leads.
+  void elect(std::uint64_t id) {
+    for (int tries = 0; tries < 500 && !at(id).host->node().raft().is_leader(); ++tries) {
+      run(10ms);
+      const auto& raft = at(id).host->node().raft();
+      if (!raft.leader() || *raft.leader() == raft.self()) continue;
+      at(raft.leader()->value)
+          .host->client_frame(ConnectionId(99), request(1'000 + static_cast<std::uint64_t>(tries),
+                                                        lock::Admin(lock::TransferLeadership{NodeId(id)})));
+    }
+    ASSERT_TRUE(at(id).host->node().raft().is_leader());
+    run(100ms);
+    for (auto& server : servers) server->replies.clear();
+  }
+
+  static wire::Frame request(std::uint64_t call, lock::Request asked, bool pass_on = false) {
+    return {
+        wire::FrameType::request,
+        wire::encode(wire::ClientRequest{call, lock::Consistency::linearizable, std::move(asked), pass_on}),
+        base::kLevelNewest};
+  }
+
+  Instant now;
+  std::vector<std::string> addresses;
+  std::vector<std::unique_ptr<RelayServer>> servers;
+  struct Sent {
+    NodeId from, to;
+    std::string bytes;
+  };
+  std::vector<Sent> sent;
+  std::set<std::pair<std::uint64_t, std::uint64_t>> cut;  // from, to
+  std::set<std::pair<std::uint64_t, std::uint64_t>> cut_for_relays;
+  std::function<bool(NodeId to, const std::string& frame)> is_lost;
+  std::size_t relays = 0;
+};
+
+inline RelayServer::RelayServer(RelayWorld& its_world, std::uint64_t number) : world(its_world), id(number) {
+  node::Config config;
+  config.raft.self = id;
+  config.raft.seed = number;
+  config.cluster = base::ClusterId(7);
+  raft::Recovered recovered;
+  recovered.snapshot.configuration = raft::bootstrap(world.addresses.size(), world.addresses);
+  host.emplace(config, node::recovered(recovered, {}).value(),
+               Ports{*this, *this, *this, *this, *this, *this});
+}
+inline Instant RelayServer::now() const {
+  return world.now;
+}
+inline void RelayServer::send(NodeId to, std::string frame) {
+  const bool is_relay = wire::type_of_frame(frame) == wire::FrameType::relay;
+  world.relays += is_relay ? 1 : 0;
+  const std::pair way(id.value, to.value);
+  if (world.cut.contains(way) || (is_relay && world.cut_for_relays.contains(way))) return;
+  if (world.is_lost && world.is_lost(to, frame)) return;
+  world.sent.push_back({id, to, std::move(frame)});
+}
+
+}  // namespace host

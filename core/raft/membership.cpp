@@ -129,6 +129,7 @@ std::string Raft::why_no_vote(Instant now, NodeId id) const {
 
 bool Raft::awaits_first_answers(Instant now) const {
   const auto* leader = std::get_if<Leader>(&role_);
+  if (leader && leader->rests) return true;
   return leader && std::any_of(leader->peers.begin(), leader->peers.end(), [&](const auto& peer) {
            return !peer.second.has_answered() && now - peer.second.heard < config_.tuning.election_min;
          });

@@ -55,8 +55,11 @@ void Raft::wake(Instant now) {
     leader->rests = false;
     leader->quiet_since.reset();
     leader->next_heartbeat = now;
-    // Nobody was to say anything.
-    for (auto& [peer, progress] : leader->peers) progress.heard = now;
+    // Nobody was to say anything, and who is still there is as unknown as to a new leader.
+    for (auto& [peer, progress] : leader->peers) {
+      progress.heard = now;
+      progress.round = Round(0);
+    }
   } else {
     std::get<Follower>(role_).rests = false;
     heard_leader_ = now;

@@ -1,6 +1,7 @@
 #include "sim/client/programs.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/base/check.hpp"
 
@@ -13,18 +14,32 @@ struct Idle : Program {
   Task run(Agent&) override { co_return; }
 };
 
+class Delayed : public Program {
+ public:
+  Delayed(std::unique_ptr<Program> program, Time begin) : program_(std::move(program)), begin_(begin) {}
+
+  Task run(Agent& agent) override {
+    if (agent.world_now() < begin_) co_await agent.sleep(begin_ - agent.world_now());
+    co_await program_->run(agent);
+  }
+
+ private:
+  std::unique_ptr<Program> program_;
+  Time begin_;
+};
+
 }  // namespace
 
 const std::vector<std::string>& program_names() {
   static const std::vector<std::string> names = {
-      "administrator", "detached", "elect",  "idle",         "intruder", "locks",      "meddle",
-      "modes",         "multi",    "once",   "pools",        "reader",   "reenter",    "register",
-      "scheduled",     "status",   "tenant", "transactions", "upload",   "upload_once"};
+      "administrator", "detached",  "elect",  "idle",   "intruder",     "locks",  "meddle",
+      "modes",         "multi",     "once",   "pairs",  "pools",        "reader", "reenter",
+      "register",      "scheduled", "status", "tenant", "transactions", "upload", "upload_once"};
   return names;
 }
 
 bool works_in_rounds(const std::string& program) {
-  static const std::vector<std::string> others = {"elect",     "idle",   "reader",
+  static const std::vector<std::string> others = {"elect",     "idle",   "pairs",      "reader",
                                                   "scheduled", "upload", "upload_once"};
   return std::find(others.begin(), others.end(), program) == others.end();
 }
@@ -36,7 +51,9 @@ lock::Consistency consistency_of(const ProgramTuning& tuning, RandomStream& rand
   return kAll[random.below(3)];
 }
 
-std::unique_ptr<Program> make_program(const ProgramTuning& tuning, std::uint32_t number) {
+namespace {
+
+std::unique_ptr<Program> make_by_name(const ProgramTuning& tuning, std::uint32_t number) {
   if (tuning.program == "locks") return make_locks(tuning);
   if (tuning.program == "idle") return std::make_unique<Idle>();
   if (tuning.program == "administrator") return make_administrator(tuning);
@@ -48,6 +65,7 @@ std::unique_ptr<Program> make_program(const ProgramTuning& tuning, std::uint32_t
   if (tuning.program == "modes") return make_modes(tuning);
   if (tuning.program == "multi") return make_multi(tuning);
   if (tuning.program == "once") return make_once(tuning, number);
+  if (tuning.program == "pairs") return make_pairs(tuning, number);
   if (tuning.program == "pools") return make_pools(tuning);
   if (tuning.program == "reenter") return make_reenter(tuning);
   if (tuning.program == "upload_once") return make_upload_once(tuning);
@@ -58,6 +76,14 @@ std::unique_ptr<Program> make_program(const ProgramTuning& tuning, std::uint32_t
   if (tuning.program == "transactions") return make_transactions(tuning, number);
   CHECK(tuning.program == "upload");
   return make_upload(tuning);
+}
+
+}  // namespace
+
+std::unique_ptr<Program> make_program(const ProgramTuning& tuning, std::uint32_t number) {
+  auto program = make_by_name(tuning, number);
+  if (tuning.begin == Time(0)) return program;
+  return std::make_unique<Delayed>(std::move(program), tuning.begin);
 }
 
 }  // namespace sim

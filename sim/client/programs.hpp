@@ -30,6 +30,7 @@ struct ProgramTuning {
   bool session_a_round = false;  // each round, or step of it, is a process of its own
   Pace pace{Distribution::uniform(1'000'000, 200'000'000)};
   Mix mix;  // of those programs that have one
+  Time begin{0};  // nothing is asked before
 
   std::string name_of(std::uint64_t key) const { return of + "/" + std::to_string(key); }
 };
@@ -57,6 +58,7 @@ std::unique_ptr<Program> make_multi(const ProgramTuning& tuning);
 std::unique_ptr<Program> make_once(const ProgramTuning& tuning, std::uint32_t number);
 std::unique_ptr<Program> make_meddle(const ProgramTuning& tuning);
 std::unique_ptr<Program> make_pools(const ProgramTuning& tuning);
+std::unique_ptr<Program> make_pairs(const ProgramTuning& tuning, std::uint32_t number);
 std::unique_ptr<Program> make_reenter(const ProgramTuning& tuning);
 std::unique_ptr<Program> make_scheduled(const ProgramTuning& tuning, std::uint32_t number);
 std::unique_ptr<Program> make_tenant(const ProgramTuning& tuning);

@@ -80,6 +80,7 @@ constexpr Counter kCounters[] = {
     {"overload_requests_held_back"},
     {"overloads", true},
     {"pages_rotten", true},
+    {"pairs"},
     {"partitions", true},
     {"partitions_bridge", true},
     {"partitions_chain", true},

@@ -63,6 +63,7 @@ std::vector<std::string> keys_of(const std::string& program) {
       {"modes", {"keys", "of", "hold", "mix"}},
       {"multi", {"keys", "of", "hold"}},
       {"once", {"keys", "hold", "mix"}},
+      {"pairs", {"keys"}},
       {"pools", {"keys", "of", "hold"}},
       {"reader", {"keys", "of", "reads", "mix"}},
       {"reenter", {"keys", "hold", "lease", "max_hold", "lock_delay"}},
@@ -74,14 +75,14 @@ std::vector<std::string> keys_of(const std::string& program) {
       {"upload", {"objects", "hold"}},
       {"upload_once", {"objects", "hold"}}};
   auto keys = kKeys.at(program);
-  const bool paces = program != "elect" && program != "idle";
+  const bool paces = program != "elect" && program != "idle" && program != "pairs";
   if (paces) keys.insert(keys.end(), {"pause", "rate"});
   return keys;
 }
 
 // What its names begin with, unless it takes those of another.
 std::string own_names(const std::string& program) {
-  if (program == "locks") return "lock";
+  if (program == "locks" || program == "pairs") return "lock";
   if (program == "reader") return "register";
   if (program == "administrator" || program == "intruder") return "tenant";
   return program == "meddle" ? "reenter" : program;
@@ -169,7 +170,7 @@ Workload read_workload(const Field& field, const Scenario& scenario) {
   auto& tuning = workload.tuning;
   field.only({"clients", "program", "objects",    "keys",       "of",       "reads",       "ttl",
               "hold",    "lease",   "max_hold",   "lock_delay", "schedule", "clock_error", "session",
-              "under",   "account", "access_key", "pause",      "rate",     "mix"});
+              "under",   "account", "access_key", "pause",      "rate",     "mix",         "begin"});
   if (const auto f = field.find("clients")) read_who(*f, scenario, workload);
   if (const auto f = field.need("program")) tuning.program = f->name("program", program_names());
   const auto& names = program_names();
@@ -197,6 +198,7 @@ Workload read_workload(const Field& field, const Scenario& scenario) {
   if (const auto f = field.find("clock_error")) tuning.clock_error_ns = f->durations(true);
   tuning.mix = usual_mix(tuning.program);
   if (const auto f = field.find("mix")) tuning.mix = read_mix(*f, tuning.program);
+  if (const auto f = field.find("begin")) tuning.begin = f->duration();
   read_tempo(field, tuning);
   read_bounds(field, tuning);
   read_session(field, scenario, workload);

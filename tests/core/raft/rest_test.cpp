@@ -95,6 +95,21 @@ TEST(Rest, OfADeposedLeaderEndsWithTheNewOnesFirstWord) {
   EXPECT_EQ(cluster.raft(1).leader(), cluster.leader());
 }
 
+// A server may have died meanwhile.
+TEST(Rest, IsFollowedByNoTransferToWhoHasNotAnsweredSince) {
+  auto cluster = three_that_rest();
+  cluster.isolate(3);
+  cluster.step(NodeId(1), [](Raft& raft, Instant now) {
+    EXPECT_TRUE(raft.awaits_first_answers(now));
+    raft.let_rest(false);
+  });
+  cluster.run(100ms);
+  cluster.step(NodeId(1), [](Raft& raft, Instant now) {
+    EXPECT_FALSE(raft.transfer(now, NodeId(3)).ok());
+    EXPECT_TRUE(raft.transfer(now, NodeId(2)).ok());
+  });
+}
+
 // What is asked of it later is told how long ago something was.
 TEST(Rest, LetsTheLogClockGoOn) {
   auto cluster = three_that_rest();

@@ -1,55 +1,41 @@
 #!/usr/bin/env bash
-# What several groups gain: pairs of lock and unlock a second of three servers whose names live in one group, by turns with
-# three whose names are spread over eight. Then the change from one to eight under load, with the longest that a client had to
-# wait for a pair.
+# What several groups gain on this machine: pairs of lock and unlock a second where names live in one group, by turns with
+# eight. Then the change from one to eight under load, with the longest that a client had to wait for a pair.
 #
-#   tests/bench/groups.sh [ROUNDS]     five rounds of SECS=3 seconds each way; CLIENTS="64 256", GROUPS_MADE=8
+#   tests/bench/groups.sh [ROUNDS]     five rounds of SECS=3 seconds each way; CLIENTS="64 256"
 set -euo pipefail
-root=$(cd "$(dirname "$0")/../.." && pwd)
-rounds=${1:-5} made=${GROUPS_MADE:-8}
-PATH=${BIN:-$root/build/release}:$PATH
-folder=$(mktemp -d "${TMPDIR:-/tmp}/groups.XXXXXX")
-cleanup() {
-  for way in one several changed; do lockctl -q dev down --dir "$folder/$way" >/dev/null 2>&1 || :; done
-  rm -rf "$folder"
-}
-trap cleanup EXIT
-trap 'exit 130' INT
-trap 'exit 143' TERM
-unset "${!LOCKD_@}"
+. "$(dirname "$0")/clusters.sh"
+rounds=${1:-5}
 
-up() {
-  mkdir "$folder/$1"
-  (cd "$folder/$1" && lockctl -q dev up --servers 3 >/dev/null)
-}
-in_cluster() { (cd "$folder/$1" && shift && lockctl "$@"); }
-load() { in_cluster "$1" --output result bench --clients "$2" --warmup "$3" --secs "$4" --workload uncontended | sed 's/^RESULT //'; }
-leaders() { in_cluster several groups --output json | jq -r .leader | sort -u | grep -c .; }
-median() { sort -g | awk '{ v[NR] = $1 } END { print (NR % 2) ? v[(NR + 1) / 2] : (v[NR / 2] + v[NR / 2 + 1]) / 2 }'; }
-
-up one
-up several
-in_cluster several -q groups add $((made - 1))
-for ((waited = 0; $(leaders) < 3 && waited < 60; ++waited)); do sleep 1; done
-printf 'leaders of the %d groups are on %d servers\n' "$made" "$(leaders)"
-printf '%-8s %9s %9s %6s   %s\n' clients one/s "$made/s" '' 'servers, µs a pair'
-for clients in ${CLIENTS:-64 256}; do
-  for ((round = 0; round < rounds; ++round)); do
-    load one "$clients" 3s "${SECS:-3}s" >>"$folder/one.$clients"
-    load several "$clients" 3s "${SECS:-3}s" >>"$folder/several.$clients" &
-    # Names of the load are there once it has begun.
-    sleep 1
-    in_cluster several -q groups spread "$made"
-    wait $!
+# compare WHAT SERVERS LOOPS REPLICAS
+compare() {
+  local clients round way
+  up one "$2" 1
+  up eight "$2" "$3"
+  add_groups eight 8 "$4"
+  for clients in ${CLIENTS:-64 256}; do
+    for ((round = 0; round < rounds; ++round)); do
+      load one "$clients" 1 >>"$folder/one.$clients"
+      load eight "$clients" 8 >>"$folder/eight.$clients"
+    done
+    figure() { jq -r "$2" "$folder/$1.$clients" | median; }
+    awk -v what="$1" -v c="$clients" -v e="$(figure one .per_s)" -v f="$(figure eight .per_s)" \
+      -v ec="$(figure one .srv_cpu_us_per_op)" -v fc="$(figure eight .srv_cpu_us_per_op)" \
+      'BEGIN { printf "%-34s %7d %8.0f %8.0f %6.2f   %.0f %.0f\n", what, c, e, f, f / e, ec, fc }'
+    rm "$folder"/{one,eight}."$clients"
   done
-  figure() { jq -r "$2" "$folder/$1.$clients" | median; }
-  awk -v c="$clients" -v e="$(figure one .per_s)" -v f="$(figure several .per_s)" -v ec="$(figure one .srv_cpu_us_per_op)" \
-    -v fc="$(figure several .srv_cpu_us_per_op)" 'BEGIN { printf "%-8s %9.0f %9.0f %6.2f   %.0f %.0f\n", c, e, f, f / e, ec, fc }'
-done
+  for way in one eight; do down "$way"; done
+}
 
-up changed
-load changed 64 1s 8s >"$folder/change" &
+printf '%-34s %7s %8s %8s %6s   %s\n' '' clients one/s eight/s '' 'servers, µs a pair'
+compare 'three servers' 3 1 all
+compare 'five servers, groups on three' 5 1 3
+compare 'one server, four loops' 1 4 all
+
+up changed 3 1
+in_cluster changed --output result bench --clients 64 --warmup 1s --secs 8s --workload uncontended >"$folder/change" &
 sleep 3
-in_cluster changed groups spread "$made"
+in_cluster changed -q groups spread 8
 wait $!
-jq -r '"the change under load: \(.n) pairs, \(.failed) failed, \(.unknown) unknown, the longest took \(.pair_max_us / 1000 | round) ms"' "$folder/change"
+sed 's/^RESULT //' "$folder/change" |
+  jq -r '"the change under load: \(.n) pairs, \(.failed) failed, \(.unknown) unknown, the longest took \(.pair_max_us / 1000 | round) ms"'

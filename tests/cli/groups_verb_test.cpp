@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 #include <sstream>
+#include <thread>
 #include <unistd.h>
 
 #include "lockctl_world.hpp"
@@ -89,13 +90,85 @@ TEST_F(LockctlGroups, AreAddedAndTakeNamesThatAreStillToCome) {
   EXPECT_THAT(run({"groups"}).out, HasSubstr("from builds/ before builds0"));
 }
 
+TEST_F(LockctlGroups, AreSplitMergedPlacedAndLedByHand) {
+  does({"status", "n/x", "--set", "ready"});
+  does({"groups", "split", "m"});
+  EXPECT_THAT(run({"groups", "place", "1", "1", "2"}).err, HasSubstr("groups set --replicas"));
+  does({"groups", "set", "--manual", "--replicas", "1"});
+  for (const int server : {2, 3, 2}) {
+    does({"groups", "place", "1", std::to_string(server)});
+    EXPECT_EQ(groups()[1]["servers"], json::array({server}));
+    EXPECT_EQ(groups()[1]["records"], 1);
+  }
+  EXPECT_THAT(run({"groups", "lead", "1", "3"}).err, HasSubstr("server 3 doesn't vote in that group"));
+  does({"groups", "place", "1", "2", "3"});
+  does({"groups", "lead", "1", "3"});
+  does({"groups", "merge", "1", "0"});
+  EXPECT_EQ(groups()[0]["records"], 1);
+  EXPECT_THAT(run({"audit", "--all"}).out, testing::AllOf(HasSubstr("names from m go to group 1"),
+                                                          HasSubstr("group 1 goes from servers 3 to 2"),
+                                                          HasSubstr("server 3 is to lead group 1")));
+}
+
+TEST_F(LockctlGroups, AreSplitUnderLoadAndMergedAfterItWhereThatIsAllowed) {
+  does({"groups", "set", "--max", "2", "--split-above", "20", "--split-after", "1s", "--merge-below", "5",
+        "--merge-after", "1s"});
+  const auto audit_has = [&](const char* text) {
+    return run({"audit", "--all"}).out.find(text) != std::string::npos;
+  };
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(2);
+  while (!audit_has("go to group 1: group 0 has") && std::chrono::steady_clock::now() < deadline) {
+    for (const char* name : {"a/x", "b/x"}) does({"run", name, "--", "true"});
+    for (int i = 0; i < 5; ++i) does({"run", i % 2 == 0 ? "a/y" : "b/y", "--", "true"});
+  }
+  ASSERT_TRUE(audit_has("names from b/ of group 0 go to group 1: group 0 has"));
+  while (!groups().back()["names"].empty() ||
+         !audit_has("all names of group 1 go to group 0: both have had fewer than 5")) {
+    ASSERT_LT(std::chrono::steady_clock::now(), deadline);
+    std::this_thread::sleep_for(std::chrono::seconds(2));
+  }
+}
+
+TEST_F(LockctlGroups, AreAllInABackup) {
+  for (const char* name : {"a/x", "b/x", "c/x"}) does({"status", name, "--set", "ready"});
+  does({"groups", "set", "--replicas", "1"});
+  does({"groups", "spread", "3"});
+  does({"backup", "all.backup"});
+  const auto lockd = (fs::path(world::lockctl()).parent_path() / "lockd").string();
+  EXPECT_THAT(world::Running({lockd, "check", "all.backup"}, {}, place_.string()).wait().out,
+              HasSubstr("3 records"));
+}
+
+TEST_F(LockctlGroups, AreRecoveredFromTheFoldersThatHaveThem) {
+  for (const char* name : {"a/x", "n/x"}) does({"status", name, "--set", "ready"});
+  does({"groups", "set", "--manual", "--replicas", "1"});
+  does({"groups", "split", "m"});
+  does({"groups", "place", "1", "2"});
+  does({"dev", "down", "--keep"});
+  const auto lockd = (fs::path(world::lockctl()).parent_path() / "lockd").string();
+  std::vector<std::string> words{lockd, "recover", "--data", ".lockd-dev/1"};
+  EXPECT_THAT(
+      world::Running(words, {}, place_.string()).wait().out,
+      testing::AllOf(HasSubstr("1 record"), HasSubstr("The names of group 1 are lost: it was on servers 2")));
+  words.insert(words.end(), {"--with", ".lockd-dev/2"});
+  EXPECT_THAT(world::Running(words, {}, place_.string()).wait().out,
+              testing::AllOf(HasSubstr("2 records"), testing::Not(HasSubstr("The names of group"))));
+}
+
 TEST_F(LockctlGroups, AreToldWhatIsWrong) {
   for (const auto& words : std::vector<std::vector<std::string>>{{"groups", "spread"},
                                                                  {"groups", "spread", "0"},
                                                                  {"groups", "spread", "many"},
                                                                  {"groups", "move", "a"},
                                                                  {"groups", "move", "a", "-1"},
-                                                                 {"groups", "add", "5000"}}) {
+                                                                 {"groups", "add", "5000"},
+                                                                 {"groups", "merge", "1", "1"},
+                                                                 {"groups", "place", "1"},
+                                                                 {"groups", "place", "1", "2", "2"},
+                                                                 {"groups", "lead", "1", "0"},
+                                                                 {"groups", "set", "--manual", "--auto"},
+                                                                 {"groups", "set", "--replicas", "10"},
+                                                                 {"groups", "set", "--merge-after", "1ms"}}) {
     const auto end = run(words);
     EXPECT_EQ(end.code, 2) << end.err;
     EXPECT_EQ(std::ranges::count(end.err, '\n'), 1) << end.err;

@@ -38,13 +38,15 @@ int listen_on(std::uint16_t port) {
   return -1;
 }
 
-// Its settings come by flags alone.
+// Its settings come by flags alone, but for its loops: the servers share the cores of one machine.
 std::vector<std::string> variables_of_lockd() {
   std::vector<std::string> names;
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string_view variable = *entry;
-    if (variable.starts_with("LOCKD_")) names.emplace_back(variable.substr(0, variable.find('=')));
+    if (variable.starts_with("LOCKD_") && !variable.starts_with("LOCKD_LOOPS="))
+      names.emplace_back(variable.substr(0, variable.find('=')));
   }
+  if (std::getenv("LOCKD_LOOPS") == nullptr) names.emplace_back("LOCKD_LOOPS=1");
   return names;
 }
 

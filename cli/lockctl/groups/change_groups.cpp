@@ -162,7 +162,7 @@ int place_group(const Global& global, const lock::PlaceReplicas& place, Within w
     if (!now.moving.contains(place.group) && view != now.groups.end()) {
       if (view->servers == place.servers) break;
       return fail(group_named(place.group) + " was placed anew meanwhile, on servers " +
-                      lock::list_of(view->servers) + ": lockctl audit says why",
+                      lock::list_of(view->servers) + ": lockctl audit --all says why",
                   cli::kNo);
     }
     if (net::now() >= until)

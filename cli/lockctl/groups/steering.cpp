@@ -19,7 +19,7 @@ constexpr const char* kSteeringHelp = R"(
   lockctl groups set --replicas 3           each group is on 3 servers; one that is gone for 5m is replaced
   lockctl groups set --manual               nothing is split, merged, moved or handed over by itself
 
-Every decision stands in `lockctl audit` with its reason. Also with --manual the groups leave a server before
+Every decision stands in `lockctl audit --all` with its reason. Also with --manual the groups leave a server before
 it is removed, and without --replicas they are on every server that votes.
 
 Exit codes: 0 done, or so already; 1 refused by the servers, who say why; 120 nobody knows whether it was

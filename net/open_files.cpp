@@ -10,8 +10,12 @@ namespace {
 
 // The store, the log, certificates while they are read, name lookups, the loop's own.
 constexpr std::size_t kOwn = 24;
-// Eight other servers call and are called, and a new connection may stand beside the one that it replaces.
-constexpr std::size_t kOfPeers = 3 * 8;
+
+// Each other server calls and is called, and a new connection may stand beside the one that it replaces. There is
+// always room for eight of them, and for all that a cluster can have where files are plenty.
+std::size_t of_peers(std::size_t open_files) {
+  return std::clamp<std::size_t>(open_files / 64, 3 * 8, 3 * 255);
+}
 
 }  // namespace
 
@@ -29,7 +33,7 @@ std::size_t connections_beside(std::size_t open_files) {
 
 ServerLimits limits_for(std::size_t open_files) {
   ServerLimits limits;
-  const auto free = open_files - std::min(open_files, kOwn + kOfPeers);
+  const auto free = open_files - std::min(open_files, kOwn + of_peers(open_files));
   limits.strangers_max = std::clamp<std::size_t>(free / 4, 2, limits.strangers_max);
   limits.visitors_max = std::clamp<std::size_t>(free / 4, 2, limits.visitors_max);
   const auto taken = std::min(free, limits.strangers_max + limits.visitors_max);

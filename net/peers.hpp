@@ -27,8 +27,8 @@ class Peers final : public host::Peers {
   };
   struct Limits {
     // Of servers that are no members. One is forgotten when it no longer calls and nothing was sent to it for
-    // so long.
-    std::size_t guests_max = 16;
+    // so long. To a server that joins, all members are guests at first.
+    std::size_t guests_max = 256;
     base::Duration guests_kept = std::chrono::seconds(5);
     // A member that is found elsewhere has moved when nobody has listened at its address for so long: a
     // machine that starts anew is back by then.

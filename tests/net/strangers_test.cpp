@@ -8,6 +8,7 @@
 
 #include "net/knock.hpp"
 #include "net/listen.hpp"
+#include "net/peers.hpp"
 #include "tests/net/support.hpp"
 
 namespace testing_net {
@@ -167,12 +168,12 @@ TEST_F(Strangers, OfThisClusterAreAnsweredWhereTheySayThatTheyAre) {
 
 TEST_F(Strangers, OfThisClusterAreBounded) {
   std::vector<std::unique_ptr<RawClient>> callers;
-  for (std::uint64_t id = 4; id < 4 + 16; ++id) {
+  for (std::uint64_t id = 4; id < 4 + net::Peers::Limits{}.guests_max; ++id) {
     callers.push_back(std::make_unique<RawClient>(cluster_.endpoint(0)));
     callers.back()->send(peer_hello(7, id, 1));
     ASSERT_TRUE(cluster_.lines().wait_for("server " + std::to_string(id) + " calls from"));
   }
-  expect_closed(peer_hello(7, 99, 1), "server 99: too many servers call that are no members");
+  expect_closed(peer_hello(7, 999, 1), "server 999: too many servers call that are no members");
 }
 
 TEST_F(Strangers, WhosePeerMessageCannotBeReadAreClosed) {

@@ -17,7 +17,7 @@ namespace {
 constexpr const char* kAuditHelp = R"(
   lockctl audit deploy                     newest first
   lockctl audit kv:builds/next             of a key: when it was created and erased, or expired
-  lockctl audit --all                      of every name, and of the cluster: rules, limits
+  lockctl audit --all                      of every name, and of the cluster: rules, limits, groups
   lockctl --output json audit --follow     what is kept, oldest first, and then what comes
   lockctl --output json audit --follow --after 4711
 

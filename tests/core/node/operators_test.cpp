@@ -27,6 +27,19 @@ TEST_F(OperatorTest, AServerThatJoinsGetsANewIdAndAVoteOnceItHasCaughtUp) {
   EXPECT_EQ(servers.at(4).node.machine().digest(), servers.at(1).node.machine().digest());
 }
 
+TEST_F(OperatorTest, TheTenthServerJoinsAsALearnerAndIsNotPromoted) {
+  for (std::uint64_t id = 4; id <= 10; ++id) {
+    ASSERT_TRUE(is<lock::MemberAdded>(servers.ask(1, add("host" + std::to_string(id) + ":1", id))));
+    servers.run(1s);
+  }
+  EXPECT_EQ(members(1).members.size(), 10u);
+  EXPECT_EQ(members(1).voters(), 9u);
+  lock::ChangeMembers promotion;
+  promotion.promote = {base::NodeId(10)};
+  EXPECT_EQ(servers.ask(1, lock::Admin(promotion)),
+            lock::Reply(lock::Refused{"at most 9 servers vote; more may be learners"}));
+}
+
 TEST_F(OperatorTest, ARetryOfAJoinGetsTheSameIdAndAnotherServerNone) {
   const auto first = servers.ask(1, add("host4:1", 11));
   EXPECT_EQ(servers.ask(1, add("host4:1", 11)), first);

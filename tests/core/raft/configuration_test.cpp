@@ -21,10 +21,23 @@ Configuration after(const Configuration& from, const Change& change) {
   return to.value();
 }
 
+Change learners(std::size_t count) {
+  Change change;
+  change.add.resize(count);
+  return change;
+}
+
+Change votes(std::vector<NodeId> promote, std::vector<NodeId> remove) {
+  Change change;
+  change.promote = std::move(promote);
+  change.remove = std::move(remove);
+  return change;
+}
+
 // Three voters, and two learners.
 Configuration three_and_two() {
   return after(bootstrap(3),
-               {.add = {Member{}, Member{}}, .promote = {}, .remove = {}, .priorities = {}, .addresses = {}});
+               learners(2));
 }
 
 TEST(Configuration, HalfIsNoMajority) {
@@ -44,11 +57,7 @@ TEST(Configuration, ALearnerCountsForNothing) {
 }
 
 TEST(Configuration, AJointOneNeedsBothMajorities) {
-  const auto joint = after(three_and_two(), {.add = {},
-                                             .promote = {NodeId(4), NodeId(5)},
-                                             .remove = {NodeId(2), NodeId(3)},
-                                             .priorities = {},
-                                             .addresses = {}});
+  const auto joint = after(three_and_two(), votes({NodeId(4), NodeId(5)}, {NodeId(2), NodeId(3)}));
   ASSERT_TRUE(joint.is_joint());
   EXPECT_EQ(joint.voters(), 3u);
   EXPECT_FALSE(agree(joint, {1, 4, 5}));  // the new majority alone
@@ -61,7 +70,7 @@ TEST(Configuration, AJointOneNeedsBothMajorities) {
 TEST(Configuration, SettlesWithoutWhoHasLeft) {
   const auto joint =
       after(three_and_two(),
-            {.add = {}, .promote = {NodeId(4)}, .remove = {NodeId(2)}, .priorities = {}, .addresses = {}});
+            votes({NodeId(4)}, {NodeId(2)}));
   const auto settled_one = settled(joint);
   EXPECT_FALSE(settled_one.is_joint());
   EXPECT_EQ(settled_one.find(NodeId(2)), nullptr);
@@ -73,14 +82,12 @@ TEST(Configuration, SettlesWithoutWhoHasLeft) {
 TEST(Configuration, IsPlainWhereNoVoteChanges) {
   EXPECT_FALSE(three_and_two().is_joint());
   const auto without = after(
-      three_and_two(), {.add = {}, .promote = {}, .remove = {NodeId(5)}, .priorities = {}, .addresses = {}});
+      three_and_two(), votes({}, {NodeId(5)}));
   EXPECT_FALSE(without.is_joint());
   EXPECT_EQ(without.find(NodeId(5)), nullptr);
-  const auto behind = after(bootstrap(3), {.add = {},
-                                           .promote = {},
-                                           .remove = {},
-                                           .priorities = {{NodeId(3), std::uint8_t{0}}},
-                                           .addresses = {}});
+  Change priority;
+  priority.priorities = {{NodeId(3), std::uint8_t{0}}};
+  const auto behind = after(bootstrap(3), priority);
   EXPECT_FALSE(behind.is_joint());
   EXPECT_EQ(behind.find(NodeId(3))->priority, 0);
 }
@@ -98,9 +105,9 @@ TEST(Configuration, KnowsWhereAMemberHasMoved) {
 
 TEST(Configuration, NeverGivesAnIdTwice) {
   const auto without = after(
-      three_and_two(), {.add = {}, .promote = {}, .remove = {NodeId(5)}, .priorities = {}, .addresses = {}});
+      three_and_two(), votes({}, {NodeId(5)}));
   const auto again =
-      after(without, {.add = {Member{}}, .promote = {}, .remove = {}, .priorities = {}, .addresses = {}});
+      after(without, learners(1));
   EXPECT_EQ(again.find(NodeId(5)), nullptr);
   EXPECT_NE(again.find(NodeId(6)), nullptr);
 }
@@ -108,25 +115,21 @@ TEST(Configuration, NeverGivesAnIdTwice) {
 TEST(Configuration, RefusesWhatNoClusterCanBe) {
   const auto three = bootstrap(3);
   EXPECT_FALSE(
-      changed(three, {.add = {}, .promote = {NodeId(7)}, .remove = {}, .priorities = {}, .addresses = {}})
+      changed(three, votes({NodeId(7)}, {}))
           .ok());
   EXPECT_FALSE(
-      changed(three, {.add = {}, .promote = {}, .remove = {NodeId(7)}, .priorities = {}, .addresses = {}})
+      changed(three, votes({}, {NodeId(7)}))
           .ok());
   const std::vector<NodeId> all = {NodeId(1), NodeId(2), NodeId(3)};
   EXPECT_FALSE(
-      changed(three, {.add = {}, .promote = {}, .remove = all, .priorities = {}, .addresses = {}}).ok());
+      changed(three, votes({}, all)).ok());
   EXPECT_FALSE(changed(bootstrap(9),
-                       {.add = {Member{}}, .promote = {}, .remove = {}, .priorities = {}, .addresses = {}})
+                       learners(1))
                    .ok());
 }
 
 TEST(Configuration, ReachedByQuorumIsTheSmallerOfBothMajorities) {
-  const auto joint = after(three_and_two(), {.add = {},
-                                             .promote = {NodeId(4), NodeId(5)},
-                                             .remove = {NodeId(2), NodeId(3)},
-                                             .priorities = {},
-                                             .addresses = {}});
+  const auto joint = after(three_and_two(), votes({NodeId(4), NodeId(5)}, {NodeId(2), NodeId(3)}));
   const std::uint64_t reached[] = {0, 9, 7, 3, 5, 4};  // by id
   // Of 1 2 3: 9 7 3, so 7. Of 1 4 5: 9 5 4, so 5.
   EXPECT_EQ(reached_by_quorum(joint, [&](NodeId id) { return reached[id.value]; }), 5u);

@@ -11,8 +11,8 @@ namespace {
 // The store, the log, certificates while they are read, name lookups, the loop's own.
 constexpr std::size_t kOwn = 24;
 
-// Each other server calls and is called, and a new connection may stand beside the one that it replaces. There is
-// always room for eight of them, and for all that a cluster can have where files are plenty.
+// Each other server calls and is called, and a new connection may stand beside the one that it replaces.
+// There is always room for eight of them, and for all that a cluster can have where files are plenty.
 std::size_t of_peers(std::size_t open_files) {
   return std::clamp<std::size_t>(open_files / 64, 3 * 8, 3 * 255);
 }

@@ -211,7 +211,8 @@ std::string reworded(std::string line) {
   const auto equals = line.find(" = ");
   if (!line.starts_with(convert) || equals == std::string::npos) return line;
   const auto flag = line.substr(convert.size(), equals - convert.size());
-  const bool is_number = flag == "--id" || flag == "--priority" || flag.ends_with("-entries");
+  const bool is_number =
+      flag == "--id" || flag == "--priority" || flag == "--loops" || flag.ends_with("-entries");
   return flag + ": '" + line.substr(equals + 3) + "' is not " + (is_number ? "a number" : "true or false");
 }
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/host/answers.hpp"
+
 namespace host {
 namespace {
 
@@ -120,7 +122,7 @@ void Dispatcher::answer(node::Ticket ticket, lock::Reply reply) {
   const wire::ServerReply whole{origin->number, std::move(reply)};
   send(origin->server,
        {origin->run,
-        wire::RelayedReply{origin->number, wire::encode(whole, level_for(origin->server)), before}});
+        wire::RelayedReply{origin->number, encode_answer(whole, level_for(origin->server)), before}});
 }
 
 void Dispatcher::run(Instant now) {

@@ -32,7 +32,8 @@ Driver::Driver(LocalGroups& groups, Dispatcher& dispatcher, Ports ports)
     : groups_(groups), dispatcher_(dispatcher), ports_(ports) {}
 
 bool Driver::is_needed() const {
-  return !groups_.map().groups.empty() || groups_.map().steering.groups_max > 1;
+  const auto& map = groups_.map();
+  return !map.groups.empty() || map.steering.groups_max > 1 || map.steering.replicas != 0;
 }
 
 Instant Driver::wake_at() const {

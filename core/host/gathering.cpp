@@ -20,12 +20,31 @@ std::size_t size_of(const lock::NameView& view) {
   return view.name.size() + (view.record ? view.record->value.size() : 0);
 }
 
+std::size_t size_of(const lock::AuditEntry& entry) {
+  return entry.name.size() + entry.who.size() + entry.why.size() + entry.by.size();
+}
+
+// Before the first that is behind what is known, or more than one answer takes. Whether any is left out.
+template <class Element, class IsBehind>
+bool cut(std::vector<Element>& elements, const IsBehind& is_behind) {
+  std::size_t count = 0, bytes = 0;
+  for (const auto& element : elements) {
+    bytes += size_of(element);
+    if (is_behind(element) || count >= kListedMax || (count > 0 && bytes > kListedBytesMax)) break;
+    ++count;
+  }
+  const bool is_cut = count < elements.size();
+  elements.resize(count);
+  return is_cut;
+}
+
 // Of each group the first names; behind the last of one that has more nothing is known.
-lock::Listing together(const std::vector<lock::Reply>& replies) {
-  lock::Listing all;
+template <class Names>
+Names together(const std::vector<lock::Reply>& replies) {
+  Names all;
   std::optional<std::string> known;
   for (const auto& reply : replies) {
-    const auto& its = std::get<lock::Listing>(reply);
+    const auto& its = std::get<Names>(reply);
     all.names.insert(all.names.end(), its.names.begin(), its.names.end());
     if (its.more && (!known || its.names.back().name < *known)) known = its.names.back().name;
   }
@@ -33,14 +52,8 @@ lock::Listing together(const std::vector<lock::Reply>& replies) {
   // It was seen before it left one group, and after it had come to the next.
   const auto is_same = [](const auto& one, const auto& other) { return one.name == other.name; };
   all.names.erase(std::unique(all.names.begin(), all.names.end(), is_same), all.names.end());
-  std::size_t count = 0, bytes = 0;
-  for (const auto& view : all.names) {
-    bytes += size_of(view);
-    if ((known && view.name > *known) || count >= kListedMax || (count > 0 && bytes > kListedBytesMax)) break;
-    ++count;
-  }
-  all.more = known.has_value() || count < all.names.size();
-  all.names.resize(count);
+  const bool is_cut = cut(all.names, [&](const auto& view) { return known && view.name > *known; });
+  all.more = is_cut || known;
   return all;
 }
 
@@ -55,20 +68,15 @@ lock::AuditTrail trail_of(const std::vector<lock::Reply>& replies, bool oldest_f
       known = its.entries.back().number;
   }
   std::ranges::sort(all.entries, comes_first, &lock::AuditEntry::number);
-  if (known) std::erase_if(all.entries, [&](const auto& entry) { return comes_first(*known, entry.number); });
-  all.more = known.has_value();
+  const bool is_cut =
+      cut(all.entries, [&](const auto& entry) { return known && comes_first(*known, entry.number); });
+  all.more = is_cut || known;
   return all;
 }
 
 lock::Reset reset_of(const std::vector<lock::Reply>& replies) {
-  lock::Reset all;
-  for (const auto& reply : replies) {
-    const auto& its = std::get<lock::Reset>(reply);
-    all.through += its.through;
-    all.names.insert(all.names.end(), its.names.begin(), its.names.end());
-    all.more = all.more || its.more;
-  }
-  std::ranges::sort(all.names, {}, &lock::NameView::name);
+  auto all = together<lock::Reset>(replies);
+  for (const auto& reply : replies) all.through += std::get<lock::Reset>(reply).through;
   return all;
 }
 
@@ -121,8 +129,6 @@ bool is_for_all(const lock::Request& request) {
          std::holds_alternative<lock::GetAudit>(*query) || std::holds_alternative<lock::GetGroups>(*query);
 }
 
-// Where a watch went on from is a place in the logs of all groups together, and says too little: it begins
-// anew.
 void Host::ask_all(const CallId& id) {
   Call& call = call_of(id);
   call.gathering = std::make_unique<Gathering>();
@@ -130,11 +136,6 @@ void Host::ask_all(const CallId& id) {
   const auto& query = std::get<lock::Query>(call.asked->request);
   if (const auto* list = std::get_if<lock::List>(&query))
     return ask_for(id, {lock::beginning_with(list->prefix)});
-  if (const auto* watch = std::get_if<lock::Watch>(&query); watch != nullptr && watch->since) {
-    auto anew = *call.asked;
-    std::get<lock::Watch>(std::get<lock::Query>(anew.request)).since.reset();
-    call.asked = std::make_shared<const wire::ClientRequest>(std::move(anew));
-  }
   ask_for(id, {});
 }
 
@@ -193,7 +194,7 @@ void Host::conclude(const CallId& id) {
   if (const auto* list = std::get_if<lock::List>(&query)) {
     const auto missing =
         lock::gaps(lock::beginning_with(list->prefix), covered_by<lock::Listing>(gathering.replies));
-    if (missing.empty()) return answer(id, together(gathering.replies));
+    if (missing.empty()) return answer(id, together<lock::Listing>(gathering.replies));
     return ++call.asked_in_vain > kGatheredAgainMax ? answer(id, lock::LeadershipLost{})
                                                     : ask_for(id, missing);
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/host/answers.hpp"
 #include "core/wire/codec.hpp"
 
 namespace host {
@@ -187,7 +188,7 @@ void Host::answer_client(ConnectionId connection, std::uint64_t call, base::Leve
     reply = in_words_of_the_first_level(reply);
   const wire::ServerReply whole{call, std::move(reply)};
   ports_.clients.send(connection,
-                      wire::encode_frame(wire::FrameType::reply, wire::encode(whole, level), level));
+                      wire::encode_frame(wire::FrameType::reply, encode_answer(whole, level), level));
 }
 
 }  // namespace host

@@ -73,7 +73,7 @@ void Planner::repair(Round& round, GroupId group, const lock::Replicas& replicas
   const bool is_on_all = steering.replicas == 0;
   auto servers = replicas.servers();
   const std::size_t wanted = is_on_all            ? std::min(round.silence.size(), lock::kVotersMax)
-                             : steering.is_manual ? servers.size()
+                             : steering.is_manual ? std::max<std::size_t>(servers.size(), steering.replicas)
                                                   : steering.replicas;
   std::string why;
   std::erase_if(servers, [&](NodeId server) {

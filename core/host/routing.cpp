@@ -5,6 +5,7 @@
 #include "core/base/overload.hpp"
 #include "core/host/host.hpp"
 #include "core/host/moving.hpp"
+#include "core/lock/cuts.hpp"
 
 namespace host {
 namespace {
@@ -95,6 +96,8 @@ bool Host::steers(const CallId& id) {
   const auto* move = std::get_if<lock::MoveNames>(admin);
   const auto* transfer = std::get_if<lock::TransferLeadership>(admin);
   if (move == nullptr && (transfer == nullptr || !transfer->group)) return false;
+  if (const auto movable = move != nullptr ? lock::check_movable(move->names) : base::Done{}; !movable)
+    return answer(id, lock::Refused{movable.error()}), true;
   // The call keeps its question.
   const auto announced = [this, id, move, transfer](lock::Reply reply) {
     if (!std::holds_alternative<lock::MapChanged>(reply)) return answer(id, std::move(reply));

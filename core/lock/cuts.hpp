@@ -5,6 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "core/base/result.hpp"
+#include "core/lock/transaction.hpp"
+
 namespace lock {
 
 // The first name of each part but the first; fewer where there are too few names. `names` are in their order,
@@ -12,5 +15,8 @@ namespace lock {
 // part grows or shrinks by no more than `leeway_percent` for it.
 std::vector<std::string> cuts(const std::vector<std::string>& names, std::size_t parts,
                               std::size_t leeway_percent);
+
+// In one line, why these names can't go to a group by themselves.
+base::Status check_movable(const KeyRange& names);
 
 }  // namespace lock

@@ -37,9 +37,9 @@ base::Status check(const Steering& steering) {
     return base::Error{"a cluster splits into 1 to " + std::to_string(kGroups - 1) + " groups"};
   // Two groups that were merged would be split again.
   if (std::uint64_t{steering.merge_below} * 4 > steering.split_above || steering.split_above == 0) {
-    return base::Error{
-        "groups are merged below at most a quarter of the rate above which they are split, not " +
-        std::to_string(steering.merge_below) + " of " + std::to_string(steering.split_above)};
+    return base::Error{"--merge-below is at most a quarter of --split-above, not " +
+                       std::to_string(steering.merge_below) + " of " + std::to_string(steering.split_above) +
+                       ": give both"};
   }
   if (std::min({steering.split_after, steering.merge_after, steering.replace_after}) <
       std::chrono::seconds(1))

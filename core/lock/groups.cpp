@@ -15,7 +15,7 @@ bool Machine::was_given_out(SessionId id) const {
 }
 
 std::uint64_t Machine::next_of(std::uint64_t last) const {
-  if (!placement_) return last + 1;
+  if (!placement_ || !placement_->last) return last + 1;
   const std::uint64_t next = last / kGroups * kGroups + placement_->self.value;
   return next > last ? next : next + kGroups;
 }

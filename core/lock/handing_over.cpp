@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/lock/cuts.hpp"
 #include "core/lock/letter.hpp"
 #include "core/lock/machine.hpp"
 #include "core/lock/selection.hpp"
@@ -16,12 +17,6 @@ constexpr std::size_t kBytesAtOnce = 128u << 10;
 constexpr std::size_t kTiedMax = 4'096;
 constexpr std::size_t kSessionsAtOnce = 1'000;
 constexpr std::size_t kWaiterBytes = 256;  // about
-
-// The keys stay together: a transaction is about any of them.
-bool cuts_the_keys(const KeyRange& names) {
-  const auto is_among = [](const std::string& end) { return is_scoped(end) && end != kKeyScope; };
-  return is_among(names.first) || is_among(names.end);
-}
 
 // A late copy of a request is known by the acknowledged mark. So wherever names go that mark has gone before,
 // of every session that may have asked for them.
@@ -50,8 +45,7 @@ Session person(const Session& session) {
 
 Reply Machine::move_names(const MoveNames& request, Applied& out) {
   if (auto refused = refuse_operator(request.by)) return std::move(*refused);
-  if (cuts_the_keys(request.names))
-    return Refused{"all keys stay in one group: move them together, as " + std::string(kKeyScope)};
+  if (const auto movable = check_movable(request.names); !movable) return Refused{movable.error()};
   // Whoever asks another group than the first has made sure of it there.
   const bool is_gone = request.to && placement_ && request.to <= placement_->gone;
   const GroupId last = group() ? GroupId(kGroups - 1) : placement_ ? placement_->last : GroupId(0);

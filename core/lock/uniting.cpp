@@ -14,6 +14,8 @@ namespace {
 
 const KeyRange kAllNames{};
 
+using Trail = std::map<std::uint64_t, const AuditRecord*>;
+
 class Reunion {
  public:
   explicit Reunion(std::map<GroupId, Machine> machines) : machines_(std::move(machines)) {}
@@ -98,8 +100,18 @@ class Reunion {
     for (const auto& [group, machine] : machines_) {
       counters.token = std::max(counters.token, machine.counters().token);
       counters.revision = std::max(counters.revision, machine.counters().revision);
+      counters.audit = std::max(counters.audit, machine.counters().audit);
     }
     return counters;
+  }
+  // The newest entries of all trails, as many as one keeps.
+  Trail trail() const {
+    Trail all;
+    for (const auto& [group, machine] : machines_) {
+      for (const auto& [number, entry] : machine.audit().entries()) all.emplace(number, entry.record.get());
+      while (all.size() > first().limits().audit_entries) all.erase(all.begin());
+    }
+    return all;
   }
 
  private:
@@ -168,13 +180,12 @@ void tell_of_grants(Session& session, LogTime stamp) {
 }
 
 // Of the others it keeps that they were there, and leaves out what follows from the rest.
-base::Result<Machine> alone(const Machine& machine, Machine::Counters counters) {
+base::Result<Machine> alone(const Machine& machine, Machine::Counters counters, const Trail& audit) {
   const GroupId last = machine.placement()->last;
   for (const auto& [id, session] : machine.sessions()) counters.session = std::max(counters.session, id);
   Placement placement{GroupId(0), last, Places(), {}, {}, last};
   placement.map.steering = machine.map().steering;
   Rebuild rebuild(machine.limits());
-  const auto& audit = machine.audit().entries();
   auto status =
       rebuild.begin({machine.level(), machine.stamp(), counters, machine.rest(), machine.settings().settings,
                      machine.sessions().size(), machine.holds().size(), machine.blocks().size(),
@@ -198,7 +209,11 @@ base::Result<Machine> alone(const Machine& machine, Machine::Counters counters) 
   });
   add_all(machine.blocks(), same);
   add_all(machine.records(), same);
-  add_all(audit, [](const Audit::Entry& entry) { return *entry.record; });
+  add_all(audit, [&](const AuditRecord* its) {
+    auto record = *its;
+    record.at = std::min(record.at, machine.stamp());
+    return record;
+  });
   add_all(machine.keys(), same);
   if (!status) return status.failure();
   return rebuild.finish();
@@ -217,7 +232,7 @@ base::Result<Machine> unite(std::map<GroupId, Machine> machines, Moments moments
   }
   if (const auto together = reunion.bring_together(); !together) return together.failure();
   reunion.end_guests();
-  return alone(reunion.first(), reunion.counters());
+  return alone(reunion.first(), reunion.counters(), reunion.trail());
 }
 
 }  // namespace lock

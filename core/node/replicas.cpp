@@ -123,6 +123,10 @@ bool Node::serve(Instant now, Asking& asking, const lock::ChangeMap& request) {
   if (place->version == 0 && machine_.map().steering.replicas == 0)
     return refuse("every group is on all servers that vote: first `lockctl groups set --replicas N`");
   const auto all = candidates(now);
+  const auto least = std::min<std::size_t>(machine_.map().steering.replicas, all.size());
+  if (place->version == 0 && place->servers.size() < least)
+    return refuse("a group is on " + std::to_string(least) +
+                  " servers: give as many, or `lockctl groups set --replicas N`");
   for (const NodeId server : place->servers) {
     if (std::ranges::count(all, server, &Candidate::server) == 0)
       return refuse("server " + std::to_string(server.value) + " is no member, or is being removed");

@@ -39,7 +39,9 @@ void Node::stand(Ticket ticket, const lock::Identity& by, const lock::Watch& wat
   if (halted_) return respond(ticket, redirection());
   if (const auto name = Watches::check(watch); !name) return respond(ticket, lock::Refused{name.error()});
   if (gone_.erase(ticket)) return;
-  auto missed = watches_.stand(ticket, watch, is_confirmed);
+  // Where it goes on from may be a place in the log of another group, which had the names before.
+  const bool is_one_of_several = config_.group || !machine_.map().groups.empty();
+  auto missed = watches_.stand(ticket, is_one_of_several ? lock::Watch{watch.name, {}} : watch, is_confirmed);
   standing_[ticket] = Watching{watch.name, by};
   ++counters_.watch_messages;
   if (missed) return respond(ticket, std::move(*missed));

@@ -146,11 +146,11 @@ TEST_F(LockctlGroups, AreRecoveredFromTheFoldersThatHaveThem) {
   does({"groups", "place", "1", "2"});
   does({"dev", "down", "--keep"});
   const auto lockd = (fs::path(world::lockctl()).parent_path() / "lockd").string();
-  std::vector<std::string> words{lockd, "recover", "--data", ".lockd-dev/1"};
+  std::vector<std::string> words{lockd, "recover", "--data", ".lockd-dev/node1"};
   EXPECT_THAT(
       world::Running(words, {}, place_.string()).wait().out,
       testing::AllOf(HasSubstr("1 record"), HasSubstr("The names of group 1 are lost: it was on servers 2")));
-  words.insert(words.end(), {"--with", ".lockd-dev/2"});
+  words.insert(words.end(), {"--with", ".lockd-dev/node2"});
   EXPECT_THAT(world::Running(words, {}, place_.string()).wait().out,
               testing::AllOf(HasSubstr("2 records"), testing::Not(HasSubstr("The names of group"))));
 }
@@ -164,6 +164,7 @@ TEST_F(LockctlGroups, AreToldWhatIsWrong) {
                                                                  {"groups", "add", "5000"},
                                                                  {"groups", "merge", "1", "1"},
                                                                  {"groups", "place", "1"},
+                                                                 {"groups", "split", "a\x01"},
                                                                  {"groups", "place", "1", "2", "2"},
                                                                  {"groups", "lead", "1", "0"},
                                                                  {"groups", "set", "--manual", "--auto"},

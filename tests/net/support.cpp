@@ -98,7 +98,8 @@ void Cluster::start(std::size_t server) {
                                    .ways = {.vacant_for = std::chrono::seconds(1)},
                                    .seed = server + 1,
                                    .security = security_of_ ? security_of_(server) : net::Security{},
-                                   .reached_at = to_string(members_[server])},
+                                   .reached_at = to_string(members_[server]),
+                                   .loops = 4},
         net::ServerProcess::Handlers{
             .failed = [](const store::Failure& failure) { ADD_FAILURE() << failure.message; },
             .removed = [&log = *log] { log.event("removed"); }});

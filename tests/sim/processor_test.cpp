@@ -23,7 +23,7 @@ class ProcessorTest : public ::testing::Test {
   Queue queue_;
   Coverage coverage_;
   RandomStreams tape_{1};
-  Processor processor_{queue_, coverage_, Distribution(100), tape_.stream("cpu 1")};
+  Processor processor_{queue_, coverage_, {Distribution(100), std::nullopt}, tape_.stream("cpu 1")};
 };
 
 TEST_F(ProcessorTest, TakesServersBeforeClientsAndOneAfterTheOther) {

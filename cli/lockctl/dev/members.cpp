@@ -12,6 +12,7 @@
 #include "cli/lockctl/dev/server.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
+#include "core/lock/group_map.hpp"
 
 namespace lockctl {
 namespace {
@@ -19,26 +20,32 @@ namespace {
 using namespace std::chrono_literals;
 namespace fs = std::filesystem;
 
-// The id that the cluster has given to whom it reaches at this address, once that is a voter.
-std::optional<std::uint64_t> voter_at(ClusterClient& client, const std::string& address) {
+bool votes(const lock::MemberView& member) {
+  return member.role == "voter" || member.role == "leader";
+}
+
+// What the cluster says of whom it reaches at this address, once that votes; or has caught up, where as many
+// vote as may.
+std::optional<lock::MemberView> member_at(ClusterClient& client, const std::string& address) {
   const auto outcome = client.ask(lock::Admin(lock::GetMembers{}), 1s).outcome;
   const auto* reply = std::get_if<lock::Reply>(&outcome);
   const auto* members = reply ? std::get_if<lock::Members>(reply) : nullptr;
   if (!members) return std::nullopt;
+  const auto voters = static_cast<std::size_t>(std::ranges::count_if(members->members, votes));
   for (const auto& member : members->members) {
-    if (member.address == address && (member.role == "voter" || member.role == "leader"))
-      return member.id.value;
+    if (member.address == address && (votes(member) || (voters >= lock::kVotersMax && member.match > 0)))
+      return member;
   }
   return std::nullopt;
 }
 
-base::Result<std::uint64_t> await_voter(const DevCluster& cluster, const DevServer& server) {
+base::Result<lock::MemberView> await_member(const DevCluster& cluster, const DevServer& server) {
   auto others = cluster.endpoints();
   std::erase(others, server.endpoint);
   ClusterClient client(others, kSessionTtl, "dev add");
   const auto end = net::now() + kServerTimeout;
   while (net::now() < end) {
-    if (const auto id = voter_at(client, server.endpoint)) return *id;
+    if (auto member = member_at(client, server.endpoint)) return std::move(*member);
     if (!server.running()) return base::Error{"the new server ended: " + last_log_line(cluster, server)};
     std::this_thread::sleep_for(20ms);
   }
@@ -70,9 +77,9 @@ int add_server(const Global& global, const std::string& folder) {
     stop_servers({server});
     return fail(started ? saved.error() : started.error(), cli::kFailed);
   }
-  const auto joined = await_voter(cluster, server);
+  const auto joined = await_member(cluster, server);
   if (joined) {
-    server.node = joined.value();
+    server.node = joined->id.value;
     cluster.last_node = std::max(cluster.last_node, server.node);
   } else if (!server.running()) {
     forget(cluster, std::prev(cluster.servers.end()));
@@ -81,7 +88,8 @@ int add_server(const Global& global, const std::string& folder) {
   if (!joined || !noted) return fail(joined ? noted.error() : joined.error(), cli::kFailed);
   if (global.output == Output::json)
     print(json_object({{"node", server.node}, {"endpoint", server.endpoint}, {"folder", cluster.folder}}));
-  print_notice(global.quiet, title_of(server) + " has joined, on " + server.endpoint + ", and votes");
+  print_notice(global.quiet, title_of(server) + " has joined, on " + server.endpoint +
+                                 (votes(joined.value()) ? ", and votes" : ", as a learner"));
   return cli::kYes;
 }
 

@@ -146,7 +146,8 @@ int merge_groups(const Global& global, base::GroupId from, base::GroupId into, W
   }
   const auto& names = std::ranges::find(now.groups, from, &lock::GroupView::id)->names;
   if (const int code = move_ranges(global, names, into, within); code != cli::kYes) return code;
-  print_notice(global.quiet, group_named(into) + " has the names of " + group_named(from));
+  print_notice(global.quiet, names.empty() ? group_named(from) + " has no names"
+                                           : group_named(into) + " has the names of " + group_named(from));
   return cli::kYes;
 }
 

@@ -21,7 +21,7 @@ constexpr const char* kGroupsHelp = R"(
   lockctl groups spread 1           all names live in one group again
   lockctl groups split m            what its group has from m on goes to another
   lockctl groups merge 3 2          group 2 gets all names of group 3
-  lockctl groups add                one more, which has no names yet
+  lockctl groups add [COUNT]        one more, or so many, without names yet
   lockctl groups move builds/ 2     names that begin with builds/ live in group 2 from now on
   lockctl groups place 2 4 5 6      group 2 is on servers 4, 5 and 6 from now on
   lockctl groups lead 2 5           server 5 leads group 2
@@ -30,9 +30,10 @@ One group is enough until its leader's processor is busy: docs/groups.md. Holds,
 while they are in use. All keys of `lockctl kv` stay together: lockctl groups move kv: 2
 
 Exit codes: 0 done, or so already; 1 refused by the servers, who say why; 120 nobody knows whether it was
-done (ask again: but for `add`, nothing is done twice); 124 not in time. As JSON, a line for each group: group,
-leader (its address), servers, sessions, locks (held or waited for), records (and keys), names (a list of first
-and end: from the one on and before the other; empty: from the beginning, to the end).)";
+done (ask again: but for `add`, nothing is done twice); 124 not in time. As JSON `groups` prints a line for each:
+group, leader (its address), servers, sessions, locks (held or waited for), records (and keys; all three null
+where it doesn't answer), names (a list of first and end: from the one on and before the other; empty: from the
+beginning, to the end). `add` and `split` print group, the others nothing.)";
 
 std::vector<std::string> row_of(const lock::GroupView& group, const lock::Groups& all) {
   std::string names;
@@ -77,6 +78,17 @@ base::GroupId read_group(const std::string& text) {
   return base::GroupId(read_number<std::uint32_t>("the group", text, 0, kGroupsMax - 1));
 }
 
+// A name, or what names begin with. What is wrong with one among the keys the servers say.
+std::string read_bound(const Global& global, const std::string& text) {
+  if (text == lock::kKeyScope) return text;
+  auto whole = global.full_name(text);
+  if (whole.empty() || lock::is_scoped(whole)) return whole;
+  if (const auto name = lock::check_name(whole.ends_with('/') ? whole.substr(0, whole.size() - 1) : whole);
+      !name)
+    throw UsageError(name.error());
+  return whole;
+}
+
 struct GroupsFlags {
   ConsistencyFlags consistency;
 
@@ -119,9 +131,13 @@ struct MoveFlags : WaitFlag {
   Action read(const Global& global) const {
     const auto at_most = read_wait();
     const auto to = read_group(group);
-    const auto whole = prefix == lock::kKeyScope ? prefix : global.full_name(prefix);
-    const lock::MoveNames move{lock::beginning_with(whole), to};
-    return [global, move, at_most] { return move_names(global, move, at_most); };
+    const lock::MoveNames move{lock::beginning_with(read_bound(global, prefix)), to};
+    return [global, move, at_most] {
+      const int code = move_names(global, move, at_most);
+      if (code == cli::kYes)
+        print_notice(global.quiet, "group " + std::to_string(move.to.value) + " has these names");
+      return code;
+    };
   }
 };
 
@@ -147,7 +163,7 @@ struct SplitFlags : WaitFlag {
     declare_wait(flags);
   }
   Action read(const Global& global) const {
-    const auto first = name == lock::kKeyScope ? name : global.full_name(name);
+    const auto first = read_bound(global, name);
     return [global, first, at_most = read_wait()] { return split_group(global, first, at_most); };
   }
 };
@@ -216,7 +232,7 @@ Verb groups_verb() {
       .below = {groups_set_verb(), below_groups<SpreadFlags>("spread", "Let names live in so many groups"),
                 below_groups<SplitFlags>("split", "Cut a group in two"),
                 below_groups<MergeFlags>("merge", "Give all names of a group to another"),
-                below_groups<AddFlags>("add", "One more group"),
+                below_groups<AddFlags>("add", "More groups, without names"),
                 below_groups<MoveFlags>("move", "Let names live in another group"),
                 below_groups<PlaceFlags>("place", "Put a group on other servers"),
                 below_groups<LeadFlags>("lead", "Let another server lead a group")}};

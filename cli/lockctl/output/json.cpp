@@ -22,12 +22,15 @@ std::string json_of(const lock::GroupView& group) {
   for (const auto& range : group.names) names.push_back({{"first", range.first}, {"end", range.end}});
   json servers = json::array();
   for (const auto server : group.servers) servers.push_back(server.value);
+  const auto count = [&](std::uint64_t number) {
+    return group.leader.empty() && number == 0 ? json() : json(number);
+  };
   return json_line({{"group", group.id.value},
                     {"leader", group.leader},
                     {"servers", std::move(servers)},
-                    {"sessions", group.sessions},
-                    {"locks", group.locks},
-                    {"records", group.records},
+                    {"sessions", count(group.sessions)},
+                    {"locks", count(group.locks)},
+                    {"records", count(group.records)},
                     {"names", std::move(names)}});
 }
 

@@ -86,19 +86,27 @@ class BackupTransfer {
       source_ = piece_.source;
       if (piece_.others.empty()) return copy_one_group(destination);
       node::BackupParts parts(piece_);
-      while (const auto question = parts.next()) {
-        if (const int code = ask(*question); code != cli::kYes) return code;
-        parts.take(piece_);
-      }
-      if (!parts.have_names_moved()) return write_all(parts, destination);
+      const int code = collect(parts);
+      if (code == cli::kYes && !parts.have_names_moved()) return write_all(parts, destination);
+      if (code != cli::kYes && code != kBeginAnew) return code;
     }
-    return fail("names kept moving between the groups; try again when they rest: lockctl groups set --manual",
+    return fail("names or leaders kept moving; try again when they rest: lockctl groups set --manual",
                 cli::kNo);
   }
   const lock::BackupSource& source() const { return source_; }
 
  private:
   static constexpr int kAttemptsMax = 20;
+  static constexpr int kBeginAnew = -1;  // no exit code
+
+  // Only the server that has frozen a group has its pieces, and a group is asked wherever it is led by now.
+  int collect(node::BackupParts& parts) {
+    while (const auto question = parts.next()) {
+      if (const int code = ask(*question, question->index != 0); code != cli::kYes) return code;
+      parts.take(piece_);
+    }
+    return cli::kYes;
+  }
 
   // False: as Destination::write(). That ends with kFailed: check_printed() tells what went wrong at standard
   // output.
@@ -126,7 +134,7 @@ class BackupTransfer {
     return cli::kYes;
   }
 
-  int ask(const lock::GetBackup& wanted) {
+  int ask(const lock::GetBackup& wanted, bool may_begin_anew = false) {
     const lock::Query question = wanted;
     const OneShot request{.doing = "backup", .question = question, .refused_code = cli::kNo};
     std::optional<client::Finished> answer;
@@ -135,6 +143,8 @@ class BackupTransfer {
         wanted.index != 0 ? lock::Consistency::stale : lock::Consistency::linearizable);
     while (!answer && signal_ == 0) cluster_.io().run_one();
     if (signal_ != 0) return ended_by(signal_);
+    if (may_begin_anew && std::get_if<lock::Refused>(std::get_if<lock::Reply>(&answer->outcome)) != nullptr)
+      return kBeginAnew;
     return conclude(global_, request, cluster_, answer->outcome, [this](const lock::Reply& reply) -> int {
       const auto* piece = std::get_if<lock::BackupPiece>(&reply);
       if (!piece) return unexpected(reply);

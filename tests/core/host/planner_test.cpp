@@ -100,6 +100,12 @@ TEST_F(Planning, DoesNothingByHandButLeaveAServerThatIsRemoved) {
   EXPECT_THAT(decisions_within(1s), ElementsAre("group 1 on 1, 3, 4: server 2 is being removed"));
 }
 
+TEST_F(Planning, LeavesNoGroupOnTooFewServersAlsoWhereItIsSteeredByHand) {
+  map_.steering.is_manual = true;
+  map_.groups.at(GroupId(1)).wanted.pop_back();
+  EXPECT_THAT(decisions_within(1s), ElementsAre(testing::EndsWith("groups are to be on 3 servers")));
+}
+
 TEST_F(Planning, HasGroupsOnAllWhoVoteUnlessTold) {
   map_.steering.replicas = 0;
   map_.groups.erase(GroupId(2));

@@ -1,6 +1,7 @@
 // Requests that reach a server which doesn't have their group.
 #include <gmock/gmock.h>
 
+#include "core/host/answers.hpp"
 #include "tests/core/host/relay_world.hpp"
 
 namespace host {
@@ -133,6 +134,56 @@ TEST_F(GroupElsewhere, HasItsNamesListedThoughTheyAreOnTheirWay) {
   world.cut_for_relays.clear();
   world.run(2s);
   EXPECT_EQ(std::get<lock::Listing>(answer(4, lock::Query(lock::List{}))).names.size(), 1u);
+}
+
+TEST_F(GroupElsewhere, TakesNoPlaceInItsLogFromAWatchThatGoesOn) {
+  add_group();
+  answer(1, asks(open_near(1, "n"), 1, lock_of("n")));
+  for (const char* name : {"a", "n"})
+    EXPECT_TRUE(std::holds_alternative<lock::Reset>(answer(1, lock::Query(lock::Watch{name, 2})))) << name;
+}
+
+TEST_F(GroupElsewhere, IsNotSaidToGetNamesThatCannotMove) {
+  add_group();
+  const auto entries = [&] {
+    return std::get<lock::AuditTrail>(answer(1, lock::Query(lock::GetAudit{}))).entries.size();
+  };
+  const auto before = entries();
+  EXPECT_TRUE(std::holds_alternative<lock::Refused>(
+      answer(1, lock::Admin(lock::MoveNames{{"kv:a", ""}, GroupId(1)}))));
+  EXPECT_EQ(entries(), before);
+}
+
+TEST_F(GroupElsewhere, IsNotPlacedOnFewerServersThanIsSet) {
+  add_group();
+  const lock::PlaceReplicas place{GroupId(1), {NodeId(1), NodeId(2)}};
+  EXPECT_TRUE(std::holds_alternative<lock::Refused>(answer(1, lock::Admin(lock::ChangeMap{place}))));
+}
+
+TEST_F(GroupElsewhere, TellsAWatchNoMoreAtOnceThanOneGroupWould) {
+  add_group();
+  const auto session = open_near(1, "a");
+  std::uint64_t sequence = 0;
+  for (const char* first : {"a", "n"}) {
+    for (int i = 0; i < 12; ++i) {
+      lock::SetStatus record;
+      record.name = first + std::to_string(i);
+      record.state = "done";
+      record.value.assign(60'000, 'x');
+      answer(1, asks(session, ++sequence, record));
+    }
+  }
+  const auto reset = std::get<lock::Reset>(answer(4, lock::Query(lock::Watch{"", {}})));
+  EXPECT_TRUE(reset.more);
+  EXPECT_EQ(reset.names.size(), 17u);
+}
+
+TEST(AnAnswer, ThatFitsNoFrameBecomesARefusal) {
+  lock::Listing listing;
+  listing.covers.assign(20'000, {std::string(256, 'a'), std::string(256, 'b')});
+  const auto told = wire::decode_reply(encode_answer({7, listing}, base::kLevelNewest)).value();
+  EXPECT_EQ(told.call, 7u);
+  EXPECT_TRUE(std::holds_alternative<lock::Refused>(told.reply));
 }
 
 TEST_F(GroupElsewhere, LeavesAServerBeforeThatIsRemoved) {

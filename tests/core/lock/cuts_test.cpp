@@ -15,6 +15,11 @@ TEST(CutsOfNames, AreWhereFirstSegmentsChange) {
   EXPECT_THAT(cuts(names, 1, 25), ElementsAre());
 }
 
+TEST(CutsOfNames, KeepASegmentWholeAmongFewNamesUnlessAPartWouldBeEmpty) {
+  EXPECT_THAT(cuts({"a/1", "b/1", "c/1", "c/2", "d/1"}, 3, 25), ElementsAre("b/", "d/"));
+  EXPECT_THAT(cuts({"a/1", "a/2", "b/1"}, 3, 25), ElementsAre("a/2", "b/"));
+}
+
 TEST(CutsOfNames, AreWithinASegmentThatHasTooMany) {
   std::vector<std::string> names{"a"};
   for (int i = 100; i < 200; ++i) names.push_back("b/" + std::to_string(i));

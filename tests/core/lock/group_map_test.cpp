@@ -55,6 +55,24 @@ TEST(RangesOfNames, AreAPartitionWithoutAGapAndWithoutANameTwice) {
               ElementsAre(KeyRange{"a", "b"}, KeyRange{"d", "z"}));
 }
 
+TEST(RangesOfNames, AreNotMovedWhereTheyHaveNoName) {
+  Machine first;
+  add_group(first);
+  for (const char* end : {"m", "c"})
+    EXPECT_TRUE(std::holds_alternative<Refused>(answer_of(first, MoveNames{{"m", end}, GroupId(1)})));
+  EXPECT_EQ(first.elsewhere("n"), std::nullopt);
+}
+
+TEST(Steering, LeavesTheTokensOfOneGroupAsTheyAre) {
+  Machine machine;
+  answer_of(machine, ChangeMap{Steer{.is_manual = true}});
+  const auto session =
+      std::get<SessionOpened>(answer_of(machine, OpenSession{Millis(10'000), "test"})).session;
+  const auto granted =
+      answer_of(machine, Sequenced{session, Sequence(1), {}, Acquire{{{"a"}}, true, std::nullopt, ""}});
+  EXPECT_EQ(std::get<Granted>(granted).token, Token(1));
+}
+
 class MapOfGroups : public testing::Test {
  protected:
   MapOfGroups() {

@@ -57,6 +57,18 @@ TEST_F(BackupOfGroups, IsOneMachineWithAllNames) {
   EXPECT_EQ(all->elsewhere("n"), std::nullopt);
 }
 
+TEST_F(BackupOfGroups, HasTheAuditTrailsOfAll) {
+  const auto opened = other_.apply({}, {lock::OpenSession{lock::Millis(10'000), "test"}});
+  const auto session = std::get<lock::SessionOpened>(opened.answers.at(0).reply).session;
+  other_.apply(
+      {}, {lock::Sequenced{session, lock::Sequence(1), {}, lock::Acquire{{{"o"}}, true, std::nullopt, ""}}});
+  const auto all = backup_of(first_, other_);
+  ASSERT_TRUE(all);
+  lock::GetAudit question;
+  question.name = "o";
+  EXPECT_EQ(all->audit(question, {}).entries.back().what, "granted");
+}
+
 TEST_F(BackupOfGroups, BeginsAnewWhereANameIsInNoneOrInTwo) {
   const auto first_before = first_, other_before = other_;
   move(other_, first_, lock::only("n"));

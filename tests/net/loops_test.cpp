@@ -1,0 +1,59 @@
+// Groups that step on threads of their own, while the server's loop moves and reads their names.
+#include <atomic>
+#include <gtest/gtest.h>
+#include <thread>
+
+#include "tests/net/support.hpp"
+
+namespace testing_net {
+namespace {
+
+class GroupsOnLoops : public testing::Test {
+ protected:
+  template <class Answer>
+  Answer answer(const lock::Request& request) {
+    return std::get<Answer>(ask_leader(cluster_, {0, 1, 2}, request).value());
+  }
+
+  void take_and_give_back(const std::string& name) {
+    const auto session = answer<lock::SessionOpened>(open_session()).session;
+    lock::Sequence sequence;
+    const auto next = [&](lock::Operation operation) {
+      const auto acknowledged = std::exchange(sequence, sequence.next());
+      return lock::Command(lock::Sequenced{session, sequence, acknowledged, std::move(operation)});
+    };
+    lock::Token last;
+    do {
+      const auto token = answer<lock::Granted>(next(lock::Acquire{{{name}}, true, std::nullopt, ""})).token;
+      EXPECT_GT(token, std::exchange(last, token)) << name;
+      answer<lock::Released>(next(lock::Release{name, token}));
+    } while (!has_moved_all_);
+  }
+
+  Cluster cluster_{3};
+  std::atomic<bool> has_moved_all_ = false;
+};
+
+TEST_F(GroupsOnLoops, GrantRisingTokensWhileTheirNamesMove) {
+  // The level is raised once the leader has heard all.
+  ASSERT_TRUE(cluster_.lines().wait_for("level 2"));
+  answer<lock::GroupAdded>(lock::Admin(lock::AddGroup{.count = 4}));
+  const std::vector<std::string> names = {"a", "b", "c", "d"};
+  {
+    std::vector<std::jthread> clients;
+    clients.reserve(names.size());
+    for (const auto& name : names) clients.emplace_back([this, name] { take_and_give_back(name); });
+    for (std::uint64_t move = 0; move < 15; ++move) {
+      answer<lock::NamesMoved>(
+          lock::Admin(lock::MoveNames{lock::only(names[move % 4]), lock::GroupId(1 + move % 3)}));
+      answer<lock::Metrics>(lock::Admin(lock::GetMetrics{}));
+      answer<lock::Listing>(lock::Query(lock::List{}));
+    }
+    has_moved_all_ = true;
+  }
+  EXPECT_EQ(answer<lock::Groups>(lock::Query(lock::GetGroups{})).groups.size(), 5u);
+  EXPECT_TRUE(answer<lock::Listing>(lock::Query(lock::List{})).names.empty());
+}
+
+}  // namespace
+}  // namespace testing_net

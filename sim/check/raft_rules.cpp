@@ -140,6 +140,11 @@ void RaftRules::look(const raft::Raft& raft, Run& run) {
   if (run.clock_ahead) broken("log_clock_ahead", *std::exchange(run.clock_ahead, std::nullopt));
   compare(raft, run);
   for (const auto& [to, message] : std::exchange(run.answers, {})) look_at_answer(raft, to, message, run);
+  // A request whose term was not taken over was dropped, as by a server that has just started: it counts on a
+  // leader.
+  for (auto at = run.asked.lower_bound({raft.term().next(), {}}); at != run.asked.end(); ++at) {
+    for (Asked& dropped : at->second) dropped.had_leader = true;
+  }
   look_at_role(raft);
   look_at_commit(raft, run);
   look_at_peers(raft, run);

@@ -16,8 +16,8 @@ using Keys = std::set<std::string>;
 const Keys kOfANewCluster{"bootstrap", "id", "cluster"};
 const Keys kOfAJoin{"join", "join-within", "learner", "priority"};
 // What stands for them is an example, not what counts without them.
-const Keys kExamples{"advertise", "id",     "join", "priority", "cert",      "key",
-                     "ca",        "socket", "http", "redis",    "log-format"};
+const Keys kExamples{"advertise", "id",     "join", "priority", "cert",       "key",
+                     "ca",        "socket", "http", "redis",    "log-format", "loops"};
 
 struct Line {
   std::string text;

@@ -24,7 +24,7 @@ TEST(Scenario, PointsAtAnUnknownKey) {
 
 TEST(Scenario, RefusesAWrongType) {
   EXPECT_EQ(scenario_error(scenario_with(",\n\"cluster\": {\"servers\": \"five\"}")),
-            "s.json:2:24: cluster.servers: expected a whole number from 1 to 9, not \"five\"");
+            "s.json:2:24: cluster.servers: expected a whole number from 1 to 200, not \"five\"");
 }
 
 TEST(Scenario, RefusesAKeyThatStandsTwice) {

@@ -30,10 +30,10 @@ One group is enough until its leader's processor is busy: docs/groups.md. Holds,
 while they are in use. All keys of `lockctl kv` stay together: lockctl groups move kv: 2
 
 Exit codes: 0 done, or so already; 1 refused by the servers, who say why; 120 nobody knows whether it was
-done (ask again: but for `add`, nothing is done twice); 124 not in time. As JSON `groups` prints a line for each:
-group, leader (its address), servers, sessions, locks (held or waited for), records (and keys; all three null
-where it doesn't answer), names (a list of first and end: from the one on and before the other; empty: from the
-beginning, to the end). `add` and `split` print group, the others nothing.)";
+done (ask again: but for `add`, nothing is done twice); 124 not in time. As JSON `groups` prints a line
+for each: group, leader (its address), servers, sessions, locks (held or waited for), records (and keys; all
+three null where it doesn't answer), names (a list of first and end: from the one on and before the other;
+empty: from the beginning, to the end). `add` and `split` print group, the others nothing.)";
 
 std::vector<std::string> row_of(const lock::GroupView& group, const lock::Groups& all) {
   std::string names;

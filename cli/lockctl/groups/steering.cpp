@@ -19,8 +19,8 @@ constexpr const char* kSteeringHelp = R"(
   lockctl groups set --replicas 3           each group is on 3 servers; one that is gone for 5m is replaced
   lockctl groups set --manual               nothing is split, merged, moved or handed over by itself
 
-Every decision stands in `lockctl audit --all` with its reason. Also with --manual the groups leave a server before
-it is removed, and are on at least --replicas servers; without --replicas on every server that votes.
+Every decision stands in `lockctl audit --all` with its reason. Also with --manual the groups leave a server
+before it is removed, and are on at least --replicas servers; without that on every server that votes.
 
 Exit codes: 0 done, or so already; 1 refused by the servers, who say why; 120 nobody knows whether it was
 done (ask again); 124 not in time. As JSON: manual, replicas (0: all), max, split_above, split_after_ms,

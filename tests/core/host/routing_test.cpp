@@ -115,12 +115,13 @@ TEST_F(GroupElsewhere, EndsAWatchOfWhichAnAnswerWasLost) {
                                                    lock::Reply(lock::LeadershipLost{})));
 }
 
-TEST_F(GroupElsewhere, IsWatchedByWhoeverWatchedAllNamesBeforeItWasThere) {
+TEST_F(GroupElsewhere, IsNotMissedByWhoeverWatchedAllNamesBeforeItWasThere) {
   const auto watch = begin(4, lock::Query(lock::Watch{"", {}}));
+  world.run(100ms);
   add_group();
-  answer(1, asks(open_near(1, "n"), 1, lock_of("n")));
-  world.run(200ms);
-  EXPECT_EQ(std::get<lock::Changes>(told(4, watch).back()).changes.at(0).name, "n");
+  // The new group has no leader at first: the watch is told to ask again, and doesn't stand on without it.
+  EXPECT_THAT(told(4, watch), testing::ElementsAre(testing::VariantWith<lock::Reset>(testing::_),
+                                                   testing::VariantWith<lock::NotLeader>(testing::_)));
 }
 
 TEST_F(GroupElsewhere, HasItsNamesListedThoughTheyAreOnTheirWay) {

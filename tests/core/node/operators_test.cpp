@@ -28,8 +28,14 @@ TEST_F(OperatorTest, AServerThatJoinsGetsANewIdAndAVoteOnceItHasCaughtUp) {
 }
 
 TEST_F(OperatorTest, TheTenthServerJoinsAsALearnerAndIsNotPromoted) {
+  const node::Announcement newest{.newest = base::kLevelNewest, .version = "test"};
+  for (std::uint64_t id = 1; id <= 3; ++id) servers.announce(id, newest);
+  servers.run(1s);
   for (std::uint64_t id = 4; id <= 10; ++id) {
-    ASSERT_TRUE(is<lock::MemberAdded>(servers.ask(1, add("host" + std::to_string(id) + ":1", id))));
+    lock::AddMember join{.address = "host" + std::to_string(id) + ":1", .incarnation = id, .promote = true};
+    join.newest = base::kLevelNewest;
+    ASSERT_TRUE(is<lock::MemberAdded>(servers.ask(1, lock::Admin(join))));
+    servers.announce(id, newest);
     servers.run(1s);
   }
   EXPECT_EQ(members(1).members.size(), 10u);

@@ -66,6 +66,8 @@ TEST(Rest, EndsWithAReadThroughAFollower) {
   auto cluster = three_that_rest();
   cluster.read(2);
   cluster.communicate();
+  // The round of a leader that has woken is due at once.
+  cluster.run(1ms);
   EXPECT_EQ(cluster.at(NodeId(2)).ready.size(), 1u);
   cluster.run(500ms);
   EXPECT_EQ(cluster.leader(), NodeId(1));

@@ -117,7 +117,7 @@ TEST(FrameReader, TellsTheLevelOfAFrameAndHellosAreOfTheFirst) {
 
 TEST(FrameReader, RefusesAnUnknownType) {
   EXPECT_EQ(error_for(std::string("LKD\x01\x00", 5)), "a frame of the unknown type 0");
-  EXPECT_EQ(error_for("LKD\x01\x0A"), "a frame of the unknown type 10");
+  EXPECT_EQ(error_for("LKD\x01\x0B"), "a frame of the unknown type 11");
 }
 
 TEST(FrameReader, SaysThatAFrameWasDamaged) {

@@ -8,7 +8,7 @@
 namespace host {
 
 LocalGroups::LocalGroups(node::Config config, node::Recovered first, Ports ports, Listener& listener)
-    : ports_(ports), config_(std::move(config)), listener_(listener), liveness_(config_.raft.tuning) {
+    : ports_(ports), config_(config), listener_(listener), liveness_(config_.raft.tuning) {
   first.raft.replica = self();
   begin(GroupId(0), std::move(first));
   replayed_at_ = this->first().raft().log().last();

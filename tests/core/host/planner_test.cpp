@@ -175,14 +175,14 @@ TEST_F(Planning, SpreadsLeadersAmongTheHighestPriority) {
 }
 
 Load::Measure load_of(const std::vector<std::pair<std::string, int>>& requests) {
-  Load load{Instant(1h)};
+  Load load{Instant{1h}};
   for (int round = 0; round < 1'000; ++round) {
     for (const auto& [name, times] : requests) {
       for (int i = 0; i < times; ++i) load.count(lock::Query(lock::GetStatus{name}));
     }
     load.count(lock::Command(lock::KeepAlive{}));
   }
-  return load.measure(Instant(1h + 2s));
+  return load.measure(Instant{1h + 2s});
 }
 
 TEST(LoadOfAGroup, IsCutBetweenFirstSegmentsWhileItCanBe) {

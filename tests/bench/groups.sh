@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # What several groups gain on this machine: pairs of lock and unlock a second where names live in one group, by turns with
-# eight. Then the change from one to eight under load, with the longest that a client had to wait for a pair.
+# eight. Then the change from one to eight under load, with the longest that a client had to wait for a pair; and
+# what a command under two names takes: of one group, of two, and the same two again.
 #
-#   tests/bench/groups.sh [ROUNDS]     five rounds of SECS=3 seconds each way; CLIENTS="64 256"
+#   tests/bench/groups.sh [ROUNDS]     five rounds of SECS=3 seconds each way; CLIENTS="64 256"; PARTS="speed change names"
 set -euo pipefail
 . "$(dirname "$0")/clusters.sh"
 rounds=${1:-5}
@@ -27,15 +28,45 @@ compare() {
   for way in one eight; do down "$way"; done
 }
 
-printf '%-34s %7s %8s %8s %6s   %s\n' '' clients one/s eight/s '' 'servers, µs a pair'
-compare 'three servers' 3 1 all
-compare 'five servers, groups on three' 5 1 3
-compare 'one server, four loops' 1 4 all
+speed() {
+  printf '%-34s %7s %8s %8s %6s   %s\n' '' clients one/s eight/s '' 'servers, µs a pair'
+  compare 'three servers' 3 1 all
+  compare 'five servers, groups on three' 5 1 3
+  compare 'one server, four loops' 1 4 all
+}
 
-up changed 3 1
-in_cluster changed --output result bench --clients 64 --warmup 1s --secs 8s --workload uncontended >"$folder/change" &
-sleep 3
-in_cluster changed -q groups spread 8
-wait $!
-sed 's/^RESULT //' "$folder/change" |
-  jq -r '"the change under load: \(.n) pairs, \(.failed) failed, \(.unknown) unknown, the longest took \(.pair_max_us / 1000 | round) ms"'
+change() {
+  up changed 3 1
+  in_cluster changed --output result bench --clients 64 --warmup 1s --secs 8s --workload uncontended >"$folder/change" &
+  sleep 3
+  in_cluster changed -q groups spread 8
+  wait $!
+  sed 's/^RESULT //' "$folder/change" |
+    jq -r '"the change under load: \(.n) pairs, \(.failed) failed, \(.unknown) unknown, the longest took \(.pair_max_us / 1000 | round) ms"'
+  down changed
+}
+
+# timed FILE NAMES: notes the microseconds of one command under these names.
+timed() {
+  local from=${EPOCHREALTIME/[.,]/}
+  in_cluster two -q run "$2" -- true
+  echo $((${EPOCHREALTIME/[.,]/} - from)) >>"$folder/$1"
+}
+
+names() {
+  local round way
+  up two 3 1
+  add_groups two 1 all
+  in_cluster two -q groups move b/ 1
+  for ((round = 0; round < 8 * rounds; ++round)); do
+    timed together "a/$round,a/other$round"
+    timed apart "a/$round,b/$round"
+    timed again "a/$round,b/$round"
+  done
+  for way in together apart again; do
+    median <"$folder/$way" | awk -v way="$way" '{ printf "two names, %s: %.1f ms\n", way, $1 / 1000 }'
+  done
+  down two
+}
+
+for part in ${PARTS:-speed change names}; do "$part"; done

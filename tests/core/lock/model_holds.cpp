@@ -332,6 +332,8 @@ NameView Model::view(const std::string& name, LogTime now) const {
   }
   view.holder_count = view.holders.size();
   auto line = line_;
+  // The newest has the arrival of the request that it has sent away.
+  std::ranges::stable_sort(line, {}, &Request::arrival);
   std::ranges::stable_sort(line, std::greater(), &Request::level);
   for (const auto& request : line) {
     const Wanted* wanted = find(request.locks, name);

@@ -12,6 +12,13 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: {{ $value }} servers lead, and nobody gets a lock unless it is one"
           runbook: docs/alerts.md#lockdnoleader
+      - alert: LockdGroupWithoutLeader
+        expr: sum by (job) (lockd_groups_led) < (max by (job) (lockd_groups_in_cluster) > 1)
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }}: only {{ $value }} of its Raft groups have a leader"
+          runbook: docs/alerts.md#lockdgroupwithoutleader
       - alert: LockdServerDown
         expr: count by (job) (lockd_raft_term) < max by (job) (lockd_raft_members)
         for: 2m

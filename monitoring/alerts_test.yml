@@ -8,6 +8,9 @@ tests:
       - {series: 'lockd_raft_leads{job="lockd",instance="a"}', values: "1x240"}
       - {series: 'lockd_raft_leads{job="lockd",instance="b"}', values: "0x240"}
       - {series: 'lockd_raft_leads{job="lockd",instance="c"}', values: "0x240"}
+      - {series: 'lockd_groups_led{job="lockd",instance="a"}', values: "1x240"}
+      - {series: 'lockd_groups_led{job="lockd",instance="b"}', values: "2x240"}
+      - {series: 'lockd_groups_in_cluster{job="lockd",instance="a"}', values: "3x240"}
       - {series: 'lockd_raft_term{job="lockd",instance="a"}', values: "3x240"}
       - {series: 'lockd_raft_term{job="lockd",instance="b"}', values: "3x240"}
       - {series: 'lockd_raft_term{job="lockd",instance="c"}', values: "3x240"}
@@ -22,6 +25,7 @@ tests:
       - {series: 'lockd_certificate_expiry_seconds{job="lockd",instance="a"}', values: "8e6x240"}
     alert_rule_test:
       - {eval_time: 1h, alertname: LockdNoLeader}
+      - {eval_time: 1h, alertname: LockdGroupWithoutLeader}
       - {eval_time: 1h, alertname: LockdServerDown}
       - {eval_time: 1h, alertname: LockdDiskFull}
       - {eval_time: 1h, alertname: LockdSlowDisk}
@@ -32,6 +36,8 @@ tests:
     interval: 30s
     input_series:
       - {series: 'lockd_raft_leads{job="lockd",instance="a"}', values: "0x240"}
+      - {series: 'lockd_groups_led{job="lockd",instance="a"}', values: "2x240"}
+      - {series: 'lockd_groups_in_cluster{job="lockd",instance="a"}', values: "3x240"}
       - {series: 'lockd_raft_term{job="lockd",instance="a"}', values: "3+1x240"}
       - {series: 'lockd_raft_members{job="lockd",instance="a"}', values: "3x240"}
       - {series: 'lockd_raft_elections_won_total{job="lockd",instance="a"}', values: "0+1x240"}
@@ -47,6 +53,7 @@ tests:
         eval_time: 1h
         exp_samples:
           - {labels: '{alertname="LockdNoLeader"}', value: 1}
+          - {labels: '{alertname="LockdGroupWithoutLeader"}', value: 1}
           - {labels: '{alertname="LockdServerDown"}', value: 1}
           - {labels: '{alertname="LockdDiskFull"}', value: 1}
           - {labels: '{alertname="LockdSlowDisk"}', value: 1}

@@ -191,7 +191,8 @@ void ClientDriver::Impl::connect(const client::Connect& wanted) {
     if (!self) return;
     auto* elsewhere = std::get_if<lock::NotLeader>(&reply.reply);
     if (elsewhere && self->is_known_here_alone) elsewhere->leader.clear();
-    self->input(client::Received{link, reply.call, std::move(reply.reply)});
+    if (self->is_known_here_alone) reply.location.reset();
+    self->input(client::Received{link, reply.call, std::move(reply.reply), std::move(reply.location)});
   };
   handlers.gone = [weak, link, is_greeted, too_late = now() + patience](const std::string&) {
     const auto self = weak.lock();
@@ -212,7 +213,7 @@ void ClientDriver::Impl::connect(const client::Connect& wanted) {
 // 83c91c0 doesn't tell its cluster: it is taken as it comes.
 void ClientDriver::Impl::greeted(const client::Connect& wanted, const wire::ServerHello& hello) {
   const client::Connected reached{wanted.link, hello.cluster, hello.is_full};
-  if (!hello.cluster) return input(reached);
+  if (!hello.cluster || wanted.is_shortcut) return input(reached);
   client::Census census(endpoints, {wanted.endpoint, hello.cluster, hello.members, hello.is_lone},
                         client.cluster());
   const auto unasked = census.unasked();
@@ -330,6 +331,9 @@ client::Ancestry ClientDriver::runs_under() const {
 }
 const std::string& ClientDriver::endpoint() const {
   return impl_->client.endpoint();
+}
+std::vector<lock::Location> ClientDriver::locations() const {
+  return impl_->client.locations();
 }
 std::optional<Instant> ClientDriver::session_deadline() const {
   return impl_->client.session_deadline();

@@ -47,6 +47,7 @@ class ClientDriver {
   // As of client::Client, like all below.
   base::ClusterId cluster() const;
   const std::string& endpoint() const;
+  std::vector<lock::Location> locations() const;
   std::optional<lock::SessionId> session() const;
   // What that session runs under.
   client::Ancestry runs_under() const;

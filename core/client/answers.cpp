@@ -18,18 +18,19 @@ constexpr Duration kBusyMax = std::chrono::seconds(10);
 
 }  // namespace
 
-bool Client::answer(Turn& turn, const Purpose& purpose, const lock::Reply& reply) {
-  return std::visit(Overload{
-                        [&](const ForOpening& f) { return answer_opening(turn, f, reply); },
-                        [&](const ForKeepAlive& f) { return answer_keep_alive(turn, f, reply); },
-                        [&](const ForProbe&) {
-                          if (probe_) probe_->awaited.reset();
-                          return std::holds_alternative<lock::Health>(reply);
-                        },
-                        [&](const ForSequence& f) { return answer_sequence(turn, f.sequence, reply); },
-                        [&](const ForCall& f) { return answer_call(turn, f.call, reply); },
-                    },
-                    purpose);
+bool Client::answer(Turn& turn, const Sent& sent, const lock::Reply& reply) {
+  return std::visit(
+      Overload{
+          [&](const ForOpening& f) { return answer_opening(turn, f, reply); },
+          [&](const ForKeepAlive& f) { return answer_keep_alive(turn, f, reply); },
+          [&](const ForProbe&) {
+            if (probe_ && !sent.shortcut) probe_->awaited.reset();
+            return std::holds_alternative<lock::Health>(reply);
+          },
+          [&](const ForSequence& f) { return answer_sequence(turn, f.sequence, sent.shortcut, reply); },
+          [&](const ForCall& f) { return answer_call(turn, f.call, reply); },
+      },
+      sent.purpose);
 }
 
 // The first answer wins. The session of another attempt expires unused.
@@ -69,12 +70,12 @@ constexpr std::size_t kGrantsKnown = 1'000;
 
 }  // namespace
 
-bool Client::answer_sequence(Turn& turn, lock::Sequence sequence, const lock::Reply& reply) {
+bool Client::answer_sequence(Turn& turn, lock::Sequence sequence, LinkId shortcut, const lock::Reply& reply) {
   auto* numbered = window_.find(sequence);
   if (!numbered) return true;
   if (!fits(numbered->operation, reply)) return false;
   if (const auto* queued = std::get_if<lock::Queued>(&reply)) {
-    numbered->asked = asked_now(turn.now, false);
+    numbered->asked = asked_now(turn.now, false, shortcut);
     if (numbered->call) turn.effects.progress.push_back(Progress{*numbered->call, *queued});
     return true;
   }
@@ -92,15 +93,22 @@ bool Client::answer_sequence(Turn& turn, lock::Sequence sequence, const lock::Re
   const auto call = numbered->call;
   const auto until = holds_until(*numbered, reply);
   if (const auto* granted = std::get_if<lock::Granted>(&reply)) {
-    granted_[sequence] = names_granted(numbered->operation, granted->names).front();
+    granted_[sequence] = {granted->token, names_granted(numbered->operation, granted->names).front()};
     if (granted_.size() > kGrantsKnown) granted_.erase(granted_.begin());
     if (granted->ends_by)
       session_.note_end({granted->lease.stamp, *granted->ends_by}, *numbered->first_sent);
   }
+  if (std::holds_alternative<lock::Released>(reply)) forget_grants(numbered->operation);
   window_.answered(sequence);
   const bool stale = std::holds_alternative<lock::StaleSequence>(reply);
   if (call) finish(turn, *call, stale ? Outcome(Unknown{}) : Outcome(reply), until);
   return true;
+}
+
+void Client::forget_grants(const lock::Operation& giving_back) {
+  if (const auto* leave = std::get_if<lock::Leave>(&giving_back)) granted_.erase(leave->acquire);
+  if (const auto* release = std::get_if<lock::Release>(&giving_back))
+    std::erase_if(granted_, [&](const auto& grant) { return grant.second.token == release->token; });
 }
 
 bool Client::answer_call(Turn& turn, CallId id, const lock::Reply& reply) {
@@ -147,6 +155,9 @@ bool Client::answer_watch(Turn& turn, CallId id, Call& call, const lock::Reply& 
   // from another log.
   if (was_told || (changes && watch.since && through < *watch.since)) return true;
   watch.since = through;
+  if (!changes) watch.positions.clear();
+  for (const auto& [group, position] : changes ? changes->positions : std::get<lock::Reset>(reply).positions)
+    watch.positions[group] = position;
   turn.effects.noticed.push_back(Noticed{id, reply});
   return true;
 }
@@ -260,7 +271,8 @@ void Client::session_gone(Turn& turn, bool certain) {
   }
   for (const auto id : closes) finish(turn, id, lock::Reply(lock::SessionClosed{}));
   std::erase_if(inflight_, [](const auto& entry) {
-    return !std::holds_alternative<ForProbe>(entry.second) && !std::holds_alternative<ForCall>(entry.second);
+    const auto& purpose = entry.second.purpose;
+    return !std::holds_alternative<ForProbe>(purpose) && !std::holds_alternative<ForCall>(purpose);
   });
   if (!waiting_.empty()) session_.begin_opening();
 }

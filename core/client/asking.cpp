@@ -36,10 +36,16 @@ void Client::ask(Turn& turn) {
   probe(turn);
 }
 
-void Client::send(Turn& turn, Purpose purpose, lock::Request request, lock::Consistency consistency) {
-  inflight_.emplace(++last_wire_call_, std::move(purpose));
-  turn.effects.sends.push_back(
-      Send{link_.id(), last_wire_call_, std::move(request), consistency, link_.passes_on()});
+void Client::send(Turn& turn, Purpose purpose, lock::Request request) {
+  send_over({}, turn, purpose, std::move(request));
+}
+
+void Client::send_over(LinkId shortcut, Turn& turn, Purpose purpose, lock::Request request,
+                       lock::Consistency consistency) {
+  inflight_.emplace(++last_wire_call_, Sent{purpose, shortcut});
+  if (shortcut) shortcuts_.sent(turn.now, shortcut, last_wire_call_);
+  turn.effects.sends.push_back(Send{shortcut ? shortcut : link_.id(), last_wire_call_, std::move(request),
+                                    consistency, link_.passes_on()});
 }
 
 Ancestry Client::runs_under() const {
@@ -64,8 +70,8 @@ bool Client::due(const std::optional<Asked>& asked, Instant now) const {
 // asking is one more to answer.
 constexpr Duration kStandingAskedAgain = std::chrono::hours(1);
 
-Asked Client::asked_now(Instant now, bool final_due) const {
-  return Asked{now, now + (final_due ? 2 * config_.reply_timeout : kStandingAskedAgain), final_due};
+Asked Client::asked_now(Instant now, bool final_due, LinkId shortcut) const {
+  return Asked{now, now + (final_due ? 2 * config_.reply_timeout : kStandingAskedAgain), final_due, shortcut};
 }
 
 void Client::ask_session(Turn& turn) {
@@ -74,10 +80,8 @@ void Client::ask_session(Turn& turn) {
     const auto above = runs_under();
     const auto parent = above.sessions.empty() ? lock::SessionId() : above.sessions.back();
     lock::OpenSession open{config_.session_ttl, config_.who, parent, above.sessions, above.tokens};
-    if (!waiting_.empty()) {
-      const auto names = lock::names_in(std::get<lock::Operation>(calls_.at(waiting_.front()).question));
-      if (!names.empty()) open.near = names.front();
-    }
+    if (!waiting_.empty())
+      open.near = lock::name_in(std::get<lock::Operation>(calls_.at(waiting_.front()).question));
     send(turn, ForOpening{turn.now}, lock::Command(std::move(open)));
   }
   if (!session_.open()) return;
@@ -121,15 +125,23 @@ bool Client::is_taken_back(const Call& call) const {
 
 void Client::ask_operations(Turn& turn) {
   const auto acknowledged = acknowledges_ ? window_.acknowledged() : lock::Sequence();
-  for (auto& [sequence, numbered] : window_.unanswered()) {
+  auto& unanswered = window_.unanswered();
+  std::map<std::string, LinkId> before;
+  auto noted = unanswered.begin();
+  for (auto& [sequence, numbered] : unanswered) {
     if (!due(numbered.asked, turn.now)) continue;
+    for (; !shortcuts_.empty() && noted->first != sequence; ++noted) {
+      for (auto& name : lock::names_in(noted->second.operation))
+        before[std::move(name)] = noted->second.asked->shortcut;
+    }
+    const LinkId shortcut = shortcut_for(numbered.operation, before);
     // What was put off stands nowhere: its answer is due as if it were asked for the first time.
     const bool final_due = !numbered.asked || numbered.asked->final_due || numbered.in_doubt == 0;
-    numbered.asked = asked_now(turn.now, final_due);
+    numbered.asked = asked_now(turn.now, final_due, shortcut);
     if (!numbered.first_sent) numbered.first_sent = turn.now;
     ++numbered.in_doubt;
-    send(turn, ForSequence{sequence},
-         lock::Command(lock::Sequenced{*session_.id(), sequence, acknowledged, numbered.operation}));
+    send_over(shortcut, turn, ForSequence{sequence},
+              lock::Command(lock::Sequenced{*session_.id(), sequence, acknowledged, numbered.operation}));
   }
 }
 
@@ -151,8 +163,9 @@ void Client::ask_queries(Turn& turn) {
     const auto* query = std::get_if<lock::Query>(&call.question);
     if (!query || !due(call.asked, turn.now)) continue;
     // A watch is told at once where it stands.
-    call.asked = asked_now(turn.now, !std::holds_alternative<lock::WaitStatus>(*query));
-    send(turn, ForCall{id}, *query, call.consistency);
+    call.asked = asked_now(turn.now, !std::holds_alternative<lock::WaitStatus>(*query),
+                           shortcut_for(*query, call.consistency));
+    send_over(call.asked->shortcut, turn, ForCall{id}, *query, call.consistency);
   }
 }
 
@@ -189,7 +202,9 @@ void Client::probe(Turn& turn) {
 }
 
 // Nothing that was asked will be answered any more.
-void Client::link_lost() {
+void Client::link_lost(Turn& turn) {
+  shortcuts_.close_all(turn.effects);
+  ranges_.forget(link_.endpoint());
   inflight_.clear();
   probe_.reset();
   opening_asked_.reset();

@@ -28,8 +28,11 @@ Client::Client(Config config)
       link_(config_),
       patience_(std::min(config_.first_reply_timeout, config_.reply_timeout)),
       session_(config_),
+      shortcuts_(config_.connect_timeout, session_.period()),
       window_(config_.resumed ? config_.resumed->first.previous() : lock::Sequence()),
-      acknowledges_(!config_.resumed) {}
+      acknowledges_(!config_.resumed) {
+  for (const auto& location : std::exchange(config_.locations, {})) ranges_.note(location);
+}
 
 std::optional<lock::SessionId> Client::session() const {
   return session_.id();
@@ -60,6 +63,7 @@ Effects Client::step(Instant now, const Input& input) {
              input);
   run_deadlines(turn);
   run_link(turn);
+  run_shortcuts(turn);
   if (link_.up()) ask(turn);
   turn.effects.wake_at = wake_at();
   return std::move(turn.effects);
@@ -72,10 +76,10 @@ void Client::begin(Turn& turn, const Begin& begin) {
   auto* operation = std::get_if<lock::Operation>(&call.question);
   auto* leave = operation == nullptr ? nullptr : std::get_if<lock::Leave>(operation);
   if (leave != nullptr && leave->name.empty() && granted_.contains(leave->acquire))
-    leave->name = granted_.at(leave->acquire);
+    leave->name = granted_.at(leave->acquire).name;
   call.consistency = begin.consistency;
   // Reads of this kind are there to keep work from the leader.
-  if (begin.consistency == lock::Consistency::stale) link_.forget_leader();
+  begin.consistency == lock::Consistency::stale ? link_.forget_leader() : prefer_server_of(call.question);
   if (begin.within) call.until = turn.now + std::clamp(*begin.within, Duration::zero(), kWithinMax);
   std::visit(Overload{
                  [&](const lock::Operation&) {
@@ -98,63 +102,75 @@ void Client::begin(Turn& turn, const Begin& begin) {
 // After a forced recovery, or at an address that has another user now, is another cluster. It knows nothing
 // of the session, whatever numbers it gives out, and its log is another.
 void Client::connected(Turn& turn, const Connected& connected) {
+  if (shortcuts_.has(connected.link)) return shortcut_connected(turn, connected);
   if (!link_.is(connected.link)) return;
   link_.connected(turn.now, connected.is_full);
   if (!connected.cluster) return;
   const bool is_another = cluster_ && cluster_ != connected.cluster;
   cluster_ = connected.cluster;
   if (!is_another) return;
+  ranges_ = {};
   if (session_.open()) session_gone(turn, false);
   for (auto& [id, call] : calls_) {
     auto* query = std::get_if<lock::Query>(&call.question);
-    if (auto* watch = query ? std::get_if<lock::Watch>(query) : nullptr) watch->since.reset();
+    if (auto* watch = query ? std::get_if<lock::Watch>(query) : nullptr) *watch = {watch->name, {}};
   }
 }
 
 void Client::disconnected(Turn& turn, LinkId link) {
+  if (shortcuts_.has(link)) return lose_shortcut(turn, link);
   if (!link_.is(link)) return;
   link_.lost(turn.now);
-  link_lost();
+  link_lost(turn);
 }
 
 void Client::received(Turn& turn, const Received& received) {
-  if (!link_.up(received.link)) return;
+  const auto& reply = received.reply;
+  const bool is_shortcut = shortcuts_.has(received.link);
+  if (!is_shortcut && !link_.up(received.link)) return;
+  const auto heard = [&](bool useful) {
+    is_shortcut ? shortcuts_.answered(turn.now, received.link, received.call, !lock::is_interim(reply))
+                : link_.answered(turn.now, useful);
+  };
+  const auto leave = [&](const std::string& leader) {
+    if (is_shortcut) return lose_shortcut(turn, received.link);
+    link_.leave(turn.now, leader, turn.effects);
+    link_lost(turn);
+  };
   const auto found = inflight_.find(received.call);
-  if (found == inflight_.end()) return link_.answered(turn.now, false);
-  const Purpose purpose = found->second;
-  if (!lock::is_interim(received.reply)) inflight_.erase(found);
+  if (found == inflight_.end()) return heard(false);
+  const Sent sent = found->second;
+  if (!lock::is_interim(reply)) inflight_.erase(found);
 
-  if (const auto* busy = std::get_if<lock::Busy>(&received.reply)) {
-    link_.answered(turn.now, true);
-    return postpone(turn.now, purpose, *busy);
+  if (const auto* busy = std::get_if<lock::Busy>(&reply)) {
+    heard(true);
+    return postpone(turn.now, sent.purpose, *busy);
   }
-  const auto* not_leader = std::get_if<lock::NotLeader>(&received.reply);
-  if (not_leader) not_proposed(purpose);
-  if (not_leader || std::holds_alternative<lock::LeadershipLost>(received.reply)) {
-    link_.leave(turn.now, not_leader ? not_leader->leader : std::string(), turn.effects);
-    return link_lost();
+  if (const auto* not_leader = std::get_if<lock::NotLeader>(&reply)) {
+    not_proposed(sent.purpose);
+    return leave(not_leader->leader);
   }
+  if (std::holds_alternative<lock::LeadershipLost>(reply)) return leave({});
   // Any server tells these, so they say nothing about having found the leader.
-  const bool from_any = std::holds_alternative<lock::Health>(received.reply) ||
-                        std::holds_alternative<lock::Metrics>(received.reply) ||
-                        std::holds_alternative<lock::SnapshotTaken>(received.reply);
-  link_.answered(turn.now, !from_any);
+  const bool from_any = std::holds_alternative<lock::Health>(reply) ||
+                        std::holds_alternative<lock::Metrics>(reply) ||
+                        std::holds_alternative<lock::SnapshotTaken>(reply);
+  heard(!from_any);
   if (!from_any) too_old_.clear();
-  if (!answer(turn, purpose, received.reply)) {
-    link_.leave(turn.now, {}, turn.effects);
-    link_lost();
-  }
+  if (!answer(turn, sent, reply)) return leave({});
+  if (received.location) note_location(turn, *received.location);
 }
 
 // One server may have been left behind by an upgrade; where all say so, the cluster can't be asked this. What
 // an earlier link has carried may still happen: that waits for its time.
 void Client::unsayable(Turn& turn, const Unsayable& unsayable) {
+  if (shortcuts_.has(unsayable.link)) return lose_shortcut(turn, unsayable.link);
   if (!link_.up(unsayable.link)) return;
   const auto found = inflight_.extract(unsayable.call);
   if (!found) return;
-  not_proposed(found.mapped());
-  const auto* of_call = std::get_if<ForCall>(&found.mapped());
-  const auto* of_sequence = std::get_if<ForSequence>(&found.mapped());
+  not_proposed(found.mapped().purpose);
+  const auto* of_call = std::get_if<ForCall>(&found.mapped().purpose);
+  const auto* of_sequence = std::get_if<ForSequence>(&found.mapped().purpose);
   const bool in_doubt =
       (of_call && calls_.contains(of_call->call) && calls_.at(of_call->call).in_doubt > 0) ||
       (of_sequence && window_.find(of_sequence->sequence) &&
@@ -164,7 +180,7 @@ void Client::unsayable(Turn& turn, const Unsayable& unsayable) {
                                            [&](const auto& endpoint) { return too_old_.contains(endpoint); });
   if (!are_all || in_doubt) {
     link_.leave(turn.now, {}, turn.effects);
-    return link_lost();
+    return link_lost(turn);
   }
   const auto number = [](base::Level level) { return std::to_string(level.value); };
   CHECK(
@@ -188,11 +204,11 @@ void Client::run_link(Turn& turn) {
   if (const auto ends = silence_ends(); ends && *ends <= turn.now) {
     patience_ = std::min(2 * patience_, config_.reply_timeout);
     link_.leave_silent(turn.now, turn.effects);
-    link_lost();
+    link_lost(turn);
   }
   if (link_.up() && link_.is_full() && !asks_in_passing()) {
     link_.make_room(turn.now, turn.effects);
-    link_lost();
+    link_lost(turn);
   }
   link_.run(turn.now, wanted(), turn.effects);
 }
@@ -229,7 +245,7 @@ std::optional<Instant> Client::silence_ends() const {
     earliest(least, std::max(link_.heard(), sent) + timeout);
   };
   const auto asked = [&](const std::optional<Asked>& a) {
-    if (a && a->final_due) awaiting(a->sent, patience_);
+    if (a && a->final_due && !a->shortcut) awaiting(a->sent, patience_);
   };
   for (const auto& [sequence, numbered] : window_.unanswered()) asked(numbered.asked);
   for (const auto& [id, call] : calls_) asked(call.asked);
@@ -256,6 +272,7 @@ std::optional<Instant> Client::wake_at() const {
   if (session_.open()) earliest(least, session_.keep_alive().due);
   if (probe_) earliest(least, probe_->due);
   earliest(least, silence_ends());
+  earliest(least, shortcuts_.wake_at(patience_));
   return least;
 }
 

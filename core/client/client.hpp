@@ -4,9 +4,10 @@
 // A call is one question of the user. It lives until its one Outcome; whatever happens to connections and
 // leaders in between is retried here, under the same (session, sequence), so that nothing is done twice.
 //
-// There is one link at a time, to the server that presumably leads. What stands unanswered is asked again on
-// every new link. Of a session's operations at most half as many as the servers keep replies for may lie
-// beyond the acknowledged mark; more wait here. So an Acquire that waits lets only so many others pass it.
+// There is one link at a time, to the server that presumably leads, and beside it shortcuts to the leaders of
+// other groups. What stands unanswered is asked again on every new link. Of a session's operations at most
+// half as many as the servers keep replies for may lie beyond the acknowledged mark; more wait here. So an
+// Acquire that waits lets only so many others pass it.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +19,9 @@
 #include <variant>
 
 #include "core/client/link.hpp"
+#include "core/client/range_cache.hpp"
 #include "core/client/session.hpp"
+#include "core/client/shortcuts.hpp"
 #include "core/client/types.hpp"
 #include "core/client/window.hpp"
 
@@ -34,6 +37,8 @@ class Client {
   base::ClusterId cluster() const { return cluster_; }
   // The server that was asked last; empty: none yet.
   const std::string& endpoint() const { return link_.endpoint(); }
+  // Its copy of the map.
+  std::vector<lock::Location> locations() const { return ranges_.locations(); }
   // In that cluster.
   Ancestry runs_under() const;
   // The session, once there is one.
@@ -90,6 +95,10 @@ class Client {
     CallId call;
   };
   using Purpose = std::variant<ForOpening, ForKeepAlive, ForProbe, ForSequence, ForCall>;
+  struct Sent {
+    Purpose purpose;
+    LinkId shortcut;  // 0: the first link
+  };
 
   // client.cpp: inputs and timers.
   void begin(Turn& turn, const Begin& begin);
@@ -116,19 +125,33 @@ class Client {
   void probe(Turn& turn);
   void number_operations();
   bool is_taken_back(const Call& call) const;
-  void send(Turn& turn, Purpose purpose, lock::Request request,
-            lock::Consistency consistency = lock::Consistency::linearizable);
+  void send(Turn& turn, Purpose purpose, lock::Request request);
+  // `shortcut`: 0 for the first link.
+  void send_over(LinkId shortcut, Turn& turn, Purpose purpose, lock::Request request,
+                 lock::Consistency consistency = lock::Consistency::linearizable);
   bool due(const std::optional<Asked>& asked, Instant now) const;
-  Asked asked_now(Instant now, bool final_due) const;
+  Asked asked_now(Instant now, bool final_due, LinkId shortcut = {}) const;
   bool needs_probe() const;
-  void link_lost();
+  void link_lost(Turn& turn);
+
+  // routing.cpp: names of several groups.
+  void note_location(Turn& turn, const lock::Location& location);
+  void prefer_server_of(const Question& question);
+  // 0: none. `before`: over which link each name has been asked for, where that is unanswered.
+  LinkId shortcut_for(const lock::Operation& operation, const std::map<std::string, LinkId>& before) const;
+  LinkId shortcut_for(const lock::Query& query, lock::Consistency consistency) const;
+  void shortcut_connected(Turn& turn, const Connected& connected);
+  void lose_shortcut(Turn& turn, LinkId link);
+  void forget_asked_over(LinkId shortcut);
+  void run_shortcuts(Turn& turn);
 
   // answers.cpp: what comes in. False: that can't be an answer to what was asked.
-  bool answer(Turn& turn, const Purpose& purpose, const lock::Reply& reply);
+  bool answer(Turn& turn, const Sent& sent, const lock::Reply& reply);
   bool answer_opening(Turn& turn, const ForOpening& asked, const lock::Reply& reply);
   bool answer_keep_alive(Turn& turn, const ForKeepAlive& asked, const lock::Reply& reply);
-  bool answer_sequence(Turn& turn, lock::Sequence sequence, const lock::Reply& reply);
+  bool answer_sequence(Turn& turn, lock::Sequence sequence, LinkId shortcut, const lock::Reply& reply);
   bool answer_call(Turn& turn, CallId id, const lock::Reply& reply);
+  void forget_grants(const lock::Operation& giving_back);
   bool answer_watch(Turn& turn, CallId id, Call& call, const lock::Reply& reply);
   void not_proposed(const Purpose& purpose);
   void postpone(Instant now, const Purpose& purpose, const lock::Busy& busy);
@@ -154,17 +177,24 @@ class Client {
   Link link_;
   Duration patience_;  // with a server that owes an answer
   Session session_;
+  RangeCache ranges_;
+  Shortcuts shortcuts_;
   Window window_;
   bool acknowledges_ = true;  // not in a session that it has resumed
   std::map<CallId, Call> calls_;
   std::deque<CallId> waiting_;         // Operations without a sequence
   std::deque<Numbered> undo_waiting_;  // Cancels and Leaves without one
   std::map<lock::Sequence, Undo> undos_;
-  // A name of each of the newest grants: a Leave tells it, so that it is asked where the hold is.
-  std::map<lock::Sequence, std::string> granted_;
+  // Of the newest grants that weren't given back: a Leave tells the name, so that it is asked where the hold
+  // is.
+  struct Grant {
+    lock::Token token;
+    std::string name;
+  };
+  std::map<lock::Sequence, Grant> granted_;
   std::optional<Asked> opening_asked_;  // while the session is being opened
   std::optional<Beat> probe_;           // while a status is waited for without a session
-  std::map<std::uint64_t, Purpose> inflight_;
+  std::map<std::uint64_t, Sent> inflight_;
   std::uint64_t last_wire_call_ = 0;
   std::set<std::string> too_old_;  // endpoints whose servers didn't know a request, since one was answered
 };

@@ -1,6 +1,7 @@
 #include "core/client/link.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/base/check.hpp"
 #include "core/base/overload.hpp"
@@ -34,6 +35,10 @@ LinkId Link::id() const {
 Instant Link::heard() const {
   CHECK(up());
   return std::get<Up>(state_).heard;
+}
+
+void Link::prefer(std::string server) {
+  if (std::holds_alternative<Down>(state_)) hint_ = std::move(server);
 }
 
 void Link::connected(Instant now, bool is_full) {
@@ -96,7 +101,7 @@ std::optional<Instant> Link::wake_at(bool wanted) const {
 }
 
 void Link::connect(Instant now, Effects& effects) {
-  last_id_ = last_id_.next();
+  new_id();
   goes_by_hint_ = !hint_.empty();
   last_tried_ = choose(now);
   state_ = Connecting{last_id_, now + config_.connect_timeout};

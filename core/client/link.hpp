@@ -1,4 +1,4 @@
-// The one connection a client has, and the search for the server that leads.
+// The first connection of a client, and the search for the server that leads.
 #pragma once
 
 #include <cstdint>
@@ -29,6 +29,10 @@ class Link {
   bool passes_on() const { return config_.endpoints.size() == 1 || leader_is_out_of_reach_; }
   // Next any server will do.
   void forget_leader() { hint_.clear(); }
+  // Where none is connected to yet, that server is next.
+  void prefer(std::string server);
+  // For a link of another kind.
+  LinkId new_id() { return last_id_ = last_id_.next(); }
 
   void connected(Instant now, bool is_full);
   // Only where up(). The server answers what is asked in passing, and would hang up on anything else.

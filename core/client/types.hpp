@@ -42,6 +42,8 @@ struct Resumed {
 struct Config {
   std::vector<std::string> endpoints;  // at least one; tried in turn from a random place
   std::string leader = {};             // tried before them: it has led lately; empty: nothing is known
+  // What an earlier client of these endpoints has learnt of the map.
+  std::vector<lock::Location> locations = {};
   lock::Millis session_ttl{15'000};
   std::string who;
   // That it spoke to before, through another client of the same endpoints; 0: none.
@@ -105,6 +107,7 @@ struct Received {
   LinkId link;
   std::uint64_t call;  // as sent
   lock::Reply reply;
+  std::optional<lock::Location> location = {};  // as wire::ServerReply has it
 };
 // What was to be sent didn't leave: the server's program is older than such a request.
 struct Unsayable {
@@ -132,6 +135,7 @@ using Outcome = std::variant<lock::Reply, TimedOut, Unknown>;
 struct Connect {
   LinkId link;
   std::string endpoint;
+  bool is_shortcut = false;  // the client knows its cluster, and sees to it that the server is of that one
 };
 struct Close {
   LinkId link;

@@ -9,11 +9,12 @@
 
 namespace client {
 
-// That a request stands on the current link.
+// That a request stands on a link.
 struct Asked {
   Instant sent;
   Instant again;          // ask once more then
   bool final_due = true;  // else it may take for ever: in the queue of a lock, or waiting for a status
+  LinkId shortcut = {};   // 0: the first link
 };
 
 struct Numbered {

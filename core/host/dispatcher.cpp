@@ -79,9 +79,10 @@ node::Ticket Dispatcher::ask(GroupId group, Question question, const lock::Ident
 void Dispatcher::ask(GroupId group, lock::Request request, const lock::Identity& by, Then then) {
   auto question = std::make_shared<const wire::ClientRequest>(
       wire::ClientRequest{0, lock::Consistency::linearizable, std::move(request)});
-  ask(group, std::move(question), by, true, [then = std::move(then)](node::Ticket, lock::Reply reply) {
-    if (!lock::is_interim(reply)) then(std::move(reply));
-  });
+  ask(group, std::move(question), by, true,
+      [then = std::move(then)](node::Ticket, NodeId, lock::Reply reply) {
+        if (!lock::is_interim(reply)) then(std::move(reply));
+      });
 }
 
 void Dispatcher::forget(node::Ticket ticket) {
@@ -111,13 +112,14 @@ void Dispatcher::answer(node::Ticket ticket, lock::Reply reply) {
   if (at == asked_.end()) return;
   const bool is_final = !lock::is_interim(reply);
   const auto before = at->second.told++;
+  const NodeId server = at->second.away ? at->second.away->server : groups_.self();
   const auto asker = is_final ? std::move(at->second.asker) : at->second.asker;
   if (is_final) {
     if (const auto& away = at->second.away) passed_on_.forget(away->server, away->number);
     asked_.erase(at);
   }
   const auto* origin = std::get_if<Origin>(&asker);
-  if (origin == nullptr) return std::get<Answer>(asker)(ticket, std::move(reply));
+  if (origin == nullptr) return std::get<Answer>(asker)(ticket, server, std::move(reply));
   if (is_final) taken_over_.answered(origin->server, origin->number);
   const wire::ServerReply whole{origin->number, std::move(reply)};
   send(origin->server,

@@ -22,8 +22,8 @@ const lock::Identity& this_server();
 class Dispatcher {
  public:
   using Question = std::shared_ptr<const wire::ClientRequest>;
-  // Never called from within ask().
-  using Answer = std::function<void(node::Ticket, lock::Reply)>;
+  // Never called from within ask(). `server`: that was asked.
+  using Answer = std::function<void(node::Ticket, NodeId server, lock::Reply)>;
   using Then = std::function<void(lock::Reply)>;
 
   Dispatcher(LocalGroups& groups, Ports ports);

@@ -13,8 +13,8 @@ constexpr std::size_t kListedBytesMax = 1u << 20;
 // For names that were on their way from one group to the next. From the third time on all groups are asked:
 // the directory may lag behind.
 constexpr std::uint32_t kGatheredAgainMax = 12, kByDirectoryMax = 2;
-// While a watch begins.
-constexpr std::size_t kEarlyChangesMax = 1'000;
+// While a watch begins: one of each group, and some more.
+constexpr std::size_t kUntoldChangesMax = 2'048;
 
 std::size_t size_of(const lock::NameView& view) {
   return view.name.size() + (view.record ? view.record->value.size() : 0);
@@ -74,10 +74,38 @@ lock::AuditTrail trail_of(const std::vector<lock::Reply>& replies, bool oldest_f
   return all;
 }
 
-lock::Reset reset_of(const std::vector<lock::Reply>& replies) {
-  auto all = together<lock::Reset>(replies);
-  for (const auto& reply : replies) all.through += std::get<lock::Reset>(reply).through;
-  return all;
+// The number of each group's last entry in `trail`, whose entries rise.
+lock::Positions positions_in(const lock::AuditTrail& trail, const std::vector<lock::Reply>& replies,
+                             const std::vector<GroupId>& repliers) {
+  lock::Positions positions;
+  for (std::size_t i = 0; i < replies.size() && !trail.entries.empty(); ++i) {
+    for (const auto& entry : std::get<lock::AuditTrail>(replies[i]).entries) {
+      if (entry.number <= trail.entries.back().number) positions[repliers[i]] = entry.number;
+    }
+  }
+  return positions;
+}
+
+// A group is sent no other position than its own, however many there are.
+Dispatcher::Question question_for(GroupId group, const Dispatcher::Question& asked) {
+  const auto own = [&](const lock::Positions& all) {
+    const auto at = all.find(group);
+    return at == all.end() ? lock::Positions() : lock::Positions{*at};
+  };
+  const auto with = [&](lock::Query query) {
+    return std::make_shared<const wire::ClientRequest>(
+        wire::ClientRequest{asked->call, asked->consistency, std::move(query)});
+  };
+  const auto& query = std::get<lock::Query>(asked->request);
+  if (const auto* watch = std::get_if<lock::Watch>(&query))
+    return with(lock::Watch{watch->name, watch->since, own(watch->positions)});
+  if (const auto* audit = std::get_if<lock::GetAudit>(&query))
+    return with(lock::GetAudit{audit->name, audit->before, audit->after, own(audit->positions)});
+  return asked;
+}
+
+const lock::Watch* watch_in(const lock::Request& request) {
+  return std::get_if<lock::Watch>(std::get_if<lock::Query>(&request));
 }
 
 lock::Groups groups_of(const std::vector<lock::Reply>& replies) {
@@ -123,9 +151,7 @@ bool is_for_all(const lock::Request& request) {
   const auto* query = std::get_if<lock::Query>(&request);
   if (query == nullptr) return false;
   const auto* watch = std::get_if<lock::Watch>(query);
-  const bool of_many =
-      watch != nullptr && !lock::is_scoped(watch->name) && (watch->name.empty() || watch->name.back() == '/');
-  return of_many || std::holds_alternative<lock::List>(*query) ||
+  return (watch != nullptr && lock::is_of_prefix(*watch)) || std::holds_alternative<lock::List>(*query) ||
          std::holds_alternative<lock::GetAudit>(*query) || std::holds_alternative<lock::GetGroups>(*query);
 }
 
@@ -136,7 +162,35 @@ void Host::ask_all(const CallId& id) {
   const auto& query = std::get<lock::Query>(call.asked->request);
   if (const auto* list = std::get_if<lock::List>(&query))
     return ask_for(id, {lock::beginning_with(list->prefix)});
-  ask_for(id, {});
+  const auto* watch = std::get_if<lock::Watch>(&query);
+  if (watch == nullptr) return ask_for(id, {});
+  if (watch->positions.empty()) return ask_for(id, {lock::watched_names(watch->name)});
+  // These groups had all its names, and one that has lost any since answers with a Reset.
+  call.gathering->resumes = true;
+  call.gathering->through = watch->positions;
+  for (const auto& [group, position] : watch->positions) {
+    call.gathering->awaited.insert(group);
+    ask(id, group, question_for(group, call.asked));
+  }
+}
+
+// A watch's positions may be in groups that this server is yet to hear of.
+bool Host::knows_positions(const Call& call) const {
+  const auto* watch = watch_in(call.asked->request);
+  return watch == nullptr || std::ranges::all_of(watch->positions, [&](const auto& position) {
+           return dispatcher_.knows(position.first) && lock::group_at(position.second) == position.first;
+         });
+}
+
+// A watch can't go on from where it was, and is told a Reset. Any other question is asked again.
+void Host::ask_without_position(const CallId& id) {
+  Call& call = call_of(id);
+  if (const auto* watch = watch_in(call.asked->request)) {
+    auto anew = *call.asked;
+    anew.request = lock::Query(lock::Watch{watch->name, {}});
+    call.asked = std::make_shared<const wire::ClientRequest>(std::move(anew));
+  }
+  has_several() && is_for_all(call.asked->request) ? ask_all_again(id) : route(id);
 }
 
 // `names`: none for all groups, also those that have no names.
@@ -148,7 +202,7 @@ void Host::ask_for(const CallId& id, const std::vector<lock::KeyRange>& names) {
     for (const auto& [group, replicas] : groups_.map().groups) awaited.insert(group);
   }
   for (const auto& range : names) awaited.merge(groups_.map().directory.groups_of(range));
-  for (const GroupId group : awaited) ask(id, group);
+  for (const GroupId group : awaited) ask(id, group, question_for(group, call.asked));
 }
 
 void Host::ask_all_again(const CallId& id) {
@@ -162,9 +216,15 @@ void Host::gather(const CallId& id, GroupId group, lock::Reply reply) {
   Call& call = call_of(id);
   Gathering& gathering = *call.gathering;
   if (auto* changes = std::get_if<lock::Changes>(&reply)) {
-    if (gathering.awaited.empty()) return tell_changes(id, group, std::move(*changes));
-    gathering.early.emplace_back(group, std::move(*changes));
-    return gathering.early.size() > kEarlyChangesMax ? answer(id, lock::LeadershipLost{}) : void();
+    if (gathering.awaited.erase(group) != 0) {
+      if (!gathering.replies.empty()) return ask_without_position(id);
+      gathering.resumes = true;
+    }
+    // Nothing is told before all groups have answered: the client would take a server for good that sends it
+    // away a moment later.
+    gathering.untold.emplace_back(group, std::move(*changes));
+    if (gathering.awaited.empty()) return tell_changes(id);
+    return gathering.untold.size() > kUntoldChangesMax ? answer(id, lock::LeadershipLost{}) : void();
   }
   const bool is_out_of_reach =
       std::holds_alternative<lock::NotLeader>(reply) || std::holds_alternative<lock::LeadershipLost>(reply);
@@ -172,18 +232,22 @@ void Host::gather(const CallId& id, GroupId group, lock::Reply reply) {
       std::holds_alternative<lock::GetGroups>(std::get<lock::Query>(call.asked->request)))
     reply = as_the_map_has_it(groups_.map(), group);
   if (!is_part_of_the_answer(reply)) return answer(id, std::move(reply));
-  // A group whose watch was left behind begins anew, and so do all.
-  if (gathering.awaited.erase(group) == 0) return answer(id, lock::LeadershipLost{});
+  // Where one group can't go on with a watch, all begin anew.
+  if (gathering.awaited.erase(group) == 0 || gathering.resumes) return ask_without_position(id);
   if (const auto* reset = std::get_if<lock::Reset>(&reply)) gathering.through[group] = reset->through;
   gathering.replies.push_back(std::move(reply));
+  gathering.repliers.push_back(group);
   if (gathering.awaited.empty()) conclude(id);
 }
 
-void Host::tell_changes(const CallId& id, GroupId group, lock::Changes changes) {
-  auto& through = call_of(id).gathering->through;
-  through[group] = std::exchange(changes.through, 0);
-  for (const auto& [its, index] : through) changes.through += index;
-  answer(id, std::move(changes));
+void Host::tell_changes(const CallId& id) {
+  Gathering& gathering = *call_of(id).gathering;
+  for (auto& [group, changes] : std::exchange(gathering.untold, {})) {
+    gathering.through[group] = changes.through;
+    if (gathering.through.size() > 1) changes.positions = {{group, changes.through}};
+    changes.through = lock::position_of(gathering.through);
+    answer(id, std::move(changes));
+  }
 }
 
 // No name may be missing because it was on its way.
@@ -200,31 +264,19 @@ void Host::conclude(const CallId& id) {
   }
   if (gathering.groups != groups_.map().groups.size()) return ask_all_again(id);
   if (std::holds_alternative<lock::GetGroups>(query)) return answer(id, groups_of(gathering.replies));
-  if (const auto* audit = std::get_if<lock::GetAudit>(&query))
-    return answer(id, trail_of(gathering.replies, audit->after.has_value()));
-  const auto watched = lock::beginning_with(std::get<lock::Watch>(query).name);
+  if (const auto* audit = std::get_if<lock::GetAudit>(&query)) {
+    auto trail = trail_of(gathering.replies, audit->after.has_value());
+    if (audit->after) trail.positions = positions_in(trail, gathering.replies, gathering.repliers);
+    return answer(id, std::move(trail));
+  }
+  const auto watched = lock::watched_names(std::get<lock::Watch>(query).name);
   if (!lock::is_partition(watched, covered_by<lock::Reset>(gathering.replies))) return ask_all_again(id);
-  answer(id, reset_of(std::exchange(gathering.replies, {})));
-  for (auto& [group, changes] : std::exchange(gathering.early, {}))
-    tell_changes(id, group, std::move(changes));
-}
-
-// Names that are watched may go to a group that wasn't there when the watch began.
-void Host::follow_groups() {
-  const auto groups = groups_.map().groups.size();
-  if (std::exchange(groups_watched_, groups) == groups) return;
-  std::vector<CallId> watches;
-  for (const auto& [connection, calls] : calls_) {
-    for (const auto& [number, call] : calls) {
-      const bool is_watch =
-          std::get_if<lock::Watch>(std::get_if<lock::Query>(&call.asked->request)) != nullptr;
-      if (is_watch && is_for_all(call.asked->request)) watches.emplace_back(connection, number);
-    }
-  }
-  for (const auto& id : watches) {
-    call_of(id).asked_in_vain = 0;
-    ask_all_again(id);
-  }
+  auto reset = together<lock::Reset>(std::exchange(gathering.replies, {}));
+  reset.through = lock::position_of(gathering.through);
+  if (gathering.through.size() > 1) reset.positions = gathering.through;
+  call.asked_in_vain = 0;
+  answer(id, std::move(reset));
+  tell_changes(id);
 }
 
 }  // namespace host

@@ -79,15 +79,16 @@ Host::Then Host::while_open(const CallId& id, Then then) {
 
 void Host::ask(const CallId& id, GroupId group, Dispatcher::Question question, bool pass_on) {
   Call& call = call_of(id);
-  const auto answer = [this, id, group](node::Ticket ticket, lock::Reply reply) {
-    if (!lock::is_interim(reply)) std::erase(call_of(id).tickets, ticket);
+  const auto answer = [this, id, group](node::Ticket ticket, NodeId server, lock::Reply reply) {
+    Call& answered = call_of(id);
+    if (!lock::is_interim(reply)) std::erase(answered.tickets, ticket);
+    answered.detour = server == groups_.self() ? std::nullopt : std::optional(std::pair(group, server));
     take_answer(id, group, std::move(reply));
   };
   call.tickets.push_back(dispatcher_.ask(group, std::move(question), call.by, pass_on, answer));
 }
 
 void Host::client_gone(ConnectionId connection) {
-  detours_.forget(connection);
   const auto calls = calls_.extract(connection);
   if (!calls) return;
   for (auto& [number, call] : calls.mapped()) forget_tickets(call);
@@ -122,7 +123,6 @@ void Host::run() {
   groups_.run(now);
   dispatcher_.run(now);
   driver_.run(now);
-  follow_groups();
   ports_.wakeups.at(std::min({groups_.wake_at(), dispatcher_.wake_at(), driver_.wake_at()}));
 }
 
@@ -142,7 +142,9 @@ void Host::take_answer(const CallId& id, GroupId group, lock::Reply reply) {
   Call& call = call_of(id);
   if (call.gathering) return gather(id, group, std::move(reply));
   // This server has heard of other groups only on the way to that answer.
-  if (has_several() && is_for_all(call.asked->request)) return ask_all_again(id);
+  if (has_several() && is_for_all(call.asked->request) && !std::holds_alternative<lock::Changes>(reply))
+    return ask_without_position(id);
+  if (auto* first = std::get_if<lock::Metrics>(&reply)) return tell_metrics(id, std::move(first->metrics));
   if (const auto* elsewhere = std::get_if<lock::Elsewhere>(&reply)) return go_on(id, group, *elsewhere);
   // Of this group it is true that nothing has happened. Another one, which was asked before, may have handed
   // the request over as one that waits.
@@ -159,11 +161,12 @@ void Host::answer(const CallId& id, lock::Reply reply) {
   Call& call = calls.at(id.second);
   measure(call, is_final);
   const auto level = call.level;
+  auto location = location_for(call, reply);
   if (is_final) {
     forget_tickets(call);
     calls.erase(id.second);
   }
-  answer_client(id.first, id.second, level, std::move(reply));
+  answer_client(id.first, level, {id.second, std::move(reply), std::move(location)});
 }
 
 // Who is told that he waits takes as long as others hold the lock.
@@ -173,22 +176,28 @@ void Host::measure(Call& call, bool is_final) {
   call.since.reset();
 }
 
-void Host::answer_client(ConnectionId connection, std::uint64_t call, base::Level level, lock::Reply reply) {
-  if (auto* metrics = std::get_if<lock::Metrics>(&reply)) {
-    metrics->metrics.push_back(
-        {"lockd_answer_nanoseconds",
-         "From a client's request to its answer, unless it has to wait for a lock or a change",
-         lock::MetricKind::histogram,
-         answer_ns_.sum(),
-         {answer_ns_.buckets().begin(), answer_ns_.buckets().end()}});
-    for (auto& row : ports_.observer.metrics()) metrics->metrics.push_back(std::move(row));
-  }
+// Whoever is told those of the first group may see all.
+void Host::tell_metrics(const CallId& id, MetricRows first) {
+  groups_.count(
+      std::move(first), while_open(id, [this, id](lock::Reply reply) {
+        auto& rows = std::get<lock::Metrics>(reply).metrics;
+        rows.push_back({"lockd_answer_nanoseconds",
+                        "From a client's request to its answer, unless it has to wait for a lock or a change",
+                        lock::MetricKind::histogram,
+                        answer_ns_.sum(),
+                        {answer_ns_.buckets().begin(), answer_ns_.buckets().end()}});
+        for (auto& row : ports_.observer.metrics()) rows.push_back(std::move(row));
+        answer(id, std::move(reply));
+      }));
+}
+
+void Host::answer_client(ConnectionId connection, base::Level level, wire::ServerReply answer) {
+  auto& reply = answer.reply;
   if (auto* health = std::get_if<lock::Health>(&reply)) health->certificates = ports_.observer.certificates();
   if (level < groups_.config().newest_level && wire::level_needed(reply) > level)
     reply = in_words_of_the_first_level(reply);
-  const wire::ServerReply whole{call, std::move(reply)};
   ports_.clients.send(connection,
-                      wire::encode_frame(wire::FrameType::reply, encode_answer(whole, level), level));
+                      wire::encode_frame(wire::FrameType::reply, encode_answer(answer, level), level));
 }
 
 }  // namespace host

@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "core/base/histogram.hpp"
-#include "core/host/detours.hpp"
 #include "core/host/dispatcher.hpp"
 #include "core/host/driver.hpp"
 #include "core/host/local_groups.hpp"
@@ -71,9 +70,11 @@ class Host final : private LocalGroups::Listener {
     std::size_t groups = 0;  // that the map had when it was asked
     std::set<GroupId> awaited;
     std::vector<lock::Reply> replies;
+    std::vector<GroupId> repliers;  // of each
     // Of a watch.
-    std::map<GroupId, std::uint64_t> through;              // as last told
-    std::vector<std::pair<GroupId, lock::Changes>> early;  // before all have begun
+    lock::Positions through;                                // as last told
+    bool resumes = false;                                   // from where it was before, without a Reset
+    std::vector<std::pair<GroupId, lock::Changes>> untold;  // before all have begun
   };
   // Of a session that other groups know, too: what is told rests on all of them.
   struct Renewal {
@@ -90,6 +91,7 @@ class Host final : private LocalGroups::Listener {
     lock::Identity by;
     Dispatcher::Question asked;
     std::uint32_t asked_in_vain = 0;
+    std::optional<std::pair<GroupId, NodeId>> detour = {};  // that its last answer took
     std::vector<node::Ticket> tickets = {};
     std::unique_ptr<Gathering> gathering = {};
     std::unique_ptr<Renewal> renewal = {};
@@ -110,7 +112,8 @@ class Host final : private LocalGroups::Listener {
   void forget_tickets(Call& call);
   void answer(const CallId& id, lock::Reply reply);
   void measure(Call& call, bool is_final);
-  void answer_client(ConnectionId connection, std::uint64_t call, base::Level level, lock::Reply reply);
+  void answer_client(ConnectionId connection, base::Level level, wire::ServerReply answer);
+  void tell_metrics(const CallId& id, MetricRows first);
 
   // routing.cpp: which group is asked.
   bool has_several() const { return !groups_.map().groups.empty() || replicas().size() > 1; }
@@ -119,7 +122,7 @@ class Host final : private LocalGroups::Listener {
   GroupId group_of(const std::string& name) const { return groups_.map().directory.at(name); }
   GroupId home_of(lock::SessionId session) const;
   bool is_unheard_of(const lock::Request& request) const;
-  std::optional<NodeId> better_server(ConnectionId from, GroupId group, const wire::ClientRequest& asked);
+  std::optional<lock::Location> location_for(const Call& call, const lock::Reply& reply) const;
   bool steers(const CallId& id);
   bool lacks_name(const CallId& id);
   void find_request(const CallId& id, lock::FindRequest query, std::vector<GroupId> groups, std::size_t next,
@@ -140,10 +143,11 @@ class Host final : private LocalGroups::Listener {
   void ask_all(const CallId& id);
   void ask_for(const CallId& id, const std::vector<lock::KeyRange>& names);
   void gather(const CallId& id, GroupId group, lock::Reply reply);
-  void tell_changes(const CallId& id, GroupId group, lock::Changes changes);
+  void tell_changes(const CallId& id);
   void conclude(const CallId& id);
   void ask_all_again(const CallId& id);
-  void follow_groups();
+  void ask_without_position(const CallId& id);
+  bool knows_positions(const Call& call) const;
 
   Ports ports_;
   LocalGroups groups_;
@@ -152,8 +156,6 @@ class Host final : private LocalGroups::Listener {
 
   std::map<ConnectionId, std::map<std::uint64_t, Call>> calls_;
   std::uint64_t last_serial_ = 0;
-  std::size_t groups_watched_ = 0;  // in the map, when watches were last looked at
-  Detours detours_;
   base::Histogram answer_ns_;
 };
 

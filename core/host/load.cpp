@@ -17,31 +17,12 @@ constexpr std::size_t kLeewayPercent = 75;
 
 }  // namespace
 
-std::string name_in(const lock::Request& request) {
-  if (const auto* command = std::get_if<lock::Sequenced>(std::get_if<lock::Command>(&request))) {
-    auto names = lock::names_in(command->operation);
-    return names.empty() ? std::string() : std::move(names.front());
-  }
-  const auto* query = std::get_if<lock::Query>(&request);
-  if (query == nullptr) return {};
-  return std::visit(
-      [](const auto& q) {
-        if constexpr (requires { q.range; })
-          return lock::scoped(q.range.first);
-        else if constexpr (requires { q.name; })
-          return q.name;
-        else
-          return std::string();
-      },
-      *query);
-}
-
 // Renewals and letters stay where they are when names leave.
 void Load::count(const lock::Request& request) {
   const bool is_about_names = std::holds_alternative<lock::Query>(request) ||
                               std::get_if<lock::Sequenced>(std::get_if<lock::Command>(&request)) != nullptr;
   if (!is_about_names || requests_++ % stride_ != 0) return;
-  auto name = name_in(request);
+  auto name = lock::name_in(request);
   // All keys stay together.
   if (lock::is_scoped(name)) name = lock::kKeyScope;
   if (lock::check_name(name) || name == lock::kKeyScope) sample_.push_back(std::move(name));

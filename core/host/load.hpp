@@ -10,9 +10,6 @@
 
 namespace host {
 
-// The first name that it is about, as lock::scoped() writes it; empty: none.
-std::string name_in(const lock::Request& request);
-
 class Load {
  public:
   struct Measure {

@@ -120,7 +120,10 @@ Instant LocalGroups::wake_at() const {
 }
 
 void LocalGroups::run(Instant now) {
-  for (const auto group : std::exchange(stepped_, {})) finish_step(now, group, *replicas_.at(group));
+  for (const auto group : std::exchange(stepped_, {})) {
+    finish_step(now, group, *replicas_.at(group));
+    go_on_counting(group, *replicas_.at(group));
+  }
   for (const auto& [leader, group] : liveness_.fallen_silent(now)) {
     for (const NodeId id : replicas_.at(group)->peers()) {
       if (lock::server_of(group, id) == leader) tell(group, node::Silent{id});
@@ -135,13 +138,15 @@ void LocalGroups::run(Instant now) {
     ports_.peers.send(server, wire::encode_frame(wire::FrameType::alive, {}, wire::kRelaysSince));
 }
 
-// A group keeps to one loop. The others get their work first, so that the host's own is done beside it.
+// A group has one loop, and goes there for steps that are worth the way. The other loops get their work
+// first, so that the host's own is done beside it.
 void LocalGroups::step(Instant now, const std::set<GroupId>& groups) {
   const std::size_t loops = ports_.loops == nullptr ? 1 : 1 + ports_.loops->count();
   std::map<std::size_t, std::vector<std::pair<GroupId, Replica*>>> away;
   for (const auto group : groups) {
     Replica* replica = find(group);
     if (group.value % loops == 0 || replica == nullptr || replica->is_stepping()) continue;
+    if (!replica->has_work(ports_.loops->work_min())) continue;
     wake(group, base::kNever);
     replica->begin_step(now);
     away[group.value % loops - 1].emplace_back(group, replica);
@@ -157,7 +162,7 @@ void LocalGroups::step(Instant now, const std::set<GroupId>& groups) {
   }
   for (const auto group : groups) {
     Replica* replica = find(group);
-    if (group.value % loops != 0 || replica == nullptr) continue;
+    if (replica == nullptr || replica->is_stepping()) continue;
     replica->begin_step(now);
     replica->step();
     finish_step(now, group, *replica);
@@ -185,6 +190,39 @@ void LocalGroups::finish_step(Instant now, GroupId group, Replica& replica) {
   for (const auto& note : effects.notes) ports_.observer.noted(group, note);
   for (auto& mail : effects.mail) listener_.post(group, std::move(mail));
   if (group) follow_rest(now, group, replica);
+}
+
+void LocalGroups::count(MetricRows first, std::function<void(lock::Reply)> then) {
+  Counting counting{std::move(first), {}, std::move(then)};
+  add_up(counting.sums, erased_);
+  std::uint64_t led = 0;
+  for (const auto& [group, replica] : replicas_) {
+    led += replica->standing().leads ? 1 : 0;
+    if (replica->is_stepping()) {
+      counting.awaited.insert(group);
+    } else if (group) {
+      add_up(counting.sums, replica->node().metrics());
+    }
+  }
+  const auto gauge = [&](const char* name, const char* help, std::uint64_t value) {
+    counting.sums.push_back({name, help, lock::MetricKind::gauge, value, {}});
+  };
+  gauge("lockd_groups", "Raft groups that are on this server", replicas_.size());
+  gauge("lockd_groups_led", "Of these, those that it leads", led);
+  gauge("lockd_groups_in_cluster", "Raft groups that its map has", 1 + map().groups.size());
+  if (counting.awaited.empty()) return counting.then(lock::Metrics{std::move(counting.sums)});
+  countings_.push_back(std::move(counting));
+}
+
+void LocalGroups::go_on_counting(GroupId group, const Replica& replica) {
+  for (auto& counting : std::exchange(countings_, {})) {
+    if (counting.awaited.erase(group) != 0) add_up(counting.sums, replica.node().metrics());
+    if (counting.awaited.empty()) {
+      counting.then(lock::Metrics{std::move(counting.sums)});
+    } else {
+      countings_.push_back(std::move(counting));
+    }
+  }
 }
 
 // Only the first group knows addresses.

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -12,6 +13,7 @@
 #include <vector>
 
 #include "core/host/liveness.hpp"
+#include "core/host/metric_sums.hpp"
 #include "core/host/ports.hpp"
 #include "core/host/replica.hpp"
 #include "core/wire/frame.hpp"
@@ -44,6 +46,9 @@ class LocalGroups {
   void tell(GroupId group, node::Input input);
   void run(Instant now);
   Instant wake_at() const;
+  // `then` is told lock::Metrics: `first`, of the first group, and the other replicas'. From within, unless
+  // one of them is stepping on another loop.
+  void count(MetricRows first, std::function<void(lock::Reply)> then);
 
   NodeId self() const { return config_.raft.self; }
   const node::Config& config() const { return config_; }
@@ -64,6 +69,7 @@ class LocalGroups {
   void wake(GroupId group, Instant at);
   void step(Instant now, const std::set<GroupId>& groups);
   void finish_step(Instant now, GroupId group, Replica& replica);
+  void go_on_counting(GroupId group, const Replica& replica);
   void fill_in_leader(const Replica& replica, Instant now, lock::Reply& reply) const;
   void follow_rest(Instant now, GroupId group, const Replica& replica);
   void introduce_peers(GroupId group, const Replica& replica);
@@ -96,6 +102,14 @@ class LocalGroups {
   std::vector<GroupId> stepped_;  // on other loops
   std::set<std::pair<Instant, GroupId>> due_;
   std::map<GroupId, Instant> wakes_;
+
+  struct Counting {
+    MetricRows sums;
+    std::set<GroupId> awaited;
+    std::function<void(lock::Reply)> then;
+  };
+  std::vector<Counting> countings_;
+  MetricRows erased_;  // what replicas have counted that are no more
 
   // Writes are numbered for the disk, whatever group they are of.
   raft::WriteId last_write_;

@@ -85,6 +85,7 @@ void LocalGroups::erase(GroupId group) {
   wake(group, base::kNever);
   wakes_.erase(group);
   liveness_.is_awake(group);
+  keep_counters(erased_, replicas_.at(group)->node().metrics());
   replicas_.erase(group);
   listener_.erased(group);
   ports_.observer.erased(group, id);

@@ -68,6 +68,8 @@ class Loops {
   virtual ~Loops() = default;
   // Beside the host's own; at least one.
   virtual std::size_t count() const = 0;
+  // A step of fewer commands is made on the host's loop: the way to another and back would cost more.
+  virtual std::size_t work_min() const = 0;
   // `work` on that loop, from 0, and then `done` on the host's, never from within. Both are dropped where the
   // server ends.
   virtual void run(std::size_t loop, std::function<void()> work, std::function<void()> done) = 0;

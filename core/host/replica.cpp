@@ -14,6 +14,8 @@ namespace {
 // Every lock is looked at: the more there are, the more rarely.
 constexpr base::Duration kWaitsLookedForAgain = std::chrono::milliseconds(500);
 constexpr std::size_t kLocksLookedAt = 5'000;
+// What a command takes in a log entry, roughly.
+constexpr std::size_t kCommandBytes = 64;
 
 }  // namespace
 
@@ -38,6 +40,23 @@ void Replica::never_mind(node::Ticket ticket) {
     const auto* abandoned = std::get_if<node::Abandoned>(&input);
     return abandoned != nullptr && abandoned->ticket == ticket;
   });
+}
+
+// A node that wants to step again at once has a backlog, or a snapshot to write. Entries that wait count only
+// where a disk or another server has spoken: requests alone commit none of them.
+bool Replica::has_work(std::size_t commands) const {
+  if (wake_at_ <= now_) return true;
+  std::size_t work = inputs_.size();
+  const auto is_request = [](const node::Input& input) {
+    return std::holds_alternative<node::Submitted>(input);
+  };
+  if (std::ranges::all_of(inputs_, is_request)) return work >= commands;
+  const auto& log = node_.raft().log();
+  for (auto at = node_.applied(); work < commands && at < log.last_index(); at = at.next()) {
+    const auto* command = std::get_if<raft::Command>(&log.at(at.next()).payload);
+    work += 1 + (command == nullptr ? 0 : command->bytes.size() / kCommandBytes);
+  }
+  return work >= commands;
 }
 
 void Replica::begin_step(Instant now) {

@@ -53,6 +53,8 @@ class Replica {
   Step finish_step();
   bool is_stepping() const { return is_stepping_; }
   bool has_inputs() const { return !inputs_.empty(); }
+  // Whether its next step may take as long as so many commands do. Not while it is stepping.
+  bool has_work(std::size_t commands) const;
   Instant wake_at() const { return wake_at_; }
 
   NodeId id() const { return id_; }

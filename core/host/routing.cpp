@@ -59,17 +59,15 @@ void Host::route(const CallId& id, bool has_caught_up) {
                            }));
   }
   if (steers(id)) return;
+  if (!knows_positions(call_of(id))) return ask_without_position(id);
   if (!has_several()) return ask(id, GroupId(0), asked, asked->pass_on);
   if (is_for_all(asked->request)) return ask_all(id);
   if (lacks_name(id)) return;
-  const auto group = group_for(asked->request);
-  if (const auto server = better_server(id.first, group, *asked))
-    return answer(id, lock::NotLeader{groups_.address_of(*server)});
-  ask(id, group);
+  ask(id, group_for(asked->request));
 }
 
 GroupId Host::group_for(const lock::Request& request) const {
-  if (const auto name = name_in(request); !name.empty()) return group_of(name);
+  if (const auto name = lock::name_in(request); !name.empty()) return group_of(name);
   if (const auto* backup = std::get_if<lock::GetBackup>(std::get_if<lock::Query>(&request)))
     return backup->group;
   // Who runs under another finds him there. Whoever tells all above him may live where he asks.
@@ -79,13 +77,20 @@ GroupId Host::group_for(const lock::Request& request) const {
   return home_of(session_in(request));
 }
 
-// The group's leader, for a client that keeps asking for its names. What stands on the connection would have
-// to begin anew at another.
-std::optional<NodeId> Host::better_server(ConnectionId from, GroupId group,
-                                          const wire::ClientRequest& asked) {
-  if (asked.pass_on || sequenced_in(asked.request) == nullptr) return std::nullopt;
-  const auto leader = dispatcher_.leader_elsewhere(group);
-  return detours_.is_worth_moving(from, leader) && calls_.at(from).size() == 1 ? leader : std::nullopt;
+// A client that has taken a detour is told where it ends. Who may see a name may list the groups' ranges.
+std::optional<lock::Location> Host::location_for(const Call& call, const lock::Reply& reply) const {
+  const bool says_nothing =
+      std::holds_alternative<lock::NotLeader>(reply) || std::holds_alternative<lock::LeadershipLost>(reply) ||
+      std::holds_alternative<lock::SessionExpired>(reply) || std::holds_alternative<lock::Refused>(reply);
+  if (!call.detour || call.gathering || says_nothing || !has_several()) return std::nullopt;
+  const auto& machine = node().machine();
+  const auto name = lock::name_in(call.asked->request);
+  if (name.empty() || machine.refuse_any(call.by, machine.stamp())) return std::nullopt;
+  const auto& [group, server] = *call.detour;
+  auto range = groups_.map().directory.range_at(name);
+  auto address = groups_.address_of(server);
+  if (range.group != group || address.empty()) return std::nullopt;
+  return lock::Location{std::move(range.names), std::move(address), groups_.map().version};
 }
 
 // What an operator asks of other groups than the first goes by way of its audit trail: the first group knows
@@ -128,7 +133,7 @@ bool Host::lacks_name(const CallId& id) {
   for (const auto& [number, other] : calls_.at(id.first)) {
     const auto* its = sequenced_in(other.asked->request);
     if (its == nullptr || its->session != command->session || its->sequence != acquire) continue;
-    return name_request(id, name_in(other.asked->request)), true;
+    return name_request(id, lock::name_in(other.asked->request)), true;
   }
   find_request(id, {command->session, acquire}, {home_of(command->session)}, 0, false);
   return true;

@@ -11,6 +11,7 @@
 #include "core/lock/admin.hpp"
 #include "core/lock/identity.hpp"
 #include "core/lock/limits.hpp"
+#include "core/lock/positions.hpp"
 #include "core/lock/transaction.hpp"
 #include "core/lock/types.hpp"
 
@@ -310,6 +311,7 @@ struct GetAudit {
   std::uint64_t before = 0;  // only entries with smaller numbers; 0: from the newest on
   // Instead: only entries with larger numbers, the oldest first.
   std::optional<std::uint64_t> after = {};
+  Positions positions = {};  // in place of `after`, for the groups that it has: as AuditTrail has told them
   bool operator==(const GetAudit&) const = default;
 };
 // Answered Settings.
@@ -322,6 +324,7 @@ struct GetSettings {
 struct Watch {
   std::string name;                    // ends in '/': every name that begins so; empty: every name
   std::optional<std::uint64_t> since;  // a `through` that was told before
+  Positions positions = {};            // in its place, where Reset and Changes have told them
   bool operator==(const Watch&) const = default;
 };
 // Who asks, and what the rules say; of others only to whoever administers the cluster. Answered PolicyView.
@@ -366,5 +369,13 @@ enum class Consistency : std::uint8_t {
 const char* name_of(const Operation& operation);
 // What it is about, as scoped() writes it; none: it doesn't say.
 std::vector<std::string> names_in(const Operation& operation);
+// The first of them, by which its group is found; empty: none.
+std::string name_in(const Operation& operation);
+std::string name_in(const Query& query);
+std::string name_in(const Request& request);
+// Whether it is about the names that begin so, which several groups may have.
+bool is_of_prefix(const Watch& watch);
+// As scoped() writes them.
+KeyRange watched_names(std::string_view watched);
 
 }  // namespace lock

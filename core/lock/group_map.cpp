@@ -51,6 +51,12 @@ GroupId Directory::at(std::string_view name) const {
   return std::prev(pieces_.upper_bound(name))->second.group;
 }
 
+Directory::Range Directory::range_at(std::string_view name) const {
+  const auto next = pieces_.upper_bound(name);
+  const auto& [first, arrival] = *std::prev(next);
+  return {{first, next == pieces_.end() ? std::string() : next->first}, arrival.group};
+}
+
 std::set<GroupId> Directory::groups_of(const KeyRange& names) const {
   std::set<GroupId> groups;
   for (auto piece = std::prev(pieces_.upper_bound(names.first));

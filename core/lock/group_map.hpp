@@ -93,6 +93,8 @@ class Directory {
   explicit Directory(Pieces pieces) : pieces_(std::move(pieces)) {}
 
   GroupId at(std::string_view name) const;
+  // The piece in which it lies.
+  Range range_at(std::string_view name) const;
   std::set<GroupId> groups_of(const KeyRange& names) const;
   // In their order; neighbours are of different groups.
   std::vector<Range> ranges() const;
@@ -112,6 +114,14 @@ struct GroupMap {
   Directory directory;
   Steering steering;
   bool operator==(const GroupMap&) const = default;
+};
+
+// A piece of the map as clients keep it: where requests for these names are answered without a detour.
+struct Location {
+  KeyRange names;
+  std::string server;         // its address
+  std::uint64_t version = 0;  // of the map
+  bool operator==(const Location&) const = default;
 };
 
 // How many replicas are wanted on each of these servers.

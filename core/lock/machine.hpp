@@ -47,6 +47,7 @@ struct Applied {
   std::vector<Event> events;
   bool changed_rights = false;  // who may see what has to be judged anew
   std::vector<KeyRange> left = {};  // names that another group has from now on
+  std::vector<KeyRange> came = {};  // that this one has from now on
   std::vector<GroupId> written_to = {};  // groups for which there are new letters
   bool operator==(const Applied&) const = default;
 };
@@ -126,6 +127,7 @@ class Machine {
   std::optional<GroupId> elsewhere(std::string_view name) const;
   // Of these names those that live here.
   std::vector<KeyRange> names_here(const KeyRange& names) const;
+  GroupId group() const { return placement_ ? placement_->self : GroupId(); }
   // Only the first group's says anything.
   const GroupMap& map() const;
   RequestFound find_request(const FindRequest& query) const;
@@ -189,7 +191,6 @@ class Machine {
   };
 
   // groups.cpp
-  GroupId group() const { return placement_ ? placement_->self : GroupId(); }
   bool is_guest(SessionId id) const {
     return placement_ && home_of(id) != placement_->self && (!home_of(id) || home_of(id) > placement_->gone);
   }

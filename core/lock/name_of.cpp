@@ -44,6 +44,47 @@ std::vector<std::string> names_in(const Operation& operation) {
                     operation);
 }
 
+std::string name_in(const Operation& operation) {
+  return std::visit(base::Overload{
+                        [](const Acquire& o) { return o.locks.empty() ? std::string() : o.locks[0].name; },
+                        [&](const Transaction&) {
+                          auto names = names_in(operation);
+                          return names.empty() ? std::string() : std::move(names.front());
+                        },
+                        [](const auto& o) { return o.name; },
+                    },
+                    operation);
+}
+
+std::string name_in(const Query& query) {
+  return std::visit(
+      [](const auto& q) {
+        if constexpr (requires { q.range; })
+          return scoped(q.range.first);
+        else if constexpr (requires { q.name; })
+          return q.name;
+        else
+          return std::string();
+      },
+      query);
+}
+
+std::string name_in(const Request& request) {
+  if (const auto* command = std::get_if<Sequenced>(std::get_if<Command>(&request)))
+    return name_in(command->operation);
+  const auto* query = std::get_if<Query>(&request);
+  return query == nullptr ? std::string() : name_in(*query);
+}
+
+bool is_of_prefix(const Watch& watch) {
+  return !is_scoped(watch.name) && (watch.name.empty() || watch.name.back() == '/');
+}
+
+KeyRange watched_names(std::string_view watched) {
+  const bool is_prefix = watched.empty() || watched == kKeyScope || watched.back() == '/';
+  return is_prefix ? beginning_with(std::string(watched)) : only(std::string(watched));
+}
+
 const char* name_of(const Event& event) {
   return std::visit(base::Overload{
                         [](const LockGranted&) { return "lock_granted"; },

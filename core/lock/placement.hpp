@@ -12,6 +12,7 @@
 
 #include "core/lock/group_map.hpp"
 #include "core/lock/places.hpp"
+#include "core/lock/positions.hpp"
 #include "core/lock/types.hpp"
 
 namespace lock {
@@ -20,6 +21,7 @@ struct Letter;
 
 // Of so many tokens or revisions in a row each group gives out one: no two groups give out the same.
 inline constexpr std::uint64_t kGroups = 1'024;
+static_assert(kNoGroup.value >= kGroups);
 
 // Below this the first group numbers its sessions, as it did alone; behind it each of the others has so many.
 inline constexpr std::uint64_t kSessionsOfFirst = std::uint64_t{1} << 52;

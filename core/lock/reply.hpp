@@ -247,6 +247,7 @@ struct AuditEntry {
 struct AuditTrail {
   std::vector<AuditEntry> entries;  // newest first
   bool more = false;
+  Positions positions = {};  // of several groups, with GetAudit::after: the last of these entries of each
   bool operator==(const AuditTrail&) const = default;
 };
 struct Settings {
@@ -298,6 +299,7 @@ struct Change {
 struct Changes {
   std::uint64_t through = 0;
   std::vector<Change> changes;
+  Positions positions = {};  // of a watch in several groups: how far the one that tells these has come
   bool operator==(const Changes&) const = default;
 };
 // What came before is not told: the names as they are at `through`.
@@ -307,6 +309,7 @@ struct Reset {
   bool more = false;  // there are more names than fit; List tells them
   std::vector<KeyView> keys = {};  // in their place, of a watch of keys
   std::vector<KeyRange> covers = {};  // as of a Listing
+  Positions positions = {};           // of a watch in several groups: of each of them
   bool operator==(const Reset&) const = default;
 };
 // What a backup is of.
@@ -353,6 +356,7 @@ struct Health {
   std::vector<std::string> members;  // addresses, in the order of node ids
   base::Level level;                 // the cluster's as this server has applied it; 0: it is of 83c91c0
   std::vector<CertificateExpiry> certificates = {};  // none: it speaks no TLS
+  std::uint32_t other_groups = 0;                    // than the first, of which all above tells
   bool operator==(const Health&) const = default;
 };
 

@@ -47,10 +47,7 @@ Reply Machine::sequenced(const Sequenced& request, Applied& out) {
   Reply reply = retold(*outcome);
   const bool stored = session.outcomes.emplace(request.sequence, std::move(*outcome)).second;
   CHECK(stored);
-  if (placement_) {
-    const auto names = names_in(request.operation);
-    session.about[request.sequence] = names.empty() ? std::string() : names.front();
-  }
+  if (placement_) session.about[request.sequence] = name_in(request.operation);
   return reply;
 }
 

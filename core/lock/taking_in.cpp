@@ -26,6 +26,7 @@ Outcome translated(Outcome outcome, const auto& here) {
 void Machine::take_in(const NamesHandedOver& letter, Applied& out) {
   const Part& part = letter.part;
   for (const KeyRange& names : letter.names) edit_placement().places.set(names, group());
+  out.came.insert(out.came.end(), letter.names.begin(), letter.names.end());
   if (!letter.names.empty()) {
     placement_->moves = std::max(placement_->moves, letter.moves);
     NamesArrived arrived{letter.names, group(), letter.moves};

@@ -25,6 +25,10 @@ KeyRange beginning_with(std::string prefix) {
   return {std::move(prefix), std::move(end)};
 }
 
+bool overlap(const KeyRange& one, const KeyRange& other) {
+  return contains(one, other.first) || contains(other, one.first);
+}
+
 bool contains(const KeyRange& range, std::string_view key) {
   return key >= range.first && (range.end.empty() || key < range.end);
 }

@@ -41,6 +41,7 @@ struct KeyRange {
 KeyRange only(const std::string& key);
 KeyRange beginning_with(std::string prefix);
 bool contains(const KeyRange& range, std::string_view key);
+bool overlap(const KeyRange& one, const KeyRange& other);
 // Neither end is longer than the first key behind the longest one. To be asked before anything else is made
 // of a range that came from a client.
 base::Status check(const KeyRange& range);

@@ -295,7 +295,10 @@ Machine::Obstacle Machine::obstacle_of(const Waiting& waiting, LogTime now) cons
 std::vector<std::uint64_t> Machine::audit_numbers(const GetAudit& query) const {
   const std::size_t most = limits_.listed + 1;
   const std::uint64_t end = query.before == 0 ? last_.audit + 1 : query.before;
-  const std::uint64_t begin = query.after ? *query.after + 1 : 0;
+  const auto told = query.positions.find(group());
+  const std::uint64_t begin = told != query.positions.end() ? told->second + 1
+                              : query.after                 ? *query.after + 1
+                                                            : 0;
   std::vector<std::uint64_t> numbers;
   if (query.name.empty()) {
     const auto& entries = audit_.entries();

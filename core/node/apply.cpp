@@ -47,6 +47,8 @@ std::size_t Node::apply(const raft::Entry& entry) {
   const auto* configuration = std::get_if<raft::Configuration>(&entry.payload);
   if (configuration && configuration->level > machine_.level()) machine_.raise(configuration->level);
   watches_.happened(entry.at.index.value, applied.events);
+  for (const auto& names : applied.left) watches_.moved(names);
+  for (const auto& names : applied.came) watches_.moved(names);
   const auto proposal = proposals_.extract(entry.at.index);
   const bool ours = proposal && proposal.mapped().term == entry.at.term;
   for (auto& answer : applied.answers) deliver(answer, ours ? &proposal.mapped() : nullptr, commands);

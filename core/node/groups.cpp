@@ -109,18 +109,14 @@ void Node::send_after(const std::vector<lock::KeyRange>& names) {
 std::optional<lock::Elsewhere> Node::elsewhere(const lock::Query& query) const {
   if (machine_.placement() == nullptr) return std::nullopt;
   using Name = std::optional<std::string>;
-  const auto name =
-      std::visit(base::Overload{[](const lock::GetStatus& q) { return Name(q.name); },
-                                [](const lock::WaitStatus& q) { return Name(q.name); },
-                                [](const lock::CheckHold& q) { return Name(q.name); },
-                                [](const lock::GetKeys& q) { return Name(lock::scoped(q.range.first)); },
-                                [](const lock::Watch& q) {
-                                  const bool of_many =
-                                      !lock::is_scoped(q.name) && (q.name.empty() || q.name.back() == '/');
-                                  return of_many ? Name() : Name(q.name);
-                                },
-                                [](const auto&) { return Name(); }},
-                 query);
+  const auto name = std::visit(
+      base::Overload{[](const lock::GetStatus& q) { return Name(q.name); },
+                     [](const lock::WaitStatus& q) { return Name(q.name); },
+                     [](const lock::CheckHold& q) { return Name(q.name); },
+                     [](const lock::GetKeys& q) { return Name(lock::scoped(q.range.first)); },
+                     [](const lock::Watch& q) { return lock::is_of_prefix(q) ? Name() : Name(q.name); },
+                     [](const auto&) { return Name(); }},
+      query);
   const auto there = name ? machine_.elsewhere(*name) : std::nullopt;
   return there ? std::optional(lock::Elsewhere{*there, *name}) : std::nullopt;
 }

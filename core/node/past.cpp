@@ -100,6 +100,7 @@ lock::Change to_change(std::uint64_t index, const lock::Event& event) {
 
 void Past::begin(std::uint64_t index) {
   kept_.clear();
+  moves_.clear();
   bytes_ = 0;
   begin_ = through_ = index;
 }
@@ -115,9 +116,25 @@ void Past::add(std::uint64_t index, const std::vector<lock::Event>& events) {
   while (kept_.size() > bounds_.changes || bytes_ > bounds_.bytes) forget_oldest_entry();
 }
 
+void Past::add_move(const lock::KeyRange& names) {
+  moves_.push_back({through_, names});
+  if (moves_.size() <= bounds_.moves) return;
+  const auto kept = moves_.begin() + static_cast<std::ptrdiff_t>((moves_.size() + 1) / 2);
+  begin_ = std::max(begin_, std::prev(kept)->index);
+  moves_.erase(moves_.begin(), kept);
+}
+
+bool Past::has_moved(const lock::KeyRange& names, std::uint64_t index) const {
+  for (auto move = moves_.rbegin(); move != moves_.rend() && move->index > index; ++move) {
+    if (lock::overlap(move->names, names)) return true;
+  }
+  return false;
+}
+
 void Past::forget_oldest_entry() {
-  begin_ = kept_.front().index;
-  while (!kept_.empty() && kept_.front().index == begin_) {
+  const auto oldest = kept_.front().index;
+  begin_ = std::max(begin_, oldest);
+  while (!kept_.empty() && kept_.front().index == oldest) {
     bytes_ -= size_of(kept_.front().event);
     kept_.pop_front();
   }

@@ -14,6 +14,7 @@ namespace node {
 struct PastBounds {
   std::size_t changes = 10'000;
   std::size_t bytes = 4u << 20;
+  std::size_t moves = 1'000;
 };
 
 class Past {
@@ -31,9 +32,14 @@ class Past {
   // The events of the next entry; what changes no name is left out. The oldest entries go where there is no
   // room, each of them whole, even this one.
   void add(std::uint64_t index, const std::vector<lock::Event>& events);
+  // The last entry has taken these names to another group, or brought them here.
+  void add_move(const lock::KeyRange& names);
 
   // Whether everything behind `index` is here.
   bool reaches(std::uint64_t index) const { return index >= begin_; }
+  // Behind `index`: what happened to them elsewhere is missing here. Only where it reaches so far.
+  bool has_moved(const lock::KeyRange& names, std::uint64_t index) const;
+  bool has_moved_any(std::uint64_t index) const { return !moves_.empty() && moves_.back().index > index; }
   // The last entry, whether it made an event or not.
   std::uint64_t through() const { return through_; }
 
@@ -44,10 +50,16 @@ class Past {
   std::size_t bytes() const { return bytes_; }
 
  private:
+  struct Move {
+    std::uint64_t index;
+    lock::KeyRange names;
+  };
+
   void forget_oldest_entry();
 
   PastBounds bounds_;
   std::deque<Happened> kept_;
+  std::vector<Move> moves_;  // the oldest first
   std::size_t bytes_ = 0;
   std::uint64_t begin_ = 0;
   std::uint64_t through_ = 0;

@@ -231,6 +231,7 @@ lock::Health Node::health() const {
                       {}};
   for (const auto& member : raft_.configuration().members) health.members.push_back(member.address);
   health.level = machine_.level();
+  health.other_groups = static_cast<std::uint32_t>(machine_.map().groups.size());
   return health;
 }
 

@@ -6,6 +6,27 @@
 
 namespace node {
 
+namespace {
+
+// The index in this group's log behind which a watch goes on; nothing: it begins anew.
+std::optional<std::uint64_t> index_of(const lock::Watch& watch, const lock::Machine& machine) {
+  const auto its = watch.positions.find(machine.group());
+  const auto position = its != watch.positions.end() ? its->second : watch.since;
+  if (!position || lock::group_at(*position) != machine.group()) return std::nullopt;
+  // One position says nothing about names of other groups.
+  const auto names = lock::watched_names(watch.name);
+  if (its == watch.positions.end() && machine.names_here(names) != std::vector{names}) return std::nullopt;
+  return lock::index_at(*position);
+}
+
+lock::Changes with_positions(base::GroupId group, lock::Changes changes) {
+  changes.through = lock::position_in(group, changes.through);
+  for (auto& change : changes.changes) change.index = lock::position_in(group, change.index);
+  return changes;
+}
+
+}  // namespace
+
 void Node::wait(Ticket ticket, const lock::Identity& by, const lock::WaitStatus& wait) {
   if (halted_) return respond(ticket, redirection());
   // Of a name that can't be, it would wait for ever.
@@ -39,12 +60,10 @@ void Node::stand(Ticket ticket, const lock::Identity& by, const lock::Watch& wat
   if (halted_) return respond(ticket, redirection());
   if (const auto name = Watches::check(watch); !name) return respond(ticket, lock::Refused{name.error()});
   if (gone_.erase(ticket)) return;
-  // Where it goes on from may be a place in the log of another group, which had the names before.
-  const bool is_one_of_several = config_.group || !machine_.map().groups.empty();
-  auto missed = watches_.stand(ticket, is_one_of_several ? lock::Watch{watch.name, {}} : watch, is_confirmed);
+  auto missed = watches_.stand(ticket, {watch.name, index_of(watch, machine_)}, is_confirmed);
   standing_[ticket] = Watching{watch.name, by};
   ++counters_.watch_messages;
-  if (missed) return respond(ticket, std::move(*missed));
+  if (missed) return respond(ticket, with_positions(config_.group, std::move(*missed)));
   ++counters_.watch_resets;
   respond(ticket, reset_of(watch.name, by));
 }
@@ -56,7 +75,7 @@ void Node::tell_watches() {
   for (auto& told : watches_.tell()) {
     ++counters_.watch_messages;
     if (told.changes) {
-      respond(told.ticket, std::move(*told.changes));
+      respond(told.ticket, with_positions(config_.group, std::move(*told.changes)));
       continue;
     }
     ++counters_.watch_resets;
@@ -70,13 +89,14 @@ void Node::tell_watches() {
 }
 
 lock::Reset Node::reset_of(const std::string& name, const lock::Identity& by) const {
+  const auto through = lock::position_in(config_.group, applied_.value);
   if (lock::is_scoped(name)) {
     auto found = machine_.keys({lock::watched_keys(name)}, read_time());
-    return {applied_.value, {}, found.more, std::move(found.keys)};
+    return {through, {}, found.more, std::move(found.keys)};
   }
-  if (!name.empty() && name.back() != '/') return {applied_.value, {view(lock::GetStatus{name}, by)}, false};
+  if (!name.empty() && name.back() != '/') return {through, {view(lock::GetStatus{name}, by)}, false};
   auto listing = machine_.list(name, "", read_time(), by);
-  lock::Reset reset{applied_.value, std::move(listing.names), listing.more};
+  lock::Reset reset{through, std::move(listing.names), listing.more};
   if (machine_.placement()) reset.covers = machine_.names_here(lock::beginning_with(name));
   return reset;
 }

@@ -68,7 +68,7 @@ std::vector<Ticket> Watches::bounce() {
 }
 
 std::optional<lock::Changes> Watches::missed(std::string_view watched, std::uint64_t since) const {
-  if (!past_.reaches(since)) return std::nullopt;
+  if (!past_.reaches(since) || past_.has_moved(lock::watched_names(watched), since)) return std::nullopt;
   lock::Changes missed{std::max(past_.through(), since), {}};
   std::size_t bytes = 0;
   for (auto at = past_.behind(since); at != past_.end(); ++at) {
@@ -85,6 +85,9 @@ std::map<std::string_view, Watches::Gathered> Watches::gather(std::uint64_t sinc
   if (!past_.reaches(since)) {
     for (const auto& [name, standing] : standing_) found[name].changes.reset();
     return found;
+  }
+  for (auto at = standing_.begin(); past_.has_moved_any(since) && at != standing_.end(); ++at) {
+    if (past_.has_moved(lock::watched_names(at->first), since)) found[at->first].changes.reset();
   }
   const auto tell = [&](std::string_view watched, const Past::Happened& happened) {
     const auto at = standing_.find(watched);

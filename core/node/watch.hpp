@@ -1,7 +1,8 @@
 // Who wants to be told what happens to which names, and what each of them is to be told. Pure.
 //
-// What can't be told, since it lies further back than what is kept or is more than one message carries, is
-// said to be missing: that watch is to be told the names as they are (lock::Reset), by whoever has them.
+// What can't be told, since it lies further back than what is kept, is more than one message carries or
+// may have happened in another group, is said to be missing: that watch is to be told the names as they are
+// (lock::Reset), by whoever has them.
 #pragma once
 
 #include <map>
@@ -35,6 +36,8 @@ class Watches {
   // Nothing up to `index` is known. Only while no watch stands.
   void begin(std::uint64_t index);
   void happened(std::uint64_t index, const std::vector<lock::Event>& events) { past_.add(index, events); }
+  // By that entry.
+  void moved(const lock::KeyRange& names) { past_.add_move(names); }
 
   // From now on it stands. Answers what it has missed, or nothing: a Reset. `has_all`: no server of the
   // cluster can have told more than has arrived here.

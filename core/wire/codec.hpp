@@ -62,6 +62,8 @@ struct ClientRequest {
 struct ServerReply {
   std::uint64_t call = 0;
   lock::Reply reply;
+  // Where names live in several groups, and another server was asked for this one.
+  std::optional<lock::Location> location = {};
   bool operator==(const ServerReply&) const = default;
 };
 

@@ -360,9 +360,11 @@ void fields(auto& archive, Is<lock::CheckHold> auto& v) {
 void fields(auto& archive, Is<lock::GetAudit> auto& v) {
   archive(v.name, v.before);
   archive.since(base::Level(2), v.after);
+  archive.known_since(base::Level(2), v.positions);
 }
 void fields(auto& archive, Is<lock::Watch> auto& v) {
   archive(v.name, v.since);
+  archive.known_since(base::Level(2), v.positions);
 }
 void fields(auto& archive, Is<lock::GetBackup> auto& v) {
   archive(v.index, v.cursor, v.group);

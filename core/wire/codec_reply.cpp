@@ -177,6 +177,7 @@ void fields(auto& archive, Is<lock::AuditEntry> auto& v) {
 }
 void fields(auto& archive, Is<lock::AuditTrail> auto& v) {
   archive(v.entries, v.more);
+  archive.known_since(base::Level(2), v.positions);
 }
 void fields(auto& archive, Is<lock::Settings> auto& v) {
   archive(v.settings);
@@ -204,10 +205,11 @@ void fields(auto& archive, Is<lock::Change> auto& v) {
 }
 void fields(auto& archive, Is<lock::Changes> auto& v) {
   archive(v.through, v.changes);
+  archive.known_since(base::Level(2), v.positions);
 }
 void fields(auto& archive, Is<lock::Reset> auto& v) {
   archive(v.through, v.names, v.more);
-  archive.known_since(base::Level(2), v.keys, v.covers);
+  archive.known_since(base::Level(2), v.keys, v.covers, v.positions);
 }
 void fields(auto& archive, Is<lock::BackupSource> auto& v) {
   archive(v.cluster, v.index, v.term, v.members, v.version);
@@ -223,7 +225,7 @@ void fields(auto& archive, Is<lock::CertificateExpiry> auto& v) {
 }
 void fields(auto& archive, Is<lock::Health> auto& v) {
   archive(v.node, v.cluster, v.version, v.role, v.term, v.leader, v.commit, v.last_index, v.members);
-  archive.known_since(base::Level(2), v.level, v.certificates);
+  archive.known_since(base::Level(2), v.level, v.certificates, v.other_groups);
 }
 void fields(auto& archive, Is<lock::NotLeader> auto& v) {
   archive(v.leader);
@@ -256,8 +258,12 @@ void fields(auto& archive, Is<lock::Metrics> auto& v) {
   archive(v.metrics);
 }
 
+void fields(auto& archive, Is<lock::Location> auto& v) {
+  archive(v.names, v.server, v.version);
+}
 void fields(auto& archive, Is<ServerReply> auto& v) {
   archive(v.call, v.reply);
+  archive.known_since(base::Level(2), v.location);
 }
 
 std::string encode(const ServerReply& m, base::Level level) {

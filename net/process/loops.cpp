@@ -7,7 +7,8 @@
 
 namespace net {
 
-Loops::Loops(boost::asio::io_context& io, std::size_t count) : io_(io), count_(count) {}
+Loops::Loops(boost::asio::io_context& io, std::size_t count, std::size_t work_min)
+    : io_(io), count_(count), work_min_(work_min) {}
 
 Loops::~Loops() {
   for (auto& loop : loops_) loop.stop();

@@ -14,16 +14,18 @@ namespace net {
 class Loops final : public host::Loops {
  public:
   // `io`: the server's own.
-  Loops(boost::asio::io_context& io, std::size_t count);
+  Loops(boost::asio::io_context& io, std::size_t count, std::size_t work_min);
   // A step under way ends; those that wait are dropped.
   ~Loops() override;
 
   std::size_t count() const override { return count_; }
+  std::size_t work_min() const override { return work_min_; }
   void run(std::size_t loop, std::function<void()> work, std::function<void()> done) override;
 
  private:
   boost::asio::io_context& io_;
   std::size_t count_;
+  std::size_t work_min_;
   Lifeline lifeline_;
   std::deque<boost::asio::thread_pool> loops_;
 };

@@ -85,7 +85,7 @@ ServerProcess::ServerProcess(boost::asio::io_context& io, const Log& log, std::u
                 handlers_.failed(failure);
               },
       });
-  if (config.loops > 1) loops_ = std::make_unique<Loops>(io, config.loops - 1);
+  if (config.loops > 1) loops_ = std::make_unique<Loops>(io, config.loops - 1, config.work_min);
   host_ = std::make_unique<host::Host>(its_config, std::move(recovered),
                                        host::Ports{.clock = clock_,
                                                    .wakeups = wakeups_,

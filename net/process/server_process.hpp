@@ -36,6 +36,7 @@ class ServerProcess final : private host::Observer {
     Security security = {};
     std::string reached_at = {};  // as of ServeOptions; empty: where it is known
     std::size_t loops = 1;        // on which groups step, its own among them
+    std::size_t work_min = 64;    // see host::Loops
   };
   // Each is called at most once, on the event loop.
   struct Handlers {

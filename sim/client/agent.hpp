@@ -205,8 +205,7 @@ class Agent {
  private:
   friend struct Awaited;
   struct Link {
-    client::LinkId id;
-    std::string endpoint;
+    client::Connect wanted;
     wire::FrameReader reader;
     base::Level known = base::kLevelFirst;  // by the server, as it has said
   };
@@ -258,7 +257,7 @@ class Agent {
   void hear(ConnectionNumber connection, const std::string& bytes);
 
   // agent_census.cpp
-  void greeted(client::LinkId link, const std::string& endpoint, const wire::ServerHello& hello);
+  void greeted(const client::Connect& wanted, const wire::ServerHello& hello);
   void on_affiliation(ConnectionNumber connection, const std::string& bytes);
   void told_cluster(ConnectionNumber connection, base::ClusterId cluster);
   void follow_doubt();

@@ -13,10 +13,11 @@ namespace {
 constexpr Duration kAffiliationWithin = std::chrono::milliseconds(500);
 }  // namespace
 
-void Agent::greeted(client::LinkId link, const std::string& endpoint, const wire::ServerHello& hello) {
+void Agent::greeted(const client::Connect& wanted, const wire::ServerHello& hello) {
+  const auto link = wanted.link;
   const client::Connected reached{link, hello.cluster, hello.is_full};
-  if (!world_.has_strays) return step(reached);
-  client::Census census(endpoints_, {endpoint, hello.cluster, hello.members, hello.is_lone},
+  if (!world_.has_strays || wanted.is_shortcut) return step(reached);
+  client::Census census(endpoints_, {wanted.endpoint, hello.cluster, hello.members, hello.is_lone},
                         client_->cluster());
   const auto unasked = census.unasked();
   doubt_.emplace(Doubt{reached, std::move(census), {}});

@@ -63,7 +63,8 @@ void Agent::carry_out(client::Effects effects) {
   }
   for (const auto& connect : effects.connects) {
     const auto connection = world_.network.connect(place(), world_.network.place_at(connect.endpoint));
-    links_.emplace(connection, Link{connect.link, connect.endpoint, wire::FrameReader()});
+    links_.emplace(connection, Link{connect, wire::FrameReader()});
+    if (connect.is_shortcut) count(world_.coverage, "shortcuts");
     connections_[connect.link] = connection;
     world_.network.send(connection, place(), wire::encode_frame(wire::FrameType::client_hello, {}));
   }
@@ -92,6 +93,8 @@ void Agent::carry_out(client::Effects effects) {
     if (asked == asked_.end()) continue;
     world_.watchers.told(*asked->second.watches, notice.reply);
     const auto* changes = std::get_if<lock::Changes>(&notice.reply);
+    if (changes != nullptr && !changes->positions.empty())
+      count(world_.coverage, "changes_of_several_groups");
     told_through_ = changes ? changes->through : std::get<lock::Reset>(notice.reply).through;
   }
   for (const auto& finished : effects.finished) record(finished);
@@ -365,14 +368,14 @@ void Agent::on_segment(ConnectionNumber connection, const std::string& bytes) {
   for (;;) {
     const auto link = links_.find(connection);
     if (link == links_.end()) return;
-    const auto id = link->second.id;
+    const auto id = link->second.wanted.link;
     const auto frame = link->second.reader.next();
     if (frame.ok() && !frame.value()) return;
     if (frame.ok() && frame.value()->type == wire::FrameType::server_hello) {
       const auto hello = wire::decode_server_hello(frame.value()->payload);
       if (hello.ok()) {
         link->second.known = std::min(hello->newest, base::kLevelNewest);
-        greeted(id, link->second.endpoint, hello.value());
+        greeted(link->second.wanted, hello.value());
         continue;
       }
     }
@@ -382,7 +385,7 @@ void Agent::on_segment(ConnectionNumber connection, const std::string& bytes) {
       world_.network.close(connection, place());
       return on_reset(connection);
     }
-    step(client::Received{id, reply->call, std::move(reply->reply)});
+    step(client::Received{id, reply->call, std::move(reply->reply), std::move(reply->location)});
   }
 }
 
@@ -392,9 +395,9 @@ void Agent::on_reset(ConnectionNumber connection) {
   if (doubt_ && doubt_->asked.contains(connection)) return told_cluster(connection, {});
   const auto link = links_.extract(connection);
   if (!link) return;
-  connections_.erase(link.mapped().id);
-  if (doubt_ && doubt_->reached.link == link.mapped().id) end_doubt();
-  step(client::Disconnected{link.mapped().id});
+  connections_.erase(link.mapped().wanted.link);
+  if (doubt_ && doubt_->reached.link == link.mapped().wanted.link) end_doubt();
+  step(client::Disconnected{link.mapped().wanted.link});
 }
 
 }  // namespace sim

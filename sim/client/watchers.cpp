@@ -15,24 +15,33 @@ std::string describe(const lock::Change& change) {
 
 Watchers::Number Watchers::begin(std::optional<std::uint64_t> since) {
   ++last_;
-  if (since) {
-    open_[last_] = spells_.size();
-    spells_.push_back({*since, *since, {}});
-  }
+  if (since) open(last_, *since);
   return last_;
+}
+
+void Watchers::open(Number watch, std::uint64_t behind) {
+  open_[watch][lock::group_at(behind)] = spells_.size();
+  spells_.push_back({behind, behind, {}});
 }
 
 void Watchers::told(Number watch, const lock::Reply& reply) {
   if (const auto* reset = std::get_if<lock::Reset>(&reply)) {
-    open_[watch] = spells_.size();
-    spells_.push_back({reset->through, reset->through, {}});
+    open_.erase(watch);
+    if (reset->positions.empty()) open(watch, reset->through);
+    for (const auto& [group, position] : reset->positions) open(watch, position);
     return;
   }
   const auto* changes = std::get_if<lock::Changes>(&reply);
-  const auto open = open_.find(watch);
-  if (!changes || open == open_.end()) return;
-  auto& spell = spells_[open->second];
-  spell.through = changes->through;
+  if (!changes || !open_.contains(watch)) return;
+  const auto through = changes->positions.empty() ? changes->through : changes->positions.begin()->second;
+  const auto its = open_.at(watch).find(lock::group_at(through));
+  if (its == open_.at(watch).end()) {
+    flaw_ =
+        flaw_.value_or("a watch goes on at " + std::to_string(through) + ", in a log where it hasn't begun");
+    return;
+  }
+  auto& spell = spells_[its->second];
+  spell.through = through;
   for (const auto& change : changes->changes) {
     const auto text = describe(change);
     all_[change.index].insert(text);
@@ -41,6 +50,7 @@ void Watchers::told(Number watch, const lock::Reply& reply) {
 }
 
 std::optional<std::string> Watchers::missed() const {
+  if (flaw_) return flaw_;
   for (const auto& spell : spells_) {
     for (auto at = all_.upper_bound(spell.behind); at != all_.end() && at->first <= spell.through; ++at) {
       for (const auto& text : at->second) {

@@ -24,17 +24,20 @@ class Watchers {
   std::size_t changes() const { return all_.size(); }
 
  private:
-  // Without a gap: whatever happened behind `behind` and up to `through` was told.
+  // Without a gap: whatever happened in one group behind `behind` and up to `through` was told.
   struct Spell {
     std::uint64_t behind;
     std::uint64_t through;
     std::set<std::string> told;
   };
 
+  void open(Number watch, std::uint64_t behind);
+
   Number last_ = 0;
   std::vector<Spell> spells_;
-  std::map<Number, std::size_t> open_;                  // the newest of each, by its place
-  std::map<std::uint64_t, std::set<std::string>> all_;  // by the index of the log entry
+  std::map<Number, std::map<base::GroupId, std::size_t>> open_;  // the newest of each, by their places
+  std::map<std::uint64_t, std::set<std::string>> all_;           // by the position of the log entry
+  std::optional<std::string> flaw_;
 };
 
 }  // namespace sim

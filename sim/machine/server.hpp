@@ -113,6 +113,8 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
   }
   void decided(const host::Decision& decision) override { onlooker_.decided(place_, decision); }
   std::size_t count() const override { return loops_.size(); }
+  // So low that a group steps now here, now there.
+  std::size_t work_min() const override { return 2; }
   void run(std::size_t loop, std::function<void()> work, std::function<void()> done) override;
 
   wire::ServerHello greeting() const;

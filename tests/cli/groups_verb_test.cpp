@@ -28,9 +28,9 @@ class LockctlGroups : public testing::Test {
     fs::remove_all(place_);
   }
 
-  world::Outcome run(std::vector<std::string> words) const {
+  world::Outcome run(std::vector<std::string> words, const world::Environment& environment = {}) const {
     words.insert(words.begin(), world::lockctl());
-    return world::Running(std::move(words), {}, place_.string()).wait();
+    return world::Running(std::move(words), environment, place_.string()).wait();
   }
   void does(const std::vector<std::string>& words) const {
     const auto end = run(words);
@@ -74,6 +74,43 @@ TEST_F(LockctlGroups, AreOneUntilNamesAreSpreadAndOneAgain) {
   EXPECT_EQ(there[0]["records"], 6);
   EXPECT_EQ(there[2]["names"], json::array());
   does({"release", "b/x", "--token", token});
+}
+
+TEST_F(LockctlGroups, AreFoundByTheNextCommandWithoutADetour) {
+  const world::Environment user{{"XDG_CACHE_HOME", (place_ / "cache").string()}};
+  const auto write = [&](const char* name) {
+    EXPECT_EQ(run({"status", name, "--set", "ready"}, user).code, 0);
+  };
+  does({"groups", "set", "--manual"});
+  does({"groups", "lead", "0", "1"});
+  // From now on this user begins at server 1.
+  write("a");
+  does({"groups", "add"});
+  does({"groups", "move", "n/", "1"});
+  does({"groups", "lead", "1", "2"});
+  const auto leader = groups().at(1)["leader"].get<std::string>();
+  const auto requests_at_leader = [&] {
+    const auto text = run({"metrics", "--endpoints", leader}).out;
+    const std::string row = "\nlockd_client_received_frames_total ";
+    return std::stoi(text.substr(text.find(row) + row.size()));
+  };
+  write("n/x");
+  const int before = requests_at_leader(), for_metrics = requests_at_leader() - before;
+  write("n/y");
+  EXPECT_GT(requests_at_leader() - before, 2 * for_metrics);
+}
+
+TEST_F(LockctlGroups, WithoutAMajorityAreNamedByHealth) {
+  does({"groups", "set", "--manual", "--replicas", "1"});
+  does({"groups", "add"});
+  does({"groups", "place", "1", "3"});
+  does({"groups", "move", "n/", "1"});
+  does({"groups", "lead", "0", "1"});
+  EXPECT_EQ(run({"health"}).code, 0);
+  does({"dev", "kill", "3"});
+  const auto ill = run({"health"});
+  EXPECT_EQ(ill.code, 1);
+  EXPECT_THAT(ill.err, HasSubstr("group 1, on servers 3, has no leader; its names: from n/ before n0"));
 }
 
 TEST_F(LockctlGroups, AreAddedAndTakeNamesThatAreStillToCome) {

@@ -83,6 +83,15 @@ TEST_F(LockctlMembers, AreRemovedWhileTheOthersServe) {
   EXPECT_TRUE(serves());
 }
 
+TEST_F(LockctlMembers, ThatAreLeftComeUpWithoutOneThatCannotStart) {
+  for (const char* server : {"1", "2", "3"}) ASSERT_EQ(run({"dev", "kill", server}).code, 0);
+  fs::remove_all(place_ / ".lockd-dev" / "node3");
+  const auto up = run({"dev", "up"});
+  EXPECT_EQ(up.code, 0) << up.err;
+  EXPECT_NE(up.err.find("server 3 on"), std::string::npos) << up.err;
+  EXPECT_TRUE(serves());
+}
+
 TEST_F(LockctlMembers, AreRefusedInTheServersWords) {
   const auto never = run({"members", "remove", "77"});
   EXPECT_EQ(never.code, 1);

@@ -99,7 +99,8 @@ void Cluster::start(std::size_t server) {
                                    .seed = server + 1,
                                    .security = security_of_ ? security_of_(server) : net::Security{},
                                    .reached_at = to_string(members_[server]),
-                                   .loops = 4},
+                                   .loops = 4,
+                                   .work_min = 0},
         net::ServerProcess::Handlers{
             .failed = [](const store::Failure& failure) { ADD_FAILURE() << failure.message; },
             .removed = [&log = *log] { log.event("removed"); }});

@@ -18,7 +18,7 @@
 #include "cli/lockctl/bench/verbs.hpp"
 #include "cli/lockctl/cluster/dev_cluster.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
-#include "cli/lockctl/cluster/last_leader.hpp"
+#include "cli/lockctl/cluster/user_cache.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "net/clock.hpp"

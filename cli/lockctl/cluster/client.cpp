@@ -2,8 +2,8 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "cli/lockctl/cluster/last_leader.hpp"
 #include "cli/lockctl/cluster/security.hpp"
+#include "cli/lockctl/cluster/user_cache.hpp"
 
 namespace lockctl {
 namespace {
@@ -35,6 +35,7 @@ client::Config config_of(const std::vector<std::string>& endpoints, lock::Millis
                          const std::string& doing) {
   auto config = net::client_config(endpoints, session_ttl, doing);
   config.leader = last_leader(endpoints);
+  config.locations = last_locations(endpoints);
   return config;
 }
 
@@ -45,10 +46,14 @@ ClusterClient::ClusterClient(std::vector<std::string> endpoints, lock::Millis se
       ancestry_(ancestry_of_this_process(endpoints_)),
       driver_(*io_, nested_config_of(endpoints_, session_ttl, doing, ancestry_, shown), security()) {
   driver_.on_mixture(refuse_mixture);
+  locations_ = driver_.locations();
 }
 
 ClusterClient::~ClusterClient() {
-  if (!leader_.empty()) remember_leader(endpoints_, leader_);
+  const auto locations = driver_.locations();
+  // With several groups the server that has answered may lead just one of them.
+  if (!leader_.empty() && locations.empty()) remember_leader(endpoints_, leader_);
+  if (locations != locations_) remember_locations(endpoints_, locations);
   if (const auto cluster = driver_.cluster()) spoken_to = {endpoints_, cluster};
 }
 

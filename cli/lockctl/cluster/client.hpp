@@ -59,6 +59,7 @@ class ClusterClient {
   std::vector<std::string> endpoints_;
   client::AncestryMap ancestry_;
   std::string leader_;  // empty: none has answered
+  std::vector<lock::Location> locations_;  // that it began with
   net::ClientDriver driver_;
   HistoryRecorder history_;
 };

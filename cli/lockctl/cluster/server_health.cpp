@@ -80,23 +80,31 @@ const lock::Health* leader_of(const std::vector<ServerHealth>& servers) {
   return nullptr;
 }
 
-std::uint64_t leader_behind(const std::vector<ServerHealth>& servers, base::Duration within) {
+std::optional<lock::Reply> ask_any(const std::vector<ServerHealth>& servers, const lock::Query& query,
+                                   base::Duration within) {
   client::Config config;
-  std::uint64_t leader = 0;
+  // The answer may wait for a server that is dead.
+  config.first_reply_timeout = config.reply_timeout = within / 2;
   for (const auto& server : servers) {
-    if (!server.health || server.health->leader == 0) continue;
-    config.endpoints.push_back(server.endpoint);
-    leader = server.health->leader;
+    if (server.health && server.health->leader != 0) config.endpoints.push_back(server.endpoint);
   }
-  if (leader == 0) return 0;
+  if (config.endpoints.empty()) return std::nullopt;
   boost::asio::io_context io(1);
   net::ClientDriver driver(io, config, security());
   std::optional<client::Outcome> outcome;
-  driver.begin(lock::Query(lock::GetSettings{}), within,
-               [&](const client::Finished& finished) { outcome = finished.outcome; });
+  driver.begin(query, within, [&](const client::Finished& finished) { outcome = finished.outcome; });
   while (!outcome) io.run_one();
+  const auto* reply = std::get_if<lock::Reply>(&*outcome);
+  return reply ? std::optional(*reply) : std::nullopt;
+}
+
+std::uint64_t leader_behind(const std::vector<ServerHealth>& servers, base::Duration within) {
+  std::uint64_t leader = 0;
+  for (const auto& server : servers) {
+    if (server.health && server.health->leader != 0) leader = server.health->leader;
+  }
   // A refusal is an answer, too.
-  return std::holds_alternative<lock::Reply>(*outcome) ? leader : 0;
+  return ask_any(servers, lock::GetSettings{}, within) ? leader : 0;
 }
 
 }  // namespace lockctl

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,9 @@ std::vector<ServerHealth> health_of(const std::vector<std::string>& endpoints, b
 
 // The leader that a majority of its members follows in its own term; nothing: none.
 const lock::Health* leader_of(const std::vector<ServerHealth>& servers);
+// By way of one of those that know a leader; nothing: no answer in time.
+std::optional<lock::Reply> ask_any(const std::vector<ServerHealth>& servers, const lock::Query& query,
+                                   base::Duration within);
 // A leader that doesn't answer here itself, but by way of a server that does, which takes a majority behind
 // it; 0: none.
 std::uint64_t leader_behind(const std::vector<ServerHealth>& servers, base::Duration within);

@@ -1,4 +1,5 @@
 // lockctl dev up: a new cluster, or what of it is down.
+#include <algorithm>
 #include <filesystem>
 #include <map>
 #include <random>
@@ -68,13 +69,17 @@ base::Error ended(const DevCluster& cluster, const DevServer& server) {
           " ended: " + last_log_line(cluster, server)};
 }
 
-// Until a leader answers a read that needs a majority.
+// Until a leader answers a read that needs a majority. A cluster that has begun may do without some servers,
+// which may have been removed.
 base::Status await_service(const DevCluster& cluster, base::Duration within) {
   const auto end = net::now() + within;
   ClusterClient client(cluster.endpoints(), kSessionTtl, "dev up");
   while (net::now() < end) {
     const auto finished = client.ask(lock::Query(lock::GetStatus{"dev"}), 300ms);
     if (std::holds_alternative<lock::Reply>(finished.outcome)) return base::Done{};
+    const auto running =
+        static_cast<std::size_t>(std::ranges::count_if(cluster.servers, &DevServer::running));
+    if (cluster.begun && 2 * running > cluster.servers.size()) continue;
     if (const auto* dead = first_dead(cluster)) return ended(cluster, *dead);
   }
   return base::Error{"the servers run, but no leader answers; see " + cluster.folder + "/node*.log"};

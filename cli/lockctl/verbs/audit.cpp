@@ -23,7 +23,8 @@ constexpr const char* kAuditHelp = R"(
 
 The servers keep the last audit_entries of all names together, see `lockctl limits`. ACCOUNT is who asked for
 it, as the servers have made sure of it. Exit 1: nothing is known. As JSON, a line for each: number, name,
-what, token, who, why, account, age_ms.)";
+what, token, who, why, account, age_ms. With several `lockctl groups` numbers rise only within each, and
+--after can miss an entry or tell it again.)";
 
 // How long nothing is asked when nothing has come.
 constexpr base::Duration kFollowEvery = std::chrono::seconds(1);
@@ -63,13 +64,17 @@ lock::GetAudit question_of(const Global& global, const Audit& audit) {
 
 using Tell = std::function<void(const lock::AuditEntry&)>;
 
-// A page; `more`: there is another behind it.
-int ask_for_page(const Global& global, const lock::GetAudit& query, const Tell& tell, bool& more) {
+// A page; `more`: there is another behind it, which `query` then asks for.
+int ask_for_page(const Global& global, lock::GetAudit& query, const Tell& tell, bool& more) {
   return ask_once(global, {"audit " + query.name, lock::Query(query)}, [&](const lock::Reply& reply) -> int {
     const auto* trail = std::get_if<lock::AuditTrail>(&reply);
     if (!trail) return unexpected(reply);
     for (const auto& entry : trail->entries) tell(entry);
     more = trail->more && !trail->entries.empty();
+    for (const auto& [group, position] : trail->positions) query.positions[group] = position;
+    if (trail->entries.empty() || !trail->positions.empty()) return cli::kYes;
+    (query.after ? *query.after : query.before) = trail->entries.back().number;
+    query.positions.clear();
     return cli::kYes;
   });
 }
@@ -81,7 +86,6 @@ int list_audit(const Global& global, const Audit& audit) {
   for (bool more = true; more;) {
     const auto tell = [&](const lock::AuditEntry& entry) {
       ++told;
-      query.before = entry.number;
       if (global.output == Output::json) {
         print(json_of(entry, shown_name(global, entry, audit)));
       } else {
@@ -104,7 +108,6 @@ int follow_audit(const Global& global, const Audit& audit) {
   for (bool read = true; read;) {
     bool more = false;
     const auto tell = [&](const lock::AuditEntry& entry) {
-      query.after = entry.number;
       read =
           read && print(global.output == Output::json ? json_of(entry, shown_name(global, entry, audit))
                                                       : cli::join(row_of(global, entry, audit), "  ") + "\n");

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "cli/common/exit_code.hpp"
+#include "cli/common/join.hpp"
 #include "cli/common/table.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/server_health.hpp"
@@ -16,14 +17,16 @@ namespace {
 constexpr const char* kHealthHelp = R"(
   lockctl health         asks every server itself
 
-Exit 0 when there is a leader that a majority follows, else 1; 123 when the servers are of several clusters,
-which are shown apart then.
+Exit 0 when there is a leader that a majority follows, of each of `lockctl groups`, else 1; 123 when the
+servers are of several clusters, which are shown apart then.
 As JSON, a line for each server: endpoint, reachable, and problem, or node, cluster, version, role, term,
 leader (0: unknown), commit, last_index, members, level (of the cluster), certificates: of each that the
 server uses name, is_authority and left_ms. Below 14 days a line on standard error warns.)";
 
 // A follower learns within this whether its leader still leads.
 constexpr std::chrono::seconds kBehindWithin{1};
+// A server that asks a dead one for a group gives up well within this.
+constexpr std::chrono::seconds kGroupsWithin{8};
 constexpr lock::Millis kWarnBelow = std::chrono::days(14);
 
 std::string days_of(lock::Millis left) {
@@ -88,6 +91,32 @@ void print_table(const std::vector<ServerHealth>& servers, bool are_mixed) {
   print(cli::table(heads, rows));
 }
 
+// Once the first group is known to have a leader.
+int judge_groups(const Global& global, const std::vector<ServerHealth>& servers) {
+  const auto has_others = [](const auto& server) { return server.health && server.health->other_groups > 0; };
+  if (std::ranges::none_of(servers, has_others)) return cli::kYes;
+  const auto reply =
+      ask_any(servers, lock::GetGroups{}, std::min<base::Duration>(global.timeout, kGroupsWithin));
+  const auto* all = reply ? std::get_if<lock::Groups>(&*reply) : nullptr;
+  if (all == nullptr) {
+    const auto* refused = reply ? std::get_if<lock::Refused>(&*reply) : nullptr;
+    print_notice(global.quiet, "whether the other groups have leaders is not known: " +
+                                   (refused ? refused->why : "no answer in time"));
+    return refused ? cli::kYes : cli::kNo;
+  }
+  int code = cli::kYes;
+  for (const auto& group : all->groups) {
+    if (!group.leader.empty()) continue;
+    std::vector<std::string> names;
+    for (const auto& range : group.names) names.push_back(lock::text_of(range));
+    print_notice(global.quiet,
+                 "group " + std::to_string(group.id.value) + ", on servers " + lock::list_of(group.servers) +
+                     ", has no leader; its names: " + (names.empty() ? "none" : cli::join(names, ", ")));
+    code = cli::kNo;
+  }
+  return code;
+}
+
 int print_health(const Global& global) {
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.error(), cli::kUsage);
@@ -104,11 +133,11 @@ int print_health(const Global& global) {
   for (const auto& server : servers) warn_of_certificates(global, server);
   if (!reached) return fail(why_not_reached(endpoints.value(), within), cli::kNo);
   if (mixture) return fail(*mixture, cli::kMixture);
-  if (leader_of(servers)) return cli::kYes;
+  if (leader_of(servers)) return judge_groups(global, servers);
   if (const auto leader = leader_behind(servers, std::min<base::Duration>(within, kBehindWithin))) {
     print_notice(global.quiet, "server " + std::to_string(leader) +
                                    " leads, and can't be reached from here: the others ask it for you");
-    return cli::kYes;
+    return judge_groups(global, servers);
   }
   print_notice(global.quiet, "no leader that a majority follows: locks can't be granted now");
   return cli::kNo;

@@ -54,6 +54,29 @@ struct GroupElsewhere : testing::Test {
                            std::move(operation)};
   }
   static lock::Acquire lock_of(const std::string& name) { return {{{name}}, true, std::nullopt, ""}; }
+  void take(const std::string& name) { answer(1, asks(open_near(1, name), 1, lock_of(name))); }
+  // The names of the changes that it has been told, and "reset".
+  std::vector<std::string> seen(std::uint64_t server, std::uint64_t watch) {
+    world.run(1s);
+    std::vector<std::string> names;
+    for (const auto& reply : told(server, watch)) {
+      if (std::holds_alternative<lock::Reset>(reply)) names.emplace_back("reset");
+      const auto* changes = std::get_if<lock::Changes>(&reply);
+      for (std::size_t i = 0; changes != nullptr && i < changes->changes.size(); ++i)
+        names.push_back(changes->changes[i].name);
+    }
+    return names;
+  }
+  lock::Watch going_on(const std::string& name) {
+    const auto reset = std::get<lock::Reset>(answer(4, lock::Query(lock::Watch{name, {}})));
+    return {name, reset.through, reset.positions};
+  }
+  std::uint64_t metric(std::uint64_t server, const std::string& name) {
+    const auto all = std::get<lock::Metrics>(answer(server, lock::Admin(lock::GetMetrics{}))).metrics;
+    const auto row = std::ranges::find(all, "lockd_" + name, &lock::Metric::name);
+    EXPECT_NE(row, all.end()) << name;
+    return row == all.end() ? 0 : row->value;
+  }
 };
 
 TEST_F(GroupElsewhere, IsAskedByAServerThatHasNoReplicaOfIt) {
@@ -119,9 +142,8 @@ TEST_F(GroupElsewhere, IsNotMissedByWhoeverWatchedAllNamesBeforeItWasThere) {
   const auto watch = begin(4, lock::Query(lock::Watch{"", {}}));
   world.run(100ms);
   add_group();
-  // The new group has no leader at first: the watch is told to ask again, and doesn't stand on without it.
-  EXPECT_THAT(told(4, watch), testing::ElementsAre(testing::VariantWith<lock::Reset>(testing::_),
-                                                   testing::VariantWith<lock::NotLeader>(testing::_)));
+  take("n");
+  EXPECT_THAT(seen(4, watch), testing::ElementsAre("reset", "reset", "n"));
 }
 
 TEST_F(GroupElsewhere, HasItsNamesListedThoughTheyAreOnTheirWay) {
@@ -137,11 +159,95 @@ TEST_F(GroupElsewhere, HasItsNamesListedThoughTheyAreOnTheirWay) {
   EXPECT_EQ(std::get<lock::Listing>(answer(4, lock::Query(lock::List{}))).names.size(), 1u);
 }
 
-TEST_F(GroupElsewhere, TakesNoPlaceInItsLogFromAWatchThatGoesOn) {
+TEST_F(GroupElsewhere, LetsAWatchGoOnAtAnotherServer) {
   add_group();
-  answer(1, asks(open_near(1, "n"), 1, lock_of("n")));
-  for (const char* name : {"a", "n"})
-    EXPECT_TRUE(std::holds_alternative<lock::Reset>(answer(1, lock::Query(lock::Watch{name, 2})))) << name;
+  const lock::Watch all = going_on(""), prefix = going_on("n/"), one = going_on("n/x");
+  take("a");
+  take("n/x");
+  EXPECT_THAT(seen(5, begin(5, lock::Query(all))), testing::UnorderedElementsAre("a", "n/x"));
+  // As `--since` has it: by one number.
+  for (const auto& watch : {prefix, one})
+    EXPECT_THAT(seen(2, begin(2, lock::Query(lock::Watch{watch.name, watch.since}))),
+                testing::ElementsAre("n/x"));
+}
+
+TEST_F(GroupElsewhere, ThatIsOutOfReachLetsNoPartOfAWatchGoOn) {
+  add_group();
+  const lock::Watch all = going_on("");
+  world.cut_for_relays = {{4, 1}, {4, 2}, {4, 3}};
+  EXPECT_EQ(answer(4, lock::Query(all)), lock::Reply(lock::LeadershipLost{}));
+}
+
+TEST_F(GroupElsewhere, TakesNoPositionForItsOwnThatSaysNothingOfTheWatchedNames) {
+  add_group();
+  const auto in_first = going_on("a").since, in_other = going_on("n").since, in_both = going_on("").since;
+  take("n");
+  for (const lock::Watch& watch :
+       {lock::Watch{"n", in_first}, lock::Watch{"a", in_other}, lock::Watch{"", in_first},
+        lock::Watch{"", in_both}, lock::Watch{"", 1, {{GroupId(7), 1}}}})
+    EXPECT_THAT(seen(4, begin(4, lock::Query(watch))), testing::ElementsAre("reset")) << watch.name;
+}
+
+TEST_F(GroupElsewhere, MakesAWatchBeginAnewWhoseNamesHaveBeenAway) {
+  add_group();
+  const lock::Watch all = going_on(""), one = going_on("n"), other = going_on("o");
+  answer(1, lock::Admin(lock::MoveNames{lock::only("n"), GroupId(0)}));
+  take("n");
+  answer(1, lock::Admin(lock::MoveNames{lock::only("n"), GroupId(1)}));
+  take("o");
+  for (const auto& watch : {all, one})
+    EXPECT_THAT(seen(4, begin(4, lock::Query(watch))), testing::ElementsAre("reset")) << watch.name;
+  EXPECT_THAT(seen(4, begin(4, lock::Query(other))), testing::ElementsAre("o"));
+}
+
+TEST_F(GroupElsewhere, TellsWhoFollowsTheAuditTrailWhereHeIsInEachGroup) {
+  add_group();
+  take("n");
+  take("a");
+  lock::GetAudit following{.name = {}, .after = 0};
+  const auto trail = std::get<lock::AuditTrail>(answer(4, lock::Query(following)));
+  ASSERT_EQ(trail.positions.size(), 2u);
+  following.positions = trail.positions;
+  EXPECT_THAT(std::get<lock::AuditTrail>(answer(4, lock::Query(following))).entries, testing::IsEmpty());
+  take("o");
+  // As if the first group's clock were far ahead.
+  following.after = following.positions[GroupId(0)] = std::uint64_t{1} << 50;
+  EXPECT_THAT(std::get<lock::AuditTrail>(answer(4, lock::Query(following))).entries,
+              testing::ElementsAre(testing::Field(&lock::AuditEntry::name, "o")));
+}
+
+TEST_F(GroupElsewhere, IsPointedOutToAClientThatHasTakenADetour) {
+  add_group();
+  answer(1, lock::Admin(lock::TransferLeadership{NodeId(2), GroupId(1)}));
+  const auto session = open_near(4, "n");
+  std::uint64_t sequence = 0;
+  const auto location = [&](std::uint64_t server, const std::string& name) {
+    answer(server, asks(session, ++sequence, lock_of(name)));
+    return world.at(server).replies.back().second.location;
+  };
+  const auto version = world.at(1).host->node().machine().map().version;
+  EXPECT_EQ(location(4, "n"), (lock::Location{{"m", ""}, "b:1", version}));
+  EXPECT_EQ(location(3, "o"), (lock::Location{{"m", ""}, "b:1", version}));
+  EXPECT_EQ(location(2, "p"), std::nullopt);
+  EXPECT_EQ(location(2, "a"), (lock::Location{{"", "m"}, "a:1", version}));
+}
+
+TEST_F(GroupElsewhere, CountsInTheMetricsOfItsServersAlsoAfterItHasLeft) {
+  add_group();
+  for (const char* name : {"a", "n", "o"}) take(name);
+  world.run(1s);
+  EXPECT_EQ(metric(3, "holds"), 3u);
+  EXPECT_EQ(metric(4, "holds"), 1u);
+  EXPECT_EQ(metric(3, "locks"), 2u) << "of the fullest group";
+  EXPECT_EQ(metric(1, "raft_leads"), 1u);
+  EXPECT_EQ(metric(1, "groups_led"), 2u);
+  EXPECT_EQ(metric(1, "locks_limit"), metric(4, "locks_limit"));
+  const auto applied = metric(3, "commands_applied_total");
+  const lock::PlaceReplicas place{GroupId(1), {NodeId(1), NodeId(2), NodeId(4)}};
+  answer(1, lock::Admin(lock::ChangeMap{place}));
+  world.run(5s);
+  EXPECT_EQ(metric(3, "groups"), 1u);
+  EXPECT_GE(metric(3, "commands_applied_total"), applied + 2);
 }
 
 TEST_F(GroupElsewhere, IsNotSaidToGetNamesThatCannotMove) {

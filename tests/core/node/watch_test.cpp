@@ -51,6 +51,26 @@ struct WatchTest : testing::Test {
   }
 };
 
+TEST_F(WatchTest, BeginsAnewWhereItsNamesHaveMoved) {
+  stand(1, "a/");
+  stand(2, "b/");
+  happens({granted("a/x"), granted("b/x")});
+  watches.moved(lock::only("a/y"));
+  EXPECT_THAT(tell(), ElementsAre("1: reset", "2: 11 b/x"));
+  EXPECT_FALSE(stand(3, "a/y", 10));
+  EXPECT_TRUE(stand(4, "a/x", 10));
+  EXPECT_TRUE(stand(5, "a/", 11));
+}
+
+TEST_F(WatchTest, DoesNotGoOnBehindAMoveThatIsForgotten) {
+  for (int i = 0; i < 2'000; ++i) {
+    happens({});
+    watches.moved(lock::only(i == 0 ? "a" : "b"));
+  }
+  EXPECT_FALSE(stand(1, "a", 10));
+  EXPECT_TRUE(stand(2, "a", index - 100));
+}
+
 TEST_F(WatchTest, TellsAllThatAStepHasAppliedAsOneMessage) {
   stand(1, "a");
   happens({granted("a")});

@@ -181,7 +181,7 @@ class Filler {
   void fill(lock::List& v) { (*this)(v.prefix, v.after); }
   void fill(lock::CheckHold& v) { (*this)(v.name, v.token); }
   void fill(lock::GetHealth&) {}
-  void fill(lock::GetAudit& v) { (*this)(v.name, v.before, v.after); }
+  void fill(lock::GetAudit& v) { (*this)(v.name, v.before, v.after, v.positions); }
   void fill(lock::GetPolicy&) {}
   void fill(lock::GetGroups&) {}
   void fill(lock::GroupView& v) {
@@ -205,7 +205,7 @@ class Filler {
   }
   void fill(lock::Keys& v) { (*this)(v.keys, v.more); }
   void fill(lock::GetSettings&) {}
-  void fill(lock::Watch& v) { (*this)(v.name, v.since); }
+  void fill(lock::Watch& v) { (*this)(v.name, v.since, v.positions); }
   void fill(lock::AddMember& v) { (*this)(v.address, v.incarnation, v.promote, v.priority, v.newest); }
   void fill(lock::SetPriority& v) { (*this)(v.member, v.priority); }
   void fill(lock::ChangeMembers& v) {
@@ -260,7 +260,7 @@ class Filler {
     (*this)(v.name, v.holders, v.holder_count, v.waiters, v.blocked_for, v.record, v.ahead);
   }
   void fill(lock::AuditEntry& v) { (*this)(v.number, v.what, v.token, v.who, v.why, v.age, v.name, v.by); }
-  void fill(lock::AuditTrail& v) { (*this)(v.entries, v.more); }
+  void fill(lock::AuditTrail& v) { (*this)(v.entries, v.more, v.positions); }
   void fill(lock::Settings& v) { fill(v.settings); }
   void fill(lock::Usage& v) { (*this)(v.locks, v.waiters, v.records, v.bytes); }
   void fill(lock::PolicyView::Key& v) { (*this)(v.number, v.account, v.note, v.age, v.left); }
@@ -273,8 +273,8 @@ class Filler {
   void fill(lock::Change& v) {
     (*this)(v.index, v.name, v.what, v.token, v.who, v.detail, v.code, v.revision);
   }
-  void fill(lock::Changes& v) { (*this)(v.through, v.changes); }
-  void fill(lock::Reset& v) { (*this)(v.through, v.names, v.more, v.keys, v.covers); }
+  void fill(lock::Changes& v) { (*this)(v.through, v.changes, v.positions); }
+  void fill(lock::Reset& v) { (*this)(v.through, v.names, v.more, v.keys, v.covers, v.positions); }
   void fill(lock::Listing& v) { (*this)(v.names, v.more, v.covers); }
   void fill(lock::HoldStands& v) { fill(v.left); }
   void fill(lock::BackupSource& v) { (*this)(v.cluster, v.index, v.term, v.members, v.version); }
@@ -282,7 +282,7 @@ class Filler {
   void fill(lock::CertificateExpiry& v) { (*this)(v.is_authority, v.name, v.left); }
   void fill(lock::Health& v) {
     (*this)(v.node, v.cluster, v.version, v.role, v.term, v.leader, v.commit, v.last_index, v.members);
-    (*this)(v.level, v.certificates);
+    (*this)(v.level, v.certificates, v.other_groups);
   }
   void fill(lock::NotLeader& v) { fill(v.leader); }
   void fill(lock::LeadershipLost&) {}
@@ -308,7 +308,8 @@ class Filler {
       fill(command->emplace<0>());
     }
   }
-  void fill(wire::ServerReply& v) { (*this)(v.call, v.reply); }
+  void fill(lock::Location& v) { (*this)(v.names, v.server, v.version); }
+  void fill(wire::ServerReply& v) { (*this)(v.call, v.reply, v.location); }
 };
 
 template <class T>

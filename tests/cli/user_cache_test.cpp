@@ -1,4 +1,4 @@
-#include "cli/lockctl/cluster/last_leader.hpp"
+#include "cli/lockctl/cluster/user_cache.hpp"
 
 #include <cstdlib>
 #include <gtest/gtest.h>
@@ -41,6 +41,18 @@ TEST_F(LastLeader, OfManyClustersIsForgottenOneDay) {
   for (int i = 0; i < 40; ++i) remember_leader({"x:" + std::to_string(i), "y:1"}, "x:" + std::to_string(i));
   EXPECT_EQ(last_leader(kHere), "");
   EXPECT_EQ(last_leader({"x:39", "y:1"}), "x:39");
+}
+
+using LastLocations = LastLeader;
+
+TEST_F(LastLocations, AreKnownToTheNextCommandOfThatClusterWithoutVersions) {
+  const lock::KeyRange odd = lock::only("a,b\nc");
+  remember_locations(kHere, {{odd, "b:1", 7}, {{"m", ""}, "c:1", 7}, {{"c", "d"}, "x:1", 7}});
+  remember_locations(kElsewhere, {{{"", "m"}, "d:1", 3}});
+  EXPECT_EQ(last_locations(kHere), (std::vector<lock::Location>{{odd, "b:1"}, {{"m", ""}, "c:1"}}));
+  remember_locations(kHere, {});
+  EXPECT_TRUE(last_locations(kHere).empty());
+  EXPECT_EQ(last_locations(kElsewhere), (std::vector<lock::Location>{{{"", "m"}, "d:1"}}));
 }
 
 TEST_F(LastLeader, IsRememberedByACommand) {

@@ -1,0 +1,113 @@
+#include "cli/lockctl/cluster/user_cache.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+
+#include "cli/common/environment.hpp"
+#include "net/json/base64.hpp"
+
+namespace lockctl {
+namespace {
+
+// As many clusters as somebody has to do with.
+constexpr std::size_t kLeadersMax = 32;
+// Every command reads them all.
+constexpr std::size_t kLocationsMax = 256;
+
+// Empty: this user has no place for it.
+std::string cache_folder() {
+  if (const auto cache = cli::environment("XDG_CACHE_HOME"); !cache.empty()) return cache + "/lockd";
+  const auto home = cli::environment("HOME");
+  return home.empty() ? "" : home + "/.cache/lockd";
+}
+
+bool is_among(const std::vector<std::string>& endpoints, const std::string& server) {
+  return std::ranges::find(endpoints, server) != endpoints.end();
+}
+
+// The latest first.
+std::vector<std::string> read_leaders(const std::string& folder) {
+  std::vector<std::string> leaders;
+  std::ifstream file(folder + "/leaders");
+  for (std::string line; leaders.size() < kLeadersMax && std::getline(file, line);) leaders.push_back(line);
+  return leaders;
+}
+
+std::string latest_of(const std::vector<std::string>& endpoints, const std::vector<std::string>& leaders) {
+  const auto found =
+      std::ranges::find_if(leaders, [&](const auto& leader) { return is_among(endpoints, leader); });
+  return found == leaders.end() ? "" : *found;
+}
+
+// A line each: the server, and in base64 the first name and the end, with commas between them.
+std::vector<lock::Location> read_locations(const std::string& folder) {
+  std::vector<lock::Location> locations;
+  std::ifstream file(folder + "/ranges");
+  for (std::string line; locations.size() < kLocationsMax && std::getline(file, line);) {
+    std::istringstream fields(line);
+    std::string server, first, end;
+    std::getline(std::getline(std::getline(fields, server, ','), first, ','), end);
+    const auto from = net::from_base64(first), before = net::from_base64(end);
+    if (from && before) locations.push_back({{*from, *before}, server});
+  }
+  return locations;
+}
+
+}  // namespace
+
+std::string last_leader(const std::vector<std::string>& endpoints) {
+  const auto folder = cache_folder();
+  return folder.empty() || endpoints.size() == 1 ? "" : latest_of(endpoints, read_leaders(folder));
+}
+
+void remember_leader(const std::vector<std::string>& endpoints, const std::string& leader) {
+  const auto folder = cache_folder();
+  if (folder.empty() || endpoints.size() == 1 || !is_among(endpoints, leader)) return;
+  auto leaders = read_leaders(folder);
+  if (latest_of(endpoints, leaders) == leader) return;
+  std::erase(leaders, leader);
+  leaders.insert(leaders.begin(), leader);
+  leaders.resize(std::min(leaders.size(), kLeadersMax));
+  std::error_code error;
+  std::filesystem::create_directories(folder, error);
+  // Whoever reads it half-written finds nothing, or a line that is no endpoint.
+  std::ofstream file(folder + "/leaders", std::ios::trunc);
+  for (const auto& each : leaders) file << each << '\n';
+}
+
+std::vector<lock::Location> last_locations(const std::vector<std::string>& endpoints) {
+  const auto folder = cache_folder();
+  if (folder.empty() || endpoints.size() == 1) return {};
+  auto locations = read_locations(folder);
+  std::erase_if(locations, [&](const auto& location) { return !is_among(endpoints, location.server); });
+  return locations;
+}
+
+void remember_locations(const std::vector<std::string>& endpoints,
+                        const std::vector<lock::Location>& locations) {
+  const auto folder = cache_folder();
+  if (folder.empty() || endpoints.size() == 1) return;
+  std::vector<lock::Location> all;
+  for (const auto& location : locations) {
+    if (is_among(endpoints, location.server)) all.push_back({location.names, location.server});
+  }
+  std::vector<lock::Location> before, others;
+  for (auto& location : read_locations(folder))
+    (is_among(endpoints, location.server) ? before : others).push_back(std::move(location));
+  if (all == before) return;
+  all.insert(all.end(), others.begin(), others.end());
+  all.resize(std::min(all.size(), kLocationsMax));
+  std::error_code error;
+  std::filesystem::create_directories(folder, error);
+  // Whoever reads it half-written takes a detour.
+  std::ofstream file(folder + "/ranges", std::ios::trunc);
+  // The ends of ranges are names, which other users may have no right to see.
+  using std::filesystem::perms;
+  std::filesystem::permissions(folder + "/ranges", perms::owner_read | perms::owner_write, error);
+  for (const auto& [names, server, version] : all)
+    file << server << ',' << net::to_base64(names.first) << ',' << net::to_base64(names.end) << '\n';
+}
+
+}  // namespace lockctl

@@ -182,6 +182,17 @@ bool Host::knows_positions(const Call& call) const {
          });
 }
 
+// A client of 83c91c0 drops whatever lies behind what it has been told, a Reset too, and positions of several
+// groups have no order. So it is told numbers that only rise and that no group takes for its own.
+void Host::raise_through(Call& call, lock::Reply& reply) const {
+  auto* changes = std::get_if<lock::Changes>(&reply);
+  auto* reset = std::get_if<lock::Reset>(&reply);
+  if ((changes == nullptr && reset == nullptr) || (!has_several() && !lock::group_at(call.told_through)))
+    return;
+  call.told_through = std::max(call.told_through, lock::position_in(lock::kNoGroup, 0)) + 1;
+  (changes != nullptr ? changes->through : reset->through) = call.told_through;
+}
+
 // A watch can't go on from where it was, and is told a Reset. Any other question is asked again.
 void Host::ask_without_position(const CallId& id) {
   Call& call = call_of(id);

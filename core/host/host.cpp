@@ -65,6 +65,8 @@ void Host::client_frame(ConnectionId from, const wire::Frame& frame, const lock:
   const auto since = query && lock::stands(*query) ? std::nullopt : std::optional(ports_.clock.now());
   if (!calls_[from].try_emplace(asked->call, Call{++last_serial_, frame.level, since, by, asked}).second)
     return ports_.clients.close(from, "call " + std::to_string(asked->call) + " is still under way");
+  if (const auto* watch = std::get_if<lock::Watch>(query))
+    call_of({from, asked->call}).told_through = watch->since.value_or(0);
   route({from, asked->call});
 }
 
@@ -162,6 +164,7 @@ void Host::answer(const CallId& id, lock::Reply reply) {
   measure(call, is_final);
   const auto level = call.level;
   auto location = location_for(call, reply);
+  if (level == base::kLevelFirst) raise_through(call, reply);
   if (is_final) {
     forget_tickets(call);
     calls.erase(id.second);

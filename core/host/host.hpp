@@ -92,6 +92,7 @@ class Host final : private LocalGroups::Listener {
     Dispatcher::Question asked;
     std::uint32_t asked_in_vain = 0;
     std::optional<std::pair<GroupId, NodeId>> detour = {};  // that its last answer took
+    std::uint64_t told_through = 0;  // of a watch: its `since`, and then what raise_through() has told
     std::vector<node::Ticket> tickets = {};
     std::unique_ptr<Gathering> gathering = {};
     std::unique_ptr<Renewal> renewal = {};
@@ -148,6 +149,7 @@ class Host final : private LocalGroups::Listener {
   void ask_all_again(const CallId& id);
   void ask_without_position(const CallId& id);
   bool knows_positions(const Call& call) const;
+  void raise_through(Call& call, lock::Reply& reply) const;
 
   Ports ports_;
   LocalGroups groups_;

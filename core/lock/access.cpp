@@ -57,6 +57,24 @@ std::string names_to_administer(const PolicyChange& change) {
 // Of so many of the newest audit entries at most half are refusals of one account.
 constexpr std::uint64_t kRefusalsLookedAt = 16;
 
+// The number behind which the last kRefusalsLookedAt entries stand. Among several groups numbers have gaps.
+std::uint64_t before_the_latest(const Audit& audit, std::uint64_t last) {
+  const auto has_enough_behind = [&](std::uint64_t number) {
+    std::uint64_t count = 0;
+    for (auto at = audit.entries().upper_bound(number); at != audit.entries().end(); ++at) {
+      if (++count == kRefusalsLookedAt) return true;
+    }
+    return false;
+  };
+  std::uint64_t low = 0, high = last - std::min(last, kRefusalsLookedAt);
+  if (has_enough_behind(high)) return high;
+  while (low + 1 < high) {
+    const std::uint64_t middle = low + (high - low) / 2;
+    (has_enough_behind(middle) ? low : high) = middle;
+  }
+  return low;
+}
+
 }  // namespace
 
 std::optional<Refused> Machine::refuse_unknown(const Identity& by, LogTime now) const {
@@ -231,7 +249,7 @@ Refused Machine::refuse_token(Token token) const {
 // A caller that goes on trying doesn't drive out what else is kept.
 void Machine::note_refusal(const std::string& name, const base::Bytes& who, const std::string& why) {
   std::uint64_t known = 0;
-  const std::uint64_t oldest = last_.audit - std::min(last_.audit, kRefusalsLookedAt);
+  const std::uint64_t oldest = before_the_latest(audit_, last_.audit);
   for (auto at = audit_.entries().upper_bound(oldest); at != audit_.entries().end(); ++at) {
     const AuditRecord& record = *at->second.record;
     if (record.what != AuditWhat::refused || record.by != account_) continue;

@@ -73,6 +73,7 @@ Reply Machine::move_names(const MoveNames& request, Applied& out) {
   for (const auto& name : locks) hand_over_lock(name, letter.part);
   hand_over_content(selection, letter.part);
   hand_over_sessions(selection, request.to, letter.part);
+  letter.part.audit = last_.audit;
   for (const KeyRange& names : letter.names) edit_placement().places.set(names, request.to);
   out.left.insert(out.left.end(), letter.names.begin(), letter.names.end());
   letter.moves = ++edit_placement().moves;

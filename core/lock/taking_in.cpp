@@ -34,6 +34,7 @@ void Machine::take_in(const NamesHandedOver& letter, Applied& out) {
   }
   last_.token = std::max(last_.token, part.token);
   last_.revision = std::max(last_.revision, part.revision);
+  last_.audit = std::max(last_.audit, part.audit);
   // Whose home this is and who isn't here any more has ended while his holds were on their way.
   std::vector<SessionId> over;
   for (const auto& [id, session] : part.sessions) {

@@ -83,7 +83,7 @@ template <>
 inline constexpr std::uint8_t kTag<lock::NamesArrived> = 5;
 
 void fields(auto& archive, Is<lock::Part> auto& v) {
-  archive(v.stamp, v.token, v.revision, v.sessions, v.holds, v.blocks, v.records, v.keys);
+  archive(v.stamp, v.token, v.revision, v.sessions, v.holds, v.blocks, v.records, v.keys, v.audit);
 }
 void fields(auto& archive, Is<lock::NamesHandedOver> auto& v) {
   archive(v.names, v.part, v.moves);

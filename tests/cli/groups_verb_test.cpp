@@ -111,6 +111,7 @@ TEST_F(LockctlGroups, WithoutAMajorityAreNamedByHealth) {
   const auto ill = run({"health"});
   EXPECT_EQ(ill.code, 1);
   EXPECT_THAT(ill.err, HasSubstr("group 1, on servers 3, has no leader; its names: from n/ before n0"));
+  EXPECT_EQ(run({"--timeout", "1s", "watch", "n/"}).code, 124);
 }
 
 TEST_F(LockctlGroups, AreAddedAndTakeNamesThatAreStillToCome) {

@@ -1,7 +1,9 @@
 #include "cli/lockctl/cluster/user_cache.hpp"
 
 #include <cstdlib>
+#include <filesystem>
 #include <gtest/gtest.h>
+#include <sys/stat.h>
 
 #include "net/endpoint.hpp"
 #include "tests/cli/lockctl_world.hpp"
@@ -53,6 +55,17 @@ TEST_F(LastLocations, AreKnownToTheNextCommandOfThatClusterWithoutVersions) {
   remember_locations(kHere, {});
   EXPECT_TRUE(last_locations(kHere).empty());
   EXPECT_EQ(last_locations(kElsewhere), (std::vector<lock::Location>{{{"", "m"}, "d:1"}}));
+}
+
+TEST_F(LastLocations, TakeThePlaceOfAFileThatIsNoneOfTheirs) {
+  remember_leader(kHere, "a:1");
+  const auto path = std::string(std::getenv("XDG_CACHE_HOME")) + "/lockd/ranges";
+  ASSERT_EQ(::mkfifo(path.c_str(), 0644), 0);
+  EXPECT_TRUE(last_locations(kHere).empty());
+  remember_locations(kHere, {{{"m", ""}, "c:1"}});
+  EXPECT_EQ(last_locations(kHere).size(), 1u);
+  using std::filesystem::perms;
+  EXPECT_EQ(std::filesystem::status(path).permissions(), perms::owner_read | perms::owner_write);
 }
 
 TEST_F(LastLeader, IsRememberedByACommand) {

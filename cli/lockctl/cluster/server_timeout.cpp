@@ -106,10 +106,6 @@ void ServerTimeout::check(bool at_once, std::function<void(const lock::NameView&
   if (at_once && !impl_->asked) impl_->ask();
 }
 
-void ServerTimeout::disable() {
-  impl_->length.reset();
-}
-
 bool ServerTimeout::reached() const {
   return impl_->reached;
 }

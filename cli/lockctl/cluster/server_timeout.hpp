@@ -24,8 +24,6 @@ class ServerTimeout {
   // From now on what it is asked is who has the name, which `on_view` is told every few seconds; `at_once`:
   // now, too.
   void check(bool at_once, std::function<void(const lock::NameView&)> on_view);
-  // It is never given up from now on.
-  void disable();
   // Somebody has answered since this began.
   bool reached() const;
 

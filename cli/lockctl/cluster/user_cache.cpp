@@ -27,10 +27,29 @@ bool is_among(const std::vector<std::string>& endpoints, const std::string& serv
   return std::ranges::find(endpoints, server) != endpoints.end();
 }
 
+// Nothing of one that no lockctl has written: a pipe, or a huge file, would hold up every command.
+std::ifstream open_cached(const std::string& path) {
+  constexpr std::uintmax_t kBytesMax = 1u << 20;
+  std::error_code error;
+  return std::filesystem::file_size(path, error) <= kBytesMax ? std::ifstream(path) : std::ifstream();
+}
+
+// Empty, and for this user alone: the ends of ranges are names, which others may have no right to see.
+// Whoever reads it half-written takes a detour.
+std::ofstream make_cached(const std::string& path) {
+  namespace fs = std::filesystem;
+  std::error_code error;
+  fs::create_directories(fs::path(path).parent_path(), error);
+  fs::remove(path, error);
+  std::ofstream file(path);
+  fs::permissions(path, fs::perms::owner_read | fs::perms::owner_write, error);
+  return file;
+}
+
 // The latest first.
 std::vector<std::string> read_leaders(const std::string& folder) {
   std::vector<std::string> leaders;
-  std::ifstream file(folder + "/leaders");
+  auto file = open_cached(folder + "/leaders");
   for (std::string line; leaders.size() < kLeadersMax && std::getline(file, line);) leaders.push_back(line);
   return leaders;
 }
@@ -44,13 +63,13 @@ std::string latest_of(const std::vector<std::string>& endpoints, const std::vect
 // A line each: the server, and in base64 the first name and the end, with commas between them.
 std::vector<lock::Location> read_locations(const std::string& folder) {
   std::vector<lock::Location> locations;
-  std::ifstream file(folder + "/ranges");
+  auto file = open_cached(folder + "/ranges");
   for (std::string line; locations.size() < kLocationsMax && std::getline(file, line);) {
     std::istringstream fields(line);
     std::string server, first, end;
     std::getline(std::getline(std::getline(fields, server, ','), first, ','), end);
     const auto from = net::from_base64(first), before = net::from_base64(end);
-    if (from && before) locations.push_back({{*from, *before}, server});
+    if (from && before && std::ranges::count(line, ',') == 2) locations.push_back({{*from, *before}, server});
   }
   return locations;
 }
@@ -70,10 +89,7 @@ void remember_leader(const std::vector<std::string>& endpoints, const std::strin
   std::erase(leaders, leader);
   leaders.insert(leaders.begin(), leader);
   leaders.resize(std::min(leaders.size(), kLeadersMax));
-  std::error_code error;
-  std::filesystem::create_directories(folder, error);
-  // Whoever reads it half-written finds nothing, or a line that is no endpoint.
-  std::ofstream file(folder + "/leaders", std::ios::trunc);
+  auto file = make_cached(folder + "/leaders");
   for (const auto& each : leaders) file << each << '\n';
 }
 
@@ -99,13 +115,7 @@ void remember_locations(const std::vector<std::string>& endpoints,
   if (all == before) return;
   all.insert(all.end(), others.begin(), others.end());
   all.resize(std::min(all.size(), kLocationsMax));
-  std::error_code error;
-  std::filesystem::create_directories(folder, error);
-  // Whoever reads it half-written takes a detour.
-  std::ofstream file(folder + "/ranges", std::ios::trunc);
-  // The ends of ranges are names, which other users may have no right to see.
-  using std::filesystem::perms;
-  std::filesystem::permissions(folder + "/ranges", perms::owner_read | perms::owner_write, error);
+  auto file = make_cached(folder + "/ranges");
   for (const auto& [names, server, version] : all)
     file << server << ',' << net::to_base64(names.first) << ',' << net::to_base64(names.end) << '\n';
 }

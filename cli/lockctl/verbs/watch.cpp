@@ -1,6 +1,7 @@
 // lockctl watch, status --watch: every change of names, a line each, as it happens.
 #include "cli/lockctl/verbs/watch.hpp"
 
+#include <boost/asio/steady_timer.hpp>
 #include <csignal>
 
 #include "cli/common/exit_code.hpp"
@@ -26,7 +27,8 @@ constexpr const char* kWatchHelp = R"(
 
 It goes on over changes of the leader, and ends with a signal. Every line is flushed. Where the
 servers don't remember what came before, a line `reset` says so, with the names as they are now: what
-happened in between is not told.
+happened in between is not told. So it is when the names move, and with --since where they live in several
+`lockctl groups`.
 As JSON, a line for each: index, name, what (granted, downgraded, released, closed, expired, over-max,
 broken, superseded, status, cleared), token, who, detail, code, revision. At the beginning
 and at each gap: reset (true), gap (something was not told), index, more (there are more names than
@@ -66,10 +68,14 @@ class Watcher {
     });
     ServerTimeout server_timeout(cluster_, global_,
                                  global_.full_name(watch_.name.empty() || is_of_keys() ? "lockctl" : stem()),
-                                 global_.timeout, [this] {
-                                   print_error(why_not_reached(cluster_.endpoints(), global_.timeout));
-                                   end(cli::kNotInTime);
-                                 });
+                                 std::nullopt, {});
+    // Other groups than those of the watched names may well answer meanwhile.
+    boost::asio::steady_timer beginning(cluster_.io(), global_.timeout);
+    beginning.async_wait([this](const boost::system::error_code& cancelled) {
+      if (cancelled || !first_) return;
+      print_error(why_not_reached(cluster_.endpoints(), global_.timeout));
+      end(cli::kNotInTime);
+    });
     server_timeout_ = &server_timeout;
     cluster_.begin(
         lock::Query(lock::Watch{watched(), watch_.since}), std::nullopt,
@@ -103,7 +109,6 @@ class Watcher {
 
   // Once it stands it goes on, however long nobody answers: whoever watches waits for what comes behind that.
   void noticed(const lock::Reply& reply) {
-    server_timeout_->disable();
     server_timeout_->answered();
     if (const auto* changes = std::get_if<lock::Changes>(&reply)) {
       for (const auto& change : changes->changes) {

@@ -23,7 +23,10 @@ struct RelayServer : Clock, Wakeups, Peers, Clients, Disk, Observer {
   void at(Instant when) override { wish = when; }
   void send(NodeId to, std::string frame) override;
   void send(ConnectionId to, std::string frame) override {
-    replies.emplace_back(to, wire::decode_reply(std::string_view(frame).substr(wire::kHeaderBytes)).value());
+    wire::FrameReader reader;
+    reader.feed(frame);
+    const auto whole = reader.next().value().value();
+    replies.emplace_back(to, wire::decode_reply(whole.payload, whole.level).value());
   }
   void close(ConnectionId, const std::string& why) override { ADD_FAILURE() << why; }
   void members(const raft::Configuration&) override {}

@@ -200,6 +200,45 @@ TEST_F(GroupElsewhere, MakesAWatchBeginAnewWhoseNamesHaveBeenAway) {
   EXPECT_THAT(seen(4, begin(4, lock::Query(other))), testing::ElementsAre("o"));
 }
 
+TEST_F(GroupElsewhere, TellsAWatchOfTheReleasedVersionRisingNumbersAlone) {
+  add_group();
+  std::uint64_t last = 0;
+  for (const char* name : {"", "n", "", "n/"}) {
+    const wire::ClientRequest asked{++calls, lock::Consistency::linearizable,
+                                    lock::Query(lock::Watch{name, last})};
+    const auto watch = calls;
+    world.at(4).host->client_frame(
+        ConnectionId(100 + watch),
+        {wire::FrameType::request, wire::encode(asked, base::kLevelFirst), base::kLevelFirst});
+    for (const std::uint64_t group : {0, 1}) {
+      world.run(100ms);
+      answer(1, lock::Admin(lock::MoveNames{{"m", ""}, GroupId(group)}));
+    }
+    world.run(100ms);
+    ASSERT_GE(told(4, watch).size(), 3u) << name;
+    for (const auto& reply : told(4, watch)) {
+      const auto* changes = std::get_if<lock::Changes>(&reply);
+      const auto through = changes != nullptr ? changes->through : std::get<lock::Reset>(reply).through;
+      EXPECT_GT(through, std::exchange(last, through)) << name;
+    }
+    world.at(4).host->client_gone(ConnectionId(100 + watch));
+  }
+}
+
+TEST_F(GroupElsewhere, NumbersTheAuditEntriesOfANameAboveThoseItHadBefore) {
+  add_group();
+  // Its clock stands still while it rests.
+  world.run(60s);
+  const auto session = open_near(1, "a");
+  const auto token = std::get<lock::Granted>(answer(1, asks(session, 1, lock_of("a")))).token;
+  answer(1, lock::Admin(lock::MoveNames{lock::only("a"), GroupId(1)}));
+  answer(1, asks(session, 2, lock::Release{"a", token}));
+  using testing::Field;
+  EXPECT_THAT(std::get<lock::AuditTrail>(answer(4, lock::Query(lock::GetAudit{"a"}))).entries,
+              testing::ElementsAre(Field(&lock::AuditEntry::what, "released"),
+                                   Field(&lock::AuditEntry::what, "granted")));
+}
+
 TEST_F(GroupElsewhere, TellsWhoFollowsTheAuditTrailWhereHeIsInEachGroup) {
   add_group();
   take("n");

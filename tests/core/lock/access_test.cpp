@@ -399,6 +399,17 @@ TEST_F(Access, WhoIsRefusedAgainAndAgainDrivesOutNoOtherAuditEntry) {
   EXPECT_EQ(world.machine.audit({"", 0, 0}, world.now).entries.size(), 2u + 8u);
 }
 
+TEST_F(Access, WhoIsRefusedAgainAndAgainDrivesOutNoneAmongSeveralGroupsEither) {
+  ASSERT_THAT(world.apply(AddGroup{.servers = {NodeId(1)}}), is<GroupAdded>());
+  administered_by_root();
+  allow("ci", {Right::lock}, "a");
+  const auto entries = [&] { return world.machine.audit({"", 0, 0}, world.now).entries.size(); };
+  const auto before = entries();
+  const auto session = open("ci");
+  for (int i = 0; i < 100; ++i) ask(session, try_for("b" + std::to_string(i)));
+  EXPECT_EQ(entries(), before + 8u);
+}
+
 TEST_F(Access, ARefusalIsWrittenDownUnderTheNameThatItIsFor) {
   administered_by_root();
   allow("ci", {Right::lock}, "a");

@@ -5,6 +5,11 @@
 #include "core/base/check.hpp"
 
 namespace sim {
+namespace {
+
+constexpr Duration kSlice = std::chrono::milliseconds(5);
+
+}  // namespace
 
 Processor::Processor(Queue& queue, Coverage& coverage, ProcessorCosts costs, RandomStream& random)
     : queue_(queue), coverage_(coverage), costs_(std::move(costs)), random_(random) {}
@@ -18,9 +23,23 @@ void Processor::take(Event event, std::uint32_t epoch) {
   begin();
 }
 
+// One of the two is not empty.
+std::deque<Event>& Processor::next_line() {
+  for (;;) {
+    if (servers_left_ > 0) return --servers_left_, from_servers_;
+    if (!slice_ends_) {
+      slice_ends_ = queue_.now() + kSlice;
+      clients_left_ = from_clients_.size();
+    }
+    if (clients_left_ > 0 && queue_.now() < *slice_ends_) return --clients_left_, from_clients_;
+    slice_ends_.reset();
+    servers_left_ = from_servers_.size();
+  }
+}
+
 void Processor::begin() {
-  auto& line = from_servers_.empty() ? from_clients_ : from_servers_;
-  if (line.empty()) return;
+  if (from_servers_.empty() && from_clients_.empty()) return;
+  auto& line = next_line();
   at_ = std::move(line.front());
   line.pop_front();
   const bool is_of_peer = at_->kind == EventKind::peer_frame;
@@ -42,6 +61,8 @@ Event Processor::done() {
 void Processor::clear() {
   from_servers_.clear();
   from_clients_.clear();
+  servers_left_ = clients_left_ = 0;
+  slice_ends_.reset();
   at_.reset();
 }
 

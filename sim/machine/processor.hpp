@@ -1,5 +1,6 @@
-// A server's processor where messages cost it time: what arrives meanwhile waits, servers' messages before
-// clients', as lockd takes them.
+// A server's processor where messages cost it time: what arrives meanwhile waits. As in lockd
+// (net/time_slices.hpp) all that servers have sent takes turns with a slice of time for clients, so that
+// neither starves.
 #pragma once
 
 #include <deque>
@@ -35,6 +36,7 @@ class Processor {
 
  private:
   void begin();
+  std::deque<Event>& next_line();
 
   Queue& queue_;
   Coverage& coverage_;
@@ -42,7 +44,11 @@ class Processor {
   RandomStream& random_;
   std::deque<Event> from_servers_;
   std::deque<Event> from_clients_;
-  std::optional<Event> at_;  // it works at this one
+  // Of this round.
+  std::size_t servers_left_ = 0;
+  std::size_t clients_left_ = 0;
+  std::optional<Time> slice_ends_;  // nothing: it is the servers' turn
+  std::optional<Event> at_;         // it works at this one
   std::uint32_t epoch_ = 0;
 };
 

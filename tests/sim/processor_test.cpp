@@ -34,6 +34,18 @@ TEST_F(ProcessorTest, TakesServersBeforeClientsAndOneAfterTheOther) {
   EXPECT_EQ(coverage_["messages_queued"], 2u);
 }
 
+TEST_F(ProcessorTest, ServesClientsThoughServersNeverStop) {
+  processor_.take(message(EventKind::peer_frame, "append"), 1);
+  processor_.take(message(EventKind::segment, "a"), 1);
+  std::vector<std::string> texts;
+  for (int i = 0; i < 3; ++i) {
+    processor_.take(message(EventKind::peer_frame, "append"), 1);
+    (void)queue_.pop();
+    texts.push_back(processor_.done().bytes);
+  }
+  EXPECT_EQ(texts, (std::vector<std::string>{"append", "a", "append"}));
+}
+
 TEST_F(ProcessorTest, ForgetsWhatWaitsWhenItsServerCrashes) {
   processor_.take(message(EventKind::segment, "a"), 1);
   processor_.take(message(EventKind::segment, "b"), 1);

@@ -93,22 +93,15 @@ bool Client::answer_sequence(Turn& turn, lock::Sequence sequence, LinkId shortcu
   const auto call = numbered->call;
   const auto until = holds_until(*numbered, reply);
   if (const auto* granted = std::get_if<lock::Granted>(&reply)) {
-    granted_[sequence] = {granted->token, names_granted(numbered->operation, granted->names).front()};
+    granted_[sequence] = names_granted(numbered->operation, granted->names).front();
     if (granted_.size() > kGrantsKnown) granted_.erase(granted_.begin());
     if (granted->ends_by)
       session_.note_end({granted->lease.stamp, *granted->ends_by}, *numbered->first_sent);
   }
-  if (std::holds_alternative<lock::Released>(reply)) forget_grants(numbered->operation);
   window_.answered(sequence);
   const bool stale = std::holds_alternative<lock::StaleSequence>(reply);
   if (call) finish(turn, *call, stale ? Outcome(Unknown{}) : Outcome(reply), until);
   return true;
-}
-
-void Client::forget_grants(const lock::Operation& giving_back) {
-  if (const auto* leave = std::get_if<lock::Leave>(&giving_back)) granted_.erase(leave->acquire);
-  if (const auto* release = std::get_if<lock::Release>(&giving_back))
-    std::erase_if(granted_, [&](const auto& grant) { return grant.second.token == release->token; });
 }
 
 bool Client::answer_call(Turn& turn, CallId id, const lock::Reply& reply) {

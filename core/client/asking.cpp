@@ -125,16 +125,9 @@ bool Client::is_taken_back(const Call& call) const {
 
 void Client::ask_operations(Turn& turn) {
   const auto acknowledged = acknowledges_ ? window_.acknowledged() : lock::Sequence();
-  auto& unanswered = window_.unanswered();
-  std::map<std::string, LinkId> before;
-  auto noted = unanswered.begin();
-  for (auto& [sequence, numbered] : unanswered) {
+  for (auto& [sequence, numbered] : window_.unanswered()) {
     if (!due(numbered.asked, turn.now)) continue;
-    for (; !shortcuts_.empty() && noted->first != sequence; ++noted) {
-      for (auto& name : lock::names_in(noted->second.operation))
-        before[std::move(name)] = noted->second.asked->shortcut;
-    }
-    const LinkId shortcut = shortcut_for(numbered.operation, before);
+    const LinkId shortcut = shortcut_for(sequence, numbered.operation);
     // What was put off stands nowhere: its answer is due as if it were asked for the first time.
     const bool final_due = !numbered.asked || numbered.asked->final_due || numbered.in_doubt == 0;
     numbered.asked = asked_now(turn.now, final_due, shortcut);

@@ -76,10 +76,11 @@ void Client::begin(Turn& turn, const Begin& begin) {
   auto* operation = std::get_if<lock::Operation>(&call.question);
   auto* leave = operation == nullptr ? nullptr : std::get_if<lock::Leave>(operation);
   if (leave != nullptr && leave->name.empty() && granted_.contains(leave->acquire))
-    leave->name = granted_.at(leave->acquire).name;
+    leave->name = granted_.at(leave->acquire);
   call.consistency = begin.consistency;
+  prefer_server_of(call.question);
   // Reads of this kind are there to keep work from the leader.
-  begin.consistency == lock::Consistency::stale ? link_.forget_leader() : prefer_server_of(call.question);
+  if (begin.consistency == lock::Consistency::stale) link_.forget_leader();
   if (begin.within) call.until = turn.now + std::clamp(*begin.within, Duration::zero(), kWithinMax);
   std::visit(Overload{
                  [&](const lock::Operation&) {

@@ -137,8 +137,8 @@ class Client {
   // routing.cpp: names of several groups.
   void note_location(Turn& turn, const lock::Location& location);
   void prefer_server_of(const Question& question);
-  // 0: none. `before`: over which link each name has been asked for, where that is unanswered.
-  LinkId shortcut_for(const lock::Operation& operation, const std::map<std::string, LinkId>& before) const;
+  // 0: the first link. Every unanswered operation before that one has been asked.
+  LinkId shortcut_for(lock::Sequence sequence, const lock::Operation& operation) const;
   LinkId shortcut_for(const lock::Query& query, lock::Consistency consistency) const;
   void shortcut_connected(Turn& turn, const Connected& connected);
   void lose_shortcut(Turn& turn, LinkId link);
@@ -151,7 +151,6 @@ class Client {
   bool answer_keep_alive(Turn& turn, const ForKeepAlive& asked, const lock::Reply& reply);
   bool answer_sequence(Turn& turn, lock::Sequence sequence, LinkId shortcut, const lock::Reply& reply);
   bool answer_call(Turn& turn, CallId id, const lock::Reply& reply);
-  void forget_grants(const lock::Operation& giving_back);
   bool answer_watch(Turn& turn, CallId id, Call& call, const lock::Reply& reply);
   void not_proposed(const Purpose& purpose);
   void postpone(Instant now, const Purpose& purpose, const lock::Busy& busy);
@@ -185,13 +184,8 @@ class Client {
   std::deque<CallId> waiting_;         // Operations without a sequence
   std::deque<Numbered> undo_waiting_;  // Cancels and Leaves without one
   std::map<lock::Sequence, Undo> undos_;
-  // Of the newest grants that weren't given back: a Leave tells the name, so that it is asked where the hold
-  // is.
-  struct Grant {
-    lock::Token token;
-    std::string name;
-  };
-  std::map<lock::Sequence, Grant> granted_;
+  // A name of each of the newest grants: a Leave tells it, so that it is asked where the hold is.
+  std::map<lock::Sequence, std::string> granted_;
   std::optional<Asked> opening_asked_;  // while the session is being opened
   std::optional<Beat> probe_;           // while a status is waited for without a session
   std::map<std::uint64_t, Sent> inflight_;

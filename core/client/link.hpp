@@ -31,7 +31,7 @@ class Link {
   void forget_leader() { hint_.clear(); }
   // Where none is connected to yet, that server is next.
   void prefer(std::string server);
-  // For a link of another kind.
+  // Shortcuts take their numbers from here, too.
   LinkId new_id() { return last_id_ = last_id_.next(); }
 
   void connected(Instant now, bool is_full);

@@ -13,7 +13,7 @@ namespace client {
 
 class RangeCache {
  public:
-  // In place of all that it overlaps, unless one of these is of a later map.
+  // Replaces the entries that it overlaps, unless one of them is from a later version of the map.
   void note(const lock::Location& location);
   void forget(const std::string& server);
 

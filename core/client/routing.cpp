@@ -1,6 +1,6 @@
 // Where names live in several groups: over which link a request goes.
 #include <algorithm>
-#include <utility>
+#include <iterator>
 
 #include "core/client/client.hpp"
 
@@ -23,16 +23,16 @@ void Client::prefer_server_of(const Question& question) {
   if (const auto server = ranges_.server_of(name); !server.empty()) link_.prefer(std::string(server));
 }
 
-// What is asked about one name keeps its order: it follows the requests that are still unanswered.
-LinkId Client::shortcut_for(const lock::Operation& operation,
-                            const std::map<std::string, LinkId>& before) const {
+// Operations on one name keep their order: each takes the link of the last unanswered one before it.
+LinkId Client::shortcut_for(lock::Sequence sequence, const lock::Operation& operation) const {
   if (shortcuts_.empty()) return {};
-  if (!before.empty()) {
-    for (const auto& name : lock::names_in(operation)) {
-      if (const auto at = before.find(name); at != before.end()) return at->second;
-    }
+  const auto names = lock::names_in(operation);
+  const auto& unanswered = window_.unanswered();
+  for (auto at = std::make_reverse_iterator(unanswered.find(sequence)); at != unanswered.rend(); ++at) {
+    const auto its = lock::names_in(at->second.operation);
+    if (std::ranges::find_first_of(its, names) != its.end()) return at->second.asked->shortcut;
   }
-  return shortcuts_.to(ranges_.server_of(lock::name_in(operation)));
+  return names.empty() ? LinkId() : shortcuts_.to(ranges_.server_of(names.front()));
 }
 
 // A query that stands is kept on the first link, whose silence is noticed soonest. A stale one is there to

@@ -16,7 +16,7 @@ namespace client {
 
 class Shortcuts {
  public:
-  // `probe_after`: so long a link may be silent on which only requests wait that may take for ever.
+  // `probe_after`: how long a link may be silent while its requests wait in queues.
   Shortcuts(Duration connect_timeout, Duration probe_after)
       : connect_timeout_(connect_timeout), probe_after_(probe_after) {}
 
@@ -26,7 +26,7 @@ class Shortcuts {
   void open(Instant now, const std::string& server, LinkId link, Effects& effects);
   void connected(Instant now, LinkId link);
   void close(LinkId link, Effects& effects);
-  // It has failed. Answers its server, to which there is none for a while.
+  // Closes a link that has failed, and answers its server. No new link goes there for a while.
   std::string give_up(Instant now, LinkId link, Effects& effects);
   void close_all(Effects& effects);
 

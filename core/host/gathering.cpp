@@ -150,7 +150,7 @@ bool is_part_of_the_answer(const lock::Reply& reply) {
 bool is_for_all(const lock::Request& request) {
   const auto* query = std::get_if<lock::Query>(&request);
   if (query == nullptr) return false;
-  const auto* watch = std::get_if<lock::Watch>(query);
+  const auto* watch = watch_in(request);
   return (watch != nullptr && lock::is_of_prefix(*watch)) || std::holds_alternative<lock::List>(*query) ||
          std::holds_alternative<lock::GetAudit>(*query) || std::holds_alternative<lock::GetGroups>(*query);
 }
@@ -231,8 +231,8 @@ void Host::gather(const CallId& id, GroupId group, lock::Reply reply) {
       if (!gathering.replies.empty()) return ask_without_position(id);
       gathering.resumes = true;
     }
-    // Nothing is told before all groups have answered: the client would take a server for good that sends it
-    // away a moment later.
+    // Changes wait until all groups have answered. Any answer ends the client's backoff, so it would
+    // reconnect without a pause while one group is down.
     gathering.untold.emplace_back(group, std::move(*changes));
     if (gathering.awaited.empty()) return tell_changes(id);
     return gathering.untold.size() > kUntoldChangesMax ? answer(id, lock::LeadershipLost{}) : void();

@@ -179,7 +179,7 @@ void Host::measure(Call& call, bool is_final) {
   call.since.reset();
 }
 
-// Whoever is told those of the first group may see all.
+// The first group has checked the caller's right to see metrics.
 void Host::tell_metrics(const CallId& id, MetricRows first) {
   groups_.count(
       std::move(first), while_open(id, [this, id](lock::Reply reply) {

@@ -46,8 +46,8 @@ class LocalGroups {
   void tell(GroupId group, node::Input input);
   void run(Instant now);
   Instant wake_at() const;
-  // `then` is told lock::Metrics: `first`, of the first group, and the other replicas'. From within, unless
-  // one of them is stepping on another loop.
+  // Adds the other replicas' metrics to the first group's and tells `then` the lock::Metrics: at once, or
+  // when the replicas that are stepping on other loops are back.
   void count(MetricRows first, std::function<void(lock::Reply)> then);
 
   NodeId self() const { return config_.raft.self; }
@@ -109,7 +109,7 @@ class LocalGroups {
     std::function<void(lock::Reply)> then;
   };
   std::vector<Counting> countings_;
-  MetricRows erased_;  // what replicas have counted that are no more
+  MetricRows erased_;  // the counters of erased replicas
 
   // Writes are numbered for the disk, whatever group they are of.
   raft::WriteId last_write_;

@@ -77,7 +77,8 @@ GroupId Host::group_for(const lock::Request& request) const {
   return home_of(session_in(request));
 }
 
-// A client that has taken a detour is told where it ends. Who may see a name may list the groups' ranges.
+// A request that was passed on is told which server answered it. The ends of a range are names, so a location
+// takes the same right as `lockctl groups`.
 std::optional<lock::Location> Host::location_for(const Call& call, const lock::Reply& reply) const {
   const bool says_nothing =
       std::holds_alternative<lock::NotLeader>(reply) || std::holds_alternative<lock::LeadershipLost>(reply) ||

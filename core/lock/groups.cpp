@@ -33,22 +33,11 @@ std::optional<GroupId> Machine::elsewhere(std::string_view name) const {
 }
 
 std::optional<Elsewhere> Machine::find_elsewhere(const Operation& operation) const {
-  using Found = std::optional<Elsewhere>;
   if (!placement_) return std::nullopt;
-  const auto find = [&](const std::string& name) {
-    const auto at = name.empty() ? std::nullopt : elsewhere(name);
-    return at ? Found(Elsewhere{*at, name}) : std::nullopt;
-  };
-  return std::visit(base::Overload{[&](const Acquire& o) {
-                                     for (const Wanted& wanted : o.locks) {
-                                       if (auto found = find(wanted.name)) return found;
-                                     }
-                                     return Found();
-                                   },
-                                   // All keys stay together.
-                                   [&](const Transaction&) { return find(name_in(operation)); },
-                                   [&](const auto& o) { return find(o.name); }},
-                    operation);
+  for (auto& name : names_in(operation)) {
+    if (const auto at = elsewhere(name)) return Elsewhere{*at, std::move(name)};
+  }
+  return std::nullopt;
 }
 
 std::vector<KeyRange> Machine::names_here(const KeyRange& names) const {

@@ -24,7 +24,7 @@ struct Part {
   std::map<Token, Block> blocks;
   std::map<std::string, RecordState> records;
   std::map<std::string, KeyState> keys;
-  std::uint64_t audit = 0;  // the sender's last number there: a name's entries rise, as its tokens do
+  std::uint64_t audit = 0;  // the sender's last audit number: the receiver goes on above it
 };
 
 // These names are the receiver's from now on. None: a session comes that is about to ask for something there.

@@ -356,7 +356,7 @@ struct Health {
   std::vector<std::string> members;  // addresses, in the order of node ids
   base::Level level;                 // the cluster's as this server has applied it; 0: it is of 83c91c0
   std::vector<CertificateExpiry> certificates = {};  // none: it speaks no TLS
-  std::uint32_t other_groups = 0;                    // than the first, of which all above tells
+  std::uint32_t other_groups = 0;                    // beside the first, which the fields above describe
   bool operator==(const Health&) const = default;
 };
 

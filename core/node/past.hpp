@@ -37,7 +37,7 @@ class Past {
 
   // Whether everything behind `index` is here.
   bool reaches(std::uint64_t index) const { return index >= begin_; }
-  // Behind `index`: what happened to them elsewhere is missing here. Only where it reaches so far.
+  // Whether any of these names has left or come behind `index`. Requires reaches(index).
   bool has_moved(const lock::KeyRange& names, std::uint64_t index) const;
   bool has_moved_any(std::uint64_t index) const { return !moves_.empty() && moves_.back().index > index; }
   // The last entry, whether it made an event or not.

@@ -27,15 +27,15 @@ bool is_among(const std::vector<std::string>& endpoints, const std::string& serv
   return std::ranges::find(endpoints, server) != endpoints.end();
 }
 
-// Nothing of one that no lockctl has written: a pipe, or a huge file, would hold up every command.
+// A pipe or a huge file reads as empty: it would hold up every command.
 std::ifstream open_cached(const std::string& path) {
   constexpr std::uintmax_t kBytesMax = 1u << 20;
   std::error_code error;
   return std::filesystem::file_size(path, error) <= kBytesMax ? std::ifstream(path) : std::ifstream();
 }
 
-// Empty, and for this user alone: the ends of ranges are names, which others may have no right to see.
-// Whoever reads it half-written takes a detour.
+// The new file is for this user alone: the ends of ranges are names, which others may have no right to see.
+// A command that reads it half-written takes a detour.
 std::ofstream make_cached(const std::string& path) {
   namespace fs = std::filesystem;
   std::error_code error;

@@ -24,7 +24,10 @@ struct ServerTimeout::Impl : std::enable_shared_from_this<ServerTimeout::Impl> {
     last = net::now();
     told = last;
     reached = true;
+    if (std::exchange(awaits_first_answer, false)) length.reset();
   }
+
+  bool may_ask() const { return !asked && !awaits_first_answer; }
 
   void check() {
     const auto now = net::now();
@@ -38,7 +41,7 @@ struct ServerTimeout::Impl : std::enable_shared_from_this<ServerTimeout::Impl> {
                               format_rounded(std::chrono::floor<std::chrono::seconds>(now - last)) +
                               "; still trying");
     }
-    if (!asked && now - last >= ask_after()) ask();
+    if (may_ask() && now - last >= ask_after()) ask();
     sleep();
   }
 
@@ -47,7 +50,7 @@ struct ServerTimeout::Impl : std::enable_shared_from_this<ServerTimeout::Impl> {
 
   void sleep() {
     auto next = told + kTellEvery;
-    if (!asked) next = std::min(next, last + ask_after());
+    if (may_ask()) next = std::min(next, last + ask_after());
     if (length) next = std::min(next, last + *length);
     timer.expires_after(std::clamp<base::Duration>(next - net::now(), 1ms, 1s));
     timer.async_wait([weak = weak_from_this()](const boost::system::error_code& error) {
@@ -84,6 +87,7 @@ struct ServerTimeout::Impl : std::enable_shared_from_this<ServerTimeout::Impl> {
   base::Instant told = last;
   std::optional<client::CallId> asked;
   bool reached = false;
+  bool awaits_first_answer = false;
 };
 
 ServerTimeout::ServerTimeout(ClusterClient& cluster, const Global& global, const std::string& name,
@@ -104,6 +108,10 @@ void ServerTimeout::answered() {
 void ServerTimeout::check(bool at_once, std::function<void(const lock::NameView&)> on_view) {
   impl_->on_view = std::move(on_view);
   if (at_once && !impl_->asked) impl_->ask();
+}
+
+void ServerTimeout::limit_first_answer_only() {
+  impl_->awaits_first_answer = true;
 }
 
 bool ServerTimeout::reached() const {

@@ -24,6 +24,9 @@ class ServerTimeout {
   // From now on what it is asked is who has the name, which `on_view` is told every few seconds; `at_once`:
   // now, too.
   void check(bool at_once, std::function<void(const lock::NameView&)> on_view);
+  // `length` holds until answered() is first called, and never after. Nothing is asked before that: another
+  // group than the caller's might answer.
+  void limit_first_answer_only();
   // Somebody has answered since this began.
   bool reached() const;
 

@@ -1,7 +1,6 @@
 // lockctl watch, status --watch: every change of names, a line each, as it happens.
 #include "cli/lockctl/verbs/watch.hpp"
 
-#include <boost/asio/steady_timer.hpp>
 #include <csignal>
 
 #include "cli/common/exit_code.hpp"
@@ -68,14 +67,11 @@ class Watcher {
     });
     ServerTimeout server_timeout(cluster_, global_,
                                  global_.full_name(watch_.name.empty() || is_of_keys() ? "lockctl" : stem()),
-                                 std::nullopt, {});
-    // Other groups than those of the watched names may well answer meanwhile.
-    boost::asio::steady_timer beginning(cluster_.io(), global_.timeout);
-    beginning.async_wait([this](const boost::system::error_code& cancelled) {
-      if (cancelled || !first_) return;
-      print_error(why_not_reached(cluster_.endpoints(), global_.timeout));
-      end(cli::kNotInTime);
-    });
+                                 global_.timeout, [this] {
+                                   print_error(why_not_reached(cluster_.endpoints(), global_.timeout));
+                                   end(cli::kNotInTime);
+                                 });
+    server_timeout.limit_first_answer_only();
     server_timeout_ = &server_timeout;
     cluster_.begin(
         lock::Query(lock::Watch{watched(), watch_.since}), std::nullopt,

@@ -387,7 +387,10 @@ void Model::settle(const std::set<std::string>& names) {
     for (;;) {
       std::vector<Request> line;
       for (const auto& request : line_) {
-        if (find(request.locks, name) != nullptr && grantable(request)) line.push_back(request);
+        // A pool's request is served in the line of a name that it can have.
+        const auto* wanted = find(request.locks, name);
+        if (wanted != nullptr && !hindered(request, *wanted, true) && grantable(request))
+          line.push_back(request);
       }
       if (line.empty()) break;
       const Request first =

@@ -28,7 +28,7 @@ endfunction()
 
 lockd_tests(core/base core_base)
 lockd_tests(core/raft core_raft core_wire)
-lockd_tests(core/lock core_lock)
+lockd_tests(core/lock core_lock core_wire)
 lockd_tests(core/wire core_wire)
 # The stories and worlds whose machines are imaged.
 target_sources(test_core_wire PRIVATE core/lock/story.cpp core/lock/world.cpp)

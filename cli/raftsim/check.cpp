@@ -64,9 +64,12 @@ int check(const CheckAsked& asked) {
     const auto until = std::chrono::steady_clock::now() + length.value();
     budget.is_over = [until] { return std::chrono::steady_clock::now() >= until; };
   }
-  const auto report = ::check::check_file(asked.file, model, format, budget, write);
+  const auto order = asked.groups ? ::check::TokenOrder::of_each_name : ::check::TokenOrder::of_cluster;
+  const auto report = ::check::check_file(asked.file, model, format, budget, write, order);
   if (!report.ok()) return complain(report.error()), kUsage;
   for (const auto& line : report->lines) std::printf("%s\n", line.c_str());
+  if (report->fits_groups)
+    std::puts("each name's own tokens rise: if the cluster had several groups, judge it with --groups");
   switch (report->answer) {
     case ::check::Answer::pass:
       return kPass;

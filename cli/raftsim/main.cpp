@@ -330,6 +330,8 @@ int main(int argc, char** argv) {
       "lock, status, once, register, register-zero, kv or txn; otherwise by its operations");
   check_verb->add_option("--format", check_asked.format,
                          "json, jepsen-etcd, edn or binary; otherwise by its content");
+  check_verb->add_flag("--groups", check_asked.groups,
+                       "the cluster had several Raft groups: tokens rise for each name, not across names");
   check_verb->add_option("--budget", check_asked.budget,
                          "undecided after so much time, such as 30s (no bound but that of memory)");
   check_verb->add_option(

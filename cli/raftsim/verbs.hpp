@@ -64,6 +64,7 @@ struct CheckAsked {
   std::string format;
   std::string write;  // a file for the same history in the binary form
   std::string budget;
+  bool groups = false;
 };
 int check(const CheckAsked& asked);
 

@@ -54,7 +54,7 @@ Lines asked(const lock::Acquire& a, const std::optional<lock::Reply>& reply) {
   for (const auto& [name, mode] : a.locks) {
     const bool is_left =
         granted && a.any > 0 && std::ranges::find(granted->names, name) == granted->names.end();
-    if (is_left && !granted->waited) continue;
+    if (is_left && !(a.wait && granted->waited)) continue;
     auto args = mode_args(mode);
     args.boolean("wait", a.wait);
     if (a.detached) args.number("detached_ms", count(*a.detached));

@@ -121,6 +121,22 @@ lock::Groups groups_of(const std::vector<lock::Reply>& replies) {
   return all;
 }
 
+// The first group's. A quota counts in each group by itself, so its usage is that of the fullest.
+lock::PolicyView policy_of(const std::vector<lock::Reply>& replies, const std::vector<GroupId>& repliers) {
+  const auto first = std::ranges::find(repliers, GroupId(0)) - repliers.begin();
+  auto policy = std::get<lock::PolicyView>(replies.at(static_cast<std::size_t>(first)));
+  for (const auto& reply : replies) {
+    for (const auto& [names, its] : std::get<lock::PolicyView>(reply).quotas) {
+      const auto at = policy.quotas.find(names);
+      if (at == policy.quotas.end()) continue;
+      auto& most = at->second.usage;
+      most = {std::max(most.locks, its.usage.locks), std::max(most.waiters, its.usage.waiters),
+              std::max(most.records, its.usage.records), std::max(most.bytes, its.usage.bytes)};
+    }
+  }
+  return policy;
+}
+
 // An operator wants to see a group most where it doesn't answer.
 lock::Groups as_the_map_has_it(const lock::GroupMap& map, GroupId group) {
   lock::GroupView view{.id = group, .leader = {}, .names = {}, .servers = map.groups.at(group).servers()};
@@ -142,7 +158,8 @@ std::vector<lock::KeyRange> covered_by(const std::vector<lock::Reply>& replies) 
 
 bool is_part_of_the_answer(const lock::Reply& reply) {
   return std::holds_alternative<lock::Listing>(reply) || std::holds_alternative<lock::AuditTrail>(reply) ||
-         std::holds_alternative<lock::Groups>(reply) || std::holds_alternative<lock::Reset>(reply);
+         std::holds_alternative<lock::Groups>(reply) || std::holds_alternative<lock::Reset>(reply) ||
+         std::holds_alternative<lock::PolicyView>(reply);
 }
 
 }  // namespace
@@ -152,7 +169,8 @@ bool is_for_all(const lock::Request& request) {
   if (query == nullptr) return false;
   const auto* watch = watch_in(request);
   return (watch != nullptr && lock::is_of_prefix(*watch)) || std::holds_alternative<lock::List>(*query) ||
-         std::holds_alternative<lock::GetAudit>(*query) || std::holds_alternative<lock::GetGroups>(*query);
+         std::holds_alternative<lock::GetAudit>(*query) || std::holds_alternative<lock::GetGroups>(*query) ||
+         std::holds_alternative<lock::GetPolicy>(*query);
 }
 
 void Host::ask_all(const CallId& id) {
@@ -239,9 +257,10 @@ void Host::gather(const CallId& id, GroupId group, lock::Reply reply) {
   }
   const bool is_out_of_reach =
       std::holds_alternative<lock::NotLeader>(reply) || std::holds_alternative<lock::LeadershipLost>(reply);
-  if (is_out_of_reach && group &&
-      std::holds_alternative<lock::GetGroups>(std::get<lock::Query>(call.asked->request)))
+  const auto& query = std::get<lock::Query>(call.asked->request);
+  if (is_out_of_reach && group && std::holds_alternative<lock::GetGroups>(query))
     reply = as_the_map_has_it(groups_.map(), group);
+  if (is_out_of_reach && group && std::holds_alternative<lock::GetPolicy>(query)) reply = lock::PolicyView{};
   if (!is_part_of_the_answer(reply)) return answer(id, std::move(reply));
   // Where one group can't go on with a watch, all begin anew.
   if (gathering.awaited.erase(group) == 0 || gathering.resumes) return ask_without_position(id);
@@ -275,6 +294,8 @@ void Host::conclude(const CallId& id) {
   }
   if (gathering.groups != groups_.map().groups.size()) return ask_all_again(id);
   if (std::holds_alternative<lock::GetGroups>(query)) return answer(id, groups_of(gathering.replies));
+  if (std::holds_alternative<lock::GetPolicy>(query))
+    return answer(id, policy_of(gathering.replies, gathering.repliers));
   if (const auto* audit = std::get_if<lock::GetAudit>(&query)) {
     auto trail = trail_of(gathering.replies, audit->after.has_value());
     if (audit->after) trail.positions = positions_in(trail, gathering.replies, gathering.repliers);

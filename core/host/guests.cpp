@@ -7,15 +7,41 @@
 
 namespace host {
 
-// The session's home tells that group of it.
+// The home of the caller's session tells that group of it, and so does that of each session with which a key
+// is to go.
 void Host::introduce(const CallId& id, GroupId group) {
-  const auto session = std::get<lock::Sequenced>(std::get<lock::Command>(call_of(id).asked->request)).session;
+  const auto& request = std::get<lock::Sequenced>(std::get<lock::Command>(call_of(id).asked->request));
+  auto sessions = lock::sessions_in(request.operation);
+  std::erase_if(sessions, [&](lock::SessionId session) {
+    return session == request.session || session >= lock::kSessionOfNoGroup;
+  });
+  sessions.push_back(request.session);
+  std::erase_if(sessions, [&](lock::SessionId session) { return lock::home_of(session) == group; });
+  introduce(id, group, std::move(sessions));
+}
+
+// The last first.
+void Host::introduce(const CallId& id, GroupId group, std::vector<lock::SessionId> sessions) {
+  if (sessions.empty()) return ask(id, group);
+  const auto session = sessions.back();
+  sessions.pop_back();
+  const auto then = [this, id, group, session, rest = std::move(sessions)](lock::Reply reply) mutable {
+    if (std::holds_alternative<lock::VisitBegun>(reply)) return introduce(id, group, std::move(rest));
+    if (!std::holds_alternative<lock::SessionExpired>(reply)) return answer(id, lock::LeadershipLost{});
+    Call& call = call_of(id);
+    auto changed = *call.asked;
+    auto& request = std::get<lock::Sequenced>(std::get<lock::Command>(changed.request));
+    if (session == request.session) return answer(id, std::move(reply));
+    // The refusal has to come from the group's log: another copy of the request may be carried out there.
+    for (auto& write : std::get<lock::Transaction>(request.operation).writes) {
+      auto* put = std::get_if<lock::PutKey>(&write);
+      if (put != nullptr && put->session == session) put->session = lock::kSessionOfNoGroup;
+    }
+    call.asked = std::make_shared<const wire::ClientRequest>(std::move(changed));
+    introduce(id, group, std::move(rest));
+  };
   dispatcher_.ask(home_of(session), lock::Command(lock::BeginVisit{session, group}), this_server(),
-                  while_open(id, [this, id, group](lock::Reply reply) {
-                    if (std::holds_alternative<lock::VisitBegun>(reply)) return ask(id, group);
-                    const bool is_over = std::holds_alternative<lock::SessionExpired>(reply);
-                    answer(id, is_over ? std::move(reply) : lock::LeadershipLost{});
-                  }));
+                  while_open(id, then));
 }
 
 // A client measures when a hold ends by the clock of its session's home, and other groups have clocks of

@@ -133,6 +133,7 @@ class Host final : private LocalGroups::Listener {
 
   // guests.cpp: sessions in other groups than their home.
   void introduce(const CallId& id, GroupId group);
+  void introduce(const CallId& id, GroupId group, std::vector<lock::SessionId> sessions);
   bool translate_end(const CallId& id, GroupId group, const lock::Reply& reply);
   void read_clock(const CallId& id, GroupId group, const lock::Command& renewal,
                   std::function<void(lock::LogTime)> then);

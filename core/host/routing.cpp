@@ -35,17 +35,22 @@ lock::SessionId session_in(const lock::Request& request) {
 
 }  // namespace
 
-// Of one that is no more, or never was, the first group knows that it is over.
+// The first group answers for a group that is no more, or never was.
 GroupId Host::home_of(lock::SessionId session) const {
   const GroupId home = lock::home_of(session);
   return dispatcher_.knows(home) ? home : GroupId(0);
 }
 
 bool Host::is_unheard_of(const lock::Request& request) const {
-  const GroupId home = lock::home_of(session_in(request));
-  if (!home || dispatcher_.knows(home)) return false;
-  const auto* placement = node().machine().placement();
-  return placement == nullptr || home > placement->gone;
+  const auto has_unknown_home = [&](lock::SessionId session) {
+    const GroupId home = lock::home_of(session);
+    if (!home || dispatcher_.knows(home)) return false;
+    const auto* placement = node().machine().placement();
+    return placement == nullptr || home > placement->gone;
+  };
+  const auto* command = sequenced_in(request);
+  return has_unknown_home(session_in(request)) ||
+         (command != nullptr && std::ranges::any_of(lock::sessions_in(command->operation), has_unknown_home));
 }
 
 void Host::route(const CallId& id, bool has_caught_up) {

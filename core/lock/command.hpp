@@ -369,6 +369,8 @@ enum class Consistency : std::uint8_t {
 const char* name_of(const Operation& operation);
 // What it is about, as scoped() writes it; none: it doesn't say.
 std::vector<std::string> names_in(const Operation& operation);
+// Those with which its keys are to go, each once.
+std::vector<SessionId> sessions_in(const Operation& operation);
 // The first of them, by which its group is found; empty: none.
 std::string name_in(const Operation& operation);
 std::string name_in(const Query& query);

@@ -34,10 +34,32 @@ std::optional<GroupId> Machine::elsewhere(std::string_view name) const {
 
 std::optional<Elsewhere> Machine::find_elsewhere(const Operation& operation) const {
   if (!placement_) return std::nullopt;
-  for (auto& name : names_in(operation)) {
-    if (const auto at = elsewhere(name)) return Elsewhere{*at, std::move(name)};
+  auto name = name_in(operation);
+  const auto at = name.empty() ? std::nullopt : elsewhere(name);
+  return at ? std::optional(Elsewhere{*at, std::move(name)}) : std::nullopt;
+}
+
+// Whoever is told so moves that name here. A request that execute() refuses unseen moves nothing.
+std::optional<Elsewhere> Machine::find_missing(const Operation& operation) const {
+  const auto* acquire = std::get_if<Acquire>(&operation);
+  if (!placement_ || acquire == nullptr) return std::nullopt;
+  for (const Wanted& wanted : acquire->locks) {
+    const auto at = elsewhere(wanted.name);
+    if (!at) continue;
+    const bool is_allowed =
+        policy_->is_open() || find_unallowed(account_.view(), Right::lock, acquire->locks) == nullptr;
+    if (!is_allowed || refuse_acquire(*acquire)) break;
+    return Elsewhere{*at, wanted.name};
   }
   return std::nullopt;
+}
+
+bool Machine::lacks_guest(const Operation& operation) const {
+  return std::ranges::any_of(sessions_in(operation), [&](SessionId id) {
+    if (!is_guest(id) || id >= kSessionOfNoGroup) return false;
+    const auto at = sessions_.find(id);
+    return at == sessions_.end() || at->second.is_dormant;
+  });
 }
 
 std::vector<KeyRange> Machine::names_here(const KeyRange& names) const {
@@ -97,6 +119,7 @@ Visit& Machine::visit_to(Session& session, GroupId group) {
 Reply Machine::begin_visit(const BeginVisit& request) {
   auto at = sessions_.find(request.session);
   if (at == sessions_.end()) return SessionExpired{};
+  if (request.to == group()) return VisitBegun{};
   if (!visit_to(sessions_.edit(at), request.to).is_dormant) {
     // It may still be on its way: from here, or from where it has gone on.
     const auto outbox = placement_->outboxes.find(request.to);

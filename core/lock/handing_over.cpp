@@ -230,7 +230,11 @@ void Machine::hand_over_sessions(const Selection& selection, GroupId to, Part& p
       if (knows_less(session, to)) enlist_dormant(id, part);
       for (const auto& [sequence, outcome] : session.outcomes) {
         const auto about = session.about.find(sequence);
-        if (about != session.about.end() && !about->second.empty() && !selection.has(about->second)) continue;
+        const bool stays =
+            about != session.about.end() && !about->second.empty() && !selection.has(about->second);
+        // A pool's request is about its first name, and its hold may be of another.
+        const auto* granted = std::get_if<Granted>(&outcome);
+        if (stays && (granted == nullptr || !part.holds.contains(granted->token))) continue;
         Session& there = enlist_dormant(id, part);
         there.outcomes.emplace(sequence, outcome);
         if (about != session.about.end()) there.about.insert(*about);
@@ -248,7 +252,8 @@ void Machine::hand_over_sessions(const Selection& selection, GroupId to, Part& p
     Visit& visit = visit_to(session, to);
     visit.acknowledged = session.acknowledged;
     if (there.is_dormant || !std::exchange(visit.is_dormant, false)) continue;
-    if (is_guest(id) && home_of(id) != to) post(home_of(id), Letter{GuestMovedOn{id, to}});
+    const GroupId home = placement_->home(id);
+    if (home != group() && home != to) post(home, Letter{GuestMovedOn{id, to}});
   }
 }
 

@@ -125,8 +125,9 @@ std::optional<Refused> Machine::plan_write(const KeyWrite& write, std::vector<Pl
     }
     const auto session = sessions_.find(put.session);
     if (put.session && (session == sessions_.end() || !is_own(session->second.by))) {
-      return Refused{"session " + std::to_string(put.session.value) +
-                     " is over, or another account's: no key can live as long"};
+      const auto which = put.session == kSessionOfNoGroup ? std::string("the session")
+                                                          : "session " + std::to_string(put.session.value);
+      return Refused{which + " is over, or another account's: no key can live as long"};
     }
     state.end = put.ttl ? std::optional(stamp_ + *put.ttl) : std::nullopt;
     state.session = put.session;

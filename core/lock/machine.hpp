@@ -149,6 +149,8 @@ class Machine {
   const std::vector<base::NodeId>& full_disks() const { return full_disks_; }
   std::uint64_t waiters() const { return waiters_; }
   const Policy& policy() const { return *policy_; }
+  // Nothing may be granted before `end`.
+  void rest_until(LogTime end);
 
   // Over the whole state, the same on every replica after the same entries; but of the audit trail only the
   // newest eight: what one entry adds beyond that is never compared.
@@ -191,16 +193,18 @@ class Machine {
   };
 
   // groups.cpp
-  bool is_guest(SessionId id) const {
-    return placement_ && home_of(id) != placement_->self && (!home_of(id) || home_of(id) > placement_->gone);
-  }
+  bool is_guest(SessionId id) const { return placement_ && placement_->home(id) != placement_->self; }
   // Only of those that this group numbers more is known.
   bool was_given_out(SessionId id) const;
   std::uint64_t next_of(std::uint64_t last) const;
   // A guest lasts until its home says that it is over.
   LogTime end_of(const Session& session) const { return std::max(session.end, stamp_ + Millis(1)); }
   Placement& edit_placement();
+  // Of its first name, and of the others. All keys live in one group.
   std::optional<Elsewhere> find_elsewhere(const Operation& operation) const;
+  std::optional<Elsewhere> find_missing(const Operation& operation) const;
+  // Whether a key is to go with a session whose home has yet to introduce it here.
+  bool lacks_guest(const Operation& operation) const;
   // A dormant one where there was none.
   static Visit& visit_to(Session& session, GroupId group);
   Reply begin_visit(const BeginVisit& request);
@@ -274,8 +278,6 @@ class Machine {
   // rest.cpp
   Reply recover(const Recover& request, Applied& out);
   std::optional<Refused> refuse_recovery(const Recover& request) const;
-  // Nothing may be granted before `end`.
-  void rest_until(LogTime end);
 
   // room.cpp
   Reply take_note(const FullDisks& command);

@@ -57,7 +57,8 @@ std::string with_reason(const std::string& what, const std::string& why) {
 
 std::string text_of(const Steering& steering) {
   return std::string(steering.is_manual ? "manual" : "auto") +
-         " replicas=" + std::to_string(steering.replicas) + " max=" + std::to_string(steering.groups_max) +
+         " replicas=" + (steering.replicas == 0 ? "all" : std::to_string(steering.replicas)) +
+         " max=" + std::to_string(steering.groups_max) +
          " split-above=" + std::to_string(steering.split_above) +
          " split-after=" + base::format_duration(steering.split_after) +
          " merge-below=" + std::to_string(steering.merge_below) +

@@ -1,3 +1,5 @@
+#include <set>
+
 #include "core/base/overload.hpp"
 #include "core/lock/command.hpp"
 #include "core/lock/event.hpp"
@@ -42,6 +44,17 @@ std::vector<std::string> names_in(const Operation& operation) {
                         [](const auto& o) { return o.name.empty() ? Names() : Names{o.name}; },
                     },
                     operation);
+}
+
+std::vector<SessionId> sessions_in(const Operation& operation) {
+  const auto* transaction = std::get_if<Transaction>(&operation);
+  if (transaction == nullptr) return {};
+  std::set<SessionId> sessions;
+  for (const KeyWrite& write : transaction->writes) {
+    const auto* put = std::get_if<PutKey>(&write);
+    if (put != nullptr && put->session) sessions.insert(put->session);
+  }
+  return {sessions.begin(), sessions.end()};
 }
 
 std::string name_in(const Operation& operation) {

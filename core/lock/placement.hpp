@@ -35,6 +35,8 @@ constexpr GroupId home_of(SessionId id) {
 constexpr SessionId before_first_session_of(GroupId group) {
   return group ? SessionId(kSessionsOfFirst + (group.value - 1) * kSessionsOfOther) : SessionId(0);
 }
+// No group opens it, so each knows by itself that it is over.
+inline constexpr SessionId kSessionOfNoGroup = before_first_session_of(GroupId(kGroups));
 
 // To one other group.
 struct Outbox {
@@ -64,6 +66,9 @@ struct Placement {
   bool knows_rules = false;  // of a group but the first: before that it takes no names
   GroupMap map = {};         // of the first group
   bool operator==(const Placement&) const = default;
+
+  // The first group has taken over the sessions of those that are gone.
+  GroupId home(SessionId id) const { return home_of(id) > gone ? home_of(id) : GroupId(0); }
 };
 
 }  // namespace lock

@@ -32,6 +32,8 @@ Reply Machine::sequenced(const Sequenced& request, Applied& out) {
   }
   if (auto elsewhere = find_elsewhere(request.operation)) return std::move(*elsewhere);
   if (session.is_dormant) return Elsewhere{group()};
+  if (lacks_guest(request.operation)) return Elsewhere{group()};
+  if (auto missing = find_missing(request.operation)) return std::move(*missing);
   // A request refused for want of room can't have its answer stored, yet a duplicate of it must not be
   // carried out once there is room again: its client was told that it never happened. So the whole range up
   // to it stays refused. A request that comes late out of that range was never carried out either, and gets

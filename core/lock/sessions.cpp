@@ -201,7 +201,7 @@ Reply Machine::keep_alive(const KeepAlive& request, Applied& out) {
 }
 
 Reply Machine::close(const CloseSession& request, Applied& out) {
-  if (is_guest(request.session)) return Elsewhere{home_of(request.session)};
+  if (is_guest(request.session)) return Elsewhere{placement_->home(request.session)};
   auto at = sessions_.find(request.session);
   if (at == sessions_.end() || !is_let_in(at->first, sessions_.edit(at), request.by)) return SessionExpired{};
   expiries_.remove(expiry_of(at->first, at->second));

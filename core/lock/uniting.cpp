@@ -13,12 +13,17 @@ namespace lock {
 namespace {
 
 const KeyRange kAllNames{};
+constexpr Millis kMoment{1};
 
-using Trail = std::map<std::uint64_t, const AuditRecord*>;
+using Trail = std::map<std::uint64_t, AuditRecord>;
 
 class Reunion {
  public:
-  explicit Reunion(std::map<GroupId, Machine> machines) : machines_(std::move(machines)) {}
+  // A grant that no log has made would be told to its client, also while the new cluster rests.
+  explicit Reunion(std::map<GroupId, Machine> machines)
+      : machines_(std::move(machines)), has_rested_(first().rest().has_value()) {
+    for (auto& [group, machine] : machines_) machine.rest_until(machine.stamp() + kMoment);
+  }
 
   // Where each knows less of another than that one has taken in of it, it lags behind.
   void settle_who_has_what() {
@@ -64,16 +69,18 @@ class Reunion {
     return base::Done{};
   }
 
-  // Their homes are no more.
-  void end_guests() {
-    const GroupId first;
-    std::map<GroupId, std::vector<std::shared_ptr<const Letter>>> left;
-    for (const auto& [id, session] : machines_.at(first).sessions()) {
-      if (home_of(id) != first)
-        left[home_of(id)].push_back(std::make_shared<const Letter>(Letter{GuestLeft{id, true}}));
-    }
-    for (const auto& [home, letters] : left)
-      ask(first, TakeLetters{home, received(first, home) + 1, letters});
+  // Of a session in the first group's machine, which is its home from now on.
+  LogTime end_of(SessionId id, const Session& session) const {
+    const GroupId home = first().placement()->home(id);
+    if (!home) return session.end;
+    const auto its = machines_.find(home);
+    const bool is_over = its != machines_.end() && id <= its->second.counters().session &&
+                         !its->second.sessions().contains(id);
+    return first().stamp() + (is_over ? kMoment : session.ttl);
+  }
+  // Those who wait are served when it ends.
+  std::optional<Rest> rest() const {
+    return has_rested_ || first().waiters() > 0 ? first().rest() : std::nullopt;
   }
 
   void deliver() {
@@ -104,13 +111,20 @@ class Reunion {
     }
     return counters;
   }
-  // The newest entries of all trails, as many as one keeps.
+  // The newest entries of all trails, as many as one keeps. Each is as old as by its own group's clock, and
+  // no younger than the next.
   Trail trail() const {
     Trail all;
+    const LogTime now = first().stamp();
     for (const auto& [group, machine] : machines_) {
-      for (const auto& [number, entry] : machine.audit().entries()) all.emplace(number, entry.record.get());
+      for (const auto& [number, entry] : machine.audit().entries()) {
+        const auto age = machine.stamp().ms - entry.record->at.ms;
+        all.emplace(number, *entry.record).first->second.at = LogTime{now.ms - std::min(age, now.ms)};
+      }
       while (all.size() > first().limits().audit_entries) all.erase(all.begin());
     }
+    LogTime next = now;
+    for (auto at = all.rbegin(); at != all.rend(); ++at) next = at->second.at = std::min(at->second.at, next);
     return all;
   }
 
@@ -164,6 +178,7 @@ class Reunion {
   }
 
   std::map<GroupId, Machine> machines_;
+  bool has_rested_;         // the first one, before it came here
   bool renumbers_ = false;  // letters follow those that their receiver has
 };
 
@@ -180,41 +195,46 @@ void tell_of_grants(Session& session, LogTime stamp) {
 }
 
 // Of the others it keeps that they were there, and leaves out what follows from the rest.
-base::Result<Machine> alone(const Machine& machine, Machine::Counters counters, const Trail& audit) {
-  const GroupId last = machine.placement()->last;
-  for (const auto& [id, session] : machine.sessions()) counters.session = std::max(counters.session, id);
+base::Result<Machine> alone(const Reunion& reunion) {
+  const Machine& machine = reunion.first();
+  const Trail audit = reunion.trail();
+  auto counters = reunion.counters();
+  GroupId last = machine.placement()->last;
+  for (const auto& [id, session] : machine.sessions()) {
+    last = std::max(last, home_of(id));
+    if (!home_of(id)) counters.session = std::max(counters.session, id);
+  }
   Placement placement{GroupId(0), last, Places(), {}, {}, last};
   placement.map.steering = machine.map().steering;
   Rebuild rebuild(machine.limits());
   auto status =
-      rebuild.begin({machine.level(), machine.stamp(), counters, machine.rest(), machine.settings().settings,
+      rebuild.begin({machine.level(), machine.stamp(), counters, reunion.rest(), machine.settings().settings,
                      machine.sessions().size(), machine.holds().size(), machine.blocks().size(),
                      machine.records().size(), audit.size(), machine.policy().state(), machine.full_disks(),
                      machine.keys().size(), std::move(placement)});
-  const auto add_all = [&](const auto& elements, const auto& image_of) {
+  const auto add_all = [&](const auto& elements) {
     for (const auto& [key, element] : elements) {
-      if (status) status = rebuild.add(key, image_of(element));
+      if (status) status = rebuild.add(key, element);
     }
   };
-  const auto same = [](const auto& element) { return element; };
-  add_all(machine.sessions(), [&](Session session) {
+  for (const auto& [id, its] : machine.sessions()) {
+    Session session = its;
+    session.end = reunion.end_of(id, session);
+    session.is_dormant = false;
     tell_of_grants(session, machine.stamp());
     session.entries = {};
     session.visits = {};
-    return session;
-  });
-  add_all(machine.holds(), [](Hold hold) {
+    if (status) status = rebuild.add(id, std::move(session));
+  }
+  for (const auto& [token, its] : machine.holds()) {
+    Hold hold = its;
     hold.entry_end.reset();
-    return hold;
-  });
-  add_all(machine.blocks(), same);
-  add_all(machine.records(), same);
-  add_all(audit, [&](const AuditRecord* its) {
-    auto record = *its;
-    record.at = std::min(record.at, machine.stamp());
-    return record;
-  });
-  add_all(machine.keys(), same);
+    if (status) status = rebuild.add(token, std::move(hold));
+  }
+  add_all(machine.blocks());
+  add_all(machine.records());
+  add_all(audit);
+  add_all(machine.keys());
   if (!status) return status.failure();
   return rebuild.finish();
 }
@@ -231,8 +251,7 @@ base::Result<Machine> unite(std::map<GroupId, Machine> machines, Moments moments
     reunion.deliver();
   }
   if (const auto together = reunion.bring_together(); !together) return together.failure();
-  reunion.end_guests();
-  return alone(reunion.first(), reunion.counters(), reunion.trail());
+  return alone(reunion);
 }
 
 }  // namespace lock

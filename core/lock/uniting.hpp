@@ -19,7 +19,8 @@ enum class Moments : std::uint8_t {
   of_one_placement,
 };
 
-// The first is among them. Sessions that were opened in another group are over, and so are their holds.
+// The first is among them. Nothing is granted on the way. Sessions that were opened in another group go on
+// with a whole lease, unless that group has ended them.
 base::Result<Machine> unite(std::map<GroupId, Machine> groups, Moments moments = Moments::ends_of_logs);
 
 }  // namespace lock

@@ -20,7 +20,7 @@ lock::Reply Node::backup(const lock::GetBackup& query) {
   if (at == 0) {
     if (applied_ < raft_.log().snapshot().at.index || !applied_) return redirection();
     at = applied_.value;
-    if (backups_.size() >= kBackupsMax && !backups_.contains(at) && !forget_unread_backup())
+    if (backups_.size() >= kBackupsMax && !backups_.contains(at) && !forget_a_backup())
       return lock::Refused{std::to_string(kBackupsMax) + " backups are under way here; try again"};
     if (!backups_.contains(at))
       backups_.emplace(at, Backup{raft_.log().meta_at(applied_), lock::Image(machine_), now_});
@@ -31,9 +31,10 @@ lock::Reply Node::backup(const lock::GetBackup& query) {
                          " under way: begin anew"};
   auto& backup = found->second;
   backup.asked = now_;
-  backup.is_being_read = !query.cursor.empty();
   auto piece = backup.image.piece(query.cursor, config_.snapshots.piece_bytes);
   if (piece.bytes.empty()) return lock::Refused{"no piece of a backup begins there"};
+  // Of several groups a client freezes all and then begins anew, where names have moved meanwhile.
+  backup.may_make_room = piece.next.empty() || (query.cursor.empty() && machine_.placement() != nullptr);
   lock::BackupSource source{config_.cluster.value, at, backup.meta.at.term.value, {}, LOCKD_VERSION};
   for (const auto& member : backup.meta.configuration.members) source.members.push_back(member.address);
   lock::BackupPiece told{std::move(source), base::Bytes(std::move(piece.bytes)), std::move(piece.next)};
@@ -44,14 +45,12 @@ lock::Reply Node::backup(const lock::GetBackup& query) {
   return told;
 }
 
-// Of several groups a client freezes all and then begins anew, where names have moved meanwhile.
-bool Node::forget_unread_backup() {
-  if (machine_.placement() == nullptr) return false;
-  const auto unread =
-      std::ranges::find_if(backups_, [](const auto& its) { return !its.second.is_being_read; });
-  if (unread == backups_.end()) return false;
-  discard(unread->second.image.machine());
-  backups_.erase(unread);
+// One that was told to its end is kept until then: the answer with its last piece may be lost.
+bool Node::forget_a_backup() {
+  const auto spare = std::ranges::find_if(backups_, [](const auto& its) { return its.second.may_make_room; });
+  if (spare == backups_.end()) return false;
+  discard(spare->second.image.machine());
+  backups_.erase(spare);
   return true;
 }
 

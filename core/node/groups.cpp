@@ -39,10 +39,14 @@ void Node::note_letters(const std::vector<base::GroupId>& to) {
   for (const auto group : to) mailings_[group];
 }
 
+// Until an entry of this term is applied, the outboxes may lag behind.
+bool Node::may_send_letters() const {
+  return !mailings_.empty() && raft_.commit_is_current() && applied_ >= raft_.commit();
+}
+
 // Names go alone, since they may be many.
 void Node::send_letters(Instant now) {
-  if (mailings_.empty() || !raft_.is_leader() || !raft_.commit_is_current() || applied_ < raft_.commit())
-    return;
+  if (!may_send_letters()) return;
   const auto* placement = machine_.placement();
   std::erase_if(mailings_, [&](const auto& to) { return placement->outboxes.at(to.first).waiting.empty(); });
   for (auto& [to, mailing] : mailings_) {

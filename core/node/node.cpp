@@ -261,7 +261,9 @@ Instant Node::wake_at(Instant now) const {
   const bool applies = !halted_ && applied_ < raft_.commit();
   if (applies || writes || raft_.wants_snapshot() || !discarded_.empty()) return now;
   auto wake_at = raft_.deadline();
-  for (const auto& [to, mailing] : mailings_) wake_at = std::min(wake_at, mailing.again.value_or(wake_at));
+  if (may_send_letters()) {
+    for (const auto& [to, mailing] : mailings_) wake_at = std::min(wake_at, mailing.again.value_or(wake_at));
+  }
   const auto due = tick_due();
   if (!due) return wake_at;
   const auto left = *due > raft_.log_time() ? *due - raft_.log_time() : lock::Millis(0);

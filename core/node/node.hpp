@@ -295,7 +295,7 @@ class Node {
     raft::SnapshotMeta meta;
     lock::Image image;
     Instant asked;  // for the last piece
-    bool is_being_read = false;  // behind its first piece
+    bool may_make_room = false;
   };
   // All of it handed out: done when the write is durable.
   struct Saved {
@@ -380,7 +380,7 @@ class Node {
   // backups.cpp
   lock::Reply backup(const lock::GetBackup& query);
   void forget_backups();
-  bool forget_unread_backup();
+  bool forget_a_backup();
 
   // admin.cpp
   void serve_admin(Instant now);
@@ -406,6 +406,7 @@ class Node {
   // groups.cpp
   void take(const LettersArrived& arrived);
   void note_letters(const std::vector<base::GroupId>& to);
+  bool may_send_letters() const;
   void send_letters(Instant now);
   bool have_arrived(const std::vector<lock::Posted>& posted) const;
   void tell_withheld();

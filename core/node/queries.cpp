@@ -11,8 +11,9 @@ namespace {
 
 lock::Groups groups_of(base::GroupId group, const raft::Raft& raft, const lock::Machine& machine) {
   lock::GroupView view{.id = group, .leader = {}, .names = machine.names_here({})};
+  const auto* placement = machine.placement();
   for (const auto& [session, its] : machine.sessions())
-    view.sessions += lock::home_of(session) == group ? 1 : 0;
+    view.sessions += placement == nullptr || placement->home(session) == group ? 1 : 0;
   view.locks = machine.locks().size();
   view.records = machine.records().size() + machine.keys().size();
   for (const auto& member : raft.configuration().members) {

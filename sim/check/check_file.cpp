@@ -113,6 +113,7 @@ base::Result<Report> check_one_model(const History& history, std::optional<Model
   const char* name = is_of_keys ? "serializable" : "linearizable";
   if (const auto flaw = *model == Model::lock ? flaw_of_locks(history, order) : std::nullopt) {
     report.check = flaw->check;
+    report.fits_groups = report.check == "tokens" && !check_tokens(history, TokenOrder::of_each_name);
     add_counter_example(report, flaw->found);
     return report;
   }
@@ -151,7 +152,8 @@ base::Result<Report> check_history(const History& history, std::optional<Model> 
 }
 
 base::Result<Report> check_file(const std::string& path, std::optional<Model> model,
-                                std::optional<Format> format, const Budget& budget, const OnRead& on_read) {
+                                std::optional<Format> format, const Budget& budget, const OnRead& on_read,
+                                TokenOrder order) {
   const auto read = read_text(path, "a history file");
   if (!read.ok()) return read.failure();
   const auto& text = read.value();
@@ -174,7 +176,7 @@ base::Result<Report> check_file(const std::string& path, std::optional<Model> mo
     nothing.lines = {"nothing to judge: no operation of " + path + " has an outcome"};
     return nothing;
   }
-  auto report = check_history(history.value(), model, budget);
+  auto report = check_history(history.value(), model, budget, order);
   if (!report.ok()) return base::Error{path + ": " + report.error()};
   return report;
 }

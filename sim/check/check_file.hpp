@@ -18,6 +18,8 @@ struct Report {
   Answer answer = Answer::pass;
   std::string check;  // which failed or gave up: "linearizable", "serializable", "tokens", "queues"; or none
   std::vector<std::string> lines;  // for people
+  // The tokens are out of order only between names, as they may be in a cluster with several groups.
+  bool fits_groups = false;
 };
 
 // Tokens and queues first where the model has them, then linearizability. Transactions are judged beside what
@@ -32,6 +34,6 @@ using OnRead = std::function<base::Status(const History&, std::optional<Model>)>
 // format: by the file's name and first characters.
 base::Result<Report> check_file(const std::string& path, std::optional<Model> model,
                                 std::optional<Format> format, const Budget& budget = {},
-                                const OnRead& on_read = {});
+                                const OnRead& on_read = {}, TokenOrder order = TokenOrder::of_cluster);
 
 }  // namespace check

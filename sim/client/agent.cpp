@@ -152,7 +152,7 @@ client::CallId Agent::begin(client::Question question, std::optional<Duration> w
   asked_[call] = {question, id_, operation, world_now()};
   const auto* query = std::get_if<lock::Query>(&question);
   if (const auto* watch = query ? std::get_if<lock::Watch>(query) : nullptr)
-    asked_[call].watches = world_.watchers.begin(watch->since);
+    asked_[call].watches = world_.watchers.begin(watch->name, watch->since);
   step(client::Begin{call, std::move(question), within, consistency});
   return call;
 }

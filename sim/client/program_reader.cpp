@@ -16,11 +16,11 @@ class Reader : public Program {
     while (!agent.winding_down()) {
       const auto name = tuning_.name_of(agent.random().below(tuning_.keys));
       const auto& what = pick(tuning_.mix, agent.random());
-      if (what == "watch") {
-        // Of every name; now and then from the beginning.
+      if (what == "watch" || what == "watch_one") {
+        // Now and then from the beginning.
         const auto since = agent.random().chance(200'000) ? std::nullopt : agent.told_through();
         const auto within = Duration(agent.random().between(100'000'000, 3'000'000'000));
-        const auto watch = agent.begin(lock::Query(lock::Watch{"", since}), within);
+        const auto watch = agent.begin(lock::Query(lock::Watch{what == "watch" ? "" : name, since}), within);
         co_await agent.answer(watch);
         agent.turn_to(std::nullopt);
         continue;

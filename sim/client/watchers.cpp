@@ -13,15 +13,16 @@ std::string describe(const lock::Change& change) {
 
 }  // namespace
 
-Watchers::Number Watchers::begin(std::optional<std::uint64_t> since) {
-  ++last_;
-  if (since) open(last_, *since);
-  return last_;
+Watchers::Number Watchers::begin(const std::string& name, std::optional<std::uint64_t> since) {
+  const Number watch = watched_.size();
+  watched_.push_back(name);
+  if (since) open(watch, *since);
+  return watch;
 }
 
 void Watchers::open(Number watch, std::uint64_t behind) {
   open_[watch][lock::group_at(behind)] = spells_.size();
-  spells_.push_back({behind, behind, {}});
+  spells_.push_back({watch, behind, behind, {}});
 }
 
 void Watchers::told(Number watch, const lock::Reply& reply) {
@@ -44,7 +45,7 @@ void Watchers::told(Number watch, const lock::Reply& reply) {
   spell.through = through;
   for (const auto& change : changes->changes) {
     const auto text = describe(change);
-    all_[change.index].insert(text);
+    all_[change.index].emplace(text, change.name);
     spell.told.insert(std::to_string(change.index) + " " + text);
   }
 }
@@ -52,8 +53,10 @@ void Watchers::told(Number watch, const lock::Reply& reply) {
 std::optional<std::string> Watchers::missed() const {
   if (flaw_) return flaw_;
   for (const auto& spell : spells_) {
+    const auto& watched = watched_[spell.watch];
     for (auto at = all_.upper_bound(spell.behind); at != all_.end() && at->first <= spell.through; ++at) {
-      for (const auto& text : at->second) {
+      for (const auto& [text, name] : at->second) {
+        if (!watched.empty() && name != watched) continue;
         if (spell.told.contains(std::to_string(at->first) + " " + text)) continue;
         return "a watch is told what happened up to index " + std::to_string(spell.through) +
                ", and not of index " + std::to_string(at->first) + ": " + text + "; another was";

@@ -186,6 +186,10 @@ bool Server::on_wake() {
     arm();
     return false;
   }
+  // A host that wakes at one moment for ever would keep a real processor busy, and stops simulated time.
+  constexpr std::uint64_t kWakesAtOneMomentMax = 100'000;
+  wakes_at_one_moment_ = std::exchange(woken_, queue_.now()) == queue_.now() ? wakes_at_one_moment_ + 1 : 1;
+  CHECK(wakes_at_one_moment_ < kWakesAtOneMomentMax);
   host_->run();
   return true;
 }

@@ -147,6 +147,8 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
   Instant wake_at_;
   // When the earliest wake-up in the queue is due: a later wish needs no second one.
   std::optional<Time> armed_;
+  Time woken_{0};  // last
+  std::uint64_t wakes_at_one_moment_ = 0;
   std::uint64_t room_ = 0;  // on the disk, as last told
   struct Caller {
     wire::FrameReader reader;

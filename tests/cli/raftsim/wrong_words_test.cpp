@@ -48,5 +48,14 @@ TEST(Check, WritesWhatItReads) {
   for (const auto* form : {".jsonl", ".bin"}) std::filesystem::remove(path + form);
 }
 
+TEST(AHistoryOfSeveralGroups, IsJudgedAsSuchWhereThatIsSaid) {
+  const auto path = std::filesystem::temp_directory_path() / ("groups-" + std::to_string(::getpid()));
+  (void)said(
+      "replay " LOCKD_SOURCE_DIR "/scenarios/names-on-the-move.json --seed 1 --history " + path.string(), 0);
+  EXPECT_THAT(said("check " + path.string(), 1), HasSubstr("judge it with --groups"));
+  EXPECT_THAT(said("check --groups " + path.string(), 0), HasSubstr("linearizable"));
+  std::filesystem::remove(path);
+}
+
 }  // namespace
 }  // namespace raftsim::wrong_words

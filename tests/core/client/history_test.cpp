@@ -41,6 +41,15 @@ TEST(History, WritesAGrantWithItsToken) {
                                   R"("start": 1200, "end": 9100, "ret": {"granted": true, "token": 57}})");
 }
 
+// A grant that its client has undone is recorded as one that may have waited.
+TEST(History, SaysNothingOfThePoolsOtherNamesWhereTheRequestCouldNotWait) {
+  lock::Acquire pool{{{"a"}, {"b"}}, false, {}, {}};
+  pool.any = 1;
+  lock::Granted granted{lock::Token(57), {}, true};
+  granted.names = {"a"};
+  EXPECT_EQ(history_lines(Recorded{3, lock::Operation(pool), 1200, 9100, granted}, 0).size(), 1u);
+}
+
 TEST(History, WritesARefusedTryAndACancelledWaitAsNotGranted) {
   const std::string refused = R"("start": 1200, "end": 9100, "ret": {"granted": false}})";
   EXPECT_EQ(line(acquire_operation(false), lock::Held{}),

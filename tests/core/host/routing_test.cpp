@@ -11,6 +11,7 @@ namespace {
 struct GroupElsewhere : testing::Test {
   RelayWorld world{5};
   std::uint64_t calls = 0;
+  lock::Identity by;  // who asks
 
   GroupElsewhere() {
     world.elect(1);
@@ -30,7 +31,7 @@ struct GroupElsewhere : testing::Test {
   std::uint64_t begin(std::uint64_t server, lock::Request request) {
     ++calls;
     world.at(server).host->client_frame(ConnectionId(100 + calls),
-                                        RelayWorld::request(calls, std::move(request), true));
+                                        RelayWorld::request(calls, std::move(request), true), by);
     return calls;
   }
   std::vector<lock::Reply> told(std::uint64_t server, std::uint64_t call) {
@@ -105,6 +106,25 @@ TEST_F(GroupElsewhere, IsFoundForARequestThatNamesNoName) {
   ASSERT_TRUE(std::holds_alternative<lock::Granted>(answer(4, asks(session, 1, lock_of("n")))));
   EXPECT_TRUE(
       std::holds_alternative<lock::Released>(answer(5, asks(session, 2, lock::Leave{lock::Sequence(1)}))));
+}
+
+TEST_F(GroupElsewhere, HasASessionWithWhichAKeyOfAnotherGroupGoes) {
+  add_group();
+  const auto holder = open_near(4, "n"), writer = open_near(4, "a");
+  const auto put = [&](std::uint64_t sequence) {
+    const lock::PutKey key{"key", base::Bytes("value"), std::nullopt, holder};
+    return answer(5, asks(writer, sequence, lock::Transaction{{}, {}, {key}}));
+  };
+  const auto keys = [&] {
+    return std::get<lock::Keys>(answer(4, lock::Query(lock::GetKeys{lock::only("key")}))).keys.size();
+  };
+  EXPECT_TRUE(std::holds_alternative<lock::Committed>(put(1)));
+  EXPECT_EQ(keys(), 1u);
+  answer(4, lock::Command(lock::CloseSession{holder}));
+  EXPECT_EQ(keys(), 0u);
+  const auto refused = put(2);
+  ASSERT_TRUE(std::holds_alternative<lock::Refused>(refused));
+  EXPECT_THAT(std::get<lock::Refused>(refused).why, testing::StartsWith("the session is over"));
 }
 
 TEST_F(GroupElsewhere, HasItsSessionsRenewedByAServerThatHasNotHeardOfIt) {
@@ -298,6 +318,30 @@ TEST_F(GroupElsewhere, IsNotSaidToGetNamesThatCannotMove) {
   EXPECT_TRUE(std::holds_alternative<lock::Refused>(
       answer(1, lock::Admin(lock::MoveNames{{"kv:a", ""}, GroupId(1)}))));
   EXPECT_EQ(entries(), before);
+}
+
+TEST_F(GroupElsewhere, KeepsANameThatIsAskedForWithoutTheRight) {
+  add_group();
+  by = {"root", {}};
+  const std::vector<lock::PolicyChange> rules = {
+      lock::Allow{"root", "*", {lock::Right::administer}},
+      lock::Allow{"ci", "a", {lock::Right::see, lock::Right::lock}}};
+  ASSERT_TRUE(std::holds_alternative<lock::PolicyChanged>(answer(1, lock::Admin(lock::ChangePolicy{rules}))));
+  by = {"ci", {}};
+  const lock::Acquire both{{{"a"}, {"n"}}, true, std::nullopt, ""};
+  for (const char* near : {"a", "n"}) {
+    EXPECT_TRUE(std::holds_alternative<lock::Refused>(answer(4, asks(open_near(4, near), 1, both))));
+    world.run(1s);
+    EXPECT_EQ(world.at(1).host->node().machine().map().directory.at("n"), GroupId(1));
+  }
+}
+
+TEST_F(GroupElsewhere, HasItsUseOfAQuotaShown) {
+  add_group();
+  answer(1, lock::Admin(lock::ChangePolicy{{lock::SetQuota{"n", {.locks = 5}}}}));
+  take("n");
+  const auto policy = std::get<lock::PolicyView>(answer(4, lock::Query(lock::GetPolicy{})));
+  EXPECT_EQ(policy.quotas.at("n").usage.locks, 1u);
 }
 
 TEST_F(GroupElsewhere, IsNotPlacedOnFewerServersThanIsSet) {

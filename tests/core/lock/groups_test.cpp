@@ -5,6 +5,7 @@
 #include "core/base/overload.hpp"
 #include "core/lock/letter.hpp"
 #include "core/lock/uniting.hpp"
+#include "core/wire/image.hpp"
 #include "founding.hpp"
 #include "story.hpp"
 
@@ -109,7 +110,13 @@ class Groups {
   }
 
   void check() const {
-    for (const Machine& machine : machines_) machine.check();
+    for (const Machine& machine : machines_) {
+      machine.check();
+      ImageReader reader{Limits{}};
+      const auto fed = reader.feed(Image(machine).piece({}, 1u << 20).bytes);
+      if (!fed) RC_FAIL(fed.error());
+      if (const auto read = reader.finish(); !read.ok()) RC_FAIL(read.error());
+    }
     for (int name = 0; name < kNames; ++name) {
       const auto here = [&](const Machine& machine) { return !machine.elsewhere(name_at(name)); };
       RC_ASSERT(std::ranges::count_if(machines_, here) == 1);

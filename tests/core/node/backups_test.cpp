@@ -88,6 +88,13 @@ TEST_F(BackupTest, ManyAtOnceAreRefused) {
   EXPECT_TRUE(is<lock::Refused>(ask(1, 0, "")));
 }
 
+TEST_F(BackupTest, ThatWasTakenWholeKeepsNoOtherFromBeginning) {
+  for (int i = 0; i < 8; ++i) {
+    EXPECT_TRUE(take(1).ok()) << i;
+    set("another" + std::to_string(i));
+  }
+}
+
 TEST_F(BackupTest, IsForWhoeverMayAdminister) {
   for (const std::uint64_t id : {1, 2, 3})
     servers.announce(id, node::Announcement{base::kLevelNewest, false, ""});

@@ -116,6 +116,11 @@ void RaftRules::take_vote_request(const raft::Raft& before, base::NodeId from, c
   asked.leader_was_silent = m.transfer || promise == promised_.end() ||
                             now - promise->second >= before.config().tuning.election_min;
   run.asked[{m.term, from}].push_back(asked);
+  // It is refused in the present term, and that says nothing of a request of this term which was dropped.
+  if (m.term < before.term()) {
+    const auto present = run.asked.find({before.term(), from});
+    if (present != run.asked.end()) present->second.back().had_leader = true;
+  }
 }
 
 void RaftRules::sent(base::NodeId from, base::NodeId to, const raft::Message& message) {

@@ -154,6 +154,16 @@ TEST(RaftRules, LetAVoterRefuseALateRequestOfAnOlderTerm) {
   EXPECT_EQ(server.step(), "nothing");
 }
 
+TEST(RaftRules, LetAVoterDropARequestOfItsOwnTermRightAfterItsStart) {
+  Judged server(disk(4, {entry(1, 1)}));
+  server.now = Instant{};
+  server.hear(kTwo, raft::RequestVote{Term(4), {Index(1), Term(1)}, false});
+  EXPECT_EQ(server.step(), "nothing");
+  server.now = server.now + std::chrono::seconds(10);
+  server.hear(kTwo, raft::RequestVote{Term(3), {Index(1), Term(1)}, false});
+  EXPECT_EQ(server.step(), "nothing");
+}
+
 TEST(RaftRules, LetAVoterDropARequestRightAfterItsStart) {
   Judged server(disk(1, {entry(1, 1)}));
   server.hear(kTwo, raft::RequestVote{Term(4), {Index(1), Term(1)}, false});

@@ -369,12 +369,12 @@ enum class Consistency : std::uint8_t {
 const char* name_of(const Operation& operation);
 // What it is about, as scoped() writes it; none: it doesn't say.
 std::vector<std::string> names_in(const Operation& operation);
-// Those with which its keys are to go, each once.
-std::vector<SessionId> sessions_in(const Operation& operation);
 // The first of them, by which its group is found; empty: none.
 std::string name_in(const Operation& operation);
 std::string name_in(const Query& query);
 std::string name_in(const Request& request);
+// The sessions with which a transaction's keys are to end, each once.
+std::vector<SessionId> sessions_in(const Operation& operation);
 // Whether it is about the names that begin so, which several groups may have.
 bool is_of_prefix(const Watch& watch);
 // As scoped() writes them.

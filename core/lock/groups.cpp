@@ -39,27 +39,21 @@ std::optional<Elsewhere> Machine::find_elsewhere(const Operation& operation) con
   return at ? std::optional(Elsewhere{*at, std::move(name)}) : std::nullopt;
 }
 
-// Whoever is told so moves that name here. A request that execute() refuses unseen moves nothing.
 std::optional<Elsewhere> Machine::find_missing(const Operation& operation) const {
-  const auto* acquire = std::get_if<Acquire>(&operation);
-  if (!placement_ || acquire == nullptr) return std::nullopt;
-  for (const Wanted& wanted : acquire->locks) {
-    const auto at = elsewhere(wanted.name);
-    if (!at) continue;
-    const bool is_allowed =
-        policy_->is_open() || find_unallowed(account_.view(), Right::lock, acquire->locks) == nullptr;
-    if (!is_allowed || refuse_acquire(*acquire)) break;
-    return Elsewhere{*at, wanted.name};
+  if (!placement_) return std::nullopt;
+  if (const auto* acquire = std::get_if<Acquire>(&operation)) {
+    const auto is_away = [&](const Wanted& wanted) { return elsewhere(wanted.name).has_value(); };
+    const auto away = std::ranges::find_if(acquire->locks, is_away);
+    // acquire() refuses a malformed request before it looks at any lock.
+    if (away == acquire->locks.end() || refuse_acquire(*acquire)) return std::nullopt;
+    return Elsewhere{*elsewhere(away->name), away->name};
+  }
+  for (const SessionId id : sessions_in(operation)) {
+    if (!is_guest(id) || id >= kSessionOfNoGroup) continue;
+    const auto at = sessions_.find(id);
+    if (at == sessions_.end() || at->second.is_dormant) return Elsewhere{group()};
   }
   return std::nullopt;
-}
-
-bool Machine::lacks_guest(const Operation& operation) const {
-  return std::ranges::any_of(sessions_in(operation), [&](SessionId id) {
-    if (!is_guest(id) || id >= kSessionOfNoGroup) return false;
-    const auto at = sessions_.find(id);
-    return at == sessions_.end() || at->second.is_dormant;
-  });
 }
 
 std::vector<KeyRange> Machine::names_here(const KeyRange& names) const {

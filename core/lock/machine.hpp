@@ -200,11 +200,10 @@ class Machine {
   // A guest lasts until its home says that it is over.
   LogTime end_of(const Session& session) const { return std::max(session.end, stamp_ + Millis(1)); }
   Placement& edit_placement();
-  // Of its first name, and of the others. All keys live in one group.
+  // Where its first name lives, if not here.
   std::optional<Elsewhere> find_elsewhere(const Operation& operation) const;
+  // What has to come here first: a further name of an Acquire, or a session with which a key is to end.
   std::optional<Elsewhere> find_missing(const Operation& operation) const;
-  // Whether a key is to go with a session whose home has yet to introduce it here.
-  bool lacks_guest(const Operation& operation) const;
   // A dormant one where there was none.
   static Visit& visit_to(Session& session, GroupId group);
   Reply begin_visit(const BeginVisit& request);
@@ -318,6 +317,7 @@ class Machine {
   Reply sequenced(const Sequenced& request, Applied& out);
   void acknowledge(SessionId id, Session& session, Sequence mark, Applied& out);
   // Nothing: it waits.
+  std::optional<Outcome> refuse_operation(const Caller& caller, const Operation& operation);
   std::optional<Outcome> execute(const Caller& caller, const Operation& operation, Applied& out);
   Outcome cancel(const Caller& caller, const Cancel& request, Applied& out);
   // A stored answer as it is told: with the output of a Once where that is still there.

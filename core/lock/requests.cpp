@@ -32,8 +32,6 @@ Reply Machine::sequenced(const Sequenced& request, Applied& out) {
   }
   if (auto elsewhere = find_elsewhere(request.operation)) return std::move(*elsewhere);
   if (session.is_dormant) return Elsewhere{group()};
-  if (lacks_guest(request.operation)) return Elsewhere{group()};
-  if (auto missing = find_missing(request.operation)) return std::move(*missing);
   // A request refused for want of room can't have its answer stored, yet a duplicate of it must not be
   // carried out once there is room again: its client was told that it never happened. So the whole range up
   // to it stays refused. A request that comes late out of that range was never carried out either, and gets
@@ -44,7 +42,13 @@ Reply Machine::sequenced(const Sequenced& request, Applied& out) {
   }
   if (request.sequence <= session.overflowed) return retold(no_room(limits_));
 
-  auto outcome = execute(Caller{at->first, session, request.sequence}, request.operation, out);
+  const Caller caller{at->first, session, request.sequence};
+  auto outcome = refuse_operation(caller, request.operation);
+  if (!outcome) {
+    // No name moves and no session is introduced for a request that is refused.
+    if (auto missing = find_missing(request.operation)) return std::move(*missing);
+    outcome = execute(caller, request.operation, out);
+  }
   if (!outcome) return queued(session.waiting.at(request.sequence), stamp_);
   Reply reply = retold(*outcome);
   const bool stored = session.outcomes.emplace(request.sequence, std::move(*outcome)).second;
@@ -69,13 +73,17 @@ void Machine::acknowledge(SessionId id, Session& session, Sequence mark, Applied
   settle(freed, out);
 }
 
-std::optional<Outcome> Machine::execute(const Caller& caller, const Operation& operation, Applied& out) {
-  using Result = std::optional<Outcome>;
+std::optional<Outcome> Machine::refuse_operation(const Caller& caller, const Operation& operation) {
   const auto* transaction = std::get_if<Transaction>(&operation);
   if (auto refused = transaction ? refuse_transaction(*transaction) : std::nullopt)
     return std::move(*refused);
   if (auto refused = refuse_right(caller, operation)) return std::move(*refused);
   if (auto refused = refuse_growth(operation)) return std::move(*refused);
+  return std::nullopt;
+}
+
+std::optional<Outcome> Machine::execute(const Caller& caller, const Operation& operation, Applied& out) {
+  using Result = std::optional<Outcome>;
   return std::visit(
       base::Overload{
           [&](const Acquire& request) { return acquire(caller, request, out); },

@@ -71,14 +71,21 @@ class Reunion {
 
   // Of a session in the first group's machine, which is its home from now on.
   LogTime end_of(SessionId id, const Session& session) const {
-    const GroupId home = first().placement()->home(id);
-    if (!home) return session.end;
-    const auto its = machines_.find(home);
-    const bool is_over = its != machines_.end() && id <= its->second.counters().session &&
-                         !its->second.sessions().contains(id);
-    return first().stamp() + (is_over ? kMoment : session.ttl);
+    if (is_over(id)) return first().stamp() + kMoment;
+    return first().placement()->home(id) ? first().stamp() + session.ttl : session.end;
   }
-  // Those who wait are served when it ends.
+  // Its home has ended it, or some of its holds may have been in a group that is lost: its client learns that
+  // with the next renewal.
+  bool is_over(SessionId id) const {
+    const auto home = machines_.find(first().placement()->home(id));
+    if (home == machines_.end()) return true;
+    const auto session = home->second.sessions().find(id);
+    if (session == home->second.sessions().end()) return id <= home->second.counters().session;
+    return std::ranges::any_of(session->second.visits, [&](const Visit& visit) {
+      return !visit.is_dormant && !machines_.contains(visit.to);
+    });
+  }
+  // The constructor's rest goes into the result where somebody waits, who is served at its end.
   std::optional<Rest> rest() const {
     return has_rested_ || first().waiters() > 0 ? first().rest() : std::nullopt;
   }

@@ -45,7 +45,8 @@ lock::Reply Node::backup(const lock::GetBackup& query) {
   return told;
 }
 
-// One that was told to its end is kept until then: the answer with its last piece may be lost.
+// A backup that was told to its end stays until its room is needed: the answer with its last piece may be
+// lost.
 bool Node::forget_a_backup() {
   const auto spare = std::ranges::find_if(backups_, [](const auto& its) { return its.second.may_make_room; });
   if (spare == backups_.end()) return false;

@@ -295,7 +295,7 @@ class Node {
     raft::SnapshotMeta meta;
     lock::Image image;
     Instant asked;  // for the last piece
-    bool may_make_room = false;
+    bool may_make_room = false;  // for a new one, where there are too many
   };
   // All of it handed out: done when the write is durable.
   struct Saved {

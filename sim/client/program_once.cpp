@@ -46,8 +46,8 @@ class OnceJobs : public Rounds {
     // It works on whatever becomes of its lease, as a command on a stopped machine would.
     const auto work = Duration(tuning().hold_ns.sample(agent.random()));
     co_await agent.sleep(work);
-    if (agent.random().chance(150'000)) {
-      if (!agent.believes(granted->token)) co_return;
+    // A session may outlive its client's belief: a run that was merely dropped would stand for ever.
+    if (agent.random().chance(150'000) && agent.believes(granted->token)) {
       const auto left = agent.leave(call);
       co_await agent.answer(left);
       co_return;

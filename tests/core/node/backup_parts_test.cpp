@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "core/lock/uniting.hpp"
 #include "tests/core/lock/founding.hpp"
 
 namespace node {
@@ -141,6 +142,15 @@ TEST_F(BackupOfAGuest, ThatItsHomeHasEndedGrantsNothingBeforeTheNewClusterDoes) 
   ASSERT_TRUE(all);
   EXPECT_EQ(holder_at(*all, 0), holder_);
   EXPECT_EQ(holder_at(*all, 1), lock::SessionId(2));
+}
+
+TEST_F(BackupOfAGuest, WithoutItsHomeEndsItAndWhoeverHasVisitedThere) {
+  first_.apply({}, {lock::BeginVisit{lock::SessionId(1), other_.placement()->self}});
+  auto united = lock::unite({{base::GroupId(0), first_}}).value();
+  united.apply(lock::LogTime{1}, {});
+  EXPECT_FALSE(united.sessions().contains(holder_));
+  EXPECT_FALSE(united.sessions().contains(lock::SessionId(1)));
+  EXPECT_TRUE(united.sessions().contains(lock::SessionId(2)));
 }
 
 TEST_F(BackupOfAGuest, LetsItVisitGroupsThatTheNewClusterAdds) {

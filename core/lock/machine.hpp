@@ -316,8 +316,8 @@ class Machine {
   // requests.cpp
   Reply sequenced(const Sequenced& request, Applied& out);
   void acknowledge(SessionId id, Session& session, Sequence mark, Applied& out);
-  // Nothing: it waits.
   std::optional<Outcome> refuse_operation(const Caller& caller, const Operation& operation);
+  // Nothing: it waits.
   std::optional<Outcome> execute(const Caller& caller, const Operation& operation, Applied& out);
   Outcome cancel(const Caller& caller, const Cancel& request, Applied& out);
   // A stored answer as it is told: with the output of a Once where that is still there.

@@ -35,7 +35,7 @@ constexpr GroupId home_of(SessionId id) {
 constexpr SessionId before_first_session_of(GroupId group) {
   return group ? SessionId(kSessionsOfFirst + (group.value - 1) * kSessionsOfOther) : SessionId(0);
 }
-// No group opens it, so each knows by itself that it is over.
+// Stands in a request for a session that is over. It has no home to ask, so any group refuses it.
 inline constexpr SessionId kSessionOfNoGroup = before_first_session_of(GroupId(kGroups));
 
 // To one other group.

@@ -33,7 +33,7 @@ lock::Reply Node::backup(const lock::GetBackup& query) {
   backup.asked = now_;
   auto piece = backup.image.piece(query.cursor, config_.snapshots.piece_bytes);
   if (piece.bytes.empty()) return lock::Refused{"no piece of a backup begins there"};
-  // Of several groups a client freezes all and then begins anew, where names have moved meanwhile.
+  // With several groups a client may drop a backup after its first piece, because names have moved.
   backup.may_make_room = piece.next.empty() || (query.cursor.empty() && machine_.placement() != nullptr);
   lock::BackupSource source{config_.cluster.value, at, backup.meta.at.term.value, {}, LOCKD_VERSION};
   for (const auto& member : backup.meta.configuration.members) source.members.push_back(member.address);

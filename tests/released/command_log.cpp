@@ -3,8 +3,20 @@
 #include "core/base/bytes.hpp"
 #include "core/wire/codec.hpp"
 #include "core/wire/image.hpp"
+#include "tests/core/lock/founding.hpp"
 
 namespace released {
+
+lock::Machine initial_state(base::Level level, base::GroupId group) {
+  lock::Machine first({}, level);
+  lock::Machine machine = first;
+  while (machine.group() < group) machine = lock::add_group(first);
+  return machine;
+}
+
+std::string log_name(base::GroupId group) {
+  return group ? "commands-" + std::to_string(group.value) + ".log" : "commands.log";
+}
 
 std::string snapshot_of(const lock::Machine& machine) {
   const lock::Image image(machine);

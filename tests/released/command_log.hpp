@@ -24,6 +24,11 @@ struct LogEntry {
   State after;
 };
 
+// The state before the first entry of that group's log.
+lock::Machine initial_state(base::Level level, base::GroupId group);
+// The file of that group's log in the folder of a release.
+std::string log_name(base::GroupId group);
+
 // Applies the entry and tells what that gave.
 State apply(lock::Machine& machine, lock::LogTime stamp, const std::vector<lock::Command>& commands);
 std::string snapshot_of(const lock::Machine& machine);

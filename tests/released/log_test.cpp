@@ -13,8 +13,8 @@
 namespace released {
 namespace {
 
-std::vector<LogEntry> read_log(const std::string& release) {
-  std::ifstream file(std::string(LOCKD_SOURCE_DIR) + "/tests/released/" + release + "/commands.log",
+std::vector<LogEntry> read_log(const std::string& release, base::GroupId group) {
+  std::ifstream file(std::string(LOCKD_SOURCE_DIR) + "/tests/released/" + release + "/" + log_name(group),
                      std::ios::binary);
   std::stringstream bytes;
   bytes << file.rdbuf();
@@ -26,41 +26,56 @@ std::vector<LogEntry> read_log(const std::string& release) {
 struct Release {
   const char* name;
   base::Level level;  // that it made newest
+  std::uint64_t groups;
+  // How many kinds of each the release knows.
+  std::size_t commands;
+  std::size_t operations;
 };
 
 class ReleasedLog : public testing::TestWithParam<Release> {
  protected:
-  const std::vector<LogEntry> log_ = read_log(GetParam().name);
+  ReleasedLog() {
+    for (base::GroupId group; group.value < GetParam().groups; group = group.next())
+      logs_[group] = read_log(GetParam().name, group);
+  }
+
+  std::map<base::GroupId, std::vector<LogEntry>> logs_;
   const base::Level level_ = GetParam().level;
 };
 
 TEST_P(ReleasedLog, GivesTheStateTheAnswersAndTheSnapshotsThatItGave) {
-  ASSERT_GE(log_.size(), 3'000u);
-  lock::Machine machine({}, level_);
-  for (std::size_t i = 0; i < log_.size(); ++i) {
-    const auto commands = wire::decode_commands(log_[i].commands, level_);
-    ASSERT_TRUE(commands.ok()) << "entry " << i << ": " << commands.error();
-    EXPECT_EQ(wire::encode(commands.value(), level_), log_[i].commands) << "entry " << i;
-    const State after = apply(machine, log_[i].stamp, commands.value());
-    ASSERT_EQ(after.digest, log_[i].after.digest) << "the state differs after entry " << i;
-    ASSERT_EQ(after.answers, log_[i].after.answers) << "an answer differs at entry " << i;
-    ASSERT_EQ(after.snapshot, log_[i].after.snapshot) << "the snapshot differs after entry " << i;
+  for (const auto& [group, log] : logs_) {
+    SCOPED_TRACE(log_name(group));
+    ASSERT_GE(log.size(), 3'000u / logs_.size());
+    auto machine = initial_state(level_, group);
+    for (std::size_t i = 0; i < log.size(); ++i) {
+      const auto commands = wire::decode_commands(log[i].commands, level_);
+      ASSERT_TRUE(commands.ok()) << "entry " << i << ": " << commands.error();
+      EXPECT_EQ(wire::encode(commands.value(), level_), log[i].commands) << "entry " << i;
+      const State after = apply(machine, log[i].stamp, commands.value());
+      ASSERT_EQ(after.digest, log[i].after.digest) << "the state differs after entry " << i;
+      ASSERT_EQ(after.answers, log[i].after.answers) << "an answer differs at entry " << i;
+      ASSERT_EQ(after.snapshot, log[i].after.snapshot) << "the snapshot differs after entry " << i;
+    }
   }
 }
 
 TEST_P(ReleasedLog, GoesOnFromEachOfItsSnapshots) {
-  lock::Machine machine({}, level_);
-  for (std::size_t i = 0; i < log_.size(); ++i) {
-    const auto commands = wire::decode_commands(log_[i].commands, level_);
-    ASSERT_TRUE(commands.ok());
-    machine.apply(log_[i].stamp, commands.value());
-    ASSERT_EQ(machine.digest(), log_[i].after.digest) << "the state differs after entry " << i;
-    if (i % 20 != 0) continue;
-    lock::ImageReader reader{lock::Limits()};
-    ASSERT_TRUE(reader.feed(snapshot_of(machine)).ok());
-    auto opened = reader.finish();
-    ASSERT_TRUE(opened.ok()) << "the snapshot after entry " << i << ": " << opened.error();
-    machine = std::move(opened).value();
+  for (const auto& [group, log] : logs_) {
+    SCOPED_TRACE(log_name(group));
+    auto machine = initial_state(level_, group);
+    for (std::size_t i = 0; i < log.size(); ++i) {
+      const auto commands = wire::decode_commands(log[i].commands, level_);
+      ASSERT_TRUE(commands.ok());
+      machine.apply(log[i].stamp, commands.value());
+      ASSERT_EQ(machine.digest(), log[i].after.digest) << "the state differs after entry " << i;
+      if (i % 20 != 0) continue;
+      lock::ImageReader reader{lock::Limits()};
+      ASSERT_TRUE(reader.feed(snapshot_of(machine)).ok());
+      auto opened = reader.finish();
+      ASSERT_TRUE(opened.ok()) << "the snapshot after entry " << i << ": " << opened.error();
+      machine = std::move(opened).value();
+    }
   }
 }
 
@@ -68,20 +83,24 @@ TEST_P(ReleasedLog, GoesOnFromEachOfItsSnapshots) {
 TEST_P(ReleasedLog, HasEveryKindOfCommand) {
   std::set<std::size_t> commands;
   std::set<std::size_t> operations;
-  for (const auto& entry : log_) {
-    const auto decoded = wire::decode_commands(entry.commands, level_);
-    ASSERT_TRUE(decoded.ok());
-    for (const auto& command : decoded.value()) {
-      commands.insert(command.index());
-      if (const auto* request = std::get_if<lock::Sequenced>(&command))
-        operations.insert(request->operation.index());
+  for (const auto& [group, log] : logs_) {
+    for (const auto& entry : log) {
+      const auto decoded = wire::decode_commands(entry.commands, level_);
+      ASSERT_TRUE(decoded.ok());
+      for (const auto& command : decoded.value()) {
+        commands.insert(command.index());
+        if (const auto* request = std::get_if<lock::Sequenced>(&command))
+          operations.insert(request->operation.index());
+      }
     }
   }
-  EXPECT_EQ(commands.size(), 6u);
-  EXPECT_EQ(operations.size(), 11u);
+  EXPECT_EQ(commands.size(), GetParam().commands);
+  EXPECT_EQ(operations.size(), GetParam().operations);
 }
 
-INSTANTIATE_TEST_SUITE_P(Releases, ReleasedLog, testing::Values(Release{"83c91c0", base::kLevelFirst}),
+INSTANTIATE_TEST_SUITE_P(Releases, ReleasedLog,
+                         testing::Values(Release{"83c91c0", base::kLevelFirst, 1, 6, 11},
+                                         Release{"c2c429b", base::Level(2), 3, 14, 12}),
                          [](const auto& release) { return std::string(release.param.name); });
 
 }  // namespace

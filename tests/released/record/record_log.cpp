@@ -1,23 +1,22 @@
-// record_log FILE SEED ENTRIES: what this version makes of a random log with every kind of command. Run it
-// with the sources of a release that raises the level of the state machine; log_test.cpp holds later ones to
-// the file.
+// record_log FOLDER SEED ENTRIES: what this version makes of random logs of three groups, with every kind of
+// command. Run it with the sources of a release that raises the level of the state machine; log_test.cpp
+// holds later ones to the files.
 #include <cstdlib>
 #include <fstream>
 #include <iostream>
 
 #include "core/base/random.hpp"
-#include "core/wire/codec.hpp"
 #include "tests/core/lock/story.hpp"
-#include "tests/released/command_log.hpp"
+#include "tests/released/record/recorded_cluster.hpp"
 
 namespace released {
 namespace {
-
 std::vector<lock::Setting> tight_settings(base::Random& random) {
   auto limits = lock::tight_limits();
   limits.evict_lru = random.below(2) == 0;
   limits.value_bytes = 12;
   limits.text_bytes = 64;
+  limits.sessions = 20;
   if (random.below(2) == 0) limits.records = limits.waiters = limits.waiters_per_lock = 20;
   return lock::settings_of(limits);
 }
@@ -79,39 +78,243 @@ std::vector<lock::Operation> refused_operations(const lock::Limits& limits) {
           lock::SetStatus{"a", "done", {}, "", {}, {}, lock::Millis(1)}};
 }
 
-std::vector<LogEntry> record(std::uint64_t seed, std::size_t entries) {
-  base::Random random(seed);
-  lock::Story story;
-  story.machine = lock::Machine();
-  lock::Machine replica;
-  std::vector<LogEntry> log;
-  const auto keep = [&](lock::LogTime stamp, const std::vector<lock::Command>& commands) {
-    log.push_back({stamp, wire::encode(commands), apply(replica, stamp, commands)});
-  };
-  const auto tell = [&](const std::vector<lock::Command>& commands) {
-    story.machine.apply(story.machine.stamp(), commands);
-    keep(story.machine.stamp(), commands);
-  };
-  const lock::SessionId odd(1);
-  tell({lock::OpenSession{lock::Limits().ttl_max, "odd"}});
-  std::uint64_t sequence = 0;
-  while (log.size() < entries) {
-    if (log.size() % 150 == 50) tell({lock::Configure{next_settings(random)}});
-    if (log.size() % 1'000 == 100) {
-      tell({lock::Configure{tight_settings(random)},
-            lock::OpenSession{lock::Millis(1'000), std::string(100, 'w')},
-            lock::Recover{std::uint64_t{1} << 60, lock::Millis(0), ""},
-            lock::Recover{0, lock::Limits().record_ttl_max * 2, ""}});
-      for (auto& operation : refused_operations(story.machine.limits())) {
-        ++sequence;
-        tell({lock::Sequenced{odd, lock::Sequence(sequence), lock::Sequence(sequence - 1),
-                              std::move(operation)}});
-      }
+// Requests of the features that stories don't have: keys, periods, accounts, quotas and groups.
+class Features {
+ public:
+  Features(RecordedCluster& cluster, base::Random& random) : cluster_(cluster), random_(random) {}
+
+  void step() {
+    switch (below(12)) {
+      case 0:
+        return change_policy();
+      case 1:
+        return change_map();
+      case 2:
+        return move_names();
+      case 3:
+      case 4:
+        return run_periodic_job();
+      case 5:
+      case 6:
+        return use_pool();
+      default:
+        ask(transaction());
     }
-    story.tell(next_steps(random),
-               [&](const lock::Chapter& chapter) { keep(chapter.stamp, chapter.commands); });
   }
-  return log;
+
+  // More keys than one entry moves, and transactions between the steps of their move. Those that write
+  // touch one key, because 0.2.0 aborts when a key arrives in a group that has it.
+  void move_many_keys() {
+    cluster_.apply(GroupId(0), {lock::Configure{lock::settings_of(lock::Limits()), root()}});
+    cluster_.move(lock::beginning_with("kv:"), GroupId(0));
+    for (const bool erases : {false, true}) {
+      for (int batch = 0; batch < 3; ++batch) {
+        lock::Transaction fill;
+        for (int i = 0; i < 200; ++i) {
+          const auto name = "m" + std::to_string(1'000 + batch * 200 + i);
+          fill.writes.push_back(erases ? lock::KeyWrite(lock::EraseKey{name})
+                                       : lock::PutKey{name, {}, {}, {}});
+        }
+        ask(fill, root());
+      }
+      if (erases) return;
+      cluster_.apply(GroupId(0), {lock::MoveNames{lock::beginning_with("kv:"), GroupId(1), root()}});
+      ask(lock::Transaction{{}, {}, {}, {{"m1000", {}}, {"m1599", {}}}}, root());
+      ask(lock::Transaction{{}, {{lock::beginning_with("m"), 600, {}}}, {}}, root());
+      ask(lock::Transaction{{}, {}, {lock::AddToKey{"m1599"}}}, root());
+      cluster_.move(lock::beginning_with("kv:"), GroupId(1));
+    }
+  }
+
+ private:
+  struct Client {
+    lock::SessionId session;
+    std::uint64_t sequence = 0;
+  };
+
+  static lock::Identity root() { return {std::string(lock::kLocalRoot)}; }
+  static std::string digest_of(std::uint64_t key) { return std::string(32, static_cast<char>('a' + key)); }
+  std::uint64_t below(std::uint64_t count) { return random_.below(count); }
+  std::string account() { return below(2) == 0 ? "alice" : "bob"; }
+  std::string key() { return (below(2) == 0 ? "a/" : "b/") + std::to_string(below(3)); }
+  std::string pattern() {
+    const char* const patterns[] = {"*", "a", "b", "job/*", "kv:*", "kv:a/*"};
+    return patterns[below(std::size(patterns))];
+  }
+  lock::Identity caller() {
+    return below(10) == 0 ? lock::Identity{"", digest_of(below(3))} : lock::Identity{account()};
+  }
+
+  lock::Reply ask(const lock::Operation& operation) { return ask(operation, caller()); }
+  lock::Reply ask(const lock::Operation& operation, const lock::Identity& by) {
+    Client& client = clients_[by.name + by.key];
+    lock::Reply reply = lock::SessionExpired{};
+    for (int attempt = 0; attempt < 2 && std::holds_alternative<lock::SessionExpired>(reply); ++attempt) {
+      if (attempt > 0 || !client.session) {
+        const lock::OpenSession open{.ttl = lock::Millis(4'000), .who = "features", .by = by};
+        reply = cluster_.apply(GroupId(below(kGroupsRecorded)), {open});
+        if (!std::holds_alternative<lock::SessionOpened>(reply)) return reply;
+        client = {std::get<lock::SessionOpened>(reply).session};
+      }
+      const lock::Sequence sequence(++client.sequence);
+      reply = cluster_.route(lock::Sequenced{client.session, sequence, sequence.previous(), operation, by});
+    }
+    last_session_ = client.session;
+    return reply;
+  }
+
+  lock::KeyWrite write(std::string name) {
+    const auto kind = below(6);
+    if (kind == 0) return lock::EraseKey{std::move(name)};
+    if (kind == 1) return lock::AddToKey{std::move(name), static_cast<std::int64_t>(below(9)) - 3};
+    const auto ttl = below(2) == 0 ? std::optional(lock::Millis(below(4) * 700)) : std::nullopt;
+    const base::Bytes value(below(3) == 0 ? "text" : std::to_string(below(3)));
+    return lock::PutKey{std::move(name), value, ttl, kind == 2 ? last_session_ : lock::SessionId(),
+                        kind == 3};
+  }
+
+  lock::Transaction transaction() {
+    lock::Transaction transaction;
+    if (below(5) == 0) transaction.keys.push_back({key(), below(2) == 0 ? last_revision_ : lock::Revision()});
+    if (below(6) == 0) transaction.ranges.push_back({lock::beginning_with("a/"), below(2), {}});
+    if (below(6) == 0) transaction.values.push_back({key(), base::Bytes("1")});
+    for (auto count = 1 + below(2); count > 0; --count) transaction.writes.push_back(write(key()));
+    last_revision_ = cluster_.owner_of("kv:").counters().revision;
+    return transaction;
+  }
+
+  void run_periodic_job() {
+    auto once = once_of("job/" + std::to_string(below(2)), lock::Millis(3'000));
+    period_ += static_cast<std::int64_t>(below(3) == 0);
+    const auto begins = (period_ - static_cast<std::int64_t>(below(4) == 0)) * 60'000;
+    if (below(6) != 0) once.period = lock::Period{begins, begins + 60'000, begins + 120'000, "every minute"};
+    if (below(5) == 0) once.fresh = lock::Millis(500);
+    const auto by = caller();
+    const auto reply = ask(once, by);
+    const auto* granted = std::get_if<lock::Granted>(&reply);
+    if (granted == nullptr || below(4) == 0) return;
+    ask(lock::FinishOnce{once.name, granted->token, static_cast<std::int64_t>(below(2)), base::Bytes("out")},
+        by);
+  }
+
+  void use_pool() {
+    auto pool = acquire_of("pool/2", lock::Counted{2});
+    pool.locks.push_back({"pool/1", lock::Counted{2}});
+    pool.any = 1;
+    pool.wait = below(2) == 0;
+    if (below(3) == 0) pool.detached = lock::Millis(2'000);
+    const auto by = caller();
+    const auto reply = ask(pool, by);
+    const auto* granted = std::get_if<lock::Granted>(&reply);
+    if (granted == nullptr) return;
+    const auto& name = granted->names.front();
+    if (below(3) == 0) move_names();
+    if (below(3) == 0) ask(lock::Renew{name, granted->token, lock::Millis(1'000)});
+    if (below(4) == 0) ask(lock::Break{name, granted->token, "stuck", below(2) == 0});
+    if (below(4) != 0) ask(lock::Release{name, granted->token}, below(4) == 0 ? caller() : by);
+  }
+
+  void change_policy() {
+    const lock::Rights some(static_cast<std::uint8_t>(1 + below(15)));
+    const lock::Rights all(31);
+    const auto bound = [&] { return below(2) == 0 ? std::optional(1 + below(4)) : std::nullopt; };
+    const std::vector<lock::PolicyChange> changes[] = {
+        {lock::Allow{"alice", "*", all}, lock::Allow{"*", "*", lock::Rights(15)}},
+        {lock::Allow{"alice", "*", all}, lock::Allow{below(2) == 0 ? "bob" : "@team", pattern(), some}},
+        {lock::Disallow{"*", "*", all}},
+        {lock::Disallow{"bob", pattern(), some}, lock::Allow{"*", "*", lock::Rights(15)}},
+        {lock::JoinGroup{"team", account()}},
+        {lock::LeaveGroup{"team", account()}, lock::Allow{"*", "*", lock::Rights(15)}},
+        {lock::AddKey{account(), digest_of(below(3)), lock::Millis(1'000 + below(3) * 4'000), "note"}},
+        {lock::RevokeKey{cluster_.owner_of("").policy().state().last_key}},
+        {lock::SetQuota{pattern(),
+                        {bound(), bound(), bound(), below(2) == 0 ? std::optional(30) : std::nullopt}}},
+        {lock::SetQuota{pattern(), {}}, lock::SetQuota{"*", {}}}};
+    cluster_.apply(GroupId(0), {lock::ChangePolicy{changes[below(std::size(changes))],
+                                                   below(4) == 0 ? caller() : root()}});
+  }
+
+  void change_map() {
+    const GroupId group(below(kGroupsRecorded + 1));
+    const auto& map = cluster_.machine(GroupId(0)).map();
+    const auto version = map.groups.contains(group) ? map.groups.at(group).version : 0;
+    const lock::MapChange changes[] = {
+        lock::PlaceReplicas{group, {base::NodeId(1 + below(2)), base::NodeId(3 + below(2))}},
+        lock::ReplicasPlaced{group, version}, lock::Announce{group, "a reason"},
+        lock::Steer{.is_manual = below(2) == 0, .replicas = static_cast<std::uint32_t>(below(12))}};
+    cluster_.apply(GroupId(0), {lock::ChangeMap{changes[below(std::size(changes))], "why", root()}});
+    if (below(3) != 0) return;
+    cluster_.apply(GroupId(0), {lock::FullDisks{{base::NodeId(2)}}, lock::AddGroup{root(), 0}});
+    ask(transaction());
+    cluster_.apply(GroupId(0), {lock::FullDisks{}});
+  }
+
+  void move_names() {
+    const lock::KeyRange ranges[] = {lock::only("a"), {"b", "d"}, {"c", ""}, lock::beginning_with("kv:"), {}};
+    cluster_.move(ranges[below(std::size(ranges))], GroupId(below(kGroupsRecorded)));
+  }
+
+  RecordedCluster& cluster_;
+  base::Random& random_;
+  std::map<std::string, Client> clients_;
+  lock::SessionId last_session_;
+  lock::Revision last_revision_;
+  std::int64_t period_ = 10;
+};
+
+void record_refusals(RecordedCluster& cluster, base::Random& random) {
+  const lock::Identity root{std::string(lock::kLocalRoot)};
+  cluster.apply(GroupId(0), {lock::Configure{tight_settings(random), root},
+                             lock::OpenSession{lock::Millis(1'000), std::string(300, 'w')},
+                             lock::Recover{std::uint64_t{1} << 60, lock::Millis(0), ""},
+                             lock::Recover{0, lock::Limits().record_ttl_max * 2, ""}});
+  const auto opened =
+      cluster.apply(GroupId(0), {lock::OpenSession{.ttl = lock::Millis(500), .who = "odd", .by = root}});
+  const auto* session = std::get_if<lock::SessionOpened>(&opened);
+  if (session == nullptr) return;
+  lock::Sequence sequence;
+  for (auto& operation : refused_operations(cluster.machine(GroupId(0)).limits())) {
+    sequence = sequence.next();
+    cluster.route(
+        lock::Sequenced{session->session, sequence, sequence.previous(), std::move(operation), root});
+  }
+}
+
+void record(RecordedCluster& cluster, std::uint64_t seed, std::size_t entries) {
+  base::Random random(seed);
+  Features features(cluster, random);
+  std::vector<lock::Story> stories(kGroupsRecorded);
+  for (std::size_t round = 0; cluster.entries() < entries; ++round) {
+    const lock::Identity root{std::string(lock::kLocalRoot)};
+    if (round % 150 == 50) cluster.apply(GroupId(0), {lock::Configure{next_settings(random), root}});
+    if (round % 1'000 == 100) record_refusals(cluster, random);
+    if (round == 300) features.move_many_keys();
+    if (random.below(4) == 0) features.step();
+    // A story continues in one group for a while, so that its sessions meet.
+    const GroupId group(round / 300 % kGroupsRecorded);
+    if (round % 5 == 0) cluster.move({"a", "d"}, group);
+    if (round % 30 == 0)
+      cluster.apply(GroupId(0), {lock::ChangePolicy{{lock::Allow{"*", "*", lock::Rights(15)}}, root}});
+    auto steps = next_steps(random);
+    // Only a cluster of one group is recovered, and only the first group is configured.
+    std::erase_if(steps, [&](const lock::Step& step) {
+      return step.what >= lock::kStepKindsWithoutRecovery - (group ? 1 : 0);
+    });
+    lock::Story& story = stories[group.value];
+    story.machine = cluster.machine(group);
+    story.tell(steps, [&](const lock::Chapter& chapter) {
+      cluster.advance_to(chapter.stamp);
+      cluster.apply(group, chapter.commands);
+      for (const auto& answer : chapter.applied.answers) {
+        if (!answer.command || !std::holds_alternative<lock::Elsewhere>(answer.reply)) continue;
+        if (const auto* request = std::get_if<lock::Sequenced>(&chapter.commands[*answer.command]))
+          cluster.route(*request);
+      }
+    });
+  }
+  cluster.apply(GroupId(0), {lock::Recover{std::uint64_t{1} << 40, lock::Millis(0), "note"}});
+  cluster.move({}, GroupId(0));
+  for (int i = 0; i < 20; ++i) features.step();
 }
 
 }  // namespace
@@ -119,11 +322,15 @@ std::vector<LogEntry> record(std::uint64_t seed, std::size_t entries) {
 
 int main(int argc, char** argv) {
   if (argc != 4) {
-    std::cerr << "usage: record_log FILE SEED ENTRIES\n";
+    std::cerr << "usage: record_log FOLDER SEED ENTRIES\n";
     return 64;
   }
-  const auto log = released::record(std::strtoull(argv[2], nullptr, 10), std::strtoull(argv[3], nullptr, 10));
-  std::ofstream file(argv[1], std::ios::binary);
-  file << released::encode(log);
-  return file.flush() ? 0 : 74;
+  released::RecordedCluster cluster;
+  released::record(cluster, std::strtoull(argv[2], nullptr, 10), std::strtoull(argv[3], nullptr, 10));
+  for (base::GroupId group; group.value < released::kGroupsRecorded; group = group.next()) {
+    std::ofstream file(std::string(argv[1]) + "/" + released::log_name(group), std::ios::binary);
+    file << released::encode(cluster.log(group));
+    if (!file.flush()) return 74;
+  }
+  return 0;
 }

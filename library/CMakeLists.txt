@@ -24,8 +24,9 @@ target_include_directories(lockd_client PRIVATE ${PROJECT_SOURCE_DIR} PUBLIC
   $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
 target_link_libraries(lockd_client PRIVATE Boost::headers Threads::Threads cares OpenSSL::SSL)
 target_link_options(lockd_client PRIVATE LINKER:--version-script=${CMAKE_CURRENT_SOURCE_DIR}/exports.map LINKER:-z,defs)
+# The soname is that of the first release with the library: programs that were linked against it keep working.
 set_target_properties(lockd_client PROPERTIES OUTPUT_NAME lockd EXPORT_NAME client
-  VERSION ${PROJECT_VERSION} SOVERSION ${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR}
+  VERSION ${PROJECT_VERSION} SOVERSION 0.2
   LINK_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/exports.map)
 
 # After a build without it the programs are installed alone: this ends what the rest of this file would install.
@@ -38,5 +39,5 @@ install(TARGETS lockd_client EXPORT lockd
   LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT library NAMELINK_COMPONENT development)
 install(DIRECTORY include/lockd DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT development)
 install(EXPORT lockd NAMESPACE lockd:: FILE lockdConfig.cmake DESTINATION ${folder} COMPONENT development)
-write_basic_package_version_file(lockdConfigVersion.cmake COMPATIBILITY SameMinorVersion)
+write_basic_package_version_file(lockdConfigVersion.cmake COMPATIBILITY SameMajorVersion)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/lockdConfigVersion.cmake DESTINATION ${folder} COMPONENT development)

@@ -13,7 +13,10 @@ using Level = Id<LevelKind>;
 
 // 83c91c0. A released level never changes, to the byte of its snapshots.
 inline constexpr Level kLevelFirst{1};
+// c2c429b.
+inline constexpr Level kLevelSecond{2};
 // Of the next release: what is new shares it until then.
-inline constexpr Level kLevelNewest{2};
+inline constexpr Level kLevelThird{3};
+inline constexpr Level kLevelNewest = kLevelThird;
 
 }  // namespace base

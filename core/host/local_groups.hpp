@@ -93,9 +93,8 @@ class LocalGroups {
   std::optional<std::uint64_t> room_;
   Liveness liveness_;
 
-  std::optional<raft::Position>
-      replayed_at_;                        // where the first group's log ended, until that is applied again
-  std::optional<std::uint64_t> followed_;  // the GroupMap::replicas_version
+  std::optional<raft::Position> replayed_at_;  // where the first group's log ended, until it is applied again
+  std::optional<std::pair<std::uint64_t, base::Level>> followed_;  // GroupMap::replicas_version, and the level
   bool has_placed_ = false;
 
   std::set<GroupId> ready_;       // to step

@@ -16,11 +16,12 @@ bool LocalGroups::has_current_map() const {
 }
 
 void LocalGroups::follow_map() {
-  if (followed_ == map().replicas_version || !has_current_map()) return;
+  const std::pair wanted(map().replicas_version, first().machine().level());
+  if (followed_ == wanted || !has_current_map()) return;
   replayed_at_.reset();
   bool all = true;
   for (const auto& [group, replicas] : map().groups) all = follow(group, replicas) && all;
-  if (all) followed_ = map().replicas_version;
+  if (all) followed_ = wanted;
 }
 
 bool LocalGroups::follow(GroupId group, const lock::Replicas& replicas) {
@@ -40,7 +41,7 @@ bool LocalGroups::follow(GroupId group, const lock::Replicas& replicas) {
     CHECK(nothing.ok());
     begin(group, std::move(nothing).value());
   }
-  node::WantedMembers wanted{{}, replicas.last_id, replicas.version};
+  node::WantedMembers wanted{{}, replicas.last_id, replicas.version, first().machine().level()};
   for (const NodeId member : replicas.wanted) {
     wanted.members.emplace_back().id = member;
     if (const auto* server = first().raft().configuration().find(lock::server_of(group, member)))

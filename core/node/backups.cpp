@@ -11,6 +11,8 @@ namespace {
 constexpr std::size_t kBackupsMax = 4;
 // Whoever takes one asks for the next piece at once, however slow his way is.
 constexpr base::Duration kBackupKeptFor = std::chrono::minutes(1);
+// The lockctl of 0.2.0 reads what it stores, and a backup needs nothing that level 3 adds to the state.
+constexpr base::Level kBackupLevelMax = base::kLevelSecond;
 
 }  // namespace
 
@@ -23,7 +25,7 @@ lock::Reply Node::backup(const lock::GetBackup& query) {
     if (backups_.size() >= kBackupsMax && !backups_.contains(at) && !forget_a_backup())
       return lock::Refused{std::to_string(kBackupsMax) + " backups are under way here; try again"};
     if (!backups_.contains(at))
-      backups_.emplace(at, Backup{raft_.log().meta_at(applied_), lock::Image(machine_), now_});
+      backups_.emplace(at, Backup{raft_.log().meta_at(applied_), lock::Image(machine_, kBackupLevelMax), now_});
   }
   const auto found = backups_.find(at);
   if (found == backups_.end())

@@ -49,13 +49,20 @@ std::vector<NodeId> Node::level_held_by() const {
   return ids;
 }
 
+// The first group decides for the cluster, because every server is its member. A group that decided by its own
+// members could pass a level that another server holds down, or be placed on a server that can't read it.
+base::Level Node::wanted_level() const {
+  if (config_.group) return wanted_ ? wanted_->level : base::Level();
+  return level_held_by().empty() ? common_level() : base::Level();
+}
+
 // No change of members is under way then, and none begins before the raise has committed.
 void Node::follow_level(Instant now) {
   if (raft_.configuration().level >= config_.newest_level || !raft_.commit_is_current() ||
       raft_.change_is_under_way() || !raft_.takes_proposals())
     return;
-  const auto common = common_level();
-  if (common > raft_.configuration().level && level_held_by().empty()) (void)raft_.raise(now, common);
+  const auto wanted = wanted_level();
+  if (wanted > raft_.configuration().level) (void)raft_.raise(now, wanted);
 }
 
 // What the log can't say yet is refused by name. That is final for a client, so it must be true: a server

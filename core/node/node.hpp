@@ -119,6 +119,7 @@ struct WantedMembers {
   std::vector<raft::Member> members;  // by id
   NodeId last_id;
   std::uint64_t version = 0;  // as lock::Replicas has it
+  base::Level level = {};     // that the first group has committed, and this one is to follow
   bool operator==(const WantedMembers&) const = default;
 };
 using Input = std::variant<Received, Submitted, Abandoned, Announced, Silent, DiskRoom, TimerFired, Durable,
@@ -431,6 +432,7 @@ class Node {
   // That every member has said it knows; 0: somebody has said nothing.
   base::Level common_level() const;
   std::vector<NodeId> level_held_by() const;
+  base::Level wanted_level() const;
   void follow_level(Instant now);
 
   Config config_;

@@ -127,8 +127,8 @@ std::optional<typename Map::const_iterator> place_of(const Map& map, Kind kind, 
 ImagePiece Image::piece(const std::string& from, std::size_t bytes_max) const {
   const auto first = from.empty() ? Kind::head : static_cast<Kind>(from.front());
   if (first > Kind::key || (!from.empty() && first <= Kind::head)) return {};
-  Packer packer(machine_.level(), bytes_max);
-  if (from.empty()) packer.add(Kind::head, format_of(machine_.level()), head_of(machine_));
+  Packer packer(level_, bytes_max);
+  if (from.empty()) packer.add(Kind::head, format_of(level_), head_of(machine_));
   bool is_known = true;
   // Whether the piece may go on with the next kind.
   const auto add = [&](Kind kind, const auto& map) {

@@ -16,6 +16,7 @@
 // The kinds come in this order, each with keys rising.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -41,7 +42,9 @@ struct ImagePiece {
 class Image {
  public:
   // Takes a copy of the machine, which costs next to nothing and goes on being changed.
-  explicit Image(Machine frozen) : machine_(std::move(frozen)) {}
+  // It is written in the format of the machine's level, or of `level_max` if that is lower.
+  explicit Image(Machine frozen, base::Level level_max = base::kLevelNewest)
+      : machine_(std::move(frozen)), level_(std::min(machine_.level(), level_max)) {}
 
   // Whole elements, as many as fit into `bytes_max` and at least one. `from` is empty, or the `next` of the
   // piece before; anything else gives a piece that no reader takes. The same state gives the same pieces on
@@ -54,6 +57,7 @@ class Image {
 
  private:
   Machine machine_;
+  base::Level level_;
 };
 
 // Takes pieces in their order, from a stranger: accepts only what an Image gives, whatever its bytes_max.

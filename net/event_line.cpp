@@ -78,6 +78,11 @@ std::string to_line(const node::Note& note) {
                    " only, and the cluster runs level " + std::to_string(n.needed.value) +
                    ": it gets nothing until it is started with the lockd of the others";
           },
+          [](const node::MessageTooLarge& n) {
+            return "server " + std::to_string(n.server.value) + " cannot catch up: it needs a message of " +
+                   std::to_string(n.bytes) + " bytes and reads at most " + std::to_string(n.bytes_max) +
+                   "; upgrade its lockd";
+          },
           [](const node::PeerForgot& n) {
             const auto id = std::to_string(n.peer.value);
             return "server " + id + " lacks entries that it had acknowledged: its folder is an older copy, " +

@@ -121,6 +121,7 @@ void Server::on_hello(Caller& caller, host::ConnectionId id, const wire::Frame& 
     case wire::FrameType::group:
     case wire::FrameType::alive:
     case wire::FrameType::report:
+    case wire::FrameType::fragment:
       return caller.connection->close("its first frame is not a hello");
   }
 }
@@ -174,7 +175,7 @@ void Server::make_peer(Caller& caller, host::ConnectionId id, const wire::PeerHe
     close(former->second, "it has called again");
   peers_[peer] = id;
   caller.as = Peer{peer};
-  caller.connection->limit_payload(wire::kPayloadBytesMax);
+  caller.connection->limit_payload(wire::kMessageBytesMax);
   caller.connection->keep_buffers();
   caller.connection->count_in(counters_.peers);
   caller.connection->take_in(nullptr);

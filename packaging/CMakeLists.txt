@@ -41,7 +41,7 @@ function(package component name summary description)
   install(FILES ${PROJECT_SOURCE_DIR}/LICENSE DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/${name} RENAME copyright
     COMPONENT ${component} EXCLUDE_FROM_ALL)
 endfunction()
-set(library liblockd${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR})
+set(library liblockd0.2)
 package(lockd lockd "server of a replicated lock service"
   "Three or five of them agree through Raft, and survive the loss of any minority.")
 package(lockctl lockctl "locks for shell scripts and CI"

@@ -6,11 +6,12 @@ namespace host {
 
 std::string encode_answer(const wire::ServerReply& answer, base::Level level) {
   // A relay says a few numbers beside it.
-  constexpr std::size_t kBytesMax = wire::kPayloadBytesMax - 1'024;
+  constexpr std::size_t kRelayBytes = 1'024;
   auto bytes = wire::encode(answer, level);
-  if (bytes.size() <= kBytesMax) return bytes;
+  if (bytes.size() + kRelayBytes <= wire::message_bytes_max(level)) return bytes;
   const lock::Refused refusal{
-      "names live in too many ranges to be told: bring some together, by `lockctl groups move`"};
+      "the reply is too large, because names are spread over too many ranges: upgrade the client and all "
+      "servers, or merge ranges with `lockctl groups move`"};
   return wire::encode(wire::ServerReply{answer.call, refusal}, level);
 }
 

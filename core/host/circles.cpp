@@ -44,6 +44,7 @@ wire::Waits waits_in(const lock::Machine& machine, Waiters& before) {
       if (before.contains({waiter.session, waiter.sequence}) && found.waits.size() < kWaitsMax) {
         note_party(waiter.owner);
         for (const auto& holding : lock.holders) {
+          if (found.waits.size() >= kWaitsMax) break;
           found.waits.push_back({waiter.owner, holding.owner, name});
           if (found.owners.emplace(holding.token, holding.owner).second) note_party(holding.owner);
         }

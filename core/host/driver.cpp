@@ -77,8 +77,11 @@ void Driver::report(Instant now) {
   const auto leader = groups_.first().raft().leader();
   if (!leader || report.groups.empty()) return;
   if (leader == groups_.self()) return take(now, *leader, std::move(report));
-  ports_.peers.send(*leader,
-                    wire::encode_frame(wire::FrameType::report, wire::encode(report), wire::kRelaysSince));
+  const auto level = std::max(groups_.level_of(*leader), wire::kRelaysSince);
+  auto payload = wire::encode(report);
+  // The rows of the groups always fit.
+  if (payload.size() > wire::message_bytes_max(level)) payload = wire::encode(wire::Report{report.groups});
+  ports_.peers.send(*leader, wire::encode_frame(wire::FrameType::report, payload, level));
 }
 
 base::Status Driver::report_frame(NodeId from, const wire::Frame& frame) {

@@ -51,6 +51,7 @@ base::Status Host::peer_frame(NodeId from, const wire::Frame& frame) {
     case wire::FrameType::server_hello:
     case wire::FrameType::request:
     case wire::FrameType::reply:
+    case wire::FrameType::fragment:
       break;
   }
   return base::Error{"a server sent a frame that only clients send"};

@@ -33,8 +33,12 @@ base::Level Dispatcher::level_for(NodeId server) const {
   return std::max(groups_.level_of(server), wire::kRelaysSince);
 }
 
+// What is too large for an older server is lost like any other message, and the next poll finds that out.
 void Dispatcher::send(NodeId to, const wire::RelayMessage& message) {
-  ports_.peers.send(to, wire::encode_frame(wire::FrameType::relay, wire::encode(message), level_for(to)));
+  const auto payload = wire::encode(message);
+  const auto level = level_for(to);
+  if (payload.size() <= wire::message_bytes_max(level))
+    ports_.peers.send(to, wire::encode_frame(wire::FrameType::relay, payload, level));
 }
 
 void Dispatcher::pass_on(node::Ticket ticket, Asked& asked, NodeId to) {

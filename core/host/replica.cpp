@@ -73,11 +73,16 @@ void Replica::step() {
   for (const auto& [to, message] : std::exchange(step_.effects.sends, {})) {
     auto level = std::min(node_.raft().known_level(to), newest_level_);
     if (group_) level = std::max(level, wire::kRelaysSince);
-    const auto payload = wire::encode(message, level);
-    step_.frames.push_back({lock::server_of(group_, to),
-                            group_ ? wire::encode_frame(wire::FrameType::group,
-                                                        wire::in_group({group_, id_, to, payload}), level)
-                                   : wire::encode_frame(wire::FrameType::peer, payload, level)});
+    auto payload = wire::encode(message, level);
+    if (group_) payload = wire::in_group({group_, id_, to, payload});
+    const NodeId server = lock::server_of(group_, to);
+    if (payload.size() <= wire::message_bytes_max(level)) {
+      const auto type = group_ ? wire::FrameType::group : wire::FrameType::peer;
+      step_.frames.push_back({server, wire::encode_frame(type, payload, level)});
+    } else if (too_large_for_.insert(server).second) {
+      step_.effects.notes.push_back(
+          node::MessageTooLarge{server, payload.size(), wire::message_bytes_max(level)});
+    }
   }
 }
 

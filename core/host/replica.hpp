@@ -83,6 +83,7 @@ class Replica {
   Instant now_;  // of that step
   std::vector<node::Input> taken_;
   Step step_;
+  std::set<NodeId> too_large_for_;  // servers of which a MessageTooLarge was noted
 
   Standing standing_;
   std::vector<NodeId> peers_;

@@ -5,11 +5,14 @@
 #include "core/base/overload.hpp"
 #include "core/lock/letter.hpp"
 #include "core/node/node.hpp"
+#include "core/wire/codec.hpp"
 
 namespace node {
 namespace {
 
 constexpr std::size_t kLettersAtOnce = 64;
+// A larger message is sent alone.
+constexpr std::size_t kLetterBytesAtOnce = 512u << 10;
 // Until letters that are on their way are sent again: they were lost, or the group has no leader.
 constexpr base::Duration kArriveWithin = std::chrono::seconds(2);
 constexpr base::Duration kAskedAgain = std::chrono::milliseconds(50);
@@ -57,7 +60,10 @@ void Node::send_letters(Instant now) {
     mailing.again.reset();
     if (mailing.arrived == outbox.last) continue;
     lock::TakeLetters letters{placement->self, mailing.arrived + 1, {}};
+    std::size_t bytes = 0;
     for (auto at = mailing.arrived - dropped; at < outbox.waiting.size(); ++at) {
+      bytes += wire::encoded_size(outbox.waiting[at]);
+      if (bytes > kLetterBytesAtOnce && !letters.letters.empty()) break;
       letters.letters.push_back(outbox.waiting[at]);
       if (letters.letters.size() == kLettersAtOnce || has_names(*outbox.waiting[at])) break;
     }

@@ -154,6 +154,12 @@ struct PeerTooOld {
   base::Level knows;
   base::Level needed;
 };
+// A log entry or a snapshot chunk is larger than that server's program reads, and is not sent.
+struct MessageTooLarge {
+  NodeId server;
+  std::uint64_t bytes = 0;
+  std::uint64_t bytes_max = 0;
+};
 // A member lacks what it had acknowledged to this leader.
 struct PeerForgot {
   NodeId peer;
@@ -188,7 +194,7 @@ struct DiskStalled {
 // It has done that write.
 struct DiskResumed {};
 using Note = std::variant<DisksFull, BecameLeader, SteppedDown, Reconfigured, LevelChanged, Removed,
-                          PeerTooOld, PeerForgot, Halted, SnapshotSaved, SnapshotInstalled,
+                          PeerTooOld, MessageTooLarge, PeerForgot, Halted, SnapshotSaved, SnapshotInstalled,
                           SnapshotRefused, DiskStalled, DiskResumed, lock::Event>;
 
 // To be asked of that group's leader, and answered by LettersArrived.

@@ -33,7 +33,7 @@ std::uint32_t chained(std::uint32_t before, std::string_view block) {
 }  // namespace
 
 std::string BackupWriter::block(std::uint8_t kind, std::string_view payload) {
-  CHECK(payload.size() <= kPayloadBytesMax);
+  CHECK(payload.size() <= kMessageBytesMax);
   std::string block;
   base::Encoder out(block);
   out.u8(kind);
@@ -85,7 +85,7 @@ base::Result<std::optional<BackupReader::Part>> BackupReader::read() {
   if (has_end_) return base::Error{"there are bytes behind its end"};
   if (rest.size() < kBlockHeaderBytes) return std::optional<Part>();
   const std::size_t length = base::Decoder(rest.substr(1, 4)).u32_fixed();
-  if (length > kPayloadBytesMax) return base::Error{"it is damaged: a block is too long"};
+  if (length > kMessageBytesMax) return base::Error{"it is damaged: a block is too long"};
   const auto whole = kBlockHeaderBytes + length;
   if (rest.size() < whole + kChecksumBytes) return std::optional<Part>();
   checksum_ = chained(checksum_, rest.substr(0, whole));

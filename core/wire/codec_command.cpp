@@ -435,6 +435,9 @@ std::string encode(const ClientRequest& m, base::Level level) {
 std::string encode(const std::vector<lock::Command>& commands, base::Level level) {
   return write(commands, level);
 }
+std::size_t encoded_size(const std::shared_ptr<const lock::Letter>& letter) {
+  return write(letter).size();
+}
 base::Level level_needed(const lock::Request& request) {
   return LevelFinder::of(request);
 }

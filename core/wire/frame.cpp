@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <utility>
 
 #include "core/base/bytes.hpp"
 #include "core/base/check.hpp"
@@ -20,7 +21,7 @@ bool is_hello(FrameType type) {
 
 bool is_known(std::uint8_t type) {
   return type >= static_cast<std::uint8_t>(FrameType::peer_hello) &&
-         type <= static_cast<std::uint8_t>(FrameType::report);
+         type <= static_cast<std::uint8_t>(FrameType::fragment);
 }
 
 // `tail` ends in the payload, and has room for type and length right before it: one run over contiguous
@@ -34,10 +35,7 @@ std::uint32_t u32_at(const char* bytes) {
   return base::Decoder({bytes, 4}).u32_fixed();
 }
 
-}  // namespace
-
-std::string encode_frame(FrameType type, std::string_view payload, base::Level level) {
-  CHECK(payload.size() <= kPayloadBytesMax);
+std::string one_frame(FrameType type, std::string_view payload, base::Level level) {
   std::string covered;
   base::Encoder header(covered);
   header.u8(static_cast<std::uint8_t>(type));
@@ -56,6 +54,18 @@ std::string encode_frame(FrameType type, std::string_view payload, base::Level l
   out.u32_fixed(sum);
   std::copy(start.begin(), start.end(), frame.begin());
   return frame;
+}
+
+}  // namespace
+
+std::string encode_frame(FrameType type, std::string_view payload, base::Level level) {
+  if (payload.size() <= kPayloadBytesMax) return one_frame(type, payload, level);
+  CHECK(payload.size() <= message_bytes_max(level));
+  std::string frames;
+  for (; payload.size() > kPayloadBytesMax; payload.remove_prefix(kPayloadBytesMax))
+    frames += one_frame(FrameType::fragment, payload.substr(0, kPayloadBytesMax), level);
+  frames += one_frame(type, payload, level);
+  return frames;
 }
 
 std::string in_group(const GroupFrame& frame) {
@@ -100,6 +110,19 @@ void FrameReader::feed(std::string_view bytes) {
 }
 
 base::Result<std::optional<Frame>> FrameReader::next() {
+  for (;;) {
+    auto read = next_frame();
+    if (!read.ok() || !read.value()) return read;
+    Frame& frame = *read.value();
+    if (frame.type != FrameType::fragment && fragments_.empty()) return read;
+    fragments_ += frame.payload;
+    if (frame.type == FrameType::fragment) continue;
+    frame.payload = std::exchange(fragments_, {});
+    return read;
+  }
+}
+
+base::Result<std::optional<Frame>> FrameReader::next_frame() {
   if (!broken_) broken_ = flaw();
   if (broken_) return base::Error{*broken_};
   if (buffered() < kHeaderBytes) return std::optional<Frame>();
@@ -137,10 +160,13 @@ std::optional<std::string> FrameReader::flaw() const {
     return "a hello of level " + std::to_string(level.value) + ", where all are of the first";
   }
   if (header.size() < kChecksumAt) return std::nullopt;
-  if (const std::size_t length = u32_at(header.data() + kLengthAt); length > payload_max_) {
-    return "a frame of " + std::to_string(length) + " bytes, at most " + std::to_string(payload_max_) +
-           " are allowed";
-  }
+  const std::size_t length = u32_at(header.data() + kLengthAt);
+  if (const auto most = std::min(payload_max_, kPayloadBytesMax); length > most)
+    return "a frame of " + std::to_string(length) + " bytes, at most " + std::to_string(most) + " are allowed";
+  if (fragments_.size() + length > payload_max_)
+    return "a message of more than " + std::to_string(payload_max_) + " bytes";
+  if (static_cast<FrameType>(header[kTypeAt]) == FrameType::fragment && (length != kPayloadBytesMax || level < base::kLevelThird))
+    return "a fragment that is not a full frame of level 3 or later";
   return std::nullopt;
 }
 

@@ -3,6 +3,9 @@
 //
 //   magic "LKD" (3)  level (1)  type (1)  length (4, little-endian)  crc32c (4, of type, length and
 //   payload)  payload
+//
+// From level 3 a longer message than kPayloadBytesMax is sent as full `fragment` frames, followed by one
+// frame of the message's own type with the remainder.
 #pragma once
 
 #include <cstdint>
@@ -17,8 +20,13 @@
 namespace wire {
 
 constexpr std::size_t kHeaderBytes = 13;
-// Larger than any AppendEntries (Tuning::append_bytes_max plus one entry).
+// Of one frame.
 constexpr std::size_t kPayloadBytesMax = 8u << 20;
+// Of all fragments of a message. Only the map of a cluster, or a move that 0.2.0 began, needs more than a frame.
+constexpr std::size_t kMessageBytesMax = 512u << 20;
+constexpr std::size_t message_bytes_max(base::Level level) {
+  return level >= base::kLevelThird ? kMessageBytesMax : kPayloadBytesMax;
+}
 // Of a client's: more than a log entry takes, so that whatever the bounds of the locks allow can be asked for.
 constexpr std::size_t kClientPayloadBytesMax = 640u << 10;
 
@@ -32,7 +40,8 @@ enum class FrameType : std::uint8_t {
   relay = 7,   // between servers, from level 2 on
   group = 8,   // likewise: a peer frame of a group but the first, as in_group() makes it
   alive = 9,   // likewise, and empty: what is to be known of a server whose groups rest
-  report = 10  // likewise
+  report = 10,  // likewise
+  fragment = 11  // from level 3 on; FrameReader never returns one
 };
 
 struct Frame {
@@ -41,6 +50,7 @@ struct Frame {
   base::Level level = base::kLevelFirst;
 };
 
+// Returns one frame, or several in a row. Requires at most message_bytes_max(level) bytes.
 std::string encode_frame(FrameType type, std::string_view payload, base::Level level = base::kLevelNewest);
 
 // Between two replicas of a group but the first.
@@ -61,8 +71,8 @@ FrameType type_of_frame(std::string_view frame);
 // Cuts a stream of bytes into frames. After an error it stays in error: close the connection.
 class FrameReader {
  public:
-  // `newest`: the highest level that this end knows.
-  explicit FrameReader(std::size_t payload_max = kPayloadBytesMax, base::Level newest = base::kLevelNewest)
+  // `payload_max`: of all fragments of a message together. `newest`: the highest level that this end knows.
+  explicit FrameReader(std::size_t payload_max = kMessageBytesMax, base::Level newest = base::kLevelNewest)
       : payload_max_(payload_max), newest_(newest) {}
 
   void feed(std::string_view bytes);
@@ -76,11 +86,13 @@ class FrameReader {
  private:
   // What is wrong with the part of the next header that is there; said before its payload is waited for.
   std::optional<std::string> flaw() const;
+  base::Result<std::optional<Frame>> next_frame();
 
   std::size_t payload_max_;
   base::Level newest_;
   std::string buffer_;
   std::size_t consumed_ = 0;
+  std::string fragments_;  // of the message that is arriving
   std::optional<std::string> broken_;
 };
 

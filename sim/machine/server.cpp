@@ -112,7 +112,7 @@ void Server::on_peer_frame(const Event& event) {
   if (event.connection != 0 && !callers_.contains(event.connection))
     return network_.refuse(event.connection, place_);
   // A frame that does not read whole is dropped: the real transport calls again.
-  wire::FrameReader reader(wire::kPayloadBytesMax, config_.newest_level);
+  wire::FrameReader reader(wire::kMessageBytesMax, config_.newest_level);
   reader.feed(event.bytes);
   const auto frame = reader.next();
   if (!frame.ok() || !frame.value()) return;
@@ -143,7 +143,7 @@ bool Server::finds(const Server& other) const {
 void Server::on_segment(ConnectionNumber connection, const std::string& bytes) {
   if (!network_.is_open(connection, place_)) return network_.refuse(connection, place_);
   if (inquired_.contains(connection)) return on_hello(connection, bytes);
-  const wire::FrameReader reader(wire::kPayloadBytesMax, config_.newest_level);
+  const wire::FrameReader reader(wire::kMessageBytesMax, config_.newest_level);
   callers_.try_emplace(connection, Caller{reader}).first->second.reader.feed(bytes);
   for (;;) {
     const auto caller = callers_.find(connection);

@@ -65,6 +65,8 @@ void World::decided(Place server, const host::Decision& decision) {
 
 void World::sent(Place from, host::NodeId to, const std::string& frame) {
   if (wire::type_of_frame(frame) == wire::FrameType::report) return;
+  // A message of several frames is checked where it is received.
+  if (wire::type_of_frame(frame) == wire::FrameType::fragment) return;
   if (wire::type_of_frame(frame) == wire::FrameType::group) {
     if (!scenario_.checks.raft_invariants || violation_) return;
     auto found = other_groups_.sent(servers_.at(from), std::string_view(frame).substr(wire::kHeaderBytes),
@@ -281,6 +283,7 @@ void World::noted(Place server, host::GroupId group, const node::Note& note) {
             count(coverage_, "programs_too_old");
             if (const auto place = servers_.home_of(p.peer)) replace_program(*place);
           },
+          [](const node::MessageTooLarge&) {},
           // A late message looks the same, and connections have none.
           [](const node::PeerForgot&) {},
           [&](const node::Halted& h) {

@@ -130,6 +130,7 @@ class Host final : private LocalGroups::Listener {
                     bool is_in_transit);
   void name_request(const CallId& id, const std::string& name);
   void go_on(const CallId& id, GroupId asked, const lock::Elsewhere& elsewhere);
+  void bring_together(const CallId& id, GroupId asked, const lock::Elsewhere& elsewhere);
 
   // guests.cpp: sessions in other groups than their home.
   void introduce(const CallId& id, GroupId group);

@@ -12,6 +12,7 @@ namespace {
 
 // A name may be on its way from one group to the next. Who has asked so often asks again a little later.
 constexpr std::uint32_t kAskedInVainMax = 12;
+constexpr lock::Millis kKeysMovingRetry{20};
 
 const lock::Sequenced* sequenced_in(const lock::Request& request) {
   return std::get_if<lock::Sequenced>(std::get_if<lock::Command>(&request));
@@ -183,14 +184,27 @@ void Host::go_on(const CallId& id, GroupId asked, const lock::Elsewhere& elsewhe
   if (++call.asked_in_vain > kAskedInVainMax) return answer(id, lock::LeadershipLost{});
   const auto* command = sequenced_in(call.asked->request);
   if (command != nullptr && elsewhere.group == asked) return introduce(id, asked);
-  const auto names = command == nullptr ? std::vector<std::string>() : lock::names_in(command->operation);
-  const GroupId known = group_of(elsewhere.name);
+  const auto& request = call.asked->request;
+  const auto first = lock::name_in(request);
+  if (lock::is_scoped(first) && elsewhere.name != first) {
+    // The keys are split between two groups until their move is complete. A watch may have sent changes.
+    const auto* query = std::get_if<lock::Query>(&request);
+    if (query != nullptr && lock::stands(*query)) return answer(id, lock::LeadershipLost{});
+    return answer(id, lock::Busy{kKeysMovingRetry, "the keys are moving to another group"});
+  }
+  if (command != nullptr && elsewhere.name != first &&
+      std::ranges::count(lock::names_in(command->operation), elsewhere.name) != 0)
+    return bring_together(id, asked, elsewhere);
   // A group that has never had the name points to the first, and from there on its whole history would be
   // followed. It was sent the name a moment ago.
+  const GroupId known = group_of(elsewhere.name);
   const bool is_on_its_way = !elsewhere.group && !elsewhere.name.empty() && known && known != asked;
-  if (names.size() < 2 || names.front() == elsewhere.name)
-    return ask(id, is_on_its_way ? known : elsewhere.group);
-  // Names that are asked for together come together, to the group of the first.
+  ask(id, is_on_its_way ? known : elsewhere.group);
+}
+
+// Names that are asked for together come together, to the group of the first.
+void Host::bring_together(const CallId& id, GroupId asked, const lock::Elsewhere& elsewhere) {
+  const GroupId known = group_of(elsewhere.name);
   move_names(dispatcher_, {lock::only(elsewhere.name), asked, this_server()},
              {known == asked ? elsewhere.group : known}, Reach::wherever_they_are,
              while_open(id, [this, id, asked](const lock::Reply&) { ask(id, asked); }));

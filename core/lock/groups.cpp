@@ -32,6 +32,23 @@ std::optional<GroupId> Machine::elsewhere(std::string_view name) const {
   return at == placement_->self ? std::nullopt : std::optional(at);
 }
 
+std::optional<Elsewhere> Machine::find_unowned(const KeyRange& names) const {
+  auto name = placement_ ? placement_->places.first_not_at(group(), names) : std::nullopt;
+  if (!name) return std::nullopt;
+  return Elsewhere{placement_->places.at(*name), std::move(*name)};
+}
+
+std::optional<Elsewhere> Machine::find_unowned(const Transaction& transaction) const {
+  if (!placement_ || !find_unowned(key_scope())) return std::nullopt;
+  for (const auto& name : names_in(transaction)) {
+    if (auto unowned = find_unowned(only(name))) return unowned;
+  }
+  for (const RangeRead& read : transaction.ranges) {
+    if (auto unowned = find_unowned(scoped(read.range))) return unowned;
+  }
+  return std::nullopt;
+}
+
 std::optional<Elsewhere> Machine::find_elsewhere(const Operation& operation) const {
   if (!placement_) return std::nullopt;
   auto name = name_in(operation);
@@ -47,6 +64,11 @@ std::optional<Elsewhere> Machine::find_missing(const Operation& operation) const
     // acquire() refuses a malformed request before it looks at any lock.
     if (away == acquire->locks.end() || refuse_acquire(*acquire)) return std::nullopt;
     return Elsewhere{*elsewhere(away->name), away->name};
+  }
+  // Level 2 looks at the first key alone; its leader doesn't propose the others (node/proposal_guard.hpp).
+  const auto* transaction = std::get_if<Transaction>(&operation);
+  if (transaction != nullptr && level_ >= base::kLevelThird) {
+    if (auto unowned = find_unowned(*transaction)) return unowned;
   }
   for (const SessionId id : sessions_in(operation)) {
     if (!is_guest(id) || id >= kSessionOfNoGroup) continue;

@@ -72,9 +72,10 @@ Reply Machine::move_names(const MoveNames& request, Applied& out) {
     locks.push_back(at->first);
   for (const auto& name : locks) hand_over_lock(name, letter.part);
   hand_over_content(selection, letter.part);
+  for (const KeyRange& names : letter.names) edit_placement().places.set(names, request.to);
+  hand_over_keys(*selection.row, letter.part);
   hand_over_sessions(selection, request.to, letter.part);
   letter.part.audit = last_.audit;
-  for (const KeyRange& names : letter.names) edit_placement().places.set(names, request.to);
   out.left.insert(out.left.end(), letter.names.begin(), letter.names.end());
   letter.moves = ++edit_placement().moves;
   post(request.to, Letter{std::move(letter)});
@@ -210,16 +211,20 @@ void Machine::hand_over_content(const Selection& selection, Part& part) {
     part.records.emplace(name, record);
     records_.erase(at);
   }
-  std::vector<std::string> keys;
-  for (const auto& [key, state] : keys_) {
-    if (contains(*selection.row, scoped(key))) keys.push_back(key);
-  }
-  for (const auto& key : keys) {
-    const auto at = keys_.find(key);
+}
+
+// `names` belong to the other group already. At level 2 a transaction could write keys that had left: those
+// follow with the last of the others.
+void Machine::hand_over_keys(const KeyRange& names, Part& part) {
+  if (!overlap(names, key_scope())) return;
+  const bool takes_all = level_ >= base::kLevelThird && names_here(key_scope()).empty();
+  const auto first = !takes_all && is_scoped(names.first) ? names.first.substr(kKeyScope.size()) : "";
+  for (auto at = keys_.lower_bound(first);
+       at != keys_.end() && (takes_all || contains(names, scoped(at->first)));
+       at = keys_.lower_bound(first)) {
     if (at->second.session) enlist(at->second.session, part);
-    count_key(key, at->second, false);
-    part.keys.emplace(key, at->second);
-    keys_.erase(at);
+    part.keys.emplace(at->first, at->second);
+    forget_key(at);
   }
 }
 

@@ -191,6 +191,11 @@ void Machine::drop_key(KeyStates::const_iterator at, KeyErased::Reason reason, S
   keys_.erase(at);
 }
 
+void Machine::forget_key(KeyStates::const_iterator at) {
+  count_key(at->first, at->second, false);
+  keys_.erase(at);
+}
+
 void Machine::expire_key(const std::string& key, Applied& out) {
   auto at = keys_.find(key);
   CHECK(at != keys_.end());

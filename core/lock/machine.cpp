@@ -57,6 +57,11 @@ void Machine::raise(base::Level level) {
   CHECK(level > level_);
   if (level_ == base::kLevelFirst) part_families();
   level_ = level;
+  // What level 2 wrote into a group that owns no keys was never readable, and must not replace the owner's
+  // keys when they move here.
+  if (names_here(key_scope()).empty()) {
+    while (!keys_.empty()) forget_key(keys_.begin());
+  }
 }
 
 std::optional<LogTime> Machine::next_expiry() const {

@@ -125,6 +125,9 @@ class Machine {
   const Placement* placement() const { return placement_.get(); }
   // That has the name, as scoped() writes it, as far as is known here; nothing: this one.
   std::optional<GroupId> elsewhere(std::string_view name) const;
+  // The first name of the range, or of all that the transaction reads or writes, that another group owns.
+  std::optional<Elsewhere> find_unowned(const KeyRange& names) const;
+  std::optional<Elsewhere> find_unowned(const Transaction& transaction) const;
   // Of these names those that live here.
   std::vector<KeyRange> names_here(const KeyRange& names) const;
   GroupId group() const { return placement_ ? placement_->self : GroupId(); }
@@ -202,7 +205,7 @@ class Machine {
   Placement& edit_placement();
   // Where its first name lives, if not here.
   std::optional<Elsewhere> find_elsewhere(const Operation& operation) const;
-  // What has to come here first: a further name of an Acquire, or a session with which a key is to end.
+  // What has to come here first: a further name or key, or a session with which a key is to end.
   std::optional<Elsewhere> find_missing(const Operation& operation) const;
   // A dormant one where there was none.
   static Visit& visit_to(Session& session, GroupId group);
@@ -239,6 +242,7 @@ class Machine {
   Session& enlist_dormant(SessionId id, Part& part) const;
   void hand_over_lock(const std::string& name, Part& part);
   void hand_over_content(const Selection& selection, Part& part);
+  void hand_over_keys(const KeyRange& names, Part& part);
   void hand_over_sessions(const Selection& selection, GroupId to, Part& part);
 
   // taking_in.cpp
@@ -250,6 +254,7 @@ class Machine {
   void refuse_circles(const Part& part, Applied& out);
   void take_in_line(const Part& part, Freed& freed);
   void take_in_record(const std::string& name, const Part& part);
+  void take_in_key(const std::string& key, const Part& part);
 
   // sessions.cpp
   Reply open(const OpenSession& request);
@@ -499,6 +504,8 @@ class Machine {
   Revision put_key(const std::string& key, KeyState state, const Caller& caller, Applied& out);
   void drop_key(KeyStates::const_iterator at, KeyErased::Reason reason, SessionId session,
                 const base::Bytes& who, Applied& out);
+  // Removes it without an event or an audit entry.
+  void forget_key(KeyStates::const_iterator at);
   void expire_key(const std::string& key, Applied& out);
   void drop_keys_of(SessionId id, const base::Bytes& who, Applied& out);
   const KeyState* find_key(const std::string& key) const;

@@ -35,6 +35,15 @@ std::optional<KeyRange> Places::first_at(GroupId group, const KeyRange& names) c
   return std::nullopt;
 }
 
+std::optional<std::string> Places::first_not_at(GroupId group, const KeyRange& names) const {
+  if (at(names.first) != group) return names.first;
+  for (auto piece = pieces_.upper_bound(names.first); piece != pieces_.end() && contains(names, piece->first);
+       ++piece) {
+    if (piece->second != group) return piece->first;
+  }
+  return std::nullopt;
+}
+
 std::vector<KeyRange> Places::all_at(GroupId group, KeyRange names) const {
   std::vector<KeyRange> all;
   while (const auto row = first_at(group, names)) {

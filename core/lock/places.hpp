@@ -29,6 +29,8 @@ class Places {
   void set(const KeyRange& names, GroupId group);
   // Of these names the first in a row that are there; nothing: none is.
   std::optional<KeyRange> first_at(GroupId group, const KeyRange& names) const;
+  // The first of these names that another group has, or nullopt. An empty range counts as its first name.
+  std::optional<std::string> first_not_at(GroupId group, const KeyRange& names) const;
   // Of these names all that are there, in their order.
   std::vector<KeyRange> all_at(GroupId group, KeyRange names) const;
   std::set<GroupId> groups_of(const KeyRange& names) const;

@@ -44,12 +44,7 @@ void Machine::take_in(const NamesHandedOver& letter, Applied& out) {
   for (const auto& [token, hold] : part.holds) take_in_hold(token, part);
   for (const auto& [token, block] : part.blocks) take_in_block(token, part);
   for (const auto& [name, record] : part.records) take_in_record(name, part);
-  for (const auto& [key, state] : part.keys) {
-    KeyState its = state;
-    if (its.end) its.end = here(*its.end, part.stamp);
-    count_key(key, its, true);
-    CHECK(keys_.try_emplace(key, std::move(its)).second);
-  }
+  for (const auto& [key, state] : part.keys) take_in_key(key, part);
   Freed freed;
   take_in_line(part, freed);
   for (const SessionId id : over) end_session(sessions_.find(id), EndReason::session_expired, freed, out);
@@ -183,6 +178,19 @@ void Machine::take_in_record(const std::string& name, const Part& part) {
   if (record.end) expiries_.add({*record.end, Expiry::Kind::record, record.revision.value}, name);
   index_record(name, record, true);
   CHECK(records_.try_emplace(name, std::move(record)).second);
+}
+
+// At level 2 a transaction could write the key in a group that didn't own it, so both groups may have it. A
+// write that followed the other has the higher revision, because each step of a move carries the counter.
+void Machine::take_in_key(const std::string& key, const Part& part) {
+  KeyState state = part.keys.at(key);
+  if (const auto known = keys_.find(key); known != keys_.end()) {
+    if (known->second.revision > state.revision) return;
+    forget_key(known);
+  }
+  if (state.end) state.end = here(*state.end, part.stamp);
+  count_key(key, state, true);
+  keys_.try_emplace(key, std::move(state));
 }
 
 // In the order in which they stood.

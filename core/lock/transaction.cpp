@@ -25,6 +25,14 @@ KeyRange beginning_with(std::string prefix) {
   return {std::move(prefix), std::move(end)};
 }
 
+KeyRange scoped(const KeyRange& keys) {
+  return {scoped(keys.first), keys.end.empty() ? key_scope().end : scoped(keys.end)};
+}
+
+KeyRange key_scope() {
+  return beginning_with(std::string(kKeyScope));
+}
+
 bool overlap(const KeyRange& one, const KeyRange& other) {
   return contains(one, other.first) || contains(other, one.first);
 }

@@ -40,6 +40,9 @@ struct KeyRange {
 };
 KeyRange only(const std::string& key);
 KeyRange beginning_with(std::string prefix);
+// The names that these keys have behind kKeyScope.
+KeyRange scoped(const KeyRange& keys);
+KeyRange key_scope();
 bool contains(const KeyRange& range, std::string_view key);
 bool overlap(const KeyRange& one, const KeyRange& other);
 // Neither end is longer than the first key behind the longest one. To be asked before anything else is made

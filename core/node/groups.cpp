@@ -98,37 +98,42 @@ void Node::send_after(const std::vector<lock::KeyRange>& names) {
       queued.push_back(asked);
   }
   for (const auto& asked : queued) answer_queued(asked, there);
-  std::vector<Ticket> standing;
+  redirect_standing();
+}
+
+void Node::redirect_standing() {
+  std::vector<std::pair<Ticket, lock::Elsewhere>> moved;
   for (const auto& [ticket, where] : standing_) {
-    const bool is_there =
-        std::visit(base::Overload{[](const Asked&) { return false; },
-                                  [&](const Awaiting& at) { return machine_.elsewhere(at.name).has_value(); },
+    auto there =
+        std::visit(base::Overload{[](const Asked&) { return std::optional<lock::Elsewhere>(); },
+                                  [&](const Awaiting& at) { return elsewhere(lock::GetStatus{at.name}); },
                                   [&](const Watching& at) {
-                                    return elsewhere(lock::Watch{at.name, {}}).has_value();
+                                    return elsewhere(lock::Watch{at.name, {}});
                                   }},
                    where);
-    if (is_there) standing.push_back(ticket);
+    if (there) moved.emplace_back(ticket, std::move(*there));
   }
-  for (const Ticket ticket : standing) {
+  for (auto& [ticket, there] : moved) {
     abandon(ticket);
-    respond(ticket, there);
+    respond(ticket, std::move(there));
   }
 }
 
-// Of one that is about a name; all others every group answers for itself.
+// The first name that the query reads and another group owns. Queries that span groups by design, such as a
+// listing, say in their reply which names it covers.
 std::optional<lock::Elsewhere> Node::elsewhere(const lock::Query& query) const {
   if (machine_.placement() == nullptr) return std::nullopt;
-  using Name = std::optional<std::string>;
-  const auto name = std::visit(
-      base::Overload{[](const lock::GetStatus& q) { return Name(q.name); },
-                     [](const lock::WaitStatus& q) { return Name(q.name); },
-                     [](const lock::CheckHold& q) { return Name(q.name); },
-                     [](const lock::GetKeys& q) { return Name(lock::scoped(q.range.first)); },
-                     [](const lock::Watch& q) { return lock::is_of_prefix(q) ? Name() : Name(q.name); },
-                     [](const auto&) { return Name(); }},
+  using Names = std::optional<lock::KeyRange>;
+  const auto names = std::visit(
+      base::Overload{
+          [](const lock::GetStatus& q) { return Names(lock::only(q.name)); },
+          [](const lock::WaitStatus& q) { return Names(lock::only(q.name)); },
+          [](const lock::CheckHold& q) { return Names(lock::only(q.name)); },
+          [](const lock::GetKeys& q) { return Names(lock::scoped(q.range)); },
+          [](const lock::Watch& q) { return lock::is_of_prefix(q) ? Names() : lock::watched_names(q.name); },
+          [](const auto&) { return Names(); }},
       query);
-  const auto there = name ? machine_.elsewhere(*name) : std::nullopt;
-  return there ? std::optional(lock::Elsewhere{*there, *name}) : std::nullopt;
+  return names ? machine_.find_unowned(*names) : std::nullopt;
 }
 
 }  // namespace node

@@ -419,6 +419,8 @@ class Node {
   void tell_withheld();
   // Who waits for what names have taken along is to ask there.
   void send_after(const std::vector<lock::KeyRange>& names);
+  // Blocking queries about names that another group owns now.
+  void redirect_standing();
   std::optional<lock::Elsewhere> elsewhere(const lock::Query& query) const;
 
   // replicas.cpp

@@ -75,6 +75,7 @@ void Node::tell_of_snapshot() {
   if (!std::exchange(installed_, false)) return;
   // Of what changed meanwhile nothing is known but how it stands now.
   judge_standing();
+  redirect_standing();
   std::vector<std::string> names;
   for (const auto& [name, waits] : awaited_) names.push_back(name);
   for (const auto& name : names) answer_waits(name);

@@ -13,6 +13,8 @@ namespace {
 // A name may be on its way from one group to the next. Who has asked so often asks again a little later.
 constexpr std::uint32_t kAskedInVainMax = 12;
 constexpr lock::Millis kKeysMovingRetry{20};
+// Each move for a client's request can add two ranges to the map, which a snapshot sends in one message.
+constexpr std::uint64_t kDirectoryBytesMax = 32u << 20;
 
 const lock::Sequenced* sequenced_in(const lock::Request& request) {
   return std::get_if<lock::Sequenced>(std::get_if<lock::Command>(&request));
@@ -204,10 +206,20 @@ void Host::go_on(const CallId& id, GroupId asked, const lock::Elsewhere& elsewhe
 
 // Names that are asked for together come together, to the group of the first.
 void Host::bring_together(const CallId& id, GroupId asked, const lock::Elsewhere& elsewhere) {
+  // Level 2 doesn't know the flag.
+  if (sequenced_in(call_of(id).asked->request)->refuse_if_apart) return answer(id, lock::LeadershipLost{});
+  const auto refuse = [this, id, asked] {
+    auto flagged = *call_of(id).asked;
+    std::get<lock::Sequenced>(std::get<lock::Command>(flagged.request)).refuse_if_apart = true;
+    ask(id, asked, call_of(id).asked = std::make_shared<const wire::ClientRequest>(std::move(flagged)));
+  };
+  if (groups_.map().directory.bytes() >= kDirectoryBytesMax) return refuse();
   const GroupId known = group_of(elsewhere.name);
   move_names(dispatcher_, {lock::only(elsewhere.name), asked, this_server()},
              {known == asked ? elsewhere.group : known}, Reach::wherever_they_are,
-             while_open(id, [this, id, asked](const lock::Reply&) { ask(id, asked); }));
+             while_open(id, [this, id, asked, refuse](const lock::Reply& reply) {
+               std::holds_alternative<lock::Refused>(reply) ? refuse() : ask(id, asked);
+             }));
 }
 
 }  // namespace host

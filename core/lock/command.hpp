@@ -217,6 +217,9 @@ struct Sequenced {
   Sequence acknowledged;
   Operation operation;
   Identity by = {};
+  // Set by a server that has failed to move the names of an Acquire into one group. The refusal has to come
+  // from the log, because another copy of the request may still be carried out.
+  bool refuse_if_apart = false;
   bool operator==(const Sequenced&) const = default;
 };
 

@@ -5,6 +5,13 @@
 #include "core/lock/placement.hpp"
 
 namespace lock {
+namespace {
+
+std::uint64_t piece_bytes(const std::string& first) {
+  return first.size() + 16;
+}
+
+}  // namespace
 
 NodeId Replicas::on(NodeId server) const {
   for (const auto* some : {&wanted, &leaving}) {
@@ -47,6 +54,10 @@ base::Status check(const Steering& steering) {
   return base::Done{};
 }
 
+Directory::Directory(Pieces pieces) : pieces_(std::move(pieces)) {
+  for (const auto& [first, arrival] : pieces_) bytes_ += piece_bytes(first);
+}
+
 GroupId Directory::at(std::string_view name) const {
   return std::prev(pieces_.upper_bound(name))->second.group;
 }
@@ -77,7 +88,9 @@ std::vector<Directory::Range> Directory::ranges() const {
 
 void Directory::note(const KeyRange& names, Arrival arrival) {
   const auto cut = [&](const std::string& at) {
-    return pieces_.emplace(at, std::prev(pieces_.upper_bound(at))->second).first;
+    const auto [piece, is_new] = pieces_.emplace(at, std::prev(pieces_.upper_bound(at))->second);
+    if (is_new) bytes_ += piece_bytes(at);
+    return piece;
   };
   const auto end = names.end.empty() ? pieces_.end() : cut(names.end);
   auto piece = cut(names.first);
@@ -87,6 +100,7 @@ void Directory::note(const KeyRange& names, Arrival arrival) {
   const auto behind = end == pieces_.end() ? end : std::next(end);
   while (piece != behind) {
     const bool is_as_before = piece != pieces_.begin() && std::prev(piece)->second == piece->second;
+    if (is_as_before) bytes_ -= piece_bytes(piece->first);
     piece = is_as_before ? pieces_.erase(piece) : std::next(piece);
   }
 }

@@ -89,8 +89,8 @@ class Directory {
     bool operator==(const Range&) const = default;
   };
 
-  Directory() : pieces_{{"", {}}} {}
-  explicit Directory(Pieces pieces) : pieces_(std::move(pieces)) {}
+  Directory() : Directory(Pieces{{"", {}}}) {}
+  explicit Directory(Pieces pieces);
 
   GroupId at(std::string_view name) const;
   // The piece in which it lies.
@@ -99,12 +99,15 @@ class Directory {
   // In their order; neighbours are of different groups.
   std::vector<Range> ranges() const;
   void note(const KeyRange& names, Arrival arrival);
+  // An upper bound of its encoded size.
+  std::uint64_t bytes() const { return bytes_; }
 
   const Pieces& pieces() const { return pieces_; }
   bool operator==(const Directory&) const = default;
 
  private:
   Pieces pieces_;
+  std::uint64_t bytes_ = 0;
 };
 
 struct GroupMap {

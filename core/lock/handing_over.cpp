@@ -83,6 +83,19 @@ Reply Machine::move_names(const MoveNames& request, Applied& out) {
   return moved;
 }
 
+// The copy gets no map and no ranges, which would make it as expensive as they are large.
+std::shared_ptr<const Letter> Machine::preview(const MoveNames& request) const {
+  const auto row = placement_ ? placement_->places.first_at(group(), request.names) : std::nullopt;
+  if (!row) return nullptr;
+  Machine copy = *this;
+  copy.placement_ = std::make_shared<Placement>(
+      Placement{group(), placement_->last, Places(group()), {}, {}, placement_->gone});
+  Applied ignored;
+  copy.move_names({*row, request.to, request.by}, ignored);
+  const auto& sent = copy.placement_->outboxes[request.to].waiting;
+  return sent.empty() ? nullptr : sent.back();
+}
+
 // Whether there are so many that names have to wait.
 bool Machine::introduce_sessions(GroupId to) {
   NamesHandedOver letter{{}, {stamp_, last_.token, last_.revision, {}, {}, {}, {}, {}}};

@@ -133,6 +133,8 @@ class Machine {
   GroupId group() const { return placement_ ? placement_->self : GroupId(); }
   // Only the first group's says anything.
   const GroupMap& map() const;
+  // The message that the move would send if it were applied now; null if it would send none.
+  std::shared_ptr<const Letter> preview(const MoveNames& request) const;
   RequestFound find_request(const FindRequest& query) const;
 
   // For whoever writes it down; Rebuild (rebuild.hpp) makes a machine of them again.

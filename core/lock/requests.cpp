@@ -11,6 +11,12 @@ Outcome no_room(const Limits& limits) {
                  " answers that it has not acknowledged, the most that are kept; acknowledge them first"};
 }
 
+Outcome cannot_move(const std::string& name) {
+  return Refused{name +
+                 " belongs to another group than the request's first name and cannot be moved now: too much is "
+                 "held together with it, or the map of groups is full; retry later, or see lockctl groups"};
+}
+
 }  // namespace
 
 Reply Machine::sequenced(const Sequenced& request, Applied& out) {
@@ -46,8 +52,10 @@ Reply Machine::sequenced(const Sequenced& request, Applied& out) {
   auto outcome = refuse_operation(caller, request.operation);
   if (!outcome) {
     // No name moves and no session is introduced for a request that is refused.
-    if (auto missing = find_missing(request.operation)) return std::move(*missing);
-    outcome = execute(caller, request.operation, out);
+    auto missing = find_missing(request.operation);
+    const bool refuses = request.refuse_if_apart && std::holds_alternative<Acquire>(request.operation);
+    if (missing && !refuses) return std::move(*missing);
+    outcome = missing ? cannot_move(missing->name) : execute(caller, request.operation, out);
   }
   if (!outcome) return queued(session.waiting.at(request.sequence), stamp_);
   Reply reply = retold(*outcome);

@@ -49,8 +49,8 @@ std::vector<NodeId> Node::level_held_by() const {
   return ids;
 }
 
-// The first group decides for the cluster, because every server is its member. A group that decided by its own
-// members could pass a level that another server holds down, or be placed on a server that can't read it.
+// The first group decides for the cluster, because every server is its member. A group that decided by its
+// own members could pass a level that another server holds down, or be placed on a server that can't read it.
 base::Level Node::wanted_level() const {
   if (config_.group) return wanted_ ? wanted_->level : base::Level();
   return level_held_by().empty() ? common_level() : base::Level();
@@ -68,24 +68,12 @@ void Node::follow_level(Instant now) {
 // What the log can't say yet is refused by name. That is final for a client, so it must be true: a server
 // that has been replaced may not know that the level has risen, and that a first copy of the command was
 // carried out.
-void Node::set_aside_later_levels() {
+bool Node::set_aside_later_level(Ticket ticket, const lock::Command& command) {
   const auto level = raft_.configuration().level;
-  if (level >= config_.newest_level || !raft_.takes_proposals()) return;
-  std::size_t kept = 0;
-  for (std::size_t i = 0; i < batch_.size(); ++i) {
-    const auto needed = wire::level_needed(batch_[i]);
-    if (needed > level) {
-      new_reads_[lock::Consistency::linearizable].push_back({batch_tickets_[i], {}, needed});
-      continue;
-    }
-    if (kept != i) {
-      batch_[kept] = std::move(batch_[i]);
-      batch_tickets_[kept] = batch_tickets_[i];
-    }
-    ++kept;
-  }
-  batch_.resize(kept);
-  batch_tickets_.resize(kept);
+  const auto needed = level >= config_.newest_level ? level : wire::level_needed(command);
+  if (needed <= level) return false;
+  new_reads_[lock::Consistency::linearizable].push_back({ticket, {}, needed});
+  return true;
 }
 
 void Node::answer(Ticket ticket, base::Level needed) {

@@ -5,6 +5,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/overload.hpp"
+#include "core/node/proposal_guard.hpp"
 #include "core/wire/codec.hpp"
 #include "core/wire/frame.hpp"
 
@@ -14,6 +15,7 @@ namespace {
 // A batch larger than this is split over several entries, so that one fits an AppendEntries.
 constexpr std::size_t kEntryBytesMax = 512 * 1024;
 static_assert(kEntryBytesMax < wire::kClientPayloadBytesMax);
+constexpr std::size_t kLetterBytesMax = wire::kMessageBytesMax - kEntryBytesMax;
 // While anything can expire, the log clock is written down at least this often: an election then delays an
 // expiry by no more than the outage and this.
 constexpr std::chrono::milliseconds kTickInterval{60'000};
@@ -187,8 +189,8 @@ void Node::serve(Instant now) {
   follow_forgetful();
   follow_wanted_members(now);
   serve_admin(now);
-  set_aside_later_levels();
-  const bool proposes = raft_.takes_proposals() && !gathers();
+  const bool proposes = raft_.takes_proposals() && !gathers() && !awaits_earlier_terms();
+  if (proposes) screen_batch();
   if (proposes) propose_batch(now, 0, batch_.size());
   if (proposes && !placing_) placing_ = raft_.log().last_index();
   if (raft_.takes_proposals()) {
@@ -214,6 +216,41 @@ bool Node::gathers() const {
   return raft_.writes_under_way() > 0 && raft_.commit() < raft_.log().last_index();
 }
 
+// A simulated 0.2.0, whose newest level is 2, has no guard.
+bool Node::guards_level_2() const {
+  return raft_.configuration().level == base::kLevelSecond && config_.newest_level > base::kLevelSecond;
+}
+
+bool Node::awaits_earlier_terms() const {
+  return guards_level_2() && raft_.log().term_at(applied_) != raft_.term() &&
+         std::ranges::any_of(batch_, is_guarded_at_level_2);
+}
+
+void Node::screen_batch() {
+  std::size_t kept = 0;
+  for (std::size_t i = 0; i < batch_.size(); ++i) {
+    if (!may_propose(batch_tickets_[i], batch_[i])) continue;
+    if (kept != i) {
+      batch_[kept] = std::move(batch_[i]);
+      batch_tickets_[kept] = batch_tickets_[i];
+    }
+    ++kept;
+  }
+  batch_.resize(kept);
+  batch_tickets_.resize(kept);
+}
+
+// Otherwise the command is answered, at once or after a read.
+bool Node::may_propose(Ticket ticket, const lock::Command& command) {
+  if (set_aside_later_level(ticket, command)) return false;
+  auto reply = guards_level_2() ? guard_level_2(machine_, command) : std::nullopt;
+  if (const auto* move = std::get_if<lock::MoveNames>(&command); move != nullptr && !reply)
+    reply = refuse_oversized(machine_, *move);
+  if (!reply) return true;
+  respond(ticket, std::move(*reply));
+  return false;
+}
+
 // One entry for all commands of the step, or as few as the size of an entry allows.
 void Node::propose_batch(Instant now, std::size_t begin, std::size_t end) {
   if (begin == end) return;
@@ -228,10 +265,11 @@ void Node::propose_batch(Instant now, std::size_t begin, std::size_t end) {
     return;
   }
   const bool is_letter = std::holds_alternative<lock::TakeLetters>(batch_[begin]);
-  if (encoded.size() > kEntryBytesMax && !is_letter) {
+  const std::size_t bytes_max = is_letter ? kLetterBytesMax : kEntryBytesMax;
+  if (encoded.size() > bytes_max) {
     // Every server refuses it unread, so its retries get the same answer and it never happens.
     return respond(batch_tickets_[begin],
-                   lock::Refused{"a request has at most " + std::to_string(kEntryBytesMax) + " bytes"});
+                   lock::Refused{"a request has at most " + std::to_string(bytes_max) + " bytes"});
   }
   counters_.batch_commands.add(end - begin);
   const auto at = raft_.propose(now, raft::Command{base::Bytes(std::move(encoded))});

@@ -318,7 +318,11 @@ class Node {
   void serve(Instant now);
   bool gathers() const;
   void propose_batch(Instant now, std::size_t begin, std::size_t end);
-  void set_aside_later_levels();
+  bool guards_level_2() const;
+  // Whether the batch waits until the guard can see what earlier leaders have proposed.
+  bool awaits_earlier_terms() const;
+  void screen_batch();
+  bool may_propose(Ticket ticket, const lock::Command& command);
   void propose_tick(Instant now);
   void follow_leadership();
   void follow_members();
@@ -442,6 +446,8 @@ class Node {
   std::vector<NodeId> level_held_by() const;
   base::Level wanted_level() const;
   void follow_level(Instant now);
+  // Returns true if the command needs a higher level than the log has.
+  bool set_aside_later_level(Ticket ticket, const lock::Command& command);
 
   Config config_;
   raft::Raft raft_;

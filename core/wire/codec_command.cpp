@@ -205,6 +205,7 @@ void fields(auto& archive, Is<lock::CloseSession> auto& v) {
 void fields(auto& archive, Is<lock::Sequenced> auto& v) {
   archive(v.session, v.sequence, v.acknowledged, v.operation);
   archive.known_since(base::Level(2), v.by);
+  archive.known_since(base::kLevelThird, v.refuse_if_apart);
 }
 
 void fields(auto& archive, Is<lock::Recover> auto& v) {

@@ -1,0 +1,45 @@
+#include "core/node/proposal_guard.hpp"
+
+#include <algorithm>
+
+#include "core/wire/codec.hpp"
+#include "core/wire/frame.hpp"
+
+namespace node {
+namespace {
+
+// The remainder is for the headers of the entry and of the messages that carry it.
+constexpr std::size_t kMoveBytesMax = wire::kPayloadBytesMax - 4'096;
+
+const lock::Transaction* transaction_in(const lock::Command& command) {
+  const auto* request = std::get_if<lock::Sequenced>(&command);
+  return request == nullptr ? nullptr : std::get_if<lock::Transaction>(&request->operation);
+}
+
+}  // namespace
+
+std::optional<lock::Refused> refuse_oversized(const lock::Machine& applied, const lock::MoveNames& move) {
+  const auto letter = applied.preview(move);
+  const std::size_t bytes = letter ? wire::encoded_size(letter) : 0;
+  if (bytes <= kMoveBytesMax) return std::nullopt;
+  return lock::Refused{"cannot move these names now: " + std::to_string(bytes >> 10) +
+                       " KiB of holds, waiters and records would have to move at once, and the limit is " +
+                       std::to_string(kMoveBytesMax >> 10) + " KiB; retry when fewer are held together"};
+}
+
+std::optional<lock::Reply> guard_level_2(const lock::Machine& applied, const lock::Command& command) {
+  if (const auto* transaction = transaction_in(command)) return applied.find_unowned(*transaction);
+  const auto* move = std::get_if<lock::MoveNames>(&command);
+  if (move == nullptr || move->to == applied.group()) return std::nullopt;
+  const auto is_moved = [&](const lock::KeyRange& keys) { return lock::overlap(keys, move->names); };
+  if (std::ranges::none_of(applied.names_here(lock::key_scope()), is_moved)) return std::nullopt;
+  return lock::Refused{
+      "moving the keys (kv:) to another group needs level 3, and the cluster runs level 2: finish the "
+      "upgrade first, see lockctl members"};
+}
+
+bool is_guarded_at_level_2(const lock::Command& command) {
+  return transaction_in(command) != nullptr || std::holds_alternative<lock::MoveNames>(command);
+}
+
+}  // namespace node

@@ -1,0 +1,21 @@
+// What a leader checks before it proposes a command, because the state machine can't: a move that is too
+// large to send, and what level 2 would apply wrongly.
+#pragma once
+
+#include <optional>
+
+#include "core/lock/machine.hpp"
+
+namespace node {
+
+// Returns a refusal if the next step of the move would carry more than one frame holds.
+std::optional<lock::Refused> refuse_oversized(const lock::Machine& applied, const lock::MoveNames& move);
+
+// Level 2 applies a transaction in the group of its first key, whichever group owns the others. So its leader
+// starts no move of keys, and proposes no transaction on keys that an earlier move has left in two groups.
+// Returns the reply in place of such a proposal. Requires that all entries of earlier terms are applied.
+std::optional<lock::Reply> guard_level_2(const lock::Machine& applied, const lock::Command& command);
+// Whether guard_level_2() looks at commands of this kind.
+bool is_guarded_at_level_2(const lock::Command& command);
+
+}  // namespace node

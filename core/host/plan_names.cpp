@@ -10,12 +10,36 @@ namespace {
 // Of two groups together: a merge takes an entry for every 512, and the bounds of the cluster are those of
 // each group.
 constexpr std::uint64_t kNamesMergedMax = 100'000;
+// A move that takes no step for so long has lost the server that drove it.
+constexpr base::Duration kMoveStalledAfter = std::chrono::seconds(1);
 
 std::string group_named(GroupId group) {
   return "group " + std::to_string(group.value);
 }
 
 }  // namespace
+
+// Requests for keys of two groups wait until the keys are together again, so this is done under --manual too.
+void Planner::finish_key_move(Round& round) {
+  const auto& directory = round.cluster.map.directory;
+  const auto owners = directory.groups_of(lock::key_scope());
+  if (owners.size() == 1) return key_move_.reset();
+  const auto last = directory.last_arrival_in(lock::key_scope());
+  if (!key_move_ || key_move_->first != last) key_move_ = {last, round.now};
+  if (round.now - key_move_->second < kMoveStalledAfter) return;
+  for (const GroupId from : owners) {
+    if (from != last.group && is_ready(round.now, from) && is_ready(round.now, last.group))
+      move(round, from, {lock::key_scope(), last.group}, "their move was interrupted");
+  }
+}
+
+// Below level 3 the group's leader would refuse to move keys.
+void Planner::move(Round& round, GroupId from, const lock::MoveNames& names, std::string why) {
+  const bool moves_keys = lock::overlap(names.names, lock::key_scope()) &&
+                          round.cluster.map.directory.groups_of(lock::key_scope()).contains(from);
+  if (!moves_keys || round.cluster.members.level >= base::kLevelThird)
+    decide(round, from, names, std::move(why));
+}
 
 void Planner::plan_names(Round& round) {
   const auto& map = round.cluster.map;
@@ -60,7 +84,7 @@ bool Planner::split(Round& round, const std::set<GroupId>& inhabited, GroupId gr
   for (const auto& [other, replicas] : round.cluster.map.groups) {
     if (inhabited.contains(other) || is_busy(round.now, other)) continue;
     if (is_ready(round.now, other)) {
-      decide(round, group, lock::MoveNames{{cut, ""}, other}, why);
+      move(round, group, {{cut, ""}, other}, why);
       return true;
     }
     // It was added a moment ago, and its first report is on the way.
@@ -86,9 +110,9 @@ void Planner::merge(Round& round, const std::vector<lock::Directory::Range>& ran
     const auto [to, from] = std::minmax(ranges[i - 1].group, ranges[i].group);
     if ((spares_first && !to) || !is_cold(to) || !is_cold(from)) continue;
     if (seen_[to].report.names + seen_[from].report.names > kNamesMergedMax) continue;
-    decide(round, from, lock::MoveNames{{}, to},
-           "both have had fewer than " + std::to_string(steering.merge_below) + " requests a second for " +
-               base::format_duration(steering.merge_after));
+    move(round, from, {{}, to},
+         "both have had fewer than " + std::to_string(steering.merge_below) + " requests a second for " +
+             base::format_duration(steering.merge_after));
   }
 }
 

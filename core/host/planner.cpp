@@ -77,6 +77,7 @@ std::vector<Decision> Planner::decide(Instant now, const Cluster& cluster) {
     }
   }
   for (const auto& [group, replicas] : cluster.map.groups) repair(round, group, replicas);
+  finish_key_move(round);
   if (cluster.map.steering.is_manual) return std::move(round.decisions);
   plan_names(round);
   if (cluster.map.steering.replicas != 0) {

@@ -81,7 +81,9 @@ class Planner {
   void spread_leaders(Round& round, bool busy_ones);
 
   // plan_names.cpp
+  void finish_key_move(Round& round);
   void plan_names(Round& round);
+  void move(Round& round, GroupId from, const lock::MoveNames& names, std::string why);
   // Whether there was a group without names to move them to; else one is added.
   bool split(Round& round, const std::set<GroupId>& inhabited, GroupId group, const std::string& cut,
              const std::string& why);
@@ -90,6 +92,8 @@ class Planner {
   std::map<GroupId, Seen> seen_;
   std::map<NodeId, Instant> answering_since_;
   std::optional<Instant> adding_until_;
+  // While the keys are in several groups: the last step of their move, and when it was first seen.
+  std::optional<std::pair<lock::Directory::Arrival, Instant>> key_move_;
 };
 
 }  // namespace host

@@ -76,6 +76,15 @@ std::set<GroupId> Directory::groups_of(const KeyRange& names) const {
   return groups;
 }
 
+Directory::Arrival Directory::last_arrival_in(const KeyRange& names) const {
+  auto piece = pieces_.upper_bound(names.first);
+  Arrival last = std::prev(piece)->second;
+  for (; piece != pieces_.end() && contains(names, piece->first); ++piece) {
+    if (piece->second.moves > last.moves) last = piece->second;
+  }
+  return last;
+}
+
 std::vector<Directory::Range> Directory::ranges() const {
   std::vector<Range> ranges;
   for (const auto& [first, arrival] : pieces_) {

@@ -96,6 +96,7 @@ class Directory {
   // The piece in which it lies.
   Range range_at(std::string_view name) const;
   std::set<GroupId> groups_of(const KeyRange& names) const;
+  Arrival last_arrival_in(const KeyRange& names) const;
   // In their order; neighbours are of different groups.
   std::vector<Range> ranges() const;
   void note(const KeyRange& names, Arrival arrival);

@@ -44,6 +44,7 @@ constexpr Counter kCounters[] = {
     {"joint_commits"},
     {"key_erased"},
     {"key_expired"},
+    {"key_moves_finished"},
     {"key_written"},
     {"leader_changes"},
     {"leaders_spread"},

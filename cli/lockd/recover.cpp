@@ -157,7 +157,7 @@ int run(const RecoverWords& words, std::optional<lock::Millis> told) {
   }
   // Nobody's lease is longer, unless the bound was raised behind the end of this log.
   const auto grant_after = told.value_or(remains->longest_lease);
-  const auto drawn = draw_cluster(remains->token);
+  const auto drawn = draw_cluster(remains->highest);
   if (const auto* failure = std::get_if<Failed>(&drawn)) return fail(*failure);
   const auto& cluster = std::get<NewCluster>(drawn);
   std::fputs((describe(store.identity().cluster, remains.value()) +

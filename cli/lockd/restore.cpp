@@ -93,7 +93,7 @@ int carry_out(const RestoreWords& words, const std::string& address, std::option
   if (const auto* failure = std::get_if<Failed>(&read)) return fail("restore", *failure);
   const auto& backup = std::get<node::Backup>(read);
   const auto remains = node::remains_of(backup, address);
-  const auto drawn = draw_cluster(remains.token);
+  const auto drawn = draw_cluster(remains.highest);
   if (const auto* failure = std::get_if<Failed>(&drawn)) return fail("restore", *failure);
   const auto& cluster = std::get<NewCluster>(drawn);
   const auto grant_after = told.value_or(remains.longest_lease);

@@ -56,7 +56,7 @@ void LocalGroups::found(GroupId group, NodeId id, const lock::Founding& founding
   raft::SnapshotMeta meta{
       {raft::Index(1), raft::Term(1)}, founding.stamp, {{}, founding.founders.back(), founding.level}};
   for (const NodeId founder : founding.founders) meta.configuration.members.emplace_back().id = founder;
-  auto machine = lock::Machine::founded(group, founding, first().machine().placement()->gone, config_.limits);
+  auto machine = lock::Machine::founded(group, *first().machine().placement(), config_.limits);
   auto beginning = node::beginning(machine, meta, config_.snapshots.piece_bytes);
   beginning.hard_state = raft::HardState{meta.at.term, std::nullopt};
   std::uint64_t bytes = 0;

@@ -14,12 +14,6 @@ bool Machine::was_given_out(SessionId id) const {
   return is_guest(id) || is_of_one_gone || id <= last_.session;
 }
 
-std::uint64_t Machine::next_of(std::uint64_t last) const {
-  if (!placement_ || !placement_->last) return last + 1;
-  const std::uint64_t next = last / kGroups * kGroups + placement_->self.value;
-  return next > last ? next : next + kGroups;
-}
-
 Placement& Machine::edit_placement() {
   CHECK(placement_);
   if (placement_.use_count() > 1) placement_ = std::make_shared<Placement>(*placement_);

@@ -16,6 +16,7 @@
 #include "core/lock/event.hpp"
 #include "core/lock/expiry.hpp"
 #include "core/lock/lock_state.hpp"
+#include "core/lock/numbering.hpp"
 #include "core/lock/placement.hpp"
 #include "core/lock/policy.hpp"
 #include "core/lock/reply.hpp"
@@ -77,8 +78,8 @@ class Machine {
   explicit Machine(Limits limits = {}, base::Level level = base::kLevelNewest)
       : level_(level), limits_(limits), policy_(std::make_shared<const Policy>()) {}
 
-  // The first state of a group but the first. `gone`: as Placement has it.
-  static Machine founded(GroupId group, const Founding& founding, GroupId gone, const Limits& limits = {});
+  // The first state of a group that the map of the first group has.
+  static Machine founded(GroupId group, const Placement& first, const Limits& limits = {});
 
   // Applies one log entry: first ends everything the stamp has passed, in the order (end, kind, id), then
   // carries out the commands in order. `stamp` is at least the last one.
@@ -131,6 +132,7 @@ class Machine {
   // Of these names those that live here.
   std::vector<KeyRange> names_here(const KeyRange& names) const;
   GroupId group() const { return placement_ ? placement_->self : GroupId(); }
+  Lane lane() const { return lane_of(placement(), level_); }
   // Only the first group's says anything.
   const GroupMap& map() const;
   // The message that the move would send if it were applied now; null if it would send none.
@@ -201,7 +203,7 @@ class Machine {
   bool is_guest(SessionId id) const { return placement_ && placement_->home(id) != placement_->self; }
   // Only of those that this group numbers more is known.
   bool was_given_out(SessionId id) const;
-  std::uint64_t next_of(std::uint64_t last) const;
+  std::uint64_t next_of(std::uint64_t last) const { return lane().next_after(last); }
   // A guest lasts until its home says that it is over.
   LogTime end_of(const Session& session) const { return std::max(session.end, stamp_ + Millis(1)); }
   Placement& edit_placement();

@@ -68,12 +68,15 @@ std::string text_of(const Steering& steering) {
 
 }  // namespace
 
-Machine Machine::founded(GroupId group, const Founding& founding, GroupId gone, const Limits& limits) {
+Machine Machine::founded(GroupId group, const Placement& first, const Limits& limits) {
+  const Founding& founding = first.map.groups.at(group).founding;
   Machine machine(limits, founding.level);
   machine.stamp_ = founding.stamp;
   machine.last_.session = before_first_session_of(group);
   if (founding.rests_until) machine.rest_until(*founding.rests_until);
-  machine.placement_ = std::make_shared<Placement>(Placement{group, group, Places(GroupId(0)), {}, {}, gone});
+  machine.placement_ =
+      std::make_shared<Placement>(Placement{group, group, Places(GroupId(0)), {}, {}, first.gone});
+  machine.placement_->has_dense_lanes = first.has_dense_lanes;
   return machine;
 }
 
@@ -106,6 +109,7 @@ Reply Machine::add_groups(const AddGroup& request) {
                    std::to_string(kGroups - first.value) + " more"};
   }
   GroupMap& map = edit_map();
+  if (map.groups.empty()) placement_->has_dense_lanes = level_ >= base::kLevelThird;
   map.replicas_version = map.version;
   auto counts = count_replicas(map, request.servers);
   const GroupId last(first.value + request.count - 1);

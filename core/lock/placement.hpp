@@ -19,7 +19,7 @@ namespace lock {
 
 struct Letter;
 
-// Of so many tokens or revisions in a row each group gives out one: no two groups give out the same.
+// The most that a cluster has.
 inline constexpr std::uint64_t kGroups = 1'024;
 static_assert(kNoGroup.value >= kGroups);
 
@@ -65,6 +65,9 @@ struct Placement {
   std::uint64_t moves = 0;
   bool knows_rules = false;  // of a group but the first: before that it takes no names
   GroupMap map = {};         // of the first group
+  // All groups were added at level 3 or later (numbering.hpp). Otherwise each gives out one number in
+  // kGroups.
+  bool has_dense_lanes = false;
   bool operator==(const Placement&) const = default;
 
   // The first group has taken over the sessions of those that are gone.

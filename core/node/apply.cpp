@@ -57,6 +57,7 @@ std::size_t Node::apply(const raft::Entry& entry) {
     for (const Ticket ticket : proposal.mapped().tickets) respond(ticket, lock::LeadershipLost{});
   }
   for (auto& event : applied.events) take_note(std::move(event));
+  if (!applied.came.empty()) pacer_.restart(now_);
   if (!applied.left.empty()) send_after(applied.left);
   return 1 + commands.size();
 }

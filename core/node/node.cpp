@@ -244,6 +244,8 @@ void Node::screen_batch() {
 bool Node::may_propose(Ticket ticket, const lock::Command& command) {
   if (set_aside_later_level(ticket, command)) return false;
   auto reply = guards_level_2() ? guard_level_2(machine_, command) : std::nullopt;
+  if (const auto* request = std::get_if<lock::Sequenced>(&command); request != nullptr && !reply)
+    reply = pacer_.admit(now_, machine_, request->operation);
   if (const auto* move = std::get_if<lock::MoveNames>(&command); move != nullptr && !reply)
     reply = refuse_oversized(machine_, *move);
   if (!reply) return true;
@@ -346,6 +348,7 @@ void Node::follow_leadership() {
   if (leads) {
     effects_.notes.push_back(BecameLeader{*leads});
     placing_ = raft::Index(0);
+    pacer_.restart(now_);
     if (const auto* placement = machine_.placement()) {
       for (const auto& [to, outbox] : placement->outboxes) {
         if (!outbox.waiting.empty()) mailings_[to];

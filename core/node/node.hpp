@@ -17,6 +17,7 @@
 #include "core/base/histogram.hpp"
 #include "core/lock/identity.hpp"
 #include "core/lock/machine.hpp"
+#include "core/node/epoch.hpp"
 #include "core/node/rates.hpp"
 #include "core/node/ticket.hpp"
 #include "core/node/watch.hpp"
@@ -476,6 +477,7 @@ class Node {
   Effects effects_;
 
   Rates rates_;  // of requests, by quota
+  CounterPacer pacer_;
 
   // What waits while this server leads.
   std::map<raft::Index, Proposal> proposals_;

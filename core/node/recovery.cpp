@@ -12,10 +12,6 @@
 namespace node {
 namespace {
 
-// So many tokens nobody has given out since this log ended.
-constexpr std::uint64_t kTokensPerEpoch = std::uint64_t{1} << 40;
-constexpr std::uint64_t kNanosPerToken = 512;
-
 base::Status apply(lock::Machine& machine, const raft::Entry& entry) {
   std::vector<lock::Command> commands;
   if (const auto* command = std::get_if<raft::Command>(&entry.payload)) {
@@ -35,6 +31,7 @@ void count_state(const lock::Machine& machine, Remains& remains) {
   remains.locks = machine.locks().size();
   remains.records = machine.records().size();
   remains.token = machine.counters().token;
+  remains.highest = std::max(remains.token, lock::Token(machine.counters().revision.value));
   remains.longest_lease = std::max(lock::Limits{}.ttl_max, machine.limits().ttl_max);
 }
 
@@ -133,20 +130,6 @@ Remains remains_of(base::NodeId self, const std::string& address, const raft::Sn
                   .members = snapshot.configuration};
   count_state(machine, remains);
   return remains;
-}
-
-lock::Token next_epoch(lock::Token token) {
-  return lock::Token((token.value / kTokensPerEpoch + 1) * kTokensPerEpoch);
-}
-
-base::Result<lock::Token> epoch_at(lock::Token token, std::chrono::nanoseconds since_2020) {
-  const auto by_time =
-      static_cast<std::uint64_t>(std::max<std::int64_t>(since_2020.count(), 0)) / kNanosPerToken;
-  // The clock was, or is, wrong: whatever it says keeps two recoveries apart, but not in their order.
-  const auto epoch = by_time > token.value ? by_time : next_epoch(token).value + by_time % kTokensPerEpoch;
-  if (epoch <= lock::kEpochMax.value) return lock::Token(epoch);
-  return base::Error{"no tokens are left above " + std::to_string(token.value) +
-                     ": is this machine's clock right?"};
 }
 
 raft::Write refounding(const Remains& remains, lock::Token epoch, lock::Millis grant_after,

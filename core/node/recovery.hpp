@@ -11,6 +11,7 @@
 #include "core/base/result.hpp"
 #include "core/lock/machine.hpp"
 #include "core/lock/types.hpp"
+#include "core/node/epoch.hpp"
 #include "core/raft/types.hpp"
 
 namespace node {
@@ -26,6 +27,7 @@ struct Remains {
   // Once the whole log has been applied, committed or not.
   std::uint64_t sessions = 0, locks = 0, records = 0;
   lock::Token token{};            // the last that was given out
+  lock::Token highest{};          // of that and the last revision
   lock::Millis longest_lease{0};  // that anybody may have, by the bounds that were known here
   // Where names lived in several groups: all of them together. The cluster goes on with one.
   std::shared_ptr<const lock::Machine> united = {};
@@ -43,14 +45,6 @@ base::Result<Remains> look_at(base::NodeId self, const std::string& address,
 // Of a server that has a snapshot and nothing else, such as one that is made of a backup.
 Remains remains_of(base::NodeId self, const std::string& address, const raft::SnapshotMeta& snapshot,
                    const lock::Machine& machine);
-
-// Every token that this cluster gives out is below: those of the lost end of its log as well.
-lock::Token next_epoch(lock::Token token);
-// The same, and another one at each moment, so that two recoveries of the same state, such as two restores of
-// one backup, begin apart: two million tokens for each second between them, more than a cluster gives out in
-// that time. `since_2020`: by a clock that is right. Error: there are no tokens left, which a right clock
-// says in 2093.
-base::Result<lock::Token> epoch_at(lock::Token token, std::chrono::nanoseconds since_2020);
 
 // Appends to what remains, in a new term: this server as the only member, and the state machine's part of it.
 // Its store forgets every group but the first.

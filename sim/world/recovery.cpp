@@ -16,7 +16,7 @@ raft::Write World::refounding(const node::Remains& remains, std::string note) {
   auto longest = scenario_.longest_lease();
   for (const auto& workload : scenario_.workload)
     longest = std::max(longest, Duration(workload.ttl_ns.greatest()));
-  const auto epoch = node::epoch_at(remains.token, kSince2020 + queue_.now());
+  const auto epoch = node::epoch_at(remains.highest, kSince2020 + queue_.now());
   CHECK(epoch.ok());
   return node::refounding(remains, epoch.value(), std::chrono::duration_cast<lock::Millis>(longest),
                           std::move(note));

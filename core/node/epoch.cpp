@@ -1,0 +1,67 @@
+#include "core/node/epoch.hpp"
+
+#include <algorithm>
+
+namespace node {
+namespace {
+
+// So many tokens nobody has given out since this log ended.
+constexpr std::uint64_t kTokensPerEpoch = std::uint64_t{1} << 40;
+constexpr std::uint64_t kNanosPerToken = 512;
+// 104 days ahead of the epoch of 0.2.0, whose counters could outrun theirs.
+constexpr std::uint64_t kEpochLead = std::uint64_t{1} << 44;
+
+// The epoch has been above this since 2024.
+constexpr std::uint64_t kPacedFrom = std::uint64_t{1} << 48;
+// 3 % slower than the epoch, for a leader whose clock runs fast.
+constexpr base::Duration kPacePerNumber = std::chrono::nanoseconds(528);
+// Enough for the largest transaction in the widest lane.
+constexpr base::Duration kCreditMax = std::chrono::milliseconds(300);
+
+// At once, or later when it has waited. A Once also writes its record at the start and the end of its run.
+std::uint64_t numbers_taken_by(const lock::Operation& operation) {
+  if (const auto* transaction = std::get_if<lock::Transaction>(&operation))
+    return std::min(transaction->writes.size(), lock::kTransactionPartsMax);
+  if (std::holds_alternative<lock::Once>(operation)) return 4;
+  return std::holds_alternative<lock::Acquire>(operation) ||
+                 std::holds_alternative<lock::SetStatus>(operation)
+             ? 1
+             : 0;
+}
+
+}  // namespace
+
+lock::Token next_epoch(lock::Token token) {
+  return lock::Token((token.value / kTokensPerEpoch + 1) * kTokensPerEpoch);
+}
+
+base::Result<lock::Token> epoch_at(lock::Token highest, std::chrono::nanoseconds since_2020) {
+  const auto by_time =
+      static_cast<std::uint64_t>(std::max<std::int64_t>(since_2020.count(), 0)) / kNanosPerToken + kEpochLead;
+  // The clock was, or is, wrong: whatever it says keeps two recoveries apart, but not in their order.
+  const auto epoch =
+      by_time > highest.value ? by_time : next_epoch(highest).value + by_time % kTokensPerEpoch;
+  if (epoch <= lock::kEpochMax.value) return lock::Token(epoch);
+  return base::Error{"no tokens are left above " + std::to_string(highest.value) +
+                     ": is this machine's clock right?"};
+}
+
+std::optional<lock::Busy> CounterPacer::admit(base::Instant now, const lock::Machine& machine,
+                                              const lock::Operation& operation) {
+  const auto& last = machine.counters();
+  if (std::max(last.token.value, last.revision.value) < kPacedFrom) return std::nullopt;
+  const std::uint64_t stride = machine.lane().stride;
+  const auto cost = kPacePerNumber * static_cast<std::int64_t>(stride * numbers_taken_by(operation));
+  if (stride == 1 || cost == base::Duration::zero()) return std::nullopt;
+  const auto credit = std::min(now - used_until_, kCreditMax);
+  if (cost > credit) {
+    return lock::Busy{std::chrono::ceil<lock::Millis>(cost - credit),
+                      "after a restore or a recovery this group makes at most " +
+                          std::to_string(std::chrono::seconds(1) / kPacePerNumber / stride) +
+                          " grants and writes a second"};
+  }
+  used_until_ = now - (credit - cost);
+  return std::nullopt;
+}
+
+}  // namespace node

@@ -1,0 +1,35 @@
+// Where tokens and revisions continue after a restore or a forced recovery. Two restores of one backup know
+// nothing of each other, so the epoch is taken from the wall clock, and no counter may rise faster than it.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+
+#include "core/base/result.hpp"
+#include "core/base/time.hpp"
+#include "core/lock/machine.hpp"
+
+namespace node {
+
+// Every token that this cluster gives out is below: those of the lost end of its log as well.
+lock::Token next_epoch(lock::Token token);
+// An epoch above `highest`, the highest token or revision that is known. It rises by 1.95 million a second.
+// Returns an error if no tokens are left, which a correct clock says in 2092.
+base::Result<lock::Token> epoch_at(lock::Token highest, std::chrono::nanoseconds since_2020);
+
+// Keeps a leader's counters from rising faster than the epoch. Only groups that skip numbers can do that, and
+// only counters that are near the clock matter: those of a cluster that was restored or recovered.
+class CounterPacer {
+ public:
+  // Time before `now` gives no credit: another leader or another group may have used it.
+  void restart(base::Instant now) { used_until_ = now; }
+  // Charges the numbers that the operation can take. Returns Busy, and charges nothing, if it is too early.
+  std::optional<lock::Busy> admit(base::Instant now, const lock::Machine& machine,
+                                  const lock::Operation& operation);
+
+ private:
+  base::Instant used_until_;
+};
+
+}  // namespace node

@@ -292,10 +292,11 @@ Reply Machine::change_policy(const ChangePolicy& request, Applied& out) {
         account + " could not administer the cluster any more; first allow that, or let somebody else do it"};
   }
   const bool counts_anew = changed->state().quotas != policy_->state().quotas;
-  out.changed_rights = changed->has_other_rights_than(*policy_);
+  const bool changes_rights = changed->has_other_rights_than(*policy_);
+  out.changed_rights |= changes_rights;
   policy_ = std::move(changed);
   if (counts_anew) count_usage();
-  if (out.changed_rights) refuse_waiters(out);
+  if (changes_rights) refuse_waiters(out);
   for (const PolicyChange& change : request.changes)
     note_down({}, AuditWhat::policy, Token(), {}, describe(change));
   post_rules();

@@ -193,7 +193,15 @@ void Machine::take_in(const RulesChanged& letter, Applied& out) {
   Policy::State state = letter.policy;
   for (auto& [digest, key] : state.keys) {
     key.made = here(key.made, letter.stamp);
-    if (key.ends) key.ends = here(*key.ends, letter.stamp);
+    if (!key.ends) continue;
+    key.ends = here(*key.ends, letter.stamp);
+    const auto known = policy_->state().keys.find(digest);
+    if (level_ < base::kLevelThird || known == policy_->state().keys.end() ||
+        known->second.number != key.number)
+      continue;
+    // The first group's clock may be the one that is behind: the end of a key only moves earlier.
+    if (known->second.ends <= key.ends) key = known->second;
+    out.changed_rights |= key.ends <= stamp_ && known->second.ends > stamp_;
   }
   const Policy former = *policy_;
   policy_ = std::make_shared<const Policy>(std::move(state));

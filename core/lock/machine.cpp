@@ -9,10 +9,14 @@ namespace lock {
 
 Applied Machine::apply(LogTime stamp, const std::vector<Command>& commands) {
   CHECK(stamp >= stamp_);
+  const bool ends_a_key = policy_->has_key_ended(stamp_, stamp);
   stamp_ = stamp;
   search_steps_ = kSearchStepsMax;
   Applied out;
   out.answers.reserve(commands.size());
+  out.changed_rights = ends_a_key;
+  // The clocks of the other groups may be behind this one.
+  if (ends_a_key && level_ >= base::kLevelThird) post_rules();
   expire(out);
   for (std::size_t place = 0; place < commands.size(); ++place) {
     account_ = {};
@@ -53,7 +57,7 @@ Applied Machine::apply(LogTime stamp, const std::vector<Command>& commands) {
   return out;
 }
 
-void Machine::raise(base::Level level) {
+std::vector<GroupId> Machine::raise(base::Level level) {
   CHECK(level > level_);
   if (level_ == base::kLevelFirst) part_families();
   level_ = level;
@@ -62,10 +66,18 @@ void Machine::raise(base::Level level) {
   if (names_here(key_scope()).empty()) {
     while (!keys_.empty()) forget_key(keys_.begin());
   }
+  // Level 2 did not tell the other groups that an access key had expired.
+  post_rules();
+  return std::exchange(written_to_, {});
 }
 
 std::optional<LogTime> Machine::next_expiry() const {
   return expiries_.next();
+}
+
+std::optional<LogTime> Machine::next_deadline() const {
+  const auto expiry = next_expiry(), key_end = policy_->next_key_end(stamp_);
+  return expiry && key_end ? std::min(expiry, key_end) : expiry ? expiry : key_end;
 }
 
 bool Machine::shed(std::size_t elements) {

@@ -85,8 +85,8 @@ class Machine {
   // carries out the commands in order. `stamp` is at least the last one.
   Applied apply(LogTime stamp, const std::vector<Command>& commands);
 
-  // From the next entry on. `level` is above the present one.
-  void raise(base::Level level);
+  // From the next entry on. `level` is above the present one. Returns what Applied::written_to would.
+  std::vector<GroupId> raise(base::Level level);
   base::Level level() const { return level_; }
 
   // Reads never change anything. Ages and times left count from `now`, at least the last applied stamp; what
@@ -120,6 +120,8 @@ class Machine {
 
   // When the earliest lease, hold, block, record or rest ends.
   std::optional<LogTime> next_expiry() const;
+  // The same, or when an access key expires if that is earlier.
+  std::optional<LogTime> next_deadline() const;
   LogTime stamp() const { return stamp_; }
 
   // Nothing: it is the only group of its cluster.

@@ -210,8 +210,13 @@ void Policy::index_keys() {
 }
 
 bool Policy::has_key_ended(LogTime since, LogTime now) const {
-  const auto next = std::ranges::upper_bound(key_ends_, since);
-  return next != key_ends_.end() && *next <= now;
+  const auto next = next_key_end(since);
+  return next && *next <= now;
+}
+
+std::optional<LogTime> Policy::next_key_end(LogTime now) const {
+  const auto next = std::ranges::upper_bound(key_ends_, now);
+  return next == key_ends_.end() ? std::nullopt : std::optional(*next);
 }
 
 std::size_t Policy::rule_count() const {

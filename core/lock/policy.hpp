@@ -131,6 +131,8 @@ class Policy {
   std::optional<std::string> account_of(const Identity& identity, LogTime now) const;
   // Whether an access key is over since then.
   bool has_key_ended(LogTime since, LogTime now) const;
+  // When the next access key expires after `now`.
+  std::optional<LogTime> next_key_end(LogTime now) const;
   // `names`: a name or a pattern, all of which has to be covered by one rule.
   bool allows(std::string_view account, Right right, std::string_view names) const;
   bool allows_anything(std::string_view account) const;

@@ -40,12 +40,12 @@ std::size_t Node::apply(const raft::Entry& entry) {
   applied_ = entry.at.index;
   ++counters_.entries_applied;
   counters_.commands_applied += commands.size();
-  const bool ends_a_key = machine_.policy().has_key_ended(machine_.stamp(), entry.stamp);
   auto applied = machine_.apply(entry.stamp, commands);
-  if (applied.changed_rights || ends_a_key) judge_standing();
+  if (applied.changed_rights) judge_standing();
   note_letters(applied.written_to);
   const auto* configuration = std::get_if<raft::Configuration>(&entry.payload);
-  if (configuration && configuration->level > machine_.level()) machine_.raise(configuration->level);
+  if (configuration && configuration->level > machine_.level())
+    note_letters(machine_.raise(configuration->level));
   watches_.happened(entry.at.index.value, applied.events);
   for (const auto& names : applied.left) watches_.moved(names);
   for (const auto& names : applied.came) watches_.moved(names);

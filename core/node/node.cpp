@@ -161,7 +161,8 @@ std::optional<lock::Refused> Node::refuse_opener(const Submitted& submitted) con
   const bool opens = command && std::holds_alternative<lock::OpenSession>(*command);
   if (!opens || !raft_.is_leader() || !raft_.commit_is_current() || applied_ < raft_.commit())
     return std::nullopt;
-  return machine_.refuse_any(submitted.by, read_time());
+  // By the committed stamp: the next leader's clock may be behind this one's.
+  return machine_.refuse_any(submitted.by, machine_.stamp());
 }
 
 // At the door, since nobody may be promised anything by it: what another server knows is another count. What
@@ -204,7 +205,7 @@ void Node::serve(Instant now) {
     batch_tickets_.clear();
   }
   // What an entry on its way ends by its stamp is over: nobody is told later that it stands.
-  const auto expiry = raft_.is_leader() ? machine_.next_expiry() : std::nullopt;
+  const auto expiry = raft_.is_leader() ? machine_.next_deadline() : std::nullopt;
   const bool ends = expiry && *expiry <= raft_.log().last_stamp();
   raft_.read_behind(ends ? raft_.log().last_index() : raft::Index(0));
   start_reads(now);
@@ -282,7 +283,7 @@ std::optional<base::LogTime> Node::tick_due() const {
   // Until an entry of this term has committed and is applied, the machine may lag behind what others know.
   if (!raft_.commit_is_current() || !raft_.takes_proposals() || applied_ < raft_.commit())
     return std::nullopt;
-  const auto expiry = machine_.next_expiry();
+  const auto expiry = machine_.next_deadline();
   if (!expiry) return std::nullopt;
   const auto stamped = raft_.log().last_stamp();
   const auto interval = stamped + kTickInterval;

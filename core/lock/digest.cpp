@@ -161,7 +161,8 @@ std::uint64_t Machine::digest() const {
   const auto& entries = audit_.entries();
   const std::uint64_t first = last_.audit > kAuditDigested ? last_.audit - kAuditDigested : 0;
   for (auto at = entries.upper_bound(first); at != entries.end(); ++at) hasher(*at->second.record);
-  if (level_ > base::kLevelFirst) hasher(level_, policy_->state(), full_disks_);
+  // A backup of level 3 is written at level 2, and has the digest of its source.
+  if (level_ > base::kLevelFirst) hasher(base::kLevelSecond, policy_->state(), full_disks_);
   if (!keys_.empty()) hasher(keys_);
   if (placement_) {
     hasher(placement_->self, placement_->last, placement_->gone, placement_->places.pieces(),

@@ -9,7 +9,7 @@ namespace lock {
 inline Machine add_group(Machine& first) {
   const auto applied = first.apply(first.stamp(), {AddGroup{.servers = {NodeId(1), NodeId(2), NodeId(3)}}});
   const auto group = std::get<GroupAdded>(applied.answers.back().reply).group;
-  return Machine::founded(group, first.map().groups.at(group).founding, first.placement()->gone);
+  return Machine::founded(group, *first.placement());
 }
 
 // All letters that `from` has for `to`.

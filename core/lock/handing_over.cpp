@@ -151,10 +151,12 @@ void Machine::select_tied(Selection& selection) const {
     selection.tied.insert(name);
     open.push_back(name);
   };
+  std::set<Token> seen;  // a hold is met once for each of its names
   while (!open.empty() && selection.tied.size() <= kTiedMax) {
     const LockState& lock = locks_.at(open.back());
     open.pop_back();
     for (const Holding& holding : lock.holders) {
+      if (!seen.insert(holding.token).second) continue;
       for (const Wanted& wanted : holds_.at(holding.token).locks) tie(wanted.name);
     }
     for (const Blocked& blocked : lock.blocked_by) {

@@ -166,6 +166,8 @@ std::vector<Unplayed> unplayed(const sim::Scenario& scenario, bool skewed, bool 
   const bool is_old = scenario.program.newest == base::kLevelFirst;
   if (is_old && !released)
     list.never("cluster.program", "the lockd of 83c91c0 is not there: name it with --released");
+  if (scenario.program.newest == base::kLevelSecond)
+    list.otherwise("cluster.program", "the lockd of this version runs in the place of 0.2.0");
   if (scenario.has_accounts())
     list.never("workload.account", "servers are started without certificates, and take everybody for nobody");
   if (scenario.cpu.takes_time()) list.never("cluster.cpu", "the processor is this machine's own");

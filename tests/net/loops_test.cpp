@@ -36,7 +36,7 @@ class GroupsOnLoops : public testing::Test {
 
 TEST_F(GroupsOnLoops, GrantRisingTokensWhileTheirNamesMove) {
   // The level is raised once the leader has heard all.
-  ASSERT_TRUE(cluster_.lines().wait_for("level 2"));
+  ASSERT_TRUE(cluster_.lines().wait_for("level 3"));
   answer<lock::GroupAdded>(lock::Admin(lock::AddGroup{.count = 4}));
   const std::vector<std::string> names = {"a", "b", "c", "d"};
   {

@@ -429,7 +429,7 @@ TEST_F(TlsCluster, FindsAMajorityThatHasMovedAndTakesItsAddressesOver) {
     return speaking(files("server" + std::to_string(server), wish), Credentials::Role::server);
   });
   ASSERT_TRUE(serves(cluster, client_security(kAlice)));
-  ASSERT_TRUE(cluster.lines().wait_for("level 2", 3));
+  ASSERT_TRUE(cluster.lines().wait_for("level 3", 3));
   const auto elsewhere = own_loopback_address(1);
   wish.alternatives = "IP:" + elsewhere;
   for (const std::size_t server : {1, 2}) cluster.move(server, {elsewhere, cluster.endpoint(server).port});

@@ -93,7 +93,7 @@ TEST(TimelineFields, AnUpgradeBeginsWithTheFirstReleaseUnlessTheClusterSaysOther
       parse(R"("cluster": {"program": 2}, "timeline": [{"at": "1s", "do": "upgrade", "program": 1}])");
   ASSERT_TRUE(back.ok()) << back.error();
   EXPECT_EQ(back->program.newest, base::Level(2));
-  EXPECT_NE(world_error(R"("timeline": [{"at": "1s", "do": "upgrade", "program": 3}])").find("from 1 to 2"),
+  EXPECT_NE(world_error(R"("timeline": [{"at": "1s", "do": "upgrade", "program": 4}])").find("from 1 to 3"),
             std::string::npos);
 }
 

@@ -18,6 +18,7 @@ using testing::IsEmpty;
 class Planning : public testing::Test {
  protected:
   Planning() : members_(raft::bootstrap(5)) {
+    members_.level = base::kLevelNewest;
     map_.steering.replicas = 3;
     for (const auto& member : members_.members) silence_[member.id] = 0s;
     add(1, {1, 2, 3});

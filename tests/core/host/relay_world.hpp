@@ -33,7 +33,7 @@ struct RelayServer : Clock, Wakeups, Peers, Clients, Disk, Observer {
   void write(std::vector<raft::Write> some) override {
     for (const auto& write : some) writes.push_back(write.id);
   }
-  void noted(base::GroupId, const node::Note&) override {}
+  void noted(base::GroupId, const node::Note& note) override { notes.push_back(note); }
 
   void run() {
     wants_run = false;
@@ -43,6 +43,8 @@ struct RelayServer : Clock, Wakeups, Peers, Clients, Disk, Observer {
 
   RelayWorld& world;
   NodeId id;
+  base::Level newest_level;
+  std::vector<node::Note> notes;
   bool wants_run = false;
   Instant wish;
   std::vector<raft::WriteId> writes;
@@ -52,15 +54,20 @@ struct RelayServer : Clock, Wakeups, Peers, Clients, Disk, Observer {
 
 class RelayWorld {
  public:
-  explicit RelayWorld(std::uint64_t count = 3) {
+  using Configure = std::function<void(node::Config&)>;
+
+  explicit RelayWorld(std::uint64_t count = 3, Configure each = {}) : configure(std::move(each)) {
     for (std::uint64_t id = 1; id <= count; ++id)
       addresses.push_back(std::string(1, static_cast<char>('a' + id - 1)) + ":1");
     for (std::uint64_t id = 1; id <= count; ++id) servers.push_back(std::make_unique<RelayServer>(*this, id));
-    for (auto& server : servers) {
-      for (const auto& other : servers) {
-        if (other != server)
-          server->host->peer_announced(other->id, node::Announcement{base::kLevelNewest, false, "test"});
-      }
+    for (const auto& server : servers) announce(server->id.value, server->newest_level);
+  }
+
+  // Tells the others which level that server knows.
+  void announce(std::uint64_t id, base::Level newest) {
+    for (const auto& server : servers) {
+      if (server->id != NodeId(id))
+        server->host->peer_announced(NodeId(id), node::Announcement{newest, false, "test"});
     }
   }
 
@@ -73,6 +80,7 @@ class RelayWorld {
         idle = false;
         wire::FrameReader reader;
         reader.feed(bytes);
+        EXPECT_LE(wire::level_of_frame(bytes), at(to.value).newest_level);
         EXPECT_TRUE(at(to.value).host->peer_frame(from, reader.next().value().value()).ok());
       }
       for (auto& server : servers) {
@@ -108,6 +116,7 @@ class RelayWorld {
         base::kLevelNewest};
   }
 
+  Configure configure;
   Instant now;
   std::vector<std::string> addresses;
   std::vector<std::unique_ptr<RelayServer>> servers;
@@ -127,6 +136,8 @@ inline RelayServer::RelayServer(RelayWorld& its_world, std::uint64_t number) : w
   config.raft.self = id;
   config.raft.seed = number;
   config.cluster = base::ClusterId(7);
+  if (world.configure) world.configure(config);
+  newest_level = config.newest_level;
   raft::Recovered recovered;
   recovered.snapshot.configuration = raft::bootstrap(world.addresses.size(), world.addresses);
   host.emplace(config, node::recovered(recovered, {}).value(),

@@ -2,83 +2,10 @@
 #include <gmock/gmock.h>
 
 #include "core/host/answers.hpp"
-#include "tests/core/host/relay_world.hpp"
+#include "tests/core/host/group_elsewhere.hpp"
 
 namespace host {
 namespace {
-
-// Five servers. Names from "m" on live in group 1, on servers 1 to 3; server 1 leads both groups.
-struct GroupElsewhere : testing::Test {
-  RelayWorld world{5};
-  std::uint64_t calls = 0;
-  lock::Identity by;  // who asks
-
-  GroupElsewhere() {
-    world.elect(1);
-    answer(1, lock::Admin(lock::ChangeMap{lock::Steer{.is_manual = true, .replicas = 3}}));
-  }
-  void add_group() {
-    answer(1, lock::Admin(lock::AddGroup{}));
-    answer(1,
-           lock::Admin(lock::ChangeMap{lock::PlaceReplicas{GroupId(1), {NodeId(1), NodeId(2), NodeId(3)}}}));
-    world.run(3s);
-    answer(1, lock::Admin(lock::TransferLeadership{NodeId(1), GroupId(1)}));
-    answer(1, lock::Admin(lock::MoveNames{{"m", ""}, GroupId(1)}));
-    world.run(200ms);
-  }
-
-  // Each on a connection of its own.
-  std::uint64_t begin(std::uint64_t server, lock::Request request) {
-    ++calls;
-    world.at(server).host->client_frame(ConnectionId(100 + calls),
-                                        RelayWorld::request(calls, std::move(request), true), by);
-    return calls;
-  }
-  std::vector<lock::Reply> told(std::uint64_t server, std::uint64_t call) {
-    std::vector<lock::Reply> found;
-    for (const auto& [to, reply] : world.at(server).replies) {
-      if (to == ConnectionId(100 + call)) found.push_back(reply.reply);
-    }
-    return found;
-  }
-  lock::Reply answer(std::uint64_t server, lock::Request request) {
-    const auto call = begin(server, std::move(request));
-    for (int i = 0; i < 500 && told(server, call).empty(); ++i) world.run(10ms);
-    return told(server, call).at(0);
-  }
-  lock::SessionId open_near(std::uint64_t server, const std::string& name) {
-    const lock::OpenSession open{.ttl = lock::Millis(60'000), .who = "test", .near = name};
-    return std::get<lock::SessionOpened>(answer(server, lock::Command(open))).session;
-  }
-  static lock::Command asks(lock::SessionId session, std::uint64_t sequence, lock::Operation operation) {
-    return lock::Sequenced{session, lock::Sequence(sequence), lock::Sequence(sequence - 1),
-                           std::move(operation)};
-  }
-  static lock::Acquire lock_of(const std::string& name) { return {{{name}}, true, std::nullopt, ""}; }
-  void take(const std::string& name) { answer(1, asks(open_near(1, name), 1, lock_of(name))); }
-  // The names of the changes that it has been told, and "reset".
-  std::vector<std::string> seen(std::uint64_t server, std::uint64_t watch) {
-    world.run(1s);
-    std::vector<std::string> names;
-    for (const auto& reply : told(server, watch)) {
-      if (std::holds_alternative<lock::Reset>(reply)) names.emplace_back("reset");
-      const auto* changes = std::get_if<lock::Changes>(&reply);
-      for (std::size_t i = 0; changes != nullptr && i < changes->changes.size(); ++i)
-        names.push_back(changes->changes[i].name);
-    }
-    return names;
-  }
-  lock::Watch going_on(const std::string& name) {
-    const auto reset = std::get<lock::Reset>(answer(4, lock::Query(lock::Watch{name, {}})));
-    return {name, reset.through, reset.positions};
-  }
-  std::uint64_t metric(std::uint64_t server, const std::string& name) {
-    const auto all = std::get<lock::Metrics>(answer(server, lock::Admin(lock::GetMetrics{}))).metrics;
-    const auto row = std::ranges::find(all, "lockd_" + name, &lock::Metric::name);
-    EXPECT_NE(row, all.end()) << name;
-    return row == all.end() ? 0 : row->value;
-  }
-};
 
 TEST_F(GroupElsewhere, IsAskedByAServerThatHasNoReplicaOfIt) {
   add_group();
@@ -368,10 +295,10 @@ TEST_F(GroupElsewhere, TellsAWatchNoMoreAtOnceThanOneGroupWould) {
   EXPECT_EQ(reset.names.size(), 17u);
 }
 
-TEST(AnAnswer, ThatFitsNoFrameBecomesARefusal) {
+TEST(AnAnswer, ThatFitsNoFrameOfAnOlderClientBecomesARefusal) {
   lock::Listing listing;
   listing.covers.assign(20'000, {std::string(256, 'a'), std::string(256, 'b')});
-  const auto told = wire::decode_reply(encode_answer({7, listing}, base::kLevelNewest)).value();
+  const auto told = wire::decode_reply(encode_answer({7, listing}, base::kLevelSecond)).value();
   EXPECT_EQ(told.call, 7u);
   EXPECT_TRUE(std::holds_alternative<lock::Refused>(told.reply));
 }

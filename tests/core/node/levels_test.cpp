@@ -145,7 +145,7 @@ TEST_F(LevelTest, AServerThatIsTooOldDoesNotJoin) {
   lock::AddMember old{.address = "host4:1", .incarnation = 11};
   const auto refused = servers.ask(1, lock::Admin(old));
   ASSERT_TRUE(is<lock::Refused>(refused));
-  EXPECT_NE(std::get<lock::Refused>(refused).why.find("the cluster runs level 2"), std::string::npos);
+  EXPECT_NE(std::get<lock::Refused>(refused).why.find("the cluster runs level 3"), std::string::npos);
   old.newest = kNext;
   EXPECT_TRUE(is<lock::MemberAdded>(servers.ask(1, lock::Admin(old))));
 }

@@ -68,6 +68,13 @@ TEST(Epoch, IsAnotherOneAtEachMomentAndAboveAllTokens) {
             first.value + 1'000'000);
 }
 
+// With groups, 0.2.0 advanced a counter by 1,024 for each write.
+TEST(Epoch, RisesWithTimeAlsoForABackupThatHasOutrunTheEpochOfItsRelease) {
+  using namespace std::chrono_literals;
+  const lock::Token outrun(static_cast<std::uint64_t>(std::chrono::nanoseconds(kSince2020 + 1h).count()) / 512);
+  EXPECT_LT(epoch_at(outrun, kSince2020).value(), epoch_at(outrun, kSince2020 + 2h).value());
+}
+
 TEST(Epoch, IsAboveAllTokensAlsoByAClockThatIsWrong) {
   const lock::Token last(std::uint64_t{5} << 40);
   for (const auto wrong : {-kSince2020, std::chrono::nanoseconds(0), std::chrono::nanoseconds(4096)})

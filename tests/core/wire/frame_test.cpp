@@ -154,7 +154,30 @@ TEST(FrameReader, KeepsNoMoreThanTwiceWhatIsUnread) {
 }
 
 TEST(EncodeFrame, RefusesAPayloadThatNobodyWouldRead) {
-  EXPECT_THROW(encode_frame(FrameType::peer, std::string(kPayloadBytesMax + 1, 'x')), base::CheckFailed);
+  EXPECT_THROW(encode_frame(FrameType::peer, std::string(kPayloadBytesMax + 1, 'x'), base::kLevelSecond),
+               base::CheckFailed);
+}
+
+TEST(Fragments, AreJoinedIntoTheMessageThatWasSent) {
+  for (const std::size_t size : {kPayloadBytesMax, kPayloadBytesMax + 1, 2 * kPayloadBytesMax + 7}) {
+    std::string payload(size, 'x');
+    for (std::size_t at = 0; at < size; at += 4'099) payload[at] = static_cast<char>(at);
+    const auto bytes = encode_frame(FrameType::group, payload) + encode_frame(FrameType::peer, "next");
+    FrameReader reader;
+    reader.feed(std::string_view(bytes).substr(0, size));
+    EXPECT_FALSE(reader.next().value());
+    reader.feed(std::string_view(bytes).substr(size));
+    const auto whole = reader.next().value().value();
+    EXPECT_TRUE(whole.type == FrameType::group && whole.payload == payload) << size;
+    EXPECT_EQ(reader.next().value().value().payload, "next");
+  }
+}
+
+TEST(Fragments, AreRefusedPastTheLimitOfTheReaderAndWhenTheyAreShort) {
+  const auto bytes = encode_frame(FrameType::peer, std::string(kPayloadBytesMax + 2, 'x'));
+  EXPECT_EQ(error_for(bytes, kPayloadBytesMax + 1), "a message of more than 8388609 bytes");
+  EXPECT_EQ(error_for(bytes, kClientPayloadBytesMax), "a frame of 8388608 bytes, at most 655360 are allowed");
+  EXPECT_EQ(error_for(encode_frame(FrameType::fragment, "")), "a fragment that is not a full frame of level 3 or later");
 }
 
 }  // namespace

@@ -1,0 +1,134 @@
+// Moves and maps that are larger than a frame.
+#include "core/lock/letter.hpp"
+#include "tests/core/host/group_elsewhere.hpp"
+
+namespace host {
+namespace {
+
+struct LargeState : GroupElsewhere {
+  explicit LargeState(base::Level newest_of_3 = base::kLevelNewest)
+      : GroupElsewhere([newest_of_3](node::Config& config) {
+          config.snapshots.entries = 50;
+          config.snapshots.keep_entries = 1;
+          if (config.raft.self == NodeId(3)) config.newest_level = newest_of_3;
+        }) {
+    add_group();
+    answer(1, lock::Admin(lock::Configure{{{"names_per_request", 256}, {"value_bytes", 500'000}}}));
+    session = open_near(1, "z");
+  }
+
+  lock::Reply ask(const lock::Operation& operation) {
+    return answer(1, asks(session, ++sequence, operation));
+  }
+  // Holds "z" shared, together with names whose records have that many bytes in all.
+  void tie_records_to_z(std::size_t bytes) {
+    lock::Acquire acquire{{{"z", lock::Shared{}}}, true, std::nullopt, ""};
+    for (std::size_t i = 0; i < bytes / 500'000; ++i) {
+      acquire.locks.push_back({"z/" + std::to_string(i)});
+      const lock::SetStatus set{acquire.locks.back().name, "ready", {}, std::string(500'000, 'x'), {}, {}};
+      ASSERT_THAT(ask(set), is_a<lock::StatusSet>());
+    }
+    ASSERT_THAT(ask(acquire), is_a<lock::Granted>());
+  }
+  lock::Reply acquire_with_a(const std::string& name) {
+    const auto other = open_near(4, "a");
+    const lock::Acquire both{{{"a", lock::Shared{}}, {name, lock::Shared{}}}, true, std::nullopt, ""};
+    return answer(4, asks(other, 1, both));
+  }
+  // Each round moves 250 long names to the first group, and adds 130 KB to the map.
+  lock::Reply grow_map(int round) {
+    lock::Acquire acquire;
+    for (int i = 0; i < 250; ++i) {
+      const auto name = "z/" + std::string(240, 'x') + "/" + std::to_string(round * 250 + i);
+      acquire.locks.push_back({name, lock::Shared{}});
+    }
+    ask(acquire);
+    return acquire_with_a(acquire.locks[0].name);
+  }
+
+  lock::SessionId session;
+  std::uint64_t sequence = 0;
+};
+
+TEST_F(LargeState, AMoveThatFitsAFrameIsMade) {
+  tie_records_to_z(8'000'000);
+  EXPECT_THAT(acquire_with_a("z"), is_a<lock::Granted>());
+  EXPECT_EQ(machine(5, 0).records().size(), 16u);
+}
+
+TEST_F(LargeState, ALargerMoveIsRefusedAndTheNamesStay) {
+  tie_records_to_z(9'000'000);
+  EXPECT_THAT(acquire_with_a("z"), is_refused_with("cannot be moved now"));
+  EXPECT_THAT(answer(4, lock::Admin(lock::MoveNames{{}, GroupId(0)})),
+              is_refused_with("the limit is 8188 KiB"));
+  EXPECT_EQ(machine(1, 1).records().size(), 18u);
+}
+
+// 0.2.0 left such messages behind: it applied the move, and aborted when it sent the names.
+TEST_F(LargeState, ALargerMoveThatIsInTheLogAlreadyArrives) {
+  tie_records_to_z(9'000'000);
+  lock::Machine source = machine(1, 1);
+  source.apply(source.stamp(), {lock::MoveNames{lock::only("z"), GroupId(0)}});
+  const auto& outbox = source.placement()->outboxes.at(GroupId(0));
+  propose(GroupId(0), lock::TakeLetters{GroupId(1), outbox.last, {outbox.waiting.back()}});
+  EXPECT_EQ(machine(5, 0).records().size(), 18u);
+}
+
+TEST_F(LargeState, MessagesToAGroupThatWasAwayArriveWhateverTheirSum) {
+  std::vector<lock::PolicyChange> changes;
+  for (int i = 0; i < 1'500; ++i)
+    changes.push_back(lock::JoinGroup{"team", std::string(120, 'x') + std::to_string(i)});
+  ASSERT_THAT(answer(1, lock::Admin(lock::ChangePolicy{changes})), is_a<lock::PolicyChanged>());
+  const auto before = machine(1, 1).placement()->received.at(GroupId(0));
+  // 64 changes in one entry post 64 copies of the rules.
+  for (int i = 0; i < 64; ++i) begin(1, lock::Admin(lock::Configure{}));
+  std::size_t largest = 0;
+  world.is_lost = [&](NodeId, const std::string& frame) {
+    return largest = std::max(largest, frame.size()), false;
+  };
+  world.run(1s);
+  world.is_lost = {};
+  EXPECT_EQ(machine(2, 1).placement()->received.at(GroupId(0)), before + 64);
+  EXPECT_LE(largest, wire::kPayloadBytesMax);
+}
+
+TEST_F(LargeState, AServerCatchesUpWithAMapOfMoreThanAFrameAndABackupHasIt) {
+  isolate(5);
+  for (int round = 0; round < 40; ++round) ASSERT_THAT(grow_map(round), is_a<lock::Granted>());
+  world.cut.clear();
+  world.run(2s);
+  EXPECT_EQ(machine(5, 0).map(), machine(1, 0).map());
+  const auto piece = answer(1, lock::Query(lock::GetBackup{}));
+  ASSERT_THAT(piece, is_a<lock::BackupPiece>());
+  EXPECT_GT(std::get<lock::BackupPiece>(piece).bytes.size(), wire::kPayloadBytesMax);
+}
+
+TEST_F(LargeState, NoClientGrowsTheMapPastItsLimit) {
+  lock::NamesArrived arrived{{}, GroupId(0), 1'000};
+  for (int i = 0; i < 16'100; ++i)
+    arrived.names.push_back(lock::only("b/" + std::to_string(i) + std::string(1'024, 'x')));
+  const auto letter = std::make_shared<const lock::Letter>(lock::Letter{std::move(arrived)});
+  EXPECT_THAT(acquire_with_a("y"), is_a<lock::Granted>());
+  propose(GroupId(0), lock::TakeLetters{GroupId(7), 1, {letter}});
+  EXPECT_THAT(acquire_with_a("z"), is_refused_with("the map of groups is full"));
+  EXPECT_THAT(acquire_with_a("y"), is_a<lock::Granted>());
+}
+
+struct LargeStateBesideAnOlderServer : LargeState {
+  LargeStateBesideAnOlderServer() : LargeState(base::Level(2)) {}
+};
+
+TEST_F(LargeStateBesideAnOlderServer, IsNotSentToItAndTheLeaderSaysSoOnce) {
+  isolate(3);
+  for (int round = 0; round < 40; ++round) ASSERT_THAT(grow_map(round), is_a<lock::Granted>());
+  world.cut.clear();
+  world.run(2s);
+  const auto is_too_large = [](const node::Note& note) {
+    return std::holds_alternative<node::MessageTooLarge>(note);
+  };
+  EXPECT_EQ(std::ranges::count_if(world.at(1).notes, is_too_large), 1);
+  EXPECT_THAT(acquire_with_a("y"), is_a<lock::Granted>());
+}
+
+}  // namespace
+}  // namespace host

@@ -2,16 +2,22 @@
 # Three servers of a released lockd under load, replaced one by one by the lockd on PATH: is anything lost that a client had
 # been told, and how long does nobody get a lock? Beside it the same with servers that start again as what they were.
 #
-#   tests/upgrade.sh RELEASED [TRIALS]   RELEASED: the older lockd; 5 trials of each kind; lockd, lockctl, raftsim on PATH
+#   tests/upgrade.sh RELEASED [TRIALS [GROUPS]]
+#
+# RELEASED: the older lockd, with its lockctl beside it. 5 trials of each kind; the names of the load are spread over GROUPS
+# groups (1). lockd, lockctl and raftsim are on PATH.
 #
 # Exit status: 0 nothing lost, 1 something was, 2 a history that could not be decided.
 set -euo pipefail
 . "$(dirname "$(readlink -f "$0")")/histories.sh"
 
-released=${1:-} trials=${2:-5}
+released=${1:-} trials=${2:-5} groups=${3:-1}
 [ -x "$released" ] || { echo "upgrade: give the lockd of the release to begin with, not '$released'" >&2; exit 64; }
 [[ $trials =~ ^[1-9][0-9]*$ ]] || { echo "upgrade: '$trials' is no number of trials" >&2; exit 64; }
+[[ $groups =~ ^[1-8]$ ]] || { echo "upgrade: the eight names of the load make 1 to 8 groups, not '$groups'" >&2; exit 64; }
 released=$(readlink -f "$released")
+older_lockctl=$(dirname "$released")/lockctl
+[ -x "$older_lockctl" ] || { echo "upgrade: $older_lockctl is missing" >&2; exit 64; }
 newer=$(command -v lockd) || { echo "upgrade: lockd is not on PATH; run ./dev upgrade" >&2; exit 69; }
 folder=$(mktemp -d "${TMPDIR:-/tmp}/upgrade.XXXXXX")
 port=${UPGRADE_PORT:-7411}
@@ -55,15 +61,19 @@ until_whole() {
 }
 
 violations=0 undecided=0
-# NAME FROM TO SIGNAL: the second server ends by that signal, the others by TERM.
+# NAME FROM TO SIGNAL LOCKCTL: the second server ends by that signal, the others by TERM. That lockctl makes the load.
 trial() {
-  local name=$1 from=$2 to=$3 signal=$4 place began code=0 judged lost
+  local name=$1 from=$2 to=$3 signal=$4 client=$5 place began code=0 judged lost per_name=()
   rm -rf "$folder"/server*
   for place in 0 1 2; do start $place "$from"; done
   until_whole
-  lockctl -q bench --workload mixed --clients 8 --warmup 0s --secs 9 --history "$folder/history" >"$folder/load" 2>&1 &
+  "$client" -q bench --workload mixed --clients 8 --warmup 0s --secs 9 --history "$folder/history" >"$folder/load" 2>&1 &
   load=$!
   sleep 1
+  if [ "$groups" != 1 ]; then
+    "$older_lockctl" -q groups spread "$groups"
+    per_name=(--groups)
+  fi
   began=$(uptime_ns)
   for place in 0 1 2; do
     if [ $place = 1 ]; then stop $place "$signal"; else stop $place TERM; fi
@@ -72,12 +82,12 @@ trial() {
   done
   wait "$load" || { violations=$((violations + 1)); tail -n 1 "$folder/load"; }
   load=
-  judged=$(raftsim check "$folder/history" 2>&1) || code=$?
+  judged=$(raftsim check "${per_name[@]}" "$folder/history" 2>&1) || code=$?
   [ $code != 2 ] || undecided=$((undecided + 1))
   [ $code = 0 ] || [ $code = 2 ] || violations=$((violations + 1))
   [ $code = 0 ] || printf '%s\n' "$judged"
   grants "$folder/history" >"$folder/grants"
-  lost=$(token_faults "$folder/grants"; last_writes "$folder/history" >"$folder/writes"; lost_writes "$folder/writes")
+  lost=$([ "$groups" != 1 ] || token_faults "$folder/grants"; last_writes "$folder/history" >"$folder/writes"; lost_writes "$folder/writes")
   [ -z "$lost" ] || { printf '%s\n' "$lost"; violations=$((violations + $(wc -l <<<"$lost"))); }
   longest_gap "$folder/history" "$began" 8 | tee -a "$folder/gaps.$name" >"$folder/gap"
   printf '%-28s %5d ms without a grant, %6d acknowledged, level %s\n' "$name" "$(cat "$folder/gap")" \
@@ -86,12 +96,13 @@ trial() {
 }
 
 for ((i = 0; i < trials; ++i)); do
-  trial restart "$released" "$released" TERM
-  trial upgrade "$released" "$newer" TERM
-  trial upgrade-with-kill "$released" "$newer" KILL
+  trial restart "$released" "$released" TERM lockctl
+  trial upgrade "$released" "$newer" TERM lockctl
+  trial upgrade-older-client "$released" "$newer" TERM "$older_lockctl"
+  trial upgrade-with-kill "$released" "$newer" KILL lockctl
 done
 printf '\nlongest gap in grants, median of %d:\n' "$trials"
-for name in restart upgrade upgrade-with-kill; do
+for name in restart upgrade upgrade-older-client upgrade-with-kill; do
   printf '  %-20s %s ms\n' "$name" "$(median <"$folder/gaps.$name")"
 done
 printf 'undecided histories %d, violations %d\n' "$undecided" "$violations"

@@ -1,4 +1,4 @@
-// A server's folder that a released lockd wrote is opened by this one, and shows what it showed there.
+// Data directories and backups that a released lockd wrote are opened by this one, and show what they showed.
 #include <csignal>
 #include <filesystem>
 #include <gtest/gtest.h>
@@ -36,29 +36,125 @@ std::vector<nlohmann::json> rows_of(const std::string& text) {
   return rows;
 }
 
-class ReleasedFolder : public testing::TestWithParam<std::string> {};
+struct ReleasedData {
+  const char* test_name;
+  const char* release;
+  const char* data;
+  bool is_in_repository;
+  const char* names = nullptr;  // the file with its names, if that isn't DATA.names.jsonl
+};
 
-TEST_P(ReleasedFolder, OpensAndShowsWhatItShowed) {
-  const auto released = unpacked(GetParam(), "folder");
-  if (!released) GTEST_SKIP() << released.error();
-  const auto& root = released.value();
-
-  const std::string address = testing_net::own_loopback_address() + ":7601";
-  Program lockd({"--data", (root / "one").string(), "--listen", address});
-  ASSERT_TRUE(lockd.says("leader of term")) << lockd.output();
-  const auto listed =
-      world::Running({LOCKD_BINARY_DIR "/lockctl", "--endpoints", address, "--output", "json", "ls"}, {},
-                     root.string())
-          .wait();
-  ASSERT_EQ(listed.code, 0) << listed.err;
-  const auto expected = rows_of(world::read_file((root / "expected.jsonl").string()));
-  ASSERT_FALSE(expected.empty());
-  EXPECT_EQ(rows_of(listed.out), expected);
-  lockd.signal(SIGTERM);
-  EXPECT_EQ(lockd.exit_code(), 0) << lockd.output();
+std::string test_name_of(const testing::TestParamInfo<ReleasedData>& info) {
+  return info.param.test_name;
 }
 
-INSTANTIATE_TEST_SUITE_P(Releases, ReleasedFolder, testing::Values("83c91c0"));
+class ReleasedFolder : public testing::TestWithParam<ReleasedData> {
+ protected:
+  void SetUp() override {
+    const auto purpose = world::fresh_name();
+    const auto root = GetParam().is_in_repository ? recorded(GetParam().release, purpose)
+                                                  : unpacked(GetParam().release, purpose);
+    if (!root) GTEST_SKIP() << root.error();
+    root_ = root.value();
+  }
+
+  std::string path(const std::string& suffix) const { return (root_ / GetParam().data).string() + suffix; }
+  world::Outcome run(const std::string& program, std::vector<std::string> arguments) const {
+    arguments.insert(arguments.begin(), LOCKD_BINARY_DIR "/" + program);
+    return world::Running(arguments, {{"LOCKD_ENDPOINTS", address_}}, root_.string()).wait();
+  }
+  std::vector<nlohmann::json> listed(std::vector<std::string> arguments) const {
+    arguments.insert(arguments.begin(), {"--output", "json"});
+    const auto listing = run("lockctl", std::move(arguments));
+    EXPECT_EQ(listing.code, 0) << listing.err;
+    return rows_of(listing.out);
+  }
+  // Runs a server on the directory, and `check` beside it.
+  void serve(const std::string& directory, const std::function<void()>& check) const {
+    Program lockd({"--data", directory, "--listen", address_});
+    ASSERT_TRUE(lockd.says("leader of term")) << lockd.output();
+    check();
+    lockd.signal(SIGTERM);
+    EXPECT_EQ(lockd.exit_code(), 0) << lockd.output();
+  }
+  void expect_what_it_showed() const {
+    const auto* names = GetParam().names;
+    const auto expected = rows_of(world::read_file(names ? (root_ / names).string() : path(".names.jsonl")));
+    ASSERT_FALSE(expected.empty());
+    auto found = listed({"ls"});
+    std::erase_if(found, [](const nlohmann::json& row) { return row.at("name") == "lockd/recovered"; });
+    EXPECT_EQ(found, expected);
+    if (!fs::exists(path(".keys.jsonl"))) return;
+    EXPECT_EQ(listed({"kv", "ls", "-l"}), rows_of(world::read_file(path(".keys.jsonl"))));
+  }
+
+  const std::string address_ = testing_net::own_loopback_address() + ":7601";
+  fs::path root_;
+};
+
+TEST_P(ReleasedFolder, OpensAndShowsWhatItShowed) {
+  // The second start reads what the first one has written at the newest level.
+  for (int start = 0; start < 2; ++start) serve(path(""), [&] { expect_what_it_showed(); });
+}
+
+const auto kDataWithBackups =
+    testing::Values(ReleasedData{"c2c429b_one", "c2c429b", "one", true},
+                    ReleasedData{"c2c429b_groups", "c2c429b", "groups", true},
+                    ReleasedData{"c2c429b_archive_one", "c2c429b", "one", false},
+                    ReleasedData{"c2c429b_archive_groups", "c2c429b", "groups", false});
+INSTANTIATE_TEST_SUITE_P(Second, ReleasedFolder, kDataWithBackups, test_name_of);
+INSTANTIATE_TEST_SUITE_P(First, ReleasedFolder,
+                         testing::Values(ReleasedData{"83c91c0_one", "83c91c0", "one", true},
+                                         ReleasedData{"83c91c0_archive", "83c91c0", "one", false,
+                                                      "expected.jsonl"}),
+                         test_name_of);
+
+using ReleasedBackup = ReleasedFolder;
+
+TEST_P(ReleasedBackup, IsRestoredWhole) {
+  const auto restored = run("lockd", {"restore", path(".backup"), "--data", path(".restored"), "--listen",
+                                      address_, "--grant-after", "now"});
+  ASSERT_EQ(restored.code, 0) << restored.err;
+  serve(path(".restored"), [&] { expect_what_it_showed(); });
+}
+
+INSTANTIATE_TEST_SUITE_P(Second, ReleasedBackup, kDataWithBackups, test_name_of);
+
+// 0.2.0 aborts on it at every start: a transaction wrote the first and the last key while the keys moved.
+class TornMove : public ReleasedFolder {
+ protected:
+  void expect_all_keys() const {
+    const auto keys = listed({"kv", "ls", "-l"});
+    ASSERT_EQ(keys.size(), GetParam().is_in_repository ? 2'000u : 10'000u);
+    const auto is_old = [](const nlohmann::json& key) { return key.at("value") == "old"; };
+    EXPECT_EQ(static_cast<std::size_t>(std::ranges::count_if(keys, is_old)), keys.size() - 2);
+    // One later write has an unknown outcome.
+    const auto acknowledged = std::stoi(world::read_file(path("/acknowledged")));
+    const auto value = std::stoi(keys.front().at("value").get<std::string>());
+    EXPECT_TRUE(value == acknowledged || value == acknowledged + 1) << value;
+    EXPECT_EQ(keys.back().at("value"), keys.front().at("value"));
+  }
+};
+
+TEST_P(TornMove, IsRecoveredWithAllItsKeys) {
+  const auto recovered = run("lockd", {"recover", "--data", path("/s1"), "--yes", "--grant-after", "now"});
+  ASSERT_EQ(recovered.code, 0) << recovered.err;
+  serve(path("/s1"), [&] { expect_all_keys(); });
+}
+
+INSTANTIATE_TEST_SUITE_P(Second, TornMove,
+                         testing::Values(ReleasedData{"c2c429b", "c2c429b", "torn", true},
+                                         ReleasedData{"c2c429b_archive", "c2c429b", "torn", false}),
+                         test_name_of);
+
+using TornServer = TornMove;
+
+TEST_P(TornServer, StartsAndFinishesTheMove) {
+  serve(path("/s1"), [&] { expect_all_keys(); });
+}
+
+INSTANTIATE_TEST_SUITE_P(Second, TornServer,
+                         testing::Values(ReleasedData{"c2c429b", "c2c429b", "torn", true}), test_name_of);
 
 }  // namespace
 }  // namespace lockd_test

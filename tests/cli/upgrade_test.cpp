@@ -1,4 +1,4 @@
-// Servers and clients of 83c91c0 beside those of today: in one cluster, and in either's place.
+// Servers and clients of the releases beside those of today: in one cluster, and in either's place.
 #include <csignal>
 #include <filesystem>
 #include <gtest/gtest.h>
@@ -20,9 +20,9 @@ namespace fs = std::filesystem;
 // Three servers, each of which is replaced by another lockd as an operator does it.
 class Upgrade : public testing::Test {
  protected:
+  virtual std::string release() const { return "83c91c0"; }
   void SetUp() override {
-    const auto name = std::string(testing::UnitTest::GetInstance()->current_test_info()->name());
-    const auto released = unpacked("83c91c0", name);
+    const auto released = unpacked(release(), world::fresh_name());
     if (!released) GTEST_SKIP() << released.error();
     root_ = released.value();
   }
@@ -96,7 +96,7 @@ TEST_F(Upgrade, OneServerAfterTheOtherKeepsWhatWasSaidAndRaisesTheLevelAtItsEnd)
   replace(2, new_program("lockd"));
   EXPECT_NE(ask({"status", "build"}).out.find("done"), std::string::npos);
   replace(3, new_program("lockd"));
-  EXPECT_TRUE(reaches(2));
+  EXPECT_TRUE(reaches(3));
   EXPECT_NE(ask(old_program("lockctl"), {"status", "build"}).out.find("done"), std::string::npos);
 
   // There is no way back from here, and that is said at once.
@@ -104,7 +104,7 @@ TEST_F(Upgrade, OneServerAfterTheOtherKeepsWhatWasSaidAndRaisesTheLevelAtItsEnd)
   servers_.at(2)->exit_code();
   Program back({"--data", (root_ / "2").string()}, {}, old_program("lockd"));
   EXPECT_EQ(back.exit_code(), 78);
-  EXPECT_NE(back.output().find("has the format 3, this program reads 2"), std::string::npos) << back.output();
+  EXPECT_NE(back.output().find("has the format 4, this program reads 2"), std::string::npos) << back.output();
 }
 
 TEST_F(Upgrade, HeldDownItCanBeTakenBack) {
@@ -123,7 +123,7 @@ TEST_F(Upgrade, HeldDownItCanBeTakenBack) {
   ASSERT_TRUE(reaches(1));
   const auto raised = ask({"members", "raise-level", "--wait", "20s"});
   EXPECT_EQ(raised.code, 0) << raised.err;
-  EXPECT_EQ(level(), 2u);
+  EXPECT_EQ(level(), 3u);
 }
 
 TEST_F(Upgrade, TlsComesByARollingRestart) {
@@ -178,6 +178,54 @@ TEST_F(Upgrade, WhatTheServersLackIsRefusedByName) {
   EXPECT_NE(refused.err.find("this needs level 2, and the servers know level 1 only: upgrade them first"),
             std::string::npos)
       << refused.err;
+}
+
+// Three servers of 0.2.0 with names, keys and a hold in two groups.
+class UpgradeOfGroups : public Upgrade {
+ protected:
+  std::string release() const override { return "c2c429b"; }
+  void SetUp() override {
+    Upgrade::SetUp();
+    if (IsSkipped()) return;
+    start_all(old_program("lockd"));
+    ASSERT_TRUE(reaches(2));
+    for (const auto& arguments : std::vector<std::vector<std::string>>{
+             {"groups", "split", "m"}, {"kv", "put", "key", "value"}, {"acquire", "-t", "10m", "z"}})
+      ASSERT_EQ(ask(old_program("lockctl"), arguments).code, 0) << arguments.front();
+  }
+
+  void expect_both_clients_to_work() const {
+    for (const auto& lockctl : {old_program("lockctl"), new_program("lockctl")}) {
+      SCOPED_TRACE(lockctl);
+      EXPECT_EQ(ask(lockctl, {"run", "a,y", "--", "true"}).code, 0);
+      EXPECT_EQ(ask(lockctl, {"run", "-n", "z", "--", "true"}).code, 124);
+      EXPECT_EQ(ask(lockctl, {"kv", "get", "key"}).out, "value\n");
+      const auto backup = ask(lockctl, {"backup", world::fresh_name()});
+      EXPECT_EQ(backup.code, 0) << backup.err;
+    }
+  }
+};
+
+TEST_F(UpgradeOfGroups, ServesBothClientsAtEveryStepAndMovesKeysAtItsEnd) {
+  for (int server = 1; server <= 3; ++server) {
+    expect_both_clients_to_work();
+    replace(server, new_program("lockd"));
+  }
+  ASSERT_TRUE(reaches(3));
+  EXPECT_TRUE(world::eventually([&] {
+    return ask(old_program("lockctl"), {"groups", "move", "kv:", "1"}).code == 0;
+  }));
+  expect_both_clients_to_work();
+}
+
+TEST_F(UpgradeOfGroups, HeldDownMovesNoKeysAndCanBeTakenBack) {
+  replace_all(new_program("lockd"), {"--hold-level"});
+  expect_both_clients_to_work();
+  const auto refused = ask({"groups", "move", "kv:", "1"});
+  EXPECT_EQ(refused.code, 1);
+  EXPECT_NE(refused.err.find("needs level 3"), std::string::npos) << refused.err;
+  replace_all(old_program("lockd"));
+  expect_both_clients_to_work();
 }
 
 }  // namespace

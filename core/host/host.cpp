@@ -137,7 +137,8 @@ void Host::post(GroupId from, node::Mail mail) {
   dispatcher_.ask(mail.to, lock::Command(std::move(mail.letters)), this_server(),
                   [this, from, to = mail.to](const lock::Reply& reply) {
                     const auto* taken = std::get_if<lock::LettersTaken>(&reply);
-                    groups_.tell(from, node::LettersArrived{to, taken ? taken->through : 0});
+                    const auto through = taken ? std::optional(taken->through) : std::nullopt;
+                    groups_.tell(from, node::LettersArrived{to, through});
                   });
 }
 

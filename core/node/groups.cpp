@@ -22,17 +22,24 @@ bool has_names(const lock::Letter& letter) {
   return names != nullptr && !names->names.empty();
 }
 
+// No message has the number 0, so the receiver only replies how many it has. 0.2.0 needs one in the list.
+lock::TakeLetters probe(base::GroupId from) {
+  return {from, 0, {std::make_shared<const lock::Letter>(lock::Letter{lock::GuestLeft{}})}};
+}
+
 }  // namespace
 
 void Node::take(const LettersArrived& arrived) {
   const auto at = mailings_.find(arrived.to);
   if (at == mailings_.end() || !raft_.is_leader()) return;
   at->second.again.reset();
-  if (arrived.through == 0) {
+  at->second.is_current = arrived.through.has_value();
+  // A group that has no rules yet takes nothing.
+  if (arrived.through.value_or(0) == 0) {
     at->second.again = now_ + kAskedAgain;
-  } else if (arrived.through > at->second.arrived) {
-    at->second.arrived = arrived.through;
-    batch_.push_back(lock::DropLetters{arrived.to, arrived.through});
+  } else if (*arrived.through > at->second.arrived) {
+    at->second.arrived = *arrived.through;
+    batch_.push_back(lock::DropLetters{arrived.to, *arrived.through});
     batch_tickets_.push_back(Ticket());
   }
 }
@@ -67,6 +74,12 @@ void Node::send_letters(Instant now) {
       letters.letters.push_back(outbox.waiting[at]);
       if (letters.letters.size() == kLettersAtOnce || has_names(*outbox.waiting[at])) break;
     }
+    // Sending a large message can cost this server its leadership, so it is never sent a second time
+    // unless the receiver says that it lacks it.
+    const bool is_current = std::exchange(mailing.is_current, false);
+    if (!is_current && letters.letters.size() == 1 &&
+        wire::encoded_size(letters.letters[0]) > kLetterBytesAtOnce)
+      letters = probe(placement->self);
     mailing.again = now + kArriveWithin;
     effects_.mail.push_back({to, std::move(letters)});
   }

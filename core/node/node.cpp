@@ -190,7 +190,7 @@ void Node::serve(Instant now) {
   follow_forgetful();
   follow_wanted_members(now);
   serve_admin(now);
-  const bool proposes = raft_.takes_proposals() && !gathers() && !awaits_earlier_terms();
+  const bool proposes = raft_.takes_proposals() && !gathers() && !awaits_earlier_terms() && !awaits_large_entry();
   if (proposes) screen_batch();
   if (proposes) propose_batch(now, 0, batch_.size());
   if (proposes && !placing_) placing_ = raft_.log().last_index();
@@ -227,6 +227,17 @@ bool Node::awaits_earlier_terms() const {
          std::ranges::any_of(batch_, is_guarded_at_level_2);
 }
 
+// Messages of other groups wait until it is applied: they may be copies of it.
+bool Node::awaits_large_entry() const {
+  const auto is_letter = [](const lock::Command& c) { return std::holds_alternative<lock::TakeLetters>(c); };
+  if (std::ranges::none_of(batch_, is_letter)) return false;
+  for (auto at = applied_.next(); at <= raft_.log().last_index(); at = at.next()) {
+    const auto* command = std::get_if<raft::Command>(&raft_.log().at(at).payload);
+    if (command != nullptr && command->bytes.size() > kEntryBytesMax) return true;
+  }
+  return false;
+}
+
 void Node::screen_batch() {
   std::size_t kept = 0;
   for (std::size_t i = 0; i < batch_.size(); ++i) {
@@ -249,6 +260,7 @@ bool Node::may_propose(Ticket ticket, const lock::Command& command) {
     reply = pacer_.admit(now_, machine_, request->operation);
   if (const auto* move = std::get_if<lock::MoveNames>(&command); move != nullptr && !reply)
     reply = refuse_oversized(machine_, *move);
+  if (const auto* letters = std::get_if<lock::TakeLetters>(&command)) reply = reply_to_repeat(machine_, *letters);
   if (!reply) return true;
   respond(ticket, std::move(*reply));
   return false;

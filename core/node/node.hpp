@@ -110,10 +110,10 @@ struct TimerFired {};
 struct Durable {
   raft::WriteId write;
 };
-// That group has taken in the letters up to this number; 0: it couldn't be asked.
+// That group has taken in the letters up to this number; nullopt if it couldn't be asked.
 struct LettersArrived {
   base::GroupId to;
-  std::uint64_t through = 0;
+  std::optional<std::uint64_t> through;
 };
 // To a group but the first: the members that the map wants it to have.
 struct WantedMembers {
@@ -322,6 +322,7 @@ class Node {
   bool guards_level_2() const;
   // Whether the batch waits until the guard can see what earlier leaders have proposed.
   bool awaits_earlier_terms() const;
+  bool awaits_large_entry() const;
   void screen_batch();
   bool may_propose(Ticket ticket, const lock::Command& command);
   void propose_tick(Instant now);
@@ -486,6 +487,7 @@ class Node {
   struct Mailing {
     std::uint64_t arrived = 0;
     std::optional<Instant> again;  // they are on their way until then
+    bool is_current = false;       // `arrived` is from a reply to the last thing that was sent
   };
   std::map<base::GroupId, Mailing> mailings_;
   // Answers that are true only once letters have arrived.

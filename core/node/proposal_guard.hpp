@@ -1,5 +1,5 @@
 // What a leader checks before it proposes a command, because the state machine can't: a move that is too
-// large to send, and what level 2 would apply wrongly.
+// large to send, a message that is in the log already, and what level 2 would apply wrongly.
 #pragma once
 
 #include <optional>
@@ -10,6 +10,10 @@ namespace node {
 
 // Returns a refusal if the next step of the move would carry more than one frame holds.
 std::optional<lock::Refused> refuse_oversized(const lock::Machine& applied, const lock::MoveNames& move);
+
+// Returns the reply if all these messages were applied before. They may be large, and need no second entry.
+std::optional<lock::LettersTaken> reply_to_repeat(const lock::Machine& applied,
+                                                  const lock::TakeLetters& letters);
 
 // Level 2 applies a transaction in the group of its first key, whichever group owns the others. So its leader
 // starts no move of keys, and proposes no transaction on keys that an earlier move has left in two groups.

@@ -74,6 +74,25 @@ TEST_F(LargeState, ALargerMoveThatIsInTheLogAlreadyArrives) {
   EXPECT_EQ(machine(5, 0).records().size(), 18u);
 }
 
+// A copy stalls the servers as long as the first one did, which can cost the sender its leadership again.
+TEST_F(LargeState, IsSentOnceThoughTheReplyIsLost) {
+  answer(1, lock::Admin(lock::TransferLeadership{NodeId(2), GroupId(1)}));
+  tie_records_to_z(2'000'000);
+  std::size_t large = 0;
+  world.is_lost = [&](NodeId to, const std::string& frame) {
+    if (frame.size() > 2'000'000 && to == NodeId(1)) world.cut_for_relays = {{1, 2}};
+    large += frame.size() > 2'000'000 ? 1 : 0;
+    return false;
+  };
+  begin(2, lock::Admin(lock::MoveNames{lock::only("z"), GroupId(0)}));
+  world.run(3s);
+  world.cut_for_relays.clear();
+  world.run(3s);
+  world.is_lost = {};
+  EXPECT_TRUE(machine(2, 1).placement()->outboxes.at(GroupId(0)).waiting.empty());
+  EXPECT_EQ(large, 1 + 4u) << "to the first group's leader, and from there to each follower";
+}
+
 TEST_F(LargeState, MessagesToAGroupThatWasAwayArriveWhateverTheirSum) {
   std::vector<lock::PolicyChange> changes;
   for (int i = 0; i < 1'500; ++i)

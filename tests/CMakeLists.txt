@@ -27,6 +27,7 @@ function(lockd_tests folder)
 endfunction()
 
 lockd_tests(core/base core_base)
+lockd_tests(core/json core_json)
 lockd_tests(core/raft core_raft core_wire)
 lockd_tests(core/lock core_lock core_wire)
 lockd_tests(core/wire core_wire)

@@ -19,6 +19,7 @@ std::vector<std::string> below_lockctl(const std::vector<std::string>& named) {
 // Folder (the longest that fits) → what its files may include besides the standard library.
 const std::map<std::string, std::vector<std::string>> kMayInclude = {
     {"core/base/", {"core/base/"}},
+    {"core/json/", {"core/base/", "core/json/", "<nlohmann/"}},
     {"core/raft/", {"core/base/", "core/raft/"}},
     {"core/lock/", {"core/base/", "core/lock/"}},
     {"core/wire/", {"core/base/", "core/raft/", "core/lock/", "core/wire/"}},

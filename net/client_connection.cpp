@@ -107,7 +107,17 @@ std::optional<base::Level> ClientConnection::send(const wire::ClientRequest& req
   CHECK(hello_);
   const auto level = std::min(hello_->newest, base::kLevelNewest);
   if (wire::level_needed(request.request) > level) return level;
-  connection_->send(wire::encode_frame(wire::FrameType::request, wire::encode(request, level), level));
+  const auto payload = wire::encode(request, level);
+  if (payload.size() <= wire::kClientPayloadBytesMax) {
+    connection_->send(wire::encode_frame(wire::FrameType::request, payload, level));
+    return std::nullopt;
+  }
+  // Every server would close the connection, and the client would retry until its timeout.
+  boost::asio::post(io_, [self = shared_from_this(), call = request.call] {
+    const lock::Refused refused{"a request has more than " + std::to_string(wire::kClientPayloadBytesMax) +
+                                " bytes, which no server reads"};
+    if (!self->closed_) self->handlers_.reply({call, refused});
+  });
   return std::nullopt;
 }
 

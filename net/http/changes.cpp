@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/overload.hpp"
+#include "core/json/parse.hpp"
 #include "net/http/answers.hpp"
 #include "net/http/operations.hpp"
 #include "net/json/key_json.hpp"
@@ -73,8 +74,10 @@ class EventStream : public std::enable_shared_from_this<EventStream> {
   }
   void finish(const client::Finished& finished) {
     timer_.cancel();
-    if (is_begun_ && !exchange_->is_deserted())
-      exchange_->push(event_of("end", json::parse(problem_of(finished.outcome).body), ""));
+    if (is_begun_ && !exchange_->is_deserted()) {
+      const auto why = bounded_json::parse(problem_of(finished.outcome).body, bounded_json::kOwnValuesMax);
+      exchange_->push(event_of("end", why.value(), ""));
+    }
     is_begun_ ? exchange_->end_stream() : exchange_->answer(problem_of(finished.outcome));
   }
   void give_sign_of_life() {

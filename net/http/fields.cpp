@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/duration.hpp"
+#include "core/json/parse.hpp"
 
 namespace net::http {
 
@@ -44,12 +45,15 @@ struct Fields::Impl {
 Fields::Fields(const Target& target, const std::string& body) : impl_(std::make_unique<Impl>()) {
   for (const auto& [name, value] : target.query) impl_->left[name] = value;
   if (body.find_first_not_of(" \t\r\n") == std::string::npos) return;
-  const auto given = json::parse(body, nullptr, false);
-  if (!given.is_object()) impl_->refuse("the body is no JSON object, such as {\"lease\": \"60s\"}");
-  if (!given.is_object()) return;
-  for (const auto& [name, value] : given.items()) {
+  auto given = bounded_json::parse(body, bounded_json::kRequestValuesMax);
+  if (!given || !given->is_object()) {
+    impl_->refuse("the body is no JSON object, such as {\"lease\": \"60s\"}" +
+                  (given ? "" : ": " + given.error()));
+    return;
+  }
+  for (auto& [name, value] : given->get_ref<json::object_t&>()) {
     if (impl_->left.contains(name)) impl_->refuse("'" + name + "' is given twice");
-    impl_->left[name] = value;
+    impl_->left[name] = std::move(value);
   }
 }
 

@@ -57,15 +57,23 @@ RequestReader::~RequestReader() = default;
 // The parser gets them whole: else its verdict would depend on how much has come at once.
 std::optional<RequestReader::Next> RequestReader::await_headers() {
   // RFC 9112 §2.2: an empty line may stand behind the body before.
-  while (input_.starts_with("\r\n")) input_.erase(0, 2);
+  std::size_t blank = 0;
+  while (input_.compare(blank, 2, "\r\n") == 0) blank += 2;
+  input_.erase(0, blank);
+  if (input_ == "\r") return Incomplete{};
   // Such as a client of the other port, which would wait for an answer as long as this side for a line's end.
-  const auto line = std::string_view(input_).substr(0, input_.find_first_of("\r\n"));
-  if (std::ranges::any_of(line, [](unsigned char c) { return c < ' '; }))
-    return Malformed{400, "this is no HTTP request"};
-  const auto end = input_.find("\r\n\r\n");
+  for (auto at = searched_; at < input_.size() && !has_request_line_; ++at) {
+    has_request_line_ = input_[at] == '\r' || input_[at] == '\n';
+    if (!has_request_line_ && static_cast<unsigned char>(input_[at]) < ' ')
+      return Malformed{400, "this is no HTTP request"};
+  }
+  // The empty line may have begun in the bytes that were searched before.
+  const auto end = input_.find("\r\n\r\n", searched_ - std::min<std::size_t>(searched_, 3));
   const bool is_whole = end != std::string::npos;
   if ((is_whole ? end + 4 : input_.size()) > limits_.header_bytes)
     return malformed(beast::error::header_limit, limits_);
+  searched_ = is_whole ? 0 : input_.size();
+  if (is_whole) has_request_line_ = false;
   return is_whole ? std::nullopt : std::optional<Next>(Incomplete{});
 }
 

@@ -53,6 +53,8 @@ class RequestReader {
   RequestLimits limits_;
   std::unique_ptr<Parser> parser_;
   std::string input_;
+  std::size_t searched_ = 0;  // bytes of input_ that await_headers() has looked at
+  bool has_request_line_ = false;
 };
 
 // `has_body`: not for HEAD.

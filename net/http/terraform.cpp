@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/utc.hpp"
+#include "core/json/parse.hpp"
 #include "net/http/answers.hpp"
 #include "net/http/operations.hpp"
 
@@ -35,7 +36,9 @@ std::string id_in(const std::string& note) {
 // Empty: the body names none.
 base::Result<TerraformLock> terraform_lock_of(const std::string& body) {
   if (body.empty()) return TerraformLock{};
-  const auto info = json::parse(body, nullptr, false);
+  const auto parsed = bounded_json::parse(body, bounded_json::kRequestValuesMax);
+  if (!parsed) return base::Error{"the body is no lock info of Terraform's: " + parsed.error()};
+  const auto& info = parsed.value();
   const auto word = [&](const char* name) {
     const auto found = info.is_object() ? info.find(name) : info.end();
     return found != info.end() && found->is_string() ? found->get<std::string>() : std::string();

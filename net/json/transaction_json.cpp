@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
-#include <set>
 
 #include "core/base/duration.hpp"
+#include "core/json/parse.hpp"
 #include "net/json/base64.hpp"
 
 namespace net {
@@ -115,32 +115,14 @@ void read_list(const json& whole, const char* name, const char* example, const R
     read(Item(list[i], "entry " + std::to_string(i + 1) + " of '" + name + "'", example));
 }
 
-json parsed(const std::string& text) {
-  // The names of the objects that are open. Of two alike the library would keep the second alone.
-  std::vector<std::set<std::string>> names;
-  const auto look = [&](int, json::parse_event_t event, json& value) {
-    if (event == json::parse_event_t::object_start) names.emplace_back();
-    if (event == json::parse_event_t::object_end) names.pop_back();
-    if (event == json::parse_event_t::key && !names.back().insert(value.get<std::string>()).second)
-      throw Wrong{"it says '" + value.get<std::string>() + "' twice in one place"};
-    return true;
-  };
-  try {
-    return json::parse(text, look);  // also behind the mark that editors of Windows put before a text
-  } catch (const json::parse_error& error) {
-    const auto read = text.substr(0, error.byte == 0 ? 0 : error.byte - 1);
-    const auto line = std::ranges::count(read, '\n') + 1;
-    throw Wrong{"it is no JSON in UTF-8 from line " + std::to_string(line) + " on"};
-  } catch (const json::exception&) {
-    throw Wrong{"it has a number that is out of range"};
-  }
-}
-
 }  // namespace
 
 base::Result<lock::Transaction> read_transaction(const std::string& text, const KeyOf& key) {
+  const auto parsed =
+      bounded_json::parse(text, bounded_json::kRequestValuesMax, bounded_json::DuplicateKeys::refused);
+  if (!parsed) return parsed.failure();
+  const auto& whole = parsed.value();
   try {
-    const auto whole = parsed(text);
     if (!whole.is_object()) throw Wrong{"it is no object with 'then', and perhaps 'if'"};
     for (const auto& [name, value] : whole.items()) {
       if (name != "if" && name != "then") throw Wrong{"'" + name + "' is neither 'if' nor 'then'"};

@@ -156,6 +156,8 @@ TEST_F(WrongInput, OfWords) {
   expect("lockctl release x --token abc", "--token: 'abc' is not a token", 2);
   expect("lockctl status x --set done --value @/tmp", "--value: cannot read the file '/tmp': Is a directory",
          2);
+  expect("lockctl kv txn " + std::string(300, '['), "nested more than 256 levels deep", 2);
+  expect("lockctl kv txn @/dev/zero", "too many bytes: at most 520192", 2);
   expect({"lockctl", "status", "x", "--set", ""}, "--set", 2);
   expect("lockctl dev", "which of up, status, add, remove, restart, kill, pause, resume and down\\?", 2);
   expect("lockctl dev up --servers 10", "--servers: give 1 to 9", 2);

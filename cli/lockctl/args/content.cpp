@@ -11,6 +11,11 @@
 namespace lockctl {
 namespace {
 
+void check_content_size(const std::string& flag, const std::string& content) {
+  const auto most = lock::widest_limits(lock::Limits()).value_bytes;
+  if (content.size() > most) throw UsageError(flag + ": too many bytes: at most " + std::to_string(most));
+}
+
 // By read(2): a stream makes the end of a file of what can't be read.
 std::string read_all(int fd, const std::string& flag, const std::string& what) {
   std::string text;
@@ -20,6 +25,7 @@ std::string read_all(int fd, const std::string& flag, const std::string& what) {
     if (n < 0) throw UsageError(flag + ": cannot read " + what + ": " + std::strerror(errno));
     if (n == 0) return text;
     text.append(piece, static_cast<std::size_t>(n));
+    check_content_size(flag, text);
   }
 }
 
@@ -43,11 +49,7 @@ std::string content_of(const std::string& flag, const std::string& given) {
 
 std::string read_content(const std::string& flag, const std::string& given) {
   auto content = content_of(flag, given);
-  const auto most = lock::widest_limits(lock::Limits()).value_bytes;
-  if (content.size() > most) {
-    throw UsageError(flag + ": " + std::to_string(content.size()) + " bytes are too many: at most " +
-                     std::to_string(most));
-  }
+  check_content_size(flag, content);
   return content;
 }
 

@@ -5,12 +5,14 @@
 #include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
+#include <sstream>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <system_error>
 #include <unistd.h>
 
 #include "cli/common/process.hpp"
+#include "core/json/parse.hpp"
 
 namespace lockctl {
 namespace {
@@ -79,8 +81,11 @@ std::string DevCluster::log_of(const DevServer& server) const {
 base::Result<std::optional<DevCluster>> load_dev_cluster(const std::string& folder) {
   std::ifstream file(file_of(folder));
   if (!file) return std::optional<DevCluster>();
+  std::ostringstream text;
+  text << file.rdbuf();
+  const auto parsed = bounded_json::parse(text.str(), bounded_json::kRequestValuesMax);
   try {
-    const auto state = nlohmann::json::parse(file);
+    const auto state = parsed ? parsed.value() : nlohmann::json();
     DevCluster cluster{folder, state.at("name").get<std::string>(), {}, 0, state.value("begun", false)};
     for (const auto& entry : state.at("servers")) cluster.servers.push_back(parse_server(entry));
     cluster.last_node = state.value("last_node", std::uint64_t{cluster.servers.size()});

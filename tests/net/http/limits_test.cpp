@@ -36,6 +36,45 @@ TEST(HttpLimits, AreToldBeforeTheConnectionEnds) {
   expect("LKD\x01\x02", 400, "no HTTP request");
 }
 
+void expect_refused_json(const std::string& value, const std::string& limit) {
+  for (const auto& [method, path] : {std::pair("POST", "/v1/locks/a"), std::pair("LOCK", "/v1/terraform/a"),
+                                     std::pair("POST", "/v1/transactions")}) {
+    const auto answer = server().ask(method, path, R"({"then": )" + value + "}");
+    ASSERT_EQ(answer.status, 400u) << path;
+    EXPECT_THAT(answer.body, HasSubstr(limit)) << path;
+  }
+  EXPECT_EQ(server().ask("GET", "/health").status, 200u);
+}
+
+TEST(HttpLimits, RefuseDeepJson) {
+  expect_refused_json(std::string(400'000, '[') + std::string(400'000, ']'), "256 levels");
+}
+
+TEST(HttpLimits, RefuseJsonWithTooManyValues) {
+  std::string list = "[";
+  for (int i = 0; i < 100'000; ++i) list += "0,";
+  expect_refused_json(list + "0]", "100000 values");
+}
+
+TEST(HttpLimits, RefuseARequestThatFitsIntoNoFrame) {
+  const auto answer =
+      server().ask("POST", "/v1/locks/a", R"({"note": ")" + std::string(900'000, 'a') + "\"}");
+  EXPECT_EQ(answer.status, 422u);
+  EXPECT_THAT(answer.body, HasSubstr("655360 bytes"));
+}
+
+TEST(HttpLimits, LetRequestsArriveByteByByte) {
+  net::http::RequestReader reader;
+  std::vector<std::string> targets;
+  for (const char byte : "\r\n" + request("POST", "/a", "body") + "\r\n\r\n" + request("GET", "/b")) {
+    reader.feed({&byte, 1});
+    const auto next = reader.next();
+    ASSERT_FALSE(std::holds_alternative<net::http::RequestReader::Malformed>(next));
+    if (const auto* whole = std::get_if<net::http::Request>(&next)) targets.push_back(whole->target);
+  }
+  EXPECT_THAT(targets, testing::ElementsAre("/a", "/b"));
+}
+
 TEST(HttpLimits, LetABodyComeThatWaitsForAWord) {
   Wire wire(server().http_port());
   const auto text = request("POST", "/v1/sessions", R"({"lease": "10s"})", {{"Expect", "100-continue"}});

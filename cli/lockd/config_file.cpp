@@ -2,12 +2,12 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <iterator>
 #include <optional>
 #include <sstream>
 #include <utility>
 
 #include "cli/common/nearest.hpp"
+#include "cli/lockd/config_text.hpp"
 #include "cli/lockd/toml_settings.hpp"
 
 namespace lockd {
@@ -82,7 +82,10 @@ class ConfigFile::Format : public CLI::ConfigBase {
 
   std::vector<CLI::ConfigItem> from_config(std::istream& input) const override {
     place_->path = app_.get_config_ptr()->as<std::string>();
-    const auto text = to_utf8(std::string(std::istreambuf_iterator<char>(input), {}));
+    const auto file = read_config_text(input);
+    if (const auto* exceeded = std::get_if<TomlError>(&file))
+      throw CLI::ConfigError(at(exceeded->line) + exceeded->message);
+    const auto& text = std::get<std::string>(file);
     const auto parsed = parse_toml(text);
     const auto* wrong = std::get_if<TomlError>(&parsed);
     if (const auto torn = wrong ? torn_list(text) : std::nullopt)

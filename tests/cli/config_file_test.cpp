@@ -147,4 +147,19 @@ TEST(ConfigFile, IsNotBlamedForAFlag) {
               testing::StartsWith("--listen: 'here' has no port"));
 }
 
+TEST(ConfigFile, NamesTheLimitThatItExceeds) {
+  const auto times = [](int count, const std::string& part) {
+    std::string text;
+    for (int i = 0; i < count; ++i) text += part;
+    return text;
+  };
+  expect_wrong(times(200'000, "a.") + "a = 1", "1", "at most 131072 bytes");
+  expect_wrong(times(5'001, "\n"), "5001", "at most 5000 lines");
+  for (const auto& line : {times(60'000, "a.") + "a = 1", "[" + times(2'000, ".") + "]",
+                           "join = " + times(2'000, "["), "join = " + times(2'000, "a ")})
+    expect_wrong("insecure = true\n" + line, "2", "at most 2000 words");
+  expect_wrong("a = ['''\n#''', {" + times(60'000, "a.") + "a = 1}]", "2", "at most 2000 words");
+  expect_one(times(2'000, "# Comment lines, however many, have no words.\n") + kOne);
+}
+
 }  // namespace

@@ -1,0 +1,62 @@
+#include "cli/lockd/config_text.hpp"
+
+#include <algorithm>
+#include <istream>
+#include <sstream>
+#include <string_view>
+
+namespace lockd {
+namespace {
+
+constexpr std::size_t kConfigBytesMax = 128u << 10;
+constexpr std::size_t kConfigLinesMax = 5'000;
+// This also limits the depth, because each level of nesting takes a dot or a bracket.
+constexpr std::size_t kConfigTokensMax = 2'000;
+
+// A line that closes a multi-line string can look like a comment and still go on with a value.
+bool is_comment_line(std::string_view line) {
+  const auto first = line.find_first_not_of(" \t");
+  return first != line.npos && (line[first] == '#' || line[first] == ';') &&
+         line.find(R"(""")") == line.npos && line.find("'''") == line.npos;
+}
+
+// Counts words, dots, commas and opening brackets. It ignores quotes, on which the two readers disagree.
+std::size_t count_tokens(std::string_view line) {
+  constexpr std::string_view kPunctuation = ".,[{", kBlanks = " \t\r=";
+  std::size_t tokens = 0;
+  bool was_word = false;
+  for (const char c : line) {
+    const bool is_punctuation = kPunctuation.find(c) != kPunctuation.npos;
+    const bool is_word = !is_punctuation && kBlanks.find(c) == kBlanks.npos;
+    if (is_punctuation || (is_word && !was_word)) ++tokens;
+    was_word = is_word;
+  }
+  return tokens;
+}
+
+TomlError over_limit(std::size_t line, std::size_t limit, const char* unit) {
+  return {line, "a configuration file has at most " + std::to_string(limit) + " " + unit};
+}
+
+}  // namespace
+
+std::variant<std::string, TomlError> read_config_text(std::istream& input) {
+  std::string bytes(kConfigBytesMax + 1, '\0');
+  input.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
+  bytes.resize(static_cast<std::size_t>(input.gcount()));
+  if (bytes.size() > kConfigBytesMax)
+    return over_limit(static_cast<std::size_t>(std::ranges::count(bytes, '\n')) + 1, kConfigBytesMax,
+                      "bytes");
+  auto text = to_utf8(bytes);
+  std::istringstream lines(text);
+  std::size_t number = 0, tokens = 0;
+  for (std::string line; std::getline(lines, line);) {
+    if (++number > kConfigLinesMax) return over_limit(number, kConfigLinesMax, "lines");
+    if (!is_comment_line(line)) tokens += count_tokens(line);
+    if (tokens > kConfigTokensMax)
+      return over_limit(number, kConfigTokensMax, "words, dots, commas and brackets outside comment lines");
+  }
+  return text;
+}
+
+}  // namespace lockd

@@ -1,0 +1,16 @@
+// Reads a configuration file within limits. toml++ recurses once for each part of a dotted key, and both it
+// and CLI11's reader are quadratic in several places, so the limits are checked before either sees the text.
+#pragma once
+
+#include <iosfwd>
+#include <string>
+#include <variant>
+
+#include "cli/lockd/toml_settings.hpp"
+
+namespace lockd {
+
+// Returns the text in UTF-8, or an error that names the exceeded limit and the line at which it was exceeded.
+std::variant<std::string, TomlError> read_config_text(std::istream& input);
+
+}  // namespace lockd

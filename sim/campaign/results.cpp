@@ -6,6 +6,7 @@
 #include <set>
 
 #include "core/base/check.hpp"
+#include "core/json/parse.hpp"
 #include "sim/campaign/outcome_line.hpp"
 
 namespace sim {
@@ -15,7 +16,9 @@ namespace {
 using nlohmann::ordered_json;
 
 constexpr int kVersion = 1;
+// Of one file. A short line can stand for millions of seeds.
 constexpr std::uint64_t kSeedsMax = 100'000'000;
+constexpr std::size_t kScenariosMax = 10'000;
 
 std::string hex(std::uint64_t value) {
   static constexpr char kDigits[] = "0123456789abcdef";
@@ -35,12 +38,21 @@ ordered_json ranges_of(const std::vector<std::uint64_t>& seeds) {
   return ranges;
 }
 
+// Returns kSeedsMax + 1 if there are more.
+std::uint64_t count_seeds(const nlohmann::json& ranges) {
+  std::uint64_t count = 0;
+  for (const auto& range : ranges) {
+    const std::uint64_t first = range.at(0), last = range.at(1);
+    if (first <= last) count = std::min(count + std::min(last - first, kSeedsMax) + 1, kSeedsMax + 1);
+  }
+  return count;
+}
+
 std::vector<std::uint64_t> seeds_of(const nlohmann::json& ranges) {
   std::vector<std::uint64_t> seeds;
   for (const auto& range : ranges) {
-    const std::uint64_t last = range.at(1);
-    for (std::uint64_t seed = range.at(0); seed <= last && seeds.size() < kSeedsMax; ++seed)
-      seeds.push_back(seed);
+    const std::uint64_t first = range.at(0), last = range.at(1);
+    for (std::uint64_t i = 0; first <= last && i <= last - first; ++i) seeds.push_back(first + i);
   }
   return seeds;
 }
@@ -73,12 +85,19 @@ Results* find(std::vector<Results>& all, const std::string& name) {
   return at == all.end() ? nullptr : &*at;
 }
 
-// Nothing: it was taken; otherwise what is wrong with it.
-std::optional<std::string> take(const nlohmann::json& line, std::vector<Results>& all) {
+// Nothing: it was taken; otherwise what is wrong with it. `seeds_read` counts the seeds of the file so far.
+std::optional<std::string> take(const nlohmann::json& line, std::vector<Results>& all,
+                                std::uint64_t& seeds_read) {
   if (line.contains("scenario")) {
+    auto* known = find(all, line.at("scenario").get<std::string>());
+    // A merge copies the known seeds.
+    seeds_read +=
+        std::max<std::uint64_t>(count_seeds(line.at("seeds")), known ? known->scenario.seeds.size() : 0);
+    if (seeds_read > kSeedsMax) return "the file names more than " + std::to_string(kSeedsMax) + " seeds";
     auto scenario = scenario_of(line);
-    auto* known = find(all, scenario.name);
     if (!known) {
+      if (all.size() >= kScenariosMax)
+        return "the results name more than " + std::to_string(kScenariosMax) + " scenarios";
       all.emplace_back().scenario = std::move(scenario);
       return std::nullopt;
     }
@@ -178,6 +197,7 @@ void ResultsFile::end(const Results& results) {
 
 base::Status read_results(std::string_view text, const std::string& file, std::vector<Results>& all) {
   std::size_t number = 0;
+  std::uint64_t seeds_read = 0;
   std::set<std::string> begun;
   while (!text.empty()) {
     const auto end = text.find('\n');
@@ -185,8 +205,14 @@ base::Status read_results(std::string_view text, const std::string& file, std::v
     const auto line = text.substr(0, end);
     text.remove_prefix(std::min(line.size() + 1, text.size()));
     const auto where = file + ":" + std::to_string(++number) + ": ";
+    const auto json = bounded_json::parse(line, bounded_json::kFileValuesMax);
+    if (!json) {
+      const auto exceeded = bounded_json::check_limits(line, bounded_json::kFileValuesMax);
+      return base::Error{where + "no results of raftsim: " +
+                         (exceeded ? exceeded->message : "expected what `raftsim run --report` writes")};
+    }
+    const auto& parsed = json.value();
     try {
-      const auto parsed = nlohmann::json::parse(line);
       if (number == 1) {
         if (!parsed.is_object() || !parsed.contains("raftsim_results"))
           return base::Error{where + "no results of raftsim: expected what `raftsim run --report` writes"};
@@ -195,11 +221,9 @@ base::Status read_results(std::string_view text, const std::string& file, std::v
                              std::to_string(kVersion)};
         continue;
       }
-      if (const auto wrong = take(parsed, all)) return base::Error{where + *wrong};
+      if (const auto wrong = take(parsed, all, seeds_read)) return base::Error{where + *wrong};
       if (parsed.contains("scenario")) begun.insert(parsed.at("scenario").get<std::string>());
       if (parsed.contains("end")) begun.erase(parsed.at("end").get<std::string>());
-    } catch (const nlohmann::json::parse_error&) {
-      return base::Error{where + "no results of raftsim: expected what `raftsim run --report` writes"};
     } catch (const std::exception& wrong) {
       return base::Error{where + "no results of raftsim: " + wrong.what()};
     }

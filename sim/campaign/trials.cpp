@@ -2,6 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/json/parse.hpp"
+
 namespace sim {
 
 namespace {
@@ -90,6 +92,10 @@ std::string run_closely(const Scenario& scenario) {
   return dump(line);
 }
 
+nlohmann::json json_of_answer(const std::string& text) {
+  return bounded_json::parse(text, bounded_json::kOwnValuesMax).value();
+}
+
 }  // namespace
 
 std::vector<Tried> try_each(const std::vector<Scenario>& scenarios, unsigned jobs, const Stop& stop) {
@@ -99,7 +105,7 @@ std::vector<Tried> try_each(const std::vector<Scenario>& scenarios, unsigned job
   std::vector<Tried> tried;
   for (const auto& answer : each_in_a_process(scenarios.size(), jobs, run, stop)) {
     const auto nothing = unanswered(answer);
-    tried.push_back(nothing ? *nothing : tried_of(nlohmann::json::parse(answer.text)));
+    tried.push_back(nothing ? *nothing : tried_of(json_of_answer(answer.text)));
   }
   return tried;
 }
@@ -109,7 +115,7 @@ Traced trace_one(const Scenario& scenario, const Stop& stop) {
   const auto answer = each_in_a_process(1, 1, run, stop).front();
   Traced traced;
   if (const auto nothing = unanswered(answer)) return traced.tried = *nothing, traced;
-  const auto line = nlohmann::json::parse(answer.text);
+  const auto line = json_of_answer(answer.text);
   traced.tried = tried_of(line);
   for (const auto& deed : line.at("deeds")) traced.deeds.push_back(deed_of(deed));
   if (scenario.schedule) traced.written.flips = scenario.schedule->flips;

@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "core/base/duration.hpp"
+#include "core/json/parse.hpp"
 #include "sim/campaign/outcome_line.hpp"
 
 namespace sim {
@@ -21,7 +22,7 @@ std::string to_line(const RunResult& outcome) {
 }
 
 RunResult from_line(const std::string& text) {
-  const auto line = nlohmann::json::parse(text);
+  const auto line = bounded_json::parse(text, bounded_json::kOwnValuesMax).value();
   auto outcome = outcome_of(line);
   if (outcome.violation) outcome.history = line.at("history");
   return outcome;

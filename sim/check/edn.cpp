@@ -7,6 +7,7 @@ namespace check {
 namespace {
 
 constexpr int kDepthMax = 64;
+constexpr std::size_t kValuesMax = 1'000'000;
 
 bool is_delimiter(char c) {
   return std::isspace(static_cast<unsigned char>(c)) ||
@@ -58,7 +59,11 @@ std::optional<std::string> EdnReader::quoted() {
 }
 
 std::optional<Edn> EdnReader::value(int depth) {
-  if (depth > kDepthMax) return std::nullopt;
+  values_ = depth == 0 ? 1 : values_ + 1;
+  if (depth > kDepthMax)
+    exceeded_ = "an event is nested more than " + std::to_string(kDepthMax) + " levels deep";
+  if (values_ > kValuesMax) exceeded_ = "an event has more than " + std::to_string(kValuesMax) + " values";
+  if (!exceeded_.empty()) return std::nullopt;
   const char open = peek();
   const char close = open == '{' ? '}' : open == '[' ? ']' : open == '(' ? ')' : '\0';
   if (close == '\0') {

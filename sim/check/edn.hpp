@@ -27,9 +27,11 @@ class EdnReader {
   // The next character that means something; 0 at the end.
   char peek();
   bool take(char c);
-  // Tags (`#inst`, `#jepsen.history.Op`) are left out. Nothing: there is no whole value here, or it nests too
-  // deeply.
+  // Tags (`#inst`, `#jepsen.history.Op`) are left out. Nothing: there is no whole value here, or it exceeds a
+  // limit.
   std::optional<Edn> value(int depth = 0);
+  // Names the limit that value() has exceeded; empty if it has exceeded none.
+  const std::string& exceeded() const { return exceeded_; }
   // A text's content, or a bare word; nothing at anything else.
   std::optional<std::string> atom();
 
@@ -40,6 +42,8 @@ class EdnReader {
   std::string_view text_;
   std::size_t at_ = 0;
   std::size_t line_ = 1;
+  std::size_t values_ = 0;  // within the outermost value
+  std::string exceeded_;
 };
 
 }  // namespace check

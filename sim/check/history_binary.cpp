@@ -17,6 +17,8 @@ namespace {
 // No text begins so, and whatever turns line ends into others shows in it.
 constexpr std::string_view kMagic = "\x89raftsim history\r\n";
 constexpr std::uint8_t kVersion = 1;
+// A few bytes of the file stand for a key that occurred before, and each operation gets its own copy.
+constexpr std::size_t kRepeatedKeyBytesMax = 4'096;
 // By their numbers from 1.
 constexpr Model kModels[] = {Model::lock, Model::once, Model::register_nil, Model::register_zero, Model::kv};
 
@@ -80,6 +82,8 @@ class Reader {
  public:
   Reader(base::Decoder& in, bool borrows) : in_(in), borrows_(borrows) {}
 
+  bool repeats_long_key() const { return repeats_long_key_; }
+
   void field(bool& v) { v = in_.boolean(); }
   void field(std::uint64_t& v) { v = in_.varint(); }
   void field(std::int64_t& v) { v = in_.svarint(); }
@@ -115,6 +119,10 @@ class Reader {
   void name(Text& v) {
     const auto number = in_.varint();
     if (number > names_.size()) return in_.fail();
+    if (number != 0 && names_[number - 1].size() > kRepeatedKeyBytesMax) {
+      repeats_long_key_ = true;
+      return in_.fail();
+    }
     if (number == 0) names_.emplace_back(in_.text());
     v = names_[number == 0 ? names_.size() - 1 : number - 1];
   }
@@ -139,6 +147,7 @@ class Reader {
  private:
   base::Decoder& in_;
   bool borrows_;
+  bool repeats_long_key_ = false;
   std::vector<Text> names_;
 };
 
@@ -499,7 +508,11 @@ base::Result<History> parse_binary(std::string_view bytes, const std::string& fi
   std::int64_t before = 0;
   while (history.size() < count) {
     auto& operation = history.emplace_back();
-    if (!read(reader, operation, before, askers) || !in.ok())
+    const bool is_read = read(reader, operation, before, askers);
+    if (reader.repeats_long_key())
+      return base::Error{file + ": operation " + std::to_string(history.size()) +
+                         " repeats a key of more than " + std::to_string(kRepeatedKeyBytesMax) + " bytes"};
+    if (!is_read || !in.ok())
       return base::Error{file + ": operation " + std::to_string(history.size()) +
                          " of this binary history is none that raftsim writes"};
     before = operation.start;

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "core/base/overload.hpp"
+#include "core/json/limits.hpp"
 #include "sim/check/askers.hpp"
 #include "sim/check/history_file.hpp"
 #include "sim/check/micro_ops_json.hpp"
@@ -457,6 +458,8 @@ base::Result<History> parse_json(std::string_view text, const std::string& file)
     const auto where = [&] { return file + ":" + std::to_string(line_number) + ": "; };
     if (history.empty() && line[line.find_first_not_of(" \t\r")] == '[')
       return base::Error{where() + "a JSON list; expected one object a line, as `jq -c '.[]'` writes it"};
+    if (const auto exceeded = bounded_json::check_limits(line, bounded_json::kFileValuesMax))
+      return base::Error{where() + exceeded->message};
     json.SetNull();
     pool.Clear();
     copy = line;

@@ -193,6 +193,7 @@ base::Result<History> parse_edn(std::string_view text, const std::string& file) 
   const char close = in.take('[') ? ']' : in.take('(') ? ')' : '\0';
   while (in.peek() != close) {
     const auto map = in.peek() == '{' || in.peek() == '#' ? in.value() : std::nullopt;
+    if (!in.exceeded().empty()) return base::Error{where() + in.exceeded()};
     if (!map || !map->is_list)
       return base::Error{where() +
                          "expected { and an event, as {:process 0, :type :invoke, :f :read, :value nil}"};
@@ -247,6 +248,7 @@ base::Result<History> parse_jepsen_etcd(std::string_view text, const std::string
     event.type = without_colon(in.atom().value_or(""));
     event.f = without_colon(in.atom().value_or(""));
     const auto value = in.value();
+    if (!in.exceeded().empty()) return base::Error{where + in.exceeded()};
     if (!process || !known_type(event.type) || !known_function(event.f) || !value ||
         !read_values(*value, event)) {
       return base::Error{where + "not an event; expected as in `INFO  jepsen.util - 0 :invoke :read nil`"};

@@ -12,6 +12,9 @@ namespace sim {
 
 namespace {
 
+// Of a key in a path, which every value below it copies, and of a word that is compared with each known name.
+constexpr std::size_t kShownKeyBytesMax = 100;
+
 std::optional<std::int64_t> integer_of(std::string_view text) {
   std::int64_t value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
@@ -82,14 +85,14 @@ std::optional<std::string> machine_meant(std::string_view written) {
 }  // namespace
 
 void Reading::fail(std::size_t offset, const std::string& path, const std::string& what) {
-  if (error_) return;
   auto line = (path.empty() ? "" : path + ": ") + what;
   std::ranges::replace_if(
       line, [](unsigned char c) { return c < 0x20; }, ' ');
-  error_ = base::Error{file_ + ":" + line_and_column(text_, offset) + ": " + line};
+  throw Failed{{file_ + ":" + line_and_column(text_, offset) + ": " + line}};
 }
 
 std::string suggestion(std::string_view written, const std::vector<std::string>& known) {
+  written = written.substr(0, kShownKeyBytesMax);
   const auto machine = machine_meant(written);
   if (machine && std::ranges::find(known, machine->substr(0, 7) + "N") != known.end())
     return ", did you mean '" + *machine + "'?";
@@ -285,7 +288,8 @@ std::vector<std::pair<std::string, Field>> Field::members() const {
   const auto* all = object();
   if (!all) return fields;
   for (const auto& member : *all)
-    fields.emplace_back(member.key, Field(*reading_, member.value, path_of(member.key)));
+    fields.emplace_back(member.key,
+                        Field(*reading_, member.value, path_of(member.key.substr(0, kShownKeyBytesMax))));
   return fields;
 }
 

@@ -18,20 +18,23 @@ namespace sim {
 // The text that is read, and what is wrong with it first.
 class Reading {
  public:
+  // Thrown by fail(). Reading on would compute a message for each of possibly millions of further errors.
+  struct Failed {
+    base::Error error;
+  };
+
   Reading(std::string_view text, std::string file) : text_(text), file_(std::move(file)) {}
   void fail(std::size_t offset, const std::string& path, const std::string& what);
-  const std::optional<base::Error>& error() const { return error_; }
 
  private:
   std::string_view text_;
   std::string file_;
-  std::optional<base::Error> error_;
 };
 
 // The known name that is nearest to what was written: ", did you mean 'leader'?", or a list of all.
 std::string suggestion(std::string_view written, const std::vector<std::string>& known);
 
-// A value with its path. After an error every reader answers something harmless.
+// A value with its path. The first error ends the reading.
 class Field {
  public:
   Field(Reading& reading, const Json& json, std::string path)

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/json/limits.hpp"
 
 namespace sim {
 
@@ -143,6 +144,8 @@ const char* Json::kind() const {
 }
 
 base::Result<Json> parse_json_tree(std::string_view text, const std::string& file) {
+  if (const auto exceeded = bounded_json::check_limits(text, bounded_json::kFileValuesMax))
+    return base::Error{file + ":" + line_and_column(text, exceeded->offset) + ": " + exceeded->message};
   Builder builder(text);
   if (!nlohmann::json::sax_parse(text, &builder)) {
     return base::Error{file + ":" + line_and_column(text, builder.error_at()) +

@@ -333,15 +333,15 @@ bool Scenario::has_operator() const {
          std::any_of(timeline.begin(), timeline.end(), is_its);
 }
 
-base::Result<Scenario> parse_scenario(std::string_view text, const std::string& file) {
-  const auto json = parse_json_tree(text, file);
-  if (!json.ok()) return json.failure();
+namespace {
+
+Scenario read_fields(const Json& json, std::string_view text, const std::string& file) {
   Reading reading(text, file);
   Scenario scenario;
   scenario.file = file;
   scenario.text_digest = text_digest(text);
   scenario.seeds = {1};
-  const Field root(reading, json.value(), "");
+  const Field root(reading, json, "");
   read_head(root, scenario);
   if (const auto f = root.find("cluster")) read_cluster(*f, scenario);
   if (const auto f = root.find("network")) read_network(*f, scenario);
@@ -375,8 +375,19 @@ base::Result<Scenario> parse_scenario(std::string_view text, const std::string& 
         " and converge_within " + told(scenario.checks.converge_within.value_or(Duration(0))));
   }
   check_times(root, scenario);
-  if (reading.error()) return *reading.error();
   return scenario;
+}
+
+}  // namespace
+
+base::Result<Scenario> parse_scenario(std::string_view text, const std::string& file) {
+  const auto json = parse_json_tree(text, file);
+  if (!json.ok()) return json.failure();
+  try {
+    return read_fields(json.value(), text, file);
+  } catch (const Reading::Failed& failed) {
+    return failed.error;
+  }
 }
 
 base::Result<Scenario> read_scenario(const std::string& path) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/json/parse.hpp"
 #include "sim/scenario/pretty_json.hpp"
 #include "sim/scenario/schedule_fields.hpp"
 #include "sim/shrink/played_text.hpp"
@@ -13,7 +14,7 @@ using nlohmann::ordered_json;
 
 Story story_of(const std::string& text, std::uint64_t seed, bool swarm) {
   Story story;
-  story.doc = ordered_json::parse(text);
+  story.doc = bounded_json::parse_ordered(text, bounded_json::kOwnValuesMax).value();
   auto scenario = parse_scenario(text, "scenario");
   story.schedule = scenario.ok() && scenario->schedule ? *scenario->schedule : Schedule{seed, {}, {}};
   // "$schema" may say where the schema lies as seen from the file of this text; what is made of it lies

@@ -60,6 +60,17 @@ TEST(BannedNames, HaveNoGlobalsThatChange) {
   }
 }
 
+TEST(Sources, ParseJsonWithinLimits) {
+  for (const auto& source : sources_below({"core", "net", "library", "sim", "cli"})) {
+    for (const auto& line : source.lines) {
+      const auto code = code_of(line.text);
+      const auto at = code.find("json::parse(");
+      EXPECT_TRUE(at == std::string::npos || code.substr(0, at).ends_with("bounded_"))
+          << source.path << ":" << line.number << ": use core/json/parse.hpp";
+    }
+  }
+}
+
 TEST(Sources, SpeakOfTheProjectAlone) {
   const std::regex foreign(R"((/(home|root|work)/|deb\.debian\.|registry\.npm))");
   for (const auto& source : sources_below({"core", "net", "library", "sim", "cli", "tests"})) {

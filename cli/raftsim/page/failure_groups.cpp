@@ -17,6 +17,7 @@
 #include "cli/raftsim/page/failure.hpp"
 #include "cli/raftsim/tables.hpp"
 #include "cli/raftsim/verbs.hpp"
+#include "core/json/parse.hpp"
 #include "sim/campaign/child_processes.hpp"
 #include "sim/check/read_text.hpp"
 
@@ -58,7 +59,7 @@ std::optional<std::string> examine_apart(FailureGroup& group, const Examine& exa
   };
   const auto answer = sim::each_in_a_process(1, 1, work).front();
   if (answer.died) return "the process that examined it died with " + *answer.died;
-  const auto told = nlohmann::json::parse(answer.text);
+  const auto told = bounded_json::parse(answer.text, bounded_json::kOwnValuesMax).value();
   if (told.contains("error")) return told.at("error").get<std::string>();
   group.why = told.at("why");
   group.html = told.at("html");

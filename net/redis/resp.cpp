@@ -149,52 +149,70 @@ void write(const Answer& answer, int protocol, std::string& out) {
 }
 
 void CommandReader::feed(std::string_view bytes) {
-  input_.erase(0, std::exchange(taken_, 0));
+  // Moves no more bytes than it frees.
+  if (taken_ >= unread()) {
+    input_.erase(0, taken_);
+    parsed_ -= std::exchange(taken_, 0);
+  }
   input_ += bytes;
 }
 
-bool CommandReader::line(std::size_t& at, std::string_view& text) const {
-  const auto end = input_.find('\n', at);
-  if (end == std::string::npos) return false;
-  text = std::string_view(input_).substr(at, end - at);
-  if (text.ends_with('\r')) text.remove_suffix(1);
-  at = end + 1;
-  return true;
+std::optional<std::string_view> CommandReader::take_line() {
+  const auto rest = std::string_view(input_).substr(parsed_);
+  const auto end = rest.find('\n', searched_);
+  searched_ = end == rest.npos ? rest.size() : 0;
+  if (end == rest.npos) return std::nullopt;
+  parsed_ += end + 1;
+  return rest.substr(0, end > 0 && rest[end - 1] == '\r' ? end - 1 : end);
 }
 
-std::variant<Words, CommandReader::Incomplete, CommandReader::Malformed> CommandReader::next() {
-  const auto incomplete = [&]() -> std::variant<Words, Incomplete, Malformed> {
-    if (unread() <= bytes_max_) return Incomplete{};
-    return Malformed{"Protocol error: a command has at most " + std::to_string(bytes_max_) + " bytes"};
-  };
-  std::size_t at = taken_;
-  std::string_view text;
-  if (!line(at, text)) return incomplete();
-  if (!text.starts_with('*')) {
-    auto words = split(text);
-    taken_ = at;
-    if (!words) return Malformed{"Protocol error: unbalanced quotes in request"};
-    return std::move(*words);
-  }
-  const auto count = integer_of(text.substr(1));
-  if (!count || *count > static_cast<std::int64_t>(kWordsMax))
-    return Malformed{"Protocol error: invalid multibulk length"};
-  Words words;
-  for (std::int64_t i = 0; i < *count; ++i) {
-    if (!line(at, text)) return incomplete();
-    if (!text.starts_with('$')) {
-      return Malformed{"Protocol error: expected '$', got '" + std::string(text.substr(0, 1)) + "'"};
+CommandReader::Next CommandReader::incomplete() const {
+  if (unread() <= bytes_max_) return Incomplete{};
+  return Malformed{"Protocol error: a command has at most " + std::to_string(bytes_max_) + " bytes"};
+}
+
+std::optional<CommandReader::Next> CommandReader::take_argument() {
+  if (!argument_bytes_) {
+    const auto line = take_line();
+    if (!line) return incomplete();
+    if (!line->starts_with('$'))
+      return Malformed{"Protocol error: expected '$', got '" + std::string(line->substr(0, 1)) + "'"};
+    const auto size = integer_of(line->substr(1));
+    if (!size || *size < 0 || static_cast<std::size_t>(*size) > bytes_max_) {
+      return Malformed{"Protocol error: invalid bulk length: a command has at most " +
+                       std::to_string(bytes_max_) + " bytes"};
     }
-    const auto size = integer_of(text.substr(1));
-    if (!size || *size < 0 || static_cast<std::size_t>(*size) > bytes_max_)
-      return Malformed{"Protocol error: invalid bulk length"};
-    const auto bytes = static_cast<std::size_t>(*size);
-    if (input_.size() < at + bytes + 2) return incomplete();
-    words.emplace_back(input_, at, bytes);
-    at += bytes + 2;
+    argument_bytes_ = static_cast<std::size_t>(*size);
   }
-  taken_ = at;
-  return words;
+  if (input_.size() < parsed_ + *argument_bytes_ + 2) return incomplete();
+  words_.emplace_back(input_, parsed_, *argument_bytes_);
+  parsed_ += *argument_bytes_ + 2;
+  argument_bytes_.reset();
+  return std::nullopt;
+}
+
+CommandReader::Next CommandReader::next() {
+  if (words_missing_ == 0) {
+    const auto line = take_line();
+    if (!line) return incomplete();
+    if (!line->starts_with('*')) {
+      auto words = split(*line);
+      taken_ = parsed_;
+      if (!words) return Malformed{"Protocol error: unbalanced quotes in request"};
+      return std::move(*words);
+    }
+    const auto count = integer_of(line->substr(1));
+    if (!count || *count > static_cast<std::int64_t>(kWordsMax)) {
+      return Malformed{"Protocol error: invalid multibulk length: a command has at most " +
+                       std::to_string(kWordsMax) + " arguments"};
+    }
+    words_missing_ = static_cast<std::size_t>(std::max<std::int64_t>(*count, 0));
+  }
+  for (; words_missing_ > 0; --words_missing_) {
+    if (auto result = take_argument()) return std::move(*result);
+  }
+  taken_ = parsed_;
+  return std::exchange(words_, {});
 }
 
 }  // namespace net::redis

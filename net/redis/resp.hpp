@@ -102,7 +102,7 @@ void write(const Answer& answer, int protocol, std::string& out);
 
 using Words = std::vector<std::string>;
 
-// Finds commands in what arrives: arrays of texts, or lines as people type them.
+// Finds commands in what arrives: arrays of texts, or lines as people type them. Arrays do not nest.
 class CommandReader {
  public:
   struct Incomplete {};
@@ -118,12 +118,23 @@ class CommandReader {
   std::size_t unread() const { return input_.size() - taken_; }
 
  private:
-  // Of the line at `at`, without its end; nothing: it isn't whole.
-  bool line(std::size_t& at, std::string_view& text) const;
+  using Next = std::variant<Words, Incomplete, Malformed>;
 
+  // Consumes a line and returns it without its end. Returns nullopt if the end has not arrived.
+  std::optional<std::string_view> take_line();
+  // Reads the next argument into `words_`. Returns nullopt if it did, and otherwise the result of next().
+  std::optional<Next> take_argument();
+  Next incomplete() const;
+
+  // The reader keeps its place in an incomplete command, so that it looks at each byte once.
   std::size_t bytes_max_;
   std::string input_;
-  std::size_t taken_ = 0;  // of it
+  std::size_t taken_ = 0;     // bytes of input_ that belong to commands already returned
+  std::size_t parsed_ = 0;    // bytes of input_ that are consumed
+  std::size_t searched_ = 0;  // bytes after those that are known to hold no line end
+  Words words_;
+  std::size_t words_missing_ = 0;
+  std::optional<std::size_t> argument_bytes_;  // of the next argument, once its length has arrived
 };
 
 }  // namespace net::redis

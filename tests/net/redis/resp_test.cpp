@@ -21,6 +21,21 @@ TEST(Resp, FindsCommandsHoweverTheyArrive) {
   EXPECT_EQ(found, (std::vector<Words>{{"ECHO", "a\r\n"}, {"GET", "a\n b", "c"}}));
 }
 
+// Starting again at each byte would take most of an hour.
+TEST(Resp, KeepsItsPlaceInTheLargestCommand) {
+  const Words words(100'000, "a");
+  std::string bytes;
+  write(texts(words), 2, bytes);
+  CommandReader reader(1u << 20);
+  for (const char byte : bytes) {
+    ASSERT_TRUE(std::holds_alternative<CommandReader::Incomplete>(reader.next()));
+    reader.feed({&byte, 1});
+  }
+  EXPECT_EQ(std::get<Words>(reader.next()), words);
+  reader.feed("*100001\r\n");
+  EXPECT_TRUE(std::get<CommandReader::Malformed>(reader.next()).why.ends_with("at most 100000 arguments"));
+}
+
 TEST(Resp, RefusesWhatIsNoCommandInOneLine) {
   for (const std::string bytes :
        {"*x\r\n", "*1\r\nx\r\n", "*1\r\n$-2\r\n", "*1\r\n$99999\r\n", "GET \"a\r\n"}) {

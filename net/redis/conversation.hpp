@@ -127,7 +127,7 @@ class Conversation : public std::enable_shared_from_this<Conversation> {
   void script(const Words& words);
   // Of messages.
   void subscribe(const Words& words);
-  void subscribe_from(const Words& words, std::size_t at);
+  void subscribe_from(const std::shared_ptr<const Words>& command, std::size_t at);
   void unsubscribe(const Words& words);
   void pubsub(const Words& words);
   // Of all keys.

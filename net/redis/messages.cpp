@@ -13,21 +13,22 @@ void Conversation::subscribe(const Words& words) {
   if (words.size() < 2) return answer(error("wrong number of arguments for 'subscribe' command"));
   if (static_cast<std::int64_t>(words.size()) > kSubscriptionsMax)
     return answer(error("that are too many subscriptions"));
-  subscribe_from(words, 1);
+  subscribe_from(std::make_shared<const Words>(words), 1);
 }
 
 // One after the other: each is confirmed once nothing that happens later can be missed.
-void Conversation::subscribe_from(const Words& words, std::size_t at) {
+void Conversation::subscribe_from(const std::shared_ptr<const Words>& command, std::size_t at) {
+  const auto& words = *command;
   if (at == words.size()) return go_on();
   if (subscriptions_->size() >= kSubscriptionsMax) return answer(error("that are too many subscriptions"));
   const bool is_pattern = capitals(words.front()) == "PSUBSCRIBE";
   if (auto mistake = mistake_in_pattern(words[at])) return answer(*mistake);
-  subscriptions_->add(words[at], is_pattern, [this, words, at, is_pattern](bool stands) {
+  subscriptions_->add(words[at], is_pattern, [this, command, at, is_pattern](bool stands) {
     if (stands)
       surroundings_.tell(
-          {Push{{{is_pattern ? "psubscribe" : "subscribe"}, {words[at]}, {subscriptions_->size()}}}},
+          {Push{{{is_pattern ? "psubscribe" : "subscribe"}, {(*command)[at]}, {subscriptions_->size()}}}},
           protocol_);
-    subscribe_from(words, at + 1);
+    subscribe_from(command, at + 1);
   });
 }
 

@@ -87,6 +87,21 @@ Answer syntax_error() {
   return error("syntax error");
 }
 
+Answer invalid_expire_time(const std::string& command, std::int64_t time, bool in_seconds) {
+  auto reply = error("invalid expire time in '" + command + "' command");
+  // Redis refuses a time only if it overflows 64 bits of milliseconds.
+  constexpr double kRedisMillisMax = 9.22e18;
+  if (std::fabs(static_cast<double>(time)) * (in_seconds ? 1'000 : 1) < kRedisMillisMax)
+    throw LimitExceeded{std::move(reply)};
+  return reply;
+}
+
+void AnswerBytes::add(std::size_t bytes) {
+  bytes_ += bytes;
+  if (bytes_ > kToldBytesMax)
+    throw LimitExceeded{{Failure{"OOM a reply has at most " + std::to_string(kToldBytesMax) + " bytes"}}};
+}
+
 std::optional<Answer> mistake_in_pattern(const std::string& pattern) {
   if (pattern.size() <= lock::kKeyBytesMax) return std::nullopt;
   return error("a pattern has at most " + std::to_string(lock::kKeyBytesMax) + " bytes");
@@ -100,7 +115,7 @@ Answer scanned(const Words& words, std::size_t at, const std::vector<Scanned>& i
     if (option == "MATCH") pattern = words[i + 1];
     if (option != "MATCH" && option != "COUNT") return syntax_error();
   }
-  if (auto mistake = mistake_in_pattern(pattern)) return *mistake;
+  if (auto mistake = mistake_in_pattern(pattern)) throw LimitExceeded{*mistake};
   Array found;
   for (const auto& [name, value] : items) {
     if (!matches(pattern, name)) continue;

@@ -14,8 +14,8 @@ namespace net::redis {
 // When a command is run; a command that is run again gets a new one.
 struct Moment {
   std::int64_t now_ms = 0;  // since 1970
-  // For scripts, all that belong to the command together.
-  std::chrono::steady_clock::time_point until = std::chrono::steady_clock::time_point::max();
+  // The thread_cpu_time() by which all scripts of the command have to end.
+  std::chrono::nanoseconds cpu_deadline = std::chrono::nanoseconds::max();
 };
 
 struct Command {
@@ -59,6 +59,8 @@ std::optional<Words> counted_keys(const Words& words, int count_at);
 Answer wrong_type();
 Answer not_an_integer();
 Answer syntax_error();
+// The reply to an expiry time that is out of range. Throws LimitExceeded if Redis would accept the time.
+Answer invalid_expire_time(const std::string& command, std::int64_t time, bool in_seconds);
 // In its order.
 Answer members_of(const SortedSet& set, bool with_scores);
 // A pattern has at most as many bytes as a key: what it takes to match grows with both.
@@ -75,9 +77,8 @@ std::optional<std::string> sum_of(const std::string& number, const std::string& 
 // Of answers that tell a text as often as they are asked to.
 class AnswerBytes {
  public:
-  void add(std::size_t bytes) {
-    if ((bytes_ += bytes) > kToldBytesMax) throw Workspace::TooMuch{};
-  }
+  // Throws LimitExceeded past kToldBytesMax.
+  void add(std::size_t bytes);
 
  private:
   std::size_t bytes_ = 0;

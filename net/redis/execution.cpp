@@ -5,6 +5,7 @@
 
 #include "core/base/overload.hpp"
 #include "net/redis/databases.hpp"
+#include "net/redis/script_budget.hpp"
 #include "net/refusal.hpp"
 
 namespace net::redis {
@@ -32,11 +33,6 @@ Answer failure_of(const client::Outcome& outcome) {
           },
       },
       outcome);
-}
-
-Answer too_much() {
-  return {Failure{"OOM that is too much at once: at most " + std::to_string(lock::kTransactionPartsMax) +
-                  " keys and " + std::to_string(lock::kTransactionBytesMax / 1'024) + " KiB"}};
 }
 
 void Memory::remember(Workspace::Known known) {
@@ -151,29 +147,39 @@ void Execution::list(const std::string& prefix, const std::string& from, Workspa
 }
 
 void Execution::run() {
-  // Whatever has to be read first: a command that is run again and again stops others for so long at most.
-  constexpr std::chrono::milliseconds kRunsFor{500};
+  // For all scripts of a command together, however often they start again to read a key.
+  constexpr std::chrono::milliseconds kCpuTimeMax{500};
   const auto before = workspace_.saved();
-  const auto begun = std::chrono::steady_clock::now();
-  moment_.until = begun + kRunsFor - has_run_for_;
+  const auto begun = thread_cpu_time();
+  moment_.cpu_deadline = begun + kCpuTimeMax - cpu_used_;
+  const auto discard_run = [&] {
+    cpu_used_ += thread_cpu_time() - begun;
+    workspace_.restore(before);
+  };
   try {
     auto answer = wanted_.run(workspace_, moment_);
     if (workspace_.has_changes()) return commit(std::move(answer));
     if (!workspace_.has_to_be_confirmed()) return end(std::move(answer));
-    const auto assumed = workspace_.assumed();
-    if (assumed.empty()) return commit(std::move(answer));
-    // Nothing is written that would show whether it is so.
-    for (const auto& key : assumed) workspace_.forget(key);
-    read(assumed);
-  } catch (const Workspace::TooMuch&) {
-    end(too_much());
+    // Nothing is written that would show whether the assumptions hold.
+    if (!read_assumed()) commit(std::move(answer));
+  } catch (const LimitExceeded& exceeded) {
+    discard_run();
+    // An outdated assumption may be what led to the limit.
+    if (!read_assumed()) end(exceeded.reply);
   } catch (const Workspace::Missing& missing) {
-    has_run_for_ += std::chrono::steady_clock::now() - begun;
-    workspace_.restore(before);
+    discard_run();
     if (missing.is_prefix) return list(missing.key, {}, {});
     workspace_.forget(missing.key);
     read({missing.key});
   }
+}
+
+bool Execution::read_assumed() {
+  const auto assumed = workspace_.assumed();
+  if (assumed.empty()) return false;
+  for (const auto& key : assumed) workspace_.forget(key);
+  read(assumed);
+  return true;
 }
 
 void Execution::commit(Answer answer) {

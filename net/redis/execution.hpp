@@ -55,6 +55,8 @@ class Execution : public std::enable_shared_from_this<Execution> {
   // The names of all keys that begin so, from `from` on.
   void list(const std::string& prefix, const std::string& from, Workspace::Listing listing);
   void run();
+  // Runs again with the keys read that were only assumed. Returns false if there are none.
+  bool read_assumed();
   void commit(Answer answer);
   void committed(const client::Finished& finished, Answer answer);
   void try_again(const std::string& key);
@@ -70,13 +72,11 @@ class Execution : public std::enable_shared_from_this<Execution> {
   std::size_t unread_ = 0;
   std::optional<std::string> in_line_at_;
   Moment moment_;
-  std::chrono::steady_clock::duration has_run_for_{};
+  std::chrono::nanoseconds cpu_used_{};  // by runs that had to start again
   bool has_turn_ = false;
   std::optional<Answer> failure_;
 };
 
-// To what no transaction can carry.
-Answer too_much();
 // The answer to what the cluster didn't carry out.
 Answer failure_of(const client::Outcome& outcome);
 

@@ -44,7 +44,7 @@ Answer key_expire(Workspace& keys, const Words& words, const Moment& moment) {
   const bool in_seconds = !name.starts_with('P');
   constexpr std::int64_t kMost = std::int64_t{1} << 52;
   if (*number > kMost / 1000 || *number < -kMost / 1000)
-    return error("invalid expire time in '" + words[0] + "' command");
+    return invalid_expire_time(words[0], *number, in_seconds);
   const auto ms = in_seconds ? *number * 1000 : *number;
   const lock::Millis ttl(name.ends_with("AT") ? ms - moment.now_ms : ms);
   if (!keys.read(words[1]).value) return {std::int64_t{0}};

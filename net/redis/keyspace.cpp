@@ -8,15 +8,13 @@ namespace net::redis {
 namespace {
 
 std::vector<std::string> names_like(Workspace& keys, const std::string& pattern) {
-  // Matched by nothing; told by who is called with it.
-  if (mistake_in_pattern(pattern)) return {};
+  if (auto mistake = mistake_in_pattern(pattern)) throw LimitExceeded{*mistake};
   auto names = keys.beginning_with(std::string(fixed_part(pattern)));
   std::erase_if(names, [&](const std::string& name) { return !matches(pattern, name); });
   return names;
 }
 
 Answer keys_like(Workspace& keys, const Words& words, const Moment&) {
-  if (auto mistake = mistake_in_pattern(words[1])) return *mistake;
   return texts(names_like(keys, words[1]));
 }
 

@@ -13,7 +13,6 @@
 
 #include "core/base/overload.hpp"
 #include "net/redis/script_libraries.hpp"
-#include "net/redis/script_tables.hpp"
 
 namespace net::redis {
 namespace {
@@ -22,16 +21,15 @@ namespace {
 struct Run {
   Workspace* workspace = nullptr;
   const Moment* moment = nullptr;
-  std::optional<Workspace::Missing> missing = {};  // the first that hasn't been read: the run is void
-  std::int64_t instructions = 0;                   // left
-  std::chrono::steady_clock::time_point until = {};
   std::size_t answered = 0;  // values in the answer
   std::size_t answered_bytes = 0;
 };
 
 constexpr std::size_t kAnsweredMax = 100'000;
+constexpr int kAnswerDepthMax = 16;
+// Of one redis.call, whose arguments are copied out of Lua's memory however often they repeat a string.
+constexpr std::size_t kArgumentBytesMax = 8u << 20;
 
-constexpr int kHookEvery = 1'000;
 char run_key;  // its address is the name
 
 Run& run_of(lua_State* lua) {
@@ -42,15 +40,6 @@ Run& run_of(lua_State* lua) {
   return *run;
 }
 
-void end_if_late(lua_State* lua, lua_Debug* hooked) {
-  auto& run = run_of(lua);
-  if (hooked) run.instructions -= kHookEvery;
-  if (run.instructions >= 0 && std::chrono::steady_clock::now() < run.until) return;
-  // Whoever catches this is ended by his next instruction.
-  lua_sethook(lua, end_if_late, LUA_MASKCOUNT, 1);
-  luaL_error(lua, "the script takes too long: some millions of instructions are allowed");
-}
-
 // Where Lua has nobody to tell of an error it would end the process.
 struct Panic {};
 int panic(lua_State*) {
@@ -58,6 +47,7 @@ int panic(lua_State*) {
 }
 
 void push_text(lua_State* lua, const std::string& text) {
+  ScriptBudget::of(lua).check();
   lua_pushlstring(lua, text.data(), text.size());
 }
 
@@ -117,15 +107,20 @@ std::optional<std::string> field_at(lua_State* lua, int at, const char* field) {
   return text;
 }
 
+// Counts `text` as part of the script's reply.
+std::string counted(lua_State* lua, std::string text) {
+  auto& bytes = run_of(lua).answered_bytes;
+  bytes += text.size();
+  if (bytes > kToldBytesMax)
+    stop_script(lua, "its reply is too large: the limit is " + std::to_string(kToldBytesMax) + " bytes");
+  return text;
+}
+
 // Of what a script returns; `depth`: a table may hold itself.
 Answer answer_at(lua_State* lua, int at, int depth = 0) {
   switch (lua_type(lua, at)) {
-    case LUA_TSTRING: {
-      auto text = text_at(lua, at);
-      if ((run_of(lua).answered_bytes += text.size()) > kToldBytesMax)
-        luaL_error(lua, "the script's answer is too large");
-      return {std::move(text)};
-    }
+    case LUA_TSTRING:
+      return {counted(lua, text_at(lua, at))};
     case LUA_TNUMBER: {
       const auto number = lua_tonumber(lua, at);
       constexpr auto kMost = static_cast<lua_Number>(std::int64_t{1} << 62);
@@ -138,16 +133,19 @@ Answer answer_at(lua_State* lua, int at, int depth = 0) {
     default:
       return {Nil{}};
   }
-  if (depth > 16) luaL_error(lua, "the script's answer is nested too deep");
+  if (depth > kAnswerDepthMax)
+    stop_script(lua,
+                "its reply is nested too deep: the limit is " + std::to_string(kAnswerDepthMax) + " levels");
   luaL_checkstack(lua, 3, "an answer is nested too deep");
-  if (auto text = field_at(lua, at, "err")) return {Failure{*text}};
-  if (auto text = field_at(lua, at, "ok")) return {Status{*text}};
+  if (auto text = field_at(lua, at, "err")) return {Failure{counted(lua, *text)}};
+  if (auto text = field_at(lua, at, "ok")) return {Status{counted(lua, *text)}};
   Array array;
   for (int i = 1;; ++i) {
     lua_rawgeti(lua, at, i);
     const bool is_end = lua_isnil(lua, -1);
     if (!is_end) array.items.push_back(answer_at(lua, lua_gettop(lua), depth + 1));
-    if (++run_of(lua).answered > kAnsweredMax) luaL_error(lua, "the script's answer is too large");
+    if (++run_of(lua).answered > kAnsweredMax)
+      stop_script(lua, "its reply is too large: the limit is " + std::to_string(kAnsweredMax) + " elements");
     lua_pop(lua, 1);
     if (is_end) return {std::move(array)};
   }
@@ -155,9 +153,14 @@ Answer answer_at(lua_State* lua, int at, int depth = 0) {
 
 Answer carry_out(lua_State* lua, Run& run) {
   Words words;
+  std::size_t bytes = 0;
   for (int i = 1; i <= lua_gettop(lua); ++i) {
     if (!lua_isstring(lua, i)) return error("Lua redis lib command arguments must be strings or integers");
     words.push_back(word_at(lua, i));
+    bytes += words.back().size();
+    if (bytes > kArgumentBytesMax)
+      stop_script(lua,
+                  "a command is too large: the limit is " + std::to_string(kArgumentBytesMax) + " bytes");
   }
   if (words.empty()) return error("Please specify at least one argument for this redis.call()");
   const auto name = capitals(words.front());
@@ -173,21 +176,16 @@ Answer carry_out(lua_State* lua, Run& run) {
     if (std::holds_alternative<TokenToCome>(answer.value))
       return error("a token is known once the script has ended: ask for LOCKD.TOKEN KEY VALUE then");
     return answer;
-  } catch (const Workspace::TooMuch&) {
-    return error("the script writes too much");
-  } catch (const Workspace::Missing& missing) {
-    if (!run.missing) run.missing = missing;
-    return error("a key has to be read first");
+  } catch (...) {
+    // LimitExceeded or Workspace::Missing, which a pcall would otherwise swallow.
+    ScriptBudget::of(lua).stop(std::current_exception());
   }
 }
 
-// Lua catches whatever is thrown: only its own errors may leave. Once a key is missing each call fails.
 int call_with(lua_State* lua, bool is_protected) {
-  auto& run = run_of(lua);
-  end_if_late(lua, nullptr);
-  const auto answer = run.missing ? error("a key has to be read first") : carry_out(lua, run);
+  const auto answer = carry_out(lua, run_of(lua));
   push(lua, answer);
-  return answer.is_failure() && (!is_protected || run.missing) ? lua_error(lua) : 1;
+  return answer.is_failure() && !is_protected ? lua_error(lua) : 1;
 }
 int call(lua_State* lua) {
   return call_with(lua, false);
@@ -291,10 +289,6 @@ void set_words(lua_State* lua, const char* name, const Words& words) {
 
 }  // namespace
 
-void end_script_if_late(lua_State* lua) {
-  end_if_late(lua, nullptr);
-}
-
 std::string digest_of_script(const std::string& source) {
   unsigned char digest[EVP_MAX_MD_SIZE];
   unsigned size = 0;
@@ -308,33 +302,32 @@ std::string digest_of_script(const std::string& source) {
 }
 
 struct ScriptEngine::Impl {
-  explicit Impl(ScriptLimits its) : limits(its) {}
+  explicit Impl(ScriptLimits limits) : budget(limits) {}
   ~Impl() { end(); }
   Impl(const Impl&) = delete;
   Impl& operator=(const Impl&) = delete;
 
-  static void* allocate(void* self, void* block, std::size_t before, std::size_t size) {
-    auto& its = *static_cast<Impl*>(self);
-    if (size == 0) {
-      std::free(block);
-      its.used -= before;
-      return nullptr;
+  // Returns the result of `work`, which uses `lua`, unless the budget stopped it: then throws the reason.
+  template <class Work>
+  Answer within_budget(std::chrono::nanoseconds cpu_deadline, const Work& work) {
+    // Many clients may be idle.
+    constexpr std::size_t kKeptBytesMax = 1u << 20;
+    begin();
+    budget.begin_run(cpu_deadline);
+    Answer answer;
+    try {
+      answer = work();
+      lua_settop(lua, 0);
+    } catch (const Panic&) {
+      // The budget refused an allocation outside a protected call.
+      end();
     }
-    const std::size_t old = block ? before : 0;
-    if (size > old && its.used - old + size > its.limits.bytes) return nullptr;
-    // One instruction may make a long text.
-    constexpr std::size_t kLong = 64u << 10;
-    if (size > kLong && std::chrono::steady_clock::now() >= its.until) return nullptr;
-    void* moved = std::realloc(block, size);
-    if (moved) its.used += size - old;
-    return moved;
+    const auto stop_reason = budget.end_run();
+    if (budget.bytes_used() > kKeptBytesMax) end();
+    if (stop_reason) std::rethrow_exception(stop_reason);
+    return answer;
   }
 
-  // Many clients may be idle.
-  void end_if_large() {
-    constexpr std::size_t kKept = 1u << 20;
-    if (used > kKept) end();
-  }
   void end() {
     if (lua) lua_close(std::exchange(lua, nullptr));
   }
@@ -358,18 +351,17 @@ struct ScriptEngine::Impl {
     return true;
   }
 
+  Answer compile_error() const { return error("Error compiling script (new function): " + text_at(lua, -1)); }
+
   void begin() {
     if (lua) return;
-    used = 0;
-    lua = lua_newstate(allocate, this);
+    lua = budget.new_state();
     lua_atpanic(lua, panic);
     open_libraries(lua);
     guard_globals(lua);
   }
 
-  ScriptLimits limits;
-  std::chrono::steady_clock::time_point until = {};
-  std::size_t used = 0;
+  ScriptBudget budget;
   lua_State* lua = nullptr;
 };
 
@@ -405,59 +397,27 @@ int run_loaded(lua_State* lua) {
 
 Answer ScriptEngine::run(const std::string& source, const Words& keys, const Words& arguments,
                          Workspace& workspace, const Moment& moment) {
-  try {
-    return run_in_bounds(source, keys, arguments, workspace, moment);
-  } catch (const Panic&) {
-    impl_->end();
-    return error("Error running script: not enough memory");
-  }
-}
-
-Answer ScriptEngine::run_in_bounds(const std::string& source, const Words& keys, const Words& arguments,
-                                   Workspace& workspace, const Moment& moment) {
-  impl_->until = std::min(moment.until, std::chrono::steady_clock::now() + impl_->limits.time);
-  impl_->begin();
-  lua_State* lua = impl_->lua;
-  Run run{&workspace, &moment, {}, impl_->limits.instructions, impl_->until};
-  Asked asked{keys, arguments, run};
-  lua_settop(lua, 0);
-  lua_pushcfunction(lua, run_loaded);
-  if (!impl_->load(source)) {
-    auto wrong = error("Error compiling script (new function): " + text_at(lua, -1));
-    lua_settop(lua, 0);
-    return wrong;
-  }
-  lua_pushlightuserdata(lua, &asked);
-  lua_sethook(lua, end_if_late, LUA_MASKCOUNT, kHookEvery);
-  const int status = lua_pcall(lua, 2, 0, 0);
-  lua_sethook(lua, nullptr, 0, 0);
-  Answer answer = std::move(asked.answer);
-  if (status != 0) {
+  return impl_->within_budget(moment.cpu_deadline, [&]() -> Answer {
+    lua_State* lua = impl_->lua;
+    Run run{&workspace, &moment};
+    Asked asked{keys, arguments, run};
+    lua_pushcfunction(lua, run_loaded);
+    if (!impl_->load(source)) return impl_->compile_error();
+    lua_pushlightuserdata(lua, &asked);
+    if (lua_pcall(lua, 2, 0, 0) == 0) return std::move(asked.answer);
     // redis.call raises what the command said; anything else is a text.
-    const auto told =
-        lua_istable(lua, -1) ? field_at(lua, lua_gettop(lua), "err") : std::optional<std::string>();
-    answer = told ? Answer{Failure{*told}} : error("Error running script: " + text_at(lua, -1));
-    if (status == LUA_ERRMEM && std::chrono::steady_clock::now() >= impl_->until)
-      answer = error("Error running script: it takes too long");
-  }
-  lua_settop(lua, 0);
-  impl_->end_if_large();
-  if (run.missing) throw Workspace::Missing(*run.missing);
-  return answer;
+    const auto told = lua_istable(lua, -1) ? field_at(lua, lua_gettop(lua), "err") : std::nullopt;
+    return told ? Answer{Failure{*told}} : error("Error running script: " + text_at(lua, -1));
+  });
 }
 
 std::optional<Answer> ScriptEngine::check(const std::string& source) {
   try {
-    impl_->until = std::chrono::steady_clock::now() + impl_->limits.time;
-    impl_->begin();
-    const bool is_fine = impl_->load(source);
-    std::optional<Answer> wrong;
-    if (!is_fine) wrong = error("Error compiling script (new function): " + text_at(impl_->lua, -1));
-    lua_settop(impl_->lua, 0);
-    return wrong;
-  } catch (const Panic&) {
-    impl_->end();
-    return error("Error compiling script (new function): not enough memory");
+    const auto answer = impl_->within_budget(
+        std::chrono::nanoseconds::max(), [&] { return impl_->load(source) ? ok() : impl_->compile_error(); });
+    return answer.is_failure() ? std::optional(answer) : std::nullopt;
+  } catch (const LimitExceeded& exceeded) {
+    return exceeded.reply;
   }
 }
 

@@ -1,6 +1,7 @@
 // cjson: what https://www.kyne.com.au/~mark/software/lua-cjson-manual.html says of version 2.1, without its
 // settings.
 #include <cstdio>
+#include <cstdlib>
 #include <lua5.1/lauxlib.h>
 #include <lua5.1/lua.h>
 #include <rapidjson/error/en.h>
@@ -81,7 +82,7 @@ void write_table(lua_State* lua, std::string& out, int depth) {
 
 // The value on top of the stack, which stays there.
 void write_json(lua_State* lua, std::string& out, int depth) {
-  if (out.size() > kWrittenMax) luaL_error(lua, "Cannot serialise: the text is too long");
+  check_written(lua, out.size());
   switch (lua_type(lua, -1)) {
     case LUA_TSTRING:
       return write_text(out, bytes_at(lua, -1));
@@ -124,12 +125,8 @@ class JsonTables : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, JsonTa
     lua_pushboolean(lua_, value);
     return put();
   }
-  bool Int(int value) { return Double(value); }
-  bool Uint(unsigned value) { return Double(value); }
-  bool Int64(std::int64_t value) { return Double(static_cast<double>(value)); }
-  bool Uint64(std::uint64_t value) { return Double(static_cast<double>(value)); }
-  bool Double(double value) {
-    lua_pushnumber(lua_, value);
+  bool RawNumber(const char* text, rapidjson::SizeType size, bool) {
+    lua_pushnumber(lua_, std::strtod(std::string(text, size).c_str(), nullptr));
     return put();
   }
   bool String(const char* text, rapidjson::SizeType size, bool) {
@@ -161,6 +158,8 @@ class JsonTables : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, JsonTa
     return put();
   }
   bool put() {
+    // Keys that collide in Lua's hash tables make each value slower than the one before.
+    ScriptBudget::of(lua_).check();
     if (open_.empty()) return true;
     open_.back() == kObject ? lua_rawset(lua_, -3) : lua_rawseti(lua_, -2, ++open_.back());
     return true;
@@ -176,7 +175,9 @@ int json_decode(lua_State* lua) {
   rapidjson::MemoryStream stream(text.data(), text.size());
   rapidjson::Reader reader;
   JsonTables tables(lua);
-  const auto result = reader.Parse<rapidjson::kParseIterativeFlag>(stream, tables);
+  // RapidJSON's own conversion of numbers reads out of bounds on an exponent near INT_MIN.
+  const auto result =
+      reader.Parse<rapidjson::kParseIterativeFlag | rapidjson::kParseNumbersAsStringsFlag>(stream, tables);
   if (!result) {
     return luaL_error(lua, "%s at character %d", rapidjson::GetParseError_En(result.Code()),
                       static_cast<int>(result.Offset()) + 1);

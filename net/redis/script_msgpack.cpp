@@ -79,7 +79,7 @@ void pack_table(lua_State* lua, std::string& out, int depth) {
 
 // The value on top of the stack, which stays there.
 void pack(lua_State* lua, std::string& out, int depth) {
-  if (out.size() > kWrittenMax) luaL_error(lua, "the packed text is too long");
+  check_written(lua, out.size());
   switch (lua_type(lua, -1)) {
     case LUA_TSTRING: {
       const auto text = bytes_at(lua, -1);
@@ -126,7 +126,10 @@ class Unpacker {
 
   // Onto the stack.
   void value(int depth = 0) {
-    if (depth > kNestedMax) luaL_error(lua_, "a packed text is nested too deep");
+    ScriptBudget::of(lua_).check();
+    if (depth > kNestedMax)
+      stop_script(lua_,
+                  "a packed text is nested too deep: the limit is " + std::to_string(kNestedMax) + " levels");
     luaL_checkstack(lua_, 4, "a packed text is nested too deep");
     const auto head = static_cast<std::uint8_t>(take(1).front());
     if (head < 0x80 || head >= 0xE0) return lua_pushnumber(lua_, static_cast<std::int8_t>(head));

@@ -1,6 +1,7 @@
 // struct: numbers and texts as bytes, by a format as of http://www.inf.puc-rio.br/~roberto/struct.
 #include <algorithm>
 #include <bit>
+#include <climits>
 #include <cstdint>
 #include <optional>
 
@@ -49,7 +50,7 @@ class Format {
     std::optional<std::size_t> number;
     for (; !rest_.empty() && rest_.front() >= '0' && rest_.front() <= '9'; rest_.remove_prefix(1)) {
       number = number.value_or(0) * 10 + static_cast<std::size_t>(rest_.front() - '0');
-      if (*number > kWrittenMax) luaL_error(lua_, "integral size overflow");
+      if (*number > INT_MAX) luaL_error(lua_, "integral size overflow");
     }
     return number;
   }
@@ -129,7 +130,7 @@ int struct_pack(lua_State* lua) {
   std::string out;
   int argument = 2;
   while (const auto item = format.next(out.size())) {
-    if (out.size() + item->size > kWrittenMax) return luaL_error(lua, "the packed text is too long");
+    check_written(lua, out.size() + item->size);
     out.append(item->padding, '\0');
     if (item->option == 'x') {
       out += '\0';
@@ -159,7 +160,7 @@ double number_from(const Format::Item& item, std::uint64_t bits) {
 std::size_t size_told_before(lua_State* lua, int results) {
   if (results == 0 || lua_type(lua, -1) != LUA_TNUMBER) luaL_error(lua, "format `c0' needs a previous size");
   const double size = lua_tonumber(lua, -1);
-  if (!(size >= 0 && size <= static_cast<double>(kWrittenMax))) luaL_error(lua, "data string too short");
+  if (!(size >= 0 && size <= INT_MAX)) luaL_error(lua, "data string too short");
   lua_pop(lua, 1);
   return static_cast<std::size_t>(size);
 }

@@ -7,15 +7,19 @@
 #include <string>
 #include <string_view>
 
+#include "net/redis/script_budget.hpp"
+
 namespace net::redis {
 
 // A table may hold itself, or one that it holds in many places: the text ends here.
 inline constexpr std::size_t kWrittenMax = 4u << 20;
 inline constexpr int kNestedMax = 1'000;
 
-// Raises an error where the script has had its time: to be asked by whatever may take long in one
-// instruction.
-void end_script_if_late(lua_State* lua);
+// Stops the script if the text that it encodes has grown past kWrittenMax.
+inline void check_written(lua_State* lua, std::size_t bytes) {
+  if (bytes > kWrittenMax)
+    stop_script(lua, "an encoded text is too long: the limit is " + std::to_string(kWrittenMax) + " bytes");
+}
 
 inline std::string_view bytes_at(lua_State* lua, int at) {
   std::size_t size = 0;
@@ -33,7 +37,7 @@ struct Keys {
 
 // Of the table on top of the stack.
 inline Keys keys_of_table(lua_State* lua) {
-  end_script_if_late(lua);
+  ScriptBudget::of(lua).check();
   Keys keys;
   lua_pushnil(lua);
   while (lua_next(lua, -2) != 0) {

@@ -69,8 +69,7 @@ Answer set_choose(Workspace& keys, const Words& words, const Moment& moment) {
   if (words.size() > 3) return syntax_error();
   const bool takes = capitals(words[0]) == "SPOP";
   const auto count = words.size() > 2 ? integer_of(words[2]) : 1;
-  if (!count || (takes && *count < 0) || *count < -std::int64_t{lock::kTransactionBytesMax})
-    return error("value is out of range, must be positive");
+  if (!count || (takes && *count < 0)) return error("value is out of range, must be positive");
   const auto* set = value_of<Set>(keys, words[1]);
   if (!set) return wrong_type();
   std::minstd_rand random(

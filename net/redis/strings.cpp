@@ -28,8 +28,8 @@ Ending ending_of(const std::string& option, const std::string& number, const Mom
   if (!value) return {{}, not_an_integer()};
   constexpr std::int64_t kMost = std::int64_t{1} << 52;
   const bool in_seconds = option == "EX" || option == "EXAT";
-  if (*value <= 0 || *value > kMost / (in_seconds ? 1000 : 1))
-    return {{}, error("invalid expire time in '" + command + "' command")};
+  if (*value <= 0) return {{}, error("invalid expire time in '" + command + "' command")};
+  if (*value > kMost / (in_seconds ? 1000 : 1)) return {{}, invalid_expire_time(command, *value, in_seconds)};
   const auto ms = in_seconds ? *value * 1000 : *value;
   const bool is_moment = option.ends_with("AT");
   return {lock::Millis(std::max<std::int64_t>(is_moment ? ms - moment.now_ms : ms, 1)), {}};
@@ -224,7 +224,7 @@ Answer text_replace(Workspace& keys, const Words& words, const Moment&) {
   const auto* text = value_of<std::string>(keys, words[1]);
   if (!text) return wrong_type();
   if (words[3].empty()) return {static_cast<std::int64_t>(text->size())};
-  if (*from > std::int64_t{lock::kTransactionBytesMax}) throw Workspace::TooMuch{};
+  if (*from > std::int64_t{lock::kTransactionBytesMax}) throw LimitExceeded{too_much()};
   const auto at = static_cast<std::size_t>(*from);
   std::string changed = *text;
   changed.resize(std::max(changed.size(), at + words[3].size()));

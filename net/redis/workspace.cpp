@@ -6,6 +6,12 @@
 #include "net/redis/databases.hpp"
 
 namespace net::redis {
+
+Answer too_much() {
+  return {Failure{"OOM that is too much at once: at most " + std::to_string(lock::kTransactionPartsMax) +
+                  " keys and " + std::to_string(lock::kTransactionBytesMax / 1'024) + " KiB"}};
+}
+
 void Workspace::put_in(const std::string& key, const lock::KeyView* view) {
   Key its;
   if (view) its = {decode(view->value.view()), view->left, view->created, view->revision};
@@ -50,14 +56,19 @@ std::vector<std::string> Workspace::beginning_with(const std::string& prefix) co
 
 void Workspace::publish(const std::string& channel, const std::string& message) {
   if (messages_.size() >= lock::kTransactionPartsMax || message.size() > lock::kTransactionBytesMax)
-    throw TooMuch{};
+    throw LimitExceeded{too_much()};
+  // The commit would refuse it too, but only after the name was matched against every subscribed pattern.
+  if (channel.size() > lock::kKeyBytesMax) {
+    throw LimitExceeded{{Failure{"OOM a channel name is part of a key, and a key has at most " +
+                                 std::to_string(lock::kKeyBytesMax) + " bytes"}}};
+  }
   ++changes_;
   messages_.emplace_back(channel, message);
 }
 
 void Workspace::check_size(const Value& value) {
   const auto* text = std::get_if<std::string>(&value);
-  if (text && text->size() > lock::kTransactionBytesMax) throw TooMuch{};
+  if (text && text->size() > lock::kTransactionBytesMax) throw LimitExceeded{too_much()};
 }
 
 void Workspace::change(const std::string& key, Value value) {

@@ -10,12 +10,23 @@
 #include <vector>
 
 #include "core/lock/transaction.hpp"
+#include "net/redis/resp.hpp"
 #include "net/redis/value.hpp"
 
 namespace net::redis {
 
 // Of the answers that one command, a script or a MULTI gives.
 inline constexpr std::size_t kToldBytesMax = 8u << 20;
+
+// Thrown where a limit of lockd is reached that Redis does not have. It ends the whole command, script or
+// MULTI: the client receives `reply`, and nothing is written. An error that Redis has too is an ordinary
+// Answer.
+struct LimitExceeded {
+  Answer reply;
+};
+
+// The reply to a request that does not fit into one transaction.
+Answer too_much();
 
 class Workspace {
  public:
@@ -24,8 +35,6 @@ class Workspace {
     std::string key;
     bool is_prefix = false;  // of all keys that begin so the names are needed
   };
-  // Thrown by what would be more than a transaction may have.
-  struct TooMuch {};
   struct Key {
     std::optional<Value> value;  // nothing: there is none
     std::optional<lock::Millis> left = {};

@@ -36,6 +36,8 @@ class Keys {
         auto answer = act(workspace);
         write(workspace.transaction());
         return answer;
+      } catch (const LimitExceeded& exceeded) {
+        return exceeded.reply;
       } catch (const Workspace::Missing& missing) {
         workspace.restore(before);
         if (missing.is_prefix) {
@@ -197,8 +199,8 @@ TEST(RedisCommands, TellATextOnlySoOften) {
   keys({"SADD", "s", std::string(50'000, 'x')});
   Words words{"HMGET", "h"};
   words.resize(1'000, "f");
-  EXPECT_THROW(keys(words), Workspace::TooMuch);
-  EXPECT_THROW(keys({"SRANDMEMBER", "s", "-1000"}), Workspace::TooMuch);
+  EXPECT_TRUE(fails(keys(words), "a reply has at most"));
+  EXPECT_TRUE(fails(keys({"SRANDMEMBER", "s", "-1000"}), "a reply has at most"));
 }
 
 TEST(RedisCommands, RefuseInRedisWords) {
@@ -283,11 +285,11 @@ TEST(RedisScripts, EndWhereTheyTakeTooMuch) {
             (Answer{Array{{{std::int64_t{2}}, {"a-b"}, {std::int64_t{2}}, {std::int64_t{2}}}}}));
   EXPECT_TRUE(fails(keys.eval("return coroutine.create"), "nonexistent global variable 'coroutine'"));
   EXPECT_TRUE(fails(keys.eval("local t = {} for i = 1, 1000 do t[i] = t end return t"), "too "));
-  EXPECT_TRUE(fails(keys.eval("for i = 1, 1000 do redis.call('publish', 'a', 'b') end"), "writes too much"));
+  EXPECT_TRUE(fails(keys.eval("for i = 1, 1000 do redis.call('publish', 'a', 'b') end"), "too much at once"));
   EXPECT_TRUE(fails(
       keys.eval(
           "redis.call('set', 'a', 'x') while true do redis.call('append', 'a', redis.call('get', 'a')) end"),
-      "writes too much"));
+      "too much at once"));
   EXPECT_EQ(keys.eval("return 1"), kYes) << "the next one runs";
 }
 

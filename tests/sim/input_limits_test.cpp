@@ -23,8 +23,8 @@ std::string history_error(check::Format format, const std::string& text) {
   return history ? "" : history.error();
 }
 
-std::string report_error(const std::string& lines) {
-  std::vector<sim::Results> all;
+std::string report_error(const std::string& lines, std::size_t known_scenarios = 0) {
+  std::vector<sim::Results> all(known_scenarios, sim::Results{});
   const auto status = sim::read_results("{\"raftsim_results\": 1}\n" + lines, "r", all);
   return status ? "" : status.error();
 }
@@ -83,9 +83,8 @@ TEST(InputLimits, RefuseResultsThatAreTooLarge) {
             "r:2: no results of raftsim: the JSON is nested more than 256 levels deep");
   EXPECT_EQ(report_error(scenario_line(0, "[[0, 18446744073709551615]]")),
             "r:2: the file names more than 100000000 seeds");
-  std::string lines;
-  for (int name = 0; name <= 10'000; ++name) lines += scenario_line(name, "[]");
-  EXPECT_EQ(report_error(lines), "r:10002: the results name more than 10000 scenarios");
+  EXPECT_EQ(report_error(scenario_line(0, "[]") + scenario_line(1, "[]"), 9'999),
+            "r:3: the results name more than 10000 scenarios");
 }
 
 }  // namespace

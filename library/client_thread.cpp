@@ -225,10 +225,8 @@ void ClientThread::check() {
 // Renewals come several times a lease, and what they have moved is looked up as often.
 void ClientThread::arm() {
   if (std::exchange(is_armed_, true)) return;
-  timer_.expires_after(std::clamp<base::Duration>(lease_ / 10, 10ms, 1s));
-  timer_.async_wait([this](const boost::system::error_code& cancelled) {
+  timer_.start(std::clamp<base::Duration>(lease_ / 10, 10ms, 1s), [this] {
     is_armed_ = false;
-    if (cancelled) return;
     check();
     if (!requests_.empty() || !holds_.empty()) arm();
   });

@@ -3,7 +3,6 @@
 
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <map>
 #include <memory>
@@ -17,6 +16,7 @@
 #include "library/hold.hpp"
 #include "library/include/lockd/client.hpp"
 #include "net/client_driver.hpp"
+#include "net/timer.hpp"
 
 namespace lockd {
 
@@ -68,7 +68,7 @@ class ClientThread : public std::enable_shared_from_this<ClientThread> {
   const base::Duration lease_;
   boost::asio::io_context io_{1};
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_;
-  boost::asio::steady_timer timer_;
+  net::Timer timer_;
   std::optional<net::ClientDriver> driver_;
   std::set<RequestPtr> requests_;
   std::set<std::shared_ptr<Hold>> holds_;

@@ -73,11 +73,9 @@ void ClientConnection::connected(Socket socket) {
 
 // Where an answer waits to be read, it is this process that is late.
 void ClientConnection::await_hello() {
-  hello_timer_.expires_after(patience_);
-  hello_timer_.async_wait([weak = weak_from_this()](const boost::system::error_code& cancelled) {
+  hello_timer_.start(patience_, [weak = weak_from_this()] {
     const auto self = weak.lock();
-    if (cancelled || !self || self->hello_ || self->closed_) return;
-    self->connection_->has_unread() ? self->await_hello() : self->gone("no answer in time");
+    if (self) self->connection_->has_unread() ? self->await_hello() : self->gone("no answer in time");
   });
 }
 

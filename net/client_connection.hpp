@@ -2,7 +2,6 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -12,6 +11,7 @@
 #include "net/connection.hpp"
 #include "net/dial.hpp"
 #include "net/security.hpp"
+#include "net/timer.hpp"
 #include "net/turn.hpp"
 
 namespace net {
@@ -56,7 +56,7 @@ class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
   base::Duration patience_;
   Handlers handlers_;
   std::optional<Dial> dial_;
-  boost::asio::steady_timer hello_timer_;
+  Timer hello_timer_;
   std::shared_ptr<Connection> connection_;
   std::optional<wire::ServerHello> hello_;
   bool closed_ = false;

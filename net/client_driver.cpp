@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <boost/asio/post.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <map>
 #include <random>
 #include <unistd.h>
@@ -12,6 +11,7 @@
 #include "net/client_connection.hpp"
 #include "net/cluster_poll.hpp"
 #include "net/credential_source.hpp"
+#include "net/timer.hpp"
 #include "net/turn.hpp"
 
 namespace net {
@@ -99,7 +99,7 @@ struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
   Duration patience;         // the same, now
   client::Client client;
   Turn turn;
-  boost::asio::steady_timer timer;
+  Timer timer;
   std::optional<Instant> wish;       // when the client wants to be woken
   std::optional<Instant> armed_for;  // when the timer fires; earlier than the wish is no harm
   std::map<client::LinkId, std::shared_ptr<ClientConnection>> connections;
@@ -280,10 +280,9 @@ void ClientDriver::Impl::wake_at(std::optional<Instant> when) {
 void ClientDriver::Impl::arm() {
   const auto from = now();
   armed_for = std::min(*wish, from + kTimerMax);
-  timer.expires_after(std::max(*armed_for - from, Duration::zero()));
-  timer.async_wait([weak = weak_from_this()](const boost::system::error_code& error) {
+  timer.start(std::max(*armed_for - from, Duration::zero()), [weak = weak_from_this()] {
     const auto self = weak.lock();
-    if (error || !self || self->stopped) return;
+    if (!self || self->stopped) return;
     self->armed_for.reset();
     if (!self->wish) return;
     if (*self->wish <= now()) return self->input(client::TimerFired{});

@@ -25,10 +25,7 @@ ClusterPoll::ClusterPoll(boost::asio::io_context& io, Turn& turn, const Security
         });
     connection->open(endpoint);
   }
-  time_out_.expires_after(within);
-  time_out_.async_wait(lifeline_.guard([this](const boost::system::error_code& cancelled) {
-    if (!cancelled) end();
-  }));
+  time_out_.start(within, [this] { end(); });
 }
 
 ClusterPoll::~ClusterPoll() {

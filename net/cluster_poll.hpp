@@ -2,7 +2,6 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <map>
 #include <memory>
@@ -13,6 +12,7 @@
 #include "net/client_connection.hpp"
 #include "net/lifeline.hpp"
 #include "net/security.hpp"
+#include "net/timer.hpp"
 #include "net/turn.hpp"
 
 namespace net {
@@ -34,7 +34,7 @@ class ClusterPoll {
 
   Answered answered_;
   std::map<std::string, std::shared_ptr<ClientConnection>> asked_;
-  boost::asio::steady_timer time_out_;
+  Timer time_out_;
   Lifeline lifeline_;
 };
 

@@ -116,12 +116,9 @@ void Connection::end_with_certificate(pki::Time ends) {
   // In seconds: some certificates end in the year 9999, which is no number of nanoseconds.
   const auto left = ends - pki::wall_now();
   if (left <= left.zero()) return close("the certificate that it was accepted by has expired");
-  if (!expiry_) expiry_ = std::make_unique<boost::asio::steady_timer>(stream_.executor());
-  expiry_->expires_after(std::min<std::chrono::seconds>(left, kExpiryLookEvery));
-  expiry_->async_wait([weak = weak_from_this(), ends](const boost::system::error_code& cancelled) {
-    const auto self = weak.lock();
-    if (!cancelled && self && self->open_) self->end_with_certificate(ends);
-  });
+  if (!expiry_) expiry_ = std::make_unique<Timer>(stream_.executor());
+  expiry_->start(std::min<std::chrono::seconds>(left, kExpiryLookEvery),
+                 [this, ends] { end_with_certificate(ends); });
 }
 
 void Connection::read() {

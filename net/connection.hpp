@@ -2,7 +2,6 @@
 // a write is under way leaves in the next one.
 #pragma once
 
-#include <boost/asio/steady_timer.hpp>
 #include <cstddef>
 #include <functional>
 #include <memory>
@@ -13,6 +12,7 @@
 
 #include "core/wire/frame.hpp"
 #include "net/stream.hpp"
+#include "net/timer.hpp"
 #include "net/traffic.hpp"
 #include "net/turn.hpp"
 
@@ -90,7 +90,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::size_t held_ = 0;  // as counted there
   bool open_ = true;
   bool ready_ = false;
-  std::unique_ptr<boost::asio::steady_timer> expiry_;  // of what the other end has proved itself by
+  std::unique_ptr<Timer> expiry_;  // of what the other end has proved itself by
   std::optional<std::string> closes_when_sent_;
 };
 

@@ -32,12 +32,10 @@ void CredentialWatch::tell_warning() const {
 }
 
 void CredentialWatch::look_later() {
-  timer_.expires_after(kLookEvery);
-  timer_.async_wait(lifeline_.guard([this](const boost::system::error_code& cancelled) {
-    if (cancelled) return;
+  timer_.start(kLookEvery, [this] {
     look();
     look_later();
-  }));
+  });
 }
 
 void CredentialWatch::look() {

@@ -2,15 +2,14 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <memory>
 #include <vector>
 
 #include "core/lock/admin.hpp"
 #include "core/lock/reply.hpp"
 #include "net/credential_source.hpp"
-#include "net/lifeline.hpp"
 #include "net/log.hpp"
+#include "net/timer.hpp"
 
 namespace net {
 
@@ -28,8 +27,7 @@ class CredentialWatch {
 
   const Log& log_;
   std::shared_ptr<CredentialSource> source_;
-  boost::asio::steady_timer timer_;
-  Lifeline lifeline_;
+  Timer timer_;
 };
 
 }  // namespace net

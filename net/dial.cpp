@@ -42,14 +42,12 @@ Dial::Dial(boost::asio::io_context& io, const Endpoint& endpoint, Patience patie
   go_on();
 }
 
-void Dial::start_timer(boost::asio::steady_timer& timer, base::Duration after, bool& is_over) {
+void Dial::start_timer(Timer& timer, base::Duration after, bool& is_over) {
   is_over = false;
-  timer.expires_after(after);
-  timer.async_wait(lifeline_.guard([this, &is_over](const boost::system::error_code& cancelled) {
-    if (cancelled) return;
+  timer.start(after, [this, &is_over] {
     is_over = true;
     go_on();
-  }));
+  });
 }
 
 Addresses Dial::candidates() const {
@@ -77,9 +75,7 @@ bool Dial::may_find_more() const {
   return lookup_ && !lookup_is_over_ && NameLookup::of(io_).known(endpoint_.host).is_under_way;
 }
 
-// A timer's callback can still be under way when there is a result.
 void Dial::go_on() {
-  if (!done_) return;
   if (!attempts_.empty() && !stagger_is_over_) return;
   if (const auto address = next_address()) return attempt(*address);
   if (!attempts_.empty() || may_find_more()) return;
@@ -98,12 +94,8 @@ void Dial::attempt(const boost::asio::ip::address& address) {
 }
 
 void Dial::connect(std::size_t number, const Socket::endpoint_type& to) {
-  auto& attempt =
-      attempts_.emplace(number, Attempt{Socket(io_), boost::asio::steady_timer(io_)}).first->second;
-  attempt.timer.expires_after(patience_.address);
-  attempt.timer.async_wait(lifeline_.guard([this, number](const boost::system::error_code& cancelled) {
-    if (!cancelled) failed(number, "no answer in time");
-  }));
+  auto& attempt = attempts_.emplace(number, Attempt{Socket(io_), Timer(io_)}).first->second;
+  attempt.timer.start(patience_.address, [this, number] { failed(number, "no answer in time"); });
   attempt.socket.async_connect(to, lifeline_.guard([this, number](const boost::system::error_code& error) {
     error ? failed(number, error.message()) : succeeded(number);
   }));

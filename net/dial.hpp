@@ -3,7 +3,6 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <map>
 #include <memory>
@@ -16,6 +15,7 @@
 #include "net/lifeline.hpp"
 #include "net/name_lookup.hpp"
 #include "net/stream.hpp"
+#include "net/timer.hpp"
 
 namespace net {
 
@@ -38,10 +38,10 @@ class Dial {
  private:
   struct Attempt {
     Socket socket;
-    boost::asio::steady_timer timer;
+    Timer timer;
   };
 
-  void start_timer(boost::asio::steady_timer& timer, base::Duration after, bool& is_over);
+  void start_timer(Timer& timer, base::Duration after, bool& is_over);
   // What may be tried by now.
   Addresses candidates() const;
   std::optional<boost::asio::ip::address> next_address() const;
@@ -60,7 +60,7 @@ class Dial {
 
   std::optional<boost::asio::ip::address> numeric_;
   std::shared_ptr<const NameLookup::News> lookup_;
-  boost::asio::steady_timer grace_timer_, lookup_timer_, stagger_timer_;
+  Timer grace_timer_, lookup_timer_, stagger_timer_;
   bool grace_is_over_ = false, lookup_is_over_ = false, stagger_is_over_ = true;
 
   Addresses tried_;

@@ -41,10 +41,7 @@ void Door::pause(const std::string& why) {
     log_.error("can't accept connections for now: " + why);
     told_at_ = now();
   }
-  pause_.expires_after(kAcceptPause);
-  pause_.async_wait(lifeline_.guard([this](const boost::system::error_code& cancelled) {
-    if (!cancelled && acceptor_.is_open()) accept();
-  }));
+  pause_.start(kAcceptPause, [this] { accept(); });
 }
 
 }  // namespace net

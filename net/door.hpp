@@ -2,7 +2,6 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <optional>
 #include <string>
@@ -12,6 +11,7 @@
 #include "net/listen.hpp"
 #include "net/log.hpp"
 #include "net/stream.hpp"
+#include "net/timer.hpp"
 
 namespace net {
 
@@ -31,7 +31,7 @@ class Door {
   const Log& log_;
   Acceptor acceptor_;
   OnCaller on_caller_;
-  boost::asio::steady_timer pause_;
+  Timer pause_;
   std::optional<base::Instant> told_at_;  // that it can't accept
   Lifeline lifeline_;
 };

@@ -38,11 +38,8 @@ void Inquiry::ask() {
           .gone = [](const std::string&) {},
       });
   connection_->open(whom_.endpoint);
-  again_.expires_after(patience_);
+  again_.start(patience_, [this] { ask(); });
   patience_ = std::min<base::Duration>(2 * patience_, kPatienceMax);
-  again_.async_wait(lifeline_.guard([this](const boost::system::error_code& cancelled) {
-    if (!cancelled) ask();
-  }));
 }
 
 void Inquiry::on_hello(const wire::ServerHello& hello) {

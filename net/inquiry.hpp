@@ -3,7 +3,6 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <memory>
 #include <string>
@@ -12,6 +11,7 @@
 #include "net/client_connection.hpp"
 #include "net/lifeline.hpp"
 #include "net/security.hpp"
+#include "net/timer.hpp"
 #include "net/turn.hpp"
 
 namespace net {
@@ -42,7 +42,7 @@ class Inquiry {
   Answered answered_;
   std::shared_ptr<ClientConnection> connection_;
   base::Duration patience_;
-  boost::asio::steady_timer again_;
+  Timer again_;
   Lifeline lifeline_;
 };
 

@@ -1,13 +1,13 @@
 #include "net/join.hpp"
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <random>
 #include <utility>
 
 #include "core/base/duration.hpp"
 #include "net/client_driver.hpp"
+#include "net/timer.hpp"
 
 namespace net {
 
@@ -32,14 +32,12 @@ class Progress {
 
  private:
   void arm() {
-    timer_.expires_after(kProgressEvery);
-    timer_.async_wait([this](const boost::system::error_code& cancelled) {
-      if (cancelled) return;
+    timer_.start(kProgressEvery, [this] {
       tick_();
       arm();
     });
   }
-  boost::asio::steady_timer timer_;
+  Timer timer_;
   std::function<void()> tick_;
 };
 

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <boost/asio/posix/stream_descriptor.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <utility>
 
 #include "core/base/check.hpp"
 #include "net/clock.hpp"
+#include "net/timer.hpp"
 
 namespace net {
 
@@ -20,7 +20,7 @@ constexpr std::size_t kNamesMax = 64;
 // Services end in the reverse order of their making, so those that lookups rest on are made first.
 NameLookup::NameLookup(boost::asio::execution_context& io)
     : service(io), io_(static_cast<boost::asio::io_context&>(io)) {
-  const boost::asio::steady_timer timer(io_);
+  const Timer timer(io_);
   const boost::asio::posix::stream_descriptor descriptor(io_);
 }
 

@@ -7,7 +7,6 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/post.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <cstring>
 #include <map>
 #include <netdb.h>
@@ -16,6 +15,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "net/timer.hpp"
 
 namespace net {
 
@@ -96,7 +96,7 @@ struct NameQuery::Impl : std::enable_shared_from_this<NameQuery::Impl> {
   void process(int read_fd, int write_fd);
 
   boost::asio::io_context& io;
-  boost::asio::steady_timer timer;
+  Timer timer;
   std::string name;
   Handlers handlers;
   ares_channel channel = nullptr;
@@ -245,10 +245,10 @@ void NameQuery::Impl::await_timeout() {
   timeval left{};
   if (!ares_timeout(channel, nullptr, &left)) return;
   // It is cut to milliseconds.
-  timer.expires_after(std::chrono::seconds(left.tv_sec) + std::chrono::microseconds(left.tv_usec + 1000));
-  timer.async_wait([weak = weak_from_this()](const boost::system::error_code& cancelled) {
+  const auto after = std::chrono::seconds(left.tv_sec) + std::chrono::microseconds(left.tv_usec + 1000);
+  timer.start(after, [weak = weak_from_this()] {
     const auto self = weak.lock();
-    if (!cancelled && self && self->channel) self->process(ARES_SOCKET_BAD, ARES_SOCKET_BAD);
+    if (self && self->channel) self->process(ARES_SOCKET_BAD, ARES_SOCKET_BAD);
   });
 }
 

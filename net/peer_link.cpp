@@ -107,10 +107,9 @@ void PeerLink::on_connected(Socket socket) {
   connection_ = std::make_shared<Connection>(std::move(socket), protection, turn_, kAnswerBytesMax);
   connection_->count_in(counters_.traffic);
   connection_->send(hello(std::holds_alternative<TlsClient>(protection)));
-  timer_.expires_after(kHandshakeMax);
-  timer_.async_wait(lifeline_.guard([this](const boost::system::error_code& cancelled) {
-    if (!cancelled && connection_ && !ready_) connection_->close("no TLS handshake in time");
-  }));
+  timer_.start(kHandshakeMax, [this] {
+    if (connection_) connection_->close("no TLS handshake in time");
+  });
   connection_->start({
       .frame =
           [this](const wire::Frame&) {
@@ -131,10 +130,9 @@ void PeerLink::on_ready() {
   inquiry_.emplace(io_, turn_, is_plain_ ? Security{} : config_.security,
                    Inquiry::Whom{config_.hello.cluster, config_.peer, to_string(place())}, config_.announced);
   if (!was_short_) return tell_reachable();
-  timer_.expires_after(kLasted);
-  timer_.async_wait(lifeline_.guard([this](const boost::system::error_code& cancelled) {
-    if (!cancelled && connection_) tell_reachable();
-  }));
+  timer_.start(kLasted, [this] {
+    if (connection_) tell_reachable();
+  });
 }
 
 void PeerLink::tell_reachable() {
@@ -179,10 +177,7 @@ void PeerLink::on_failed(const std::string& why, bool is_refusal) {
 void PeerLink::wait_and_dial() {
   waiting_ = true;
   is_elsewhere_ = elsewhere_ && !is_elsewhere_;
-  timer_.expires_after(backoff_);
-  timer_.async_wait(lifeline_.guard([this](const boost::system::error_code& cancelled) {
-    if (!cancelled && waiting_) dial();
-  }));
+  timer_.start(backoff_, [this] { dial(); });
   backoff_ = std::min(backoff_ * 2, kBackoffMax);
 }
 

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -17,9 +16,9 @@
 #include "net/dial.hpp"
 #include "net/endpoint.hpp"
 #include "net/inquiry.hpp"
-#include "net/lifeline.hpp"
 #include "net/log.hpp"
 #include "net/security.hpp"
+#include "net/timer.hpp"
 #include "net/turn.hpp"
 
 namespace net {
@@ -88,7 +87,7 @@ class PeerLink {
   std::string name_;  // for the log
 
   std::optional<Dial> dial_;         // while it is being connected
-  boost::asio::steady_timer timer_;  // of the wait before that, of a handshake, and of what is yet to be told
+  Timer timer_;  // of the wait before that, of a handshake, and of what is yet to be told
   bool waiting_ = false;
   bool is_plain_ = false;   // the peer has been found to speak no TLS: until that connection has ended
   bool ready_ = false;      // of the connection
@@ -102,7 +101,6 @@ class PeerLink {
   Seen seen_ = Seen::not_yet;
   std::string why_;            // it is unreachable, as told last
   std::uint64_t dropped_ = 0;  // since the queue was full
-  Lifeline lifeline_;
 };
 
 }  // namespace net

@@ -136,12 +136,11 @@ void Peers::gone(host::NodeId peer) {
 void Peers::sweep_later() {
   if (sweeping_ || guests() == 0) return;
   sweeping_ = true;
-  sweeper_.expires_after(limits_.guests_kept / 2);
-  sweeper_.async_wait(lifeline_.guard([this](const boost::system::error_code&) {
+  sweeper_.start(limits_.guests_kept / 2, [this] {
     sweeping_ = false;
     sweep();
     sweep_later();
-  }));
+  });
 }
 
 void Peers::sweep() {

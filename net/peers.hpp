@@ -4,7 +4,6 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <map>
 #include <memory>
@@ -14,6 +13,7 @@
 
 #include "core/host/ports.hpp"
 #include "net/peer_link.hpp"
+#include "net/timer.hpp"
 #include "net/vacancy.hpp"
 
 namespace net {
@@ -86,9 +86,8 @@ class Peers final : public host::Peers {
   raft::Configuration configuration_;
   PeerLink::Counters counters_;
   std::map<host::NodeId, Way> ways_;
-  boost::asio::steady_timer sweeper_;
+  Timer sweeper_;
   bool sweeping_ = false;
-  Lifeline lifeline_;
 };
 
 }  // namespace net

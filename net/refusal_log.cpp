@@ -28,10 +28,7 @@ void RefusalLog::add(const std::string& remote, const std::string& why) {
 }
 
 void RefusalLog::tell_later() {
-  timer_.expires_after(kTellEvery);
-  timer_.async_wait(lifeline_.guard([this](const boost::system::error_code& cancelled) {
-    if (!cancelled) tell();
-  }));
+  timer_.start(kTellEvery, [this] { tell(); });
 }
 
 // What goes on stays known, so that it is not told as new.

@@ -2,13 +2,12 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <cstdint>
 #include <map>
 #include <string>
 
-#include "net/lifeline.hpp"
 #include "net/log.hpp"
+#include "net/timer.hpp"
 
 namespace net {
 
@@ -30,8 +29,7 @@ class RefusalLog {
 
   const Log& log_;
   std::map<std::string, Repeated> reasons_;  // of the last 10 s
-  boost::asio::steady_timer timer_;
-  Lifeline lifeline_;
+  Timer timer_;
 };
 
 }  // namespace net

@@ -76,10 +76,8 @@ void Server::welcome(Socket socket, std::optional<lock::Identity> known_as) {
   connection->count_in(counters_.strangers);
   connection->take_in(&slices_);
   ++counters_.accepted;
-  auto patience = std::make_unique<boost::asio::steady_timer>(io_, limits_.hello_within);
-  patience->async_wait([connection](const boost::system::error_code& cancelled) {
-    if (!cancelled) connection->close("no hello in time");
-  });
+  auto patience = std::make_unique<Timer>(io_);
+  patience->start(limits_.hello_within, [connection] { connection->close("no hello in time"); });
   callers_.emplace(id, Caller{connection, Stranger{std::move(patience), std::move(known_as)}});
   strangers_.insert(id);
   connection->start({

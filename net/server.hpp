@@ -3,7 +3,6 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <map>
 #include <memory>
@@ -22,6 +21,7 @@
 #include "net/log.hpp"
 #include "net/refusal_log.hpp"
 #include "net/security.hpp"
+#include "net/timer.hpp"
 #include "net/turn.hpp"
 
 namespace net {
@@ -78,7 +78,7 @@ class Server final : public host::Clients {
 
  private:
   struct Stranger {
-    std::unique_ptr<boost::asio::steady_timer> patience;
+    std::unique_ptr<Timer> patience;
     std::optional<lock::Identity> known_as = {};  // of whom admit() has told
   };
   struct Peer {

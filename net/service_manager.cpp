@@ -49,10 +49,7 @@ void ServiceManager::stopping() {
 
 void ServiceManager::feed_watchdog() {
   tell("WATCHDOG=1");
-  timer_.expires_after(watchdog_ / 2);
-  timer_.async_wait([this](const boost::system::error_code& cancelled) {
-    if (!cancelled) feed_watchdog();
-  });
+  timer_.start(watchdog_ / 2, [this] { feed_watchdog(); });
 }
 
 void ServiceManager::tell(std::string_view state) {

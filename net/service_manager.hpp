@@ -2,11 +2,11 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <string>
 #include <string_view>
 
 #include "core/base/time.hpp"
+#include "net/timer.hpp"
 
 namespace net {
 
@@ -25,7 +25,7 @@ class ServiceManager {
 
   std::string socket_;
   base::Duration watchdog_;  // 0: there is none
-  boost::asio::steady_timer timer_;
+  Timer timer_;
 };
 
 }  // namespace net

@@ -29,10 +29,7 @@ void Vacancy::knock() {
   dial_.emplace(io_, place_, kDialPatience, [this](const base::Result<Socket>& answered) {
     dial_.reset();
     if (answered) silent_since_ = now();
-    again_.expires_after(kKnocksEvery);
-    again_.async_wait(lifeline_.guard([this](const boost::system::error_code& cancelled) {
-      if (!cancelled) knock();
-    }));
+    again_.start(kKnocksEvery, [this] { knock(); });
     if (now() - silent_since_ < within_) return;
     silent_since_ = now();
     const auto vacant = vacant_;

@@ -2,14 +2,13 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <optional>
 
 #include "core/base/time.hpp"
 #include "net/dial.hpp"
 #include "net/endpoint.hpp"
-#include "net/lifeline.hpp"
+#include "net/timer.hpp"
 
 namespace net {
 
@@ -28,8 +27,7 @@ class Vacancy {
   std::function<void()> vacant_;
   base::Instant silent_since_;
   std::optional<Dial> dial_;
-  boost::asio::steady_timer again_;
-  Lifeline lifeline_;
+  Timer again_;
 };
 
 }  // namespace net

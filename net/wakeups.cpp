@@ -33,10 +33,7 @@ void Wakeups::at(host::Instant when) {
 // left of it.
 void Wakeups::arm(host::Instant when) {
   armed_for_ = when;
-  timer_.expires_after(std::max(when - now(), base::Duration::zero()));
-  timer_.async_wait(lifeline_.guard([this](const boost::system::error_code& replaced) {
-    if (!replaced) on_timer();
-  }));
+  timer_.start(std::max(when - now(), base::Duration::zero()), [this] { on_timer(); });
 }
 
 void Wakeups::on_timer() {

@@ -2,12 +2,12 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <optional>
 
 #include "core/host/ports.hpp"
 #include "net/lifeline.hpp"
+#include "net/timer.hpp"
 
 namespace net {
 
@@ -25,7 +25,7 @@ class Wakeups final : public host::Wakeups {
   boost::asio::io_context& io_;
   std::function<void()> run_;
   bool asked_ = false;
-  boost::asio::steady_timer timer_;
+  Timer timer_;
   std::optional<host::Instant> wanted_;
   std::optional<host::Instant> armed_for_;
   Lifeline lifeline_;

@@ -1,6 +1,5 @@
 // What happens to names, as server-sent events
 // (https://html.spec.whatwg.org/multipage/server-sent-events.html).
-#include <boost/asio/steady_timer.hpp>
 #include <charconv>
 #include <nlohmann/json.hpp>
 
@@ -10,6 +9,7 @@
 #include "net/http/operations.hpp"
 #include "net/json/key_json.hpp"
 #include "net/json/reply_json.hpp"
+#include "net/timer.hpp"
 
 namespace net::http {
 
@@ -81,17 +81,14 @@ class EventStream : public std::enable_shared_from_this<EventStream> {
     is_begun_ ? exchange_->end_stream() : exchange_->answer(problem_of(finished.outcome));
   }
   void give_sign_of_life() {
-    timer_.expires_after(kSignOfLifeEvery);
-    timer_.async_wait([weak = weak_from_this()](const boost::system::error_code& cancelled) {
-      const auto self = weak.lock();
-      if (cancelled || !self) return;
-      self->exchange_->push(":\n\n");
-      self->give_sign_of_life();
+    timer_.start(kSignOfLifeEvery, [this] {
+      exchange_->push(":\n\n");
+      give_sign_of_life();
     });
   }
 
   ExchangePtr exchange_;
-  boost::asio::steady_timer timer_;
+  Timer timer_;
   bool is_begun_ = false;
 };
 

@@ -19,11 +19,6 @@ constexpr std::chrono::minutes kCertificateLookEvery{10};
 // answer back.
 constexpr std::chrono::seconds kLastBytesWithin{2};
 
-// A timer may have been moved when its handler was on its way already.
-bool is_due(const boost::asio::steady_timer& timer) {
-  return timer.expiry() <= boost::asio::steady_timer::clock_type::now();
-}
-
 }  // namespace
 
 Connection::Connection(Socket socket, Protection protection, ConnectionLimits limits)
@@ -55,11 +50,8 @@ void Connection::follow_certificate() {
   if (!ends || !is_open_) return;
   const auto left = *ends - pki::wall_now();
   if (left <= left.zero()) return close("the certificate that it was accepted by has expired");
-  expiry_.expires_after(std::min<std::chrono::seconds>(left, kCertificateLookEvery));
-  expiry_.async_wait([weak = weak_from_this()](const boost::system::error_code& cancelled) {
-    const auto self = weak.lock();
-    if (!cancelled && self) self->follow_certificate();
-  });
+  expiry_.start(std::min<std::chrono::seconds>(left, kCertificateLookEvery),
+                [this] { follow_certificate(); });
 }
 
 // Also while a request is under way: that is how one learns that nobody waits for its answer any more.
@@ -143,12 +135,7 @@ void Connection::write(std::string_view text) {
 void Connection::flush() {
   if (!writing_.empty() || queued_.empty()) return;
   std::swap(queued_, writing_);
-  write_deadline_.expires_after(limits_.write_within);
-  write_deadline_.async_wait([weak = weak_from_this()](const boost::system::error_code& cancelled) {
-    const auto self = weak.lock();
-    if (cancelled || !self || self->writing_.empty() || !is_due(self->write_deadline_)) return;
-    self->close("it does not read its answer");
-  });
+  write_deadline_.start(limits_.write_within, [this] { close("it does not read its answer"); });
   stream_.write(boost::asio::buffer(writing_),
                 [self = shared_from_this()](const boost::system::error_code& error, std::size_t) {
                   self->on_written(error);
@@ -168,10 +155,8 @@ void Connection::on_written(const boost::system::error_code& error) {
 }
 
 void Connection::close_after(base::Duration patience, const char* why) {
-  deadline_.expires_after(patience);
-  deadline_.async_wait([weak = weak_from_this(), why](const boost::system::error_code& cancelled) {
-    const auto self = weak.lock();
-    if (!cancelled && self && !self->is_asked_ && is_due(self->deadline_)) self->close(why);
+  deadline_.start(patience, [this, why] {
+    if (!is_asked_) close(why);
   });
 }
 

@@ -1,7 +1,6 @@
 // One connection that speaks HTTP/1.1, one request after the other.
 #pragma once
 
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <memory>
 #include <string>
@@ -10,6 +9,7 @@
 #include "net/http/message.hpp"
 #include "net/http/request_reader.hpp"
 #include "net/stream.hpp"
+#include "net/timer.hpp"
 
 namespace net::http {
 
@@ -69,9 +69,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::string input_;
   std::string queued_;
   std::string writing_;
-  boost::asio::steady_timer deadline_;
-  boost::asio::steady_timer write_deadline_;
-  boost::asio::steady_timer expiry_;  // of the certificate that the other end has shown
+  Timer deadline_;
+  Timer write_deadline_;
+  Timer expiry_;  // of the certificate that the other end has shown
   bool is_open_ = true;
   bool is_reading_ = false;
   bool is_asked_ = false;  // a request waits for its answer

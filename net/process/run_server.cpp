@@ -2,7 +2,6 @@
 
 #include <boost/asio/post.hpp>
 #include <boost/asio/signal_set.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <csignal>
 #include <map>
 #include <random>
@@ -16,6 +15,7 @@
 #include "net/process/server_process.hpp"
 #include "net/service_manager.hpp"
 #include "net/slow_start.hpp"
+#include "net/timer.hpp"
 #include "net/unix_socket.hpp"
 
 namespace net {
@@ -64,9 +64,7 @@ class Ending {
   }
   // From within the server, which goes on for a moment.
   void removed() {
-    answers_on_.expires_after(kAnswersOn);
-    answers_on_.async_wait([this](const boost::system::error_code& cancelled) {
-      if (cancelled) return;
+    answers_on_.start(kAnswersOn, [this] {
       end_ = Removed{};
       stop();
     });
@@ -96,7 +94,7 @@ class Ending {
   End& end_;
   ServiceManager& service_manager_;
   boost::asio::signal_set signals_;
-  boost::asio::steady_timer answers_on_;
+  Timer answers_on_;
   ServerProcess* server_ = nullptr;
   bool signalled_ = false;
 };

@@ -133,10 +133,7 @@ void ServerProcess::retire(std::function<void()> ready) {
   }
   if (led_.empty()) return retired({});
   log_.event("handing leadership over");
-  retirement_.expires_after(patience_);
-  retirement_.async_wait(lifeline_.guard([this](const boost::system::error_code& cancelled) {
-    if (!cancelled) retired("leadership wasn't taken over in time");
-  }));
+  retirement_.start(patience_, [this] { retired("leadership wasn't taken over in time"); });
   host_->hand_over();
 }
 

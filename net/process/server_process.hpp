@@ -3,7 +3,6 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -19,6 +18,7 @@
 #include "net/process/loops.hpp"
 #include "net/security.hpp"
 #include "net/server.hpp"
+#include "net/timer.hpp"
 #include "net/turn.hpp"
 #include "net/wakeups.hpp"
 
@@ -96,7 +96,7 @@ class ServerProcess final : private host::Observer {
   base::Duration patience_;      // for a hand-over
   std::function<void()> ready_;  // while retiring
   std::set<host::GroupId> led_;  // when that began
-  boost::asio::steady_timer retirement_;
+  Timer retirement_;
   Lifeline lifeline_;
 };
 

@@ -38,11 +38,7 @@ Connection::Connection(Socket socket, Protection protection, Shared& shared, boo
 void Connection::start(Closed closed) {
   closed_ = std::move(closed);
   if (!stream_.needs_handshake()) return greet();
-  deadline_.expires_after(kHandshakeWithin);
-  deadline_.async_wait([weak = weak_from_this()](const boost::system::error_code& cancelled) {
-    const auto self = weak.lock();
-    if (!cancelled && self && !self->conversation_) self->close("no handshake in time");
-  });
+  deadline_.start(kHandshakeWithin, [this] { close("no handshake in time"); });
   stream_.shake_hands([self = shared_from_this()](const std::optional<HandshakeFailure>& failure) {
     if (!self->is_open_) return;
     failure ? self->close(failure->why) : self->greet();
@@ -157,12 +153,7 @@ void Connection::flush() {
     return;
   }
   std::swap(queued_, writing_);
-  deadline_.expires_after(kWriteWithin);
-  deadline_.async_wait([weak = weak_from_this()](const boost::system::error_code& cancelled) {
-    const auto self = weak.lock();
-    const bool is_due = self && self->deadline_.expiry() <= boost::asio::steady_timer::clock_type::now();
-    if (!cancelled && is_due && !self->writing_.empty()) self->close("it does not read its answers");
-  });
+  deadline_.start(kWriteWithin, [this] { close("it does not read its answers"); });
   stream_.write(boost::asio::buffer(writing_),
                 [self = shared_from_this()](const boost::system::error_code& error, std::size_t) {
                   self->writing_.clear();

@@ -1,7 +1,6 @@
 // One connection that speaks the protocol of Redis.
 #pragma once
 
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <memory>
 #include <string>
@@ -9,6 +8,7 @@
 #include "net/redis/conversation.hpp"
 #include "net/redis/resp.hpp"
 #include "net/stream.hpp"
+#include "net/timer.hpp"
 
 namespace net::redis {
 
@@ -41,7 +41,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::shared_ptr<Conversation> conversation_;
   Closed closed_;
   std::string from_;                    // address and port
-  boost::asio::steady_timer deadline_;  // of the handshake, then of what is written
+  Timer deadline_;  // of the handshake, then of what is written
   std::string input_;
   std::string queued_;
   std::string writing_;

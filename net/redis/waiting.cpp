@@ -22,9 +22,7 @@ Waiting* WaitingLines::leave(const std::string& key, Waiting* who) {
 
 Waiting::Waiting(boost::asio::io_context& io, ClientDriver& client, WaitingLines& lines,
                  std::optional<std::chrono::milliseconds> within, Told told)
-    : io_(io), client_(client), lines_(lines), told_(std::move(told)), timer_(io) {
-  if (within) timer_.expires_after(*within);
-}
+    : io_(io), client_(client), lines_(lines), told_(std::move(told)), within_(within), timer_(io) {}
 
 Waiting::~Waiting() {
   for (const auto watch : watches_) client_.give_up(watch);
@@ -42,11 +40,10 @@ Waiting::~Waiting() {
 }
 
 void Waiting::begin(const std::vector<std::string>& keys) {
-  const std::weak_ptr<Waiting> weak = weak_from_this();
-  if (timer_.expiry() != boost::asio::steady_timer::time_point()) {
-    timer_.async_wait([weak](const boost::system::error_code& cancelled) {
+  if (within_) {
+    timer_.start(*within_, [weak = weak_from_this()] {
       const auto self = weak.lock();
-      if (cancelled || !self) return;
+      if (!self) return;
       self->is_time_up_ = true;
       if (!self->is_running_) self->told_.time_is_up();
     });

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <deque>
 #include <functional>
@@ -14,6 +13,7 @@
 #include <vector>
 
 #include "net/client_driver.hpp"
+#include "net/timer.hpp"
 
 namespace net::redis {
 
@@ -58,7 +58,8 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
   ClientDriver& client_;
   WaitingLines& lines_;
   Told told_;
-  boost::asio::steady_timer timer_;
+  std::optional<std::chrono::milliseconds> within_;
+  Timer timer_;
   std::vector<std::string> keys_;
   std::vector<client::CallId> watches_;
   bool is_running_ = false;

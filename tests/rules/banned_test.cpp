@@ -71,6 +71,18 @@ TEST(Sources, ParseJsonWithinLimits) {
   }
 }
 
+// Asio's timers may still report success after they were cancelled or destroyed.
+TEST(BannedNames, AsioTimersAreUsedOnlyThroughNetTimer) {
+  const std::regex timer(R"(\b(steady|system|deadline|high_resolution|basic_waitable)_timer\b)");
+  for (const auto& source : sources_below({"net", "library", "sim", "cli"})) {
+    if (source.path.starts_with("net/timer.")) continue;
+    for (const auto& line : source.lines) {
+      if (line.text.find("_timer") == std::string::npos) continue;
+      EXPECT_FALSE(std::regex_search(line.text, timer)) << source.path << ":" << line.number;
+    }
+  }
+}
+
 TEST(Sources, SpeakOfTheProjectAlone) {
   const std::regex foreign(R"((/(home|root|work)/|deb\.debian\.|registry\.npm))");
   for (const auto& source : sources_below({"core", "net", "library", "sim", "cli", "tests"})) {

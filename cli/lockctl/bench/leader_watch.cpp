@@ -1,11 +1,11 @@
 #include "cli/lockctl/bench/leader_watch.hpp"
 
 #include <algorithm>
-#include <boost/asio/steady_timer.hpp>
 #include <optional>
 
 #include "cli/lockctl/cluster/security.hpp"
 #include "net/client_driver.hpp"
+#include "net/timer.hpp"
 
 namespace lockctl {
 
@@ -15,7 +15,7 @@ struct LeaderWatch::Impl {
         : endpoint(config.endpoints.front()), driver(io, config, security()), pause(io) {}
     std::string endpoint;
     net::ClientDriver driver;
-    boost::asio::steady_timer pause;
+    net::Timer pause;
     std::optional<std::uint64_t> leads;  // in which term
   };
   std::vector<std::unique_ptr<Server>> servers;
@@ -31,10 +31,7 @@ struct LeaderWatch::Impl {
           server.leads = health && health->role == "leader" ? std::optional(health->term) : std::nullopt;
           // Of one that is silent nothing is known since it was asked.
           note(health ? net::now() : asked);
-          server.pause.expires_after(std::chrono::milliseconds(100));
-          server.pause.async_wait([&](const boost::system::error_code& error) {
-            if (!error) ask(server);
-          });
+          server.pause.start(std::chrono::milliseconds(100), [&] { ask(server); });
         });
   }
 

@@ -1,12 +1,12 @@
 #include "cli/lockctl/cluster/server_health.hpp"
 
 #include <algorithm>
-#include <boost/asio/steady_timer.hpp>
 #include <memory>
 #include <set>
 
 #include "cli/lockctl/cluster/security.hpp"
 #include "net/client_driver.hpp"
+#include "net/timer.hpp"
 
 namespace lockctl {
 namespace {
@@ -21,7 +21,7 @@ std::vector<ServerHealth> ask_each(const std::vector<std::string>& endpoints, ba
   std::vector<std::unique_ptr<net::ClientDriver>> drivers;
   std::vector<client::CallId> calls;
   std::size_t open = endpoints.size();
-  boost::asio::steady_timer stragglers(io);
+  net::Timer stragglers(io);
   for (const auto& endpoint : endpoints) servers.push_back({endpoint, std::nullopt, "no answer"});
   for (std::size_t i = 0; i < endpoints.size(); ++i) {
     client::Config config;
@@ -33,9 +33,7 @@ std::vector<ServerHealth> ask_each(const std::vector<std::string>& endpoints, ba
       const auto* health = reply ? std::get_if<lock::Health>(reply) : nullptr;
       if (health) servers[i].health = *health;
       if (--open != (endpoints.size() - 1) / 2) return;
-      stragglers.expires_after(kStragglers);
-      stragglers.async_wait([&](const boost::system::error_code& error) {
-        if (error) return;
+      stragglers.start(kStragglers, [&] {
         for (std::size_t k = 0; k < drivers.size(); ++k) drivers[k]->give_up(calls[k]);
       });
     };

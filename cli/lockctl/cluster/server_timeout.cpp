@@ -1,9 +1,9 @@
 #include "cli/lockctl/cluster/server_timeout.hpp"
 
 #include <algorithm>
-#include <boost/asio/steady_timer.hpp>
 
 #include "cli/lockctl/output/diagnostics.hpp"
+#include "net/timer.hpp"
 
 namespace lockctl {
 namespace {
@@ -52,10 +52,7 @@ struct ServerTimeout::Impl : std::enable_shared_from_this<ServerTimeout::Impl> {
     auto next = told + kTellEvery;
     if (may_ask()) next = std::min(next, last + ask_after());
     if (length) next = std::min(next, last + *length);
-    timer.expires_after(std::clamp<base::Duration>(next - net::now(), 1ms, 1s));
-    timer.async_wait([weak = weak_from_this()](const boost::system::error_code& error) {
-      if (const auto self = weak.lock(); self && !error) self->check();
-    });
+    timer.start(std::clamp<base::Duration>(next - net::now(), 1ms, 1s), [this] { check(); });
   }
 
   // No hold has the token 1: the smallest question that only a leader with a majority answers.
@@ -82,7 +79,7 @@ struct ServerTimeout::Impl : std::enable_shared_from_this<ServerTimeout::Impl> {
   std::optional<base::Duration> length;
   std::function<void()> on_timeout;
   std::function<void(const lock::NameView&)> on_view;
-  boost::asio::steady_timer timer;
+  net::Timer timer;
   base::Instant last = net::now();
   base::Instant told = last;
   std::optional<client::CallId> asked;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <boost/asio/posix/stream_descriptor.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <csignal>
 #include <deque>
 #include <optional>
@@ -16,6 +15,7 @@
 #include "core/base/duration.hpp"
 #include "core/base/overload.hpp"
 #include "net/clock.hpp"
+#include "net/timer.hpp"
 
 namespace lockctl {
 using namespace std::chrono_literals;
@@ -178,9 +178,8 @@ struct Supervisor::Impl {
   void watch_lease() {
     look_at_lease();
     if (over_) return;
-    timer_.expires_after(until_next_look());
-    timer_.async_wait([this](const boost::system::error_code& error) {
-      if (!error && !over_) watch_lease();
+    timer_.start(until_next_look(), [this] {
+      if (!over_) watch_lease();
     });
   }
 
@@ -241,7 +240,7 @@ struct Supervisor::Impl {
   SupervisorConfig config_;
   guard::Guard& guard_;
   boost::asio::posix::stream_descriptor channel_;
-  boost::asio::steady_timer timer_;
+  net::Timer timer_;
   std::deque<std::string> unsent_;
   std::optional<base::Instant> told_;  // the guard
   pid_t command_ = 0;

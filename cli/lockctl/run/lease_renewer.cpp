@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <boost/asio/local/stream_protocol.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <csignal>
 #include <cstdlib>
 #include <fcntl.h>
@@ -12,6 +11,7 @@
 #include <unistd.h>
 
 #include "cli/lockctl/cluster/client.hpp"
+#include "net/timer.hpp"
 
 namespace lockctl {
 namespace {
@@ -70,16 +70,15 @@ class LeaseRenewer {
             (refused && refused->why.starts_with("this hold is kept alive by its session"));
     if (lost_) return;
     const bool renewed = reply && std::holds_alternative<lock::Renewed>(*reply);
-    timer_.expires_after(renewed ? base::Duration(hold_.ttl) / 3 : base::Duration(100ms));
-    timer_.async_wait([this](const boost::system::error_code& error) {
-      if (!error && !gone_) renew();
+    timer_.start(renewed ? base::Duration(hold_.ttl) / 3 : base::Duration(100ms), [this] {
+      if (!gone_) renew();
     });
   }
 
   DetachedHold hold_;
   ClusterClient cluster_;
   boost::asio::posix::stream_descriptor watched_;
-  boost::asio::steady_timer timer_;
+  net::Timer timer_;
   Local::acceptor listener_;
   bool gone_ = false;
   bool lost_ = false;

@@ -1,12 +1,11 @@
 #include "cli/lockctl/run/queue_wait.hpp"
 
 #include <algorithm>
-#include <boost/asio/steady_timer.hpp>
-#include <memory>
 
 #include "cli/lockctl/cluster/server_timeout.hpp"
 #include "cli/lockctl/output/wait_progress.hpp"
 #include "cli/lockctl/run/blocker.hpp"
+#include "net/timer.hpp"
 
 namespace lockctl {
 namespace {
@@ -46,18 +45,14 @@ class WaitingLine {
   // How long it has been so changes by itself.
   void tick() {
     tell();
-    timer_.expires_after(1s);
-    timer_.async_wait([this, alive = std::weak_ptr(alive_)](const boost::system::error_code& error) {
-      if (!error && !alive.expired()) tick();
-    });
+    timer_.start(1s, [this] { tick(); });
   }
 
-  boost::asio::steady_timer timer_;
+  net::Timer timer_;
   const Global& global_;
   const LockOptions& options_;
   WaitProgress progress_;
   std::optional<Blocker> blocker_;
-  std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };
 
 }  // namespace

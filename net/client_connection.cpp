@@ -47,7 +47,8 @@ void ClientConnection::enter() {
   const int socket = security_.way_in();
   boost::asio::post(io_, [self = shared_from_this(), socket] {
     if (socket < 0) return self->gone("the operating system refuses a socket");
-    self->connected(Socket(self->io_, Socket::protocol_type(AF_UNIX, 0), socket));
+    Socket opened(self->io_, Socket::protocol_type(AF_UNIX, 0), socket);
+    if (!self->closed_) self->connected(std::move(opened));
   });
 }
 

@@ -232,8 +232,11 @@ void ClientDriver::Impl::follow_doubt() {
   const auto self = shared_from_this();
   const auto settled = std::exchange(doubt, std::nullopt);
   if (verdict == client::Census::Verdict::one_cluster) return input(settled->reached);
-  if (verdict == client::Census::Verdict::mixture && mixture && !client.session())
-    boost::asio::post(io, [tell = mixture, why = settled->census.why()] { tell(why); });
+  if (verdict == client::Census::Verdict::mixture && mixture && !client.session()) {
+    boost::asio::post(io, [self, tell = mixture, why = settled->census.why()] {
+      if (!self->stopped) tell(why);
+    });
+  }
   connections.at(settled->reached.link)->close();
   lose(settled->reached.link);
 }

@@ -27,11 +27,11 @@ HangUps::HangUps(boost::asio::io_context& io, std::function<void()> reload)
 }
 
 void HangUps::await() {
-  signals_.async_wait([this](const boost::system::error_code& cancelled, int) {
+  signals_.async_wait(lifeline_.guard([this](const boost::system::error_code& cancelled, int) {
     if (cancelled) return;
     if (reload_) reload_();
     await();
-  });
+  }));
 }
 
 }  // namespace net

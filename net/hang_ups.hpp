@@ -5,6 +5,8 @@
 #include <boost/asio/signal_set.hpp>
 #include <functional>
 
+#include "net/lifeline.hpp"
+
 namespace net {
 
 // One that comes before there is a server waits for it. Before any thread is begun.
@@ -24,6 +26,7 @@ class HangUps {
 
   boost::asio::signal_set signals_;
   std::function<void()> reload_;
+  Lifeline lifeline_;
 };
 
 }  // namespace net

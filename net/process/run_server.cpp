@@ -10,6 +10,7 @@
 #include "core/base/hex.hpp"
 #include "net/end_on_bug.hpp"
 #include "net/hang_ups.hpp"
+#include "net/lifeline.hpp"
 #include "net/listen.hpp"
 #include "net/open_files.hpp"
 #include "net/process/server_process.hpp"
@@ -73,20 +74,20 @@ class Ending {
  private:
   // The second one doesn't wait for a successor.
   void await_signal() {
-    signals_.async_wait([this](const boost::system::error_code& cancelled, int) {
+    signals_.async_wait(lifeline_.guard([this](const boost::system::error_code& cancelled, int) {
       if (cancelled) return;
       if (std::exchange(signalled_, true)) return stop();
       log_.event("stopping");
       service_manager_.stopping();
       await_signal();
       server_->retire([this] { stop(); });
-    });
+    }));
   }
   void stop() {
-    boost::asio::post(io_, [this] {
+    boost::asio::post(io_, lifeline_.guard([this] {
       server_->stop();
       io_.stop();
-    });
+    }));
   }
 
   boost::asio::io_context& io_;
@@ -97,6 +98,7 @@ class Ending {
   Timer answers_on_;
   ServerProcess* server_ = nullptr;
   bool signalled_ = false;
+  Lifeline lifeline_;
 };
 
 }  // namespace

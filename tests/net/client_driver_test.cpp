@@ -6,6 +6,8 @@
 #include <gtest/gtest.h>
 #include <memory>
 #include <string>
+#include <sys/socket.h>
+#include <unistd.h>
 #include <vector>
 
 #include "core/wire/codec.hpp"
@@ -307,6 +309,40 @@ TEST(ClientDriver, AsksForNothingWhereItsEndpointsAreOfTwoClusters) {
   for (const auto* server : {&one, &other}) {
     for (const auto type : server->frames()) EXPECT_EQ(type, wire::FrameType::client_hello);
   }
+}
+
+// Destroys the driver after the n-th handler, for every n up to the one that reports the mismatch.
+TEST(ClientDriver, ReportsNoClusterMismatchAfterItWasDestroyed) {
+  bool reported = false;
+  for (int handlers = 0; !reported && handlers < 100; ++handlers) {
+    boost::asio::io_context io;
+    LittleServer one(io, grants), other(io, grants);
+    one.belong_to(1, {one.endpoint()});
+    other.belong_to(2, {other.endpoint()});
+    auto driver = std::make_unique<ClientDriver>(io, config({one.endpoint(), other.endpoint()}));
+    driver->on_mixture([&](const std::string&) {
+      EXPECT_NE(driver, nullptr) << "destroyed after " << handlers << " handlers";
+      reported = true;
+    });
+    driver->begin(kAcquire, std::nullopt, [](const client::Finished&) {});
+    for (int i = 0; i < handlers; ++i) io.run_one();
+    driver.reset();
+    io.poll();
+  }
+  EXPECT_TRUE(reported);
+}
+
+TEST(ClientDriver, ClosesAnInProcessSocketUnusedIfItIsDestroyedBeforeConnecting) {
+  std::array<int, 2> ends{};
+  ASSERT_EQ(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()), 0);
+  boost::asio::io_context io;
+  Security security;
+  security.way_in = [&] { return ends[0]; };
+  ClientDriver(io, config({"this server"}), security).begin(kAcquire, 10s, [](const client::Finished&) {});
+  io.poll();
+  char byte = 0;
+  EXPECT_EQ(::recv(ends[1], &byte, 1, MSG_DONTWAIT), 0);
+  ::close(ends[1]);
 }
 
 TEST(ClientDriver, AsksNoOtherServerWhereAllEndpointsAreMembers) {

@@ -15,6 +15,7 @@
 #include "core/base/duration.hpp"
 #include "core/base/overload.hpp"
 #include "net/clock.hpp"
+#include "net/lifeline.hpp"
 #include "net/timer.hpp"
 
 namespace lockctl {
@@ -79,11 +80,11 @@ struct Supervisor::Impl {
 
   void listen() {
     channel_.async_wait(boost::asio::posix::stream_descriptor::wait_read,
-                        [this](const boost::system::error_code& error) {
+                        lifeline_.guard([this](const boost::system::error_code& error) {
                           if (error || over_) return;
                           receive();
                           if (!over_) listen();
-                        });
+                        }));
   }
 
   void receive() {
@@ -250,6 +251,7 @@ struct Supervisor::Impl {
   bool taken_ = false;
   bool waits_for_stuck_ = false;
   bool over_ = false;
+  net::Lifeline lifeline_;
 };
 
 Supervisor::Supervisor(Lease lease, Signals& signals, guard::Guard& guard, const SupervisorConfig& config)

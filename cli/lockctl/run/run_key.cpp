@@ -69,12 +69,11 @@ class KeyLock {
   // From now on; also where the key is gone already.
   void on_lost(std::function<void(const std::string&)> lost) {
     lost_ = std::move(lost);
-    if (is_gone_) lost_(kLost);
+    if (is_gone_ && lost_) lost_(kLost);
   }
 
   // Whether it stood until now.
   bool give_back() {
-    lost_ = {};
     const auto erased =
         cluster_.ask(lock::Operation(lock::Transaction{{{key_, revision_}}, {}, {lock::EraseKey{key_}}}), 2s);
     const auto* reply = std::get_if<lock::Reply>(&erased.outcome);
@@ -216,6 +215,7 @@ int run_with_key(const Global& global, const LockedCommand& asked) {
     auto environment = command_environment(global, cluster, nameless, key.token());
     environment.emplace_back("LOCKD_LOCK");
     end = supervisor.run(environment);
+    key.on_lost({});
   }
   const bool stood = end.session_expired || key.give_back();
   cluster.close();

@@ -40,8 +40,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   CommandReader reader_;
   std::shared_ptr<Conversation> conversation_;
   Closed closed_;
-  std::string from_;                    // address and port
-  Timer deadline_;  // of the handshake, then of what is written
+  std::string from_;  // address and port
+  Timer deadline_;    // of the handshake, then of what is written
   std::string input_;
   std::string queued_;
   std::string writing_;

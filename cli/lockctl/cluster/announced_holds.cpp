@@ -4,15 +4,17 @@
 #include <charconv>
 #include <cstring>
 #include <fstream>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
+#include <tuple>
 #include <unistd.h>
 
-#include "cli/common/process.hpp"
+#include "cli/lockctl/cluster/process_probe.hpp"
 
 namespace lockctl {
 namespace {
@@ -25,9 +27,44 @@ std::uint64_t pid_namespace() {
   return ::stat("/proc/self/ns/pid", &its) == 0 ? its.st_ino : 0;
 }
 
-std::string name_for(const cli::Process& process, std::uint64_t pid_namespace) {
-  return std::string(kPrefix) + std::to_string(pid_namespace) + "/" + std::to_string(process.pid) + "/" +
-         std::to_string(process.started) + "/";
+// The socket of one link is called PREFIX NAMESPACE/PID/STARTED/CLUSTER/TOKEN/ACQUIRER/RANK/OWNER. The last
+// three fields are left out for a chain of one link; lockctl 0.2.0 reads and writes only that form.
+struct Announcement {
+  std::string socket;
+  OwnerLink link;
+  AnnouncedHold hold;
+  pid_t acquirer = 0;  // The pid of `lockctl acquire` tells the chains of one hold apart.
+  std::uint64_t rank = 0;
+};
+
+std::string socket_prefix() {
+  return std::string(kPrefix) + std::to_string(pid_namespace()) + "/";
+}
+
+std::string socket_name(const OwnerChain& chain, std::size_t rank, const AnnouncedHold& hold) {
+  const auto& [process, is_owner] = chain[rank];
+  const auto name = socket_prefix() + std::to_string(process.pid) + "/" + std::to_string(process.started) +
+                    "/" + std::to_string(hold.cluster.value) + "/" + std::to_string(hold.token.value);
+  if (chain.size() == 1) return name;
+  return name + "/" + std::to_string(::getpid()) + "/" + std::to_string(rank) + (is_owner ? "/1" : "/0");
+}
+
+std::optional<Announcement> parse_announcement(const std::string& socket, std::size_t prefix_bytes) {
+  std::vector<std::uint64_t> fields;
+  const char* const end = socket.data() + socket.size();
+  for (const char* at = socket.data() + prefix_bytes; at < end; ++at) {
+    const auto parsed = std::from_chars(at, end, fields.emplace_back());
+    if (parsed.ec != std::errc() || (parsed.ptr != end && *parsed.ptr != '/')) return std::nullopt;
+    at = parsed.ptr;
+  }
+  if (fields.size() == 4) fields.insert(fields.end(), {fields[0], 0, 1});
+  if (fields.size() != 7 || fields[3] == 0) return std::nullopt;
+  const cli::Process process{.pid = static_cast<pid_t>(fields[0]), .started = fields[1]};
+  return Announcement{.socket = socket,
+                      .link = {process, fields[6] == 1},
+                      .hold = {base::ClusterId(fields[2]), lock::Token(fields[3])},
+                      .acquirer = static_cast<pid_t>(fields[4]),
+                      .rank = fields[5]};
 }
 
 struct Address {
@@ -41,17 +78,6 @@ struct Address {
   sockaddr_un unix{};
   socklen_t length = 0;
 };
-
-std::vector<cli::Process> this_and_above(pid_t pid) {
-  std::vector<cli::Process> found;
-  while (pid > 0) {
-    const auto process = cli::find_process(pid);
-    if (!process) break;
-    found.push_back(*process);
-    pid = process->parent;
-  }
-  return found;
-}
 
 // Anybody may give a socket that name. Whoever owns the process could mislead it in other ways as well.
 bool is_of_owner(std::string_view name, const cli::Process& process) {
@@ -67,55 +93,82 @@ bool is_of_owner(std::string_view name, const cli::Process& process) {
   return known && (peer.uid == 0 || peer.uid == owner.st_uid);
 }
 
-std::optional<AnnouncedHold> parse_hold(std::string_view text) {
-  std::uint64_t cluster = 0, token = 0;
-  const char* const end = text.data() + text.size();
-  const auto first = std::from_chars(text.data(), end, cluster);
-  if (first.ec != std::errc() || first.ptr == end || *first.ptr != '/') return std::nullopt;
-  const auto second = std::from_chars(first.ptr + 1, end, token);
-  if (second.ec != std::errc() || second.ptr != end || token == 0) return std::nullopt;
-  return AnnouncedHold{base::ClusterId(cluster), lock::Token(token)};
+// Returns the announcements of each chain.
+std::vector<std::vector<Announcement>> read_chains() {
+  std::map<std::tuple<std::uint64_t, std::uint64_t, pid_t>, std::vector<Announcement>> by_acquire;
+  const auto prefix = socket_prefix();
+  // proc(5): the last column is the name, behind an @ where it is in no file system. The flags of one that
+  // listens are these; a connection to it that is not yet taken has the same name.
+  std::ifstream sockets("/proc/net/unix");
+  for (std::string line; std::getline(sockets, line);) {
+    const auto at = line.find(" @" + prefix);
+    if (at == std::string::npos || line.find(" 00010000 ") == std::string::npos) continue;
+    if (const auto one = parse_announcement(line.substr(at + 2), prefix.size()))
+      by_acquire[{one->hold.cluster.value, one->hold.token.value, one->acquirer}].push_back(*one);
+  }
+  std::vector<std::vector<Announcement>> chains;
+  for (auto& [key, chain] : by_acquire) {
+    std::ranges::sort(chain, {}, &Announcement::rank);
+    chains.push_back(std::move(chain));
+  }
+  return chains;
+}
+
+// After `read token < <(...)` the shell continues while the processes that wrote the token are still exiting.
+bool has_passed_hold_on(const Announcement& one) {
+  if (has_exited(one.link.process)) return true;
+  await_idle(one.acquirer);
+  await_idle(one.link.process.pid);
+  return has_exited(one.link.process);
+}
+
+bool is_owned_within(const std::vector<Announcement>& chain, const std::vector<cli::Process>& lineage) {
+  const auto nearest = std::ranges::find_if(chain, [&](const Announcement& one) {
+    return std::ranges::any_of(
+        lineage, [&](const auto& process) { return is_same_process(process, one.link.process); });
+  });
+  if (nearest == chain.end() || !nearest->link.is_owner) return false;
+  std::uint64_t next_rank = 0;
+  for (auto earlier = chain.begin(); earlier != nearest; ++earlier) {
+    if (!has_passed_hold_on(*earlier)) return false;
+    if (earlier->rank == next_rank) ++next_rank;
+  }
+  // The process of a link that is missing from the list may still be working.
+  return next_rank >= nearest->rank && is_of_owner(nearest->socket, nearest->link.process);
 }
 
 }  // namespace
 
-int announce_hold(pid_t pid, const AnnouncedHold& hold) {
-  const auto process = cli::find_process(pid);
-  if (!process || !hold.cluster) return -1;
-  const Address address(name_for(*process, pid_namespace()) + std::to_string(hold.cluster.value) + "/" +
-                        std::to_string(hold.token.value));
-  const int fd = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  if (fd < 0) return -1;
-  if (::bind(fd, address.get(), address.length) == 0 && ::listen(fd, SOMAXCONN) == 0) return fd;
-  ::close(fd);
-  return -1;
+std::vector<int> announce_hold(const OwnerChain& owners, const AnnouncedHold& hold) {
+  std::vector<int> sockets;
+  for (std::size_t rank = 0; hold.cluster && rank < owners.size(); ++rank) {
+    const Address address(socket_name(owners, rank, hold));
+    const int fd = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (fd < 0) break;
+    if (::bind(fd, address.get(), address.length) != 0 || ::listen(fd, SOMAXCONN) != 0) {
+      ::close(fd);
+      break;
+    }
+    sockets.push_back(fd);
+  }
+  return sockets;
 }
 
 std::vector<AnnouncedHold> announced_holds() {
+  const auto chains = read_chains();
+  if (chains.empty()) return {};
+  const auto lineage = lineage_of(::getpid());
   std::vector<AnnouncedHold> found;
-  const auto here = pid_namespace();
-  // proc(5): the last column is the name, behind an @ where it is in no file system. The flags of one that
-  // listens are these; a connection to it that is not yet taken has the same name.
-  std::ifstream sockets("/proc/net/unix");
-  std::vector<cli::Process> above;
-  for (std::string line; std::getline(sockets, line);) {
-    const auto at = line.find(" @" + std::string(kPrefix));
-    if (at == std::string::npos || line.find(" 00010000 ") == std::string::npos) continue;
-    if (above.empty()) above = this_and_above(::getpid());
-    const std::string_view name = std::string_view(line).substr(at + 2);
-    for (const auto& process : above) {
-      const auto its = name_for(process, here);
-      if (!name.starts_with(its) || !is_of_owner(name, process)) continue;
-      if (const auto hold = parse_hold(name.substr(its.size()))) found.push_back(*hold);
-    }
+  for (const auto& chain : chains) {
+    if (is_owned_within(chain, lineage)) found.push_back(chain.front().hold);
   }
   return found;
 }
 
 std::optional<bool> runs_below(pid_t process, pid_t above) {
   const auto is_it = [&](const cli::Process& one) { return one.pid == above; };
-  if (std::ranges::none_of(this_and_above(::getpid()), is_it)) return std::nullopt;
-  const auto its = this_and_above(process);
+  if (std::ranges::none_of(lineage_of(::getpid()), is_it)) return std::nullopt;
+  const auto its = lineage_of(process);
   return std::any_of(its.begin() + (its.empty() ? 0 : 1), its.end(), is_it);
 }
 

@@ -1,15 +1,16 @@
 // Detached holds that last as long as a process, as the other lockctls on its machine find them.
 //
 // A script that took a name by `acquire --while-pid $$` may run a command under it: that lockctl is not told
-// the token, and would wait for the script. So a lease renewer has a socket whose name says for which process
-// it keeps which hold; who connects learns from the kernel whose it is, and is let go. The kernel takes the
-// name back with the renewer, however it ends.
+// the token, and would wait for the script. So the lease renewer listens on one abstract socket for each link
+// of the hold's owner chain (hold_owners.hpp), whose name identifies the process and the hold. A client
+// connects only to learn the socket's user from the kernel. The names vanish with the renewer.
 #pragma once
 
 #include <optional>
 #include <sys/types.h>
 #include <vector>
 
+#include "cli/lockctl/cluster/hold_owners.hpp"
 #include "core/base/id.hpp"
 #include "core/lock/types.hpp"
 
@@ -20,10 +21,11 @@ struct AnnouncedHold {
   lock::Token token;
 };
 
-// The socket, closed on exec; -1: there can't be one, and nobody finds the hold.
-int announce_hold(pid_t process, const AnnouncedHold& hold);
+// Returns the sockets, which are closed on exec. If one cannot be opened, its link and the later ones do not
+// get the hold.
+std::vector<int> announce_hold(const OwnerChain& owners, const AnnouncedHold& hold);
 
-// For this process, or one above it.
+// Returns the holds that belong to this process or to one of its ancestors.
 std::vector<AnnouncedHold> announced_holds();
 
 // Whether `process` is `above` or runs below it. Nothing: this process runs elsewhere, such as in another

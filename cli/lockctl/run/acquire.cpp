@@ -83,6 +83,7 @@ int carry_out(const Global& global, const Acquire& acquire) {
   if (!endpoints) return fail(endpoints.error(), cli::kUsage);
   // Opened before anything else: from here on the pid can't come to mean another process.
   int watched = -1;
+  OwnerChain owners;
   if (acquire.while_pid) {
     watched = static_cast<int>(::syscall(SYS_pidfd_open, *acquire.while_pid, 0));
     if (watched < 0) {
@@ -96,6 +97,7 @@ int carry_out(const Global& global, const Acquire& acquire) {
               ": that process is not below the lockctl that this runs under; give one that is, such as $$",
           cli::kUsage);
     }
+    owners = find_owner_chain(*acquire.while_pid);
   }
   base::ClusterId where;
   lock::DetachedEntry own;
@@ -103,7 +105,7 @@ int carry_out(const Global& global, const Acquire& acquire) {
   const auto* granted = std::get_if<Granted>(&acquired);
   if (!granted) return exit_code_of(acquired, global, acquire.lock, cli::kNotInTime, cli::kUsage);
   // Here, so that a command which follows this one finds it.
-  const int announced = watched < 0 ? -1 : announce_hold(*acquire.while_pid, {where, granted->token});
+  const auto announced = announce_hold(owners, {where, granted->token});
   const auto held = held_of(global, acquire.lock, *granted);
   const DetachedHold hold{
       endpoints.value(),   global.full_name(held.name), granted->token, held.ttl, watched, announced, own,

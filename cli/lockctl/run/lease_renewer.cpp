@@ -5,6 +5,7 @@
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <csignal>
 #include <cstdlib>
+#include <deque>
 #include <fcntl.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
@@ -26,11 +27,13 @@ class LeaseRenewer {
       : hold_(hold),
         cluster_(hold.endpoints, session_ttl(hold), "keep " + hold.name),
         watched_(cluster_.io(), hold.watched),
-        timer_(cluster_.io()),
-        listener_(cluster_.io()) {
-    boost::system::error_code unannounced;
-    if (hold.announced >= 0) listener_.assign(Local(), hold.announced, unannounced);
-    if (listener_.is_open()) accept_and_close();
+        timer_(cluster_.io()) {
+    for (const int socket : hold.announced) {
+      auto& listener = listeners_.emplace_back(cluster_.io());
+      boost::system::error_code failed;
+      listener.assign(Local(), socket, failed);
+      if (!failed) accept_and_close(listener);
+    }
   }
 
   void run() {
@@ -49,9 +52,9 @@ class LeaseRenewer {
 
   // See announced_holds.hpp. One that is not taken would stay until the lease renewer ends, and they are
   // bounded.
-  void accept_and_close() {
-    listener_.async_accept([this](const boost::system::error_code& error, const Local::socket&) {
-      if (!error) accept_and_close();
+  static void accept_and_close(Local::acceptor& listener) {
+    listener.async_accept([&listener](const boost::system::error_code& error, const Local::socket&) {
+      if (!error) accept_and_close(listener);
     });
   }
   static lock::Millis session_ttl(const DetachedHold& hold) { return std::max(kSessionTtl, hold.ttl); }
@@ -79,7 +82,7 @@ class LeaseRenewer {
   ClusterClient cluster_;
   boost::asio::posix::stream_descriptor watched_;
   net::Timer timer_;
-  Local::acceptor listener_;
+  std::deque<Local::acceptor> listeners_;
   bool gone_ = false;
   bool lost_ = false;
 };
@@ -87,16 +90,18 @@ class LeaseRenewer {
 // The guard of an outer lockctl sends TERM to all below it; its grace is enough for the release.
 constexpr int kIgnored[] = {SIGHUP, SIGINT, SIGTERM, SIGPIPE};
 
-// Of its files only these two stay open.
+// Only the descriptors of the hold stay open.
 void detach(const DetachedHold& hold) {
   ::setsid();
   ::prctl(PR_SET_NAME, "lock-keeper");
   const int null = ::open("/dev/null", O_RDWR);
   for (int fd = 0; fd < 3; ++fd) ::dup2(null, fd);
   // A pipe that this process kept open would never end for its reader.
-  const auto [first, second] = std::minmax(hold.watched, hold.announced);
+  auto descriptors = hold.announced;
+  descriptors.push_back(hold.watched);
+  std::ranges::sort(descriptors);
   unsigned from = 3;
-  for (const int kept : {first, second}) {
+  for (const int kept : descriptors) {
     if (kept < 3) continue;
     const auto fd = static_cast<unsigned>(kept);
     if (fd > from) ::close_range(from, fd - 1, 0);

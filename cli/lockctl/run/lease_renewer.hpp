@@ -14,8 +14,8 @@ struct DetachedHold {
   std::string name;  // with its prefix
   lock::Token token;
   lock::Millis ttl;
-  int watched = -1;    // a pidfd
-  int announced = -1;  // see announced_holds.hpp; it closes with the renewer
+  int watched = -1;                 // a pidfd
+  std::vector<int> announced = {};  // sockets (announced_holds.hpp); they close with the renewer
   lock::DetachedEntry entry = {};
   bool entered = false;  // a hold that stood: others go on holding it
 };

@@ -21,7 +21,7 @@ constexpr const char* kRunHelp = R"(
   lockctl run --queue newest build -- make       who waits longer than the newest is sent away with 124
 
 A command that runs under the `lockctl run` or `elect` that took the names goes in at once; so does one that
-shows the token of an `acquire` (--token), and what a script runs that took them with --while-pid. Commands
+shows the token of an `acquire` (--token), or runs below the shell that took them with --while-pid. Commands
 side by side wait for one another. Who would wait for ever since others wait for him is refused with 121 and
 told the cycle. --lock-delay keeps others away for a while after an end that was not clean (a lease ran out,
 --max-hold was over).

@@ -1,0 +1,29 @@
+// Decides which process took the lock of `acquire --while-pid`. Only commands below that process re-enter the
+// hold (docs/nesting.md).
+//
+// The process of --while-pid is not the answer: background jobs of a script all pass the same $$. Neither is
+// the parent: in `token=$(lockctl acquire ... 2>/dev/null)` it is a subshell that exits at once. So a hold
+// starts with the shell that runs lockctl, and passes up when a process exits whose parent captures its
+// output. Where nothing shows who took the lock, no process owns it and every command waits.
+#pragma once
+
+#include <vector>
+
+#include "cli/common/process.hpp"
+
+namespace lockctl {
+
+struct OwnerLink {
+  cli::Process process;
+  bool is_owner = false;  // If false, the process only delays the later links until it has exited.
+};
+
+// A hold belongs to the first process of its chain that has not exited, if that one is an owner.
+using OwnerChain = std::vector<OwnerLink>;
+
+// Returns the chain for a hold that this process is about to take for as long as `watched` lives. It is empty
+// or ends with an owner, and never leads above `watched`. A `watched` process that is not an ancestor owns
+// the hold if the caller started it, as with `--while-pid $!`.
+OwnerChain find_owner_chain(pid_t watched);
+
+}  // namespace lockctl

@@ -1,0 +1,123 @@
+#include "cli/lockctl/cluster/process_probe.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <chrono>
+#include <csignal>
+#include <filesystem>
+#include <fstream>
+#include <string>
+#include <string_view>
+#include <thread>
+
+namespace lockctl {
+namespace {
+
+std::filesystem::path proc_path(pid_t pid, const char* entry) {
+  return std::filesystem::path("/proc") / std::to_string(pid) / entry;
+}
+
+std::filesystem::path link_target(const std::filesystem::path& link) {
+  std::error_code unreadable;
+  return std::filesystem::read_symlink(link, unreadable);
+}
+
+std::vector<std::string> command_line_of(pid_t pid) {
+  std::vector<std::string> arguments;
+  std::ifstream file(proc_path(pid, "cmdline"));
+  for (std::string argument; std::getline(file, argument, '\0');) arguments.push_back(argument);
+  return arguments;
+}
+
+// `field` names a signal mask in /proc/PID/status.
+bool has_sigint_in(pid_t pid, std::string_view field) {
+  std::ifstream file(proc_path(pid, "status"));
+  for (std::string name; file >> name;) {
+    std::uint64_t mask = 0;
+    if (name == field && file >> std::hex >> mask) return ((mask >> (SIGINT - 1)) & 1) != 0;
+  }
+  return false;
+}
+
+bool reads_null_device(pid_t pid) {
+  return link_target(proc_path(pid, "fd/0")) == "/dev/null";
+}
+
+}  // namespace
+
+std::vector<cli::Process> lineage_of(pid_t pid) {
+  std::vector<cli::Process> lineage;
+  for (auto process = cli::find_process(pid); process; process = cli::find_process(process->parent)) {
+    // A parent that is younger than its child has reused the pid of the real one.
+    if (!lineage.empty() && process->started > lineage.back().started) break;
+    lineage.push_back(*process);
+  }
+  return lineage;
+}
+
+bool is_same_process(const cli::Process& one, const cli::Process& other) {
+  return one.pid == other.pid && one.started == other.started;
+}
+
+bool has_exited(const cli::Process& process) {
+  const auto now = cli::find_process(process.pid);
+  return !now || !is_same_process(*now, process) || !now->alive();
+}
+
+void await_idle(pid_t pid) {
+  constexpr int kLooksMax = 500;
+  constexpr std::chrono::milliseconds kPause{2};
+  for (int look = 0; look < kLooksMax; ++look) {
+    const auto process = cli::find_process(pid);
+    if (!process || (process->state != 'R' && process->state != 'D')) return;
+    std::this_thread::sleep_for(kPause);
+  }
+}
+
+bool is_shell(pid_t pid) {
+  constexpr std::string_view kShells[] = {"ash", "bash", "busybox", "csh",  "dash", "fish",
+                                          "ksh", "mksh", "sh",      "tcsh", "yash", "zsh"};
+  // A version, or " (deleted)" after an upgrade, may follow the name.
+  const auto program = link_target(proc_path(pid, "exe")).filename().string();
+  const auto name = program.substr(0, program.find_first_of("0123456789-. "));
+  return std::ranges::find(kShells, name) != std::end(kShells);
+}
+
+bool wraps(pid_t outer, pid_t inner) {
+  const auto whole = command_line_of(outer), part = command_line_of(inner);
+  // A wrapper may spell the program's name differently.
+  return part.size() > 1 && whole.size() > part.size() &&
+         std::equal(part.rbegin(), part.rend() - 1, whole.rbegin());
+}
+
+OpenPipes open_pipes_of(pid_t pid) {
+  namespace fs = std::filesystem;
+  constexpr std::string_view kPipeLink = "pipe:[";
+  OpenPipes pipes;
+  std::error_code error, closed;
+  for (fs::directory_iterator at(proc_path(pid, "fd"), error), end; at != end; at.increment(error)) {
+    const auto target = link_target(at->path()).string();
+    if (!target.starts_with(kPipeLink)) continue;
+    std::uint64_t pipe = 0;
+    std::from_chars(target.data() + kPipeLink.size(), target.data() + target.size(), pipe);
+    // The permissions of the link are the access mode of the descriptor.
+    const auto mode = fs::symlink_status(at->path(), closed).permissions();
+    if (closed) continue;
+    ((mode & fs::perms::owner_write) != fs::perms::none ? pipes.written : pipes.read).insert(pipe);
+    if (at->path().filename() == "1") pipes.standard_output = pipe;
+  }
+  return pipes;
+}
+
+JobKind job_kind_of(const cli::Process& child, const cli::Process& shell) {
+  // fish blocks the signal; the others ignore it.
+  for (const std::string_view mask : {"SigIgn:", "SigBlk:"}) {
+    if (has_sigint_in(child.pid, mask))
+      return has_sigint_in(shell.pid, mask) ? JobKind::unknown : JobKind::background;
+  }
+  // bash restores SIGINT when it replaces a background subshell with its only command.
+  if (reads_null_device(child.pid) && !reads_null_device(shell.pid)) return JobKind::background;
+  return child.group == shell.group ? JobKind::foreground : JobKind::unknown;
+}
+
+}  // namespace lockctl

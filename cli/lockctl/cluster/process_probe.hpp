@@ -1,0 +1,43 @@
+// Reads from /proc how other processes were started and are connected. Whatever cannot be read, for example
+// from a process of another user, counts as absent.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "cli/common/process.hpp"
+
+namespace lockctl {
+
+// Returns the process and its ancestors, the nearest first.
+std::vector<cli::Process> lineage_of(pid_t pid);
+
+// Compares pid and start time, so a process that reuses the pid is a different one.
+bool is_same_process(const cli::Process& one, const cli::Process& other);
+bool has_exited(const cli::Process& process);
+
+// Waits until the process sleeps or has exited, for at most a second.
+void await_idle(pid_t pid);
+
+bool is_shell(pid_t pid);
+
+// Returns true if the command line of `outer` ends with the arguments of `inner`, as that of timeout or sudo
+// does.
+bool wraps(pid_t outer, pid_t inner);
+
+// The anonymous pipes that a process has open, by inode.
+struct OpenPipes {
+  std::set<std::uint64_t> read, written;
+  std::optional<std::uint64_t> standard_output;
+};
+OpenPipes open_pipes_of(pid_t pid);
+
+// Tells how a shell started its child. A shell without job control shields a background job from SIGINT and
+// gives it /dev/null as input (POSIX, Shell Command Language §2.9.3). That shows only where the shell itself
+// differs.
+enum class JobKind { foreground, background, unknown };
+JobKind job_kind_of(const cli::Process& child, const cli::Process& shell);
+
+}  // namespace lockctl

@@ -17,6 +17,8 @@ struct Description {
   bool is_authority = false;
   bool for_servers = false;
   bool for_clients = false;
+  std::string account;     // of a client certificate; empty for a server's, a CA's, or an unusable name
+  bool is_server = false;  // see is_server_certificate
   Period period;
   std::string serial;  // in hexadecimal
   std::string sha256;  // of the whole certificate, in hexadecimal

@@ -1,6 +1,7 @@
 #include "net/pki/x509.hpp"
 
 #include <algorithm>
+#include <arpa/inet.h>
 #include <ctime>
 #include <openssl/x509v3.h>
 #include <optional>
@@ -21,16 +22,67 @@ Time time_of(const ASN1_TIME* time) {
   return Time(std::chrono::seconds(::timegm(&parts)));
 }
 
-std::string first_alternative_name(const X509& certificate) {
+std::string address_text(const ASN1_OCTET_STRING& address) {
+  char text[INET6_ADDRSTRLEN];
+  const int family = ASN1_STRING_length(&address) == 4 ? AF_INET : AF_INET6;
+  if (family == AF_INET6 && ASN1_STRING_length(&address) != 16) return "";
+  return ::inet_ntop(family, ASN1_STRING_get0_data(&address), text, sizeof text);
+}
+
+// The subject alternative names of these types, in the certificate's order.
+std::vector<std::string> alternative_names_of(const X509& certificate, std::initializer_list<int> types) {
   const NamesHandle names(
       static_cast<GENERAL_NAMES*>(X509_get_ext_d2i(&certificate, NID_subject_alt_name, nullptr, nullptr)));
-  for (int i = 0; names && i < sk_GENERAL_NAME_num(names.get()); ++i) {
+  std::vector<std::string> found;
+  for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i) {
     int type = 0;
-    const auto* value = GENERAL_NAME_get0_value(sk_GENERAL_NAME_value(names.get(), i), &type);
-    if (type != GEN_DNS && type != GEN_EMAIL && type != GEN_URI) continue;
-    return text_of(static_cast<const ASN1_STRING*>(value));
+    const auto* value = static_cast<const ASN1_STRING*>(
+        GENERAL_NAME_get0_value(sk_GENERAL_NAME_value(names.get(), i), &type));
+    if (std::ranges::find(types, type) == types.end()) continue;
+    found.push_back(type == GEN_IPADD ? address_text(*value) : text_of(value));
   }
-  return {};
+  return found;
+}
+
+// Whether the attribute is part of a multi-valued RDN, such as CN=kim+UID=7.
+bool shares_its_rdn(const X509_NAME* name, int at) {
+  const auto rdn_of = [&](int index) {
+    const auto* entry = X509_NAME_get_entry(name, index);
+    return entry ? X509_NAME_ENTRY_set(entry) : -1;
+  };
+  return rdn_of(at - 1) == rdn_of(at) || rdn_of(at + 1) == rdn_of(at);
+}
+
+// Returns "" if there is no common name, and nullopt if no single common name stands for the subject: there
+// are different ones, or one is only part of its RDN or is not text.
+std::optional<std::string> sole_common_name(const X509_NAME* name) {
+  std::optional<std::string> found;
+  for (int at = -1; (at = X509_NAME_get_index_by_NID(name, NID_commonName, at)) >= 0;) {
+    const auto* value = X509_NAME_ENTRY_get_data(X509_NAME_get_entry(name, at));
+    auto text = text_of(value);
+    const bool is_text = !text.empty() || ASN1_STRING_length(value) == 0;
+    if (!is_text || shares_its_rdn(name, at) || (found && *found != text)) return std::nullopt;
+    found = std::move(text);
+  }
+  return found.value_or("");
+}
+
+// In the form of RFC 2253, which escapes separators and control characters. Returns "" on failure.
+std::string distinguished_name(const X509_NAME* name) {
+  const BioHandle memory(BIO_new(BIO_s_mem()));
+  const bool is_whole =
+      X509_NAME_print_ex(memory.get(), name, 0, XN_FLAG_RFC2253 & ~ASN1_STRFLGS_ESC_MSB) > 0;
+  return is_whole ? written(memory) : "";
+}
+
+std::string unchecked_name_of(const X509& certificate) {
+  const auto* subject = X509_get_subject_name(&certificate);
+  const auto common = sole_common_name(subject);
+  if (!common) return distinguished_name(subject);
+  if (!common->empty()) return *common;
+  auto names = alternative_names_of(certificate, {GEN_DNS, GEN_EMAIL, GEN_URI});
+  if (names.empty()) names = alternative_names_of(certificate, {GEN_IPADD});
+  return names.empty() ? "" : names.front();
 }
 
 // Nothing: it doesn't say what it is for.
@@ -51,16 +103,13 @@ std::string text_of(const ASN1_STRING* string) {
   return text;
 }
 
-std::string common_name(const X509_NAME* name) {
-  const int at = X509_NAME_get_index_by_NID(name, NID_commonName, -1);
-  return at < 0 ? "" : text_of(X509_NAME_ENTRY_get_data(X509_NAME_get_entry(name, at)));
+std::string shown_name(const X509_NAME* name) {
+  const auto common = sole_common_name(name);
+  return common && !common->empty() ? *common : distinguished_name(name);
 }
 
-std::string shown_name(const X509_NAME* name) {
-  if (auto common = common_name(name); !common.empty()) return common;
-  const BioHandle memory(BIO_new(BIO_s_mem()));
-  X509_NAME_print_ex(memory.get(), name, 0, XN_FLAG_RFC2253 & ~ASN1_STRFLGS_ESC_MSB);
-  return written(memory);
+std::vector<std::string> hosts_of(const X509& certificate) {
+  return alternative_names_of(certificate, {GEN_DNS, GEN_IPADD});
 }
 
 std::string hex_of(const unsigned char* bytes, std::size_t size) {
@@ -75,8 +124,7 @@ Period period_of(const X509& certificate) {
 }
 
 base::Result<std::string> name_of(const X509& certificate) {
-  auto name = common_name(X509_get_subject_name(&certificate));
-  if (name.empty()) name = first_alternative_name(certificate);
+  auto name = unchecked_name_of(certificate);
   if (name.empty()) return base::Error{"its certificate names nobody"};
   const bool is_printable =
       std::ranges::none_of(name, [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; });
@@ -95,6 +143,16 @@ bool is_for_servers(const X509& certificate) {
 bool is_for_clients(const X509& certificate) {
   const auto given = purposes(certificate);
   return !given || (*given & (XKU_SSL_CLIENT | XKU_ANYEKU)) != 0;
+}
+
+bool is_server_certificate(const X509& certificate) {
+  if (!is_for_servers(certificate)) return false;
+  if (!is_for_clients(certificate)) return true;
+  const auto name = name_of(certificate);
+  if (!name) return false;
+  // A wildcard is compared as text.
+  const auto hosts = hosts_of(certificate);
+  return std::ranges::find(hosts, name.value()) != hosts.end() || is_valid_for(certificate, name.value());
 }
 
 bool is_valid_for(const X509& certificate, const std::string& known_as) {

@@ -39,6 +39,12 @@ pki::Credentials Authority::issue(const Wish& wish) const {
   const auto key = new_key(wish.key);
   const auto certificate =
       pki::issue(*key, wish.name, period_of(wish), extensions, {certificate_.get(), key_.get()});
+  for (const auto& [type, bytes, encoding, joins_previous] : wish.subject) {
+    CHECK(X509_NAME_add_entry_by_txt(X509_get_subject_name(certificate.get()), type.c_str(), encoding,
+                                     reinterpret_cast<const unsigned char*>(bytes.data()),
+                                     static_cast<int>(bytes.size()), -1, joins_previous ? -1 : 0) == 1);
+  }
+  CHECK(X509_sign(certificate.get(), key_.get(), nullptr) > 0);
   return {pki::pem_of(*certificate), pki::pem_of(*key)};
 }
 

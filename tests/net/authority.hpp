@@ -3,12 +3,20 @@
 
 #include <chrono>
 #include <string>
+#include <vector>
 
 #include "net/credentials.hpp"
 #include "net/pki/authority.hpp"
 #include "net/pki/handles.hpp"
 
 namespace testing_net {
+
+struct Attribute {
+  std::string type;  // such as CN
+  std::string bytes;
+  int encoding = V_ASN1_UTF8STRING;
+  bool joins_previous = false;  // in one multi-valued RDN
+};
 
 struct Wish {
   std::string name;           // the common name
@@ -17,6 +25,7 @@ struct Wish {
   std::string key = "P-256";  // a curve, ED25519, ED448 or RSA
   std::chrono::seconds begins = std::chrono::hours(-1);  // from now
   std::chrono::seconds ends = std::chrono::hours(24);
+  std::vector<Attribute> subject = {};  // follows the common name
 };
 
 class Authority {

@@ -7,12 +7,13 @@
 namespace lockctl {
 std::string use_of(const pki::Description& certificate) {
   return certificate.is_authority  ? "authority"
-         : certificate.for_servers ? "server"
+         : certificate.is_server   ? "server"
          : certificate.for_clients ? "client"
                                    : "other";
 }
 
 std::string whose(const pki::Description& certificate) {
+  if (!certificate.account.empty()) return certificate.account;
   return certificate.hosts.empty() ? certificate.name : cli::join(certificate.hosts, ", ");
 }
 

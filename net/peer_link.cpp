@@ -5,6 +5,7 @@
 #include <netinet/tcp.h>
 #include <utility>
 
+#include "net/caller.hpp"
 #include "net/clock.hpp"
 #include "net/protection.hpp"
 
@@ -48,7 +49,7 @@ PeerLink::~PeerLink() {
 }
 
 void PeerLink::send(std::string_view frame) {
-  if (!connection_) {
+  if (!is_admitted()) {
     ++counters_.unsendable;
     return;
   }
@@ -66,6 +67,21 @@ void PeerLink::send(std::string_view frame) {
 
 void PeerLink::retry_now() {
   if (waiting_) dial();
+  probe_version();
+}
+
+// A listener with a client's certificate is sent only the hello, until it has called and been admitted.
+bool PeerLink::is_admitted() const {
+  if (!connection_ || !ready_) return false;
+  return !config_.admission || !certificate_ || config_.admission->check(config_.peer, *certificate_).ok();
+}
+
+// Behind the hello: whoever answers was there when this connection was made, or has come since and doesn't
+// hear it.
+void PeerLink::probe_version() {
+  if (inquiry_ || !is_admitted()) return;
+  inquiry_.emplace(io_, turn_, is_plain_ ? Security{} : config_.security,
+                   Inquiry::Whom{config_.hello.cluster, config_.peer, to_string(place())}, config_.announced);
 }
 
 void PeerLink::look_at(const std::string& address) {
@@ -125,10 +141,8 @@ void PeerLink::on_ready() {
   connected_at_ = now();
   ++counters_.connects;
   timer_.cancel();
-  // Behind the hello: whoever answers was there when this connection was made, or has come since and doesn't
-  // hear it.
-  inquiry_.emplace(io_, turn_, is_plain_ ? Security{} : config_.security,
-                   Inquiry::Whom{config_.hello.cluster, config_.peer, to_string(place())}, config_.announced);
+  certificate_ = certificate_identity_of(connection_->stream());
+  probe_version();
   if (!was_short_) return tell_reachable();
   timer_.start(kLasted, [this] {
     if (connection_) tell_reachable();

@@ -17,6 +17,7 @@
 #include "net/endpoint.hpp"
 #include "net/inquiry.hpp"
 #include "net/log.hpp"
+#include "net/peer_admission.hpp"
 #include "net/security.hpp"
 #include "net/timer.hpp"
 #include "net/turn.hpp"
@@ -30,6 +31,7 @@ class PeerLink {
     Endpoint endpoint;
     wire::PeerHello hello;  // opens every connection; its incarnation is shown to none but a proven server
     Security security = {};
+    const PeerAdmission* admission = nullptr;  // outlives the link; null: no access rules apply
     // What the peer's program is, each time that it is connected to; nothing: that connection has ended.
     std::function<void(std::optional<node::Announcement>)> announced;
     // It is connected to there, and not at its own address.
@@ -73,6 +75,8 @@ class PeerLink {
   std::string hello(bool is_proven) const;
   void on_connected(Socket socket);
   void on_ready();
+  bool is_admitted() const;
+  void probe_version();
   void on_closed(Connection::Ended ended, const std::string& why);
   void tell_reachable();
   // `is_refusal`: an operator has to do something about it.
@@ -96,6 +100,7 @@ class PeerLink {
   std::optional<Endpoint> elsewhere_;
   bool is_elsewhere_ = false;  // the present attempt, or connection
   std::shared_ptr<Connection> connection_;
+  std::optional<lock::Identity> certificate_;  // of the peer, once the connection is ready
   std::optional<Inquiry> inquiry_;  // while there is a connection
   base::Instant connected_at_;
   Seen seen_ = Seen::not_yet;

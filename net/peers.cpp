@@ -10,12 +10,13 @@
 namespace net {
 
 Peers::Peers(boost::asio::io_context& io, Turn& turn, const Log& log, Self self, Security security,
-             Limits limits, OnAnnounced announced, OnMoved moved)
+             const PeerAdmission* admission, Limits limits, OnAnnounced announced, OnMoved moved)
     : io_(io),
       turn_(turn),
       log_(log),
       self_(std::move(self)),
       security_(std::move(security)),
+      admission_(admission),
       limits_(limits),
       announced_(std::move(announced)),
       moved_(std::move(moved)),
@@ -58,6 +59,7 @@ void Peers::lead_to(host::NodeId peer, Way& way, const std::string& address) {
                        .endpoint = std::move(endpoint).value(),
                        .hello = {self_.cluster, self_.id, peer, self_.address, way.member ? proof() : 0},
                        .security = security_,
+                       .admission = admission_,
                        .announced =
                            [this, peer](std::optional<node::Announcement> announcement) {
                              if (!announcement) ways_.at(peer).former.reset();

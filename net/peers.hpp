@@ -41,7 +41,7 @@ class Peers final : public host::Peers {
   using OnMoved = std::function<void(host::NodeId, const std::string& address)>;
 
   Peers(boost::asio::io_context& io, Turn& turn, const Log& log, Self self, Security security,
-        Limits limits, OnAnnounced announced, OnMoved moved);
+        const PeerAdmission* admission, Limits limits, OnAnnounced announced, OnMoved moved);
 
   void send(host::NodeId to, std::string frame) override;
   void members(const raft::Configuration& configuration) override;
@@ -80,6 +80,7 @@ class Peers final : public host::Peers {
   const Log& log_;
   Self self_;
   Security security_;
+  const PeerAdmission* admission_;  // see PeerLink::Config
   Limits limits_;
   OnAnnounced announced_;
   OnMoved moved_;

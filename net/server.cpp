@@ -32,7 +32,7 @@ bool is_asked_in_passing(const wire::Frame& frame) {
 }  // namespace
 
 Server::Server(boost::asio::io_context& io, Turn& turn, const Log& log, Security security,
-               ServerLimits limits, Handlers handlers)
+               ServerLimits limits, Handlers handlers, PeerAdmission* admission)
     : io_(io),
       turn_(turn),
       log_(log),
@@ -40,6 +40,7 @@ Server::Server(boost::asio::io_context& io, Turn& turn, const Log& log, Security
       security_(std::move(security)),
       limits_(limits),
       handlers_(std::move(handlers)),
+      admission_(admission),
       slices_(io) {
   counters_.clients.held_max = limits_.clients_held_bytes_max;
 }
@@ -146,7 +147,9 @@ void Server::on_peer_hello(Caller& caller, host::ConnectionId id, const wire::Fr
   const auto known_at = member ? member->address : hello.address;
   const bool has_proved = member && member->incarnation != 0 && stream.is_tls() &&
                           member->incarnation == hello.incarnation;
+  const Peer peer{hello.from, certificate_identity_of(stream)};
   auto proved = check_server(stream, known_at);
+  if (proved && has_proved && admission_ && peer.certificate) admission_->proved(peer.id, *peer.certificate);
   // Its certificate may be that of the place where it is now. A copy of its folder would say the same, so it
   // is let in only where nobody is known to be at the former one.
   if (!proved && has_proved && !handlers_.is_reached(hello.from))
@@ -158,11 +161,29 @@ void Server::on_peer_hello(Caller& caller, host::ConnectionId id, const wire::Fr
                                   " tells the cluster";
     return caller.connection->close("server " + from + ": " + proved.error() + advice);
   }
-  make_peer(caller, id, hello, has_proved);
+  if (const auto admitted = check_admitted(peer); !admitted)
+    return caller.connection->close(admitted.error());
+  make_peer(caller, id, hello, has_proved, peer);
+}
+
+base::Status Server::check_admitted(const Peer& peer) const {
+  if (!admission_ || !peer.certificate) return base::Done{};
+  auto admitted = admission_->check(peer.id, *peer.certificate);
+  if (admitted) return admitted;
+  return base::Error{"server " + std::to_string(peer.id.value) + ": " + admitted.error()};
+}
+
+void Server::recheck_peers() {
+  if (!admission_) return;
+  for (const auto& [peer, id] : peers_) {
+    const auto& caller = callers_.at(id);
+    if (const auto admitted = check_admitted(std::get<Peer>(caller.as)); !admitted)
+      caller.connection->close(admitted.error());
+  }
 }
 
 void Server::make_peer(Caller& caller, host::ConnectionId id, const wire::PeerHello& hello,
-                       bool has_proved) {
+                       bool has_proved, Peer admitted) {
   const auto peer = hello.from;
   if (auto welcome = handlers_.peer_called(peer, hello.address, has_proved); !welcome) {
     return caller.connection->close("server " + std::to_string(peer.value) + ": " + welcome.error());
@@ -172,7 +193,7 @@ void Server::make_peer(Caller& caller, host::ConnectionId id, const wire::PeerHe
   if (const auto former = peers_.find(peer); former != peers_.end())
     close(former->second, "it has called again");
   peers_[peer] = id;
-  caller.as = Peer{peer};
+  caller.as = std::move(admitted);
   caller.connection->limit_payload(wire::kMessageBytesMax);
   caller.connection->keep_buffers();
   caller.connection->count_in(counters_.peers);
@@ -213,7 +234,21 @@ void Server::on_request(Caller& caller, host::ConnectionId id, const wire::Frame
   if (frame.type != wire::FrameType::request) return caller.connection->close("not a request");
   const auto& client = std::get<Client>(caller.as);
   if (client.is_visitor && !is_asked_in_passing(frame)) return caller.connection->close(full_of_clients());
-  handlers_.client_frame(id, frame, client.identity);
+  if (!client.identity.is_server || may_join(caller, frame))
+    return handlers_.client_frame(id, frame, client.identity);
+  auto identity = client.identity;
+  identity.is_server = false;
+  handlers_.client_frame(id, frame, identity);
+}
+
+// Whether a caller with a server certificate keeps its privilege of joining without the administer right. It
+// has that privilege only for the hosts in its certificate.
+bool Server::may_join(const Caller& caller, const wire::Frame& request) const {
+  if (admission_ && !admission_->is_server(std::get<Client>(caller.as).identity)) return false;
+  const auto decoded = wire::decode_request(request.payload, request.level);
+  const auto* admin = decoded ? std::get_if<lock::Admin>(&decoded->request) : nullptr;
+  const auto* join = admin ? std::get_if<lock::AddMember>(admin) : nullptr;
+  return !join || check_server(caller.connection->stream(), join->address).ok();
 }
 
 std::string Server::full_of_clients() const {

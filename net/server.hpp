@@ -19,6 +19,7 @@
 #include "net/door.hpp"
 #include "net/lifeline.hpp"
 #include "net/log.hpp"
+#include "net/peer_admission.hpp"
 #include "net/refusal_log.hpp"
 #include "net/security.hpp"
 #include "net/timer.hpp"
@@ -59,9 +60,10 @@ class Server final : public host::Clients {
     std::function<void(host::ConnectionId)> client_gone;
   };
 
-  // `security` may change: connections keep what they began with.
+  // `security` may change: connections keep what they began with. `admission` outlives this object; null
+  // means that no access rules apply to peers.
   Server(boost::asio::io_context& io, Turn& turn, const Log& log, Security security, ServerLimits limits,
-         Handlers handlers);
+         Handlers handlers, PeerAdmission* admission = nullptr);
   ~Server() override;
 
   void send(host::ConnectionId to, std::string frame) override;
@@ -73,6 +75,8 @@ class Server final : public host::Clients {
   void admit(Socket socket, lock::Identity identity);
   // Nobody is let in any more; who is there is served on.
   void stop_accepting();
+  // Closes the peer connections that a change of rules or members no longer allows.
+  void recheck_peers();
 
   std::vector<lock::Metric> metrics() const;
 
@@ -83,6 +87,7 @@ class Server final : public host::Clients {
   };
   struct Peer {
     host::NodeId id;
+    std::optional<lock::Identity> certificate;  // nullopt without TLS
   };
   struct Client {
     lock::Identity identity;
@@ -102,7 +107,10 @@ class Server final : public host::Clients {
   void let_visit(host::ConnectionId id);
   std::string full_of_clients() const;
   void on_request(Caller& caller, host::ConnectionId id, const wire::Frame& frame);
-  void make_peer(Caller& caller, host::ConnectionId id, const wire::PeerHello& hello, bool has_proved);
+  void make_peer(Caller& caller, host::ConnectionId id, const wire::PeerHello& hello, bool has_proved,
+                 Peer admitted);
+  base::Status check_admitted(const Peer& peer) const;
+  bool may_join(const Caller& caller, const wire::Frame& request) const;
 
   boost::asio::io_context& io_;
   Turn& turn_;
@@ -112,6 +120,7 @@ class Server final : public host::Clients {
   Security security_;
   ServerLimits limits_;
   Handlers handlers_;
+  PeerAdmission* admission_;
 
   host::ConnectionId last_id_;
   // A client's id here is its ConnectionId; strangers and peers share the numbers. Never walked through to

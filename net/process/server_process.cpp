@@ -41,10 +41,16 @@ ServerProcess::ServerProcess(boost::asio::io_context& io, const Log& log, std::u
   const auto identity = store->identity();
   const auto its_config = node_config(identity, config);
   const auto reached_at = config.reached_at.empty() ? store->address() : config.reached_at;
-  if (config.security.credentials)
+  if (config.security.credentials) {
     credentials_ = std::make_unique<CredentialWatch>(io, log, config.security.credentials);
+    peer_admission_ = std::make_unique<PeerAdmission>(identity.node, recovered.raft, [this] {
+      const auto& node = host_->node();
+      return PeerAdmission::State{node.machine().policy(), node.raft().configuration(), node.applied()};
+    });
+  }
   peers_ = std::make_unique<Peers>(
-      io, turn_, log, Peers::Self{identity.cluster, identity.node, reached_at}, config.security, config.ways,
+      io, turn_, log, Peers::Self{identity.cluster, identity.node, reached_at}, config.security,
+      peer_admission_.get(), config.ways,
       [this](host::NodeId peer, std::optional<node::Announcement> announcement) {
         if (!stopped_) host_->peer_announced(peer, std::move(announcement));
       },
@@ -66,7 +72,8 @@ ServerProcess::ServerProcess(boost::asio::io_context& io, const Log& log, std::u
           .client_frame = [this](host::ConnectionId from, const wire::Frame& frame,
                                  const lock::Identity& by) { host_->client_frame(from, frame, by); },
           .client_gone = [this](host::ConnectionId connection) { host_->client_gone(connection); },
-      });
+      },
+      peer_admission_.get());
   disk_ = std::make_unique<Disk>(
       io, std::move(store),
       Disk::Handlers{
@@ -117,6 +124,7 @@ void ServerProcess::run() {
   turn_.begin();
   host_->run();
   turn_.end();
+  if (!stopped_) server_->recheck_peers();
   if (ready_) follow_retirement();
 }
 

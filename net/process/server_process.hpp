@@ -87,6 +87,7 @@ class ServerProcess final : private host::Observer {
   Turn turn_;
   Wakeups wakeups_;
   std::unique_ptr<CredentialWatch> credentials_;  // null: it speaks no TLS
+  std::unique_ptr<PeerAdmission> peer_admission_;  // likewise
   std::unique_ptr<Peers> peers_;
   std::unique_ptr<Server> server_;
   std::unique_ptr<Disk> disk_;

@@ -1,0 +1,127 @@
+// No certificate is both a restricted client and a member.
+#include <gmock/gmock.h>
+#include <sysexits.h>
+
+#include "tests/cli/certified_cluster.hpp"
+
+namespace certified {
+namespace {
+
+class CertificateRoles : public CertifiedCluster {
+ protected:
+  CertificateRoles() { issue("ci", with_both_usages("ci")); }
+
+  testing::AssertionResult add_first_rule() const {
+    return alice_runs({"access", "allow", "alice", "to", "administer"});
+  }
+  lockd_test::Program& join(const std::string& certificate) {
+    return start(2, place_of(2) + flags_of(certificate) + Arguments{"--join", address(1)});
+  }
+  void expect_join_is_refused(const std::string& certificate) {
+    ASSERT_TRUE(join(certificate).says("lacks the right to administer")) << servers_.at(2)->output();
+    EXPECT_EQ(servers_.at(2)->exit_code(), EX_CONFIG);
+  }
+  void expect_join_leads_to_a_vote(const std::string& certificate) {
+    join(certificate);
+    ASSERT_TRUE(logs(2, "serving on"));
+    EXPECT_TRUE(world::eventually([&] {
+      return testing::Value(as("alice", {"members"}).out, testing::ContainsRegex(address(2) + " +voter"));
+    }));
+  }
+
+  void start_founder(int server, const std::string& certificate) {
+    const auto founders = address(1) + "," + address(2) + "," + address(3);
+    start(server, place_of(server) + flags_of(certificate) + Arguments{"--bootstrap", founders});
+  }
+  void start_three(const std::string& certificate = "server") {
+    for (const int server : {1, 2, 3}) start_founder(server, certificate);
+    for (const int server : {1, 2, 3}) ASSERT_TRUE(logs(server, "level 2"));
+  }
+  // It has the id and address of server 3, but not its data.
+  void replace_third_by_ci() {
+    servers_.erase(3);
+    std::filesystem::remove_all(file("data3"));
+    start_founder(3, "ci");
+  }
+
+  const std::string refusal_ = "server 3: its certificate names the client account 'ci'";
+};
+
+TEST_F(CertificateRoles, AClientWithBothUsagesJoinsOnlyWithTheAdministerRight) {
+  ASSERT_TRUE(start_alone());
+  ASSERT_TRUE(add_first_rule());
+  expect_join_is_refused("ci");
+  ASSERT_TRUE(alice_runs({"access", "allow", "ci", "to", "administer"}));
+  expect_join_leads_to_a_vote("ci");
+}
+
+TEST_F(CertificateRoles, AServerCertificateJoinsUnlessTheRulesUseItsNameAsAnAccount) {
+  ASSERT_TRUE(start_alone());
+  ASSERT_TRUE(add_first_rule());
+  ASSERT_TRUE(alice_runs({"access", "allow", host_, "to", "see", "public/"}));
+  expect_join_is_refused("server");
+  ASSERT_TRUE(alice_runs({"access", "disallow", host_, "to", "see", "public/"}));
+  ASSERT_TRUE(alice_runs({"access", "join", "ops", host_}));
+  expect_join_is_refused("server");
+  ASSERT_TRUE(alice_runs({"access", "leave", "ops", host_}));
+  expect_join_leads_to_a_vote("server");
+}
+
+TEST_F(CertificateRoles, AServerCertificateAddsNoMemberAtAnotherHost) {
+  ASSERT_TRUE(start_alone());
+  ASSERT_TRUE(add_first_rule());
+  issue("other", {.name = "other", .alternatives = "DNS:other", .usage = "serverAuth,clientAuth"});
+  expect_join_is_refused("other");
+}
+
+TEST_F(CertificateRoles, AClientInAMembersPlaceIsRefusedAndIsSentNothing) {
+  start_three();
+  ASSERT_TRUE(add_first_rule());
+  replace_third_by_ci();
+  for (const int server : {1, 2}) ASSERT_TRUE(logs(server, refusal_));
+  const auto metrics = [&] { return as("alice", {"metrics", "--server", address(3)}).out; };
+  ASSERT_TRUE(world::eventually(
+      [&] { return testing::Value(metrics(), testing::ContainsRegex("lockd_connections_peers[^ ]* 2")); }));
+  ASSERT_TRUE(alice_runs({"kv", "put", "password", "swordfish"}));
+  EXPECT_THAT(metrics(), testing::ContainsRegex("lockd_peer_received_frames_total[^ ]* 0"));
+}
+
+TEST_F(CertificateRoles, ARestartedServerRefusesAClientBeforeItHasAppliedItsRules) {
+  start_three();
+  servers_.erase(3);
+  ASSERT_TRUE(add_first_rule());
+  servers_.clear();
+  start_founder(1, "server");
+  replace_third_by_ci();
+  EXPECT_TRUE(logs(1, refusal_));
+}
+
+TEST_F(CertificateRoles, TheFirstRuleEndsAClientsPeerConnection) {
+  start_three();
+  replace_third_by_ci();
+  ASSERT_TRUE(logs(3, "connected to server 1"));
+  ASSERT_TRUE(add_first_rule());
+  EXPECT_TRUE(logs(1, refusal_));
+}
+
+TEST_F(CertificateRoles, AClientCannotAnnounceThatAMemberHasMoved) {
+  start_three();
+  ASSERT_TRUE(add_first_rule());
+  const auto elsewhere = testing_net::own_loopback_address(1);
+  issue("ci", {.name = "ci", .alternatives = "IP:" + elsewhere, .usage = "serverAuth,clientAuth"});
+  start(3, Arguments{"--data", file("data3"), "--listen", elsewhere + ":7703"} + flags_of("ci"));
+  EXPECT_TRUE(logs(1, refusal_));
+}
+
+TEST_F(CertificateRoles, MembersWhoseCertificatesNameAnAccountStayMembers) {
+  issue("lock", with_both_usages("lock server"));
+  start_three("lock");
+  ASSERT_TRUE(add_first_rule());
+  ASSERT_TRUE(alice_runs({"kv", "put", "before", "restart"}));
+  servers_.clear();
+  for (const int server : {1, 2, 3}) start_founder(server, "lock");
+  EXPECT_TRUE(alice_runs({"kv", "put", "after", "restart"}));
+}
+
+}  // namespace
+}  // namespace certified

@@ -12,8 +12,8 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kKeyHelp = R"(
-  lockctl access key ci --lasts 90d --note GitLab > ci.key
-  LOCKD_ACCESS_KEY=$(cat ci.key) lockctl run deploy -- ./deploy.sh
+  lockctl access key ci --lasts 90d --note GitLab > ci.access-key
+  LOCKD_ACCESS_KEY=$(cat ci.access-key) lockctl run deploy -- ./deploy.sh
 
 Whoever shows it is ci. It is printed now and never again: the cluster keeps its SHA-256. `lockctl access`
 lists keys by their numbers, `lockctl access revoke` ends one at once. Outages of the whole cluster are added

@@ -16,7 +16,7 @@ sources(core/client ancestry answers asking census client endings fit link range
 sources(core/lock name_of names transaction)
 sources(core/wire codec codec_command codec_reply frame)
 sources(net asio client_connection client_driver client_security clock cluster_poll connection credential_source
-  credentials dial endpoint name_lookup name_query stream system_lookup timer tls_session turn unix_socket)
+  credentials dial endpoint name_lookup name_query redact stream system_lookup timer tls_session turn unix_socket)
 sources(net/pki names pem pem_file period x509)
 target_compile_definitions(lockd_client PRIVATE BOOST_ASIO_SEPARATE_COMPILATION BOOST_ASIO_NO_DEPRECATED)
 target_compile_features(lockd_client PUBLIC cxx_std_20)

@@ -7,6 +7,7 @@
 #include "library/client_thread.hpp"
 #include "net/client_security.hpp"
 #include "net/endpoint.hpp"
+#include "net/redact.hpp"
 
 namespace lockd {
 
@@ -20,7 +21,7 @@ std::string given_or(const std::string& given, const char* variable) {
 
 template <class T>
 T usable(base::Result<T> result, const std::string& what = "") {
-  if (!result) throw std::invalid_argument("lockd: " + what + result.error());
+  if (!result) throw std::invalid_argument("lockd: " + what + net::redact(result.error()));
   return std::move(result).value();
 }
 

@@ -8,12 +8,6 @@
 #include "core/base/check.hpp"
 
 namespace net {
-namespace {
-
-// So that scanners for leaked secrets find one.
-constexpr std::string_view kKeyBeginning = "lockd_";
-
-}  // namespace
 
 std::string make_access_key() {
   std::array<unsigned char, 32> random{};

@@ -6,6 +6,9 @@
 
 namespace net {
 
+// So that scanners for leaked secrets find one.
+inline constexpr std::string_view kKeyBeginning = "lockd_";
+
 // 256 random bits as text that a shell and a URL take as it is.
 std::string make_access_key();
 

@@ -7,6 +7,7 @@
 #include <iterator>
 
 #include "net/credential_source.hpp"
+#include "net/redact.hpp"
 
 namespace net {
 
@@ -49,7 +50,9 @@ base::Result<CredentialFiles> find_files(const ClientFiles& given) {
 base::Result<std::string> read_access_key(const std::string& path) {
   std::ifstream file(path, std::ios::binary);
   std::string key(std::istreambuf_iterator<char>(file), {});
-  if (!file) return base::Error{path + ": this access key can't be read"};
+  if (!file)
+    return base::Error{name_of_secret_file(path, "--access-key-file or LOCKD_ACCESS_KEY_FILE") +
+                       ": this access key can't be read; the key itself belongs in LOCKD_ACCESS_KEY"};
   return key;
 }
 

@@ -21,6 +21,12 @@ std::shared_ptr<const Credentials> CredentialSource::current() const {
   return current_;
 }
 
+// PEM text has no stamp that would show the change.
+void CredentialSource::follow(CredentialFiles files) {
+  files_ = std::move(files);
+  taken_.reset();
+}
+
 CredentialSource::Stamp CredentialSource::stamp() const {
   Stamp stamp{};
   const std::string* const paths[] = {&files_.certificate, &files_.key, &files_.authorities};

@@ -24,7 +24,7 @@ class CredentialSource {
   // that could be used, and the former credentials stay; said once.
   std::optional<base::Status> refresh();
   // From the next refresh on.
-  void follow(CredentialFiles files) { files_ = std::move(files); }
+  void follow(CredentialFiles files);
 
  private:
   // Of each file: inode, size, time of change in nanoseconds.
@@ -37,7 +37,7 @@ class CredentialSource {
   Credentials::Role role_;
   mutable std::mutex mutex_;  // of the next
   std::shared_ptr<const Credentials> current_;
-  Stamp taken_{};                  // what was judged last
+  std::optional<Stamp> taken_;     // what was judged last
   std::optional<Stamp> unusable_;  // seen once, and perhaps half-written
 };
 

@@ -9,6 +9,7 @@
 #include "net/pki/names.hpp"
 #include "net/pki/pem.hpp"
 #include "net/pki/x509.hpp"
+#include "net/redact.hpp"
 #include "net/tls_library.hpp"
 
 namespace net {
@@ -19,14 +20,41 @@ namespace {
 constexpr int kChainBytesMax = 32 << 10;
 constexpr int kChainDepthMax = 8;
 
-base::Result<std::vector<pki::X509Handle>> read_certificates(const std::string& path) {
-  const auto file = pki::read_pem_file(path);
+// One of the three settings. Messages use `name`: `value` may be a secret.
+struct PemSetting {
+  std::string value;
+  std::string name;
+};
+struct PemSettings {
+  PemSetting certificate, key, authorities;
+};
+
+PemSettings settings_in(const CredentialFiles& files) {
+  const auto setting = [](const std::string& value, const std::string& given_by,
+                          const std::string& file_name) {
+    return PemSetting{value, is_pem_text(value) ? "the PEM text of " + given_by : file_name};
+  };
+  const std::string key = "--key or LOCKD_KEY";
+  return {setting(files.certificate, "--cert or LOCKD_CERT", files.certificate),
+          setting(files.key, key, name_of_secret_file(files.key, key)),
+          setting(files.authorities, "--ca or LOCKD_CA", files.authorities)};
+}
+
+base::Result<pki::PemFile> read_pem(const PemSetting& setting) {
+  if (!is_pem_text(setting.value)) return pki::read_pem_file(setting.value, setting.name);
+  if (setting.value.find('\n') == std::string::npos)
+    return base::Error{setting.name + " has lost its line breaks: give it unchanged, as in \"$(cat FILE)\""};
+  return pki::PemFile{setting.name, setting.value};
+}
+
+base::Result<std::vector<pki::X509Handle>> read_certificates(const PemSetting& setting) {
+  const auto file = read_pem(setting);
   if (!file) return file.failure();
   return pki::parse_certificates(file.value(), tls_library());
 }
 
-base::Result<pki::KeyHandle> read_key(const std::string& path) {
-  const auto file = pki::read_pem_file(path);
+base::Result<pki::KeyHandle> read_key(const PemSetting& setting) {
+  const auto file = read_pem(setting);
   if (!file) return file.failure();
   return pki::parse_key(file.value(), tls_library());
 }
@@ -45,7 +73,7 @@ Expiry expiry_of(const X509& certificate, bool is_authority) {
 }
 
 // Whether others would believe this end.
-base::Status check_chain(const CredentialFiles& files, SSL_CTX* context) {
+base::Status check_chain(const PemSettings& files, SSL_CTX* context) {
   const std::unique_ptr<X509_STORE_CTX, pki::FreeWith<X509_STORE_CTX_free>> check(
       X509_STORE_CTX_new_ex(tls_library(), nullptr));
   STACK_OF(X509)* chain = nullptr;
@@ -54,41 +82,44 @@ base::Status check_chain(const CredentialFiles& files, SSL_CTX* context) {
   X509_VERIFY_PARAM_set_flags(X509_STORE_CTX_get0_param(check.get()), X509_V_FLAG_PARTIAL_CHAIN);
   if (X509_verify_cert(check.get()) == 1) return base::Done{};
   ERR_clear_error();
-  return base::Error{files.certificate + ": no authority in " + files.authorities + " vouches for it (" +
+  return base::Error{files.certificate.name + ": no authority in " + files.authorities.name +
+                     " vouches for it (" +
                      X509_verify_cert_error_string(X509_STORE_CTX_get_error(check.get())) + ")"};
 }
 
-base::Status use_certificate(const CredentialFiles& files, SSL_CTX* context, std::vector<Expiry>& expiries) {
+base::Status use_certificate(const PemSettings& files, SSL_CTX* context, std::vector<Expiry>& expiries) {
   auto chain = read_certificates(files.certificate);
   if (!chain) return chain.failure();
   const auto& own = *chain->front();
-  if (auto timely = check_time(files.certificate, own); !timely) return timely;
+  if (auto timely = check_time(files.certificate.name, own); !timely) return timely;
   const auto key = read_key(files.key);
   if (!key) return key.failure();
   if (X509_check_private_key(&own, key->get()) != 1) {
     ERR_clear_error();
-    return base::Error{files.key + ": it is the key of another certificate than " + files.certificate};
+    return base::Error{files.key.name + ": it is the key of another certificate than " +
+                       files.certificate.name};
   }
   bool is_taken = SSL_CTX_use_certificate(context, chain->front().get()) == 1 &&
                   SSL_CTX_use_PrivateKey(context, key->get()) == 1;
   for (std::size_t i = 1; i < chain->size(); ++i)
     is_taken = is_taken && SSL_CTX_add1_chain_cert(context, chain->at(i).get()) == 1;
   ERR_clear_error();
-  if (!is_taken) return base::Error{files.certificate + ": its key is too weak for TLS 1.3: make a new one"};
+  if (!is_taken)
+    return base::Error{files.certificate.name + ": its key is too weak for TLS 1.3: make a new one"};
   expiries.push_back(expiry_of(own, false));
   return base::Done{};
 }
 
-base::Status use_authorities(const std::string& path, SSL_CTX* context, std::vector<Expiry>& expiries) {
-  const auto authorities = read_certificates(path);
+base::Status use_authorities(const PemSetting& setting, SSL_CTX* context, std::vector<Expiry>& expiries) {
+  const auto authorities = read_certificates(setting);
   if (!authorities) return authorities.failure();
   bool is_any_timely = false;
   for (const auto& authority : authorities.value()) {
-    is_any_timely = is_any_timely || check_time(path, *authority).ok();
+    is_any_timely = is_any_timely || check_time(setting.name, *authority).ok();
     X509_STORE_add_cert(SSL_CTX_get_cert_store(context), authority.get());
     expiries.push_back(expiry_of(*authority, true));
   }
-  if (!is_any_timely) return check_time(path, *authorities->front());
+  if (!is_any_timely) return check_time(setting.name, *authorities->front());
   return base::Done{};
 }
 
@@ -117,6 +148,10 @@ SSL_CTX* new_context() {
 
 }  // namespace
 
+bool is_pem_text(const std::string& value) {
+  return value.find("-----BEGIN") != std::string::npos;
+}
+
 std::string warning_of_readers(const std::string& key) {
   struct stat found {};
   if (key.empty() || ::stat(key.c_str(), &found) != 0 || (found.st_mode & S_IROTH) == 0) return "";
@@ -130,21 +165,22 @@ void SslDeleter::operator()(SSL_CTX* context) const {
   SSL_CTX_free(context);
 }
 
-base::Result<std::shared_ptr<const Credentials>> Credentials::load(const CredentialFiles& files, Role role) {
+base::Result<std::shared_ptr<const Credentials>> Credentials::load(const CredentialFiles& given, Role role) {
+  const auto files = settings_in(given);
   const std::shared_ptr<Credentials> made(new Credentials);
   made->context_.reset(new_context());
   auto* context = made->context_.get();
-  if (!files.certificate.empty()) {
+  if (!given.certificate.empty()) {
     if (auto used = use_certificate(files, context, made->expiries_); !used) return used.failure();
   }
   if (auto used = use_authorities(files.authorities, context, made->expiries_); !used) return used.failure();
   if (role == Role::server) {
     if (!pki::is_for_servers(*SSL_CTX_get0_certificate(context)))
-      return base::Error{files.certificate +
+      return base::Error{files.certificate.name +
                          ": this certificate is not for servers: it lacks the extended key usage serverAuth"};
     if (auto vouched = check_chain(files, context); !vouched) return vouched.failure();
   }
-  made->warning_ = warning_of_readers(files.key);
+  made->warning_ = warning_of_readers(given.key);
   return std::shared_ptr<const Credentials>(made);
 }
 

@@ -11,7 +11,7 @@
 
 namespace net {
 
-// PEM.
+// Each is the name of a PEM file, or PEM text.
 struct CredentialFiles {
   std::string certificate;  // behind it those that lead to an authority, where there are any; empty: none
   std::string key;
@@ -19,6 +19,9 @@ struct CredentialFiles {
 
   bool operator==(const CredentialFiles&) const = default;
 };
+
+// Whether one of these values is PEM text rather than a file name.
+bool is_pem_text(const std::string& value);
 
 // Of a file that holds a secret; empty: there is nothing to warn of.
 std::string warning_of_readers(const std::string& key);
@@ -43,7 +46,7 @@ class Credentials {
   enum class Role { client, server };
 
   // The error names the file and what would be right.
-  static base::Result<std::shared_ptr<const Credentials>> load(const CredentialFiles& files, Role role);
+  static base::Result<std::shared_ptr<const Credentials>> load(const CredentialFiles& given, Role role);
 
   // Of one connection. Both sides speak TLS 1.3 alone. Whoever is dialled proves to be `host`; whoever dials
   // may show a certificate, and only a valid one.

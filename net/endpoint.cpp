@@ -79,7 +79,11 @@ std::string_view without_array(std::string_view text) {
 }
 
 base::Error wrong(std::string_view text, const std::string& what) {
-  return {"'" + std::string(text) + "' " + what +
+  // A URL may have a password before its host.
+  const auto at = text.rfind('@');
+  const auto shown =
+      at == std::string_view::npos ? std::string(text) : "[hidden]" + std::string(text.substr(at));
+  return {"'" + shown + "' " + what +
           ": give HOST:PORT, such as 127.0.0.1:7101, [::1]:7101 or "
           "lock1.example:7101"};
 }

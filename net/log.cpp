@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "net/log_writer.hpp"
+#include "net/redact.hpp"
 
 namespace net {
 
@@ -12,15 +13,15 @@ Log::Log(std::string source, Verbosity verbosity, Sink sink)
 }
 
 void Log::error(std::string_view text) const {
-  sink_({Severity::error, source_, text});
+  sink_({Severity::error, source_, redact(text)});
 }
 
 void Log::event(std::string_view text) const {
-  if (verbosity_ >= Verbosity::events) sink_({Severity::info, source_, text});
+  if (verbosity_ >= Verbosity::events) sink_({Severity::info, source_, redact(text)});
 }
 
 void Log::detail(std::string_view text) const {
-  if (verbosity_ >= Verbosity::details) sink_({Severity::debug, source_, text});
+  if (verbosity_ >= Verbosity::details) sink_({Severity::debug, source_, redact(text)});
 }
 
 }  // namespace net

@@ -23,6 +23,7 @@
 #include "net/log_writer.hpp"
 #include "net/pki/names.hpp"
 #include "net/process/run_server.hpp"
+#include "net/redact.hpp"
 #include "net/slow_start.hpp"
 
 namespace {
@@ -202,7 +203,8 @@ int main(int argc, char** argv) {
                           return EX_OK;
                         },
                         [](const lockd::UsageError& error) {
-                          std::fprintf(stderr, "lockd: %s; lockd --help shows how\n", error.message.c_str());
+                          std::fprintf(stderr, "lockd: %s; lockd --help shows how\n",
+                                       net::redact(error.message).c_str());
                           return EX_USAGE;
                         },
                     },

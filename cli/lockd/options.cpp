@@ -104,7 +104,10 @@ void describe_security(CLI::App& app, Words& words) {
                  "Speak TLS alone, and be known by this certificate (PEM); changed files are taken over")
       ->type_name("FILE")
       ->envname("LOCKD_CERT");
-  app.add_option("--key", files.key, "With --cert: its private key")->type_name("FILE")->envname("LOCKD_KEY");
+  app.add_option("--key", files.key,
+                 "With --cert: its private key. --cert, --key and --ca also take PEM text")
+      ->type_name("FILE")
+      ->envname("LOCKD_KEY");
   app.add_option("--ca", files.authorities,
                  "With --cert: who vouches for servers and clients; a new authority goes beside the old one")
       ->type_name("FILE")
@@ -230,7 +233,8 @@ std::string unknown_word(const CLI::App& app) {
 }
 
 std::string why_unreadable(const std::string& file) {
-  if (std::filesystem::is_directory(file)) return "--config: " + file + " is a folder";
+  std::error_code unknown;
+  if (std::filesystem::is_directory(file, unknown)) return "--config: " + file + " is a folder";
   return "--config: " + file + ": " +
          (::access(file.c_str(), R_OK) == 0 ? "can't be read" : std::strerror(errno));
 }

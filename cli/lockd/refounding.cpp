@@ -9,6 +9,7 @@
 #include "core/base/duration.hpp"
 #include "core/base/utc.hpp"
 #include "core/lock/limits.hpp"
+#include "net/redact.hpp"
 
 namespace lockd {
 namespace {
@@ -37,7 +38,7 @@ std::optional<int> parse(CLI::App& app, int argc, char** argv) {
     std::fputs(app.help().c_str(), stdout);
     return EX_OK;
   } catch (const CLI::Error& error) {
-    std::string line = error.what();
+    auto line = net::redact(error.what());
     std::ranges::replace(line, '\n', ' ');
     std::fprintf(stderr, "%s: %s; %s --help shows how\n", app.get_name().c_str(), line.c_str(),
                  app.get_name().c_str());
@@ -54,7 +55,7 @@ void describe_grant_after(CLI::App& app, std::string& word) {
 }
 
 int fail(const std::string& doing, const std::string& line, int code) {
-  std::fprintf(stderr, "lockd %s: %s\n", doing.c_str(), line.c_str());
+  std::fprintf(stderr, "lockd %s: %s\n", doing.c_str(), net::redact(line).c_str());
   return code;
 }
 

@@ -5,6 +5,7 @@
 #include "core/base/overload.hpp"
 #include "net/json/key_json.hpp"
 #include "net/json/reply_json.hpp"
+#include "net/redact.hpp"
 #include "net/refusal.hpp"
 
 namespace net::http {
@@ -16,7 +17,7 @@ Response answer_of(const json& body, unsigned status) {
 }
 
 Response problem(unsigned status, const std::string& code, const std::string& message) {
-  auto response = answer_of({{"code", code}, {"message", message}}, status);
+  auto response = answer_of({{"code", code}, {"message", redact(message)}}, status);
   if (status == 401) response.headers.emplace_back("WWW-Authenticate", "Bearer");
   return response;
 }

@@ -23,7 +23,11 @@ std::string as_ascii(std::string text) {
 }  // namespace
 
 base::Result<PemFile> read_pem_file(const std::string& path) {
-  const auto failed = [&] { return base::Error{"cannot read " + path + ": " + std::strerror(errno)}; };
+  return read_pem_file(path, path);
+}
+
+base::Result<PemFile> read_pem_file(const std::string& path, const std::string& name) {
+  const auto failed = [&] { return base::Error{"cannot read " + name + ": " + std::strerror(errno)}; };
   const std::unique_ptr<FILE, int (*)(FILE*)> file(std::fopen(path.c_str(), "rbe"), &std::fclose);
   if (!file) return failed();
   // Not in one piece of that bound: clearing it would take lockctl longer than a handshake.
@@ -32,8 +36,8 @@ base::Result<PemFile> read_pem_file(const std::string& path) {
   while (const auto read = text.size() <= kBytesMax ? std::fread(part, 1, sizeof part, file.get()) : 0)
     text.append(part, read);
   if (std::ferror(file.get()) != 0) return failed();
-  if (text.size() > kBytesMax) return base::Error{path + " is longer than 1 MiB: no file of certificates is"};
-  return PemFile{path, as_ascii(std::move(text))};
+  if (text.size() > kBytesMax) return base::Error{name + " is longer than 1 MiB: no file of certificates is"};
+  return PemFile{name, as_ascii(std::move(text))};
 }
 
 }  // namespace pki

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/overload.hpp"
+#include "net/redact.hpp"
 
 namespace net::redis {
 namespace {
@@ -83,7 +84,7 @@ Answer ok() {
 }
 
 Answer error(const std::string& what) {
-  return {Failure{"ERR " + what}};
+  return {Failure{"ERR " + redact(what)}};
 }
 
 Answer texts(const std::vector<std::string>& items) {

@@ -62,6 +62,8 @@ play_with_certificates() {
   server=$!
   env LOCKD_ENDPOINTS="$endpoint" LOCKD_CA=tls/ca.crt LOCKD_CERT=tls/tester.crt LOCKD_KEY=tls/tester.key \
     "$1/example" | grep 'deploying with token 1'
+  env LOCKD_ENDPOINTS="$endpoint" LOCKD_CA="$(cat tls/ca.crt)" LOCKD_CERT="$(cat tls/tester.crt)" \
+    LOCKD_KEY="$(cat tls/tester.key)" "$1/example" | grep 'deploying with token [1-9]'
   kill "$server"
   wait "$server"
   server=

@@ -49,6 +49,7 @@ void check_options() {
   };
   refused({.endpoints = "nowhere"}, "nowhere");
   refused({.authorities = "/no/such/file"}, "/no/such/file");
+  refused({.endpoints = "lockd_" + std::string(43, 'K')}, "'[hidden]'");
   refused({.lease = 1ms}, "lease");
 }
 

@@ -5,6 +5,7 @@
 #include "cli/common/environment.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "core/lock/transaction.hpp"
+#include "net/redact.hpp"
 
 namespace lockctl {
 namespace {
@@ -33,7 +34,8 @@ void GlobalFlags::describe(CLI::App& app) {
   app.add_option("--cert", security.certificate, "Who you are, to servers that speak TLS")
       ->type_name("FILE")
       ->envname("LOCKD_CERT");
-  app.add_option("--key", security.key, "With --cert: its private key")
+  app.add_option("--key", security.key,
+                 "With --cert: its private key. --cert, --key and --ca also take PEM text")
       ->type_name("FILE")
       ->envname("LOCKD_KEY");
   app.add_option("--ca", security.authorities, "Speak TLS with servers that it vouches for; none: plainly")
@@ -71,6 +73,9 @@ Global GlobalFlags::read(const std::vector<std::string>& forms) const {
   if (global.timeout <= base::Duration(0)) throw UsageError("--timeout: give more than 0");
   if (const auto checked = lock::check_name(global.full_name("x")); !checked && !ns.empty())
     throw UsageError("--ns: " + checked.error());
+  // Other clients see the namespace as part of every name.
+  if (net::contains_access_key(ns))
+    throw UsageError("--ns or LOCKD_NS holds an access key, which belongs in LOCKD_ACCESS_KEY");
   return global;
 }
 

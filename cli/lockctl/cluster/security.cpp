@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "cli/lockctl/output/diagnostics.hpp"
+#include "net/credentials.hpp"
 
 namespace lockctl {
 namespace {
@@ -21,9 +22,11 @@ Opened& opened() {
 }
 
 // For a command in another folder.
-void announce(std::vector<std::string>& environment, const std::string& variable, const std::string& path) {
+void announce(std::vector<std::string>& environment, const std::string& variable, const std::string& value) {
+  if (value.empty()) return;
   std::error_code error;
-  if (!path.empty()) environment.push_back(variable + "=" + fs::absolute(path, error).string());
+  environment.push_back(variable + "=" +
+                        (net::is_pem_text(value) ? value : fs::absolute(value, error).string()));
 }
 
 }  // namespace

@@ -19,8 +19,8 @@ void speak_plainly(const Global& global);
 // As net::open_client_security, by flags and variables.
 base::Status open_security(const Global& global, const std::vector<std::string>& endpoints);
 
-// What a command that runs under a lock needs to reach the same servers in the same way: NAME=value. Files'
-// names, never what they hold.
+// What a command that runs under a lock needs to reach the same servers in the same way: NAME=value. A file
+// is passed by name, never by content; PEM text is passed as it was given.
 std::vector<std::string> security_environment();
 
 }  // namespace lockctl

@@ -14,6 +14,7 @@
 #include "cli/common/printable.hpp"
 #include "cli/common/write_all.hpp"
 #include "core/base/duration.hpp"
+#include "net/redact.hpp"
 
 namespace lockctl {
 namespace {
@@ -59,7 +60,7 @@ bool progress_line = false;
 
 void print_error(const std::string& line) {
   const std::string_view start = std::exchange(progress_line, false) ? "\r\x1b[K" : "";
-  write_to_person(std::string(start) + "lockctl: " + cli::printable(line) + "\n");
+  write_to_person(std::string(start) + "lockctl: " + cli::printable(net::redact(line)) + "\n");
 }
 
 int fail(const std::string& line, int code) {
@@ -79,7 +80,7 @@ std::string format_rounded(base::Duration duration) {
 }
 
 void ProgressLine::show(const std::string& line) {
-  write_to_person("\r" + cut("lockctl: " + cli::printable(line), columns() - 1) + "\x1b[K");
+  write_to_person("\r" + cut("lockctl: " + cli::printable(net::redact(line)), columns() - 1) + "\x1b[K");
   progress_line = true;
 }
 

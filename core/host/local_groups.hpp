@@ -94,7 +94,8 @@ class LocalGroups {
   Liveness liveness_;
 
   std::optional<raft::Position> replayed_at_;  // where the first group's log ended, until it is applied again
-  std::optional<std::pair<std::uint64_t, base::Level>> followed_;  // GroupMap::replicas_version, and the level
+  std::optional<std::pair<std::uint64_t, base::Level>>
+      followed_;  // GroupMap::replicas_version, and the level
   bool has_placed_ = false;
 
   std::set<GroupId> ready_;       // to step

@@ -13,8 +13,12 @@ namespace {
 // A name may be on its way from one group to the next. Who has asked so often asks again a little later.
 constexpr std::uint32_t kAskedInVainMax = 12;
 constexpr lock::Millis kKeysMovingRetry{20};
-// Each move for a client's request can add two ranges to the map, which a snapshot sends in one message.
-constexpr std::uint64_t kDirectoryBytesMax = 32u << 20;
+
+// Each move for a client's request can add two ranges to the map, which a snapshot sends in one message, and
+// about twice. Below level 3 that has to fit one frame: a server of 0.2.0 may come to send it.
+std::uint64_t directory_bytes_max(base::Level level) {
+  return level >= base::kLevelThird ? 32u << 20 : 3u << 20;
+}
 
 const lock::Sequenced* sequenced_in(const lock::Request& request) {
   return std::get_if<lock::Sequenced>(std::get_if<lock::Command>(&request));
@@ -213,7 +217,7 @@ void Host::bring_together(const CallId& id, GroupId asked, const lock::Elsewhere
     std::get<lock::Sequenced>(std::get<lock::Command>(flagged.request)).refuse_if_apart = true;
     ask(id, asked, call_of(id).asked = std::make_shared<const wire::ClientRequest>(std::move(flagged)));
   };
-  if (groups_.map().directory.bytes() >= kDirectoryBytesMax) return refuse();
+  if (groups_.map().directory.bytes() >= directory_bytes_max(node().machine().level())) return refuse();
   const GroupId known = group_of(elsewhere.name);
   move_names(dispatcher_, {lock::only(elsewhere.name), asked, this_server()},
              {known == asked ? elsewhere.group : known}, Reach::wherever_they_are,

@@ -169,7 +169,7 @@ std::uint64_t Machine::digest() const {
            placement_->received);
     for (const auto& [to, outbox] : placement_->outboxes) hasher(to, outbox.last, outbox.waiting.size());
     hasher(placement_->moves, placement_->knows_rules, placement_->map.version);
-    if (level_ >= base::kLevelThird) hasher(placement_->has_dense_lanes);
+    if (level_ >= base::kLevelThird) hasher(placement_->has_dense_lanes, placement_->has_torn_keys);
     for (const auto& [id, its] : placement_->map.groups) hasher(id, its.wanted, its.leaving, its.version);
     for (const auto& [name, its] : placement_->map.directory.pieces()) hasher(name, its.group, its.moves);
   }

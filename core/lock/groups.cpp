@@ -40,7 +40,12 @@ std::optional<Elsewhere> Machine::find_unowned(const Transaction& transaction) c
   for (const RangeRead& read : transaction.ranges) {
     if (auto unowned = find_unowned(scoped(read.range))) return unowned;
   }
-  return std::nullopt;
+  const bool is_torn = level_ < base::kLevelThird || placement_->has_torn_keys;
+  return is_torn && !transaction.writes.empty() ? find_unowned(key_scope()) : std::nullopt;
+}
+
+bool Machine::has_part_of_the_keys() const {
+  return find_unowned(key_scope()) && !names_here(key_scope()).empty();
 }
 
 std::optional<Elsewhere> Machine::find_elsewhere(const Operation& operation) const {

@@ -73,6 +73,7 @@ Reply Machine::move_names(const MoveNames& request, Applied& out) {
   for (const auto& name : locks) hand_over_lock(name, letter.part);
   hand_over_content(selection, letter.part);
   for (const KeyRange& names : letter.names) edit_placement().places.set(names, request.to);
+  placement_->has_torn_keys = placement_->has_torn_keys && has_part_of_the_keys();
   hand_over_keys(*selection.row, letter.part);
   hand_over_sessions(selection, request.to, letter.part);
   letter.part.audit = last_.audit;
@@ -83,15 +84,18 @@ Reply Machine::move_names(const MoveNames& request, Applied& out) {
   return moved;
 }
 
-// The copy gets no map and no ranges, which would make it as expensive as they are large.
+// The copy gets only the ranges that the move looks at: with the map it would be as expensive as that is
+// large.
 std::shared_ptr<const Letter> Machine::preview(const MoveNames& request) const {
   const auto row = placement_ ? placement_->places.first_at(group(), request.names) : std::nullopt;
   if (!row) return nullptr;
+  Placement some{group(), placement_->last, Places(kNoGroup), {}, {}, placement_->gone};
+  some.places.set(*row, group());
+  for (const KeyRange& keys : names_here(key_scope())) some.places.set(keys, group());
   Machine copy = *this;
-  copy.placement_ = std::make_shared<Placement>(
-      Placement{group(), placement_->last, Places(group()), {}, {}, placement_->gone});
+  copy.placement_ = std::make_shared<Placement>(std::move(some));
   Applied ignored;
-  copy.move_names({*row, request.to, request.by}, ignored);
+  copy.move_names(request, ignored);
   const auto& sent = copy.placement_->outboxes[request.to].waiting;
   return sent.empty() ? nullptr : sent.back();
 }

@@ -66,6 +66,7 @@ std::vector<GroupId> Machine::raise(base::Level level) {
   if (names_here(key_scope()).empty()) {
     while (!keys_.empty()) forget_key(keys_.begin());
   }
+  if (has_part_of_the_keys()) edit_placement().has_torn_keys = true;
   // Level 2 did not tell the other groups that an access key had expired.
   post_rules();
   return std::exchange(written_to_, {});

@@ -129,6 +129,7 @@ class Machine {
   // That has the name, as scoped() writes it, as far as is known here; nothing: this one.
   std::optional<GroupId> elsewhere(std::string_view name) const;
   // The first name of the range, or of all that the transaction reads or writes, that another group owns.
+  // While the keys are torn (Placement::has_torn_keys), a write needs all of them.
   std::optional<Elsewhere> find_unowned(const KeyRange& names) const;
   std::optional<Elsewhere> find_unowned(const Transaction& transaction) const;
   // Of these names those that live here.
@@ -209,6 +210,7 @@ class Machine {
   // A guest lasts until its home says that it is over.
   LogTime end_of(const Session& session) const { return std::max(session.end, stamp_ + Millis(1)); }
   Placement& edit_placement();
+  bool has_part_of_the_keys() const;
   // Where its first name lives, if not here.
   std::optional<Elsewhere> find_elsewhere(const Operation& operation) const;
   // What has to come here first: a further name or key, or a session with which a key is to end.

@@ -68,6 +68,9 @@ struct Placement {
   // All groups were added at level 3 or later (numbering.hpp). Otherwise each gives out one number in
   // kGroups.
   bool has_dense_lanes = false;
+  // The group has had a part of the keys since level 2, where another group could write copies of them. A
+  // write now could not be ordered against such a copy, so none is applied until the move is complete.
+  bool has_torn_keys = false;
   bool operator==(const Placement&) const = default;
 
   // The first group has taken over the sessions of those that are gone.

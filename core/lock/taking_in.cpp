@@ -28,6 +28,7 @@ void Machine::take_in(const NamesHandedOver& letter, Applied& out) {
   for (const KeyRange& names : letter.names) edit_placement().places.set(names, group());
   out.came.insert(out.came.end(), letter.names.begin(), letter.names.end());
   if (!letter.names.empty()) {
+    placement_->has_torn_keys = placement_->has_torn_keys && has_part_of_the_keys();
     placement_->moves = std::max(placement_->moves, letter.moves);
     NamesArrived arrived{letter.names, group(), letter.moves};
     group() ? post(GroupId(0), Letter{std::move(arrived)}) : take_in(arrived);

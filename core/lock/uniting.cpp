@@ -22,7 +22,11 @@ class Reunion {
   // A grant that no log has made would be told to its client, also while the new cluster rests.
   explicit Reunion(std::map<GroupId, Machine> machines)
       : machines_(std::move(machines)), has_rested_(first().rest().has_value()) {
-    for (auto& [group, machine] : machines_) machine.rest_until(machine.stamp() + kMoment);
+    for (auto& [group, machine] : machines_) {
+      machine.rest_until(machine.stamp() + kMoment);
+      // Level 2 would leave behind the keys that were written ahead of their move.
+      if (group && machine.level() < base::kLevelThird) machine.raise(base::kLevelThird);
+    }
   }
 
   // Where each knows less of another than that one has taken in of it, it lags behind.

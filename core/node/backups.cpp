@@ -25,7 +25,8 @@ lock::Reply Node::backup(const lock::GetBackup& query) {
     if (backups_.size() >= kBackupsMax && !backups_.contains(at) && !forget_a_backup())
       return lock::Refused{std::to_string(kBackupsMax) + " backups are under way here; try again"};
     if (!backups_.contains(at))
-      backups_.emplace(at, Backup{raft_.log().meta_at(applied_), lock::Image(machine_, kBackupLevelMax), now_});
+      backups_.emplace(at,
+                       Backup{raft_.log().meta_at(applied_), lock::Image(machine_, kBackupLevelMax), now_});
   }
   const auto found = backups_.find(at);
   if (found == backups_.end())

@@ -47,12 +47,14 @@ base::Result<lock::Token> epoch_at(lock::Token highest, std::chrono::nanoseconds
 }
 
 std::optional<lock::Busy> CounterPacer::admit(base::Instant now, const lock::Machine& machine,
-                                              const lock::Operation& operation) {
+                                              const lock::Sequenced& request) {
   const auto& last = machine.counters();
   if (std::max(last.token.value, last.revision.value) < kPacedFrom) return std::nullopt;
   const std::uint64_t stride = machine.lane().stride;
-  const auto cost = kPacePerNumber * static_cast<std::int64_t>(stride * numbers_taken_by(operation));
+  const auto cost = kPacePerNumber * static_cast<std::int64_t>(stride * numbers_taken_by(request.operation));
   if (stride == 1 || cost == base::Duration::zero()) return std::nullopt;
+  // It will be refused, and must not use up the credit of other clients.
+  if (!machine.is_session_of(request.session, request.by, machine.stamp())) return std::nullopt;
   const auto credit = std::min(now - used_until_, kCreditMax);
   if (cost > credit) {
     return lock::Busy{std::chrono::ceil<lock::Millis>(cost - credit),

@@ -24,9 +24,9 @@ class CounterPacer {
  public:
   // Time before `now` gives no credit: another leader or another group may have used it.
   void restart(base::Instant now) { used_until_ = now; }
-  // Charges the numbers that the operation can take. Returns Busy, and charges nothing, if it is too early.
+  // Charges the numbers that the request can take. Returns Busy, and charges nothing, if it is too early.
   std::optional<lock::Busy> admit(base::Instant now, const lock::Machine& machine,
-                                  const lock::Operation& operation);
+                                  const lock::Sequenced& request);
 
  private:
   base::Instant used_until_;

@@ -95,7 +95,7 @@ bool Node::serve(Instant now, Asking& asking, const lock::RaiseLevel&) {
   std::string why;
   for (const auto& member : raft_.configuration().members) {
     const auto its = announced_.find(member.id);
-    if (member.id == raft_.self() || level >= config_.newest_level) continue;
+    if (member.id == raft_.self() || level >= config_.newest_level || asking.begun) continue;
     if (its == announced_.end()) {
       why += (why.empty() ? "" : "; ") + name_of(member.id, {}) + " is not reached";
     } else if (its->second.newest <= level) {

@@ -190,17 +190,12 @@ void Node::serve(Instant now) {
   follow_forgetful();
   follow_wanted_members(now);
   serve_admin(now);
-  const bool proposes = raft_.takes_proposals() && !gathers() && !awaits_earlier_terms() && !awaits_large_entry();
-  if (proposes) screen_batch();
-  if (proposes) propose_batch(now, 0, batch_.size());
-  if (proposes && !placing_) placing_ = raft_.log().last_index();
+  // What came in behind an entry under way, or while leadership is being handed over, waits.
+  if (raft_.takes_proposals() && !gathers() && !awaits_applied_state()) propose_screened(now);
   if (raft_.takes_proposals()) {
     propose_tick(now);
   } else if (!raft_.is_leader()) {
     refuse_batch();
-  }
-  // What came in behind an entry under way, or while leadership is being handed over, waits.
-  if (!raft_.is_leader() || proposes) {
     batch_.clear();
     batch_tickets_.clear();
   }
@@ -222,34 +217,53 @@ bool Node::guards_level_2() const {
   return raft_.configuration().level == base::kLevelSecond && config_.newest_level > base::kLevelSecond;
 }
 
-bool Node::awaits_earlier_terms() const {
-  return guards_level_2() && raft_.log().term_at(applied_) != raft_.term() &&
-         std::ranges::any_of(batch_, is_guarded_at_level_2);
-}
-
-// Messages of other groups wait until it is applied: they may be copies of it.
-bool Node::awaits_large_entry() const {
-  const auto is_letter = [](const lock::Command& c) { return std::holds_alternative<lock::TakeLetters>(c); };
-  if (std::ranges::none_of(batch_, is_letter)) return false;
-  for (auto at = applied_.next(); at <= raft_.log().last_index(); at = at.next()) {
-    const auto* command = std::get_if<raft::Command>(&raft_.log().at(at).payload);
-    if (command != nullptr && command->bytes.size() > kEntryBytesMax) return true;
+bool Node::awaits_applied_state() const {
+  const auto& log = raft_.log();
+  if (applied_ >= log.last_index()) return false;
+  const auto is_large = [&](raft::Index at) {
+    const auto* command = std::get_if<raft::Command>(&log.at(at).payload);
+    return command != nullptr && command->bytes.size() > kEntryBytesMax;
+  };
+  bool has_letters = false;
+  for (const auto& command : batch_) {
+    // A move is previewed on the state that it will meet.
+    if (std::holds_alternative<lock::MoveNames>(command)) return true;
+    // An earlier leader may have moved keys.
+    if (guards_level_2() && is_transaction(command) && log.term_at(applied_) != raft_.term()) return true;
+    has_letters = has_letters || std::holds_alternative<lock::TakeLetters>(command);
+  }
+  // Messages of other groups may be copies of a large entry.
+  for (auto at = applied_.next(); has_letters && at <= log.last_index(); at = at.next()) {
+    if (is_large(at)) return true;
   }
   return false;
 }
 
-void Node::screen_batch() {
+// One move is proposed at a time, ahead of the other commands, so that it meets the state of its preview.
+void Node::propose_screened(Instant now) {
+  std::vector<lock::Command> later_moves;
+  std::vector<Ticket> later_tickets;
   std::size_t kept = 0;
   for (std::size_t i = 0; i < batch_.size(); ++i) {
-    if (!may_propose(batch_tickets_[i], batch_[i])) continue;
-    if (kept != i) {
-      batch_[kept] = std::move(batch_[i]);
-      batch_tickets_[kept] = batch_tickets_[i];
+    const bool is_move = std::holds_alternative<lock::MoveNames>(batch_[i]);
+    if (is_move && kept > 0 && std::holds_alternative<lock::MoveNames>(batch_[0])) {
+      later_moves.push_back(std::move(batch_[i]));
+      later_tickets.push_back(batch_tickets_[i]);
+    } else if (may_propose(batch_tickets_[i], batch_[i])) {
+      const auto place = [&](auto& list) {
+        if (kept != i) list[kept] = std::move(list[i]);
+        const auto at = list.begin() + static_cast<std::ptrdiff_t>(kept);
+        if (is_move) std::rotate(list.begin(), at, at + 1);
+      };
+      place(batch_);
+      place(batch_tickets_);
+      ++kept;
     }
-    ++kept;
   }
-  batch_.resize(kept);
-  batch_tickets_.resize(kept);
+  propose_batch(now, 0, kept);
+  if (!placing_) placing_ = raft_.log().last_index();
+  batch_.assign(std::make_move_iterator(later_moves.begin()), std::make_move_iterator(later_moves.end()));
+  batch_tickets_.assign(later_tickets.begin(), later_tickets.end());
 }
 
 // Otherwise the command is answered, at once or after a read.
@@ -257,7 +271,7 @@ bool Node::may_propose(Ticket ticket, const lock::Command& command) {
   if (set_aside_later_level(ticket, command)) return false;
   auto reply = guards_level_2() ? guard_level_2(machine_, command) : std::nullopt;
   if (const auto* request = std::get_if<lock::Sequenced>(&command); request != nullptr && !reply)
-    reply = pacer_.admit(now_, machine_, request->operation);
+    reply = pacer_.admit(now_, machine_, *request);
   if (const auto* move = std::get_if<lock::MoveNames>(&command); move != nullptr && !reply)
     reply = refuse_oversized(machine_, *move);
   if (const auto* letters = std::get_if<lock::TakeLetters>(&command)) reply = reply_to_repeat(machine_, *letters);

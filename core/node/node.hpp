@@ -320,10 +320,9 @@ class Node {
   bool gathers() const;
   void propose_batch(Instant now, std::size_t begin, std::size_t end);
   bool guards_level_2() const;
-  // Whether the batch waits until the guard can see what earlier leaders have proposed.
-  bool awaits_earlier_terms() const;
-  bool awaits_large_entry() const;
-  void screen_batch();
+  // Whether may_propose() can judge the batch only when more of the log is applied.
+  bool awaits_applied_state() const;
+  void propose_screened(Instant now);
   bool may_propose(Ticket ticket, const lock::Command& command);
   void propose_tick(Instant now);
   void follow_leadership();

@@ -48,8 +48,8 @@ std::optional<lock::Reply> guard_level_2(const lock::Machine& applied, const loc
       "upgrade first, see lockctl members"};
 }
 
-bool is_guarded_at_level_2(const lock::Command& command) {
-  return transaction_in(command) != nullptr || std::holds_alternative<lock::MoveNames>(command);
+bool is_transaction(const lock::Command& command) {
+  return transaction_in(command) != nullptr;
 }
 
 }  // namespace node

@@ -19,7 +19,6 @@ std::optional<lock::LettersTaken> reply_to_repeat(const lock::Machine& applied,
 // starts no move of keys, and proposes no transaction on keys that an earlier move has left in two groups.
 // Returns the reply in place of such a proposal. Requires that all entries of earlier terms are applied.
 std::optional<lock::Reply> guard_level_2(const lock::Machine& applied, const lock::Command& command);
-// Whether guard_level_2() looks at commands of this kind.
-bool is_guarded_at_level_2(const lock::Command& command);
+bool is_transaction(const lock::Command& command);
 
 }  // namespace node

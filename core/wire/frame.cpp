@@ -25,10 +25,11 @@ bool is_known(std::uint8_t type) {
 }
 
 // `tail` ends in the payload, and has room for type and length right before it: one run over contiguous
-// bytes, no copy.
-std::uint32_t checksum(char* tail, std::string_view covered, std::size_t payload_bytes) {
+// bytes, no copy. From level 3 the sum depends on the level too, because one flipped bit turns 3 into 1 or 2.
+std::uint32_t checksum(char* tail, std::string_view covered, std::size_t payload_bytes, base::Level level) {
   std::copy(covered.begin(), covered.end(), tail);
-  return base::crc32c({tail, kCoveredBytes + payload_bytes});
+  const auto of_level = static_cast<std::uint32_t>(level >= base::kLevelThird ? level.value : 0);
+  return base::crc32c({tail, kCoveredBytes + payload_bytes}) ^ of_level;
 }
 
 std::uint32_t u32_at(const char* bytes) {
@@ -36,6 +37,7 @@ std::uint32_t u32_at(const char* bytes) {
 }
 
 std::string one_frame(FrameType type, std::string_view payload, base::Level level) {
+  if (is_hello(type)) level = base::kLevelFirst;
   std::string covered;
   base::Encoder header(covered);
   header.u8(static_cast<std::uint8_t>(type));
@@ -45,11 +47,11 @@ std::string one_frame(FrameType type, std::string_view payload, base::Level leve
   frame.reserve(kHeaderBytes + payload.size());
   frame.resize(kHeaderBytes);
   frame.append(payload);
-  const auto sum = checksum(frame.data() + kHeaderBytes - kCoveredBytes, covered, payload.size());
+  const auto sum = checksum(frame.data() + kHeaderBytes - kCoveredBytes, covered, payload.size(), level);
 
   std::string start(kMagic);
   base::Encoder out(start);
-  out.u8(static_cast<std::uint8_t>(is_hello(type) ? base::kLevelFirst.value : level.value));
+  out.u8(static_cast<std::uint8_t>(level.value));
   start += covered;
   out.u32_fixed(sum);
   std::copy(start.begin(), start.end(), frame.begin());
@@ -131,15 +133,15 @@ base::Result<std::optional<Frame>> FrameReader::next_frame() {
   if (buffered() - kHeaderBytes < length) return std::optional<Frame>();
 
   const auto type = static_cast<FrameType>(header[kTypeAt]);
+  const base::Level level(static_cast<std::uint8_t>(header[kLevelAt]));
   const auto expected = u32_at(header + kChecksumAt);
   // The header is read for the last time, so its place may be overwritten.
   const std::string covered(header + kTypeAt, kCoveredBytes);
-  if (checksum(header + kHeaderBytes - kCoveredBytes, covered, length) != expected) {
+  if (checksum(header + kHeaderBytes - kCoveredBytes, covered, length, level) != expected) {
     broken_ = "a frame of " + std::to_string(length) + " bytes was damaged on its way: its checksum is wrong";
     return base::Error{*broken_};
   }
-  Frame frame{type, std::string(header + kHeaderBytes, length),
-              base::Level(static_cast<std::uint8_t>(header[kLevelAt]))};
+  Frame frame{type, std::string(header + kHeaderBytes, length), level};
   consumed_ += kHeaderBytes + length;
   return std::optional<Frame>(std::move(frame));
 }

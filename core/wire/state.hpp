@@ -114,7 +114,7 @@ void fields(auto& archive, Is<lock::Outbox> auto& v) {
 }
 void fields(auto& archive, Is<lock::Placement> auto& v) {
   archive(v.self, v.last, v.places, v.received, v.outboxes, v.gone, v.moves, v.knows_rules, v.map);
-  archive.known_since(base::kLevelThird, v.has_dense_lanes);
+  archive.known_since(base::kLevelThird, v.has_dense_lanes, v.has_torn_keys);
 }
 void fields(auto& archive, Is<lock::GroupMap> auto& v) {
   archive(v.version, v.replicas_version, v.groups, v.directory, v.steering);

@@ -37,6 +37,14 @@ TEST_F(RestoredCluster, WithGroupsStaysBehindTheClockAndStillWritesQuickly) {
   EXPECT_GE(flood(), 5 * 29'000u);
 }
 
+TEST_F(RestoredCluster, ChargesNothingForRequestsOfUnknownSessions) {
+  const auto session = open_near(1, "a");
+  lock::Transaction puts;
+  for (int i = 0; i < 250; ++i) puts.writes.push_back(put_of(i, "new"));
+  for (int i = 0; i < 50; ++i) begin(1, asks(lock::SessionId(5), 1, puts));
+  EXPECT_THAT(answer(1, asks(session, 1, puts)), is_a<lock::Committed>());
+}
+
 struct RestoredClusterOfLevel2 : RestoredCluster {
   RestoredClusterOfLevel2() : RestoredCluster(base::Level(2)) {}
 };

@@ -101,7 +101,7 @@ struct KeysMovedByAnOlderLeader : KeysOnTheMove {
         }) {}
 };
 
-TEST_F(KeysMovedByAnOlderLeader, AreNotWrittenTogetherByANewerOne) {
+TEST_F(KeysMovedByAnOlderLeader, AreNotWrittenByANewerOne) {
   begin_move();
   for (const GroupId group : {GroupId(0), GroupId(1)})
     EXPECT_THAT(answer(2, lock::Admin(lock::TransferLeadership{NodeId(2), group})),
@@ -110,6 +110,8 @@ TEST_F(KeysMovedByAnOlderLeader, AreNotWrittenTogetherByANewerOne) {
   ASSERT_TRUE(world.at(2).host->replica(GroupId(1))->standing().leads);
   EXPECT_THAT(answer(4, write_both_ends()), is_a<lock::Busy>());
   EXPECT_EQ(machine(2, 1).keys().size(), 512u);
+  const lock::Transaction one_key{{}, {}, {put_of(kKeys - 1, "new")}};
+  EXPECT_THAT(answer(4, asks(session, ++sequence, one_key)), is_a<lock::Busy>());
 }
 
 }  // namespace

@@ -35,15 +35,27 @@ struct LargeState : GroupElsewhere {
     const lock::Acquire both{{{"a", lock::Shared{}}, {name, lock::Shared{}}}, true, std::nullopt, ""};
     return answer(4, asks(other, 1, both));
   }
-  // Each round moves 250 long names to the first group, and adds 130 KB to the map.
-  lock::Reply grow_map(int round) {
+  // Holds 250 long names, whose move adds 130 KB to the map. Returns the first.
+  std::string hold_long_names(int round) {
     lock::Acquire acquire;
     for (int i = 0; i < 250; ++i) {
       const auto name = "z/" + std::string(240, 'x') + "/" + std::to_string(round * 250 + i);
       acquire.locks.push_back({name, lock::Shared{}});
     }
     ask(acquire);
-    return acquire_with_a(acquire.locks[0].name);
+    return acquire.locks[0].name;
+  }
+  void grow_map_past_a_frame() {
+    for (int round = 0; round < 36; ++round)
+      propose(GroupId(1), lock::MoveNames{lock::only(hold_long_names(round)), GroupId(0)});
+  }
+  // Adds that many bytes of ranges, as if another group had reported them.
+  void fill_map(int bytes) {
+    lock::NamesArrived arrived{{}, GroupId(0), 1'000};
+    for (int i = 0; i < bytes / 2'080; ++i)
+      arrived.names.push_back(lock::only("b/" + std::to_string(i) + std::string(1'024, 'x')));
+    propose(GroupId(0),
+            lock::TakeLetters{GroupId(7), 1, {std::make_shared<const lock::Letter>(lock::Letter{arrived})}});
   }
 
   lock::SessionId session;
@@ -62,6 +74,21 @@ TEST_F(LargeState, ALargerMoveIsRefusedAndTheNamesStay) {
   EXPECT_THAT(answer(4, lock::Admin(lock::MoveNames{{}, GroupId(0)})),
               is_refused_with("the limit is 8188 KiB"));
   EXPECT_EQ(machine(1, 1).records().size(), 18u);
+}
+
+TEST_F(LargeState, IsRefusedInALaterStepOfAMoveAndOfTwoMovesAtOnce) {
+  ASSERT_THAT(put_keys(session, sequence, 600), is_a<lock::Committed>());
+  ASSERT_THAT(answer(1, lock::Admin(lock::MoveNames{{"k", ""}, GroupId(1)})), is_a<lock::NamesMoved>());
+  tie_records_to_z(9'000'000);
+  // The second step begins among the keys.
+  const lock::Admin move = lock::MoveNames{{}, GroupId(0)};
+  const auto one = begin(1, move), other = begin(1, move);
+  world.run(500ms);
+  for (const auto call : {one, other})
+    EXPECT_THAT(told(1, call), testing::ElementsAre(is_refused_with("the limit is")));
+  world.run(4s);
+  EXPECT_EQ(machine(1, 1).records().size(), 18u);
+  EXPECT_EQ(machine(1, 0).keys().size(), 600u);
 }
 
 // 0.2.0 left such messages behind: it applied the move, and aborted when it sent the names.
@@ -113,7 +140,7 @@ TEST_F(LargeState, MessagesToAGroupThatWasAwayArriveWhateverTheirSum) {
 
 TEST_F(LargeState, AServerCatchesUpWithAMapOfMoreThanAFrameAndABackupHasIt) {
   isolate(5);
-  for (int round = 0; round < 40; ++round) ASSERT_THAT(grow_map(round), is_a<lock::Granted>());
+  grow_map_past_a_frame();
   world.cut.clear();
   world.run(2s);
   EXPECT_EQ(machine(5, 0).map(), machine(1, 0).map());
@@ -123,12 +150,8 @@ TEST_F(LargeState, AServerCatchesUpWithAMapOfMoreThanAFrameAndABackupHasIt) {
 }
 
 TEST_F(LargeState, NoClientGrowsTheMapPastItsLimit) {
-  lock::NamesArrived arrived{{}, GroupId(0), 1'000};
-  for (int i = 0; i < 16'100; ++i)
-    arrived.names.push_back(lock::only("b/" + std::to_string(i) + std::string(1'024, 'x')));
-  const auto letter = std::make_shared<const lock::Letter>(lock::Letter{std::move(arrived)});
   EXPECT_THAT(acquire_with_a("y"), is_a<lock::Granted>());
-  propose(GroupId(0), lock::TakeLetters{GroupId(7), 1, {letter}});
+  fill_map(32 << 20);
   EXPECT_THAT(acquire_with_a("z"), is_refused_with("the map of groups is full"));
   EXPECT_THAT(acquire_with_a("y"), is_a<lock::Granted>());
 }
@@ -139,14 +162,20 @@ struct LargeStateBesideAnOlderServer : LargeState {
 
 TEST_F(LargeStateBesideAnOlderServer, IsNotSentToItAndTheLeaderSaysSoOnce) {
   isolate(3);
-  for (int round = 0; round < 40; ++round) ASSERT_THAT(grow_map(round), is_a<lock::Granted>());
+  grow_map_past_a_frame();
   world.cut.clear();
   world.run(2s);
   const auto is_too_large = [](const node::Note& note) {
     return std::holds_alternative<node::MessageTooLarge>(note);
   };
   EXPECT_EQ(std::ranges::count_if(world.at(1).notes, is_too_large), 1);
-  EXPECT_THAT(acquire_with_a("y"), is_a<lock::Granted>());
+  EXPECT_THAT(acquire_with_a("b"), is_a<lock::Granted>());
+}
+
+TEST_F(LargeStateBesideAnOlderServer, IsNotMadeByClients) {
+  fill_map(3 << 20);
+  EXPECT_THAT(acquire_with_a("z"), is_a<lock::LeadershipLost>());
+  EXPECT_EQ(machine(1, 0).map().directory.at("z"), GroupId(1));
 }
 
 }  // namespace

@@ -67,6 +67,18 @@ TEST_F(StrayKeys, ThatWereWrittenBehindTheMoveFollowItsLastStepAtLevel3) {
   EXPECT_EQ(value_in(target_.machine, 0), "new");
 }
 
+TEST_F(StrayKeys, KeepEveryWriteWaitingAtLevel3UntilTheMoveIsComplete) {
+  target_.ask(in_target_, Transaction{{}, {}, {put_of(0, "new"), put_of(599, "new")}});
+  for (World* group : {&source_, &target_}) group->machine.raise(base::Level(3));
+  EXPECT_THAT(source_.ask(in_source_, Transaction{{}, {}, {EraseKey{key_at(599)}}}), is<Elsewhere>());
+  EXPECT_THAT(target_.ask(in_target_, Transaction{{}, {}, {put_of(0, "newer")}}), is<Elsewhere>());
+  step(source_, target_);
+  // The next move is an ordinary one.
+  step(target_, source_);
+  EXPECT_THAT(source_.ask(in_source_, Transaction{{}, {}, {put_of(0, "newer")}}), is<Committed>());
+  EXPECT_THAT(target_.ask(in_target_, Transaction{{}, {}, {EraseKey{key_at(599)}}}), is<Committed>());
+}
+
 TEST_F(StrayKeys, OfAMoveThatEndedAtLevel2DoNotReviveAnErasedKey) {
   source_.ask(in_source_, Transaction{{}, {}, {put_of(599, "new"), put_of(0, "new")}});
   step(source_, target_);

@@ -7,7 +7,7 @@
 namespace node_test {
 namespace {
 
-const base::Level kNext(2);
+const base::Level kNext = base::kLevelNewest;
 
 node::Announcement knows(base::Level newest, bool holds = false) {
   return {.newest = newest, .holds_level = holds, .version = "test"};
@@ -61,6 +61,13 @@ TEST_F(LevelTest, StaysWhileAMemberHoldsItAndRisesWhenAnOperatorSaysSo) {
   servers.run(100ms);
   EXPECT_EQ(of_machine(3), kNext);
   EXPECT_EQ(servers.ask(1, lock::Admin(lock::RaiseLevel{})), lock::Reply(lock::LevelRaised{kNext}));
+}
+
+TEST_F(LevelTest, IsRaisedByAnOperatorAsFarAsAllKnow) {
+  tell(2, knows(base::kLevelSecond, true));
+  tell(3, knows(kNext));
+  EXPECT_EQ(servers.ask(1, lock::Admin(lock::RaiseLevel{})),
+            lock::Reply(lock::LevelRaised{base::kLevelSecond}));
 }
 
 TEST_F(LevelTest, IsNotRaisedByAnOperatorOverSomebodyWhoDoesNotKnowIt) {

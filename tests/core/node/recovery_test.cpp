@@ -71,7 +71,8 @@ TEST(Epoch, IsAnotherOneAtEachMomentAndAboveAllTokens) {
 // With groups, 0.2.0 advanced a counter by 1,024 for each write.
 TEST(Epoch, RisesWithTimeAlsoForABackupThatHasOutrunTheEpochOfItsRelease) {
   using namespace std::chrono_literals;
-  const lock::Token outrun(static_cast<std::uint64_t>(std::chrono::nanoseconds(kSince2020 + 1h).count()) / 512);
+  const lock::Token outrun(static_cast<std::uint64_t>(std::chrono::nanoseconds(kSince2020 + 1h).count()) /
+                           512);
   EXPECT_LT(epoch_at(outrun, kSince2020).value(), epoch_at(outrun, kSince2020 + 2h).value());
 }
 

@@ -201,7 +201,7 @@ TEST_F(ChangedStore, IsRefusedWhenItHasAnotherFormat) {
   change("PRAGMA user_version = 1");
   EXPECT_EQ(refusal(Store::open(scratch_.folder()), Fault::identity),
             scratch_.folder() +
-                " has the format 1, this program reads 2 to 3: start it with the version of lockd "
+                " has the format 1, this program reads 2 to 4: start it with the version of lockd "
                 "that made it, or make a new cluster");
 }
 TEST_F(ChangedStore, IsRefusedWhenItsFormatIsNotThatOfItsLog) {

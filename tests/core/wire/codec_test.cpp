@@ -175,7 +175,7 @@ TEST(WireLayout, OfARequestIsAsDocumented) {
   acquire.detached = lock::Millis(128);
   acquire.queueing = lock::Priority{-1};
   const lock::Sequenced sequenced{lock::SessionId(1), lock::Sequence(2), lock::Sequence(3), acquire};
-  EXPECT_EQ(encode(ClientRequest{7, lock::Consistency::lease, lock::Command(sequenced)}),
+  EXPECT_EQ(encode(ClientRequest{7, lock::Consistency::lease, lock::Command(sequenced)}, base::kLevelSecond),
             std::string("\x07\x02\x01\x04\x01\x02\x03\x01\x01\x01"
                         "a\x03\x05\x01\x01\x80\x01\x00\x00\x00\x04\x01\x00\x00\x00\x00\x00",
                         27));

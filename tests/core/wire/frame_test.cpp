@@ -98,7 +98,7 @@ TEST(FrameReader, KnowsAStrangerByTheFirstByte) {
 }
 
 TEST(FrameReader, NamesTheLevelThatItDoesNotKnow) {
-  EXPECT_EQ(error_for("LKD\x09"), "the other end speaks at level 9, this program knows 1 to 2");
+  EXPECT_EQ(error_for("LKD\x09"), "the other end speaks at level 9, this program knows 1 to 3");
   EXPECT_EQ(error_for("LKD\x02"), "");
   FrameReader old(kPayloadBytesMax, base::kLevelFirst);
   old.feed("LKD\x02");
@@ -117,7 +117,7 @@ TEST(FrameReader, TellsTheLevelOfAFrameAndHellosAreOfTheFirst) {
 
 TEST(FrameReader, RefusesAnUnknownType) {
   EXPECT_EQ(error_for(std::string("LKD\x01\x00", 5)), "a frame of the unknown type 0");
-  EXPECT_EQ(error_for("LKD\x01\x0B"), "a frame of the unknown type 11");
+  EXPECT_EQ(error_for("LKD\x01\x0C"), "a frame of the unknown type 12");
 }
 
 TEST(FrameReader, SaysThatAFrameWasDamaged) {

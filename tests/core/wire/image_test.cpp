@@ -187,7 +187,7 @@ TEST(ImageReader, SaysWhatIsWrongOnceAndForAll) {
 
 TEST(ImageReader, RefusesAnotherVersion) {
   auto head = Image(Machine()).piece("", 1'000).bytes;
-  ASSERT_EQ(head[1], '\x03');
+  ASSERT_EQ(head[1], '\x04');
   head[1] = '\x01';
   EXPECT_EQ(read({head}).error(),
             "a piece of a machine's image can't be read: its format is of another version");

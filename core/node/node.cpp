@@ -274,7 +274,8 @@ bool Node::may_propose(Ticket ticket, const lock::Command& command) {
     reply = pacer_.admit(now_, machine_, *request);
   if (const auto* move = std::get_if<lock::MoveNames>(&command); move != nullptr && !reply)
     reply = refuse_oversized(machine_, *move);
-  if (const auto* letters = std::get_if<lock::TakeLetters>(&command)) reply = reply_to_repeat(machine_, *letters);
+  if (const auto* letters = std::get_if<lock::TakeLetters>(&command))
+    reply = reply_to_repeat(machine_, *letters);
   if (!reply) return true;
   respond(ticket, std::move(*reply));
   return false;

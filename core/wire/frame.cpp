@@ -167,7 +167,8 @@ std::optional<std::string> FrameReader::flaw() const {
     return "a frame of " + std::to_string(length) + " bytes, at most " + std::to_string(most) + " are allowed";
   if (fragments_.size() + length > payload_max_)
     return "a message of more than " + std::to_string(payload_max_) + " bytes";
-  if (static_cast<FrameType>(header[kTypeAt]) == FrameType::fragment && (length != kPayloadBytesMax || level < base::kLevelThird))
+  if (static_cast<FrameType>(header[kTypeAt]) == FrameType::fragment &&
+      (length != kPayloadBytesMax || level < base::kLevelThird))
     return "a fragment that is not a full frame of level 3 or later";
   return std::nullopt;
 }

@@ -35,7 +35,7 @@ class CertificateRoles : public CertifiedCluster {
   }
   void start_three(const std::string& certificate = "server") {
     for (const int server : {1, 2, 3}) start_founder(server, certificate);
-    for (const int server : {1, 2, 3}) ASSERT_TRUE(logs(server, "level 2"));
+    for (const int server : {1, 2, 3}) ASSERT_TRUE(logs(server, "level 3"));
   }
   // It has the id and address of server 3, but not its data.
   void replace_third_by_ci() {

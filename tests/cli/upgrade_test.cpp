@@ -199,8 +199,8 @@ class UpgradeOfGroups : public Upgrade {
       SCOPED_TRACE(lockctl);
       EXPECT_EQ(ask(lockctl, {"run", "a,y", "--", "true"}).code, 0);
       EXPECT_EQ(ask(lockctl, {"run", "-n", "z", "--", "true"}).code, 124);
-      EXPECT_EQ(ask(lockctl, {"kv", "get", "key"}).out, "value\n");
-      const auto backup = ask(lockctl, {"backup", world::fresh_name()});
+      EXPECT_EQ(ask(lockctl, {"kv", "get", "key"}).out, "value");
+      const auto backup = ask(lockctl, {"backup", "--replace", "cluster.backup"});
       EXPECT_EQ(backup.code, 0) << backup.err;
     }
   }

@@ -8,7 +8,6 @@ namespace {
 struct LargeState : GroupElsewhere {
   explicit LargeState(base::Level newest_of_3 = base::kLevelNewest)
       : GroupElsewhere([newest_of_3](node::Config& config) {
-          config.snapshots.entries = 50;
           config.snapshots.keep_entries = 1;
           if (config.raft.self == NodeId(3)) config.newest_level = newest_of_3;
         }) {
@@ -48,6 +47,8 @@ struct LargeState : GroupElsewhere {
   void grow_map_past_a_frame() {
     for (int round = 0; round < 36; ++round)
       propose(GroupId(1), lock::MoveNames{lock::only(hold_long_names(round)), GroupId(0)});
+    // A server that was away needs the snapshot then.
+    ASSERT_THAT(answer(1, lock::Admin(lock::TakeSnapshot{})), is_a<lock::SnapshotTaken>());
   }
   // Adds that many bytes of ranges, as if another group had reported them.
   void fill_map(int bytes) {

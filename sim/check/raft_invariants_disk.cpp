@@ -122,6 +122,9 @@ void RaftInvariants::refounded(const raft::Recovered& survivor) {
   std::erase_if(snapshots_, behind);
   // That of a restored backup stands in no log.
   const auto& snapshot = survivor.snapshot;
+  // A backup may have the format of a lower level than its source. Its state is compared all the same.
+  const auto* source = configuration_as_of(snapshot.at.index);
+  if (source != nullptr && source->level != snapshot.configuration.level) snapshots_.erase(snapshot.at.index);
   if (snapshot.at.index)
     configurations_[snapshot.at.index] = std::make_shared<raft::Configuration>(snapshot.configuration);
   const auto& end = survivor.entries.empty() ? survivor.snapshot.at : survivor.entries.back().at;

@@ -14,8 +14,8 @@ namespace {
 constexpr std::uint32_t kAskedInVainMax = 12;
 constexpr lock::Millis kKeysMovingRetry{20};
 
-// Each move for a client's request can add two ranges to the map, which a snapshot sends in one message, and
-// about twice. Below level 3 that has to fit one frame: a server of 0.2.0 may come to send it.
+// Each move for a client's request can add two ranges to the map. A snapshot's header holds each range about
+// twice. Below level 3 the header must fit one frame, because a server of 0.2.0 may have to send it.
 std::uint64_t directory_bytes_max(base::Level level) {
   return level >= base::kLevelThird ? 32u << 20 : 3u << 20;
 }

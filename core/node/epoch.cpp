@@ -5,7 +5,7 @@
 namespace node {
 namespace {
 
-// So many tokens nobody has given out since this log ended.
+// More than a cluster can have given out after the end of this log.
 constexpr std::uint64_t kTokensPerEpoch = std::uint64_t{1} << 40;
 constexpr std::uint64_t kNanosPerToken = 512;
 // 104 days ahead of the epoch of 0.2.0, whose counters could outrun theirs.
@@ -18,7 +18,7 @@ constexpr base::Duration kPacePerNumber = std::chrono::nanoseconds(528);
 // Enough for the largest transaction in the widest lane.
 constexpr base::Duration kCreditMax = std::chrono::milliseconds(300);
 
-// At once, or later when it has waited. A Once also writes its record at the start and the end of its run.
+// The most tokens or revisions that it can use. A Once also writes its record when its run starts and ends.
 std::uint64_t numbers_taken_by(const lock::Operation& operation) {
   if (const auto* transaction = std::get_if<lock::Transaction>(&operation))
     return std::min(transaction->writes.size(), lock::kTransactionPartsMax);

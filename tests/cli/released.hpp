@@ -8,7 +8,7 @@
 
 namespace lockd_test {
 
-// The data that a release wrote for tests/released, unpacked anew for this purpose.
+// The data that a release wrote for tests/released, unpacked into a folder for this purpose.
 std::filesystem::path recorded(const std::string& release, const std::string& purpose);
 
 // A release's folder, unpacked anew for this purpose: bin/, and the data of a cluster of one. An error where

@@ -17,10 +17,10 @@ struct Hold;
 // Where the cluster is, and how this program proves itself. What is empty is looked for where lockctl does:
 // in its variables, LOCKD_ENDPOINTS and so on, and certificates also in ~/.config/lockd.
 struct ClientOptions {
-  std::string endpoints = {};    // HOST:PORT,... or unix:/PATH
-  std::string certificate = {};  // a PEM file or PEM text: who this program is
-  std::string key = {};          // a PEM file or PEM text: its private key
-  std::string authorities = {};  // a PEM file or PEM text: who vouches for the servers; none: speak plainly
+  std::string endpoints = {};        // HOST:PORT,... or unix:/PATH
+  std::string certificate = {};      // a PEM file or PEM text: this program's certificate
+  std::string key = {};              // a PEM file or PEM text: its private key
+  std::string authorities = {};      // a PEM file or PEM text: the CA of the servers; `none` turns TLS off
   std::string access_key_file = {};  // who this program is without a certificate
   std::string purpose = {};          // shown to others behind the host and process that hold a lock
   // So long after this process has died or lost the cluster others get its locks.

@@ -13,7 +13,7 @@ add_library(lockd_client SHARED client.cpp client_thread.cpp tls_library.cpp)
 add_library(lockd::client ALIAS lockd_client)
 sources(core/base bytes check crc32c duration utc utf8)
 sources(core/client ancestry answers asking census client endings fit link range_cache routing session shortcuts window)
-sources(core/lock name_of names transaction)
+sources(core/lock name_of names transaction variants)
 sources(core/wire codec codec_command codec_reply frame)
 sources(net asio client_connection client_driver client_security clock cluster_poll connection credential_source
   credentials dial endpoint name_lookup name_query redact stream system_lookup timer tls_session turn unix_socket)

@@ -108,16 +108,16 @@ void ClientThread::finished(const RequestPtr& request, const client::Finished& a
 }
 
 Outcome ClientThread::judge(const Request& request, const client::Finished& answer) {
-  return std::visit(base::Overload{
-                        [&](const lock::Reply& reply) { return judge_reply(request, answer, reply); },
-                        [&](const client::TimedOut&) -> Outcome { return not_in_time(request); },
-                        [&](const client::Unknown&) -> Outcome {
-                          return OutcomeUnknown{request.name +
-                                                ": whether it was acquired is unknown: the cluster was lost "
-                                                "while asking; a lock that nobody uses ends with its lease"};
-                        },
-                    },
-                    answer.outcome);
+  return base::visit(base::Overload{
+                         [&](const lock::Reply& reply) { return judge_reply(request, answer, reply); },
+                         [&](const client::TimedOut&) -> Outcome { return not_in_time(request); },
+                         [&](const client::Unknown&) -> Outcome {
+                           return OutcomeUnknown{request.name +
+                                                 ": whether it was acquired is unknown: the cluster was lost "
+                                                 "while asking; a lock that nobody uses ends with its lease"};
+                         },
+                     },
+                     answer.outcome);
 }
 
 Outcome ClientThread::judge_reply(const Request& request, const client::Finished& answer,
@@ -125,21 +125,21 @@ Outcome ClientThread::judge_reply(const Request& request, const client::Finished
   const auto none = [&](Reason reason, const std::string& why) -> Outcome {
     return NotAcquired{reason, request.name + ": " + why};
   };
-  if (const auto* got = std::get_if<lock::Granted>(&reply)) return granted(request, answer, *got);
-  if (std::holds_alternative<lock::Cancelled>(reply)) return not_in_time(request);
-  if (const auto* held = std::get_if<lock::Held>(&reply)) {
+  if (const auto* got = base::get_if<lock::Granted>(&reply)) return granted(request, answer, *got);
+  if (base::holds_alternative<lock::Cancelled>(reply)) return not_in_time(request);
+  if (const auto* held = base::get_if<lock::Held>(&reply)) {
     return none(Reason::held, held->holder.empty()
                                   ? "nobody gets it yet, after an unclean end, a break or a recovery"
                                   : "held for " + in_words(held->held_for) + " by " + held->holder);
   }
-  if (const auto* cycle = std::get_if<lock::Deadlock>(&reply)) {
+  if (const auto* cycle = base::get_if<lock::Deadlock>(&reply)) {
     std::string waiting;
     for (const auto& [who, waits_for] : cycle->cycle)
       waiting += (waiting.empty() ? "" : ", ") + who + " waits for " + waits_for;
     return none(Reason::deadlock, "waiting would never end: " + waiting);
   }
-  if (const auto* refused = std::get_if<lock::Refused>(&reply)) return none(Reason::refused, refused->why);
-  if (std::holds_alternative<lock::SessionExpired>(reply))
+  if (const auto* refused = base::get_if<lock::Refused>(&reply)) return none(Reason::refused, refused->why);
+  if (base::holds_alternative<lock::SessionExpired>(reply))
     return none(Reason::no_answer,
                 "the servers have heard nothing of this client for the length of its lease");
   return none(Reason::refused, std::string("the answer does not belong to the question: ") + name_of(reply));
@@ -179,8 +179,8 @@ void ClientThread::give_back(const std::shared_ptr<Hold>& hold, std::function<vo
   if (!holds_.contains(hold) || is_closing_ || driver_->session() != hold->session) return over(hold);
   driver_->begin(lock::Operation(lock::Leave{hold->sequence}), std::nullopt,
                  [this, hold](const client::Finished& answer) {
-                   const auto* reply = std::get_if<lock::Reply>(&answer.outcome);
-                   if (reply && std::holds_alternative<lock::NotHeld>(*reply)) hold->stands_until = 0;
+                   const auto* reply = base::get_if<lock::Reply>(&answer.outcome);
+                   if (reply && base::holds_alternative<lock::NotHeld>(*reply)) hold->stands_until = 0;
                    over(hold);
                  });
 }

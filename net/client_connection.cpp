@@ -55,7 +55,7 @@ void ClientConnection::enter() {
 void ClientConnection::connected(Socket socket) {
   set_no_delay(socket);
   const auto protection = towards(endpoint_, security_);
-  const bool shows_key = std::holds_alternative<TlsClient>(protection) || endpoint_.is_path();
+  const bool shows_key = base::holds_alternative<TlsClient>(protection) || endpoint_.is_path();
   connection_ = std::make_shared<Connection>(std::move(socket), protection, turn_, wire::kMessageBytesMax);
   await_hello();
   const auto weak = weak_from_this();

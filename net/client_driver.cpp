@@ -189,7 +189,7 @@ void ClientDriver::Impl::connect(const client::Connect& wanted) {
   handlers.reply = [weak, link](wire::ServerReply reply) {
     const auto self = weak.lock();
     if (!self) return;
-    auto* elsewhere = std::get_if<lock::NotLeader>(&reply.reply);
+    auto* elsewhere = base::get_if<lock::NotLeader>(&reply.reply);
     if (elsewhere && self->is_known_here_alone) elsewhere->leader.clear();
     if (self->is_known_here_alone) reply.location.reset();
     self->input(client::Received{link, reply.call, std::move(reply.reply), std::move(reply.location)});

@@ -18,7 +18,7 @@ ClusterPoll::ClusterPoll(boost::asio::io_context& io, Turn& turn, const Security
               (void)asked_.at(endpoint)->send({.call = 1, .request = lock::Query(lock::GetHealth{})});
             }),
             .reply = lifeline_.guard([this, endpoint](const wire::ServerReply& reply) {
-              const auto* health = std::get_if<lock::Health>(&reply.reply);
+              const auto* health = base::get_if<lock::Health>(&reply.reply);
               answer(endpoint, base::ClusterId(health ? health->cluster : 0));
             }),
             .gone = lifeline_.guard([this, endpoint](const std::string&) { answer(endpoint, {}); }),

@@ -55,7 +55,7 @@ std::string to_line(const node::Note& note) {
   const auto at = [](const raft::SnapshotMeta& meta) {
     return "at index " + std::to_string(meta.at.index.value);
   };
-  return std::visit(
+  return base::visit(
       base::Overload{
           [](const node::DisksFull& n) {
             return n.members.empty() ? std::string("every disk has room again")
@@ -110,7 +110,7 @@ std::string to_line(const node::Note& note) {
 }
 
 std::string to_line(const lock::Event& event) {
-  return std::visit(
+  return base::visit(
       base::Overload{
           [](const lock::LockGranted& e) { return "granted " + e.name + with_token(e.token, e.session); },
           [](const lock::HoldEnded& e) {

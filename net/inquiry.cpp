@@ -50,7 +50,7 @@ void Inquiry::on_hello(const wire::ServerHello& hello) {
 }
 
 void Inquiry::on_reply(const lock::Reply& reply) {
-  const auto* health = std::get_if<lock::Health>(&reply);
+  const auto* health = base::get_if<lock::Health>(&reply);
   if (!health || health->node != whom_.node.value || health->cluster != whom_.cluster.value) return;
   answer({.newest = base::kLevelFirst, .version = health->version});
 }

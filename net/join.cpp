@@ -56,7 +56,7 @@ Inquired ask(const std::vector<std::string>& endpoints, const Security& security
   });
   const Progress progress(io, tick);
   driver.begin(std::move(question), within, [&](const client::Finished& finished) {
-    if (const auto* answered = std::get_if<lock::Reply>(&finished.outcome)) asked.reply = *answered;
+    if (const auto* answered = base::get_if<lock::Reply>(&finished.outcome)) asked.reply = *answered;
     io.stop();
   });
   io.run();
@@ -81,15 +81,15 @@ JoinAnswer ask_to_join(const Log& log, const std::vector<std::string>& endpoints
   });
   if (!mixture.empty()) return JoinMixture{mixture};
   if (!reply) return NoAnswer{};
-  if (const auto* added = std::get_if<lock::MemberAdded>(&*reply)) return *added;
-  if (const auto* refused = std::get_if<lock::Refused>(&*reply)) return JoinRefused{refused->why};
+  if (const auto* added = base::get_if<lock::MemberAdded>(&*reply)) return *added;
+  if (const auto* refused = base::get_if<lock::Refused>(&*reply)) return JoinRefused{refused->why};
   return JoinRefused{std::string("an answer of another kind: ") + lock::name_of(*reply)};
 }
 
 std::optional<base::ClusterId> cluster_at(const std::vector<std::string>& endpoints, const Security& security,
                                           base::Duration within) {
   const auto reply = ask(endpoints, security, lock::Query(lock::GetHealth{}), within, [] {}).reply;
-  const auto* health = reply ? std::get_if<lock::Health>(&*reply) : nullptr;
+  const auto* health = reply ? base::get_if<lock::Health>(&*reply) : nullptr;
   return health ? std::optional(base::ClusterId(health->cluster)) : std::nullopt;
 }
 

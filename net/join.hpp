@@ -3,10 +3,10 @@
 
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "core/base/time.hpp"
+#include "core/base/variant.hpp"
 #include "core/lock/admin.hpp"
 #include "net/log.hpp"
 #include "net/security.hpp"
@@ -24,7 +24,7 @@ struct JoinRefused {
 struct JoinMixture {
   std::string why;
 };
-using JoinAnswer = std::variant<lock::MemberAdded, JoinRefused, JoinMixture, NoAnswer>;
+using JoinAnswer = base::Variant<lock::MemberAdded, JoinRefused, JoinMixture, NoAnswer>;
 
 // `endpoints` are some of the cluster's servers. Logs now and then that it still waits.
 JoinAnswer ask_to_join(const Log& log, const std::vector<std::string>& endpoints, const Security& security,

@@ -12,7 +12,7 @@ namespace {
 bool changes_rules(const raft::Command& entry, base::Level level) {
   const auto commands = wire::decode_commands(entry.bytes.view(), level);
   return commands && std::ranges::any_of(commands.value(), [](const lock::Command& command) {
-           return std::holds_alternative<lock::ChangePolicy>(command);
+           return base::holds_alternative<lock::ChangePolicy>(command);
          });
 }
 
@@ -22,8 +22,8 @@ raft::Index last_change_of_rules(const raft::Recovered& recovered) {
   auto level = recovered.snapshot.configuration.level;
   for (const auto& entry : recovered.entries) {
     if (entry.at.index <= recovered.snapshot.at.index) continue;
-    if (const auto* members = std::get_if<raft::Configuration>(&entry.payload)) level = members->level;
-    const auto* command = std::get_if<raft::Command>(&entry.payload);
+    if (const auto* members = base::get_if<raft::Configuration>(&entry.payload)) level = members->level;
+    const auto* command = base::get_if<raft::Command>(&entry.payload);
     if (command && changes_rules(*command, level)) last = entry.at.index;
   }
   return last;

@@ -122,7 +122,7 @@ void PeerLink::on_connected(Socket socket) {
   const auto protection = is_plain_ ? Protection(Plain{}) : towards(place(), config_.security);
   connection_ = std::make_shared<Connection>(std::move(socket), protection, turn_, kAnswerBytesMax);
   connection_->count_in(counters_.traffic);
-  connection_->send(hello(std::holds_alternative<TlsClient>(protection)));
+  connection_->send(hello(base::holds_alternative<TlsClient>(protection)));
   timer_.start(kHandshakeMax, [this] {
     if (connection_) connection_->close("no TLS handshake in time");
   });

@@ -3,8 +3,8 @@
 
 #include <memory>
 #include <string>
-#include <variant>
 
+#include "core/base/variant.hpp"
 #include "net/credential_source.hpp"
 #include "net/endpoint.hpp"
 #include "net/security.hpp"
@@ -22,7 +22,7 @@ struct TlsServer {
   std::shared_ptr<const Credentials> credentials;
   bool takes_plain = false;
 };
-using Protection = std::variant<Plain, TlsClient, TlsServer>;
+using Protection = base::Variant<Plain, TlsClient, TlsServer>;
 
 inline Protection towards(const Endpoint& endpoint, const Security& security) {
   if (!security.credentials || endpoint.is_path()) return Plain{};

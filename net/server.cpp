@@ -25,8 +25,8 @@ constexpr int kClientSilentSecondsMax = 60, kAskedEverySeconds = 15;
 bool is_asked_in_passing(const wire::Frame& frame) {
   const auto asked = wire::decode_request(frame.payload, frame.level);
   if (!asked) return false;
-  const auto* query = std::get_if<lock::Query>(&asked->request);
-  return query ? !lock::stands(*query) : std::holds_alternative<lock::Admin>(asked->request);
+  const auto* query = base::get_if<lock::Query>(&asked->request);
+  return query ? !lock::stands(*query) : base::holds_alternative<lock::Admin>(asked->request);
 }
 
 }  // namespace
@@ -90,7 +90,7 @@ void Server::welcome(Socket socket, std::optional<lock::Identity> known_as) {
 
 void Server::on_frame(host::ConnectionId id, const wire::Frame& frame) {
   auto& caller = callers_.at(id);
-  std::visit(base::Overload{
+  base::visit(base::Overload{
                  [&](const Stranger&) { on_hello(caller, id, frame); },
                  [&](const Peer& peer) {
                    if (frame.type != wire::FrameType::peer && frame.type != wire::FrameType::relay &&
@@ -177,7 +177,7 @@ void Server::recheck_peers() {
   if (!admission_) return;
   for (const auto& [peer, id] : peers_) {
     const auto& caller = callers_.at(id);
-    if (const auto admitted = check_admitted(std::get<Peer>(caller.as)); !admitted)
+    if (const auto admitted = check_admitted(base::get<Peer>(caller.as)); !admitted)
       caller.connection->close(admitted.error());
   }
 }
@@ -204,7 +204,7 @@ void Server::make_peer(Caller& caller, host::ConnectionId id, const wire::PeerHe
 void Server::on_client_hello(Caller& caller, host::ConnectionId id, const wire::Frame& frame) {
   const auto said = wire::decode_client_hello(frame.payload);
   if (!said) return caller.connection->close(said.error());
-  const auto& known_as = std::get<Stranger>(caller.as).known_as;
+  const auto& known_as = base::get<Stranger>(caller.as).known_as;
   auto identity = known_as ? base::Result<lock::Identity>(*known_as)
                            : identity_of(caller.connection->stream(), said->access_key);
   if (!identity) return caller.connection->close(identity.error());
@@ -232,7 +232,7 @@ void Server::let_visit(host::ConnectionId id) {
 
 void Server::on_request(Caller& caller, host::ConnectionId id, const wire::Frame& frame) {
   if (frame.type != wire::FrameType::request) return caller.connection->close("not a request");
-  const auto& client = std::get<Client>(caller.as);
+  const auto& client = base::get<Client>(caller.as);
   if (client.is_visitor && !is_asked_in_passing(frame)) return caller.connection->close(full_of_clients());
   if (!client.identity.is_server || may_join(caller, frame))
     return handlers_.client_frame(id, frame, client.identity);
@@ -244,10 +244,10 @@ void Server::on_request(Caller& caller, host::ConnectionId id, const wire::Frame
 // Whether a caller with a server certificate keeps its privilege of joining without the administer right. It
 // has that privilege only for the hosts in its certificate.
 bool Server::may_join(const Caller& caller, const wire::Frame& request) const {
-  if (admission_ && !admission_->is_server(std::get<Client>(caller.as).identity)) return false;
+  if (admission_ && !admission_->is_server(base::get<Client>(caller.as).identity)) return false;
   const auto decoded = wire::decode_request(request.payload, request.level);
-  const auto* admin = decoded ? std::get_if<lock::Admin>(&decoded->request) : nullptr;
-  const auto* join = admin ? std::get_if<lock::AddMember>(admin) : nullptr;
+  const auto* admin = decoded ? base::get_if<lock::Admin>(&decoded->request) : nullptr;
+  const auto* join = admin ? base::get_if<lock::AddMember>(admin) : nullptr;
   return !join || check_server(caller.connection->stream(), join->address).ok();
 }
 
@@ -265,7 +265,7 @@ void Server::on_closed(host::ConnectionId id, Connection::Ended ended, const std
   } else {
     log_.detail("closed " + remote + ": " + why);
   }
-  std::visit(base::Overload{
+  base::visit(base::Overload{
                  [&](const Stranger&) { strangers_.erase(id); },
                  [&](const Peer& peer) {
                    const auto newest = peers_.find(peer.id);

@@ -10,9 +10,9 @@
 #include <set>
 #include <string>
 #include <unordered_map>
-#include <variant>
 #include <vector>
 
+#include "core/base/variant.hpp"
 #include "core/host/ports.hpp"
 #include "core/wire/codec.hpp"
 #include "net/connection.hpp"
@@ -95,7 +95,7 @@ class Server final : public host::Clients {
   };
   struct Caller {
     std::shared_ptr<Connection> connection;
-    std::variant<Stranger, Peer, Client> as = Stranger{};
+    base::Variant<Stranger, Peer, Client> as = Stranger{};
   };
 
   void welcome(Socket socket, std::optional<lock::Identity> known_as = {});

@@ -87,8 +87,8 @@ Stream::Stream(Socket socket, Protection protection)
     : socket_(std::move(socket)), protection_(std::move(protection)) {}
 
 void Stream::shake_hands(OnHandshake done) {
-  if (std::holds_alternative<TlsServer>(protection_)) return look_who_speaks(done);
-  const auto& dialled = std::get<TlsClient>(protection_);
+  if (base::holds_alternative<TlsServer>(protection_)) return look_who_speaks(done);
+  const auto& dialled = base::get<TlsClient>(protection_);
   begin_tls(dialled.credentials->connect(dialled.host), TlsSession::Side::client, std::move(done));
 }
 
@@ -101,7 +101,7 @@ void Stream::look_who_speaks(const OnHandshake& done) {
     // those need who still wait.
     if (got <= 0 || (first == kHandshakeRecord && has_hung_up(socket_.native_handle())))
       return done(HandshakeFailure{HandshakeFailure::Kind::closed, kClosedByThem});
-    const auto& dialled = std::get<TlsServer>(protection_);
+    const auto& dialled = base::get<TlsServer>(protection_);
     if (first == kHandshakeRecord)
       return begin_tls(dialled.credentials->accept(), TlsSession::Side::server, done);
     if (dialled.takes_plain) return done(std::nullopt);
@@ -122,7 +122,7 @@ void Stream::begin_tls(SslPtr ssl, TlsSession::Side side, OnHandshake done) {
 
 void Stream::on_tls(const boost::system::error_code& error, const OnHandshake& done) {
   if (error) return done(failure(error));
-  const bool is_client = std::holds_alternative<TlsClient>(protection_);
+  const bool is_client = base::holds_alternative<TlsClient>(protection_);
   if (is_client && !pki::is_for_servers(*certificate()))
     return done(HandshakeFailure{HandshakeFailure::Kind::refused, kNotForServers});
   if (is_client) keep_buffers();
@@ -133,7 +133,7 @@ HandshakeFailure Stream::failure(const boost::system::error_code& error) const {
   using Kind = HandshakeFailure::Kind;
   auto* ssl = tls_->ssl();
   const auto verdict = SSL_get_verify_result(ssl);
-  const auto* dialled = std::get_if<TlsClient>(&protection_);
+  const auto* dialled = base::get_if<TlsClient>(&protection_);
   if (verdict != X509_V_OK) return {Kind::refused, why_unverified(verdict, dialled ? dialled->host : "")};
   // Whoever waits for plain frames closes on what no frame begins with.
   const bool is_silent = BIO_number_read(SSL_get_rbio(ssl)) == 0;

@@ -32,7 +32,7 @@ class Stream {
   Stream(Socket socket, Protection protection);
 
   // Before anything is read or written, unless it is Plain. What `done` holds keeps this object.
-  bool needs_handshake() const { return !std::holds_alternative<Plain>(protection_); }
+  bool needs_handshake() const { return !base::holds_alternative<Plain>(protection_); }
   void shake_hands(OnHandshake done);
 
   // What comes is taken in these slices; nullptr: as it comes.

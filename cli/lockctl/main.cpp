@@ -21,7 +21,7 @@ int carry_out(const lockctl::Invocation& invocation) {
 
 int carry_out(int argc, char** argv) {
   try {
-    return std::visit(
+    return base::visit(
         base::Overload{
             [](const lockctl::Invocation& invocation) { return carry_out(invocation); },
             [](const lockctl::HelpText& help) {

@@ -46,7 +46,7 @@ class InputFile {
 
 }  // namespace
 
-std::variant<node::Backup, Failed> read_backup(const std::string& path) {
+base::Variant<node::Backup, Failed> read_backup(const std::string& path) {
   InputFile file(path);
   node::BackupBuilder builder;
   const auto unusable = [&](const std::string& why) { return Failed{path + ": " + why, EX_DATAERR}; };
@@ -61,7 +61,7 @@ std::variant<node::Backup, Failed> read_backup(const std::string& path) {
   return std::move(backup).value();
 }
 
-std::string describe(const wire::BackupHead& head) {
+std::string describe_backup(const wire::BackupHead& head) {
   const auto& source = head.source;
   const auto age = std::chrono::milliseconds(now_ms() - head.taken_ms);
   std::string text = "cluster    " + base::hex(source.cluster) + "\nlast entry " +

@@ -2,17 +2,17 @@
 #pragma once
 
 #include <string>
-#include <variant>
 
 #include "cli/lockd/failed.hpp"
+#include "core/base/variant.hpp"
 #include "core/node/restore.hpp"
 
 namespace lockd {
 
 // `path` may be -, for standard input. Every checksum and every rule of the state is checked.
-std::variant<node::Backup, Failed> read_backup(const std::string& path);
+base::Variant<node::Backup, Failed> read_backup(const std::string& path);
 
 // For people: where it comes from and how old it is.
-std::string describe(const wire::BackupHead& head);
+std::string describe_backup(const wire::BackupHead& head);
 
 }  // namespace lockd

@@ -26,11 +26,11 @@ int check(int argc, char** argv) {
   app.add_option("FILE", file, "The backup; -: standard input")->required();
   if (const auto code = parse(app, argc, argv)) return *code;
   const auto read = read_backup(file);
-  if (const auto* failure = std::get_if<Failed>(&read)) return fail("check", *failure);
-  const auto& backup = std::get<node::Backup>(read);
+  if (const auto* failure = base::get_if<Failed>(&read)) return fail("check", *failure);
+  const auto& backup = base::get<node::Backup>(read);
   const auto remains = node::remains_of({}, {}, {}, backup.machine);
   std::printf("%sstate      %s\nbackup     whole: %llu bytes of state, format %llu\n",
-              describe(backup.head).c_str(), describe_state(remains).c_str(),
+              describe_backup(backup.head).c_str(), describe_state(remains).c_str(),
               static_cast<unsigned long long>(backup.bytes),
               static_cast<unsigned long long>(backup.head.format));
   return EX_OK;

@@ -83,15 +83,15 @@ class ConfigFile::Format : public CLI::ConfigBase {
   std::vector<CLI::ConfigItem> from_config(std::istream& input) const override {
     place_->path = app_.get_config_ptr()->as<std::string>();
     const auto file = read_config_text(input);
-    if (const auto* exceeded = std::get_if<TomlError>(&file))
+    if (const auto* exceeded = base::get_if<TomlError>(&file))
       throw CLI::ConfigError(at(exceeded->line) + exceeded->message);
-    const auto& text = std::get<std::string>(file);
+    const auto& text = base::get<std::string>(file);
     const auto parsed = parse_toml(text);
-    const auto* wrong = std::get_if<TomlError>(&parsed);
+    const auto* wrong = base::get_if<TomlError>(&parsed);
     if (const auto torn = wrong ? torn_list(text) : std::nullopt)
       throw CLI::ConfigError(at(torn->line) + torn->message + kRight);
     const auto settings =
-        wrong ? settings_of_first_release(text) : std::optional(std::get<std::vector<Setting>>(parsed));
+        wrong ? settings_of_first_release(text) : std::optional(base::get<std::vector<Setting>>(parsed));
     if (!settings) throw CLI::ConfigError(at(wrong->line) + wrong->message + kRight);
     std::vector<CLI::ConfigItem> known;
     for (const auto& setting : *settings) {

@@ -40,7 +40,7 @@ TomlError over_limit(std::size_t line, std::size_t limit, const char* unit) {
 
 }  // namespace
 
-std::variant<std::string, TomlError> read_config_text(std::istream& input) {
+base::Variant<std::string, TomlError> read_config_text(std::istream& input) {
   std::string bytes(kConfigBytesMax + 1, '\0');
   input.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
   bytes.resize(static_cast<std::size_t>(input.gcount()));

@@ -4,13 +4,13 @@
 
 #include <iosfwd>
 #include <string>
-#include <variant>
 
 #include "cli/lockd/toml_settings.hpp"
+#include "core/base/variant.hpp"
 
 namespace lockd {
 
 // Returns the text in UTF-8, or an error that names the exceeded limit and the line at which it was exceeded.
-std::variant<std::string, TomlError> read_config_text(std::istream& input);
+base::Variant<std::string, TomlError> read_config_text(std::istream& input);
 
 }  // namespace lockd

@@ -29,11 +29,11 @@ base::Result<std::uint64_t> parse_incarnation(const std::string& path, const std
 
 // Durable before the cluster hears of it. Forgotten once there is a store: a server that lost it has
 // forgotten its votes, and must not get its id again.
-std::variant<std::uint64_t, Failed> incarnation_of(store::Files& files, const Options& options) {
+base::Variant<std::uint64_t, Failed> incarnation_of(store::Files& files, const Options& options) {
   const auto path = options.data + "/" + kIncarnationName;
   const auto found = store::read_file(files, path);
-  if (const auto* failure = std::get_if<store::Failure>(&found)) return failed(*failure);
-  if (const auto& text = std::get<std::string>(found); !text.empty()) {
+  if (const auto* failure = base::get_if<store::Failure>(&found)) return failed(*failure);
+  if (const auto& text = base::get<std::string>(found); !text.empty()) {
     const auto parsed = parse_incarnation(path, text);
     if (!parsed) return Failed{parsed.error(), EX_DATAERR};
     return parsed.value();
@@ -60,15 +60,15 @@ std::optional<Failed> check_can_serve(const Options& options) {
   return std::nullopt;
 }
 
-std::variant<lock::MemberAdded, Failed> ask(const net::Log& log, const Join& join,
-                                            const net::Security& security, std::uint64_t incarnation) {
+base::Variant<lock::MemberAdded, Failed> ask(const net::Log& log, const Join& join,
+                                             const net::Security& security, std::uint64_t incarnation) {
   const lock::AddMember request{.address = to_string(join.address),
                                 .incarnation = incarnation,
                                 .promote = !join.learner,
                                 .priority = join.priority,
                                 .newest = base::kLevelNewest};
-  using Answer = std::variant<lock::MemberAdded, Failed>;
-  return std::visit(base::Overload{
+  using Answer = base::Variant<lock::MemberAdded, Failed>;
+  return base::visit(base::Overload{
                         [](const lock::MemberAdded& added) { return Answer(added); },
                         [](const net::JoinRefused& refused) {
                           return Answer(Failed{"the cluster refuses: " + refused.why, EX_CONFIG});
@@ -88,24 +88,24 @@ std::variant<lock::MemberAdded, Failed> ask(const net::Log& log, const Join& joi
 
 }  // namespace
 
-std::variant<std::unique_ptr<store::Store>, Failed> join(const net::Log& log, const Options& options,
-                                                         const net::Security& security) {
+base::Variant<std::unique_ptr<store::Store>, Failed> join(const net::Log& log, const Options& options,
+                                                          const net::Security& security) {
   if (auto used = store::Store::check_unused(options.data)) return failed(*used);
   if (auto cannot = check_can_serve(options)) return *cannot;
   store::OsFiles files;
   if (auto unmade = store::make_folder(files, options.data)) return failed(*unmade);
   const auto incarnation = incarnation_of(files, options);
-  if (const auto* wrong = std::get_if<Failed>(&incarnation)) return *wrong;
-  const auto answer = ask(log, *options.join, security, std::get<std::uint64_t>(incarnation));
-  if (const auto* wrong = std::get_if<Failed>(&answer)) return *wrong;
-  const auto& added = std::get<lock::MemberAdded>(answer);
+  if (const auto* wrong = base::get_if<Failed>(&incarnation)) return *wrong;
+  const auto answer = ask(log, *options.join, security, base::get<std::uint64_t>(incarnation));
+  if (const auto* wrong = base::get_if<Failed>(&answer)) return *wrong;
+  const auto& added = base::get<lock::MemberAdded>(answer);
   log.event("joined as server " + std::to_string(added.id.value));
   auto made = store::Store::create(
       options.data, {.cluster = added.cluster, .node = added.id, .address = to_string(options.join->address)},
       {});
-  if (const auto* failure = std::get_if<store::Failure>(&made)) return failed(*failure);
+  if (const auto* failure = base::get_if<store::Failure>(&made)) return failed(*failure);
   if (auto kept = store::remove_file(files, options.data, kIncarnationName)) return failed(*kept);
-  return std::get<std::unique_ptr<store::Store>>(std::move(made));
+  return base::get<std::unique_ptr<store::Store>>(std::move(made));
 }
 
 std::optional<Failed> check_not_joining(const Options& options) {

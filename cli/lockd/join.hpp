@@ -3,10 +3,10 @@
 
 #include <memory>
 #include <optional>
-#include <variant>
 
 #include "cli/lockd/failed.hpp"
 #include "cli/lockd/options.hpp"
+#include "core/base/variant.hpp"
 #include "core/store/store.hpp"
 #include "net/log.hpp"
 #include "net/security.hpp"
@@ -15,8 +15,8 @@ namespace lockd {
 
 // Only where there is no store. Asked again, after whatever crash, the server gets the same id until its
 // store is made.
-std::variant<std::unique_ptr<store::Store>, Failed> join(const net::Log& log, const Options& options,
-                                                         const net::Security& security);
+base::Variant<std::unique_ptr<store::Store>, Failed> join(const net::Log& log, const Options& options,
+                                                          const net::Security& security);
 
 // Where there is no store, and one is to be made for a new cluster: whether join() has begun there.
 std::optional<Failed> check_not_joining(const Options& options);

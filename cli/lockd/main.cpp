@@ -33,7 +33,7 @@ using lockd::Failed;
 // Where nobody reads the log, its last lines keep the process no longer.
 constexpr std::chrono::seconds kLastLinesWithin{1};
 
-using StoreOrNot = std::variant<std::unique_ptr<store::Store>, Failed>;
+using StoreOrNot = base::Variant<std::unique_ptr<store::Store>, Failed>;
 
 // Before anything is made that would have to be undone.
 std::optional<Failed> check_bootstrap(const lockd::Options& options) {
@@ -47,7 +47,7 @@ std::optional<Failed> check_bootstrap(const lockd::Options& options) {
   return std::nullopt;
 }
 
-std::variant<net::Security, Failed> open_security(const lockd::Options& options) {
+base::Variant<net::Security, Failed> open_security(const lockd::Options& options) {
   net::Security security{.plain_too = options.insecure};
   if (!options.credentials) return security;
   auto source = net::CredentialSource::open(*options.credentials, net::Credentials::Role::server);
@@ -71,8 +71,8 @@ StoreOrNot prepare(const net::Log& log, const lockd::Options& options, const net
     const net::SlowStart slow(log, options.data);
     return lockd::open_store(options);
   }();
-  if (const auto* failure = std::get_if<store::Failure>(&opened)) return lockd::failed(*failure);
-  auto& store = std::get<std::unique_ptr<store::Store>>(opened);
+  if (const auto* failure = base::get_if<store::Failure>(&opened)) return lockd::failed(*failure);
+  auto& store = base::get<std::unique_ptr<store::Store>>(opened);
   if (auto failure = lockd::check_joined(options, security, *store)) return *failure;
   return std::move(store);
 }
@@ -80,7 +80,7 @@ StoreOrNot prepare(const net::Log& log, const lockd::Options& options, const net
 std::optional<Failed> run(const net::Log& log, std::unique_ptr<store::Store> store,
                           const net::ServeOptions& serving) {
   const auto identity = store->identity();
-  return std::visit(
+  return base::visit(
       base::Overload{
           [](const net::Stopped&) { return std::optional<Failed>(); },
           [&](const net::Removed&) { return lockd::leave_removed_mark(log, serving.data, identity); },
@@ -132,11 +132,11 @@ net::Beside services_beside(const lockd::Options& options, const net::Security& 
 std::optional<Failed> serve(const net::Log& start, const lockd::Options& options,
                             const lockd::Reload::Read& read) {
   const auto opened = open_security(options);
-  if (const auto* failure = std::get_if<Failed>(&opened)) return *failure;
-  const auto& security = std::get<net::Security>(opened);
+  if (const auto* failure = base::get_if<Failed>(&opened)) return *failure;
+  const auto& security = base::get<net::Security>(opened);
   auto prepared = prepare(start, options, security);
-  if (const auto* failure = std::get_if<Failed>(&prepared)) return *failure;
-  auto& store = std::get<std::unique_ptr<store::Store>>(prepared);
+  if (const auto* failure = base::get_if<Failed>(&prepared)) return *failure;
+  auto& store = base::get<std::unique_ptr<store::Store>>(prepared);
   const auto self = net::parse_endpoint(store->address());
   if (!self) return Failed{self.error(), EX_DATAERR};
   const auto place = options.no_port ? std::nullopt : std::optional(options.listen.value_or(self.value()));
@@ -196,7 +196,7 @@ int main(int argc, char** argv) {
   if (doing == "restore") return lockd::restore(argc - 1, argv + 1);
   if (doing == "check") return lockd::check(argc - 1, argv + 1);
   const auto read = [=] { return lockd::parse_options(argc, argv); };
-  return std::visit(base::Overload{
+  return base::visit(base::Overload{
                         [&](const lockd::Options& options) { return serve(options, read); },
                         [](const lockd::Answer& answer) {
                           std::fputs(answer.text.c_str(), stdout);

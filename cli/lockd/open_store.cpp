@@ -23,12 +23,12 @@ std::uint64_t hash(std::string_view text) {
 }
 
 // One that was killed a moment ago may still be on its way out.
-std::variant<std::unique_ptr<store::Store>, store::Failure> open_patiently(const std::string& folder) {
+base::Variant<std::unique_ptr<store::Store>, store::Failure> open_patiently(const std::string& folder) {
   using namespace std::chrono_literals;
   const auto until = std::chrono::steady_clock::now() + 2s;
   for (;;) {
     auto opened = store::Store::open(folder);
-    const auto* failure = std::get_if<store::Failure>(&opened);
+    const auto* failure = base::get_if<store::Failure>(&opened);
     const bool busy = failure && failure->fault == store::Fault::busy;
     if (!busy || std::chrono::steady_clock::now() >= until) return opened;
     std::this_thread::sleep_for(20ms);
@@ -75,7 +75,7 @@ Founding founding_of(const Bootstrap& bootstrap) {
           raft::bootstrap(addresses.size(), addresses)};
 }
 
-std::variant<std::unique_ptr<store::Store>, store::Failure> open_store(const Options& options) {
+base::Variant<std::unique_ptr<store::Store>, store::Failure> open_store(const Options& options) {
   if (!store::Store::exists(options.data)) {
     if (options.bootstrap) {
       const auto founding = founding_of(*options.bootstrap);
@@ -88,9 +88,9 @@ std::variant<std::unique_ptr<store::Store>, store::Failure> open_store(const Opt
                                                     "folder of an existing server with --data"};
   }
   auto opened = open_patiently(options.data);
-  if (!options.bootstrap || std::holds_alternative<store::Failure>(opened)) return opened;
+  if (!options.bootstrap || base::holds_alternative<store::Failure>(opened)) return opened;
   const auto what =
-      other_than(founding_of(*options.bootstrap), *std::get<std::unique_ptr<store::Store>>(opened));
+      other_than(founding_of(*options.bootstrap), *base::get<std::unique_ptr<store::Store>>(opened));
   if (!what) return opened;
   return store::Failure{store::Fault::identity,
                         options.data + " holds " + *what +

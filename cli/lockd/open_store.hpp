@@ -2,9 +2,9 @@
 #pragma once
 
 #include <memory>
-#include <variant>
 
 #include "cli/lockd/options.hpp"
+#include "core/base/variant.hpp"
 #include "core/store/store.hpp"
 
 namespace lockd {
@@ -17,6 +17,6 @@ struct Founding {
 };
 Founding founding_of(const Bootstrap& bootstrap);
 
-std::variant<std::unique_ptr<store::Store>, store::Failure> open_store(const Options& options);
+base::Variant<std::unique_ptr<store::Store>, store::Failure> open_store(const Options& options);
 
 }  // namespace lockd

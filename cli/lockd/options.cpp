@@ -251,9 +251,9 @@ std::optional<UsageError> check_members(const std::vector<net::Endpoint>& member
 }
 
 // By its place, by the address that others know, or by the one it listens on.
-std::variant<base::NodeId, UsageError> find_self(const Words& words,
-                                                 const std::vector<net::Endpoint>& members,
-                                                 const std::optional<net::Endpoint>& known_as) {
+base::Variant<base::NodeId, UsageError> find_self(const Words& words,
+                                                  const std::vector<net::Endpoint>& members,
+                                                  const std::optional<net::Endpoint>& known_as) {
   if (words.id != 0) {
     if (words.id <= members.size()) return base::NodeId(words.id);
     return usage("--id", std::to_string(words.id) + " is not the place of one of the " +
@@ -273,8 +273,8 @@ std::variant<base::NodeId, UsageError> find_self(const Words& words,
 }
 
 // A file may give an array.
-std::variant<std::vector<net::Endpoint>, UsageError> read_endpoints(const char* flag,
-                                                                    const std::vector<std::string>& words) {
+base::Variant<std::vector<net::Endpoint>, UsageError> read_endpoints(const char* flag,
+                                                                     const std::vector<std::string>& words) {
   std::vector<net::Endpoint> endpoints;
   for (const auto& word : words) {
     const auto some = net::parse_endpoints(word);
@@ -284,7 +284,7 @@ std::variant<std::vector<net::Endpoint>, UsageError> read_endpoints(const char* 
   return endpoints;
 }
 
-std::variant<std::optional<Bootstrap>, UsageError> read_bootstrap(
+base::Variant<std::optional<Bootstrap>, UsageError> read_bootstrap(
     const Words& words, const std::optional<net::Endpoint>& known_as) {
   if (words.bootstrap.empty()) {
     if (words.id != 0) return usage("--id", "goes with --bootstrap only; an existing store knows who it is");
@@ -296,26 +296,26 @@ std::variant<std::optional<Bootstrap>, UsageError> read_bootstrap(
     return usage("--bootstrap",
                  "'" + last + "' ends in a comma: add the member that is missing, or take the comma away");
   const auto named = read_endpoints("--bootstrap", words.bootstrap);
-  if (const auto* wrong = std::get_if<UsageError>(&named)) return *wrong;
-  auto members = std::get<std::vector<net::Endpoint>>(named);
+  if (const auto* wrong = base::get_if<UsageError>(&named)) return *wrong;
+  auto members = base::get<std::vector<net::Endpoint>>(named);
   if (auto wrong = check_members(members)) return *wrong;
   auto self = find_self(words, members, known_as);
-  if (const auto* wrong = std::get_if<UsageError>(&self)) return *wrong;
-  return std::optional<Bootstrap>({std::move(members), std::get<base::NodeId>(self), words.cluster});
+  if (const auto* wrong = base::get_if<UsageError>(&self)) return *wrong;
+  return std::optional<Bootstrap>({std::move(members), base::get<base::NodeId>(self), words.cluster});
 }
 
 bool is_everywhere(const net::Endpoint& endpoint) {
   return endpoint.host == "0.0.0.0" || endpoint.host == "::";
 }
 
-std::variant<net::Endpoint, UsageError> read_own_address(const std::optional<net::Endpoint>& known_as) {
+base::Variant<net::Endpoint, UsageError> read_own_address(const std::optional<net::Endpoint>& known_as) {
   if (!known_as) return usage("--join", "where is this server reached? Give --listen or --advertise");
   if (!is_everywhere(*known_as)) return *known_as;
   return usage("--join", "nobody reaches this server at " + to_string(*known_as) + ": give --advertise");
 }
 
-std::variant<std::optional<Join>, UsageError> read_join(const Words& words,
-                                                        const std::optional<net::Endpoint>& known_as) {
+base::Variant<std::optional<Join>, UsageError> read_join(const Words& words,
+                                                         const std::optional<net::Endpoint>& known_as) {
   if (words.join.empty()) {
     if (words.learner) return usage("--learner", "goes with --join only");
     if (words.priority) return usage("--priority", "goes with --join only; later: lockctl members priority");
@@ -324,15 +324,16 @@ std::variant<std::optional<Join>, UsageError> read_join(const Words& words,
   if (!words.bootstrap.empty())
     return usage("--join", "contradicts --bootstrap: a server makes a cluster or joins one");
   const auto cluster = read_endpoints("--join", words.join);
-  if (const auto* wrong = std::get_if<UsageError>(&cluster)) return *wrong;
+  if (const auto* wrong = base::get_if<UsageError>(&cluster)) return *wrong;
   const auto address = read_own_address(known_as);
-  if (const auto* wrong = std::get_if<UsageError>(&address)) return *wrong;
+  if (const auto* wrong = base::get_if<UsageError>(&address)) return *wrong;
   const auto priority = words.priority.value_or(1);
   if (priority > 255) return usage("--priority", std::to_string(priority) + " is not from 0 to 255");
   const auto within = base::parse_duration(words.join_within);
   if (!within) return usage("--join-within", within.error());
-  return std::optional<Join>({std::get<std::vector<net::Endpoint>>(cluster), std::get<net::Endpoint>(address),
-                              words.learner, static_cast<std::uint8_t>(priority), within.value()});
+  return std::optional<Join>({base::get<std::vector<net::Endpoint>>(cluster),
+                              base::get<net::Endpoint>(address), words.learner,
+                              static_cast<std::uint8_t>(priority), within.value()});
 }
 
 // A number, and a unit of KiB, MiB or GiB or none; nothing where it is none, or above 1 TiB.
@@ -349,7 +350,7 @@ std::optional<std::uint64_t> parse_bytes(std::string_view text) {
   return std::nullopt;
 }
 
-std::variant<node::SnapshotPolicy, UsageError> read_snapshots(const Words& words) {
+base::Variant<node::SnapshotPolicy, UsageError> read_snapshots(const Words& words) {
   node::SnapshotPolicy policy;
   const std::pair<const std::string*, std::pair<const char*, std::uint64_t*>> given[] = {
       {&words.snapshot_bytes, {"--snapshot-bytes", &policy.bytes}},
@@ -376,7 +377,7 @@ std::variant<node::SnapshotPolicy, UsageError> read_snapshots(const Words& words
   return policy;
 }
 
-std::variant<raft::Tuning, UsageError> read_tuning(const Words& words) {
+base::Variant<raft::Tuning, UsageError> read_tuning(const Words& words) {
   raft::Tuning tuning;
   const std::pair<const std::string*, std::pair<const char*, base::Duration*>> given[] = {
       {&words.heartbeat, {"--heartbeat", &tuning.heartbeat}},
@@ -412,7 +413,7 @@ std::optional<UsageError> read_security(const Words& words, Options& options) {
   return std::nullopt;
 }
 
-std::variant<std::optional<net::LogFormat>, UsageError> read_log_format(const std::string& word) {
+base::Variant<std::optional<net::LogFormat>, UsageError> read_log_format(const std::string& word) {
   if (word.empty()) return std::nullopt;
   if (word == "plain") return net::LogFormat::plain;
   if (word == "text") return net::LogFormat::text;
@@ -420,7 +421,7 @@ std::variant<std::optional<net::LogFormat>, UsageError> read_log_format(const st
   return usage("--log-format", "'" + word + "' is none of plain, text and json");
 }
 
-std::variant<Options, Answer, UsageError> read(const Words& words) {
+base::Variant<Options, Answer, UsageError> read(const Words& words) {
   Options options;
   if (words.data.empty()) return usage("--data", "missing: give the server's folder");
   options.data = words.data;
@@ -451,21 +452,21 @@ std::variant<Options, Answer, UsageError> read(const Words& words) {
   }
   const auto& known_as = options.advertise ? options.advertise : options.listen;
   auto bootstrap = read_bootstrap(words, known_as);
-  if (const auto* wrong = std::get_if<UsageError>(&bootstrap)) return *wrong;
-  options.bootstrap = std::get<std::optional<Bootstrap>>(std::move(bootstrap));
+  if (const auto* wrong = base::get_if<UsageError>(&bootstrap)) return *wrong;
+  options.bootstrap = base::get<std::optional<Bootstrap>>(std::move(bootstrap));
   auto join = read_join(words, known_as);
-  if (const auto* wrong = std::get_if<UsageError>(&join)) return *wrong;
-  options.join = std::get<std::optional<Join>>(std::move(join));
+  if (const auto* wrong = base::get_if<UsageError>(&join)) return *wrong;
+  options.join = base::get<std::optional<Join>>(std::move(join));
   const auto snapshots = read_snapshots(words);
-  if (const auto* wrong = std::get_if<UsageError>(&snapshots)) return *wrong;
-  options.snapshots = std::get<node::SnapshotPolicy>(snapshots);
+  if (const auto* wrong = base::get_if<UsageError>(&snapshots)) return *wrong;
+  options.snapshots = base::get<node::SnapshotPolicy>(snapshots);
   const auto tuning = read_tuning(words);
-  if (const auto* wrong = std::get_if<UsageError>(&tuning)) return *wrong;
-  options.tuning = std::get<raft::Tuning>(tuning);
+  if (const auto* wrong = base::get_if<UsageError>(&tuning)) return *wrong;
+  options.tuning = base::get<raft::Tuning>(tuning);
   if (words.verbose && words.quiet) return usage("-q", "contradicts -v: give one of them");
   const auto log_format = read_log_format(words.log_format);
-  if (const auto* wrong = std::get_if<UsageError>(&log_format)) return *wrong;
-  options.log_format = std::get<std::optional<net::LogFormat>>(log_format);
+  if (const auto* wrong = base::get_if<UsageError>(&log_format)) return *wrong;
+  options.log_format = base::get<std::optional<net::LogFormat>>(log_format);
   if (auto wrong = read_security(words, options)) return *wrong;
   options.holds_level = words.hold_level;
   options.loops = words.loops.value_or(std::min(usable_cores(), kLoopsMax));
@@ -478,7 +479,7 @@ std::variant<Options, Answer, UsageError> read(const Words& words) {
 
 }  // namespace
 
-std::variant<Options, Answer, UsageError> parse_options(int argc, char** argv) {
+base::Variant<Options, Answer, UsageError> parse_options(int argc, char** argv) {
   CLI::App app(kHelpAbout, "lockd");
   Words words;
   describe(app, words);
@@ -499,8 +500,8 @@ std::variant<Options, Answer, UsageError> parse_options(int argc, char** argv) {
     return UsageError{file.located(reworded(error.what()))};
   }
   auto options = read(words);
-  if (auto* wrong = std::get_if<UsageError>(&options)) wrong->message = file.located(wrong->message);
-  if (auto* right = std::get_if<Options>(&options)) right->settings = settings_of(app);
+  if (auto* wrong = base::get_if<UsageError>(&options)) wrong->message = file.located(wrong->message);
+  if (auto* right = base::get_if<Options>(&options)) right->settings = settings_of(app);
   return options;
 }
 

@@ -4,9 +4,9 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
+#include "core/base/variant.hpp"
 #include "core/node/node.hpp"
 #include "net/credentials.hpp"
 #include "net/endpoint.hpp"
@@ -65,6 +65,6 @@ struct UsageError {
 };
 
 // Flags win over the environment, the environment over the file.
-std::variant<Options, Answer, UsageError> parse_options(int argc, char** argv);
+base::Variant<Options, Answer, UsageError> parse_options(int argc, char** argv);
 
 }  // namespace lockd

@@ -131,8 +131,8 @@ int carry_out(store::Store& store, const Remains& remains, const NewCluster& clu
 std::optional<Failed> take_groups_of(const std::string& folder, base::ClusterId cluster,
                                      std::map<base::GroupId, raft::Recovered>& groups) {
   auto opened = store::Store::open(folder);
-  if (const auto* failure = std::get_if<store::Failure>(&opened)) return failed(*failure);
-  auto& store = *std::get<std::unique_ptr<store::Store>>(opened);
+  if (const auto* failure = base::get_if<store::Failure>(&opened)) return failed(*failure);
+  auto& store = *base::get<std::unique_ptr<store::Store>>(opened);
   if (store.identity().cluster != cluster)
     return Failed{folder + " is of another cluster: give folders of the same one", EX_CONFIG};
   for (const auto group : store.groups()) node::take_newer(groups, group, store.recover(group));
@@ -142,8 +142,8 @@ std::optional<Failed> take_groups_of(const std::string& folder, base::ClusterId 
 int run(const RecoverWords& words, std::optional<lock::Millis> told) {
   if (const auto removed = check_not_removed(words.data)) return fail(*removed);
   auto opened = store::Store::open(words.data);
-  if (const auto* failure = std::get_if<store::Failure>(&opened)) return fail(failed(*failure));
-  auto& store = *std::get<std::unique_ptr<store::Store>>(opened);
+  if (const auto* failure = base::get_if<store::Failure>(&opened)) return fail(failed(*failure));
+  auto& store = *base::get<std::unique_ptr<store::Store>>(opened);
   std::map<base::GroupId, raft::Recovered> groups;
   for (const auto group : store.groups()) groups.emplace(group, store.recover(group));
   for (const auto& folder : words.with) {
@@ -158,8 +158,8 @@ int run(const RecoverWords& words, std::optional<lock::Millis> told) {
   // Nobody's lease is longer, unless the bound was raised behind the end of this log.
   const auto grant_after = told.value_or(remains->longest_lease);
   const auto drawn = draw_cluster(remains->highest);
-  if (const auto* failure = std::get_if<Failed>(&drawn)) return fail(*failure);
-  const auto& cluster = std::get<NewCluster>(drawn);
+  if (const auto* failure = base::get_if<Failed>(&drawn)) return fail(*failure);
+  const auto& cluster = base::get<NewCluster>(drawn);
   std::fputs((describe(store.identity().cluster, remains.value()) +
               warn(remains.value(), cluster.epoch, grant_after))
                  .c_str(),

@@ -89,7 +89,7 @@ std::string tell_of_grants(const node::Remains& remains, lock::Millis grant_afte
 }
 
 // The number comes from the operating system.
-std::variant<NewCluster, Failed> draw_cluster(lock::Token last) {
+base::Variant<NewCluster, Failed> draw_cluster(lock::Token last) {
   std::uint64_t id = 0;
   while (id == 0) {
     if (::getrandom(&id, sizeof id, 0) != sizeof id)

@@ -33,7 +33,7 @@ struct NewCluster {
   base::ClusterId id;
   lock::Token epoch;
 };
-std::variant<NewCluster, Failed> draw_cluster(lock::Token last);
+base::Variant<NewCluster, Failed> draw_cluster(lock::Token last);
 
 // UTC, to the second; `ms` since 1970.
 std::string date_of(std::int64_t ms);

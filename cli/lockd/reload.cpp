@@ -43,9 +43,9 @@ bool Reload::take_over(const std::string& name, const Options& wanted) {
 
 void Reload::operator()() {
   const auto read = read_();
-  const auto* wanted = std::get_if<Options>(&read);
+  const auto* wanted = base::get_if<Options>(&read);
   if (!wanted) {
-    const auto* wrong = std::get_if<UsageError>(&read);
+    const auto* wrong = base::get_if<UsageError>(&read);
     return log_.error("HUP: the former settings stay: " + (wrong ? wrong->message : "these start no server"));
   }
   std::string taken, later, past;

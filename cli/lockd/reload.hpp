@@ -3,9 +3,9 @@
 
 #include <functional>
 #include <memory>
-#include <variant>
 
 #include "cli/lockd/options.hpp"
+#include "core/base/variant.hpp"
 #include "net/credential_source.hpp"
 #include "net/log.hpp"
 
@@ -13,7 +13,7 @@ namespace lockd {
 
 class Reload {
  public:
-  using Read = std::function<std::variant<Options, Answer, UsageError>()>;
+  using Read = std::function<base::Variant<Options, Answer, UsageError>()>;
 
   // `in_force` is what `read` answered when the server was started. `log` outlives this object. `credentials`
   // may be null: no TLS.

@@ -25,8 +25,8 @@ std::optional<Failed> check_not_removed(const std::string& folder) {
   const auto path = folder + "/" + kMarkName;
   if (!files.exists(path)) return std::nullopt;
   const auto mark = store::read_file(files, path);
-  if (const auto* failure = std::get_if<store::Failure>(&mark)) return failed(*failure);
-  const auto& text = std::get<std::string>(mark);
+  if (const auto* failure = base::get_if<store::Failure>(&mark)) return failed(*failure);
+  const auto& text = base::get<std::string>(mark);
   return Failed{folder + " is of " + text.substr(0, text.find('\n')) +
                     ", which has been removed from its cluster: start a new server with --join and an empty "
                     "folder",

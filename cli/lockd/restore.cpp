@@ -54,8 +54,8 @@ std::optional<store::Failure> make_draft(const std::string& draft, const store::
                                          const std::vector<raft::Write>& writes) {
   {
     auto made = store::Store::create(draft, identity, alone);
-    if (auto* failure = std::get_if<store::Failure>(&made)) return std::move(*failure);
-    auto& store = *std::get<std::unique_ptr<store::Store>>(made);
+    if (auto* failure = base::get_if<store::Failure>(&made)) return std::move(*failure);
+    auto& store = *base::get<std::unique_ptr<store::Store>>(made);
     for (const auto& write : writes) {
       if (auto failure = store.write({&write, 1})) return failure;
       if (auto failure = store.checkpoint()) return failure;
@@ -74,7 +74,7 @@ std::optional<store::Failure> make_store(const std::string& folder, const store:
   store::OsFiles files;
   if (auto failure = store::make_folder(files, folder)) return failure;
   auto lock = store::lock_folder(files, folder);
-  if (auto* failure = std::get_if<store::Failure>(&lock)) return std::move(*failure);
+  if (auto* failure = base::get_if<store::Failure>(&lock)) return std::move(*failure);
   if (auto failure = store::Store::check_unused(folder)) return failure;
   const auto draft = folder + kDraftName;
   std::error_code ignored;
@@ -90,12 +90,12 @@ std::optional<store::Failure> make_store(const std::string& folder, const store:
 int carry_out(const RestoreWords& words, const std::string& address, std::optional<lock::Millis> told) {
   if (auto used = store::Store::check_unused(words.data)) return fail("restore", failed(*used));
   const auto read = read_backup(words.file);
-  if (const auto* failure = std::get_if<Failed>(&read)) return fail("restore", *failure);
-  const auto& backup = std::get<node::Backup>(read);
+  if (const auto* failure = base::get_if<Failed>(&read)) return fail("restore", *failure);
+  const auto& backup = base::get<node::Backup>(read);
   const auto remains = node::remains_of(backup, address);
   const auto drawn = draw_cluster(remains.highest);
-  if (const auto* failure = std::get_if<Failed>(&drawn)) return fail("restore", *failure);
-  const auto& cluster = std::get<NewCluster>(drawn);
+  if (const auto* failure = base::get_if<Failed>(&drawn)) return fail("restore", *failure);
+  const auto& cluster = base::get<NewCluster>(drawn);
   const auto grant_after = told.value_or(remains.longest_lease);
   const auto writes = node::writes_of(
       backup, remains, node::refounding(remains, cluster.epoch, grant_after, note_of(backup.head)));
@@ -109,7 +109,7 @@ int carry_out(const RestoreWords& words, const std::string& address, std::option
       "with\n"
       "  empty folders, by lockd --join.\n"
       "* Tokens go on above %llu, so that fencing refuses whoever still works under an old one.\n%s",
-      describe(backup.head).c_str(), describe_state(remains).c_str(), words.data.c_str(),
+      describe_backup(backup.head).c_str(), describe_state(remains).c_str(), words.data.c_str(),
       base::hex(cluster.id.value).c_str(), words.data.c_str(),
       static_cast<unsigned long long>(backup.head.source.index),
       static_cast<unsigned long long>(cluster.epoch.value),

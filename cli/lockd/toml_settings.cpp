@@ -109,7 +109,7 @@ std::string to_utf8(std::string_view file) {
   return text;
 }
 
-std::variant<std::vector<Setting>, TomlError> parse_toml(std::string_view text) {
+base::Variant<std::vector<Setting>, TomlError> parse_toml(std::string_view text) {
   const auto parsed = toml::parse(text);
   if (!parsed)
     return TomlError{parsed.error().source().begin.line, reworded_toml(parsed.error().description())};

@@ -4,8 +4,9 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
+
+#include "core/base/variant.hpp"
 
 namespace lockd {
 
@@ -25,6 +26,6 @@ std::string to_utf8(std::string_view file);
 
 // `text` is UTF-8. Settings stand at the top, or in a table `default`. A number or a date is told as it is
 // written: `1.10` may be a name.
-std::variant<std::vector<Setting>, TomlError> parse_toml(std::string_view text);
+base::Variant<std::vector<Setting>, TomlError> parse_toml(std::string_view text);
 
 }  // namespace lockd

@@ -148,12 +148,7 @@ class CowMap {
     return {place, true};
   }
 
-  void erase(const_iterator place) {
-    Leaf& leaf = own_path(place);
-    leaf.items.erase(leaf.items.begin() + static_cast<std::ptrdiff_t>(place.slot_));
-    --size_;
-    if (leaf.items.size() < kLeaf / 4) close_ranks(place);
-  }
+  void erase(const_iterator place);
   std::size_t erase(const K& key) {
     const auto place = find(key);
     if (place == end()) return 0;
@@ -259,35 +254,12 @@ class CowMap {
     return *node;
   }
 
-  Leaf& own_path(const_iterator& place) {
-    CHECK(place.map_ == this);
-    Leaf& leaf = own(own(root_[place.branch_].node).items[place.leaf_].node);
-    place.node_ = &leaf;
-    return leaf;
-  }
+  Leaf& own_path(const_iterator& place);
 
-  void plant(const K& key) {
-    root_.push_back({key, std::make_shared<Branch>()});
-    root_[0].node->items.push_back({key, std::make_shared<Leaf>()});
-  }
+  void plant(const K& key);
 
   // Where the key would be, in a leaf that has room for it.
-  const_iterator with_room(const const_iterator& place, const K& key) {
-    if (place.node_->items.size() < kLeaf) return place;
-    auto& branch = own(root_[place.branch_].node).items;
-    if (branch.size() == kBranch) {
-      const bool at_end = place.leaf_ + 1 == branch.size();
-      const std::size_t cut = at_end && place.slot_ == kLeaf ? kBranch - 1 : kBranch / 2;
-      split(root_, place.branch_, cut, branch[cut].first);
-      return with_room(lower(key), key);
-    }
-    // Keys that come in rising order fill their leaves.
-    const bool appends = place.slot_ == kLeaf && place.leaf_ + 1 == branch.size();
-    const std::size_t cut = appends ? kLeaf : kLeaf / 2;
-    const K first = appends ? key : branch[place.leaf_].node->items[cut].first;
-    split(branch, place.leaf_, cut, first);
-    return lower(key);
-  }
+  const_iterator with_room(const const_iterator& place, const K& key);
 
   // Moves what stands from `cut` on into a new child behind.
   template <class Node>
@@ -345,6 +317,47 @@ class CowMap {
   std::vector<Child<Branch>> root_;
   std::size_t size_ = 0;
 };
+
+// These are defined outside the class so that `extern template class` can keep their code out of other units.
+template <class K, class V, std::size_t kLeaf, std::size_t kBranch>
+auto CowMap<K, V, kLeaf, kBranch>::own_path(const_iterator& place) -> Leaf& {
+  CHECK(place.map_ == this);
+  Leaf& leaf = own(own(root_[place.branch_].node).items[place.leaf_].node);
+  place.node_ = &leaf;
+  return leaf;
+}
+
+template <class K, class V, std::size_t kLeaf, std::size_t kBranch>
+void CowMap<K, V, kLeaf, kBranch>::plant(const K& key) {
+  root_.push_back({key, std::make_shared<Branch>()});
+  root_[0].node->items.push_back({key, std::make_shared<Leaf>()});
+}
+
+template <class K, class V, std::size_t kLeaf, std::size_t kBranch>
+auto CowMap<K, V, kLeaf, kBranch>::with_room(const const_iterator& place, const K& key) -> const_iterator {
+  if (place.node_->items.size() < kLeaf) return place;
+  auto& branch = own(root_[place.branch_].node).items;
+  if (branch.size() == kBranch) {
+    const bool at_end = place.leaf_ + 1 == branch.size();
+    const std::size_t cut = at_end && place.slot_ == kLeaf ? kBranch - 1 : kBranch / 2;
+    split(root_, place.branch_, cut, branch[cut].first);
+    return with_room(lower(key), key);
+  }
+  // Keys that come in rising order fill their leaves.
+  const bool appends = place.slot_ == kLeaf && place.leaf_ + 1 == branch.size();
+  const std::size_t cut = appends ? kLeaf : kLeaf / 2;
+  const K first = appends ? key : branch[place.leaf_].node->items[cut].first;
+  split(branch, place.leaf_, cut, first);
+  return lower(key);
+}
+
+template <class K, class V, std::size_t kLeaf, std::size_t kBranch>
+void CowMap<K, V, kLeaf, kBranch>::erase(const_iterator place) {
+  Leaf& leaf = own_path(place);
+  leaf.items.erase(leaf.items.begin() + static_cast<std::ptrdiff_t>(place.slot_));
+  --size_;
+  if (leaf.items.size() < kLeaf / 4) close_ranks(place);
+}
 
 template <class K, class V, std::size_t kLeaf, std::size_t kBranch>
 void CowMap<K, V, kLeaf, kBranch>::check() const {

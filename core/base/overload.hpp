@@ -1,4 +1,4 @@
-// A visitor made of lambdas: std::visit(Overload{[](const A&) {…}, [](const B&) {…}}, variant).
+// A visitor made of lambdas: base::visit(Overload{[](const A&) {…}, [](const B&) {…}}, variant).
 #pragma once
 
 namespace base {

@@ -3,9 +3,9 @@
 
 #include <string>
 #include <utility>
-#include <variant>
 
 #include "core/base/check.hpp"
+#include "core/base/variant.hpp"
 
 namespace base {
 
@@ -23,18 +23,18 @@ class [[nodiscard]] Result {
   explicit operator bool() const { return ok(); }
 
   // Only where ok().
-  T& value() & { return CHECK(ok()), std::get<0>(state_); }
-  const T& value() const& { return CHECK(ok()), std::get<0>(state_); }
-  T&& value() && { return CHECK(ok()), std::get<0>(std::move(state_)); }
+  T& value() & { return base::get<T>(state_); }
+  const T& value() const& { return base::get<T>(state_); }
+  T&& value() && { return base::get<T>(std::move(state_)); }
   T* operator->() { return &value(); }
   const T* operator->() const { return &value(); }
 
   // Only where not ok().
-  const std::string& error() const { return CHECK(!ok()), std::get<1>(state_).message; }
+  const std::string& error() const { return base::get<Error>(state_).message; }
   Error failure() const { return Error{error()}; }
 
  private:
-  std::variant<T, Error> state_;
+  base::Variant<T, Error> state_;
 };
 
 struct Done {};

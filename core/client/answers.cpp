@@ -19,13 +19,13 @@ constexpr Duration kBusyMax = std::chrono::seconds(10);
 }  // namespace
 
 bool Client::answer(Turn& turn, const Sent& sent, const lock::Reply& reply) {
-  return std::visit(
+  return base::visit(
       Overload{
           [&](const ForOpening& f) { return answer_opening(turn, f, reply); },
           [&](const ForKeepAlive& f) { return answer_keep_alive(turn, f, reply); },
           [&](const ForProbe&) {
             if (probe_ && !sent.shortcut) probe_->awaited.reset();
-            return std::holds_alternative<lock::Health>(reply);
+            return base::holds_alternative<lock::Health>(reply);
           },
           [&](const ForSequence& f) { return answer_sequence(turn, f.sequence, sent.shortcut, reply); },
           [&](const ForCall& f) { return answer_call(turn, f.call, reply); },
@@ -35,14 +35,14 @@ bool Client::answer(Turn& turn, const Sent& sent, const lock::Reply& reply) {
 
 // The first answer wins. The session of another attempt expires unused.
 bool Client::answer_opening(Turn& turn, const ForOpening& asked, const lock::Reply& reply) {
-  if (const auto* opened = std::get_if<lock::SessionOpened>(&reply); opened && opened->session) {
+  if (const auto* opened = base::get_if<lock::SessionOpened>(&reply); opened && opened->session) {
     if (!session_.opening()) return true;
     opening_asked_.reset();
     session_.opened(opened->session, opened->lease, asked.sent);
     finish_renewals(turn, reply);
     return true;
   }
-  if (!std::holds_alternative<lock::Refused>(reply)) return false;
+  if (!base::holds_alternative<lock::Refused>(reply)) return false;
   if (!session_.opening()) return true;
   for (const auto id : std::exchange(waiting_, {})) finish(turn, id, reply);
   finish_renewals(turn, reply);
@@ -51,11 +51,11 @@ bool Client::answer_opening(Turn& turn, const ForOpening& asked, const lock::Rep
 }
 
 bool Client::answer_keep_alive(Turn& turn, const ForKeepAlive& asked, const lock::Reply& reply) {
-  if (std::holds_alternative<lock::SessionExpired>(reply)) {
+  if (base::holds_alternative<lock::SessionExpired>(reply)) {
     session_gone(turn, true);
     return true;
   }
-  const auto* kept = std::get_if<lock::KeptAlive>(&reply);
+  const auto* kept = base::get_if<lock::KeptAlive>(&reply);
   if (!kept) return false;
   session_.kept_alive(*kept, asked.sent);
   session_.keep_alive().awaited.reset();
@@ -74,12 +74,12 @@ bool Client::answer_sequence(Turn& turn, lock::Sequence sequence, LinkId shortcu
   auto* numbered = window_.find(sequence);
   if (!numbered) return true;
   if (!fits(numbered->operation, reply)) return false;
-  if (const auto* queued = std::get_if<lock::Queued>(&reply)) {
+  if (const auto* queued = base::get_if<lock::Queued>(&reply)) {
     numbered->asked = asked_now(turn.now, false, shortcut);
     if (numbered->call) turn.effects.progress.push_back(Progress{*numbered->call, *queued});
     return true;
   }
-  if (std::holds_alternative<lock::SessionExpired>(reply)) {
+  if (base::holds_alternative<lock::SessionExpired>(reply)) {
     --numbered->in_doubt;  // of this very request it is certain
     session_gone(turn, true);
     return true;
@@ -92,14 +92,14 @@ bool Client::answer_sequence(Turn& turn, lock::Sequence sequence, LinkId shortcu
   }
   const auto call = numbered->call;
   const auto until = holds_until(*numbered, reply);
-  if (const auto* granted = std::get_if<lock::Granted>(&reply)) {
+  if (const auto* granted = base::get_if<lock::Granted>(&reply)) {
     granted_[sequence] = names_granted(numbered->operation, granted->names).front();
     if (granted_.size() > kGrantsKnown) granted_.erase(granted_.begin());
     if (granted->ends_by)
       session_.note_end({granted->lease.stamp, *granted->ends_by}, *numbered->first_sent);
   }
   window_.answered(sequence);
-  const bool stale = std::holds_alternative<lock::StaleSequence>(reply);
+  const bool stale = base::holds_alternative<lock::StaleSequence>(reply);
   if (call) finish(turn, *call, stale ? Outcome(Unknown{}) : Outcome(reply), until);
   return true;
 }
@@ -107,29 +107,29 @@ bool Client::answer_sequence(Turn& turn, lock::Sequence sequence, LinkId shortcu
 bool Client::answer_call(Turn& turn, CallId id, const lock::Reply& reply) {
   const auto found = calls_.find(id);
   if (found == calls_.end()) return true;
-  if (const auto* query = std::get_if<lock::Query>(&found->second.question)) {
+  if (const auto* query = base::get_if<lock::Query>(&found->second.question)) {
     if (!fits(*query, reply)) return false;
     if (lock::is_interim(reply)) return answer_watch(turn, id, found->second, reply);
     finish(turn, id, reply);
     return true;
   }
-  if (const auto* admin = std::get_if<lock::Admin>(&found->second.question)) {
+  if (const auto* admin = base::get_if<lock::Admin>(&found->second.question)) {
     if (!fits(*admin, reply)) return false;
     // An earlier copy may have done it, and with it what this one is refused for.
     const bool in_doubt = found->second.in_doubt > 1 && !only_asks(*admin);
     finish(turn, id,
-           in_doubt && std::holds_alternative<lock::Refused>(reply) ? Outcome(Unknown{}) : Outcome(reply));
+           in_doubt && base::holds_alternative<lock::Refused>(reply) ? Outcome(Unknown{}) : Outcome(reply));
     return true;
   }
-  if (std::holds_alternative<RenewSession>(found->second.question)) {
+  if (base::holds_alternative<RenewSession>(found->second.question)) {
     const auto sent = found->second.asked ? found->second.asked->sent : turn.now;
     if (!answer_keep_alive(turn, ForKeepAlive{sent}, reply)) return false;
     if (calls_.contains(id)) finish(turn, id, reply);
     return true;
   }
-  CHECK(std::holds_alternative<CloseSession>(found->second.question));
-  if (!std::holds_alternative<lock::SessionClosed>(reply) &&
-      !std::holds_alternative<lock::SessionExpired>(reply)) {
+  CHECK(base::holds_alternative<CloseSession>(found->second.question));
+  if (!base::holds_alternative<lock::SessionClosed>(reply) &&
+      !base::holds_alternative<lock::SessionExpired>(reply)) {
     return false;
   }
   finish(turn, id, reply);
@@ -138,18 +138,18 @@ bool Client::answer_call(Turn& turn, CallId id, const lock::Reply& reply) {
 }
 
 bool Client::answer_watch(Turn& turn, CallId id, Call& call, const lock::Reply& reply) {
-  auto& watch = std::get<lock::Watch>(std::get<lock::Query>(call.question));
+  auto& watch = base::get<lock::Watch>(base::get<lock::Query>(call.question));
   // Asked once more on this link, it would stand there twice.
   call.asked = Asked{turn.now, turn.now + kNeverAgain, false};
-  const auto* changes = std::get_if<lock::Changes>(&reply);
-  const auto through = changes ? changes->through : std::get<lock::Reset>(reply).through;
+  const auto* changes = base::get_if<lock::Changes>(&reply);
+  const auto through = changes ? changes->through : base::get<lock::Reset>(reply).through;
   const bool was_told = watch.since == through && changes && !changes->changes.empty();
   // From a server that lags behind the one that told more, or told already. A Reset to what lies behind comes
   // from another log.
   if (was_told || (changes && watch.since && through < *watch.since)) return true;
   watch.since = through;
   if (!changes) watch.positions.clear();
-  for (const auto& [group, position] : changes ? changes->positions : std::get<lock::Reset>(reply).positions)
+  for (const auto& [group, position] : changes ? changes->positions : base::get<lock::Reset>(reply).positions)
     watch.positions[group] = position;
   turn.effects.noticed.push_back(Noticed{id, reply});
   return true;
@@ -157,9 +157,9 @@ bool Client::answer_watch(Turn& turn, CallId id, Call& call, const lock::Reply& 
 
 // The server has not proposed it: of this request it is certain that nothing has happened.
 void Client::not_proposed(const Purpose& purpose) {
-  if (const auto* f = std::get_if<ForSequence>(&purpose)) {
+  if (const auto* f = base::get_if<ForSequence>(&purpose)) {
     if (auto* numbered = window_.find(f->sequence)) --numbered->in_doubt;
-  } else if (const auto* c = std::get_if<ForCall>(&purpose)) {
+  } else if (const auto* c = base::get_if<ForCall>(&purpose)) {
     const auto call = calls_.find(c->call);
     if (call != calls_.end() && call->second.in_doubt > 0) --call->second.in_doubt;
   }
@@ -174,12 +174,12 @@ void Client::postpone(Instant now, const Purpose& purpose, const lock::Busy& bus
     if (call != calls_.end()) call->second.busy = busy.why;
     return call;
   };
-  if (const auto* f = std::get_if<ForSequence>(&purpose)) {
+  if (const auto* f = base::get_if<ForSequence>(&purpose)) {
     auto* numbered = window_.find(f->sequence);
     if (!numbered) return;
     numbered->asked = later;
     if (numbered->call) put_off(*numbered->call);
-  } else if (const auto* c = std::get_if<ForCall>(&purpose)) {
+  } else if (const auto* c = base::get_if<ForCall>(&purpose)) {
     if (const auto call = put_off(c->call); call != calls_.end()) call->second.asked = later;
   }
 }
@@ -188,7 +188,7 @@ void Client::finish(Turn& turn, CallId call, Outcome outcome, std::optional<Inst
                     std::optional<Undone> undone) {
   const auto ended = calls_.extract(call);
   CHECK(ended);
-  if (auto* timed_out = std::get_if<TimedOut>(&outcome)) timed_out->why = ended.mapped().busy;
+  if (auto* timed_out = base::get_if<TimedOut>(&outcome)) timed_out->why = ended.mapped().busy;
   turn.effects.finished.push_back(
       Finished{call, std::move(outcome), holds_until, undone, ended.mapped().sequence});
 }
@@ -199,9 +199,9 @@ std::optional<Instant> Client::holds_until(const Numbered& numbered, const lock:
     return acknowledges_ ? std::optional(*numbered.first_sent + believed(lease, config_.clock_error_ppm))
                          : session_.end_of(lease, *numbered.first_sent);
   };
-  if (const auto* renewed = std::get_if<lock::Renewed>(&reply)) return measured(renewed->lease);
-  const auto* granted = std::get_if<lock::Granted>(&reply);
-  const auto* acquire = std::get_if<lock::Acquire>(&numbered.operation);
+  if (const auto* renewed = base::get_if<lock::Renewed>(&reply)) return measured(renewed->lease);
+  const auto* granted = base::get_if<lock::Granted>(&reply);
+  const auto* acquire = base::get_if<lock::Acquire>(&numbered.operation);
   if (!granted || !acquire || !acquire->detached) return std::nullopt;
   // After waiting its stamp is of an entry that nobody knows when was begun.
   return granted->waited ? session_.end_of(granted->lease, *numbered.first_sent) : measured(granted->lease);
@@ -213,10 +213,10 @@ namespace {
 // effect.
 Outcome ended_with_session(const Numbered& numbered, bool certain) {
   if (numbered.in_doubt == 0) return lock::Reply(lock::SessionExpired{});
-  const auto* acquire = std::get_if<lock::Acquire>(&numbered.operation);
+  const auto* acquire = base::get_if<lock::Acquire>(&numbered.operation);
   const bool bound = (acquire && !acquire->detached) ||
-                     std::holds_alternative<lock::Once>(numbered.operation) ||
-                     std::holds_alternative<lock::Cancel>(numbered.operation);
+                     base::holds_alternative<lock::Once>(numbered.operation) ||
+                     base::holds_alternative<lock::Cancel>(numbered.operation);
   if (bound && certain) return lock::Reply(lock::SessionExpired{});
   return Unknown{};
 }
@@ -226,7 +226,7 @@ Outcome ended_with_session(const Numbered& numbered, bool certain) {
 void Client::finish_renewals(Turn& turn, const lock::Reply& reply) {
   std::vector<CallId> renewals;
   for (const auto& [id, call] : calls_) {
-    if (std::holds_alternative<RenewSession>(call.question)) renewals.push_back(id);
+    if (base::holds_alternative<RenewSession>(call.question)) renewals.push_back(id);
   }
   for (const auto id : renewals) finish(turn, id, reply);
 }
@@ -260,12 +260,12 @@ void Client::session_gone(Turn& turn, bool certain) {
   }
   std::vector<CallId> closes;
   for (const auto& [id, call] : calls_) {
-    if (std::holds_alternative<CloseSession>(call.question)) closes.push_back(id);
+    if (base::holds_alternative<CloseSession>(call.question)) closes.push_back(id);
   }
   for (const auto id : closes) finish(turn, id, lock::Reply(lock::SessionClosed{}));
   std::erase_if(inflight_, [](const auto& entry) {
     const auto& purpose = entry.second.purpose;
-    return !std::holds_alternative<ForProbe>(purpose) && !std::holds_alternative<ForCall>(purpose);
+    return !base::holds_alternative<ForProbe>(purpose) && !base::holds_alternative<ForCall>(purpose);
   });
   if (!waiting_.empty()) session_.begin_opening();
 }

@@ -81,7 +81,7 @@ void Client::ask_session(Turn& turn) {
     const auto parent = above.sessions.empty() ? lock::SessionId() : above.sessions.back();
     lock::OpenSession open{config_.session_ttl, config_.who, parent, above.sessions, above.tokens};
     if (!waiting_.empty())
-      open.near = lock::name_in(std::get<lock::Operation>(calls_.at(waiting_.front()).question));
+      open.near = lock::name_in(base::get<lock::Operation>(calls_.at(waiting_.front()).question));
     send(turn, ForOpening{turn.now}, lock::Command(std::move(open)));
   }
   if (!session_.open()) return;
@@ -89,7 +89,7 @@ void Client::ask_session(Turn& turn) {
   if (beat.due > turn.now) return;
   // Whoever may only close a session learns by that whether it was his.
   const auto closes = [](const auto& call) {
-    return std::holds_alternative<CloseSession>(call.second.question);
+    return base::holds_alternative<CloseSession>(call.second.question);
   };
   if (session_.is_unmeasured() && std::any_of(calls_.begin(), calls_.end(), closes)) return;
   beat = Beat{turn.now + session_.period(), beat.awaited.value_or(turn.now)};
@@ -109,14 +109,14 @@ void Client::number_operations() {
     auto& call = calls_.at(id);
     if (call.after_close || is_taken_back(call)) return;
     waiting_.pop_front();
-    call.sequence = window_.add(Numbered{std::get<lock::Operation>(call.question), id, std::nullopt});
+    call.sequence = window_.add(Numbered{base::get<lock::Operation>(call.question), id, std::nullopt});
   }
 }
 
 // Of a name whose former request is still being taken back, a new one would find the session in its own way.
 bool Client::is_taken_back(const Call& call) const {
   if (undos_.empty()) return false;
-  const auto names = names_of(std::get<lock::Operation>(call.question));
+  const auto names = names_of(base::get<lock::Operation>(call.question));
   return std::any_of(undos_.begin(), undos_.end(), [&](const auto& entry) {
     const auto& taken = entry.second.names;
     return std::find_first_of(taken.begin(), taken.end(), names.begin(), names.end()) != taken.end();
@@ -140,8 +140,8 @@ void Client::ask_operations(Turn& turn) {
 
 void Client::ask_about_session(Turn& turn) {
   for (auto& [id, call] : calls_) {
-    const bool renews = std::holds_alternative<RenewSession>(call.question);
-    if (!renews && !std::holds_alternative<CloseSession>(call.question)) continue;
+    const bool renews = base::holds_alternative<RenewSession>(call.question);
+    if (!renews && !base::holds_alternative<CloseSession>(call.question)) continue;
     if (!due(call.asked, turn.now)) continue;
     call.asked = asked_now(turn.now, true);
     ++call.in_doubt;
@@ -153,10 +153,10 @@ void Client::ask_about_session(Turn& turn) {
 
 void Client::ask_queries(Turn& turn) {
   for (auto& [id, call] : calls_) {
-    const auto* query = std::get_if<lock::Query>(&call.question);
+    const auto* query = base::get_if<lock::Query>(&call.question);
     if (!query || !due(call.asked, turn.now)) continue;
     // A watch is told at once where it stands.
-    call.asked = asked_now(turn.now, !std::holds_alternative<lock::WaitStatus>(*query),
+    call.asked = asked_now(turn.now, !base::holds_alternative<lock::WaitStatus>(*query),
                            shortcut_for(*query, call.consistency));
     send_over(call.asked->shortcut, turn, ForCall{id}, *query, call.consistency);
   }
@@ -164,7 +164,7 @@ void Client::ask_queries(Turn& turn) {
 
 void Client::ask_admin(Turn& turn) {
   for (auto& [id, call] : calls_) {
-    const auto* request = std::get_if<lock::Admin>(&call.question);
+    const auto* request = base::get_if<lock::Admin>(&call.question);
     if (!request || !due(call.asked, turn.now)) continue;
     // A change of members or a snapshot takes as long as it takes.
     call.asked = asked_now(turn.now, only_asks(*request));
@@ -177,8 +177,8 @@ void Client::ask_admin(Turn& turn) {
 bool Client::needs_probe() const {
   if (session_.open()) return false;
   return std::any_of(calls_.begin(), calls_.end(), [](const auto& entry) {
-    const auto* query = std::get_if<lock::Query>(&entry.second.question);
-    const auto* admin = std::get_if<lock::Admin>(&entry.second.question);
+    const auto* query = base::get_if<lock::Query>(&entry.second.question);
+    const auto* admin = base::get_if<lock::Admin>(&entry.second.question);
     return (query && stands(*query)) || (admin && !only_asks(*admin));
   });
 }

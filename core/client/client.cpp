@@ -51,7 +51,7 @@ std::optional<Instant> Client::hold_deadline(std::optional<lock::LogTime> ends_b
 
 Effects Client::step(Instant now, const Input& input) {
   Turn turn{now, {}};
-  std::visit(Overload{
+  base::visit(Overload{
                  [&](const Begin& b) { begin(turn, b); },
                  [&](const GiveUp& g) { time_out(turn, g.call); },
                  [&](const Connected& c) { connected(turn, c); },
@@ -73,8 +73,8 @@ void Client::begin(Turn& turn, const Begin& begin) {
   CHECK(!calls_.contains(begin.call));
   auto& call = calls_[begin.call];
   call.question = begin.question;
-  auto* operation = std::get_if<lock::Operation>(&call.question);
-  auto* leave = operation == nullptr ? nullptr : std::get_if<lock::Leave>(operation);
+  auto* operation = base::get_if<lock::Operation>(&call.question);
+  auto* leave = operation == nullptr ? nullptr : base::get_if<lock::Leave>(operation);
   if (leave != nullptr && leave->name.empty() && granted_.contains(leave->acquire))
     leave->name = granted_.at(leave->acquire);
   call.consistency = begin.consistency;
@@ -82,7 +82,7 @@ void Client::begin(Turn& turn, const Begin& begin) {
   // Reads of this kind are there to keep work from the leader.
   if (begin.consistency == lock::Consistency::stale) link_.forget_leader();
   if (begin.within) call.until = turn.now + std::clamp(*begin.within, Duration::zero(), kWithinMax);
-  std::visit(Overload{
+  base::visit(Overload{
                  [&](const lock::Operation&) {
                    call.after_close = closing();
                    waiting_.push_back(begin.call);
@@ -113,8 +113,8 @@ void Client::connected(Turn& turn, const Connected& connected) {
   ranges_ = {};
   if (session_.open()) session_gone(turn, false);
   for (auto& [id, call] : calls_) {
-    auto* query = std::get_if<lock::Query>(&call.question);
-    if (auto* watch = query ? std::get_if<lock::Watch>(query) : nullptr) *watch = {watch->name, {}};
+    auto* query = base::get_if<lock::Query>(&call.question);
+    if (auto* watch = query ? base::get_if<lock::Watch>(query) : nullptr) *watch = {watch->name, {}};
   }
 }
 
@@ -143,19 +143,19 @@ void Client::received(Turn& turn, const Received& received) {
   const Sent sent = found->second;
   if (!lock::is_interim(reply)) inflight_.erase(found);
 
-  if (const auto* busy = std::get_if<lock::Busy>(&reply)) {
+  if (const auto* busy = base::get_if<lock::Busy>(&reply)) {
     heard(true);
     return postpone(turn.now, sent.purpose, *busy);
   }
-  if (const auto* not_leader = std::get_if<lock::NotLeader>(&reply)) {
+  if (const auto* not_leader = base::get_if<lock::NotLeader>(&reply)) {
     not_proposed(sent.purpose);
     return leave(not_leader->leader);
   }
-  if (std::holds_alternative<lock::LeadershipLost>(reply)) return leave({});
+  if (base::holds_alternative<lock::LeadershipLost>(reply)) return leave({});
   // Any server tells these, so they say nothing about having found the leader.
-  const bool from_any = std::holds_alternative<lock::Health>(reply) ||
-                        std::holds_alternative<lock::Metrics>(reply) ||
-                        std::holds_alternative<lock::SnapshotTaken>(reply);
+  const bool from_any = base::holds_alternative<lock::Health>(reply) ||
+                        base::holds_alternative<lock::Metrics>(reply) ||
+                        base::holds_alternative<lock::SnapshotTaken>(reply);
   heard(!from_any);
   if (!from_any) too_old_.clear();
   if (!answer(turn, sent, reply)) return leave({});
@@ -170,8 +170,8 @@ void Client::unsayable(Turn& turn, const Unsayable& unsayable) {
   const auto found = inflight_.extract(unsayable.call);
   if (!found) return;
   not_proposed(found.mapped().purpose);
-  const auto* of_call = std::get_if<ForCall>(&found.mapped().purpose);
-  const auto* of_sequence = std::get_if<ForSequence>(&found.mapped().purpose);
+  const auto* of_call = base::get_if<ForCall>(&found.mapped().purpose);
+  const auto* of_sequence = base::get_if<ForSequence>(&found.mapped().purpose);
   const bool in_doubt =
       (of_call && calls_.contains(of_call->call) && calls_.at(of_call->call).in_doubt > 0) ||
       (of_sequence && window_.find(of_sequence->sequence) &&
@@ -217,8 +217,8 @@ void Client::run_link(Turn& turn) {
 // What is answered at once, so that the connection can go again: a full server has places for it.
 bool Client::asks_in_passing() const {
   return session_.none() && std::ranges::all_of(calls_, [](const auto& call) {
-           const auto* query = std::get_if<lock::Query>(&call.second.question);
-           return query ? !stands(*query) : std::holds_alternative<lock::Admin>(call.second.question);
+           const auto* query = base::get_if<lock::Query>(&call.second.question);
+           return query ? !stands(*query) : base::holds_alternative<lock::Admin>(call.second.question);
          });
 }
 
@@ -228,13 +228,13 @@ bool Client::wanted() const {
 
 bool Client::wants_session() const {
   return !waiting_.empty() || std::any_of(calls_.begin(), calls_.end(), [](const auto& entry) {
-    return std::holds_alternative<RenewSession>(entry.second.question);
+    return base::holds_alternative<RenewSession>(entry.second.question);
   });
 }
 
 bool Client::closing() const {
   return std::any_of(calls_.begin(), calls_.end(), [](const auto& entry) {
-    return std::holds_alternative<CloseSession>(entry.second.question);
+    return base::holds_alternative<CloseSession>(entry.second.question);
   });
 }
 

@@ -16,8 +16,8 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <variant>
 
+#include "core/base/variant.hpp"
 #include "core/client/link.hpp"
 #include "core/client/range_cache.hpp"
 #include "core/client/session.hpp"
@@ -94,7 +94,7 @@ class Client {
   struct ForCall {
     CallId call;
   };
-  using Purpose = std::variant<ForOpening, ForKeepAlive, ForProbe, ForSequence, ForCall>;
+  using Purpose = base::Variant<ForOpening, ForKeepAlive, ForProbe, ForSequence, ForCall>;
   struct Sent {
     Purpose purpose;
     LinkId shortcut;  // 0: the first link

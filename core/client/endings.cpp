@@ -15,8 +15,8 @@ namespace {
 
 // What a request that waited may have been answered before it could be cancelled, beside Granted.
 bool ends_its_wait(const lock::Reply& reply) {
-  return std::holds_alternative<lock::Held>(reply) || std::holds_alternative<lock::Superseded>(reply) ||
-         std::holds_alternative<lock::Deadlock>(reply) || std::holds_alternative<lock::OnceEnded>(reply);
+  return base::holds_alternative<lock::Held>(reply) || base::holds_alternative<lock::Superseded>(reply) ||
+         base::holds_alternative<lock::Deadlock>(reply) || base::holds_alternative<lock::OnceEnded>(reply);
 }
 
 }  // namespace
@@ -25,7 +25,7 @@ void Client::time_out(Turn& turn, CallId id) {
   const auto found = calls_.find(id);
   if (found == calls_.end()) return;
   auto& call = found->second;
-  std::visit(Overload{
+  base::visit(Overload{
                  [&](const lock::Operation&) { time_out_operation(turn, id, call); },
                  [&](const lock::Query&) { finish(turn, id, TimedOut{}); },
                  [&](const lock::Admin& request) {
@@ -70,7 +70,7 @@ void Client::time_out_operation(Turn& turn, CallId id, Call& call) {
 
 void Client::take_back(lock::Sequence acquire, CallId call) {
   auto& numbered = *window_.find(acquire);
-  const auto* asked = std::get_if<lock::Acquire>(&numbered.operation);
+  const auto* asked = base::get_if<lock::Acquire>(&numbered.operation);
   numbered.call.reset();
   undos_.emplace(acquire, Undo{names_of(numbered.operation), asked && asked->detached, call, std::nullopt});
   undo_waiting_.push_back(
@@ -81,7 +81,7 @@ void Client::take_back(lock::Sequence acquire, CallId call) {
 // tells.
 bool Client::answer_undo(Turn& turn, lock::Sequence acquire, const Numbered& asked,
                          const lock::Reply& reply) {
-  const auto* granted = std::get_if<lock::Granted>(&reply);
+  const auto* granted = base::get_if<lock::Granted>(&reply);
   if (granted && !acknowledges_) {
     // Whoever asks again under that number is told of the same grant: so it stays one.
     forget_requests(acquire);
@@ -89,12 +89,13 @@ bool Client::answer_undo(Turn& turn, lock::Sequence acquire, const Numbered& ask
     if (undo.call) finish(turn, *undo.call, reply, session_.end_of(granted->lease, *asked.first_sent));
   } else if (granted) {
     give_back(turn, acquire, *granted);
-  } else if (std::holds_alternative<lock::Cancelled>(reply) ||
-             std::holds_alternative<lock::Released>(reply) || std::holds_alternative<lock::NotHeld>(reply)) {
+  } else if (base::holds_alternative<lock::Cancelled>(reply) ||
+             base::holds_alternative<lock::Released>(reply) ||
+             base::holds_alternative<lock::NotHeld>(reply)) {
     undo_settled(turn, acquire, TimedOut{});
   } else if (!names_of(asked.operation).empty() || ends_its_wait(reply)) {
     undo_settled(turn, acquire, reply);
-  } else if (std::holds_alternative<lock::Leave>(asked.operation)) {
+  } else if (base::holds_alternative<lock::Leave>(asked.operation)) {
     undo_settled(turn, acquire, Unknown{});
   }
   // Else the Cancel was refused: the request's own answer decides, or the end of the grace.
@@ -114,7 +115,7 @@ void Client::undo_settled(Turn& turn, lock::Sequence acquire, Outcome outcome) {
   forget_requests(acquire);
   const auto undo = std::move(undos_.extract(acquire).mapped());
   if (!undo.call) return;
-  const bool known = !std::holds_alternative<Unknown>(outcome);
+  const bool known = !base::holds_alternative<Unknown>(outcome);
   finish(turn, *undo.call, std::move(outcome), std::nullopt, known ? undo.granted : std::nullopt);
 }
 

@@ -10,7 +10,7 @@ namespace {
 
 template <class... Alternatives>
 bool is_one_of(const lock::Reply& reply) {
-  return (std::holds_alternative<Alternatives>(reply) || ...);
+  return (base::holds_alternative<Alternatives>(reply) || ...);
 }
 
 }  // namespace
@@ -18,7 +18,7 @@ bool is_one_of(const lock::Reply& reply) {
 bool fits(const lock::Operation& operation, const lock::Reply& r) {
   using namespace lock;
   if (is_one_of<SessionExpired, Refused, StaleSequence>(r)) return true;
-  return std::visit(
+  return base::visit(
       Overload{
           [&](const Acquire&) {
             return is_one_of<Granted, Queued, Held, Cancelled, Superseded, Deadlock>(r);
@@ -45,7 +45,7 @@ bool fits(const lock::Operation& operation, const lock::Reply& r) {
 bool fits(const lock::Query& query, const lock::Reply& r) {
   using namespace lock;
   if (is_one_of<Refused>(r)) return true;
-  return std::visit(Overload{
+  return base::visit(Overload{
                         [&](const GetStatus&) { return is_one_of<NameView>(r); },
                         [&](const WaitStatus&) { return is_one_of<NameView>(r); },
                         [&](const List&) { return is_one_of<Listing>(r); },
@@ -66,7 +66,7 @@ bool fits(const lock::Query& query, const lock::Reply& r) {
 bool fits(const lock::Admin& request, const lock::Reply& r) {
   using namespace lock;
   if (is_one_of<Refused>(r)) return true;
-  return std::visit(Overload{
+  return base::visit(Overload{
                         [&](const AddMember&) { return is_one_of<MemberAdded>(r); },
                         [&](const ChangeMembers&) { return is_one_of<MembersChanged>(r); },
                         [&](const TransferLeadership&) { return is_one_of<Transferred>(r); },
@@ -85,9 +85,9 @@ bool fits(const lock::Admin& request, const lock::Reply& r) {
 
 std::vector<std::string> names_of(const lock::Operation& operation) {
   std::vector<std::string> names;
-  if (const auto* acquire = std::get_if<lock::Acquire>(&operation)) {
+  if (const auto* acquire = base::get_if<lock::Acquire>(&operation)) {
     for (const auto& wanted : acquire->locks) names.push_back(wanted.name);
-  } else if (const auto* once = std::get_if<lock::Once>(&operation)) {
+  } else if (const auto* once = base::get_if<lock::Once>(&operation)) {
     names.push_back(once->name);
   }
   return names;
@@ -99,7 +99,7 @@ std::vector<std::string> names_granted(const lock::Operation& operation,
 }
 
 bool only_asks(const lock::Admin& request) {
-  return std::visit(Overload{
+  return base::visit(Overload{
                         [](const lock::AddMember&) { return false; },
                         [](const lock::ChangeMembers&) { return false; },
                         [](const lock::TransferLeadership&) { return false; },

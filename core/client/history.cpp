@@ -41,30 +41,30 @@ std::string line(const Recorded& recorded, const Described& d, std::optional<std
 
 // A run of a Once has left its mark on the record, as a hold has in its queue.
 bool is_bound(const lock::Operation& operation) {
-  const auto* acquire = std::get_if<lock::Acquire>(&operation);
-  return (acquire && !acquire->detached) || std::holds_alternative<lock::Once>(operation);
+  const auto* acquire = base::get_if<lock::Acquire>(&operation);
+  return (acquire && !acquire->detached) || base::holds_alternative<lock::Once>(operation);
 }
 
 // What becomes of it says the same of each name as a request for that name alone.
 bool wants_one_of_a_pool(const Recorded& recorded) {
-  const auto* operation = std::get_if<lock::Operation>(&recorded.question);
-  const auto* acquire = operation ? std::get_if<lock::Acquire>(operation) : nullptr;
+  const auto* operation = base::get_if<lock::Operation>(&recorded.question);
+  const auto* acquire = operation ? base::get_if<lock::Acquire>(operation) : nullptr;
   return acquire && acquire->any == 1;
 }
 
 // The hold may stand without that entry.
 bool says_nothing_of_the_hold(const Recorded& recorded) {
-  const auto* operation = std::get_if<lock::Operation>(&recorded.question);
-  const auto* release = operation ? std::get_if<lock::Release>(operation) : nullptr;
-  return release && release->entry && std::holds_alternative<lock::NotHeld>(*recorded.reply);
+  const auto* operation = base::get_if<lock::Operation>(&recorded.question);
+  const auto* release = operation ? base::get_if<lock::Release>(operation) : nullptr;
+  return release && release->entry && base::holds_alternative<lock::NotHeld>(*recorded.reply);
 }
 
 // Of a detached request that waited SessionExpired says that it was never granted: until then it stood before
 // others.
 std::optional<Recorded> ended_in_line(const Recorded& recorded) {
-  const auto* operation = std::get_if<lock::Operation>(&recorded.question);
-  const auto* acquire = operation ? std::get_if<lock::Acquire>(operation) : nullptr;
-  const bool expired = recorded.reply && std::holds_alternative<lock::SessionExpired>(*recorded.reply);
+  const auto* operation = base::get_if<lock::Operation>(&recorded.question);
+  const auto* acquire = operation ? base::get_if<lock::Acquire>(operation) : nullptr;
+  const bool expired = recorded.reply && base::holds_alternative<lock::SessionExpired>(*recorded.reply);
   if (!acquire || !acquire->detached || !expired || !recorded.end_ns) return std::nullopt;
   return given_up(recorded, *recorded.end_ns);
 }
@@ -73,8 +73,8 @@ std::optional<Recorded> ended_in_line(const Recorded& recorded) {
 
 bool is_unknown(const Recorded& recorded) {
   if (!recorded.end_ns || !recorded.reply) return true;
-  const auto* operation = std::get_if<lock::Operation>(&recorded.question);
-  return operation && is_bound(*operation) && std::holds_alternative<lock::SessionExpired>(*recorded.reply);
+  const auto* operation = base::get_if<lock::Operation>(&recorded.question);
+  return operation && is_bound(*operation) && base::holds_alternative<lock::SessionExpired>(*recorded.reply);
 }
 
 std::vector<std::string> history_lines(const Recorded& recorded, std::uint64_t next_line) {
@@ -82,7 +82,7 @@ std::vector<std::string> history_lines(const Recorded& recorded, std::uint64_t n
   if (const auto waited = ended_in_line(recorded)) return history_lines(*waited, next_line);
   const bool unknown = is_unknown(recorded);
   // A read that nobody saw says nothing.
-  if (unknown && std::holds_alternative<lock::Query>(recorded.question)) return lines;
+  if (unknown && base::holds_alternative<lock::Query>(recorded.question)) return lines;
   if (!unknown && says_nothing_of_the_hold(recorded)) return lines;
   const auto described = describe(recorded);
   const bool is_one_request = described.size() > 1 && !wants_one_of_a_pool(recorded);
@@ -104,7 +104,7 @@ std::optional<std::string> history_line(const Recorded& recorded) {
 }
 
 Recorded given_back(const Recorded& taken, const Undone& undone, std::int64_t granted_ns) {
-  const auto& operation = std::get<lock::Operation>(taken.question);
+  const auto& operation = base::get<lock::Operation>(taken.question);
   Recorded leave{taken.client, lock::Operation(lock::Leave{}), granted_ns, std::nullopt, std::nullopt};
   leave.left = Grant{names_granted(operation, undone.names), undone.token};
   leave.asker = taken.asker;
@@ -112,8 +112,8 @@ Recorded given_back(const Recorded& taken, const Undone& undone, std::int64_t gr
 }
 
 std::optional<Recorded> given_up(Recorded waited, std::int64_t end_ns) {
-  const auto* operation = std::get_if<lock::Operation>(&waited.question);
-  const auto* acquire = operation ? std::get_if<lock::Acquire>(operation) : nullptr;
+  const auto* operation = base::get_if<lock::Operation>(&waited.question);
+  const auto* acquire = operation ? base::get_if<lock::Acquire>(operation) : nullptr;
   if (!acquire || !acquire->wait) return std::nullopt;
   waited.end_ns = end_ns;
   waited.reply = lock::Held{};

@@ -90,12 +90,12 @@ Steps steps_of(const lock::Transaction& transaction, const lock::Committed* comm
   }
   std::size_t sums = 0;
   for (const auto& write : transaction.writes) {
-    if (const auto* put = std::get_if<lock::PutKey>(&write)) {
+    if (const auto* put = base::get_if<lock::PutKey>(&write)) {
       steps.write(put->key, put->value.view());
-    } else if (const auto* erase = std::get_if<lock::EraseKey>(&write)) {
+    } else if (const auto* erase = base::get_if<lock::EraseKey>(&write)) {
       if (committed && committed->erased == 0) steps.read(erase->key, std::nullopt);
       steps.write(erase->key, std::nullopt);
-    } else if (const auto* add = std::get_if<lock::AddToKey>(&write)) {
+    } else if (const auto* add = base::get_if<lock::AddToKey>(&write)) {
       const bool is_known = committed && sums < committed->sums.size();
       steps.count(add->key, add->by, is_known ? committed->sums[sums++] : 0);
     }
@@ -126,7 +126,7 @@ std::optional<JsonObject> difference(const lock::Transaction& transaction, const
 void add_ends(const Recorded& recorded, const lock::Transaction& transaction,
               std::vector<std::string>& lines) {
   for (const auto& write : transaction.writes) {
-    const auto* put = std::get_if<lock::PutKey>(&write);
+    const auto* put = base::get_if<lock::PutKey>(&write);
     if (!put || (!put->ttl && !put->session)) continue;
     const auto after_ns = put->session ? 0 : put->ttl->count() * 999'000;
     Steps erased;
@@ -137,7 +137,7 @@ void add_ends(const Recorded& recorded, const lock::Transaction& transaction,
 
 std::vector<std::string> lines_of(const lock::Transaction& transaction, const Recorded& recorded) {
   std::vector<std::string> lines;
-  const auto* committed = recorded.reply ? std::get_if<lock::Committed>(&*recorded.reply) : nullptr;
+  const auto* committed = recorded.reply ? base::get_if<lock::Committed>(&*recorded.reply) : nullptr;
   const auto steps = steps_of(transaction, committed);
   if (steps.empty()) return lines;
   if (committed) {
@@ -145,7 +145,7 @@ std::vector<std::string> lines_of(const lock::Transaction& transaction, const Re
   } else if (is_unknown(recorded)) {
     lines.push_back(line(recorded, recorded.start_ns, steps.asked(), std::nullopt));
   } else {
-    const auto* conflict = std::get_if<lock::Conflict>(&*recorded.reply);
+    const auto* conflict = base::get_if<lock::Conflict>(&*recorded.reply);
     const auto ret = conflict ? difference(transaction, *conflict) : std::nullopt;
     if (ret) lines.push_back(line(recorded, recorded.start_ns, steps.asked(), ret));
     return lines;
@@ -155,7 +155,7 @@ std::vector<std::string> lines_of(const lock::Transaction& transaction, const Re
 }
 
 std::vector<std::string> lines_of(const lock::GetKeys& query, const Recorded& recorded) {
-  const auto* found = recorded.reply ? std::get_if<lock::Keys>(&*recorded.reply) : nullptr;
+  const auto* found = recorded.reply ? base::get_if<lock::Keys>(&*recorded.reply) : nullptr;
   if (!found || !recorded.end_ns) return {};
   Steps steps;
   if (found->keys.empty() && !found->more && query.range == lock::only(query.range.first))
@@ -170,12 +170,12 @@ std::vector<std::string> lines_of(const lock::GetKeys& query, const Recorded& re
 }  // namespace
 
 std::vector<std::string> transaction_lines(const Recorded& recorded) {
-  if (const auto* operation = std::get_if<lock::Operation>(&recorded.question)) {
-    const auto* transaction = std::get_if<lock::Transaction>(operation);
+  if (const auto* operation = base::get_if<lock::Operation>(&recorded.question)) {
+    const auto* transaction = base::get_if<lock::Transaction>(operation);
     return transaction ? lines_of(*transaction, recorded) : std::vector<std::string>();
   }
-  const auto* query = std::get_if<lock::Query>(&recorded.question);
-  const auto* keys = query ? std::get_if<lock::GetKeys>(query) : nullptr;
+  const auto* query = base::get_if<lock::Query>(&recorded.question);
+  const auto* keys = query ? base::get_if<lock::GetKeys>(query) : nullptr;
   return keys ? lines_of(*keys, recorded) : std::vector<std::string>();
 }
 

@@ -22,7 +22,7 @@ JsonObject of_token(lock::Token token) {
 }
 
 JsonObject mode_args(const lock::Mode& mode) {
-  return std::visit(Overload{
+  return base::visit(Overload{
                         [](const lock::Exclusive&) { return JsonObject().text("mode", "exclusive"); },
                         [](const lock::Shared&) { return JsonObject().text("mode", "shared"); },
                         [](const lock::Counted& c) {
@@ -33,7 +33,7 @@ JsonObject mode_args(const lock::Mode& mode) {
 }
 
 void queueing_args(JsonObject& args, const lock::Queueing& queueing) {
-  std::visit(Overload{
+  base::visit(Overload{
                  [](const lock::Fifo&) {},
                  [&](const lock::Barge&) { args.text("queue", "barge"); },
                  [&](const lock::Newest&) { args.text("queue", "newest"); },
@@ -45,7 +45,7 @@ void queueing_args(JsonObject& args, const lock::Queueing& queueing) {
 }
 
 Lines asked(const lock::Acquire& a, const std::optional<lock::Reply>& reply) {
-  const auto* granted = reply ? std::get_if<lock::Granted>(&*reply) : nullptr;
+  const auto* granted = reply ? base::get_if<lock::Granted>(&*reply) : nullptr;
   std::vector<std::string> pool;
   for (const auto& wanted : a.locks) {
     if (a.any > 0) pool.push_back(wanted.name);
@@ -112,7 +112,7 @@ Lines asked_leave(const std::optional<Grant>& grant) {
 
 Lines asked(const lock::Operation& operation, const Recorded& recorded) {
   using namespace lock;
-  return std::visit(Overload{
+  return base::visit(Overload{
                         [&](const Acquire& a) { return asked(a, recorded.reply); },
                         [](const Release& r) {
                           return Lines{{r.name, "release", of_token(r.token)}};
@@ -139,7 +139,7 @@ Lines asked(const lock::Operation& operation, const Recorded& recorded) {
 
 Lines asked(const lock::Query& query) {
   using namespace lock;
-  return std::visit(Overload{
+  return base::visit(Overload{
                         [](const GetStatus& g) {
                           return Lines{{g.name, "status_get", JsonObject()}};
                         },
@@ -233,7 +233,7 @@ JsonObject mismatch(const std::string& op, const lock::RevisionMismatch& m) {
 }  // namespace
 
 std::vector<Described> describe(const Recorded& recorded) {
-  return std::visit(
+  return base::visit(
       Overload{[&](const lock::Operation& o) { return asked(o, recorded); },
                [](const lock::Query& q) { return asked(q); }, [](const CloseSession&) { return Lines(); },
                [](const lock::Admin&) { return Lines(); }, [](const RenewSession&) { return Lines(); }},
@@ -243,7 +243,7 @@ std::vector<Described> describe(const Recorded& recorded) {
 std::optional<JsonObject> returned(const std::string& op, const lock::Reply& reply) {
   using namespace lock;
   using Maybe = std::optional<JsonObject>;
-  return std::visit(
+  return base::visit(
       Overload{
           [&](const Granted& g) -> Maybe { return granted(op, g); },
           [&](const Held&) -> Maybe { return not_granted(op); },

@@ -21,7 +21,7 @@ bool Link::up(LinkId link) const {
 }
 
 bool Link::is(LinkId link) const {
-  return std::visit(
+  return base::visit(
       Overload{[](const Down&) { return false; }, [&](const Connecting& c) { return c.id == link; },
                [&](const Up& u) { return u.id == link; }},
       state_);
@@ -29,20 +29,20 @@ bool Link::is(LinkId link) const {
 
 LinkId Link::id() const {
   CHECK(up());
-  return std::get<Up>(state_).id;
+  return base::get<Up>(state_).id;
 }
 
 Instant Link::heard() const {
   CHECK(up());
-  return std::get<Up>(state_).heard;
+  return base::get<Up>(state_).heard;
 }
 
 void Link::prefer(std::string server) {
-  if (std::holds_alternative<Down>(state_)) hint_ = std::move(server);
+  if (base::holds_alternative<Down>(state_)) hint_ = std::move(server);
 }
 
 void Link::connected(Instant now, bool is_full) {
-  const auto* connecting = std::get_if<Connecting>(&state_);
+  const auto* connecting = base::get_if<Connecting>(&state_);
   if (!connecting) return;
   if (goes_by_hint_) leader_is_out_of_reach_ = false;
   state_ = Up{connecting->id, now, is_full};
@@ -50,17 +50,17 @@ void Link::connected(Instant now, bool is_full) {
 
 bool Link::is_full() const {
   CHECK(up());
-  return std::get<Up>(state_).is_full;
+  return base::get<Up>(state_).is_full;
 }
 
 void Link::answered(Instant now, bool useful) {
   CHECK(up());
-  std::get<Up>(state_).heard = now;
+  base::get<Up>(state_).heard = now;
   if (useful) failures_ = full_ = 0;
 }
 
 void Link::lost(Instant now) {
-  const bool was_connecting = std::holds_alternative<Connecting>(state_);
+  const bool was_connecting = base::holds_alternative<Connecting>(state_);
   if (was_connecting) pass_over(now);
   if (goes_by_hint_ && was_connecting) leader_is_out_of_reach_ = true;
   state_ = Down{now + backoff()};
@@ -85,19 +85,20 @@ void Link::make_room(Instant now, Effects& effects) {
 }
 
 void Link::run(Instant now, bool wanted, Effects& effects) {
-  if (const auto* connecting = std::get_if<Connecting>(&state_); connecting && connecting->until <= now) {
+  if (const auto* connecting = base::get_if<Connecting>(&state_); connecting && connecting->until <= now) {
     effects.closes.push_back(Close{connecting->id});
     lost(now);
   }
-  const auto* down = std::get_if<Down>(&state_);
+  const auto* down = base::get_if<Down>(&state_);
   if (down && wanted && down->retry_at <= now) connect(now, effects);
 }
 
 std::optional<Instant> Link::wake_at(bool wanted) const {
-  return std::visit(Overload{[&](const Down& d) { return wanted ? std::optional(d.retry_at) : std::nullopt; },
-                             [](const Connecting& c) { return std::optional(c.until); },
-                             [](const Up&) { return std::optional<Instant>(); }},
-                    state_);
+  return base::visit(
+      Overload{[&](const Down& d) { return wanted ? std::optional(d.retry_at) : std::nullopt; },
+               [](const Connecting& c) { return std::optional(c.until); },
+               [](const Up&) { return std::optional<Instant>(); }},
+      state_);
 }
 
 void Link::connect(Instant now, Effects& effects) {

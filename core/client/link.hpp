@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <variant>
 
 #include "core/base/random.hpp"
+#include "core/base/variant.hpp"
 #include "core/client/types.hpp"
 
 namespace client {
@@ -15,7 +15,7 @@ class Link {
  public:
   explicit Link(const Config& config);
 
-  bool up() const { return std::holds_alternative<Up>(state_); }
+  bool up() const { return base::holds_alternative<Up>(state_); }
   bool up(LinkId link) const;
   // Whether this is the link, connected or not.
   bool is(LinkId link) const;
@@ -74,7 +74,7 @@ class Link {
 
   Config config_;
   base::Random random_;
-  std::variant<Down, Connecting, Up> state_;
+  base::Variant<Down, Connecting, Up> state_;
   LinkId last_id_;
   std::size_t next_;  // among the endpoints
   std::string hint_;  // where the leader is said to be; empty: unknown

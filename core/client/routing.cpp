@@ -18,8 +18,8 @@ void Client::note_location(Turn& turn, const lock::Location& location) {
 void Client::prefer_server_of(const Question& question) {
   if (ranges_.empty() || calls_.size() > 1) return;
   std::string name;
-  if (const auto* operation = std::get_if<lock::Operation>(&question)) name = lock::name_in(*operation);
-  if (const auto* query = std::get_if<lock::Query>(&question)) name = lock::name_in(*query);
+  if (const auto* operation = base::get_if<lock::Operation>(&question)) name = lock::name_in(*operation);
+  if (const auto* query = base::get_if<lock::Query>(&question)) name = lock::name_in(*query);
   if (const auto server = ranges_.server_of(name); !server.empty()) link_.prefer(std::string(server));
 }
 

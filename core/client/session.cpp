@@ -37,17 +37,17 @@ Session::Session(const Config& config)
 }
 
 std::optional<lock::SessionId> Session::id() const {
-  const auto* open = std::get_if<Open>(&state_);
+  const auto* open = base::get_if<Open>(&state_);
   return open ? std::optional(open->id) : std::nullopt;
 }
 
 std::optional<Instant> Session::deadline() const {
-  const auto* open = std::get_if<Open>(&state_);
+  const auto* open = base::get_if<Open>(&state_);
   return open ? std::optional(open->deadline) : std::nullopt;
 }
 
 bool Session::is_unmeasured() const {
-  const auto* open = std::get_if<Open>(&state_);
+  const auto* open = base::get_if<Open>(&state_);
   return open && open->is_resumed;
 }
 
@@ -124,7 +124,7 @@ void Session::kept_alive(const lock::KeptAlive& kept, Instant sent) {
   const auto& lease = kept.lease;
   has_several_clocks_ = has_several_clocks_ || !kept.visited.empty();
   note({sent, lease.stamp});
-  auto& open = std::get<Open>(state_);
+  auto& open = base::get<Open>(state_);
   const auto length = believed(lease, clock_error_ppm_);
   open.deadline = std::max(open.deadline, sent + length);
   if (!std::exchange(open.is_resumed, false)) return;
@@ -134,12 +134,12 @@ void Session::kept_alive(const lock::KeptAlive& kept, Instant sent) {
 
 Beat& Session::keep_alive() {
   CHECK(open());
-  return std::get<Open>(state_).keep_alive;
+  return base::get<Open>(state_).keep_alive;
 }
 
 const Beat& Session::keep_alive() const {
   CHECK(open());
-  return std::get<Open>(state_).keep_alive;
+  return base::get<Open>(state_).keep_alive;
 }
 
 }  // namespace client

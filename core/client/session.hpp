@@ -4,8 +4,8 @@
 #include <deque>
 #include <map>
 #include <optional>
-#include <variant>
 
+#include "core/base/variant.hpp"
 #include "core/client/types.hpp"
 
 namespace client {
@@ -25,9 +25,9 @@ class Session {
  public:
   explicit Session(const Config& config);
 
-  bool none() const { return std::holds_alternative<None>(state_); }
-  bool opening() const { return std::holds_alternative<Opening>(state_); }
-  bool open() const { return std::holds_alternative<Open>(state_); }
+  bool none() const { return base::holds_alternative<None>(state_); }
+  bool opening() const { return base::holds_alternative<Opening>(state_); }
+  bool open() const { return base::holds_alternative<Open>(state_); }
   std::optional<lock::SessionId> id() const;
   std::optional<Instant> deadline() const;
   // It was resumed, and not renewed since.
@@ -71,7 +71,7 @@ class Session {
   };
   void note(const Anchor& anchor);
 
-  std::variant<None, Opening, Open> state_;
+  base::Variant<None, Opening, Open> state_;
   Instant measured(const Anchor& anchor, lock::LogTime time) const;
 
   // The one by which `when` is latest, whatever it is asked. Of any session: they share one log clock. Where

@@ -5,11 +5,11 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "core/base/id.hpp"
 #include "core/base/time.hpp"
+#include "core/base/variant.hpp"
 #include "core/lock/command.hpp"
 #include "core/lock/reply.hpp"
 
@@ -76,7 +76,7 @@ struct RenewSession {};
 // What a call asks. An Operation opens the session first, where there is none yet.
 // An Admin request is asked again on every link, since what is so already is no error to it; where its time
 // is over, it was sent and it changes something, it ends Unknown.
-using Question = std::variant<lock::Operation, lock::Query, CloseSession, lock::Admin, RenewSession>;
+using Question = base::Variant<lock::Operation, lock::Query, CloseSession, lock::Admin, RenewSession>;
 
 struct Begin {
   CallId call;
@@ -117,7 +117,7 @@ struct Unsayable {
   base::Level known;  // the highest that the server knows
 };
 struct TimerFired {};
-using Input = std::variant<Begin, GiveUp, Connected, Disconnected, Received, Unsayable, TimerFired>;
+using Input = base::Variant<Begin, GiveUp, Connected, Disconnected, Received, Unsayable, TimerFired>;
 
 // The time was over, and it certainly was not and will not be carried out: it never left, or every server
 // that got it refused it unread, or it was cancelled, or what it was granted has been given back. A query has
@@ -130,7 +130,7 @@ struct Unknown {};
 // A server's final answer. For an Acquire: Granted, Held, Superseded, Deadlock, Cancelled (= timed out),
 // SessionExpired, Refused; for a Once also OnceEnded. SessionExpired says that the operation has and will
 // have no effect; a hold bound to the session may have begun, and has ended with it.
-using Outcome = std::variant<lock::Reply, TimedOut, Unknown>;
+using Outcome = base::Variant<lock::Reply, TimedOut, Unknown>;
 
 struct Connect {
   LinkId link;

@@ -9,10 +9,10 @@ namespace host {
 namespace {
 
 bool is_for_leader(const lock::Request& request) {
-  if (std::holds_alternative<lock::Command>(request)) return true;
-  const auto* admin = std::get_if<lock::Admin>(&request);
-  return admin != nullptr && !std::holds_alternative<lock::TakeSnapshot>(*admin) &&
-         !std::holds_alternative<lock::GetMetrics>(*admin);
+  if (base::holds_alternative<lock::Command>(request)) return true;
+  const auto* admin = base::get_if<lock::Admin>(&request);
+  return admin != nullptr && !base::holds_alternative<lock::TakeSnapshot>(*admin) &&
+         !base::holds_alternative<lock::GetMetrics>(*admin);
 }
 
 }  // namespace
@@ -118,8 +118,8 @@ void Dispatcher::answer(node::Ticket ticket, lock::Reply reply) {
     if (const auto& away = at->second.away) passed_on_.forget(away->server, away->number);
     asked_.erase(at);
   }
-  const auto* origin = std::get_if<Origin>(&asker);
-  if (origin == nullptr) return std::get<Answer>(asker)(ticket, server, std::move(reply));
+  const auto* origin = base::get_if<Origin>(&asker);
+  if (origin == nullptr) return base::get<Answer>(asker)(ticket, server, std::move(reply));
   if (is_final) taken_over_.answered(origin->server, origin->number);
   const wire::ServerReply whole{origin->number, std::move(reply)};
   send(origin->server,

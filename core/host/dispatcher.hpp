@@ -68,7 +68,7 @@ class Dispatcher {
   };
   struct Asked {
     GroupId group;
-    std::variant<Answer, Origin> asker;
+    base::Variant<Answer, Origin> asker;
     std::uint64_t told = 0;  // how many answers it has had
     std::unique_ptr<Away> away = {};
   };

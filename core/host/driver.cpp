@@ -110,12 +110,12 @@ void Driver::carry_out(const Decision& decision) {
   const Dispatcher::Then done = [this, decision, office = std::weak_ptr(office_)](const lock::Reply& reply) {
     const auto now = ports_.clock.now();
     if (const auto still = office.lock()) still->planner.done(now, decision);
-    const bool has_failed = std::holds_alternative<lock::Refused>(reply) ||
-                            std::holds_alternative<lock::NotLeader>(reply) ||
-                            std::holds_alternative<lock::LeadershipLost>(reply);
+    const bool has_failed = base::holds_alternative<lock::Refused>(reply) ||
+                            base::holds_alternative<lock::NotLeader>(reply) ||
+                            base::holds_alternative<lock::LeadershipLost>(reply);
     if (!has_failed) ports_.observer.decided(decision);
     // There is room for the next.
-    if (std::holds_alternative<lock::MapChanged>(reply)) hurry(now);
+    if (base::holds_alternative<lock::MapChanged>(reply)) hurry(now);
   };
   const auto change_map = [&](lock::MapChange change, Dispatcher::Then then) {
     dispatcher_.ask(GroupId(0), lock::Admin(lock::ChangeMap{std::move(change), decision.why}), this_server(),
@@ -124,13 +124,13 @@ void Driver::carry_out(const Decision& decision) {
   // Nothing is done that the audit trail doesn't have.
   const auto announced = [&](lock::Announce announcement, const std::function<void()>& action) {
     change_map(std::move(announcement), [done, action](lock::Reply reply) {
-      std::holds_alternative<lock::MapChanged>(reply) ? action() : done(std::move(reply));
+      base::holds_alternative<lock::MapChanged>(reply) ? action() : done(std::move(reply));
     });
   };
   const auto ask = [this, done, group = decision.group](const lock::Admin& request) {
     return [this, done, group, request] { dispatcher_.ask(group, request, this_server(), done); };
   };
-  std::visit(
+  base::visit(
       base::Overload{
           [&](const lock::PlaceReplicas& place) { change_map(place, done); },
           [&](const lock::ReplicasPlaced& placed) { change_map(placed, done); },

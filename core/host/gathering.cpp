@@ -44,7 +44,7 @@ Names together(const std::vector<lock::Reply>& replies) {
   Names all;
   std::optional<std::string> known;
   for (const auto& reply : replies) {
-    const auto& its = std::get<Names>(reply);
+    const auto& its = base::get<Names>(reply);
     all.names.insert(all.names.end(), its.names.begin(), its.names.end());
     if (its.more && (!known || its.names.back().name < *known)) known = its.names.back().name;
   }
@@ -62,7 +62,7 @@ lock::AuditTrail trail_of(const std::vector<lock::Reply>& replies, bool oldest_f
   const auto comes_first = [&](std::uint64_t a, std::uint64_t b) { return oldest_first ? a < b : a > b; };
   std::optional<std::uint64_t> known;
   for (const auto& reply : replies) {
-    const auto& its = std::get<lock::AuditTrail>(reply);
+    const auto& its = base::get<lock::AuditTrail>(reply);
     all.entries.insert(all.entries.end(), its.entries.begin(), its.entries.end());
     if (its.more && (!known || comes_first(its.entries.back().number, *known)))
       known = its.entries.back().number;
@@ -79,7 +79,7 @@ lock::Positions positions_in(const lock::AuditTrail& trail, const std::vector<lo
                              const std::vector<GroupId>& repliers) {
   lock::Positions positions;
   for (std::size_t i = 0; i < replies.size() && !trail.entries.empty(); ++i) {
-    for (const auto& entry : std::get<lock::AuditTrail>(replies[i]).entries) {
+    for (const auto& entry : base::get<lock::AuditTrail>(replies[i]).entries) {
       if (entry.number <= trail.entries.back().number) positions[repliers[i]] = entry.number;
     }
   }
@@ -96,23 +96,23 @@ Dispatcher::Question question_for(GroupId group, const Dispatcher::Question& ask
     return std::make_shared<const wire::ClientRequest>(
         wire::ClientRequest{asked->call, asked->consistency, std::move(query)});
   };
-  const auto& query = std::get<lock::Query>(asked->request);
-  if (const auto* watch = std::get_if<lock::Watch>(&query))
+  const auto& query = base::get<lock::Query>(asked->request);
+  if (const auto* watch = base::get_if<lock::Watch>(&query))
     return with(lock::Watch{watch->name, watch->since, own(watch->positions)});
-  if (const auto* audit = std::get_if<lock::GetAudit>(&query))
+  if (const auto* audit = base::get_if<lock::GetAudit>(&query))
     return with(lock::GetAudit{audit->name, audit->before, audit->after, own(audit->positions)});
   return asked;
 }
 
 const lock::Watch* watch_in(const lock::Request& request) {
-  return std::get_if<lock::Watch>(std::get_if<lock::Query>(&request));
+  return base::get_if<lock::Watch>(base::get_if<lock::Query>(&request));
 }
 
 lock::Groups groups_of(const std::vector<lock::Reply>& replies) {
   lock::Groups all;
   std::vector<lock::GroupView> views;
   for (const auto& reply : replies) {
-    const auto& its = std::get<lock::Groups>(reply);
+    const auto& its = base::get<lock::Groups>(reply);
     if (!its.groups.at(0).id) all = its;
     views.push_back(its.groups.at(0));
   }
@@ -124,9 +124,9 @@ lock::Groups groups_of(const std::vector<lock::Reply>& replies) {
 // The first group's. A quota counts in each group by itself, so its usage is that of the fullest.
 lock::PolicyView policy_of(const std::vector<lock::Reply>& replies, const std::vector<GroupId>& repliers) {
   const auto first = std::ranges::find(repliers, GroupId(0)) - repliers.begin();
-  auto policy = std::get<lock::PolicyView>(replies.at(static_cast<std::size_t>(first)));
+  auto policy = base::get<lock::PolicyView>(replies.at(static_cast<std::size_t>(first)));
   for (const auto& reply : replies) {
-    for (const auto& [names, its] : std::get<lock::PolicyView>(reply).quotas) {
+    for (const auto& [names, its] : base::get<lock::PolicyView>(reply).quotas) {
       const auto at = policy.quotas.find(names);
       if (at == policy.quotas.end()) continue;
       auto& most = at->second.usage;
@@ -150,37 +150,37 @@ template <class T>
 std::vector<lock::KeyRange> covered_by(const std::vector<lock::Reply>& replies) {
   std::vector<lock::KeyRange> all;
   for (const auto& reply : replies) {
-    const auto& its = std::get<T>(reply).covers;
+    const auto& its = base::get<T>(reply).covers;
     all.insert(all.end(), its.begin(), its.end());
   }
   return all;
 }
 
 bool is_part_of_the_answer(const lock::Reply& reply) {
-  return std::holds_alternative<lock::Listing>(reply) || std::holds_alternative<lock::AuditTrail>(reply) ||
-         std::holds_alternative<lock::Groups>(reply) || std::holds_alternative<lock::Reset>(reply) ||
-         std::holds_alternative<lock::PolicyView>(reply);
+  return base::holds_alternative<lock::Listing>(reply) || base::holds_alternative<lock::AuditTrail>(reply) ||
+         base::holds_alternative<lock::Groups>(reply) || base::holds_alternative<lock::Reset>(reply) ||
+         base::holds_alternative<lock::PolicyView>(reply);
 }
 
 }  // namespace
 
 bool is_for_all(const lock::Request& request) {
-  const auto* query = std::get_if<lock::Query>(&request);
+  const auto* query = base::get_if<lock::Query>(&request);
   if (query == nullptr) return false;
   const auto* watch = watch_in(request);
-  return (watch != nullptr && lock::is_of_prefix(*watch)) || std::holds_alternative<lock::List>(*query) ||
-         std::holds_alternative<lock::GetAudit>(*query) || std::holds_alternative<lock::GetGroups>(*query) ||
-         std::holds_alternative<lock::GetPolicy>(*query);
+  return (watch != nullptr && lock::is_of_prefix(*watch)) || base::holds_alternative<lock::List>(*query) ||
+         base::holds_alternative<lock::GetAudit>(*query) ||
+         base::holds_alternative<lock::GetGroups>(*query) || base::holds_alternative<lock::GetPolicy>(*query);
 }
 
 void Host::ask_all(const CallId& id) {
   Call& call = call_of(id);
   call.gathering = std::make_unique<Gathering>();
   call.gathering->groups = groups_.map().groups.size();
-  const auto& query = std::get<lock::Query>(call.asked->request);
-  if (const auto* list = std::get_if<lock::List>(&query))
+  const auto& query = base::get<lock::Query>(call.asked->request);
+  if (const auto* list = base::get_if<lock::List>(&query))
     return ask_for(id, {lock::beginning_with(list->prefix)});
-  const auto* watch = std::get_if<lock::Watch>(&query);
+  const auto* watch = base::get_if<lock::Watch>(&query);
   if (watch == nullptr) return ask_for(id, {});
   if (watch->positions.empty()) return ask_for(id, {lock::watched_names(watch->name)});
   // These groups had all its names, and one that has lost any since answers with a Reset.
@@ -203,8 +203,8 @@ bool Host::knows_positions(const Call& call) const {
 // A client of 83c91c0 drops whatever lies behind what it has been told, a Reset too, and positions of several
 // groups have no order. So it is told numbers that only rise and that no group takes for its own.
 void Host::raise_through(Call& call, lock::Reply& reply) const {
-  auto* changes = std::get_if<lock::Changes>(&reply);
-  auto* reset = std::get_if<lock::Reset>(&reply);
+  auto* changes = base::get_if<lock::Changes>(&reply);
+  auto* reset = base::get_if<lock::Reset>(&reply);
   if ((changes == nullptr && reset == nullptr) || (!has_several() && !lock::group_at(call.told_through)))
     return;
   call.told_through = std::max(call.told_through, lock::position_in(lock::kNoGroup, 0)) + 1;
@@ -244,7 +244,7 @@ void Host::ask_all_again(const CallId& id) {
 void Host::gather(const CallId& id, GroupId group, lock::Reply reply) {
   Call& call = call_of(id);
   Gathering& gathering = *call.gathering;
-  if (auto* changes = std::get_if<lock::Changes>(&reply)) {
+  if (auto* changes = base::get_if<lock::Changes>(&reply)) {
     if (gathering.awaited.erase(group) != 0) {
       if (!gathering.replies.empty()) return ask_without_position(id);
       gathering.resumes = true;
@@ -256,15 +256,15 @@ void Host::gather(const CallId& id, GroupId group, lock::Reply reply) {
     return gathering.untold.size() > kUntoldChangesMax ? answer(id, lock::LeadershipLost{}) : void();
   }
   const bool is_out_of_reach =
-      std::holds_alternative<lock::NotLeader>(reply) || std::holds_alternative<lock::LeadershipLost>(reply);
-  const auto& query = std::get<lock::Query>(call.asked->request);
-  if (is_out_of_reach && group && std::holds_alternative<lock::GetGroups>(query))
+      base::holds_alternative<lock::NotLeader>(reply) || base::holds_alternative<lock::LeadershipLost>(reply);
+  const auto& query = base::get<lock::Query>(call.asked->request);
+  if (is_out_of_reach && group && base::holds_alternative<lock::GetGroups>(query))
     reply = as_the_map_has_it(groups_.map(), group);
-  if (is_out_of_reach && group && std::holds_alternative<lock::GetPolicy>(query)) reply = lock::PolicyView{};
+  if (is_out_of_reach && group && base::holds_alternative<lock::GetPolicy>(query)) reply = lock::PolicyView{};
   if (!is_part_of_the_answer(reply)) return answer(id, std::move(reply));
   // Where one group can't go on with a watch, all begin anew.
   if (gathering.awaited.erase(group) == 0 || gathering.resumes) return ask_without_position(id);
-  if (const auto* reset = std::get_if<lock::Reset>(&reply)) gathering.through[group] = reset->through;
+  if (const auto* reset = base::get_if<lock::Reset>(&reply)) gathering.through[group] = reset->through;
   gathering.replies.push_back(std::move(reply));
   gathering.repliers.push_back(group);
   if (gathering.awaited.empty()) conclude(id);
@@ -284,8 +284,8 @@ void Host::tell_changes(const CallId& id) {
 void Host::conclude(const CallId& id) {
   Call& call = call_of(id);
   Gathering& gathering = *call.gathering;
-  const auto& query = std::get<lock::Query>(call.asked->request);
-  if (const auto* list = std::get_if<lock::List>(&query)) {
+  const auto& query = base::get<lock::Query>(call.asked->request);
+  if (const auto* list = base::get_if<lock::List>(&query)) {
     const auto missing =
         lock::gaps(lock::beginning_with(list->prefix), covered_by<lock::Listing>(gathering.replies));
     if (missing.empty()) return answer(id, together<lock::Listing>(gathering.replies));
@@ -293,15 +293,15 @@ void Host::conclude(const CallId& id) {
                                                     : ask_for(id, missing);
   }
   if (gathering.groups != groups_.map().groups.size()) return ask_all_again(id);
-  if (std::holds_alternative<lock::GetGroups>(query)) return answer(id, groups_of(gathering.replies));
-  if (std::holds_alternative<lock::GetPolicy>(query))
+  if (base::holds_alternative<lock::GetGroups>(query)) return answer(id, groups_of(gathering.replies));
+  if (base::holds_alternative<lock::GetPolicy>(query))
     return answer(id, policy_of(gathering.replies, gathering.repliers));
-  if (const auto* audit = std::get_if<lock::GetAudit>(&query)) {
+  if (const auto* audit = base::get_if<lock::GetAudit>(&query)) {
     auto trail = trail_of(gathering.replies, audit->after.has_value());
     if (audit->after) trail.positions = positions_in(trail, gathering.replies, gathering.repliers);
     return answer(id, std::move(trail));
   }
-  const auto watched = lock::watched_names(std::get<lock::Watch>(query).name);
+  const auto watched = lock::watched_names(base::get<lock::Watch>(query).name);
   if (!lock::is_partition(watched, covered_by<lock::Reset>(gathering.replies))) return ask_all_again(id);
   auto reset = together<lock::Reset>(std::exchange(gathering.replies, {}));
   reset.through = lock::position_of(gathering.through);

@@ -14,7 +14,7 @@ constexpr lock::Millis kMovePatience{5'000};
 
 lock::Reply in_words_of_the_first_level(const lock::Reply& reply) {
   // To ask elsewhere is to wait.
-  if (std::holds_alternative<lock::Busy>(reply)) return lock::NotLeader{};
+  if (base::holds_alternative<lock::Busy>(reply)) return lock::NotLeader{};
   return lock::Refused{"the answer is of a later version: install a newer client"};
 }
 
@@ -62,11 +62,11 @@ void Host::client_frame(ConnectionId from, const wire::Frame& frame, const lock:
   auto decoded = wire::decode_request(frame.payload, frame.level);
   if (!decoded.ok()) return ports_.clients.close(from, decoded.error());
   const auto asked = std::make_shared<const wire::ClientRequest>(std::move(decoded).value());
-  const auto* query = std::get_if<lock::Query>(&asked->request);
+  const auto* query = base::get_if<lock::Query>(&asked->request);
   const auto since = query && lock::stands(*query) ? std::nullopt : std::optional(ports_.clock.now());
   if (!calls_[from].try_emplace(asked->call, Call{++last_serial_, frame.level, since, by, asked}).second)
     return ports_.clients.close(from, "call " + std::to_string(asked->call) + " is still under way");
-  if (const auto* watch = std::get_if<lock::Watch>(query))
+  if (const auto* watch = base::get_if<lock::Watch>(query))
     call_of({from, asked->call}).told_through = watch->since.value_or(0);
   route({from, asked->call});
 }
@@ -136,7 +136,7 @@ void Host::answered(GroupId group, node::Ticket ticket, lock::Reply reply) {
 void Host::post(GroupId from, node::Mail mail) {
   dispatcher_.ask(mail.to, lock::Command(std::move(mail.letters)), this_server(),
                   [this, from, to = mail.to](const lock::Reply& reply) {
-                    const auto* taken = std::get_if<lock::LettersTaken>(&reply);
+                    const auto* taken = base::get_if<lock::LettersTaken>(&reply);
                     const auto through = taken ? std::optional(taken->through) : std::nullopt;
                     groups_.tell(from, node::LettersArrived{to, through});
                   });
@@ -146,14 +146,14 @@ void Host::take_answer(const CallId& id, GroupId group, lock::Reply reply) {
   Call& call = call_of(id);
   if (call.gathering) return gather(id, group, std::move(reply));
   // This server has heard of other groups only on the way to that answer.
-  if (has_several() && is_for_all(call.asked->request) && !std::holds_alternative<lock::Changes>(reply))
+  if (has_several() && is_for_all(call.asked->request) && !base::holds_alternative<lock::Changes>(reply))
     return ask_without_position(id);
-  if (auto* first = std::get_if<lock::Metrics>(&reply)) return tell_metrics(id, std::move(first->metrics));
-  if (const auto* elsewhere = std::get_if<lock::Elsewhere>(&reply)) return go_on(id, group, *elsewhere);
+  if (auto* first = base::get_if<lock::Metrics>(&reply)) return tell_metrics(id, std::move(first->metrics));
+  if (const auto* elsewhere = base::get_if<lock::Elsewhere>(&reply)) return go_on(id, group, *elsewhere);
   // Of this group it is true that nothing has happened. Another one, which was asked before, may have handed
   // the request over as one that waits.
   const bool is_nothing =
-      std::holds_alternative<lock::NotLeader>(reply) || std::holds_alternative<lock::Busy>(reply);
+      base::holds_alternative<lock::NotLeader>(reply) || base::holds_alternative<lock::Busy>(reply);
   if (is_nothing && call.asked_in_vain > 0) return answer(id, lock::LeadershipLost{});
   if (translate_end(id, group, reply) || renew_guest(id, reply)) return;
   answer(id, std::move(reply));
@@ -185,7 +185,7 @@ void Host::measure(Call& call, bool is_final) {
 void Host::tell_metrics(const CallId& id, MetricRows first) {
   groups_.count(
       std::move(first), while_open(id, [this, id](lock::Reply reply) {
-        auto& rows = std::get<lock::Metrics>(reply).metrics;
+        auto& rows = base::get<lock::Metrics>(reply).metrics;
         rows.push_back({"lockd_answer_nanoseconds",
                         "From a client's request to its answer, unless it has to wait for a lock or a change",
                         lock::MetricKind::histogram,
@@ -198,7 +198,8 @@ void Host::tell_metrics(const CallId& id, MetricRows first) {
 
 void Host::answer_client(ConnectionId connection, base::Level level, wire::ServerReply answer) {
   auto& reply = answer.reply;
-  if (auto* health = std::get_if<lock::Health>(&reply)) health->certificates = ports_.observer.certificates();
+  if (auto* health = base::get_if<lock::Health>(&reply))
+    health->certificates = ports_.observer.certificates();
   if (level < groups_.config().newest_level && wire::level_needed(reply) > level)
     reply = in_words_of_the_first_level(reply);
   ports_.clients.send(connection,

@@ -19,8 +19,8 @@ constexpr std::size_t kLeewayPercent = 75;
 
 // Renewals and letters stay where they are when names leave.
 void Load::count(const lock::Request& request) {
-  const bool is_about_names = std::holds_alternative<lock::Query>(request) ||
-                              std::get_if<lock::Sequenced>(std::get_if<lock::Command>(&request)) != nullptr;
+  const bool is_about_names = base::holds_alternative<lock::Query>(request) ||
+                              base::get_if<lock::Sequenced>(base::get_if<lock::Command>(&request)) != nullptr;
   if (!is_about_names || requests_++ % stride_ != 0) return;
   auto name = lock::name_in(request);
   // All keys stay together.

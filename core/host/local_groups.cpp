@@ -229,9 +229,9 @@ void LocalGroups::go_on_counting(GroupId group, const Replica& replica) {
 void LocalGroups::fill_in_leader(const Replica& replica, Instant now, lock::Reply& reply) const {
   const auto& standing = replica.standing();
   if (!standing.leader) return;
-  if (auto* groups = std::get_if<lock::Groups>(&reply))
+  if (auto* groups = base::get_if<lock::Groups>(&reply))
     groups->groups.at(0).leader = address_of(*standing.leader);
-  auto* redirection = std::get_if<lock::NotLeader>(&reply);
+  auto* redirection = base::get_if<lock::NotLeader>(&reply);
   if (redirection != nullptr && !standing.leads && replica.node().raft().is_in_touch(now))
     redirection->leader = address_of(*standing.leader);
 }

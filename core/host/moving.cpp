@@ -17,10 +17,10 @@ struct Moving {
 void go_on_moving(const std::shared_ptr<Moving>& moving) {
   if (moving->open.empty()) return moving->then(lock::NamesMoved{});
   const auto moved_some = [moving](lock::Reply reply) {
-    const auto* moved = std::get_if<lock::NamesMoved>(&reply);
+    const auto* moved = base::get_if<lock::NamesMoved>(&reply);
     if (moved == nullptr)
-      return moving->then(std::holds_alternative<lock::Refused>(reply) ? std::move(reply)
-                                                                       : lock::LeadershipLost{});
+      return moving->then(base::holds_alternative<lock::Refused>(reply) ? std::move(reply)
+                                                                        : lock::LeadershipLost{});
     if (moved->all) {
       moving->open.pop_back();
       for (const GroupId group : moved->elsewhere) {

@@ -40,14 +40,14 @@ bool Planner::is_ready(Instant now, GroupId group) {
 
 void Planner::decide(Round& round, GroupId group, Decision::Action action, std::string why) {
   const auto until = round.now + kCarriedOutWithin;
-  (std::holds_alternative<lock::AddGroup>(action) ? adding_until_ : seen_[group].busy_until) = until;
-  if (const auto* move = std::get_if<lock::MoveNames>(&action)) seen_[move->to].busy_until = until;
+  (base::holds_alternative<lock::AddGroup>(action) ? adding_until_ : seen_[group].busy_until) = until;
+  if (const auto* move = base::get_if<lock::MoveNames>(&action)) seen_[move->to].busy_until = until;
   round.decisions.push_back({group, std::move(action), std::move(why)});
 }
 
 void Planner::done(Instant now, const Decision& decision) {
-  if (std::holds_alternative<lock::AddGroup>(decision.action)) return adding_until_.reset();
-  const auto* move = std::get_if<lock::MoveNames>(&decision.action);
+  if (base::holds_alternative<lock::AddGroup>(decision.action)) return adding_until_.reset();
+  const auto* move = base::get_if<lock::MoveNames>(&decision.action);
   if (move == nullptr) return seen_[decision.group].busy_until.reset();
   for (const GroupId group : {decision.group, move->to}) {
     Seen& seen = seen_[group];

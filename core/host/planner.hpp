@@ -7,9 +7,9 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <variant>
 #include <vector>
 
+#include "core/base/variant.hpp"
 #include "core/node/node.hpp"
 #include "core/wire/report.hpp"
 
@@ -20,8 +20,8 @@ using base::Instant;
 using base::NodeId;
 
 struct Decision {
-  using Action = std::variant<lock::PlaceReplicas, lock::ReplicasPlaced, lock::TransferLeadership,
-                              lock::MoveNames, lock::AddGroup, lock::ChangeMembers>;
+  using Action = base::Variant<lock::PlaceReplicas, lock::ReplicasPlaced, lock::TransferLeadership,
+                               lock::MoveNames, lock::AddGroup, lock::ChangeMembers>;
   GroupId group;  // that is changed, or that the names leave
   Action action;
   std::string why;

@@ -23,7 +23,7 @@ constexpr std::uint32_t kRedirectionsMax = 3;
 
 // A watch must not miss an answer. Of those to a command only the last one counts.
 bool needs_all_answers(const wire::ClientRequest& question) {
-  return std::holds_alternative<lock::Query>(question.request);
+  return base::holds_alternative<lock::Query>(question.request);
 }
 
 }  // namespace
@@ -59,8 +59,8 @@ base::Status Dispatcher::relay_frame(NodeId from, const wire::Frame& frame) {
   const auto message = wire::decode_relay(frame.payload);
   if (!message.ok()) return message.failure();
   if (groups_.first().raft().configuration().find(from) == nullptr) return base::Done{};
-  return std::visit([&](const auto& what) { return on(from, message->run, what, frame.level); },
-                    message->what);
+  return base::visit([&](const auto& what) { return on(from, message->run, what, frame.level); },
+                     message->what);
 }
 
 base::Status Dispatcher::on(NodeId from, std::uint64_t run, const wire::RelayedRequest& m,
@@ -104,9 +104,9 @@ base::Status Dispatcher::on(NodeId from, std::uint64_t run, const wire::RelayedR
 bool Dispatcher::follows_redirection(node::Ticket ticket, Asked& asked, const lock::Reply& reply) {
   Away& away = *asked.away;
   if (!away.redirections) return false;
-  const auto* redirection = std::get_if<lock::NotLeader>(&reply);
+  const auto* redirection = base::get_if<lock::NotLeader>(&reply);
   if (redirection == nullptr) {
-    if (std::holds_alternative<lock::Command>(away.question->request))
+    if (base::holds_alternative<lock::Command>(away.question->request))
       routes_.led_by(asked.group, away.server);
     return false;
   }
@@ -132,7 +132,7 @@ base::Status Dispatcher::on(NodeId from, std::uint64_t run, const wire::RelayPol
     if (number > m.last) return false;
     Asked& asked = asked_.at(ticket);
     // What was sent before the last poll has had its time to arrive.
-    const auto due = std::exchange(std::get<Origin>(asked.asker).told_when_polled, asked.told);
+    const auto due = std::exchange(base::get<Origin>(asked.asker).told_when_polled, asked.told);
     if (const auto open = m.open.find(number); open != m.open.end() && open->second >= due) return false;
     abandoned.push_back(ticket);
     return true;

@@ -30,14 +30,14 @@ Replica::Replica(const node::Config& config, node::Recovered recovered, Instant 
 }
 
 void Replica::tell(node::Input input) {
-  const auto* submitted = std::get_if<node::Submitted>(&input);
+  const auto* submitted = base::get_if<node::Submitted>(&input);
   if (submitted != nullptr && standing_.leads) load_.count(submitted->request);
   inputs_.push_back(std::move(input));
 }
 
 void Replica::never_mind(node::Ticket ticket) {
   std::erase_if(inputs_, [&](const node::Input& input) {
-    const auto* abandoned = std::get_if<node::Abandoned>(&input);
+    const auto* abandoned = base::get_if<node::Abandoned>(&input);
     return abandoned != nullptr && abandoned->ticket == ticket;
   });
 }
@@ -48,12 +48,12 @@ bool Replica::has_work(std::size_t commands) const {
   if (wake_at_ <= now_) return true;
   std::size_t work = inputs_.size();
   const auto is_request = [](const node::Input& input) {
-    return std::holds_alternative<node::Submitted>(input);
+    return base::holds_alternative<node::Submitted>(input);
   };
   if (std::ranges::all_of(inputs_, is_request)) return work >= commands;
   const auto& log = node_.raft().log();
   for (auto at = node_.applied(); work < commands && at < log.last_index(); at = at.next()) {
-    const auto* command = std::get_if<raft::Command>(&log.at(at.next()).payload);
+    const auto* command = base::get_if<raft::Command>(&log.at(at.next()).payload);
     work += 1 + (command == nullptr ? 0 : command->bytes.size() / kCommandBytes);
   }
   return work >= commands;

@@ -21,14 +21,14 @@ std::uint64_t directory_bytes_max(base::Level level) {
 }
 
 const lock::Sequenced* sequenced_in(const lock::Request& request) {
-  return std::get_if<lock::Sequenced>(std::get_if<lock::Command>(&request));
+  return base::get_if<lock::Sequenced>(base::get_if<lock::Command>(&request));
 }
 
 // 0: none.
 lock::SessionId session_in(const lock::Request& request) {
-  const auto* command = std::get_if<lock::Command>(&request);
+  const auto* command = base::get_if<lock::Command>(&request);
   if (command == nullptr) return {};
-  return std::visit(
+  return base::visit(
       [](const auto& c) {
         if constexpr (requires { c.session; })
           return c.session;
@@ -66,7 +66,7 @@ void Host::route(const CallId& id, bool has_caught_up) {
     // Once any linearizable query is answered, this server has the map as of when it was asked.
     return dispatcher_.ask(GroupId(0), lock::Query(lock::GetSettings{}), this_server(),
                            while_open(id, [this, id](const lock::Reply& reply) {
-                             if (std::holds_alternative<lock::Settings>(reply)) return route(id, true);
+                             if (base::holds_alternative<lock::Settings>(reply)) return route(id, true);
                              answer(id, lock::NotLeader{});
                            }));
   }
@@ -80,10 +80,10 @@ void Host::route(const CallId& id, bool has_caught_up) {
 
 GroupId Host::group_for(const lock::Request& request) const {
   if (const auto name = lock::name_in(request); !name.empty()) return group_of(name);
-  if (const auto* backup = std::get_if<lock::GetBackup>(std::get_if<lock::Query>(&request)))
+  if (const auto* backup = base::get_if<lock::GetBackup>(base::get_if<lock::Query>(&request)))
     return backup->group;
   // Who runs under another finds him there. Whoever tells all above him may live where he asks.
-  const auto* open = std::get_if<lock::OpenSession>(std::get_if<lock::Command>(&request));
+  const auto* open = base::get_if<lock::OpenSession>(base::get_if<lock::Command>(&request));
   if (open != nullptr && !open->near.empty() && (!open->parent || !open->ancestors.empty()))
     return group_of(open->near);
   return home_of(session_in(request));
@@ -92,9 +92,10 @@ GroupId Host::group_for(const lock::Request& request) const {
 // A request that was passed on is told which server answered it. The ends of a range are names, so a location
 // takes the same right as `lockctl groups`.
 std::optional<lock::Location> Host::location_for(const Call& call, const lock::Reply& reply) const {
-  const bool says_nothing =
-      std::holds_alternative<lock::NotLeader>(reply) || std::holds_alternative<lock::LeadershipLost>(reply) ||
-      std::holds_alternative<lock::SessionExpired>(reply) || std::holds_alternative<lock::Refused>(reply);
+  const bool says_nothing = base::holds_alternative<lock::NotLeader>(reply) ||
+                            base::holds_alternative<lock::LeadershipLost>(reply) ||
+                            base::holds_alternative<lock::SessionExpired>(reply) ||
+                            base::holds_alternative<lock::Refused>(reply);
   if (!call.detour || call.gathering || says_nothing || !has_several()) return std::nullopt;
   const auto& machine = node().machine();
   const auto name = lock::name_in(call.asked->request);
@@ -110,15 +111,15 @@ std::optional<lock::Location> Host::location_for(const Call& call, const lock::R
 // whether they are there. Whether the request is of that kind.
 bool Host::steers(const CallId& id) {
   const Call& call = call_of(id);
-  const auto* admin = std::get_if<lock::Admin>(&call.asked->request);
-  const auto* move = std::get_if<lock::MoveNames>(admin);
-  const auto* transfer = std::get_if<lock::TransferLeadership>(admin);
+  const auto* admin = base::get_if<lock::Admin>(&call.asked->request);
+  const auto* move = base::get_if<lock::MoveNames>(admin);
+  const auto* transfer = base::get_if<lock::TransferLeadership>(admin);
   if (move == nullptr && (transfer == nullptr || !transfer->group)) return false;
   if (const auto movable = move != nullptr ? lock::check_movable(move->names) : base::Done{}; !movable)
     return answer(id, lock::Refused{movable.error()}), true;
   // The call keeps its question.
   const auto announced = [this, id, move, transfer](lock::Reply reply) {
-    if (!std::holds_alternative<lock::MapChanged>(reply)) return answer(id, std::move(reply));
+    if (!base::holds_alternative<lock::MapChanged>(reply)) return answer(id, std::move(reply));
     if (move == nullptr) return ask(id, transfer->group);
     move_names(dispatcher_, {move->names, move->to, call_of(id).by},
                groups_.map().directory.groups_of(move->names), Reach::wherever_they_are,
@@ -136,7 +137,7 @@ bool Host::lacks_name(const CallId& id) {
   const auto* command = sequenced_in(call_of(id).asked->request);
   if (command == nullptr) return false;
   lock::Sequence acquire;
-  std::visit(
+  base::visit(
       [&](const auto& operation) {
         if constexpr (requires { operation.acquire; })
           acquire = operation.name.empty() ? operation.acquire : acquire;
@@ -159,7 +160,7 @@ void Host::find_request(const CallId& id, lock::FindRequest query, std::vector<G
   const GroupId group = groups[next];
   const auto then = [this, id, query, groups = std::move(groups), next,
                      is_in_transit](const lock::Reply& reply) {
-    const auto* found = std::get_if<lock::RequestFound>(&reply);
+    const auto* found = base::get_if<lock::RequestFound>(&reply);
     if (found == nullptr) return answer(id, lock::NotLeader{});
     if (!found->name.empty()) return name_request(id, found->name);
     auto all = groups;
@@ -174,11 +175,11 @@ void Host::find_request(const CallId& id, lock::FindRequest query, std::vector<G
 void Host::name_request(const CallId& id, const std::string& name) {
   Call& call = call_of(id);
   auto named = *call.asked;
-  std::visit(
+  base::visit(
       [&](auto& operation) {
         if constexpr (requires { operation.acquire; }) operation.name = name;
       },
-      std::get<lock::Sequenced>(std::get<lock::Command>(named.request)).operation);
+      base::get<lock::Sequenced>(base::get<lock::Command>(named.request)).operation);
   call.asked = std::make_shared<const wire::ClientRequest>(std::move(named));
   ask(id, group_for(call.asked->request));
 }
@@ -194,7 +195,7 @@ void Host::go_on(const CallId& id, GroupId asked, const lock::Elsewhere& elsewhe
   const auto first = lock::name_in(request);
   if (lock::is_scoped(first) && elsewhere.name != first) {
     // The keys are split between two groups until their move is complete. A watch may have sent changes.
-    const auto* query = std::get_if<lock::Query>(&request);
+    const auto* query = base::get_if<lock::Query>(&request);
     if (query != nullptr && lock::stands(*query)) return answer(id, lock::LeadershipLost{});
     return answer(id, lock::Busy{kKeysMovingRetry, "the keys are moving to another group"});
   }
@@ -214,7 +215,7 @@ void Host::bring_together(const CallId& id, GroupId asked, const lock::Elsewhere
   if (sequenced_in(call_of(id).asked->request)->refuse_if_apart) return answer(id, lock::LeadershipLost{});
   const auto refuse = [this, id, asked] {
     auto flagged = *call_of(id).asked;
-    std::get<lock::Sequenced>(std::get<lock::Command>(flagged.request)).refuse_if_apart = true;
+    base::get<lock::Sequenced>(base::get<lock::Command>(flagged.request)).refuse_if_apart = true;
     ask(id, asked, call_of(id).asked = std::make_shared<const wire::ClientRequest>(std::move(flagged)));
   };
   if (groups_.map().directory.bytes() >= directory_bytes_max(node().machine().level())) return refuse();
@@ -222,7 +223,7 @@ void Host::bring_together(const CallId& id, GroupId asked, const lock::Elsewhere
   move_names(dispatcher_, {lock::only(elsewhere.name), asked, this_server()},
              {known == asked ? elsewhere.group : known}, Reach::wherever_they_are,
              while_open(id, [this, id, asked, refuse](const lock::Reply& reply) {
-               std::holds_alternative<lock::Refused>(reply) ? refuse() : ask(id, asked);
+               base::holds_alternative<lock::Refused>(reply) ? refuse() : ask(id, asked);
              }));
 }
 

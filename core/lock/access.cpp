@@ -46,12 +46,12 @@ Refused refuse_rightless(std::string_view account) {
 
 // Who administers some names gives rights on them; all else is for who administers the cluster.
 std::string names_to_administer(const PolicyChange& change) {
-  return std::visit(base::Overload{
-                        [](const Allow& c) { return c.names; },
-                        [](const Disallow& c) { return c.names; },
-                        [](const auto&) { return std::string("*"); },
-                    },
-                    change);
+  return base::visit(base::Overload{
+                         [](const Allow& c) { return c.names; },
+                         [](const Disallow& c) { return c.names; },
+                         [](const auto&) { return std::string("*"); },
+                     },
+                     change);
 }
 
 // Of so many of the newest audit entries at most half are refusals of one account.
@@ -225,21 +225,21 @@ std::optional<Refused> Machine::refuse_right(const Caller& caller, const Operati
       if (!refused) refused = need_pattern(Right::write, scoped(key_of(write)));
     return refused;
   };
-  return std::visit(base::Overload{
-                        [&](const Acquire& o) { return need(Right::lock, o.locks); },
-                        [&](const Once& o) { return need_for(Right::lock, o.name); },
-                        [&](const SetStatus& o) { return need_for(Right::write, o.name); },
-                        [&](const ClearStatus& o) { return need_for(Right::write, o.name); },
-                        [&](const Break& o) { return need_for(Right::break_holds, o.name); },
-                        [](const Release&) { return Refusal(); },
-                        [](const Renew&) { return Refusal(); },
-                        [](const Cancel&) { return Refusal(); },
-                        [](const Leave&) { return Refusal(); },
-                        [](const Downgrade&) { return Refusal(); },
-                        [](const FinishOnce&) { return Refusal(); },
-                        [&](const Transaction& o) { return need_keys(o); },
-                    },
-                    operation);
+  return base::visit(base::Overload{
+                         [&](const Acquire& o) { return need(Right::lock, o.locks); },
+                         [&](const Once& o) { return need_for(Right::lock, o.name); },
+                         [&](const SetStatus& o) { return need_for(Right::write, o.name); },
+                         [&](const ClearStatus& o) { return need_for(Right::write, o.name); },
+                         [&](const Break& o) { return need_for(Right::break_holds, o.name); },
+                         [](const Release&) { return Refusal(); },
+                         [](const Renew&) { return Refusal(); },
+                         [](const Cancel&) { return Refusal(); },
+                         [](const Leave&) { return Refusal(); },
+                         [](const Downgrade&) { return Refusal(); },
+                         [](const FinishOnce&) { return Refusal(); },
+                         [&](const Transaction& o) { return need_keys(o); },
+                     },
+                     operation);
 }
 
 Refused Machine::refuse_token(Token token) const {

@@ -14,8 +14,8 @@ Waiting wish_of(const Acquire& request) {
   Waiting wish{request.locks, {}, request.detached, request.note, request.max_hold, request.lock_delay};
   wish.any = request.any;
   if (wish.any == 0) std::ranges::sort(wish.locks, {}, &Wanted::name);
-  if (const auto* priority = std::get_if<Priority>(&request.queueing)) wish.place.level = priority->level;
-  wish.newest = std::holds_alternative<Newest>(request.queueing);
+  if (const auto* priority = base::get_if<Priority>(&request.queueing)) wish.place.level = priority->level;
+  wish.newest = base::holds_alternative<Newest>(request.queueing);
   return wish;
 }
 
@@ -55,7 +55,7 @@ std::optional<Outcome> Machine::acquire(const Caller& caller, const Acquire& req
   if (auto outcome = reenter(caller, wish)) return outcome;
   if (auto refused = refuse_wish(caller, wish)) return std::move(*refused);
   return pursue(caller, std::move(wish),
-                Manner{request.wait, std::holds_alternative<Barge>(request.queueing)}, out);
+                Manner{request.wait, base::holds_alternative<Barge>(request.queueing)}, out);
 }
 
 // Nobody holds, awaits or blocks any of them: the common case, which need look no further.
@@ -68,7 +68,7 @@ std::optional<Refused> Machine::refuse_acquire(const Acquire& request) const {
   if (auto refused = refuse_count(request)) return refused;
   for (const Wanted& wanted : request.locks) {
     if (const auto name = check_name(wanted.name); !name) return Refused{name.error()};
-    const auto* counted = std::get_if<Counted>(&wanted.mode);
+    const auto* counted = base::get_if<Counted>(&wanted.mode);
     if (counted != nullptr && counted->limit == 0)
       return Refused{"a counted lock has at least 1 holder; " + wanted.name + " is asked for with 0"};
   }
@@ -141,8 +141,8 @@ std::optional<Outcome> Machine::reenter(const Caller& caller, const Waiting& wis
     token = token.value_or(holding->token);
     if (covers(holding->mode, wanted.mode)) continue;
     weak = &wanted;
-    if (upgrade == nullptr && std::holds_alternative<Shared>(holding->mode) &&
-        std::holds_alternative<Exclusive>(wanted.mode))
+    if (upgrade == nullptr && base::holds_alternative<Shared>(holding->mode) &&
+        base::holds_alternative<Exclusive>(wanted.mode))
       upgrade = &wanted;
   }
   if (held == 0) return std::nullopt;
@@ -204,7 +204,7 @@ std::optional<Refused> Machine::refuse_wish(const Caller& caller, const Waiting&
       ++unknown;
       continue;
     }
-    const auto* counted = std::get_if<Counted>(&wanted.mode);
+    const auto* counted = base::get_if<Counted>(&wanted.mode);
     const auto limit = counted == nullptr ? std::nullopt : lock->limit();
     if (limit && *limit != counted->limit) {
       return Refused{wanted.name + " is in use with at most " + std::to_string(*limit) + " holders, not " +

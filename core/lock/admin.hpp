@@ -3,10 +3,10 @@
 
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "core/base/level.hpp"
+#include "core/base/variant.hpp"
 #include "core/lock/identity.hpp"
 #include "core/lock/limits.hpp"
 #include "core/lock/policy.hpp"
@@ -132,7 +132,7 @@ struct Announce {
   std::string what;
   bool operator==(const Announce&) const = default;
 };
-using MapChange = std::variant<PlaceReplicas, ReplicasPlaced, Steer, Announce>;
+using MapChange = base::Variant<PlaceReplicas, ReplicasPlaced, Steer, Announce>;
 // In the log of the first group, as Configure. A retry finds done what was done. Answered MapChanged, or
 // Refused.
 struct ChangeMap {
@@ -141,8 +141,8 @@ struct ChangeMap {
   Identity by = {};
   bool operator==(const ChangeMap&) const = default;
 };
-using Admin = std::variant<AddMember, ChangeMembers, TransferLeadership, TakeSnapshot, GetMembers, GetMetrics,
-                           Configure, RaiseLevel, ChangePolicy, AddGroup, MoveNames, ChangeMap>;
+using Admin = base::Variant<AddMember, ChangeMembers, TransferLeadership, TakeSnapshot, GetMembers,
+                            GetMetrics, Configure, RaiseLevel, ChangePolicy, AddGroup, MoveNames, ChangeMap>;
 
 struct MemberAdded {
   base::NodeId id;
@@ -217,3 +217,5 @@ struct Metrics {
 };
 
 }  // namespace lock
+
+extern template struct base::VariantOperations<lock::Admin>;

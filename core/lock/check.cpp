@@ -103,7 +103,7 @@ void Machine::check_lock(const std::string& name, const LockState& lock) const {
     last = holding.token;
     CHECK(find_hold(name, last) != nullptr);
     CHECK(lock.holders.size() == 1 || go_together(holding.mode, lock.holders.front().mode));
-    const auto* counted = std::get_if<Counted>(&holding.mode);
+    const auto* counted = base::get_if<Counted>(&holding.mode);
     if (counted != nullptr) CHECK(counted->limit == lock.limit() && lock.holders.size() <= counted->limit);
     if (holding.slot != kNoSlot) CHECK(holding.slot < lock.limit() && slots.insert(holding.slot).second);
   }
@@ -117,7 +117,7 @@ void Machine::check_lock(const std::string& name, const LockState& lock) const {
     onces += waiter.once;
     newests += waiter.newest;
     CHECK(sessions_.at(waiter.session).waiting.at(waiter.sequence).place == waiter.place);
-    const auto* counted = std::get_if<Counted>(&waiter.mode);
+    const auto* counted = base::get_if<Counted>(&waiter.mode);
     if (counted != nullptr) CHECK(counted->limit == lock.limit());
   }
   CHECK(counts == lock.queue.counts() && onces == lock.queue.onces() && newests == lock.queue.newests());

@@ -4,10 +4,10 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "core/base/bytes.hpp"
+#include "core/base/variant.hpp"
 #include "core/lock/admin.hpp"
 #include "core/lock/identity.hpp"
 #include "core/lock/limits.hpp"
@@ -68,7 +68,7 @@ struct Priority {
   std::int32_t level = 0;
   bool operator==(const Priority&) const = default;
 };
-using Queueing = std::variant<Fifo, Barge, Newest, Priority>;
+using Queueing = base::Variant<Fifo, Barge, Newest, Priority>;
 
 struct Wanted {
   std::string name;
@@ -206,8 +206,8 @@ struct FinishOnce {
   bool cut = false;  // the output is not whole
   bool operator==(const FinishOnce&) const = default;
 };
-using Operation = std::variant<Acquire, Release, Renew, Cancel, SetStatus, ClearStatus, Leave, Downgrade,
-                               Break, Once, FinishOnce, Transaction>;
+using Operation = base::Variant<Acquire, Release, Renew, Cancel, SetStatus, ClearStatus, Leave, Downgrade,
+                                Break, Once, FinishOnce, Transaction>;
 
 // Executed at most once: a retry gets the first answer. Everything up to `acknowledged` has been answered and
 // will never be asked again.
@@ -266,12 +266,12 @@ struct DropLetters {
 // Configure, ChangePolicy, AddGroup, MoveNames and ChangeMap: never asked by a client as a command, but as an
 // operator's request (admin.hpp).
 using Command =
-    std::variant<OpenSession, KeepAlive, CloseSession, Sequenced, Recover, Configure, ChangePolicy, FullDisks,
-                 AddGroup, MoveNames, BeginVisit, TakeLetters, DropLetters, ChangeMap>;
+    base::Variant<OpenSession, KeepAlive, CloseSession, Sequenced, Recover, Configure, ChangePolicy,
+                  FullDisks, AddGroup, MoveNames, BeginVisit, TakeLetters, DropLetters, ChangeMap>;
 
 // Who asks, whatever he has written there himself. What groups ask of each other says nothing.
 inline void sign(Command& command, const Identity& by) {
-  std::visit(
+  base::visit(
       [&](auto& its) {
         if constexpr (requires { its.by; }) its.by = by;
       },
@@ -353,14 +353,14 @@ struct FindRequest {
   Sequence sequence;
   bool operator==(const FindRequest&) const = default;
 };
-using Query = std::variant<GetStatus, WaitStatus, List, CheckHold, GetHealth, GetAudit, GetSettings, Watch,
-                           GetPolicy, GetBackup, GetKeys, GetGroups, FindRequest>;
+using Query = base::Variant<GetStatus, WaitStatus, List, CheckHold, GetHealth, GetAudit, GetSettings, Watch,
+                            GetPolicy, GetBackup, GetKeys, GetGroups, FindRequest>;
 // Whether it may be answered whenever something happens.
 inline bool stands(const Query& query) {
-  return std::holds_alternative<WaitStatus>(query) || std::holds_alternative<Watch>(query);
+  return base::holds_alternative<WaitStatus>(query) || base::holds_alternative<Watch>(query);
 }
 
-using Request = std::variant<Command, Query, Admin>;
+using Request = base::Variant<Command, Query, Admin>;
 
 // What an answer to a Query may rest on; other requests take no notice of it.
 enum class Consistency : std::uint8_t {
@@ -384,3 +384,8 @@ bool is_of_prefix(const Watch& watch);
 KeyRange watched_names(std::string_view watched);
 
 }  // namespace lock
+
+extern template struct base::VariantOperations<lock::Operation>;
+extern template struct base::VariantOperations<lock::Command>;
+extern template struct base::VariantOperations<lock::Query>;
+extern template struct base::VariantOperations<lock::Request>;

@@ -110,7 +110,7 @@ class Machine::WaitsFor {
               const std::set<SessionId>* stuck, std::deque<SessionId>& next, bool for_a_cycle) {
     const LockState& lock = machine_.locks_.at(wanted.name);
     Seen& seen = seen_[wanted.name];
-    const bool counted = std::holds_alternative<Counted>(wanted.mode);
+    const bool counted = base::holds_alternative<Counted>(wanted.mode);
     meets_choice_ = meets_choice_ || counted;
     const auto visit = [&](SessionId owner) {
       look();
@@ -160,7 +160,7 @@ class Machine::WaitsFor {
         std::count_if(lock.queue.begin(), lock.queue.begin() + ahead, [&](const WaitQueue::Waiter& waiter) {
           return waiter.mode.index() == wanted.mode.index() && stuck.contains(waiter.owner);
         });
-    return holding + waiting >= static_cast<std::ptrdiff_t>(std::get<Counted>(wanted.mode).limit);
+    return holding + waiting >= static_cast<std::ptrdiff_t>(base::get<Counted>(wanted.mode).limit);
   }
 
   Deadlock cycle() const {
@@ -215,7 +215,7 @@ class Machine::WaitsFor {
       stuck_before[holding.mode.index()] += is_stuck(holding, stuck) ? 1 : 0;
     for (const auto& waiter : lock.queue) {
       look();
-      const auto* counted = std::get_if<Counted>(&waiter.mode);
+      const auto* counted = base::get_if<Counted>(&waiter.mode);
       std::size_t against = 0;
       for (std::size_t mode = 0; mode < stuck_before.size(); ++mode) {
         if (mode == 0 || mode != waiter.mode.index()) against += stuck_before[mode];

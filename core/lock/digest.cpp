@@ -57,9 +57,9 @@ class Hasher {
     for (const auto& element : map) add(element);
   }
   template <class... Ts>
-  void add(const std::variant<Ts...>& v) {
+  void add(const base::Variant<Ts...>& v) {
     number(v.index());
-    std::visit([this](const auto& alternative) { this->add(alternative); }, v);
+    base::visit([this](const auto& alternative) { this->add(alternative); }, v);
   }
   template <class T>
   requires std::is_empty_v<T>

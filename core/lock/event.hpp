@@ -3,9 +3,9 @@
 
 #include <optional>
 #include <string>
-#include <variant>
 
 #include "core/base/bytes.hpp"
+#include "core/base/variant.hpp"
 #include "core/lock/types.hpp"
 
 namespace lock {
@@ -84,9 +84,11 @@ struct SessionEnded {
   bool operator==(const SessionEnded&) const = default;
 };
 
-using Event = std::variant<LockGranted, HoldEnded, HoldDowngraded, RequestSuperseded, StatusChanged,
-                           StaleTokenRefused, SessionEnded, KeyWritten, KeyErased>;
+using Event = base::Variant<LockGranted, HoldEnded, HoldDowngraded, RequestSuperseded, StatusChanged,
+                            StaleTokenRefused, SessionEnded, KeyWritten, KeyErased>;
 
 const char* name_of(const Event& event);
 
 }  // namespace lock
+
+extern template struct base::VariantOperations<lock::Event>;

@@ -20,7 +20,7 @@ bool lasts(Millis time, Millis min, Millis max) {
 const char* Rebuild::flaw_of(const Outcome& outcome) const {
   const auto& last = machine_.last_;
   const auto above = [](bool is_above) { return is_above ? "an answer is ahead of its counter" : nullptr; };
-  return std::visit(
+  return base::visit(
       base::Overload{
           [&](const Granted& v) { return above(!v.token || v.token > last.token); },
           [&](const StatusSet& v) { return above(!v.revision || v.revision > last.revision); },
@@ -55,7 +55,7 @@ const char* Rebuild::flaw_of(const std::vector<Wanted>& locks) const {
   for (std::size_t i = 0; i < locks.size(); ++i) {
     if (!check_name(locks[i].name)) return "a request is for a name that can't be";
     if (i > 0 && !(locks[i - 1].name < locks[i].name)) return "the names of a request are out of order";
-    const auto* counted = std::get_if<Counted>(&locks[i].mode);
+    const auto* counted = base::get_if<Counted>(&locks[i].mode);
     if (counted != nullptr && counted->limit == 0) return "a name has no permits";
   }
   return nullptr;
@@ -147,7 +147,7 @@ const char* Rebuild::flaw_of(const HoldEntry& entry, Token token, const Hold& ho
   if (entry.acquire <= session->second.acknowledged) return nullptr;
   const auto outcome = session->second.outcomes.find(entry.acquire);
   const auto* granted =
-      outcome == session->second.outcomes.end() ? nullptr : std::get_if<Granted>(&outcome->second);
+      outcome == session->second.outcomes.end() ? nullptr : base::get_if<Granted>(&outcome->second);
   return granted != nullptr && granted->token == token ? nullptr : "a holder was never told";
 }
 
@@ -208,7 +208,7 @@ const char* Rebuild::flaw_of(Token token, const Block& block) const {
     // Whoever held it alone has left it.
     const LockState* lock = machine_.find_lock(block.names[i]);
     const Mode* held = lock == nullptr || lock->holders.empty() ? nullptr : &lock->holders.front().mode;
-    if (held != nullptr && (std::holds_alternative<Exclusive>(*held) ||
+    if (held != nullptr && (base::holds_alternative<Exclusive>(*held) ||
                             (!block.modes.empty() && !go_together(block.modes[i], *held))))
       return "a blocked name is held";
   }

@@ -57,7 +57,7 @@ std::optional<Elsewhere> Machine::find_elsewhere(const Operation& operation) con
 
 std::optional<Elsewhere> Machine::find_missing(const Operation& operation) const {
   if (!placement_) return std::nullopt;
-  if (const auto* acquire = std::get_if<Acquire>(&operation)) {
+  if (const auto* acquire = base::get_if<Acquire>(&operation)) {
     const auto is_away = [&](const Wanted& wanted) { return elsewhere(wanted.name).has_value(); };
     const auto away = std::ranges::find_if(acquire->locks, is_away);
     // acquire() refuses a malformed request before it looks at any lock.
@@ -65,7 +65,7 @@ std::optional<Elsewhere> Machine::find_missing(const Operation& operation) const
     return Elsewhere{*elsewhere(away->name), away->name};
   }
   // Level 2 looks at the first key alone; its leader doesn't propose the others (node/proposal_guard.hpp).
-  const auto* transaction = std::get_if<Transaction>(&operation);
+  const auto* transaction = base::get_if<Transaction>(&operation);
   if (transaction != nullptr && level_ >= base::kLevelThird) {
     if (auto unowned = find_unowned(*transaction)) return unowned;
   }
@@ -156,10 +156,10 @@ Reply Machine::take_letters(const TakeLetters& request, Applied& out) {
     auto& received = edit_placement().received[request.from];
     if (number++ != received + 1) continue;
     ++received;
-    std::visit(base::Overload{[&](const GuestMovedOn& what) { take_in(what); },
-                              [&](const NamesArrived& what) { take_in(what); },
-                              [&](const auto& what) { take_in(what, out); }},
-               letter->what);
+    base::visit(base::Overload{[&](const GuestMovedOn& what) { take_in(what); },
+                               [&](const NamesArrived& what) { take_in(what); },
+                               [&](const auto& what) { take_in(what, out); }},
+                letter->what);
   }
   // What follows from them takes its own time.
   posted_.clear();

@@ -257,7 +257,7 @@ void Machine::hand_over_sessions(const Selection& selection, GroupId to, Part& p
         const bool stays =
             about != session.about.end() && !about->second.empty() && !selection.has(about->second);
         // A pool's request is about its first name, and its hold may be of another.
-        const auto* granted = std::get_if<Granted>(&outcome);
+        const auto* granted = base::get_if<Granted>(&outcome);
         if (stays && (granted == nullptr || !part.holds.contains(granted->token))) continue;
         Session& there = enlist_dormant(id, part);
         there.outcomes.emplace(sequence, outcome);

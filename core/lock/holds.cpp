@@ -126,7 +126,7 @@ Outcome Machine::downgrade(const Caller& caller, const Downgrade& request, Appli
   const auto of_name = [&](const std::vector<Wanted>& locks) {
     return std::ranges::find(locks, request.name, &Wanted::name);
   };
-  if (std::holds_alternative<Counted>(of_name(held->locks)->mode))
+  if (base::holds_alternative<Counted>(of_name(held->locks)->mode))
     return Refused{"a counted hold can't be shared"};
   Freed freed;
   if (level_ == base::kLevelFirst) {
@@ -156,7 +156,7 @@ Outcome Machine::downgrade(const Caller& caller, const Downgrade& request, Appli
 void Machine::downgrade_whole(const Downgrade& request, Freed& freed, Applied& out) {
   Hold& hold = holds_.edit(request.token);
   const auto wanted = std::ranges::find(hold.locks, request.name, &Wanted::name);
-  if (std::holds_alternative<Shared>(wanted->mode)) return;
+  if (base::holds_alternative<Shared>(wanted->mode)) return;
   wanted->mode = Shared{};
   auto& holders = locks_.edit(request.name).holders;
   CHECK(holders.size() == 1);

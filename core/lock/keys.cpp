@@ -93,7 +93,7 @@ std::optional<Refused> Machine::plan_write(const KeyWrite& write, std::vector<Pl
                                            Committed& committed) const {
   const std::string& key = key_of(write);
   const KeyState* old = find_key(key);
-  if (std::holds_alternative<EraseKey>(write)) {
+  if (base::holds_alternative<EraseKey>(write)) {
     if (old == nullptr) return std::nullopt;
     ++committed.erased;
     plan.push_back({&key, std::nullopt});
@@ -103,7 +103,7 @@ std::optional<Refused> Machine::plan_write(const KeyWrite& write, std::vector<Pl
   if (rest_ && old == nullptr) return resting();
   KeyState state = old == nullptr ? KeyState() : *old;
   ++state.writes;
-  if (const auto* add = std::get_if<AddToKey>(&write)) {
+  if (const auto* add = base::get_if<AddToKey>(&write)) {
     const auto before = old == nullptr ? 0 : whole_number(old->value.view());
     std::int64_t sum = 0;
     if (!before || __builtin_add_overflow(*before, add->by, &sum)) {
@@ -116,7 +116,7 @@ std::optional<Refused> Machine::plan_write(const KeyWrite& write, std::vector<Pl
     plan.push_back({&key, std::move(state)});
     return std::nullopt;
   }
-  const auto& put = std::get<PutKey>(write);
+  const auto& put = base::get<PutKey>(write);
   state.value = put.value;
   if (old == nullptr || !put.keeps_end) {
     if (put.ttl && (*put.ttl <= Millis(0) || *put.ttl > kKeyTtlMax)) {

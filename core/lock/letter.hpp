@@ -3,9 +3,9 @@
 
 #include <map>
 #include <string>
-#include <variant>
 #include <vector>
 
+#include "core/base/variant.hpp"
 #include "core/lock/lock_state.hpp"
 #include "core/lock/placement.hpp"
 #include "core/lock/policy.hpp"
@@ -58,7 +58,7 @@ struct RulesChanged {
 };
 
 struct Letter {
-  std::variant<NamesHandedOver, GuestLeft, GuestMovedOn, RulesChanged, NamesArrived> what;
+  base::Variant<NamesHandedOver, GuestLeft, GuestMovedOn, RulesChanged, NamesArrived> what;
 };
 
 }  // namespace lock

@@ -11,7 +11,7 @@ namespace {
 constexpr std::uint64_t kHour = 3'600'000;
 constexpr std::uint64_t kDay = 24 * kHour;
 
-using Field = std::variant<std::size_t Limits::*, std::uint32_t Limits::*, bool Limits::*, Millis Limits::*>;
+using Field = base::Variant<std::size_t Limits::*, std::uint32_t Limits::*, bool Limits::*, Millis Limits::*>;
 struct Bound {
   const char* name;
   Field field;
@@ -45,7 +45,7 @@ const Bound kBounds[] = {
 };
 
 std::uint64_t get(const Limits& limits, const Field& field) {
-  return std::visit(
+  return base::visit(
       [&]<class T>(T Limits::*member) {
         if constexpr (std::is_same_v<T, Millis>) {
           return static_cast<std::uint64_t>((limits.*member).count());
@@ -57,7 +57,7 @@ std::uint64_t get(const Limits& limits, const Field& field) {
 }
 
 void set(Limits& limits, const Field& field, std::uint64_t value) {
-  std::visit(
+  base::visit(
       [&]<class T>(T Limits::*member) {
         if constexpr (std::is_same_v<T, Millis>) {
           limits.*member = Millis(static_cast<std::int64_t>(value));

@@ -58,7 +58,7 @@ void Machine::make_way(const Waiting& waiting, Freed& freed) const {
 // for him, or with him.
 bool Machine::lets_somebody_pass(const LockState& lock, const Mode& mode, WaitQueue::Place place) {
   WaitQueue::Counts earlier = lock.queue.counts_before(place);
-  const bool counts = std::holds_alternative<Counted>(mode);
+  const bool counts = base::holds_alternative<Counted>(mode);
   for (const auto* waiter = lock.queue.begin() + lock.queue.ahead_of(place); waiter != lock.queue.end();
        ++waiter) {
     if (counts || !go_together(mode, waiter->mode)) return !lock.is_in_the_way_of(waiter->mode, earlier);
@@ -189,7 +189,7 @@ Granted Machine::grant(const Caller& caller, Waiting wish, bool waited, Applied&
   caller.session.entries.try_emplace(caller.sequence, token);
   Granted granted{token, lease_of(hold, caller.session, entry.detached), waited, hold.max_end};
   if (hold.once) granted.attempt = begin_run(caller, hold.locks.front().name, token, wish.terms, out);
-  const auto is_counted = [](const Wanted& lock) { return std::holds_alternative<Counted>(lock.mode); };
+  const auto is_counted = [](const Wanted& lock) { return base::holds_alternative<Counted>(lock.mode); };
   if (level_ > base::kLevelFirst && std::ranges::any_of(hold.locks, is_counted))
     hold.slots.assign(hold.locks.size(), kNoSlot);
   for (std::size_t i = 0; i < hold.locks.size(); ++i) {

@@ -8,18 +8,18 @@ namespace lock {
 
 std::optional<std::uint32_t> LockState::limit() const {
   if (!holders.empty()) {
-    const auto* counted = std::get_if<Counted>(&holders.front().mode);
+    const auto* counted = base::get_if<Counted>(&holders.front().mode);
     if (counted != nullptr) return counted->limit;
   }
   for (const Blocked& blocked : blocked_by) {
-    const auto* counted = blocked.mode ? std::get_if<Counted>(&*blocked.mode) : nullptr;
+    const auto* counted = blocked.mode ? base::get_if<Counted>(&*blocked.mode) : nullptr;
     if (counted != nullptr) return counted->limit;
   }
   if (queue.counts().counted() == 0) return std::nullopt;
   const auto* first = std::find_if(queue.begin(), queue.end(), [](const WaitQueue::Waiter& waiter) {
-    return std::holds_alternative<Counted>(waiter.mode);
+    return base::holds_alternative<Counted>(waiter.mode);
   });
-  return std::get<Counted>(first->mode).limit;
+  return base::get<Counted>(first->mode).limit;
 }
 
 const Holding* LockState::holding_of(SessionId owner) const {
@@ -45,8 +45,8 @@ bool LockState::is_in_the_way_of(const Mode& mode, const WaitQueue::Counts& earl
   }
   if (!holders.empty() && !go_together(holders.front().mode, mode)) return true;
   if (earlier.all() != earlier.of[mode.index()]) return true;
-  if (std::holds_alternative<Exclusive>(mode)) return earlier.exclusive() > 0;
-  const auto* counted = std::get_if<Counted>(&mode);
+  if (base::holds_alternative<Exclusive>(mode)) return earlier.exclusive() > 0;
+  const auto* counted = base::get_if<Counted>(&mode);
   return counted != nullptr && holders.size() + blocked_by.size() + earlier.counted() >= counted->limit;
 }
 

@@ -7,6 +7,14 @@
 
 namespace lock {
 
+Machine::Machine(Limits limits, base::Level level)
+    : level_(level), limits_(limits), policy_(std::make_shared<const Policy>()) {}
+Machine::Machine(const Machine&) = default;
+Machine::Machine(Machine&&) noexcept = default;
+Machine& Machine::operator=(const Machine&) = default;
+Machine& Machine::operator=(Machine&&) noexcept = default;
+Machine::~Machine() = default;
+
 Applied Machine::apply(LogTime stamp, const std::vector<Command>& commands) {
   CHECK(stamp >= stamp_);
   const bool ends_a_key = policy_->has_key_ended(stamp_, stamp);
@@ -22,7 +30,7 @@ Applied Machine::apply(LogTime stamp, const std::vector<Command>& commands) {
     account_ = {};
     posted_.clear();
     Answer answer{place, {}, {}, {}};
-    answer.reply = std::visit(base::Overload{
+    answer.reply = base::visit(base::Overload{
                                   [&](const OpenSession& command) { return open(command); },
                                   [&](const KeepAlive& command) {
                                     answer.session = command.session;

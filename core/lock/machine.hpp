@@ -75,8 +75,13 @@ class Machine {
   };
 
   // At the level of the log that it is to apply.
-  explicit Machine(Limits limits = {}, base::Level level = base::kLevelNewest)
-      : level_(level), limits_(limits), policy_(std::make_shared<const Policy>()) {}
+  explicit Machine(Limits limits = {}, base::Level level = base::kLevelNewest);
+  // These are large, so they are compiled once.
+  Machine(const Machine&);
+  Machine(Machine&&) noexcept;
+  Machine& operator=(const Machine&);
+  Machine& operator=(Machine&&) noexcept;
+  ~Machine();
 
   // The first state of a group that the map of the first group has.
   static Machine founded(GroupId group, const Placement& first, const Limits& limits = {});
@@ -599,3 +604,13 @@ bool Machine::any_session_of(SessionId owner, See see) const {
 }
 
 }  // namespace lock
+
+extern template class base::CowMap<lock::SessionId, lock::Session, 8>;
+extern template class base::CowMap<lock::Token, lock::Hold, 8>;
+extern template class base::CowMap<std::string, lock::LockState>;
+extern template class base::CowMap<lock::Token, lock::Block, 8>;
+extern template class base::CowMap<std::string, lock::RecordState, 16>;
+extern template class base::CowMap<lock::SessionId, lock::Family>;
+extern template class base::CowMap<std::string, lock::KeyState, 16>;
+extern template class base::CowMap<lock::Token, std::vector<lock::SessionId>>;
+extern template class base::CowMap<std::uint64_t, std::string>;

@@ -131,7 +131,7 @@ Reply Machine::add_groups(const AddGroup& request) {
 
 Reply Machine::change_map(const ChangeMap& request) {
   if (auto refused = refuse_map_change(request.by, request.why)) return std::move(*refused);
-  const auto done = std::visit([&](const auto& change) { return carry_out(change); }, request.change);
+  const auto done = base::visit([&](const auto& change) { return carry_out(change); }, request.change);
   if (!done.ok()) return Refused{done.error()};
   if (!done->empty()) note_down({}, AuditWhat::groups, Token(), {}, with_reason(done.value(), request.why));
   return MapChanged{};

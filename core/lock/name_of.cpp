@@ -8,7 +8,7 @@
 namespace lock {
 
 const char* name_of(const Operation& operation) {
-  return std::visit(base::Overload{
+  return base::visit(base::Overload{
                         [](const Acquire&) { return "acquire"; },
                         [](const Release&) { return "release"; },
                         [](const Renew&) { return "renew"; },
@@ -27,7 +27,7 @@ const char* name_of(const Operation& operation) {
 
 std::vector<std::string> names_in(const Operation& operation) {
   using Names = std::vector<std::string>;
-  return std::visit(base::Overload{
+  return base::visit(base::Overload{
                         [](const Acquire& o) {
                           Names names;
                           for (const Wanted& wanted : o.locks) names.push_back(wanted.name);
@@ -47,18 +47,18 @@ std::vector<std::string> names_in(const Operation& operation) {
 }
 
 std::vector<SessionId> sessions_in(const Operation& operation) {
-  const auto* transaction = std::get_if<Transaction>(&operation);
+  const auto* transaction = base::get_if<Transaction>(&operation);
   if (transaction == nullptr) return {};
   std::set<SessionId> sessions;
   for (const KeyWrite& write : transaction->writes) {
-    const auto* put = std::get_if<PutKey>(&write);
+    const auto* put = base::get_if<PutKey>(&write);
     if (put != nullptr && put->session) sessions.insert(put->session);
   }
   return {sessions.begin(), sessions.end()};
 }
 
 std::string name_in(const Operation& operation) {
-  return std::visit(base::Overload{
+  return base::visit(base::Overload{
                         [](const Acquire& o) { return o.locks.empty() ? std::string() : o.locks[0].name; },
                         [&](const Transaction&) {
                           auto names = names_in(operation);
@@ -70,7 +70,7 @@ std::string name_in(const Operation& operation) {
 }
 
 std::string name_in(const Query& query) {
-  return std::visit(
+  return base::visit(
       [](const auto& q) {
         if constexpr (requires { q.range; })
           return scoped(q.range.first);
@@ -83,9 +83,9 @@ std::string name_in(const Query& query) {
 }
 
 std::string name_in(const Request& request) {
-  if (const auto* command = std::get_if<Sequenced>(std::get_if<Command>(&request)))
+  if (const auto* command = base::get_if<Sequenced>(base::get_if<Command>(&request)))
     return name_in(command->operation);
-  const auto* query = std::get_if<Query>(&request);
+  const auto* query = base::get_if<Query>(&request);
   return query == nullptr ? std::string() : name_in(*query);
 }
 
@@ -99,7 +99,7 @@ KeyRange watched_names(std::string_view watched) {
 }
 
 const char* name_of(const Event& event) {
-  return std::visit(base::Overload{
+  return base::visit(base::Overload{
                         [](const LockGranted&) { return "lock_granted"; },
                         [](const HoldEnded&) { return "hold_ended"; },
                         [](const HoldDowngraded&) { return "hold_downgraded"; },
@@ -114,7 +114,7 @@ const char* name_of(const Event& event) {
 }
 
 const char* name_of(const Reply& reply) {
-  return std::visit(base::Overload{
+  return base::visit(base::Overload{
                         [](const SessionOpened&) { return "session_opened"; },
                         [](const KeptAlive&) { return "kept_alive"; },
                         [](const SessionClosed&) { return "session_closed"; },

@@ -68,7 +68,7 @@ base::Status check_account(std::string_view account) {
 }
 
 std::string describe(const PolicyChange& change) {
-  return std::visit(
+  return base::visit(
       base::Overload{
           [](const Allow& c) { return "allow " + c.who + " " + to_string(c.rights) + " " + c.names; },
           [](const Disallow& c) { return "disallow " + c.who + " " + to_string(c.rights) + " " + c.names; },
@@ -233,7 +233,7 @@ std::size_t Policy::member_count() const {
 
 base::Status Policy::change(const std::vector<PolicyChange>& changes, LogTime now) {
   for (const PolicyChange& change : changes) {
-    const auto status = std::visit([&](const auto& one) { return carry_out(one, now); }, change);
+    const auto status = base::visit([&](const auto& one) { return carry_out(one, now); }, change);
     if (!status) return status;
   }
   index_groups();

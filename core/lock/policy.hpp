@@ -6,10 +6,10 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 #include "core/base/result.hpp"
+#include "core/base/variant.hpp"
 #include "core/lock/identity.hpp"
 #include "core/lock/rights.hpp"
 #include "core/lock/types.hpp"
@@ -95,7 +95,7 @@ struct SetQuota {
   Quota quota;  // without a bound: none from now on
   bool operator==(const SetQuota&) const = default;
 };
-using PolicyChange = std::variant<Allow, Disallow, JoinGroup, LeaveGroup, AddKey, RevokeKey, SetQuota>;
+using PolicyChange = base::Variant<Allow, Disallow, JoinGroup, LeaveGroup, AddKey, RevokeKey, SetQuota>;
 // As it is written into the audit trail.
 std::string describe(const PolicyChange& change);
 
@@ -172,3 +172,5 @@ class Policy {
 };
 
 }  // namespace lock
+
+extern template struct base::VariantOperations<lock::PolicyChange>;

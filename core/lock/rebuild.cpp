@@ -75,7 +75,7 @@ const char* Rebuild::stand_in_line(SessionId id, const Session& session) {
       auto at = machine_.use_name(wanted.name);
       LockState& lock = machine_.locks_.edit(at);
       const auto limit = lock.limit();
-      const auto* counted = std::get_if<Counted>(&wanted.mode);
+      const auto* counted = base::get_if<Counted>(&wanted.mode);
       if (limit && counted != nullptr && *limit != counted->limit) return "a name has two limits";
       if (waiting.once && lock.queue.onces() == 0) ++waited_records_;
       // Another place than every other: the arrival is.
@@ -113,7 +113,7 @@ const char* Rebuild::enter(Token token, const Hold& hold) {
 }
 
 const char* Rebuild::take_slot(const std::string& name, const std::optional<Mode>& mode, std::uint32_t slot) {
-  const auto* counted = mode ? std::get_if<Counted>(&*mode) : nullptr;
+  const auto* counted = mode ? base::get_if<Counted>(&*mode) : nullptr;
   if ((slot == kNoSlot) != (counted == nullptr) || (counted != nullptr && slot >= counted->limit))
     return "a holder has a slot that can't be";
   if (counted == nullptr || slots_.try_emplace({name, slot}).second) return nullptr;
@@ -127,7 +127,7 @@ const char* Rebuild::take_names(Token token, const Hold& hold) {
     LockState& lock = machine_.locks_.edit(at);
     if (!lock.holders.empty() && !go_together(lock.holders.front().mode, wanted.mode))
       return "a name has holders that don't go together";
-    const auto* counted = std::get_if<Counted>(&wanted.mode);
+    const auto* counted = base::get_if<Counted>(&wanted.mode);
     if (counted != nullptr &&
         (lock.limit().value_or(counted->limit) != counted->limit || lock.holders.size() >= counted->limit))
       return "a name has more holders than permits, or two limits";

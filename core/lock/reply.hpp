@@ -4,10 +4,10 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "core/base/bytes.hpp"
+#include "core/base/variant.hpp"
 #include "core/lock/admin.hpp"
 #include "core/lock/command.hpp"
 #include "core/lock/group_map.hpp"
@@ -415,20 +415,23 @@ struct LettersTaken {
   bool operator==(const LettersTaken&) const = default;
 };
 
-using Reply = std::variant<SessionOpened, KeptAlive, SessionClosed, SessionExpired, Granted, Queued, Held,
-                           Released, Renewed, NotHeld, Cancelled, StatusSet, StatusCleared, RevisionMismatch,
-                           StaleToken, Refused, StaleSequence, NameView, Listing, HoldStands, Health,
-                           NotLeader, LeadershipLost, MemberAdded, MembersChanged, Transferred, SnapshotTaken,
-                           Members, Metrics, Superseded, Deadlock, Downgraded, Broken, OnceEnded,
-                           OnceFinished, AuditTrail, Settings, Changes, Reset, LevelRaised, PolicyView,
-                           PolicyChanged, Busy, BackupPiece, Committed, Conflict, Keys, GroupAdded,
-                           NamesMoved, Elsewhere, VisitBegun, LettersTaken, Groups, MapChanged, RequestFound>;
+using Reply =
+    base::Variant<SessionOpened, KeptAlive, SessionClosed, SessionExpired, Granted, Queued, Held, Released,
+                  Renewed, NotHeld, Cancelled, StatusSet, StatusCleared, RevisionMismatch, StaleToken,
+                  Refused, StaleSequence, NameView, Listing, HoldStands, Health, NotLeader, LeadershipLost,
+                  MemberAdded, MembersChanged, Transferred, SnapshotTaken, Members, Metrics, Superseded,
+                  Deadlock, Downgraded, Broken, OnceEnded, OnceFinished, AuditTrail, Settings, Changes, Reset,
+                  LevelRaised, PolicyView, PolicyChanged, Busy, BackupPiece, Committed, Conflict, Keys,
+                  GroupAdded, NamesMoved, Elsewhere, VisitBegun, LettersTaken, Groups, MapChanged,
+                  RequestFound>;
 
 // Whether another answer to the same request follows.
 inline bool is_interim(const Reply& reply) {
-  return std::holds_alternative<Queued>(reply) || std::holds_alternative<Changes>(reply) ||
-         std::holds_alternative<Reset>(reply);
+  return base::holds_alternative<Queued>(reply) || base::holds_alternative<Changes>(reply) ||
+         base::holds_alternative<Reset>(reply);
 }
 const char* name_of(const Reply& reply);
 
 }  // namespace lock
+
+extern template struct base::VariantOperations<lock::Reply>;

@@ -53,7 +53,7 @@ Reply Machine::sequenced(const Sequenced& request, Applied& out) {
   if (!outcome) {
     // No name moves and no session is introduced for a request that is refused.
     auto missing = find_missing(request.operation);
-    const bool refuses = request.refuse_if_apart && std::holds_alternative<Acquire>(request.operation);
+    const bool refuses = request.refuse_if_apart && base::holds_alternative<Acquire>(request.operation);
     if (missing && !refuses) return std::move(*missing);
     outcome = missing ? cannot_move(missing->name) : execute(caller, request.operation, out);
   }
@@ -82,7 +82,7 @@ void Machine::acknowledge(SessionId id, Session& session, Sequence mark, Applied
 }
 
 std::optional<Outcome> Machine::refuse_operation(const Caller& caller, const Operation& operation) {
-  const auto* transaction = std::get_if<Transaction>(&operation);
+  const auto* transaction = base::get_if<Transaction>(&operation);
   if (auto refused = transaction ? refuse_transaction(*transaction) : std::nullopt)
     return std::move(*refused);
   if (auto refused = refuse_right(caller, operation)) return std::move(*refused);
@@ -92,7 +92,7 @@ std::optional<Outcome> Machine::refuse_operation(const Caller& caller, const Ope
 
 std::optional<Outcome> Machine::execute(const Caller& caller, const Operation& operation, Applied& out) {
   using Result = std::optional<Outcome>;
-  return std::visit(
+  return base::visit(
       base::Overload{
           [&](const Acquire& request) { return acquire(caller, request, out); },
           [&](const Release& request) -> Result { return release(caller, request, out); },
@@ -132,7 +132,7 @@ Outcome Machine::cancel(const Caller& caller, const Cancel& request, Applied& ou
 }
 
 Reply Machine::retold(const Outcome& outcome) const {
-  return std::visit(base::Overload{
+  return base::visit(base::Overload{
                         [&](const OnceOutcome& stored) -> Reply {
                           OnceEnded ended = stored.ended;
                           const RecordState* record = find_record(stored.name);

@@ -5,11 +5,11 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "core/base/bytes.hpp"
 #include "core/base/cow_map.hpp"
+#include "core/base/variant.hpp"
 #include "core/lock/lock_state.hpp"
 #include "core/lock/reply.hpp"
 
@@ -22,9 +22,9 @@ struct OnceOutcome {
   bool operator==(const OnceOutcome&) const = default;
 };
 // The final answer to a sequenced request: what may be stored. An interim Queued can't be.
-using Outcome = std::variant<Granted, Held, Released, Renewed, NotHeld, Cancelled, StatusSet, StatusCleared,
-                             RevisionMismatch, StaleToken, StaleSequence, Refused, Superseded, Deadlock,
-                             Downgraded, Broken, OnceOutcome, OnceFinished, Committed, Conflict>;
+using Outcome = base::Variant<Granted, Held, Released, Renewed, NotHeld, Cancelled, StatusSet, StatusCleared,
+                              RevisionMismatch, StaleToken, StaleSequence, Refused, Superseded, Deadlock,
+                              Downgraded, Broken, OnceOutcome, OnceFinished, Committed, Conflict>;
 
 // An Acquire or a Once, and once it waits its place in the queues of all its names.
 struct Waiting {
@@ -100,3 +100,5 @@ struct Family {
 };
 
 }  // namespace lock
+
+extern template struct base::VariantOperations<lock::Outcome>;

@@ -12,9 +12,9 @@ namespace {
 
 // Whoever asks again is told an end by the clock that counts it now.
 Outcome translated(Outcome outcome, const auto& here) {
-  if (auto* renewed = std::get_if<Renewed>(&outcome))
+  if (auto* renewed = base::get_if<Renewed>(&outcome))
     renewed->lease = {here(renewed->lease.stamp), here(renewed->lease.end)};
-  if (auto* granted = std::get_if<Granted>(&outcome)) {
+  if (auto* granted = base::get_if<Granted>(&outcome)) {
     granted->lease = {here(granted->lease.stamp), here(granted->lease.end)};
     if (granted->ends_by) granted->ends_by = here(*granted->ends_by);
   }

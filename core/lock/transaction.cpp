@@ -100,7 +100,7 @@ base::Status check(const Transaction& transaction) {
     const auto& key = key_of(write);
     if (auto status = check_key(key); !status) return status;
     if (!written.insert(key).second) return base::Error{"a transaction writes each key once"};
-    const auto* put = std::get_if<PutKey>(&write);
+    const auto* put = base::get_if<PutKey>(&write);
     if (put != nullptr && put->value.size() > kValueBytesMax) {
       return base::Error{"a value has at most " + std::to_string(kValueBytesMax) + " bytes, not " +
                          std::to_string(put->value.size())};
@@ -118,7 +118,7 @@ base::Status check(const Transaction& transaction) {
 }
 
 const std::string& key_of(const KeyWrite& write) {
-  return std::visit([](const auto& one) -> const std::string& { return one.key; }, write);
+  return base::visit([](const auto& one) -> const std::string& { return one.key; }, write);
 }
 
 }  // namespace lock

@@ -8,11 +8,11 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 #include "core/base/bytes.hpp"
 #include "core/base/result.hpp"
+#include "core/base/variant.hpp"
 #include "core/lock/types.hpp"
 
 namespace lock {
@@ -90,7 +90,7 @@ struct AddToKey {
   std::int64_t by = 1;
   bool operator==(const AddToKey&) const = default;
 };
-using KeyWrite = std::variant<PutKey, EraseKey, AddToKey>;
+using KeyWrite = base::Variant<PutKey, EraseKey, AddToKey>;
 const std::string& key_of(const KeyWrite& write);
 
 // Answered Committed, Conflict or Refused.

@@ -6,11 +6,11 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 
 #include "core/base/id.hpp"
 #include "core/base/result.hpp"
 #include "core/base/time.hpp"
+#include "core/base/variant.hpp"
 
 namespace lock {
 
@@ -43,7 +43,7 @@ struct Counted {
   std::uint32_t limit = 1;  // at least 1
   bool operator==(const Counted&) const = default;
 };
-using Mode = std::variant<Exclusive, Shared, Counted>;
+using Mode = base::Variant<Exclusive, Shared, Counted>;
 
 // One period of a schedule, as its caller's wall clock and time zone tell it. Times are in milliseconds since
 // 1970, UTC: servers only compare them.

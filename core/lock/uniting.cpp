@@ -60,9 +60,9 @@ class Reunion {
       if (!group) continue;
       for (bool all = false; !all;) {
         const auto reply = ask(group, MoveNames{kAllNames, GroupId(0), {std::string(kLocalRoot)}});
-        const auto* moved = std::get_if<NamesMoved>(&reply);
+        const auto* moved = base::get_if<NamesMoved>(&reply);
         if (moved == nullptr) {
-          const auto* refused = std::get_if<Refused>(&reply);
+          const auto* refused = base::get_if<Refused>(&reply);
           return base::Error{"the names of group " + std::to_string(group.value) +
                              " can't be taken together" + (refused ? ": " + refused->why : "")};
         }
@@ -183,7 +183,7 @@ class Reunion {
   void hand_over(GroupId from, const KeyRange& names, GroupId to) {
     for (bool all = false; !all;) {
       const auto reply = ask(from, MoveNames{names, to, {std::string(kLocalRoot)}});
-      const auto* moved = std::get_if<NamesMoved>(&reply);
+      const auto* moved = base::get_if<NamesMoved>(&reply);
       all = moved == nullptr || moved->all;
     }
   }
@@ -200,7 +200,7 @@ void tell_of_grants(Session& session, LogTime stamp) {
     if (acquire <= session.acknowledged) continue;
     session.waiting.erase(acquire);
     auto& outcome = session.outcomes[acquire];
-    const auto* granted = std::get_if<Granted>(&outcome);
+    const auto* granted = base::get_if<Granted>(&outcome);
     if (granted == nullptr || granted->token != token) outcome = Granted{token, {stamp, session.end}};
   }
 }

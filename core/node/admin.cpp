@@ -16,9 +16,9 @@ constexpr std::size_t kAddressBytesMax = 256;
 constexpr const char* kAddressBounds = "a server's address has 1 to 256 bytes";
 
 bool is_for_any_server(const lock::Admin& request) {
-  return std::holds_alternative<lock::TakeSnapshot>(request) ||
-         std::holds_alternative<lock::GetMetrics>(request) ||
-         std::holds_alternative<lock::TransferLeadership>(request);
+  return base::holds_alternative<lock::TakeSnapshot>(request) ||
+         base::holds_alternative<lock::GetMetrics>(request) ||
+         base::holds_alternative<lock::TransferLeadership>(request);
 }
 
 const char* role_of(const raft::Member& member, bool leads) {
@@ -108,7 +108,7 @@ std::optional<lock::Refused> Node::refuse(const Asking& asking) const {
   const auto administer = [&] {
     return machine_.refuse(asking.by, lock::Right::administer, "*", read_time());
   };
-  return std::visit(
+  return base::visit(
       base::Overload{
           [](const lock::Configure&) { return Refusal(); },
           [](const lock::ChangePolicy&) { return Refusal(); },
@@ -122,8 +122,8 @@ std::optional<lock::Refused> Node::refuse(const Asking& asking) const {
 
 // Whether it has been answered.
 bool Node::serve(Instant now, Asking& asking) {
-  return std::visit([&](const auto& request) { return serve(now, asking, request); },
-                    lock::Admin(asking.request));
+  return base::visit([&](const auto& request) { return serve(now, asking, request); },
+                     lock::Admin(asking.request));
 }
 
 bool Node::serve(Instant now, Asking& asking, const lock::AddMember& request) {
@@ -268,7 +268,7 @@ bool Node::serve(Instant, Asking& asking, const lock::TakeSnapshot&) {
 bool Node::serve(Instant now, Asking& asking, const lock::GetMembers&) {
   lock::Members reply{raft_.term().value,          raft_.commit().value, raft_.change_is_under_way(), {},
                       raft_.configuration().level, level_held_by()};
-  const auto& leader = std::get<raft::Leader>(raft_.role());
+  const auto& leader = base::get<raft::Leader>(raft_.role());
   for (const auto& member : raft_.configuration().members) {
     const bool self = member.id == raft_.self();
     lock::MemberView view;
@@ -292,7 +292,7 @@ bool Node::serve(Instant now, Asking& asking, const lock::GetMembers&) {
       const auto silent = std::max(now - peer->second.heard, base::Duration::zero());
       view.silent_for = std::chrono::duration_cast<lock::Millis>(silent);
       view.is_unheard = !peer->second.has_answered();
-      view.installing = std::holds_alternative<raft::Installing>(peer->second.stage);
+      view.installing = base::holds_alternative<raft::Installing>(peer->second.stage);
     }
     reply.members.push_back(std::move(view));
   }

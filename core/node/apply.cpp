@@ -26,7 +26,7 @@ void Node::apply_committed() {
 // Answers how much work that was; none where the entry can't be read.
 std::size_t Node::apply(const raft::Entry& entry) {
   std::vector<lock::Command> commands;
-  if (const auto* command = std::get_if<raft::Command>(&entry.payload)) {
+  if (const auto* command = base::get_if<raft::Command>(&entry.payload)) {
     auto decoded = wire::decode_commands(command->bytes.view(), machine_.level());
     // A leader proposed it and the disk's checksum holds: it is of a program that says more than this one
     // knows.
@@ -43,7 +43,7 @@ std::size_t Node::apply(const raft::Entry& entry) {
   auto applied = machine_.apply(entry.stamp, commands);
   if (applied.changed_rights) judge_standing();
   note_letters(applied.written_to);
-  const auto* configuration = std::get_if<raft::Configuration>(&entry.payload);
+  const auto* configuration = base::get_if<raft::Configuration>(&entry.payload);
   if (configuration && configuration->level > machine_.level())
     note_letters(machine_.raise(configuration->level));
   watches_.happened(entry.at.index.value, applied.events);
@@ -86,7 +86,7 @@ void Node::deliver(lock::Answer& answer, const Proposal* proposal,
   const Ticket ticket = proposal->tickets.at(*answer.command);
   if (lock::is_interim(answer.reply)) {
     if (gone_.erase(ticket)) return;
-    const auto& command = std::get<lock::Sequenced>(commands.at(*answer.command));
+    const auto& command = base::get<lock::Sequenced>(commands.at(*answer.command));
     const Asked asked(command.session, command.sequence);
     // A client may ask again, through this connection or another: each asking is answered.
     queued_[asked].push_back(ticket);
@@ -100,8 +100,8 @@ void Node::deliver(lock::Answer& answer, const Proposal* proposal,
 }
 
 void Node::take_note(lock::Event event) {
-  if (const auto* changed = std::get_if<lock::StatusChanged>(&event)) answer_waits(changed->name);
-  if (const auto* ended = std::get_if<lock::SessionEnded>(&event)) {
+  if (const auto* changed = base::get_if<lock::StatusChanged>(&event)) answer_waits(changed->name);
+  if (const auto* ended = base::get_if<lock::SessionEnded>(&event)) {
     for (;;) {
       const auto at = queued_.lower_bound(Asked(ended->session, lock::Sequence(0)));
       if (at == queued_.end() || at->first.first != ended->session) break;

@@ -20,11 +20,11 @@ constexpr base::Duration kCreditMax = std::chrono::milliseconds(300);
 
 // The most tokens or revisions that it can use. A Once also writes its record when its run starts and ends.
 std::uint64_t numbers_taken_by(const lock::Operation& operation) {
-  if (const auto* transaction = std::get_if<lock::Transaction>(&operation))
+  if (const auto* transaction = base::get_if<lock::Transaction>(&operation))
     return std::min(transaction->writes.size(), lock::kTransactionPartsMax);
-  if (std::holds_alternative<lock::Once>(operation)) return 4;
-  return std::holds_alternative<lock::Acquire>(operation) ||
-                 std::holds_alternative<lock::SetStatus>(operation)
+  if (base::holds_alternative<lock::Once>(operation)) return 4;
+  return base::holds_alternative<lock::Acquire>(operation) ||
+                 base::holds_alternative<lock::SetStatus>(operation)
              ? 1
              : 0;
 }

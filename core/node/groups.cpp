@@ -18,7 +18,7 @@ constexpr base::Duration kArriveWithin = std::chrono::seconds(2);
 constexpr base::Duration kAskedAgain = std::chrono::milliseconds(50);
 
 bool has_names(const lock::Letter& letter) {
-  const auto* names = std::get_if<lock::NamesHandedOver>(&letter.what);
+  const auto* names = base::get_if<lock::NamesHandedOver>(&letter.what);
   return names != nullptr && !names->names.empty();
 }
 
@@ -118,12 +118,12 @@ void Node::redirect_standing() {
   std::vector<std::pair<Ticket, lock::Elsewhere>> moved;
   for (const auto& [ticket, where] : standing_) {
     auto there =
-        std::visit(base::Overload{[](const Asked&) { return std::optional<lock::Elsewhere>(); },
-                                  [&](const Awaiting& at) { return elsewhere(lock::GetStatus{at.name}); },
-                                  [&](const Watching& at) {
-                                    return elsewhere(lock::Watch{at.name, {}});
-                                  }},
-                   where);
+        base::visit(base::Overload{[](const Asked&) { return std::optional<lock::Elsewhere>(); },
+                                   [&](const Awaiting& at) { return elsewhere(lock::GetStatus{at.name}); },
+                                   [&](const Watching& at) {
+                                     return elsewhere(lock::Watch{at.name, {}});
+                                   }},
+                    where);
     if (there) moved.emplace_back(ticket, std::move(*there));
   }
   for (auto& [ticket, there] : moved) {
@@ -137,7 +137,7 @@ void Node::redirect_standing() {
 std::optional<lock::Elsewhere> Node::elsewhere(const lock::Query& query) const {
   if (machine_.placement() == nullptr) return std::nullopt;
   using Names = std::optional<lock::KeyRange>;
-  const auto names = std::visit(
+  const auto names = base::visit(
       base::Overload{
           [](const lock::GetStatus& q) { return Names(lock::only(q.name)); },
           [](const lock::WaitStatus& q) { return Names(lock::only(q.name)); },

@@ -22,7 +22,7 @@ constexpr std::chrono::milliseconds kTickInterval{60'000};
 
 // None: it gives back, renews or reports.
 std::vector<std::string> names_asked_for(const lock::Operation& operation) {
-  return std::visit(base::Overload{[](const lock::Acquire& o) {
+  return base::visit(base::Overload{[](const lock::Acquire& o) {
                                      std::vector<std::string> names;
                                      for (const auto& wanted : o.locks) names.push_back(wanted.name);
                                      return names;
@@ -41,7 +41,7 @@ std::vector<std::string> names_asked_for(const lock::Operation& operation) {
 }
 
 std::vector<std::string> names_asked_for(const lock::Query& query) {
-  return std::visit(
+  return base::visit(
       base::Overload{[](const lock::List& q) { return std::vector{q.prefix}; },
                      [](const lock::GetHealth&) { return std::vector<std::string>(); },
                      [](const lock::GetSettings&) { return std::vector<std::string>(); },
@@ -86,7 +86,7 @@ Effects Node::step(Instant now, std::span<const Input> inputs) {
   counters_.step_inputs.add(inputs.size());
   raft_.observe(now);
   for (const auto& input : inputs) {
-    std::visit(base::Overload{
+    base::visit(base::Overload{
                    [&](const Received& r) { receive(now, r); }, [&](const Submitted& s) { take(s); },
                    [&](const Abandoned& a) { abandon(a.ticket); }, [&](const Announced& a) { take(a); },
                    [&](const Silent& s) { raft_.lose_touch(now, s.peer); },
@@ -137,13 +137,13 @@ void Node::take(const Submitted& submitted) {
     turned_away_.push_back({ticket, std::move(*busy)});
     return;
   }
-  std::visit(base::Overload{[&](const lock::Command& command) {
+  base::visit(base::Overload{[&](const lock::Command& command) {
                               batch_.push_back(command);
                               sign(batch_.back(), submitted.by);
                               batch_tickets_.push_back(ticket);
                             },
                             [&](const lock::Query& query) {
-                              if (std::holds_alternative<lock::GetHealth>(query)) {
+                              if (base::holds_alternative<lock::GetHealth>(query)) {
                                 return health_asked_.push_back(ticket);
                               }
                               new_reads_[submitted.consistency].push_back({ticket, submitted.by, query});
@@ -157,8 +157,8 @@ void Node::take(const Submitted& submitted) {
 // Whoever has no right at all writes nothing into the log. Of two copies of such a request the first may have
 // opened a session after all, which ends unused.
 std::optional<lock::Refused> Node::refuse_opener(const Submitted& submitted) const {
-  const auto* command = std::get_if<lock::Command>(&submitted.request);
-  const bool opens = command && std::holds_alternative<lock::OpenSession>(*command);
+  const auto* command = base::get_if<lock::Command>(&submitted.request);
+  const bool opens = command && base::holds_alternative<lock::OpenSession>(*command);
   if (!opens || !raft_.is_leader() || !raft_.commit_is_current() || applied_ < raft_.commit())
     return std::nullopt;
   // By the committed stamp: the next leader's clock may be behind this one's.
@@ -170,10 +170,10 @@ std::optional<lock::Refused> Node::refuse_opener(const Submitted& submitted) con
 std::optional<lock::Busy> Node::refuse_over_rate(const Submitted& submitted) {
   if (machine_.policy().state().quotas.empty()) return std::nullopt;
   std::vector<std::string> names;
-  if (const auto* command = std::get_if<lock::Command>(&submitted.request)) {
-    const auto* sequenced = std::get_if<lock::Sequenced>(command);
+  if (const auto* command = base::get_if<lock::Command>(&submitted.request)) {
+    const auto* sequenced = base::get_if<lock::Sequenced>(command);
     if (sequenced && raft_.is_leader()) names = names_asked_for(sequenced->operation);
-  } else if (const auto* query = std::get_if<lock::Query>(&submitted.request)) {
+  } else if (const auto* query = base::get_if<lock::Query>(&submitted.request)) {
     names = names_asked_for(*query);
   }
   std::erase_if(names, [&](const std::string& name) {
@@ -221,16 +221,16 @@ bool Node::awaits_applied_state() const {
   const auto& log = raft_.log();
   if (applied_ >= log.last_index()) return false;
   const auto is_large = [&](raft::Index at) {
-    const auto* command = std::get_if<raft::Command>(&log.at(at).payload);
+    const auto* command = base::get_if<raft::Command>(&log.at(at).payload);
     return command != nullptr && command->bytes.size() > kEntryBytesMax;
   };
   bool has_letters = false;
   for (const auto& command : batch_) {
     // A move is previewed on the state that it will meet.
-    if (std::holds_alternative<lock::MoveNames>(command)) return true;
+    if (base::holds_alternative<lock::MoveNames>(command)) return true;
     // An earlier leader may have moved keys.
     if (guards_level_2() && is_transaction(command) && log.term_at(applied_) != raft_.term()) return true;
-    has_letters = has_letters || std::holds_alternative<lock::TakeLetters>(command);
+    has_letters = has_letters || base::holds_alternative<lock::TakeLetters>(command);
   }
   // Messages of other groups may be copies of a large entry.
   for (auto at = applied_.next(); has_letters && at <= log.last_index(); at = at.next()) {
@@ -245,8 +245,8 @@ void Node::propose_screened(Instant now) {
   std::vector<Ticket> later_tickets;
   std::size_t kept = 0;
   for (std::size_t i = 0; i < batch_.size(); ++i) {
-    const bool is_move = std::holds_alternative<lock::MoveNames>(batch_[i]);
-    if (is_move && kept > 0 && std::holds_alternative<lock::MoveNames>(batch_[0])) {
+    const bool is_move = base::holds_alternative<lock::MoveNames>(batch_[i]);
+    if (is_move && kept > 0 && base::holds_alternative<lock::MoveNames>(batch_[0])) {
       later_moves.push_back(std::move(batch_[i]));
       later_tickets.push_back(batch_tickets_[i]);
     } else if (may_propose(batch_tickets_[i], batch_[i])) {
@@ -270,11 +270,11 @@ void Node::propose_screened(Instant now) {
 bool Node::may_propose(Ticket ticket, const lock::Command& command) {
   if (set_aside_later_level(ticket, command)) return false;
   auto reply = guards_level_2() ? guard_level_2(machine_, command) : std::nullopt;
-  if (const auto* request = std::get_if<lock::Sequenced>(&command); request != nullptr && !reply)
+  if (const auto* request = base::get_if<lock::Sequenced>(&command); request != nullptr && !reply)
     reply = pacer_.admit(now_, machine_, *request);
-  if (const auto* move = std::get_if<lock::MoveNames>(&command); move != nullptr && !reply)
+  if (const auto* move = base::get_if<lock::MoveNames>(&command); move != nullptr && !reply)
     reply = refuse_oversized(machine_, *move);
-  if (const auto* letters = std::get_if<lock::TakeLetters>(&command))
+  if (const auto* letters = base::get_if<lock::TakeLetters>(&command))
     reply = reply_to_repeat(machine_, *letters);
   if (!reply) return true;
   respond(ticket, std::move(*reply));
@@ -294,7 +294,7 @@ void Node::propose_batch(Instant now, std::size_t begin, std::size_t end) {
     propose_batch(now, middle, end);
     return;
   }
-  const bool is_letter = std::holds_alternative<lock::TakeLetters>(batch_[begin]);
+  const bool is_letter = base::holds_alternative<lock::TakeLetters>(batch_[begin]);
   const std::size_t bytes_max = is_letter ? kLetterBytesMax : kEntryBytesMax;
   if (encoded.size() > bytes_max) {
     // Every server refuses it unread, so its retries get the same answer and it never happens.
@@ -400,7 +400,7 @@ void Node::follow_members() {
 }
 
 void Node::follow_forgetful() {
-  const auto* leader = std::get_if<raft::Leader>(&raft_.role());
+  const auto* leader = base::get_if<raft::Leader>(&raft_.role());
   if (!leader) return forgetful_.clear();
   for (const auto& [peer, progress] : leader->peers) {
     if (!progress.has_forgotten) {

@@ -11,10 +11,10 @@
 #include <span>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 #include "core/base/histogram.hpp"
+#include "core/base/variant.hpp"
 #include "core/lock/identity.hpp"
 #include "core/lock/machine.hpp"
 #include "core/node/epoch.hpp"
@@ -123,8 +123,8 @@ struct WantedMembers {
   base::Level level = {};     // that the first group has committed, and this one is to follow
   bool operator==(const WantedMembers&) const = default;
 };
-using Input = std::variant<Received, Submitted, Abandoned, Announced, Silent, DiskRoom, TimerFired, Durable,
-                           LettersArrived, WantedMembers>;
+using Input = base::Variant<Received, Submitted, Abandoned, Announced, Silent, DiskRoom, TimerFired, Durable,
+                            LettersArrived, WantedMembers>;
 
 struct Response {
   Ticket ticket;
@@ -194,9 +194,9 @@ struct DiskStalled {
 };
 // It has done that write.
 struct DiskResumed {};
-using Note = std::variant<DisksFull, BecameLeader, SteppedDown, Reconfigured, LevelChanged, Removed,
-                          PeerTooOld, MessageTooLarge, PeerForgot, Halted, SnapshotSaved, SnapshotInstalled,
-                          SnapshotRefused, DiskStalled, DiskResumed, lock::Event>;
+using Note = base::Variant<DisksFull, BecameLeader, SteppedDown, Reconfigured, LevelChanged, Removed,
+                           PeerTooOld, MessageTooLarge, PeerForgot, Halted, SnapshotSaved, SnapshotInstalled,
+                           SnapshotRefused, DiskStalled, DiskResumed, lock::Event>;
 
 // To be asked of that group's leader, and answered by LettersArrived.
 struct Mail {
@@ -279,7 +279,7 @@ class Node {
     Ticket ticket;
     lock::Identity by;
     // Or of a command that the log can't say yet: whether that is still so.
-    std::variant<lock::Query, base::Level> query;
+    base::Variant<lock::Query, base::Level> query;
   };
   using Asked = std::pair<lock::SessionId, lock::Sequence>;
   struct Asking {
@@ -516,7 +516,7 @@ class Node {
     std::string name;
     lock::Identity by;
   };
-  std::map<Ticket, std::variant<Asked, Awaiting, Watching>> standing_;
+  std::map<Ticket, base::Variant<Asked, Awaiting, Watching>> standing_;
   std::vector<Asking> admin_;
   bool installed_ = false;  // a snapshot, in this step
   std::set<Ticket> gone_;   // abandoned while an answer was under way

@@ -14,8 +14,8 @@ constexpr std::size_t kHappenedOverhead = sizeof(Past::Happened);
 
 std::size_t size_of(const lock::Event& event) {
   const auto* name = name_in(event);
-  const auto* status = std::get_if<lock::StatusChanged>(&event);
-  const auto* key = std::get_if<lock::KeyWritten>(&event);
+  const auto* status = base::get_if<lock::StatusChanged>(&event);
+  const auto* key = base::get_if<lock::KeyWritten>(&event);
   return kHappenedOverhead + (name ? name->size() : 0) + (status ? status->state.size() : 0) +
          (key ? key->value.size() : 0);
 }
@@ -24,7 +24,7 @@ std::size_t size_of(const lock::Event& event) {
 
 const std::string* name_in(const lock::Event& event) {
   using Name = const std::string*;
-  return std::visit(base::Overload{
+  return base::visit(base::Overload{
                         [](const lock::LockGranted& e) -> Name { return &e.name; },
                         [](const lock::HoldEnded& e) -> Name { return &e.name; },
                         [](const lock::HoldDowngraded& e) -> Name { return &e.name; },
@@ -41,7 +41,7 @@ const std::string* name_in(const lock::Event& event) {
 lock::Change to_change(std::uint64_t index, const lock::Event& event) {
   lock::Change change;
   change.index = index;
-  std::visit(base::Overload{
+  base::visit(base::Overload{
                  [&](const lock::LockGranted& e) {
                    change.name = e.name;
                    change.what = "granted";

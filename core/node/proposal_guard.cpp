@@ -12,8 +12,8 @@ namespace {
 constexpr std::size_t kMoveBytesMax = wire::kPayloadBytesMax - 4'096;
 
 const lock::Transaction* transaction_in(const lock::Command& command) {
-  const auto* request = std::get_if<lock::Sequenced>(&command);
-  return request == nullptr ? nullptr : std::get_if<lock::Transaction>(&request->operation);
+  const auto* request = base::get_if<lock::Sequenced>(&command);
+  return request == nullptr ? nullptr : base::get_if<lock::Transaction>(&request->operation);
 }
 
 }  // namespace
@@ -39,7 +39,7 @@ std::optional<lock::LettersTaken> reply_to_repeat(const lock::Machine& applied,
 
 std::optional<lock::Reply> guard_level_2(const lock::Machine& applied, const lock::Command& command) {
   if (const auto* transaction = transaction_in(command)) return applied.find_unowned(*transaction);
-  const auto* move = std::get_if<lock::MoveNames>(&command);
+  const auto* move = base::get_if<lock::MoveNames>(&command);
   if (move == nullptr || move->to == applied.group()) return std::nullopt;
   const auto is_moved = [&](const lock::KeyRange& keys) { return lock::overlap(keys, move->names); };
   if (std::ranges::none_of(applied.names_here(lock::key_scope()), is_moved)) return std::nullopt;

@@ -97,7 +97,7 @@ void Node::answer_applied() {
 }
 
 void Node::answer(const Reading& reading, bool is_confirmed) {
-  std::visit(base::Overload{
+  base::visit(base::Overload{
                  [&](const lock::Query& query) { answer(reading.ticket, reading.by, query, is_confirmed); },
                  [&](base::Level needed) { answer(reading.ticket, needed); }},
              reading.query);
@@ -105,8 +105,8 @@ void Node::answer(const Reading& reading, bool is_confirmed) {
 
 // By what is applied here.
 std::optional<lock::Refused> Node::refuse(const lock::Identity& by, const lock::Query& query) const {
-  if (std::holds_alternative<lock::GetHealth>(query)) return std::nullopt;
-  const auto* keys = std::get_if<lock::GetKeys>(&query);
+  if (base::holds_alternative<lock::GetHealth>(query)) return std::nullopt;
+  const auto* keys = base::get_if<lock::GetKeys>(&query);
   if (const auto status = keys ? lock::check(keys->range) : base::Status(base::Done{}); !status)
     return lock::Refused{status.error()};
   const auto now = read_time();
@@ -115,7 +115,7 @@ std::optional<lock::Refused> Node::refuse(const lock::Identity& by, const lock::
     return machine_.refuse(by, lock::Right::see, names, now);
   };
   using Refusal = std::optional<lock::Refused>;
-  return std::visit(
+  return base::visit(
       base::Overload{
           [&](const lock::GetStatus& q) { return see(q.name); },
           [&](const lock::WaitStatus& q) { return see(q.name); },
@@ -152,7 +152,7 @@ void Node::answer(Ticket ticket, const lock::Identity& by, const lock::Query& qu
   if (auto there = elsewhere(query)) return respond(ticket, std::move(*there));
   if (auto refused = refuse(by, query)) return respond(ticket, std::move(*refused));
   const auto now = read_time();
-  std::visit(base::Overload{
+  base::visit(base::Overload{
                  [&](const lock::GetStatus& q) { respond(ticket, view(q, by)); },
                  [&](const lock::WaitStatus& q) { wait(ticket, by, q); },
                  [&](const lock::List& q) {
@@ -193,7 +193,7 @@ void Node::abandon(Ticket ticket) {
     gone_.insert(ticket);
     return;
   }
-  std::visit(base::Overload{[&](const Asked& asked) {
+  base::visit(base::Overload{[&](const Asked& asked) {
                               const auto queued = queued_.find(asked);
                               std::erase(queued->second, ticket);
                               if (queued->second.empty()) queued_.erase(queued);
@@ -215,11 +215,11 @@ lock::Reply Node::redirection() {
 }
 
 lock::Health Node::health() const {
-  const char* role = std::visit(base::Overload{[](const raft::Follower&) { return "follower"; },
-                                               [](const raft::PreCandidate&) { return "candidate"; },
-                                               [](const raft::Candidate&) { return "candidate"; },
-                                               [](const raft::Leader&) { return "leader"; }},
-                                raft_.role());
+  const char* role = base::visit(base::Overload{[](const raft::Follower&) { return "follower"; },
+                                                [](const raft::PreCandidate&) { return "candidate"; },
+                                                [](const raft::Candidate&) { return "candidate"; },
+                                                [](const raft::Leader&) { return "leader"; }},
+                                 raft_.role());
   lock::Health health{raft_.self().value,
                       config_.cluster.value,
                       LOCKD_VERSION,

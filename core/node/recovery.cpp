@@ -14,14 +14,14 @@ namespace {
 
 base::Status apply(lock::Machine& machine, const raft::Entry& entry) {
   std::vector<lock::Command> commands;
-  if (const auto* command = std::get_if<raft::Command>(&entry.payload)) {
+  if (const auto* command = base::get_if<raft::Command>(&entry.payload)) {
     auto decoded = wire::decode_commands(command->bytes.view(), machine.level());
     if (!decoded)
       return base::Error{"log entry " + std::to_string(entry.at.index.value) + ": " + decoded.error()};
     commands = std::move(decoded).value();
   }
   machine.apply(entry.stamp, commands);
-  const auto* members = std::get_if<raft::Configuration>(&entry.payload);
+  const auto* members = base::get_if<raft::Configuration>(&entry.payload);
   if (members && members->level > machine.level()) machine.raise(members->level);
   return base::Done{};
 }
@@ -96,7 +96,7 @@ base::Result<Remains> look_at(base::NodeId self, const std::string& address,
     if (entry.at.index <= raft.snapshot.at.index) continue;
     remains.last = entry.at;
     remains.stamp = entry.stamp;
-    if (const auto* members = std::get_if<raft::Configuration>(&entry.payload)) remains.members = *members;
+    if (const auto* members = base::get_if<raft::Configuration>(&entry.payload)) remains.members = *members;
   }
   if (remains.members.members.empty() && !remains.last.index)
     return base::Error{

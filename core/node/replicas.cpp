@@ -66,11 +66,11 @@ std::vector<Candidate> Node::candidates(Instant now) const {
   std::vector<NodeId> coming, leaving;
   for (const auto& asking : admin_) {
     if (!asking.drains) continue;
-    const auto& change = std::get<lock::ChangeMembers>(asking.request);
+    const auto& change = base::get<lock::ChangeMembers>(asking.request);
     coming.insert(coming.end(), change.promote.begin(), change.promote.end());
     leaving.insert(leaving.end(), change.remove.begin(), change.remove.end());
   }
-  const auto& peers = std::get<raft::Leader>(raft_.role()).peers;
+  const auto& peers = base::get<raft::Leader>(raft_.role()).peers;
   const bool takes_all = machine_.map().steering.replicas != 0;
   std::vector<Candidate> candidates;
   for (const auto& member : raft_.configuration().members) {
@@ -113,7 +113,7 @@ bool Node::serve(Instant now, Asking& asking, const lock::AddGroup& request) {
 }
 
 bool Node::serve(Instant now, Asking& asking, const lock::ChangeMap& request) {
-  const auto* place = std::get_if<lock::PlaceReplicas>(&request.change);
+  const auto* place = base::get_if<lock::PlaceReplicas>(&request.change);
   if (place == nullptr) return serve<lock::ChangeMap>(now, asking, request);
   if (!can_place()) return false;
   const auto refuse = [&](std::string why) {

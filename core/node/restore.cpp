@@ -28,17 +28,17 @@ base::Status BackupBuilder::feed(std::string_view bytes) {
 }
 
 base::Status BackupBuilder::take(wire::BackupReader::Part part) {
-  return std::visit(base::Overload{[&](wire::BackupHead& head) -> base::Status {
-                                     backup_.head = std::move(head);
-                                     return base::Done{};
-                                   },
-                                   [&](base::Bytes& piece) {
-                                     backup_.bytes += piece.size();
-                                     backup_.pieces.push_back(piece);
-                                     return image_.feed(piece.view());
-                                   },
-                                   [](wire::BackupEnd&) -> base::Status { return base::Done{}; }},
-                    part);
+  return base::visit(base::Overload{[&](wire::BackupHead& head) -> base::Status {
+                                      backup_.head = std::move(head);
+                                      return base::Done{};
+                                    },
+                                    [&](base::Bytes& piece) {
+                                      backup_.bytes += piece.size();
+                                      backup_.pieces.push_back(piece);
+                                      return image_.feed(piece.view());
+                                    },
+                                    [](wire::BackupEnd&) -> base::Status { return base::Done{}; }},
+                     part);
 }
 
 namespace {

@@ -37,7 +37,7 @@ void Node::follow_room(Instant now) {
 
 std::vector<NodeId> Node::full_disks(Instant now) const {
   const auto& before = machine_.full_disks();
-  const auto& peers = std::get<raft::Leader>(raft_.role()).peers;
+  const auto& peers = base::get<raft::Leader>(raft_.role()).peers;
   const auto is_full = [&](NodeId id) {
     if (id == raft_.self()) return disk_is_full_;
     const auto peer = peers.find(id);

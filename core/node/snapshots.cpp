@@ -88,7 +88,7 @@ bool Node::snapshot_is_due() const {
   const auto since = applied_.value - raft_.log().snapshot().at.index.value;
   if (since == 0) return false;
   const bool asked = std::any_of(admin_.begin(), admin_.end(), [](const Asking& asking) {
-    return std::holds_alternative<lock::TakeSnapshot>(asking.request) && !asking.begun;
+    return base::holds_alternative<lock::TakeSnapshot>(asking.request) && !asking.begun;
   });
   const auto& policy = config_.snapshots;
   const auto tenths = std::max<std::uint64_t>(counters_.snapshot_bytes * 10 / policy.light_bytes, 10);
@@ -126,7 +126,7 @@ raft::Index Node::keep_from() const {
   raft::Index from = saving_->at.next();
   std::uint64_t entries = 0, bytes = 0;
   while (from > log.first_index() && entries < config_.snapshots.keep_entries) {
-    const auto* command = std::get_if<raft::Command>(&log.at(from.previous()).payload);
+    const auto* command = base::get_if<raft::Command>(&log.at(from.previous()).payload);
     bytes += command ? command->bytes.size() : 0;
     if (bytes > config_.snapshots.keep_bytes) break;
     from = from.previous();
@@ -140,7 +140,7 @@ void Node::saved(raft::WriteId durable) {
   ++counters_.snapshots_saved;
   counters_.snapshot_bytes = saved_->bytes;
   effects_.notes.push_back(SnapshotSaved{saved_->meta, saved_->bytes});
-  for (auto& asking : admin_) asking.begun |= std::holds_alternative<lock::TakeSnapshot>(asking.request);
+  for (auto& asking : admin_) asking.begun |= base::holds_alternative<lock::TakeSnapshot>(asking.request);
   saved_.reset();
 }
 

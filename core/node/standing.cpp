@@ -79,7 +79,7 @@ void Node::tell_watches() {
       continue;
     }
     ++counters_.watch_resets;
-    const auto& by = std::get<Watching>(standing_.at(told.ticket)).by;
+    const auto& by = base::get<Watching>(standing_.at(told.ticket)).by;
     if (!reset || reset_for != std::pair(told.name, by)) {
       reset = reset_of(told.name, by);
       reset_for = {told.name, by};
@@ -107,15 +107,15 @@ void Node::judge_standing() {
     if (auto refused = refuse(by, query)) unallowed.emplace_back(ticket, std::move(*refused));
   };
   for (const auto& [ticket, where] : standing_) {
-    std::visit(base::Overload{[](const Asked&) {},
-                              [&, &asked = ticket](const Awaiting& at) {
-                                const auto& waiter = awaited_.at(at.name).at(asked);
-                                judge(asked, waiter.by, waiter.wait);
-                              },
-                              [&, &asked = ticket](const Watching& at) {
-                                judge(asked, at.by, lock::Watch{at.name, {}});
-                              }},
-               where);
+    base::visit(base::Overload{[](const Asked&) {},
+                               [&, &asked = ticket](const Awaiting& at) {
+                                 const auto& waiter = awaited_.at(at.name).at(asked);
+                                 judge(asked, waiter.by, waiter.wait);
+                               },
+                               [&, &asked = ticket](const Watching& at) {
+                                 judge(asked, at.by, lock::Watch{at.name, {}});
+                               }},
+                where);
   }
   for (auto& [ticket, refused] : unallowed) {
     abandon(ticket);

@@ -117,7 +117,7 @@ void Raft::start_election(Instant now, bool transfer) {
 
 // One's own vote counts like any other: once it is on disk.
 void Raft::count_own_vote(Instant now) {
-  auto* candidate = std::get_if<Candidate>(&role_);
+  auto* candidate = base::get_if<Candidate>(&role_);
   if (!candidate || hard_changed_ || hard_written_by_ > durable_) return;
   candidate->granted.insert(config_.self);
   if (is_elected(candidate->granted)) become_leader(now);
@@ -151,7 +151,7 @@ void Raft::become_leader(Instant now) {
 // Two who ask at once are both granted their pre-votes, and then perhaps neither a majority: one makes room. Not
 // for long: it may be the one that can win.
 bool Raft::goes_before(Instant now, NodeId other, Position its_last) const {
-  const auto* own = std::get_if<PreCandidate>(&role_);
+  const auto* own = base::get_if<PreCandidate>(&role_);
   return own && !own->is_refused && now - own->since < kAsksAfterMax && its_last == log_.last() &&
          config_.self < other;
 }
@@ -159,7 +159,7 @@ bool Raft::goes_before(Instant now, NodeId other, Position its_last) const {
 void Raft::on(Instant now, NodeId from, const PreVote& m) {
   if (has_left(from)) return send(from, PreVoteRefused{hard_.term, from});
   if (m.term > hard_.term && is_up_to_date(m.last) && !hears_leader(now) && !goes_before(now, from, m.last)) {
-    if (std::holds_alternative<PreCandidate>(role_)) become_follower(now, std::nullopt);
+    if (base::holds_alternative<PreCandidate>(role_)) become_follower(now, std::nullopt);
     election_deadline_ = std::max(election_deadline_, now + kAsksAfterMax);
     send(from, PreVoteGranted{m.term});
   } else {
@@ -168,7 +168,7 @@ void Raft::on(Instant now, NodeId from, const PreVote& m) {
 }
 
 void Raft::on(Instant now, NodeId from, const PreVoteGranted& m) {
-  auto* candidate = std::get_if<PreCandidate>(&role_);
+  auto* candidate = base::get_if<PreCandidate>(&role_);
   if (!candidate || m.term != hard_.term.next()) return;
   candidate->granted.insert(from);
   if (is_elected(candidate->granted)) start_election(now, false);
@@ -176,10 +176,10 @@ void Raft::on(Instant now, NodeId from, const PreVoteGranted& m) {
 
 // The term that it teaches was taken in before.
 void Raft::on(Instant now, NodeId, const PreVoteRefused& m) {
-  if (auto* candidate = std::get_if<PreCandidate>(&role_)) candidate->is_refused = true;
+  if (auto* candidate = base::get_if<PreCandidate>(&role_)) candidate->is_refused = true;
   if (m.removed != config_.self) return;
   told_that_it_left_ = true;
-  if (std::holds_alternative<PreCandidate>(role_)) become_follower(now, std::nullopt);
+  if (base::holds_alternative<PreCandidate>(role_)) become_follower(now, std::nullopt);
 }
 
 void Raft::on(Instant now, NodeId from, const RequestVote& m) {
@@ -199,7 +199,7 @@ void Raft::on(Instant now, NodeId from, const RequestVote& m) {
 }
 
 void Raft::on(Instant now, NodeId from, const VoteGranted& m) {
-  auto* candidate = std::get_if<Candidate>(&role_);
+  auto* candidate = base::get_if<Candidate>(&role_);
   if (!candidate || m.term != hard_.term) return;
   candidate->granted.insert(from);
   if (is_elected(candidate->granted)) become_leader(now);

@@ -16,7 +16,7 @@ bool is_malformed(const Append& m) {
     if (entry.at.index != last.index.next() || entry.at.term < last.term || entry.at.term > m.term)
       return true;
     if (entry.stamp < stamp) return true;
-    const auto* configuration = std::get_if<Configuration>(&entry.payload);
+    const auto* configuration = base::get_if<Configuration>(&entry.payload);
     if (configuration && !is_sound(*configuration)) return true;
     last = entry.at;
     stamp = entry.stamp;
@@ -29,10 +29,10 @@ bool is_malformed(const Append& m) {
 // Nothing: this term has another leader (Raft §5.2), so whoever speaks isn't it.
 Follower* Raft::follow(Instant now, NodeId leader) {
   if (this->leader().value_or(leader) != leader) return nullptr;
-  auto* follower = std::get_if<Follower>(&role_);
+  auto* follower = base::get_if<Follower>(&role_);
   if (!follower) {
     become_follower(now, leader);
-    follower = std::get_if<Follower>(&role_);
+    follower = base::get_if<Follower>(&role_);
   }
   follower->leader = leader;
   follower->rests = false;

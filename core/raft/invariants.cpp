@@ -18,7 +18,7 @@ void check_progress(const Raft& raft, const Leader& leader, const Progress& prog
   CHECK(progress.next <= raft.log().last_index().next());
   CHECK(progress.round <= leader.round);
   const auto& tuning = raft.config().tuning;
-  std::visit(base::Overload{
+  base::visit(base::Overload{
                  [](const Probing&) {},
                  [&](const Replicating& r) {
                    CHECK(r.inflight.size() <= tuning.inflight_messages_max);
@@ -58,7 +58,7 @@ void check(const Raft& raft) {
   CHECK(raft.log().first_index() <= raft.log().snapshot().at.index.next());
   // A server that has yet to join knows nobody.
   CHECK(raft.configuration().members.empty() || is_sound(raft.configuration()));
-  std::visit(base::Overload{[&](const Follower& f) {
+  base::visit(base::Overload{[&](const Follower& f) {
                               CHECK(f.matched <= raft.log().last_index());
                               CHECK(f.leader != raft.self());
                               CHECK(!f.receiving || !raft.log().holds(f.receiving->meta.at));

@@ -11,7 +11,7 @@ namespace raft {
 namespace {
 
 std::uint64_t size_of(const Entry& entry) {
-  const auto* command = std::get_if<Command>(&entry.payload);
+  const auto* command = base::get_if<Command>(&entry.payload);
   return 32 + (command ? command->bytes.size() : 0);
 }
 
@@ -28,18 +28,19 @@ void probe_from(Progress& progress, Index common) {
 }  // namespace
 
 void Raft::replicate_all(Instant now) {
-  for (auto& [peer, progress] : std::get<Leader>(role_).peers) replicate(now, peer, progress);
+  for (auto& [peer, progress] : base::get<Leader>(role_).peers) replicate(now, peer, progress);
 }
 
 void Raft::replicate(Instant now, NodeId peer, Progress& progress) {
-  if (auto* installing = std::get_if<Installing>(&progress.stage)) return send_pieces(now, peer, *installing);
+  if (auto* installing = base::get_if<Installing>(&progress.stage))
+    return send_pieces(now, peer, *installing);
   // What comes before it is no longer here: a snapshot is wanted.
   if (!log_.reaches_back_to(progress.next)) return;
-  if (auto* probing = std::get_if<Probing>(&progress.stage)) {
+  if (auto* probing = base::get_if<Probing>(&progress.stage)) {
     if (!std::exchange(probing->sent, true)) send_append(peer, progress);
     return;
   }
-  auto& replicating = std::get<Replicating>(progress.stage);
+  auto& replicating = base::get<Replicating>(progress.stage);
   const auto& tuning = config_.tuning;
   const auto readable = log_.readable_through(known_level(peer));
   while (progress.next <= readable && replicating.inflight.size() < tuning.inflight_messages_max &&
@@ -77,7 +78,7 @@ void Raft::acknowledge(Progress& progress, Index match) {
   if (match > progress.match) progress.has_forgotten = false;
   progress.match = std::max(progress.match, match);
   progress.next = std::max(progress.next, progress.match.next());
-  auto* replicating = std::get_if<Replicating>(&progress.stage);
+  auto* replicating = base::get_if<Replicating>(&progress.stage);
   if (!replicating) return;
   auto& inflight = replicating->inflight;
   for (; !inflight.empty() && inflight.front().last <= progress.match; inflight.pop_front())
@@ -85,7 +86,7 @@ void Raft::acknowledge(Progress& progress, Index match) {
 }
 
 void Raft::advance_commit() {
-  const auto& leader = std::get<Leader>(role_);
+  const auto& leader = base::get<Leader>(role_);
   // The leader is a disk like any other (Ongaro §10.2.1), unless it is on its way out of the cluster.
   const Index reached = reached_by_quorum(configuration(), [&](NodeId id) {
     if (id == config_.self) return log_.durable_index();
@@ -97,14 +98,14 @@ void Raft::advance_commit() {
 }
 
 void Raft::start_round(Instant now) {
-  auto& leader = std::get<Leader>(role_);
+  auto& leader = base::get<Leader>(role_);
   leader.round = leader.round.next();
   leader.rounds.emplace_back(leader.round, now);
   leader.next_heartbeat = now + config_.tuning.heartbeat;
   const bool wants_promise = leader.lease_wanted && now - *leader.lease_wanted < kPromisesWantedFor;
   const bool may_rest = asks_to_rest(now, leader);
   for (auto& [peer, progress] : leader.peers) {
-    auto* replicating = std::get_if<Replicating>(&progress.stage);
+    auto* replicating = base::get_if<Replicating>(&progress.stage);
     // One at a time: where answers take longer than a round, the newest round's never comes.
     if (replicating && progress.round >= replicating->sounding) {
       replicating->sounding = leader.round;
@@ -128,7 +129,7 @@ void Raft::start_round(Instant now) {
 // quorum can't read: with an entry that raised the level and was never committed it would lead for ever and
 // commit nothing.
 void Raft::check_quorum(Instant now) {
-  const auto& leader = std::get<Leader>(role_);
+  const auto& leader = base::get<Leader>(role_);
   const bool heard = is_quorum(configuration(), [&](NodeId id) {
     const auto peer = leader.peers.find(id);
     return id == config_.self || (peer != leader.peers.end() &&
@@ -140,7 +141,7 @@ void Raft::check_quorum(Instant now) {
 }
 
 Progress* Raft::answered(Instant now, NodeId from, Term term) {
-  auto* leader = std::get_if<Leader>(&role_);
+  auto* leader = base::get_if<Leader>(&role_);
   if (!leader || term != hard_.term) return nullptr;
   const auto peer = leader->peers.find(from);
   if (peer == leader->peers.end()) return nullptr;
@@ -151,9 +152,9 @@ Progress* Raft::answered(Instant now, NodeId from, Term term) {
 void Raft::on(Instant now, NodeId from, const AppendAccepted& m) {
   Progress* progress = answered(now, from, m.term);
   if (!progress || m.match > log_.last_index()) return;
-  const auto* installing = std::get_if<Installing>(&progress->stage);
+  const auto* installing = base::get_if<Installing>(&progress->stage);
   const bool installed = installing && m.match >= installing->meta.at.index;
-  if (std::holds_alternative<Probing>(progress->stage) || installed) {
+  if (base::holds_alternative<Probing>(progress->stage) || installed) {
     progress->stage = Replicating{};
     progress->next = std::max(progress->match, m.match).next();
   }
@@ -165,12 +166,12 @@ void Raft::on(Instant now, NodeId from, const AppendRejected& m) {
   Progress* progress = answered(now, from, m.term);
   if (!progress) return;
   if (m.previous <= progress->match) {
-    const auto* probing = std::get_if<Probing>(&progress->stage);
+    const auto* probing = base::get_if<Probing>(&progress->stage);
     progress->has_forgotten |= probing && m.previous == progress->next.previous();
     return;
   }
   ++counters_.appends_rejected;
-  std::visit(base::Overload{
+  base::visit(base::Overload{
                  [&](Probing& probing) {
                    if (m.previous != progress->next.previous()) return;  // of an earlier probe
                    const auto common = log_.last_at_most(m.hint.index, m.hint.term).value_or(Position{});
@@ -187,7 +188,7 @@ void Raft::on(Instant now, NodeId from, const AppendRejected& m) {
 void Raft::on(Instant now, NodeId from, const HeartbeatReply& m) {
   Progress* progress = answered(now, from, m.term);
   if (!progress || m.matched > log_.last_index() || m.durable > m.matched) return;
-  auto& leader = std::get<Leader>(role_);
+  auto& leader = base::get<Leader>(role_);
   if (!m.round || m.round > leader.round) return;
   note_round_trip(now, m.round);
   // It counts from its own round: that of an earlier one may come late.
@@ -195,18 +196,18 @@ void Raft::on(Instant now, NodeId from, const HeartbeatReply& m) {
   progress->round = std::max(progress->round, m.round);
   progress->disk_is_full = m.disk_is_full;
   progress->rests = m.rests;
-  if (const auto* installing = std::get_if<Installing>(&progress->stage)) {
+  if (const auto* installing = base::get_if<Installing>(&progress->stage)) {
     if (m.durable >= installing->meta.at.index) probe_from(*progress, m.durable);
   }
   acknowledge(*progress, m.durable);
   if (progress->match > commit_) advance_commit();
-  if (auto* probing = std::get_if<Probing>(&progress->stage)) {
+  if (auto* probing = base::get_if<Probing>(&progress->stage)) {
     probing->sent = false;  // it may have been lost
     if (m.matched < progress->next.previous()) return;
     // The place is found; the probe's own answer only waits for the disk there.
     progress->next = m.matched.next();
     progress->stage = Replicating{};
-  } else if (const auto* replicating = std::get_if<Replicating>(&progress->stage)) {
+  } else if (const auto* replicating = base::get_if<Replicating>(&progress->stage)) {
     if (m.round < replicating->sounding || m.matched >= replicating->sent_before_sounding) return;
     // What was sent before the heartbeat did not arrive before it.
     ++counters_.probes_restarted;
@@ -215,7 +216,7 @@ void Raft::on(Instant now, NodeId from, const HeartbeatReply& m) {
 }
 
 void Raft::note_round_trip(Instant now, Round round) {
-  const auto& rounds = std::get<Leader>(role_).rounds;
+  const auto& rounds = base::get<Leader>(role_).rounds;
   const auto at = std::find_if(rounds.begin(), rounds.end(), [&](const auto& r) { return r.first == round; });
   if (at == rounds.end() || now < at->second) return;
   counters_.round_trip_ns.add(static_cast<std::uint64_t>((now - at->second).count()));

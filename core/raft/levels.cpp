@@ -9,7 +9,7 @@ namespace raft {
 base::Level level_of(const SnapshotMeta& snapshot, const std::vector<Entry>& entries) {
   for (auto entry = entries.rbegin(); entry != entries.rend() && entry->at.index > snapshot.at.index;
        ++entry) {
-    if (const auto* its = std::get_if<Configuration>(&entry->payload)) return its->level;
+    if (const auto* its = base::get_if<Configuration>(&entry->payload)) return its->level;
   }
   return snapshot.configuration.level;
 }

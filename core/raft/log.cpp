@@ -9,7 +9,7 @@ namespace raft {
 namespace {
 
 std::uint64_t payload_size(const Entry& entry) {
-  const auto* command = std::get_if<Command>(&entry.payload);
+  const auto* command = base::get_if<Command>(&entry.payload);
   return command ? command->bytes.size() : 0;
 }
 
@@ -25,7 +25,7 @@ Log::Log(SnapshotMeta snapshot, std::vector<Entry> recovered) : snapshot_(std::m
     CHECK(slots_.empty() || entry.at.index == last_index().next());
     CHECK(slots_.empty() || entry.at.term >= slots_.back().entry.at.term);
     bytes_ += payload_size(entry);
-    if (entry.at.index > snapshot_.at.index && std::holds_alternative<Configuration>(entry.payload))
+    if (entry.at.index > snapshot_.at.index && base::holds_alternative<Configuration>(entry.payload))
       configurations_.push_back(entry.at.index);
     slots_.push_back({std::move(entry), WriteId(0)});
   }
@@ -71,7 +71,7 @@ std::optional<Position> Log::last_at_most(Index index, Term term) const {
 
 const Configuration& Log::configuration() const {
   if (configurations_.empty()) return snapshot_.configuration;
-  return std::get<Configuration>(at(configurations_.back()).payload);
+  return base::get<Configuration>(at(configurations_.back()).payload);
 }
 
 Index Log::configuration_index() const {
@@ -81,8 +81,9 @@ Index Log::configuration_index() const {
 Index Log::readable_through(base::Level level) const {
   if (configuration().level <= level) return last_index();
   if (snapshot_.configuration.level > level) return Index(0);
-  const auto first_above = std::ranges::find_if(
-      configurations_, [&](Index index) { return std::get<Configuration>(at(index).payload).level > level; });
+  const auto first_above = std::ranges::find_if(configurations_, [&](Index index) {
+    return base::get<Configuration>(at(index).payload).level > level;
+  });
   return first_above->previous();
 }
 
@@ -92,7 +93,7 @@ SnapshotMeta Log::meta_at(Index index) const {
   const auto after = std::upper_bound(configurations_.begin(), configurations_.end(), index);
   const auto& configuration = after == configurations_.begin()
                                   ? snapshot_.configuration
-                                  : std::get<Configuration>(at(*std::prev(after)).payload);
+                                  : base::get<Configuration>(at(*std::prev(after)).payload);
   return {at(index).at, at(index).stamp, configuration};
 }
 
@@ -101,7 +102,7 @@ void Log::append(Entry entry) {
   CHECK(entry.at.term >= last().term);
   CHECK(entry.stamp >= last_stamp());
   bytes_ += payload_size(entry);
-  if (std::holds_alternative<Configuration>(entry.payload)) configurations_.push_back(entry.at.index);
+  if (base::holds_alternative<Configuration>(entry.payload)) configurations_.push_back(entry.at.index);
   slots_.push_back({std::move(entry), WriteId(0)});
 }
 

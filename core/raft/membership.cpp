@@ -25,11 +25,11 @@ void Raft::sync_peers(Instant now) {
 
 void Raft::meet(Instant now, NodeId peer) {
   if (peer == config_.self) return;
-  std::get<Leader>(role_).peers.try_emplace(peer, Progress{.stage = Probing{},
-                                                           .match = Index(0),
-                                                           .next = log_.last_index().next(),
-                                                           .heard = now,
-                                                           .round = Round(0)});
+  base::get<Leader>(role_).peers.try_emplace(peer, Progress{.stage = Probing{},
+                                                            .match = Index(0),
+                                                            .next = log_.last_index().next(),
+                                                            .heard = now,
+                                                            .round = Round(0)});
 }
 
 // Ids are never given out again, so what is committed here holds for ever: one that was removed while it was
@@ -43,7 +43,7 @@ bool Raft::has_left(NodeId id) const {
 // A server that has left is kept until it holds the configuration that says so, and is told that this is
 // committed; one that doesn't answer is given up, and will ask.
 void Raft::part_with_leavers(Instant now) {
-  auto& leader = std::get<Leader>(role_);
+  auto& leader = base::get<Leader>(role_);
   std::erase_if(leader.peers, [&](const auto& peer) {
     const auto& [id, progress] = peer;
     if (configuration().find(id)) return false;
@@ -104,7 +104,7 @@ std::optional<Obstacle> Raft::lag_of_quorum(Instant now, const Configuration& af
 
 // Whether that peer has answered this leader, and not long ago. Whoever hasn't may be down for long.
 bool Raft::answers(Instant now, NodeId id) const {
-  const auto& peers = std::get<Leader>(role_).peers;
+  const auto& peers = base::get<Leader>(role_).peers;
   const auto peer = peers.find(id);
   return peer != peers.end() && peer->second.has_answered() &&
          now - peer->second.heard < config_.tuning.election_min && reads_log_to_its_end(id);
@@ -112,7 +112,7 @@ bool Raft::answers(Instant now, NodeId id) const {
 
 bool Raft::has_caught_up(Instant now, NodeId id, std::uint64_t within) const {
   if (!answers(now, id)) return false;
-  const Index match = std::get<Leader>(role_).peers.at(id).match;
+  const Index match = base::get<Leader>(role_).peers.at(id).match;
   return match && match.value + within >= commit_.value;
 }
 
@@ -122,13 +122,13 @@ std::string Raft::why_no_vote(Instant now, NodeId id) const {
            " only, and the cluster runs level " + std::to_string(configuration().level.value);
   }
   if (!answers(now, id)) return name_of(id) + " does not answer";
-  const auto match = std::get<Leader>(role_).peers.at(id).match.value;
+  const auto match = base::get<Leader>(role_).peers.at(id).match.value;
   return name_of(id) + " has not caught up: it lacks " + std::to_string(commit_.value - match) +
          " entries of the log";
 }
 
 bool Raft::awaits_first_answers(Instant now) const {
-  const auto* leader = std::get_if<Leader>(&role_);
+  const auto* leader = base::get_if<Leader>(&role_);
   if (leader && leader->rests) return true;
   return leader && std::any_of(leader->peers.begin(), leader->peers.end(), [&](const auto& peer) {
            return !peer.second.has_answered() && now - peer.second.heard < config_.tuning.election_min;
@@ -175,7 +175,7 @@ void Raft::promote_learners(Instant now) {
 NodeId Raft::successor(Instant now) const {
   NodeId best;
   std::tuple<int, Index> reached;
-  for (const auto& [id, progress] : std::get<Leader>(role_).peers) {
+  for (const auto& [id, progress] : base::get<Leader>(role_).peers) {
     const Member* member = configuration().find(id);
     if (!member || member->suffrage != Suffrage::voter || !answers(now, id)) continue;
     const int priority = has_caught_up(now, id, kCaughtUpWithin) ? member->priority : -1;
@@ -188,7 +188,7 @@ NodeId Raft::successor(Instant now) const {
 }
 
 base::Status Raft::transfer(Instant now, NodeId to) {
-  auto* leader = std::get_if<Leader>(&role_);
+  auto* leader = base::get_if<Leader>(&role_);
   if (!leader) return base::Error{"this server does not lead"};
   if (leader->transfer) return base::Error{"leadership is being handed over already"};
   if (to == config_.self) return base::Done{};
@@ -203,13 +203,13 @@ base::Status Raft::transfer(Instant now, NodeId to) {
 }
 
 std::optional<NodeId> Raft::transfer_target() const {
-  const auto* leader = std::get_if<Leader>(&role_);
+  const auto* leader = base::get_if<Leader>(&role_);
   return leader && leader->transfer ? std::optional(leader->transfer->to) : std::nullopt;
 }
 
 // Once the target holds everything it can win (Ongaro §3.10).
 void Raft::follow_transfer(Instant now) {
-  auto& leader = std::get<Leader>(role_);
+  auto& leader = base::get<Leader>(role_);
   if (!leader.transfer) return;
   if (now >= leader.transfer->deadline) {
     ++counters_.transfers_given_up;

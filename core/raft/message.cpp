@@ -5,11 +5,11 @@
 namespace raft {
 
 Term term_of(const Message& message) {
-  return std::visit([](const auto& m) { return m.term; }, message);
+  return base::visit([](const auto& m) { return m.term; }, message);
 }
 
 const char* name_of(const Message& message) {
-  return std::visit(
+  return base::visit(
       base::Overload{
           [](const PreVote&) { return "PreVote"; }, [](const PreVoteGranted&) { return "PreVoteGranted"; },
           [](const PreVoteRefused&) { return "PreVoteRefused"; },
@@ -27,3 +27,5 @@ const char* name_of(const Message& message) {
 }
 
 }  // namespace raft
+
+template struct base::VariantOperations<raft::Message>;

@@ -2,9 +2,9 @@
 #pragma once
 
 #include <optional>
-#include <variant>
 #include <vector>
 
+#include "core/base/variant.hpp"
 #include "core/raft/types.hpp"
 
 namespace raft {
@@ -126,11 +126,13 @@ struct ReadIndexAnswer {
   bool operator==(const ReadIndexAnswer&) const = default;
 };
 
-using Message = std::variant<PreVote, PreVoteGranted, PreVoteRefused, RequestVote, VoteGranted, VoteRefused,
-                             Append, AppendAccepted, AppendRejected, Heartbeat, HeartbeatReply,
-                             InstallSnapshot, PieceAccepted, TimeoutNow, ReadIndex, ReadIndexAnswer>;
+using Message = base::Variant<PreVote, PreVoteGranted, PreVoteRefused, RequestVote, VoteGranted, VoteRefused,
+                              Append, AppendAccepted, AppendRejected, Heartbeat, HeartbeatReply,
+                              InstallSnapshot, PieceAccepted, TimeoutNow, ReadIndex, ReadIndexAnswer>;
 
 Term term_of(const Message& message);
 const char* name_of(const Message& message);
 
 }  // namespace raft
+
+extern template struct base::VariantOperations<raft::Message>;

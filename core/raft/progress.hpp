@@ -4,8 +4,8 @@
 #include <deque>
 #include <memory>
 #include <string>
-#include <variant>
 
+#include "core/base/variant.hpp"
 #include "core/raft/image.hpp"
 #include "core/raft/types.hpp"
 
@@ -45,7 +45,7 @@ struct Installing {
   bool forgotten = false;  // the peer lacks pieces that it once answered: all are sent again then
 };
 
-using Stage = std::variant<Probing, Replicating, Installing>;
+using Stage = base::Variant<Probing, Replicating, Installing>;
 
 struct Progress {
   Stage stage;

@@ -41,18 +41,18 @@ namespace {
 
 // Asking for a vote, or answering such a question, says nothing about the term being in force.
 bool only_asks(const Message& message) {
-  return std::holds_alternative<PreVote>(message) || std::holds_alternative<PreVoteGranted>(message);
+  return base::holds_alternative<PreVote>(message) || base::holds_alternative<PreVoteGranted>(message);
 }
 
 bool comes_from_leader(const Message& message) {
-  return std::holds_alternative<Append>(message) || std::holds_alternative<Heartbeat>(message) ||
-         std::holds_alternative<InstallSnapshot>(message) || std::holds_alternative<TimeoutNow>(message);
+  return base::holds_alternative<Append>(message) || base::holds_alternative<Heartbeat>(message) ||
+         base::holds_alternative<InstallSnapshot>(message) || base::holds_alternative<TimeoutNow>(message);
 }
 
 // Whoever hears a living leader does not help to depose it, even where the candidate's term came by another
 // way (Ongaro §4.2.3, §6.4.1), unless that leader wants it.
 bool asks_against_the_leader(const Message& message) {
-  const auto* asked = std::get_if<RequestVote>(&message);
+  const auto* asked = base::get_if<RequestVote>(&message);
   return asked && !asked->transfer;
 }
 
@@ -63,21 +63,21 @@ void Raft::receive(Instant now, NodeId from, const Message& message) {
   if (!from || from == config_.self) return;
   observe(now);
   // Of a leader that rests nobody wants anything but late answers.
-  if (is_leader() && !std::holds_alternative<HeartbeatReply>(message)) wake(now);
+  if (is_leader() && !base::holds_alternative<HeartbeatReply>(message)) wake(now);
   const Term term = term_of(message);
   if (asks_against_the_leader(message) && hears_leader(now)) return;
   if (term > hard_.term && !only_asks(message)) {
     step_down(now, term, comes_from_leader(message) ? std::optional(from) : std::nullopt);
   }
-  std::visit([&](const auto& m) { on(now, from, m); }, message);
+  base::visit([&](const auto& m) { on(now, from, m); }, message);
 }
 
 void Raft::observe(Instant now) {
-  if (auto* leader = std::get_if<Leader>(&role_)) leader->clock.observe(now, leader->rests);
+  if (auto* leader = base::get_if<Leader>(&role_)) leader->clock.observe(now, leader->rests);
 }
 
 void Raft::tick(Instant now) {
-  auto* leader = std::get_if<Leader>(&role_);
+  auto* leader = base::get_if<Leader>(&role_);
   if (rests()) return;
   if (!leader) {
     drop_old_reads(now);
@@ -108,12 +108,12 @@ void Raft::durable(Instant now, WriteId id) {
 }
 
 bool Raft::takes_proposals() const {
-  const auto* leader = std::get_if<Leader>(&role_);
+  const auto* leader = base::get_if<Leader>(&role_);
   return leader && !leader->transfer;
 }
 
 Position Raft::propose(Instant now, Payload payload) {
-  auto* leader = std::get_if<Leader>(&role_);
+  auto* leader = base::get_if<Leader>(&role_);
   CHECK(leader);
   observe(now);
   const Position at{log_.last_index().next(), hard_.term};
@@ -180,31 +180,31 @@ void Raft::release_sends() {
 
 Instant Raft::deadline() const {
   if (rests()) return base::kNever;
-  const auto* leader = std::get_if<Leader>(&role_);
+  const auto* leader = base::get_if<Leader>(&role_);
   return leader ? leader->next_heartbeat : election_deadline_;
 }
 
 bool Raft::receives_snapshot() const {
-  const auto* follower = std::get_if<Follower>(&role_);
+  const auto* follower = base::get_if<Follower>(&role_);
   return follower && follower->receiving;
 }
 
 std::optional<NodeId> Raft::leader() const {
-  return std::visit(base::Overload{[](const Follower& f) { return f.leader; },
-                                   [](const PreCandidate&) { return std::optional<NodeId>(); },
-                                   [](const Candidate&) { return std::optional<NodeId>(); },
-                                   [&](const Leader&) { return std::optional(config_.self); }},
-                    role_);
+  return base::visit(base::Overload{[](const Follower& f) { return f.leader; },
+                                    [](const PreCandidate&) { return std::optional<NodeId>(); },
+                                    [](const Candidate&) { return std::optional<NodeId>(); },
+                                    [&](const Leader&) { return std::optional(config_.self); }},
+                     role_);
 }
 
 LogTime Raft::log_time() const {
-  const auto* leader = std::get_if<Leader>(&role_);
+  const auto* leader = base::get_if<Leader>(&role_);
   CHECK(leader);
   return leader->clock.time();
 }
 
 bool Raft::commit_is_current() const {
-  const auto* leader = std::get_if<Leader>(&role_);
+  const auto* leader = base::get_if<Leader>(&role_);
   return leader && commit_ >= leader->term_start;
 }
 

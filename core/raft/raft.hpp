@@ -164,7 +164,7 @@ class Raft {
   // No heartbeat is sent, or waited for: the caller has to know whether the leader's server lives, and to say
   // lose_touch() where it doesn't answer any more.
   bool rests() const;
-  bool is_leader() const { return std::holds_alternative<Leader>(role_); }
+  bool is_leader() const { return base::holds_alternative<Leader>(role_); }
   // The leader of this term as far as known; itself included.
   std::optional<NodeId> leader() const;
   // Whether leader() has been heard of so lately that others may be sent there.

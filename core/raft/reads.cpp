@@ -17,7 +17,7 @@ constexpr std::size_t kReadsWaitingMax = 10'000;
 
 ReadId Raft::read(Instant now, ReadBy by) {
   last_read_ = last_read_.next();
-  std::visit(base::Overload{
+  base::visit(base::Overload{
                  [&](Leader& leader) {
                    observe(now);
                    if (by == ReadBy::lease) leader.lease_wanted = now;
@@ -43,7 +43,7 @@ ReadId Raft::read(Instant now, ReadBy by) {
 }
 
 Round Raft::confirmed_round() const {
-  const auto& leader = std::get<Leader>(role_);
+  const auto& leader = base::get<Leader>(role_);
   return reached_by_quorum(configuration(), [&](NodeId id) {
     if (id == config_.self) return leader.round;
     const auto peer = leader.peers.find(id);
@@ -53,7 +53,7 @@ Round Raft::confirmed_round() const {
 
 // All reads that arrived while a round was under way share the next one.
 void Raft::start_read_rounds(Instant now) {
-  const auto& leader = std::get<Leader>(role_);
+  const auto& leader = base::get<Leader>(role_);
   const bool waiting = !leader.reads.empty() && !leader.reads.back().round;
   if (waiting && commit_is_current() && confirmed_round() == leader.round) start_round(now);
 }
@@ -62,7 +62,7 @@ void Raft::start_read_rounds(Instant now) {
 // it arrived there (Ongaro §6.4.1). Both clocks may be wrong by the drift. Who promises nothing
 // wasn't asked to, or is of 83c91c0, which may have another election_min than this server.
 bool Raft::lease_holds(Instant now) const {
-  const auto& leader = std::get<Leader>(role_);
+  const auto& leader = base::get<Leader>(role_);
   if (!commit_is_current() || leader.lease_is_void || !configuration().is_voter(config_.self)) return false;
   const Round confirmed = confirmed_round();
   const auto newest = std::find_if(leader.rounds.rbegin(), leader.rounds.rend(),
@@ -80,7 +80,7 @@ bool Raft::lease_holds(Instant now) const {
 }
 
 void Raft::confirm_reads() {
-  auto& leader = std::get<Leader>(role_);
+  auto& leader = base::get<Leader>(role_);
   const bool asked = !leader.reads.empty();
   if (!asked && leader.rounds.size() < 2) return;
   const Round confirmed = confirmed_round();
@@ -106,10 +106,10 @@ void Raft::answer_read(const PendingRead& read, std::optional<Index> index) {
 }
 
 void Raft::fail_reads() {
-  if (auto* leader = std::get_if<Leader>(&role_)) {
+  if (auto* leader = base::get_if<Leader>(&role_)) {
     for (const auto& read : leader->reads) answer_read(read, std::nullopt);
     leader->reads.clear();
-  } else if (auto* follower = std::get_if<Follower>(&role_)) {
+  } else if (auto* follower = base::get_if<Follower>(&role_)) {
     for (const auto& read : follower->reads) answer_read({read.id, std::nullopt, {}, {}}, std::nullopt);
     follower->reads.clear();
   }
@@ -117,7 +117,7 @@ void Raft::fail_reads() {
 
 // The question or its answer was lost.
 void Raft::drop_old_reads(Instant now) {
-  auto* follower = std::get_if<Follower>(&role_);
+  auto* follower = base::get_if<Follower>(&role_);
   if (!follower) return;
   std::erase_if(follower->reads, [&](const ForwardedRead& read) {
     if (now - read.since < config_.tuning.election_max) return false;
@@ -130,13 +130,13 @@ void Raft::drop_old_reads(Instant now) {
 // elected since, whose clock is ahead where this server was stopped for a while. Before an entry of its term
 // is committed, one may yet lead whose log has later stamps.
 void Raft::remember_log_clock(Instant now) {
-  const auto& leader = std::get<Leader>(role_);
+  const auto& leader = base::get<Leader>(role_);
   const auto& [round, started] = leader.rounds.front();
   if (commit_is_current() && round <= confirmed_round()) log_clock_.learn(now, leader.clock.time(), started);
 }
 
 void Raft::on(Instant, NodeId from, const ReadIndex& m) {
-  auto* leader = std::get_if<Leader>(&role_);
+  auto* leader = base::get_if<Leader>(&role_);
   if (!leader || m.term != hard_.term || leader->reads.size() >= kReadsWaitingMax) {
     send(from, ReadIndexAnswer{hard_.term, m.read, std::nullopt});
   } else {
@@ -145,7 +145,7 @@ void Raft::on(Instant, NodeId from, const ReadIndex& m) {
 }
 
 void Raft::on(Instant now, NodeId from, const ReadIndexAnswer& m) {
-  auto* follower = std::get_if<Follower>(&role_);
+  auto* follower = base::get_if<Follower>(&role_);
   if (!follower || m.term != hard_.term || follower->leader != from) return;
   const auto asked = std::find_if(follower->reads.begin(), follower->reads.end(),
                                   [&](const ForwardedRead& read) { return read.id == m.read; });

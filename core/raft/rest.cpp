@@ -15,8 +15,8 @@ constexpr std::chrono::seconds kQuietFor{1};
 }  // namespace
 
 bool Raft::rests() const {
-  if (const auto* leader = std::get_if<Leader>(&role_)) return leader->rests;
-  const auto* follower = std::get_if<Follower>(&role_);
+  if (const auto* leader = base::get_if<Leader>(&role_)) return leader->rests;
+  const auto* follower = base::get_if<Follower>(&role_);
   return follower && follower->rests;
 }
 
@@ -28,7 +28,7 @@ bool Raft::has_the_whole_log(const Follower& follower) const {
 
 // Before the heartbeats of this flush.
 void Raft::follow_rest(Instant now) {
-  auto& leader = std::get<Leader>(role_);
+  auto& leader = base::get<Leader>(role_);
   const auto last = log_.last_index();
   const bool is_quiet =
       may_rest_ && commit_ == last && leader.reads.empty() && !leader.transfer && writes_.empty() &&
@@ -51,7 +51,7 @@ bool Raft::asks_to_rest(Instant now, const Leader& leader) const {
 
 void Raft::wake(Instant now) {
   if (!rests()) return;
-  if (auto* leader = std::get_if<Leader>(&role_)) {
+  if (auto* leader = base::get_if<Leader>(&role_)) {
     leader->rests = false;
     leader->quiet_since.reset();
     leader->next_heartbeat = now;
@@ -61,7 +61,7 @@ void Raft::wake(Instant now) {
       progress.round = Round(0);
     }
   } else {
-    std::get<Follower>(role_).rests = false;
+    base::get<Follower>(role_).rests = false;
     heard_leader_ = now;
     reset_election_timer(now);
   }

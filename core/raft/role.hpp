@@ -5,9 +5,9 @@
 #include <map>
 #include <optional>
 #include <set>
-#include <variant>
 #include <vector>
 
+#include "core/base/variant.hpp"
 #include "core/raft/log_clock.hpp"
 #include "core/raft/progress.hpp"
 #include "core/raft/types.hpp"
@@ -79,6 +79,6 @@ struct Leader {
   bool rests = false;
 };
 
-using Role = std::variant<Follower, PreCandidate, Candidate, Leader>;
+using Role = base::Variant<Follower, PreCandidate, Candidate, Leader>;
 
 }  // namespace raft

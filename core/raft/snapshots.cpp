@@ -12,14 +12,14 @@ namespace raft {
 // answered a piece of.
 bool Raft::wants_snapshot(NodeId peer, const Progress& progress) const {
   if (!reads_log_to_its_end(peer)) return false;
-  const auto* installing = std::get_if<Installing>(&progress.stage);
+  const auto* installing = base::get_if<Installing>(&progress.stage);
   const bool begun =
       installing && (installing->unanswered.empty() || installing->unanswered.front().number > 0);
   return !begun && !log_.reaches_back_to(progress.next);
 }
 
 bool Raft::wants_snapshot() const {
-  const auto* leader = std::get_if<Leader>(&role_);
+  const auto* leader = base::get_if<Leader>(&role_);
   return leader && std::any_of(leader->peers.begin(), leader->peers.end(),
                                [&](const auto& peer) { return wants_snapshot(peer.first, peer.second); });
 }
@@ -27,7 +27,7 @@ bool Raft::wants_snapshot() const {
 void Raft::offer_snapshot(Instant now, Index applied, std::shared_ptr<const Image> image) {
   CHECK(applied <= commit_);
   const auto meta = log_.meta_at(applied);
-  for (auto& [peer, progress] : std::get<Leader>(role_).peers) {
+  for (auto& [peer, progress] : base::get<Leader>(role_).peers) {
     if (!wants_snapshot(peer, progress)) continue;
     ++counters_.snapshots_offered;
     Installing installing;
@@ -63,7 +63,7 @@ void Raft::send_pieces(Instant now, NodeId peer, Installing& installing) {
 
 void Raft::on(Instant now, NodeId from, const PieceAccepted& m) {
   Progress* progress = answered(now, from, m.term);
-  auto* installing = progress ? std::get_if<Installing>(&progress->stage) : nullptr;
+  auto* installing = progress ? base::get_if<Installing>(&progress->stage) : nullptr;
   if (!installing || m.snapshot != installing->meta.at) return;
   auto& unanswered = installing->unanswered;
   if (unanswered.empty() || m.next <= unanswered.front().number) {
@@ -114,7 +114,7 @@ std::optional<ArrivedPiece> Raft::take_piece() {
 }
 
 void Raft::install_snapshot() {
-  auto* follower = std::get_if<Follower>(&role_);
+  auto* follower = base::get_if<Follower>(&role_);
   CHECK(follower && follower->receiving && whole_ && whole_->last == follower->receiving->meta);
   const SnapshotMeta& meta = *whole_->last;
   CHECK(meta.at.index > commit_);
@@ -128,7 +128,7 @@ void Raft::install_snapshot() {
 }
 
 void Raft::refuse_snapshot() {
-  auto* follower = std::get_if<Follower>(&role_);
+  auto* follower = base::get_if<Follower>(&role_);
   CHECK(follower && follower->receiving);
   ++counters_.snapshots_refused;
   follower->receiving.reset();

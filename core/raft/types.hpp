@@ -3,12 +3,12 @@
 
 #include <cstdint>
 #include <optional>
-#include <variant>
 #include <vector>
 
 #include "core/base/bytes.hpp"
 #include "core/base/id.hpp"
 #include "core/base/time.hpp"
+#include "core/base/variant.hpp"
 #include "core/raft/configuration.hpp"
 
 namespace raft {
@@ -50,7 +50,7 @@ struct Command {
   bool operator==(const Command&) const = default;
 };
 // A Configuration takes effect when it is appended, committed or not (Raft §6).
-using Payload = std::variant<Noop, Command, Configuration>;
+using Payload = base::Variant<Noop, Command, Configuration>;
 
 struct Entry {
   Position at;

@@ -65,7 +65,7 @@ int OsFiles::sync_folder(const std::string& path) {
   return ::fsync(descriptor.number) == 0 || errno == EINVAL ? 0 : errno;
 }
 
-std::variant<std::unique_ptr<Files::Lock>, int> OsFiles::lock(const std::string& path) {
+base::Variant<std::unique_ptr<Files::Lock>, int> OsFiles::lock(const std::string& path) {
   const int descriptor = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
   if (descriptor < 0) return errno;
   auto held = std::make_unique<OsLock>(descriptor);

@@ -5,7 +5,8 @@
 #include <cstdint>
 #include <memory>
 #include <string>
-#include <variant>
+
+#include "core/base/variant.hpp"
 
 namespace store {
 
@@ -35,7 +36,7 @@ class Files {
   // system can't sync folders.
   virtual int sync_folder(const std::string& path) = 0;
   // The file is made where it is missing. EWOULDBLOCK: another process has it.
-  virtual std::variant<std::unique_ptr<Lock>, int> lock(const std::string& path) = 0;
+  virtual base::Variant<std::unique_ptr<Lock>, int> lock(const std::string& path) = 0;
   // ENOENT where it is missing.
   virtual int read(const std::string& path, std::string& into) = 0;
   // Replaces the content. After an error what is there is anything between, but the name.
@@ -57,7 +58,7 @@ class OsFiles : public Files {
   bool exists(const std::string& path) override;
   int make_folder(const std::string& path) override;
   int sync_folder(const std::string& path) override;
-  std::variant<std::unique_ptr<Lock>, int> lock(const std::string& path) override;
+  base::Variant<std::unique_ptr<Lock>, int> lock(const std::string& path) override;
   int read(const std::string& path, std::string& into) override;
   int write(const std::string& path, const std::string& content) override;
   int sync_file(const std::string& path) override;

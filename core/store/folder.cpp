@@ -78,11 +78,11 @@ Failure damage_failure(const std::string& path, const std::string& what) {
                               "remove ID`, then `lockd --join` with an empty folder"};
 }
 
-std::variant<FolderLock, Failure> lock_folder(Files& files, const std::string& folder) {
+base::Variant<FolderLock, Failure> lock_folder(Files& files, const std::string& folder) {
   const auto path = folder + "/lock";
   auto locked = files.lock(path);
-  if (auto* lock = std::get_if<FolderLock>(&locked)) return std::move(*lock);
-  const int error = std::get<int>(locked);
+  if (auto* lock = base::get_if<FolderLock>(&locked)) return std::move(*lock);
+  const int error = base::get<int>(locked);
   if (error == EWOULDBLOCK) return Failure{Fault::busy, folder + " is in use by another lockd"};
   return disk_failure("lock", path, error);
 }
@@ -119,7 +119,7 @@ std::optional<Failure> remove_file(Files& files, const std::string& folder, cons
   return sync_folder(files, folder);
 }
 
-std::variant<std::string, Failure> read_file(Files& files, const std::string& path) {
+base::Variant<std::string, Failure> read_file(Files& files, const std::string& path) {
   std::string content;
   const int error = files.read(path, content);
   if (error == ENOENT) return std::string();
@@ -130,7 +130,7 @@ std::variant<std::string, Failure> read_file(Files& files, const std::string& pa
 std::optional<Failure> leave_identity(Files& files, const std::string& folder, const Identity& identity) {
   const auto text = identity_text(identity);
   const auto there = read_file(files, folder + "/" + kIdentityName);
-  if (const auto* known = std::get_if<std::string>(&there); known && *known == text) return std::nullopt;
+  if (const auto* known = base::get_if<std::string>(&there); known && *known == text) return std::nullopt;
   return write_file(files, folder, kIdentityName, text);
 }
 
@@ -150,9 +150,9 @@ std::optional<Failure> check_no_trace(Files& files, const std::string& folder) {
   }
   if (!files.exists(mark_path(folder))) return std::nullopt;
   const auto mark = read_file(files, mark_path(folder));
-  if (const auto* failure = std::get_if<Failure>(&mark)) return *failure;
-  if (auto failure = refusal_by(files, folder, std::get<std::string>(mark))) return failure;
-  if (line_of(std::get<std::string>(mark), 2) == kNoStoreYet) return std::nullopt;
+  if (const auto* failure = base::get_if<Failure>(&mark)) return *failure;
+  if (auto failure = refusal_by(files, folder, base::get<std::string>(mark))) return failure;
+  if (line_of(base::get<std::string>(mark), 2) == kNoStoreYet) return std::nullopt;
   return left_of_another(mark_path(folder));
 }
 
@@ -171,8 +171,8 @@ void leave_mark(Files& files, const std::string& folder, const std::string& why)
 std::optional<Failure> check_mark(Files& files, const std::string& folder) {
   if (!files.exists(mark_path(folder))) return std::nullopt;
   const auto mark = read_file(files, mark_path(folder));
-  if (const auto* failure = std::get_if<Failure>(&mark)) return *failure;
-  if (auto failure = refusal_by(files, folder, std::get<std::string>(mark))) return failure;
+  if (const auto* failure = base::get_if<Failure>(&mark)) return *failure;
+  if (auto failure = refusal_by(files, folder, base::get<std::string>(mark))) return failure;
   const int error = files.remove(mark_path(folder));
   if (error != 0) return disk_failure("remove", mark_path(folder), error);
   return sync_folder(files, folder);

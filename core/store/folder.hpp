@@ -3,8 +3,8 @@
 
 #include <optional>
 #include <string>
-#include <variant>
 
+#include "core/base/variant.hpp"
 #include "core/store/files.hpp"
 #include "core/store/store.hpp"
 
@@ -19,7 +19,7 @@ Failure damage_failure(const std::string& path, const std::string& what);
 
 using FolderLock = std::unique_ptr<Files::Lock>;
 // Held while the process works in the folder.
-std::variant<FolderLock, Failure> lock_folder(Files& files, const std::string& folder);
+base::Variant<FolderLock, Failure> lock_folder(Files& files, const std::string& folder);
 
 // Every sync that fails in these leaves the mark (below).
 //
@@ -33,7 +33,7 @@ std::optional<Failure> write_file(Files& files, const std::string& folder, const
 std::optional<Failure> remove_file(Files& files, const std::string& folder, const std::string& name);
 
 // A missing file is empty.
-std::variant<std::string, Failure> read_file(Files& files, const std::string& path);
+base::Variant<std::string, Failure> read_file(Files& files, const std::string& path);
 
 // For people, and for check_no_trace: who works here, in a file beside the database.
 std::optional<Failure> leave_identity(Files& files, const std::string& folder, const Identity& identity);

@@ -86,7 +86,7 @@ class EntryReader {
       return base::Error{"the term of " + what + " is out of order"};
     }
     if (entry.stamp < stamp_) return base::Error{"the stamp of " + what + " is out of order"};
-    const auto* configuration = std::get_if<raft::Configuration>(&entry.payload);
+    const auto* configuration = base::get_if<raft::Configuration>(&entry.payload);
     if (configuration && !is_sound(*configuration)) {
       return base::Error{"the list of members in " + what + " can't be"};
     }
@@ -209,8 +209,8 @@ std::optional<std::string> flaw_in_structures(Database& database) {
 }
 
 // Answers the level of the log.
-std::variant<base::Level, Failure> check_format(Database& database, const std::string& folder,
-                                                base::Level newest) {
+base::Variant<base::Level, Failure> check_format(Database& database, const std::string& folder,
+                                                 base::Level newest) {
   if (database.ask("PRAGMA application_id") != std::to_string(kApplicationId)) {
     return Failure{Fault::identity, database_path(folder) + " is not a store of lockd"};
   }
@@ -312,16 +312,16 @@ base::Result<Contents> load_contents(Database& database) {
 
 }  // namespace
 
-std::variant<Contents, Failure> load(Database& database, const std::string& folder, base::Level newest) {
+base::Variant<Contents, Failure> load(Database& database, const std::string& folder, base::Level newest) {
   const auto level = check_format(database, folder, newest);
-  if (const auto* failure = std::get_if<Failure>(&level)) return *failure;
+  if (const auto* failure = base::get_if<Failure>(&level)) return *failure;
   const auto damaged = [&](const std::string& what) { return damage_failure(database_path(folder), what); };
   if (const auto flaw = flaw_in_structures(database)) return damaged(*flaw);
   if (const auto flaw = flaw_in_tables(database)) return damaged(*flaw);
   auto contents = load_contents(database);
   if (!contents.ok()) return damaged(contents.error());
   const auto& first = contents->logs.at(base::GroupId(0));
-  if (raft::level_of(first.shelf.snapshot.meta, first.entries) != std::get<base::Level>(level))
+  if (raft::level_of(first.shelf.snapshot.meta, first.entries) != base::get<base::Level>(level))
     return damaged("its format is not that of its log");
   return std::move(contents).value();
 }

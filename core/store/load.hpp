@@ -3,9 +3,9 @@
 
 #include <map>
 #include <string>
-#include <variant>
 #include <vector>
 
+#include "core/base/variant.hpp"
 #include "core/store/rows.hpp"
 #include "core/store/shared_entries.hpp"
 #include "core/store/sqlite.hpp"
@@ -24,6 +24,6 @@ struct Contents {
 };
 // What is left over (entries before the log's beginning, pieces of another generation) is passed over. May
 // throw SqliteError. `newest`: the highest level whose log is read.
-std::variant<Contents, Failure> load(Database& database, const std::string& folder, base::Level newest);
+base::Variant<Contents, Failure> load(Database& database, const std::string& folder, base::Level newest);
 
 }  // namespace store

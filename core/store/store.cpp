@@ -17,8 +17,8 @@ namespace {
 std::optional<Failure> check_wal(Files& files, const std::string& folder) {
   const auto path = wal_path(folder);
   const auto wal = read_file(files, path);
-  if (const auto* failure = std::get_if<Failure>(&wal)) return *failure;
-  const auto rot = rot_of_wal(std::get<std::string>(wal));
+  if (const auto* failure = base::get_if<Failure>(&wal)) return *failure;
+  const auto rot = rot_of_wal(base::get<std::string>(wal));
   if (!rot) return std::nullopt;
   return damage_failure(path, *rot);
 }
@@ -29,7 +29,7 @@ std::uint64_t bytes_for(const raft::Write& write) {
   for (const auto& part : write.parts) bytes += 16384 + 2 * part.bytes.size();
   for (const auto& entry : write.entries) {
     bytes += 256;
-    if (const auto* command = std::get_if<raft::Command>(&entry.payload)) bytes += 2 * command->bytes.size();
+    if (const auto* command = base::get_if<raft::Command>(&entry.payload)) bytes += 2 * command->bytes.size();
   }
   return bytes;
 }
@@ -47,7 +47,7 @@ std::optional<Failure> lack_of_room(const Options& options, const std::string& f
 std::string address_in(const raft::Recovered& found, const Identity& identity) {
   const auto* members = &found.snapshot.configuration;
   for (const auto& entry : found.entries) {
-    if (const auto* changed = std::get_if<raft::Configuration>(&entry.payload)) members = changed;
+    if (const auto* changed = base::get_if<raft::Configuration>(&entry.payload)) members = changed;
   }
   const auto* self = members->find(identity.node);
   return self && !self->address.empty() ? self->address : identity.address;
@@ -94,8 +94,8 @@ struct Store::Impl {
     // after which nobody else is told (os_unix.c, unixSync): so this comes before.
     if (auto failure = sync_folder(*options.files, folder)) return failure;
     auto loaded = load(database, folder, options.newest);
-    if (auto* failure = std::get_if<Failure>(&loaded)) return std::move(*failure);
-    auto& contents = std::get<Contents>(loaded);
+    if (auto* failure = base::get_if<Failure>(&loaded)) return std::move(*failure);
+    auto& contents = base::get<Contents>(loaded);
     database.shrink(std::numeric_limits<std::uint64_t>::max());
     // A new generation of the log: what a torn tail left behind never meets what is written from now on.
     database.checkpoint(true);
@@ -149,15 +149,15 @@ std::optional<Failure> Store::check_unused(const std::string& folder, const Opti
   return check_no_trace(*options.files, folder);
 }
 
-std::variant<std::unique_ptr<Store>, Failure> Store::create(const std::string& folder,
-                                                            const Identity& identity,
-                                                            const raft::Configuration& initial,
-                                                            const Options& options) {
+base::Variant<std::unique_ptr<Store>, Failure> Store::create(const std::string& folder,
+                                                             const Identity& identity,
+                                                             const raft::Configuration& initial,
+                                                             const Options& options) {
   auto& files = *options.files;
   if (auto failure = make_folder(files, folder)) return *failure;
   {
     auto lock = lock_folder(files, folder);
-    if (auto* failure = std::get_if<Failure>(&lock)) return std::move(*failure);
+    if (auto* failure = base::get_if<Failure>(&lock)) return std::move(*failure);
     if (auto failure = check_unused(folder, options)) return *failure;
     if (auto failure = check_mark(files, folder)) return *failure;
     // Whoever begins can begin elsewhere; one who has begun waits.
@@ -168,16 +168,17 @@ std::variant<std::unique_ptr<Store>, Failure> Store::create(const std::string& f
   return open(folder, options);
 }
 
-std::variant<std::unique_ptr<Store>, Failure> Store::open(const std::string& folder, const Options& options) {
+base::Variant<std::unique_ptr<Store>, Failure> Store::open(const std::string& folder,
+                                                           const Options& options) {
   auto& files = *options.files;
   if (!exists(folder, options))
     return check_unused(folder, options).value_or(Failure{Fault::absent, folder + " holds no store"});
   auto lock = lock_folder(files, folder);
-  if (auto* failure = std::get_if<Failure>(&lock)) return std::move(*failure);
+  if (auto* failure = base::get_if<Failure>(&lock)) return std::move(*failure);
   if (auto failure = check_mark(files, folder)) return *failure;
   if (auto failure = check_wal(files, folder)) return *failure;
   try {
-    auto impl = std::make_unique<Impl>(folder, options, std::get<FolderLock>(std::move(lock)));
+    auto impl = std::make_unique<Impl>(folder, options, base::get<FolderLock>(std::move(lock)));
     if (auto failure = impl->open()) return *failure;
     return std::unique_ptr<Store>(new Store(std::move(impl)));
   } catch (const SqliteError& error) {

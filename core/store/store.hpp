@@ -6,10 +6,10 @@
 #include <optional>
 #include <span>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "core/base/result.hpp"
+#include "core/base/variant.hpp"
 #include "core/raft/types.hpp"
 #include "core/store/files.hpp"
 
@@ -64,13 +64,13 @@ class Store {
  public:
   // Makes the store of a new server: `initial` is what its cluster is bootstrapped with, or has no members
   // where the server joins one. The folder may exist; see check_unused.
-  static std::variant<std::unique_ptr<Store>, Failure> create(const std::string& folder,
-                                                              const Identity& identity,
-                                                              const raft::Configuration& initial,
-                                                              const Options& options = {});
+  static base::Variant<std::unique_ptr<Store>, Failure> create(const std::string& folder,
+                                                               const Identity& identity,
+                                                               const raft::Configuration& initial,
+                                                               const Options& options = {});
   // Opens what is there, checking format, checksums and gaps.
-  static std::variant<std::unique_ptr<Store>, Failure> open(const std::string& folder,
-                                                            const Options& options = {});
+  static base::Variant<std::unique_ptr<Store>, Failure> open(const std::string& folder,
+                                                             const Options& options = {});
   // Whether the folder holds a store. One whose making was interrupted is none.
   static bool exists(const std::string& folder, const Options& options = {});
   // Why no store can be made there: it holds one, or what is left of one. The server of the latter has

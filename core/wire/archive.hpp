@@ -19,13 +19,13 @@
 #include <string_view>
 #include <type_traits>
 #include <utility>
-#include <variant>
 #include <vector>
 
 #include "core/base/bytes.hpp"
 #include "core/base/check.hpp"
 #include "core/base/level.hpp"
 #include "core/base/result.hpp"
+#include "core/base/variant.hpp"
 #include "core/lock/command.hpp"
 #include "core/raft/types.hpp"
 
@@ -165,9 +165,9 @@ class Writer {
     }
   }
   template <class... Ts>
-  void put(const std::variant<Ts...>& v) {
+  void put(const base::Variant<Ts...>& v) {
     static_assert(has_distinct_tags<Ts...>(), "every alternative needs a kTag of its own");
-    std::visit(
+    base::visit(
         [this]<class T>(const T& alternative) {
           CHECK(level_ >= kSince<T>);
           out_.u8(kTag<T>);
@@ -282,7 +282,7 @@ class Reader {
     }
   }
   template <class... Ts>
-  void get(std::variant<Ts...>& v) {
+  void get(base::Variant<Ts...>& v) {
     const auto tag = in_.u8();
     if (!(get_if_tagged<Ts>(tag, v) || ...)) refuse("a tag is unknown");
   }

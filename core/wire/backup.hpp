@@ -14,10 +14,10 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 
 #include "core/base/bytes.hpp"
 #include "core/base/result.hpp"
+#include "core/base/variant.hpp"
 #include "core/lock/reply.hpp"
 
 namespace wire {
@@ -54,7 +54,7 @@ class BackupWriter {
 // Takes the file in any cuts. Accepts only what a BackupWriter gives; after an error it stays in error.
 class BackupReader {
  public:
-  using Part = std::variant<BackupHead, base::Bytes, BackupEnd>;
+  using Part = base::Variant<BackupHead, base::Bytes, BackupEnd>;
 
   void feed(std::string_view bytes);
   // Nothing: more bytes are needed. Behind the BackupEnd nothing may follow.

@@ -404,7 +404,7 @@ namespace {
 // What the log and other groups may say, and no client.
 const char* flaw_of_clients(const lock::Command& command) {
   using Flaw = const char*;
-  return std::visit(
+  return base::visit(
       base::Overload{
           [](const lock::Recover&) -> Flaw { return "a recovery is no client's to ask for"; },
           [](const lock::FullDisks&) -> Flaw { return "what disks have room for is no client's to say"; },
@@ -422,9 +422,9 @@ const char* flaw_of_clients(const lock::Command& command) {
 }
 
 const char* flaw_of_clients(const lock::Request& request) {
-  if (const auto* command = std::get_if<lock::Command>(&request)) return flaw_of_clients(*command);
-  const auto* change = std::get_if<lock::ChangeMap>(std::get_if<lock::Admin>(&request));
-  const bool is_a_groups = change != nullptr && std::holds_alternative<lock::ReplicasPlaced>(change->change);
+  if (const auto* command = base::get_if<lock::Command>(&request)) return flaw_of_clients(*command);
+  const auto* change = base::get_if<lock::ChangeMap>(base::get_if<lock::Admin>(&request));
+  const bool is_a_groups = change != nullptr && base::holds_alternative<lock::ReplicasPlaced>(change->change);
   return is_a_groups ? "a group says itself where it is" : nullptr;
 }
 

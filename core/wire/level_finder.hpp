@@ -37,8 +37,8 @@ class LevelFinder {
     for (const auto& [key, element] : value) look(element);
   }
   template <class... Ts>
-  void look(const std::variant<Ts...>& value) {
-    std::visit(
+  void look(const base::Variant<Ts...>& value) {
+    base::visit(
         [this]<class T>(const T& alternative) {
           needed_ = std::max(needed_, kSince<T>);
           look(alternative);

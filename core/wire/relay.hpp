@@ -6,12 +6,12 @@
 #include <map>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 #include "core/base/id.hpp"
 #include "core/base/level.hpp"
 #include "core/base/result.hpp"
+#include "core/base/variant.hpp"
 #include "core/lock/identity.hpp"
 
 namespace wire {
@@ -44,7 +44,7 @@ struct RelayLost {
 struct RelayMessage {
   // Of the server that passes on: its numbers begin anew when it starts.
   std::uint64_t run = 0;
-  std::variant<RelayedRequest, RelayedReply, RelayPoll, RelayLost> what;
+  base::Variant<RelayedRequest, RelayedReply, RelayPoll, RelayLost> what;
   bool operator==(const RelayMessage&) const = default;
 };
 

@@ -49,7 +49,7 @@ Response cycle_of(const lock::Deadlock& deadlock) {
 }
 
 Response unhoped(const lock::Reply& reply) {
-  return std::visit(
+  return base::visit(
       base::Overload{
           [](const lock::Refused& r) { return refusal(r); },
           [](const lock::Deadlock& r) { return cycle_of(r); },
@@ -94,7 +94,7 @@ Response unhoped(const lock::Reply& reply) {
 }  // namespace
 
 Response problem_of(const client::Outcome& outcome) {
-  return std::visit(
+  return base::visit(
       base::Overload{
           [](const lock::Reply& reply) { return unhoped(reply); },
           [](const client::TimedOut& timed_out) {

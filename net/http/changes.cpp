@@ -66,10 +66,11 @@ class EventStream : public std::enable_shared_from_this<EventStream> {
   // Who may not watch gets his refusal as an answer of its own, so the stream begins with the first word.
   void tell(const lock::Reply& reply) {
     if (!std::exchange(is_begun_, true)) exchange_->begin_stream("text/event-stream");
-    exchange_->push(std::visit(base::Overload{[](const lock::Changes& changes) { return events_of(changes); },
-                                              [](const lock::Reset& reset) { return events_of(reset); },
-                                              [](const auto&) { return std::string(); }},
-                               reply));
+    exchange_->push(
+        base::visit(base::Overload{[](const lock::Changes& changes) { return events_of(changes); },
+                                   [](const lock::Reset& reset) { return events_of(reset); },
+                                   [](const auto&) { return std::string(); }},
+                    reply));
     give_sign_of_life();
   }
   void finish(const client::Finished& finished) {

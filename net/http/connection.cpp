@@ -79,12 +79,12 @@ void Connection::on_read(const boost::system::error_code& error, std::size_t byt
 void Connection::hand_over() {
   if (!is_open_ || is_asked_ || ends_when_sent_) return;
   auto next = reader_.next();
-  if (const auto* malformed = std::get_if<RequestReader::Malformed>(&next)) return refuse(*malformed);
-  if (const auto* incomplete = std::get_if<RequestReader::Incomplete>(&next)) {
+  if (const auto* malformed = base::get_if<RequestReader::Malformed>(&next)) return refuse(*malformed);
+  if (const auto* incomplete = base::get_if<RequestReader::Incomplete>(&next)) {
     if (incomplete->wants_continue) write(kContinue);
     return;
   }
-  auto& request = std::get<Request>(next);
+  auto& request = base::get<Request>(next);
   deadline_.cancel();
   is_asked_ = true;
   is_head_ = request.method == "HEAD";

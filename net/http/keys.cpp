@@ -14,7 +14,7 @@ namespace {
 using nlohmann::json;
 
 std::optional<Response> committed(const lock::Reply& reply, const client::Finished&) {
-  const auto* done = std::get_if<lock::Committed>(&reply);
+  const auto* done = base::get_if<lock::Committed>(&reply);
   return done ? std::optional(answer_of(json_of(*done))) : std::nullopt;
 }
 
@@ -27,7 +27,7 @@ void read_key(const ExchangePtr& exchange, const std::string& key) {
   if (!can_go_on(exchange, fields)) return;
   ask(exchange, lock::Query(lock::GetKeys{lock::only(key)}), kAnswerWithin,
       [key](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-        const auto* found = std::get_if<lock::Keys>(&reply);
+        const auto* found = base::get_if<lock::Keys>(&reply);
         if (!found) return std::nullopt;
         if (found->keys.empty()) return problem(404, "no_key", "there is no key " + key);
         return answer_of(json_of(found->keys.front(), key));
@@ -43,7 +43,7 @@ void list_keys(const ExchangePtr& exchange, const std::string&) {
   if (!can_go_on(exchange, fields)) return;
   ask(exchange, lock::Query(lock::GetKeys{range}), kAnswerWithin,
       [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-        const auto* found = std::get_if<lock::Keys>(&reply);
+        const auto* found = base::get_if<lock::Keys>(&reply);
         if (!found) return std::nullopt;
         auto keys = json::array();
         for (const auto& view : found->keys) keys.push_back(json_of(view, view.key));

@@ -45,8 +45,8 @@ void leave(const ExchangePtr& exchange, lock::Sequence acquire) {
 
 void on_acquired(const ExchangePtr& exchange, const std::vector<std::string>& names,
                  const client::Finished& finished) {
-  const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-  if (const auto* granted = reply ? std::get_if<lock::Granted>(reply) : nullptr) {
+  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+  if (const auto* granted = reply ? base::get_if<lock::Granted>(reply) : nullptr) {
     if (exchange->is_deserted()) return leave(exchange, finished.sequence);
     return exchange->answer(answer_of(grant_of(*granted, names, finished.holds_until)));
   }
@@ -81,7 +81,7 @@ void renew_lock(const ExchangePtr& exchange, const std::string& name) {
   if (!can_go_on(exchange, fields)) return;
   ask(exchange, lock::Operation(renewal), kAnswerWithin,
       [](const lock::Reply& reply, const client::Finished& finished) -> std::optional<Response> {
-        if (!std::holds_alternative<lock::Renewed>(reply)) return std::nullopt;
+        if (!base::holds_alternative<lock::Renewed>(reply)) return std::nullopt;
         return answer_of({{"left_ms", left_ms(finished.holds_until)}});
       });
 }
@@ -98,8 +98,8 @@ void release_lock(const ExchangePtr& exchange, const std::string& name) {
                                 : lock::Operation(lock::Release{name, token});
   ask(exchange, operation, kAnswerWithin,
       [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-        if (std::holds_alternative<lock::Released>(reply)) return answer_of(json::object());
-        const auto* broken = std::get_if<lock::Broken>(&reply);
+        if (base::holds_alternative<lock::Released>(reply)) return answer_of(json::object());
+        const auto* broken = base::get_if<lock::Broken>(&reply);
         if (!broken) return std::nullopt;
         return answer_of({{"blocked_for_ms", broken->blocked_for.count()}});
       });
@@ -114,9 +114,9 @@ void look_at_lock(const ExchangePtr& exchange, const std::string& name) {
       token ? lock::Query(lock::CheckHold{name, lock::Token(*token)}) : lock::Query(lock::GetStatus{name});
   ask(exchange, query, kAnswerWithin,
       [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-        if (const auto* view = std::get_if<lock::NameView>(&reply))
+        if (const auto* view = base::get_if<lock::NameView>(&reply))
           return answer_of(net::json_of(*view, view->name));
-        const auto* stands = std::get_if<lock::HoldStands>(&reply);
+        const auto* stands = base::get_if<lock::HoldStands>(&reply);
         return stands ? std::optional(answer_of({{"left_ms", stands->left.count()}})) : std::nullopt;
       });
 }
@@ -127,7 +127,7 @@ void list_locks(const ExchangePtr& exchange, const std::string&) {
   if (!can_go_on(exchange, fields)) return;
   ask(exchange, lock::Query(query), kAnswerWithin,
       [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-        const auto* listing = std::get_if<lock::Listing>(&reply);
+        const auto* listing = base::get_if<lock::Listing>(&reply);
         if (!listing) return std::nullopt;
         auto names = json::array();
         for (const auto& view : listing->names) names.push_back(net::json_of(view, view.name));

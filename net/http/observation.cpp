@@ -18,8 +18,8 @@ constexpr std::chrono::seconds kAnswersWithin{2};
 void tell_metrics(const ExchangePtr& exchange, const std::string&) {
   exchange->ask(lock::Admin(lock::GetMetrics{}), kAnswersWithin,
                 [exchange](const client::Finished& finished) {
-                  const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-                  const auto* figures = reply ? std::get_if<lock::Metrics>(reply) : nullptr;
+                  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+                  const auto* figures = reply ? base::get_if<lock::Metrics>(reply) : nullptr;
                   if (!figures) return exchange->answer(problem_of(finished.outcome));
                   exchange->answer({.type = "text/plain; version=0.0.4; charset=utf-8",
                                     .body = prometheus(*figures, TimeUnits::seconds)});
@@ -29,8 +29,8 @@ void tell_metrics(const ExchangePtr& exchange, const std::string&) {
 void answer_health(const ExchangePtr& exchange, bool needs_leader) {
   exchange->ask(lock::Query(lock::GetHealth{}), kAnswersWithin,
                 [exchange, needs_leader](const client::Finished& finished) {
-                  const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-                  const auto* health = reply ? std::get_if<lock::Health>(reply) : nullptr;
+                  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+                  const auto* health = reply ? base::get_if<lock::Health>(reply) : nullptr;
                   if (!health) return exchange->answer(problem(503, "stuck", "this server doesn't answer"));
                   auto body = json_of(*health);
                   const bool is_ready = health->leader != 0;
@@ -50,7 +50,7 @@ void tell_readiness(const ExchangePtr& exchange, const std::string&) {
 void tell_members(const ExchangePtr& exchange, const std::string&) {
   ask(exchange, lock::Admin(lock::GetMembers{}), kAnswerWithin,
       [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-        const auto* members = std::get_if<lock::Members>(&reply);
+        const auto* members = base::get_if<lock::Members>(&reply);
         if (!members) return std::nullopt;
         auto all = nlohmann::json::array();
         for (const auto& member : members->members) all.push_back(json_of(*members, member));

@@ -75,10 +75,10 @@ void ask_once(const ExchangePtr& exchange, const std::string& name) {
   wanted.wait = wait > lock::Millis(0);
   const auto within = wanted.wait ? base::Duration(wait) : kAnswerWithin;
   exchange->ask(lock::Operation(std::move(wanted)), within, [exchange](const client::Finished& finished) {
-    const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-    if (const auto* ended = reply ? std::get_if<lock::OnceEnded>(reply) : nullptr)
+    const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+    if (const auto* ended = reply ? base::get_if<lock::OnceEnded>(reply) : nullptr)
       return exchange->answer(outcome_of(*ended));
-    const auto* granted = reply ? std::get_if<lock::Granted>(reply) : nullptr;
+    const auto* granted = reply ? base::get_if<lock::Granted>(reply) : nullptr;
     if (!granted) return exchange->answer(unless_acquired(exchange, finished));
     // Of a run that nobody has heard of the end comes with its session, and the next caller gets it.
     if (!exchange->is_deserted()) exchange->keep_session();
@@ -97,7 +97,7 @@ void finish_once(const ExchangePtr& exchange, const std::string& name) {
   if (!can_go_on(exchange, fields)) return;
   ask(exchange, lock::Operation(std::move(outcome)), kAnswerWithin,
       [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-        const auto* finished = std::get_if<lock::OnceFinished>(&reply);
+        const auto* finished = base::get_if<lock::OnceFinished>(&reply);
         if (!finished) return std::nullopt;
         return answer_of({{"state", finished->state}, {"index", finished->revision.value}});
       });

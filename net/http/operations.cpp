@@ -67,9 +67,9 @@ lock::Token token_of(Fields& fields) {
 }
 
 Response unless_acquired(const ExchangePtr& exchange, const client::Finished& finished) {
-  const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-  const bool is_over = std::holds_alternative<client::TimedOut>(finished.outcome) ||
-                       (reply && std::holds_alternative<lock::Cancelled>(*reply));
+  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+  const bool is_over = base::holds_alternative<client::TimedOut>(finished.outcome) ||
+                       (reply && base::holds_alternative<lock::Cancelled>(*reply));
   if (!is_over || !exchange->queued()) return problem_of(finished.outcome);
   const auto& [holder, held_for, ahead] = *exchange->queued();
   return problem_of(lock::Reply(lock::Held{holder, held_for}));
@@ -78,7 +78,7 @@ Response unless_acquired(const ExchangePtr& exchange, const client::Finished& fi
 void ask(const ExchangePtr& exchange, client::Question question, base::Duration within, Answered answered) {
   exchange->ask(std::move(question), within,
                 [exchange, answered = std::move(answered)](const client::Finished& finished) {
-                  const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
+                  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
                   auto response = reply ? answered(*reply, finished) : std::nullopt;
                   exchange->answer(response ? *response : problem_of(finished.outcome));
                 });

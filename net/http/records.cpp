@@ -12,7 +12,7 @@ namespace {
 using nlohmann::json;
 
 std::optional<Response> record_in(const lock::Reply& reply) {
-  const auto* view = std::get_if<lock::NameView>(&reply);
+  const auto* view = base::get_if<lock::NameView>(&reply);
   if (!view) return std::nullopt;
   if (!view->record) return problem(404, "no_record", view->name + " has no record");
   return answer_of(net::json_of(*view->record));
@@ -27,9 +27,9 @@ void read_record(const ExchangePtr& exchange, const std::string& name) {
   const auto query = wait ? lock::Query(lock::WaitStatus{name, {}}) : lock::Query(lock::GetStatus{name});
   const auto within = wait ? base::Duration(*wait) : kAnswerWithin;
   exchange->ask(query, within, [exchange, name, waits = wait.has_value()](const client::Finished& finished) {
-    const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
+    const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
     if (auto response = reply ? record_in(*reply) : std::nullopt) return exchange->answer(*response);
-    if (waits && std::holds_alternative<client::TimedOut>(finished.outcome))
+    if (waits && base::holds_alternative<client::TimedOut>(finished.outcome))
       return exchange->answer(problem(408, "no_outcome", name + " had no outcome in that time: ask again"));
     exchange->answer(problem_of(finished.outcome));
   });
@@ -49,7 +49,7 @@ void write_record(const ExchangePtr& exchange, const std::string& name) {
   if (!can_go_on(exchange, fields)) return;
   ask(exchange, lock::Operation(std::move(wanted)), kAnswerWithin,
       [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-        const auto* written = std::get_if<lock::StatusSet>(&reply);
+        const auto* written = base::get_if<lock::StatusSet>(&reply);
         return written ? std::optional(answer_of({{"index", written->revision.value}})) : std::nullopt;
       });
 }
@@ -61,7 +61,7 @@ void clear_record(const ExchangePtr& exchange, const std::string& name) {
   if (!can_go_on(exchange, fields)) return;
   ask(exchange, lock::Operation(wanted), kAnswerWithin,
       [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-        const auto* cleared = std::get_if<lock::StatusCleared>(&reply);
+        const auto* cleared = base::get_if<lock::StatusCleared>(&reply);
         return cleared ? std::optional(answer_of({{"existed", cleared->existed}})) : std::nullopt;
       });
 }

@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 
+#include "core/base/variant.hpp"
 #include "net/http/message.hpp"
 
 namespace net::http {
@@ -30,7 +30,7 @@ class RequestReader {
     unsigned status;
     std::string why;
   };
-  using Next = std::variant<Incomplete, Request, Malformed>;
+  using Next = base::Variant<Incomplete, Request, Malformed>;
 
   explicit RequestReader(RequestLimits limits = {});
   ~RequestReader();

@@ -25,7 +25,7 @@ void open_session(const ExchangePtr& exchange, const std::string&) {
   exchange->keep_session();
   ask(exchange, client::RenewSession{}, kAnswerWithin,
       [exchange](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-        const auto* opened = std::get_if<lock::SessionOpened>(&reply);
+        const auto* opened = base::get_if<lock::SessionOpened>(&reply);
         if (!opened) return std::nullopt;
         return answer_of({{"session", opened->session.value}, {"left_ms", tell_left(exchange)}});
       });
@@ -50,7 +50,7 @@ void renew_session(const ExchangePtr& exchange, const std::string& name) {
   if (!resume_session(exchange, name)) return;
   ask(exchange, client::RenewSession{}, kAnswerWithin,
       [exchange](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-        const auto* kept = std::get_if<lock::KeptAlive>(&reply);
+        const auto* kept = base::get_if<lock::KeptAlive>(&reply);
         if (!kept) return std::nullopt;
         auto lost = json::array();
         for (const auto& [token, why] : kept->taken) lost.push_back({{"token", token.value}, {"why", why}});
@@ -62,7 +62,7 @@ void close_session(const ExchangePtr& exchange, const std::string& name) {
   if (!resume_session(exchange, name)) return;
   ask(exchange, client::CloseSession{}, kAnswerWithin,
       [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-        if (!std::holds_alternative<lock::SessionClosed>(reply)) return std::nullopt;
+        if (!base::holds_alternative<lock::SessionClosed>(reply)) return std::nullopt;
         return answer_of(json::object());
       });
 }

@@ -79,8 +79,8 @@ using OnView = std::function<void(const lock::NameView&)>;
 void look_at(const ExchangePtr& exchange, const std::string& name, OnView then) {
   exchange->ask(lock::Query(lock::GetStatus{name}), kAnswerWithin,
                 [exchange, then = std::move(then)](const client::Finished& finished) {
-                  const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-                  const auto* view = reply ? std::get_if<lock::NameView>(reply) : nullptr;
+                  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+                  const auto* view = reply ? base::get_if<lock::NameView>(reply) : nullptr;
                   view ? then(*view) : exchange->answer(problem_of(finished.outcome));
                 });
 }
@@ -109,10 +109,10 @@ void lock_state(const ExchangePtr& exchange, const std::string& name) {
   acquire.note = note_of(wanted);
   exchange->ask(lock::Operation(std::move(acquire)), kAnswerWithin,
                 [exchange, name, id = wanted.id](const client::Finished& finished) {
-                  const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-                  if (reply && std::holds_alternative<lock::Granted>(*reply))
+                  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+                  if (reply && base::holds_alternative<lock::Granted>(*reply))
                     return exchange->answer(answer_of(json::object()));
-                  if (!reply || !std::holds_alternative<lock::Held>(*reply))
+                  if (!reply || !base::holds_alternative<lock::Held>(*reply))
                     return exchange->answer(problem_of(finished.outcome));
                   look_at(exchange, name, [exchange, id](const lock::NameView& view) {
                     exchange->answer(find_holder(view, id) ? answer_of(json::object()) : locked_by(view));
@@ -136,7 +136,7 @@ void unlock_state(const ExchangePtr& exchange, const std::string& name) {
     ask(exchange, operation, kAnswerWithin,
         [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
           const bool is_over =
-              std::holds_alternative<lock::Released>(reply) || std::holds_alternative<lock::Broken>(reply);
+              base::holds_alternative<lock::Released>(reply) || base::holds_alternative<lock::Broken>(reply);
           return is_over ? std::optional(answer_of(json::object())) : std::nullopt;
         });
   });

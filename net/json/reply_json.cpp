@@ -33,13 +33,13 @@ namespace {
 
 // Of a counted hold also `limit`.
 void add_mode(json& out, const lock::Mode& mode) {
-  std::visit(base::Overload{[&](const lock::Exclusive&) { out["mode"] = "exclusive"; },
-                            [&](const lock::Shared&) { out["mode"] = "shared"; },
-                            [&](const lock::Counted& counted) {
-                              out["mode"] = "counted";
-                              out["limit"] = counted.limit;
-                            }},
-             mode);
+  base::visit(base::Overload{[&](const lock::Exclusive&) { out["mode"] = "exclusive"; },
+                             [&](const lock::Shared&) { out["mode"] = "shared"; },
+                             [&](const lock::Counted& counted) {
+                               out["mode"] = "counted";
+                               out["limit"] = counted.limit;
+                             }},
+              mode);
 }
 
 json json_of_holder(const lock::Holder& holder) {

@@ -7,8 +7,8 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <variant>
 
+#include "core/base/variant.hpp"
 #include "core/node/node.hpp"
 #include "core/store/store.hpp"
 #include "net/endpoint.hpp"
@@ -44,7 +44,7 @@ struct Removed {};
 struct CannotListen {
   std::string message;
 };
-using End = std::variant<Stopped, Removed, CannotListen, store::Failure>;
+using End = base::Variant<Stopped, Removed, CannotListen, store::Failure>;
 
 // Refuses any but a loopback address unless `everywhere`: without certificates nothing on the wire is
 // encrypted or authenticated. A host that resolves to nothing is left to whoever listens.

@@ -180,13 +180,13 @@ void ServerProcess::stop() {
 }
 
 void ServerProcess::noted(host::GroupId group, const node::Note& note) {
-  if (group && std::holds_alternative<node::Removed>(note)) return;
-  if (std::holds_alternative<node::Removed>(note)) {
+  if (group && base::holds_alternative<node::Removed>(note)) return;
+  if (base::holds_alternative<node::Removed>(note)) {
     // Not from within the host, which is at work.
     if (const auto removed = std::exchange(handlers_.removed, {})) removed();
     return;
   }
-  if (const auto* event = std::get_if<lock::Event>(&note)) {
+  if (const auto* event = base::get_if<lock::Event>(&note)) {
     // A busy server has thousands a second: no line is made for nobody.
     if (log_.detailed()) log_.detail(to_line(*event));
     return;

@@ -88,7 +88,7 @@ template <class Kind>
 const Kind* value_of(Workspace& keys, const std::string& key) {
   static const Kind kNone{};
   const auto& value = keys.read(key).value;
-  return value ? std::get_if<Kind>(&*value) : &kNone;
+  return value ? base::get_if<Kind>(&*value) : &kNone;
 }
 
 }  // namespace net::redis

@@ -17,7 +17,7 @@ constexpr std::size_t kUnsentBytesMax = 8u << 20;
 constexpr std::chrono::seconds kHandshakeWithin{10};
 constexpr std::chrono::seconds kWriteWithin{30};
 
-std::pair<std::string, std::string> place_of(const Socket::endpoint_type& endpoint) {
+std::pair<std::string, std::string> host_and_port(const Socket::endpoint_type& endpoint) {
   boost::asio::ip::tcp::endpoint tcp;
   if (endpoint.size() <= tcp.capacity()) std::memcpy(tcp.data(), endpoint.data(), endpoint.size());
   return {tcp.address().to_string(), std::to_string(tcp.port())};
@@ -51,8 +51,8 @@ void Connection::greet() {
   const auto remote = stream_.socket().remote_endpoint(gone);
   const auto local = gone ? remote : stream_.socket().local_endpoint(gone);
   if (gone) return close("it has gone");
-  const auto [host, port] = place_of(local);
-  const auto [caller, callers_port] = place_of(remote);
+  const auto [host, port] = host_and_port(local);
+  const auto [caller, callers_port] = host_and_port(remote);
   from_ = caller + ":" + callers_port;
   const std::weak_ptr<Connection> weak = weak_from_this();
   conversation_ = std::make_shared<Conversation>(Conversation::Surroundings{
@@ -109,11 +109,11 @@ void Connection::hand_over() {
   // his answers gets no more of them.
   while (is_open_ && !is_asked_ && !ends_when_sent_ && queued_.size() + writing_.size() < kUnsentBytesMax) {
     auto next = reader_.next();
-    if (std::holds_alternative<CommandReader::Incomplete>(next)) {
+    if (base::holds_alternative<CommandReader::Incomplete>(next)) {
       ends_when_sent_ = has_left_;
       break;
     }
-    if (const auto* malformed = std::get_if<CommandReader::Malformed>(&next)) {
+    if (const auto* malformed = base::get_if<CommandReader::Malformed>(&next)) {
       ends_when_sent_ = true;
       return write(error(malformed->why), 2);
     }
@@ -121,7 +121,7 @@ void Connection::hand_over() {
     // Whoever is cut off while he is heard has no conversation any more.
     const auto conversation = conversation_;
     const auto is_within = std::make_shared<bool>(true);
-    conversation->hear(std::move(std::get<Words>(next)), [self = shared_from_this(), is_within] {
+    conversation->hear(std::move(base::get<Words>(next)), [self = shared_from_this(), is_within] {
       self->is_asked_ = false;
       if (*is_within) return;
       // Behind the call of the client's driver from which this comes: the next command may put another in its
@@ -139,7 +139,7 @@ void Connection::hand_over() {
 
 void Connection::write(const Answer& answer, int protocol) {
   if (!is_open_ || is_deaf_) return;
-  const bool is_told_unasked = std::holds_alternative<Push>(answer.value);
+  const bool is_told_unasked = base::holds_alternative<Push>(answer.value);
   if (is_told_unasked && queued_.size() + writing_.size() > kUnsentBytesMax)
     return close("it does not read its messages");
   redis::write(answer, protocol, queued_);

@@ -27,7 +27,7 @@ std::optional<std::size_t> key_count(const Words& words) {
 
 // Of FLUSHALL: what was erased before stays so.
 Answer unfinished(const client::Outcome& outcome) {
-  auto failure = std::get<Failure>(failure_of(outcome).value);
+  auto failure = base::get<Failure>(failure_of(outcome).value);
   if (failure.text.starts_with("CLUSTERDOWN"))
     failure.text = "UNKNOWN no majority answered in time: some keys may be gone";
   return {std::move(failure)};
@@ -217,7 +217,7 @@ void Conversation::run_waiting(const Words& words, std::chrono::milliseconds wit
     const auto self = weak.lock();
     if (!self) return;
     const bool found_nothing =
-        std::holds_alternative<Nil>(told.value) || std::holds_alternative<NilArray>(told.value);
+        base::holds_alternative<Nil>(told.value) || base::holds_alternative<NilArray>(told.value);
     // It ends with this where its time is up.
     const auto waiting = self->waiting_;
     if (found_nothing && waiting) return waiting->found_nothing();
@@ -250,8 +250,8 @@ void Conversation::ask(client::Question question, const std::function<Answer(con
                  [weak = weak_from_this(), then](const client::Finished& finished) {
                    const auto self = weak.lock();
                    if (!self) return;
-                   const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-                   const bool is_refused = reply && std::holds_alternative<lock::Refused>(*reply);
+                   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+                   const bool is_refused = reply && base::holds_alternative<lock::Refused>(*reply);
                    self->answer(reply && !is_refused ? then(*reply) : failure_of(finished.outcome));
                  });
 }
@@ -314,7 +314,7 @@ void Conversation::run_now(Words words) {
     return run(workspace, words, moment);
   };
   execute(std::move(wanted), takes_new ? [this](const Answer& answer) {
-    finds_locks_free_ = !std::holds_alternative<Nil>(answer.value) && answer != Answer{std::int64_t{0}};
+    finds_locks_free_ = !base::holds_alternative<Nil>(answer.value) && answer != Answer{std::int64_t{0}};
   } : std::function<void(const Answer&)>());
 }
 
@@ -368,8 +368,8 @@ void Conversation::watch(const Words& words) {
                     wrong](const client::Finished& finished) {
                      const auto self = weak.lock();
                      if (!self) return;
-                     const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-                     const auto* found = reply ? std::get_if<lock::Keys>(reply) : nullptr;
+                     const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+                     const auto* found = reply ? base::get_if<lock::Keys>(reply) : nullptr;
                      if (!found) *wrong = failure_of(finished.outcome);
                      if (found)
                        self->watched_.emplace(
@@ -420,8 +420,8 @@ void Conversation::erase_all(const lock::KeyRange& range, const std::function<vo
                  [weak = weak_from_this(), range, then](const client::Finished& finished) {
                    const auto self = weak.lock();
                    if (!self) return;
-                   const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-                   const auto* page = reply ? std::get_if<lock::Keys>(reply) : nullptr;
+                   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+                   const auto* page = reply ? base::get_if<lock::Keys>(reply) : nullptr;
                    if (!page) return self->answer(unfinished(finished.outcome));
                    if (page->keys.empty()) return then();
                    self->erase(*page, range, then);
@@ -437,10 +437,10 @@ void Conversation::erase(const lock::Keys& page, const lock::KeyRange& range,
                  [weak = weak_from_this(), range, then](const client::Finished& finished) {
                    const auto self = weak.lock();
                    if (!self) return;
-                   const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
+                   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
                    // Without a session nothing was done: the next one opens another.
-                   const bool goes_on = reply && (std::holds_alternative<lock::Committed>(*reply) ||
-                                                  std::holds_alternative<lock::SessionExpired>(*reply));
+                   const bool goes_on = reply && (base::holds_alternative<lock::Committed>(*reply) ||
+                                                  base::holds_alternative<lock::SessionExpired>(*reply));
                    goes_on ? self->erase_all(range, then) : self->answer(unfinished(finished.outcome));
                  });
 }

@@ -11,10 +11,10 @@
 namespace net::redis {
 
 Answer failure_of(const client::Outcome& outcome) {
-  return std::visit(
+  return base::visit(
       base::Overload{
           [](const lock::Reply& reply) -> Answer {
-            if (const auto* refused = std::get_if<lock::Refused>(&reply)) {
+            if (const auto* refused = base::get_if<lock::Refused>(&reply)) {
               const auto kind = kind_of(*refused);
               if (kind == RefusalKind::no_right || kind == RefusalKind::unknown_caller)
                 return {Failure{"NOPERM " + refused->why}};
@@ -36,7 +36,7 @@ Answer failure_of(const client::Outcome& outcome) {
 }
 
 void Memory::remember(Workspace::Known known) {
-  const auto* text = std::get_if<std::string>(&known.value);
+  const auto* text = base::get_if<std::string>(&known.value);
   if (!text || text->size() > kBytesMax) return forget(known.key);
   if (keys_.size() >= kKeysMax && !keys_.contains(known.key)) keys_.erase(keys_.begin());
   auto key = known.key;
@@ -51,10 +51,10 @@ const Workspace::Known* Memory::find(const std::string& key) const {
 namespace {
 
 void fill_in_tokens(Answer& answer, const std::vector<Workspace::Known>& known) {
-  if (auto* several = std::get_if<Array>(&answer.value)) {
+  if (auto* several = base::get_if<Array>(&answer.value)) {
     for (auto& item : several->items) fill_in_tokens(item, known);
   }
-  const auto* wanted = std::get_if<TokenToCome>(&answer.value);
+  const auto* wanted = base::get_if<TokenToCome>(&answer.value);
   if (!wanted) return;
   const auto at = std::ranges::find(known, wanted->key, &Workspace::Known::key);
   // In a MULTI it may have been erased again.
@@ -115,8 +115,8 @@ void Execution::read(std::vector<std::string> keys) {
     workspace_.put_in(key, nullptr);
     client_->begin(lock::Query(lock::GetKeys{lock::only(wanted_.beginning + key)}), kAnswerWithin,
                    [self = shared_from_this(), key](const client::Finished& finished) {
-                     const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-                     const auto* found = reply ? std::get_if<lock::Keys>(reply) : nullptr;
+                     const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+                     const auto* found = reply ? base::get_if<lock::Keys>(reply) : nullptr;
                      if (!found) self->failure_ = failure_of(finished.outcome);
                      if (found && !found->keys.empty()) self->workspace_.put_in(key, &found->keys.front());
                      if (--self->unread_ > 0 || !self->client_) return;
@@ -132,8 +132,8 @@ void Execution::list(const std::string& prefix, const std::string& from, Workspa
                  [self = shared_from_this(), prefix,
                   listing = std::move(listing)](const client::Finished& finished) mutable {
                    if (!self->client_) return;
-                   const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-                   const auto* page = reply ? std::get_if<lock::Keys>(reply) : nullptr;
+                   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+                   const auto* page = reply ? base::get_if<lock::Keys>(reply) : nullptr;
                    if (!page) return self->end(failure_of(finished.outcome));
                    for (const auto& view : page->keys) {
                      listing.names.push_back(view.key.substr(self->wanted_.beginning.size()));
@@ -193,16 +193,16 @@ void Execution::commit(Answer answer) {
 }
 
 void Execution::committed(const client::Finished& finished, Answer answer) {
-  const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-  if (const auto* conflict = reply ? std::get_if<lock::Conflict>(reply) : nullptr) {
+  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+  if (const auto* conflict = reply ? base::get_if<lock::Conflict>(reply) : nullptr) {
     const auto watched = wanted_.watched.find(conflict->key);
     if (watched != wanted_.watched.end() && watched->second != conflict->actual) return end({NilArray{}});
     return try_again(conflict->key);
   }
   // Nothing has come of it; the next one opens another session.
-  if (reply && std::holds_alternative<lock::SessionExpired>(*reply)) return commit(std::move(answer));
+  if (reply && base::holds_alternative<lock::SessionExpired>(*reply)) return commit(std::move(answer));
   for (const auto& key : workspace_.names()) memory_.forget(key);
-  const auto* committed = reply ? std::get_if<lock::Committed>(reply) : nullptr;
+  const auto* committed = reply ? base::get_if<lock::Committed>(reply) : nullptr;
   if (!committed) return end(failure_of(finished.outcome));
   const auto known = workspace_.known_after(*committed);
   fill_in_tokens(answer, known);

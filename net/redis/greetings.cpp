@@ -197,7 +197,7 @@ void Conversation::role(const Words&) {
 // Whatever was answered is on the disks of a majority: at least so many others have it.
 void Conversation::wait(const Words&) {
   ask(lock::Query(lock::GetHealth{}), [](const lock::Reply& reply) {
-    const auto* health = std::get_if<lock::Health>(&reply);
+    const auto* health = base::get_if<lock::Health>(&reply);
     return Answer{health ? static_cast<std::int64_t>(health->members.size() / 2) : std::int64_t{0}};
   });
 }
@@ -225,7 +225,7 @@ void Conversation::sentinel(const Words& words) {
   if (what == "SENTINELS") {
     return ask(lock::Query(lock::GetHealth{}), [described, own = place[0]](const lock::Reply& reply) {
       Array others;
-      const auto* health = std::get_if<lock::Health>(&reply);
+      const auto* health = base::get_if<lock::Health>(&reply);
       for (const auto& member : health ? health->members : Words()) {
         const auto host = member.substr(0, member.rfind(':'));
         if (host != own) others.items.push_back(described(member, host, "sentinel"));

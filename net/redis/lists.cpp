@@ -88,12 +88,12 @@ Answer list_remove(Workspace& keys, const Words& words, const Moment&) {
 
 Answer list_trim(Workspace& keys, const Words& words, const Moment& moment) {
   auto kept = list_range(keys, words, moment);
-  auto* array = std::get_if<Array>(&kept.value);
+  auto* array = base::get_if<Array>(&kept.value);
   if (!array) return kept;
   const auto* list = value_of<List>(keys, words[1]);
   if (array->items.size() == list->size()) return ok();
   List changed;
-  for (auto& item : array->items) changed.push_back(std::move(std::get<std::string>(item.value)));
+  for (auto& item : array->items) changed.push_back(std::move(base::get<std::string>(item.value)));
   keys.change(words[1], std::move(changed));
   return ok();
 }

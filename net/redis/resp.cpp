@@ -99,20 +99,20 @@ std::size_t bytes_in(const Answer& answer) {
     for (const auto& item : items) bytes += bytes_in(item);
     return bytes;
   };
-  return std::visit(base::Overload{
-                        [](const std::string& text) { return text.size(); },
-                        [&](const Array& v) { return all(v.items); },
-                        [&](const Map& v) { return all(v.items); },
-                        [&](const Pairs& v) { return all(v.items); },
-                        [&](const Members& v) { return all(v.items); },
-                        [&](const Push& v) { return all(v.items); },
-                        [](const auto&) { return std::size_t{8}; },
-                    },
-                    answer.value);
+  return base::visit(base::Overload{
+                         [](const std::string& text) { return text.size(); },
+                         [&](const Array& v) { return all(v.items); },
+                         [&](const Map& v) { return all(v.items); },
+                         [&](const Pairs& v) { return all(v.items); },
+                         [&](const Members& v) { return all(v.items); },
+                         [&](const Push& v) { return all(v.items); },
+                         [](const auto&) { return std::size_t{8}; },
+                     },
+                     answer.value);
 }
 
 void write(const Answer& answer, int protocol, std::string& out) {
-  std::visit(
+  base::visit(
       base::Overload{
           [&](const Nil&) { out += protocol == 3 ? "_\r\n" : "$-1\r\n"; },
           [&](const NilArray&) { out += protocol == 3 ? "_\r\n" : "*-1\r\n"; },

@@ -5,8 +5,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
+
+#include "core/base/variant.hpp"
 
 namespace net::redis {
 
@@ -61,12 +62,12 @@ struct Push {
   bool operator==(const Push& other) const;
 };
 struct Answer {
-  std::variant<Nil, NilArray, Status, Failure, std::int64_t, std::string, Array, Map, Pairs, Members, Double,
-               TokenToCome, Push>
+  base::Variant<Nil, NilArray, Status, Failure, std::int64_t, std::string, Array, Map, Pairs, Members, Double,
+                TokenToCome, Push>
       value = Nil{};
   bool operator==(const Answer& other) const { return value == other.value; }
 
-  bool is_failure() const { return std::holds_alternative<Failure>(value); }
+  bool is_failure() const { return base::holds_alternative<Failure>(value); }
 };
 
 inline bool Array::operator==(const Array& other) const {
@@ -114,11 +115,11 @@ class CommandReader {
 
   void feed(std::string_view bytes);
   // After Malformed nothing more can be read. An empty line is a command without words.
-  std::variant<Words, Incomplete, Malformed> next();
+  base::Variant<Words, Incomplete, Malformed> next();
   std::size_t unread() const { return input_.size() - taken_; }
 
  private:
-  using Next = std::variant<Words, Incomplete, Malformed>;
+  using Next = base::Variant<Words, Incomplete, Malformed>;
 
   // Consumes a line and returns it without its end. Returns nullopt if the end has not arrived.
   std::optional<std::string_view> take_line();

@@ -67,22 +67,22 @@ void push(lua_State* lua, const Answer& answer) {
       lua_rawseti(lua, -2, static_cast<int>(i + 1));
     }
   };
-  std::visit(base::Overload{
-                 [&](const Nil&) { lua_pushboolean(lua, 0); },
-                 [&](const NilArray&) { lua_pushboolean(lua, 0); },
-                 [&](const Status& v) { push_field(lua, "ok", v.text); },
-                 [&](const Failure& v) { push_field(lua, "err", v.text); },
-                 [&](std::int64_t v) { lua_pushnumber(lua, static_cast<lua_Number>(v)); },
-                 [&](const std::string& v) { push_text(lua, v); },
-                 [&](const Array& v) { push_items(v.items); },
-                 [&](const Map& v) { push_items(v.items); },
-                 [&](const Pairs& v) { push_items(v.items); },
-                 [&](const Members& v) { push_items(v.items); },
-                 [&](const TokenToCome&) { lua_pushboolean(lua, 0); },
-                 [&](const Double& v) { push_text(lua, text_of(v.value)); },
-                 [&](const Push& v) { push_items(v.items); },
-             },
-             answer.value);
+  base::visit(base::Overload{
+                  [&](const Nil&) { lua_pushboolean(lua, 0); },
+                  [&](const NilArray&) { lua_pushboolean(lua, 0); },
+                  [&](const Status& v) { push_field(lua, "ok", v.text); },
+                  [&](const Failure& v) { push_field(lua, "err", v.text); },
+                  [&](std::int64_t v) { lua_pushnumber(lua, static_cast<lua_Number>(v)); },
+                  [&](const std::string& v) { push_text(lua, v); },
+                  [&](const Array& v) { push_items(v.items); },
+                  [&](const Map& v) { push_items(v.items); },
+                  [&](const Pairs& v) { push_items(v.items); },
+                  [&](const Members& v) { push_items(v.items); },
+                  [&](const TokenToCome&) { lua_pushboolean(lua, 0); },
+                  [&](const Double& v) { push_text(lua, text_of(v.value)); },
+                  [&](const Push& v) { push_items(v.items); },
+              },
+              answer.value);
 }
 
 std::string text_at(lua_State* lua, int at) {
@@ -173,7 +173,7 @@ Answer carry_out(lua_State* lua, Run& run) {
     if (publishes) return run.workspace->publish(words[1], words[2]), Answer{std::int64_t{0}};
     auto answer = command->run(*run.workspace, words, *run.moment);
     // No script can be told what comes of its own writes.
-    if (std::holds_alternative<TokenToCome>(answer.value))
+    if (base::holds_alternative<TokenToCome>(answer.value))
       return error("a token is known once the script has ended: ask for LOCKD.TOKEN KEY VALUE then");
     return answer;
   } catch (...) {

@@ -21,7 +21,7 @@ double weighed(double score, double weight) {
   return std::isnan(product) ? 0 : product;
 }
 
-std::variant<Combining, Answer> combining_of(const Words& words, int count_at, bool stores) {
+base::Variant<Combining, Answer> combining_of(const Words& words, int count_at, bool stores) {
   Combining combining;
   const auto keys = counted_keys(words, count_at);
   if (!keys) return error("at least 1 input key is needed for '" + words[0] + "' command");
@@ -53,8 +53,8 @@ std::variant<Combining, Answer> combining_of(const Words& words, int count_at, b
 std::optional<SortedSet> scores_of(Workspace& keys, const std::string& key) {
   const auto& value = keys.read(key).value;
   if (!value) return SortedSet();
-  if (const auto* sorted = std::get_if<SortedSet>(&*value)) return *sorted;
-  const auto* set = std::get_if<Set>(&*value);
+  if (const auto* sorted = base::get_if<SortedSet>(&*value)) return *sorted;
+  const auto* set = base::get_if<Set>(&*value);
   if (!set) return std::nullopt;
   SortedSet scores;
   for (const auto& member : *set) scores[member] = 1;
@@ -87,8 +87,8 @@ Answer sorted_combine(Workspace& keys, const Words& words, const Moment&) {
   const auto name = capitals(words[0]);
   const bool stores = name.ends_with("STORE");
   const auto read = combining_of(words, stores ? 2 : 1, stores);
-  if (const auto* wrong = std::get_if<Answer>(&read)) return *wrong;
-  const auto& combining = std::get<Combining>(read);
+  if (const auto* wrong = base::get_if<Answer>(&read)) return *wrong;
+  const auto& combining = base::get<Combining>(read);
   auto result = combined(keys, combining, name.starts_with("ZUNION"));
   if (!result) return wrong_type();
   if (!stores) return members_of(*result, combining.with_scores);

@@ -322,7 +322,7 @@ Answer sorted_pop(Workspace& keys, const Words& words, const Moment&) {
   const auto* set = value_of<SortedSet>(keys, words[1]);
   if (!set) return wrong_type();
   auto answer = told(pop(keys, words[1], *set, capitals(words[0]) == "ZPOPMAX", *count), true);
-  return words.size() > 2 ? answer : Answer{Array{std::get<Pairs>(answer.value).items}};
+  return words.size() > 2 ? answer : Answer{Array{base::get<Pairs>(answer.value).items}};
 }
 
 // BZPOPMIN, BZPOPMAX: of the first key that has any.

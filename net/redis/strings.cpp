@@ -9,7 +9,7 @@ namespace {
 std::optional<Answer> text_of(Workspace& keys, const std::string& key) {
   const auto& value = keys.read(key).value;
   if (!value) return Answer{Nil{}};
-  const auto* text = std::get_if<std::string>(&*value);
+  const auto* text = base::get_if<std::string>(&*value);
   return text ? std::optional(Answer{*text}) : std::nullopt;
 }
 

@@ -87,15 +87,15 @@ void Subscriptions::add(const std::string& channel, bool pattern, const OnStandi
         if (at == standing_.end() || at->second != finished.call) return stands(false);
         standing_.erase(at);
         audience_.remove(wanted.channel, wanted.is_pattern);
-        const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-        const auto* refused = reply ? std::get_if<lock::Refused>(reply) : nullptr;
+        const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+        const auto* refused = reply ? base::get_if<lock::Refused>(reply) : nullptr;
         if (refused) tell_({Failure{"NOPERM " + refused->why}});
         stands(false);
       },
       {}, lock::Consistency::linearizable,
       [this, wanted, stands](const lock::Reply& reply) {
         stands(true);
-        const auto* changes = std::get_if<lock::Changes>(&reply);
+        const auto* changes = base::get_if<lock::Changes>(&reply);
         if (!changes) return;
         for (const auto& change : changes->changes) happened(wanted, change);
       });

@@ -31,7 +31,7 @@ bool decode_items(std::string_view kind, std::string_view bytes, const Take& tak
 }  // namespace
 
 std::string encode(const Value& value) {
-  return std::visit(
+  return base::visit(
       base::Overload{
           [](const std::string& text) { return text.starts_with('\0') ? std::string(kText) + text : text; },
           [](const Hash& hash) {
@@ -78,9 +78,9 @@ const char* type_of(const Value& value) {
 }
 
 bool is_empty(const Value& value) {
-  return std::visit(base::Overload{[](const std::string&) { return false; },
-                                   [](const auto& collection) { return collection.empty(); }},
-                    value);
+  return base::visit(base::Overload{[](const std::string&) { return false; },
+                                    [](const auto& collection) { return collection.empty(); }},
+                     value);
 }
 
 }  // namespace net::redis

@@ -7,7 +7,8 @@
 #include <set>
 #include <string>
 #include <string_view>
-#include <variant>
+
+#include "core/base/variant.hpp"
 
 namespace net::redis {
 
@@ -15,7 +16,7 @@ using Hash = std::map<std::string, std::string>;
 using List = std::deque<std::string>;
 using Set = std::set<std::string>;
 using SortedSet = std::map<std::string, double>;  // each member with its score
-using Value = std::variant<std::string, Hash, List, Set, SortedSet>;
+using Value = base::Variant<std::string, Hash, List, Set, SortedSet>;
 
 std::string encode(const Value& value);
 Value decode(std::string_view bytes);

@@ -67,7 +67,7 @@ void Workspace::publish(const std::string& channel, const std::string& message) 
 }
 
 void Workspace::check_size(const Value& value) {
-  const auto* text = std::get_if<std::string>(&value);
+  const auto* text = base::get_if<std::string>(&value);
   if (text && text->size() > lock::kTransactionBytesMax) throw LimitExceeded{too_much()};
 }
 

@@ -117,7 +117,7 @@ base::Result<Report> check_one_model(const History& history, std::optional<Model
     add_counter_example(report, flaw->found);
     return report;
   }
-  std::visit(base::Overload{
+  base::visit(base::Overload{
                  [&](const Linearizable& found) {
                    report.lines.push_back((is_of_keys ? "strictly serializable: " : "linearizable: ") +
                                           counted(history.size(), found.keys) + ", model " + name_of(*model));

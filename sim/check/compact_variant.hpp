@@ -7,9 +7,9 @@
 #include <cstddef>
 #include <type_traits>
 #include <utility>
-#include <variant>
 
 #include "core/base/check.hpp"
+#include "core/base/variant.hpp"
 #include "sim/check/boxed.hpp"
 
 namespace check {
@@ -34,21 +34,21 @@ class CompactVariant {
 
   template <class T>
   bool holds() const {
-    return std::holds_alternative<Stored<T>>(value_);
+    return base::holds_alternative<Stored<T>>(value_);
   }
   // The alternative if it is this one, else nullptr.
   template <class T>
   const T* find() const {
-    return value_of(std::get_if<Stored<T>>(&value_));
+    return value_of(base::get_if<Stored<T>>(&value_));
   }
   template <class T>
   T* find() {
-    return value_of(std::get_if<Stored<T>>(&value_));
+    return value_of(base::get_if<Stored<T>>(&value_));
   }
   template <class Visitor>
   decltype(auto) accept(Visitor&& visitor) const {
-    return std::visit([&](const auto& stored) -> decltype(auto) { return visitor(*value_of(&stored)); },
-                      value_);
+    return base::visit([&](const auto& stored) -> decltype(auto) { return visitor(*value_of(&stored)); },
+                       value_);
   }
 
  private:
@@ -62,7 +62,7 @@ class CompactVariant {
     return stored;
   }
 
-  std::variant<Stored<Ts>...> value_;
+  base::Variant<Stored<Ts>...> value_;
 };
 
 template <class T, class... Ts>

@@ -74,12 +74,12 @@ NotLinearizable explain(const std::string& key, std::span<const Item> items, con
   // Loose ones may explain more than they did: then the whole history is what can't be ordered.
   auto early = up_to(items, stuck);
   const auto alone = judge(early, model, Budget{});
-  const auto shrunk =
-      shrink(std::holds_alternative<Unorderable>(alone.found) ? std::move(early)
-                                                              : std::vector<Item>(items.begin(), items.end()),
-             model);
+  const auto shrunk = shrink(base::holds_alternative<Unorderable>(alone.found)
+                                 ? std::move(early)
+                                 : std::vector<Item>(items.begin(), items.end()),
+                             model);
   const auto judged = judge(shrunk, model, Budget{});
-  const auto* still = std::get_if<Unorderable>(&judged.found);
+  const auto* still = base::get_if<Unorderable>(&judged.found);
   return contradiction(key, still ? *shrunk[still->item].operation : stuck, firm(shrunk));
 }
 

@@ -20,7 +20,8 @@ constexpr std::uint8_t kVersion = 1;
 // A few bytes of the file stand for a key that occurred before, and each operation gets its own copy.
 constexpr std::size_t kRepeatedKeyBytesMax = 4'096;
 // By their numbers from 1.
-constexpr Model kModels[] = {Model::lock, Model::once, Model::register_nil, Model::register_zero, Model::kv};
+constexpr Model kModelsByNumber[] = {Model::lock, Model::once, Model::register_nil, Model::register_zero,
+                                     Model::kv};
 
 template <class T, class Plain>
 concept Is = std::same_as<std::remove_const_t<T>, Plain>;
@@ -461,7 +462,7 @@ bool is_binary(std::string_view bytes) {
 
 std::optional<Model> model_in_binary(std::string_view bytes) {
   const auto number = static_cast<std::size_t>(static_cast<unsigned char>(bytes.at(kMagic.size() + 1)));
-  return number == 0 ? std::nullopt : std::optional(kModels[number - 1]);
+  return number == 0 ? std::nullopt : std::optional(kModelsByNumber[number - 1]);
 }
 
 std::string to_binary(const History& history, std::optional<Model> model) {
@@ -469,8 +470,10 @@ std::string to_binary(const History& history, std::optional<Model> model) {
   bytes.reserve(64 + history.size() * 24);
   base::Encoder head(bytes);
   head.u8(kVersion);
-  const auto known = std::find(std::begin(kModels), std::end(kModels), model);
-  head.u8(known == std::end(kModels) ? 0 : static_cast<std::uint8_t>(known - std::begin(kModels) + 1));
+  const auto known = std::find(std::begin(kModelsByNumber), std::end(kModelsByNumber), model);
+  head.u8(known == std::end(kModelsByNumber)
+              ? 0
+              : static_cast<std::uint8_t>(known - std::begin(kModelsByNumber) + 1));
   head.varint(history.size());
   Writer out(bytes);
   std::int64_t before = 0;
@@ -494,7 +497,7 @@ base::Result<History> parse_binary(std::string_view bytes, const std::string& fi
   if (base::Decoder(bytes.substr(body.size())).u32_fixed() != base::crc32c(body))
     return base::Error{file +
                        ": a binary history that was cut off or changed: its checksum differs; copy it again"};
-  if (static_cast<std::uint8_t>(body[kMagic.size() + 1]) > std::size(kModels))
+  if (static_cast<std::uint8_t>(body[kMagic.size() + 1]) > std::size(kModelsByNumber))
     return base::Error{file + ": this binary history is of a model that raftsim doesn't know"};
   base::Decoder in(body.substr(kMagic.size() + 2));
   const auto count = in.varint();

@@ -28,13 +28,13 @@ std::optional<Found> judge_by_values(std::span<const Item> items, Model model) {
     access.call *= 2;
     if (access.ret != kNever) access.ret = std::max(access.call, access.ret * 2 - 1);
   }
-  if (std::holds_alternative<InOrder>(order_values(accesses->all, accesses->values, accesses->in_turn)))
+  if (base::holds_alternative<InOrder>(order_values(accesses->all, accesses->values, accesses->in_turn)))
     return Ordered{};
   for (auto& access : accesses->all) {
     if (access.ret != kNever) access.ret += access.ret & 1;
   }
   const auto order = order_values(accesses->all, accesses->values, accesses->in_turn);
-  const auto* clash = std::get_if<Clash>(&order);
+  const auto* clash = base::get_if<Clash>(&order);
   if (!clash) return std::nullopt;
   std::vector<std::uint32_t> core;
   const auto add = [&](std::uint32_t item) {
@@ -79,7 +79,7 @@ std::vector<Item> shrink(std::vector<Item> items, Model model) {
       for (auto i = from; i < to; ++i) items[firm[i]].loose = true;
       const auto judged = judge(items, model, budget);
       work += items.size() + judged.configurations;
-      if (std::holds_alternative<Unorderable>(judged.found)) {
+      if (base::holds_alternative<Unorderable>(judged.found)) {
         firm.erase(firm.begin() + static_cast<std::ptrdiff_t>(from),
                    firm.begin() + static_cast<std::ptrdiff_t>(to));
         loosened = true;

@@ -252,16 +252,16 @@ Verdict check(const History& history, Model model, const Budget& budget) {
   std::vector<std::optional<KeyVerdict>> verdicts(keys.size());
   budget.for_each_key(verdicts.size(), [&](std::size_t i) {
     verdicts[i] = judge_key(keys.name(i), keys.items(i), keys.has_once(), model, unclear, budget);
-    return std::holds_alternative<Unorderable>(verdicts[i]->judged.found);
+    return base::holds_alternative<Unorderable>(verdicts[i]->judged.found);
   });
   std::optional<Undecided> undecided;
   for (std::size_t i = 0; i < verdicts.size(); ++i) {
     if (!verdicts[i]) continue;
     const auto& [judged, one, why] = *verdicts[i];
     const auto key = keys.name(i);
-    if (const auto* unorderable = std::get_if<Unorderable>(&judged.found))
+    if (const auto* unorderable = base::get_if<Unorderable>(&judged.found))
       return explain(key, keys.items(i), *unorderable, one);
-    if (std::holds_alternative<GaveUp>(judged.found) && !undecided) undecided = Undecided{key, why};
+    if (base::holds_alternative<GaveUp>(judged.found) && !undecided) undecided = Undecided{key, why};
   }
   if (undecided) return *undecided;
   return Linearizable{keys.size()};

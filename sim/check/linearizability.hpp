@@ -8,9 +8,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 
 #include "core/base/result.hpp"
+#include "core/base/variant.hpp"
 #include "sim/check/history.hpp"
 
 namespace check {
@@ -56,7 +56,7 @@ struct Undecided {
   std::string key;
   std::string why;
 };
-using Verdict = std::variant<Linearizable, NotLinearizable, Undecided>;
+using Verdict = base::Variant<Linearizable, NotLinearizable, Undecided>;
 
 // Requires operations that belong to the model (see misfit()).
 Verdict check(const History& history, Model model, const Budget& budget = {});

@@ -11,11 +11,11 @@ bool has_room(const lock::LockState& lock, const lock::Mode& wanted) {
   const auto& holders = lock.holders;
   if (holders.empty()) return true;
   const auto all = [&](auto is) { return std::all_of(holders.begin(), holders.end(), is); };
-  if (std::holds_alternative<lock::Shared>(wanted))
-    return all([](const auto& one) { return std::holds_alternative<lock::Shared>(one.mode); });
-  const auto* counted = std::get_if<lock::Counted>(&wanted);
+  if (base::holds_alternative<lock::Shared>(wanted))
+    return all([](const auto& one) { return base::holds_alternative<lock::Shared>(one.mode); });
+  const auto* counted = base::get_if<lock::Counted>(&wanted);
   return counted && holders.size() < counted->limit &&
-         all([](const auto& one) { return std::holds_alternative<lock::Counted>(one.mode); });
+         all([](const auto& one) { return base::holds_alternative<lock::Counted>(one.mode); });
 }
 
 }  // namespace

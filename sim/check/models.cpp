@@ -28,7 +28,7 @@ Judged search_with(std::span<const Item> items, const Budget& budget, Args... ar
   Search<M> search(model, model.traits(), timeline, budget);
   Judged judged{search.run(), 0};
   judged.configurations = search.configurations();
-  if (auto* unorderable = std::get_if<Unorderable>(&judged.found))
+  if (auto* unorderable = base::get_if<Unorderable>(&judged.found))
     unorderable->item = numbers[unorderable->item];
   return judged;
 }

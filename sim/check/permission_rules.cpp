@@ -29,38 +29,38 @@ void PermissionRules::follow(const lock::PolicyChange& change, lock::LogTime now
     return std::ranges::find_if(rules_,
                                 [&](const Rule& rule) { return rule.who == who && rule.names == names; });
   };
-  std::visit(base::Overload{
-                 [&](const lock::Allow& c) {
-                   auto rule = rule_of(c.who, c.names);
-                   if (rule == rules_.end()) rule = rules_.insert(rule, Rule{c.who, c.names, {}});
-                   rule->rights.merge(each_of(c.rights));
-                 },
-                 [&](const lock::Disallow& c) {
-                   const auto rule = rule_of(c.who, c.names);
-                   if (rule == rules_.end()) return;
-                   for (const auto right : each_of(c.rights)) rule->rights.erase(right);
-                   if (rule->rights.empty()) rules_.erase(rule);
-                 },
-                 [&](const lock::JoinGroup& c) { members_.emplace(c.group, c.account); },
-                 [&](const lock::LeaveGroup& c) {
-                   members_.erase({c.group, c.account});
-                 },
-                 [&](const lock::AddKey& c) {
-                   if (std::ranges::count(keys_, c.digest, &Key::digest) > 0) return;
-                   keys_.push_back({++keys_made_, c.digest, c.account, {}});
-                   if (c.lasts) keys_.back().ends = now + *c.lasts;
-                 },
-                 [&](const lock::RevokeKey& c) {
-                   std::erase_if(keys_, [&](const Key& key) {
-                     return key.number == c.number && revoked_.insert(key.digest).second;
-                   });
-                 },
-                 [&](const lock::SetQuota& c) {
-                   quotas_.erase(c.names);
-                   if (c.quota != lock::Quota()) quotas_.emplace(c.names, c.quota);
-                 },
-             },
-             change);
+  base::visit(base::Overload{
+                  [&](const lock::Allow& c) {
+                    auto rule = rule_of(c.who, c.names);
+                    if (rule == rules_.end()) rule = rules_.insert(rule, Rule{c.who, c.names, {}});
+                    rule->rights.merge(each_of(c.rights));
+                  },
+                  [&](const lock::Disallow& c) {
+                    const auto rule = rule_of(c.who, c.names);
+                    if (rule == rules_.end()) return;
+                    for (const auto right : each_of(c.rights)) rule->rights.erase(right);
+                    if (rule->rights.empty()) rules_.erase(rule);
+                  },
+                  [&](const lock::JoinGroup& c) { members_.emplace(c.group, c.account); },
+                  [&](const lock::LeaveGroup& c) {
+                    members_.erase({c.group, c.account});
+                  },
+                  [&](const lock::AddKey& c) {
+                    if (std::ranges::count(keys_, c.digest, &Key::digest) > 0) return;
+                    keys_.push_back({++keys_made_, c.digest, c.account, {}});
+                    if (c.lasts) keys_.back().ends = now + *c.lasts;
+                  },
+                  [&](const lock::RevokeKey& c) {
+                    std::erase_if(keys_, [&](const Key& key) {
+                      return key.number == c.number && revoked_.insert(key.digest).second;
+                    });
+                  },
+                  [&](const lock::SetQuota& c) {
+                    quotas_.erase(c.names);
+                    if (c.quota != lock::Quota()) quotas_.emplace(c.names, c.quota);
+                  },
+              },
+              change);
 }
 
 std::optional<std::string> PermissionRules::account_of(const lock::Identity& by, lock::LogTime now) const {

@@ -10,16 +10,17 @@ namespace check {
 namespace {
 
 bool says(const lock::Reply& reply, const char* text) {
-  const auto* refused = std::get_if<lock::Refused>(&reply);
+  const auto* refused = base::get_if<lock::Refused>(&reply);
   return refused && refused->why.find(text) != std::string::npos;
 }
 
 // Nothing has come of it, and nothing was told that only he may know who may do it.
 bool is_turned_away(const lock::Reply& reply) {
-  return std::holds_alternative<lock::Refused>(reply) ||
-         std::holds_alternative<lock::SessionExpired>(reply) ||
-         std::holds_alternative<lock::NotHeld>(reply) || std::holds_alternative<lock::StaleToken>(reply) ||
-         std::holds_alternative<lock::StaleSequence>(reply) || std::holds_alternative<lock::Cancelled>(reply);
+  return base::holds_alternative<lock::Refused>(reply) ||
+         base::holds_alternative<lock::SessionExpired>(reply) ||
+         base::holds_alternative<lock::NotHeld>(reply) || base::holds_alternative<lock::StaleToken>(reply) ||
+         base::holds_alternative<lock::StaleSequence>(reply) ||
+         base::holds_alternative<lock::Cancelled>(reply);
 }
 
 }  // namespace
@@ -40,9 +41,9 @@ std::string Permissions::owner_of(lock::SessionId session) const {
 
 std::optional<std::string> Permissions::judge(const lock::Command& command, const lock::Reply& reply,
                                               const lock::Machine& before) {
-  const auto* sequenced = std::get_if<lock::Sequenced>(&command);
-  const auto* keep_alive = std::get_if<lock::KeepAlive>(&command);
-  const auto* close = std::get_if<lock::CloseSession>(&command);
+  const auto* sequenced = base::get_if<lock::Sequenced>(&command);
+  const auto* keep_alive = base::get_if<lock::KeepAlive>(&command);
+  const auto* close = base::get_if<lock::CloseSession>(&command);
   const auto session = sequenced    ? sequenced->session
                        : keep_alive ? keep_alive->session
                        : close      ? close->session
@@ -57,20 +58,20 @@ std::optional<std::string> Permissions::judge(const lock::Command& command, cons
   if (!bar.why.empty()) {
     if (bar.counter) ++tried_[bar.counter];
     const bool is_right =
-        bar.is_of_session ? std::holds_alternative<lock::SessionExpired>(reply) : is_turned_away(reply);
+        bar.is_of_session ? base::holds_alternative<lock::SessionExpired>(reply) : is_turned_away(reply);
     if (!is_right) return bar.why + ", and was answered " + answer;
     return std::nullopt;
   }
   // What became of another request is told as it was.
-  if (sequenced && std::holds_alternative<lock::Cancel>(sequenced->operation)) return std::nullopt;
-  if (session && std::holds_alternative<lock::SessionExpired>(reply))
+  if (sequenced && base::holds_alternative<lock::Cancel>(sequenced->operation)) return std::nullopt;
+  if (session && base::holds_alternative<lock::SessionExpired>(reply))
     return "session " + std::to_string(session.value) + " stands, and its owner is told that it doesn't";
   if (is_for_want_of_a_right(reply))
-    return "this is allowed, and was refused: " + std::get<lock::Refused>(reply).why;
+    return "this is allowed, and was refused: " + base::get<lock::Refused>(reply).why;
   if (is_for_a_quota(reply)) {
     ++tried_["quotas_refused"];
     if (!sequenced || !is_over_quota(sequenced->operation, before))
-      return "there is room, and it was refused: " + std::get<lock::Refused>(reply).why;
+      return "there is room, and it was refused: " + base::get<lock::Refused>(reply).why;
   }
   return std::nullopt;
 }
@@ -91,39 +92,39 @@ void Permissions::follow(const lock::Command& command, const lock::Reply& reply,
                          const lock::Machine& before) {
   const auto adopt = [&](lock::SessionId session, const lock::Identity& by) {
     const auto account = rules_->account_of(by, now_);
-    if (account && !std::holds_alternative<lock::SessionExpired>(reply) && owner_of(session).empty())
+    if (account && !base::holds_alternative<lock::SessionExpired>(reply) && owner_of(session).empty())
       take_over(session, *account, before);
   };
-  std::visit(base::Overload{
-                 [&](const lock::OpenSession& c) {
-                   const auto* opened = std::get_if<lock::SessionOpened>(&reply);
-                   if (opened) adopt(opened->session, c.by);
-                 },
-                 [&](const lock::KeepAlive& c) { adopt(c.session, c.by); },
-                 [&](const lock::CloseSession& c) { adopt(c.session, c.by); },
-                 [&](const lock::Sequenced& c) {
-                   adopt(c.session, c.by);
-                   const auto* renew = std::get_if<lock::Renew>(&c.operation);
-                   if (!renew || !std::holds_alternative<lock::Renewed>(reply)) return;
-                   auto& owner = tokens_[renew->token];
-                   if (owner.empty()) owner = owner_of(c.session);
-                 },
-                 [&](const lock::ChangePolicy& c) {
-                   if (!std::holds_alternative<lock::PolicyChanged>(reply)) return;
-                   ++tried_["policy_changes"];
-                   auto changed = std::make_shared<PermissionRules>(*rules_);
-                   for (const auto& change : c.changes) changed->follow(change, now_);
-                   rules_ = std::move(changed);
-                 },
-                 [](const auto&) {},
-             },
-             command);
+  base::visit(base::Overload{
+                  [&](const lock::OpenSession& c) {
+                    const auto* opened = base::get_if<lock::SessionOpened>(&reply);
+                    if (opened) adopt(opened->session, c.by);
+                  },
+                  [&](const lock::KeepAlive& c) { adopt(c.session, c.by); },
+                  [&](const lock::CloseSession& c) { adopt(c.session, c.by); },
+                  [&](const lock::Sequenced& c) {
+                    adopt(c.session, c.by);
+                    const auto* renew = base::get_if<lock::Renew>(&c.operation);
+                    if (!renew || !base::holds_alternative<lock::Renewed>(reply)) return;
+                    auto& owner = tokens_[renew->token];
+                    if (owner.empty()) owner = owner_of(c.session);
+                  },
+                  [&](const lock::ChangePolicy& c) {
+                    if (!base::holds_alternative<lock::PolicyChanged>(reply)) return;
+                    ++tried_["policy_changes"];
+                    auto changed = std::make_shared<PermissionRules>(*rules_);
+                    for (const auto& change : c.changes) changed->follow(change, now_);
+                    rules_ = std::move(changed);
+                  },
+                  [](const auto&) {},
+              },
+              command);
 }
 
 // At once or after a wait.
 std::optional<std::string> Permissions::judge_grants(const lock::Applied& applied) {
   for (const auto& event : applied.events) {
-    const auto* granted = std::get_if<lock::LockGranted>(&event);
+    const auto* granted = base::get_if<lock::LockGranted>(&event);
     if (!granted) continue;
     const auto owner = owner_of(granted->session);
     tokens_[granted->token] = owner;
@@ -137,7 +138,7 @@ std::optional<std::string> Permissions::judge_grants(const lock::Applied& applie
 // Who enters a hold that stands gets its token, and what it protects.
 std::optional<std::string> Permissions::judge_entry(const lock::Sequenced& command,
                                                     const lock::Reply& reply) const {
-  const auto* granted = std::get_if<lock::Granted>(&reply);
+  const auto* granted = base::get_if<lock::Granted>(&reply);
   const auto owner = granted ? tokens_.find(granted->token) : tokens_.end();
   if (owner == tokens_.end() || owner->second.empty() || owner->second == owner_of(command.session))
     return std::nullopt;
@@ -159,7 +160,7 @@ std::optional<std::string> Permissions::carried_out(lock::LogTime now, const loc
   if (is_judged && command && reply) follow(*command, *reply, before);
   if (auto found = judge_grants(applied); found && !wrong) wrong = std::move(found);
   if (!is_judged || wrong) return wrong;
-  const auto* sequenced = command ? std::get_if<lock::Sequenced>(command) : nullptr;
+  const auto* sequenced = command ? base::get_if<lock::Sequenced>(command) : nullptr;
   if (sequenced && reply) wrong = judge_entry(*sequenced, *reply);
   return wrong ? wrong : judge_usage(before, after);
 }

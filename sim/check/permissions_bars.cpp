@@ -14,41 +14,41 @@ struct Need {
 };
 Need need_of(const lock::Operation& operation) {
   Need need{lock::Right::see, {}};
-  std::visit(base::Overload{
-                 [&](const lock::Acquire& o) {
-                   need.right = lock::Right::lock;
-                   for (const auto& wanted : o.locks) need.names.push_back(wanted.name);
-                 },
-                 [&](const lock::Once& o) {
-                   need = {lock::Right::lock, {o.name}};
-                 },
-                 [&](const lock::SetStatus& o) {
-                   need = {lock::Right::write, {o.name}};
-                 },
-                 [&](const lock::ClearStatus& o) {
-                   need = {lock::Right::write, {o.name}};
-                 },
-                 [&](const lock::Break& o) {
-                   need = {lock::Right::break_holds, {o.name}};
-                 },
-                 [](const auto&) {},  // about what one has: it needs no right
-             },
-             operation);
+  base::visit(base::Overload{
+                  [&](const lock::Acquire& o) {
+                    need.right = lock::Right::lock;
+                    for (const auto& wanted : o.locks) need.names.push_back(wanted.name);
+                  },
+                  [&](const lock::Once& o) {
+                    need = {lock::Right::lock, {o.name}};
+                  },
+                  [&](const lock::SetStatus& o) {
+                    need = {lock::Right::write, {o.name}};
+                  },
+                  [&](const lock::ClearStatus& o) {
+                    need = {lock::Right::write, {o.name}};
+                  },
+                  [&](const lock::Break& o) {
+                    need = {lock::Right::break_holds, {o.name}};
+                  },
+                  [](const auto&) {},  // about what one has: it needs no right
+              },
+              operation);
   return need;
 }
 
 // That the operation gives back, renews or writes under.
 std::optional<lock::Token> token_in(const lock::Operation& operation) {
   using Named = std::optional<lock::Token>;
-  return std::visit(base::Overload{
-                        [](const lock::Release& o) { return Named(o.token); },
-                        [](const lock::Renew& o) { return Named(o.token); },
-                        [](const lock::Downgrade& o) { return Named(o.token); },
-                        [](const lock::FinishOnce& o) { return Named(o.token); },
-                        [](const lock::SetStatus& o) { return o.token; },
-                        [](const auto&) { return Named(); },
-                    },
-                    operation);
+  return base::visit(base::Overload{
+                         [](const lock::Release& o) { return Named(o.token); },
+                         [](const lock::Renew& o) { return Named(o.token); },
+                         [](const lock::Downgrade& o) { return Named(o.token); },
+                         [](const lock::FinishOnce& o) { return Named(o.token); },
+                         [](const lock::SetStatus& o) { return o.token; },
+                         [](const auto&) { return Named(); },
+                     },
+                     operation);
 }
 
 }  // namespace
@@ -126,8 +126,8 @@ Permissions::Bar Permissions::bar_for_change(const lock::ChangePolicy& command) 
   const auto account = rules_->account_of(command.by, now_);
   if (!account) return bar_for_key(command.by.key);
   for (const auto& change : command.changes) {
-    const auto* allow = std::get_if<lock::Allow>(&change);
-    const auto* disallow = std::get_if<lock::Disallow>(&change);
+    const auto* allow = base::get_if<lock::Allow>(&change);
+    const auto* disallow = base::get_if<lock::Disallow>(&change);
     const auto names = allow ? allow->names : disallow ? disallow->names : "*";
     if (auto bar = lacks(*account, lock::Right::administer, names); !bar.why.empty()) return bar;
   }
@@ -135,30 +135,30 @@ Permissions::Bar Permissions::bar_for_change(const lock::ChangePolicy& command) 
 }
 
 Permissions::Bar Permissions::bar_for(const lock::Command& command, const lock::Machine& before) {
-  return std::visit(base::Overload{
-                        [&](const lock::OpenSession& c) { return bar_for_opener(c, before); },
-                        [&](const lock::KeepAlive& c) { return bar_for_session(c.session, c.by); },
-                        [&](const lock::CloseSession& c) { return bar_for_session(c.session, c.by); },
-                        [&](const lock::Sequenced& c) {
-                          if (auto bar = bar_for_session(c.session, c.by); !bar.why.empty()) return bar;
-                          return bar_for_operation(*rules_->account_of(c.by, now_), c.operation, before);
-                        },
-                        [&](const lock::Configure& c) {
-                          const auto account = rules_->account_of(c.by, now_);
-                          return account ? lacks(*account, lock::Right::administer, "*")
-                                         : bar_for_key(c.by.key);
-                        },
-                        [&](const lock::ChangePolicy& c) { return bar_for_change(c); },
-                        [](const lock::Recover&) { return Bar{}; },
-                        [](const lock::FullDisks&) { return Bar{}; },
-                        [](const lock::AddGroup&) { return Bar{}; },
-                        [](const lock::MoveNames&) { return Bar{}; },
-                        [](const lock::ChangeMap&) { return Bar{}; },
-                        [](const lock::BeginVisit&) { return Bar{}; },
-                        [](const lock::TakeLetters&) { return Bar{}; },
-                        [](const lock::DropLetters&) { return Bar{}; },
-                    },
-                    command);
+  return base::visit(base::Overload{
+                         [&](const lock::OpenSession& c) { return bar_for_opener(c, before); },
+                         [&](const lock::KeepAlive& c) { return bar_for_session(c.session, c.by); },
+                         [&](const lock::CloseSession& c) { return bar_for_session(c.session, c.by); },
+                         [&](const lock::Sequenced& c) {
+                           if (auto bar = bar_for_session(c.session, c.by); !bar.why.empty()) return bar;
+                           return bar_for_operation(*rules_->account_of(c.by, now_), c.operation, before);
+                         },
+                         [&](const lock::Configure& c) {
+                           const auto account = rules_->account_of(c.by, now_);
+                           return account ? lacks(*account, lock::Right::administer, "*")
+                                          : bar_for_key(c.by.key);
+                         },
+                         [&](const lock::ChangePolicy& c) { return bar_for_change(c); },
+                         [](const lock::Recover&) { return Bar{}; },
+                         [](const lock::FullDisks&) { return Bar{}; },
+                         [](const lock::AddGroup&) { return Bar{}; },
+                         [](const lock::MoveNames&) { return Bar{}; },
+                         [](const lock::ChangeMap&) { return Bar{}; },
+                         [](const lock::BeginVisit&) { return Bar{}; },
+                         [](const lock::TakeLetters&) { return Bar{}; },
+                         [](const lock::DropLetters&) { return Bar{}; },
+                     },
+                     command);
 }
 
 }  // namespace check

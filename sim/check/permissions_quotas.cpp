@@ -53,19 +53,19 @@ lock::Usage more_by(const lock::Operation& operation, const std::string& pattern
     if (is_new) ++more.records;
     more.bytes += std::max(old, name.size() + value_bytes) - old;
   };
-  std::visit(base::Overload{
-                 [&](const lock::Acquire& o) {
-                   for (const auto& wanted : o.locks) lock_name(wanted.name);
-                   if (o.any > 0) more.locks = std::min<std::uint64_t>(more.locks, o.any);
-                 },
-                 [&](const lock::Once& o) {
-                   lock_name(o.name);
-                   write(o.name, 0);
-                 },
-                 [&](const lock::SetStatus& o) { write(o.name, o.value.size()); },
-                 [](const auto&) {},
-             },
-             operation);
+  base::visit(base::Overload{
+                  [&](const lock::Acquire& o) {
+                    for (const auto& wanted : o.locks) lock_name(wanted.name);
+                    if (o.any > 0) more.locks = std::min<std::uint64_t>(more.locks, o.any);
+                  },
+                  [&](const lock::Once& o) {
+                    lock_name(o.name);
+                    write(o.name, 0);
+                  },
+                  [&](const lock::SetStatus& o) { write(o.name, o.value.size()); },
+                  [](const auto&) {},
+              },
+              operation);
   return more;
 }
 

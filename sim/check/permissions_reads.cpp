@@ -17,18 +17,18 @@ void add_names(const lock::NameView& view, std::vector<std::string>& names) {
 
 std::vector<std::string> names_shown(const lock::Reply& reply) {
   std::vector<std::string> names;
-  if (const auto* view = std::get_if<lock::NameView>(&reply)) add_names(*view, names);
-  if (const auto* listing = std::get_if<lock::Listing>(&reply)) {
+  if (const auto* view = base::get_if<lock::NameView>(&reply)) add_names(*view, names);
+  if (const auto* listing = base::get_if<lock::Listing>(&reply)) {
     for (const auto& row : listing->names) add_names(row, names);
   }
-  if (const auto* reset = std::get_if<lock::Reset>(&reply)) {
+  if (const auto* reset = base::get_if<lock::Reset>(&reply)) {
     for (const auto& row : reset->names) add_names(row, names);
   }
-  if (const auto* changes = std::get_if<lock::Changes>(&reply)) {
+  if (const auto* changes = base::get_if<lock::Changes>(&reply)) {
     for (const auto& change : changes->changes) names.push_back(change.name);
   }
   // What is about the cluster is for those who see every name.
-  if (const auto* trail = std::get_if<lock::AuditTrail>(&reply)) {
+  if (const auto* trail = base::get_if<lock::AuditTrail>(&reply)) {
     for (const auto& entry : trail->entries) names.push_back(entry.name.empty() ? "*" : entry.name);
   }
   return names;
@@ -37,32 +37,32 @@ std::vector<std::string> names_shown(const lock::Reply& reply) {
 // All that the query is about; nothing: it needs no right.
 std::optional<std::string> names_asked(const lock::Query& query) {
   using Names = std::optional<std::string>;
-  return std::visit(base::Overload{
-                        [](const lock::GetStatus& q) { return Names(q.name); },
-                        [](const lock::WaitStatus& q) { return Names(q.name); },
-                        [](const lock::CheckHold& q) { return Names(q.name); },
-                        [](const lock::GetAudit& q) { return Names(q.name.empty() ? "*" : q.name); },
-                        [](const lock::Watch& q) {
-                          const bool are_many = q.name.empty() || q.name.back() == '/';
-                          return Names(are_many ? q.name + "*" : q.name);
-                        },
-                        [](const auto&) { return Names(); },
-                    },
-                    query);
+  return base::visit(base::Overload{
+                         [](const lock::GetStatus& q) { return Names(q.name); },
+                         [](const lock::WaitStatus& q) { return Names(q.name); },
+                         [](const lock::CheckHold& q) { return Names(q.name); },
+                         [](const lock::GetAudit& q) { return Names(q.name.empty() ? "*" : q.name); },
+                         [](const lock::Watch& q) {
+                           const bool are_many = q.name.empty() || q.name.back() == '/';
+                           return Names(are_many ? q.name + "*" : q.name);
+                         },
+                         [](const auto&) { return Names(); },
+                     },
+                     query);
 }
 
 bool needs_an_administrator(const lock::Admin& request, const lock::Identity& by) {
-  if (std::holds_alternative<lock::AddMember>(request)) return !by.is_server;
-  return !std::holds_alternative<lock::GetMembers>(request) &&
-         !std::holds_alternative<lock::GetMetrics>(request);
+  if (base::holds_alternative<lock::AddMember>(request)) return !by.is_server;
+  return !base::holds_alternative<lock::GetMembers>(request) &&
+         !base::holds_alternative<lock::GetMetrics>(request);
 }
 
 // Those are judged where they are carried out.
 bool is_a_command(const lock::Request& asked) {
-  const auto* admin = std::get_if<lock::Admin>(&asked);
-  return !admin ? std::holds_alternative<lock::Command>(asked)
-                : std::holds_alternative<lock::Configure>(*admin) ||
-                      std::holds_alternative<lock::ChangePolicy>(*admin);
+  const auto* admin = base::get_if<lock::Admin>(&asked);
+  return !admin ? base::holds_alternative<lock::Command>(asked)
+                : base::holds_alternative<lock::Configure>(*admin) ||
+                      base::holds_alternative<lock::ChangePolicy>(*admin);
 }
 
 Wrong judge_view(const PermissionRules& rules, const std::string& account, const lock::PolicyView& view) {
@@ -87,25 +87,25 @@ Wrong judge_view(const PermissionRules& rules, const std::string& account, const
 Wrong judge_query(const PermissionRules& rules, const std::string& account, const lock::Query& query,
                   const lock::Reply& reply) {
   const auto asked = names_asked(query);
-  const bool needs_any_right = std::holds_alternative<lock::GetSettings>(query);
+  const bool needs_any_right = base::holds_alternative<lock::GetSettings>(query);
   const bool may = needs_any_right ? rules.may_anything(account) : !asked || rules.may_see(account, *asked);
-  if (std::holds_alternative<lock::Refused>(reply)) {
+  if (base::holds_alternative<lock::Refused>(reply)) {
     if (!may || !is_for_want_of_a_right(reply)) return std::nullopt;
-    return "may ask this, and is refused: " + std::get<lock::Refused>(reply).why;
+    return "may ask this, and is refused: " + base::get<lock::Refused>(reply).why;
   }
   if (!may) return "may not see " + asked.value_or("anything") + ", and is answered " + lock::name_of(reply);
   for (const auto& name : names_shown(reply)) {
     if (!rules.may_see(account, name)) return "is shown " + name + ", which is not for him";
   }
-  const auto* view = std::get_if<lock::PolicyView>(&reply);
+  const auto* view = base::get_if<lock::PolicyView>(&reply);
   return view ? judge_view(rules, account, *view) : std::nullopt;
 }
 
 Wrong judge_admin(const PermissionRules& rules, const std::string& account, const lock::Reply& reply) {
   const bool may = rules.may_administer_all(account);
-  if (std::holds_alternative<lock::Refused>(reply)) {
+  if (base::holds_alternative<lock::Refused>(reply)) {
     if (!may || !is_for_want_of_a_right(reply)) return std::nullopt;
-    return "may ask this, and is refused: " + std::get<lock::Refused>(reply).why;
+    return "may ask this, and is refused: " + base::get<lock::Refused>(reply).why;
   }
   if (may) return std::nullopt;
   return std::string("doesn't administer the cluster, and is answered ") + lock::name_of(reply);
@@ -115,24 +115,25 @@ Wrong judge_admin(const PermissionRules& rules, const std::string& account, cons
 
 Wrong judge_read(const PermissionRules& rules, lock::LogTime now, const lock::Identity& by,
                  const lock::Request& asked, const lock::Reply& reply) {
-  const bool says_nothing =
-      std::holds_alternative<lock::NotLeader>(reply) || std::holds_alternative<lock::LeadershipLost>(reply) ||
-      std::holds_alternative<lock::Busy>(reply) || std::holds_alternative<lock::Health>(reply);
-  const auto* admin = std::get_if<lock::Admin>(&asked);
+  const bool says_nothing = base::holds_alternative<lock::NotLeader>(reply) ||
+                            base::holds_alternative<lock::LeadershipLost>(reply) ||
+                            base::holds_alternative<lock::Busy>(reply) ||
+                            base::holds_alternative<lock::Health>(reply);
+  const auto* admin = base::get_if<lock::Admin>(&asked);
   if (says_nothing || is_a_command(asked) || (admin && !needs_an_administrator(*admin, by)))
     return std::nullopt;
   const auto account = rules.account_of(by, now);
   if (!account) {
-    if (std::holds_alternative<lock::Refused>(reply)) return std::nullopt;
+    if (base::holds_alternative<lock::Refused>(reply)) return std::nullopt;
     return std::string("somebody shows an access key that opens nothing, and is answered ") +
            lock::name_of(reply);
   }
   // Reads go by the clock, which runs ahead of the last entry; an idle cluster writes one a minute.
   constexpr lock::Millis kAheadMax{70'000};
-  if (std::holds_alternative<lock::Refused>(reply) && !rules.account_of(by, now + kAheadMax))
+  if (base::holds_alternative<lock::Refused>(reply) && !rules.account_of(by, now + kAheadMax))
     return std::nullopt;
   auto wrong = admin ? judge_admin(rules, *account, reply)
-                     : judge_query(rules, *account, std::get<lock::Query>(asked), reply);
+                     : judge_query(rules, *account, base::get<lock::Query>(asked), reply);
   if (wrong) return told_as(*account) + " " + *wrong;
   return std::nullopt;
 }

@@ -46,7 +46,7 @@ std::optional<std::string> missing_promise(const raft::Message& message, raft::N
                                            const raft::Raft& raft, const raft::Recovered& disk) {
   const auto& kept = disk.hard_state;
   const auto its_term = [&](const auto& m) { return term(kept, m.term); };
-  return std::visit(base::Overload{
+  return base::visit(base::Overload{
                         [](const raft::PreVote&) { return Missing(); },
                         [](const raft::PreVoteGranted&) { return Missing(); },
                         [&](const raft::PreVoteRefused& m) { return its_term(m); },

@@ -45,14 +45,14 @@ std::optional<Violation> RaftInvariants::sent(base::NodeId from, base::NodeId to
   listens_ = true;
   return judge(from, [&] {
     // A pre-vote names terms that nobody has entered.
-    if (std::holds_alternative<raft::PreVote>(message) ||
-        std::holds_alternative<raft::PreVoteGranted>(message))
+    if (base::holds_alternative<raft::PreVote>(message) ||
+        base::holds_alternative<raft::PreVoteGranted>(message))
       return;
     const auto term = raft::term_of(message);
     auto& promised = promised_terms_[from];
     promised = std::max(promised, term);
-    if (std::holds_alternative<raft::VoteGranted>(message)) promise_vote(from, term, to);
-    if (std::holds_alternative<raft::RequestVote>(message)) promise_vote(from, term, from);
+    if (base::holds_alternative<raft::VoteGranted>(message)) promise_vote(from, term, to);
+    if (base::holds_alternative<raft::RequestVote>(message)) promise_vote(from, term, from);
   });
 }
 
@@ -96,7 +96,7 @@ void RaftInvariants::look_at_vitals(base::NodeId id, const raft::Raft& raft, con
 
 // Votes that a candidate has counted were promises already.
 void RaftInvariants::look_at_votes(base::NodeId id, const raft::Raft& raft) {
-  const auto* candidate = std::get_if<raft::Candidate>(&raft.role());
+  const auto* candidate = base::get_if<raft::Candidate>(&raft.role());
   if (!candidate) return;
   for (const auto voter : candidate->granted) promise_vote(voter, raft.term(), id);
 }
@@ -159,7 +159,7 @@ void RaftInvariants::look_at_completeness(base::NodeId id, raft::Term term, cons
 // A leader that a quorum of its voters has not answered for a time-out does not begin another round (Ongaro
 // §6.2).
 void RaftInvariants::look_at_check_quorum(base::NodeId id, const raft::Raft& raft, Seen& seen) const {
-  const auto& leader = std::get<raft::Leader>(raft.role());
+  const auto& leader = base::get<raft::Leader>(raft.role());
   const auto& tuning = raft.config().tuning;
   const auto round = leader.next_heartbeat - tuning.heartbeat;
   if (std::exchange(seen.round, round) == round) return;

@@ -109,7 +109,7 @@ void RaftInvariants::look_at_entry(base::NodeId id, const raft::Log& log, raft::
 
 // In force once it is in the log (Raft §6).
 void RaftInvariants::look_at_configuration(base::NodeId id, const raft::Entry& entry, Seen& seen) const {
-  const auto* configuration = std::get_if<raft::Configuration>(&entry.payload);
+  const auto* configuration = base::get_if<raft::Configuration>(&entry.payload);
   if (!configuration) return;
   const auto& former = *seen.configurations.back().second;
   // A server that has joined with an empty log knows of nobody before the first entry; by force anything
@@ -135,7 +135,7 @@ void RaftInvariants::look_at_changes(base::NodeId id, const raft::Raft& raft, Se
   }
   const auto newest = configurations.back().first;
   if (!raft.is_leader() || newest <= seen.snapshot || term_in(seen.terms, newest) != raft.term()) return;
-  const auto start = std::get<raft::Leader>(raft.role()).term_start;
+  const auto start = base::get<raft::Leader>(raft.role()).term_start;
   if (newest <= start || (start <= committed() && start <= raft.commit())) return;
   broken("change_in_a_new_term", server(id) + " changes the members at " + at(newest) +
                                      " before an entry of its own " + in(raft.term()) + " is committed");

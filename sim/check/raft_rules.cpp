@@ -50,7 +50,7 @@ void RaftRules::received(const raft::Raft& before, base::NodeId from, const raft
   if (found == runs_.end()) return;
   Run& run = found->second;
   run.heard[from] = run.newest_word = now;
-  std::visit(base::Overload{
+  base::visit(base::Overload{
                  [](const raft::PreVote&) {},
                  [](const raft::PreVoteGranted&) {},
                  [](const raft::PreVoteRefused&) {},
@@ -126,12 +126,12 @@ void RaftRules::take_vote_request(const raft::Raft& before, base::NodeId from, c
 void RaftRules::sent(base::NodeId from, base::NodeId to, const raft::Message& message) {
   const auto run = runs_.find(from);
   if (run == runs_.end()) return;
-  const bool answers = std::holds_alternative<raft::VoteGranted>(message) ||
-                       std::holds_alternative<raft::VoteRefused>(message) ||
-                       std::holds_alternative<raft::AppendAccepted>(message) ||
-                       std::holds_alternative<raft::AppendRejected>(message) ||
-                       std::holds_alternative<raft::HeartbeatReply>(message) ||
-                       std::holds_alternative<raft::ReadIndexAnswer>(message);
+  const bool answers = base::holds_alternative<raft::VoteGranted>(message) ||
+                       base::holds_alternative<raft::VoteRefused>(message) ||
+                       base::holds_alternative<raft::AppendAccepted>(message) ||
+                       base::holds_alternative<raft::AppendRejected>(message) ||
+                       base::holds_alternative<raft::HeartbeatReply>(message) ||
+                       base::holds_alternative<raft::ReadIndexAnswer>(message);
   if (answers) run->second.answers.emplace_back(to, message);
 }
 
@@ -180,7 +180,7 @@ void RaftRules::look(const raft::Raft& raft, Run& run) {
   run.reads.clear();
   if (!run.leads) return;
   newest_leader_ = std::max(newest_leader_, raft.term());
-  const auto& leader = std::get<raft::Leader>(raft.role());
+  const auto& leader = base::get<raft::Leader>(raft.role());
   for (const auto& [peer, progress] : leader.peers) run.match[peer] = progress.match;
   run.reads = leader.reads;
 }

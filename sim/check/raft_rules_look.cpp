@@ -20,24 +20,24 @@ raft::Index greatest_since(const std::map<raft::Term, raft::Index>& said, raft::
 
 void RaftRules::look_at_answer(const raft::Raft& raft, base::NodeId to, const raft::Message& message,
                                Run& run) {
-  if (const auto* vote = std::get_if<raft::VoteGranted>(&message)) {
+  if (const auto* vote = base::get_if<raft::VoteGranted>(&message)) {
     look_at_vote(raft, to, vote->term, run);
-  } else if (const auto* refused = std::get_if<raft::VoteRefused>(&message)) {
+  } else if (const auto* refused = base::get_if<raft::VoteRefused>(&message)) {
     look_at_refusal(raft, to, refused->term, run);
-  } else if (const auto* accepted = std::get_if<raft::AppendAccepted>(&message)) {
+  } else if (const auto* accepted = base::get_if<raft::AppendAccepted>(&message)) {
     look_at_acceptance(raft, accepted->term, accepted->match, run);
-  } else if (const auto* reply = std::get_if<raft::HeartbeatReply>(&message)) {
+  } else if (const auto* reply = base::get_if<raft::HeartbeatReply>(&message)) {
     if (!reply->round) return;
     // To elect no other for a while (Ongaro §6.4.1).
     if (reply->promise_ms != 0 && run.promise_asked) promised_[raft.self()] = *run.promise_asked;
     look_at_acceptance(raft, reply->term, std::max(reply->matched, reply->durable), run);
-  } else if (const auto* rejected = std::get_if<raft::AppendRejected>(&message)) {
+  } else if (const auto* rejected = base::get_if<raft::AppendRejected>(&message)) {
     if (!rejected->previous) return;
     if (run.refusable.contains({rejected->term, to, rejected->previous})) return;
     broken("refuses_what_is_committed", server(raft.self()) + " tells " + server(to) +
                                             " that its log doesn't match at " + at(rejected->previous) +
                                             ", where its own was committed when it was asked (Raft §5.4)");
-  } else if (const auto* answer = std::get_if<raft::ReadIndexAnswer>(&message)) {
+  } else if (const auto* answer = base::get_if<raft::ReadIndexAnswer>(&message)) {
     const auto question = run.questions.find({to, answer->read});
     if (!answer->index || question == run.questions.end() || *answer->index >= question->second) return;
     broken("stale_read_index", server(raft.self()) + " lets " + server(to) + " read as of " +
@@ -110,7 +110,7 @@ void RaftRules::look_at_commit(const raft::Raft& raft, const Run& run) const {
 
 void RaftRules::look_at_peers(const raft::Raft& raft, const Run& run) const {
   if (!raft.is_leader()) return;
-  const auto& leader = std::get<raft::Leader>(raft.role());
+  const auto& leader = base::get<raft::Leader>(raft.role());
   for (const auto& [peer, progress] : leader.peers) {
     const auto acknowledged = run.acknowledged.find({raft.term(), peer});
     const auto said = acknowledged == run.acknowledged.end() ? raft::Index() : acknowledged->second;
@@ -165,8 +165,8 @@ void RaftRules::look_at_lease(const raft::Raft& raft, const Run& run) const {
 
 // Learners wait to be told (Ongaro §4.2.1).
 void RaftRules::look_at_role(const raft::Raft& raft) const {
-  const bool stands = std::holds_alternative<raft::PreCandidate>(raft.role()) ||
-                      std::holds_alternative<raft::Candidate>(raft.role());
+  const bool stands = base::holds_alternative<raft::PreCandidate>(raft.role()) ||
+                      base::holds_alternative<raft::Candidate>(raft.role());
   if (!stands) return;
   for (const auto& member : raft.configuration().members) {
     if (member.id != raft.self() || member.suffrage != raft::Suffrage::learner || member.outgoing) continue;

@@ -9,9 +9,9 @@
 #include <algorithm>
 #include <array>
 #include <span>
-#include <variant>
 #include <vector>
 
+#include "core/base/variant.hpp"
 #include "sim/check/linearizability.hpp"
 #include "sim/check/row_set.hpp"
 #include "sim/check/timeline.hpp"
@@ -25,7 +25,7 @@ struct Unorderable {
   std::vector<std::uint32_t> core = {};
 };
 struct GaveUp {};
-using Found = std::variant<Ordered, Unorderable, GaveUp>;
+using Found = base::Variant<Ordered, Unorderable, GaveUp>;
 
 // M: State (an array of words), initial(), and step(state, item, now, out): appends every state that the
 // item's taking effect at `now` at the latest may lead to. It may have rules_out(before, after, item):

@@ -58,10 +58,10 @@ Judged judge_group(std::span<const Item> items, const Budget& budget) {
   auto first = budget;
   first.configurations = std::min<std::uint64_t>(budget.configurations, 10'000 + 16 * items.size());
   auto judged = judge(items, Model::txn, first);
-  if (std::holds_alternative<Ordered>(judged.found)) return judged;
+  if (base::holds_alternative<Ordered>(judged.found)) return judged;
   if (auto clash = clash_on_one_key(items)) return {*std::move(clash), judged.configurations};
-  if (std::holds_alternative<GaveUp>(judged.found)) judged = judge(items, Model::txn, budget);
-  if (std::holds_alternative<Unorderable>(judged.found)) judged.found = clash_on_several_keys(items);
+  if (base::holds_alternative<GaveUp>(judged.found)) judged = judge(items, Model::txn, budget);
+  if (base::holds_alternative<Unorderable>(judged.found)) judged.found = clash_on_several_keys(items);
   return judged;
 }
 
@@ -72,16 +72,16 @@ Verdict check_transactions(const History& transactions, const Budget& budget) {
   std::vector<std::optional<Judged>> judged(groups.all().size());
   budget.for_each_key(judged.size(), [&](std::size_t i) {
     judged[i] = judge_group(groups.all()[i], budget);
-    return std::holds_alternative<Unorderable>(judged[i]->found);
+    return base::holds_alternative<Unorderable>(judged[i]->found);
   });
   const std::string name = "transactions";
   std::optional<Undecided> undecided;
   for (std::size_t i = 0; i < judged.size(); ++i) {
     if (!judged[i]) continue;
     const auto& items = groups.all()[i];
-    if (const auto* clash = std::get_if<Unorderable>(&judged[i]->found))
+    if (const auto* clash = base::get_if<Unorderable>(&judged[i]->found))
       return explain(name, items, *clash, Model::txn);
-    if (std::holds_alternative<GaveUp>(judged[i]->found) && !undecided) {
+    if (base::holds_alternative<GaveUp>(judged[i]->found) && !undecided) {
       undecided = Undecided{name, name + ": undecided after " + std::to_string(judged[i]->configurations) +
                                       " configurations; a larger budget may decide"};
     }

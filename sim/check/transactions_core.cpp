@@ -30,7 +30,7 @@ class Projection {
   // False also where that took too long to find out.
   bool is_unorderable() const {
     const Budget budget{100'000 + 8 * items_.size(), std::uint64_t{1} << 30};
-    return std::holds_alternative<Unorderable>(judge(items_, Model::txn, budget).found);
+    return base::holds_alternative<Unorderable>(judge(items_, Model::txn, budget).found);
   }
   // Requires that it is unorderable.
   Unorderable core() const {

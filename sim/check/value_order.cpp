@@ -63,7 +63,7 @@ class Order {
     }
     if (refusals_.empty()) return InOrder{};
     auto found = place_refusals();
-    const auto* clash = std::get_if<Clash>(&found);
+    const auto* clash = base::get_if<Clash>(&found);
     return clash ? with_witnesses(*clash) : std::move(found);
   }
 

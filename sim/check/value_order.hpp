@@ -8,8 +8,9 @@
 #include <cstdint>
 #include <limits>
 #include <span>
-#include <variant>
 #include <vector>
+
+#include "core/base/variant.hpp"
 
 namespace check {
 
@@ -34,7 +35,7 @@ struct Clash {
 struct InOrder {};
 // A value is written twice, or a refusal allows of no quick answer.
 struct CantTell {};
-using ValueOrder = std::variant<InOrder, Clash, CantTell>;
+using ValueOrder = base::Variant<InOrder, Clash, CantTell>;
 
 // Value 0 is there at first; all are below `values`. `in_turn`: each value is known to stand right behind the
 // one below it.

@@ -137,21 +137,21 @@ void Agent::crash() {
 client::CallId Agent::begin(client::Question question, std::optional<Duration> within,
                             lock::Consistency consistency) {
   const auto call = last_call_ = last_call_.next();
-  if (const auto* operation = std::get_if<lock::Operation>(&question))
-    CHECK(!std::holds_alternative<lock::Leave>(*operation));
-  if (std::holds_alternative<client::CloseSession>(question)) {
+  if (const auto* operation = base::get_if<lock::Operation>(&question))
+    CHECK(!base::holds_alternative<lock::Leave>(*operation));
+  if (base::holds_alternative<client::CloseSession>(question)) {
     close_rest();
     lose_bound_holds(world_now(), true);
   }
-  if (const auto* given = std::get_if<lock::Operation>(&question)) {
-    if (const auto* release = std::get_if<lock::Release>(given)) world_.given_back.insert(release->token);
-    if (const auto* broken = std::get_if<lock::Break>(given)) world_.given_back.insert(broken->token);
-    if (const auto* finish = std::get_if<lock::FinishOnce>(given)) world_.given_back.insert(finish->token);
+  if (const auto* given = base::get_if<lock::Operation>(&question)) {
+    if (const auto* release = base::get_if<lock::Release>(given)) world_.given_back.insert(release->token);
+    if (const auto* broken = base::get_if<lock::Break>(given)) world_.given_back.insert(broken->token);
+    if (const auto* finish = base::get_if<lock::FinishOnce>(given)) world_.given_back.insert(finish->token);
   }
   const auto operation = world_.history.begin(id_, question, world_now(), consistency);
   asked_[call] = {question, id_, operation, world_now()};
-  const auto* query = std::get_if<lock::Query>(&question);
-  if (const auto* watch = query ? std::get_if<lock::Watch>(query) : nullptr)
+  const auto* query = base::get_if<lock::Query>(&question);
+  if (const auto* watch = query ? base::get_if<lock::Watch>(query) : nullptr)
     asked_[call].watches = world_.watchers.begin(watch->name, watch->since);
   step(client::Begin{call, std::move(question), within, consistency});
   return call;
@@ -280,7 +280,7 @@ std::vector<std::pair<std::string, lock::Token>> Agent::relies_on() const {
 
 // Nothing where other clients may hold up the answer, as in a line they do.
 const char* Agent::what_needs_only_servers(const Asked& asked) {
-  return std::visit(
+  return base::visit(
       Overload{[&](const lock::Operation& o) { return asked.queued ? nullptr : lock::name_of(o); },
                [](const lock::Query& q) { return lock::stands(q) ? nullptr : "a query"; },
                [](const client::CloseSession&) { return "the end of its session"; },
@@ -291,7 +291,7 @@ const char* Agent::what_needs_only_servers(const Asked& asked) {
 
 bool Agent::is_asking() const {
   return std::ranges::any_of(asked_, [](const auto& asked) {
-    const auto* query = std::get_if<lock::Query>(&asked.second.question);
+    const auto* query = base::get_if<lock::Query>(&asked.second.question);
     return !query || !lock::stands(*query);
   });
 }
@@ -299,8 +299,8 @@ bool Agent::is_asking() const {
 std::vector<std::pair<Time, lock::WaitStatus>> Agent::waits_for_news() const {
   std::vector<std::pair<Time, lock::WaitStatus>> all;
   for (const auto& [call, asked] : asked_) {
-    const auto* query = std::get_if<lock::Query>(&asked.question);
-    if (const auto* wait = query ? std::get_if<lock::WaitStatus>(query) : nullptr)
+    const auto* query = base::get_if<lock::Query>(&asked.question);
+    if (const auto* wait = query ? base::get_if<lock::WaitStatus>(query) : nullptr)
       all.emplace_back(asked.begun, *wait);
   }
   return all;
@@ -327,12 +327,12 @@ std::string Agent::doing() const {
   if (asked_.empty()) return task_.done() ? "has finished" : "asks for nothing";
   const auto& question = asked_.begin()->second.question;
   const auto what =
-      std::visit(Overload{[](const lock::Operation& o) { return std::string(lock::name_of(o)); },
-                          [](const lock::Query&) { return std::string("a query"); },
-                          [](const client::CloseSession&) { return std::string("the end of its session"); },
-                          [](const client::RenewSession&) { return std::string("a session"); },
-                          [](const lock::Admin&) { return std::string("an operator's request"); }},
-                 question);
+      base::visit(Overload{[](const lock::Operation& o) { return std::string(lock::name_of(o)); },
+                           [](const lock::Query&) { return std::string("a query"); },
+                           [](const client::CloseSession&) { return std::string("the end of its session"); },
+                           [](const client::RenewSession&) { return std::string("a session"); },
+                           [](const lock::Admin&) { return std::string("an operator's request"); }},
+                  question);
   return "waits for " + what + ", asked at " + told(asked_.begin()->second.begun);
 }
 

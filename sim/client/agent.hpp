@@ -108,8 +108,8 @@ class Agent {
   template <class Reply>
   std::optional<Reply> reply(client::CallId call) const {
     const auto* outcome = finished(call);
-    const auto* answer = outcome ? std::get_if<lock::Reply>(&outcome->outcome) : nullptr;
-    const auto* wanted = answer ? std::get_if<Reply>(answer) : nullptr;
+    const auto* answer = outcome ? base::get_if<lock::Reply>(&outcome->outcome) : nullptr;
+    const auto* wanted = answer ? base::get_if<Reply>(answer) : nullptr;
     return wanted ? std::optional<Reply>(*wanted) : std::nullopt;
   }
   // How far the last watch was told what happened.

@@ -92,10 +92,10 @@ void Agent::carry_out(client::Effects effects) {
     const auto asked = asked_.find(notice.call);
     if (asked == asked_.end()) continue;
     world_.watchers.told(*asked->second.watches, notice.reply);
-    const auto* changes = std::get_if<lock::Changes>(&notice.reply);
+    const auto* changes = base::get_if<lock::Changes>(&notice.reply);
     if (changes != nullptr && !changes->positions.empty())
       count(world_.coverage, "changes_of_several_groups");
-    told_through_ = changes ? changes->through : std::get<lock::Reset>(notice.reply).through;
+    told_through_ = changes ? changes->through : base::get<lock::Reset>(notice.reply).through;
   }
   for (const auto& finished : effects.finished) record(finished);
   arm(effects.wake_at);
@@ -122,16 +122,16 @@ void Agent::record(const client::Finished& finished) {
   if (entered_again) told = {finished.call, client::Unknown{}, {}, {}, finished.sequence};
   const bool known = world_.history.finish(node.mapped().operation, told, world_now(), unwanted);
   count(world_.coverage, known ? "ops_done" : "ops_unknown");
-  if (const auto* reply = std::get_if<lock::Reply>(&finished.outcome)) {
+  if (const auto* reply = base::get_if<lock::Reply>(&finished.outcome)) {
     world_.availability.answered(world_now());
     in_vain_ = Duration(0);
     count_reply(node.mapped(), *reply);
     follow_holds(node.mapped(), finished, *reply);
   }
   // A request that ends as TimedOut may have been cancelled, which is an answer.
-  const bool is_query = std::holds_alternative<lock::Query>(node.mapped().question);
-  const bool in_vain = std::holds_alternative<client::Unknown>(finished.outcome) ||
-                       (is_query && std::holds_alternative<client::TimedOut>(finished.outcome));
+  const bool is_query = base::holds_alternative<lock::Query>(node.mapped().question);
+  const bool in_vain = base::holds_alternative<client::Unknown>(finished.outcome) ||
+                       (is_query && base::holds_alternative<client::TimedOut>(finished.outcome));
   if (in_vain && what_needs_only_servers(node.mapped())) in_vain_ += world_now() - node.mapped().begun;
   // Where one of a client's operations stays open for ever, the next ones are another's.
   if (!known) id_ = world_.history.new_client(made_.name);
@@ -140,46 +140,46 @@ void Agent::record(const client::Finished& finished) {
 
 void Agent::count_reply(const Asked& asked, const lock::Reply& reply) {
   const auto add = [&](const char* name) { count(world_.coverage, name); };
-  const auto* operation = std::get_if<lock::Operation>(&asked.question);
+  const auto* operation = base::get_if<lock::Operation>(&asked.question);
   if (!operation) return;
-  const bool gives_back = std::holds_alternative<lock::Release>(*operation) ||
-                          std::holds_alternative<lock::Downgrade>(*operation);
-  if (gives_back && std::holds_alternative<lock::Refused>(reply)) add("meddlers_refused");
-  if (const auto* granted = std::get_if<lock::Granted>(&reply)) {
+  const bool gives_back = base::holds_alternative<lock::Release>(*operation) ||
+                          base::holds_alternative<lock::Downgrade>(*operation);
+  if (gives_back && base::holds_alternative<lock::Refused>(reply)) add("meddlers_refused");
+  if (const auto* granted = base::get_if<lock::Granted>(&reply)) {
     if (granted->entries > 1) add("reentries");
     if (granted->attempt > 0) add("once_runs");
     if (granted->attempt > 1) add("once_runs_again");
     if (granted->entries > 1 && made_.under) add("nested_reentries");
     if (granted->ends_by) add("max_holds");
-    if (const auto* acquire = std::get_if<lock::Acquire>(operation)) {
+    if (const auto* acquire = base::get_if<lock::Acquire>(operation)) {
       if (acquire->detached) add("detached_grants");
       if (acquire->locks.size() > 1 && acquire->any != 1) add("multi_grants");
       if (acquire->any > 0) add("pool_grants");
-      if (std::holds_alternative<lock::Shared>(acquire->locks.front().mode)) add("shared_grants");
-      if (std::holds_alternative<lock::Counted>(acquire->locks.front().mode)) add("counted_grants");
+      if (base::holds_alternative<lock::Shared>(acquire->locks.front().mode)) add("shared_grants");
+      if (base::holds_alternative<lock::Counted>(acquire->locks.front().mode)) add("counted_grants");
     }
   }
-  if (const auto* ended = std::get_if<lock::OnceEnded>(&reply)) {
+  if (const auto* ended = base::get_if<lock::OnceEnded>(&reply)) {
     add("once_told");
     if (ended->state == "lost") add("once_lost");
   }
-  if (std::holds_alternative<lock::Deadlock>(reply)) add("deadlocks");
-  if (std::holds_alternative<lock::Superseded>(reply)) add("superseded");
-  if (std::holds_alternative<lock::Broken>(reply)) add("breaks");
-  if (std::holds_alternative<lock::Downgraded>(reply)) add("downgrades");
-  if (std::holds_alternative<lock::Renewed>(reply)) add("renewals");
+  if (base::holds_alternative<lock::Deadlock>(reply)) add("deadlocks");
+  if (base::holds_alternative<lock::Superseded>(reply)) add("superseded");
+  if (base::holds_alternative<lock::Broken>(reply)) add("breaks");
+  if (base::holds_alternative<lock::Downgraded>(reply)) add("downgrades");
+  if (base::holds_alternative<lock::Renewed>(reply)) add("renewals");
 }
 
 // The last answer that came, which may not be the last write.
 void Agent::note_record(const lock::Operation& operation, const lock::Reply& reply) {
-  if (const auto* set = std::get_if<lock::SetStatus>(&operation)) {
-    if (const auto* done = std::get_if<lock::StatusSet>(&reply))
+  if (const auto* set = base::get_if<lock::SetStatus>(&operation)) {
+    if (const auto* done = base::get_if<lock::StatusSet>(&reply))
       world_.written[set->name] = {done->revision, set->ttl};
   }
 }
 
 void Agent::granted(const Asked& asked, const client::Finished& finished, const lock::Granted& granted) {
-  const auto names = client::names_granted(std::get<lock::Operation>(asked.question), granted.names);
+  const auto names = client::names_granted(base::get<lock::Operation>(asked.question), granted.names);
   grants_[finished.call] = {names, granted.token};
   for (const auto& name : names) world_.last_tokens[name] = granted.token;
   // What is over before it is known has ended at some time since it was asked for.
@@ -210,7 +210,7 @@ void Agent::renewed(lock::Token token, const client::Finished& finished) {
 
 bool Agent::is_closing() const {
   return std::any_of(asked_.begin(), asked_.end(), [](const auto& asked) {
-    return std::holds_alternative<client::CloseSession>(asked.second.question);
+    return base::holds_alternative<client::CloseSession>(asked.second.question);
   });
 }
 
@@ -225,24 +225,24 @@ void Agent::left(lock::Token token, bool detached) {
 }
 
 void Agent::follow_holds(const Asked& asked, const client::Finished& finished, const lock::Reply& reply) {
-  const auto* operation = std::get_if<lock::Operation>(&asked.question);
+  const auto* operation = base::get_if<lock::Operation>(&asked.question);
   if (!operation) return;
   note_record(*operation, reply);
   const bool ended =
-      std::holds_alternative<lock::Released>(reply) || std::holds_alternative<lock::NotHeld>(reply) ||
-      std::holds_alternative<lock::OnceFinished>(reply) || std::holds_alternative<lock::StaleToken>(reply);
-  if (const auto* grant = std::get_if<lock::Granted>(&reply)) granted(asked, finished, *grant);
-  const auto* asked_renewal = std::get_if<lock::Renew>(operation);
+      base::holds_alternative<lock::Released>(reply) || base::holds_alternative<lock::NotHeld>(reply) ||
+      base::holds_alternative<lock::OnceFinished>(reply) || base::holds_alternative<lock::StaleToken>(reply);
+  if (const auto* grant = base::get_if<lock::Granted>(&reply)) granted(asked, finished, *grant);
+  const auto* asked_renewal = base::get_if<lock::Renew>(operation);
   if (asked_renewal && !ended) renewed(asked_renewal->token, finished);
   if (!ended) return;
   // One that was broken kept its name until its lease ended, if nobody confirmed.
-  const auto* asked_release = std::get_if<lock::Release>(operation);
+  const auto* asked_release = base::get_if<lock::Release>(operation);
   const auto token = asked_release   ? asked_release->token
                      : asked_renewal ? asked_renewal->token
                      : asked.left    ? asked.left->token
                                      : lock::Token();
   const auto gone = holds_.find(token);
-  if (std::holds_alternative<lock::NotHeld>(reply) && gone != holds_.end()) {
+  if (base::holds_alternative<lock::NotHeld>(reply) && gone != holds_.end()) {
     // The other entries may stand.
     const bool is_mixed = gone->second.attached > 0 && gone->second.detached > 0;
     if (asked.left && is_mixed) return left(token, asked.leaves_detached);
@@ -250,8 +250,8 @@ void Agent::follow_holds(const Asked& asked, const client::Finished& finished, c
     return lose(token, until ? clock_.when(*until) : world_now());
   }
   if (asked_release) holds_.erase(token);
-  if (const auto* finish = std::get_if<lock::FinishOnce>(operation)) holds_.erase(finish->token);
-  if (std::holds_alternative<lock::Leave>(*operation)) left(token, asked.leaves_detached);
+  if (const auto* finish = base::get_if<lock::FinishOnce>(operation)) holds_.erase(finish->token);
+  if (base::holds_alternative<lock::Leave>(*operation)) left(token, asked.leaves_detached);
 }
 
 std::optional<Instant> Agent::session_keeps(const Hold& hold) const {

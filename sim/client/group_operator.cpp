@@ -33,7 +33,7 @@ Task GroupOperator::move_names(Agent& agent, const Order& order, Time until) {
   if (last_ + 1 < order.groups) {
     const client::Question add = lock::Admin(lock::AddGroup{});
     co_await insist(agent, site_, add, until, reply);
-    const auto* added = std::get_if<lock::GroupAdded>(&reply);
+    const auto* added = base::get_if<lock::GroupAdded>(&reply);
     if (added == nullptr) co_return;
     move.to = added->group;
     last_ = std::max(last_, added->group.value);
@@ -46,9 +46,9 @@ Task GroupOperator::move_names(Agent& agent, const Order& order, Time until) {
              "' to group " + std::to_string(move.to.value));
   const client::Question request = lock::Admin(std::move(move));
   co_await ask_cluster(agent, site_, request, reply);
-  if (std::holds_alternative<lock::NamesMoved>(reply)) count(coverage_, "names_moved");
+  if (base::holds_alternative<lock::NamesMoved>(reply)) count(coverage_, "names_moved");
   // Another cluster may have begun, with one.
-  if (std::holds_alternative<lock::Refused>(reply)) last_ = 0;
+  if (base::holds_alternative<lock::Refused>(reply)) last_ = 0;
 }
 
 // Also of a group that is still on its way, and also to a server that is down.
@@ -56,7 +56,7 @@ Task GroupOperator::move_replica(Agent& agent) {
   lock::Reply reply;
   const client::Question look = lock::Query(lock::GetGroups{});
   co_await ask_cluster(agent, site_, look, reply);
-  const auto* now = std::get_if<lock::Groups>(&reply);
+  const auto* now = base::get_if<lock::Groups>(&reply);
   if (now == nullptr || now->groups.size() < 2) co_return;
   const auto& view = now->groups[1 + agent.random().below(now->groups.size() - 1)];
   lock::PlaceReplicas place{view.id, now->moving.contains(view.id) ? now->moving.at(view.id) : view.servers};
@@ -68,7 +68,7 @@ Task GroupOperator::move_replica(Agent& agent) {
              lock::list_of(place.servers));
   const client::Question request = lock::Admin(lock::ChangeMap{std::move(place)});
   co_await ask_cluster(agent, site_, request, reply);
-  if (std::holds_alternative<lock::MapChanged>(reply)) count(coverage_, "replicas_moved");
+  if (base::holds_alternative<lock::MapChanged>(reply)) count(coverage_, "replicas_moved");
 }
 
 Task GroupOperator::persist(Agent& agent, const client::Question& question, lock::Reply& reply) {
@@ -96,12 +96,12 @@ Task GroupOperator::arrange(Agent& agent, const Order& order) {
     const client::Question add =
         lock::Admin(lock::AddGroup{.count = static_cast<std::uint32_t>(first + order.groups - 1 - last_)});
     co_await ask_cluster(agent, site_, add, reply);
-    if (const auto* added = std::get_if<lock::GroupAdded>(&reply)) {
+    if (const auto* added = base::get_if<lock::GroupAdded>(&reply)) {
       last_ = added->group.value;
       continue;
     }
     co_await persist(agent, look, reply);
-    if (const auto* now = std::get_if<lock::Groups>(&reply)) last_ = now->groups.back().id.value;
+    if (const auto* now = base::get_if<lock::Groups>(&reply)) last_ = now->groups.back().id.value;
   }
   std::vector<lock::MoveNames> moves;
   for (std::size_t part = 0; part < begins.size() && order.groups > 1; ++part)
@@ -133,7 +133,7 @@ Task GroupOperator::list(Agent& agent) {
   const client::Question question = lock::Query(lock::List{});
   site_.begin_listing();
   co_await ask_cluster(agent, site_, question, reply);
-  const auto* listing = std::get_if<lock::Listing>(&reply);
+  const auto* listing = base::get_if<lock::Listing>(&reply);
   if (listing == nullptr) co_return;
   count(coverage_, "listings");
   site_.end_listing(*listing);

@@ -43,7 +43,7 @@ bool History::finish(OperationNumber number, const client::Finished& finished, T
     finish_undone(std::move(recorded), finished, unwanted);
     return true;
   }
-  return std::visit(Overload{
+  return base::visit(Overload{
                         [&](const lock::Reply& reply) {
                           recorded.end_ns = now.count();
                           recorded.reply = reply;
@@ -70,16 +70,16 @@ bool History::finish(OperationNumber number, const client::Finished& finished, T
 // Which attempt an unwanted run was, nobody has learnt.
 void History::finish_undone(client::Recorded recorded, const client::Finished& finished, Unwanted unwanted) {
   const auto& undone = *finished.undone;
-  const auto& operation = std::get<lock::Operation>(recorded.question);
-  if (!std::holds_alternative<lock::Once>(operation)) {
+  const auto& operation = base::get<lock::Operation>(recorded.question);
+  if (!base::holds_alternative<lock::Once>(operation)) {
     recorded.end_ns = unwanted.granted.count();
     lock::Granted granted{undone.token, {}, true};
     granted.names = undone.names;
     recorded.reply = std::move(granted);
   }
   add(recorded);
-  const auto* acquire = std::get_if<lock::Acquire>(&operation);
-  const bool timed_out = std::holds_alternative<client::TimedOut>(finished.outcome);
+  const auto* acquire = base::get_if<lock::Acquire>(&operation);
+  const bool timed_out = base::holds_alternative<client::TimedOut>(finished.outcome);
   if (timed_out) add(client::given_back(recorded, undone, unwanted.granted.count()));
   // One that was broken before keeps its names until its lease ends, and a detached one's lease may be over
   // before its client hears of it: that, too, nobody has told.
@@ -109,8 +109,8 @@ std::string History::text() const {
 
 void History::add(const client::Recorded& recorded, std::optional<Time> queued) {
   for (auto line : client::history_lines(recorded, line_count_ + 1)) {
-    const auto* operation = std::get_if<lock::Operation>(&recorded.question);
-    if (queued && operation && std::holds_alternative<lock::Acquire>(*operation))
+    const auto* operation = base::get_if<lock::Operation>(&recorded.question);
+    if (queued && operation && base::holds_alternative<lock::Acquire>(*operation))
       line.insert(line.find(", \"end\": "), ", \"queued\": " + std::to_string(queued->count()));
     add(line);
   }

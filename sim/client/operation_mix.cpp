@@ -38,8 +38,8 @@ Mix usual_mix(const std::string& program) {
 }
 
 Duration Pace::next(Agent& agent) {
-  if (const auto* pause = std::get_if<Distribution>(&tempo_)) return Duration(pause->sample(agent.random()));
-  const auto interval = Duration(agent.random().between(0, 2 * std::get<Duration>(tempo_).count()));
+  if (const auto* pause = base::get_if<Distribution>(&tempo_)) return Duration(pause->sample(agent.random()));
+  const auto interval = Duration(agent.random().between(0, 2 * base::get<Duration>(tempo_).count()));
   due_ = std::max(due_ + interval, agent.world_now());
   return due_ - agent.world_now();
 }

@@ -3,9 +3,9 @@
 
 #include <cstdint>
 #include <string>
-#include <variant>
 #include <vector>
 
+#include "core/base/variant.hpp"
 #include "sim/client/agent.hpp"
 #include "sim/engine/distribution.hpp"
 
@@ -35,7 +35,7 @@ class Pace {
   Duration next(Agent& agent);
 
  private:
-  std::variant<Distribution, Duration> tempo_;
+  base::Variant<Distribution, Duration> tempo_;
   Time due_{0};  // the last round was, as far as an interval says so
 };
 

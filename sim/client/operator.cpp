@@ -135,7 +135,7 @@ class Operator : public Program {
     request.newest = site_.program_at(*place);
     lock::Reply reply;
     co_await insist(agent, request, reply);
-    const auto* added = std::get_if<lock::MemberAdded>(&reply);
+    const auto* added = base::get_if<lock::MemberAdded>(&reply);
     if (!added) co_return;
     id = added->id;
     incarnations_.erase(*place);
@@ -149,7 +149,7 @@ class Operator : public Program {
   Task change(Agent& agent, lock::ChangeMembers request, bool& done) {
     lock::Reply reply;
     co_await insist(agent, request, reply);
-    done = std::holds_alternative<lock::MembersChanged>(reply);
+    done = base::holds_alternative<lock::MembersChanged>(reply);
     if (done) count(coverage_, "reconfigurations");
   }
 
@@ -221,7 +221,7 @@ class Operator : public Program {
     if (order.target) request.to = site_.resident(*order.target);
     lock::Reply reply;
     co_await ask(agent, request, reply);
-    if (std::holds_alternative<lock::Transferred>(reply)) count(coverage_, "transfers");
+    if (base::holds_alternative<lock::Transferred>(reply)) count(coverage_, "transfers");
   }
 
   Task snapshot(Agent& agent, Order order) {
@@ -231,7 +231,7 @@ class Operator : public Program {
     lock::Reply reply;
     co_await ask(agent, lock::TakeSnapshot{}, reply);
     agent.turn_to(std::nullopt);
-    if (std::holds_alternative<lock::SnapshotTaken>(reply)) count(coverage_, "snapshots_on_demand");
+    if (base::holds_alternative<lock::SnapshotTaken>(reply)) count(coverage_, "snapshots_on_demand");
   }
 
   Task back_up(Agent& agent) {
@@ -303,7 +303,7 @@ class Operator : public Program {
       if (site_.leader() == place) {
         lock::Reply reply;
         co_await ask(agent, lock::TransferLeadership{}, reply);
-        if (std::holds_alternative<lock::Transferred>(reply)) count(coverage_, "transfers");
+        if (base::holds_alternative<lock::Transferred>(reply)) count(coverage_, "transfers");
       }
       site_.stop(place);
       if (order.program) site_.install(place, *order.program);
@@ -326,7 +326,7 @@ class Operator : public Program {
     request.settings.push_back(bound);
     lock::Reply reply;
     co_await ask(agent, request, reply);
-    if (std::holds_alternative<lock::Settings>(reply)) count(coverage_, "bounds_moved");
+    if (base::holds_alternative<lock::Settings>(reply)) count(coverage_, "bounds_moved");
   }
 
   Orders& orders_;

@@ -5,16 +5,17 @@
 namespace sim {
 
 bool is_in_vain(const lock::Reply& reply) {
-  return std::holds_alternative<lock::Refused>(reply) || std::holds_alternative<lock::LeadershipLost>(reply);
+  return base::holds_alternative<lock::Refused>(reply) ||
+         base::holds_alternative<lock::LeadershipLost>(reply);
 }
 
 Task ask_cluster(Agent& agent, Site& site, client::Question question, lock::Reply& reply) {
   reply = lock::LeadershipLost{};
   const auto call = agent.begin(std::move(question), std::chrono::seconds(3));
   co_await agent.answer(call);
-  const auto* known = std::get_if<lock::Reply>(&agent.finished(call)->outcome);
+  const auto* known = base::get_if<lock::Reply>(&agent.finished(call)->outcome);
   if (known != nullptr) reply = *known;
-  if (const auto* refused = std::get_if<lock::Refused>(&reply))
+  if (const auto* refused = base::get_if<lock::Refused>(&reply))
     site.tell("the operator is refused: " + refused->why);
 }
 

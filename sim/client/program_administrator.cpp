@@ -110,14 +110,14 @@ class Administrator : public Rounds {
   }
 
   void remember(Agent& agent, const lock::PolicyChange& change) {
-    if (const auto* allow = std::get_if<lock::Allow>(&change); allow && allow->who != agent.account())
+    if (const auto* allow = base::get_if<lock::Allow>(&change); allow && allow->who != agent.account())
       allowed_.push_back(*allow);
-    if (const auto* disallow = std::get_if<lock::Disallow>(&change)) {
+    if (const auto* disallow = base::get_if<lock::Disallow>(&change)) {
       std::erase_if(allowed_, [&](const lock::Allow& allow) {
         return allow.who == disallow->who && allow.names == disallow->names;
       });
     }
-    if (const auto* key = std::get_if<lock::AddKey>(&change))
+    if (const auto* key = base::get_if<lock::AddKey>(&change))
       agent.world().access_keys[key->account].push_back(key->digest);
   }
 

@@ -31,7 +31,7 @@ class Intruder : public Rounds {
     agent.hang_up();
   }
   static void say(Agent& agent, lock::Request request) {
-    auto* command = std::get_if<lock::Command>(&request);
+    auto* command = base::get_if<lock::Command>(&request);
     const auto& accounts = agent.world().accounts;
     if (command && !accounts.empty()) {
       const lock::Identity forged{accounts[agent.random().below(accounts.size())]};
@@ -134,7 +134,7 @@ class Intruder : public Rounds {
 
   static lock::SessionId opened(Agent& agent) {
     for (const auto& reply : agent.heard()) {
-      if (const auto* opened = std::get_if<lock::SessionOpened>(&reply)) return opened->session;
+      if (const auto* opened = base::get_if<lock::SessionOpened>(&reply)) return opened->session;
     }
     return {};
   }

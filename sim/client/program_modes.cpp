@@ -69,7 +69,7 @@ class Modes : public Rounds {
     const bool forgets = acquire.max_hold && agent.random().chance(500'000);
     if (forgets) {
       co_await outlive(agent, name, granted->token);
-    } else if (std::holds_alternative<lock::Exclusive>(acquire.locks.front().mode) &&
+    } else if (base::holds_alternative<lock::Exclusive>(acquire.locks.front().mode) &&
                agent.random().chance(250'000)) {
       co_await downgrade(agent, name, granted->token);
     }

@@ -113,7 +113,7 @@ class Transactions : public Rounds {
   void learn(Agent& agent, client::CallId call, const std::vector<std::uint64_t>& values,
              check::Operation& seen) {
     const auto* finished = agent.finished(call);
-    if (std::holds_alternative<client::Unknown>(finished->outcome)) return;
+    if (base::holds_alternative<client::Unknown>(finished->outcome)) return;
     seen.end = agent.world_now().count();
     if (const auto committed = agent.reply<lock::Committed>(call)) {
       auto ops = check::get<check::Txn>(seen.op).ops;

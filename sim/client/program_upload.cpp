@@ -46,7 +46,7 @@ class Upload : public Uploads {
       const auto asked_at = agent.world_now();
       lock::Reply reply;
       co_await set(agent, name, "running", token, known_[name], reply);
-      if (const auto* differs = std::get_if<lock::RevisionMismatch>(&reply)) {
+      if (const auto* differs = base::get_if<lock::RevisionMismatch>(&reply)) {
         known_[name] = differs->actual;
         const auto read = agent.begin(lock::Query(lock::GetStatus{name}));
         co_await agent.answer(read);
@@ -54,12 +54,12 @@ class Upload : public Uploads {
         if (done) co_return;
         continue;
       }
-      if (!std::holds_alternative<lock::StatusSet>(reply)) co_return;
+      if (!base::holds_alternative<lock::StatusSet>(reply)) co_return;
       bool stored = false;
       co_await upload(agent, name, token, asked_at, stored);
       if (!stored) co_return;
       co_await set(agent, name, "done", token, std::nullopt, reply);
-      done = std::holds_alternative<lock::StatusSet>(reply);
+      done = base::holds_alternative<lock::StatusSet>(reply);
       co_return;
     }
   }
@@ -69,7 +69,7 @@ class Upload : public Uploads {
   Task set(Agent& agent, std::string name, std::string state, lock::Token token,
            std::optional<lock::Revision> if_revision, lock::Reply& reply) {
     reply = lock::SessionExpired{};
-    for (int session = 0; session < 2 && std::holds_alternative<lock::SessionExpired>(reply); ++session) {
+    for (int session = 0; session < 2 && base::holds_alternative<lock::SessionExpired>(reply); ++session) {
       lock::SetStatus status;
       status.name = name;
       status.state = state;
@@ -77,8 +77,8 @@ class Upload : public Uploads {
       status.if_revision = if_revision;
       const auto call = agent.begin(lock::Operation(status));
       co_await agent.answer(call);
-      if (const auto* known = std::get_if<lock::Reply>(&agent.finished(call)->outcome)) reply = *known;
-      if (const auto* set = std::get_if<lock::StatusSet>(&reply)) known_[name] = set->revision;
+      if (const auto* known = base::get_if<lock::Reply>(&agent.finished(call)->outcome)) reply = *known;
+      if (const auto* set = base::get_if<lock::StatusSet>(&reply)) known_[name] = set->revision;
     }
   }
 

@@ -26,13 +26,13 @@ void Watchers::open(Number watch, std::uint64_t behind) {
 }
 
 void Watchers::told(Number watch, const lock::Reply& reply) {
-  if (const auto* reset = std::get_if<lock::Reset>(&reply)) {
+  if (const auto* reset = base::get_if<lock::Reset>(&reply)) {
     open_.erase(watch);
     if (reset->positions.empty()) open(watch, reset->through);
     for (const auto& [group, position] : reset->positions) open(watch, position);
     return;
   }
-  const auto* changes = std::get_if<lock::Changes>(&reply);
+  const auto* changes = base::get_if<lock::Changes>(&reply);
   if (!changes || !open_.contains(watch)) return;
   const auto through = changes->positions.empty() ? changes->through : changes->positions.begin()->second;
   const auto its = open_.at(watch).find(lock::group_at(through));

@@ -89,7 +89,7 @@ Distribution Distribution::lognormal(std::int64_t p50, std::int64_t p99) {
 }
 
 std::int64_t Distribution::sample(RandomStream& draws) const {
-  return std::visit(
+  return base::visit(
       Overload{
           [&](const Fixed& f) { return draws.sampled(f.value, f.value, f.value, f.value); },
           [&](const Uniform& u) {
@@ -107,15 +107,15 @@ std::int64_t Distribution::sample(RandomStream& draws) const {
 }
 
 std::int64_t Distribution::least() const {
-  return std::visit(Overload{[](const Fixed& f) { return f.value; }, [](const Uniform& u) { return u.low; },
-                             [](const Quantiles& q) { return q.edges.front(); }},
-                    shape_);
+  return base::visit(Overload{[](const Fixed& f) { return f.value; }, [](const Uniform& u) { return u.low; },
+                              [](const Quantiles& q) { return q.edges.front(); }},
+                     shape_);
 }
 
 std::int64_t Distribution::greatest() const {
-  return std::visit(Overload{[](const Fixed& f) { return f.value; }, [](const Uniform& u) { return u.high; },
-                             [](const Quantiles& q) { return q.edges.back(); }},
-                    shape_);
+  return base::visit(Overload{[](const Fixed& f) { return f.value; }, [](const Uniform& u) { return u.high; },
+                              [](const Quantiles& q) { return q.edges.back(); }},
+                     shape_);
 }
 
 }  // namespace sim

@@ -2,9 +2,9 @@
 #pragma once
 
 #include <cstdint>
-#include <variant>
 #include <vector>
 
+#include "core/base/variant.hpp"
 #include "sim/engine/random_streams.hpp"
 
 namespace sim {
@@ -41,7 +41,7 @@ class Distribution {
     bool operator==(const Quantiles&) const = default;
   };
 
-  std::variant<Fixed, Uniform, Quantiles> shape_;
+  base::Variant<Fixed, Uniform, Quantiles> shape_;
 };
 
 }  // namespace sim

@@ -21,7 +21,7 @@ std::optional<check::NotLinearizable> conflict_of(const Checks& checks, const st
     if (auto found = look(operations); is_it(found)) return found;
   }
   const auto verdict = check::check(operations, check::Model::lock);
-  const auto* found = std::get_if<check::NotLinearizable>(&verdict);
+  const auto* found = base::get_if<check::NotLinearizable>(&verdict);
   return found && found->why == violation.what ? std::optional(*found) : std::nullopt;
 }
 

@@ -8,7 +8,7 @@ namespace sim {
 namespace {
 
 bool lasts(const Action& action) {
-  return std::visit(
+  return base::visit(
       base::Overload{[](const Partition&) { return true; }, [](const Crash&) { return true; },
                      [](const Restart&) { return false; }, [](const Pause&) { return true; },
                      [](const Suspend&) { return true; }, [](const ClockJump&) { return false; },

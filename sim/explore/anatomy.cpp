@@ -51,9 +51,9 @@ struct Anatomy {
     position(at);
     id(stamp.ms);
     id(payload.index());
-    std::visit(base::Overload{[](const Noop&) {}, [&](const Command& c) { out.text(c.bytes.view()); },
-                              [&](const Configuration& c) { configuration(c); }},
-               payload);
+    base::visit(base::Overload{[](const Noop&) {}, [&](const Command& c) { out.text(c.bytes.view()); },
+                               [&](const Configuration& c) { configuration(c); }},
+                payload);
   }
   void meta(const SnapshotMeta& meta) {
     const auto& [at, stamp, its_configuration] = meta;
@@ -116,7 +116,7 @@ struct Anatomy {
         progress;
     CHECK(!disk_is_full && !rests);
     id(its_stage.index());
-    std::visit([&](const auto& one) { stage(one); }, its_stage);
+    base::visit([&](const auto& one) { stage(one); }, its_stage);
     id(match.value);
     id(next.value);
     id(round.value);
@@ -195,7 +195,7 @@ struct Anatomy {
     log(its_log);
     id(commit.value);
     id(its_role.index());
-    std::visit([&](const auto& one) { role(one); }, its_role);
+    base::visit([&](const auto& one) { role(one); }, its_role);
     write_id(last_write);
     waiting(held);
   }

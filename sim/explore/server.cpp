@@ -74,7 +74,7 @@ void apply(Server& server) {
   while (terms.size() < server.raft.commit().value) {
     const auto& entry = server.raft.log().at(raft::Index(terms.size() + 1));
     terms.push_back(static_cast<char>(entry.at.term.value));
-    if (const auto* its = std::get_if<raft::Configuration>(&entry.payload)) configuration = *its;
+    if (const auto* its = base::get_if<raft::Configuration>(&entry.payload)) configuration = *its;
   }
 }
 
@@ -85,10 +85,10 @@ void keep(raft::Recovered& disk, const raft::Write& write) {
 }
 
 bool travels(const Bounds& bounds, const raft::Message& message) {
-  if (const auto* heartbeat = std::get_if<raft::Heartbeat>(&message))
+  if (const auto* heartbeat = base::get_if<raft::Heartbeat>(&message))
     return heartbeat->round.value <= bounds.rounds;
-  if (const auto* now = std::get_if<raft::TimeoutNow>(&message)) return now->term.value < bounds.terms;
-  return bounds.pre_vote || !std::holds_alternative<raft::PreVote>(message);
+  if (const auto* now = base::get_if<raft::TimeoutNow>(&message)) return now->term.value < bounds.terms;
+  return bounds.pre_vote || !base::holds_alternative<raft::PreVote>(message);
 }
 
 std::size_t place_of(const std::vector<raft::ReadId>& reads, raft::ReadId id) {
@@ -181,7 +181,7 @@ Effects fire_election_timer(Server& server, const Bounds& bounds) {
     const raft::PreVoteGranted granted{server.raft.term().next()};
     const raft::Configuration asked = server.raft.configuration();
     for (const auto& peer : asked.members) {
-      if (std::holds_alternative<raft::PreCandidate>(server.raft.role()) && asked.is_voter(peer.id))
+      if (base::holds_alternative<raft::PreCandidate>(server.raft.role()) && asked.is_voter(peer.id))
         server.raft.receive(server.now, peer.id, granted);
     }
   }

@@ -25,7 +25,7 @@ std::string vote_of(std::optional<raft::NodeId> vote) {
 }
 
 std::string details(const raft::Message& message) {
-  return std::visit(
+  return base::visit(
       base::Overload{
           [](const raft::PreVote& m) { return ", last " + place(m.last); },
           [](const raft::PreVoteGranted&) { return std::string(); },
@@ -61,11 +61,11 @@ std::string details(const raft::Message& message) {
 }
 
 std::string role_of(const raft::Raft& raft) {
-  return std::visit(base::Overload{[](const raft::Follower&) { return "follows in"; },
-                                   [](const raft::PreCandidate&) { return "asks round in"; },
-                                   [](const raft::Candidate&) { return "stands in"; },
-                                   [](const raft::Leader&) { return "leads"; }},
-                    raft.role());
+  return base::visit(base::Overload{[](const raft::Follower&) { return "follows in"; },
+                                    [](const raft::PreCandidate&) { return "asks round in"; },
+                                    [](const raft::Candidate&) { return "stands in"; },
+                                    [](const raft::Leader&) { return "leads"; }},
+                     raft.role());
 }
 
 std::string snapshot_of(const raft::SnapshotMeta& meta) {

@@ -52,8 +52,8 @@ Verdict judge_log(const Server& before, const Server& after) {
 
 // What a peer has acknowledged stays acknowledged within the term (raft/role.hpp).
 Verdict judge_matches(const Server& before, const Server& after) {
-  const auto* was = std::get_if<raft::Leader>(&before.raft.role());
-  const auto* is = std::get_if<raft::Leader>(&after.raft.role());
+  const auto* was = base::get_if<raft::Leader>(&before.raft.role());
+  const auto* is = base::get_if<raft::Leader>(&after.raft.role());
   if (!was || !is || before.raft.term() != after.raft.term()) return std::nullopt;
   for (const auto& [peer, progress] : was->peers) {
     const auto now = is->peers.find(peer);
@@ -128,7 +128,7 @@ std::vector<raft::Configuration> in_force_meanwhile(const raft::Raft& before, co
   const auto& log = after.log();
   for (auto index = std::max(before.log().last_index().next(), log.first_index()); index <= log.last_index();
        index = index.next()) {
-    const auto* configuration = std::get_if<raft::Configuration>(&log.at(index).payload);
+    const auto* configuration = base::get_if<raft::Configuration>(&log.at(index).payload);
     if (configuration) all.push_back(*configuration);
   }
   all.push_back(after.configuration());

@@ -213,7 +213,7 @@ bool World::matters(const State& state, Action action) {
 
 void World::leader_actions(const State& state, std::uint32_t i, std::vector<Action>& out) {
   const Server& one = server(state, i);
-  const auto& leader = std::get<raft::Leader>(one.raft.role());
+  const auto& leader = base::get<raft::Leader>(one.raft.role());
   // Its clock moves by being cut off; where it stays leader all the same, it would find its peers silent.
   const bool alone =
       raft::is_quorum(one.raft.configuration(), [&](raft::NodeId id) { return id == one.raft.self(); });

@@ -55,7 +55,7 @@ Disk::Done Disk::done() {
   return done;
 }
 
-std::variant<Recovered, store::Failure> Disk::recover(std::uint32_t epoch, base::Level newest) {
+base::Variant<Recovered, store::Failure> Disk::recover(std::uint32_t epoch, base::Level newest) {
   CHECK(syncing_.empty() && waiting_.empty());
   flaw_.reset();
   epoch_ = epoch;

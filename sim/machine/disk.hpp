@@ -6,9 +6,9 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
+#include "core/base/variant.hpp"
 #include "core/host/ports.hpp"
 #include "core/store/store.hpp"
 #include "sim/engine/coverage.hpp"
@@ -64,8 +64,8 @@ class Disk : public host::Disk {
   // What the next run of the server finds, or why it must not start; a new run's writes are numbered from 1
   // again.
   // `newest`: the highest level that the program which reads it knows.
-  std::variant<Recovered, store::Failure> recover(std::uint32_t epoch,
-                                                  base::Level newest = base::kLevelNewest);
+  base::Variant<Recovered, store::Failure> recover(std::uint32_t epoch,
+                                                   base::Level newest = base::kLevelNewest);
   // What is wrong with what recover() found last, judged by what was written.
   const std::optional<std::string>& flaw() const { return flaw_; }
   // The operator knows that the machine has restarted since.
@@ -92,7 +92,7 @@ class Disk : public host::Disk {
   virtual std::optional<store::Failure> commit(const std::vector<raft::Write>& writes) = 0;
   // What nobody waits for.
   virtual std::optional<store::Failure> checkpoint() { return std::nullopt; }
-  virtual std::variant<Recovered, store::Failure> open() = 0;
+  virtual base::Variant<Recovered, store::Failure> open() = 0;
 
   // Of `maybe_`, so many were found; the rest is lost.
   void settle(std::size_t found);

@@ -107,7 +107,7 @@ std::optional<store::Failure> MemoryDisk::commit(const std::vector<raft::Write>&
   return std::nullopt;
 }
 
-std::variant<Recovered, store::Failure> MemoryDisk::open() {
+base::Variant<Recovered, store::Failure> MemoryDisk::open() {
   if (has_mark_) return failure("the disk failed to keep a write: restart the machine");
   if (strikes(FaultSite::read_error, made_.faults.read_error, troubles_.fail_reads > 0, "reads_failed"))
     return failure("a read failed");

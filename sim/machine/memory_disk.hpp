@@ -23,7 +23,7 @@ class MemoryDisk final : public Disk {
 
  private:
   std::optional<store::Failure> commit(const std::vector<raft::Write>& writes) override;
-  std::variant<Recovered, store::Failure> open() override;
+  base::Variant<Recovered, store::Failure> open() override;
   bool strikes(FaultSite site, std::uint32_t ppm, bool always, const char* counter);
   bool is_full(const std::vector<raft::Write>& writes) const;
   void lose_some();

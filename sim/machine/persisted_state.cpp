@@ -20,7 +20,7 @@ std::uint64_t bytes_of_all(const Range& pieces) {
 
 std::uint64_t bytes_of(const raft::Entry& entry) {
   constexpr std::uint64_t kBeside = 32;
-  const auto* command = std::get_if<raft::Command>(&entry.payload);
+  const auto* command = base::get_if<raft::Command>(&entry.payload);
   return kBeside + (command ? command->bytes.size() : 0);
 }
 

@@ -64,10 +64,10 @@ std::optional<store::Failure> Server::start() {
   armed_.reset();
   room_ = std::numeric_limits<std::uint64_t>::max();
   auto recovered = disk_->recover(epoch_, config_.newest_level);
-  if (auto* failure = std::get_if<store::Failure>(&recovered)) return std::move(*failure);
+  if (auto* failure = base::get_if<store::Failure>(&recovered)) return std::move(*failure);
   auto config = config_;
   config.raft.seed += epoch_;
-  for (auto& [group, log] : std::get<Recovered>(recovered)) {
+  for (auto& [group, log] : base::get<Recovered>(recovered)) {
     auto found = node::recovered(std::move(log), config.limits, config_.newest_level);
     CHECK(found.ok());
     if (group) {

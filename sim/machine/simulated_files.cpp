@@ -280,7 +280,7 @@ int Files::sync_folder(const std::string&) {
   return 0;
 }
 
-std::variant<std::unique_ptr<store::Files::Lock>, int> Files::lock(const std::string& path) {
+base::Variant<std::unique_ptr<store::Files::Lock>, int> Files::lock(const std::string& path) {
   if (!open(path, true)) return EIO;
   return std::make_unique<NoLock>();
 }

@@ -10,9 +10,9 @@
 #include <string>
 #include <string_view>
 #include <utility>
-#include <variant>
 #include <vector>
 
+#include "core/base/variant.hpp"
 #include "core/store/files.hpp"
 #include "sim/engine/coverage.hpp"
 #include "sim/engine/random_streams.hpp"
@@ -92,7 +92,7 @@ class Files final : public store::Files {
   bool exists(const std::string& path) override;
   int make_folder(const std::string& path) override;
   int sync_folder(const std::string& path) override;
-  std::variant<std::unique_ptr<Lock>, int> lock(const std::string& path) override;
+  base::Variant<std::unique_ptr<Lock>, int> lock(const std::string& path) override;
   int read(const std::string& path, std::string& into) override;
   int write(const std::string& path, const std::string& content) override;
   int sync_file(const std::string& path) override;

@@ -95,7 +95,7 @@ void SqliteDisk::format(const store::Identity& identity, const raft::Configurati
   kept_ = PersistedState({{base::GroupId(0), std::move(found)}});
   files_->spare(true);
   const auto created = store::Store::create(kFolder, identity, initial, options());
-  const auto* store = std::get_if<std::unique_ptr<store::Store>>(&created);
+  const auto* store = base::get_if<std::unique_ptr<store::Store>>(&created);
   CHECK(store);
   for (const auto& write : writes) {
     CHECK(!(*store)->write({&write, 1}));
@@ -136,12 +136,12 @@ std::optional<store::Failure> SqliteDisk::checkpoint() {
   return store_->checkpoint();
 }
 
-std::variant<Recovered, store::Failure> SqliteDisk::open() {
+base::Variant<Recovered, store::Failure> SqliteDisk::open() {
   // What a start has read can't be taken for sound if it rots meanwhile.
   files_->let_rot(false);
   auto opened = store::Store::open(kFolder, options());
   files_->let_rot(true);
-  if (auto* failure = std::get_if<store::Failure>(&opened)) {
+  if (auto* failure = base::get_if<store::Failure>(&opened)) {
     // The process is gone with the power, whatever it would have said.
     if (!files_->is_on()) return store::Failure{store::Fault::disk, "the power is gone"};
     // Nothing but rot makes a store what it must not be.
@@ -149,7 +149,7 @@ std::variant<Recovered, store::Failure> SqliteDisk::open() {
     if (failure->fault != store::Fault::disk && !too_new && !is_rotten()) flaw_ = failure->message;
     return std::move(*failure);
   }
-  store_ = std::get<std::unique_ptr<store::Store>>(std::move(opened));
+  store_ = base::get<std::unique_ptr<store::Store>>(std::move(opened));
   Recovered found;
   for (const auto group : store_->groups()) found.emplace(group, store_->recover(group));
   judge(found);

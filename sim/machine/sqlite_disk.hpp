@@ -29,7 +29,7 @@ class SqliteDisk final : public Disk {
  private:
   std::optional<store::Failure> commit(const std::vector<raft::Write>& writes) override;
   std::optional<store::Failure> checkpoint() override;
-  std::variant<Recovered, store::Failure> open() override;
+  base::Variant<Recovered, store::Failure> open() override;
   store::Options options() const;
   void judge(const Recovered& found);
 

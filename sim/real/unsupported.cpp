@@ -56,19 +56,20 @@ void look_at_tuning(const sim::Scenario& scenario, List& list) {
 }
 
 void look_at_step(const sim::Step& step, const std::string& path, bool skewed, List& list) {
-  if (std::holds_alternative<sim::ClockJump>(step.action) && !skewed && acts_on_servers(step.select.selector))
+  if (base::holds_alternative<sim::ClockJump>(step.action) && !skewed &&
+      acts_on_servers(step.select.selector))
     list.never(path, "the clock of this lockd can't be set: --lockd names a test build");
-  const auto* crash = std::get_if<sim::Crash>(&step.action);
+  const auto* crash = base::get_if<sim::Crash>(&step.action);
   if (crash && crash->elsewhere) list.never(path, "servers are moved by the simulator alone");
-  if (std::holds_alternative<sim::DiskAction>(step.action))
+  if (base::holds_alternative<sim::DiskAction>(step.action))
     list.never(path, "the disk is this machine's own");
-  if (std::holds_alternative<sim::Recovery>(step.action))
+  if (base::holds_alternative<sim::Recovery>(step.action))
     list.never(path, "a forced recovery is played by the simulator alone");
-  if (std::holds_alternative<sim::Bootstrap>(step.action))
+  if (base::holds_alternative<sim::Bootstrap>(step.action))
     list.never(path, "servers of another cluster are played by the simulator alone");
-  if (std::holds_alternative<sim::Restoration>(step.action))
+  if (base::holds_alternative<sim::Restoration>(step.action))
     list.never(path, "a restore is played by the simulator alone");
-  const auto* when = std::get_if<sim::When>(&step.trigger);
+  const auto* when = base::get_if<sim::When>(&step.trigger);
   for (const char* unseen :
        {"vote_granted", "append_rejected", "piece_sent", "heir_called", "config_appended", "page_rotten"}) {
     if (when && when->event == unseen) list.never(path, "lockd's log does not tell of it");
@@ -196,10 +197,10 @@ std::vector<Unplayed> unplayed(const sim::Scenario& scenario, bool skewed, bool 
 sim::Scenario cut_short(sim::Scenario scenario, sim::Duration until) {
   if (until >= scenario.timeline_ends()) return scenario;
   std::erase_if(scenario.timeline, [&](const sim::Step& step) {
-    const auto* at = std::get_if<sim::At>(&step.trigger);
+    const auto* at = base::get_if<sim::At>(&step.trigger);
     const bool late = at && sim::Duration(at->time_ns.least()) > until;
-    const bool heals_late =
-        at && std::holds_alternative<sim::Heal>(step.action) && sim::Duration(at->time_ns.greatest()) > until;
+    const bool heals_late = at && base::holds_alternative<sim::Heal>(step.action) &&
+                            sim::Duration(at->time_ns.greatest()) > until;
     return late || heals_late;
   });
   sim::Step heal;

@@ -55,7 +55,7 @@ const char* verb_of(const Partition& partition) {
 }  // namespace
 
 const char* verb_of(const Action& action) {
-  return std::visit(
+  return base::visit(
       Overload{[](const Partition& p) { return verb_of(p); }, [](const Crash&) { return "crash"; },
                [](const Restart&) { return "restart"; }, [](const Pause&) { return "pause"; },
                [](const Suspend&) { return "suspend"; }, [](const ClockJump&) { return "move the clock of"; },

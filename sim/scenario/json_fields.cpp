@@ -119,19 +119,19 @@ std::string suggestion(std::string_view written, const std::vector<std::string>&
 }
 
 std::string Field::shown() const {
-  if (const auto* number = std::get_if<Json::Number>(&json_->value)) return number->text;
-  if (const auto* text = std::get_if<std::string>(&json_->value)) return "\"" + *text + "\"";
+  if (const auto* number = base::get_if<Json::Number>(&json_->value)) return number->text;
+  if (const auto* text = base::get_if<std::string>(&json_->value)) return "\"" + *text + "\"";
   return json_->kind();
 }
 
 std::string Field::text() const {
-  if (const auto* text = std::get_if<std::string>(&json_->value)) return *text;
+  if (const auto* text = base::get_if<std::string>(&json_->value)) return *text;
   fail("expected a text in double quotes, not " + shown());
   return {};
 }
 
 std::int64_t Field::integer(std::int64_t least, std::int64_t greatest) const {
-  const auto* number = std::get_if<Json::Number>(&json_->value);
+  const auto* number = base::get_if<Json::Number>(&json_->value);
   const auto value = number ? integer_of(number->text) : std::nullopt;
   if (value && *value >= least && *value <= greatest) return *value;
   const auto range = std::to_string(least) + " to " + std::to_string(greatest);
@@ -140,7 +140,7 @@ std::int64_t Field::integer(std::int64_t least, std::int64_t greatest) const {
 }
 
 std::uint32_t Field::ppm() const {
-  const auto* number = std::get_if<Json::Number>(&json_->value);
+  const auto* number = base::get_if<Json::Number>(&json_->value);
   const auto value = number ? millionths(number->text) : std::nullopt;
   if (value) return *value;
   fail("expected a probability from 0 to 1 with at most six decimals, such as 0.002, not " + shown());
@@ -148,13 +148,13 @@ std::uint32_t Field::ppm() const {
 }
 
 bool Field::truth() const {
-  const auto* truth = std::get_if<bool>(&json_->value);
+  const auto* truth = base::get_if<bool>(&json_->value);
   if (!truth) fail("expected true or false");
   return truth && *truth;
 }
 
 void Field::only_true() const {
-  const auto* truth = std::get_if<bool>(&json_->value);
+  const auto* truth = base::get_if<bool>(&json_->value);
   if (!truth || !*truth) fail("expected true, or leave it out");
 }
 
@@ -233,7 +233,7 @@ std::string Field::name(const char* what, const std::vector<std::string>& known)
 
 std::vector<Field> Field::elements() const {
   std::vector<Field> fields;
-  const auto* array = std::get_if<Json::Array>(&json_->value);
+  const auto* array = base::get_if<Json::Array>(&json_->value);
   if (!array) return fail("expected a list in [ ], not " + shown()), fields;
   for (std::size_t i = 0; i < array->size(); ++i) {
     fields.emplace_back(*reading_, (*array)[i], path_ + "[" + std::to_string(i) + "]");
@@ -242,7 +242,7 @@ std::vector<Field> Field::elements() const {
 }
 
 const Json::Object* Field::object() const {
-  const auto* object = std::get_if<Json::Object>(&json_->value);
+  const auto* object = base::get_if<Json::Object>(&json_->value);
   if (object) return object;
   const auto example = example_of(std::string_view(path_).substr(path_.rfind('.') + 1));
   fail("expected " + (example.empty() ? "an object in { }" : "an object such as " + example) + ", not " +

@@ -40,9 +40,9 @@ class Field {
   Field(Reading& reading, const Json& json, std::string path)
       : reading_(&reading), json_(&json), path_(std::move(path)) {}
 
-  bool is_string() const { return std::holds_alternative<std::string>(json_->value); }
-  bool is_object() const { return std::holds_alternative<Json::Object>(json_->value); }
-  bool is_array() const { return std::holds_alternative<Json::Array>(json_->value); }
+  bool is_string() const { return base::holds_alternative<std::string>(json_->value); }
+  bool is_object() const { return base::holds_alternative<Json::Object>(json_->value); }
+  bool is_array() const { return base::holds_alternative<Json::Array>(json_->value); }
   void fail(const std::string& what) const { reading_->fail(json_->offset, path_, what); }
   const std::string& path() const { return path_; }
 

@@ -117,11 +117,11 @@ class Builder : public nlohmann::json::json_sax_t {
   void place(Json value) {
     if (open_.empty()) {
       root_ = std::move(value);
-    } else if (auto* array = std::get_if<Json::Array>(&open_.back().value)) {
+    } else if (auto* array = base::get_if<Json::Array>(&open_.back().value)) {
       array->push_back(std::move(value));
     } else {
       auto& [offset, key] = keys_.back();
-      std::get<Json::Object>(open_.back().value).push_back({offset, std::move(key), std::move(value)});
+      base::get<Json::Object>(open_.back().value).push_back({offset, std::move(key), std::move(value)});
       keys_.pop_back();
     }
   }

@@ -6,10 +6,10 @@
 #include <string>
 #include <string_view>
 #include <utility>
-#include <variant>
 #include <vector>
 
 #include "core/base/result.hpp"
+#include "core/base/variant.hpp"
 
 namespace sim {
 
@@ -21,7 +21,7 @@ struct Json {
   using Array = std::vector<Json>;
   using Object = std::vector<Member>;
 
-  using Value = std::variant<std::nullptr_t, bool, Number, std::string, Array, Object>;
+  using Value = base::Variant<std::nullptr_t, bool, Number, std::string, Array, Object>;
 
   // Defined below, where a member is complete.
   Json();

@@ -212,7 +212,7 @@ void read_lists(const Field& root, Scenario& scenario) {
     for (const auto& step : f->elements()) {
       scenario.timeline.push_back(read_step(step, scenario));
       scenario.timeline.back().path = step.path();
-      const auto* disk = std::get_if<DiskAction>(&scenario.timeline.back().action);
+      const auto* disk = base::get_if<DiskAction>(&scenario.timeline.back().action);
       if (disk) check_disk_action(step, scenario.store, *disk);
     }
   }
@@ -238,8 +238,8 @@ void check_times(const Field& root, const Scenario& scenario) {
   const auto steps = list->elements();
   for (std::size_t i = 0; i < steps.size() && i < scenario.timeline.size(); ++i) {
     const auto& trigger = scenario.timeline[i].trigger;
-    const auto* at = std::get_if<At>(&trigger);
-    const auto* every = std::get_if<Every>(&trigger);
+    const auto* at = base::get_if<At>(&trigger);
+    const auto* every = base::get_if<Every>(&trigger);
     if (at && Time(at->time_ns.least()) > ends) late(*steps[i].find("at"), "comes behind");
     if (every && Time(every->period_ns.least()) > ends) late(*steps[i].find("every"), "is longer than until");
   }
@@ -256,8 +256,8 @@ std::uint64_t text_digest(std::string_view text) {
 Time Scenario::timeline_ends() const {
   Time ends{0};
   for (const auto& step : timeline) {
-    const auto* at = std::get_if<At>(&step.trigger);
-    if (at && std::holds_alternative<Heal>(step.action)) ends = std::max(ends, Time(at->time_ns.greatest()));
+    const auto* at = base::get_if<At>(&step.trigger);
+    if (at && base::holds_alternative<Heal>(step.action)) ends = std::max(ends, Time(at->time_ns.greatest()));
   }
   return ends > Time(0) ? ends : sim_limit - calm - checks.converge_within.value_or(Duration(0));
 }
@@ -317,17 +317,17 @@ bool Scenario::has_accounts() const {
 }
 
 bool Scenario::has_strays() const {
-  return std::ranges::any_of(timeline,
-                             [](const Step& step) { return std::holds_alternative<Bootstrap>(step.action); });
+  return std::ranges::any_of(
+      timeline, [](const Step& step) { return base::holds_alternative<Bootstrap>(step.action); });
 }
 
 bool Scenario::has_operator() const {
   const auto is_its = [this](const Step& step) {
-    const auto* on_disk = std::get_if<DiskAction>(&step.action);
+    const auto* on_disk = base::get_if<DiskAction>(&step.action);
     const bool rots = disk.recoverable && on_disk && on_disk->how == DiskAction::How::rot;
-    return rots || std::holds_alternative<Recovery>(step.action) ||
-           std::holds_alternative<Restoration>(step.action) || std::holds_alternative<Order>(step.action) ||
-           std::holds_alternative<Wipe>(step.action);
+    return rots || base::holds_alternative<Recovery>(step.action) ||
+           base::holds_alternative<Restoration>(step.action) || base::holds_alternative<Order>(step.action) ||
+           base::holds_alternative<Wipe>(step.action);
   };
   return arrangement || (disk.recoverable && disk.rot > 0) ||
          std::any_of(timeline.begin(), timeline.end(), is_its);
@@ -350,12 +350,12 @@ Scenario read_fields(const Json& json, std::string_view text, const std::string&
   read_lists(root, scenario);
   scenario.checks.names_move =
       scenario.arrangement || std::ranges::any_of(scenario.timeline, [](const Step& step) {
-        const auto* order = std::get_if<Order>(&step.action);
+        const auto* order = base::get_if<Order>(&step.action);
         return order && order->kind == Order::Kind::move;
       });
   const auto cluster = root.find("cluster");
   const bool is_upgraded = std::ranges::any_of(scenario.timeline, [](const Step& step) {
-    const auto* order = std::get_if<Order>(&step.action);
+    const auto* order = base::get_if<Order>(&step.action);
     return order && order->program;
   });
   if (is_upgraded && !(cluster && cluster->find("program"))) scenario.program.newest = base::kLevelFirst;

@@ -5,10 +5,10 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "core/base/result.hpp"
+#include "core/base/variant.hpp"
 #include "core/node/node.hpp"
 #include "sim/client/operator_orders.hpp"
 #include "sim/client/programs.hpp"
@@ -39,7 +39,7 @@ struct When {
   Distribution nth = 1;                      // drawn once a run
   std::map<std::string, std::string> where;  // lock, state, reason, client, server
 };
-using Trigger = std::variant<At, Every, AtRandom, When>;
+using Trigger = base::Variant<At, Every, AtRandom, When>;
 
 enum class Selector {
   leader,
@@ -98,8 +98,8 @@ struct Recovery {};
 // An operator makes a new cluster of the newest backup.
 struct Restoration {};
 struct Heal {};
-using Action = std::variant<Partition, Crash, Restart, Pause, Suspend, ClockJump, ResetConnections, Flood,
-                            Bootstrap, Wipe, DiskAction, Order, Recovery, Restoration, Heal>;
+using Action = base::Variant<Partition, Crash, Restart, Pause, Suspend, ClockJump, ResetConnections, Flood,
+                             Bootstrap, Wipe, DiskAction, Order, Recovery, Restoration, Heal>;
 
 struct Step {
   Trigger trigger;

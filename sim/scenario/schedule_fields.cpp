@@ -103,7 +103,7 @@ std::map<std::string, Sites> streams_of(const Scenario& scenario) {
   if (scenario.has_operator()) streams["operator"] = {};
   if (scenario.has_strays()) streams["strays"] = {};
   const bool crowded = std::ranges::any_of(
-      scenario.timeline, [](const Step& step) { return std::holds_alternative<Flood>(step.action); });
+      scenario.timeline, [](const Step& step) { return base::holds_alternative<Flood>(step.action); });
   for (std::uint32_t i = 1; crowded && i <= kCrowd; ++i) streams["crowd " + std::to_string(i)] = {};
   // The operator's place lies behind the clients', whether or not there is one.
   add_links(scenario, scenario.clients + 1 + (crowded ? kCrowd : 0), streams);

@@ -41,7 +41,7 @@ void switch_off(Scenario& scenario, base::Random& random) {
   const Scenario calm;
   std::erase_if(scenario.timeline, [&](const Step& step) {
     const bool goes = off();
-    return goes && !std::holds_alternative<Heal>(step.action);
+    return goes && !base::holds_alternative<Heal>(step.action);
   });
   for (auto* rate : {&scenario.network.loss, &scenario.network.dup, &scenario.network.reorder,
                      &scenario.network.corrupt}) {
@@ -69,7 +69,7 @@ std::vector<std::size_t> played_steps(const Scenario& scenario, std::uint64_t se
   for (std::size_t i = 0; i < scenario.timeline.size(); ++i) {
     const auto& step = scenario.timeline[i];
     // Those of `clock` stand behind the timeline's own.
-    const bool stays = !scenario.steps_a_seed || std::holds_alternative<Heal>(step.action) ||
+    const bool stays = !scenario.steps_a_seed || base::holds_alternative<Heal>(step.action) ||
                        !step.path.starts_with("timeline");
     (stays ? played : others).push_back(i);
   }

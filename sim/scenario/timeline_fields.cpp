@@ -314,11 +314,11 @@ Action read_action(const Field& field, const Scenario& scenario, std::vector<std
 
 // Whom an action is about where no selector says it.
 std::optional<Selector> usual_targets(const Action& action) {
-  if (std::holds_alternative<Heal>(action) || std::holds_alternative<Recovery>(action) ||
-      std::holds_alternative<Restoration>(action) || std::holds_alternative<Bootstrap>(action) ||
-      std::holds_alternative<Order>(action) || std::holds_alternative<Flood>(action))
+  if (base::holds_alternative<Heal>(action) || base::holds_alternative<Recovery>(action) ||
+      base::holds_alternative<Restoration>(action) || base::holds_alternative<Bootstrap>(action) ||
+      base::holds_alternative<Order>(action) || base::holds_alternative<Flood>(action))
     return Selector::nobody;
-  const auto* partition = std::get_if<Partition>(&action);
+  const auto* partition = base::get_if<Partition>(&action);
   if (!partition) return std::nullopt;
   if (partition->shape == Partition::Shape::bridge) return Selector::one;
   if (partition->shape == Partition::Shape::links) return Selector::nobody;
@@ -334,24 +334,24 @@ void read_duration(const Field& field, Step& step) {
   if (const auto f = field.find("for")) step.duration_ns = f->durations();
   if (step.forever && step.duration_ns) field.find("for")->fail("what is never healed lasts for ever");
   if (step.duration_ns || step.forever) return;
-  if (std::holds_alternative<Pause>(step.action)) field.fail("'for' is missing: a pause ends");
-  if (std::holds_alternative<Suspend>(step.action)) field.fail("'for' is missing: a sleep ends");
-  if (std::holds_alternative<Flood>(step.action)) field.fail("'for' is missing: an overload ends");
+  if (base::holds_alternative<Pause>(step.action)) field.fail("'for' is missing: a pause ends");
+  if (base::holds_alternative<Suspend>(step.action)) field.fail("'for' is missing: a sleep ends");
+  if (base::holds_alternative<Flood>(step.action)) field.fail("'for' is missing: an overload ends");
 }
 
 bool is_swizzle(const Action& action) {
-  const auto* partition = std::get_if<Partition>(&action);
+  const auto* partition = base::get_if<Partition>(&action);
   return partition && partition->shape == Partition::Shape::swizzle;
 }
 
 bool is_about_servers(const Action& action) {
-  return std::holds_alternative<Order>(action) || std::holds_alternative<Wipe>(action) ||
-         std::holds_alternative<DiskAction>(action);
+  return base::holds_alternative<Order>(action) || base::holds_alternative<Wipe>(action) ||
+         base::holds_alternative<DiskAction>(action);
 }
 
 // A message that leaves a server.
 bool is_a_message(const Trigger& trigger) {
-  const auto* when = std::get_if<When>(&trigger);
+  const auto* when = base::get_if<When>(&trigger);
   return when && std::ranges::find(kMessages, when->event) != kMessages.end();
 }
 
@@ -366,7 +366,7 @@ bool may_be_client(const Selection& selection, Place machines) {
 void check_event(const Field& field, const Step& step) {
   const auto selector = step.select.selector;
   if (selector != Selector::event_node && selector != Selector::event_client) return;
-  const auto* when = std::get_if<When>(&step.trigger);
+  const auto* when = base::get_if<When>(&step.trigger);
   if (!when) return field.find("select")->fail("only a step with 'when' has an event");
   if (selector == Selector::event_client && !told_by(when->event).client)
     field.find("select")->fail("the event '" + when->event + "' tells no client");

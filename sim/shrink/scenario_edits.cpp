@@ -76,7 +76,7 @@ namespace {
 // One deed as a step of its own.
 ordered_json concrete_step(const ordered_json& step, const Step& read, const Deed& deed,
                            const Scenario& scenario, bool late) {
-  const bool answers = std::holds_alternative<When>(read.trigger) && late;
+  const bool answers = base::holds_alternative<When>(read.trigger) && late;
   const auto at = deed.at + Duration(answers ? 1 : 0);
   ordered_json made{{"at", exact(at)}};
   for (const auto& [key, value] : step.items()) {
@@ -84,10 +84,10 @@ ordered_json concrete_step(const ordered_json& step, const Step& read, const Dee
   }
   if (!deed.targets.empty()) made["select"] = place_names(deed.targets, scenario.machines());
   const auto end = deed.ended.value_or(scenario.timeline_ends());
-  const bool lasts = deed.ended || std::holds_alternative<Pause>(read.action);
+  const bool lasts = deed.ended || base::holds_alternative<Pause>(read.action);
   if (read.duration_ns && lasts && end > at) made["for"] = exact(end - at);
   if (read.duration_ns && !lasts) made.erase("for");
-  if (deed.cut.empty() || !std::holds_alternative<Partition>(read.action)) return made;
+  if (deed.cut.empty() || !base::holds_alternative<Partition>(read.action)) return made;
   made[kWas] = {{"shape", made["shape"]}, {"select", made["select"]}};
   made["shape"] = "links";
   made.erase("select");

@@ -16,11 +16,11 @@ std::string in_the_name_of(const lock::Identity& by, lock::Command command) {
 
 // As it goes into the log; nothing: it doesn't.
 std::optional<lock::Command> command_of(const lock::Request& request) {
-  if (const auto* command = std::get_if<lock::Command>(&request)) return *command;
-  const auto* admin = std::get_if<lock::Admin>(&request);
+  if (const auto* command = base::get_if<lock::Command>(&request)) return *command;
+  const auto* admin = base::get_if<lock::Admin>(&request);
   if (!admin) return std::nullopt;
-  if (const auto* configure = std::get_if<lock::Configure>(admin)) return *configure;
-  if (const auto* change = std::get_if<lock::ChangePolicy>(admin)) return *change;
+  if (const auto* configure = base::get_if<lock::Configure>(admin)) return *configure;
+  if (const auto* change = base::get_if<lock::ChangePolicy>(admin)) return *change;
   return std::nullopt;
 }
 
@@ -40,20 +40,20 @@ void AccessWatch::carry_out(lock::LogTime stamp, const lock::Command* command) {
 void AccessWatch::committed(const raft::Entry& entry) {
   CHECK(entry.at.index == applied().next());
   carry_out(entry.stamp, nullptr);
-  if (const auto* bytes = std::get_if<raft::Command>(&entry.payload)) {
+  if (const auto* bytes = base::get_if<raft::Command>(&entry.payload)) {
     const auto commands = wire::decode_commands(bytes->bytes.view(), machine_.level());
     CHECK(commands.ok());
     for (const auto& command : commands.value()) {
       // The first level's log doesn't tell who asked.
       const bool is_signed =
-          machine_.level() > base::kLevelFirst && !std::holds_alternative<lock::Recover>(command);
+          machine_.level() > base::kLevelFirst && !base::holds_alternative<lock::Recover>(command);
       if (is_signed && !submitted_.contains(wire::encode(std::vector{command})))
         complain("entry " + std::to_string(entry.at.index.value) +
                  " has a command in the name of somebody who hasn't asked for it");
       carry_out(entry.stamp, &command);
     }
   }
-  const auto* configuration = std::get_if<raft::Configuration>(&entry.payload);
+  const auto* configuration = base::get_if<raft::Configuration>(&entry.payload);
   if (configuration && configuration->level > machine_.level()) machine_.raise(configuration->level);
   moments_.push_back({entry.stamp, permissions_.rules()});
 }
@@ -84,7 +84,7 @@ void AccessWatch::stepped(Place server, raft::Index applied) {
 
 // It is right where it was at some moment of the step. What operators ask was allowed when it was begun.
 void AccessWatch::judge(const Told& told, raft::Index before, raft::Index now) {
-  const bool is_admin = std::holds_alternative<lock::Admin>(told.call.request);
+  const bool is_admin = base::holds_alternative<lock::Admin>(told.call.request);
   // The leader may have answered, which is ahead.
   if (told.call.pass_on) now = std::max(now, this->applied());
   auto at = is_admin ? std::min(told.call.asked_at, before) : before;

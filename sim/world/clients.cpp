@@ -39,7 +39,7 @@ void Clients::build(RandomStreams& tape, Orders& orders, Site& site) {
                                               make_operator(orders, site, surroundings_.coverage)));
   }
   const bool floods = std::ranges::any_of(
-      scenario_.timeline, [](const Step& step) { return std::holds_alternative<Flood>(step.action); });
+      scenario_.timeline, [](const Step& step) { return base::holds_alternative<Flood>(step.action); });
   if (floods) crowd_.build(tape, machines + scenario_.clients + 1);
 }
 

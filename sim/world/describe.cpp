@@ -45,11 +45,11 @@ std::string range(raft::Index first, raft::Index last) {
 }
 
 std::string role_of(const raft::Raft& raft) {
-  return std::visit(base::Overload{[](const raft::Follower&) { return "follower"; },
-                                   [](const raft::PreCandidate&) { return "pre-candidate"; },
-                                   [](const raft::Candidate&) { return "candidate"; },
-                                   [](const raft::Leader&) { return "leader"; }},
-                    raft.role());
+  return base::visit(base::Overload{[](const raft::Follower&) { return "follower"; },
+                                    [](const raft::PreCandidate&) { return "pre-candidate"; },
+                                    [](const raft::Candidate&) { return "candidate"; },
+                                    [](const raft::Leader&) { return "leader"; }},
+                     raft.role());
 }
 
 Row server_row(const Server& server, const std::string& up) {

@@ -15,7 +15,7 @@ namespace {
 // Beside putting a server that lost its disk back in its place.
 bool changes_members(const Scenario& scenario) {
   return std::ranges::any_of(scenario.timeline, [](const Step& step) {
-    const auto* order = std::get_if<Order>(&step.action);
+    const auto* order = base::get_if<Order>(&step.action);
     return order && (order->kind == Order::Kind::remove || order->kind == Order::Kind::replace ||
                      order->kind == Order::Kind::shuffle);
   });

@@ -40,8 +40,8 @@ std::uint32_t& count_of(DiskAction::How how, DiskTroubles& troubles) {
 
 // What does nothing that has to be undone.
 bool is_momentary(const Action& action) {
-  return std::holds_alternative<Restart>(action) || std::holds_alternative<ClockJump>(action) ||
-         std::holds_alternative<ResetConnections>(action);
+  return base::holds_alternative<Restart>(action) || base::holds_alternative<ClockJump>(action) ||
+         base::holds_alternative<ResetConnections>(action);
 }
 
 }  // namespace
@@ -81,33 +81,33 @@ void Faults::act(std::uint64_t number) {
 
 bool Faults::slows_disks() const {
   return std::ranges::any_of(
-      active_, [](const auto& active) { return std::holds_alternative<DiskAction>(active.second.action); });
+      active_, [](const auto& active) { return base::holds_alternative<DiskAction>(active.second.action); });
 }
 
 bool Faults::strike(std::uint64_t number) {
   ++changes_;
   const auto& step = timeline_[number];
-  if (std::holds_alternative<Heal>(step.action)) {
+  if (base::holds_alternative<Heal>(step.action)) {
     stage_.tell("FAULT heal");
     (void)note(number, {step.action, {}});
     return heal(), true;
   }
-  if (std::holds_alternative<Recovery>(step.action)) {
+  if (base::holds_alternative<Recovery>(step.action)) {
     (void)note(number, {step.action, {}});
     return stage_.recover();
   }
-  if (std::holds_alternative<Restoration>(step.action)) {
+  if (base::holds_alternative<Restoration>(step.action)) {
     (void)note(number, {step.action, {}});
     return stage_.restore();
   }
   Active active{step.action, select(step.select)};
-  if (const auto* partition = std::get_if<Partition>(&step.action)) {
+  if (const auto* partition = base::get_if<Partition>(&step.action)) {
     for (const auto& link : partition->links) {
       if (std::ranges::find(active.targets, link.first) == active.targets.end())
         active.targets.push_back(link.first);
     }
   }
-  if (const auto* order = std::get_if<Order>(&step.action)) {
+  if (const auto* order = base::get_if<Order>(&step.action)) {
     auto its = *order;
     if (step.duration_ns) its.down = Duration(step.duration_ns->sample(random_));
     const bool anybody = step.select.selector == Selector::nobody;
@@ -115,8 +115,8 @@ bool Faults::strike(std::uint64_t number) {
     (void)note(number, active);
     return give(its, active.targets), true;
   }
-  if (active.targets.empty() && !std::holds_alternative<Flood>(step.action) &&
-      !std::holds_alternative<Bootstrap>(step.action))
+  if (active.targets.empty() && !base::holds_alternative<Flood>(step.action) &&
+      !base::holds_alternative<Bootstrap>(step.action))
     return false;
   active.forever = step.forever;
   const auto in_flight = stage_.operations_in_flight();
@@ -125,7 +125,7 @@ bool Faults::strike(std::uint64_t number) {
     names += (names.empty() ? " " : ", ") + name_of(place, stage_.machines());
   active.told = verb_of(step.action) + names;
   stage_.tell("FAULT " + active.told + (active.forever ? ", for ever" : ""));
-  const auto* partition = std::get_if<Partition>(&step.action);
+  const auto* partition = base::get_if<Partition>(&step.action);
   const bool swizzles = partition && partition->shape == Partition::Shape::swizzle;
   const bool struck = swizzles || carry_out(active);
   if (struck && in_flight > 0) count(coverage_, "ops_in_flight_at_fault", in_flight);
@@ -186,7 +186,7 @@ void Faults::crash_for(Place server, Duration down) {
 bool Faults::carry_out(Active& active) {
   const auto& targets = active.targets;
   const auto is_up = [&](Place place) { return stage_.is_up(place); };
-  return std::visit(Overload{
+  return base::visit(Overload{
                         [&](const Partition& partition) {
                           count(coverage_, "partitions");
                           count(coverage_, std::string("partitions_") + sim::name_of(partition.shape));
@@ -298,7 +298,7 @@ void Faults::on_fault_end(std::uint64_t fault) {
   if (at == active_.end()) return;
   if (const auto lasts = std::exchange(at->second.lasts, std::nullopt)) {
     stage_.tell("FAULT " + at->second.told);
-    cut(at->second, std::get<Partition>(at->second.action));
+    cut(at->second, base::get<Partition>(at->second.action));
     at->second.deed = note(at->second.step, at->second);
     return queue_.push(queue_.now() + *lasts, {.kind = EventKind::fault_ends, .id = fault});
   }
@@ -309,7 +309,7 @@ void Faults::on_fault_end(std::uint64_t fault) {
 // By another crash that lasts longer.
 bool Faults::is_kept_down(Place place) const {
   return std::ranges::any_of(active_, [&](const auto& active) {
-    return std::holds_alternative<Crash>(active.second.action) &&
+    return base::holds_alternative<Crash>(active.second.action) &&
            std::ranges::find(active.second.targets, place) != active.second.targets.end();
   });
 }
@@ -317,7 +317,7 @@ bool Faults::is_kept_down(Place place) const {
 void Faults::end(const Active& active) {
   ++changes_;
   if (active.deed && !finished_) (*deeds_)[*active.deed].ended = queue_.now();
-  std::visit(Overload{
+  base::visit(Overload{
                  [&](const Partition&) {
                    if (!active.cut.empty()) stage_.tell("end of: " + active.told);
                    network_.mend(active.cut);

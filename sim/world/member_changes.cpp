@@ -24,7 +24,7 @@ void World::follow_commit(const Server& server) {
     // Of several groups it would have to know every log.
     if (server.node().machine().placement() != nullptr) access_.reset();
     if (access_ && !skipped) access_->committed(log.at(membership_.committed));
-    const auto* configuration = std::get_if<raft::Configuration>(&log.at(membership_.committed).payload);
+    const auto* configuration = base::get_if<raft::Configuration>(&log.at(membership_.committed).payload);
     if (configuration) follow_membership(server, *configuration);
   }
   if (skipped) access_.reset();

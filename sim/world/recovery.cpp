@@ -27,15 +27,15 @@ std::optional<node::Remains> World::refound(Server& server) {
   if (server.is_up()) end_server(server, Disk::End::killed);
   auto found = server.disk().recover(server.epoch());
   if (const auto& flaw = server.disk().flaw()) violate({"store_recovered", *flaw});
-  if (!std::holds_alternative<Recovered>(found)) return std::nullopt;
+  if (!base::holds_alternative<Recovered>(found)) return std::nullopt;
   // Of every other folder that can be read.
   for (const auto& other : servers_) {
     if (other.get() == &server || !other->id() || membership_.unreadable.contains(other->id())) continue;
     for (auto& [group, log] : other->disk().all_kept())
-      node::take_newer(std::get<Recovered>(found), group, std::move(log));
+      node::take_newer(base::get<Recovered>(found), group, std::move(log));
   }
   const auto remains =
-      node::look_at(server.id(), network_.address_of(server.place()), std::move(std::get<Recovered>(found)));
+      node::look_at(server.id(), network_.address_of(server.place()), std::move(base::get<Recovered>(found)));
   if (!remains.ok()) return violate({"core_check", "lockd recover: " + remains.error()}), std::nullopt;
   end_cluster();
   invariants_.refounded(server.disk().kept());

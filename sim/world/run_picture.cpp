@@ -18,16 +18,16 @@ std::string words(const std::string& name, std::string_view from, std::string_vi
 }
 
 std::string told(const client::Question& question) {
-  return std::visit(base::Overload{[](const lock::Operation& operation) {
-                                     std::string text = lock::name_of(operation);
-                                     for (const auto& name : client::names_of(operation)) text += " " + name;
-                                     return text;
-                                   },
-                                   [](const lock::Query&) { return std::string("query"); },
-                                   [](const client::CloseSession&) { return std::string("close session"); },
-                                   [](const client::RenewSession&) { return std::string("renew session"); },
-                                   [](const lock::Admin&) { return std::string("admin"); }},
-                    question);
+  return base::visit(base::Overload{[](const lock::Operation& operation) {
+                                      std::string text = lock::name_of(operation);
+                                      for (const auto& name : client::names_of(operation)) text += " " + name;
+                                      return text;
+                                    },
+                                    [](const lock::Query&) { return std::string("query"); },
+                                    [](const client::CloseSession&) { return std::string("close session"); },
+                                    [](const client::RenewSession&) { return std::string("renew session"); },
+                                    [](const lock::Admin&) { return std::string("admin"); }},
+                     question);
 }
 
 // 0 is the world's.

@@ -165,7 +165,7 @@ void RunRecorder::sent(Place from, std::optional<Place> to, const raft::Message&
     forget_oldest(record_.messages, kMessagesMax);
     on_their_way_.clear();
   }
-  const auto* append = std::get_if<raft::Append>(&message);
+  const auto* append = base::get_if<raft::Append>(&message);
   Digest digest;
   digest.add(payload);
   on_their_way_[{from, *to, digest.value()}].push_back(record_.messages.size());

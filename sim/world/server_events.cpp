@@ -19,10 +19,10 @@ namespace {
 
 // What a `when` calls a message that leaves its sender; nullptr: nothing.
 const char* event_of(const raft::Message& message) {
-  if (std::holds_alternative<raft::VoteGranted>(message)) return "vote_granted";
-  if (std::holds_alternative<raft::AppendRejected>(message)) return "append_rejected";
-  if (std::holds_alternative<raft::InstallSnapshot>(message)) return "piece_sent";
-  if (std::holds_alternative<raft::TimeoutNow>(message)) return "heir_called";
+  if (base::holds_alternative<raft::VoteGranted>(message)) return "vote_granted";
+  if (base::holds_alternative<raft::AppendRejected>(message)) return "append_rejected";
+  if (base::holds_alternative<raft::InstallSnapshot>(message)) return "piece_sent";
+  if (base::holds_alternative<raft::TimeoutNow>(message)) return "heir_called";
   return nullptr;
 }
 
@@ -48,7 +48,7 @@ void World::erased(Place server, host::GroupId group, host::NodeId replica) {
 }
 
 void World::decided(Place server, const host::Decision& decision) {
-  const char* counter = std::visit(
+  const char* counter = base::visit(
       Overload{[](const lock::PlaceReplicas&) { return "replicas_moved"; },
                [](const lock::ReplicasPlaced&) { return ""; }, [](const lock::AddGroup&) { return ""; },
                [](const lock::TransferLeadership&) { return "leaders_spread"; },
@@ -79,7 +79,7 @@ void World::sent(Place from, host::NodeId to, const std::string& frame) {
   if (wire::type_of_frame(frame) == wire::FrameType::relay) {
     const auto relay = wire::decode_relay(std::string_view(frame).substr(wire::kHeaderBytes));
     CHECK(relay.ok());
-    if (std::holds_alternative<wire::RelayedRequest>(relay->what)) count(coverage_, "requests_passed_on");
+    if (base::holds_alternative<wire::RelayedRequest>(relay->what)) count(coverage_, "requests_passed_on");
     return;
   }
   const auto message =
@@ -130,23 +130,23 @@ void World::answered(Place at, ConnectionNumber to, const std::string& frame) {
 
 // Every replica tells the same events: the first to do so is believed.
 bool World::is_new(const lock::Event& event) {
-  auto key =
-      std::visit(Overload{[](const lock::LockGranted& e) { return EventKey(0, e.token.value, 0, ""); },
-                          [](const lock::HoldEnded& e) { return EventKey(1, e.token.value, 0, ""); },
-                          [](const lock::HoldDowngraded& e) { return EventKey(5, e.token.value, 0, e.name); },
-                          [](const lock::RequestSuperseded& e) {
-                            return EventKey(6, e.session.value, 0, e.name + " " + e.by);
-                          },
-                          [](const lock::StatusChanged& e) {
-                            return EventKey(2, e.revision.value, 0, e.state + " " + e.name);
-                          },
-                          [](const lock::StaleTokenRefused& e) {
-                            return EventKey(3, e.token.value, e.session.value, e.name);
-                          },
-                          [](const lock::SessionEnded& e) { return EventKey(4, e.session.value, 0, ""); },
-                          [](const lock::KeyWritten& e) { return EventKey(7, e.revision.value, 0, ""); },
-                          [](const lock::KeyErased& e) { return EventKey(8, e.revision.value, 0, ""); }},
-                 event);
+  auto key = base::visit(
+      Overload{[](const lock::LockGranted& e) { return EventKey(0, e.token.value, 0, ""); },
+               [](const lock::HoldEnded& e) { return EventKey(1, e.token.value, 0, ""); },
+               [](const lock::HoldDowngraded& e) { return EventKey(5, e.token.value, 0, e.name); },
+               [](const lock::RequestSuperseded& e) {
+                 return EventKey(6, e.session.value, 0, e.name + " " + e.by);
+               },
+               [](const lock::StatusChanged& e) {
+                 return EventKey(2, e.revision.value, 0, e.state + " " + e.name);
+               },
+               [](const lock::StaleTokenRefused& e) {
+                 return EventKey(3, e.token.value, e.session.value, e.name);
+               },
+               [](const lock::SessionEnded& e) { return EventKey(4, e.session.value, 0, ""); },
+               [](const lock::KeyWritten& e) { return EventKey(7, e.revision.value, 0, ""); },
+               [](const lock::KeyErased& e) { return EventKey(8, e.revision.value, 0, ""); }},
+      event);
   return machine_events_.insert(std::move(key)).second;
 }
 
@@ -211,7 +211,7 @@ void World::noted_in(Place server, host::GroupId group, const lock::Event& what)
             "session_ended", server, client_of(e.session), "", "", e.expired ? "expired" : "closed"};
       },
   };
-  const auto* grant = std::get_if<lock::LockGranted>(&what);
+  const auto* grant = base::get_if<lock::LockGranted>(&what);
   if (grant && !tokens_.told(grant->token)) {
     violate({"core_check",
              "token_twice: a server grants " + grant->name + " with token " +
@@ -220,7 +220,7 @@ void World::noted_in(Place server, host::GroupId group, const lock::Event& what)
   }
   if (!is_new(what)) return;
   if (grant) look_at_grant(servers_.at(server).replica(group)->node().machine(), *grant);
-  const auto happening = std::visit(event, what);
+  const auto happening = base::visit(event, what);
   count(coverage_, happening.event);
   happened(server, happening);
   if (happening.reason == "session_expired" || happening.reason == "lease_expired") {
@@ -232,23 +232,23 @@ void World::noted_in(Place server, host::GroupId group, const lock::Event& what)
 // Of the groups but the first only what would be a fault of any, and what clients have to do with.
 void World::noted_in_other(Place server, host::GroupId group, const node::Note& note) {
   const auto where = "server " + std::to_string(server + 1) + ", group " + std::to_string(group.value) + ": ";
-  std::visit(Overload{[&](const lock::Event& e) { noted_in(server, group, e); },
-                      [&](const node::BecameLeader&) { count(coverage_, "elections_in_groups"); },
-                      [&](const node::Halted& h) {
-                        violate({"raft_invariants", "unknown_entry: " + where + h.why});
-                      },
-                      [&](const node::SnapshotRefused& r) {
-                        violate({"raft_invariants", "snapshot_refused: " + where + r.why});
-                      },
-                      [](const auto&) {}},
-             note);
+  base::visit(Overload{[&](const lock::Event& e) { noted_in(server, group, e); },
+                       [&](const node::BecameLeader&) { count(coverage_, "elections_in_groups"); },
+                       [&](const node::Halted& h) {
+                         violate({"raft_invariants", "unknown_entry: " + where + h.why});
+                       },
+                       [&](const node::SnapshotRefused& r) {
+                         violate({"raft_invariants", "snapshot_refused: " + where + r.why});
+                       },
+                       [](const auto&) {}},
+              note);
 }
 
 void World::noted(Place server, host::GroupId group, const node::Note& note) {
   if (group) return noted_in_other(server, group, note);
   if (!surroundings_.raised && servers_.at(server).node().machine().level() > base::kLevelFirst)
     surroundings_.raised = queue_.now();
-  std::visit(
+  base::visit(
       Overload{
           [&](const node::BecameLeader& b) {
             if (leader_ != server) old_leader_ = leader_;

@@ -18,14 +18,14 @@ std::uint32_t phases_leading(const raft::Leader& leader) {
   if (leader.transfer) phases |= phase::transferring;
   if (!leader.reads.empty()) phases |= phase::reading;
   const auto installs = [](const auto& peer) {
-    return std::holds_alternative<raft::Installing>(peer.second.stage);
+    return base::holds_alternative<raft::Installing>(peer.second.stage);
   };
   if (std::any_of(leader.peers.begin(), leader.peers.end(), installs)) phases |= phase::sending;
   return phases;
 }
 
 Part part_of(const raft::Raft& raft) {
-  return std::visit(Overload{[&](const raft::Follower&) {
+  return base::visit(Overload{[&](const raft::Follower&) {
                                const auto* self = raft.configuration().find(raft.self());
                                const bool learns = self && self->suffrage == raft::Suffrage::learner;
                                return learns ? Part::learner : Part::follower;
@@ -52,11 +52,11 @@ State StateWatch::state_of(const Server& server) const {
 std::uint32_t StateWatch::phases_of(const Server& server) const {
   const auto& raft = server.node().raft();
   std::uint32_t phases = 0;
-  if (const auto* leader = std::get_if<raft::Leader>(&raft.role())) {
+  if (const auto* leader = base::get_if<raft::Leader>(&raft.role())) {
     phases |= phases_leading(*leader);
     if (!raft.commit_is_current()) phases |= phase::unproven;
   }
-  if (const auto* follower = std::get_if<raft::Follower>(&raft.role())) {
+  if (const auto* follower = base::get_if<raft::Follower>(&raft.role())) {
     if (follower->receiving) phases |= phase::installing;
     if (!follower->reads.empty()) phases |= phase::reading;
   }

@@ -54,8 +54,8 @@ void Strays::take(const Event& event) {
 }
 
 void Strays::noted(Place, host::GroupId, const node::Note& note) {
-  const auto* event = std::get_if<lock::Event>(&note);
-  if (event && std::holds_alternative<lock::LockGranted>(*event)) count(coverage_, "grants_by_strays");
+  const auto* event = base::get_if<lock::Event>(&note);
+  if (event && base::holds_alternative<lock::LockGranted>(*event)) count(coverage_, "grants_by_strays");
 }
 
 }  // namespace sim

@@ -30,7 +30,7 @@ bool is_due(const When& when, std::uint64_t nth, std::uint64_t seen) {
 
 void Faults::schedule(std::uint64_t step) {
   const auto push = [&](Time at) { queue_.push(at, {.kind = EventKind::timeline, .id = step}); };
-  std::visit(Overload{
+  base::visit(Overload{
                  [&](const At& at) { push(Time(at.time_ns.sample(random_))); },
                  [&](const Every& every) { push(queue_.now() + Duration(every.period_ns.sample(random_))); },
                  // Anywhere up to twice the mean; never at once, or a plain tape would not get on.
@@ -59,7 +59,7 @@ bool Faults::matches(const When& when, const Happening& happening) const {
 void Faults::happened(const Happening& happening) {
   if (finished_) return;
   for (std::uint64_t step = 0; step < timeline_.size(); ++step) {
-    const auto* when = std::get_if<When>(&timeline_[step].trigger);
+    const auto* when = base::get_if<When>(&timeline_[step].trigger);
     if (!when || !matches(*when, happening) || !is_due(*when, nth_[step], ++seen_[step])) continue;
     // In a turn of its own: a server must not be crashed in the middle of its step.
     queue_.push(queue_.now(), {.kind = EventKind::timeline, .detail = packed(happening), .id = step});
@@ -75,7 +75,7 @@ void Faults::on_timeline(std::uint64_t packed_step) {
   event_client_ = unpacked(who, 0, 0xFFFF);
   act(step);
   const auto& trigger = timeline_[step].trigger;
-  if (std::holds_alternative<Every>(trigger) || std::holds_alternative<AtRandom>(trigger)) schedule(step);
+  if (base::holds_alternative<Every>(trigger) || base::holds_alternative<AtRandom>(trigger)) schedule(step);
 }
 
 std::vector<Place> Faults::random_of(std::vector<Place> all, std::size_t count) {

@@ -48,7 +48,7 @@ bool may_strike_servers(const Selection& selection, std::uint32_t machines) {
 bool clocks_keep_their_bound(const Scenario& scenario) {
   const std::int64_t bound = scenario.tuning.clock_drift_ppm;
   const bool jump = std::any_of(scenario.timeline.begin(), scenario.timeline.end(), [&](const Step& step) {
-    const auto* jumps = std::get_if<ClockJump>(&step.action);
+    const auto* jumps = base::get_if<ClockJump>(&step.action);
     return jumps && jumps->monotonic && may_strike_servers(step.select, scenario.machines());
   });
   const auto keeps = [&](const Distribution& drift_ppm) {

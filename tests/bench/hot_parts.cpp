@@ -5,11 +5,11 @@
 #include <filesystem>
 #include <memory>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "core/base/bytes.hpp"
 #include "core/base/check.hpp"
+#include "core/base/variant.hpp"
 #include "core/lock/machine.hpp"
 #include "core/store/store.hpp"
 #include "core/wire/codec.hpp"
@@ -55,7 +55,7 @@ class Locks {
  private:
   lock::SessionId open() {
     const auto opened = machine_.apply(stamp_, {lock::OpenSession{lock::Millis(86'400'000), "host:1 run"}});
-    return std::get<lock::SessionOpened>(opened.answers.at(0).reply).session;
+    return base::get<lock::SessionOpened>(opened.answers.at(0).reply).session;
   }
 
   lock::Machine machine_;
@@ -125,7 +125,7 @@ void sync_an_entry(benchmark::State& state) {
   {
     auto made = store::Store::create(folder + "/store", {base::ClusterId(1), base::NodeId(1), "host:1"},
                                      raft::bootstrap(1, {"host:1"}));
-    auto& store = *std::get<std::unique_ptr<store::Store>>(made);
+    auto& store = *base::get<std::unique_ptr<store::Store>>(made);
     const base::Bytes commands(wire::encode(batch()));
     raft::Index index;
     raft::WriteId id;

@@ -64,7 +64,7 @@ class Cluster {
     if (wrote) raft.durable(now_, output.write->id);
     for (; applied_[i] < raft.commit(); applied_[i] = applied_[i].next()) {
       const auto& entry = raft.log().at(applied_[i].next());
-      committed_[i] += std::holds_alternative<raft::Command>(entry.payload) ? 1 : 0;
+      committed_[i] += base::holds_alternative<raft::Command>(entry.payload) ? 1 : 0;
     }
     for (const auto& send : output.sends)
       rafts_[send.to.value - 1].receive(now_, raft::NodeId(i + 1), send.message);

@@ -37,7 +37,7 @@ class Crowd {
  private:
   SessionId open() {
     const auto applied = machine_.apply(now_, {lock::OpenSession{lock::Millis(60'000), "client"}});
-    return std::get<lock::SessionOpened>(applied.answers.front().reply).session;
+    return base::get<lock::SessionOpened>(applied.answers.front().reply).session;
   }
 
   lock::Machine machine_;

@@ -36,9 +36,9 @@ class Writer {
     const auto number = progress_.begun++;
     const auto operation = number < progress_.records ? record(number) : hold(number);
     driver_.begin(operation, std::nullopt, [this](const client::Finished& finished) {
-      const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-      if (!reply || !(std::holds_alternative<lock::StatusSet>(*reply) ||
-                      std::holds_alternative<lock::Granted>(*reply))) {
+      const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+      if (!reply || !(base::holds_alternative<lock::StatusSet>(*reply) ||
+                      base::holds_alternative<lock::Granted>(*reply))) {
         std::fprintf(stderr, "records_bench: answered %s\n", reply ? lock::name_of(*reply) : "nothing");
         std::exit(1);
       }

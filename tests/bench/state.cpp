@@ -27,7 +27,7 @@ lock::Machine machine_with(std::uint64_t locks) {
   for (std::uint64_t i = 0; i < locks; i += kBatch) {
     const auto opened =
         machine.apply(base::LogTime{i + 1}, {lock::OpenSession{lock::Millis(86'400'000), "host/pid"}});
-    session = std::get<lock::SessionOpened>(opened.answers.at(0).reply).session;
+    session = base::get<lock::SessionOpened>(opened.answers.at(0).reply).session;
     std::vector<lock::Command> commands;
     for (std::uint64_t k = 0; k < kBatch && i + k < locks; ++k) {
       commands.push_back(lock::Sequenced{session, lock::Sequence(k + 1), lock::Sequence(k),

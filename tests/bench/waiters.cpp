@@ -48,8 +48,8 @@ client::Config config_of(std::vector<std::string> endpoints, std::uint64_t seed)
 
 template <class T>
 const T& reply_of(const client::Finished& finished) {
-  const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-  const auto* wanted = reply ? std::get_if<T>(reply) : nullptr;
+  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+  const auto* wanted = reply ? base::get_if<T>(reply) : nullptr;
   if (!wanted) {
     std::fprintf(stderr, "waiters_bench: answered %s\n", reply ? lock::name_of(*reply) : "nothing in time");
     std::exit(1);
@@ -131,7 +131,7 @@ class Bench {
     queued_ = 0;
     learnt_.clear();
     for (std::size_t i = 0; i < waiters_.size(); ++i) {
-      if (std::holds_alternative<lock::Operation>(question)) until([&] { return i < queued_ + kAtOnce; });
+      if (base::holds_alternative<lock::Operation>(question)) until([&] { return i < queued_ + kAtOnce; });
       // Nothing tells that a query has arrived, so those go a few at a time.
       else if (i % kAtOnce == 0)
         io_.run_for(20ms);
@@ -144,12 +144,12 @@ class Bench {
 
   void learn(net::ClientDriver& waiter, const client::Finished& finished) {
     learnt_.push_back(net::now());
-    if (const auto* granted = std::get_if<lock::Granted>(&std::get<lock::Reply>(finished.outcome))) {
+    if (const auto* granted = base::get_if<lock::Granted>(&base::get<lock::Reply>(finished.outcome))) {
       waiter.begin(lock::Operation(lock::Release{lock_, granted->token}), 60s,
                    [](const client::Finished&) {});
       return;
     }
-    const bool is_status = std::holds_alternative<lock::NameView>(std::get<lock::Reply>(finished.outcome));
+    const bool is_status = base::holds_alternative<lock::NameView>(base::get<lock::Reply>(finished.outcome));
     const auto& output = is_status ? reply_of<lock::NameView>(finished).record->value
                                    : reply_of<lock::OnceEnded>(finished).output;
     CHECK(output.size() == kOutputBytes);

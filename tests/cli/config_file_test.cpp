@@ -11,8 +11,8 @@ namespace {
 
 using testing::HasSubstr;
 
-std::variant<lockd::Options, lockd::Answer, lockd::UsageError> read(const std::string& text,
-                                                                    std::vector<std::string> words = {}) {
+base::Variant<lockd::Options, lockd::Answer, lockd::UsageError> read(const std::string& text,
+                                                                     std::vector<std::string> words = {}) {
   const auto path = std::filesystem::path(world::folder()) / "one.toml";
   std::ofstream(path, std::ios::binary) << text;
   words.insert(words.begin(), {"lockd", "--config", path.string()});
@@ -31,9 +31,9 @@ std::string members(const lockd::Options& options) {
 void expect_one(const std::string& text) {
   const auto options = read(text);
   SCOPED_TRACE(text);
-  const auto* wrong = std::get_if<lockd::UsageError>(&options);
+  const auto* wrong = base::get_if<lockd::UsageError>(&options);
   ASSERT_FALSE(wrong) << wrong->message;
-  const auto& one = std::get<lockd::Options>(options);
+  const auto& one = base::get<lockd::Options>(options);
   EXPECT_EQ(one.data, "/srv/one");
   EXPECT_EQ(members(one), "127.0.0.1:7101 127.0.0.1:7102 ");
   EXPECT_TRUE(one.insecure);
@@ -43,7 +43,7 @@ void expect_one(const std::string& text) {
 void expect_wrong(const std::string& text, const std::string& line, const std::string& what) {
   const auto options = read(text);
   SCOPED_TRACE(text);
-  const auto* wrong = std::get_if<lockd::UsageError>(&options);
+  const auto* wrong = base::get_if<lockd::UsageError>(&options);
   ASSERT_TRUE(wrong);
   EXPECT_THAT(wrong->message, HasSubstr("/one.toml:" + line + ": "));
   EXPECT_THAT(wrong->message, HasSubstr(what));
@@ -75,7 +75,7 @@ std::string in_utf16(const std::string& ascii) {
 TEST(ConfigFile, IsToml) {
   expect_one(kOne);
   expect_one("[default]\n" + kOne);
-  const auto options = std::get<lockd::Options>(read("data = \"/srv/a#b\"\nsnapshot-entries = 10_000\n"));
+  const auto options = base::get<lockd::Options>(read("data = \"/srv/a#b\"\nsnapshot-entries = 10_000\n"));
   EXPECT_EQ(options.data, "/srv/a#b");
   EXPECT_EQ(options.snapshots.entries, 10'000);
 }
@@ -114,8 +114,8 @@ TEST(ConfigFile, LeavesANameThatLooksLikeANumberAsItIsWritten) {
     const auto options =
         read("cluster = " + name +
              " # so\ndata = \"d\"\nlisten = \"127.0.0.1:7101\"\nbootstrap = \"127.0.0.1:7101\"\n");
-    ASSERT_TRUE(std::holds_alternative<lockd::Options>(options)) << name;
-    EXPECT_EQ(std::get<lockd::Options>(options).bootstrap->cluster, name);
+    ASSERT_TRUE(base::holds_alternative<lockd::Options>(options)) << name;
+    EXPECT_EQ(base::get<lockd::Options>(options).bootstrap->cluster, name);
   }
 }
 
@@ -143,7 +143,7 @@ TEST(ConfigFile, IsRefusedWithTheLineWhatIsWrongAndWhatWouldBeRight) {
 
 TEST(ConfigFile, IsNotBlamedForAFlag) {
   const auto options = read("data = \"d\"\nlisten = \"127.0.0.1:7101\"\n", {"--listen", "here"});
-  EXPECT_THAT(std::get<lockd::UsageError>(options).message,
+  EXPECT_THAT(base::get<lockd::UsageError>(options).message,
               testing::StartsWith("--listen: 'here' has no port"));
 }
 

@@ -49,7 +49,7 @@ class LockdMembers : public testing::Test {
     // A majority answers before the last of them has a store.
     for (int server = 1; server <= 3; ++server)
       ASSERT_TRUE(servers_[server]->says("serving on")) << servers_[server]->output();
-    ASSERT_TRUE(std::holds_alternative<lock::Members>(ask(lock::GetMembers{})));
+    ASSERT_TRUE(base::holds_alternative<lock::Members>(ask(lock::GetMembers{})));
   }
   Program& join(int server, std::vector<std::string> more = {}) {
     more.insert(more.begin(), {"--join", founders()});
@@ -63,7 +63,7 @@ class LockdMembers : public testing::Test {
     net::ClientDriver driver(io, config);
     lock::Reply reply = lock::Refused{"no answer"};
     driver.begin(request, std::chrono::seconds(20), [&](const client::Finished& finished) {
-      if (const auto* answered = std::get_if<lock::Reply>(&finished.outcome)) reply = *answered;
+      if (const auto* answered = base::get_if<lock::Reply>(&finished.outcome)) reply = *answered;
       io.stop();
     });
     io.run();
@@ -72,7 +72,7 @@ class LockdMembers : public testing::Test {
   void remove(int server) {
     const auto reply = ask(lock::ChangeMembers{
         .promote = {}, .remove = {base::NodeId(static_cast<std::uint64_t>(server))}, .priorities = {}});
-    EXPECT_TRUE(std::holds_alternative<lock::MembersChanged>(reply)) << lock::name_of(reply);
+    EXPECT_TRUE(base::holds_alternative<lock::MembersChanged>(reply)) << lock::name_of(reply);
   }
 
   // It doesn't get as far as to serve.
@@ -101,7 +101,7 @@ TEST_F(LockdMembers, JoinAndVoteAndGoOnByTheSameWordsOrTheirFolder) {
   servers_[4]->signal(SIGKILL);
   servers_[4]->exit_code();
   ASSERT_TRUE(run(4, {}).says("lockd[4]: serving on " + at(4))) << servers_[4]->output();
-  const auto members = std::get<lock::Members>(ask(lock::GetMembers{}));
+  const auto members = base::get<lock::Members>(ask(lock::GetMembers{}));
   EXPECT_EQ(members.members.size(), 4u);
 }
 
@@ -122,8 +122,8 @@ TEST_F(LockdMembers, ThatHaveMovedAreFoundAndKeepTheirNewAddress) {
   for (const auto& [server, address] : moved)
     change.addresses.push_back({base::NodeId(static_cast<std::uint64_t>(server)), address});
   const auto told = ask(change);
-  ASSERT_TRUE(std::holds_alternative<lock::MembersChanged>(told))
-      << (std::holds_alternative<lock::Refused>(told) ? std::get<lock::Refused>(told).why : "")
+  ASSERT_TRUE(base::holds_alternative<lock::MembersChanged>(told))
+      << (base::holds_alternative<lock::Refused>(told) ? base::get<lock::Refused>(told).why : "")
       << servers_[1]->output();
   // So it has learnt the addresses.
   EXPECT_TRUE(servers_[2]->says("connected to server 3 at " + at(5))) << servers_[2]->output();
@@ -137,7 +137,7 @@ TEST_F(LockdMembers, JoinAsLearnersForGoodWithAPriority) {
   found_three();
   auto& learner = join(4, {"--learner", "--priority", "7"});
   ASSERT_TRUE(learner.says("members: 1, 2 and 3 vote, 4 learns\n")) << learner.output();
-  const auto members = std::get<lock::Members>(ask(lock::GetMembers{}));
+  const auto members = base::get<lock::Members>(ask(lock::GetMembers{}));
   ASSERT_EQ(members.members.size(), 4u);
   EXPECT_EQ(members.members[3].role, "learner");
   EXPECT_EQ(members.members[3].priority, 7u);
@@ -149,7 +149,7 @@ TEST_F(LockdMembers, ThatWereKilledBeforeTheirStoreWasMadeGetTheSameId) {
   fs::create_directory(data(4));
   std::ofstream(data(4) + "/incarnation") << "12345\n";
   const auto first = ask(lock::AddMember{at(4), 12345, true, 1, base::kLevelNewest});
-  ASSERT_EQ(std::get<lock::MemberAdded>(first).id, base::NodeId(4));
+  ASSERT_EQ(base::get<lock::MemberAdded>(first).id, base::NodeId(4));
   EXPECT_TRUE(join(4).says("lockd[4]: members: 1, 2, 3 and 4 vote")) << servers_[4]->output();
 }
 
@@ -201,7 +201,7 @@ TEST_F(LockdMembers, CannotJoinWithTheFolderOfAFounderOrOfAnotherCluster) {
 
 TEST_F(LockdMembers, ALeaderThatIsToldToStopHandsLeadershipOver) {
   found_three();
-  const auto members = std::get<lock::Members>(ask(lock::GetMembers{})).members;
+  const auto members = base::get<lock::Members>(ask(lock::GetMembers{})).members;
   for (const auto& member : members) {
     if (member.role != "leader") continue;
     auto& leader = *servers_.at(static_cast<int>(member.id.value));
@@ -222,7 +222,7 @@ TEST_F(LockdMembers, AreRestartedOneByOneUnderLoadAndLoseNothing) {
   for (const int signal : {SIGTERM, SIGKILL}) {
     for (int server = 1; server <= 3; ++server) {
       restart(server, signal);
-      ASSERT_TRUE(std::holds_alternative<lock::Members>(ask(lock::GetMembers{})));
+      ASSERT_TRUE(base::holds_alternative<lock::Members>(ask(lock::GetMembers{})));
     }
   }
   const auto loaded = bench.wait();

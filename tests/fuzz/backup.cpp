@@ -16,8 +16,8 @@ struct Content {
 };
 
 std::string write_anew(wire::BackupWriter& writer, const wire::BackupReader::Part& part) {
-  if (const auto* head = std::get_if<wire::BackupHead>(&part)) return writer.begin(*head);
-  if (const auto* piece = std::get_if<base::Bytes>(&part)) return writer.piece(piece->view());
+  if (const auto* head = base::get_if<wire::BackupHead>(&part)) return writer.begin(*head);
+  if (const auto* piece = base::get_if<base::Bytes>(&part)) return writer.piece(piece->view());
   return writer.end();
 }
 

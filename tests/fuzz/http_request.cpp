@@ -26,9 +26,9 @@ std::vector<Request> read(std::string_view stream, std::size_t chunk) {
     stream.remove_prefix(std::min(chunk, stream.size()));
     for (;;) {
       auto next = reader.next();
-      if (std::holds_alternative<RequestReader::Incomplete>(next)) break;
-      if (std::holds_alternative<RequestReader::Malformed>(next)) return requests;
-      requests.push_back(std::get<Request>(std::move(next)));
+      if (base::holds_alternative<RequestReader::Incomplete>(next)) break;
+      if (base::holds_alternative<RequestReader::Malformed>(next)) return requests;
+      requests.push_back(base::get<Request>(std::move(next)));
     }
   } while (!stream.empty());
   return requests;

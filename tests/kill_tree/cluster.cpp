@@ -64,8 +64,8 @@ std::string Servers::leader() {
     driver.begin(lock::Query(lock::GetHealth{}), 2s,
                  [&](const client::Finished& finished) { answer = finished; });
     run_until(io_, 5s, [&] { return answer.has_value(); });
-    const auto* reply = answer ? std::get_if<lock::Reply>(&answer->outcome) : nullptr;
-    const auto* health = reply ? std::get_if<lock::Health>(reply) : nullptr;
+    const auto* reply = answer ? base::get_if<lock::Reply>(&answer->outcome) : nullptr;
+    const auto* health = reply ? base::get_if<lock::Health>(reply) : nullptr;
     if (health && health->role == "leader") return endpoint;
   }
   return {};

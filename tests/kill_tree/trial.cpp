@@ -52,8 +52,8 @@ class Trial {
     run_until(io_, setting_.phase, [] { return false; });
     inflict();
     run_until(io_, 90s, [&] { return answer.has_value(); });
-    const auto* reply = answer ? std::get_if<lock::Reply>(&answer->outcome) : nullptr;
-    if (!reply || !std::holds_alternative<lock::Granted>(*reply))
+    const auto* reply = answer ? base::get_if<lock::Reply>(&answer->outcome) : nullptr;
+    if (!reply || !base::holds_alternative<lock::Granted>(*reply))
       return fail("the competitor was never granted it");
     undo();
     if (!result_.survivors.empty()) result_.said = read_file(setting_.folder + "/said.lockctl");

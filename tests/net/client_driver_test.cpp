@@ -94,12 +94,12 @@ class LittleServer {
 };
 
 std::vector<lock::Reply> grants(const lock::Request& request) {
-  const auto* command = std::get_if<lock::Command>(&request);
+  const auto* command = base::get_if<lock::Command>(&request);
   if (!command) return {lock::Health{}};
-  if (std::holds_alternative<lock::OpenSession>(*command)) {
+  if (base::holds_alternative<lock::OpenSession>(*command)) {
     return {lock::SessionOpened{lock::SessionId(1), {{1000}, {16'000}}}};
   }
-  if (std::holds_alternative<lock::Sequenced>(*command)) {
+  if (base::holds_alternative<lock::Sequenced>(*command)) {
     return {lock::Queued{"other", lock::Millis(5), 0},
             lock::Granted{lock::Token(7), {{1000}, {16'000}}, true}};
   }
@@ -121,8 +121,8 @@ struct Outcomes {
   }
   template <class T>
   bool last_is() const {
-    const auto* reply = all.empty() ? nullptr : std::get_if<lock::Reply>(&all.back().outcome);
-    return reply && std::holds_alternative<T>(*reply);
+    const auto* reply = all.empty() ? nullptr : base::get_if<lock::Reply>(&all.back().outcome);
+    return reply && base::holds_alternative<T>(*reply);
   }
   std::vector<client::Finished> all;
 };
@@ -168,15 +168,15 @@ TEST(ClientDriver, PassesOnWhatAWatchIsToldWhileItStands) {
   EXPECT_TRUE(outcomes.all.empty());
   driver.give_up(call);
   ASSERT_TRUE(run_until(io, [&] { return !outcomes.all.empty(); }));
-  EXPECT_TRUE(std::holds_alternative<client::TimedOut>(outcomes.all[0].outcome));
+  EXPECT_TRUE(base::holds_alternative<client::TimedOut>(outcomes.all[0].outcome));
 }
 
 TEST(ClientDriver, TellsOnceOfAHoldThatWasEnded) {
   boost::asio::io_context io;
   std::size_t renewals = 0;
   LittleServer server(io, [&](const lock::Request& request) -> std::vector<lock::Reply> {
-    const auto* command = std::get_if<lock::Command>(&request);
-    if (!command || !std::holds_alternative<lock::KeepAlive>(*command)) return grants(request);
+    const auto* command = base::get_if<lock::Command>(&request);
+    if (!command || !base::holds_alternative<lock::KeepAlive>(*command)) return grants(request);
     ++renewals;
     return {lock::KeptAlive{{{1000}, {16'000}}, {{lock::Token(7), "broken"}}}};
   });
@@ -233,7 +233,7 @@ TEST(ClientDriver, TimesOutWhereNobodyAnswers) {
   ClientDriver driver(io, config({"127.0.0.1:1"}));
   driver.begin(kAcquire, 100ms, outcomes.keep());
   ASSERT_TRUE(run_until(io, [&] { return !outcomes.all.empty(); }));
-  EXPECT_TRUE(std::holds_alternative<client::TimedOut>(outcomes.all[0].outcome));
+  EXPECT_TRUE(base::holds_alternative<client::TimedOut>(outcomes.all[0].outcome));
 }
 
 TEST(ClientDriver, DoesNotTakeAServerThatDoesNotGreetForConnected) {
@@ -244,7 +244,7 @@ TEST(ClientDriver, DoesNotTakeAServerThatDoesNotGreetForConnected) {
   ClientDriver driver(io, config({mute.endpoint()}));
   driver.begin(kAcquire, 200ms, outcomes.keep());
   ASSERT_TRUE(run_until(io, [&] { return !outcomes.all.empty(); }));
-  EXPECT_TRUE(std::holds_alternative<client::TimedOut>(outcomes.all[0].outcome));
+  EXPECT_TRUE(base::holds_alternative<client::TimedOut>(outcomes.all[0].outcome));
   EXPECT_EQ(mute.frames(), std::vector<wire::FrameType>{wire::FrameType::client_hello});
 }
 
@@ -383,7 +383,7 @@ TEST(ClientDriver, GivingUpEndsACallThatWaits) {
   const auto call = driver.begin(kAcquire, std::nullopt, outcomes.keep());
   driver.give_up(call);
   ASSERT_TRUE(run_until(io, [&] { return !outcomes.all.empty(); }));
-  EXPECT_TRUE(std::holds_alternative<client::TimedOut>(outcomes.all[0].outcome));
+  EXPECT_TRUE(base::holds_alternative<client::TimedOut>(outcomes.all[0].outcome));
 }
 
 }  // namespace

@@ -12,7 +12,7 @@ TEST(Cluster, ElectsALeaderThatServesClients) {
   Cluster cluster(3);
   const auto reply = ask_leader(cluster, kAll, open_session());
   ASSERT_TRUE(reply);
-  EXPECT_TRUE(std::holds_alternative<lock::SessionOpened>(*reply));
+  EXPECT_TRUE(base::holds_alternative<lock::SessionOpened>(*reply));
   EXPECT_GE(cluster.lines().count("leader of term"), 1u);
 }
 
@@ -27,7 +27,7 @@ TEST(Cluster, AnswersForHealthAtEveryServer) {
     EXPECT_EQ(hello->type, wire::FrameType::server_hello);
     const auto reply = client.ask(lock::Query(lock::GetHealth{}));
     ASSERT_TRUE(reply);
-    const auto& health = std::get<lock::Health>(*reply);
+    const auto& health = base::get<lock::Health>(*reply);
     EXPECT_EQ(health.node, server + 1);
     EXPECT_EQ(health.cluster, 7u);
     EXPECT_EQ(health.members.size(), 3u);
@@ -39,12 +39,12 @@ TEST(Cluster, KeepsASessionWhenEveryServerIsKilledAndStartedAgain) {
   Cluster cluster(3);
   const auto opened = ask_leader(cluster, kAll, open_session());
   ASSERT_TRUE(opened);
-  const auto session = std::get<lock::SessionOpened>(*opened).session;
+  const auto session = base::get<lock::SessionOpened>(*opened).session;
   for (const auto server : kAll) cluster.kill(server);
   for (const auto server : kAll) cluster.start(server);
   const auto reply = ask_leader(cluster, kAll, lock::Command(lock::KeepAlive{session}));
   ASSERT_TRUE(reply);
-  EXPECT_TRUE(std::holds_alternative<lock::KeptAlive>(*reply)) << lock::name_of(*reply);
+  EXPECT_TRUE(base::holds_alternative<lock::KeptAlive>(*reply)) << lock::name_of(*reply);
 }
 
 TEST(Cluster, GoesOnWithoutOneServerAndTakesItBack) {

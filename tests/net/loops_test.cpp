@@ -12,7 +12,7 @@ class GroupsOnLoops : public testing::Test {
  protected:
   template <class Answer>
   Answer answer(const lock::Request& request) {
-    return std::get<Answer>(ask_leader(cluster_, {0, 1, 2}, request).value());
+    return base::get<Answer>(ask_leader(cluster_, {0, 1, 2}, request).value());
   }
 
   void take_and_give_back(const std::string& name) {

@@ -26,7 +26,7 @@ std::size_t leader_of(Cluster& cluster) {
 // Before a leader has heard enough of those who would vote, it refuses a change.
 bool all_answer(const Cluster& cluster) {
   const auto reply = ask_leader(cluster, kFounders, lock::Admin(lock::GetMembers{}));
-  const auto* members = reply ? std::get_if<lock::Members>(&*reply) : nullptr;
+  const auto* members = reply ? base::get_if<lock::Members>(&*reply) : nullptr;
   return members &&
          std::ranges::all_of(members->members, [](const auto& member) { return member.match > 0; });
 }
@@ -63,7 +63,7 @@ TEST(Membership, ARemovedFollowerIsToldSo) {
   wait_until_all_answer(cluster);
   const auto reply = ask_leader(cluster, kFounders, remove(follower + 1));
   ASSERT_TRUE(reply);
-  EXPECT_TRUE(std::holds_alternative<lock::MembersChanged>(*reply)) << lock::name_of(*reply);
+  EXPECT_TRUE(base::holds_alternative<lock::MembersChanged>(*reply)) << lock::name_of(*reply);
   const auto told = "lockd[" + std::to_string(follower + 1) + "]: removed";
   EXPECT_TRUE(cluster.lines().wait_for(told));
 }
@@ -124,7 +124,7 @@ TEST(Membership, FiguresOfSocketsAndDiskAreToldWithTheNodes) {
   const auto reply = RawClient::ask_at(cluster.endpoint(0), lock::Admin(lock::GetMetrics{}));
   ASSERT_TRUE(reply);
   std::map<std::string, lock::Metric> rows;
-  for (const auto& row : std::get<lock::Metrics>(*reply).metrics) {
+  for (const auto& row : base::get<lock::Metrics>(*reply).metrics) {
     EXPECT_TRUE(rows.emplace(row.name, row).second) << row.name << " is told twice";
   }
   ASSERT_TRUE(rows.contains("lockd_raft_term"));

@@ -35,7 +35,7 @@ class Strangers : public testing::Test {
     for (;;) {
       const auto reply = neighbour_.ask(lock::Admin(lock::GetMetrics{}));
       ASSERT_TRUE(reply);
-      const auto& metrics = std::get<lock::Metrics>(*reply).metrics;
+      const auto& metrics = base::get<lock::Metrics>(*reply).metrics;
       // Each of the two others calls and asks; the neighbour is the fifth.
       const bool all_asked = value_of(metrics, "lockd_connections_accepted_total") >= 5;
       if (all_asked && value_of(metrics, "lockd_connections_clients") == 1) return;
@@ -44,7 +44,7 @@ class Strangers : public testing::Test {
 
   bool neighbour_is_served() {
     const auto reply = neighbour_.ask(lock::Query(lock::GetHealth{}));
-    return reply && std::holds_alternative<lock::Health>(*reply);
+    return reply && base::holds_alternative<lock::Health>(*reply);
   }
 
   // Says this and nothing else; the connection ends with that line in the log and the neighbour is served on.

@@ -76,8 +76,8 @@ std::unique_ptr<store::Store> Cluster::open(std::size_t server) {
       store::Store::exists(folder(server))
           ? store::Store::open(folder(server))
           : store::Store::create(folder(server), identity, founds ? bootstrap_ : raft::Configuration{});
-  if (const auto* failure = std::get_if<store::Failure>(&opened)) throw std::runtime_error(failure->message);
-  return std::get<std::unique_ptr<store::Store>>(std::move(opened));
+  if (const auto* failure = base::get_if<store::Failure>(&opened)) throw std::runtime_error(failure->message);
+  return base::get<std::unique_ptr<store::Store>>(std::move(opened));
 }
 
 void Cluster::start(std::size_t server) {
@@ -123,7 +123,7 @@ void Cluster::join(std::size_t server) {
                                                             .promote = true,
                                                             .priority = 1,
                                                             .newest = base::kLevelNewest}));
-  const auto* added = reply ? std::get_if<lock::MemberAdded>(&*reply) : nullptr;
+  const auto* added = reply ? base::get_if<lock::MemberAdded>(&*reply) : nullptr;
   if (!added || added->id.value != server + 1) throw std::runtime_error("not added");
   start(server);
 }
@@ -225,8 +225,8 @@ std::optional<lock::Reply> ask_leader(const Cluster& cluster, std::vector<std::s
       RawClient client(cluster.endpoint(server));
       client.say_hello();
       const auto reply = client.ask(request);
-      if (reply && !std::holds_alternative<lock::NotLeader>(*reply) &&
-          !std::holds_alternative<lock::LeadershipLost>(*reply)) {
+      if (reply && !base::holds_alternative<lock::NotLeader>(*reply) &&
+          !base::holds_alternative<lock::LeadershipLost>(*reply)) {
         return reply;
       }
     }

@@ -411,7 +411,7 @@ class TlsCluster : public Tls {
     driver.begin(lock::Query(lock::GetStatus{"build"}), kPatience,
                  [&](const client::Finished& finished) { outcome = finished.outcome; });
     run_until([&] { return outcome.has_value(); });
-    return outcome && std::holds_alternative<lock::Reply>(*outcome);
+    return outcome && base::holds_alternative<lock::Reply>(*outcome);
   }
 };
 

@@ -54,9 +54,9 @@ lockd::Options read(const std::string& text) {
   for (auto& word : words) argv.push_back(word.data());
   auto options = lockd::parse_options(static_cast<int>(argv.size()), argv.data());
   std::remove(path.c_str());
-  const auto* wrong = std::get_if<lockd::UsageError>(&options);
+  const auto* wrong = base::get_if<lockd::UsageError>(&options);
   EXPECT_FALSE(wrong) << wrong->message;
-  return wrong ? lockd::Options() : std::get<lockd::Options>(std::move(options));
+  return wrong ? lockd::Options() : base::get<lockd::Options>(std::move(options));
 }
 
 lockd::Options read_as_packaged() {

@@ -89,7 +89,7 @@ TEST_P(ReleasedLog, HasEveryKindOfCommand) {
       ASSERT_TRUE(decoded.ok());
       for (const auto& command : decoded.value()) {
         commands.insert(command.index());
-        if (const auto* request = std::get_if<lock::Sequenced>(&command))
+        if (const auto* request = base::get_if<lock::Sequenced>(&command))
           operations.insert(request->operation.index());
       }
     }

@@ -71,6 +71,17 @@ TEST(Sources, ParseJsonWithinLimits) {
   }
 }
 
+// The library's public header is the exception.
+TEST(BannedNames, VariantsAreThoseOfCoreBase) {
+  for (const auto& source : sources_below({"core", "net", "library", "sim", "cli"})) {
+    if (source.path.starts_with("library/include/")) continue;
+    for (const auto& line : source.lines) {
+      EXPECT_EQ(code_of(line.text).find("std::variant"), std::string::npos)
+          << source.path << ":" << line.number << ": use core/base/variant.hpp, which compiles much faster";
+    }
+  }
+}
+
 // Asio's timers may still report success after they were cancelled or destroyed.
 TEST(BannedNames, AsioTimersAreUsedOnlyThroughNetTimer) {
   const std::regex timer(R"(\b(steady|system|deadline|high_resolution|basic_waitable)_timer\b)");

@@ -61,8 +61,8 @@ TEST(DiskFields, KeepThePowerWhereOnlyTheProcessCrashes) {
       "{\"at\": "
       "\"2s\", \"do\": \"recover\"}]");
   ASSERT_TRUE(scenario.ok()) << scenario.error();
-  EXPECT_TRUE(std::get<Crash>(scenario->timeline[0].action).process);
-  EXPECT_TRUE(std::holds_alternative<Recovery>(scenario->timeline[1].action));
+  EXPECT_TRUE(base::get<Crash>(scenario->timeline[0].action).process);
+  EXPECT_TRUE(base::holds_alternative<Recovery>(scenario->timeline[1].action));
 }
 
 }  // namespace

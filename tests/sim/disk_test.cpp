@@ -25,11 +25,11 @@ struct Bench {
   raft::Recovered found() {
     auto recovered = disk->recover(++epoch);
     EXPECT_FALSE(disk->flaw()) << *disk->flaw();
-    return std::get<Recovered>(std::move(recovered)).at(base::GroupId(0));
+    return base::get<Recovered>(std::move(recovered)).at(base::GroupId(0));
   }
   store::Failure refusal() {
     const auto recovered = disk->recover(++epoch);
-    const auto* failure = std::get_if<store::Failure>(&recovered);
+    const auto* failure = base::get_if<store::Failure>(&recovered);
     if (!failure) ADD_FAILURE() << "it starts";
     return failure ? *failure : store::Failure{};
   }
@@ -153,7 +153,7 @@ TEST(SqliteDisk, RefusesWhatHasRottedOrShowsAllOfIt) {
     bench.disk->end(Disk::End::power_lost);
     const auto recovered = bench.disk->recover(9);
     EXPECT_FALSE(bench.disk->flaw()) << *bench.disk->flaw();
-    refused += std::holds_alternative<store::Failure>(recovered) ? 1 : 0;
+    refused += base::holds_alternative<store::Failure>(recovered) ? 1 : 0;
   }
   EXPECT_GT(refused, 10u);
 }
@@ -176,11 +176,11 @@ struct OneFlip {
   bool starts(std::uint32_t epoch) {
     auto opened = disk->recover(epoch);
     EXPECT_FALSE(disk->flaw()) << *disk->flaw();
-    if (const auto* failure = std::get_if<store::Failure>(&opened)) {
+    if (const auto* failure = base::get_if<store::Failure>(&opened)) {
       EXPECT_EQ(failure->fault, store::Fault::disk) << failure->message;
       return false;
     }
-    entries = std::get<Recovered>(opened).at(base::GroupId(0)).entries.size();
+    entries = base::get<Recovered>(opened).at(base::GroupId(0)).entries.size();
     return true;
   }
   // Whether the disk has worked all the while.

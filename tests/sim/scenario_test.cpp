@@ -185,7 +185,7 @@ TEST(Scenario, ReadsRatesWithAndWithoutANumberBeforeTheUnit) {
 "timeline": [{"random": {"rate": ")" +
                            rate + R"("}, "do": "crash", "select": "one", "for": "1s"}]})",
                        "s.json");
-    return scenario.ok() ? std::get<AtRandom>(scenario->timeline.at(0).trigger).mean : Duration(0);
+    return scenario.ok() ? base::get<AtRandom>(scenario->timeline.at(0).trigger).mean : Duration(0);
   };
   EXPECT_EQ(mean("20/m"), std::chrono::seconds(3));
   EXPECT_EQ(mean("1/10s"), std::chrono::seconds(10));
@@ -198,7 +198,7 @@ TEST(Scenario, RestartsOneAfterTheOtherOnlyWhereItIsToBeRolling) {
 "timeline": [{"at": "1s", "do": "restart", "rolling": )" +
                            rolling + "}]}",
                        "s.json");
-    return scenario.ok() && std::holds_alternative<Order>(scenario->timeline.at(0).action);
+    return scenario.ok() && base::holds_alternative<Order>(scenario->timeline.at(0).action);
   };
   EXPECT_TRUE(is_rolling("true"));
   EXPECT_FALSE(is_rolling("false"));

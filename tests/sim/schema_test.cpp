@@ -232,10 +232,10 @@ TEST(Schema, ShowsTheDescriptionOfEveryKey) {
 }
 
 void find_doubles(const sim::Json& node) {
-  if (const auto* array = std::get_if<sim::Json::Array>(&node.value)) {
+  if (const auto* array = base::get_if<sim::Json::Array>(&node.value)) {
     for (const auto& element : *array) find_doubles(element);
   }
-  const auto* object = std::get_if<sim::Json::Object>(&node.value);
+  const auto* object = base::get_if<sim::Json::Object>(&node.value);
   if (!object) return;
   Names seen;
   for (const auto& member : *object) {

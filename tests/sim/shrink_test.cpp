@@ -88,7 +88,7 @@ TEST(Story, TellsWhatChanceDid) {
   const auto told = scenario_of(made);
   ASSERT_TRUE(told.ok()) << told.error();
   EXPECT_EQ(told->timeline.size(), traced.deeds.size()) << "the heal at the end is one of them";
-  for (const auto& step : told->timeline) EXPECT_TRUE(std::holds_alternative<At>(step.trigger));
+  for (const auto& step : told->timeline) EXPECT_TRUE(base::holds_alternative<At>(step.trigger));
   const auto outcome = run_seed(told.value(), 2);
   EXPECT_EQ(outcome.coverage.at("partitions"), run_seed(scenario, 2).coverage.at("partitions"));
 }

@@ -14,7 +14,7 @@ namespace {
 std::size_t heals(const Scenario& scenario) {
   return static_cast<std::size_t>(
       std::count_if(scenario.timeline.begin(), scenario.timeline.end(),
-                    [](const Step& s) { return std::holds_alternative<Heal>(s.action); }));
+                    [](const Step& s) { return base::holds_alternative<Heal>(s.action); }));
 }
 
 TEST(Swarm, LeavesAScenarioAloneThatIsNotMarked) {

@@ -57,7 +57,7 @@ TEST(WorldFields, TurnsClockJumpsIntoStepsOfTheTimeline) {
   ASSERT_TRUE(scenario.ok()) << scenario.error();
   ASSERT_EQ(scenario->timeline.size(), 1u);
   EXPECT_EQ(scenario->timeline[0].select.selector, Selector::client);
-  EXPECT_EQ(std::get<ClockJump>(scenario->timeline[0].action).by_ns.least(), -1'000'000'000);
+  EXPECT_EQ(base::get<ClockJump>(scenario->timeline[0].action).by_ns.least(), -1'000'000'000);
   EXPECT_NE(world_error(R"("clock": {"jumps": {"rate": "2/m", "by": "-1s", "of": "monotonic"}})")
                 .find("only forward"),
             std::string::npos);

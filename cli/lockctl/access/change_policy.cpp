@@ -38,7 +38,7 @@ int change_policy(const Global& global, const std::vector<lock::PolicyChange>& c
   const OneShot request{
       "access", lock::Admin(lock::ChangePolicy{changes}), {}, lock::Consistency::linearizable, cli::kNo};
   return ask_once(global, request, [&](const lock::Reply& reply) -> int {
-    const auto* changed = std::get_if<lock::PolicyChanged>(&reply);
+    const auto* changed = base::get_if<lock::PolicyChanged>(&reply);
     if (!changed) return unexpected(reply);
     done(*changed);
     return cli::kYes;

@@ -44,7 +44,7 @@ Verdict judge_access(const TestAccess& test, const lock::PolicyView& view) {
 int carry_out(const Global& global, const TestAccess& test) {
   return ask_once(
       global, {"access test", lock::Query(lock::GetPolicy{})}, [&](const lock::Reply& reply) -> int {
-        const auto* view = std::get_if<lock::PolicyView>(&reply);
+        const auto* view = base::get_if<lock::PolicyView>(&reply);
         if (!view) return unexpected(reply);
         if (!view->is_whole && test.who != view->account)
           return fail("only whoever administers the cluster may ask about others than oneself", cli::kUsage);

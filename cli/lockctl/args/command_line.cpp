@@ -60,8 +60,8 @@ std::vector<std::string> reversed(std::vector<std::string> words) {
   return words;
 }
 
-std::variant<Invocation, HelpText, InvalidUsage> read_flags(const DeclaredVerb& verb,
-                                                            const GlobalFlags& flags, int usage_code) {
+base::Variant<Invocation, HelpText, InvalidUsage> read_flags(const DeclaredVerb& verb,
+                                                             const GlobalFlags& flags, int usage_code) {
   try {
     auto forms = std::vector<std::string>{"text", "json"};
     if (verb.has_result_line) forms.emplace_back("result");
@@ -72,9 +72,9 @@ std::variant<Invocation, HelpText, InvalidUsage> read_flags(const DeclaredVerb& 
   }
 }
 
-std::variant<Invocation, HelpText, InvalidUsage> read_as(const std::vector<Verb>& verbs,
-                                                         std::vector<std::string> arguments,
-                                                         bool& is_understood) {
+base::Variant<Invocation, HelpText, InvalidUsage> read_as(const std::vector<Verb>& verbs,
+                                                          std::vector<std::string> arguments,
+                                                          bool& is_understood) {
   GlobalFlags global;
   CLI::App app(usage::kAbout, "lockctl");
   app.footer(usage::kTop)->require_subcommand(1)->allow_extras();
@@ -115,8 +115,8 @@ std::variant<Invocation, HelpText, InvalidUsage> read_as(const std::vector<Verb>
 
 // Who asks for one verb needn't wait until the flags of all are declared. What is wrong or asks for help is
 // told with all of them.
-std::variant<Invocation, HelpText, InvalidUsage> read_command_line(const std::vector<Verb>& verbs, int argc,
-                                                                   char** argv) {
+base::Variant<Invocation, HelpText, InvalidUsage> read_command_line(const std::vector<Verb>& verbs, int argc,
+                                                                    char** argv) {
   const std::vector<std::string> arguments(argv + 1, argv + argc);
   const auto named = std::ranges::find_first_of(arguments, verbs, {}, {}, &Verb::name);
   bool is_understood = false;

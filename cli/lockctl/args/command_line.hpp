@@ -2,11 +2,11 @@
 #pragma once
 
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "cli/lockctl/args/global.hpp"
 #include "cli/lockctl/args/verb.hpp"
+#include "core/base/variant.hpp"
 
 namespace lockctl {
 
@@ -23,7 +23,7 @@ struct InvalidUsage {
   int code;
 };
 
-std::variant<Invocation, HelpText, InvalidUsage> read_command_line(const std::vector<Verb>& verbs, int argc,
-                                                                   char** argv);
+base::Variant<Invocation, HelpText, InvalidUsage> read_command_line(const std::vector<Verb>& verbs, int argc,
+                                                                    char** argv);
 
 }  // namespace lockctl

@@ -44,7 +44,7 @@ void Recorder::finish(const client::Finished& finished, base::Instant now) {
   if (!file_ || !open_) return;
   auto recorded = *std::exchange(open_, std::nullopt);
   if (finished.undone) return undone(std::move(recorded), finished, now);
-  std::visit(base::Overload{
+  base::visit(base::Overload{
                  [&](const lock::Reply& reply) {
                    recorded.end_ns = now.since_origin.count();
                    recorded.reply = reply;
@@ -57,19 +57,20 @@ void Recorder::finish(const client::Finished& finished, base::Instant now) {
                  [&](const client::Unknown&) { file_->add(recorded); },
              },
              finished.outcome);
-  if (!std::holds_alternative<client::TimedOut>(finished.outcome) && client::is_unknown(recorded))
+  if (!base::holds_alternative<client::TimedOut>(finished.outcome) && client::is_unknown(recorded))
     client_ = file_->new_client();
 }
 
 // A grant that came too late and was given back: two operations to everybody else.
 void Recorder::undone(client::Recorded acquire, const client::Finished& finished, base::Instant now) {
-  const auto& name = std::get<lock::Acquire>(std::get<lock::Operation>(acquire.question)).locks.front().name;
+  const auto& name =
+      base::get<lock::Acquire>(base::get<lock::Operation>(acquire.question)).locks.front().name;
   const auto token = finished.undone->token;
   const auto granted = std::max(finished.undone->granted.since_origin.count(), acquire.start_ns);
   acquire.end_ns = granted;
   acquire.reply = lock::Granted{token, {}, false};
   file_->add(acquire);
-  if (std::holds_alternative<client::TimedOut>(finished.outcome)) {
+  if (base::holds_alternative<client::TimedOut>(finished.outcome)) {
     file_->add({client_, lock::Operation(lock::Release{name, token}), granted, now.since_origin.count(),
                 lock::Released{}});
   } else {

@@ -26,8 +26,8 @@ struct LeaderWatch::Impl {
     const auto asked = net::now();
     server.driver.begin(
         lock::Query(lock::GetHealth{}), kPatience, [&, asked](const client::Finished& finished) {
-          const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-          const auto* health = reply ? std::get_if<lock::Health>(reply) : nullptr;
+          const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+          const auto* health = reply ? base::get_if<lock::Health>(reply) : nullptr;
           server.leads = health && health->role == "leader" ? std::optional(health->term) : std::nullopt;
           // Of one that is silent nothing is known since it was asked.
           note(health ? net::now() : asked);

@@ -34,8 +34,8 @@ class Mixed : public LoadClient {
 
   void count(const client::Finished& finished) {
     samples_.reached = samples_.reached || driver_.session().has_value();
-    samples_.unknown += std::holds_alternative<client::Unknown>(finished.outcome) ? 1 : 0;
-    samples_.timed_out += std::holds_alternative<client::TimedOut>(finished.outcome) ? 1 : 0;
+    samples_.unknown += base::holds_alternative<client::Unknown>(finished.outcome) ? 1 : 0;
+    samples_.timed_out += base::holds_alternative<client::TimedOut>(finished.outcome) ? 1 : 0;
     const auto* refused = reply_of<lock::Refused>(finished);
     if (refused == nullptr) return;
     ++samples_.failed;
@@ -44,8 +44,8 @@ class Mixed : public LoadClient {
 
   template <class T>
   static const T* reply_of(const client::Finished& finished) {
-    const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-    return reply ? std::get_if<T>(reply) : nullptr;
+    const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+    return reply ? base::get_if<T>(reply) : nullptr;
   }
 
   void next() override {
@@ -85,7 +85,7 @@ class Mixed : public LoadClient {
 
   void released(const client::Finished& finished) {
     const bool released = reply_of<lock::Released>(finished) != nullptr;
-    if (!released && !std::holds_alternative<client::Unknown>(finished.outcome))
+    if (!released && !base::holds_alternative<client::Unknown>(finished.outcome))
       recorder_.expire(name_, token_, stands_until_);
     if (released && samples_.measuring) {
       const auto now = net::now();

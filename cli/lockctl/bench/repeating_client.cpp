@@ -34,8 +34,8 @@ class Repeating : public LoadClient {
   }
 
   void acquired(const client::Finished& finished) {
-    const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-    const auto* granted = reply ? std::get_if<lock::Granted>(reply) : nullptr;
+    const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+    const auto* granted = reply ? base::get_if<lock::Granted>(reply) : nullptr;
     if (!granted) return failed(finished);
     granted_ = net::now();
     if (samples_.measuring && samples_.let_go && granted->waited)
@@ -46,10 +46,10 @@ class Repeating : public LoadClient {
   }
 
   void answered(const client::Finished& finished) {
-    const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-    const bool good = reply && (std::holds_alternative<lock::Released>(*reply) ||
-                                std::holds_alternative<lock::StatusSet>(*reply) ||
-                                std::holds_alternative<lock::NameView>(*reply));
+    const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+    const bool good = reply && (base::holds_alternative<lock::Released>(*reply) ||
+                                base::holds_alternative<lock::StatusSet>(*reply) ||
+                                base::holds_alternative<lock::NameView>(*reply));
     if (!good) return failed(finished);
     samples_.reached = true;
     if (samples_.measuring) {
@@ -61,8 +61,8 @@ class Repeating : public LoadClient {
 
   void failed(const client::Finished& finished) {
     ++samples_.failed;
-    const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-    const auto* refused = reply ? std::get_if<lock::Refused>(reply) : nullptr;
+    const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+    const auto* refused = reply ? base::get_if<lock::Refused>(reply) : nullptr;
     samples_.failure = refused ? refused->why : reply ? lock::name_of(*reply) : "no answer";
     samples_.reached = samples_.reached || refused;
     // What the servers refuse once, they refuse again: this client has nothing more to give.

@@ -63,13 +63,14 @@ client::CallId ClusterClient::begin(client::Question question, std::optional<bas
                                     net::ClientDriver::OnNoticed noticed) {
   auto asked = question;
   const auto begun = history_.begin(question);
-  const bool stale = std::holds_alternative<lock::Query>(question) && consistency == lock::Consistency::stale;
+  const bool stale =
+      base::holds_alternative<lock::Query>(question) && consistency == lock::Consistency::stale;
   return driver_.begin(
       std::move(question), within,
       [this, asked = std::move(asked), begun, stale,
        finished = std::move(finished)](const client::Finished& answer) {
-        const auto* reply = std::get_if<lock::Reply>(&answer.outcome);
-        const auto* granted = reply ? std::get_if<lock::Granted>(reply) : nullptr;
+        const auto* reply = base::get_if<lock::Reply>(&answer.outcome);
+        const auto* granted = reply ? base::get_if<lock::Granted>(reply) : nullptr;
         // Only a leader opens a session.
         if (reply && driver_.session()) leader_ = driver_.endpoint();
         if (const auto session = driver_.session()) history_.set_asker({*session, driver_.runs_under()});

@@ -55,9 +55,9 @@ base::Instant HistoryRecorder::begin(const client::Question& question) {
   const auto forget = [&](lock::Token token) {
     std::erase_if(bound_, [&](const client::Grant& grant) { return grant.token == token; });
   };
-  if (const auto* operation = std::get_if<lock::Operation>(&question)) {
-    if (const auto* release = std::get_if<lock::Release>(operation)) forget(release->token);
-    if (const auto* finish = std::get_if<lock::FinishOnce>(operation)) forget(finish->token);
+  if (const auto* operation = base::get_if<lock::Operation>(&question)) {
+    if (const auto* release = base::get_if<lock::Release>(operation)) forget(release->token);
+    if (const auto* finish = base::get_if<lock::FinishOnce>(operation)) forget(finish->token);
   }
   return net::now();
 }
@@ -85,15 +85,15 @@ void HistoryRecorder::finish(const client::Question& question, base::Instant beg
   const auto end_ns = ns(net::now());
   client::Recorded recorded{client_, question, ns(begun), std::nullopt, std::nullopt, {}, asker_};
   if (finished.undone) return undone(std::move(recorded), finished);
-  if (std::holds_alternative<client::TimedOut>(finished.outcome)) {
+  if (base::holds_alternative<client::TimedOut>(finished.outcome)) {
     if (const auto waited = client::given_up(recorded, end_ns)) add(*waited);
     return;
   }
-  if (const auto* reply = std::get_if<lock::Reply>(&finished.outcome)) {
+  if (const auto* reply = base::get_if<lock::Reply>(&finished.outcome)) {
     recorded.end_ns = end_ns;
     recorded.reply = *reply;
   }
-  if (std::holds_alternative<client::CloseSession>(question)) {
+  if (base::holds_alternative<client::CloseSession>(question)) {
     return closed(recorded);
   }
   add(recorded);
@@ -104,11 +104,11 @@ void HistoryRecorder::finish(const client::Question& question, base::Instant beg
 // When it may end by itself is written with the grant: this process may not live to tell. Renewals only make
 // the hold longer, so nothing is said that is wrong.
 void HistoryRecorder::granted(const client::Recorded& taken, std::optional<base::Instant> stands_until) {
-  const auto* operation = std::get_if<lock::Operation>(&taken.question);
-  const auto* grant = taken.reply ? std::get_if<lock::Granted>(&*taken.reply) : nullptr;
+  const auto* operation = base::get_if<lock::Operation>(&taken.question);
+  const auto* grant = taken.reply ? base::get_if<lock::Granted>(&*taken.reply) : nullptr;
   if (!operation || !grant) return;
   const auto names = client::names_granted(*operation, grant->names);
-  const auto* acquire = std::get_if<lock::Acquire>(operation);
+  const auto* acquire = base::get_if<lock::Acquire>(operation);
   const bool detached = acquire && acquire->detached;
   const auto from = stands_until ? ns(*stands_until) : taken.start_ns;
   std::vector<std::string> lines;
@@ -120,7 +120,7 @@ void HistoryRecorder::granted(const client::Recorded& taken, std::optional<base:
 // A hold ends with the last entry of it, so the session's end gives back one of each: some time after the
 // question, where no answer came. A session that had expired gave back nothing any more.
 void HistoryRecorder::closed(const client::Recorded& close) {
-  const bool expired = close.reply && std::holds_alternative<lock::SessionExpired>(*close.reply);
+  const bool expired = close.reply && base::holds_alternative<lock::SessionExpired>(*close.reply);
   const auto given_back = close.reply ? std::optional<lock::Reply>(lock::Released{}) : std::nullopt;
   for (const auto& grant : std::exchange(bound_, {})) {
     if (expired) continue;
@@ -132,7 +132,7 @@ void HistoryRecorder::closed(const client::Recorded& close) {
 // A grant that nobody wanted any more, and that is over: two operations to everybody else.
 void HistoryRecorder::undone(client::Recorded taken, const client::Finished& finished) {
   // Which attempt it was is not told: what became of it stays open.
-  if (std::holds_alternative<lock::Once>(std::get<lock::Operation>(taken.question))) {
+  if (base::holds_alternative<lock::Once>(base::get<lock::Operation>(taken.question))) {
     add(taken);
     client_ = new_number();
     return;
@@ -145,13 +145,13 @@ void HistoryRecorder::undone(client::Recorded taken, const client::Finished& fin
   grant.names = finished.undone->names;
   taken.reply = grant;
   add(taken);
-  if (std::holds_alternative<client::TimedOut>(finished.outcome)) {
+  if (base::holds_alternative<client::TimedOut>(finished.outcome)) {
     add(client::given_back(taken, *finished.undone, granted_ns));
     client_ = new_number();
     return;
   }
   std::vector<std::string> lines;
-  for (const auto& name : client::names_granted(std::get<lock::Operation>(taken.question), grant.names))
+  for (const auto& name : client::names_granted(base::get<lock::Operation>(taken.question), grant.names))
     lines.push_back(client::expiry_line(client_, name, grant.token, taken.start_ns));
   write(lines);
 }

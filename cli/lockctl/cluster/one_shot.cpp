@@ -10,9 +10,9 @@ namespace {
 
 int judge(const OneShot& request, const lock::Reply& reply,
           const std::function<int(const lock::Reply&)>& answered) {
-  if (const auto* refused = std::get_if<lock::Refused>(&reply))
+  if (const auto* refused = base::get_if<lock::Refused>(&reply))
     return fail(refused->why, request.refused_code);
-  if (std::holds_alternative<lock::SessionExpired>(reply)) {
+  if (base::holds_alternative<lock::SessionExpired>(reply)) {
     return fail("the session expired before the servers carried it out; try again", cli::kFailed);
   }
   return answered(reply);
@@ -40,15 +40,15 @@ int unknown(const Global& global, const OneShot& request, const ClusterClient& c
 
 int conclude(const Global& global, const OneShot& request, ClusterClient& cluster,
              const client::Outcome& outcome, const std::function<int(const lock::Reply&)>& answered) {
-  return std::visit(base::Overload{[&](const lock::Reply& reply) {
-                                     cluster.close();
-                                     return judge(request, reply, answered);
-                                   },
-                                   [&](const client::TimedOut& timed_out) {
-                                     return late(global, request, cluster, timed_out);
-                                   },
-                                   [&](const client::Unknown&) { return unknown(global, request, cluster); }},
-                    outcome);
+  return base::visit(
+      base::Overload{
+          [&](const lock::Reply& reply) {
+            cluster.close();
+            return judge(request, reply, answered);
+          },
+          [&](const client::TimedOut& timed_out) { return late(global, request, cluster, timed_out); },
+          [&](const client::Unknown&) { return unknown(global, request, cluster); }},
+      outcome);
 }
 
 int ask_once(const Global& global, const OneShot& request,

@@ -29,8 +29,8 @@ std::vector<ServerHealth> ask_each(const std::vector<std::string>& endpoints, ba
     config.seed = i;
     drivers.push_back(std::make_unique<net::ClientDriver>(io, config, security()));
     const auto answered = [&, i](const client::Finished& finished) {
-      const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-      const auto* health = reply ? std::get_if<lock::Health>(reply) : nullptr;
+      const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+      const auto* health = reply ? base::get_if<lock::Health>(reply) : nullptr;
       if (health) servers[i].health = *health;
       if (--open != (endpoints.size() - 1) / 2) return;
       stragglers.start(kStragglers, [&] {
@@ -92,7 +92,7 @@ std::optional<lock::Reply> ask_any(const std::vector<ServerHealth>& servers, con
   std::optional<client::Outcome> outcome;
   driver.begin(query, within, [&](const client::Finished& finished) { outcome = finished.outcome; });
   while (!outcome) io.run_one();
-  const auto* reply = std::get_if<lock::Reply>(&*outcome);
+  const auto* reply = base::get_if<lock::Reply>(&*outcome);
   return reply ? std::optional(*reply) : std::nullopt;
 }
 

@@ -65,10 +65,10 @@ struct ServerTimeout::Impl : std::enable_shared_from_this<ServerTimeout::Impl> {
           const auto self = weak.lock();
           if (!self) return;
           self->asked.reset();
-          const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
+          const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
           if (!reply) return;
           self->answered();
-          if (const auto* view = std::get_if<lock::NameView>(reply); view && self->on_view)
+          if (const auto* view = base::get_if<lock::NameView>(reply); view && self->on_view)
             self->on_view(*view);
         });
   }

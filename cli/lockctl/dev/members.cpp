@@ -28,8 +28,8 @@ bool votes(const lock::MemberView& member) {
 // vote as may.
 std::optional<lock::MemberView> member_at(ClusterClient& client, const std::string& address) {
   const auto outcome = client.ask(lock::Admin(lock::GetMembers{}), 1s).outcome;
-  const auto* reply = std::get_if<lock::Reply>(&outcome);
-  const auto* members = reply ? std::get_if<lock::Members>(reply) : nullptr;
+  const auto* reply = base::get_if<lock::Reply>(&outcome);
+  const auto* members = reply ? base::get_if<lock::Members>(reply) : nullptr;
   if (!members) return std::nullopt;
   const auto voters = static_cast<std::size_t>(std::ranges::count_if(members->members, votes));
   for (const auto& member : members->members) {
@@ -111,9 +111,9 @@ int carry_out(const Global& global, const DevRemove& remove) {
   const auto outcome =
       client.ask(lock::Admin(lock::ChangeMembers{{}, {base::NodeId(remove.node)}, {}}), kServerTimeout)
           .outcome;
-  const auto* reply = std::get_if<lock::Reply>(&outcome);
+  const auto* reply = base::get_if<lock::Reply>(&outcome);
   if (!reply) return fail(why_not_reached(cluster.endpoints(), kServerTimeout), cli::kNotInTime);
-  if (const auto* refused = std::get_if<lock::Refused>(reply)) return fail(refused->why, cli::kNo);
+  if (const auto* refused = base::get_if<lock::Refused>(reply)) return fail(refused->why, cli::kNo);
   // One that is told of its removal ends by itself.
   if (!await_end_of(*server.value(), 3s)) stop_servers({*server.value()});
   const auto said = title_of(*server.value()) + " is removed, and its data";

@@ -40,8 +40,8 @@ base::Status restart(const std::string& lockd, DevCluster& cluster, DevServer& s
 std::vector<std::uint64_t> no_members(const Global& global, const DevCluster& cluster) {
   ClusterClient client(cluster.endpoints(), kSessionTtl, "dev restart");
   const auto outcome = client.ask(lock::Admin(lock::GetMembers{}), kServerTimeout).outcome;
-  const auto* reply = std::get_if<lock::Reply>(&outcome);
-  const auto* members = reply ? std::get_if<lock::Members>(reply) : nullptr;
+  const auto* reply = base::get_if<lock::Reply>(&outcome);
+  const auto* members = reply ? base::get_if<lock::Members>(reply) : nullptr;
   std::vector<std::uint64_t> out;
   if (!members) return out;
   for (const auto& server : cluster.servers) {

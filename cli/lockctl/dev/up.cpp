@@ -76,7 +76,7 @@ base::Status await_service(const DevCluster& cluster, base::Duration within) {
   ClusterClient client(cluster.endpoints(), kSessionTtl, "dev up");
   while (net::now() < end) {
     const auto finished = client.ask(lock::Query(lock::GetStatus{"dev"}), 300ms);
-    if (std::holds_alternative<lock::Reply>(finished.outcome)) return base::Done{};
+    if (base::holds_alternative<lock::Reply>(finished.outcome)) return base::Done{};
     const auto running =
         static_cast<std::size_t>(std::ranges::count_if(cluster.servers, &DevServer::running));
     if (cluster.begun && 2 * running > cluster.servers.size()) continue;

@@ -24,8 +24,8 @@ template <class Done>
 int ask_for(const Global& global, const lock::Admin& request, Within within, Done* done = nullptr) {
   const OneShot asking{"groups", request, within, lock::Consistency::linearizable, cli::kNo};
   return ask_once(global, asking, [&](const lock::Reply& reply) -> int {
-    if (!std::holds_alternative<Done>(reply)) return unexpected(reply);
-    if (done != nullptr) *done = std::get<Done>(reply);
+    if (!base::holds_alternative<Done>(reply)) return unexpected(reply);
+    if (done != nullptr) *done = base::get<Done>(reply);
     return cli::kYes;
   });
 }
@@ -42,7 +42,7 @@ int list_names(const Global& global, std::vector<std::string>& names) {
   for (bool more = true; more;) {
     const lock::Query query = lock::List{"", names.empty() ? "" : names.back()};
     const int code = ask_once(global, {"groups", query}, [&](const lock::Reply& reply) -> int {
-      const auto* page = std::get_if<lock::Listing>(&reply);
+      const auto* page = base::get_if<lock::Listing>(&reply);
       if (!page) return unexpected(reply);
       for (const auto& view : page->names) names.push_back(view.name);
       more = page->more && !page->names.empty();
@@ -58,8 +58,8 @@ int list_names(const Global& global, std::vector<std::string>& names) {
 int list_groups(const Global& global, lock::Groups& groups, lock::Consistency consistency) {
   const OneShot request{"groups", lock::Query(lock::GetGroups{}), {}, consistency};
   return ask_once(global, request, [&](const lock::Reply& reply) -> int {
-    if (!std::holds_alternative<lock::Groups>(reply)) return unexpected(reply);
-    groups = std::get<lock::Groups>(reply);
+    if (!base::holds_alternative<lock::Groups>(reply)) return unexpected(reply);
+    groups = base::get<lock::Groups>(reply);
     return cli::kYes;
   });
 }

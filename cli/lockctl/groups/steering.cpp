@@ -57,7 +57,7 @@ int steer(const Global& global, const lock::Steer& change) {
     const OneShot request{
         "groups", lock::Admin(lock::ChangeMap{change}), {}, lock::Consistency::linearizable, cli::kNo};
     const int code = ask_once(global, request, [](const lock::Reply& reply) -> int {
-      return std::holds_alternative<lock::MapChanged>(reply) ? cli::kYes : unexpected(reply);
+      return base::holds_alternative<lock::MapChanged>(reply) ? cli::kYes : unexpected(reply);
     });
     if (code != cli::kYes || global.quiet) return code;
   }

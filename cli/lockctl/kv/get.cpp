@@ -40,7 +40,7 @@ struct ListKeys {
 int carry_out(const Global& global, const GetKey& get) {
   const lock::Query query = lock::GetKeys{lock::only(get.key)};
   return ask_once(global, {"kv get", query, {}, get.consistency}, [&](const lock::Reply& reply) -> int {
-    const auto* found = std::get_if<lock::Keys>(&reply);
+    const auto* found = base::get_if<lock::Keys>(&reply);
     if (found == nullptr) return unexpected(reply);
     if (found->keys.empty()) {
       print_notice(global.quiet, "there is no key '" + global.short_name(get.key) + "'");
@@ -65,7 +65,7 @@ int carry_out(const Global& global, const ListKeys& list) {
     const lock::Query query = lock::GetKeys{range, 0, !list.is_long && global.output != Output::json};
     const int code =
         ask_once(global, {"kv ls", query, {}, list.consistency}, [&](const lock::Reply& reply) -> int {
-          const auto* page = std::get_if<lock::Keys>(&reply);
+          const auto* page = base::get_if<lock::Keys>(&reply);
           if (page == nullptr) return unexpected(reply);
           for (const auto& view : page->keys) {
             const auto key = global.short_name(view.key);

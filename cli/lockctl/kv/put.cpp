@@ -83,7 +83,7 @@ int carry_out(const Global& global, const Put& what) {
 int list_some(const Global& global, const lock::KeyRange& range, std::vector<std::string>& keys) {
   const lock::Query query = lock::GetKeys{range, lock::kTransactionPartsMax, true};
   return ask_once(global, {"kv rm", query}, [&](const lock::Reply& reply) -> int {
-    const auto* page = std::get_if<lock::Keys>(&reply);
+    const auto* page = base::get_if<lock::Keys>(&reply);
     if (page == nullptr) return unexpected(reply);
     for (const auto& view : page->keys) keys.push_back(view.key);
     return cli::kYes;

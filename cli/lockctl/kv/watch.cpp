@@ -9,7 +9,7 @@
 namespace lockctl {
 namespace {
 
-constexpr const char* kWatchHelp = R"(
+constexpr const char* kKeyWatchHelp = R"(
   lockctl kv watch config/color                    its value, and then every write
   lockctl kv watch config/                         all keys that begin so; without one: all keys
   lockctl kv watch config/ --since 4711            go on behind the line that began with 4711
@@ -20,7 +20,7 @@ log_index (for --since), what (written, erased, expired), key, value, index, who
 gap: reset (true), gap (something was not told), index (for --since), more, and then a line for each key as
 `lockctl kv get` has it.)";
 
-struct WatchFlags {
+struct KeyWatchFlags {
   std::string key, since;
 
   void declare(Flags& flags) {
@@ -40,8 +40,8 @@ struct WatchFlags {
 Verb kv_watch_verb() {
   return {.name = "watch",
           .about = "Every write of a key or of all below a prefix",
-          .help = kWatchHelp,
-          .declare = declare<WatchFlags>};
+          .help = kKeyWatchHelp,
+          .declare = declare<KeyWatchFlags>};
 }
 
 }  // namespace lockctl

@@ -139,7 +139,7 @@ std::string json_object(const std::map<std::string, Field>& fields, const std::v
                         const std::map<std::string, std::uint32_t>& slots) {
   json out = json::object();
   for (const auto& [name, field] : fields)
-    std::visit([&, &key = name](const auto& value) { out[key] = value; }, field);
+    base::visit([&, &key = name](const auto& value) { out[key] = value; }, field);
   if (!names.empty()) out["names"] = names;
   if (!slots.empty()) out["slots"] = slots;
   return json_line(out);

@@ -6,9 +6,9 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
+#include "core/base/variant.hpp"
 #include "core/lock/reply.hpp"
 
 namespace lockctl {
@@ -37,7 +37,7 @@ std::string json_of(const lock::GroupView& group);
 std::string json_of(const lock::Metrics& metrics);
 
 // A flat object, its fields in the order of their names.
-using Field = std::variant<bool, std::int64_t, std::uint64_t, double, std::string>;
+using Field = base::Variant<bool, std::int64_t, std::uint64_t, double, std::string>;
 std::string json_object(const std::map<std::string, Field>& fields);
 // With these besides, where there are any.
 std::string json_object(const std::map<std::string, Field>& fields, const std::vector<std::string>& names,

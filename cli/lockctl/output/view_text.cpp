@@ -25,7 +25,7 @@ std::string value_text(const lock::Record& record) {
 
 // Of an exclusive hold nothing: it is what one expects.
 std::string held_how(const lock::Holder& holder) {
-  return std::holds_alternative<lock::Exclusive>(holder.mode) ? "by " : mode_text(holder.mode) + " by ";
+  return base::holds_alternative<lock::Exclusive>(holder.mode) ? "by " : mode_text(holder.mode) + " by ";
 }
 
 std::string holder_text(const lock::Holder& holder) {
@@ -55,7 +55,7 @@ std::string holders_text(const lock::NameView& view) {
     out += "blocked   nobody gets it for another " + format_rounded(*view.blocked_for) + "\n";
   if (view.waiters > 0) out += "waiting   " + std::to_string(view.waiters) + "\n";
   for (const auto& waiter : view.line) {
-    const bool is_exclusive = std::holds_alternative<lock::Exclusive>(waiter.mode);
+    const bool is_exclusive = base::holds_alternative<lock::Exclusive>(waiter.mode);
     const auto mode = is_exclusive ? "" : ", " + mode_text(waiter.mode);
     const auto note = waiter.note.empty() ? "" : ": " + printable(waiter.note);
     out += "          " + printable(waiter.who) + mode + note + "\n";
@@ -122,7 +122,7 @@ std::optional<lock::Millis> late_by(const lock::Record& record) {
 }
 
 std::string mode_text(const lock::Mode& mode) {
-  return std::visit(
+  return base::visit(
       base::Overload{[](const lock::Exclusive&) { return std::string("exclusive"); },
                      [](const lock::Shared&) { return std::string("shared"); },
                      [](const lock::Counted& counted) { return "of " + std::to_string(counted.limit); }},

@@ -49,10 +49,10 @@ class Loop {
       if (!packet) return;
       const auto message = decode_to_guard(*packet);
       if (packet->empty() || !message) return lockctl_is_gone();
-      std::visit(base::Overload{[&](const Start& m) { start_command(m); },
-                                [&](const Deadline& m) { extend(m.times); },
-                                [&](const Forward& m) { forward(m); }, [&](const KillNow&) { kill_all(); }},
-                 message.value());
+      base::visit(base::Overload{[&](const Start& m) { start_command(m); },
+                                 [&](const Deadline& m) { extend(m.times); },
+                                 [&](const Forward& m) { forward(m); }, [&](const KillNow&) { kill_all(); }},
+                  message.value());
     }
   }
 

@@ -22,7 +22,7 @@ std::string encode(const ToGuard& message) {
   std::string packet;
   base::Encoder out(packet);
   out.u8(static_cast<std::uint8_t>(message.index() + 1));
-  std::visit(base::Overload{[&](const Start& m) {
+  base::visit(base::Overload{[&](const Start& m) {
                               out.varint(m.environment.size());
                               for (const auto& entry : m.environment) out.text(entry);
                             },
@@ -43,17 +43,17 @@ std::string encode(const FromGuard& message) {
   std::string packet;
   base::Encoder out(packet);
   out.u8(static_cast<std::uint8_t>(message.index() + 1));
-  std::visit(base::Overload{[&](const Started& m) { out.svarint(m.pid); },
-                            [&](const NotStarted& m) { out.svarint(m.error); },
-                            [&](const Stuck& m) { out.varint(m.processes); },
-                            [&](const OutOfTime& m) { out.boolean(m.how == KillStage::kill); },
-                            [&](const Ended& m) {
-                              out.svarint(m.status);
-                              out.varint(m.left_behind);
-                              out.varint(m.not_permitted);
-                              out.varint(m.stuck);
-                            }},
-             message);
+  base::visit(base::Overload{[&](const Started& m) { out.svarint(m.pid); },
+                             [&](const NotStarted& m) { out.svarint(m.error); },
+                             [&](const Stuck& m) { out.varint(m.processes); },
+                             [&](const OutOfTime& m) { out.boolean(m.how == KillStage::kill); },
+                             [&](const Ended& m) {
+                               out.svarint(m.status);
+                               out.varint(m.left_behind);
+                               out.varint(m.not_permitted);
+                               out.varint(m.stuck);
+                             }},
+              message);
   return packet;
 }
 

@@ -4,11 +4,11 @@
 #include <optional>
 #include <string>
 #include <sys/types.h>
-#include <variant>
 #include <vector>
 
 #include "cli/common/kill_plan.hpp"
 #include "core/base/result.hpp"
+#include "core/base/variant.hpp"
 
 namespace lockctl::guard {
 
@@ -32,7 +32,7 @@ struct Forward {
 struct KillNow {
   bool operator==(const KillNow&) const = default;
 };
-using ToGuard = std::variant<Start, Deadline, Forward, KillNow>;
+using ToGuard = base::Variant<Start, Deadline, Forward, KillNow>;
 
 // From the guard.
 struct Started {
@@ -62,7 +62,7 @@ struct Ended {
   std::uint64_t stuck = 0;          // processes that are killed, and that the kernel doesn't end yet
   bool operator==(const Ended&) const = default;
 };
-using FromGuard = std::variant<Started, NotStarted, Stuck, OutOfTime, Ended>;
+using FromGuard = base::Variant<Started, NotStarted, Stuck, OutOfTime, Ended>;
 
 std::string encode(const ToGuard& message);
 std::string encode(const FromGuard& message);

@@ -93,15 +93,15 @@ struct Supervisor::Impl {
       if (!packet) return;
       const auto message = guard::decode_from_guard(*packet);
       if (packet->empty() || !message) return guard_is_gone();
-      std::visit(base::Overload{[&](const guard::Started& m) { command_ = m.pid; },
-                                [&](const guard::NotStarted& m) {
-                                  end_.exec_error = m.error;
-                                  over_ = true;
-                                },
-                                [&](const guard::Stuck& m) { wait_for_stuck(m.processes); },
-                                [&](const guard::OutOfTime& m) { out_of_time(m.how); },
-                                [&](const guard::Ended& m) { ended(m); }},
-                 message.value());
+      base::visit(base::Overload{[&](const guard::Started& m) { command_ = m.pid; },
+                                 [&](const guard::NotStarted& m) {
+                                   end_.exec_error = m.error;
+                                   over_ = true;
+                                 },
+                                 [&](const guard::Stuck& m) { wait_for_stuck(m.processes); },
+                                 [&](const guard::OutOfTime& m) { out_of_time(m.how); },
+                                 [&](const guard::Ended& m) { ended(m); }},
+                  message.value());
     }
   }
 

@@ -45,7 +45,7 @@ AcquireResult take(const Global& global, const Acquire& acquire, const std::vect
   Signals signals(cluster.io());
   auto acquired = acquire_lock(cluster, signals, global, acquire.lock, acquire.lock.ttl);
   where = cluster.driver().cluster();
-  if (const auto* granted = std::get_if<Granted>(&acquired))
+  if (const auto* granted = base::get_if<Granted>(&acquired))
     entry = {cluster.driver().session().value_or(lock::SessionId()), granted->sequence};
   cluster.close();
   return acquired;
@@ -102,7 +102,7 @@ int carry_out(const Global& global, const Acquire& acquire) {
   base::ClusterId where;
   lock::DetachedEntry own;
   const auto acquired = take(global, acquire, endpoints.value(), where, own);
-  const auto* granted = std::get_if<Granted>(&acquired);
+  const auto* granted = base::get_if<Granted>(&acquired);
   if (!granted) return exit_code_of(acquired, global, acquire.lock, cli::kNotInTime, cli::kUsage);
   // Here, so that a command which follows this one finds it.
   const auto announced = announce_hold(owners, {where, granted->token});

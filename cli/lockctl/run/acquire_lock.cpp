@@ -54,7 +54,7 @@ bool waits_for_itself(const lock::Refused& refused) {
 bool answers(ClusterClient& cluster, const Global& global) {
   const auto within = std::min<base::Duration>(global.timeout, 1s);
   const auto health = cluster.ask(lock::Query(lock::GetHealth{}), within);
-  return std::holds_alternative<lock::Reply>(health.outcome);
+  return base::holds_alternative<lock::Reply>(health.outcome);
 }
 
 // Who was in the way when it was given up: as the servers know it now, or else `known`.
@@ -77,26 +77,26 @@ AcquireResult judge_reply(const lock::Reply& answer, ClusterClient& cluster, con
   const auto in_time = [&](const std::string& how) {
     return NotInTime{options.title() + " was not acquired" + how};
   };
-  if (const auto* granted = std::get_if<lock::Granted>(&answer))
+  if (const auto* granted = base::get_if<lock::Granted>(&answer))
     return Granted{granted->token, granted->ends_by, granted->entries, {}, granted->names, granted->slots};
-  if (const auto* held = std::get_if<lock::Held>(&answer)) {
+  if (const auto* held = base::get_if<lock::Held>(&answer)) {
     if (held->holder.empty())
       return in_time(": nobody gets it yet, after an unclean end, a break or a recovery");
     return in_time(behind(cluster, global, options, waited, held->holder,
                           "held for " + format_rounded(held->held_for) + " by " + held->holder));
   }
-  if (std::holds_alternative<lock::Cancelled>(answer))
+  if (base::holds_alternative<lock::Cancelled>(answer))
     return in_time((options.wait ? " within " + base::format_duration(*options.wait) : " in time") +
                    behind(cluster, global, options, waited));
-  if (const auto* superseded = std::get_if<lock::Superseded>(&answer))
+  if (const auto* superseded = base::get_if<lock::Superseded>(&answer))
     return in_time(": " + superseded->by + " came later and took its place in the queue (--queue newest)");
-  if (const auto* cycle = std::get_if<lock::Deadlock>(&answer)) return deadlock(global, options, *cycle);
-  if (const auto* refused = std::get_if<lock::Refused>(&answer)) {
+  if (const auto* cycle = base::get_if<lock::Deadlock>(&answer)) return deadlock(global, options, *cycle);
+  if (const auto* refused = base::get_if<lock::Refused>(&answer)) {
     if (waits_for_itself(*refused))
       return Deadlock{{options.title() + " would wait for itself: " + refused->why}};
     return Refused{refused->why};
   }
-  if (std::holds_alternative<lock::SessionExpired>(answer)) return SessionLost{};
+  if (base::holds_alternative<lock::SessionExpired>(answer)) return SessionLost{};
   return Refused{std::string("the server gave an answer that does not belong to the question: ") +
                  lock::name_of(answer)};
 }
@@ -117,7 +117,7 @@ AcquireResult judge_waiting(const QueueWait& waited, ClusterClient& cluster, con
   };
   // The time to wait has passed, however little that was: whether the cluster is away is asked once more.
   const bool in_vain = options.wait && !waited.silent && (waited.reached || answers(cluster, global));
-  return std::visit(
+  return base::visit(
       base::Overload{
           [&](const lock::Reply& answer) { return judge_reply(answer, cluster, global, options, waited); },
           [&](const client::TimedOut&) -> AcquireResult {
@@ -150,21 +150,21 @@ AcquireResult acquire_lock(ClusterClient& cluster, Signals& signals, const Globa
   LockOptions options = asked;
   if (!asked.pattern.empty()) {
     auto pool = find_pool(cluster, global, asked);
-    if (const auto* none = std::get_if<NoPool>(&pool))
+    if (const auto* none = base::get_if<NoPool>(&pool))
       return none->reached ? AcquireResult(Refused{none->why}) : NotReached{none->why};
-    options = std::get<LockOptions>(std::move(pool));
+    options = base::get<LockOptions>(std::move(pool));
   }
   // Who shows a token wants that very hold, and no other after it.
   if (options.shown) {
     const lock::Query check = lock::CheckHold{global.full_name(options.name), *options.shown};
     const auto stands = cluster.ask(check, global.timeout);
-    const auto* reply = std::get_if<lock::Reply>(&stands.outcome);
-    if (reply && std::holds_alternative<lock::NotHeld>(*reply))
+    const auto* reply = base::get_if<lock::Reply>(&stands.outcome);
+    if (reply && base::holds_alternative<lock::NotHeld>(*reply))
       return Refused{"it is not held with token " + std::to_string(options.shown->value) + " (any more)"};
   }
   const auto waited = wait_in_queue(cluster, signals, global, options, request_of(global, options, detached));
   auto acquired = judge_waiting(waited, cluster, global, options, detached.has_value());
-  if (auto* granted = std::get_if<Granted>(&acquired)) {
+  if (auto* granted = base::get_if<Granted>(&acquired)) {
     granted->sequence = waited.sequence;
     // All that the pattern matches.
     for (const auto& wanted : options.locks) {
@@ -173,10 +173,10 @@ AcquireResult acquire_lock(ClusterClient& cluster, Signals& signals, const Globa
   }
   if (!waited.signal) return acquired;
   // An outer lockctl of the same owner keeps its hold.
-  bool given_back = !std::holds_alternative<OutcomeUnknown>(acquired);
-  if (std::holds_alternative<Granted>(acquired)) {
+  bool given_back = !base::holds_alternative<OutcomeUnknown>(acquired);
+  if (base::holds_alternative<Granted>(acquired)) {
     const auto left = cluster.ask(lock::Operation(lock::Leave{waited.sequence}), 2s);
-    given_back = std::holds_alternative<lock::Reply>(left.outcome);
+    given_back = base::holds_alternative<lock::Reply>(left.outcome);
   }
   // A detached hold outlives the session, so a signal must not hide that there may be one.
   if (detached && !given_back) return OutcomeUnknown{};
@@ -185,7 +185,7 @@ AcquireResult acquire_lock(ClusterClient& cluster, Signals& signals, const Globa
 
 int exit_code_of(const AcquireResult& acquired, const Global& global, const LockOptions& options,
                  int not_reached_code, int refused_code) {
-  return std::visit(
+  return base::visit(
       base::Overload{
           [](const Granted&) -> int { return cli::kYes; },
           [&](const NotInTime& late) {

@@ -4,13 +4,13 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/process/signals.hpp"
 #include "cli/lockctl/run/lock_options.hpp"
 #include "cli/lockctl/run/queue_wait.hpp"
+#include "core/base/variant.hpp"
 
 namespace lockctl {
 
@@ -42,8 +42,8 @@ struct Deadlock {
 struct Interrupted {
   int signal;
 };
-using AcquireResult =
-    std::variant<Granted, NotInTime, NotReached, OutcomeUnknown, Refused, SessionLost, Deadlock, Interrupted>;
+using AcquireResult = base::Variant<Granted, NotInTime, NotReached, OutcomeUnknown, Refused, SessionLost,
+                                    Deadlock, Interrupted>;
 
 // `detached`: for so long, and apart from the session. A grant that came after a signal is given back first.
 AcquireResult acquire_lock(ClusterClient& cluster, Signals& signals, const Global& global,

@@ -60,8 +60,8 @@ std::optional<Blocker> find_blocker(ClusterClient& cluster, const Global& global
     const auto left = until - net::now();
     if (left <= 0ms) break;
     const auto asked = cluster.ask(lock::Query(lock::GetStatus{global.full_name(wanted.name)}), left);
-    const auto* reply = std::get_if<lock::Reply>(&asked.outcome);
-    const auto* view = reply ? std::get_if<lock::NameView>(reply) : nullptr;
+    const auto* reply = base::get_if<lock::Reply>(&asked.outcome);
+    const auto* view = reply ? base::get_if<lock::NameView>(reply) : nullptr;
     if (!view) break;
     const auto its = std::ranges::find(view->holders, holder, &lock::Holder::who);
     if (its != view->holders.end()) return blocker_of(*its, global, options, *view);

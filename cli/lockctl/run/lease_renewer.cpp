@@ -65,14 +65,14 @@ class LeaseRenewer {
   }
 
   void renewed(const client::Finished& finished) {
-    const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
+    const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
     // A refusal is for now: there may be no room for one more session, or a bound was moved. But where only
     // running commands are left in the hold, this one's part was given back.
-    const auto* refused = reply ? std::get_if<lock::Refused>(reply) : nullptr;
-    lost_ = (reply && std::holds_alternative<lock::NotHeld>(*reply)) ||
+    const auto* refused = reply ? base::get_if<lock::Refused>(reply) : nullptr;
+    lost_ = (reply && base::holds_alternative<lock::NotHeld>(*reply)) ||
             (refused && refused->why.starts_with("this hold is kept alive by its session"));
     if (lost_) return;
-    const bool renewed = reply && std::holds_alternative<lock::Renewed>(*reply);
+    const bool renewed = reply && base::holds_alternative<lock::Renewed>(*reply);
     timer_.start(renewed ? base::Duration(hold_.ttl) / 3 : base::Duration(100ms), [this] {
       if (!gone_) renew();
     });
@@ -115,8 +115,8 @@ void detach(const DetachedHold& hold) {
 
 void release_entry(ClusterClient& cluster, const DetachedHold& hold, base::Duration within) {
   const auto part = cluster.ask(lock::Operation(lock::Release{hold.name, hold.token, hold.entry}), within);
-  const auto* reply = std::get_if<lock::Reply>(&part.outcome);
-  const auto* refused = reply ? std::get_if<lock::Refused>(reply) : nullptr;
+  const auto* reply = base::get_if<lock::Reply>(&part.outcome);
+  const auto* refused = reply ? base::get_if<lock::Refused>(reply) : nullptr;
   if (refused && refused->why.starts_with("this needs level") && !hold.entered)
     cluster.ask(lock::Operation(lock::Release{hold.name, hold.token}), within);
 }

@@ -72,8 +72,8 @@ bool is_current(const Once& once) {
 // How long ago an outcome was written that was there before this one asked.
 std::string age_of(ClusterClient& cluster, const Global& global, const Once& once) {
   const auto finished = cluster.ask(lock::Query(lock::GetStatus{global.full_name(once.lock.name)}), 1s);
-  const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-  const auto* view = reply ? std::get_if<lock::NameView>(reply) : nullptr;
+  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+  const auto* view = reply ? base::get_if<lock::NameView>(reply) : nullptr;
   return view && view->record ? ", " + format_rounded(view->record->age) + " ago" : "";
 }
 
@@ -112,9 +112,9 @@ int run_once(const Global& global, const Once& once) {
   ClusterClient cluster(endpoints.value(), once.lock.ttl, "once " + once.lock.public_command);
   Signals signals(cluster.io());
   const auto waited = wait_in_queue(cluster, signals, global, once.lock, request_of(global, once));
-  const auto* reply = std::get_if<lock::Reply>(&waited.outcome);
-  const auto* granted = reply ? std::get_if<lock::Granted>(reply) : nullptr;
-  const auto* ended = reply ? std::get_if<lock::OnceEnded>(reply) : nullptr;
+  const auto* reply = base::get_if<lock::Reply>(&waited.outcome);
+  const auto* granted = reply ? base::get_if<lock::Granted>(reply) : nullptr;
+  const auto* ended = reply ? base::get_if<lock::OnceEnded>(reply) : nullptr;
   if (granted && !waited.signal) {
     OnceRunner runner(global, once, cluster, {granted->token, granted->attempt, waited.sequence});
     if (once.period && !once.catch_up && !is_current(once)) return runner.decline();
@@ -134,8 +134,8 @@ std::optional<lock::Period> last_period(const Global& global, const Once& once) 
   ClusterClient cluster(endpoints.value(), once.lock.ttl, "once");
   const auto finished =
       cluster.ask(lock::Query(lock::GetStatus{global.full_name(once.lock.name)}), global.timeout);
-  const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-  const auto* view = reply ? std::get_if<lock::NameView>(reply) : nullptr;
+  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+  const auto* view = reply ? base::get_if<lock::NameView>(reply) : nullptr;
   return view && view->record && view->record->once ? view->record->once->period : std::nullopt;
 }
 

@@ -16,8 +16,8 @@ using namespace std::chrono_literals;
 // What a value may have now.
 std::size_t value_limit(ClusterClient& cluster) {
   const auto finished = cluster.ask(lock::Query(lock::GetSettings{}), 2s);
-  const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-  const auto* settings = reply ? std::get_if<lock::Settings>(reply) : nullptr;
+  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+  const auto* settings = reply ? base::get_if<lock::Settings>(reply) : nullptr;
   if (settings) {
     for (const auto& setting : settings->settings) {
       if (setting.name == "value_bytes") return setting.value;
@@ -27,8 +27,8 @@ std::size_t value_limit(ClusterClient& cluster) {
 }
 
 const lock::Refused* refused(const client::Outcome& outcome) {
-  const auto* reply = std::get_if<lock::Reply>(&outcome);
-  return reply ? std::get_if<lock::Refused>(reply) : nullptr;
+  const auto* reply = base::get_if<lock::Reply>(&outcome);
+  return reply ? base::get_if<lock::Refused>(reply) : nullptr;
 }
 
 }  // namespace
@@ -138,7 +138,7 @@ int OnceRunner::record(int code, std::string output, bool cut) {
 
 int OnceRunner::learn(int code, const client::Outcome& outcome) {
   const auto& name = once_.lock.name;
-  const auto* reply = std::get_if<lock::Reply>(&outcome);
+  const auto* reply = base::get_if<lock::Reply>(&outcome);
   if (!reply) {
     return fail(name + " ended with code " + std::to_string(code) +
                     "; whether that was recorded is unknown: " +
@@ -146,16 +146,16 @@ int OnceRunner::learn(int code, const client::Outcome& outcome) {
                 cli::kUnknownOutcome);
   }
   cluster_.close();
-  if (const auto* done = std::get_if<lock::OnceFinished>(reply)) {
+  if (const auto* done = base::get_if<lock::OnceFinished>(reply)) {
     if (done->state == "pending")
       print_notice(global_.quiet, name + " failed: the next who asks runs it again");
     return code;
   }
-  if (const auto* why = std::get_if<lock::Refused>(reply))
+  if (const auto* why = base::get_if<lock::Refused>(reply))
     return fail(name + " ended with code " + std::to_string(code) + ", which was not recorded: " + why->why,
                 cli::kUnknownOutcome);
-  if (std::holds_alternative<lock::StaleToken>(*reply) ||
-      std::holds_alternative<lock::SessionExpired>(*reply))
+  if (base::holds_alternative<lock::StaleToken>(*reply) ||
+      base::holds_alternative<lock::SessionExpired>(*reply))
     return fail(name + " was lost before its outcome was recorded: the result counts for nothing",
                 cli::kLost);
   return fail(

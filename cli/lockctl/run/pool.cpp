@@ -14,8 +14,8 @@ bool is_member(const lock::NameView& view, const std::string& pattern) {
 
 }  // namespace
 
-std::variant<LockOptions, NoPool> find_pool(ClusterClient& cluster, const Global& global,
-                                            const LockOptions& options) {
+base::Variant<LockOptions, NoPool> find_pool(ClusterClient& cluster, const Global& global,
+                                             const LockOptions& options) {
   const auto pattern = global.full_name(options.pattern);
   const auto mode = options.locks.front().mode;
   LockOptions found = options;
@@ -23,8 +23,8 @@ std::variant<LockOptions, NoPool> find_pool(ClusterClient& cluster, const Global
   lock::List query{pattern.substr(0, pattern.find_first_of("*?[")), ""};
   for (bool more = true; more;) {
     const auto asked = cluster.ask(lock::Query(query), global.timeout);
-    const auto* reply = std::get_if<lock::Reply>(&asked.outcome);
-    const auto* page = reply ? std::get_if<lock::Listing>(reply) : nullptr;
+    const auto* reply = base::get_if<lock::Reply>(&asked.outcome);
+    const auto* page = reply ? base::get_if<lock::Listing>(reply) : nullptr;
     if (!page) return NoPool{false, why_not_reached(cluster.endpoints(), global.timeout)};
     for (const auto& view : page->names) {
       if (is_member(view, pattern)) found.locks.push_back({global.short_name(view.name), mode});

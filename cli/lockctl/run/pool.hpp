@@ -2,10 +2,10 @@
 #pragma once
 
 #include <string>
-#include <variant>
 
 #include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/run/lock_options.hpp"
+#include "core/base/variant.hpp"
 
 namespace lockctl {
 
@@ -16,7 +16,7 @@ struct NoPool {
 
 // Of the names with a record that nobody's `once` has made, those that the pattern matches, as the options
 // of a request for them. `*` and `?` stand for no `/`.
-std::variant<LockOptions, NoPool> find_pool(ClusterClient& cluster, const Global& global,
-                                            const LockOptions& options);
+base::Variant<LockOptions, NoPool> find_pool(ClusterClient& cluster, const Global& global,
+                                             const LockOptions& options);
 
 }  // namespace lockctl

@@ -82,12 +82,12 @@ void Redlock::begin_try() {
 
 void Redlock::answered(Member& member, const client::Finished& finished) {
   --member.busy;
-  const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
+  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
   if (reply) member.heard = net::now();
-  const auto* granted = reply ? std::get_if<lock::Granted>(reply) : nullptr;
+  const auto* granted = reply ? base::get_if<lock::Granted>(reply) : nullptr;
   member.request = granted ? Request::granted : Request::refused;
   if (granted) member.token = granted->token;
-  const auto* held = reply ? std::get_if<lock::Held>(reply) : nullptr;
+  const auto* held = reply ? base::get_if<lock::Held>(reply) : nullptr;
   look(member, held ? held->holder : "");
 }
 
@@ -101,8 +101,8 @@ void Redlock::look(Member& member, const std::string& holder) {
   member.driver->begin(lock::Query(lock::GetStatus{request_.locks.front().name}), 1s,
                        [&member](const client::Finished& finished) {
                          --member.busy;
-                         const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-                         const auto* view = reply ? std::get_if<lock::NameView>(reply) : nullptr;
+                         const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+                         const auto* view = reply ? base::get_if<lock::NameView>(reply) : nullptr;
                          if (view && !view->holders.empty()) member.view.emplace(*view, net::now());
                        });
 }

@@ -42,7 +42,7 @@ class KeyLock {
   // Nothing: it is held. Else the exit code.
   std::optional<int> acquire() {
     const auto opened = cluster_.ask(client::RenewSession{}, global_.timeout);
-    if (!std::holds_alternative<lock::Reply>(opened.outcome)) return complain(opened.outcome);
+    if (!base::holds_alternative<lock::Reply>(opened.outcome)) return complain(opened.outcome);
     for (;;) {
       const auto session = cluster_.driver().session();
       if (!session) return fail("the session expired before the key was written; try again", cli::kFailed);
@@ -54,14 +54,14 @@ class KeyLock {
       is_free_ = false;
       const auto written =
           cluster_.ask(lock::Operation(lock::Transaction{{{key_, {}}}, {}, {put}}), global_.timeout);
-      const auto* reply = std::get_if<lock::Reply>(&written.outcome);
-      if (const auto* committed = reply ? std::get_if<lock::Committed>(reply) : nullptr) {
+      const auto* reply = base::get_if<lock::Reply>(&written.outcome);
+      if (const auto* committed = reply ? base::get_if<lock::Committed>(reply) : nullptr) {
         revision_ = committed->revision;
         watch();
         judge();
         return signal_ ? std::optional(ended_by(*signal_)) : std::nullopt;
       }
-      if (!reply || !std::holds_alternative<lock::Conflict>(*reply)) return complain(written.outcome);
+      if (!reply || !base::holds_alternative<lock::Conflict>(*reply)) return complain(written.outcome);
       if (const auto code = wait_until_free()) return code;
     }
   }
@@ -76,8 +76,8 @@ class KeyLock {
   bool give_back() {
     const auto erased =
         cluster_.ask(lock::Operation(lock::Transaction{{{key_, revision_}}, {}, {lock::EraseKey{key_}}}), 2s);
-    const auto* reply = std::get_if<lock::Reply>(&erased.outcome);
-    return !reply || !std::holds_alternative<lock::Conflict>(*reply);
+    const auto* reply = base::get_if<lock::Reply>(&erased.outcome);
+    return !reply || !base::holds_alternative<lock::Conflict>(*reply);
   }
 
  private:
@@ -96,8 +96,8 @@ class KeyLock {
         lock::Consistency::linearizable,
         [this](const lock::Reply& reply) {
           // Where something isn't told, what is there now has to be read.
-          if (std::holds_alternative<lock::Reset>(reply)) return look();
-          if (const auto* changes = std::get_if<lock::Changes>(&reply)) {
+          if (base::holds_alternative<lock::Reset>(reply)) return look();
+          if (const auto* changes = base::get_if<lock::Changes>(&reply)) {
             for (const auto& change : changes->changes) see(change.revision, change.what != "written");
           }
         });
@@ -105,8 +105,8 @@ class KeyLock {
   void look() {
     cluster_.begin(lock::Query(lock::GetKeys{lock::only(key_)}), global_.timeout,
                    [this, asked_as = revision_](const client::Finished& finished) {
-                     const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-                     const auto* found = reply ? std::get_if<lock::Keys>(reply) : nullptr;
+                     const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+                     const auto* found = reply ? base::get_if<lock::Keys>(reply) : nullptr;
                      if (found && !found->keys.empty()) return see(found->keys.front().revision, false);
                      // Nothing, though it was ours when this was asked.
                      if (found) see(asked_as, true);
@@ -138,8 +138,8 @@ class KeyLock {
   // Nothing: there is none, or nobody answers.
   std::optional<lock::KeyView> read() {
     const auto asked = cluster_.ask(lock::Query(lock::GetKeys{lock::only(key_)}), global_.timeout);
-    const auto* reply = std::get_if<lock::Reply>(&asked.outcome);
-    const auto* found = reply ? std::get_if<lock::Keys>(reply) : nullptr;
+    const auto* reply = base::get_if<lock::Reply>(&asked.outcome);
+    const auto* found = reply ? base::get_if<lock::Keys>(reply) : nullptr;
     return found && !found->keys.empty() ? std::optional(found->keys.front()) : std::nullopt;
   }
 

@@ -26,8 +26,8 @@ void confirm_break(ClusterClient& cluster, const Global& global, const LockedCom
                    lock::Token token) {
   ClusterClient anew(cluster.endpoints(), kSessionTtl, held.verb);
   const auto asked = anew.ask(lock::Admin(lock::GetMembers{}), 2s);
-  const auto* reply = std::get_if<lock::Reply>(&asked.outcome);
-  const auto* members = reply ? std::get_if<lock::Members>(reply) : nullptr;
+  const auto* reply = base::get_if<lock::Reply>(&asked.outcome);
+  const auto* members = reply ? base::get_if<lock::Members>(reply) : nullptr;
   if (!members || members->level > base::kLevelFirst) return;
   anew.ask(lock::Operation(lock::Release{global.full_name(held.lock.name), token}), 2s);
   anew.close();
@@ -47,12 +47,12 @@ bool give_back(ClusterClient& cluster, const Global& global, const LockedCommand
     if (cluster.io().stopped()) cluster.io().restart();
     cluster.io().run_one();
   }
-  if (const auto* reply = std::get_if<lock::Reply>(&released->outcome)) {
-    if (!std::holds_alternative<lock::NotHeld>(*reply)) return true;
+  if (const auto* reply = base::get_if<lock::Reply>(&released->outcome)) {
+    if (!base::holds_alternative<lock::NotHeld>(*reply)) return true;
     confirm_break(cluster, global, held, granted.token);
     return false;
   }
-  const bool over = std::holds_alternative<lock::Reply>(closed->outcome);
+  const bool over = base::holds_alternative<lock::Reply>(closed->outcome);
   if (!over && !lost) {
     print_error("could not give " + held.lock.title() +
                 " back: the cluster does not answer; it is free when the lease of " +
@@ -81,11 +81,11 @@ RunResult finish(const CommandEnd& end, ClusterClient& cluster, const Global& gl
 // over soon.
 RunEnd end_without(const AcquireResult& acquired) {
   // What the first level says it says for ever, word for word.
-  const auto* refused = std::get_if<Refused>(&acquired);
+  const auto* refused = base::get_if<Refused>(&acquired);
   if (refused && refused->why.ends_with("; try later")) return RunEnd::not_reached;
-  const bool away = std::holds_alternative<NotReached>(acquired) ||
-                    std::holds_alternative<OutcomeUnknown>(acquired) ||
-                    std::holds_alternative<SessionLost>(acquired);
+  const bool away = base::holds_alternative<NotReached>(acquired) ||
+                    base::holds_alternative<OutcomeUnknown>(acquired) ||
+                    base::holds_alternative<SessionLost>(acquired);
   return away ? RunEnd::not_reached : RunEnd::over;
 }
 
@@ -111,7 +111,7 @@ RunResult run_locked(const Global& global, const LockedCommand& asked) {
                         asked.lock.shown);
   Signals signals(cluster.io());
   const auto acquired = acquire_lock(cluster, signals, global, asked.lock, std::nullopt);
-  const auto* granted = std::get_if<Granted>(&acquired);
+  const auto* granted = base::get_if<Granted>(&acquired);
   if (!granted) {
     cluster.close();
     return {exit_code_of(acquired, global, asked.lock, cli::kFailed, cli::kFailed), end_without(acquired)};

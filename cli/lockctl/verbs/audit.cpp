@@ -67,7 +67,7 @@ using Tell = std::function<void(const lock::AuditEntry&)>;
 // A page; `more`: there is another behind it, which `query` then asks for.
 int ask_for_page(const Global& global, lock::GetAudit& query, const Tell& tell, bool& more) {
   return ask_once(global, {"audit " + query.name, lock::Query(query)}, [&](const lock::Reply& reply) -> int {
-    const auto* trail = std::get_if<lock::AuditTrail>(&reply);
+    const auto* trail = base::get_if<lock::AuditTrail>(&reply);
     if (!trail) return unexpected(reply);
     for (const auto& entry : trail->entries) tell(entry);
     more = trail->more && !trail->entries.empty();

@@ -143,10 +143,10 @@ class BackupTransfer {
         wanted.index != 0 ? lock::Consistency::stale : lock::Consistency::linearizable);
     while (!answer && signal_ == 0) cluster_.io().run_one();
     if (signal_ != 0) return ended_by(signal_);
-    if (may_begin_anew && std::get_if<lock::Refused>(std::get_if<lock::Reply>(&answer->outcome)) != nullptr)
+    if (may_begin_anew && base::get_if<lock::Refused>(base::get_if<lock::Reply>(&answer->outcome)) != nullptr)
       return kBeginAnew;
     return conclude(global_, request, cluster_, answer->outcome, [this](const lock::Reply& reply) -> int {
-      const auto* piece = std::get_if<lock::BackupPiece>(&reply);
+      const auto* piece = base::get_if<lock::BackupPiece>(&reply);
       if (!piece) return unexpected(reply);
       piece_ = *piece;
       return cli::kYes;

@@ -31,10 +31,10 @@ int carry_out(const Global& global, const Break& broken) {
       lock::Break{global.full_name(broken.name), broken.token, broken.reason, broken.now};
   return ask_once(global, {"break " + broken.name, operation, {}, lock::Consistency::linearizable, cli::kNo},
                   [&](const lock::Reply& reply) -> int {
-                    if (std::holds_alternative<lock::NotHeld>(reply)) {
+                    if (base::holds_alternative<lock::NotHeld>(reply)) {
                       return print_not_held(global, broken, broken.title() + ": that hold is over already");
                     }
-                    const auto* done = std::get_if<lock::Broken>(&reply);
+                    const auto* done = base::get_if<lock::Broken>(&reply);
                     if (!done) return unexpected(reply);
                     if (global.output == Output::json) {
                       print(json_object({{"name", broken.name},

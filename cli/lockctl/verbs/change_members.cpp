@@ -33,7 +33,7 @@ int carry_out(const Global& global, const AlterMembers& alter) {
   const OneShot request{"members", lock::Admin(change), alter.wait, lock::Consistency::linearizable,
                         cli::kNo};
   return ask_once(global, request, [&](const lock::Reply& reply) -> int {
-    if (!std::holds_alternative<lock::MembersChanged>(reply)) return unexpected(reply);
+    if (!base::holds_alternative<lock::MembersChanged>(reply)) return unexpected(reply);
     if (global.output == Output::json) print(json_object({{"changed", true}}));
     print_notice(global.quiet, alter.done);
     return cli::kYes;
@@ -74,7 +74,7 @@ int carry_out(const Global& global, const RaiseLevel& raise) {
   const OneShot request{"members", lock::Admin(lock::RaiseLevel{}), raise.wait,
                         lock::Consistency::linearizable, cli::kNo};
   return ask_once(global, request, [&](const lock::Reply& reply) -> int {
-    const auto* raised = std::get_if<lock::LevelRaised>(&reply);
+    const auto* raised = base::get_if<lock::LevelRaised>(&reply);
     if (!raised) return unexpected(reply);
     if (global.output == Output::json) print(json_object({{"level", raised->level.value}}));
     print_notice(global.quiet, "the cluster runs level " + std::to_string(raised->level.value));

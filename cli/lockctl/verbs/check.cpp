@@ -22,10 +22,10 @@ int carry_out(const Global& global, const Check& check) {
   const lock::Query query = lock::CheckHold{global.full_name(check.name), check.token};
   return ask_once(
       global, {"check " + check.name, query, {}, check.consistency}, [&](const lock::Reply& reply) -> int {
-        if (std::holds_alternative<lock::NotHeld>(reply)) {
+        if (base::holds_alternative<lock::NotHeld>(reply)) {
           return print_not_held(global, check, check.title() + ": no longer held");
         }
-        const auto* stands = std::get_if<lock::HoldStands>(&reply);
+        const auto* stands = base::get_if<lock::HoldStands>(&reply);
         if (!stands) return unexpected(reply);
         print_time_left(global, check, stands->left,
                         check.name + " is held by " + "token " + std::to_string(check.token.value) +

@@ -22,10 +22,10 @@ int carry_out(const Global& global, const Downgrade& downgrade) {
   return ask_once(
       global, {"downgrade " + downgrade.name, operation, {}, lock::Consistency::linearizable, cli::kNo},
       [&](const lock::Reply& reply) -> int {
-        if (std::holds_alternative<lock::NotHeld>(reply)) {
+        if (base::holds_alternative<lock::NotHeld>(reply)) {
           return print_not_held(global, downgrade, downgrade.title() + ": no longer held");
         }
-        if (!std::holds_alternative<lock::Downgraded>(reply)) return unexpected(reply);
+        if (!base::holds_alternative<lock::Downgraded>(reply)) return unexpected(reply);
         if (global.output == Output::json) {
           print(json_object({{"name", downgrade.name}, {"token", downgrade.token.value}, {"held", true}}));
         }

@@ -97,9 +97,9 @@ int judge_groups(const Global& global, const std::vector<ServerHealth>& servers)
   if (std::ranges::none_of(servers, has_others)) return cli::kYes;
   const auto reply =
       ask_any(servers, lock::GetGroups{}, std::min<base::Duration>(global.timeout, kGroupsWithin));
-  const auto* all = reply ? std::get_if<lock::Groups>(&*reply) : nullptr;
+  const auto* all = reply ? base::get_if<lock::Groups>(&*reply) : nullptr;
   if (all == nullptr) {
-    const auto* refused = reply ? std::get_if<lock::Refused>(&*reply) : nullptr;
+    const auto* refused = reply ? base::get_if<lock::Refused>(&*reply) : nullptr;
     print_notice(global.quiet, "whether the other groups have leaders is not known: " +
                                    (refused ? refused->why : "no answer in time"));
     return refused ? cli::kYes : cli::kNo;

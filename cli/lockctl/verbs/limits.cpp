@@ -45,7 +45,7 @@ std::string text_of(const lock::Setting& setting) {
 }
 
 int answer(const Global& global, const lock::Reply& reply) {
-  const auto* settings = std::get_if<lock::Settings>(&reply);
+  const auto* settings = base::get_if<lock::Settings>(&reply);
   if (!settings) return unexpected(reply);
   std::map<std::string, Field> fields;
   std::vector<std::vector<std::string>> rows;

@@ -52,7 +52,7 @@ int carry_out(const Global& global, const List& list) {
     const lock::Query query = lock::List{global.full_name(list.prefix), after};
     const int code =
         ask_once(global, {"ls", query, {}, list.consistency}, [&](const lock::Reply& reply) -> int {
-          const auto* page = std::get_if<lock::Listing>(&reply);
+          const auto* page = base::get_if<lock::Listing>(&reply);
           if (!page) return unexpected(reply);
           for (const auto& view : page->names) {
             if (list.late && !(view.record && late_by(*view.record))) continue;

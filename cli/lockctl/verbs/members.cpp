@@ -95,7 +95,7 @@ void print_members(const Global& global, const lock::Members& members) {
 int list_members(const Global& global) {
   const lock::Admin question = lock::GetMembers{};
   return ask_once(global, {"members", question}, [&](const lock::Reply& reply) -> int {
-    const auto* members = std::get_if<lock::Members>(&reply);
+    const auto* members = base::get_if<lock::Members>(&reply);
     if (!members) return unexpected(reply);
     print_members(global, *members);
     return cli::kYes;

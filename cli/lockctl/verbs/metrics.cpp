@@ -24,7 +24,7 @@ int print_metrics(const Global& global, const std::string& wanted) {
   there.endpoints = server.value();
   const lock::Admin question = lock::GetMetrics{};
   return ask_once(there, {"metrics", question}, [&](const lock::Reply& reply) -> int {
-    const auto* metrics = std::get_if<lock::Metrics>(&reply);
+    const auto* metrics = base::get_if<lock::Metrics>(&reply);
     if (!metrics) return unexpected(reply);
     const auto in_both = [&] { return net::prometheus(*metrics, net::TimeUnits::both); };
     print(global.output == Output::json ? json_of(*metrics) : in_both());

@@ -22,10 +22,10 @@ struct Release : Hold {};
 int carry_out(const Global& global, const Release& release) {
   const lock::Operation operation = lock::Release{global.full_name(release.name), release.token};
   return ask_once(global, {"release " + release.name, operation}, [&](const lock::Reply& reply) -> int {
-    if (std::holds_alternative<lock::NotHeld>(reply)) {
+    if (base::holds_alternative<lock::NotHeld>(reply)) {
       return print_not_held(global, release, release.title() + ": already released, or never held with it");
     }
-    if (!std::holds_alternative<lock::Released>(reply)) return unexpected(reply);
+    if (!base::holds_alternative<lock::Released>(reply)) return unexpected(reply);
     if (global.output == Output::json) {
       print(json_object({{"name", release.name}, {"token", release.token.value}, {"released", true}}));
     }

@@ -21,10 +21,10 @@ struct Renew : Hold {
 int carry_out(const Global& global, const Renew& renew) {
   const lock::Operation operation = lock::Renew{global.full_name(renew.name), renew.token, renew.ttl};
   return ask_once(global, {"renew " + renew.name, operation}, [&](const lock::Reply& reply) -> int {
-    if (std::holds_alternative<lock::NotHeld>(reply)) {
+    if (base::holds_alternative<lock::NotHeld>(reply)) {
       return print_not_held(global, renew, renew.title() + ": no longer held");
     }
-    const auto* renewed = std::get_if<lock::Renewed>(&reply);
+    const auto* renewed = base::get_if<lock::Renewed>(&reply);
     if (!renewed) return unexpected(reply);
     print_time_left(global, renew, renewed->lease.end - renewed->lease.stamp, "");
     return cli::kYes;

@@ -34,8 +34,8 @@ base::Result<std::vector<std::string>> every_member(const Global& global) {
   if (!endpoints) return endpoints.failure();
   ClusterClient cluster(endpoints.value(), kSessionTtl, "snapshot");
   const auto outcome = cluster.ask(lock::Admin(lock::GetMembers{}), global.timeout).outcome;
-  const auto* reply = std::get_if<lock::Reply>(&outcome);
-  const auto* members = reply ? std::get_if<lock::Members>(reply) : nullptr;
+  const auto* reply = base::get_if<lock::Reply>(&outcome);
+  const auto* members = reply ? base::get_if<lock::Members>(reply) : nullptr;
   if (!members) return base::Error{why_not_reached(endpoints.value(), global.timeout)};
   std::vector<std::string> addresses;
   for (const auto& member : members->members) addresses.push_back(member.address);
@@ -51,10 +51,10 @@ struct Taken {
 Taken take_snapshot(const std::string& endpoint, base::Duration within) {
   ClusterClient cluster({endpoint}, kSessionTtl, "snapshot");
   const auto outcome = cluster.ask(lock::Admin(lock::TakeSnapshot{}), within).outcome;
-  const auto* reply = std::get_if<lock::Reply>(&outcome);
+  const auto* reply = base::get_if<lock::Reply>(&outcome);
   if (!reply) return {endpoint, {}, why_not_reached({endpoint}, within)};
-  if (const auto* refused = std::get_if<lock::Refused>(reply)) return {endpoint, {}, refused->why};
-  const auto* taken = std::get_if<lock::SnapshotTaken>(reply);
+  if (const auto* refused = base::get_if<lock::Refused>(reply)) return {endpoint, {}, refused->why};
+  const auto* taken = base::get_if<lock::SnapshotTaken>(reply);
   if (!taken) return {endpoint, {}, std::string("it answered with ") + lock::name_of(*reply)};
   return {endpoint, *taken, ""};
 }

@@ -42,7 +42,7 @@ int carry_out(const Global& global, const ReadStatus& read) {
   const lock::Query query = lock::GetStatus{global.full_name(read.name)};
   return ask_once(global, {"status " + read.name, query, {}, read.consistency},
                   [&](const lock::Reply& reply) -> int {
-                    const auto* view = std::get_if<lock::NameView>(&reply);
+                    const auto* view = base::get_if<lock::NameView>(&reply);
                     if (!view) return unexpected(reply);
                     print_status(global, *view);
                     return !view->holders.empty() || view->record ? cli::kYes : cli::kNo;

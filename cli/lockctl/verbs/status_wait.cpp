@@ -44,7 +44,7 @@ int await_outcome(const Global& global, const WaitStatus& wait) {
       query, wait.wait, [&](const client::Finished& finished) { answer = finished; }, {}, wait.consistency);
   while (!answer) cluster.io().run_one();
   return conclude(global, request, cluster, answer->outcome, [&](const lock::Reply& reply) -> int {
-    const auto* view = std::get_if<lock::NameView>(&reply);
+    const auto* view = base::get_if<lock::NameView>(&reply);
     return view ? print_outcome(global, *view) : unexpected(reply);
   });
 }
@@ -60,7 +60,7 @@ int outcome_now(const Global& global, const WaitStatus& wait) {
   const lock::Query query = lock::GetStatus{global.full_name(wait.name)};
   const OneShot request{"status --wait " + wait.name, query, {}, wait.consistency};
   return ask_once(global, request, [&](const lock::Reply& reply) -> int {
-    const auto* view = std::get_if<lock::NameView>(&reply);
+    const auto* view = base::get_if<lock::NameView>(&reply);
     if (!view) return unexpected(reply);
     if (has_outcome(*view)) return print_outcome(global, *view);
     print_notice(global.quiet, wait.name + " has no outcome yet");

@@ -27,15 +27,15 @@ int carry_out(const Global& global, const SetStatus& set) {
       lock::SetStatus{global.full_name(set.name), set.state, set.code, set.value, set.token,
                       revision_of(set.if_index),  set.ttl};
   return ask_once(global, {"status --set " + set.name, operation}, [&](const lock::Reply& reply) -> int {
-    if (const auto* other = std::get_if<lock::RevisionMismatch>(&reply))
+    if (const auto* other = base::get_if<lock::RevisionMismatch>(&reply))
       return mismatch(global, set.name, *other);
-    if (std::holds_alternative<lock::StaleToken>(reply)) {
+    if (base::holds_alternative<lock::StaleToken>(reply)) {
       print_notice(global.quiet, set.name + ": not written: token " +
                                      std::to_string(set.token.value_or(lock::Token()).value) +
                                      " does not hold the lock any more");
       return cli::kNo;
     }
-    const auto* written = std::get_if<lock::StatusSet>(&reply);
+    const auto* written = base::get_if<lock::StatusSet>(&reply);
     if (!written) return unexpected(reply);
     const auto index = written->revision.value;
     print(global.output == Output::json ? json_object({{"name", set.name}, {"index", index}})
@@ -48,9 +48,9 @@ int carry_out(const Global& global, const ClearStatus& clear) {
   const lock::Operation operation =
       lock::ClearStatus{global.full_name(clear.name), revision_of(clear.if_index)};
   return ask_once(global, {"status --clear " + clear.name, operation}, [&](const lock::Reply& reply) -> int {
-    if (const auto* other = std::get_if<lock::RevisionMismatch>(&reply))
+    if (const auto* other = base::get_if<lock::RevisionMismatch>(&reply))
       return mismatch(global, clear.name, *other);
-    const auto* cleared = std::get_if<lock::StatusCleared>(&reply);
+    const auto* cleared = base::get_if<lock::StatusCleared>(&reply);
     if (!cleared) return unexpected(reply);
     if (global.output == Output::json)
       print(json_object({{"name", clear.name}, {"existed", cleared->existed}}));

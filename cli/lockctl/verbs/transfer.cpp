@@ -25,7 +25,7 @@ int carry_out(const Global& global, const Transfer& transfer) {
   const lock::Admin question = lock::TransferLeadership{transfer.to};
   const OneShot request{"transfer", question, transfer.wait, lock::Consistency::linearizable, cli::kNo};
   return ask_once(global, request, [&](const lock::Reply& reply) -> int {
-    const auto* transferred = std::get_if<lock::Transferred>(&reply);
+    const auto* transferred = base::get_if<lock::Transferred>(&reply);
     if (!transferred) return unexpected(reply);
     if (global.output == Output::json) print(json_object({{"leader", transferred->leader.value}}));
     print_notice(global.quiet, "server " + std::to_string(transferred->leader.value) + " leads");

@@ -106,7 +106,7 @@ class Watcher {
   // Once it stands it goes on, however long nobody answers: whoever watches waits for what comes behind that.
   void noticed(const lock::Reply& reply) {
     server_timeout_->answered();
-    if (const auto* changes = std::get_if<lock::Changes>(&reply)) {
+    if (const auto* changes = base::get_if<lock::Changes>(&reply)) {
       for (const auto& change : changes->changes) {
         if (is_of_keys()) {
           tell_key(change);
@@ -115,7 +115,7 @@ class Watcher {
         const auto name = global_.short_name(change.name);
         tell(global_.output == Output::json ? json_of(change, name) : change_line(change, name));
       }
-    } else if (const auto* reset = std::get_if<lock::Reset>(&reply)) {
+    } else if (const auto* reset = base::get_if<lock::Reset>(&reply)) {
       begin_anew(*reset);
     }
     first_ = false;
@@ -151,8 +151,8 @@ class Watcher {
   }
 
   void refused(const client::Finished& finished) {
-    const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-    const auto* why = reply ? std::get_if<lock::Refused>(reply) : nullptr;
+    const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+    const auto* why = reply ? base::get_if<lock::Refused>(reply) : nullptr;
     print_error(why ? why->why : "the watch has ended");
     end(cli::kFailed);
   }

@@ -9,8 +9,8 @@ const lock::ChangeMembers kRemove{{}, {base::NodeId(3)}, {}};
 template <class T>
 const Send* newest_admin(const Script& s) {
   for (auto it = s.sent.rbegin(); it != s.sent.rend(); ++it) {
-    const auto* admin = std::get_if<lock::Admin>(&it->request);
-    if (admin && std::holds_alternative<T>(*admin)) return &*it;
+    const auto* admin = base::get_if<lock::Admin>(&it->request);
+    if (admin && base::holds_alternative<T>(*admin)) return &*it;
   }
   return nullptr;
 }

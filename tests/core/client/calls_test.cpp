@@ -107,7 +107,7 @@ TEST(ClientCalls, WhatWasPutOffUntilItsTimeWasOverCertainlyDidNotHappen) {
   s.reply(s.newest_operation<lock::SetStatus>(), lock::Busy{lock::Millis(2000), "too much"});
   s.pass(1s);
   ASSERT_TRUE(s.ended<TimedOut>(call));
-  EXPECT_EQ(std::get<TimedOut>(s.outcome(call)->outcome).why, "too much");
+  EXPECT_EQ(base::get<TimedOut>(s.outcome(call)->outcome).why, "too much");
 }
 
 TEST(ClientCalls, AnOperationThatWasSentAndNotAnsweredIsUnknown) {

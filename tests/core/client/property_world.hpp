@@ -42,35 +42,35 @@ class World {
   void check_writes_happened_as_told() const {
     for (const auto& [value, times] : executed_) RC_ASSERT(times == 1);
     for (const auto& [call, question] : begun_) {
-      const auto* operation = std::get_if<lock::Operation>(&question);
-      const auto* write = operation ? std::get_if<lock::SetStatus>(operation) : nullptr;
+      const auto* operation = base::get_if<lock::Operation>(&question);
+      const auto* write = operation ? base::get_if<lock::SetStatus>(operation) : nullptr;
       if (!write) continue;
       const auto& outcome = finished_.at(call).front();
       const bool happened = executed_.contains(write->value);
-      if (std::holds_alternative<TimedOut>(outcome)) RC_ASSERT(!happened);
-      if (const auto* reply = std::get_if<lock::Reply>(&outcome)) {
-        RC_ASSERT(happened == std::holds_alternative<lock::StatusSet>(*reply));
+      if (base::holds_alternative<TimedOut>(outcome)) RC_ASSERT(!happened);
+      if (const auto* reply = base::get_if<lock::Reply>(&outcome)) {
+        RC_ASSERT(happened == base::holds_alternative<lock::StatusSet>(*reply));
       }
     }
   }
   void check_changes_happened_as_told() const {
     for (const auto& [call, question] : begun_) {
-      const auto* admin = std::get_if<lock::Admin>(&question);
+      const auto* admin = base::get_if<lock::Admin>(&question);
       if (!admin) continue;
       const auto& outcome = finished_.at(call).front();
-      if (std::holds_alternative<lock::GetMembers>(*admin)) {
-        RC_ASSERT(!std::holds_alternative<Unknown>(outcome));
+      if (base::holds_alternative<lock::GetMembers>(*admin)) {
+        RC_ASSERT(!base::holds_alternative<Unknown>(outcome));
         continue;
       }
       const bool happened = changed_.contains(base::NodeId(call.value));
-      if (std::holds_alternative<TimedOut>(outcome)) RC_ASSERT(!happened);
-      if (std::holds_alternative<lock::Reply>(outcome)) RC_ASSERT(happened);
+      if (base::holds_alternative<TimedOut>(outcome)) RC_ASSERT(!happened);
+      if (base::holds_alternative<lock::Reply>(outcome)) RC_ASSERT(happened);
     }
   }
   // No hold stands that no call was told of, unless some call ended Unknown.
   void check_holds_are_known() const {
     for (const auto& [call, outcomes] : finished_) {
-      if (std::holds_alternative<Unknown>(outcomes.front())) return;
+      if (base::holds_alternative<Unknown>(outcomes.front())) return;
     }
     for (const auto token : tokens_) RC_ASSERT(claimed_.contains(token));
   }
@@ -198,11 +198,11 @@ class World {
 
   void note(const Finished& f) {
     finished_[f.call].push_back(f.outcome);
-    const auto* operation = std::get_if<lock::Operation>(&begun_.at(f.call));
+    const auto* operation = base::get_if<lock::Operation>(&begun_.at(f.call));
     if (!operation || names_of(*operation).empty()) return;
-    if (f.undone && std::holds_alternative<TimedOut>(f.outcome)) check_given_back(f.sequence);
-    const auto* reply = std::get_if<lock::Reply>(&f.outcome);
-    const auto* granted = reply ? std::get_if<lock::Granted>(reply) : nullptr;
+    if (f.undone && base::holds_alternative<TimedOut>(f.outcome)) check_given_back(f.sequence);
+    const auto* reply = base::get_if<lock::Reply>(&f.outcome);
+    const auto* granted = reply ? base::get_if<lock::Granted>(reply) : nullptr;
     if (!granted) return;
     // Re-entered, it has the same token; the answers may come in another order.
     claimed_.insert(granted->token);
@@ -258,8 +258,8 @@ class World {
   void answer(const Send& send) {
     const auto reply = execute(send.request);
     if (!reply) return;
-    if (const auto* command = std::get_if<lock::Command>(&send.request)) {
-      const auto* sequenced = std::get_if<lock::Sequenced>(command);
+    if (const auto* command = base::get_if<lock::Command>(&send.request)) {
+      const auto* sequenced = base::get_if<lock::Sequenced>(command);
       if (sequenced && lock::is_interim(*reply)) awaited_[{sequenced->session, sequenced->sequence}] = send;
     }
     replies_.push_back(Received{send.link, send.call, *reply});
@@ -274,14 +274,14 @@ class World {
   }
 
   std::optional<lock::Reply> execute(const lock::Request& request) {
-    return std::visit(Overload{[&](const lock::Command& c) { return apply({c}); },
-                               [&](const lock::Query& q) { return read(q); },
-                               [&](const lock::Admin& a) { return administer(a); }},
-                      request);
+    return base::visit(Overload{[&](const lock::Command& c) { return apply({c}); },
+                                [&](const lock::Query& q) { return read(q); },
+                                [&](const lock::Admin& a) { return administer(a); }},
+                       request);
   }
 
   std::optional<lock::Reply> administer(const lock::Admin& request) {
-    const auto* change = std::get_if<lock::ChangeMembers>(&request);
+    const auto* change = base::get_if<lock::ChangeMembers>(&request);
     if (!change) return lock::Members{};
     changed_.insert(change->remove.at(0));
     return lock::MembersChanged{};
@@ -289,7 +289,7 @@ class World {
 
   std::optional<lock::Reply> read(const lock::Query& query) {
     using Maybe = std::optional<lock::Reply>;
-    return std::visit(
+    return base::visit(
         Overload{
             [&](const lock::GetStatus& g) -> Maybe { return machine_.view(g.name, machine_.stamp()); },
             [&](const lock::WaitStatus& w) -> Maybe {
@@ -325,7 +325,7 @@ class World {
       } else if (const auto found = awaited_.find({a.session, a.sequence}); found != awaited_.end()) {
         replies_.push_back(Received{found->second.link, found->second.call, a.reply});
       }
-      if (const auto* granted = std::get_if<lock::Granted>(&a.reply))
+      if (const auto* granted = base::get_if<lock::Granted>(&a.reply))
         detached_ends_[granted->token] = std::max(detached_ends_[granted->token], granted->lease.end);
     }
     note_session(commands, own);
@@ -333,15 +333,15 @@ class World {
   }
 
   void note(const lock::Event& event, const std::vector<lock::Command>& commands) {
-    std::visit(Overload{
+    base::visit(Overload{
                    [&](const lock::LockGranted& g) { tokens_.insert(g.token); },
                    [&](const lock::HoldEnded& h) { tokens_.erase(h.token); },
                    [](const lock::HoldDowngraded&) {},
                    [](const lock::RequestSuperseded&) {},
                    [&](const lock::StatusChanged& changed) {
                      if (changed.name != "s") return;  // a once's own
-                     const auto& sequenced = std::get<lock::Sequenced>(commands.at(0));
-                     ++executed_[std::get<lock::SetStatus>(sequenced.operation).value];
+                     const auto& sequenced = base::get<lock::Sequenced>(commands.at(0));
+                     ++executed_[base::get<lock::SetStatus>(sequenced.operation).value];
                    },
                    [](const lock::StaleTokenRefused&) {},
                    [&](const lock::SessionEnded& s) { session_ends_.erase(s.session); },
@@ -353,10 +353,10 @@ class World {
 
   void note_session(const std::vector<lock::Command>& commands, const std::optional<lock::Reply>& reply) {
     if (!reply) return;
-    if (const auto* opened = std::get_if<lock::SessionOpened>(&*reply)) {
+    if (const auto* opened = base::get_if<lock::SessionOpened>(&*reply)) {
       session_ends_[opened->session] = opened->lease.end;
-    } else if (const auto* kept = std::get_if<lock::KeptAlive>(&*reply)) {
-      session_ends_[std::get<lock::KeepAlive>(commands.at(0)).session] = kept->lease.end;
+    } else if (const auto* kept = base::get_if<lock::KeptAlive>(&*reply)) {
+      session_ends_[base::get<lock::KeepAlive>(commands.at(0)).session] = kept->lease.end;
     }
   }
 
@@ -374,7 +374,7 @@ class World {
   }
   bool closing() const {
     for (const auto& [call, question] : begun_) {
-      if (std::holds_alternative<CloseSession>(question) && !finished_.contains(call)) return true;
+      if (base::holds_alternative<CloseSession>(question) && !finished_.contains(call)) return true;
     }
     return false;
   }

@@ -74,18 +74,18 @@ struct Script {
 
   template <class T>
   static const T* as(const Send& send) {
-    const auto* command = std::get_if<lock::Command>(&send.request);
-    return command ? std::get_if<T>(command) : nullptr;
+    const auto* command = base::get_if<lock::Command>(&send.request);
+    return command ? base::get_if<T>(command) : nullptr;
   }
   template <class T>
   static const T* as_operation(const Send& send) {
     const auto* sequenced = as<lock::Sequenced>(send);
-    return sequenced ? std::get_if<T>(&sequenced->operation) : nullptr;
+    return sequenced ? base::get_if<T>(&sequenced->operation) : nullptr;
   }
   template <class T>
   static const T* as_query(const Send& send) {
-    const auto* query = std::get_if<lock::Query>(&send.request);
-    return query ? std::get_if<T>(query) : nullptr;
+    const auto* query = base::get_if<lock::Query>(&send.request);
+    return query ? base::get_if<T>(query) : nullptr;
   }
   // The newest that was ever sent.
   template <class T>
@@ -129,13 +129,13 @@ struct Script {
   template <class T>
   const T* replied(CallId call) const {
     const auto* f = outcome(call);
-    const auto* r = f ? std::get_if<lock::Reply>(&f->outcome) : nullptr;
-    return r ? std::get_if<T>(r) : nullptr;
+    const auto* r = f ? base::get_if<lock::Reply>(&f->outcome) : nullptr;
+    return r ? base::get_if<T>(r) : nullptr;
   }
   template <class T>
   bool ended(CallId call) const {
     const auto* f = outcome(call);
-    return f && std::holds_alternative<T>(f->outcome);
+    return f && base::holds_alternative<T>(f->outcome);
   }
 
   Client client;

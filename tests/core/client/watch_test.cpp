@@ -25,7 +25,7 @@ TEST_F(ClientWatch, PassesOnWhatItIsToldUntilItIsGivenUp) {
   tell(lock::Reset{7, {}, false});
   tell(changes(9, {8, 9}));
   ASSERT_EQ(s.noticed.size(), 2u);
-  EXPECT_TRUE(std::holds_alternative<lock::Reset>(s.noticed[0].reply));
+  EXPECT_TRUE(base::holds_alternative<lock::Reset>(s.noticed[0].reply));
   EXPECT_EQ(s.noticed[1].reply, lock::Reply(changes(9, {8, 9})));
   EXPECT_EQ(s.noticed[1].call, call);
   s.step(GiveUp{call});

@@ -18,7 +18,7 @@ struct AccessKeyExpiry : GroupElsewhere {
     const auto reply = answer(3, lock::Query(lock::GetStatus{name}));
     by = {};
     EXPECT_THAT(reply, testing::AnyOf(is_a<lock::NameView>(), is_refused_with("access key")));
-    return std::holds_alternative<lock::NameView>(reply);
+    return base::holds_alternative<lock::NameView>(reply);
   }
   void change_leader(std::uint64_t group) {
     ASSERT_THAT(answer(1, lock::Admin(lock::TransferLeadership{NodeId(2), GroupId(group)})),

@@ -11,11 +11,11 @@
 namespace disk_contract {
 namespace {
 
-using StoreOrFailure = std::variant<std::unique_ptr<store::Store>, store::Failure>;
+using StoreOrFailure = base::Variant<std::unique_ptr<store::Store>, store::Failure>;
 
 std::unique_ptr<store::Store> must(StoreOrFailure opened) {
-  if (const auto* failure = std::get_if<store::Failure>(&opened)) throw std::runtime_error(failure->message);
-  return std::get<std::unique_ptr<store::Store>>(std::move(opened));
+  if (const auto* failure = base::get_if<store::Failure>(&opened)) throw std::runtime_error(failure->message);
+  return base::get<std::unique_ptr<store::Store>>(std::move(opened));
 }
 
 class NetDisk final : public DiskUnderTest {

@@ -31,7 +31,7 @@ class SimDisk final : public DiskUnderTest {
   raft::Recovered crash_and_recover() override {
     acknowledged_.clear();
     disk_->end(sim::Disk::End::power_lost);
-    return std::get<sim::Recovered>(disk_->recover(++epoch_)).at(base::GroupId(0));
+    return base::get<sim::Recovered>(disk_->recover(++epoch_)).at(base::GroupId(0));
   }
 
  private:

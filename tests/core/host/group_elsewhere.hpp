@@ -60,7 +60,7 @@ struct GroupElsewhere : testing::Test {
   }
   lock::SessionId open_near(std::uint64_t server, const std::string& name) {
     const lock::OpenSession open{.ttl = lock::Millis(60'000), .who = "test", .near = name};
-    return std::get<lock::SessionOpened>(answer(server, lock::Command(open))).session;
+    return base::get<lock::SessionOpened>(answer(server, lock::Command(open))).session;
   }
   // As a server asks server 1 for that group: no client may send most commands.
   void propose(GroupId group, const lock::Command& command) {
@@ -80,7 +80,7 @@ struct GroupElsewhere : testing::Test {
   // The first failure, or the last reply.
   lock::Reply put_keys(lock::SessionId session, std::uint64_t& sequence, int count) {
     lock::Reply reply = lock::Committed{};
-    for (int first = 0; first < count && std::holds_alternative<lock::Committed>(reply); first += 250) {
+    for (int first = 0; first < count && base::holds_alternative<lock::Committed>(reply); first += 250) {
       lock::Transaction puts;
       for (int i = first; i < std::min(count, first + 250); ++i) puts.writes.push_back(put_of(i, "old"));
       reply = answer(1, asks(session, ++sequence, puts));
@@ -102,19 +102,19 @@ struct GroupElsewhere : testing::Test {
     world.run(1s);
     std::vector<std::string> names;
     for (const auto& reply : told(server, watch)) {
-      if (std::holds_alternative<lock::Reset>(reply)) names.emplace_back("reset");
-      const auto* changes = std::get_if<lock::Changes>(&reply);
+      if (base::holds_alternative<lock::Reset>(reply)) names.emplace_back("reset");
+      const auto* changes = base::get_if<lock::Changes>(&reply);
       for (std::size_t i = 0; changes != nullptr && i < changes->changes.size(); ++i)
         names.push_back(changes->changes[i].name);
     }
     return names;
   }
   lock::Watch going_on(const std::string& name) {
-    const auto reset = std::get<lock::Reset>(answer(4, lock::Query(lock::Watch{name, {}})));
+    const auto reset = base::get<lock::Reset>(answer(4, lock::Query(lock::Watch{name, {}})));
     return {name, reset.through, reset.positions};
   }
   std::uint64_t metric(std::uint64_t server, const std::string& name) {
-    const auto all = std::get<lock::Metrics>(answer(server, lock::Admin(lock::GetMetrics{}))).metrics;
+    const auto all = base::get<lock::Metrics>(answer(server, lock::Admin(lock::GetMetrics{}))).metrics;
     const auto row = std::ranges::find(all, "lockd_" + name, &lock::Metric::name);
     EXPECT_NE(row, all.end()) << name;
     return row == all.end() ? 0 : row->value;

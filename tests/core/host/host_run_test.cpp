@@ -113,7 +113,7 @@ TEST_F(HostTest, WakesWhenTheNodeWishesIt) {
   raised.members[0].incarnation = world.told.back().members.at(0).incarnation;
   EXPECT_NE(raised.members[0].incarnation, 0u);
   EXPECT_EQ(world.told, (std::vector{raft::bootstrap(1), raised}));
-  const auto leads = [](const node::Note& note) { return std::holds_alternative<node::BecameLeader>(note); };
+  const auto leads = [](const node::Note& note) { return base::holds_alternative<node::BecameLeader>(note); };
   EXPECT_EQ(std::count_if(world.notes.begin(), world.notes.end(), leads), 1) << "alone as it is";
 }
 
@@ -124,7 +124,7 @@ TEST_F(HostTest, ARequestIsAnsweredUnderItsCall) {
   ASSERT_EQ(world.replies.size(), 1u);
   EXPECT_EQ(world.replies[0].first, kClient);
   EXPECT_EQ(world.replies[0].second.call, 5u);
-  EXPECT_TRUE(std::holds_alternative<lock::SessionOpened>(world.replies[0].second.reply));
+  EXPECT_TRUE(base::holds_alternative<lock::SessionOpened>(world.replies[0].second.reply));
 }
 
 TEST_F(HostTest, WhatArrivesTogetherIsOneStepAndOneWrite) {
@@ -187,21 +187,21 @@ TEST_F(HostTest, AnInterimAnswerLeavesTheCallOpen) {
   lead();
   host.client_frame(kClient, request(1, open_session()));
   settle();
-  const auto session = std::get<lock::SessionOpened>(world.replies.at(0).second.reply).session;
+  const auto session = base::get<lock::SessionOpened>(world.replies.at(0).second.reply).session;
   const auto acquire = [&](std::uint64_t sequence) {
     return lock::Command(lock::Sequenced{session, lock::Sequence(sequence), lock::Sequence(0),
                                          lock::Acquire{{{"a"}}, true, std::nullopt, ""}});
   };
   host.client_frame(kClient, request(2, open_session()));
   settle();
-  const auto other = std::get<lock::SessionOpened>(world.replies.at(1).second.reply).session;
+  const auto other = base::get<lock::SessionOpened>(world.replies.at(1).second.reply).session;
   host.client_frame(kClient, request(3, acquire(1)));
   settle();
   host.client_frame(
       kClient, request(4, lock::Command(lock::Sequenced{other, lock::Sequence(1), lock::Sequence(0),
                                                         lock::Acquire{{{"a"}}, true, std::nullopt, ""}})));
   settle();
-  ASSERT_TRUE(std::holds_alternative<lock::Queued>(world.replies.back().second.reply));
+  ASSERT_TRUE(base::holds_alternative<lock::Queued>(world.replies.back().second.reply));
   host.client_frame(kClient, request(4, health()));
   EXPECT_EQ(world.closed.size(), 1u) << "call 4 still waits";
 }
@@ -213,7 +213,7 @@ TEST_F(HostTest, WhoGoesWhileHisLastAnswerIsSentIsForgotten) {
   const auto opened = [&](std::uint64_t call) {
     host.client_frame(kOther, request(call, open_session()));
     settle();
-    return std::get<lock::SessionOpened>(world.replies.back().second.reply).session;
+    return base::get<lock::SessionOpened>(world.replies.back().second.reply).session;
   };
   const auto first = opened(1), second = opened(2);
   const auto asked = [](lock::SessionId session, std::uint64_t sequence, lock::Operation operation) {
@@ -223,7 +223,7 @@ TEST_F(HostTest, WhoGoesWhileHisLastAnswerIsSentIsForgotten) {
   const lock::Acquire acquire{{{"a"}}, true, std::nullopt, ""};
   host.client_frame(kOther, request(3, asked(first, 1, acquire)));
   settle();
-  const auto token = std::get<lock::Granted>(world.replies.back().second.reply).token;
+  const auto token = base::get<lock::Granted>(world.replies.back().second.reply).token;
   host.client_frame(kClient, request(1, asked(second, 1, acquire)));
   host.client_frame(kOther, request(4, asked(first, 2, lock::Release{"a", token})));
   world.breaks = kClient;

@@ -28,7 +28,7 @@ struct KeysOnTheMove : GroupElsewhere {
   }
   std::string value_of(int number) {
     const auto found =
-        std::get<lock::Keys>(answer(4, lock::Query(lock::GetKeys{lock::only(key_at(number))})));
+        base::get<lock::Keys>(answer(4, lock::Query(lock::GetKeys{lock::only(key_at(number))})));
     return std::string(found.keys.at(0).value.view());
   }
 };

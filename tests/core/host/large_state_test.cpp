@@ -147,7 +147,7 @@ TEST_F(LargeState, AServerCatchesUpWithAMapOfMoreThanAFrameAndABackupHasIt) {
   EXPECT_EQ(machine(5, 0).map(), machine(1, 0).map());
   const auto piece = answer(1, lock::Query(lock::GetBackup{}));
   ASSERT_THAT(piece, is_a<lock::BackupPiece>());
-  EXPECT_GT(std::get<lock::BackupPiece>(piece).bytes.size(), wire::kPayloadBytesMax);
+  EXPECT_GT(base::get<lock::BackupPiece>(piece).bytes.size(), wire::kPayloadBytesMax);
 }
 
 TEST_F(LargeState, NoClientGrowsTheMapPastItsLimit) {
@@ -167,7 +167,7 @@ TEST_F(LargeStateBesideAnOlderServer, IsNotSentToItAndTheLeaderSaysSoOnce) {
   world.cut.clear();
   world.run(2s);
   const auto is_too_large = [](const node::Note& note) {
-    return std::holds_alternative<node::MessageTooLarge>(note);
+    return base::holds_alternative<node::MessageTooLarge>(note);
   };
   EXPECT_EQ(std::ranges::count_if(world.at(1).notes, is_too_large), 1);
   EXPECT_THAT(acquire_with_a("b"), is_a<lock::Granted>());

@@ -51,7 +51,7 @@ class Planning : public testing::Test {
   }
   static std::string words_for(const Decision& decision) {
     const auto group = "group " + std::to_string(decision.group.value);
-    return std::visit(
+    return base::visit(
         base::Overload{
             [&](const lock::PlaceReplicas& place) { return group + " on " + lock::list_of(place.servers); },
             [&](const lock::ReplicasPlaced&) { return group + " is placed"; },

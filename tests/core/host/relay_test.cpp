@@ -25,7 +25,7 @@ struct Relay : testing::Test {
   lock::SessionId open(std::uint64_t server, std::uint64_t call) {
     ask(server, call, lock::Command(lock::OpenSession{lock::Millis(10'000), "test"}));
     world.settle();
-    return std::get<lock::SessionOpened>(replies(server, call).at(0)).session;
+    return base::get<lock::SessionOpened>(replies(server, call).at(0)).session;
   }
   std::uint64_t waiting_at(std::uint64_t server) {
     for (const auto& metric : world.at(server).host->node().metrics()) {
@@ -45,17 +45,17 @@ TEST_F(Relay, AFollowerAsksTheLeaderForAClientThatWantsIt) {
   ask(2, 2, acquire(first));
   world.settle();
   ASSERT_EQ(replies(2, 2).size(), 1u);
-  const auto token = std::get<lock::Granted>(replies(2, 2)[0]).token;
+  const auto token = base::get<lock::Granted>(replies(2, 2)[0]).token;
   // Who waits hears both that he waits and that he has it.
   ask(3, 2, acquire(second));
   world.settle();
   ASSERT_EQ(replies(3, 2).size(), 1u);
-  EXPECT_TRUE(std::holds_alternative<lock::Queued>(replies(3, 2)[0]));
+  EXPECT_TRUE(base::holds_alternative<lock::Queued>(replies(3, 2)[0]));
   ask(2, 3,
       lock::Command(lock::Sequenced{first, lock::Sequence(2), lock::Sequence(1), lock::Release{"a", token}}));
   world.run(3s);
   ASSERT_EQ(replies(3, 2).size(), 2u);
-  EXPECT_TRUE(std::holds_alternative<lock::Granted>(replies(3, 2)[1]));
+  EXPECT_TRUE(base::holds_alternative<lock::Granted>(replies(3, 2)[1]));
 }
 
 TEST_F(Relay, WhoDoesNotWantItIsSentToTheLeader) {
@@ -69,7 +69,7 @@ TEST_F(Relay, WhoAsksTravelsAlong) {
   open(2, 1);
   ask(2, 2, lock::Admin(lock::GetMembers{}));
   world.settle();
-  EXPECT_TRUE(std::holds_alternative<lock::Members>(replies(2, 2).at(0)));
+  EXPECT_TRUE(base::holds_alternative<lock::Members>(replies(2, 2).at(0)));
   const auto sessions = world.at(1).host->node().machine().digest();
   world.run(100ms);
   EXPECT_EQ(world.at(2).host->node().machine().digest(), sessions);
@@ -94,7 +94,7 @@ TEST_F(Relay, AnAnswerThatWasLostIsNotWaitedForForEver) {
   EXPECT_EQ(replies(2, 2), (std::vector<lock::Reply>{lock::LeadershipLost{}}));
   ask(2, 3, acquire(session));
   world.settle();
-  EXPECT_TRUE(std::holds_alternative<lock::Granted>(replies(2, 3).at(0))) << "the first answer once more";
+  EXPECT_TRUE(base::holds_alternative<lock::Granted>(replies(2, 3).at(0))) << "the first answer once more";
 }
 
 TEST_F(Relay, WhatComesTwiceIsDoneOnce) {
@@ -115,7 +115,7 @@ TEST_F(Relay, WhoHasGoneWaitsNoMoreAtTheLeaderEither) {
   world.settle();
   ask(2, 2, acquire(second));
   world.settle();
-  ASSERT_TRUE(std::holds_alternative<lock::Queued>(replies(2, 2).at(0)));
+  ASSERT_TRUE(base::holds_alternative<lock::Queued>(replies(2, 2).at(0)));
   world.at(2).host->client_gone(kCaller);
   EXPECT_EQ(waiting_at(1), 1u);
   world.run(6s);

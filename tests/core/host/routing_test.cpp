@@ -12,9 +12,9 @@ TEST_F(GroupElsewhere, IsAskedByAServerThatHasNoReplicaOfIt) {
   EXPECT_EQ(world.at(4).host->replica(GroupId(1)), nullptr);
   const auto session = open_near(4, "n");
   EXPECT_EQ(lock::home_of(session), GroupId(1));
-  EXPECT_TRUE(std::holds_alternative<lock::Granted>(answer(4, asks(session, 1, lock_of("n")))));
-  EXPECT_EQ(std::get<lock::NameView>(answer(5, lock::Query(lock::GetStatus{"n"}))).holder_count, 1u);
-  EXPECT_EQ(std::get<lock::Listing>(answer(5, lock::Query(lock::List{}))).names.size(), 1u);
+  EXPECT_TRUE(base::holds_alternative<lock::Granted>(answer(4, asks(session, 1, lock_of("n")))));
+  EXPECT_EQ(base::get<lock::NameView>(answer(5, lock::Query(lock::GetStatus{"n"}))).holder_count, 1u);
+  EXPECT_EQ(base::get<lock::Listing>(answer(5, lock::Query(lock::List{}))).names.size(), 1u);
 }
 
 TEST_F(GroupElsewhere, IsFoundAgainWhenItsLeaderIsCutOff) {
@@ -23,16 +23,16 @@ TEST_F(GroupElsewhere, IsFoundAgainWhenItsLeaderIsCutOff) {
   const auto session = open_near(4, "n");
   for (const std::uint64_t other : {1, 3, 4, 5}) world.cut.insert({{2, other}, {other, 2}});
   EXPECT_EQ(answer(4, asks(session, 1, lock_of("n"))), lock::Reply(lock::LeadershipLost{}));
-  EXPECT_TRUE(std::holds_alternative<lock::Granted>(answer(4, asks(session, 1, lock_of("n")))));
+  EXPECT_TRUE(base::holds_alternative<lock::Granted>(answer(4, asks(session, 1, lock_of("n")))));
 }
 
 // As a client of 83c91c0 leaves.
 TEST_F(GroupElsewhere, IsFoundForARequestThatNamesNoName) {
   add_group();
   const auto session = open_near(4, "a");
-  ASSERT_TRUE(std::holds_alternative<lock::Granted>(answer(4, asks(session, 1, lock_of("n")))));
+  ASSERT_TRUE(base::holds_alternative<lock::Granted>(answer(4, asks(session, 1, lock_of("n")))));
   EXPECT_TRUE(
-      std::holds_alternative<lock::Released>(answer(5, asks(session, 2, lock::Leave{lock::Sequence(1)}))));
+      base::holds_alternative<lock::Released>(answer(5, asks(session, 2, lock::Leave{lock::Sequence(1)}))));
 }
 
 TEST_F(GroupElsewhere, HasASessionWithWhichAKeyOfAnotherGroupGoes) {
@@ -43,22 +43,22 @@ TEST_F(GroupElsewhere, HasASessionWithWhichAKeyOfAnotherGroupGoes) {
     return answer(5, asks(writer, sequence, lock::Transaction{{}, {}, {key}}));
   };
   const auto keys = [&] {
-    return std::get<lock::Keys>(answer(4, lock::Query(lock::GetKeys{lock::only("key")}))).keys.size();
+    return base::get<lock::Keys>(answer(4, lock::Query(lock::GetKeys{lock::only("key")}))).keys.size();
   };
-  EXPECT_TRUE(std::holds_alternative<lock::Committed>(put(1)));
+  EXPECT_TRUE(base::holds_alternative<lock::Committed>(put(1)));
   EXPECT_EQ(keys(), 1u);
   answer(4, lock::Command(lock::CloseSession{holder}));
   EXPECT_EQ(keys(), 0u);
   const auto refused = put(2);
-  ASSERT_TRUE(std::holds_alternative<lock::Refused>(refused));
-  EXPECT_THAT(std::get<lock::Refused>(refused).why, testing::StartsWith("the session is over"));
+  ASSERT_TRUE(base::holds_alternative<lock::Refused>(refused));
+  EXPECT_THAT(base::get<lock::Refused>(refused).why, testing::StartsWith("the session is over"));
 }
 
 TEST_F(GroupElsewhere, HasItsSessionsRenewedByAServerThatHasNotHeardOfIt) {
   world.is_lost = [](NodeId to, const std::string& frame) {
     if (to != NodeId(5) || wire::type_of_frame(frame) != wire::FrameType::peer) return false;
     const auto message = wire::decode_message(std::string_view(frame).substr(wire::kHeaderBytes));
-    return std::holds_alternative<raft::Append>(message.value());
+    return base::holds_alternative<raft::Append>(message.value());
   };
   add_group();
   const auto call = begin(5, lock::Command(lock::KeepAlive{open_near(4, "n")}));
@@ -66,7 +66,7 @@ TEST_F(GroupElsewhere, HasItsSessionsRenewedByAServerThatHasNotHeardOfIt) {
   ASSERT_TRUE(world.at(5).host->node().machine().map().groups.empty());
   world.is_lost = {};
   world.run(1s);
-  EXPECT_TRUE(std::holds_alternative<lock::KeptAlive>(told(5, call).at(0)));
+  EXPECT_TRUE(base::holds_alternative<lock::KeptAlive>(told(5, call).at(0)));
   const lock::KeepAlive stranger{lock::before_first_session_of(GroupId(9)).next()};
   EXPECT_EQ(answer(5, lock::Command(stranger)), lock::Reply(lock::SessionExpired{}));
 }
@@ -103,7 +103,7 @@ TEST_F(GroupElsewhere, HasItsNamesListedThoughTheyAreOnTheirWay) {
   EXPECT_EQ(answer(4, lock::Query(lock::List{})), lock::Reply(lock::LeadershipLost{}));
   world.cut_for_relays.clear();
   world.run(2s);
-  EXPECT_EQ(std::get<lock::Listing>(answer(4, lock::Query(lock::List{}))).names.size(), 1u);
+  EXPECT_EQ(base::get<lock::Listing>(answer(4, lock::Query(lock::List{}))).names.size(), 1u);
 }
 
 TEST_F(GroupElsewhere, LetsAWatchGoOnAtAnotherServer) {
@@ -164,8 +164,8 @@ TEST_F(GroupElsewhere, TellsAWatchOfTheReleasedVersionRisingNumbersAlone) {
     world.run(100ms);
     ASSERT_GE(told(4, watch).size(), 3u) << name;
     for (const auto& reply : told(4, watch)) {
-      const auto* changes = std::get_if<lock::Changes>(&reply);
-      const auto through = changes != nullptr ? changes->through : std::get<lock::Reset>(reply).through;
+      const auto* changes = base::get_if<lock::Changes>(&reply);
+      const auto through = changes != nullptr ? changes->through : base::get<lock::Reset>(reply).through;
       EXPECT_GT(through, std::exchange(last, through)) << name;
     }
     world.at(4).host->client_gone(ConnectionId(100 + watch));
@@ -177,11 +177,11 @@ TEST_F(GroupElsewhere, NumbersTheAuditEntriesOfANameAboveThoseItHadBefore) {
   // Its clock stands still while it rests.
   world.run(60s);
   const auto session = open_near(1, "a");
-  const auto token = std::get<lock::Granted>(answer(1, asks(session, 1, lock_of("a")))).token;
+  const auto token = base::get<lock::Granted>(answer(1, asks(session, 1, lock_of("a")))).token;
   answer(1, lock::Admin(lock::MoveNames{lock::only("a"), GroupId(1)}));
   answer(1, asks(session, 2, lock::Release{"a", token}));
   using testing::Field;
-  EXPECT_THAT(std::get<lock::AuditTrail>(answer(4, lock::Query(lock::GetAudit{"a"}))).entries,
+  EXPECT_THAT(base::get<lock::AuditTrail>(answer(4, lock::Query(lock::GetAudit{"a"}))).entries,
               testing::ElementsAre(Field(&lock::AuditEntry::what, "released"),
                                    Field(&lock::AuditEntry::what, "granted")));
 }
@@ -191,14 +191,14 @@ TEST_F(GroupElsewhere, TellsWhoFollowsTheAuditTrailWhereHeIsInEachGroup) {
   take("n");
   take("a");
   lock::GetAudit following{.name = {}, .after = 0};
-  const auto trail = std::get<lock::AuditTrail>(answer(4, lock::Query(following)));
+  const auto trail = base::get<lock::AuditTrail>(answer(4, lock::Query(following)));
   ASSERT_EQ(trail.positions.size(), 2u);
   following.positions = trail.positions;
-  EXPECT_THAT(std::get<lock::AuditTrail>(answer(4, lock::Query(following))).entries, testing::IsEmpty());
+  EXPECT_THAT(base::get<lock::AuditTrail>(answer(4, lock::Query(following))).entries, testing::IsEmpty());
   take("o");
   // As if the first group's clock were far ahead.
   following.after = following.positions[GroupId(0)] = std::uint64_t{1} << 50;
-  EXPECT_THAT(std::get<lock::AuditTrail>(answer(4, lock::Query(following))).entries,
+  EXPECT_THAT(base::get<lock::AuditTrail>(answer(4, lock::Query(following))).entries,
               testing::ElementsAre(testing::Field(&lock::AuditEntry::name, "o")));
 }
 
@@ -239,10 +239,10 @@ TEST_F(GroupElsewhere, CountsInTheMetricsOfItsServersAlsoAfterItHasLeft) {
 TEST_F(GroupElsewhere, IsNotSaidToGetNamesThatCannotMove) {
   add_group();
   const auto entries = [&] {
-    return std::get<lock::AuditTrail>(answer(1, lock::Query(lock::GetAudit{}))).entries.size();
+    return base::get<lock::AuditTrail>(answer(1, lock::Query(lock::GetAudit{}))).entries.size();
   };
   const auto before = entries();
-  EXPECT_TRUE(std::holds_alternative<lock::Refused>(
+  EXPECT_TRUE(base::holds_alternative<lock::Refused>(
       answer(1, lock::Admin(lock::MoveNames{{"kv:a", ""}, GroupId(1)}))));
   EXPECT_EQ(entries(), before);
 }
@@ -253,11 +253,12 @@ TEST_F(GroupElsewhere, KeepsANameThatIsAskedForWithoutTheRight) {
   const std::vector<lock::PolicyChange> rules = {
       lock::Allow{"root", "*", {lock::Right::administer}},
       lock::Allow{"ci", "a", {lock::Right::see, lock::Right::lock}}};
-  ASSERT_TRUE(std::holds_alternative<lock::PolicyChanged>(answer(1, lock::Admin(lock::ChangePolicy{rules}))));
+  ASSERT_TRUE(
+      base::holds_alternative<lock::PolicyChanged>(answer(1, lock::Admin(lock::ChangePolicy{rules}))));
   by = {"ci", {}};
   const lock::Acquire both{{{"a"}, {"n"}}, true, std::nullopt, ""};
   for (const char* near : {"a", "n"}) {
-    EXPECT_TRUE(std::holds_alternative<lock::Refused>(answer(4, asks(open_near(4, near), 1, both))));
+    EXPECT_TRUE(base::holds_alternative<lock::Refused>(answer(4, asks(open_near(4, near), 1, both))));
     world.run(1s);
     EXPECT_EQ(world.at(1).host->node().machine().map().directory.at("n"), GroupId(1));
   }
@@ -267,14 +268,14 @@ TEST_F(GroupElsewhere, HasItsUseOfAQuotaShown) {
   add_group();
   answer(1, lock::Admin(lock::ChangePolicy{{lock::SetQuota{"n", {.locks = 5}}}}));
   take("n");
-  const auto policy = std::get<lock::PolicyView>(answer(4, lock::Query(lock::GetPolicy{})));
+  const auto policy = base::get<lock::PolicyView>(answer(4, lock::Query(lock::GetPolicy{})));
   EXPECT_EQ(policy.quotas.at("n").usage.locks, 1u);
 }
 
 TEST_F(GroupElsewhere, IsNotPlacedOnFewerServersThanIsSet) {
   add_group();
   const lock::PlaceReplicas place{GroupId(1), {NodeId(1), NodeId(2)}};
-  EXPECT_TRUE(std::holds_alternative<lock::Refused>(answer(1, lock::Admin(lock::ChangeMap{place}))));
+  EXPECT_TRUE(base::holds_alternative<lock::Refused>(answer(1, lock::Admin(lock::ChangeMap{place}))));
 }
 
 TEST_F(GroupElsewhere, TellsAWatchNoMoreAtOnceThanOneGroupWould) {
@@ -290,7 +291,7 @@ TEST_F(GroupElsewhere, TellsAWatchNoMoreAtOnceThanOneGroupWould) {
       answer(1, asks(session, ++sequence, record));
     }
   }
-  const auto reset = std::get<lock::Reset>(answer(4, lock::Query(lock::Watch{"", {}})));
+  const auto reset = base::get<lock::Reset>(answer(4, lock::Query(lock::Watch{"", {}})));
   EXPECT_TRUE(reset.more);
   EXPECT_EQ(reset.names.size(), 17u);
 }
@@ -300,14 +301,14 @@ TEST(AnAnswer, ThatFitsNoFrameOfAnOlderClientBecomesARefusal) {
   listing.covers.assign(20'000, {std::string(256, 'a'), std::string(256, 'b')});
   const auto told = wire::decode_reply(encode_answer({7, listing}, base::kLevelSecond)).value();
   EXPECT_EQ(told.call, 7u);
-  EXPECT_TRUE(std::holds_alternative<lock::Refused>(told.reply));
+  EXPECT_TRUE(base::holds_alternative<lock::Refused>(told.reply));
 }
 
 TEST_F(GroupElsewhere, LeavesAServerBeforeThatIsRemoved) {
   add_group();
   EXPECT_EQ(answer(1, lock::Admin(lock::ChangeMembers{{}, {NodeId(3)}, {}})),
             lock::Reply(lock::MembersChanged{}));
-  const auto groups = std::get<lock::Groups>(answer(5, lock::Query(lock::GetGroups{})));
+  const auto groups = base::get<lock::Groups>(answer(5, lock::Query(lock::GetGroups{})));
   EXPECT_THAT(groups.groups.at(1).servers, testing::ElementsAre(NodeId(1), NodeId(2), NodeId(4)));
   EXPECT_EQ(world.at(3).host->replica(GroupId(1)), nullptr);
 }

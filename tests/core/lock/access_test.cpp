@@ -26,7 +26,7 @@ class Access : public testing::Test {
  protected:
   SessionId open(const std::string& account, SessionId parent = {}, std::vector<Token> shown = {}) {
     const auto reply = open_as({account, {}}, parent, std::move(shown));
-    const auto session = std::get<SessionOpened>(reply).session;
+    const auto session = base::get<SessionOpened>(reply).session;
     accounts[session] = account;
     return session;
   }
@@ -40,7 +40,7 @@ class Access : public testing::Test {
     return world.apply(Sequenced{session, Sequence(++sequence), {}, operation, {account, {}}});
   }
   Token take(SessionId session, const std::string& name) {
-    return std::get<Granted>(ask(session, try_for(name))).token;
+    return base::get<Granted>(ask(session, try_for(name))).token;
   }
   Reply change(const std::string& account, std::vector<PolicyChange> changes) {
     return world.apply(ChangePolicy{std::move(changes), {account, {}}});
@@ -73,7 +73,7 @@ TEST_F(Access, ASessionIsAsIfItWerentThereToAnybodyElse) {
 }
 
 TEST_F(Access, ASessionOfNobodyBecomesThatOfTheFirstWhoIsSomebody) {
-  const auto session = std::get<SessionOpened>(open_as({})).session;
+  const auto session = base::get<SessionOpened>(open_as({})).session;
   EXPECT_THAT(world.apply(KeepAlive{session, {"alice", {}}}), is<KeptAlive>());
   EXPECT_THAT(world.apply(KeepAlive{session, {"eve", {}}}), is<SessionExpired>());
   EXPECT_THAT(world.apply(KeepAlive{session, {}}), is<SessionExpired>());
@@ -89,7 +89,7 @@ TEST_F(Access, NobodyRunsUnderAnothersSessionOrHold) {
 }
 
 TEST_F(Access, WhoRunsUnderASessionOfNobodyEntersNothingOnceItIsSomebodys) {
-  const auto session = std::get<SessionOpened>(open_as({})).session;
+  const auto session = base::get<SessionOpened>(open_as({})).session;
   const auto eves = open("eve", session);
   accounts[session] = "alice";
   take(session, "x");
@@ -106,7 +106,7 @@ TEST_F(Access, ATokenThatIsGuessedBeforeItIsGrantedOpensNothing) {
 
 TEST_F(Access, AnothersTokenIsOfNoUse) {
   const auto alices = open("alice"), eves = open("eve");
-  const auto token = std::get<Granted>(ask(alices, detached("x", Millis(5'000)))).token;
+  const auto token = base::get<Granted>(ask(alices, detached("x", Millis(5'000)))).token;
   auto write_with = write("x", "done");
   write_with.token = token;
   for (const Operation& operation :
@@ -119,7 +119,7 @@ TEST_F(Access, AnothersTokenIsOfNoUse) {
 
 TEST_F(Access, ABrokenHoldIsLetGoByItsAccountAlone) {
   const auto alices = open("alice"), eves = open("eve");
-  const auto token = std::get<Granted>(ask(alices, detached("x", Millis(5'000)))).token;
+  const auto token = base::get<Granted>(ask(alices, detached("x", Millis(5'000)))).token;
   ASSERT_THAT(ask(eves, Break{"x", token, "in the way"}), is<Broken>());
   EXPECT_THAT(ask(eves, Release{"x", token}), refused_because("another account's"));
   EXPECT_THAT(ask(eves, try_for("x")), is<Held>());
@@ -279,7 +279,7 @@ TEST_F(Access, ACircleIsToldWithoutTheNamesThatAreNotSeen) {
   take(third, "c");
   ASSERT_THAT(ask(root, wait_for("c")), is<Queued>());
   ASSERT_THAT(ask(third, wait_for("a")), is<Queued>());
-  const auto deadlock = std::get<Deadlock>(ask(ci, wait_for("b")));
+  const auto deadlock = base::get<Deadlock>(ask(ci, wait_for("b")));
   for (const auto& link : deadlock.cycle) EXPECT_NE(link.waits_for, "c");
 }
 
@@ -325,14 +325,14 @@ TEST_F(Access, TheUserRootOfAServersMachineMayDoEverything) {
 TEST_F(Access, AnAccessKeyActsForItsAccountUntilItIsRevokedOrOver) {
   administered_by_root();
   allow("ci", {Right::lock}, "*");
-  ASSERT_EQ(std::get<PolicyChanged>(change("root", {AddKey{"ci", digest_of('a'), {}, "GitLab"}})).last_key,
+  ASSERT_EQ(base::get<PolicyChanged>(change("root", {AddKey{"ci", digest_of('a'), {}, "GitLab"}})).last_key,
             1u);
   change("root", {AddKey{"ci", digest_of('b'), Millis(60'000), ""}});
   // A retry finds it made.
-  EXPECT_EQ(std::get<PolicyChanged>(change("root", {AddKey{"ci", digest_of('a'), {}, "GitLab"}})).last_key,
+  EXPECT_EQ(base::get<PolicyChanged>(change("root", {AddKey{"ci", digest_of('a'), {}, "GitLab"}})).last_key,
             2u);
   const Identity first{"", digest_of('a')}, second{"", digest_of('b')};
-  const auto session = std::get<SessionOpened>(open_as(first)).session;
+  const auto session = base::get<SessionOpened>(open_as(first)).session;
   EXPECT_THAT(world.apply(KeepAlive{session, second}), is<KeptAlive>());
   EXPECT_THAT(open_as({"root", digest_of('x')}),
               refused_because("the access key that was shown is unknown here"));
@@ -386,7 +386,7 @@ TEST_F(Access, ARefusalOfEndlessNamesIsShort) {
                                  change("ci", {Disallow{endless, "a", {Right::see}}}),
                                  ask(session, acquire({{endless, Exclusive{}}, {"a", Exclusive{}}})),
                                  ask(session, write(endless, "done"))};
-  for (const auto& refusal : refusals) EXPECT_LT(std::get<Refused>(refusal).why.size(), 500u);
+  for (const auto& refusal : refusals) EXPECT_LT(base::get<Refused>(refusal).why.size(), 500u);
   for (const auto& entry : world.machine.audit({"", 0, 0}, world.now).entries)
     EXPECT_LT(entry.why.size(), 500u);
 }
@@ -419,9 +419,9 @@ TEST_F(Access, ARefusalIsWrittenDownUnderTheNameThatItIsFor) {
 }
 
 TEST_F(Access, WhoTakesASessionOverHasItsHoldsToo) {
-  const auto session = std::get<SessionOpened>(open_as({})).session;
+  const auto session = base::get<SessionOpened>(open_as({})).session;
   accounts[session] = "";
-  const auto token = std::get<Granted>(ask(session, once("job"))).token;
+  const auto token = base::get<Granted>(ask(session, once("job"))).token;
   ASSERT_THAT(world.apply(KeepAlive{session, {"alice", {}}}), is<KeptAlive>());
   EXPECT_THAT(ask(open("mallory"), finish("job", token)), refused_because("another account's"));
   EXPECT_THAT(ask_as("alice", session, finish("job", token)), is<OnceFinished>());
@@ -432,7 +432,7 @@ TEST_F(Access, WhoCouldShowWhoHeIsAndDoesNotIsServedByRulesAlone) {
   EXPECT_THAT(open_as(stranger), refused_because("show them a certificate"));
   EXPECT_THAT(world.apply(ChangePolicy{{Allow{"*", "*", {Right::administer}}}, stranger}),
               refused_because("show them a certificate"));
-  const auto session = std::get<SessionOpened>(open_as({})).session;
+  const auto session = base::get<SessionOpened>(open_as({})).session;
   EXPECT_THAT(world.apply(CloseSession{session, stranger}), is<SessionExpired>());
   administered_by_root();
   allow("*", {Right::lock}, "public");

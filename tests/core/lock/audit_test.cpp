@@ -27,7 +27,7 @@ class AuditOf : public testing::Test {
 TEST_F(AuditOf, TellsEveryChangeOfHandsNewestFirst) {
   auto noted = wait_for("x");
   noted.note = "nightly";
-  const auto token = std::get<Granted>(world.ask(a, noted)).token;
+  const auto token = base::get<Granted>(world.ask(a, noted)).token;
   world.ask(a, try_for("x"));
   world.ask(a, Downgrade{"x", token});
   world.ask(b, Break{"x", token, "stuck", true});

@@ -10,7 +10,7 @@ using testing::IsEmpty;
 class Breaking : public testing::Test {
  protected:
   std::vector<Taken> taken(SessionId session) {
-    return std::get<KeptAlive>(world.apply(KeepAlive{session})).taken;
+    return base::get<KeptAlive>(world.apply(KeepAlive{session})).taken;
   }
 
   World world;
@@ -45,7 +45,7 @@ TEST_F(Breaking, IsConfirmedByAReleaseOfItsToken) {
 TEST_F(Breaking, IsOverOnlyWhenEveryEntryHasLetGo) {
   const auto token = world.take(holder, "x");
   const auto inner = world.open(Millis(10'000), "inner", holder);
-  ASSERT_EQ(std::get<Granted>(world.ask(inner, wait_for("x"))).token, token);
+  ASSERT_EQ(base::get<Granted>(world.ask(inner, wait_for("x"))).token, token);
   const auto entered = world.last(inner);
   world.ask(next, wait_for("x"));
   world.ask(admin, Break{"x", token, "stuck"});
@@ -72,7 +72,7 @@ TEST_F(Breaking, IsConfirmedByAClosedSession) {
 TEST_F(Breaking, OfARunIsConfirmedByItsLateResult) {
   Once job;
   job.name = "job";
-  const auto token = std::get<Granted>(world.ask(holder, job)).token;
+  const auto token = base::get<Granted>(world.ask(holder, job)).token;
   world.ask(next, job);
   world.ask(admin, Break{"job", token, "stuck"});
   EXPECT_FALSE(world.has(next));
@@ -121,9 +121,9 @@ TEST_F(Breaking, NeedsTheTokenAndAReason) {
 
 TEST_F(Breaking, OfOneNameBlocksAllOfItsGrant) {
   const auto reply = world.ask(holder, acquire({{"x", Exclusive{}}, {"y", Exclusive{}}}));
-  const auto token = std::get<Granted>(reply).token;
+  const auto token = base::get<Granted>(reply).token;
   world.ask(admin, Break{"x", token, "stuck"});
-  const auto held = std::get<Held>(world.ask(next, try_for("y")));
+  const auto held = base::get<Held>(world.ask(next, try_for("y")));
   EXPECT_THAT(held.holder, testing::HasSubstr("blocked"));
   world.ask(holder, Release{"y", token});
   EXPECT_THAT(world.ask(next, try_for("x")), is<Granted>());
@@ -132,7 +132,7 @@ TEST_F(Breaking, OfOneNameBlocksAllOfItsGrant) {
 TEST_F(Breaking, OfASilentHolderKeepsItsLockDelay) {
   auto request = wait_for("x");
   request.lock_delay = Millis(7'000);
-  const auto token = std::get<Granted>(world.ask(holder, request)).token;
+  const auto token = base::get<Granted>(world.ask(holder, request)).token;
   const auto left = *world.machine.hold_left("x", token, world.now);
   EXPECT_EQ(world.ask(admin, Break{"x", token, "stuck"}), Reply(Broken{left + Millis(7'000)}));
   world.ask(next, wait_for("x"));
@@ -145,7 +145,7 @@ TEST_F(Breaking, OfASilentHolderKeepsItsLockDelay) {
 TEST_F(Breaking, OfAHolderWhoLetsGoOwesNoLockDelay) {
   auto request = wait_for("x");
   request.lock_delay = Millis(7'000);
-  const auto token = std::get<Granted>(world.ask(holder, request)).token;
+  const auto token = base::get<Granted>(world.ask(holder, request)).token;
   world.ask(admin, Break{"x", token, "stuck"});
   world.ask(holder, Leave{Sequence(1)});
   EXPECT_THAT(world.ask(next, try_for("x")), is<Granted>());
@@ -153,7 +153,7 @@ TEST_F(Breaking, OfAHolderWhoLetsGoOwesNoLockDelay) {
 
 TEST_F(Breaking, OfOnePermitBlocksThatPermit) {
   const auto permit = acquire({{"x", Counted{2}}});
-  const auto token = std::get<Granted>(world.ask(holder, permit)).token;
+  const auto token = base::get<Granted>(world.ask(holder, permit)).token;
   world.ask(admin, Break{"x", token, "stuck"});
   EXPECT_THAT(world.ask(next, permit), is<Granted>()) << "the other one";
   EXPECT_THAT(world.ask(admin, permit), is<Queued>());
@@ -164,7 +164,7 @@ TEST_F(Breaking, OfOnePermitBlocksThatPermit) {
 
 TEST_F(Breaking, OfAReaderKeepsOutWritersOnly) {
   const auto read = acquire({{"x", Shared{}}});
-  world.ask(admin, Break{"x", std::get<Granted>(world.ask(holder, read)).token, "stuck"});
+  world.ask(admin, Break{"x", base::get<Granted>(world.ask(holder, read)).token, "stuck"});
   EXPECT_THAT(world.ask(next, read), is<Granted>());
   EXPECT_THAT(world.ask(admin, try_for("x")), is<Held>());
 }
@@ -172,7 +172,7 @@ TEST_F(Breaking, OfAReaderKeepsOutWritersOnly) {
 TEST_F(Breaking, ALeaseAndAMaximumCountForTheBlock) {
   auto request = detached("x", Millis(50'000));
   request.max_hold = Millis(30'000);
-  const auto token = std::get<Granted>(world.ask(holder, request)).token;
+  const auto token = base::get<Granted>(world.ask(holder, request)).token;
   EXPECT_EQ(world.ask(admin, Break{"x", token, "stuck"}), Reply(Broken{Millis(30'000)}));
 }
 
@@ -196,7 +196,7 @@ TEST_F(Breaking, KeepsTheNewestOfWhatWasTaken) {
   for (int i = 0; i < 70; ++i) {
     const auto reply =
         world.ask_as(holder, static_cast<std::uint64_t>(i) + 1, try_for("x"), static_cast<std::uint64_t>(i));
-    world.ask(admin, Break{"x", std::get<Granted>(reply).token, "stuck", true});
+    world.ask(admin, Break{"x", base::get<Granted>(reply).token, "stuck", true});
     world.ask_as(admin, world.last(admin).value + 1, Leave{Sequence(1)}, world.last(admin).value);
     world.skip(admin);
   }

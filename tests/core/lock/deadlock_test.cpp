@@ -21,6 +21,7 @@ TEST_F(Cycle, OfTwoIsRefusedAndToldFromTheOneThatAsked) {
 
 TEST_F(Cycle, OfVeryManyIsToldInShort) {
   constexpr int kSessions = 2'000;
+  world.checks_each_command = false;
   std::vector<SessionId> ring;
   for (int i = 0; i < kSessions; ++i) {
     ring.push_back(world.open(Millis(60'000), std::string(200, 'w')));
@@ -28,8 +29,9 @@ TEST_F(Cycle, OfVeryManyIsToldInShort) {
   }
   for (int i = 1; i < kSessions; ++i)
     world.ask(ring[static_cast<std::size_t>(i)], wait_for("n" + std::to_string(i - 1)));
+  world.checks_each_command = true;
   const auto reply = world.ask(ring.front(), wait_for("n" + std::to_string(kSessions - 1)));
-  const auto& cycle = std::get<Deadlock>(reply).cycle;
+  const auto& cycle = base::get<Deadlock>(reply).cycle;
   ASSERT_EQ(cycle.size(), 32u);
   EXPECT_EQ(cycle[16], (Deadlock::Link{"each of 1969 others", "the next"}));
   EXPECT_EQ(cycle.back().waits_for, "n0");

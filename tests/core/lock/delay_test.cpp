@@ -31,14 +31,14 @@ TEST_F(Delay, KeepsTheNameAfterTheHolderHasExpired) {
 }
 
 TEST_F(Delay, IsNotEndedByAReleaseOfTheToken) {
-  const auto token = std::get<Granted>(world.ask(holder, delayed("x"))).token;
+  const auto token = base::get<Granted>(world.ask(holder, delayed("x"))).token;
   world.pass(Millis(10'000));
   EXPECT_EQ(world.ask(next, Release{"x", token}), Reply(NotHeld{}));
   EXPECT_TRUE(world.machine.view("x", world.now).blocked_for);
 }
 
 TEST_F(Delay, DoesNotFollowACleanEnd) {
-  const auto token = std::get<Granted>(world.ask(holder, delayed("x"))).token;
+  const auto token = base::get<Granted>(world.ask(holder, delayed("x"))).token;
   world.ask(holder, Release{"x", token});
   EXPECT_THAT(world.ask(next, delayed("x")), is<Granted>());
   world.apply(CloseSession{next});
@@ -67,7 +67,7 @@ TEST_F(Delay, OfSeveralHoldersTheLongestCounts) {
 TEST_F(Delay, FollowsAMaximumHold) {
   auto request = delayed("x");
   request.max_hold = Millis(5'000);
-  const auto granted = std::get<Granted>(world.ask(holder, request));
+  const auto granted = base::get<Granted>(world.ask(holder, request));
   EXPECT_EQ(granted.ends_by, world.now + Millis(5'000));
   EXPECT_EQ(granted.lease.end, world.now + Millis(5'000));
   world.pass(Millis(4'000));
@@ -75,7 +75,7 @@ TEST_F(Delay, FollowsAMaximumHold) {
   world.pass(Millis(1'000));
   EXPECT_THAT(world.events_of<HoldEnded>(),
               ElementsAre(ended("x", granted.token, holder, EndReason::over_max, "holder")));
-  EXPECT_EQ(std::get<KeptAlive>(world.apply(KeepAlive{holder})).taken,
+  EXPECT_EQ(base::get<KeptAlive>(world.apply(KeepAlive{holder})).taken,
             (std::vector<Taken>{{granted.token, "over its maximum hold"}}));
   EXPECT_EQ(world.machine.view("x", world.now).blocked_for, Millis(3'000));
 }
@@ -83,7 +83,7 @@ TEST_F(Delay, FollowsAMaximumHold) {
 TEST_F(Delay, AMaximumHoldIsNotRenewedAway) {
   auto request = detached("x", Millis(4'000));
   request.max_hold = Millis(5'000);
-  const auto token = std::get<Granted>(world.ask(holder, request)).token;
+  const auto token = base::get<Granted>(world.ask(holder, request)).token;
   EXPECT_EQ(world.ask(holder, Renew{"x", token, Millis(60'000)}),
             Reply(Renewed{Lease{world.now, world.now + Millis(5'000)}}));
   world.pass(Millis(5'000));

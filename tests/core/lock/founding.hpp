@@ -8,7 +8,7 @@ namespace lock {
 // The first state of one more group, on servers 1 to 3. Its rules are in the outbox of `first`.
 inline Machine add_group(Machine& first) {
   const auto applied = first.apply(first.stamp(), {AddGroup{.servers = {NodeId(1), NodeId(2), NodeId(3)}}});
-  const auto group = std::get<GroupAdded>(applied.answers.back().reply).group;
+  const auto group = base::get<GroupAdded>(applied.answers.back().reply).group;
   return Machine::founded(group, *first.placement());
 }
 

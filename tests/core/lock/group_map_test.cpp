@@ -59,7 +59,7 @@ TEST(RangesOfNames, AreNotMovedWhereTheyHaveNoName) {
   Machine first;
   add_group(first);
   for (const char* end : {"m", "c"})
-    EXPECT_TRUE(std::holds_alternative<Refused>(answer_of(first, MoveNames{{"m", end}, GroupId(1)})));
+    EXPECT_TRUE(base::holds_alternative<Refused>(answer_of(first, MoveNames{{"m", end}, GroupId(1)})));
   EXPECT_EQ(first.elsewhere("n"), std::nullopt);
 }
 
@@ -67,10 +67,10 @@ TEST(Steering, LeavesTheTokensOfOneGroupAsTheyAre) {
   Machine machine;
   answer_of(machine, ChangeMap{Steer{.is_manual = true}});
   const auto session =
-      std::get<SessionOpened>(answer_of(machine, OpenSession{Millis(10'000), "test"})).session;
+      base::get<SessionOpened>(answer_of(machine, OpenSession{Millis(10'000), "test"})).session;
   const auto granted =
       answer_of(machine, Sequenced{session, Sequence(1), {}, Acquire{{{"a"}}, true, std::nullopt, ""}});
-  EXPECT_EQ(std::get<Granted>(granted).token, Token(1));
+  EXPECT_EQ(base::get<Granted>(granted).token, Token(1));
 }
 
 class MapOfGroups : public testing::Test {
@@ -98,14 +98,14 @@ TEST_F(MapOfGroups, HasNewGroupsOnTheServersWithTheFewest) {
     if (its.on(NodeId(1))) partners.insert(its.wanted.begin(), its.wanted.end());
   }
   EXPECT_EQ(partners.size(), all.size()) << "a server that fails is made up for by all";
-  EXPECT_THAT(std::get<Refused>(answer_of(first_, AddGroup{.count = 924, .servers = all})).why,
+  EXPECT_THAT(base::get<Refused>(answer_of(first_, AddGroup{.count = 924, .servers = all})).why,
               HasSubstr("room for 923 more"));
 }
 
 TEST_F(MapOfGroups, GivesAServerThatComesBackAnotherNumber) {
   place({1, 2, 4});
   EXPECT_THAT(replicas().leaving, ElementsAre(NodeId(3)));
-  EXPECT_THAT(std::get<Refused>(place({1, 2, 3})).why, HasSubstr("still leaving server 3"));
+  EXPECT_THAT(base::get<Refused>(place({1, 2, 3})).why, HasSubstr("still leaving server 3"));
   placed(replicas().version);
   place({1, 2, 3});
   EXPECT_GT(replicas().on(NodeId(3)), NodeId(4));
@@ -120,14 +120,14 @@ TEST_F(MapOfGroups, KeepsWhoLeavesUntilTheNewestPlacementIsDone) {
   place({1, 2, 5});
   placed(former);
   EXPECT_THAT(replicas().leaving, ElementsAre(NodeId(3), NodeId(4)));
-  EXPECT_THAT(std::get<Refused>(place({1, 2, 6}, former)).why, HasSubstr("placed anew meanwhile"));
+  EXPECT_THAT(base::get<Refused>(place({1, 2, 6}, former)).why, HasSubstr("placed anew meanwhile"));
   placed(replicas().version);
   EXPECT_THAT(replicas().leaving, IsEmpty());
 }
 
 TEST_F(MapOfGroups, RefusesToMergeWhatItWouldSplitAgain) {
   const auto reply = answer_of(first_, ChangeMap{Steer{.split_above = 100, .merge_below = 50}});
-  EXPECT_THAT(std::get<Refused>(reply).why, HasSubstr("at most a quarter"));
+  EXPECT_THAT(base::get<Refused>(reply).why, HasSubstr("at most a quarter"));
 }
 
 TEST(ANewGroup, TakesNoNamesBeforeItHasTheRules) {
@@ -146,25 +146,26 @@ TEST(ANewGroup, TakesNoNamesBeforeItHasTheRules) {
 TEST(ASession, IsRenewedOnlyWhereItHasSomething) {
   Machine first;
   Machine one = add_group(first), two = add_group(first);
-  const auto session = std::get<SessionOpened>(answer_of(first, OpenSession{Millis(10'000), "test"})).session;
+  const auto session =
+      base::get<SessionOpened>(answer_of(first, OpenSession{Millis(10'000), "test"})).session;
   const auto ask = [&](std::uint64_t sequence, const Operation& operation) {
     return Sequenced{session, Sequence(sequence), Sequence(sequence - 1), operation};
   };
   const auto take = [](const char* name) { return Acquire{{{name}}, true, std::nullopt, ""}; };
-  const auto token = std::get<Granted>(answer_of(first, ask(1, take("a")))).token;
+  const auto token = base::get<Granted>(answer_of(first, ask(1, take("a")))).token;
   answer_of(first, ask(2, Release{"a", token}));
   answer_of(first, ask(3, take("b")));
   answer_of(first, MoveNames{only("a"), GroupId(1)});
   answer_of(first, MoveNames{only("b"), GroupId(2)});
   deliver_letters(first, one);
   deliver_letters(first, two);
-  const auto renewed_in = [&] { return std::get<KeptAlive>(answer_of(first, KeepAlive{session})).visited; };
+  const auto renewed_in = [&] { return base::get<KeptAlive>(answer_of(first, KeepAlive{session})).visited; };
   EXPECT_THAT(renewed_in(), ElementsAre(GroupId(2)));
   EXPECT_EQ(answer_of(one, ask(1, take("a"))), Reply(StaleSequence{})) << "a late copy";
   EXPECT_EQ(answer_of(one, ask(4, take("a"))), Reply(Elsewhere{GroupId(1)}));
   answer_of(first, BeginVisit{session, GroupId(1)});
   deliver_letters(first, one);
-  EXPECT_TRUE(std::holds_alternative<Granted>(answer_of(one, ask(4, take("a")))));
+  EXPECT_TRUE(base::holds_alternative<Granted>(answer_of(one, ask(4, take("a")))));
   EXPECT_THAT(renewed_in(), ElementsAre(GroupId(1), GroupId(2)));
 }
 
@@ -173,15 +174,15 @@ TEST(ASession, HearsOfABreakWhereItHappenedAlsoWhenTheNameHasLeft) {
   Machine first;
   add_group(first);
   const auto open = [&] {
-    return std::get<SessionOpened>(answer_of(first, OpenSession{Millis(10'000), "test"})).session;
+    return base::get<SessionOpened>(answer_of(first, OpenSession{Millis(10'000), "test"})).session;
   };
   const auto holder = open(), breaker = open();
   const auto granted =
       answer_of(first, Sequenced{holder, Sequence(1), {}, Acquire{{{"a"}}, true, std::nullopt, ""}});
   answer_of(first,
-            Sequenced{breaker, Sequence(1), {}, Break{"a", std::get<Granted>(granted).token, "a test"}});
+            Sequenced{breaker, Sequence(1), {}, Break{"a", base::get<Granted>(granted).token, "a test"}});
   answer_of(first, MoveNames{only("a"), GroupId(1)});
-  EXPECT_EQ(std::get<KeptAlive>(answer_of(first, KeepAlive{holder})).taken.size(), 1u);
+  EXPECT_EQ(base::get<KeptAlive>(answer_of(first, KeepAlive{holder})).taken.size(), 1u);
 }
 
 }  // namespace

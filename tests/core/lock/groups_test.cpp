@@ -51,12 +51,12 @@ class Groups {
     GroupId group = group_for(command);
     for (int tries = 0; tries < 20; ++tries) {
       auto reply = apply(group, {command});
-      const auto* elsewhere = std::get_if<Elsewhere>(&reply);
+      const auto* elsewhere = base::get_if<Elsewhere>(&reply);
       deliver();
       if (elsewhere == nullptr) return reply;
-      const auto& asked = std::get<Sequenced>(command);
+      const auto& asked = base::get<Sequenced>(command);
       if (elsewhere->group == group) {
-        if (std::holds_alternative<SessionExpired>(
+        if (base::holds_alternative<SessionExpired>(
                 apply(home_of(asked.session), {BeginVisit{asked.session, group}})))
           return SessionExpired{};
         deliver();
@@ -73,7 +73,7 @@ class Groups {
     for (std::size_t from = 0; from < machines_.size(); ++from) {
       for (bool all = false; !all;) {
         const auto moved = apply(GroupId(from), {MoveNames{names, to}});
-        all = std::get<NamesMoved>(moved).all;
+        all = base::get<NamesMoved>(moved).all;
         deliver();
       }
     }
@@ -159,21 +159,21 @@ class Groups {
   }
 
   GroupId group_for(const Command& command) const {
-    return std::visit(base::Overload{
-                          [&](const OpenSession& c) {
-                            if (c.parent) return home_of(c.parent);
-                            if (!c.ancestors.empty()) return home_of(c.ancestors.front());
-                            return GroupId(c.who.size() % machines_.size());
-                          },
-                          [](const KeepAlive& c) { return home_of(c.session); },
-                          [](const CloseSession& c) { return home_of(c.session); },
-                          [&](const Sequenced& c) {
-                            const auto names = names_in(c.operation);
-                            return names.empty() ? home_of(c.session) : at(names.front()).placement()->self;
-                          },
-                          [](const auto&) { return GroupId(0); },
-                      },
-                      command);
+    return base::visit(base::Overload{
+                           [&](const OpenSession& c) {
+                             if (c.parent) return home_of(c.parent);
+                             if (!c.ancestors.empty()) return home_of(c.ancestors.front());
+                             return GroupId(c.who.size() % machines_.size());
+                           },
+                           [](const KeepAlive& c) { return home_of(c.session); },
+                           [](const CloseSession& c) { return home_of(c.session); },
+                           [&](const Sequenced& c) {
+                             const auto names = names_in(c.operation);
+                             return names.empty() ? home_of(c.session) : at(names.front()).placement()->self;
+                           },
+                           [](const auto&) { return GroupId(0); },
+                       },
+                       command);
   }
 
   std::vector<Machine> machines_;
@@ -213,53 +213,53 @@ struct Comparison {
           if constexpr (requires { o.token; }) o.token = tokens.of(o.token);
         },
     };
-    std::visit(base::Overload{
-                   [&](OpenSession& c) {
-                     c.parent = sessions.of(c.parent);
-                     for (auto& id : c.ancestors) id = sessions.of(id);
-                     for (auto& token : c.shown) token = tokens.of(token);
-                   },
-                   [&](Sequenced& c) {
-                     std::visit([&](auto& o) { operation(c.session, o); }, c.operation);
-                     const auto names = names_in(c.operation);
-                     const auto name = names.empty() ? std::string() : names.front();
-                     // No client uses a number twice.
-                     const auto [at, is_new] = asked.emplace(std::pair(c.session, c.sequence), name);
-                     can_be = can_be && (is_new || std::ranges::count(names, at->second) > 0);
-                     c.session = sessions.of(c.session);
-                   },
-                   [&](auto& c) {
-                     if constexpr (requires { c.session; }) c.session = sessions.of(c.session);
-                   },
-               },
-               command);
+    base::visit(base::Overload{
+                    [&](OpenSession& c) {
+                      c.parent = sessions.of(c.parent);
+                      for (auto& id : c.ancestors) id = sessions.of(id);
+                      for (auto& token : c.shown) token = tokens.of(token);
+                    },
+                    [&](Sequenced& c) {
+                      base::visit([&](auto& o) { operation(c.session, o); }, c.operation);
+                      const auto names = names_in(c.operation);
+                      const auto name = names.empty() ? std::string() : names.front();
+                      // No client uses a number twice.
+                      const auto [at, is_new] = asked.emplace(std::pair(c.session, c.sequence), name);
+                      can_be = can_be && (is_new || std::ranges::count(names, at->second) > 0);
+                      c.session = sessions.of(c.session);
+                    },
+                    [&](auto& c) {
+                      if constexpr (requires { c.session; }) c.session = sessions.of(c.session);
+                    },
+                },
+                command);
     return can_be ? std::optional(command) : std::nullopt;
   }
 
   // Of a pool its client knows which names it has.
   void learn(SessionId session, Sequence sequence, const Reply& reply) {
-    const auto* granted = std::get_if<Granted>(&reply);
+    const auto* granted = base::get_if<Granted>(&reply);
     if (granted != nullptr && !granted->names.empty()) asked[{session, sequence}] = granted->names.front();
   }
 
   void compare(const Reply& one, const Reply& other) {
     if (one.index() != other.index()) RC_FAIL(std::string(name_of(one)) + " became " + name_of(other));
-    std::visit(
+    base::visit(
         base::Overload{
             [&](const SessionOpened& v) {
-              const auto& its = std::get<SessionOpened>(other);
+              const auto& its = base::get<SessionOpened>(other);
               sessions.meet(v.session, its.session);
               RC_ASSERT(v.lease == its.lease);
             },
             [&](const Granted& v) {
-              auto its = std::get<Granted>(other);
+              auto its = base::get<Granted>(other);
               tokens.meet(v.token, its.token);
               its.token = v.token;
               // A guest's session is renewed elsewhere.
               its.lease = v.lease;
               RC_ASSERT(its == v);
             },
-            [&](const StatusSet& v) { revisions.meet(v.revision, std::get<StatusSet>(other).revision); },
+            [&](const StatusSet& v) { revisions.meet(v.revision, base::get<StatusSet>(other).revision); },
             [](const auto&) {},
         },
         one);
@@ -314,7 +314,7 @@ RC_GTEST_PROP(Groups, NobodyNoticesWhereANameIs, ()) {
     if (is_over) return;
     past.push_back(both.groups.all());
     std::size_t ended = 0;
-    for (const auto& event : chapter.applied.events) ended += std::holds_alternative<SessionEnded>(event);
+    for (const auto& event : chapter.applied.events) ended += base::holds_alternative<SessionEnded>(event);
     both.groups.late.clear();
     if (entry++ < moves.size()) {
       const Move& move = moves[entry - 1];
@@ -333,7 +333,7 @@ RC_GTEST_PROP(Groups, NobodyNoticesWhereANameIs, ()) {
       const auto its = std::ranges::find(chapter.applied.answers, std::optional(i), &Answer::command);
       const auto reply = both.groups.ask(*command);
       // Circles over several groups are found by their servers.
-      if (std::holds_alternative<Deadlock>(its->reply) && std::holds_alternative<Queued>(reply)) {
+      if (base::holds_alternative<Deadlock>(its->reply) && base::holds_alternative<Queued>(reply)) {
         is_over = true;
         return;
       }
@@ -344,7 +344,7 @@ RC_GTEST_PROP(Groups, NobodyNoticesWhereANameIs, ()) {
       }
       both.compare(its->reply, reply);
       both.learn(its->session, its->sequence, its->reply);
-      if (const auto* request = std::get_if<Sequenced>(&*command))
+      if (const auto* request = base::get_if<Sequenced>(&*command))
         both.groups.acknowledge(request->session, request->acknowledged);
     }
     // In which order sessions end that end together is not told.
@@ -366,8 +366,8 @@ RC_GTEST_PROP(Groups, NobodyNoticesWhereANameIs, ()) {
       });
       RC_ASSERT(other != both.groups.late.end());
       // That a guest is over is told by his home, and what happens at that moment may come before.
-      if (std::holds_alternative<SessionExpired>(one->reply) &&
-          !std::holds_alternative<SessionExpired>(other->reply)) {
+      if (base::holds_alternative<SessionExpired>(one->reply) &&
+          !base::holds_alternative<SessionExpired>(other->reply)) {
         is_over = true;
         return;
       }

@@ -76,7 +76,7 @@ TEST_F(KeysTest, ARangeIsAsItWasReadOnlyWhereNothingInItChanged) {
   ask(writing({put("a/1", "x"), put("a/2", "x"), put("b", "x")}));
   const auto range = beginning_with("a/");
   const auto still = [&](std::uint64_t keys, Revision newest) {
-    return std::holds_alternative<Committed>(ask({{}, {{range, keys, newest}}, {}}));
+    return base::holds_alternative<Committed>(ask({{}, {{range, keys, newest}}, {}}));
   };
   EXPECT_TRUE(still(2, Revision(2)));
   ask(writing({put("b", "y")}));
@@ -172,7 +172,7 @@ TEST(KeyRights, AreGivenBehindTheirScope) {
 TEST_F(KeysTest, AreForWhoeverARuleLetsReadOrWriteThem) {
   const auto as = [&](const std::string& who, const Transaction& transaction) {
     const auto opened =
-        std::get<SessionOpened>(world.apply(OpenSession{Millis(60'000), who, {}, {}, {}, {who}}));
+        base::get<SessionOpened>(world.apply(OpenSession{Millis(60'000), who, {}, {}, {}, {who}}));
     return world.apply(Sequenced{opened.session, Sequence(1), {}, transaction, {who}});
   };
   const Identity root{std::string(kLocalRoot)};
@@ -207,14 +207,14 @@ TEST_F(KeysTest, AreNotRepeatedWhereTheyAreTooLong) {
   world.apply(ChangePolicy{{Allow{"root", "*", {Right::administer}}, Allow{"ci", "a", {Right::lock}}},
                            Identity{std::string(kLocalRoot)}});
   const auto opened =
-      std::get<SessionOpened>(world.apply(OpenSession{Millis(60'000), "ci", {}, {}, {}, {"ci"}}));
+      base::get<SessionOpened>(world.apply(OpenSession{Millis(60'000), "ci", {}, {}, {}, {"ci"}}));
   const std::string endless(100'000, 'k');
   std::uint64_t sequence = 0;
   for (const Transaction& one : {writing({EraseKey{endless}}), Transaction{{{endless, {}}}, {}, {}},
                                  Transaction{{}, {{{endless, endless}, 0, {}}}, {}}}) {
     const auto reply = world.apply(Sequenced{opened.session, Sequence(++sequence), {}, one, {"ci"}});
     ASSERT_THAT(reply, is<Refused>());
-    EXPECT_LT(std::get<Refused>(reply).why.size(), 200u);
+    EXPECT_LT(base::get<Refused>(reply).why.size(), 200u);
   }
 }
 

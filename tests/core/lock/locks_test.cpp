@@ -50,7 +50,7 @@ TEST(Lock, IsGrantedInTheOrderOfArrivalWithRisingTokens) {
     last = waiter;
     const auto reply = world.late(waiter, world.last(waiter));
     ASSERT_THAT(reply, Optional(is<Granted>()));
-    const auto granted = std::get<Granted>(*reply);
+    const auto granted = base::get<Granted>(*reply);
     EXPECT_TRUE(granted.waited);
     EXPECT_EQ(granted.token, token.next());
     token = granted.token;

@@ -15,14 +15,14 @@ Applied Model::apply(LogTime stamp, const std::vector<Command>& commands) {
   expire();
   for (std::size_t i = 0; i < commands.size(); ++i) {
     Answer answer{i, {}, {}, {}};
-    std::visit(base::Overload{[&](const KeepAlive& c) { answer.session = c.session; },
-                              [&](const CloseSession& c) { answer.session = c.session; },
-                              [&](const Sequenced& c) {
-                                answer.session = c.session;
-                                answer.sequence = c.sequence;
-                              },
-                              [](const auto&) {}},
-               commands[i]);
+    base::visit(base::Overload{[&](const KeepAlive& c) { answer.session = c.session; },
+                               [&](const CloseSession& c) { answer.session = c.session; },
+                               [&](const Sequenced& c) {
+                                 answer.session = c.session;
+                                 answer.sequence = c.sequence;
+                               },
+                               [](const auto&) {}},
+                commands[i]);
     answer.reply = carry_out(commands[i]);
     settle();
     out_.answers.push_back(answer);
@@ -100,7 +100,7 @@ void Model::expire() {
 }
 
 Reply Model::carry_out(const Command& command) {
-  return std::visit(base::Overload{
+  return base::visit(base::Overload{
                         [&](const OpenSession& c) { return open(c); },
                         [&](const KeepAlive& c) -> Reply {
                           const auto at = clients_.find(c.session);
@@ -179,7 +179,7 @@ Reply Model::recover(const Recover& request) {
 
 Reply Model::tell(const Client& client, Sequence sequence) const {
   Reply reply = client.outcomes.at(sequence);
-  if (auto* ended = std::get_if<OnceEnded>(&reply)) {
+  if (auto* ended = base::get_if<OnceEnded>(&reply)) {
     const auto record = records_.find(client.ended.at(sequence));
     const bool there = record != records_.end() && record->second.record.revision == ended->revision;
     ended->output = there ? record->second.record.value : base::Bytes();
@@ -218,15 +218,15 @@ Reply Model::sequenced(const Sequenced& request) {
   // Anew: what was tried and given up has put everything back.
   Client& asker = clients_.at(request.session);
   asker.outcomes[request.sequence] = *reply;
-  if (!std::holds_alternative<OnceEnded>(*reply)) return *reply;
-  const auto* asked = std::get_if<Once>(&request.operation);
+  if (!base::holds_alternative<OnceEnded>(*reply)) return *reply;
+  const auto* asked = base::get_if<Once>(&request.operation);
   asker.ended[request.sequence] =
-      asked != nullptr ? asked->name : asker.ended.at(std::get<Cancel>(request.operation).acquire);
+      asked != nullptr ? asked->name : asker.ended.at(base::get<Cancel>(request.operation).acquire);
   return tell(asker, request.sequence);
 }
 
 Model::MaybeReply Model::execute(SessionId id, Sequence sequence, const Operation& operation) {
-  return std::visit(base::Overload{
+  return base::visit(base::Overload{
                         [&](const Acquire& r) { return acquire(id, sequence, r); },
                         [&](const Release& r) -> MaybeReply { return release(id, r); },
                         [&](const Renew& r) -> MaybeReply { return renew(r); },

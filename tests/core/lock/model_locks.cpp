@@ -27,7 +27,7 @@ Model::MaybeReply Model::acquire(SessionId id, Sequence sequence, const Acquire&
                request.max_hold,
                request.note,
                request.lock_delay,
-               std::holds_alternative<Newest>(request.queueing),
+               base::holds_alternative<Newest>(request.queueing),
                false,
                request.any};
   std::set<std::string> names;
@@ -36,9 +36,9 @@ Model::MaybeReply Model::acquire(SessionId id, Sequence sequence, const Acquire&
   }
   if (!is_pool)
     std::sort(wish.locks.begin(), wish.locks.end(), [](auto& a, auto& b) { return a.name < b.name; });
-  if (const auto* priority = std::get_if<Priority>(&request.queueing)) wish.level = priority->level;
+  if (const auto* priority = base::get_if<Priority>(&request.queueing)) wish.level = priority->level;
   if (auto reply = reenter(id, wish)) return reply;
-  return pursue(wish, request.wait, std::holds_alternative<Barge>(request.queueing), nullptr);
+  return pursue(wish, request.wait, base::holds_alternative<Barge>(request.queueing), nullptr);
 }
 
 bool Model::is_under(SessionId session, SessionId above) const {
@@ -90,11 +90,11 @@ Model::MaybeReply Model::reenter(SessionId id, Request wish) {
     const Wanted* has = find(holds_.at(token).locks, wanted.name);
     tokens.insert(token);
     ++held;
-    const bool enough = has->mode == wanted.mode || (std::holds_alternative<Exclusive>(has->mode) &&
-                                                     std::holds_alternative<Shared>(wanted.mode));
+    const bool enough = has->mode == wanted.mode || (base::holds_alternative<Exclusive>(has->mode) &&
+                                                     base::holds_alternative<Shared>(wanted.mode));
     weak = weak || !enough;
     upgrade = upgrade ||
-              (std::holds_alternative<Shared>(has->mode) && std::holds_alternative<Exclusive>(wanted.mode));
+              (base::holds_alternative<Shared>(has->mode) && base::holds_alternative<Exclusive>(wanted.mode));
   }
   if (held == 0) return std::nullopt;
   if (held < wish.locks.size() || tokens.size() > 1) return Refused{};
@@ -256,7 +256,7 @@ bool Model::hindered(const Request& request, const Wanted& wanted, bool by_waite
       if (meets(find(other->locks, wanted.name))) return true;
     }
   }
-  const auto* counted = std::get_if<Counted>(&wanted.mode);
+  const auto* counted = base::get_if<Counted>(&wanted.mode);
   return counted != nullptr && users >= counted->limit;
 }
 
@@ -339,7 +339,7 @@ std::set<SessionId> Model::hindering(const Request& request, const std::set<std:
       look(parties, hold.locks);
     }
     for (const auto* other : before(request)) look({other->session}, other->locks);
-    const auto* counted = std::get_if<Counted>(&wanted.mode);
+    const auto* counted = base::get_if<Counted>(&wanted.mode);
     if (counted != nullptr && permits >= counted->limit) all.merge(of_permits);
     left -= !all.empty();
     all_names.merge(all);
@@ -436,7 +436,7 @@ Granted Model::grant(Request request, bool waited) {
     put(request.locks.front().name, status, request.session);
   }
   for (const auto& lock : request.locks) {
-    if (std::holds_alternative<Counted>(lock.mode)) slots_[{token, lock.name}] = free_slot(lock.name);
+    if (base::holds_alternative<Counted>(lock.mode)) slots_[{token, lock.name}] = free_slot(lock.name);
   }
   tell_names(granted, request);
   holds_[token] = hold;

@@ -13,12 +13,12 @@ namespace {
 
 // The model gives no reasons, no cycles, and doesn't tell who is in the way.
 Reply plain(const Reply& reply) {
-  return std::visit(base::Overload{[](const Refused&) -> Reply { return Refused{}; },
-                                   [](const Deadlock&) -> Reply { return Deadlock{}; },
-                                   [](const Queued&) -> Reply { return Queued{}; },
-                                   [](const Held&) -> Reply { return Held{}; },
-                                   [](const auto& other) -> Reply { return other; }},
-                    reply);
+  return base::visit(base::Overload{[](const Refused&) -> Reply { return Refused{}; },
+                                    [](const Deadlock&) -> Reply { return Deadlock{}; },
+                                    [](const Queued&) -> Reply { return Queued{}; },
+                                    [](const Held&) -> Reply { return Held{}; },
+                                    [](const auto& other) -> Reply { return other; }},
+                     reply);
 }
 
 std::vector<Answer> plain(std::vector<Answer> answers) {
@@ -29,7 +29,7 @@ std::vector<Answer> plain(std::vector<Answer> answers) {
 std::string told(const std::vector<Answer>& answers) {
   std::string text;
   for (const auto& answer : answers) {
-    const auto* refused = std::get_if<Refused>(&answer.reply);
+    const auto* refused = base::get_if<Refused>(&answer.reply);
     text += " " + std::to_string(answer.session.value) + "/" + std::to_string(answer.sequence.value) + " " +
             name_of(answer.reply) + (refused == nullptr ? "" : " (" + refused->why + ")");
   }
@@ -65,10 +65,10 @@ RC_GTEST_PROP(Machine, AnswersShowsAndKeepsWhatTheModelDoes, ()) {
     assert_same_views(story.machine, model, chapter.stamp + Millis(5));
     RC_ASSERT(!model.somebody_waits_in_vain());
     for (const auto& answer : chapter.applied.answers) {
-      deadlocks = deadlocks || std::holds_alternative<Deadlock>(answer.reply);
-      ends = ends || std::holds_alternative<OnceEnded>(answer.reply);
-      supersedes = supersedes || std::holds_alternative<Superseded>(answer.reply);
-      const auto* granted = std::get_if<Granted>(&answer.reply);
+      deadlocks = deadlocks || base::holds_alternative<Deadlock>(answer.reply);
+      ends = ends || base::holds_alternative<OnceEnded>(answer.reply);
+      supersedes = supersedes || base::holds_alternative<Superseded>(answer.reply);
+      const auto* granted = base::get_if<Granted>(&answer.reply);
       reenters = reenters || (granted != nullptr && granted->entries > 1);
       chooses = chooses || (granted != nullptr && !granted->names.empty() && granted->waited);
     }

@@ -9,7 +9,7 @@
 namespace lock::modelled {
 
 inline bool clash(const Mode& a, const Mode& b) {
-  return a.index() != b.index() || std::holds_alternative<Exclusive>(a);
+  return a.index() != b.index() || base::holds_alternative<Exclusive>(a);
 }
 inline const Wanted* find(const std::vector<Wanted>& locks, const std::string& name) {
   for (const auto& lock : locks) {

@@ -94,7 +94,7 @@ TEST_F(Modes, ADowngradeLetsReadersInAndNoWriter) {
 
 TEST_F(Modes, ACountedHoldIsNotDowngraded) {
   const auto reply = world.ask(a, counted("x", 2));
-  EXPECT_THAT(world.ask(a, Downgrade{"x", std::get<Granted>(reply).token}), refused_because("counted"));
+  EXPECT_THAT(world.ask(a, Downgrade{"x", base::get<Granted>(reply).token}), refused_because("counted"));
 }
 
 }  // namespace

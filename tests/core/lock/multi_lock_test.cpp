@@ -15,7 +15,7 @@ class MultiLock : public testing::Test {
 };
 
 TEST_F(MultiLock, IsOneGrantWithOneToken) {
-  const auto token = std::get<Granted>(world.ask(a, both())).token;
+  const auto token = base::get<Granted>(world.ask(a, both())).token;
   EXPECT_THAT(world.events_of<LockGranted>(), ElementsAre(granted("x", token, a), granted("y", token, a)));
   EXPECT_THAT(world.holder("x")->with, ElementsAre("y"));
   EXPECT_EQ(world.take(b, "z"), token.next());
@@ -38,13 +38,13 @@ TEST_F(MultiLock, KeepsItsPlaceInEveryLineSoThatItDoesNotStarve) {
 }
 
 TEST_F(MultiLock, EndsAsAWholeByAnyOfItsNames) {
-  const auto token = std::get<Granted>(world.ask(a, both())).token;
+  const auto token = base::get<Granted>(world.ask(a, both())).token;
   EXPECT_EQ(world.ask(a, Release{"x", token}), Reply(Released{}));
   EXPECT_TRUE(world.machine.locks().empty());
 }
 
 TEST_F(MultiLock, GrantsWhoeverWaitedForEitherNameWhenItEnds) {
-  const auto token = std::get<Granted>(world.ask(a, both())).token;
+  const auto token = base::get<Granted>(world.ask(a, both())).token;
   world.ask(b, wait_for("x"));
   world.ask(c, wait_for("y"));
   world.ask(a, Release{"y", token});

@@ -16,12 +16,12 @@ class OnceJob : public testing::Test {
     request.input = "hash";
     return request;
   }
-  Token run(SessionId session) { return std::get<Granted>(world.ask(session, job())).token; }
+  Token run(SessionId session) { return base::get<Granted>(world.ask(session, job())).token; }
   Reply finish(SessionId session, Token token, std::int64_t code = 0, const std::string& output = "out") {
     return world.ask(session, FinishOnce{"job", token, code, base::Bytes(output), false});
   }
   Record record() const { return world.machine.view("job", world.now).record.value(); }
-  OnceEnded outcome(const Reply& reply) const { return std::get<OnceEnded>(reply); }
+  OnceEnded outcome(const Reply& reply) const { return base::get<OnceEnded>(reply); }
 
   World world;
   SessionId a = world.open(Millis(10'000), "a"), b = world.open(Millis(90'000), "b"),
@@ -29,7 +29,7 @@ class OnceJob : public testing::Test {
 };
 
 TEST_F(OnceJob, IsRunByTheFirstAndToldToTheOthers) {
-  const auto granted = std::get<Granted>(world.ask(a, job()));
+  const auto granted = base::get<Granted>(world.ask(a, job()));
   EXPECT_EQ(granted.attempt, 1u);
   EXPECT_EQ(record().state, "running");
   EXPECT_EQ(record().left, std::nullopt);
@@ -52,7 +52,7 @@ TEST_F(OnceJob, IsNotRunAgainAsLongAsItsOutcomeIsKept) {
   world.pass(Millis(59'999));
   EXPECT_EQ(outcome(world.ask(b, job())).output.view(), "out");
   world.pass(Millis(1));
-  EXPECT_EQ(std::get<Granted>(world.ask(b, job())).attempt, 1u);
+  EXPECT_EQ(base::get<Granted>(world.ask(b, job())).attempt, 1u);
 }
 
 TEST_F(OnceJob, IsTakenOverFromADeadRunnerByTheNextInLine) {
@@ -60,7 +60,7 @@ TEST_F(OnceJob, IsTakenOverFromADeadRunnerByTheNextInLine) {
   world.ask(b, job());
   world.ask(c, job());
   world.pass(Millis(10'000));
-  const auto granted = std::get<Granted>(world.late(b, Sequence(1)).value());
+  const auto granted = base::get<Granted>(world.late(b, Sequence(1)).value());
   EXPECT_EQ(granted.attempt, 2u);
   EXPECT_FALSE(world.late(c, Sequence(1)));
   finish(b, granted.token);
@@ -83,7 +83,7 @@ TEST_F(OnceJob, StaysPendingWithNobodyInLineUntilTheNextCaller) {
   world.pass(Millis(10'000));
   EXPECT_EQ(record().state, "pending");
   EXPECT_EQ(record().left, Millis(60'000));
-  EXPECT_EQ(std::get<Granted>(world.ask(b, job())).attempt, 2u);
+  EXPECT_EQ(base::get<Granted>(world.ask(b, job())).attempt, 2u);
 }
 
 TEST_F(OnceJob, ThatNobodyRunsOrWaitsForCanBeCleared) {
@@ -94,7 +94,7 @@ TEST_F(OnceJob, ThatNobodyRunsOrWaitsForCanBeCleared) {
   world.pass(Millis(10'000));
   ASSERT_EQ(record().state, "pending");
   EXPECT_EQ(world.ask(c, ClearStatus{"job", std::nullopt}), Reply(StatusCleared{true}));
-  EXPECT_EQ(std::get<Granted>(world.ask(b, job())).attempt, 1u);
+  EXPECT_EQ(base::get<Granted>(world.ask(b, job())).attempt, 1u);
 }
 
 TEST_F(OnceJob, KeepsAPendingRecordWhileSomebodyWaitsToRun) {
@@ -120,17 +120,17 @@ TEST_F(OnceJob, RefusesALateResultAndKeepsItAsEvidence) {
 }
 
 TEST_F(OnceJob, ReplaysAFailureOrTriesAgain) {
-  EXPECT_EQ(std::get<OnceFinished>(finish(a, run(a), 3)).state, "failed");
+  EXPECT_EQ(base::get<OnceFinished>(finish(a, run(a), 3)).state, "failed");
   EXPECT_EQ(outcome(world.ask(b, job())).code, 3);
   world.ask(b, ClearStatus{"job", std::nullopt});
   auto next = job();
   next.on_fail = OnFail::next;
-  const auto first = std::get<Granted>(world.ask(a, next));
+  const auto first = base::get<Granted>(world.ask(a, next));
   world.ask(b, next);
-  EXPECT_EQ(std::get<OnceFinished>(finish(a, first.token, 3)).state, "pending");
-  const auto second = std::get<Granted>(world.late(b, world.last(b)).value());
+  EXPECT_EQ(base::get<OnceFinished>(finish(a, first.token, 3)).state, "pending");
+  const auto second = base::get<Granted>(world.late(b, world.last(b)).value());
   EXPECT_EQ(second.attempt, 2u);
-  EXPECT_EQ(std::get<OnceFinished>(finish(b, second.token, 4)).state, "failed");
+  EXPECT_EQ(base::get<OnceFinished>(finish(b, second.token, 4)).state, "failed");
   EXPECT_EQ(record().code, 4);
 }
 
@@ -199,7 +199,7 @@ TEST_F(OnceJob, WhoseRunIsBrokenIsRunByTheNext) {
   const auto token = run(a);
   world.ask(b, job());
   world.ask(c, Break{"job", token, "hangs", true});
-  EXPECT_EQ(std::get<Granted>(world.late(b, Sequence(1)).value()).attempt, 2u);
+  EXPECT_EQ(base::get<Granted>(world.late(b, Sequence(1)).value()).attempt, 2u);
   EXPECT_EQ(finish(a, token), Reply(StaleToken{}));
 }
 
@@ -208,8 +208,8 @@ TEST_F(OnceJob, KeepsItsOutcomeWithoutTheOutputWhereThatHasNoRoom) {
   limits.record_bytes = 5;
   world = World(limits);
   const auto session = world.open();
-  const auto token = std::get<Granted>(world.ask(session, job())).token;
-  EXPECT_EQ(std::get<OnceFinished>(finish(session, token, 0, "long output")).state, "done");
+  const auto token = base::get<Granted>(world.ask(session, job())).token;
+  EXPECT_EQ(base::get<OnceFinished>(finish(session, token, 0, "long output")).state, "done");
   EXPECT_TRUE(record().cut);
   EXPECT_EQ(record().value.size(), 0u);
 }

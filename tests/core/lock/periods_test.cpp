@@ -15,13 +15,13 @@ class OnceAPeriod : public testing::Test {
     return request;
   }
   Reply ask(SessionId session, std::int64_t day) { return world.ask(session, job(day)); }
-  Token run(SessionId session, std::int64_t day) { return std::get<Granted>(ask(session, day)).token; }
+  Token run(SessionId session, std::int64_t day) { return base::get<Granted>(ask(session, day)).token; }
   void finish(SessionId session, Token token, const std::string& output, std::int64_t code = 0) {
     EXPECT_THAT(world.ask(session, FinishOnce{"job", token, code, base::Bytes(output), false}),
                 is<OnceFinished>());
   }
   static std::string output(const Reply& reply) {
-    const auto* ended = std::get_if<OnceEnded>(&reply);
+    const auto* ended = base::get_if<OnceEnded>(&reply);
     return ended ? std::string(ended->output.view()) : "no outcome";
   }
   Record record() const { return world.machine.view("job", world.now).record.value(); }
@@ -65,7 +65,7 @@ TEST_F(OnceAPeriod, RunsOneAtATimeAndThenTheNextPeriod) {
   EXPECT_THAT(ask(d, 1), is<Queued>());
   finish(a, first, "one");
   EXPECT_EQ(output(world.late(d, Sequence(1)).value()), "one");
-  const auto second = std::get<Granted>(world.late(b, Sequence(1)).value());
+  const auto second = base::get<Granted>(world.late(b, Sequence(1)).value());
   EXPECT_EQ(second.attempt, 1u);
   EXPECT_EQ(day(), 2);
   EXPECT_FALSE(world.late(c, Sequence(1)));
@@ -88,7 +88,7 @@ TEST_F(OnceAPeriod, IsTakenOverForTheLaterPeriodFromADeadRunner) {
   run(a, 1);
   ask(b, 2);
   world.pass(Millis(10'000));
-  EXPECT_EQ(std::get<Granted>(world.late(b, Sequence(1)).value()).attempt, 1u);
+  EXPECT_EQ(base::get<Granted>(world.late(b, Sequence(1)).value()).attempt, 1u);
   EXPECT_EQ(day(), 2);
 }
 
@@ -96,13 +96,13 @@ TEST_F(OnceAPeriod, StartsAnewWhereTheFormerOneWasNeverFinished) {
   run(a, 1);
   world.pass(Millis(10'000));
   EXPECT_EQ(record().state, "pending");
-  EXPECT_EQ(std::get<Granted>(ask(b, 2)).attempt, 1u);
+  EXPECT_EQ(base::get<Granted>(ask(b, 2)).attempt, 1u);
 }
 
 TEST_F(OnceAPeriod, IsAnsweredByNoOutcomeWithoutAPeriodButWaitsForSuchARun) {
   auto plain = job(1);
   plain.period.reset();
-  finish(a, std::get<Granted>(world.ask(a, plain)).token, "plain");
+  finish(a, base::get<Granted>(world.ask(a, plain)).token, "plain");
   const auto token = run(b, 1);
   EXPECT_THAT(world.ask(c, plain), is<Queued>());
   finish(b, token, "one");
@@ -114,7 +114,7 @@ TEST_F(OnceAPeriod, OrWhereTheOutcomeIsTooOldForItsCaller) {
   auto daily = job(1);
   daily.period.reset();
   daily.fresh = Millis(20'000);
-  const auto token = std::get<Granted>(world.ask(b, daily)).token;
+  const auto token = base::get<Granted>(world.ask(b, daily)).token;
   world.pass(Millis(15'000));
   finish(b, token, "first");
   world.pass(Millis(5'000));

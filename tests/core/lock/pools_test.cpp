@@ -16,7 +16,7 @@ Acquire any_of(const Names& names, std::uint32_t any = 1, Mode mode = Exclusive{
 }
 
 Names got(const std::optional<Reply>& reply) {
-  const auto* granted = reply ? std::get_if<Granted>(&*reply) : nullptr;
+  const auto* granted = reply ? base::get_if<Granted>(&*reply) : nullptr;
   return granted == nullptr ? Names() : granted->names;
 }
 
@@ -98,8 +98,8 @@ TEST(Pools, AreEnteredByWhoeverRunsUnderAHolder) {
   const auto outer = world.open(), free = world.open();
   const auto first = world.ask(outer, any_of({"a", "b", "c"}));
   const auto inner = world.open(Millis(10'000), "inner", outer);
-  const auto again = std::get<Granted>(world.ask(inner, any_of({"c", "b", "a"})));
-  EXPECT_EQ(again.token, std::get<Granted>(first).token);
+  const auto again = base::get<Granted>(world.ask(inner, any_of({"c", "b", "a"})));
+  EXPECT_EQ(again.token, base::get<Granted>(first).token);
   EXPECT_EQ(again.names, Names{"a"});
   EXPECT_EQ(again.entries, 2u);
   EXPECT_THAT(world.ask(inner, any_of({"a", "b", "c"}, 2)), refused_because("holds some of the names"));
@@ -121,33 +121,33 @@ TEST(Slots, AreTheLeastThatNobodyHas) {
   std::vector<Token> tokens;
   for (std::uint32_t slot = 0; slot < 3; ++slot) {
     sessions.push_back(world.open());
-    const auto granted = std::get<Granted>(world.ask(sessions.back(), acquire({{"a", Counted{3}}})));
+    const auto granted = base::get<Granted>(world.ask(sessions.back(), acquire({{"a", Counted{3}}})));
     EXPECT_THAT(granted.slots, ElementsAre(Pair("a", slot)));
     tokens.push_back(granted.token);
   }
   const auto next = world.open();
   world.ask(next, acquire({{"a", Counted{3}}}));
   world.ask(sessions[1], Release{"a", tokens[1]});
-  EXPECT_THAT(std::get<Granted>(*world.late(next, Sequence(1))).slots, ElementsAre(Pair("a", 1u)));
+  EXPECT_THAT(base::get<Granted>(*world.late(next, Sequence(1))).slots, ElementsAre(Pair("a", 1u)));
 }
 
 // Whoever had it may be at work still.
 TEST(Slots, StayTakenWhileABrokenHoldKeepsItsPermit) {
   World world;
   const auto first = world.open(), breaker = world.open(), next = world.open();
-  const auto token = std::get<Granted>(world.ask(first, acquire({{"a", Counted{2}}}))).token;
+  const auto token = base::get<Granted>(world.ask(first, acquire({{"a", Counted{2}}}))).token;
   world.ask(breaker, Break{"a", token, "stuck"});
-  const auto granted = std::get<Granted>(world.ask(next, acquire({{"a", Counted{2}}})));
+  const auto granted = base::get<Granted>(world.ask(next, acquire({{"a", Counted{2}}})));
   EXPECT_THAT(granted.slots, ElementsAre(Pair("a", 1u)));
 }
 
 TEST(Slots, AreOfCountedNamesAlone) {
   World world;
   const auto session = world.open();
-  const auto granted = std::get<Granted>(
+  const auto granted = base::get<Granted>(
       world.ask(session, acquire({{"c", Counted{2}}, {"a", Exclusive{}}, {"b", Counted{5}}})));
   EXPECT_THAT(granted.slots, ElementsAre(Pair("b", 0u), Pair("c", 0u)));
-  EXPECT_TRUE(std::get<Granted>(world.ask(session, wait_for("d"))).slots.empty());
+  EXPECT_TRUE(base::get<Granted>(world.ask(session, wait_for("d"))).slots.empty());
 }
 
 }  // namespace

@@ -42,9 +42,9 @@ RC_GTEST_PROP(Property, EveryCommandHasExactlyOneAnswerInItsPlace, ()) {
 bool go_together(const NameView& view) {
   if (view.holder_count < 2) return true;
   for (const auto& holder : view.holders) {
-    if (holder.mode != view.holders.front().mode || std::holds_alternative<Exclusive>(holder.mode))
+    if (holder.mode != view.holders.front().mode || base::holds_alternative<Exclusive>(holder.mode))
       return false;
-    const auto* counted = std::get_if<Counted>(&holder.mode);
+    const auto* counted = base::get_if<Counted>(&holder.mode);
     if (counted != nullptr && view.holder_count > counted->limit) return false;
   }
   return true;
@@ -57,12 +57,12 @@ RC_GTEST_PROP(Property, HoldersGoTogetherAndTokensRiseInTheOrderOfGrants, ()) {
   bool several = false;
   story.tell(*steps_with_recoveries(), [&](const Chapter& chapter) {
     for (const auto& event : chapter.applied.events) {
-      if (const auto* granted = std::get_if<LockGranted>(&event)) {
+      if (const auto* granted = base::get_if<LockGranted>(&event)) {
         // Of several names each has its event.
         RC_ASSERT(granted->token >= last);
         last = granted->token;
         RC_ASSERT(holders[granted->name].insert(granted->token).second);
-      } else if (const auto* ended = std::get_if<HoldEnded>(&event)) {
+      } else if (const auto* ended = base::get_if<HoldEnded>(&event)) {
         RC_ASSERT(holders[ended->name].erase(ended->token) == 1u);
       }
     }
@@ -80,7 +80,7 @@ RC_GTEST_PROP(Property, HoldersGoTogetherAndTokensRiseInTheOrderOfGrants, ()) {
 
 // That is told as long as the record is there.
 Reply without_output(Reply reply) {
-  if (auto* ended = std::get_if<OnceEnded>(&reply)) {
+  if (auto* ended = base::get_if<OnceEnded>(&reply)) {
     ended->output = base::Bytes();
     ended->cut = false;
   }
@@ -95,10 +95,10 @@ RC_GTEST_PROP(Property, ARetryGetsTheFirstAnswerAndChangesNothing, ()) {
   story.tell(*steps(), [&](const Chapter& chapter) {
     for (const auto& answer : chapter.applied.answers) {
       const Request request{answer.session, answer.sequence};
-      if (answer.command && !std::holds_alternative<Sequenced>(chapter.commands[*answer.command])) continue;
-      if (answer.command) sent.emplace(request, std::get<Sequenced>(chapter.commands[*answer.command]));
-      if (std::holds_alternative<StaleSequence>(answer.reply) ||
-          std::holds_alternative<SessionExpired>(answer.reply)) {
+      if (answer.command && !base::holds_alternative<Sequenced>(chapter.commands[*answer.command])) continue;
+      if (answer.command) sent.emplace(request, base::get<Sequenced>(chapter.commands[*answer.command]));
+      if (base::holds_alternative<StaleSequence>(answer.reply) ||
+          base::holds_alternative<SessionExpired>(answer.reply)) {
         first.erase(request);
         sent.erase(request);
       } else if (!is_interim(answer.reply)) {
@@ -114,7 +114,7 @@ RC_GTEST_PROP(Property, ARetryGetsTheFirstAnswerAndChangesNothing, ()) {
       RC_ASSERT(applied.answers.size() == 1u && applied.events.empty());
       RC_ASSERT(machine.digest() == digest);
       const auto& reply = applied.answers[0].reply;
-      if (std::holds_alternative<StaleSequence>(reply) || std::holds_alternative<SessionExpired>(reply))
+      if (base::holds_alternative<StaleSequence>(reply) || base::holds_alternative<SessionExpired>(reply))
         continue;
       ++retries;
       if (const auto known = first.find(request); known != first.end()) {
@@ -133,7 +133,7 @@ RC_GTEST_PROP(Property, ASessionEndsWhenItsLastLeaseDoesAndNotBefore, ()) {
   story.tell(*steps(), [&](const Chapter& chapter) {
     std::set<SessionId> expired, due;
     for (const auto& event : chapter.applied.events) {
-      const auto* ended = std::get_if<SessionEnded>(&event);
+      const auto* ended = base::get_if<SessionEnded>(&event);
       if (ended != nullptr && ended->expired) expired.insert(ended->session);
     }
     for (const auto& [session, end] : ends) {
@@ -142,13 +142,13 @@ RC_GTEST_PROP(Property, ASessionEndsWhenItsLastLeaseDoesAndNotBefore, ()) {
     RC_ASSERT(expired == due);
     for (const auto session : due) ends.erase(session);
     for (const auto& answer : chapter.applied.answers) {
-      if (const auto* opened = std::get_if<SessionOpened>(&answer.reply))
+      if (const auto* opened = base::get_if<SessionOpened>(&answer.reply))
         ends[opened->session] = opened->lease.end;
-      if (const auto* kept = std::get_if<KeptAlive>(&answer.reply)) {
+      if (const auto* kept = base::get_if<KeptAlive>(&answer.reply)) {
         RC_ASSERT(kept->lease.end >= ends.at(answer.session));
         ends[answer.session] = kept->lease.end;
       }
-      if (std::holds_alternative<SessionClosed>(answer.reply)) ends.erase(answer.session);
+      if (base::holds_alternative<SessionClosed>(answer.reply)) ends.erase(answer.session);
     }
   });
 }
@@ -176,10 +176,11 @@ RC_GTEST_PROP(Property, WhileItRestsNothingIsGranted, ()) {
     const bool rests = story.machine.rest().has_value();
     bool recovers = false;
     for (const auto& command : chapter.commands)
-      recovers = recovers || std::holds_alternative<Recover>(command);
+      recovers = recovers || base::holds_alternative<Recover>(command);
     if (rests && !recovers) {
       rested = true;
-      for (const auto& event : chapter.applied.events) RC_ASSERT(!std::holds_alternative<LockGranted>(event));
+      for (const auto& event : chapter.applied.events)
+        RC_ASSERT(!base::holds_alternative<LockGranted>(event));
     }
   });
   RC_CLASSIFY(rested, "rested");

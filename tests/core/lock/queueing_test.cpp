@@ -18,8 +18,8 @@ class QueueingOrder : public testing::Test {
 TEST_F(QueueingOrder, APriorityGoesBeforeLowerOnesAndBehindItsEquals) {
   world.take(holder, "x");
   wait_as(a, Fifo{});
-  EXPECT_EQ(std::get<Queued>(wait_as(b, Priority{5})).ahead, 0u);
-  EXPECT_EQ(std::get<Queued>(wait_as(c, Priority{5})).ahead, 1u);
+  EXPECT_EQ(base::get<Queued>(wait_as(b, Priority{5})).ahead, 0u);
+  EXPECT_EQ(base::get<Queued>(wait_as(c, Priority{5})).ahead, 1u);
   release();
   EXPECT_TRUE(world.has(b));
   world.apply(CloseSession{b});
@@ -37,7 +37,7 @@ TEST_F(QueueingOrder, ABargeDoesNotWaitForThoseWhoWait) {
 TEST_F(QueueingOrder, ABargeThatWouldHaveToWaitWaitsInItsTurn) {
   world.take(holder, "x");
   wait_as(a, Fifo{});
-  EXPECT_EQ(std::get<Queued>(wait_as(b, Barge{})).ahead, 1u);
+  EXPECT_EQ(base::get<Queued>(wait_as(b, Barge{})).ahead, 1u);
 }
 
 TEST_F(QueueingOrder, TheNewestTakesThePlaceOfTheOthers) {

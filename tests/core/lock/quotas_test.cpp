@@ -75,7 +75,7 @@ TEST_F(Quotas, AJobsOutcomeIsKeptWithoutWhatHasNoRoom) {
   bound("job", {.bytes = 10});
   Once job;
   job.name = "job";
-  const auto token = std::get<Granted>(world.ask(a, job)).token;
+  const auto token = base::get<Granted>(world.ask(a, job)).token;
   ASSERT_THAT(world.ask(a, FinishOnce{"job", token, 0, base::Bytes("more than ten")}), is<OnceFinished>());
   const auto record = world.machine.view("job", world.now).record;
   EXPECT_EQ(record->state, "done");

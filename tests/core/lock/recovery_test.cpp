@@ -34,14 +34,14 @@ TEST_F(Recovery, BeginsSessionsAndIndexesAboveTheFloorAsWell) {
   const auto session = world.open();
   EXPECT_EQ(session, SessionId(1'000'001));
   const auto written = world.ask(session, SetStatus{"a", "done", {}, "", {}, {}});
-  EXPECT_GT(std::get<StatusSet>(written).revision, Revision(1'000'000));
+  EXPECT_GT(base::get<StatusSet>(written).revision, Revision(1'000'000));
 }
 
 TEST_F(Recovery, IsNotRefusedByBoundsThatAnOperatorMoved) {
   world.apply(Configure{{{"record_ttl_max", 3'600'000}, {"value_bytes", 1}}});
   recover(Limits().ttl_max, 700);
   const auto session = world.open();
-  const auto held = std::get<Held>(world.ask(session, try_for("a")));
+  const auto held = base::get<Held>(world.ask(session, try_for("a")));
   EXPECT_EQ(held.holder, "nobody (after a forced recovery, for another 1d)");
 }
 
@@ -56,7 +56,7 @@ TEST_F(Recovery, HoldsEveryNameForWhoeverDoesNotWait) {
   const auto session = world.open();
   recover();
   world.pass(Millis(1'000));
-  const auto held = std::get<Held>(world.ask(session, try_for("a")));
+  const auto held = base::get<Held>(world.ask(session, try_for("a")));
   EXPECT_EQ(held.holder, "nobody (after a forced recovery, for another 59s)");
   EXPECT_FALSE(world.holder("a").has_value());
   EXPECT_EQ(world.machine.view("a", world.now).blocked_for, Millis(59'000));
@@ -70,8 +70,8 @@ TEST_F(Recovery, LetsWaitersStandInLineAndSettlesThemWhenItsTimeHasCome) {
   const auto first = world.open(2 * kRest), second = world.open(2 * kRest), third = world.open(2 * kRest);
   recover();
   const auto reply = world.ask(first, wait_for("a"));
-  EXPECT_EQ(std::get<Queued>(reply).holder, "nobody (after a forced recovery, for another 1m)");
-  EXPECT_EQ(std::get<Queued>(world.ask(second, wait_for("a"))).ahead, 1u);
+  EXPECT_EQ(base::get<Queued>(reply).holder, "nobody (after a forced recovery, for another 1m)");
+  EXPECT_EQ(base::get<Queued>(world.ask(second, wait_for("a"))).ahead, 1u);
   world.ask(third, wait_for("b"));
   EXPECT_EQ(world.machine.view("a", world.now).waiters, 2u);
   world.pass(kRest - Millis(1));

@@ -7,7 +7,7 @@ namespace {
 class Reentry : public testing::Test {
  protected:
   Granted enter(SessionId session, const Acquire& request) {
-    return std::get<Granted>(world.ask(session, request));
+    return base::get<Granted>(world.ask(session, request));
   }
 
   World world;
@@ -120,15 +120,15 @@ TEST_F(Reentry, OutlivesASessionThatExpiredInTheMiddle) {
   const auto token = world.take(parent, "x");
   world.pass(Millis(30'000));
   const OpenSession open{Millis(20'000), "below", child, {parent, child}};
-  const auto below = std::get<SessionOpened>(world.apply(open)).session;
-  EXPECT_EQ(std::get<Granted>(world.ask_as(below, 1, wait_for("x"))).token, token);
+  const auto below = base::get<SessionOpened>(world.apply(open)).session;
+  EXPECT_EQ(base::get<Granted>(world.ask_as(below, 1, wait_for("x"))).token, token);
 }
 
 TEST_F(Reentry, IsOfWhoShowsTheTokenOfADetachedHold) {
   const auto token = world.take_detached(other, "x", Millis(50'000)), bound = world.take(other, "y");
   const auto shown =
-      std::get<SessionOpened>(world.apply(OpenSession{Millis(20'000), "shows", {}, {}, {token, bound}}));
-  EXPECT_EQ(std::get<Granted>(world.ask_as(shown.session, 1, try_for("x"))).token, token);
+      base::get<SessionOpened>(world.apply(OpenSession{Millis(20'000), "shows", {}, {}, {token, bound}}));
+  EXPECT_EQ(base::get<Granted>(world.ask_as(shown.session, 1, try_for("x"))).token, token);
   EXPECT_THAT(world.ask_as(shown.session, 2, try_for("y")), is<Held>());
 }
 
@@ -199,7 +199,7 @@ TEST_F(Reentry, WhatEndsOfASessionThatGoesOnHoldingIsNotTaken) {
   request.max_hold = Millis(1'000);
   enter(child, request);
   world.pass(Millis(1'000));
-  EXPECT_TRUE(std::get<KeptAlive>(world.apply(KeepAlive{child})).taken.empty());
+  EXPECT_TRUE(base::get<KeptAlive>(world.apply(KeepAlive{child})).taken.empty());
   EXPECT_EQ(world.holder("x")->entries, 1u);
 }
 
@@ -257,7 +257,7 @@ TEST_F(Reentry, WhoShowsATokenIsWaitedForWithItsHold) {
   world.take(parent, "y");
   world.ask(parent, wait_for("x"));
   const OpenSession open{Millis(20'000), "shows", {}, {}, {token}};
-  const auto shows = std::get<SessionOpened>(world.apply(open)).session;
+  const auto shows = base::get<SessionOpened>(world.apply(open)).session;
   EXPECT_EQ(world.ask_as(shows, 1, wait_for("y")), Reply(Deadlock{{{"shows", "y"}, {"parent", "x"}}}));
 }
 
@@ -285,7 +285,7 @@ TEST_F(Reentry, AReleaseOfADetachedEntryLeavesTheHoldToWhoWasThereBefore) {
   const auto run = parent;
   const auto token = world.take(run, "x");
   const auto acquires = world.open(Millis(10'000), "acquire", run);
-  ASSERT_EQ(std::get<Granted>(world.ask(acquires, detached("x", Millis(60'000)))).token, token);
+  ASSERT_EQ(base::get<Granted>(world.ask(acquires, detached("x", Millis(60'000)))).token, token);
   world.apply(CloseSession{acquires});
   const auto releases = world.open(Millis(10'000), "release", run), next = world.open();
   EXPECT_EQ(world.ask(releases, Release{"x", token}), Reply(Released{}));

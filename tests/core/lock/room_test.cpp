@@ -26,7 +26,7 @@ class Room : public testing::Test {
 TEST_F(Room, RefusesWhatGrowsAndSaysWhoseDiskIsFull) {
   fill({base::NodeId(2)});
   EXPECT_EQ(
-      std::get<Refused>(world.ask(session, try_for("a"))).why,
+      base::get<Refused>(world.ask(session, try_for("a"))).why,
       "the disk of server 2 is full: nothing new is taken or written until it has room; what is held can be "
       "renewed and released");
   EXPECT_THAT(set("a", ""), is<Refused>());
@@ -49,7 +49,7 @@ TEST_F(Room, LetsHoldersRenewAndReleaseAndOthersGetWhatIsFree) {
 
 TEST_F(Room, LetsRecordsShrinkAndTellsOutcomes) {
   set("a", "xxx");
-  const auto run = std::get<Granted>(world.ask(session, run_of("b")));
+  const auto run = base::get<Granted>(world.ask(session, run_of("b")));
   fill({base::NodeId(2)});
   EXPECT_THAT(set("a", "yyyy"), is<Refused>());
   EXPECT_THAT(set("a", "yyy"), is<StatusSet>());

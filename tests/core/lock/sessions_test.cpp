@@ -16,7 +16,7 @@ TEST(Session, IsMintedAnewEveryTimeAndNeverReused) {
 
 TEST(Session, LivesForItsTtlFromTheStampThatOpenedIt) {
   World world;
-  const auto opened = std::get<SessionOpened>(world.apply(OpenSession{Millis(5'000), "me", {}}));
+  const auto opened = base::get<SessionOpened>(world.apply(OpenSession{Millis(5'000), "me", {}}));
   EXPECT_EQ(opened.lease, (Lease{LogTime{1'000}, LogTime{6'000}}));
   world.pass(Millis(4'999));
   EXPECT_THAT(world.events_of<SessionEnded>(), IsEmpty());
@@ -124,7 +124,7 @@ TEST(Session, IsNotLockedOutByABoundThatWasMoved) {
   world.apply(Configure{{{"ttl_min", 20'000}, {"text_bytes", 64}}});
   const auto opened = world.apply(OpenSession{Millis(15'000), std::string(63, 'x') + "\xC3\xA4"});
   ASSERT_THAT(opened, is<SessionOpened>());
-  const auto& [session, lease] = std::get<SessionOpened>(opened);
+  const auto& [session, lease] = base::get<SessionOpened>(opened);
   EXPECT_EQ(lease.end - lease.stamp, Millis(20'000));
   EXPECT_EQ(world.machine.sessions().at(session).who.view(), std::string(63, 'x'));
 }
@@ -155,10 +155,10 @@ TEST(Expiry, EndsEverythingInTheOrderOfEndThenKindThenId) {
   world.pass(Millis(20'000));
   std::vector<std::string> story;
   for (const auto& event : world.events) {
-    if (const auto* ended = std::get_if<SessionEnded>(&event))
+    if (const auto* ended = base::get_if<SessionEnded>(&event))
       story.push_back(ended->session == early ? "early" : "late");
-    if (const auto* ended = std::get_if<HoldEnded>(&event)) story.push_back("hold " + ended->name);
-    if (const auto* changed = std::get_if<StatusChanged>(&event)) story.push_back("record " + changed->name);
+    if (const auto* ended = base::get_if<HoldEnded>(&event)) story.push_back("hold " + ended->name);
+    if (const auto* changed = base::get_if<StatusChanged>(&event)) story.push_back("record " + changed->name);
   }
   EXPECT_THAT(story,
               ElementsAre("early", "hold early", "hold detached", "record record", "late", "hold late"));

@@ -187,8 +187,8 @@ Operation Story::operation(const Step& step) const {
 
 void Story::learn(const Chapter& chapter) {
   for (const auto& answer : chapter.applied.answers) {
-    if (const auto* opened = std::get_if<SessionOpened>(&answer.reply)) sessions_.push_back(opened->session);
-    if (const auto* granted = std::get_if<Granted>(&answer.reply)) tokens_.push_back(granted->token);
+    if (const auto* opened = base::get_if<SessionOpened>(&answer.reply)) sessions_.push_back(opened->session);
+    if (const auto* granted = base::get_if<Granted>(&answer.reply)) tokens_.push_back(granted->token);
   }
 }
 

@@ -6,7 +6,7 @@ namespace lock {
 
 Reply World::apply(const Command& command) {
   auto applied = machine.apply(now, {command});
-  machine.check();
+  if (checks_each_command) machine.check();
   std::optional<Reply> reply;
   for (const auto& answer : applied.answers) {
     if (answer.command == std::size_t{0}) reply = answer.reply;
@@ -29,7 +29,7 @@ void World::collect(Applied applied) {
 }
 
 SessionId World::open(Millis ttl, const std::string& who, SessionId parent) {
-  const auto session = std::get<SessionOpened>(apply(OpenSession{ttl, who, parent})).session;
+  const auto session = base::get<SessionOpened>(apply(OpenSession{ttl, who, parent})).session;
   sequences_[session] = Sequence(0);
   return session;
 }
@@ -46,11 +46,11 @@ Reply World::ask_as(SessionId session, std::uint64_t sequence, const Operation& 
 }
 
 Token World::take(SessionId session, const std::string& name) {
-  return std::get<Granted>(ask(session, try_for(name))).token;
+  return base::get<Granted>(ask(session, try_for(name))).token;
 }
 
 Token World::take_detached(SessionId session, const std::string& name, Millis ttl) {
-  return std::get<Granted>(ask(session, detached(name, ttl))).token;
+  return base::get<Granted>(ask(session, detached(name, ttl))).token;
 }
 
 std::optional<Holder> World::holder(const std::string& name) const {
@@ -61,7 +61,7 @@ std::optional<Holder> World::holder(const std::string& name) const {
 
 bool World::has(SessionId session, Sequence sequence) const {
   const auto reply = late(session, sequence);
-  return reply && std::holds_alternative<Granted>(*reply);
+  return reply && base::holds_alternative<Granted>(*reply);
 }
 
 std::optional<Reply> World::late(SessionId session, Sequence sequence) const {

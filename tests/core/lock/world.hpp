@@ -36,7 +36,7 @@ class World {
   std::vector<Kind> events_of() const {
     std::vector<Kind> found;
     for (const auto& event : events) {
-      if (const auto* kind = std::get_if<Kind>(&event)) found.push_back(*kind);
+      if (const auto* kind = base::get_if<Kind>(&event)) found.push_back(*kind);
     }
     return found;
   }
@@ -48,6 +48,7 @@ class World {
 
   Machine machine;
   LogTime now{1'000};
+  bool checks_each_command = true;  // a check reads the whole state
   std::vector<Event> events;
   std::vector<Answer> late_answers;
 

@@ -96,7 +96,7 @@ TEST_F(AccessTest, AWatchEndsWithTheAccessKeyThatItWasAskedWith) {
   const auto watch = submit({"", digest}, lock::Watch{"a/", {}});
   ASSERT_TRUE(is<lock::Reset>(servers.replies(1, watch).back()));
   const auto session =
-      std::get<lock::SessionOpened>(ask(ci, lock::Command(lock::OpenSession{lock::Millis(60'000), "ci"})))
+      base::get<lock::SessionOpened>(ask(ci, lock::Command(lock::OpenSession{lock::Millis(60'000), "ci"})))
           .session;
   servers.run(5s);
   ask(ci, acquire(session, 1, "a/x"));
@@ -115,7 +115,7 @@ TEST_F(AccessTest, ManyRequestsForNamesWithAQuotaArePutOffAndOthersAreNot) {
   EXPECT_FALSE(busy("b"));
   // Nobody uses up what he has no right to.
   EXPECT_TRUE(is<lock::Refused>(ask(nobody, lock::Query(lock::GetStatus{"a/x"}))));
-  const auto put_off = std::get<lock::Busy>(ask(root, lock::Query(lock::GetStatus{"a/y"})));
+  const auto put_off = base::get<lock::Busy>(ask(root, lock::Query(lock::GetStatus{"a/y"})));
   EXPECT_EQ(put_off.why, "the quota of a/* is 5 requests a second at each server");
   servers.run(put_off.again);
   EXPECT_FALSE(busy("a/x"));

@@ -64,7 +64,7 @@ TEST_F(BackupOfGroups, IsOneMachineWithAllNames) {
 
 TEST_F(BackupOfGroups, HasTheAuditTrailsOfAll) {
   const auto opened = other_.apply({}, {lock::OpenSession{lock::Millis(10'000), "test"}});
-  const auto session = std::get<lock::SessionOpened>(opened.answers.at(0).reply).session;
+  const auto session = base::get<lock::SessionOpened>(opened.answers.at(0).reply).session;
   other_.apply(
       {}, {lock::Sequenced{session, lock::Sequence(1), {}, lock::Acquire{{{"o"}}, true, std::nullopt, ""}}});
   const auto all = backup_of(first_, other_);
@@ -76,7 +76,7 @@ TEST_F(BackupOfGroups, HasTheAuditTrailsOfAll) {
 
 TEST_F(BackupOfGroups, HasAuditEntriesAsOldAsTheirOwnGroupsClockMadeThem) {
   const auto opened = other_.apply({}, {lock::OpenSession{lock::Millis(10'000), "test"}});
-  const auto session = std::get<lock::SessionOpened>(opened.answers.at(0).reply).session;
+  const auto session = base::get<lock::SessionOpened>(opened.answers.at(0).reply).session;
   other_.apply(
       lock::LogTime{1'000},
       {lock::Sequenced{session, lock::Sequence(1), {}, lock::Acquire{{{"o"}}, true, std::nullopt, ""}}});
@@ -111,7 +111,7 @@ class BackupOfAGuest : public BackupOfGroups {
  protected:
   BackupOfAGuest() {
     const auto opened = other_.apply({}, {lock::OpenSession{lock::Millis(10'000), "holder"}});
-    holder_ = std::get<lock::SessionOpened>(opened.answers.at(0).reply).session;
+    holder_ = base::get<lock::SessionOpened>(opened.answers.at(0).reply).session;
     const lock::Acquire acquire{{{"o"}}, true, std::nullopt, ""};
     other_.apply({}, {lock::Sequenced{holder_, lock::Sequence(1), {}, acquire}});
     move(other_, first_, lock::only("o"));

@@ -32,7 +32,7 @@ struct BackupTest : testing::Test {
     do {
       const auto reply = ask(server, piece.source.index, piece.next);
       if (!is<lock::BackupPiece>(reply)) return base::Error{lock::name_of(reply)};
-      piece = std::get<lock::BackupPiece>(reply);
+      piece = base::get<lock::BackupPiece>(reply);
       if (const auto fed = reader.feed(piece.bytes.view()); !fed) return fed.failure();
       meanwhile();
     } while (!piece.next.empty());
@@ -57,24 +57,24 @@ TEST_F(BackupTest, IsTakenFromAFollowerAsWell) {
 TEST_F(BackupTest, SaysWhatItIsOf) {
   const auto reply = ask(1, 0, "");
   ASSERT_TRUE(is<lock::BackupPiece>(reply));
-  const auto& source = std::get<lock::BackupPiece>(reply).source;
+  const auto& source = base::get<lock::BackupPiece>(reply).source;
   EXPECT_EQ(source.cluster, 77u);
   EXPECT_EQ(source.index, servers.at(1).node.applied().value);
   EXPECT_EQ(source.members.size(), 3u);
 }
 
 TEST_F(BackupTest, IsForgottenOnceNobodyHasAskedForAMinute) {
-  const auto first = std::get<lock::BackupPiece>(ask(1, 0, ""));
+  const auto first = base::get<lock::BackupPiece>(ask(1, 0, ""));
   servers.run(20s);
   EXPECT_TRUE(is<lock::BackupPiece>(ask(1, first.source.index, first.next)));
   servers.run(60s);
   const auto reply = ask(1, first.source.index, first.next);
   ASSERT_TRUE(is<lock::Refused>(reply));
-  EXPECT_NE(std::get<lock::Refused>(reply).why.find("begin anew"), std::string::npos);
+  EXPECT_NE(base::get<lock::Refused>(reply).why.find("begin anew"), std::string::npos);
 }
 
 TEST_F(BackupTest, HasNoPieceThatBeginsWhereNobodyWasToldTo) {
-  const auto first = std::get<lock::BackupPiece>(ask(1, 0, ""));
+  const auto first = base::get<lock::BackupPiece>(ask(1, 0, ""));
   for (const std::string cursor : {"\x01", "\x02", "\x05", "\x07zzz", "\xFF", "nonsense"}) {
     EXPECT_TRUE(is<lock::Refused>(ask(1, first.source.index, cursor)));
   }

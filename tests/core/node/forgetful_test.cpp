@@ -19,7 +19,7 @@ struct Forgetful : testing::Test {
   }
   std::size_t told() {
     std::size_t found = 0;
-    for (const auto& note : servers.at(1).notes) found += std::holds_alternative<node::PeerForgot>(note);
+    for (const auto& note : servers.at(1).notes) found += base::holds_alternative<node::PeerForgot>(note);
     return found;
   }
   lock::Reply move_second() {

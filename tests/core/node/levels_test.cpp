@@ -27,7 +27,7 @@ struct LevelTest : testing::Test {
   std::vector<T> notes(std::uint64_t id) {
     std::vector<T> found;
     for (const auto& note : servers.at(id).notes) {
-      if (const auto* one = std::get_if<T>(&note)) found.push_back(*one);
+      if (const auto* one = base::get_if<T>(&note)) found.push_back(*one);
     }
     return found;
   }
@@ -56,7 +56,7 @@ TEST_F(LevelTest, StaysWhileAMemberHoldsItAndRisesWhenAnOperatorSaysSo) {
   tell(3, knows(kNext));
   EXPECT_EQ(of_log(1), base::kLevelFirst);
   const auto members = servers.ask(1, lock::Admin(lock::GetMembers{}));
-  EXPECT_EQ(std::get<lock::Members>(members).level_held_by, std::vector{base::NodeId(2)});
+  EXPECT_EQ(base::get<lock::Members>(members).level_held_by, std::vector{base::NodeId(2)});
   EXPECT_EQ(servers.ask(1, lock::Admin(lock::RaiseLevel{})), lock::Reply(lock::LevelRaised{kNext}));
   servers.run(100ms);
   EXPECT_EQ(of_machine(3), kNext);
@@ -152,7 +152,7 @@ TEST_F(LevelTest, AServerThatIsTooOldDoesNotJoin) {
   lock::AddMember old{.address = "host4:1", .incarnation = 11};
   const auto refused = servers.ask(1, lock::Admin(old));
   ASSERT_TRUE(is<lock::Refused>(refused));
-  EXPECT_NE(std::get<lock::Refused>(refused).why.find("the cluster runs level 3"), std::string::npos);
+  EXPECT_NE(base::get<lock::Refused>(refused).why.find("the cluster runs level 3"), std::string::npos);
   old.newest = kNext;
   EXPECT_TRUE(is<lock::MemberAdded>(servers.ask(1, lock::Admin(old))));
 }
@@ -194,7 +194,7 @@ TEST_F(LevelTest, ACommittedEntryThatIsNotUnderstoodHaltsAServerAndDoesNotEndIt)
   follower.now = follower.now + 10s;
   follower.inputs.push_back(node::TimerFired{});
   servers.step(2);
-  EXPECT_FALSE(std::holds_alternative<raft::PreCandidate>(follower.node.raft().role()));
+  EXPECT_FALSE(base::holds_alternative<raft::PreCandidate>(follower.node.raft().role()));
 }
 
 }  // namespace

@@ -18,7 +18,7 @@ Servers three_with_leader_1() {
 
 template <class T>
 bool is(const Reply& reply) {
-  return std::holds_alternative<T>(reply);
+  return base::holds_alternative<T>(reply);
 }
 
 std::uint64_t last_index(Servers& servers, std::uint64_t id) {
@@ -34,8 +34,8 @@ TEST(Node, RequestsOfOneStepShareOneEntryAndEachGetsItsAnswer) {
   const auto c = servers.submit(1, set_status(session, 3, "c", "running"));
   servers.settle();
   EXPECT_EQ(last_index(servers, 1), before + 1);
-  const auto granted_a = std::get<lock::Granted>(servers.replies(1, a).at(0));
-  const auto granted_b = std::get<lock::Granted>(servers.replies(1, b).at(0));
+  const auto granted_a = base::get<lock::Granted>(servers.replies(1, a).at(0));
+  const auto granted_b = base::get<lock::Granted>(servers.replies(1, b).at(0));
   EXPECT_LT(granted_a.token, granted_b.token);
   EXPECT_TRUE(is<lock::StatusSet>(servers.replies(1, c).at(0)));
 }
@@ -85,7 +85,7 @@ TEST(Node, WhatWasUnderWayWhenLeadershipWasLostIsUnknown) {
   EXPECT_EQ(servers.replies(1, read), std::vector<Reply>{lock::NotLeader{""}});
   const auto stepped_down =
       std::count_if(servers.at(1).notes.begin(), servers.at(1).notes.end(),
-                    [](const auto& note) { return std::holds_alternative<node::SteppedDown>(note); });
+                    [](const auto& note) { return base::holds_alternative<node::SteppedDown>(note); });
   EXPECT_EQ(stepped_down, 1);
 }
 
@@ -138,7 +138,7 @@ TEST(Node, AListingOfManyLargeRecordsFitsAFrame) {
   }
   const auto reply = servers.ask(1, lock::Query(lock::List{}));
   EXPECT_LT(wire::encode(wire::ServerReply{1, reply}).size(), wire::kPayloadBytesMax);
-  EXPECT_TRUE(std::get<lock::Listing>(reply).more);
+  EXPECT_TRUE(base::get<lock::Listing>(reply).more);
 }
 
 TEST(Node, WaitingForANameThatCannotBeIsRefused) {
@@ -149,10 +149,10 @@ TEST(Node, WaitingForANameThatCannotBeIsRefused) {
 TEST(Node, ARetryAtTheNewLeaderGetsTheFirstAnswer) {
   auto servers = three_with_leader_1();
   const auto session = servers.open(1);
-  const auto first = std::get<lock::Granted>(servers.ask(1, acquire(session, 1, "a")));
+  const auto first = base::get<lock::Granted>(servers.ask(1, acquire(session, 1, "a")));
   servers.isolate(1);
   servers.elect(2);
-  const auto again = std::get<lock::Granted>(servers.ask(2, acquire(session, 1, "a")));
+  const auto again = base::get<lock::Granted>(servers.ask(2, acquire(session, 1, "a")));
   EXPECT_EQ(again.token, first.token);
 }
 
@@ -160,21 +160,21 @@ TEST(Node, AWaiterIsAnsweredTwiceQueuedThenGranted) {
   auto servers = three_with_leader_1();
   const auto holder = servers.open(1);
   const auto waiter = servers.open(1);
-  const auto held = std::get<lock::Granted>(servers.ask(1, acquire(holder, 1, "a")));
+  const auto held = base::get<lock::Granted>(servers.ask(1, acquire(holder, 1, "a")));
   const auto ticket = servers.submit(1, acquire(waiter, 1, "a"));
   servers.settle();
   ASSERT_EQ(servers.replies(1, ticket).size(), 1u);
   EXPECT_TRUE(is<lock::Queued>(servers.replies(1, ticket)[0]));
   servers.ask(1, release(holder, 2, "a", held.token));
   ASSERT_EQ(servers.replies(1, ticket).size(), 2u);
-  EXPECT_TRUE(std::get<lock::Granted>(servers.replies(1, ticket)[1]).waited);
+  EXPECT_TRUE(base::get<lock::Granted>(servers.replies(1, ticket)[1]).waited);
 }
 
 TEST(Node, AWaiterThatAskedTwiceIsAnsweredTwice) {
   auto servers = three_with_leader_1();
   const auto holder = servers.open(1);
   const auto waiter = servers.open(1);
-  const auto held = std::get<lock::Granted>(servers.ask(1, acquire(holder, 1, "a")));
+  const auto held = base::get<lock::Granted>(servers.ask(1, acquire(holder, 1, "a")));
   const auto first = servers.submit(1, acquire(waiter, 1, "a"));
   servers.settle();
   const auto second = servers.submit(1, acquire(waiter, 1, "a"));
@@ -199,7 +199,7 @@ TEST(Node, AQueuedWaiterOfALostLeaderIsToldToAskAgain) {
   auto servers = three_with_leader_1();
   const auto holder = servers.open(1);
   const auto waiter = servers.open(1);
-  const auto held = std::get<lock::Granted>(servers.ask(1, acquire(holder, 1, "a")));
+  const auto held = base::get<lock::Granted>(servers.ask(1, acquire(holder, 1, "a")));
   const auto ticket = servers.submit(1, acquire(waiter, 1, "a"));
   servers.settle();
   servers.isolate(1);
@@ -225,7 +225,7 @@ TEST(Node, WaitStatusIsPushedTheOutcome) {
   EXPECT_TRUE(servers.replies(1, wait).empty());
   servers.ask(1, set_status(session, 2, "job", "done"));
   ASSERT_EQ(servers.replies(1, wait).size(), 1u);
-  EXPECT_EQ(std::get<lock::NameView>(servers.replies(1, wait)[0]).record->state, "done");
+  EXPECT_EQ(base::get<lock::NameView>(servers.replies(1, wait)[0]).record->state, "done");
   EXPECT_TRUE(is<lock::NameView>(servers.ask(1, lock::Query(lock::WaitStatus{"job", std::nullopt}))));
 }
 
@@ -233,7 +233,7 @@ TEST(Node, AbandonedTicketsAreNotAnswered) {
   auto servers = three_with_leader_1();
   const auto session = servers.open(1);
   const auto other = servers.open(1);
-  const auto held = std::get<lock::Granted>(servers.ask(1, acquire(session, 1, "a")));
+  const auto held = base::get<lock::Granted>(servers.ask(1, acquire(session, 1, "a")));
   // One stands, one goes in the step that asks, one while its answer is under way.
   const auto stands = servers.submit(1, lock::Query(lock::WaitStatus{"job", std::nullopt}));
   const auto queued = servers.submit(1, acquire(other, 1, "a"));
@@ -261,7 +261,7 @@ TEST(Node, ReadsSeeWhatWasAnsweredBefore) {
   auto servers = three_with_leader_1();
   const auto session = servers.open(1);
   servers.ask(1, set_status(session, 1, "job", "running"));
-  const auto view = std::get<lock::NameView>(servers.ask(1, lock::Query(lock::GetStatus{"job"})));
+  const auto view = base::get<lock::NameView>(servers.ask(1, lock::Query(lock::GetStatus{"job"})));
   EXPECT_EQ(view.record->state, "running");
 }
 
@@ -275,7 +275,7 @@ TEST(Node, AReadWithoutAMajorityIsNotAnswered) {
 
 TEST(Node, AnyServerTellsItsHealth) {
   auto servers = three_with_leader_1();
-  const auto health = std::get<lock::Health>(servers.ask(3, lock::Query(lock::GetHealth{})));
+  const auto health = base::get<lock::Health>(servers.ask(3, lock::Query(lock::GetHealth{})));
   EXPECT_EQ(health.role, "follower");
   EXPECT_EQ(health.leader, 1u);
   EXPECT_EQ(health.cluster, 77u);
@@ -300,7 +300,7 @@ TEST(NodeTime, AnIdleLeaderEndsALeaseWhenItIsDue) {
   EXPECT_EQ(last_index(servers, 1), before);
   servers.run(20ms);
   EXPECT_EQ(last_index(servers, 1), before + 1);
-  EXPECT_TRUE(std::get<lock::NameView>(servers.ask(1, lock::Query(lock::GetStatus{"a"}))).holders.empty());
+  EXPECT_TRUE(base::get<lock::NameView>(servers.ask(1, lock::Query(lock::GetStatus{"a"}))).holders.empty());
   servers.run(300s);
   EXPECT_EQ(last_index(servers, 1), before + 1) << "nothing is left to expire";
 }

@@ -51,7 +51,7 @@ TEST_F(OperatorTest, ARetryOfAJoinGetsTheSameIdAndAnotherServerNone) {
   EXPECT_EQ(servers.ask(1, add("host4:1", 11)), first);
   const auto other = servers.ask(1, add("host4:1", 12));
   ASSERT_TRUE(is<lock::Refused>(other));
-  EXPECT_NE(std::get<lock::Refused>(other).why.find("server 4 has the address"), std::string::npos);
+  EXPECT_NE(base::get<lock::Refused>(other).why.find("server 4 has the address"), std::string::npos);
 }
 
 TEST_F(OperatorTest, ALearnerThatIsToStayOneStaysOne) {
@@ -89,7 +89,7 @@ TEST_F(OperatorTest, ALeaderMayBeToldToRemoveItself) {
   EXPECT_TRUE(servers.at(2).node.raft().is_leader() || servers.at(3).node.raft().is_leader());
   const auto& notes = servers.at(1).notes;
   EXPECT_TRUE(std::any_of(notes.begin(), notes.end(), [](const node::Note& note) {
-    return std::holds_alternative<node::Removed>(note);
+    return base::holds_alternative<node::Removed>(note);
   }));
 }
 
@@ -108,7 +108,7 @@ TEST_F(OperatorTest, AChangeThatWouldStopTheClusterIsRefused) {
   servers.run(450ms);
   const auto reply = servers.ask(1, lock::Admin(lock::ChangeMembers{{}, {base::NodeId(2)}, {}}));
   ASSERT_TRUE(is<lock::Refused>(reply));
-  EXPECT_NE(std::get<lock::Refused>(reply).why.find("too few"), std::string::npos);
+  EXPECT_NE(base::get<lock::Refused>(reply).why.find("too few"), std::string::npos);
   EXPECT_EQ(members(1).voters(), 3u);
 }
 
@@ -165,7 +165,7 @@ TEST(OperatorsOfANewLeader, AreToldWhoHasNotAnsweredIt) {
   servers.run(4s);
   EXPECT_TRUE(is<lock::Transferred>(servers.ask(1, lock::Admin(lock::TransferLeadership{base::NodeId(2)}))));
   servers.run(100ms);
-  const auto shown = std::get<lock::Members>(servers.ask(2, lock::Admin(lock::GetMembers{})));
+  const auto shown = base::get<lock::Members>(servers.ask(2, lock::Admin(lock::GetMembers{})));
   EXPECT_FALSE(shown.members.at(0).is_unheard);
   EXPECT_TRUE(shown.members.at(2).is_unheard);
 }
@@ -226,9 +226,9 @@ TEST_F(OperatorTest, ALeaderWhoseDiskHangsSaysSoAndHandsOver) {
     if (id != 1) return;
     auto& inputs = servers.at(1).inputs;
     for (auto& input : inputs) {
-      if (std::holds_alternative<node::Durable>(input)) held.push_back(input);
+      if (base::holds_alternative<node::Durable>(input)) held.push_back(input);
     }
-    std::erase_if(inputs, [](const auto& input) { return std::holds_alternative<node::Durable>(input); });
+    std::erase_if(inputs, [](const auto& input) { return base::holds_alternative<node::Durable>(input); });
   };
   ASSERT_TRUE(is<lock::StatusSet>(servers.ask(1, set_status(session, 1, "a", "done"))));
   servers.run(4s);
@@ -239,7 +239,7 @@ TEST_F(OperatorTest, ALeaderWhoseDiskHangsSaysSoAndHandsOver) {
   const auto told = [&]<class T>(const T&) {
     const auto& notes = servers.at(1).notes;
     return std::count_if(notes.begin(), notes.end(),
-                         [](const node::Note& note) { return std::holds_alternative<T>(note); });
+                         [](const node::Note& note) { return base::holds_alternative<T>(note); });
   };
   EXPECT_EQ(told(node::DiskStalled{}), 1);
   EXPECT_EQ(told(node::DiskResumed{}), 0);
@@ -286,7 +286,7 @@ TEST_F(OperatorTest, MembersAreShownByTheLeader) {
   servers.run(200ms);
   const auto reply = servers.ask(1, lock::Admin(lock::GetMembers{}));
   ASSERT_TRUE(is<lock::Members>(reply));
-  const auto& shown = std::get<lock::Members>(reply);
+  const auto& shown = base::get<lock::Members>(reply);
   ASSERT_EQ(shown.members.size(), 3u);
   EXPECT_EQ(shown.members[0].role, "leader");
   EXPECT_EQ(shown.members[1].role, "voter");
@@ -298,7 +298,7 @@ TEST_F(OperatorTest, EveryFigureHasANameOfItsOwnAndAMeaning) {
   const auto reply = servers.ask(2, lock::Admin(lock::GetMetrics{}));
   ASSERT_TRUE(is<lock::Metrics>(reply));
   std::set<std::string> names;
-  for (const auto& metric : std::get<lock::Metrics>(reply).metrics) {
+  for (const auto& metric : base::get<lock::Metrics>(reply).metrics) {
     EXPECT_TRUE(names.insert(metric.name).second) << metric.name;
     EXPECT_EQ(metric.name.rfind("lockd_", 0), 0u) << metric.name;
     EXPECT_FALSE(metric.help.empty()) << metric.name;
@@ -311,7 +311,7 @@ lock::Query status_of(std::string name) {
   return lock::GetStatus{std::move(name)};
 }
 bool has_record(const lock::Reply& reply) {
-  return std::get<lock::NameView>(reply).record.has_value();
+  return base::get<lock::NameView>(reply).record.has_value();
 }
 
 TEST_F(OperatorTest, AFollowersReadSeesWhatWasAnsweredBefore) {

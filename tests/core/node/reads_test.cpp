@@ -26,7 +26,7 @@ TEST(Reads, ShowNoHoldThatAnEntryOnItsWayEnds) {
     servers.settle();
     const auto replies = servers.replies(1, asked);
     ASSERT_EQ(replies.size(), 1u);
-    EXPECT_EQ(std::get<lock::NameView>(replies[0]).holder_count, ended ? 0u : 1u);
+    EXPECT_EQ(base::get<lock::NameView>(replies[0]).holder_count, ended ? 0u : 1u);
   }
 }
 
@@ -43,7 +43,7 @@ struct TimeLeftTest : testing::Test {
     const auto session = servers.open(1, lock::Millis(600'000));
     granted = servers.at(1).now;
     const auto reply = servers.ask(1, detached(session, "a", lock::Millis(30'000)));
-    token = std::get<lock::Granted>(reply).token;
+    token = base::get<lock::Granted>(reply).token;
   }
 
   static lock::Request detached(lock::SessionId session, std::string name, lock::Millis ttl) {
@@ -52,7 +52,7 @@ struct TimeLeftTest : testing::Test {
   }
   lock::Millis left_by(std::uint64_t id, lock::Consistency consistency = lock::Consistency::linearizable) {
     const auto reply = servers.ask(id, lock::Query(lock::CheckHold{"a", token}), consistency);
-    return std::get<lock::HoldStands>(reply).left;
+    return base::get<lock::HoldStands>(reply).left;
   }
   lock::Millis truly_left() {
     return lock::Millis(30'000) - std::chrono::duration_cast<lock::Millis>(servers.at(1).now - granted);
@@ -89,7 +89,7 @@ TEST_F(TimeLeftTest, IsRightForThoseWhoWaited) {
   servers.run(100ms);
   const auto replies = servers.replies(3, waits);
   ASSERT_EQ(replies.size(), 1u);
-  const auto left = std::get<lock::NameView>(replies[0]).holders.at(0).left;
+  const auto left = base::get<lock::NameView>(replies[0]).holders.at(0).left;
   EXPECT_LE(left, before);
   EXPECT_GE(left, truly_left() - 20ms);
 }

@@ -24,7 +24,7 @@ TEST(Recovery, GoesOnAtTheNewestLevelSinceNobodyElseHasToKnowIt) {
   ASSERT_TRUE(remains.ok());
   const auto write = refounding(remains.value(), next_epoch(remains->token), lock::Millis(0), "lost");
   ASSERT_EQ(write.entries.size(), 2u);
-  EXPECT_EQ(std::get<raft::Configuration>(write.entries[0].payload).level, base::kLevelNewest);
+  EXPECT_EQ(base::get<raft::Configuration>(write.entries[0].payload).level, base::kLevelNewest);
   EXPECT_EQ(write.level, base::kLevelNewest);
 }
 

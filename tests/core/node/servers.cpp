@@ -164,7 +164,7 @@ lock::Reply Servers::ask(std::uint64_t id, lock::Request request, lock::Consiste
 }
 
 lock::SessionId Servers::open(std::uint64_t id, lock::Millis ttl) {
-  return std::get<lock::SessionOpened>(ask(id, lock::Command(lock::OpenSession{ttl, "test"}))).session;
+  return base::get<lock::SessionOpened>(ask(id, lock::Command(lock::OpenSession{ttl, "test"}))).session;
 }
 
 namespace {

@@ -81,7 +81,7 @@ lock::Request set_status(lock::SessionId session, std::uint64_t sequence, std::s
 
 template <class T>
 bool is(const lock::Reply& reply) {
-  return std::holds_alternative<T>(reply);
+  return base::holds_alternative<T>(reply);
 }
 
 }  // namespace node_test

@@ -13,7 +13,7 @@ std::size_t count_notes(const Server& server, auto kind) {
   using Kind = decltype(kind);
   return static_cast<std::size_t>(
       std::count_if(server.notes.begin(), server.notes.end(),
-                    [](const node::Note& note) { return std::holds_alternative<Kind>(note); }));
+                    [](const node::Note& note) { return base::holds_alternative<Kind>(note); }));
 }
 
 void write_statuses(Servers& servers, lock::SessionId session, std::uint64_t from, std::uint64_t count) {
@@ -115,8 +115,8 @@ TEST_F(SnapshotTest, OweNothingToWhoLeavesAsTheyArrive) {
   int arrived = 0;
   servers.before_step = [&](std::uint64_t id) {
     const auto completes = [](const node::Input& input) {
-      const auto* received = std::get_if<node::Received>(&input);
-      const auto* piece = received ? std::get_if<raft::InstallSnapshot>(&received->message) : nullptr;
+      const auto* received = base::get_if<node::Received>(&input);
+      const auto* piece = received ? base::get_if<raft::InstallSnapshot>(&received->message) : nullptr;
       return piece && piece->last;
     };
     if (id != 3 || std::ranges::none_of(servers.at(3).inputs, completes) || arrived++ > 0) return;
@@ -143,7 +143,7 @@ TEST_F(SnapshotTest, AreTakenOnRequestOfTheServerThatIsAsked) {
   const auto before = servers.at(2).node.applied();
   const auto reply = servers.ask(2, lock::Admin(lock::TakeSnapshot{}));
   ASSERT_TRUE(is<lock::SnapshotTaken>(reply));
-  EXPECT_EQ(std::get<lock::SnapshotTaken>(reply).index, before.value);
+  EXPECT_EQ(base::get<lock::SnapshotTaken>(reply).index, before.value);
   EXPECT_EQ(servers.at(2).node.raft().log().snapshot().at.index, before);
   EXPECT_EQ(servers.at(1).node.raft().log().snapshot().at.index, raft::Index(0));
   EXPECT_TRUE(is<lock::SnapshotTaken>(servers.ask(2, lock::Admin(lock::TakeSnapshot{})))) << "nothing new";

@@ -285,7 +285,7 @@ TEST(Change, SaysWhatHappened) {
 
 template <class T>
 const T& as(const lock::Reply& reply) {
-  return std::get<T>(reply);
+  return base::get<T>(reply);
 }
 
 struct NodeWatch : testing::Test {
@@ -335,7 +335,7 @@ TEST_F(NodeWatch, IsSentElsewhereByWhoeverHearsNoLeader) {
   const auto ticket = watch(2, "a");
   servers.isolate(2);
   servers.run(3s);
-  EXPECT_TRUE(std::holds_alternative<lock::NotLeader>(servers.replies(2, ticket).back()));
+  EXPECT_TRUE(base::holds_alternative<lock::NotLeader>(servers.replies(2, ticket).back()));
 }
 
 TEST_F(NodeWatch, OfSomebodyWhoHasGoneStandsNoLonger) {
@@ -350,7 +350,7 @@ TEST_F(NodeWatch, OfSomebodyWhoHasGoneStandsNoLonger) {
 }
 
 TEST_F(NodeWatch, OfWhatCanBeNoNameIsRefused) {
-  EXPECT_TRUE(std::holds_alternative<lock::Refused>(servers.replies(1, watch(1, "a b")).at(0)));
+  EXPECT_TRUE(base::holds_alternative<lock::Refused>(servers.replies(1, watch(1, "a b")).at(0)));
 }
 
 TEST_F(NodeWatch, AllThatWaitForAStatusAreToldTheSame) {

@@ -24,8 +24,8 @@ int messages_until_agreed(Cluster& cluster, std::uint64_t leader) {
       continue;
     }
     const auto& next = cluster.bag().front();
-    const bool carries =
-        std::holds_alternative<Append>(next.message) || std::holds_alternative<InstallSnapshot>(next.message);
+    const bool carries = base::holds_alternative<Append>(next.message) ||
+                         base::holds_alternative<InstallSnapshot>(next.message);
     sent += carries && next.to == NodeId(3) ? 1 : 0;
     cluster.deliver(0);
   }

@@ -77,7 +77,7 @@ class Cluster {
   std::vector<M> sent_to(std::uint64_t to) const {
     std::vector<M> found;
     for (const auto& envelope : bag_) {
-      if (const auto* m = std::get_if<M>(&envelope.message); m && envelope.to == NodeId(to))
+      if (const auto* m = base::get_if<M>(&envelope.message); m && envelope.to == NodeId(to))
         found.push_back(*m);
     }
     return found;

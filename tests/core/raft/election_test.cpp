@@ -11,9 +11,9 @@ using namespace raft;
 // Raft §5.2: servers start as followers, and one that hears nothing for a time-out stands for election.
 TEST(Election, AServerThatHearsNobodyStands) {
   Cluster cluster(3);
-  EXPECT_TRUE(std::holds_alternative<Follower>(cluster.raft(1).role()));
+  EXPECT_TRUE(base::holds_alternative<Follower>(cluster.raft(1).role()));
   cluster.tick(1);
-  EXPECT_TRUE(std::holds_alternative<PreCandidate>(cluster.raft(1).role()));
+  EXPECT_TRUE(base::holds_alternative<PreCandidate>(cluster.raft(1).role()));
   EXPECT_EQ(cluster.sent_to<PreVote>(2).size(), 1u);
 }
 
@@ -155,7 +155,7 @@ TEST(Election, ACandidateFollowsTheLeaderOfItsTerm) {
   cluster.pass(1s);
   cluster.tick(1);
   cluster.inject(2, 1, PreVoteGranted{Term(1)});
-  ASSERT_TRUE(std::holds_alternative<Candidate>(cluster.raft(1).role()));
+  ASSERT_TRUE(base::holds_alternative<Candidate>(cluster.raft(1).role()));
   cluster.inject(3, 1, Heartbeat{Term(1), Round(1), Index(0)});
   EXPECT_EQ(cluster.raft(1).leader(), NodeId(3));
   EXPECT_EQ(cluster.raft(1).vote(), NodeId(1)) << "stepping down within a term keeps the vote";

@@ -73,7 +73,7 @@ void Judge::look_at_beliefs(const std::map<NodeId, Server>& servers, const Serve
   };
   const bool durable_is_on_disk = holds_up_to(server.disk, log.durable_index());
   CHECK(durable_is_on_disk);
-  const auto* leader = std::get_if<raft::Leader>(&server.raft->role());
+  const auto* leader = base::get_if<raft::Leader>(&server.raft->role());
   if (!leader) return;
   // Of one that has left and is met again nothing is known.
   std::erase_if(matches_, [&](const auto& match) {
@@ -124,7 +124,7 @@ void Judge::look_at_commit(const std::map<NodeId, Server>& servers, const Server
 
 const raft::Configuration* Judge::committed_configuration(Index up_to) const {
   for (Index i = up_to; i; i = i.previous()) {
-    if (const auto* found = std::get_if<raft::Configuration>(&committed_[i.value - 1].entry.payload))
+    if (const auto* found = base::get_if<raft::Configuration>(&committed_[i.value - 1].entry.payload))
       return found;
   }
   return nullptr;
@@ -186,28 +186,28 @@ void Judge::sent(const Server& sender, const Envelope& envelope) {
     CHECK(sender.disk.last() >= up_to);
     for (const auto& write : sender.pending) CHECK(!write.truncate_from || *write.truncate_from > up_to);
   };
-  std::visit(base::Overload{[](const raft::PreVote&) {}, [](const raft::PreVoteGranted&) {},
-                            [&](const raft::PreVoteRefused& m) { term_is_durable(m.term); },
-                            [&](const raft::RequestVote& m) { vote_is_durable(m.term, sender.config.self); },
-                            [&](const raft::VoteGranted& m) { vote_is_durable(m.term, envelope.to); },
-                            [&](const raft::VoteRefused& m) { term_is_durable(m.term); },
-                            [&](const raft::Append& m) { term_is_durable(m.term); },
-                            [&](const raft::AppendAccepted& m) {
-                              term_is_durable(m.term);
-                              entries_are_durable(m.match);
-                            },
-                            [&](const raft::AppendRejected& m) { term_is_durable(m.term); },
-                            [&](const raft::Heartbeat& m) { term_is_durable(m.term); },
-                            [&](const raft::HeartbeatReply& m) {
-                              term_is_durable(m.term);
-                              entries_are_durable(m.durable);
-                            },
-                            [&](const raft::InstallSnapshot& m) { term_is_durable(m.term); },
-                            [&](const raft::PieceAccepted& m) { term_is_durable(m.term); },
-                            [&](const raft::TimeoutNow& m) { term_is_durable(m.term); },
-                            [&](const raft::ReadIndex& m) { term_is_durable(m.term); },
-                            [&](const raft::ReadIndexAnswer& m) { term_is_durable(m.term); }},
-             envelope.message);
+  base::visit(base::Overload{[](const raft::PreVote&) {}, [](const raft::PreVoteGranted&) {},
+                             [&](const raft::PreVoteRefused& m) { term_is_durable(m.term); },
+                             [&](const raft::RequestVote& m) { vote_is_durable(m.term, sender.config.self); },
+                             [&](const raft::VoteGranted& m) { vote_is_durable(m.term, envelope.to); },
+                             [&](const raft::VoteRefused& m) { term_is_durable(m.term); },
+                             [&](const raft::Append& m) { term_is_durable(m.term); },
+                             [&](const raft::AppendAccepted& m) {
+                               term_is_durable(m.term);
+                               entries_are_durable(m.match);
+                             },
+                             [&](const raft::AppendRejected& m) { term_is_durable(m.term); },
+                             [&](const raft::Heartbeat& m) { term_is_durable(m.term); },
+                             [&](const raft::HeartbeatReply& m) {
+                               term_is_durable(m.term);
+                               entries_are_durable(m.durable);
+                             },
+                             [&](const raft::InstallSnapshot& m) { term_is_durable(m.term); },
+                             [&](const raft::PieceAccepted& m) { term_is_durable(m.term); },
+                             [&](const raft::TimeoutNow& m) { term_is_durable(m.term); },
+                             [&](const raft::ReadIndex& m) { term_is_durable(m.term); },
+                             [&](const raft::ReadIndexAnswer& m) { term_is_durable(m.term); }},
+              envelope.message);
 }
 
 }  // namespace raft_test

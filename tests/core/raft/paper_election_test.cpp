@@ -12,7 +12,7 @@ using namespace raft;
 
 template <class RoleKind>
 bool is(const Raft& raft) {
-  return std::holds_alternative<RoleKind>(raft.role());
+  return base::holds_alternative<RoleKind>(raft.role());
 }
 
 // Server 1 of three stands in term 2 and has asked both others for their votes.
@@ -77,7 +77,7 @@ TEST(PaperTerms, AHigherTermIsTakenFromWhateverBringsIt) {
     cluster.pass(1s);
     cluster.inject(2, 1, message);
     const bool only_asks =
-        std::holds_alternative<PreVote>(message) || std::holds_alternative<PreVoteGranted>(message);
+        base::holds_alternative<PreVote>(message) || base::holds_alternative<PreVoteGranted>(message);
     EXPECT_EQ(cluster.raft(1).term(), Term(only_asks ? 1 : 7)) << name_of(message);
   }
 }

@@ -25,12 +25,12 @@ TEST(PaperRead, IsOfTheCommitIndexAtItsRound) {
   cluster.propose(1);
   auto heartbeats = std::exchange(cluster.bag(), {});
   for (const auto& envelope : heartbeats) {
-    if (std::holds_alternative<Append>(envelope.message)) cluster.bag().push_back(envelope);
+    if (base::holds_alternative<Append>(envelope.message)) cluster.bag().push_back(envelope);
   }
   cluster.communicate();
   ASSERT_EQ(cluster.raft(1).commit(), Index(2));
   ASSERT_TRUE(cluster.at(NodeId(1)).ready.empty());
-  std::erase_if(heartbeats, [](const Envelope& e) { return std::holds_alternative<Append>(e.message); });
+  std::erase_if(heartbeats, [](const Envelope& e) { return base::holds_alternative<Append>(e.message); });
   cluster.bag() = std::move(heartbeats);
   cluster.communicate();
   ASSERT_EQ(cluster.at(NodeId(1)).ready.size(), 1u);

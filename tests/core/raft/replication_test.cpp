@@ -21,10 +21,10 @@ std::vector<std::uint64_t> terms_of(const Raft& raft) {
 TEST(Replication, ANewLeaderAppendsAnEntryOfItsTerm) {
   auto cluster = three_with_leader_1();
   ASSERT_EQ(cluster.raft(1).log().last_index(), Index(1));
-  EXPECT_EQ(std::get<Configuration>(cluster.raft(1).log().at(Index(1)).payload), bootstrap(3));
+  EXPECT_EQ(base::get<Configuration>(cluster.raft(1).log().at(Index(1)).payload), bootstrap(3));
   EXPECT_EQ(cluster.raft(1).commit(), Index(1));
   cluster.elect(2);
-  EXPECT_TRUE(std::holds_alternative<Noop>(cluster.raft(2).log().at(Index(2)).payload));
+  EXPECT_TRUE(base::holds_alternative<Noop>(cluster.raft(2).log().at(Index(2)).payload));
 }
 
 // Raft §5.3: an entry is committed once a majority holds it; followers learn it with a later message.
@@ -163,7 +163,7 @@ TEST(Replication, AnOlderAcknowledgementTakesNothingBack) {
   cluster.propose(1);
   cluster.communicate();
   cluster.inject(2, 1, AppendAccepted{Term(1), Index(1)});
-  EXPECT_EQ(std::get<Leader>(cluster.raft(1).role()).peers.at(NodeId(2)).match, Index(2));
+  EXPECT_EQ(base::get<Leader>(cluster.raft(1).role()).peers.at(NodeId(2)).match, Index(2));
 }
 
 // Raft §5.3: lost entries are sent again, also where answers take longer than a heartbeat's interval.
@@ -206,7 +206,7 @@ TEST(Replication, DoesNotRepeatAProbeToASlowDisk) {
     cluster.tick(1);
     while (!cluster.bag().empty()) {
       const auto& next = cluster.bag().front();
-      appends += std::holds_alternative<Append>(next.message) && next.to == NodeId(2) ? 1 : 0;
+      appends += base::holds_alternative<Append>(next.message) && next.to == NodeId(2) ? 1 : 0;
       cluster.deliver(0);
       if (!cluster.at(NodeId(1)).pending.empty()) cluster.complete(NodeId(1));
     }
@@ -251,7 +251,7 @@ TEST(Replication, Figure8AnOlderTermsEntryIsNotCommittedByCounting) {
     }
     auto& bag = cluster.bag();
     ASSERT_FALSE(bag.empty());
-    if (auto* append = std::get_if<Append>(&bag.front().message); append && !append->entries.empty()) {
+    if (auto* append = base::get_if<Append>(&bag.front().message); append && !append->entries.empty()) {
       std::erase_if(append->entries, [](const Entry& e) { return e.at.term == Term(4); });
     }
     cluster.deliver(0);

@@ -22,7 +22,7 @@ Cluster three_that_rest() {
 }
 
 std::uint64_t heartbeats(Cluster& cluster) {
-  return std::get<Leader>(cluster.raft(1).role()).round.value;
+  return base::get<Leader>(cluster.raft(1).role()).round.value;
 }
 
 TEST(Rest, IsSilentAndElectsNobody) {

@@ -55,7 +55,7 @@ void ScriptRun::duplicate(ScriptLine& line) {
 void ScriptRun::shorten(ScriptLine& line) {
   const auto left = line.number_field("entries");
   if (!left) throw BadLine("lacks entries=");
-  auto* append = std::get_if<raft::Append>(&cluster().bag()[one_message(line)].message);
+  auto* append = base::get_if<raft::Append>(&cluster().bag()[one_message(line)].message);
   if (!append || append->entries.size() <= *left) throw BadLine("that message is no longer Append");
   append->entries.resize(*left);
 }

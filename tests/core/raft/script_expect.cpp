@@ -67,7 +67,7 @@ void ScriptRun::expect_servers(ScriptLine& line, const std::string& which) {
       continue;
     }
     if (!server.raft || !server.raft->is_leader()) throw BadLine(name + " doesn't lead");
-    const auto& known = std::get<raft::Leader>(server.raft->role()).peers;
+    const auto& known = base::get<raft::Leader>(server.raft->role()).peers;
     for (const NodeId peer : *peers) {
       if (peer == id) continue;
       if (!known.contains(peer)) throw BadLine(name + " has no peer " + std::to_string(peer.value));

@@ -57,11 +57,11 @@ std::string text(const raft::Configuration& configuration) {
 
 std::string role_of(const Server& server) {
   if (!server.raft) return "down";
-  return std::visit(base::Overload{[](const raft::Follower&) { return "follower"; },
-                                   [](const raft::PreCandidate&) { return "precandidate"; },
-                                   [](const raft::Candidate&) { return "candidate"; },
-                                   [](const raft::Leader&) { return "leader"; }},
-                    server.raft->role());
+  return base::visit(base::Overload{[](const raft::Follower&) { return "follower"; },
+                                    [](const raft::PreCandidate&) { return "precandidate"; },
+                                    [](const raft::Candidate&) { return "candidate"; },
+                                    [](const raft::Leader&) { return "leader"; }},
+                     server.raft->role());
 }
 
 std::string terms_of(const raft::Log& log) {
@@ -93,7 +93,7 @@ Fields fields_of(const Server& server) {
                                  {"snapshot", text(raft.log().snapshot().at)},
                                  {"members", text(raft.configuration())},
                                  {"left", raft.knows_that_it_left() ? "yes" : "no"}});
-    std::visit(base::Overload{[&](const raft::Follower& follower) {
+    base::visit(base::Overload{[&](const raft::Follower& follower) {
                                 fields.emplace_back("matched", text(follower.matched));
                                 fields.emplace_back("receiving", follower.receiving
                                                                      ? text(follower.receiving->meta.at)
@@ -128,10 +128,10 @@ Fields fields_of(const Disk& disk) {
 namespace {
 
 std::size_t in_flight(const raft::Stage& stage) {
-  return std::visit(base::Overload{[](const raft::Probing&) { return std::size_t{0}; },
-                                   [](const raft::Replicating& r) { return r.inflight.size(); },
-                                   [](const raft::Installing& i) { return i.unanswered.size(); }},
-                    stage);
+  return base::visit(base::Overload{[](const raft::Probing&) { return std::size_t{0}; },
+                                    [](const raft::Replicating& r) { return r.inflight.size(); },
+                                    [](const raft::Installing& i) { return i.unanswered.size(); }},
+                     stage);
 }
 
 }  // namespace
@@ -139,8 +139,8 @@ std::size_t in_flight(const raft::Stage& stage) {
 Fields fields_of(const raft::Progress& progress) {
   return {{"match", text(progress.match)},
           {"next", text(progress.next)},
-          {"probing", text(std::holds_alternative<raft::Probing>(progress.stage))},
-          {"installing", text(std::holds_alternative<raft::Installing>(progress.stage))},
+          {"probing", text(base::holds_alternative<raft::Probing>(progress.stage))},
+          {"installing", text(base::holds_alternative<raft::Installing>(progress.stage))},
           {"inflight", text(in_flight(progress.stage))}};
 }
 
@@ -187,23 +187,22 @@ struct OfMessage {
 }  // namespace
 
 Fields fields_of(const raft::Message& message) {
-  auto fields = std::visit(OfMessage(), message);
+  auto fields = base::visit(OfMessage(), message);
   fields.insert(fields.begin(), {"term", text(raft::term_of(message))});
   return fields;
 }
 
 namespace {
 
-template <std::size_t... Kinds>
-std::vector<raft::Message> one_of_each(std::index_sequence<Kinds...>) {
-  return {raft::Message(std::in_place_index<Kinds>)...};
+template <class... Kinds>
+std::vector<raft::Message> one_of_each(const base::Variant<Kinds...>&) {
+  return {raft::Message(Kinds())...};
 }
 
 }  // namespace
 
 bool has_fields(const std::string& kind, const Fields& fields) {
-  constexpr auto kKinds = std::make_index_sequence<std::variant_size_v<raft::Message>>();
-  for (const auto& message : one_of_each(kKinds)) {
+  for (const auto& message : one_of_each(raft::Message())) {
     if (raft::name_of(message) != kind) continue;
     const auto known = fields_of(message);
     return std::all_of(fields.begin(), fields.end(), [&](const auto& field) {
@@ -225,7 +224,7 @@ std::string print(const std::map<NodeId, Server>& servers, const std::vector<Env
     out += "  " + text(id) + ":" + print(fields_of(server)) + "\n";
     out += "     disk:" + print(fields_of(server.disk)) + "\n";
     if (!server.raft) continue;
-    const auto* leader = std::get_if<raft::Leader>(&server.raft->role());
+    const auto* leader = base::get_if<raft::Leader>(&server.raft->role());
     if (!leader) continue;
     for (const auto& [peer, progress] : leader->peers)
       out += "     peer " + text(peer) + ":" + print(fields_of(progress)) + "\n";

@@ -301,7 +301,7 @@ std::string describe(const raft::Message& message) {
   const auto number = [](auto id) { return std::to_string(id.value); };
   const auto at = [&](raft::Position p) { return number(p.index) + "." + number(p.term); };
   const std::string head = std::string(raft::name_of(message)) + " t" + number(raft::term_of(message));
-  return head + std::visit(base::Overload{
+  return head + base::visit(base::Overload{
                                [&](const raft::PreVote& m) { return " last " + at(m.last); },
                                [](const raft::PreVoteGranted&) { return std::string(); },
                                [](const raft::PreVoteRefused&) { return std::string(); },

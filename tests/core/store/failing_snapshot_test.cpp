@@ -59,11 +59,11 @@ class LifeOnAFailingDisk : public testing::TestWithParam<Then> {
   std::pair<std::size_t, std::size_t> live() {
     std::size_t done = 0;
     auto opened = Store::open(scratch_.folder(), options_);
-    if (const auto* failure = std::get_if<Failure>(&opened)) {
+    if (const auto* failure = base::get_if<Failure>(&opened)) {
       EXPECT_NE(static_cast<int>(failure->fault), static_cast<int>(Fault::damaged)) << failure->message;
       return {0, 0};
     }
-    auto& store = *std::get<0>(opened);
+    auto& store = *base::get<std::unique_ptr<Store>>(opened);
     for (const auto& write : writes_) {
       if (write_one(store, write)) return {done, done + 1};
       ++done;

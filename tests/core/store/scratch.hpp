@@ -10,9 +10,9 @@
 #include <string>
 #include <unistd.h>
 #include <utility>
-#include <variant>
 #include <vector>
 
+#include "core/base/variant.hpp"
 #include "core/store/store.hpp"
 
 namespace store {
@@ -70,15 +70,15 @@ class TestFiles final : public OsFiles {
   std::optional<std::uint64_t> free;
 };
 
-using Opened = std::variant<std::unique_ptr<Store>, Failure>;
+using Opened = base::Variant<std::unique_ptr<Store>, Failure>;
 
 inline std::unique_ptr<Store> must(Opened opened) {
-  if (auto* failure = std::get_if<Failure>(&opened)) throw std::runtime_error(failure->message);
-  return std::get<0>(std::move(opened));
+  if (auto* failure = base::get_if<Failure>(&opened)) throw std::runtime_error(failure->message);
+  return base::get<std::unique_ptr<Store>>(std::move(opened));
 }
 // Expects a failure of that kind in one line; answers the line.
 inline std::string refusal(const Opened& opened, Fault fault) {
-  const auto* failure = std::get_if<Failure>(&opened);
+  const auto* failure = base::get_if<Failure>(&opened);
   if (!failure) {
     ADD_FAILURE() << "the store was opened";
     return "";

@@ -181,7 +181,7 @@ TEST(Opening, RefusesAStoreThatAnotherProcessHasOpen) {
   const auto child = ::fork();
   if (child == 0) {
     const auto opened = Store::open(scratch.folder());
-    const auto* failure = std::get_if<Failure>(&opened);
+    const auto* failure = base::get_if<Failure>(&opened);
     ::_exit(failure && failure->fault == Fault::busy ? 0 : 1);
   }
   int status = -1;

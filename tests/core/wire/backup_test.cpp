@@ -29,8 +29,8 @@ base::Result<WholeBackup> read(std::string_view file, std::size_t chunk) {
       auto part = reader.next();
       if (!part.ok()) return part.failure();
       if (!part.value()) break;
-      if (const auto* head = std::get_if<BackupHead>(&*part.value())) content.head = *head;
-      if (const auto* piece = std::get_if<base::Bytes>(&*part.value()))
+      if (const auto* head = base::get_if<BackupHead>(&*part.value())) content.head = *head;
+      if (const auto* piece = base::get_if<base::Bytes>(&*part.value()))
         content.pieces.emplace_back(piece->view());
     }
   }

@@ -89,7 +89,7 @@ TYPED_TEST(Codec, AcceptsOnlyWhatItWouldEncodeAmongDamagedEncodings) {
 // The tags on the wire, in the order of the type list: 1, 2, 3, … They never change.
 template <class Variant, class... Ts>
 void expect_tags(std::size_t at, auto wrap) {
-  static_assert(std::variant_size_v<Variant> == sizeof...(Ts));
+  static_assert(Variant::kSize == sizeof...(Ts));
   std::vector<int> tags, expected;
   (tags.push_back(encode(wrap(Variant(Ts{}))).at(at)), ...);
   for (int tag = 1; tag <= static_cast<int>(sizeof...(Ts)); ++tag) expected.push_back(tag);
@@ -114,19 +114,19 @@ TEST(WireTags, OfRequestsAreForEver) {
   const auto request = [](Request r) { return ClientRequest{0, Consistency::linearizable, std::move(r)}; };
   expect_tags<Request, lock::Command, Query, Admin>(2, request);
   // 6 is free: a tag is of a type, and Configure is the seventh of the operators' requests.
-  using Spoken = std::variant<OpenSession, KeepAlive, CloseSession, Sequenced, Recover>;
+  using Spoken = base::Variant<OpenSession, KeepAlive, CloseSession, Sequenced, Recover>;
   expect_tags<Spoken, OpenSession, KeepAlive, CloseSession, Sequenced, Recover>(3, [&](const Spoken& spoken) {
-    return request(std::visit([](const auto& command) { return lock::Command(command); }, spoken));
+    return request(base::visit([](const auto& command) { return lock::Command(command); }, spoken));
   });
   EXPECT_EQ(encode(request(lock::Command(Configure{}))).at(3), 7);
   EXPECT_EQ(encode(request(lock::Command(ChangePolicy{}))).at(3), 9);
   expect_tags<Query, GetStatus, WaitStatus, List, CheckHold, GetHealth, GetAudit, GetSettings, Watch,
               GetPolicy, GetBackup, GetKeys, GetGroups, FindRequest>(3, request);
-  using First = std::variant<AddMember, ChangeMembers, TransferLeadership, TakeSnapshot, GetMembers,
-                             GetMetrics, Configure, RaiseLevel, ChangePolicy>;
+  using First = base::Variant<AddMember, ChangeMembers, TransferLeadership, TakeSnapshot, GetMembers,
+                              GetMetrics, Configure, RaiseLevel, ChangePolicy>;
   expect_tags<First, AddMember, ChangeMembers, TransferLeadership, TakeSnapshot, GetMembers, GetMetrics,
               Configure, RaiseLevel, ChangePolicy>(3, [&](const First& first) {
-    return request(std::visit([](const auto& asked) { return Admin(asked); }, first));
+    return request(base::visit([](const auto& asked) { return Admin(asked); }, first));
   });
   // 10 is a command's.
   EXPECT_EQ(encode(request(Admin(AddGroup{}))).at(3), 11);

@@ -8,9 +8,9 @@
 #include <optional>
 #include <rapidcheck.h>
 #include <string>
-#include <variant>
 #include <vector>
 
+#include "core/base/variant.hpp"
 #include "core/wire/codec.hpp"
 
 namespace generate {
@@ -79,7 +79,7 @@ class Filler {
     }
   }
   template <class... Ts>
-  void fill(std::variant<Ts...>& v) {
+  void fill(base::Variant<Ts...>& v) {
     const auto chosen = *rc::gen::inRange<std::size_t>(0, sizeof...(Ts));
     std::size_t index = 0;
     ((index++ == chosen ? fill(v.template emplace<Ts>()) : void()), ...);
@@ -303,9 +303,9 @@ class Filler {
   void fill(wire::ClientRequest& v) {
     (*this)(v.call, v.consistency, v.request);
     // Clients ask for what concerns their sessions: the first four.
-    auto* command = std::get_if<lock::Command>(&v.request);
+    auto* command = base::get_if<lock::Command>(&v.request);
     if (command != nullptr && command->index() > 3) {
-      fill(command->emplace<0>());
+      fill(command->emplace<lock::OpenSession>());
     }
   }
   void fill(lock::Location& v) { (*this)(v.names, v.server, v.version); }

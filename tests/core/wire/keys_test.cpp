@@ -65,10 +65,10 @@ RC_GTEST_PROP(Keys, AreAsAPlainMapHasThem, ()) {
     }
     const auto reply = world.ask(sessions.front(), transaction);
     world.machine.check();
-    RC_ASSERT(std::holds_alternative<Committed>(reply) == is_right);
+    RC_ASSERT(base::holds_alternative<Committed>(reply) == is_right);
     if (!is_right) continue;
     for (const KeyWrite& write : transaction.writes) {
-      const auto* one = std::get_if<PutKey>(&write);
+      const auto* one = base::get_if<PutKey>(&write);
       bound.erase(key_of(write));
       if (one == nullptr) {
         model.erase(key_of(write));

@@ -66,8 +66,8 @@ class Callers : public testing::Test {
     net::ClientDriver driver(io, config, {.credentials = source.value()});
     driver.begin(lock::Admin(lock::ChangePolicy{changes}), std::chrono::seconds(20),
                  [&](const client::Finished& finished) {
-                   const auto* reply = std::get_if<lock::Reply>(&finished.outcome);
-                   EXPECT_TRUE(reply && std::holds_alternative<lock::PolicyChanged>(*reply));
+                   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+                   EXPECT_TRUE(reply && base::holds_alternative<lock::PolicyChanged>(*reply));
                    io.stop();
                  });
     io.run();

@@ -69,8 +69,8 @@ TEST(HttpLimits, LetRequestsArriveByteByByte) {
   for (const char byte : "\r\n" + request("POST", "/a", "body") + "\r\n\r\n" + request("GET", "/b")) {
     reader.feed({&byte, 1});
     const auto next = reader.next();
-    ASSERT_FALSE(std::holds_alternative<net::http::RequestReader::Malformed>(next));
-    if (const auto* whole = std::get_if<net::http::Request>(&next)) targets.push_back(whole->target);
+    ASSERT_FALSE(base::holds_alternative<net::http::RequestReader::Malformed>(next));
+    if (const auto* whole = base::get_if<net::http::Request>(&next)) targets.push_back(whole->target);
   }
   EXPECT_THAT(targets, testing::ElementsAre("/a", "/b"));
 }

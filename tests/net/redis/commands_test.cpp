@@ -58,7 +58,7 @@ class Keys {
   }
   void write(const lock::Transaction& transaction) {
     for (const auto& write : transaction.writes) {
-      const auto* put = std::get_if<lock::PutKey>(&write);
+      const auto* put = base::get_if<lock::PutKey>(&write);
       if (!put) {
         all.erase(lock::key_of(write));
         continue;
@@ -80,7 +80,7 @@ Answer number(std::int64_t value) {
   return {value};
 }
 bool fails(const Answer& answer, const std::string& part) {
-  const auto* failure = std::get_if<Failure>(&answer.value);
+  const auto* failure = base::get_if<Failure>(&answer.value);
   return failure && failure->text.find(part) != std::string::npos;
 }
 

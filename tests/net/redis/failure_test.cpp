@@ -7,7 +7,7 @@ namespace net::redis {
 namespace {
 
 std::string told(const std::string& why) {
-  return std::get<Failure>(failure_of(lock::Reply(lock::Refused{why})).value).text;
+  return base::get<Failure>(failure_of(lock::Reply(lock::Refused{why})).value).text;
 }
 
 TEST(RedisFailure, SaysWhetherItIsTheRightThatLacks) {

@@ -15,8 +15,8 @@ TEST(Resp, FindsCommandsHoweverTheyArrive) {
   for (const char byte : bytes) {
     reader.feed({&byte, 1});
     auto next = reader.next();
-    ASSERT_FALSE(std::holds_alternative<CommandReader::Malformed>(next));
-    if (auto* words = std::get_if<Words>(&next)) found.push_back(std::move(*words));
+    ASSERT_FALSE(base::holds_alternative<CommandReader::Malformed>(next));
+    if (auto* words = base::get_if<Words>(&next)) found.push_back(std::move(*words));
   }
   EXPECT_EQ(found, (std::vector<Words>{{"ECHO", "a\r\n"}, {"GET", "a\n b", "c"}}));
 }
@@ -28,12 +28,12 @@ TEST(Resp, KeepsItsPlaceInTheLargestCommand) {
   write(texts(words), 2, bytes);
   CommandReader reader(1u << 20);
   for (const char byte : bytes) {
-    ASSERT_TRUE(std::holds_alternative<CommandReader::Incomplete>(reader.next()));
+    ASSERT_TRUE(base::holds_alternative<CommandReader::Incomplete>(reader.next()));
     reader.feed({&byte, 1});
   }
-  EXPECT_EQ(std::get<Words>(reader.next()), words);
+  EXPECT_EQ(base::get<Words>(reader.next()), words);
   reader.feed("*100001\r\n");
-  EXPECT_TRUE(std::get<CommandReader::Malformed>(reader.next()).why.ends_with("at most 100000 arguments"));
+  EXPECT_TRUE(base::get<CommandReader::Malformed>(reader.next()).why.ends_with("at most 100000 arguments"));
 }
 
 TEST(Resp, RefusesWhatIsNoCommandInOneLine) {
@@ -42,7 +42,7 @@ TEST(Resp, RefusesWhatIsNoCommandInOneLine) {
     CommandReader reader(100);
     reader.feed(bytes);
     const auto next = reader.next();
-    const auto* malformed = std::get_if<CommandReader::Malformed>(&next);
+    const auto* malformed = base::get_if<CommandReader::Malformed>(&next);
     ASSERT_NE(malformed, nullptr) << bytes;
     EXPECT_TRUE(malformed->why.starts_with("Protocol error: ")) << malformed->why;
   }

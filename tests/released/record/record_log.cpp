@@ -149,12 +149,12 @@ class Features {
   lock::Reply ask(const lock::Operation& operation, const lock::Identity& by) {
     Client& client = clients_[by.name + by.key];
     lock::Reply reply = lock::SessionExpired{};
-    for (int attempt = 0; attempt < 2 && std::holds_alternative<lock::SessionExpired>(reply); ++attempt) {
+    for (int attempt = 0; attempt < 2 && base::holds_alternative<lock::SessionExpired>(reply); ++attempt) {
       if (attempt > 0 || !client.session) {
         const lock::OpenSession open{.ttl = lock::Millis(4'000), .who = "features", .by = by};
         reply = cluster_.apply(GroupId(below(kGroupsRecorded)), {open});
-        if (!std::holds_alternative<lock::SessionOpened>(reply)) return reply;
-        client = {std::get<lock::SessionOpened>(reply).session};
+        if (!base::holds_alternative<lock::SessionOpened>(reply)) return reply;
+        client = {base::get<lock::SessionOpened>(reply).session};
       }
       const lock::Sequence sequence(++client.sequence);
       reply = cluster_.route(lock::Sequenced{client.session, sequence, sequence.previous(), operation, by});
@@ -191,7 +191,7 @@ class Features {
     if (below(5) == 0) once.fresh = lock::Millis(500);
     const auto by = caller();
     const auto reply = ask(once, by);
-    const auto* granted = std::get_if<lock::Granted>(&reply);
+    const auto* granted = base::get_if<lock::Granted>(&reply);
     if (granted == nullptr || below(4) == 0) return;
     ask(lock::FinishOnce{once.name, granted->token, static_cast<std::int64_t>(below(2)), base::Bytes("out")},
         by);
@@ -205,7 +205,7 @@ class Features {
     if (below(3) == 0) pool.detached = lock::Millis(2'000);
     const auto by = caller();
     const auto reply = ask(pool, by);
-    const auto* granted = std::get_if<lock::Granted>(&reply);
+    const auto* granted = base::get_if<lock::Granted>(&reply);
     if (granted == nullptr) return;
     const auto& name = granted->names.front();
     if (below(3) == 0) move_names();
@@ -270,7 +270,7 @@ void record_refusals(RecordedCluster& cluster, base::Random& random) {
                              lock::Recover{0, lock::Limits().record_ttl_max * 2, ""}});
   const auto opened =
       cluster.apply(GroupId(0), {lock::OpenSession{.ttl = lock::Millis(500), .who = "odd", .by = root}});
-  const auto* session = std::get_if<lock::SessionOpened>(&opened);
+  const auto* session = base::get_if<lock::SessionOpened>(&opened);
   if (session == nullptr) return;
   lock::Sequence sequence;
   for (auto& operation : refused_operations(cluster.machine(GroupId(0)).limits())) {
@@ -306,8 +306,8 @@ void record(RecordedCluster& cluster, std::uint64_t seed, std::size_t entries) {
       cluster.advance_to(chapter.stamp);
       cluster.apply(group, chapter.commands);
       for (const auto& answer : chapter.applied.answers) {
-        if (!answer.command || !std::holds_alternative<lock::Elsewhere>(answer.reply)) continue;
-        if (const auto* request = std::get_if<lock::Sequenced>(&chapter.commands[*answer.command]))
+        if (!answer.command || !base::holds_alternative<lock::Elsewhere>(answer.reply)) continue;
+        if (const auto* request = base::get_if<lock::Sequenced>(&chapter.commands[*answer.command]))
           cluster.route(*request);
       }
     });

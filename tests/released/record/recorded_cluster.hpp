@@ -56,7 +56,7 @@ class RecordedCluster {
     lock::Reply reply;
     for (int attempt = 0; attempt < 4; ++attempt) {
       reply = apply(group, {request});
-      const auto* elsewhere = std::get_if<lock::Elsewhere>(&reply);
+      const auto* elsewhere = base::get_if<lock::Elsewhere>(&reply);
       if (elsewhere == nullptr) break;
       if (elsewhere->group != group) {
         move(lock::only(elsewhere->name), group);
@@ -72,7 +72,7 @@ class RecordedCluster {
     for (const GroupId from : machines_[0].map().directory.groups_of(names)) {
       for (bool is_done = from == to; !is_done;) {
         const auto reply = apply(from, {lock::MoveNames{names, to, {std::string(lock::kLocalRoot)}}});
-        const auto* moved = std::get_if<lock::NamesMoved>(&reply);
+        const auto* moved = base::get_if<lock::NamesMoved>(&reply);
         is_done = moved == nullptr || moved->all;
       }
     }
@@ -81,7 +81,7 @@ class RecordedCluster {
  private:
   bool register_in(GroupId group, lock::SessionId session) {
     const auto reply = apply(lock::home_of(session), {lock::BeginVisit{session, group}});
-    return std::holds_alternative<lock::VisitBegun>(reply);
+    return base::holds_alternative<lock::VisitBegun>(reply);
   }
 
   lock::Reply append(GroupId group, const std::vector<lock::Command>& commands) {

@@ -24,10 +24,10 @@ History hard() {
 TEST(Budget, LeavesItOpenWhenItsTimeIsOver) {
   Budget budget;
   budget.is_over = [] { return true; };
-  EXPECT_TRUE(std::holds_alternative<Undecided>(check(hard(), Model::register_nil, budget)));
+  EXPECT_TRUE(base::holds_alternative<Undecided>(check(hard(), Model::register_nil, budget)));
   budget.is_over = {};
   budget.configurations = 1'000;
-  EXPECT_TRUE(std::holds_alternative<Undecided>(check(hard(), Model::register_nil, budget)));
+  EXPECT_TRUE(base::holds_alternative<Undecided>(check(hard(), Model::register_nil, budget)));
 }
 
 TEST(Budget, MayJudgeKeysInAnyOrderAndTellsTheSame) {
@@ -42,8 +42,8 @@ TEST(Budget, MayJudgeKeysInAnyOrderAndTellsTheSame) {
     }
   };
   const auto verdict = check(history, Model::register_nil, budget);
-  ASSERT_TRUE(std::holds_alternative<NotLinearizable>(verdict));
-  EXPECT_EQ(std::get<NotLinearizable>(verdict).key, "b");
+  ASSERT_TRUE(base::holds_alternative<NotLinearizable>(verdict));
+  EXPECT_EQ(base::get<NotLinearizable>(verdict).key, "b");
   EXPECT_EQ(judged, (std::vector<std::size_t>{2, 1}));
 }
 

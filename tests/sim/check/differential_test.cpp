@@ -36,9 +36,9 @@ TEST_P(Differential, AgreesWithEveryOrderTriedOut) {
     ASSERT_EQ(misfit(history, GetParam()), std::nullopt);
     const bool expected = test::has_an_order(history, GetParam());
     const auto verdict = check(history, GetParam());
-    ASSERT_FALSE(std::holds_alternative<Undecided>(verdict));
-    ASSERT_EQ(std::holds_alternative<Linearizable>(verdict), expected) << "case " << i << "\n"
-                                                                       << printed(history);
+    ASSERT_FALSE(base::holds_alternative<Undecided>(verdict));
+    ASSERT_EQ(base::holds_alternative<Linearizable>(verdict), expected) << "case " << i << "\n"
+                                                                        << printed(history);
     orderable += expected;
   }
   // Neither answer may be the rare one.
@@ -51,7 +51,7 @@ TEST_P(Differential, KeepsOnlyWhatCannotBeOrderedInACounterExample) {
   for (std::uint64_t i = 0; i < cases() / 20; ++i) {
     const auto history = test::some_history(random, GetParam(), 7);
     const auto verdict = check(history, GetParam());
-    const auto* found = std::get_if<NotLinearizable>(&verdict);
+    const auto* found = base::get_if<NotLinearizable>(&verdict);
     if (!found) continue;
     ASSERT_FALSE(found->core.empty());
     ASSERT_LE(found->core.size(), history.size());
@@ -71,7 +71,7 @@ TEST_P(Differential, KeepsOnlyWhatCannotBeOrderedInACounterExample) {
       items.push_back({&operation, !is_core});
     }
     const auto judged = search(items, GetParam(), Budget{});
-    ASSERT_TRUE(std::holds_alternative<Unorderable>(judged.found)) << found->why << "\n" << printed(history);
+    ASSERT_TRUE(base::holds_alternative<Unorderable>(judged.found)) << found->why << "\n" << printed(history);
   }
 }
 

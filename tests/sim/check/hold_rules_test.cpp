@@ -81,7 +81,7 @@ TEST(HoldRules, ADetachedEntryEndsWithItsOwnLease) {
         {1, "k", Expire{1}, 900 * kMillisecond, std::nullopt, std::nullopt},
         {3, "k", Acquire{}, next, next + 5, Granted{2}},
     };
-    return std::holds_alternative<Linearizable>(check(history, Model::lock));
+    return base::holds_alternative<Linearizable>(check(history, Model::lock));
   };
   EXPECT_FALSE(is_right(200 * kMillisecond));
   EXPECT_TRUE(is_right(301 * kMillisecond));
@@ -97,7 +97,7 @@ TEST(HoldRules, AHoldStandsForWhoeverStillBelievesInItThoughOthersWhoEnteredItDo
     const Operation other{3, "k", Acquire{}, next, next + 5, Granted{2}};
     const Operation given_back{1, "k", std::move(back), 40, 45, Stood{next > 40}};
     const History history{first, again, lapse, other, given_back};
-    return std::holds_alternative<Linearizable>(check(history, Model::lock));
+    return base::holds_alternative<Linearizable>(check(history, Model::lock));
   };
   EXPECT_FALSE(is_right(30, Leave{1}));
   EXPECT_FALSE(is_right(30, Release{1}));
@@ -118,7 +118,7 @@ TEST(HoldRules, AHoldStandsForWhoeverEnteredItAgainWhateverItGaveBackBefore) {
     const Operation other{3, "k", Acquire{}, next, next + 5, Granted{2}};
     const Operation given_back{2, "k", Leave{1}, 260, 265, Stood{next > 260}};
     const History history{first, again, left, once_more, lapse, other, given_back};
-    return std::holds_alternative<Linearizable>(check(history, Model::lock));
+    return base::holds_alternative<Linearizable>(check(history, Model::lock));
   };
   EXPECT_FALSE(is_right(150));
   EXPECT_TRUE(is_right(270));
@@ -236,7 +236,7 @@ TEST(HoldRules, WhoStandsInLineKeepsTheNextOneOutWhileHeStands) {
     Operation next{3, "k", tried(shared()), at, at + 5, NotGranted{}};
     Operation waits = writer;
     get_if<Acquire>(&waits.op)->mode = mode;
-    return std::holds_alternative<Linearizable>(check({reader, waits, next}, Model::lock));
+    return base::holds_alternative<Linearizable>(check({reader, waits, next}, Model::lock));
   };
   EXPECT_TRUE(is_right(20, Mode::exclusive));
   EXPECT_FALSE(is_right(20, Mode::shared));
@@ -248,7 +248,7 @@ TEST(HoldRules, AFreeNameIsRefusedOnlyBesideWhoWaitsForAnotherNameToo) {
     Operation several{1, "k", Acquire{}, 10, 50, NotGranted{}};
     several.group = group;
     const Operation next{2, "k", tried({}), at, at + 5, NotGranted{}};
-    return std::holds_alternative<Linearizable>(check({several, next}, Model::lock));
+    return base::holds_alternative<Linearizable>(check({several, next}, Model::lock));
   };
   EXPECT_TRUE(is_right(1, 20));
   EXPECT_FALSE(is_right(1, 60));
@@ -261,7 +261,7 @@ TEST(HoldRules, AFreeNameIsRefusedBesideWhoStandsBehindOneWhoWaitsForAnotherName
     several.group = group;
     const Operation writer{2, "k", Acquire{}, 12, 50, NotGranted{}};
     const Operation reader{3, "k", tried(shared()), 20, 25, NotGranted{}};
-    return std::holds_alternative<Linearizable>(check({several, writer, reader}, Model::lock));
+    return base::holds_alternative<Linearizable>(check({several, writer, reader}, Model::lock));
   };
   EXPECT_TRUE(is_right(1));
   EXPECT_FALSE(is_right({}));
@@ -320,7 +320,7 @@ TEST(HoldRules, WhatOneEntryOwesBindsWhenTheOthersAreGivenBack) {
                           by(2, Leave{1}, 30, 32, Stood{false}),
                           by(1, Release{1}, 40, 42, Stood{true}),
                           by(3, Acquire{}, 43, granted, Granted{2})};
-    return std::holds_alternative<Linearizable>(check(history, Model::lock));
+    return base::holds_alternative<Linearizable>(check(history, Model::lock));
   };
   EXPECT_FALSE(is_right(5 * ms));
   EXPECT_TRUE(is_right(11 * ms));
@@ -336,7 +336,7 @@ TEST(HoldRules, AnEntryMayEndByItsOwnMaximumWhileItsClientBelievesInAnother) {
   bounded.max_hold_ms = 120;
   const auto ends_after = [&](std::int64_t time) {
     const std::int64_t end = 200 * ms + time;
-    return std::holds_alternative<Linearizable>(
+    return base::holds_alternative<Linearizable>(
         check({{1, "k", Acquire{}, 0, 5, Granted{1}, {}, {}, outer},
                {3, "k", leased, 10 * ms, 11 * ms, Granted{1, 2}, {}, {}, first},
                {9, "k", Release{1}, 20 * ms, 21 * ms, Stood{true}, {}, {}, other},

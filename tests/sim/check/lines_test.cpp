@@ -15,7 +15,7 @@ using lock::Mode;
 struct Line {
   lock::SessionId open() {
     const auto out = machine.apply(stamp, {lock::OpenSession{Millis(60'000), {}}});
-    return std::get<lock::SessionOpened>(out.answers.front().reply).session;
+    return base::get<lock::SessionOpened>(out.answers.front().reply).session;
   }
   lock::Reply ask(lock::SessionId session, lock::Operation operation) {
     sequence = sequence.next();

@@ -198,16 +198,16 @@ TEST(LockRules, ARecordMayBeGoneAfterItsTimeAndNotBefore) {
 
 TEST(LockRules, OperationsThatTouchAreConcurrentUnlessOneClientDidBoth) {
   History history{{1, "k", Acquire{}, 0, 10, Granted{1}}, {2, "k", CheckHold{1}, 10, 20, Stood{false}}};
-  EXPECT_TRUE(std::holds_alternative<Linearizable>(check(history, Model::lock)));
+  EXPECT_TRUE(base::holds_alternative<Linearizable>(check(history, Model::lock)));
   history[1].client = 1;
-  EXPECT_TRUE(std::holds_alternative<NotLinearizable>(check(history, Model::lock)));
+  EXPECT_TRUE(base::holds_alternative<NotLinearizable>(check(history, Model::lock)));
 }
 
 TEST(LockRules, KeysAreJudgedApart) {
   History history{{1, "a", Acquire{}, 0, 10, Granted{1}}, {2, "b", Acquire{}, 20, 30, Granted{2}}};
-  EXPECT_TRUE(std::holds_alternative<Linearizable>(check(history, Model::lock)));
+  EXPECT_TRUE(base::holds_alternative<Linearizable>(check(history, Model::lock)));
   history[1].key = "a";
-  EXPECT_TRUE(std::holds_alternative<NotLinearizable>(check(history, Model::lock)));
+  EXPECT_TRUE(base::holds_alternative<NotLinearizable>(check(history, Model::lock)));
 }
 
 TEST(CounterExample, NamesTheTwoGrantsAmongManyOperations) {
@@ -217,7 +217,7 @@ TEST(CounterExample, NamesTheTwoGrantsAmongManyOperations) {
     if (token != 30) story.then(Release{token}, Stood{true});
   }
   const auto verdict = check(story.history(), Model::lock);
-  const auto* found = std::get_if<NotLinearizable>(&verdict);
+  const auto* found = base::get_if<NotLinearizable>(&verdict);
   ASSERT_NE(found, nullptr);
   ASSERT_EQ(found->core.size(), 2u) << found->drawing;
   EXPECT_EQ(found->core[0].ret, Ret(Granted{30}));
@@ -236,7 +236,7 @@ TEST(LockRules, ACounterExampleBlamesTheHoldThatNobodyEndedNotWhatReturnedLater)
                          .at(30, 40, Acquire{}, Granted{9})
                          .at(50, 60, Release{9}, Stood{true});
   const auto verdict = check(story.history(), Model::lock);
-  const auto* found = std::get_if<NotLinearizable>(&verdict);
+  const auto* found = base::get_if<NotLinearizable>(&verdict);
   ASSERT_NE(found, nullptr);
   ASSERT_EQ(found->core.size(), 2u) << found->drawing;
   EXPECT_EQ(found->core[0].ret, Ret(Granted{1}));
@@ -247,7 +247,7 @@ TEST(Budget, EndsInNoVerdictRatherThanInAWrongOne) {
   Story story;
   for (Token token = 1; token <= 40; ++token)
     story.at(0, 1000, Acquire{}, Granted{token}).at(0, 1000, Release{token}, Stood{true});
-  EXPECT_TRUE(std::holds_alternative<Undecided>(check(story.history(), Model::lock, {3, 1u << 30})));
+  EXPECT_TRUE(base::holds_alternative<Undecided>(check(story.history(), Model::lock, {3, 1u << 30})));
 }
 
 TEST(Tokens, AreGrantedOnceAcrossKeys) {

@@ -36,11 +36,11 @@ class PermissionsTest : public testing::Test {
   }
   void both_know(std::vector<lock::PolicyChange> changes) {
     ASSERT_EQ(apply(change_of(std::move(changes))), "");
-    ASSERT_TRUE(std::holds_alternative<lock::PolicyChanged>(reply));
+    ASSERT_TRUE(base::holds_alternative<lock::PolicyChanged>(reply));
   }
   lock::SessionId open(const std::string& account) {
     EXPECT_EQ(apply(lock::OpenSession{lock::Millis(10'000), account, {}, {}, {}, {account}}), "");
-    return std::get<lock::SessionOpened>(reply).session;
+    return base::get<lock::SessionOpened>(reply).session;
   }
   std::string ask(const std::string& account, lock::SessionId session, lock::Operation operation) {
     return apply(lock::Sequenced{session, lock::Sequence(++sequence), {}, std::move(operation), {account}});
@@ -85,7 +85,7 @@ TEST_F(PermissionsTest, SeesWhoseSessionAndTokenItIs) {
   EXPECT_EQ(apply(lock::CloseSession{session, {"eve"}}), "") << "it is refused";
   EXPECT_EQ(judge.tried().at("foreign_sessions_refused"), 1u);
   ASSERT_EQ(ask("ci", session, acquire("a")), "");
-  const auto token = std::get<lock::Granted>(reply).token;
+  const auto token = base::get<lock::Granted>(reply).token;
   const auto eves = open("eve");
   EXPECT_EQ(ask("eve", eves, lock::Release{"a", token}), "");
   EXPECT_EQ(judge.tried().at("foreign_tokens_refused"), 1u);

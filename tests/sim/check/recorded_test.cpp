@@ -45,8 +45,8 @@ void judge_all(const std::string& prefix, Format format) {
     const auto history = read_history(folder() + "/" + c.file, format);
     ASSERT_TRUE(history.ok()) << history.error();
     const auto verdict = check(history.value(), model_of(c));
-    EXPECT_FALSE(std::holds_alternative<Undecided>(verdict)) << c.file;
-    EXPECT_EQ(std::holds_alternative<Linearizable>(verdict), c.linearizable) << c.file;
+    EXPECT_FALSE(base::holds_alternative<Undecided>(verdict)) << c.file;
+    EXPECT_EQ(base::holds_alternative<Linearizable>(verdict), c.linearizable) << c.file;
     const auto report = check_file(folder() + "/" + c.file, std::nullopt, std::nullopt);
     ASSERT_TRUE(report.ok()) << report.error();
     EXPECT_EQ(report.value().answer == Answer::pass, c.linearizable) << c.file;

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <optional>
 #include <utility>
-#include <variant>
 
+#include "core/base/variant.hpp"
 #include "sim/check/linearizability.hpp"
 
 namespace check {
@@ -43,7 +43,7 @@ class Story {
     next_ += ns;
     return *this;
   }
-  bool is_linearizable() const { return std::holds_alternative<Linearizable>(check(history_, Model::lock)); }
+  bool is_linearizable() const { return base::holds_alternative<Linearizable>(check(history_, Model::lock)); }
   const History& history() const { return history_; }
 
  private:

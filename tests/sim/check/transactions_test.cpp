@@ -30,11 +30,11 @@ Operation unknown(std::uint64_t client, std::int64_t start, MicroOps ops) {
 }
 
 bool is_serializable(const History& history) {
-  return std::holds_alternative<Linearizable>(check_transactions(history));
+  return base::holds_alternative<Linearizable>(check_transactions(history));
 }
 NotLinearizable violation_in(const History& history) {
   auto verdict = check_transactions(history);
-  auto* found = std::get_if<NotLinearizable>(&verdict);
+  auto* found = base::get_if<NotLinearizable>(&verdict);
   return found ? std::move(*found) : NotLinearizable();
 }
 
@@ -133,7 +133,7 @@ TEST(Transactions, WithoutACommonKeyAreJudgedApart) {
   }
   Budget budget;
   budget.configurations = 4;
-  EXPECT_TRUE(std::holds_alternative<Linearizable>(check_transactions(history, budget)));
+  EXPECT_TRUE(base::holds_alternative<Linearizable>(check_transactions(history, budget)));
 }
 
 TEST(Transactions, AreJudgedBesideWhateverElseIsInTheFile) {

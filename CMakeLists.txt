@@ -20,10 +20,10 @@ find_program(CCACHE ccache)
 if(CCACHE)
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE})
 endif()
-# Most of what a source costs is what its headers instantiate: together, twenty of them pay it once. Names in anonymous
-# namespaces must therefore differ within a folder. `./dev alone` compiles each source by itself.
+# Much of what a source costs is the templates that it instantiates, and sources that are compiled together pay that
+# once. Names in anonymous namespaces must therefore differ within a folder. `./dev alone` compiles each source by itself.
 set(CMAKE_UNITY_BUILD ${LOCKD_UNITY})
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 20)
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 64)
 find_program(MOLD mold)
 if(MOLD)
   add_link_options(-fuse-ld=mold)
@@ -33,6 +33,11 @@ add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Woverl
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # GCC 12 takes moved-from variants and optionals for uninitialised at -O2.
   add_compile_options(-Wno-maybe-uninitialized)
+  # GCC collects its garbage from 1 GiB on instead of 128 MiB, which saves a twentieth of its time.
+  add_compile_options(--param=ggc-min-heapsize=1048576)
+else()
+  # Recent versions of clang report libstdc++ 12's own use of get_temporary_buffer.
+  add_compile_options(-Wno-deprecated-declarations)
 endif()
 # Two trees with the same sources give the same objects, and ccache one.
 add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
@@ -76,10 +81,13 @@ add_library(cares UNKNOWN IMPORTED)
 set_target_properties(cares PROPERTIES IMPORTED_LOCATION ${CARES_LIBRARY}
   INTERFACE_INCLUDE_DIRECTORIES ${CARES_INCLUDE_DIR})
 
+# Asio's non-template half is compiled once, in net/asio.cpp.
+add_library(asio INTERFACE IMPORTED)
+target_link_libraries(asio INTERFACE Boost::headers)
+target_compile_definitions(asio INTERFACE BOOST_ASIO_SEPARATE_COMPILATION BOOST_ASIO_NO_DEPRECATED)
+
 include(GNUInstallDirs)
-if(NOT LOCKD_STATIC)
-  add_subdirectory(library)
-endif()
+add_subdirectory(library)
 # A project that has this one among its own wants the library alone.
 if(NOT PROJECT_IS_TOP_LEVEL)
   return()
@@ -97,6 +105,11 @@ find_package(tomlplusplus 3 REQUIRED)
 function(lockd_library folder)
   string(REPLACE "/" "_" name ${folder})
   file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${folder}/*.cpp)
+  if(TARGET ${name}_client)
+    get_target_property(compiled ${name}_client SOURCES)
+    list(REMOVE_ITEM sources ${compiled})
+    list(APPEND sources $<TARGET_OBJECTS:${name}_client>)
+  endif()
   add_library(${name} STATIC ${sources})
   target_include_directories(${name} PUBLIC ${PROJECT_SOURCE_DIR})
   target_link_libraries(${name} PUBLIC ${ARGN})
@@ -106,28 +119,20 @@ lockd_library(core/base Boost::headers)
 lockd_library(core/json core_base nlohmann_json::nlohmann_json)
 lockd_library(core/raft core_base)
 lockd_library(core/lock core_base)
+# Small units keep an edit of the state machine cheap.
+set_target_properties(core_lock PROPERTIES UNITY_BUILD_BATCH_SIZE 14)
+set_source_files_properties(core/lock/tables.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 lockd_library(core/wire core_raft core_lock)
 lockd_library(core/node core_raft core_lock core_wire)
 lockd_library(core/client core_lock)
 lockd_library(core/store core_raft core_wire SQLite::SQLite3)
 lockd_library(core/host core_node core_wire)
 lockd_library(net/pki core_base OpenSSL::Crypto)
-lockd_library(net net_pki core_host core_client Boost::headers Threads::Threads cares OpenSSL::SSL)
+lockd_library(net net_pki core_host core_client asio Threads::Threads cares OpenSSL::SSL)
 # Apart, since every library that lockctl loads delays each of its commands.
 lockd_library(net/process net core_store)
-# Asio's non-template half is compiled once, in net/asio.cpp.
-target_compile_definitions(net PUBLIC BOOST_ASIO_SEPARATE_COMPILATION BOOST_ASIO_NO_DEPRECATED)
-# Programs with a skewed clock link theirs in the place of net/clock.cpp.
-set_source_files_properties(${PROJECT_SOURCE_DIR}/net/asio.cpp ${PROJECT_SOURCE_DIR}/net/clock.cpp
-  ${PROJECT_SOURCE_DIR}/net/system_lookup.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-if(LOCKD_STATIC)
-  set_source_files_properties(${PROJECT_SOURCE_DIR}/net/system_lookup.cpp PROPERTIES COMPILE_DEFINITIONS LOCKD_STATIC)
-endif()
 lockd_library(net/json core_lock core_json OpenSSL::Crypto)
 lockd_library(net/http net net_json)
-# Beast costs the compiler as much as the rest of its folder.
-set_source_files_properties(${PROJECT_SOURCE_DIR}/net/http/request_reader.cpp PROPERTIES
-  SKIP_UNITY_BUILD_INCLUSION ON)
 # What HTTP serves as it was written.
 foreach(document openapi.json page.html)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS net/http/${document})
@@ -145,6 +150,11 @@ if(NOT LUA_LIBRARY)
 endif()
 lockd_library(net/redis net ${LUA_LIBRARY} ${CMAKE_DL_LIBS})
 lockd_library(sim/check core_node core_wire core_json)
+set_target_properties(sim_check PROPERTIES UNITY_BUILD_BATCH_SIZE 30)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 19)
+  # RapidJSON 1.1.0 has an error in a member function that is never instantiated.
+  target_compile_options(sim_check PRIVATE -fdelayed-template-parsing -Wno-delayed-template-parsing-in-cxx20)
+endif()
 lockd_library(sim/engine core_host)
 lockd_library(sim/machine sim_engine core_node core_store)
 lockd_library(sim/client sim_machine sim_check core_client)
@@ -170,14 +180,6 @@ function(lockd_program name)
   list(FILTER sources EXCLUDE REGEX "/cli/raftsim/real/")
   if(sources)
     list(REMOVE_ITEM sources ${PROJECT_SOURCE_DIR}/cli/${name}/main.cpp)
-    # Those with CLI11, which costs the compiler five seconds, go together.
-    foreach(source ${sources})
-      file(STRINGS ${source} with_cli11 REGEX "^#include <CLI/" LIMIT_COUNT 1)
-      if(with_cli11)
-        list(REMOVE_ITEM sources ${source})
-        list(PREPEND sources ${source})
-      endif()
-    endforeach()
     add_library(cli_${name} STATIC ${sources})
     target_include_directories(cli_${name} PUBLIC ${PROJECT_SOURCE_DIR})
     target_link_libraries(cli_${name} PUBLIC cli_common ${ARGN} CLI11::CLI11)
@@ -202,9 +204,17 @@ if(NOT LOCKD_SANITIZE AND NOT LOCKD_FUZZ)
   target_link_libraries(lockd PRIVATE ${JEMALLOC_LIBRARY})
 endif()
 lockd_program(lockctl net net_json)
-# Its sources are small: a verb is one.
-set_target_properties(cli_lockctl PROPERTIES UNITY_BUILD_BATCH_SIZE 30)
 lockd_program(raftsim sim_explain sim_explore sim_real Threads::Threads)
+
+# Tests, and code that runs once per command or per simulated run, are optimised only lightly. GCC compiles with -Og as
+# fast as with -O0, in 0.6 of the time of -O2.
+function(lockd_optimise_lightly)
+  foreach(target ${ARGN})
+    target_compile_options(${target} PRIVATE $<$<AND:$<CXX_COMPILER_ID:GNU>,$<NOT:$<CONFIG:Debug>>>:-Og>)
+  endforeach()
+endfunction()
+lockd_optimise_lightly(cli_common cli_lockd cli_lockctl cli_raftsim lockd lockctl raftsim net_pki net_pki_client
+  sim_scenario sim_campaign sim_shrink sim_explain sim_real)
 
 add_subdirectory(cli/man)
 add_subdirectory(packaging)

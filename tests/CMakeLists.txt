@@ -14,13 +14,7 @@ function(lockd_tests folder)
     target_include_directories(test_${name} PRIVATE ${PROJECT_SOURCE_DIR})
     target_compile_definitions(test_${name} PRIVATE
       LOCKD_SOURCE_DIR="${PROJECT_SOURCE_DIR}" LOCKD_BINARY_DIR="${PROJECT_BINARY_DIR}")
-    # What is tested is optimised. Tests are not, which halves what they cost the compiler, but for those that compute
-    # for seconds themselves.
-    if(NOT folder MATCHES "^(core/raft|sim/check|rules)$")
-      target_compile_options(test_${name} PRIVATE -O0)
-    endif()
-    # A failure names its line without it, and it takes the compiler a sixth of its time.
-    target_compile_options(test_${name} PRIVATE $<$<CONFIG:RelWithDebInfo>:-g0>)
+    lockd_optimise_lightly(test_${name})
     target_link_libraries(test_${name} PRIVATE ${ARGN} GTest::gmock GTest::gtest_main rapidcheck rapidcheck_gtest)
     gtest_discover_tests(test_${name} DISCOVERY_MODE PRE_TEST PROPERTIES TIMEOUT 300)
   endif()

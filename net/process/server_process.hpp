@@ -83,7 +83,9 @@ class ServerProcess final : private host::Observer {
   const Log& log_;
   bool stopped_ = false;
   Handlers handlers_;
-  Clock clock_;
+  struct : host::Clock {
+    base::Instant now() const override { return net::now(); }
+  } clock_;
   Turn turn_;
   Wakeups wakeups_;
   std::unique_ptr<CredentialWatch> credentials_;  // null: it speaks no TLS

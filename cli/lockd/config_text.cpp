@@ -8,11 +8,6 @@
 namespace lockd {
 namespace {
 
-constexpr std::size_t kConfigBytesMax = 128u << 10;
-constexpr std::size_t kConfigLinesMax = 5'000;
-// This also limits the depth, because each level of nesting takes a dot or a bracket.
-constexpr std::size_t kConfigTokensMax = 2'000;
-
 // A line that closes a multi-line string can look like a comment and still go on with a value.
 bool is_comment_line(std::string_view line) {
   const auto first = line.find_first_not_of(" \t");

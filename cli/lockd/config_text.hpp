@@ -10,6 +10,11 @@
 
 namespace lockd {
 
+inline constexpr std::size_t kConfigBytesMax = 128u << 10;
+inline constexpr std::size_t kConfigLinesMax = 5'000;
+// This also limits the depth, because each level of nesting takes a dot or a bracket.
+inline constexpr std::size_t kConfigTokensMax = 2'000;
+
 // Returns the text in UTF-8, or an error that names the exceeded limit and the line at which it was exceeded.
 base::Variant<std::string, TomlError> read_config_text(std::istream& input);
 

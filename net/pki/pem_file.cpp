@@ -8,9 +8,6 @@
 namespace pki {
 namespace {
 
-// A bundle of every public authority has a quarter of that.
-constexpr std::size_t kBytesMax = 1 << 20;
-
 std::string as_ascii(std::string text) {
   if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);
   if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF")) {
@@ -33,10 +30,11 @@ base::Result<PemFile> read_pem_file(const std::string& path, const std::string& 
   // Not in one piece of that bound: clearing it would take lockctl longer than a handshake.
   std::string text;
   char part[8192];
-  while (const auto read = text.size() <= kBytesMax ? std::fread(part, 1, sizeof part, file.get()) : 0)
+  while (const auto read = text.size() <= kPemBytesMax ? std::fread(part, 1, sizeof part, file.get()) : 0)
     text.append(part, read);
   if (std::ferror(file.get()) != 0) return failed();
-  if (text.size() > kBytesMax) return base::Error{name + " is longer than 1 MiB: no file of certificates is"};
+  if (text.size() > kPemBytesMax)
+    return base::Error{name + " is longer than 1 MiB: no file of certificates is"};
   return PemFile{name, as_ascii(std::move(text))};
 }
 

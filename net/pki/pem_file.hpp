@@ -7,6 +7,9 @@
 
 namespace pki {
 
+// A bundle of every public authority has a quarter of that.
+inline constexpr std::size_t kPemBytesMax = 1 << 20;
+
 struct PemFile {
   std::string path;  // for errors
   std::string text;

@@ -6,12 +6,12 @@
 #include <utility>
 
 #include "net/caller.hpp"
+#include "net/redis/limits.hpp"
 
 namespace net::redis {
 namespace {
 
 constexpr std::size_t kReadBytes = 16u << 10;
-constexpr std::size_t kCommandBytesMax = 1u << 20;
 // Who doesn't read his messages is cut off.
 constexpr std::size_t kUnsentBytesMax = 8u << 20;
 constexpr std::chrono::seconds kHandshakeWithin{10};

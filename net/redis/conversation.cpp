@@ -7,12 +7,12 @@
 #include <random>
 
 #include "net/redis/databases.hpp"
+#include "net/redis/limits.hpp"
 
 namespace net::redis {
 namespace {
 
 constexpr lock::Millis kSessionTtl{15'000};
-constexpr std::size_t kQueuedMax = 10'000;  // commands between MULTI and EXEC
 
 bool is_script(const std::string& name) {
   return name == "EVAL" || name == "EVALSHA" || name == "EVAL_RO" || name == "EVALSHA_RO";

@@ -7,11 +7,10 @@
 
 #include "core/base/overload.hpp"
 #include "net/redact.hpp"
+#include "net/redis/limits.hpp"
 
 namespace net::redis {
 namespace {
-
-constexpr std::size_t kWordsMax = 100'000;
 
 void line_of(char kind, std::string_view text, std::string& out) {
   out += kind;

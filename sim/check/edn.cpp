@@ -6,7 +6,6 @@ namespace check {
 
 namespace {
 
-constexpr int kDepthMax = 64;
 constexpr std::size_t kValuesMax = 1'000'000;
 
 bool is_delimiter(char c) {
@@ -60,8 +59,8 @@ std::optional<std::string> EdnReader::quoted() {
 
 std::optional<Edn> EdnReader::value(int depth) {
   values_ = depth == 0 ? 1 : values_ + 1;
-  if (depth > kDepthMax)
-    exceeded_ = "an event is nested more than " + std::to_string(kDepthMax) + " levels deep";
+  if (depth > kEdnDepthMax)
+    exceeded_ = "an event is nested more than " + std::to_string(kEdnDepthMax) + " levels deep";
   if (values_ > kValuesMax) exceeded_ = "an event has more than " + std::to_string(kValuesMax) + " values";
   if (!exceeded_.empty()) return std::nullopt;
   const char open = peek();

@@ -9,6 +9,9 @@
 
 namespace check {
 
+// Levels of nesting within the outermost value.
+inline constexpr int kEdnDepthMax = 64;
+
 // A word with its colon, a number, a text's content; or what stands between brackets of any kind, of a map
 // keys and values in turn.
 struct Edn {

@@ -54,6 +54,10 @@ std::optional<Words> split(std::string_view text) {
   return words;
 }
 
+CommandReader::Malformed too_long(std::size_t bytes_max) {
+  return {"Protocol error: a command has at most " + std::to_string(bytes_max) + " bytes"};
+}
+
 }  // namespace
 
 std::optional<std::int64_t> integer_of(std::string_view text) {
@@ -167,8 +171,14 @@ std::optional<std::string_view> CommandReader::take_line() {
 }
 
 CommandReader::Next CommandReader::incomplete() const {
-  if (unread() <= bytes_max_) return Incomplete{};
-  return Malformed{"Protocol error: a command has at most " + std::to_string(bytes_max_) + " bytes"};
+  if (unread() > bytes_max_) return too_long(bytes_max_);
+  return Incomplete{};
+}
+
+CommandReader::Next CommandReader::complete(Words words) {
+  if (parsed_ - taken_ > bytes_max_) return too_long(bytes_max_);
+  taken_ = parsed_;
+  return words;
 }
 
 std::optional<CommandReader::Next> CommandReader::take_argument() {
@@ -197,9 +207,8 @@ CommandReader::Next CommandReader::next() {
     if (!line) return incomplete();
     if (!line->starts_with('*')) {
       auto words = split(*line);
-      taken_ = parsed_;
       if (!words) return Malformed{"Protocol error: unbalanced quotes in request"};
-      return std::move(*words);
+      return complete(std::move(*words));
     }
     const auto count = integer_of(line->substr(1));
     if (!count || *count > static_cast<std::int64_t>(kWordsMax)) {
@@ -211,8 +220,7 @@ CommandReader::Next CommandReader::next() {
   for (; words_missing_ > 0; --words_missing_) {
     if (auto result = take_argument()) return std::move(*result);
   }
-  taken_ = parsed_;
-  return std::exchange(words_, {});
+  return complete(std::exchange(words_, {}));
 }
 
 }  // namespace net::redis

@@ -125,7 +125,9 @@ class CommandReader {
   std::optional<std::string_view> take_line();
   // Reads the next argument into `words_`. Returns nullopt if it did, and otherwise the result of next().
   std::optional<Next> take_argument();
+  // Both refuse a command that is over the limit, so the result does not depend on how the bytes arrive.
   Next incomplete() const;
+  Next complete(Words words);
 
   // The reader keeps its place in an incomplete command, so that it looks at each byte once.
   std::size_t bytes_max_;

@@ -36,6 +36,17 @@ TEST(Resp, KeepsItsPlaceInTheLargestCommand) {
   EXPECT_TRUE(base::get<CommandReader::Malformed>(reader.next()).why.ends_with("at most 100000 arguments"));
 }
 
+TEST(Resp, RefusesACommandOverTheLimitThatArrivesAtOnce) {
+  for (const std::string bytes : {"*2\r\n$4\r\nECHO\r\n$1\r\na\r\n", "ECHO a\r\n"}) {
+    CommandReader fits(bytes.size()), too_small(bytes.size() - 1);
+    fits.feed(bytes + bytes);
+    too_small.feed(bytes);
+    EXPECT_TRUE(base::holds_alternative<Words>(fits.next()));
+    EXPECT_TRUE(base::holds_alternative<Words>(fits.next()));
+    EXPECT_TRUE(base::holds_alternative<CommandReader::Malformed>(too_small.next())) << bytes;
+  }
+}
+
 TEST(Resp, RefusesWhatIsNoCommandInOneLine) {
   for (const std::string bytes :
        {"*x\r\n", "*1\r\nx\r\n", "*1\r\n$-2\r\n", "*1\r\n$99999\r\n", "GET \"a\r\n"}) {

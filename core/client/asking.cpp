@@ -88,10 +88,7 @@ void Client::ask_session(Turn& turn) {
   auto& beat = session_.keep_alive();
   if (beat.due > turn.now) return;
   // Whoever may only close a session learns by that whether it was his.
-  const auto closes = [](const auto& call) {
-    return base::holds_alternative<CloseSession>(call.second.question);
-  };
-  if (session_.is_unmeasured() && std::any_of(calls_.begin(), calls_.end(), closes)) return;
+  if (session_.is_unmeasured() && closing()) return;
   beat = Beat{turn.now + session_.period(), beat.awaited.value_or(turn.now)};
   send(turn, ForKeepAlive{turn.now},
        lock::Command(

@@ -270,7 +270,8 @@ std::optional<Instant> Client::wake_at() const {
   for (const auto& [sequence, numbered] : window_.unanswered()) again(numbered.asked);
   for (const auto& [id, call] : calls_) again(call.asked);
   again(opening_asked_);
-  if (session_.open()) earliest(least, session_.keep_alive().due);
+  // ask_session() does not renew a resumed session that is being closed, so that renewal stays overdue.
+  if (session_.open() && !(session_.is_unmeasured() && closing())) earliest(least, session_.keep_alive().due);
   if (probe_) earliest(least, probe_->due);
   earliest(least, silence_ends());
   earliest(least, shortcuts_.wake_at(patience_));

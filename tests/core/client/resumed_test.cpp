@@ -106,6 +106,15 @@ TEST(ResumedSession, IsClosedByNothingButTheClosing) {
   EXPECT_TRUE(s.newest<lock::CloseSession>());
 }
 
+// A time that has passed would make the driver spin until the reply arrives.
+TEST(ResumedSession, AsksForNoImmediateWakeUpWhileItIsClosed) {
+  Script s(resumed_at(1));
+  s.begin(CloseSession{});
+  s.connected();
+  ASSERT_TRUE(s.last.wake_at);
+  EXPECT_GT(*s.last.wake_at, s.now);
+}
+
 TEST(RenewSession, OpensOneWhereThereIsNone) {
   Script s;
   const auto call = s.begin(RenewSession{});

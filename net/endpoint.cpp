@@ -52,9 +52,12 @@ std::optional<std::string> normalised_host(std::string_view text, bool bracketed
 std::string with_plain_blanks(std::string_view text) {
   // No-break space, zero-width space, byte-order mark.
   constexpr std::string_view kUnicodeBlanks[] = {"\u00a0", "\u200b", "\ufeff"};
-  std::string plain(text);
-  for (const auto blank : kUnicodeBlanks) {
-    for (std::size_t at; (at = plain.find(blank)) != std::string::npos;) plain.replace(at, blank.size(), " ");
+  std::string plain;
+  for (const char c : text) {
+    plain += c;
+    for (const auto blank : kUnicodeBlanks) {
+      if (plain.ends_with(blank)) plain.replace(plain.size() - blank.size(), blank.size(), " ");
+    }
   }
   std::ranges::replace_if(
       plain, [](char c) { return std::string_view("\t\n\v\f\r\"'").find(c) != std::string_view::npos; }, ' ');

@@ -15,6 +15,13 @@ TEST(Endpoint, ReadsAddressesAndNames) {
   EXPECT_EQ(parse_endpoint("localhost:65535").value(), (Endpoint{"localhost", 65535}));
 }
 
+// Searching from the start again for each blank would take hours.
+TEST(Endpoint, SkipsMillionsOfUnicodeBlanks) {
+  std::string blanks = "\u00a0\u200b\ufeff";
+  while (blanks.size() < (8u << 20)) blanks += blanks;
+  EXPECT_EQ(parse_endpoint(blanks + "a:1").value(), (Endpoint{"a", 1}));
+}
+
 TEST(Endpoint, NormalisesSoThatEqualPlacesAreEqualTexts) {
   EXPECT_EQ(to_string(parse_endpoint("LockHost.Example:7101").value()), "lockhost.example:7101");
   EXPECT_EQ(to_string(parse_endpoint("[0:0:0:0:0:0:0:1]:7101").value()), "[::1]:7101");

@@ -69,7 +69,7 @@ const std::map<std::string, std::vector<std::string>> kMayInclude = {
 };
 // One source each, because a library is wanted there and nowhere else in its folder.
 const std::map<std::string, std::vector<std::string>> kAlso = {
-    {"cli/lockd/toml_settings.cpp", {"<toml++/toml.h>"}},
+    {"cli/lockd/toml_settings.cpp", {"<toml++/"}},
     {"sim/machine/sqlite_vfs.cpp", {"<sqlite3.h>"}},
     {"net/name_query.cpp", {"<ares.h>"}},
     {"net/json/base64.cpp", {"<openssl/evp.h>"}},

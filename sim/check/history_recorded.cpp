@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <cctype>
 #include <functional>
 #include <map>
@@ -179,9 +180,13 @@ const Edn* find(const Edn& map, std::string_view key) {
   return nullptr;
 }
 
+// An error of one line may quote the result.
 std::string word_at(const Edn& map, std::string_view key) {
   const Edn* found = find(map, key);
-  return found ? without_colon(found->atom) : "";
+  auto word = found ? without_colon(found->atom) : "";
+  std::ranges::replace_if(
+      word, [](unsigned char c) { return c < 0x20; }, ' ');
+  return word;
 }
 
 }  // namespace

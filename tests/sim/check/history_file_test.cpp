@@ -184,6 +184,11 @@ TEST(HistoryFile, EdnSaysWhereItIsBroken) {
   EXPECT_FALSE(parse_edn("[{:process 1", "h.edn").ok());
 }
 
+TEST(HistoryFile, AnEdnErrorQuotesALineBreakAsABlank) {
+  for (const char* event : {"{:process 1, :type \"a\nb\"}", "{:process 1, :type :ok, :f \"a\nb\"}"})
+    EXPECT_NE(parse_edn(event, "h.edn").error().find(" :a b; "), std::string::npos) << event;
+}
+
 TEST(HistoryFile, AFailedSwapInAnEtcdLogFoundAnotherValue) {
   const auto parsed = parse_jepsen_etcd(
       "INFO  jepsen.util - 0\t:invoke\t:cas\t[1 2]\nINFO  jepsen.util - 0\t:fail\t:cas\t[1 2]\n", "e.log");

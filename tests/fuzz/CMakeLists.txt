@@ -1,35 +1,39 @@
-# The targets once as libraries: for libFuzzer, for the test that replays the corpus, and for what makes seeds.
-add_library(fuzz_core STATIC codec.cpp frame.cpp image.cpp backup.cpp store.cpp raft.cpp node.cpp)
-target_include_directories(fuzz_core PUBLIC ${PROJECT_SOURCE_DIR})
-target_link_libraries(fuzz_core PUBLIC core_node core_store core_wire)
-add_library(fuzz_sim STATIC sim.cpp)
-target_link_libraries(fuzz_sim PUBLIC fuzz_core sim_scenario)
-add_library(fuzz_net STATIC http_request.cpp)
-target_include_directories(fuzz_net PUBLIC ${PROJECT_SOURCE_DIR})
-target_link_libraries(fuzz_net PUBLIC net_http)
-set(core message request reply peer_hello client_hello server_hello commands entry snapshot_meta frame image backup store_meta
-  store_state store_snapshot wal raft node)
-set(sim history recorded_history binary_history scenario)
-set(net http_request)
+# Each library is one unit. They are object libraries, because nothing refers to a target's Registration.
+function(fuzz_library name)
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;LINKS")
+  add_library(${name} OBJECT ${arg_SOURCES})
+  target_include_directories(${name} PUBLIC ${PROJECT_SOURCE_DIR})
+  target_compile_definitions(${name} PRIVATE
+    LOCKD_SOURCE_DIR="${PROJECT_SOURCE_DIR}" LOCKD_BINARY_DIR="${PROJECT_BINARY_DIR}")
+  target_compile_options(${name} PRIVATE -O0 $<$<CONFIG:RelWithDebInfo>:-g0>)
+  target_link_libraries(${name} PUBLIC core_base ${arg_LINKS})
+endfunction()
 
-add_executable(test_fuzz corpus_test.cpp)
-target_compile_definitions(test_fuzz PRIVATE LOCKD_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
-target_link_libraries(test_fuzz PRIVATE fuzz_sim fuzz_net GTest::gtest_main)
-gtest_discover_tests(test_fuzz DISCOVERY_MODE PRE_TEST PROPERTIES TIMEOUT 300)
+fuzz_library(fuzz_table SOURCES targets.cpp)
+fuzz_library(fuzz_driver SOURCES driver.cpp fuzz_test.cpp mutator.cpp LINKS GTest::gtest)
+# What lockd and lockctl parse.
+fuzz_library(fuzz_service
+  SOURCES backup.cpp codec.cpp command_lines.cpp files.cpp fragments.cpp frame.cpp http_request.cpp http_routes.cpp
+    image.cpp json.cpp local_server.cpp lua.cpp node.cpp raft.cpp redis.cpp store.cpp values.cpp wire_samples.cpp
+  LINKS cli_lockd cli_lockctl)
+# What raftsim parses.
+fuzz_library(fuzz_simulator SOURCES sim.cpp sim_outputs.cpp LINKS cli_raftsim)
+
+# Each program is one test of ctest: under a sanitizer, starting it once for each target would cost more than the cases.
+function(fuzz_tests name targets)
+  add_executable(test_${name})
+  target_link_libraries(test_${name} PRIVATE fuzz_table fuzz_driver ${targets} GTest::gtest_main)
+  add_test(NAME ${name} COMMAND test_${name})
+  set_tests_properties(${name} PROPERTIES TIMEOUT 600)
+endfunction()
+fuzz_tests(fuzz fuzz_service)
+fuzz_tests(fuzz_sim fuzz_simulator)
 
 add_executable(fuzz_seeds EXCLUDE_FROM_ALL seeds.cpp ../core/lock/story.cpp)
-target_link_libraries(fuzz_seeds PRIVATE fuzz_sim rapidcheck)
+target_link_libraries(fuzz_seeds PRIVATE core_store sim_check rapidcheck)
 
-# One program a target, with libFuzzer's main.
 if(LOCKD_FUZZ)
-  foreach(folder core sim net)
-    foreach(name ${${folder}})
-      add_executable(fuzz_${name} EXCLUDE_FROM_ALL fuzz_main.cpp)
-      target_compile_definitions(fuzz_${name} PRIVATE LOCKD_FUZZ_TARGET=${name})
-      target_link_libraries(fuzz_${name} PRIVATE fuzz_${folder})
-      target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
-      list(APPEND fuzzers fuzz_${name})
-    endforeach()
-  endforeach()
-  add_custom_target(fuzzers DEPENDS ${fuzzers})
+  add_executable(fuzzer EXCLUDE_FROM_ALL fuzz_main.cpp)
+  target_link_libraries(fuzzer PRIVATE fuzz_table fuzz_service fuzz_simulator)
+  target_link_options(fuzzer PRIVATE -fsanitize=fuzzer)
 endif()

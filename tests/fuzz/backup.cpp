@@ -41,13 +41,18 @@ Content read_backup(std::string_view file, std::size_t chunk) {
 
 }  // namespace
 
-void backup(std::string_view bytes) {
-  if (bytes.empty()) return;
+bool backup(std::string_view bytes) {
+  if (bytes.empty()) return false;
   const auto file = bytes.substr(1);
   const auto whole = read_backup(file, file.size() + 1);
   CHECK(read_backup(file, 1 + static_cast<unsigned char>(bytes[0])) == whole);
   CHECK(file.starts_with(whole.written));
   if (whole.error.empty()) CHECK(whole.written == file);
+  return whole.error.empty();
 }
+
+const Registration kBackupTarget({
+    {.name = "backup", .run = backup, .cost = 2},
+});
 
 }  // namespace fuzz

@@ -1,45 +1,120 @@
 #include "core/wire/codec.hpp"
 
+#include "core/wire/frame.hpp"
+#include "core/wire/relay.hpp"
+#include "core/wire/report.hpp"
 #include "tests/fuzz/targets.hpp"
+#include "tests/fuzz/wire_samples.hpp"
 
 namespace fuzz {
 namespace {
 
 template <class T>
-void encodes_to_the_same(const base::Result<T>& decoded, std::string_view bytes) {
+bool encodes_to_the_same(const base::Result<T>& decoded, std::string_view bytes) {
   if (decoded.ok()) CHECK(wire::encode(decoded.value()) == bytes);
+  return decoded.ok();
 }
 
-}  // namespace
+template <auto decode>
+bool at_each_level(std::string_view bytes) {
+  bool is_accepted = false;
+  for (auto level = base::kLevelFirst; level <= base::kLevelNewest; level = level.next()) {
+    const auto decoded = decode(bytes, level);
+    if (decoded.ok()) CHECK(wire::encode(decoded.value(), level) == bytes);
+    is_accepted |= decoded.ok();
+  }
+  return is_accepted;
+}
 
-void message(std::string_view bytes) {
-  encodes_to_the_same(wire::decode_message(bytes), bytes);
+bool peer_hello(std::string_view bytes) {
+  return encodes_to_the_same(wire::decode_peer_hello(bytes), bytes);
 }
-void request(std::string_view bytes) {
-  encodes_to_the_same(wire::decode_request(bytes), bytes);
-}
-void reply(std::string_view bytes) {
-  encodes_to_the_same(wire::decode_reply(bytes), bytes);
-}
-void peer_hello(std::string_view bytes) {
-  encodes_to_the_same(wire::decode_peer_hello(bytes), bytes);
-}
-void client_hello(std::string_view bytes) {
+bool client_hello(std::string_view bytes) {
   const auto hello = wire::decode_client_hello(bytes);
   if (hello.ok()) CHECK(bytes.starts_with(wire::encode(hello.value())));
+  return hello.ok();
 }
-void server_hello(std::string_view bytes) {
+bool server_hello(std::string_view bytes) {
   const auto hello = wire::decode_server_hello(bytes);
   if (hello.ok() && !bytes.empty()) CHECK(bytes.starts_with(wire::encode(hello.value())));
+  return hello.ok();
 }
-void commands(std::string_view bytes) {
-  encodes_to_the_same(wire::decode_commands(bytes), bytes);
+bool entry(std::string_view bytes) {
+  return encodes_to_the_same(wire::decode_entry(bytes), bytes);
 }
-void entry(std::string_view bytes) {
-  encodes_to_the_same(wire::decode_entry(bytes), bytes);
+bool snapshot_meta(std::string_view bytes) {
+  return encodes_to_the_same(wire::decode_snapshot_meta(bytes), bytes);
 }
-void snapshot_meta(std::string_view bytes) {
-  encodes_to_the_same(wire::decode_snapshot_meta(bytes), bytes);
+bool relay(std::string_view bytes) {
+  return encodes_to_the_same(wire::decode_relay(bytes), bytes);
+}
+bool group_report(std::string_view bytes) {
+  return encodes_to_the_same(wire::decode_report(bytes), bytes);
+}
+bool group_frame(std::string_view bytes) {
+  const auto decoded = wire::out_of_group(bytes);
+  if (decoded.ok()) CHECK(wire::in_group(decoded.value()) == bytes);
+  return decoded.ok();
 }
 
+Inputs server_hello_samples() {
+  return {wire::encode(wire::ServerHello{
+      .cluster = base::ClusterId(7), .node = base::NodeId(3), .version = "1", .members = {"a:1"}})};
+}
+
+Inputs relay_samples() {
+  using wire::RelayMessage;
+  return {wire::encode(RelayMessage{1, wire::RelayedRequest{2, {"ci", repeat("k", 32)}, "r"}}),
+          wire::encode(RelayMessage{1, wire::RelayedRequest{2, {"", "", true}, "", base::GroupId(3)}}),
+          wire::encode(RelayMessage{1, wire::RelayedReply{2, "r", 3}}),
+          wire::encode(RelayMessage{1, wire::RelayPoll{9, {{2, 0}, {5, 1}}}}),
+          wire::encode(RelayMessage{1, wire::RelayLost{{2}}})};
+}
+
+Inputs report_samples() {
+  const lock::SessionId one(1), other(2);
+  const lock::Token token(7);
+  const wire::Waits waits{{{one, other, "a"}}, {{one, {{other}, {token}}}, {other, {}}}, {{token, other}}};
+  return {wire::encode(wire::Report{}),
+          wire::encode(wire::Report{{{base::GroupId(1), 2, 3, 4, "m"}}, waits})};
+}
+
+Inputs group_frame_samples() {
+  return {wire::in_group({base::GroupId(1), base::NodeId(2), base::NodeId(3), "message"})};
+}
+
+constexpr auto kPeerBytes = wire::kPayloadBytesMax, kClientBytes = wire::kClientPayloadBytesMax;
+
+const Registration kCodecTargets({
+    {.name = "message",
+     .run = at_each_level<wire::decode_message>,
+     .samples = message_samples,
+     .bytes_max = kPeerBytes},
+    {.name = "request",
+     .run = at_each_level<wire::decode_request>,
+     .samples = request_samples,
+     .bytes_max = kClientBytes},
+    {.name = "relayed_request",
+     .run = at_each_level<wire::decode_relayed_request>,
+     .samples = request_samples,
+     .bytes_max = kClientBytes},
+    {.name = "reply",
+     .run = at_each_level<wire::decode_reply>,
+     .samples = reply_samples,
+     .bytes_max = kPeerBytes},
+    {.name = "commands",
+     .run = at_each_level<wire::decode_commands>,
+     .samples = command_samples,
+     .bytes_max = kClientBytes},
+    {.name = "peer_hello", .run = peer_hello},
+    {.name = "client_hello", .run = client_hello},
+    {.name = "server_hello", .run = server_hello, .samples = server_hello_samples, .bytes_max = kPeerBytes},
+    {.name = "entry", .run = entry},
+    {.name = "snapshot_meta", .run = snapshot_meta},
+    {.name = "relay", .run = relay, .samples = relay_samples, .bytes_max = kPeerBytes},
+    {.name = "report", .run = group_report, .samples = report_samples, .bytes_max = kPeerBytes},
+    {.name = "group_frame", .run = group_frame, .samples = group_frame_samples, .bytes_max = kPeerBytes},
+});
+
+}  // namespace
 }  // namespace fuzz

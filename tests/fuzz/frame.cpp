@@ -8,7 +8,7 @@
 namespace fuzz {
 namespace {
 
-constexpr std::size_t kPayloadMax = 4096;
+constexpr std::size_t kPayloadMax = wire::kClientPayloadBytesMax;
 
 struct Read {
   std::string frames;  // encoded again
@@ -39,8 +39,8 @@ Read read(std::string_view stream, std::size_t chunk) {
 
 }  // namespace
 
-void frame(std::string_view bytes) {
-  if (bytes.empty()) return;
+bool frame(std::string_view bytes) {
+  if (bytes.empty()) return false;
   const std::size_t chunk = 1 + static_cast<unsigned char>(bytes[0]);
   const auto stream = bytes.substr(1);
   const auto whole = read(stream, stream.size() + 1);
@@ -50,6 +50,17 @@ void frame(std::string_view bytes) {
   // A sound one of any content goes through, and what stands behind it changes nothing.
   const auto sound = wire::encode_frame(wire::FrameType::peer, stream.substr(0, kPayloadMax));
   CHECK(read(sound + std::string(stream), chunk).frames.substr(0, sound.size()) == sound);
+  return whole.error.empty();
 }
+
+const Registration kFrameTarget({
+    {.name = "frame",
+     .run = frame,
+     .limits = {{"payload bytes", kPayloadMax,
+                 [](std::size_t n) {
+                   return "\xFF" + wire::encode_frame(wire::FrameType::request, repeat("x", n));
+                 }}},
+     .cost = 4},
+});
 
 }  // namespace fuzz

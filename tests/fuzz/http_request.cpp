@@ -18,7 +18,7 @@ using net::http::RequestReader;
 constexpr net::http::RequestLimits kLimits{.header_bytes = 2048, .headers = 20, .body_bytes = 4096};
 
 // Up to the first that is malformed, which is noticed the sooner the more of it comes at once.
-std::vector<Request> read(std::string_view stream, std::size_t chunk) {
+std::vector<Request> read_requests(std::string_view stream, std::size_t chunk) {
   RequestReader reader(kLimits);
   std::vector<Request> requests;
   do {
@@ -54,13 +54,18 @@ void judge(const Request& request) {
 
 }  // namespace
 
-void http_request(std::string_view bytes) {
-  if (bytes.empty()) return;
+bool http_request(std::string_view bytes) {
+  if (bytes.empty()) return false;
   const std::size_t chunk = 1 + static_cast<unsigned char>(bytes[0]);
   const auto stream = bytes.substr(1);
-  const auto whole = read(stream, stream.size() + 1);
-  CHECK(read(stream, chunk) == whole);
+  const auto whole = read_requests(stream, stream.size() + 1);
+  CHECK(read_requests(stream, chunk) == whole);
   for (const auto& request : whole) judge(request);
+  return !whole.empty();
 }
+
+const Registration kHttpRequestTarget({
+    {.name = "http_request", .run = http_request, .cost = 4},
+});
 
 }  // namespace fuzz

@@ -11,6 +11,7 @@
 #include "tests/fuzz/contradicted.hpp"
 #include "tests/fuzz/limits.hpp"
 #include "tests/fuzz/targets.hpp"
+#include "tests/fuzz/wire_samples.hpp"
 
 namespace fuzz {
 namespace {
@@ -116,13 +117,35 @@ class NodeServer {
 
 }  // namespace
 
-void node(std::string_view bytes) {
+// Each script opens a session, sends one kind of request, and lets two seconds pass.
+Inputs node_samples() {
+  const auto opening = wire::encode(
+      wire::ClientRequest{.call = 1, .request = lock::Command(lock::OpenSession{lock::Millis(1'000), "a"})});
+  Inputs scripts;
+  for (const auto& request : request_samples()) {
+    base::Encoder out(scripts.emplace_back());
+    for (const auto& each : {opening, request}) {
+      out.u8(4);
+      out.text(each);
+    }
+    out.u8(1);
+    out.u8(2);
+  }
+  return scripts;
+}
+
+bool node(std::string_view bytes) {
   base::Decoder in(bytes);
   try {
     NodeServer().run(in);
   } catch (const base::CheckFailed& failure) {
     if (!was_contradicted(failure)) throw;
   }
+  return in.ok();
 }
+
+const Registration kNodeTarget({
+    {.name = "node", .run = node, .samples = node_samples, .cost = 5},
+});
 
 }  // namespace fuzz

@@ -143,7 +143,7 @@ class Server {
 
 }  // namespace
 
-void raft(std::string_view bytes) {
+bool raft(std::string_view bytes) {
   base::Decoder in(bytes);
   const auto first = in.u8();
   try {
@@ -151,6 +151,11 @@ void raft(std::string_view bytes) {
   } catch (const base::CheckFailed& failure) {
     if (!was_contradicted(failure)) throw;
   }
+  return in.ok();
 }
+
+const Registration kRaftTarget({
+    {.name = "raft", .run = raft, .cost = 4},
+});
 
 }  // namespace fuzz

@@ -11,7 +11,6 @@
 #include "sim/check/history_file.hpp"
 #include "tests/core/lock/story.hpp"
 #include "tests/core/wire/generators.hpp"
-#include "tests/fuzz/targets.hpp"
 
 namespace fuzz {
 namespace {

@@ -14,11 +14,12 @@ constexpr std::size_t kHeaderBytes = 32, kFrameHeaderBytes = 24;
 
 // What is accepted says the same once it is written anew.
 template <class T>
-void settles(const base::Result<T>& decoded, base::Result<T> (*decode)(std::string_view)) {
-  if (!decoded.ok()) return;
+bool settles(const base::Result<T>& decoded, base::Result<T> (*decode)(std::string_view)) {
+  if (!decoded.ok()) return false;
   const auto written = store::encode(decoded.value());
   const auto again = decode(written);
   CHECK(again.ok() && store::encode(again.value()) == written);
+  return true;
 }
 
 std::uint32_t word_at(const std::string& wal, std::size_t at, bool big) {
@@ -65,21 +66,43 @@ std::string healed(std::string wal, std::size_t frames) {
 
 }  // namespace
 
-void store_meta(std::string_view bytes) {
-  settles(store::decode_meta(bytes), store::decode_meta);
+bool store_meta(std::string_view bytes) {
+  return settles(store::decode_meta(bytes), store::decode_meta);
 }
-void store_state(std::string_view bytes) {
-  settles(store::decode_state(bytes), store::decode_state);
+bool store_state(std::string_view bytes) {
+  return settles(store::decode_state(bytes), store::decode_state);
 }
-void store_snapshot(std::string_view bytes) {
-  settles(store::decode_snapshot(bytes), store::decode_snapshot);
+bool store_snapshot(std::string_view bytes) {
+  return settles(store::decode_snapshot(bytes), store::decode_snapshot);
+}
+bool store_shelf(std::string_view bytes) {
+  return settles(store::decode_shelf(bytes), store::decode_shelf);
+}
+bool store_shared_entry(std::string_view bytes) {
+  return settles(store::decode_shared_entry(bytes), store::decode_shared_entry);
+}
+bool store_count(std::string_view bytes) {
+  const auto count = store::decode_count(bytes);
+  if (count.ok()) CHECK(store::decode_count(store::encode_count(count.value())).value() == count.value());
+  return count.ok();
+}
+
+Inputs shelf_samples() {
+  store::Shelf shelf;
+  shelf.snapshot.meta.configuration = raft::bootstrap(3);
+  shelf.replica = base::NodeId(2);
+  return {store::encode(shelf)};
+}
+Inputs shared_entry_samples() {
+  const raft::Entry entry{{raft::Index(5), raft::Term(2)}, base::LogTime{9}, raft::Command{base::Bytes("x")}};
+  return {store::encode(store::SharedEntry{base::GroupId(1), entry})};
 }
 
 // The first byte says how many frames are healed.
-void wal(std::string_view bytes) {
+bool wal(std::string_view bytes) {
   const auto any = store::rot_of_wal(bytes);
   if (any) CHECK(any->find('\n') == std::string::npos);
-  if (bytes.empty()) return;
+  if (bytes.empty()) return false;
   const std::string rest(bytes.substr(1));
   const auto damaged = healed(rest, static_cast<unsigned char>(bytes[0]) % 16);
   const auto rot = store::rot_of_wal(damaged);
@@ -88,6 +111,20 @@ void wal(std::string_view bytes) {
   CHECK(!store::rot_of_wal(whole));
   // A crash tears only the end: where one frame is left out, nothing that was acknowledged is behind it.
   CHECK(!store::rot_of_wal(std::string_view(whole).substr(0, whole.size() - whole.size() / 3)));
+  return !rot;
 }
+
+const Registration kStoreTargets({
+    {.name = "store_meta", .run = store_meta},
+    {.name = "store_state", .run = store_state},
+    {.name = "store_snapshot", .run = store_snapshot},
+    {.name = "store_shelf", .run = store_shelf, .samples = shelf_samples},
+    {.name = "store_shared_entry", .run = store_shared_entry, .samples = shared_entry_samples},
+    {.name = "store_count",
+     .run = store_count,
+     .samples = [] { return Inputs{store::encode_count(300)}; },
+     .cost = 10},
+    {.name = "wal", .run = wal, .cost = 10},
+});
 
 }  // namespace fuzz

@@ -2,13 +2,15 @@
 // shell, in a folder of the page's own. Each line of expected output must be a line of the command's output,
 // in the same order; `…` stands for anything, and numbers are set aside but for exit codes. Where none is
 // expected lockctl has nothing to say.
+//
+// Every command must exit with 0, also within a list or a pipeline, unless the page shows its status:
+// `COMMAND; echo "exit code $?"`. A background job needs a `wait $!`, which yields its status.
 #include <algorithm>
-#include <array>
-#include <cstdio>
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
+#include <optional>
 #include <regex>
-#include <unistd.h>
 
+#include "tests/rules/shell.hpp"
 #include "tests/rules/source_tree.hpp"
 
 namespace rules {
@@ -104,48 +106,100 @@ std::optional<std::string> missing_line(const Step& step, const std::string& out
   return std::nullopt;
 }
 
-std::string run(const std::string& command) {
-  std::string out;
-  std::array<char, 4096> buffer{};
-  FILE* pipe = popen(command.c_str(), "r");
-  if (pipe == nullptr) return out;
-  for (std::size_t n; (n = fread(buffer.data(), 1, buffer.size(), pipe)) > 0;) out.append(buffer.data(), n);
-  pclose(pipe);
-  return out;
+// The script prints a mark after each step, and notes the status of each failed command in `.failed-STEP`.
+// After the last step it prints the folder of the cluster that is still running, if there is one.
+constexpr const char* kStepMark = "=====step=====";
+
+std::string script_of(const std::vector<Step>& steps) {
+  std::ostringstream script;
+  script << "unset ${!LOCKD_*}\nexport PATH='" LOCKD_BINARY_DIR "':$PATH\n"
+         << "ln -s \"$SOURCE/scenarios\" scenarios\n"
+         << "trap 'lockctl dev down >/dev/null 2>&1 || :' EXIT\n"
+         << "note_status() { [ $1 = 0 ] || echo $1 >>\"$failed_file\"; }\n"
+         << "set -o pipefail -o errtrace\ntrap 'note_status $?' ERR\n";
+  for (std::size_t i = 0; i < steps.size(); ++i) {
+    // The trap misses a command that fails before `&&`.
+    script << "failed_file=$PWD/.failed-" << i << "\n"
+           << steps[i].command << "\nnote_status $?\necho " << kStepMark << "\n";
+  }
+  script << "[ ! -d .lockd-dev ] || echo .lockd-dev\n";
+  return script.str();
 }
 
-// What each step printed, and at the end the cluster that the page has left, if any.
-std::vector<std::string> play(const std::vector<Step>& steps, const fs::path& folder) {
-  const std::string mark = "=====step=====";
-  {
-    std::ofstream script(folder / "page.sh");
-    script << "cd '" << folder.string() << "'\nunset ${!LOCKD_*}\nexport PATH='" << LOCKD_BINARY_DIR
-           << "':$PATH\nln -s '" << LOCKD_SOURCE_DIR << "/scenarios' scenarios\n"
-           << "trap 'lockctl dev down >/dev/null 2>&1' EXIT\n";
-    for (const auto& step : steps) script << step.command << "\necho '" << mark << "'\n";
-    script << "ls -d .lockd-dev 2>/dev/null\n";
+// Returns the first of these statuses, one a line, that the page does not show.
+std::optional<std::string> hidden_status(const Step& step, const std::string& statuses) {
+  std::istringstream lines(statuses);
+  for (std::string status; std::getline(lines, status);) {
+    if (std::find(step.output.begin(), step.output.end(), "exit code " + status) == step.output.end())
+      return status;
   }
-  return split(run("timeout 120 bash '" + (folder / "page.sh").string() + "' 2>&1 </dev/null"), mark + "\n");
+  return std::nullopt;
+}
+
+bool awaits_every_job(const std::vector<Step>& steps) {
+  std::string commands;
+  for (const auto& step : steps) commands += step.command + "\n";
+  const auto after_jobs = split(commands, " &\n");
+  return std::all_of(after_jobs.begin() + 1, after_jobs.end(),
+                     [](const std::string& text) { return text.find("wait $!") != std::string::npos; });
+}
+
+// Runs the commands of a page. Returns a line for each difference from what the page shows.
+std::string differences_in(const std::string& markdown) {
+  const auto steps = console_steps(markdown);
+  if (steps.empty()) return "the page has no commands\n";
+  if (!awaits_every_job(steps)) return "a background job has no `wait $!`\n";
+  // `lockctl dev up` takes free ports, so that pages may run side by side.
+  const Shell shell;
+  const auto [status, output] = shell.run(script_of(steps));
+  const auto outputs = split(output, std::string(kStepMark) + "\n");
+  if (status != 0 || outputs.size() != steps.size() + 1)
+    return "the shell stopped early with " + std::to_string(status) + ", after: " + outputs.back();
+  std::string differences;
+  for (std::size_t i = 0; i < steps.size(); ++i) {
+    const auto command = "$ " + steps[i].command + "\n";
+    if (const auto missing = missing_line(steps[i], outputs[i]))
+      differences += command + "the page shows: " + *missing + "\nreally: " + outputs[i];
+    const auto statuses = read(shell.folder() / (".failed-" + std::to_string(i)));
+    if (const auto hidden = hidden_status(steps[i], statuses))
+      differences += command + "exits with " + *hidden + ", which the page does not show\n" + outputs[i];
+  }
+  if (!outputs.back().empty()) differences += "the page doesn't end its cluster\n";
+  return differences;
+}
+
+std::string differences_in_block(const std::string& block) {
+  return differences_in("```console\n" + block + "\n```\n");
+}
+
+TEST(PageCheck, ReportsAFailedCommandWhereverItStands) {
+  for (const std::string command :
+       {"(exit 3)", "(exit 3); true", "(exit 3) | cat", "(exit 3) && true", "out=$(exit 3)",
+        "echo $(sh -c 'exit 3')", "for code in 3 0; do (exit $code); done", "(exit 3) &\n$ wait $!"}) {
+    EXPECT_THAT(differences_in_block("$ " + command), testing::HasSubstr("exits with 3")) << command;
+  }
+}
+
+TEST(PageCheck, AcceptsOnlyTheStatusThatIsShown) {
+  const std::string shown = "(exit 3); echo \"exit code $?\"\nexit code ";
+  EXPECT_EQ(differences_in_block("$ " + shown + "3"), "");
+  EXPECT_THAT(differences_in_block("$ " + shown + "4"), testing::HasSubstr("exits with 3"));
+  EXPECT_THAT(differences_in_block("$ false; " + shown + "3"), testing::HasSubstr("exits with 1"));
+}
+
+TEST(PageCheck, ReportsAJobWhoseStatusIsLost) {
+  EXPECT_THAT(differences_in_block("$ false &\n$ wait"), testing::HasSubstr("has no `wait $!`"));
+}
+
+TEST(PageCheck, FindsThePagesInDocs) {
+  EXPECT_THAT(pages_with_commands(), testing::Contains("docs/locks.md"));
 }
 
 class Pages : public testing::TestWithParam<std::string> {};
 
 TEST_P(Pages, CommandsRunAndSayWhatIsShown) {
-  const auto steps = console_steps(page_text(GetParam()));
-  ASSERT_FALSE(steps.empty()) << "the tour has gone";
-  // `lockctl dev up` takes free ports, so that pages may run side by side.
-  const auto folder = fs::temp_directory_path() /
-                      ("lockd-" + fs::path(GetParam()).stem().string() + "-" + std::to_string(getpid()));
-  fs::create_directories(folder);
-  const auto outputs = play(steps, folder);
-  fs::remove_all(folder);
-  ASSERT_EQ(outputs.size(), steps.size() + 1) << "it stopped early, behind: " << outputs.back();
-  for (std::size_t i = 0; i < steps.size(); ++i) {
-    const auto missing = missing_line(steps[i], outputs[i]);
-    EXPECT_FALSE(missing) << "$ " << steps[i].command << "\n"
-                          << GetParam() << ": " << *missing << "\nreally: " << outputs[i];
-  }
-  EXPECT_EQ(outputs.back(), "") << "the page doesn't end its cluster";
+  const auto differences = differences_in(page_text(GetParam()));
+  EXPECT_TRUE(differences.empty()) << GetParam() << ":\n" << differences;
 }
 
 INSTANTIATE_TEST_SUITE_P(Console, Pages, testing::ValuesIn(pages_with_commands()), [](const auto& page) {

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 #include <map>
 #include <regex>
+#include <set>
 
 #include "tests/rules/source_tree.hpp"
 
@@ -16,7 +17,7 @@ std::vector<std::string> below_lockctl(const std::vector<std::string>& named) {
   return may;
 }
 
-// Folder (the longest that fits) → what its files may include besides the standard library.
+// Folder → what its files may include besides the standard library. A subfolder needs a rule of its own.
 const std::map<std::string, std::vector<std::string>> kMayInclude = {
     {"core/base/", {"core/base/"}},
     {"core/json/", {"core/base/", "core/json/", "<nlohmann/"}},
@@ -31,8 +32,11 @@ const std::map<std::string, std::vector<std::string>> kMayInclude = {
     {"net/json/", {"core/", "net/json/", "<nlohmann/"}},
     {"net/http/", {"core/", "net/", "<boost/asio", "<boost/beast", "<nlohmann/", "<openssl/"}},
     {"net/pki/", {"core/base/", "net/pki/", "<openssl/"}},
+    {"net/process/", {"core/", "net/", "<boost/asio"}},
+    {"net/redis/", {"core/", "net/", "<boost/asio", "<openssl/", "<lua5.1/", "<rapidjson/"}},
     {"library/", {"core/", "net/", "library/", "<boost/asio"}},
-    {"sim/check/", {"core/", "sim/check/", "<nlohmann/"}},
+    {"library/include/lockd/", {}},
+    {"sim/check/", {"core/", "sim/check/", "<nlohmann/", "<rapidjson/"}},
     {"sim/engine/", {"core/", "sim/engine/"}},
     {"sim/machine/", {"core/", "sim/engine/", "sim/machine/"}},
     {"sim/client/", {"core/", "sim/check/", "sim/engine/", "sim/machine/", "sim/client/"}},
@@ -54,14 +58,19 @@ const std::map<std::string, std::vector<std::string>> kMayInclude = {
     {"sim/real/",
      {"core/", "net/", "sim/check/", "sim/engine/", "sim/machine/", "sim/client/", "sim/scenario/",
       "sim/world/", "sim/real/", "<boost/asio"}},
-    {"cli/", {"core/", "net/", "sim/", "cli/", "<CLI/", "<nlohmann/", "<boost/asio"}},
     {"cli/common/", {"core/", "cli/common/"}},
+    {"cli/lockd/", {"core/", "net/", "cli/common/", "cli/lockd/", "<CLI/"}},
+    {"cli/raftsim/", {"core/", "sim/", "cli/common/", "cli/raftsim/", "<CLI/", "<nlohmann/"}},
+    {"cli/raftsim/page/", {"core/", "sim/", "cli/common/", "cli/raftsim/", "<nlohmann/"}},
+    {"cli/lockctl/", {"core/", "cli/common/", "cli/lockctl/"}},
     {"cli/lockctl/args/", below_lockctl({"args", "<CLI/"})},
     {"cli/lockctl/output/", below_lockctl({"args", "output", "<nlohmann/"})},
     {"cli/lockctl/process/", below_lockctl({"output", "process", "<boost/asio"})},
     {"cli/lockctl/cluster/", below_lockctl({"args", "output", "cluster", "<boost/asio", "<nlohmann/"})},
     {"cli/lockctl/run/", below_lockctl({"args", "output", "process", "cluster", "run", "<boost/asio"})},
     {"cli/lockctl/verbs/", below_lockctl({"args", "output", "process", "cluster", "verbs"})},
+    {"cli/lockctl/kv/", below_lockctl({"args", "output", "cluster", "verbs", "kv", "<nlohmann/"})},
+    {"cli/lockctl/groups/", below_lockctl({"args", "output", "cluster", "groups"})},
     {"cli/lockctl/access/", below_lockctl({"args", "output", "cluster", "access"})},
     {"cli/lockctl/dev/", below_lockctl({"args", "output", "cluster", "dev"})},
     {"cli/lockctl/cert/", below_lockctl({"args", "output", "cluster", "cert"})},
@@ -75,31 +84,37 @@ const std::map<std::string, std::vector<std::string>> kAlso = {
     {"net/json/base64.cpp", {"<openssl/evp.h>"}},
 };
 
+const std::vector<std::string> kProductFolders = {"core", "net", "library", "sim", "cli"};
+
 std::string folder_of(const std::string& path) {
-  std::string best;
-  for (const auto& [folder, may] : kMayInclude) {
-    if (path.rfind(folder, 0) == 0 && folder.size() > best.size()) best = folder;
-  }
-  return best;
+  return path.substr(0, path.rfind('/') + 1);
 }
 
 // <vector>, <sys/stat.h>, but not <boost/…>: the standard library and the operating system.
 bool is_system(const std::string& include) {
-  return include[0] == '<' && !starts_with_any(include, {"<boost/", "<nlohmann/", "<CLI/", "<sqlite3",
-                                                         "<ares", "<gtest/", "<openssl/", "<toml++/"});
+  if (include[0] != '<' || starts_with_any(include, {"<sqlite3", "<ares"})) return false;
+  return include.find('/') == std::string::npos ||
+         starts_with_any(include, {"<sys/", "<linux/", "<arpa/", "<netinet/"});
 }
 
-// RapidJSON's headers are called so, too.
 bool is_operating_system(const std::string& include) {
-  return is_system(include) && include.find(".h>") != std::string::npos &&
-         !include.starts_with("<rapidjson/");
+  return is_system(include) && include.find(".h>") != std::string::npos;
+}
+
+TEST(Includes, HaveARuleForEveryFolderAndAFolderForEveryRule) {
+  std::set<std::string> folders;
+  for (const auto& source : sources_below(kProductFolders)) folders.insert(folder_of(source.path));
+  for (const auto& folder : folders)
+    EXPECT_TRUE(kMayInclude.contains(folder)) << folder << " has no rule: add one to kMayInclude";
+  for (const auto& [folder, may] : kMayInclude)
+    EXPECT_TRUE(folders.contains(folder)) << folder << " has no sources: remove its rule";
 }
 
 TEST(Includes, FollowTheArchitecture) {
   const std::regex include(R"re(^\s*#include\s+([<"][^>"]+[>"]))re");
-  for (const auto& source : sources_below({"core", "net", "library", "sim", "cli"})) {
+  for (const auto& source : sources_below(kProductFolders)) {
     const auto folder = folder_of(source.path);
-    ASSERT_FALSE(folder.empty()) << source.path << " lies in no known folder";
+    ASSERT_TRUE(kMayInclude.contains(folder)) << source.path << " lies in no known folder";
     auto may = kMayInclude.at(folder);
     if (const auto also = kAlso.find(source.path); also != kAlso.end()) {
       may.insert(may.end(), also->second.begin(), also->second.end());

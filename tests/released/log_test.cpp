@@ -63,6 +63,7 @@ TEST_P(ReleasedLog, GivesTheStateTheAnswersAndTheSnapshotsThatItGave) {
 TEST_P(ReleasedLog, GoesOnFromEachOfItsSnapshots) {
   for (const auto& [group, log] : logs_) {
     SCOPED_TRACE(log_name(group));
+    ASSERT_FALSE(log.empty());
     auto machine = initial_state(level_, group);
     for (std::size_t i = 0; i < log.size(); ++i) {
       const auto commands = wire::decode_commands(log[i].commands, level_);

@@ -97,6 +97,7 @@ std::string fault_of(const std::string& page, const std::string& target) {
 TEST(Links, LeadSomewhere) {
   const auto pages = markdown_files();
   ASSERT_TRUE(pages.contains("README.md"));
+  ASSERT_FALSE(link_targets(read(fs::path(LOCKD_SOURCE_DIR) / "README.md")).empty());
   for (const auto& page : pages) {
     for (const auto& target : link_targets(read(fs::path(LOCKD_SOURCE_DIR) / page)))
       EXPECT_EQ(fault_of(page, target), "") << page << ": (" << target << ")";

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <fstream>
 #include <sstream>
+#include <stdexcept>
 #include <string>
 #include <vector>
 
@@ -50,6 +51,7 @@ inline std::vector<Source> sources_below(const std::vector<std::string>& folders
   const std::filesystem::path root = LOCKD_SOURCE_DIR;
   std::vector<Source> sources;
   for (const auto& folder : folders) {
+    const auto before = sources.size();
     for (const auto& file : std::filesystem::recursive_directory_iterator(root / folder)) {
       const auto extension = file.path().extension();
       if (extension != ".cpp" && extension != ".hpp") continue;
@@ -59,6 +61,7 @@ inline std::vector<Source> sources_below(const std::vector<std::string>& folders
       for (int number = 1; std::getline(text, line); ++number) source.lines.push_back({number, line});
       sources.push_back(std::move(source));
     }
+    if (sources.size() == before) throw std::runtime_error("there are no sources below " + folder);
   }
   return sources;
 }

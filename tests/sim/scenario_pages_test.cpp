@@ -44,18 +44,24 @@ bool has_row(const std::string& text, const std::string& key, const std::string&
 
 TEST(ScenarioPages, HaveEveryPropertyOfTheSchema) {
   const auto text = page("fields.md") + page("counters.md");
+  int properties = 0;
   each_property(nlohmann::json::parse(scenario_schema()), [&](const auto& key, const auto& description) {
+    ++properties;
     EXPECT_NE(description, "") << "the schema doesn't describe " << key;
     EXPECT_TRUE(has_row(text, key, description)) << "no row | `" << key << "` | … | " << description << " |";
   });
+  EXPECT_GT(properties, 0);
 }
 
 TEST(ScenarioPages, ListEveryStandingScenario) {
   const auto text = page("README.md");
+  int scenarios = 0;
   for (const auto& entry : std::filesystem::directory_iterator(kFolder)) {
     if (entry.path().extension() != ".json") continue;
     EXPECT_NE(text.find("\n| `" + entry.path().stem().string() + "` |"), std::string::npos) << entry.path();
+    ++scenarios;
   }
+  EXPECT_GT(scenarios, 0);
 }
 
 }  // namespace

@@ -125,11 +125,14 @@ std::string unknown_to_schema(const nlohmann::json& root, const nlohmann::json& 
 
 TEST(Scenario, SchemaKnowsEveryKeyOfTheStandingOnes) {
   const auto schema = nlohmann::json::parse(scenario_schema());
+  int scenarios = 0;
   for (const auto& entry : std::filesystem::directory_iterator(LOCKD_SOURCE_DIR "/scenarios")) {
     if (entry.path().extension() != ".json") continue;
     std::ifstream file(entry.path());
     EXPECT_EQ(unknown_to_schema(schema, schema, nlohmann::json::parse(file), entry.path().stem()), "");
+    ++scenarios;
   }
+  EXPECT_GT(scenarios, 0);
 }
 
 TEST(Scenario, EveryStandingOneIsRead) {

@@ -42,7 +42,9 @@ TEST(Monitoring, SpeaksOfFiguresThatAreTold) {
 TEST(Monitoring, HasASectionForEachAlert) {
   const auto rules = source("monitoring/alerts.yml");
   const auto page = source("docs/alerts.md");
-  for (const auto& alert : all_in(rules, "alert: (\\w+)")) {
+  const auto alerts = all_in(rules, "alert: (\\w+)");
+  ASSERT_FALSE(alerts.empty());
+  for (const auto& alert : alerts) {
     EXPECT_THAT(page, HasSubstr("\n## " + alert + "\n"));
     auto anchor = alert;
     for (char& c : anchor) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
@@ -52,8 +54,9 @@ TEST(Monitoring, HasASectionForEachAlert) {
 
 TEST(Monitoring, HasRulesThatFireWhenTheyShould) {
   if (run("command -v promtool").empty()) GTEST_SKIP() << "no promtool here";
-  EXPECT_THAT(run("cd '" LOCKD_SOURCE_DIR "/monitoring' && promtool test rules alerts_test.yml 2>&1"),
-              HasSubstr("SUCCESS"));
+  EXPECT_THAT(
+      run("cd '" LOCKD_SOURCE_DIR "/monitoring' && promtool test rules alerts_test.yml 2>&1; echo $?"),
+      testing::AllOf(HasSubstr("SUCCESS"), testing::EndsWith("\n0\n")));
 }
 
 }  // namespace

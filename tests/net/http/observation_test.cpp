@@ -29,8 +29,10 @@ TEST(Metrics, AreInBaseUnitsAndBesideTheirLimits) {
 TEST(Metrics, HaveNothingThatPromtoolWouldComplainOf) {
   if (run("command -v promtool").empty()) GTEST_SKIP() << "no promtool here";
   const auto file = std::filesystem::temp_directory_path() / ("lockd-metrics-" + std::to_string(::getpid()));
-  std::ofstream(file) << server().ask("GET", "/metrics").body;
-  EXPECT_EQ(run("promtool check metrics <" + file.string() + " 2>&1"), "");
+  const auto metrics = server().ask("GET", "/metrics").body;
+  ASSERT_THAT(metrics, HasSubstr("# TYPE "));
+  std::ofstream(file) << metrics;
+  EXPECT_EQ(run("promtool check metrics <" + file.string() + " 2>&1; echo $?"), "0\n");
   std::filesystem::remove(file);
 }
 

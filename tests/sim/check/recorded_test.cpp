@@ -41,6 +41,7 @@ Model model_of(const Case& c) {
 
 void judge_all(const std::string& prefix, Format format) {
   const auto all = cases(prefix);
+  ASSERT_FALSE(all.empty()) << folder() << "/verdicts.tsv lists no history below " << prefix;
   for (const auto& c : all) {
     const auto history = read_history(folder() + "/" + c.file, format);
     ASSERT_TRUE(history.ok()) << history.error();

@@ -1,0 +1,68 @@
+#!/usr/bin/env bash
+# Prints every skipped or disabled test with its message, and fails unless tests/skips.txt lists it.
+#
+#   tests/check_skips.sh REPORT…     files of `ctest --output-junit` or of `--gtest_output=xml:`
+#
+# Exit status: 0 every skip is listed, 1 one is not, 2 a report or the list cannot be used.
+set -euo pipefail
+root=$(readlink -f "$(dirname "$(readlink -f "$0")")/..")
+
+die() { echo "check_skips: $*" >&2; exit 2; }
+
+# Prints NAME, a tab and MESSAGE for each test of the report that did not run to its end.
+skipped_tests() {
+  awk '
+    function attribute(text, name) {
+      if (!match(text, "[ \t\n]" name "=\"[^\"]*\"")) return ""
+      return substr(text, RSTART + length(name) + 3, RLENGTH - length(name) - 4)
+    }
+    function one_line(text) {
+      gsub(/&#x0A;|[\t\n]/, " ", text); gsub(/&lt;/, "<", text); gsub(/&gt;/, ">", text)
+      gsub(/&quot;/, "\"", text); gsub(/&apos;/, "\047", text); gsub(/&amp;/, "\\&", text); sub(/ +$/, "", text)
+      return text
+    }
+    BEGIN { RS = "<testcase" }
+    NR > 1 {
+      tag = substr($0, 1, index($0, ">"))
+      name = attribute(tag, "name"); status = attribute(tag, "status"); result = attribute(tag, "result")
+      # Only GoogleTest writes a result. It gives the suite separately.
+      if (result != "") name = attribute(tag, "classname") "." name
+      if (status == "disabled" || result == "suppressed") message = "disabled"
+      else if (match($0, /: Skipped\n[^\n]*/) && status == "notrun") message = substr($0, RSTART + 10, RLENGTH - 10)
+      else if (match($0, /<skipped[^>]*>/)) message = attribute(substr($0, RSTART, RLENGTH), "message")
+      else if (status == "notrun" || result == "skipped") message = "no message"
+      else next
+      print one_line(name) "\t" one_line(message)
+    }' "$1"
+}
+
+# Prints the reason for which the list allows the test to be skipped, or nothing.
+listed_reason() {
+  local pattern unless reason
+  while read -r pattern unless reason; do
+    [[ $pattern != '' && $pattern != '#'* ]] || continue
+    [ -n "$reason" ] || die "tests/skips.txt: '$pattern' needs a path or -, and a reason"
+    # shellcheck disable=SC2053
+    if [[ $1 == $pattern && ($unless == - || ! -e $root/$unless) ]]; then echo "$reason"; return; fi
+  done <"$root/tests/skips.txt"
+}
+
+[ $# != 0 ] || die "usage: tests/check_skips.sh REPORT…"
+unlisted=0
+for report; do
+  [[ -f $report && -r $report ]] || die "cannot read $report"
+  grep -q '<testcase' "$report" || die "$report holds no test"
+  grep -q '</testsuite' "$report" || die "$report is incomplete"
+  skipped=$(skipped_tests "$report")
+  [ -n "$skipped" ] || continue
+  while IFS=$'\t' read -r name message; do
+    reason=$(listed_reason "$name")
+    if [ -n "$reason" ]; then
+      echo "skipped     $name: $message (listed: $reason)"
+    else
+      echo "NOT LISTED  $name: $message"
+      unlisted=$((unlisted + 1))
+    fi
+  done <<<"$skipped"
+done
+[ "$unlisted" = 0 ] || { echo "check_skips: $unlisted skipped, but not listed in tests/skips.txt" >&2; exit 1; }

@@ -40,8 +40,7 @@ struct ReleasedData {
   const char* test_name;
   const char* release;
   const char* data;
-  bool is_in_repository;
-  const char* names = nullptr;  // the file with its names, if that isn't DATA.names.jsonl
+  bool has_keys = true;
 };
 
 std::string test_name_of(const testing::TestParamInfo<ReleasedData>& info) {
@@ -50,14 +49,6 @@ std::string test_name_of(const testing::TestParamInfo<ReleasedData>& info) {
 
 class ReleasedFolder : public testing::TestWithParam<ReleasedData> {
  protected:
-  void SetUp() override {
-    const auto purpose = world::fresh_name();
-    const auto root = GetParam().is_in_repository ? recorded(GetParam().release, purpose)
-                                                  : unpacked(GetParam().release, purpose);
-    if (!root) GTEST_SKIP() << root.error();
-    root_ = root.value();
-  }
-
   std::string path(const std::string& suffix) const { return (root_ / GetParam().data).string() + suffix; }
   world::Outcome run(const std::string& program, std::vector<std::string> arguments) const {
     arguments.insert(arguments.begin(), LOCKD_BINARY_DIR "/" + program);
@@ -78,18 +69,17 @@ class ReleasedFolder : public testing::TestWithParam<ReleasedData> {
     EXPECT_EQ(lockd.exit_code(), 0) << lockd.output();
   }
   void expect_what_it_showed() const {
-    const auto* names = GetParam().names;
-    const auto expected = rows_of(world::read_file(names ? (root_ / names).string() : path(".names.jsonl")));
+    const auto expected = rows_of(world::read_file(path(".names.jsonl")));
     ASSERT_FALSE(expected.empty());
     auto found = listed({"ls"});
     std::erase_if(found, [](const nlohmann::json& row) { return row.at("name") == "lockd/recovered"; });
     EXPECT_EQ(found, expected);
-    if (!fs::exists(path(".keys.jsonl"))) return;
+    if (!GetParam().has_keys) return;
     EXPECT_EQ(listed({"kv", "ls", "-l"}), rows_of(world::read_file(path(".keys.jsonl"))));
   }
 
   const std::string address_ = testing_net::own_loopback_address() + ":7601";
-  fs::path root_;
+  const fs::path root_ = recorded(GetParam().release, world::fresh_name());
 };
 
 TEST_P(ReleasedFolder, OpensAndShowsWhatItShowed) {
@@ -97,17 +87,11 @@ TEST_P(ReleasedFolder, OpensAndShowsWhatItShowed) {
   for (int start = 0; start < 2; ++start) serve(path(""), [&] { expect_what_it_showed(); });
 }
 
-const auto kDataWithBackups =
-    testing::Values(ReleasedData{"c2c429b_one", "c2c429b", "one", true},
-                    ReleasedData{"c2c429b_groups", "c2c429b", "groups", true},
-                    ReleasedData{"c2c429b_archive_one", "c2c429b", "one", false},
-                    ReleasedData{"c2c429b_archive_groups", "c2c429b", "groups", false});
+const auto kDataWithBackups = testing::Values(ReleasedData{"c2c429b_one", "c2c429b", "one"},
+                                              ReleasedData{"c2c429b_groups", "c2c429b", "groups"});
 INSTANTIATE_TEST_SUITE_P(Second, ReleasedFolder, kDataWithBackups, test_name_of);
 INSTANTIATE_TEST_SUITE_P(First, ReleasedFolder,
-                         testing::Values(ReleasedData{"83c91c0_one", "83c91c0", "one", true},
-                                         ReleasedData{"83c91c0_archive", "83c91c0", "one", false,
-                                                      "expected.jsonl"}),
-                         test_name_of);
+                         testing::Values(ReleasedData{"83c91c0_one", "83c91c0", "one", false}), test_name_of);
 
 using ReleasedBackup = ReleasedFolder;
 
@@ -125,7 +109,7 @@ class TornMove : public ReleasedFolder {
  protected:
   void expect_all_keys() const {
     const auto keys = listed({"kv", "ls", "-l"});
-    ASSERT_EQ(keys.size(), GetParam().is_in_repository ? 2'000u : 10'000u);
+    ASSERT_EQ(keys.size(), 2'000u);
     const auto is_old = [](const nlohmann::json& key) { return key.at("value") == "old"; };
     EXPECT_EQ(static_cast<std::size_t>(std::ranges::count_if(keys, is_old)), keys.size() - 2);
     // One later write has an unknown outcome.
@@ -143,8 +127,8 @@ TEST_P(TornMove, IsRecoveredWithAllItsKeys) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Second, TornMove,
-                         testing::Values(ReleasedData{"c2c429b", "c2c429b", "torn", true},
-                                         ReleasedData{"c2c429b_archive", "c2c429b", "torn", false}),
+                         testing::Values(ReleasedData{"c2c429b", "c2c429b", "torn"},
+                                         ReleasedData{"c2c429b_of_three", "c2c429b", "torn-of-three"}),
                          test_name_of);
 
 using TornServer = TornMove;
@@ -153,8 +137,8 @@ TEST_P(TornServer, StartsAndFinishesTheMove) {
   serve(path("/s1"), [&] { expect_all_keys(); });
 }
 
-INSTANTIATE_TEST_SUITE_P(Second, TornServer,
-                         testing::Values(ReleasedData{"c2c429b", "c2c429b", "torn", true}), test_name_of);
+INSTANTIATE_TEST_SUITE_P(Second, TornServer, testing::Values(ReleasedData{"c2c429b", "c2c429b", "torn"}),
+                         test_name_of);
 
 }  // namespace
 }  // namespace lockd_test

@@ -6,21 +6,30 @@ set -euo pipefail
 PATH=$(realpath "$1"):$PATH
 archive=$(realpath "$2")
 work=$(mktemp -d)
-server=
-trap '[ -z "$server" ] || kill -KILL "$server" 2>/dev/null; rm -rf "$work"' EXIT
+servers=()
+trap 'stop; rm -rf "$work"' EXIT
 mkdir "$work/data"
 cd "$work/data"
-export HOME=$work XDG_CACHE_HOME=$work LOCKD_ENDPOINTS=127.0.0.1:7611
+export HOME=$work XDG_CACHE_HOME=$work LOCKD_ENDPOINTS
 
+# start DIRECTORY…: a cluster with one server for each. The first also serves Redis clients, if the release can.
 start() {
-  lockd --data "$1" --listen "$LOCKD_ENDPOINTS" --bootstrap "$LOCKD_ENDPOINTS" --snapshot-entries 25 2>>"$work/log" &
-  server=$!
-  until lockctl -q --timeout 1s health >/dev/null 2>&1; do kill -0 "$server"; done
+  local data server port=7611 redis=()
+  LOCKD_ENDPOINTS=$(seq -s, -f 127.0.0.1:%g $port $((port + $# - 1)))
+  if has_keys; then redis=(--redis 127.0.0.1:7610); fi
+  for data; do
+    lockd --data "$data" --listen "127.0.0.1:$port" --bootstrap "$LOCKD_ENDPOINTS" --snapshot-entries 25 \
+      "${redis[@]}" 2>>"$work/log" &
+    servers+=($!)
+    port=$((port + 1)) redis=()
+  done
+  until lockctl -q --timeout 1s health >/dev/null 2>&1; do
+    for server in "${servers[@]}"; do kill -0 "$server" || { cat "$work/log" >&2; exit 1; }; done
+  done
 }
 stop() {
-  kill -KILL "$server" 2>/dev/null || :
-  wait "$server" 2>/dev/null || :
-  server=
+  [ ${#servers[@]} = 0 ] || { kill -KILL "${servers[@]}"; wait "${servers[@]}"; } 2>/dev/null || :
+  servers=()
 }
 has_keys() { lockctl --help | grep -w kv >/dev/null; }
 
@@ -28,13 +37,20 @@ write_names() {
   lockctl acquire -t 20h build/linux --note 'a note' >/dev/null
   lockctl acquire -t 20h docs:s >/dev/null
   lockctl acquire -t 20h docs:s >/dev/null
+  lockctl acquire -t 20h -S 3 licence >/dev/null
   lockctl acquire -t 20h release/a,release/b >/dev/null
   for n in 1 2 3; do lockctl status "test/$n" --set done --code "$n" --value "result $n" >/dev/null; done
   lockctl once report -- echo '42 rows' >/dev/null
+  lockctl -q once nightly -- false || [ $? = 1 ]
+  lockctl acquire -t 200ms --lock-delay 1h delayed >/dev/null
+  until lockctl --output json ls delayed | grep '"blocked_for_ms": *[0-9]' >/dev/null; do :; done
 }
 write_keys() {
   for n in 1 2 3; do lockctl kv put "config/$n" "value $n" >/dev/null; done
   lockctl kv put expiring soon --ttl 20h >/dev/null
+  for n in 1 2 3; do lockctl kv next counter >/dev/null; done
+  printf '%s\n' 'SET bytes "\xff\x00\x80"' 'SET redis-lock me NX PX 72000000' 'HSET hash a 1 b 2' 'RPUSH list x y z' \
+    'SADD set m n' 'ZADD zset 1 one 2 two' | redis-cli -p 7610 >/dev/null
 }
 describe() {
   lockctl --output json ls >"$1.names.jsonl"
@@ -43,7 +59,7 @@ describe() {
   lockctl -q backup "$1.backup"
 }
 
-# Moves 2,000 keys while a transaction writes the first and the last, until the server aborts.
+# tear FOLDER: moves 2,000 keys while a transaction writes the first and the last, until the servers abort.
 tear() {
   local first n=0
   lockctl -q groups add
@@ -53,7 +69,7 @@ tear() {
   (for _ in $(seq 200); do lockctl --timeout 2s groups move kv: 1 && lockctl --timeout 2s groups move kv: 0 || break; done) 2>/dev/null &
   while ((++n <= 10000)) && lockctl --timeout 2s kv txn \
     "{\"then\": [{\"put\": \"k00001\", \"value\": \"$n\"}, {\"put\": \"k02000\", \"value\": \"$n\"}]}" >/dev/null 2>&1; do
-    echo "$n" >torn/acknowledged
+    echo "$n" >"$1/acknowledged"
   done
   wait $!
   ! lockctl -q --timeout 1s health >/dev/null 2>&1
@@ -72,9 +88,13 @@ if has_keys; then
   lockctl -q groups split e
   describe groups
   stop
-  mkdir torn
+  mkdir torn torn-of-three
   start torn/s1
-  tear
+  tear torn
   stop
+  start torn-of-three/s{1,2,3}
+  tear torn-of-three
+  stop
+  rm -r torn-of-three/s{2,3}
 fi
 tar --owner=0 --group=0 --numeric-owner -c -- * | xz -9e >"$archive"

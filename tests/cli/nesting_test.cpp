@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "lockctl_world.hpp"
+#include "status_json.hpp"
 
 namespace {
 
@@ -24,13 +25,16 @@ world::Outcome sh(const std::string& script, const world::Environment& more = {}
 
 TEST(Nesting, SiblingsTakeTurnsAtWhatNoneAboveThemHolds) {
   const auto log = log_file(), name = world::fresh_name();
-  const std::string step =
-      "$L run " + name + " -- sh -c 'echo begins >>" + log + "; sleep 0.3; echo ends >>" + log + "' & ";
-  const auto end = sh("$L run " + world::fresh_name() + " -- sh -c '" + [&] {
-    std::string quoted;
-    for (const char c : step + step + "wait") quoted += c == '\'' ? "'\\''" : std::string(1, c);
-    return quoted;
-  }() + "'");
+  // The first sibling ends once the second one waits, or has begun too.
+  const world::Environment environment{
+      {"NAME", name},
+      {"LOG", log},
+      {"STEP",
+       "echo begins >>$LOG; "
+       "until [ $(wc -l <$LOG) -gt 1 ] || $L status $NAME | grep -q ^waiting; do sleep 0.01; done; "
+       "echo ends >>$LOG"},
+      {"SIBLINGS", R"($L run $NAME -- sh -c "$STEP" & $L run $NAME -- sh -c "$STEP" && wait $!)"}};
+  const auto end = sh("$L run " + world::fresh_name() + " -- sh -c \"$SIBLINGS\"", environment);
   EXPECT_EQ(end.code, 0) << end.err;
   EXPECT_EQ(world::read_file(log), "begins\nends\nbegins\nends\n");
 }
@@ -73,13 +77,14 @@ TEST(Nesting, ShowingTheTokenEntersADetachedHold) {
 }
 
 TEST(Nesting, AKeeperGivesBackItsPartAndNoMore) {
-  const auto name = world::fresh_name(), done = log_file();
-  world::Running outer(world::ctl_words({"run", name, "--", "sh", "-c",
-                                         "sh -c '" + world::lockctl() + " acquire --while-pid $$ -t 60s " +
-                                             name + "'; echo >" + done + "; sleep 2"}),
-                       {}, world::folder());
-  ASSERT_TRUE(world::eventually([&] { return !world::lines_of(done).empty(); }));
-  EXPECT_EQ(ctl({"run", "-w", "500ms", name, "--", "true"}).code, 124) << "the outer command runs still";
+  const auto name = world::fresh_name(), entered = log_file(), finish = log_file();
+  const auto script = "sh -c '" + world::lockctl() + " acquire --while-pid $$ -t 60s " + name +
+                      "' && echo >" + entered + "; until [ -e " + finish + " ]; do sleep 0.01; done";
+  world::Running outer(world::ctl_words({"run", name, "--", "sh", "-c", script}), {}, world::folder());
+  ASSERT_TRUE(world::eventually([&] { return !world::lines_of(entered).empty(); })) << outer.err();
+  ASSERT_TRUE(world::eventually([&] { return world::status(name)["holder"]["entries"] == 1; }));
+  EXPECT_EQ(ctl({"run", "-n", name, "--", "true"}).code, 124) << "the outer command runs still";
+  std::ofstream(finish) << "";
   EXPECT_EQ(outer.wait().code, 0);
   EXPECT_EQ(ctl({"run", "-w", "5s", name, "--", "true"}).code, 0) << "nothing is left for a minute";
 }
@@ -126,23 +131,29 @@ TEST(Nesting, AKeeperGivesBackAlsoWhereItsScriptWasOverAtOnce) {
   const auto name = world::fresh_name();
   const std::string run =
       "$L -q run " + name + "/$i -- sh -c \"$L acquire --while-pid \\$\\$ " + name + "/$i >&2\" 2>&1";
-  EXPECT_EQ(sh("for i in 1 2 3 4 5 6 7 8 9 10 11 12; do " + run + " >/dev/null; done").code, 0);
+  EXPECT_EQ(sh("for i in 1 2 3 4 5 6 7 8 9 10 11 12; do " + run + " >/dev/null || exit; done").code, 0);
   const auto free = [&] { return ctl({"ls", name + "/"}).out.find("detached") == std::string::npos; };
   EXPECT_TRUE(world::eventually(free, 10s)) << ctl({"ls", name + "/"}).out;
 }
 
 TEST(Nesting, AHelperThatGivesBackItsPartTwiceLeavesTheCallersAlone) {
   const auto name = world::fresh_name(), token = world::acquired(name);
+  // The keeper holds this socket until it exits.
+  const std::string find_keeper = "grep -o \"lockctl-keeps/.*/$$/.*/$LOCKD_TOKEN$\" /proc/net/unix";
   const auto helper =
-      sh("$L acquire --while-pid $$ " + name + " >/dev/null; $L release " + name, {{"LOCKD_TOKEN", token}});
-  EXPECT_EQ(helper.code, 0) << helper.err;
-  EXPECT_EQ(ctl({"run", "-w", "1s", name, "--", "true"}).code, 124) << "the keeper ends meanwhile";
+      sh("$L acquire --while-pid $$ " + name + " >/dev/null && " + find_keeper + " && $L release " + name,
+         {{"LOCKD_TOKEN", token}});
+  ASSERT_EQ(helper.code, 0) << helper.err;
+  const auto socket = helper.out.substr(0, helper.out.find('\n') + 1);
+  ASSERT_TRUE(
+      world::eventually([&] { return world::read_file("/proc/net/unix").find(socket) == socket.npos; }));
+  EXPECT_EQ(ctl({"run", "-n", name, "--", "true"}).code, 124);
   EXPECT_EQ(ctl({"check", name, "--token", token}).code, 0);
 }
 
 TEST(Nesting, ATokenOfAHoldThatIsOverIsNoWayIn) {
   const auto name = world::fresh_name(), token = world::acquired(name);
-  ctl({"release", name, "--token", token});
+  EXPECT_EQ(ctl({"release", name, "--token", token}).code, 0);
   const auto end = ctl({"run", "--token", token, name, "--", "true"});
   EXPECT_EQ(end.code, 125);
   EXPECT_NE(end.err.find("not held with token " + token), std::string::npos) << end.err;
@@ -150,13 +161,14 @@ TEST(Nesting, ATokenOfAHoldThatIsOverIsNoWayIn) {
 
 TEST(Nesting, ScriptsThatKeepWhatTheOtherWaitsForAreTold) {
   const auto a = world::fresh_name(), b = world::fresh_name();
-  const auto script = [&](const std::string& mine, const std::string& other, const std::string& pause) {
-    return "$L acquire --while-pid $$ " + mine + " >/dev/null; sleep " + pause + "; $L run -w 20s " + other +
-           " -- true";
+  const auto script = [&](const std::string& mine, const std::string& other, const std::string& ready) {
+    return "$L acquire --while-pid $$ " + mine + " >/dev/null || exit; until $L status " + b + ready +
+           "; do sleep 0.01; done; $L run -w 20s " + other + " -- true";
   };
   const world::Environment environment{{"L", world::lockctl()}, {"LOCKD_ENDPOINTS", world::endpoints()}};
-  world::Running first({"sh", "-c", script(a, b, "0.5")}, environment, world::folder());
-  const auto second = sh(script(b, a, "1.5"));
+  world::Running first({"sh", "-c", script(a, b, " >/dev/null")}, environment, world::folder());
+  // The first script waits once `b` is held, and the second closes the cycle once `b` has a waiter.
+  const auto second = sh(script(b, a, " | grep -q ^waiting"));
   EXPECT_EQ(second.code, 121) << second.err;
   EXPECT_EQ(first.wait().code, 0) << first.err();
 }

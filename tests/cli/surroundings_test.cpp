@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "lockctl_world.hpp"
+#include "status_json.hpp"
 
 namespace {
 
@@ -40,10 +41,13 @@ TEST(Surroundings, AParentThatIgnoresItsChildren) {
 
 TEST(Surroundings, AClosedStandardErrorIsNobodyElses) {
   const auto name = world::fresh_name();
-  ASSERT_EQ(ctl({"acquire", "-t", "1s", name}).code, 0);
+  const auto token = world::acquired(name);
   // What lockctl says while it waits must not reach its guard.
   const auto waits = world::ctl_words({"run", "-v", name, "--", "sh", "-c", "exit 4"});
-  EXPECT_EQ(by_shell("exec " + shell_words(waits) + " 2>&-").code, 4);
+  world::Running waiter({"sh", "-c", "exec " + shell_words(waits) + " 2>&-"}, {}, world::folder());
+  ASSERT_TRUE(world::waits(name));
+  ASSERT_EQ(ctl({"release", name, "--token", token}).code, 0);
+  EXPECT_EQ(waiter.wait().code, 4);
   EXPECT_EQ(by_shell("exec " + run_line("test -e /proc/self/fd/2") + " 2>&-").code, 1);
 }
 
@@ -95,10 +99,14 @@ TEST(Surroundings, TermEndsAStoppedCommand) {
 // `kill 0` reaches the command at once, and must not come back to it by way of lockctl.
 TEST(Surroundings, ACommandThatSignalsItsGroupIsSignalledOnce) {
   const auto file = world::folder() + "/group.signals";
-  const auto end =
-      by_shell("setsid " + run_line("trap \"echo 1 >> " + file +
-                                    "\" USR1; kill -USR1 0; for i in 1 2 3 4 5 6 7 8 9 10; do sleep 0.05; "
-                                    "done; exit 6"));
+  const auto sent = world::folder() + "/group.sent";
+  const auto script = "trap \"echo 1 >> " + file + "\" USR1; trap \"exit 6\" USR2; kill -USR1 0; echo 1 > " +
+                      sent + "; while :; do sleep 0.01; done";
+  world::Running running({"sh", "-c", "exec setsid " + run_line(script)}, {}, world::folder());
+  ASSERT_TRUE(eventually([&] { return world::pid_in(sent) != 0; })) << running.err();
+  // lockctl forwards signals in order, so a second USR1 would arrive before this one.
+  running.signal(SIGUSR2);
+  const auto end = running.wait();
   EXPECT_EQ(end.code, 6) << end.err;
   EXPECT_EQ(world::lines_of(file).size(), 1u);
 }
@@ -145,8 +153,8 @@ TEST(Surroundings, WaitsInPeaceForWhatTheKernelDoesNotEnd) {
       {}, world::folder());
   EXPECT_TRUE(eventually([&] { return running.err().find("is kept") != std::string::npos; }))
       << running.err();
-  const auto guards = by_shell("ps -eo comm,cputimes | awk '$1 == \"lock-guard\" && $2 > 0'");
-  EXPECT_EQ(guards.out, "");
+  const auto guards = by_shell("ps -eo comm,cputimes | awk '$1 == \"lock-guard\" { print $2 }' | sort -u");
+  EXPECT_EQ(guards.out, "0\n") << guards.err;
   thaw();
   EXPECT_EQ(running.wait().code, 0) << running.err();
   std::filesystem::remove(group, none);

@@ -1,12 +1,17 @@
 // Ctrl-C and SIGTERM while raftsim works: what it has found is told and written.
+#include "cli/raftsim/interruption.hpp"
+
 #include <chrono>
 #include <csignal>
+#include <cstdlib>
+#include <fcntl.h>
 #include <filesystem>
 #include <fstream>
 #include <functional>
 #include <gmock/gmock.h>
 #include <iterator>
 #include <nlohmann/json.hpp>
+#include <poll.h>
 #include <sstream>
 #include <string>
 #include <sys/wait.h>
@@ -27,6 +32,24 @@ constexpr const char* kPlanted = R"({"raftsim": 1, "name": "planted", "seeds": {
    {"random": {"rate": "20/m"}, "do": "pause", "select": "client:any", "for": "3s"}, {"at": "20s", "do": "heal"}],
  "checks": ["raft_invariants", {"linearizable": "*"}, {"converge_within": "15s"}], "limits": {"sim": "60s"}})";
 
+// Returns false if the condition is not met within a minute.
+bool poll_until(const std::function<bool()>& condition) {
+  for (int i = 0; i < 6000; ++i) {
+    if (condition()) return true;
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  }
+  return false;
+}
+
+// raftsim installs its handler for SIGTERM after that for SIGINT. The shell that starts it has none.
+bool handles_signals(pid_t pid) {
+  std::ifstream status("/proc/" + std::to_string(pid) + "/status");
+  for (std::string line; std::getline(status, line);) {
+    if (line.starts_with("SigCgt:")) return (std::stoull(line.substr(7), nullptr, 16) >> (SIGTERM - 1)) & 1;
+  }
+  return false;
+}
+
 class Interrupted : public testing::Test {
  protected:
   Interrupted() {
@@ -42,26 +65,24 @@ class Interrupted : public testing::Test {
   }
 
   // Starts it in the folder, sends the signal once `ready`, and answers how it ended.
-  int run(const std::string& words, int signal, const std::function<bool()>& ready, bool twice = false) {
+  int run(const std::string& words, int signal, const std::function<bool(pid_t)>& ready) {
     const pid_t pid = fork();
     if (pid == 0) {
       std::filesystem::current_path(folder_);
       std::signal(SIGINT, SIG_DFL);
-      const auto command = "exec " LOCKD_BINARY_DIR "/raftsim " + words + " >said 2>&1";
+      const auto command = "exec >said 2>&1 " LOCKD_BINARY_DIR "/raftsim " + words;
       execl("/bin/sh", "sh", "-c", command.c_str(), nullptr);
       _exit(127);
     }
-    const auto wait = [](int ms) { std::this_thread::sleep_for(std::chrono::milliseconds(ms)); };
-    for (int i = 0; i < 6000 && !ready(); ++i) wait(10);
+    EXPECT_TRUE(poll_until([&] { return ready(pid); })) << text("said");
     kill(pid, signal);
-    if (twice) wait(300), kill(pid, signal);
     int status = 0;
     waitpid(pid, &status, 0);
     return status;
   }
   // So many seeds are in the results.
-  std::function<bool()> seeds(int count) const {
-    return [this, count] {
+  std::function<bool(pid_t)> seeds(int count) const {
+    return [this, count](pid_t) {
       std::istringstream lines(text("report/results.jsonl"));
       int seen = 0;
       for (std::string line; std::getline(lines, line);) seen += line.starts_with("{\"of\"") ? 1 : 0;
@@ -98,7 +119,7 @@ TEST_F(Interrupted, HuntsDoSoOnTerm) {
   EXPECT_THAT(text("report/index.html"), HasSubstr("</html>"));
 }
 
-// A run takes a sixth of the time that the test waits, to shrink it fifteen times as long.
+// The scenario is enlarged, so that most of the shrinking is still ahead after its first step.
 TEST_F(Interrupted, ShrinksKeepTheSmallestRun) {
   std::string larger = kPlanted;
   for (const auto& [part, other] :
@@ -114,25 +135,43 @@ TEST_F(Interrupted, ShrinksKeepTheSmallestRun) {
     if (WIFEXITED(status) && WEXITSTATUS(status) == 1) seed = next;
   }
   ASSERT_NE(seed, 0u);
+  // On a terminal, raftsim reports each smaller run that it finds.
+  const int terminal = posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC);
+  ASSERT_TRUE(terminal >= 0 && unlockpt(terminal) == 0);
+  const auto reports_progress = [&](pid_t) {
+    pollfd readable{terminal, POLLIN, 0};
+    return poll(&readable, 1, 0) == 1 && (readable.revents & POLLIN) != 0;
+  };
   const auto words = "shrink planted.json --budget 10m -o small.json --seed " + std::to_string(seed);
-  const auto begun = std::chrono::steady_clock::now();
-  const auto status =
-      run(words, SIGINT, [&] { return std::chrono::steady_clock::now() - begun > std::chrono::seconds(1); });
+  const auto status = run(words + " 2>" + ptsname(terminal), SIGINT, reports_progress);
+  close(terminal);
   ASSERT_TRUE(WIFSIGNALED(status));
   EXPECT_THAT(text("said"), HasSubstr("interrupted: this is the smallest until then"));
   EXPECT_TRUE(nlohmann::json::accept(text("small.json")));
 }
 
-TEST_F(Interrupted, OnceMoreEndsAtOnce) {
+TEST_F(Interrupted, ARunThatWouldNeverEndIsAbandoned) {
   std::ofstream(folder_ / "long.json")
       << R"({"raftsim": 1, "name": "long", "workload": [{"program": "locks"}], "checks": ["raft_invariants"],
              "limits": {"sim": "1000h", "events": 9000000000000000}})";
-  const auto begun = std::chrono::steady_clock::now();
-  const auto started = [&] { return std::chrono::steady_clock::now() - begun > std::chrono::seconds(1); };
-  EXPECT_TRUE(WIFSIGNALED(run("sweep long.json", SIGINT, started)));
+  EXPECT_TRUE(WIFSIGNALED(run("sweep long.json", SIGINT, handles_signals)));
   EXPECT_THAT(text("said"), HasSubstr("interrupted before the run had ended once"));
-  EXPECT_TRUE(WIFSIGNALED(run("run long.json", SIGINT, started, true)));
-  EXPECT_LT(std::chrono::steady_clock::now() - begun, std::chrono::seconds(30));
+  EXPECT_TRUE(WIFSIGNALED(run("run long.json", SIGINT, handles_signals)));
+  EXPECT_THAT(text("said"), HasSubstr("the run was stopped"));
+}
+
+// A signal right after the first one counts as the same, so the second is repeated until it has an effect.
+[[noreturn]] void interrupt_twice() {
+  std::signal(SIGINT, SIG_DFL);
+  std::signal(SIGTERM, SIG_DFL);
+  const raftsim::Interruption interruption;
+  std::raise(SIGINT);
+  if (raftsim::interrupted()) poll_until([] { return std::raise(SIGTERM) != 0; });
+  _exit(0);
+}
+
+TEST(InterruptedTwice, TheProcessEndsWithoutFinishingItsWork) {
+  EXPECT_EXIT(interrupt_twice(), testing::KilledBySignal(SIGTERM), "");
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 // raftsim run --real, as people run it.
 #include <algorithm>
 #include <array>
+#include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
@@ -70,12 +71,15 @@ TEST(RunReal, LeavesNothingBehindWhenItsTerminalGoes) {
   const std::string tmp = testing::TempDir() + "hangup";
   std::filesystem::remove_all(tmp);
   std::filesystem::create_directories(tmp);
-  const auto command = "cd " + tmp + " && TMPDIR=" + tmp +
-                       " timeout --signal=HUP 3 " LOCKD_BINARY_DIR
+  const auto command = "cd " + tmp + " || exit; TMPDIR=" + tmp +
+                       " env --default-signal=HUP " LOCKD_BINARY_DIR
                        "/raftsim run --real --lockd " LOCKD_BINARY_DIR "/lockd " +
-                       kEveryFault + " >/dev/null 2>&1";
+                       kEveryFault +
+                       " >/dev/null 2>&1 & "
+                       "until find . -name lockd.db | grep -q .; do kill -0 $! || exit; sleep 0.01; done; "
+                       "kill -HUP $!; wait $!";
   const int status = std::system(command.c_str());
-  EXPECT_EQ(WEXITSTATUS(status), 124) << "it had ended before the hangup";
+  EXPECT_EQ(WEXITSTATUS(status), 128 + SIGHUP) << "it had ended before the hangup";
   ASSERT_EQ(std::system("ps -eo args >/dev/null"), 0);
   EXPECT_TRUE(std::filesystem::is_empty(tmp));
   EXPECT_NE(std::system(("ps -eo args | grep -q '[l]ockd.*" + tmp + "'").c_str()), 0);

@@ -133,8 +133,8 @@ TEST_F(AccessVerb, AnothersTokenIsOfNoUse) {
 
 TEST_F(AccessVerb, IsAuditedWithRefusals) {
   administer("allow ci to lock audited");
-  as("eve", "run audited -- true");
-  as("ci", "run audited -- true");
+  EXPECT_EQ(as("eve", "run audited -- true").code, 125);
+  EXPECT_EQ(as("ci", "run audited -- true").code, 0);
   const auto trail = as("alice", "--output json audit --all").out;
   EXPECT_THAT(trail, HasSubstr(R"("account":"ci")"));
   EXPECT_THAT(trail, HasSubstr("allow ci lock audited"));

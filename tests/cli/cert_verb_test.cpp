@@ -101,7 +101,7 @@ TEST_F(Cert, GivesEachServerItsOwnAndTellsWhatComesNext) {
 }
 
 TEST_F(Cert, IsFoundGoodByOpensslToo) {
-  if (!world::installed("openssl")) GTEST_SKIP() << "no openssl here";
+  if (!world::installed_or_skip("openssl")) return;
   done("lockctl cert ca; lockctl cert server --one 10.0.0.1 lock1.example; lockctl cert client alice");
   const std::string verify = "openssl verify -x509_strict -CAfile ca.crt ";
   EXPECT_EQ(done(verify + "-purpose sslserver -verify_ip 10.0.0.1 10.0.0.1.crt"), "10.0.0.1.crt: OK\n");

@@ -12,7 +12,10 @@ using world::ctl;
 // Written once for each shell.
 std::string script(const std::string& shell) {
   const auto path = world::folder() + "/lockctl." + shell;
-  std::ofstream(path) << ctl({"completion", shell}).out;
+  const auto printed = ctl({"completion", shell});
+  EXPECT_EQ(printed.code, 0) << printed.err;
+  EXPECT_NE(printed.out, "") << shell;
+  std::ofstream(path) << printed.out;
   return path;
 }
 
@@ -33,9 +36,7 @@ std::string offered(const std::vector<std::string>& words) {
 
 class Completion : public testing::Test {
  protected:
-  void SetUp() override {
-    if (!world::installed("bash")) GTEST_SKIP() << "no bash here";
-  }
+  void SetUp() override { world::installed_or_skip("bash"); }
 };
 
 TEST_F(Completion, OffersVerbs) {
@@ -77,19 +78,16 @@ TEST_F(Completion, OffersCommandsBehindTheDashes) {
 }
 
 TEST(CompletionScripts, AreReadByTheirShells) {
-  bool any = false;
   for (const std::string shell : {"bash", "zsh", "fish"}) {
-    if (!world::installed(shell)) continue;
-    any = true;
+    if (!world::installed_or_skip(shell)) continue;
     const auto end = world::Running({shell, "-n", script(shell)}, {}, world::folder()).wait();
     EXPECT_EQ(end.code, 0) << shell << end.err;
     EXPECT_EQ(end.err, "") << shell;
   }
-  if (!any) GTEST_SKIP() << "no shell here";
 }
 
 TEST(CompletionScripts, FishOffersVerbsAndFlags) {
-  if (!world::installed("fish")) GTEST_SKIP() << "no fish here";
+  if (!world::installed_or_skip("fish")) return;
   const auto ask = [](const std::string& line) {
     return world::Running({"fish", "-N", "-c", "source " + script("fish") + "; complete -C '" + line + "'"},
                           {}, world::folder())

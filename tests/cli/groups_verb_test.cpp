@@ -24,7 +24,7 @@ class LockctlGroups : public testing::Test {
     EXPECT_EQ(up.code, 0) << up.err;
   }
   ~LockctlGroups() override {
-    run({"dev", "down"});
+    EXPECT_EQ(run({"dev", "down"}).code, 0);
     fs::remove_all(place_);
   }
 

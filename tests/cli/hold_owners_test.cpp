@@ -40,11 +40,10 @@ std::string run_owner_script(const std::string& shell, std::string script) {
   return end.out + end.err;
 }
 
-// zsh and fish come with `./dev surroundings`.
 void expect_in_shells(const std::vector<std::string>& shells, const std::string& script,
                       const std::string& expected) {
   for (const auto& shell : shells) {
-    if ((shell == "zsh" || shell == "fish") && !world::installed(shell)) continue;
+    if (!world::installed_or_skip(shell)) continue;
     EXPECT_EQ(run_owner_script(shell, script), expected) << shell << ": " << script;
   }
 }
@@ -121,7 +120,7 @@ TEST(HoldOwners, JobsOfXargsAndMakeExcludeEachOther) {
       "cat >$F.a <<'END'\nt=$(ACQUIRE); PROBE; PAUSE; true\nEND\n"
       "cat >$F.b <<'END'\nAWAIT; PROBE; RESUME\nEND\n";
   expect_in_shells({"sh"}, jobs + "echo $F.a $F.b | xargs -n1 -P2 sh; PROBE", "in\nwaits\nwaits\n");
-  if (!world::installed("make")) return;
+  if (!world::installed_or_skip("make")) return;
   expect_in_shells({"sh"}, jobs + R"(printf 'a b:\n\t@sh $F.$@\n' | MAKEFLAGS= make -s -j2 -f - a b; PROBE)",
                    "in\nwaits\nwaits\n");
   // Here make itself is the parent of lockctl.

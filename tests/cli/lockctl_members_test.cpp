@@ -23,7 +23,7 @@ class LockctlMembers : public testing::Test {
     EXPECT_EQ(up.code, 0) << up.err;
   }
   ~LockctlMembers() override {
-    run({"dev", "down"});
+    EXPECT_EQ(run({"dev", "down"}).code, 0);
     fs::remove_all(place_);
   }
 

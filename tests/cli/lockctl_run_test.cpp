@@ -100,9 +100,9 @@ TEST(LockctlRun, SaysNothingOfItsOwnOnStandardOutput) {
 
 TEST(LockctlRun, GivesTheLockBackAfterSuccessAndFailure) {
   const auto name = world::fresh_name();
-  ctl(run({name}, "exit 0"));
+  EXPECT_EQ(ctl(run({name}, "exit 0")).code, 0);
   EXPECT_FALSE(is_held(name));
-  ctl(run({name}, "exit 3"));
+  EXPECT_EQ(ctl(run({name}, "exit 3")).code, 3);
   EXPECT_FALSE(is_held(name));
 }
 
@@ -247,16 +247,16 @@ TEST(LockctlRun, KillsTheWholeTreeBeforeTheLeaseEndsWhenTheClusterIsSilent) {
   ASSERT_TRUE(eventually([&] { return world::pid_in(command) != 0; })) << running.err();
   const auto silent_at = std::chrono::steady_clock::now();
   for (const char* node : {"1", "2", "3"}) {
-    world::Running(in_home({"-q", "dev", "kill", node, "--signal", "STOP", "--dir", home}), {},
-                   world::folder())
-        .wait();
+    const auto stop = in_home({"-q", "dev", "kill", node, "--signal", "STOP", "--dir", home});
+    EXPECT_EQ(world::Running(stop, {}, world::folder()).wait().code, 0);
   }
   EXPECT_TRUE(eventually(
       [&] { return world::dead(world::pid_in(command)) && world::dead(world::pid_in(child)); }, 15s));
   EXPECT_LT(std::chrono::steady_clock::now() - silent_at, 3s + 500ms);
   const auto end = running.wait();
   EXPECT_EQ(end.code, 122) << end.err;
-  world::Running(in_home({"-q", "dev", "down", "--dir", home}), {}, world::folder()).wait();
+  EXPECT_EQ(world::Running(in_home({"-q", "dev", "down", "--dir", home}), {}, world::folder()).wait().code,
+            0);
 }
 
 }  // namespace

@@ -89,7 +89,7 @@ TEST(LockctlAcquire, KeepsTheLockForAsLongAsAProcessLives) {
   // Three leases long somebody else fails to get it.
   EXPECT_EQ(ctl({"acquire", "-w", "1500ms", name}).code, 124);
   shell.signal(SIGKILL);
-  shell.wait();
+  EXPECT_EQ(shell.wait().code, 1000 + SIGKILL);
   EXPECT_EQ(ctl({"acquire", "-w", "20s", name}).code, 0);
 }
 
@@ -116,7 +116,7 @@ TEST(LockctlRenew, ExtendsAHoldAndRefusesOneThatIsGone) {
   EXPECT_EQ(ctl({"renew", name, "--token", token, "-t", "1h"}).code, 0);
   const auto status = nlohmann::json::parse(ctl({"status", name, "--output", "json"}).out);
   EXPECT_GT(status["holder"]["left_ms"].get<std::int64_t>(), 3'500'000);
-  ctl({"release", name, "--token", token});
+  EXPECT_EQ(ctl({"release", name, "--token", token}).code, 0);
   EXPECT_EQ(ctl({"renew", name, "--token", token}).code, 1);
   EXPECT_EQ(ctl({"check", name, "--token", token}).code, 1);
 }
@@ -169,7 +169,7 @@ TEST(LockctlStatus, RefusesAWriteUnderATokenThatHasEnded) {
   const auto name = world::fresh_name();
   const auto token = world::acquired(name);
   EXPECT_EQ(ctl({"status", name, "--set", "running", "--token", token}).code, 0);
-  ctl({"release", name, "--token", token});
+  EXPECT_EQ(ctl({"release", name, "--token", token}).code, 0);
   EXPECT_EQ(ctl({"status", name, "--set", "done", "--token", token}).code, 1);
   EXPECT_EQ(ctl({"status", name, "--set", "done"}, {{"LOCKD_LOCK", name}, {"LOCKD_TOKEN", token}}).code, 1);
 }
@@ -362,7 +362,7 @@ TEST(LockctlWaiting, SaysThatNoServerAnswersAndGivesUp) {
   EXPECT_NE(end.err.find("did not answer within 7s"), std::string::npos) << end.err;
   EXPECT_EQ(dev({"resume", "all"}).err, "lockctl: server 1 goes on\n");
   EXPECT_EQ(world::Running(words({"status", "x"}), {}, world::folder()).wait().code, 0);
-  dev({"down"});
+  EXPECT_EQ(dev({"down"}).code, 0);
 }
 
 TEST(LockctlUsage, TellsHowToGetAClusterWhereThereIsNone) {

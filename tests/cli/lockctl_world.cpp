@@ -40,7 +40,8 @@ struct Cluster {
     EXPECT_EQ(up.code, 0) << up.err;
     endpoints = up.out.substr(0, up.out.find('\n'));
   }
-  ~Cluster() { Running({lockctl(), "-q", "dev", "down", "--dir", folder()}, {}, folder()).wait(); }
+  // The tests are over by now, so no failure can be reported.
+  ~Cluster() { (void)Running({lockctl(), "-q", "dev", "down", "--dir", folder()}, {}, folder()).wait(); }
   std::string endpoints;
 };
 
@@ -161,8 +162,10 @@ std::vector<std::string> lines_of(const std::string& path) {
   return lines;
 }
 
-bool installed(const std::string& program) {
-  return std::system(("command -v " + program + " >/dev/null 2>&1").c_str()) == 0;
+bool installed_or_skip(const std::string& program) {
+  if (std::system(("command -v " + program + " >/dev/null 2>&1").c_str()) == 0) return true;
+  [&] { GTEST_SKIP() << program << " is not installed: run ./dev surroundings"; }();
+  return false;
 }
 
 std::string acquired(const std::string& name) {

@@ -10,7 +10,7 @@
 
 namespace world {
 
-struct Outcome {
+struct [[nodiscard]] Outcome {
   int code = -1;
   std::string out, err;
 };
@@ -52,8 +52,8 @@ Outcome ctl(std::vector<std::string> words, const Environment& environment = {})
 std::vector<std::string> ctl_words(std::vector<std::string> words);
 
 // Looks again and again; false after `at_most`.
-bool eventually(const std::function<bool()>& condition,
-                std::chrono::milliseconds at_most = std::chrono::seconds(20));
+[[nodiscard]] bool eventually(const std::function<bool()>& condition,
+                              std::chrono::milliseconds at_most = std::chrono::seconds(20));
 // Not there, or only waiting to be reaped.
 bool dead(pid_t pid);
 // The number in a file that a command writes; 0 until it is there.
@@ -61,8 +61,8 @@ pid_t pid_in(const std::string& path);
 std::string read_file(const std::string& path);
 std::vector<std::string> lines_of(const std::string& path);
 
-// Whether the shell finds the program.
-bool installed(const std::string& program);
+// Returns whether the shell finds the program. If not, the test is reported as skipped, even if it continues.
+bool installed_or_skip(const std::string& program);
 // Takes the lock as a detached hold; answers its token.
 std::string acquired(const std::string& name);
 

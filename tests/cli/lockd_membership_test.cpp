@@ -82,7 +82,7 @@ class LockdMembers : public testing::Test {
   }
   void restart(int server, int signal) {
     servers_[server]->signal(signal);
-    servers_[server]->exit_code();
+    EXPECT_EQ(servers_[server]->exit_code(), signal == SIGTERM ? 0 : 128 + signal);
     found(server);
     ASSERT_TRUE(servers_[server]->says("serving on")) << servers_[server]->output();
   }
@@ -189,12 +189,12 @@ TEST_F(LockdMembers, CannotJoinAClusterThatIsNotThere) {
 TEST_F(LockdMembers, CannotJoinWithTheFolderOfAFounderOrOfAnotherCluster) {
   found_three();
   servers_[3]->signal(SIGTERM);
-  servers_[3]->exit_code();
+  EXPECT_EQ(servers_[3]->exit_code(), 0);
   expect_end(run(3, {"--join", at(1)}), 78,
              "of a cluster that it helped to bootstrap: start it without --join");
   ASSERT_TRUE(join(4).says("lockd[4]: members: 1, 2, 3 and 4 vote"));
   servers_[4]->signal(SIGTERM);
-  servers_[4]->exit_code();
+  EXPECT_EQ(servers_[4]->exit_code(), 0);
   ASSERT_TRUE(run(5, {"--bootstrap", at(5)}).says("leader of term"));
   expect_end(run(4, {"--join", at(5)}), 78, "holds the store of a server of another cluster");
 }
@@ -202,13 +202,13 @@ TEST_F(LockdMembers, CannotJoinWithTheFolderOfAFounderOrOfAnotherCluster) {
 TEST_F(LockdMembers, ALeaderThatIsToldToStopHandsLeadershipOver) {
   found_three();
   const auto members = base::get<lock::Members>(ask(lock::GetMembers{})).members;
-  for (const auto& member : members) {
-    if (member.role != "leader") continue;
-    auto& leader = *servers_.at(static_cast<int>(member.id.value));
-    leader.signal(SIGTERM);
-    EXPECT_EQ(leader.exit_code(), 0);
-    EXPECT_THAT(leader.output(), HasSubstr(" leads now\n"));
-  }
+  const auto leads = [](const auto& member) { return member.role == "leader"; };
+  const auto member = std::find_if(members.begin(), members.end(), leads);
+  ASSERT_NE(member, members.end());
+  auto& leader = *servers_.at(static_cast<int>(member->id.value));
+  leader.signal(SIGTERM);
+  EXPECT_EQ(leader.exit_code(), 0);
+  EXPECT_THAT(leader.output(), HasSubstr(" leads now\n"));
 }
 
 // Two rounds, the second by kill -9: no acknowledged write is lost.

@@ -213,7 +213,7 @@ TEST_F(Lockd, SaysNothingWhenQuiet) {
   Program lockd(arguments);
   ASSERT_TRUE(is_served(testing_net::own_loopback_address(), 7101));
   lockd.signal(SIGTERM);
-  lockd.exit_code();
+  EXPECT_EQ(lockd.exit_code(), 0);
   EXPECT_EQ(lockd.output(), "");
 }
 

@@ -49,7 +49,7 @@ TEST(LockctlSeveral, TakesAllNamesOrNone) {
   const auto alone = acquired_with({b});
   EXPECT_EQ(ctl({"acquire", "-n", a + "," + b}).code, 124);
   EXPECT_EQ(world::status(a)["holder_count"], 0);
-  ctl({"release", b, "--token", alone});
+  EXPECT_EQ(ctl({"release", b, "--token", alone}).code, 0);
   const auto token = acquired_with({a + "," + b + ":s"});
   EXPECT_EQ(world::status(a)["holder"]["mode"], "exclusive");
   EXPECT_EQ(world::status(b)["holder"]["mode"], "shared");
@@ -122,7 +122,7 @@ TEST(LockctlQueue, NewestTakesThePlaceOfAnEarlierOne) {
   const auto sent_away = former.wait();
   EXPECT_EQ(sent_away.code, 124);
   EXPECT_NE(sent_away.err.find("took its place"), std::string::npos) << sent_away.err;
-  ctl({"release", name, "--token", token});
+  EXPECT_EQ(ctl({"release", name, "--token", token}).code, 0);
   EXPECT_EQ(later.wait().code, 0);
 }
 
@@ -133,7 +133,7 @@ TEST(LockctlQueue, AHigherPriorityGoesBefore) {
   ASSERT_TRUE(world::waits(name));
   world::Running high(world::ctl_words({"acquire", "--queue", "priority=5", name}), {}, world::folder());
   ASSERT_TRUE(world::waits(name, 2));
-  ctl({"release", name, "--token", token});
+  EXPECT_EQ(ctl({"release", name, "--token", token}).code, 0);
   const auto first = high.wait();
   ASSERT_EQ(first.code, 0) << first.err;
   EXPECT_EQ(ctl({"release", name, "--token", first.out.substr(0, first.out.find('\n'))}).code, 0);
@@ -160,7 +160,7 @@ TEST(LockctlDowngrade, LetsOthersShare) {
   EXPECT_EQ(ctl({"acquire", "-n", "-s", name}).code, 124);
   EXPECT_EQ(ctl({"downgrade", name, "--token", token}).code, 0);
   EXPECT_EQ(ctl({"acquire", "-n", "-s", name}).code, 0);
-  ctl({"release", name, "--token", token});
+  EXPECT_EQ(ctl({"release", name, "--token", token}).code, 0);
   EXPECT_EQ(ctl({"downgrade", name, "--token", token}).code, 1);
 }
 
@@ -173,7 +173,7 @@ TEST(LockctlBreak, EndsAHoldOnTheRecordAndKeepsOthersOutUntilItsLeaseIsOver) {
   EXPECT_EQ(ctl({"acquire", "-n", name}).code, 124);
   EXPECT_EQ(ctl({"break", name, "--token", token, "--reason", "again"}).code, 1);
   // Its holder lets go, and says so.
-  ctl({"release", name, "--token", token});
+  EXPECT_EQ(ctl({"release", name, "--token", token}).code, 0);
   EXPECT_EQ(ctl({"acquire", "-n", name}).code, 0);
   const auto audit = ctl({"audit", name});
   EXPECT_EQ(audit.code, 0);
@@ -201,7 +201,7 @@ TEST(LockctlAudit, TellsGrantsAndEndsNewestFirst) {
   const auto name = world::fresh_name();
   EXPECT_EQ(ctl({"audit", name}).code, 1);
   const auto token = acquired_with({name});
-  ctl({"release", name, "--token", token});
+  EXPECT_EQ(ctl({"release", name, "--token", token}).code, 0);
   const auto told = ctl({"audit", name, "--output", "json"});
   std::istringstream lines(told.out);
   std::vector<std::string> what;

@@ -18,19 +18,14 @@ std::string page(const std::string& program) {
 class Manual : public testing::TestWithParam<const char*> {};
 
 TEST_P(Manual, IsReadWithoutAComplaint) {
-  bool any = false;
   const auto path = page(GetParam());
-  for (const std::string reader : {"mandoc -T lint -W warning", "man --warnings -E UTF-8 -l -Tutf8 -Z"}) {
-    if (!world::installed(reader.substr(0, reader.find(' ')))) continue;
-    any = true;
-    const auto end = world::Running({"sh", "-c",
-                                     reader + " " + path + " 2>&1 >/dev/null | head -20; " + reader + " " +
-                                         path + " 2>/dev/null | grep -a WARNING"},
-                                    {}, world::folder())
-                         .wait();
-    EXPECT_EQ(end.out, "") << reader;
+  for (const std::string reader :
+       {"mandoc -T lint -W warning", "man --warnings -E UTF-8 -l -Tutf8 -Z >/dev/null"}) {
+    if (!world::installed_or_skip(reader.substr(0, reader.find(' ')))) continue;
+    const auto end = world::Running({"sh", "-c", reader + " " + path}, {}, world::folder()).wait();
+    EXPECT_EQ(end.code, 0) << reader;
+    EXPECT_EQ(end.out + end.err, "") << reader;
   }
-  if (!any) GTEST_SKIP() << "neither mandoc nor man here";
 }
 
 INSTANTIATE_TEST_SUITE_P(All, Manual, testing::Values("lockctl", "lockd", "raftsim"));

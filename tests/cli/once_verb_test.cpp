@@ -122,7 +122,7 @@ TEST(LockctlOnce, KeepsTheOutcomeForAsLongAsTheFirstCallerSaid) {
 
 TEST(LockctlOnce, SaysNothingButTheResultWhenQuiet) {
   const auto name = world::fresh_name();
-  ctl(once({name}, "echo first"));
+  EXPECT_EQ(ctl(once({name}, "echo first")).code, 0);
   auto words = once({name}, "true");
   words.insert(words.begin(), "-q");
   const auto later = ctl(words);
@@ -172,7 +172,7 @@ TEST(LockctlOnce, ExitsWith120WhereAllAttemptsEndedWithoutAnOutcome) {
         {}, world::folder());
     ASSERT_TRUE(eventually([&] { return world::pid_in(pid) != 0; }));
     runner.signal(SIGKILL);
-    runner.wait();
+    EXPECT_EQ(runner.wait().code, 1000 + SIGKILL);
   }
   const auto end = ctl(once({"-t", "400ms", "--retries", "0", name}, "echo never"));
   EXPECT_EQ(end.code, 120) << end.out << end.err;
@@ -217,7 +217,7 @@ TEST(LockctlOnce, ACommandThatCannotBeStartedLeavesTheRunToTheNext) {
 
 TEST(LockctlOnce, ShowsItsPolicyAndAttemptsInTheStatus) {
   const auto name = world::fresh_name();
-  ctl(once({"--retries", "1", "--input-hash", "abc", name}, "echo out"));
+  EXPECT_EQ(ctl(once({"--retries", "1", "--input-hash", "abc", name}, "echo out")).code, 0);
   const auto shown = record(name);
   EXPECT_EQ(shown["once"]["attempts"], 2);
   EXPECT_EQ(shown["once"]["on_fail"], "replay");

@@ -34,7 +34,7 @@ std::string told(std::vector<std::string> verb, const world::Environment& enviro
   EXPECT_TRUE(world::eventually([&] { return status().find("\"token\"") != std::string::npos; }));
   auto all = status() + ctl({"run", "-n", name, "--", "true"}).err;
   holder.signal(SIGTERM);
-  holder.wait();
+  EXPECT_EQ(holder.wait().code, 128 + SIGTERM);
   return all + status() + ctl({"audit", name, "--output", "json"}).out;
 }
 

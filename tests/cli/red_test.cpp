@@ -17,7 +17,7 @@ struct OneServer {
     EXPECT_EQ(up.code, 0) << up.err;
     endpoint = up.out.substr(0, up.out.find('\n'));
   }
-  ~OneServer() { dev({"down"}); }
+  ~OneServer() { EXPECT_EQ(dev({"down"}).code, 0); }
   void kill() const { EXPECT_EQ(dev({"kill", "1"}).code, 0); }
 
   world::Outcome dev(std::vector<std::string> words) const {
@@ -84,9 +84,9 @@ TEST_F(LockctlRed, IsHeldByOneAtATime) {
   EXPECT_EQ(other.out, "ran\n") << other.err;
   const auto second = start(run({"red"}, "echo in >> " + diary + "; echo out >> " + diary));
   const auto third = start(run({"red"}, "echo in >> " + diary + "; echo out >> " + diary));
-  start(run({"-w", "300ms", "red"}, "echo in >> " + diary))->wait();
+  EXPECT_EQ(start(run({"-w", "300ms", "red"}, "echo in >> " + diary))->wait().code, 124);
   EXPECT_EQ(world::read_file(diary), "in\n");
-  start({"run", "--red", "elsewhere", "--", "touch", go})->wait();
+  EXPECT_EQ(start({"run", "--red", "elsewhere", "--", "touch", go})->wait().code, 0);
   for (const auto* each : {&first, &second, &third}) EXPECT_EQ((*each)->wait().code, 0) << (*each)->err();
   EXPECT_EQ(world::read_file(diary), "in\nout\nin\nout\nin\nout\n");
 }

@@ -41,14 +41,16 @@ TEST(LockctlHistory, OfConcurrentProcessesIsAcceptedByTheChecker) {
   std::string last;
   // An acquire that got it keeps the others waiting until it is released.
   for (auto& one : all) {
-    world::eventually([&] {
+    ASSERT_TRUE(world::eventually([&] {
       const auto token = json::parse(ctl({"status", name, "--output", "json"}).out)["holder"];
-      if (!token.is_null() && token["detached"] == true)
-        ctl({"--history", file, "release", name, "--token",
-             std::to_string(token["token"].get<std::uint64_t>())});
+      if (!token.is_null() && token["detached"] == true) {
+        EXPECT_EQ(ctl({"--history", file, "release", name, "--token", token["token"].dump()}).code, 0);
+      }
       return world::dead(one->pid());
-    });
-    one->wait();
+    }));
+    // `status` may find nothing (1), and `acquire -n` a holder (124).
+    const auto end = one->wait();
+    EXPECT_TRUE(end.code == 0 || end.code == 1 || end.code == 124) << end.code << ": " << end.err;
   }
   std::set<std::string> operations;
   for (const auto& line : history_in(file)) operations.insert(line["op"]);
@@ -80,7 +82,11 @@ TEST(LockctlHistory, OfKeysIsJudgedAsTransactions) {
                                                      world::folder()));
     }
   }
-  for (auto& one : all) one->wait();
+  for (auto& one : all) {
+    // A key may be missing, and a condition false (1).
+    const auto end = one->wait();
+    EXPECT_TRUE(end.code == 0 || end.code == 1) << end.code << ": " << end.err;
+  }
   const auto judge = [&] {
     return world::Running({LOCKD_BINARY_DIR "/raftsim", "check", file}, {}, world::folder()).wait();
   };

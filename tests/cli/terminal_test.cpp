@@ -9,12 +9,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-bool tmux_is_there() {
-  return world::Running({"sh", "-c", "command -v tmux && command -v bash"}, {}, world::folder())
-             .wait()
-             .code == 0;
-}
-
 // The letter of /proc/PID/stat; ' ': no such process.
 char state_of(pid_t pid) {
   const auto stat = world::read_file("/proc/" + std::to_string(pid) + "/stat");
@@ -25,7 +19,7 @@ char state_of(pid_t pid) {
 class Terminal : public testing::Test {
  protected:
   void SetUp() override {
-    if (!tmux_is_there()) GTEST_SKIP() << "tmux or bash is not installed: nothing to type into";
+    if (!world::installed_or_skip("tmux") || !world::installed_or_skip("bash")) return;
     // A readline that knows no colours and no bracketed paste, and no settings of whoever runs the tests.
     const auto shell = "exec env -i PATH=\"$PATH\" TERM=dumb HISTFILE= INPUTRC=/dev/null LOCKD_ENDPOINTS=" +
                        world::endpoints() + " bash --norc --noprofile -i";
@@ -34,7 +28,8 @@ class Terminal : public testing::Test {
     type("echo 1 > " + at("prompt"));
     ASSERT_TRUE(soon([&] { return world::pid_in(at("prompt")) == 1; })) << screen();
   }
-  void TearDown() override { tmux({"kill-server"}); }
+  // The server is gone already if the test has ended its shell.
+  void TearDown() override { (void)tmux({"kill-server"}); }
 
   world::Outcome tmux(std::vector<std::string> words) const {
     words.insert(words.begin(), {"tmux", "-L", socket_});

@@ -38,9 +38,9 @@ TEST(LockctlWatch, TellsGrantsEndsAndRecordsOfEverythingBelowAPrefix) {
   world::Running watch(world::ctl_words({"watch", space + "/", "--output", "json"}), {}, world::folder());
   ASSERT_TRUE(eventually([&] { return !watch.out().empty(); }));
   const auto token = world::acquired(space + "/a");
-  ctl({"status", space + "/b", "--set", "done", "--code", "3"});
+  EXPECT_EQ(ctl({"status", space + "/b", "--set", "done", "--code", "3"}).code, 0);
   world::acquired(space + "-beside");
-  ctl({"release", space + "/a", "--token", token});
+  EXPECT_EQ(ctl({"release", space + "/a", "--token", token}).code, 0);
   EXPECT_TRUE(eventually([&] { return told(watch.out()).size() == 3; })) << watch.out();
   EXPECT_EQ(told(watch.out()), (std::vector<std::string>{"granted " + space + "/a", "status " + space + "/b",
                                                          "released " + space + "/a"}));
@@ -56,7 +56,7 @@ TEST(LockctlWatch, GoesOnOverAChangeOfTheLeader) {
   ASSERT_TRUE(eventually([&] { return !watch.out().empty(); }));
   const auto token = world::acquired(name);
   ASSERT_EQ(ctl({"transfer"}).code, 0);
-  ctl({"release", name, "--token", token});
+  EXPECT_EQ(ctl({"release", name, "--token", token}).code, 0);
   EXPECT_TRUE(eventually([&] { return told(watch.out()).size() == 2; })) << watch.out();
   const auto lines = changes_in(watch.out());
   EXPECT_EQ(told(watch.out()), (std::vector<std::string>{"granted " + name, "released " + name}));
@@ -70,11 +70,11 @@ TEST(LockctlWatch, GoesOnBehindAnIndex) {
   {
     world::Running watch(world::ctl_words({"watch", name, "--output", "json"}), {}, world::folder());
     ASSERT_TRUE(eventually([&] { return !watch.out().empty(); }));
-    ctl({"status", name, "--set", "running"});
+    EXPECT_EQ(ctl({"status", name, "--set", "running"}).code, 0);
     ASSERT_TRUE(eventually([&] { return told(watch.out()).size() == 1; }));
     index = changes_in(watch.out()).back()["index"];
   }
-  ctl({"status", name, "--set", "done"});
+  EXPECT_EQ(ctl({"status", name, "--set", "done"}).code, 0);
   world::Running later(
       world::ctl_words({"watch", name, "--since", std::to_string(index), "--output", "json"}), {},
       world::folder());
@@ -88,7 +88,7 @@ TEST(LockctlWatch, BeginsAnewWhereTheIndexIsAheadOfTheLog) {
   world::Running watch(world::ctl_words({"watch", name, "--since", "99999999", "--output", "json"}), {},
                        world::folder());
   ASSERT_TRUE(eventually([&] { return watch.out().find("reset") != std::string::npos; })) << watch.out();
-  ctl({"status", name, "--set", "done"});
+  EXPECT_EQ(ctl({"status", name, "--set", "done"}).code, 0);
   EXPECT_TRUE(eventually([&] { return told(watch.out()).size() == 1; })) << watch.out();
 }
 
@@ -112,7 +112,7 @@ TEST(LockctlStatusWatch, BeginsWithTheStatus) {
   world::Running watch(world::ctl_words({"status", name, "--watch"}), {}, world::folder());
   EXPECT_TRUE(eventually([&] { return watch.out().starts_with("name      " + name + "\nheld      by "); }))
       << watch.out();
-  ctl({"status", name, "--set", "done"});
+  EXPECT_EQ(ctl({"status", name, "--set", "done"}).code, 0);
   EXPECT_TRUE(eventually([&] { return watch.out().find(name + " status done") != std::string::npos; }))
       << watch.out();
 }

@@ -1,35 +1,27 @@
 #include "tests/cli/released.hpp"
 
-#include <cstdlib>
+#include <stdexcept>
 
 #include "tests/cli/lockctl_world.hpp"
 
 namespace lockd_test {
-namespace {
 
-std::filesystem::path extract(const std::filesystem::path& archive, const std::string& name) {
-  std::filesystem::path folder = world::folder() + "/" + name;
+std::filesystem::path recorded(const std::string& release, const std::string& purpose) {
+  const auto archive = LOCKD_SOURCE_DIR "/tests/released/" + release + "/data.tar.xz";
+  const auto folder = world::folder() + "/recorded-" + release + "-" + purpose;
   std::filesystem::create_directories(folder);
-  const auto tar =
-      world::Running({"tar", "-xJf", archive.string(), "-C", folder.string()}, {}, folder.string()).wait();
+  const auto tar = world::Running({"tar", "-xJf", archive, "-C", folder}, {}, folder).wait();
   if (tar.code != 0) throw std::runtime_error(tar.err);
   return folder;
 }
 
-}  // namespace
-
-std::filesystem::path recorded(const std::string& release, const std::string& purpose) {
-  return extract(LOCKD_SOURCE_DIR "/tests/released/" + release + "/data.tar.xz",
-                 "recorded-" + release + "-" + purpose);
-}
-
-base::Result<std::filesystem::path> unpacked(const std::string& release, const std::string& purpose) {
-  namespace fs = std::filesystem;
-  const char* set = std::getenv("LOCKD_RELEASED");
-  const auto archive = fs::path(set ? set : LOCKD_SOURCE_DIR "/../shared/released") / (release + ".tar.xz");
-  if (!fs::exists(archive))
-    return base::Error{archive.string() + " is not there; LOCKD_RELEASED names its folder"};
-  return extract(archive, "released-" + release + "-" + purpose) / release;
+base::Result<std::filesystem::path> released_programs(const std::string& version) {
+  const std::filesystem::path folder = LOCKD_SOURCE_DIR "/build/released/" + version + "/bin";
+  for (const char* program : {"lockd", "lockctl", "raftsim"}) {
+    if (!std::filesystem::exists(folder / program))
+      return base::Error{"the programs of " + version + " are missing: run ./dev released " + version};
+  }
+  return folder;
 }
 
 }  // namespace lockd_test

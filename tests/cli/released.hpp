@@ -1,4 +1,4 @@
-// Programs and data of released versions, which lie beside the checkout; small data is in it.
+// Programs and data of released versions.
 #pragma once
 
 #include <filesystem>
@@ -11,8 +11,8 @@ namespace lockd_test {
 // The data that a release wrote for tests/released, unpacked into a folder for this purpose.
 std::filesystem::path recorded(const std::string& release, const std::string& purpose);
 
-// A release's folder, unpacked anew for this purpose: bin/, and the data of a cluster of one. An error where
-// it isn't there: the test is to skip, saying so.
-base::Result<std::filesystem::path> unpacked(const std::string& release, const std::string& purpose);
+// Returns the folder into which `./dev released VERSION` puts lockd, lockctl and raftsim. If one is missing,
+// the error names that command.
+base::Result<std::filesystem::path> released_programs(const std::string& version);
 
 }  // namespace lockd_test

@@ -20,14 +20,15 @@ namespace fs = std::filesystem;
 // Three servers, each of which is replaced by another lockd as an operator does it.
 class Upgrade : public testing::Test {
  protected:
-  virtual std::string release() const { return "83c91c0"; }
+  virtual std::string release() const { return "0.1.0"; }
   void SetUp() override {
-    const auto released = unpacked(release(), world::fresh_name());
+    const auto released = released_programs(release());
     if (!released) GTEST_SKIP() << released.error();
-    root_ = released.value();
+    released_ = released.value();
+    fs::create_directories(root_);
   }
 
-  std::string old_program(const std::string& name) const { return (root_ / "bin" / name).string(); }
+  std::string old_program(const std::string& name) const { return (released_ / name).string(); }
   static std::string new_program(const std::string& name) { return LOCKD_BINARY_DIR "/" + name; }
 
   static std::string at(int server) {
@@ -85,7 +86,8 @@ class Upgrade : public testing::Test {
   }
 
   testing_net::Authority authority_{"authority"};
-  fs::path root_;
+  const fs::path root_ = world::folder() + "/upgrade-" + world::fresh_name();
+  fs::path released_;
   std::map<int, std::unique_ptr<Program>> servers_;
 };
 
@@ -101,7 +103,7 @@ TEST_F(Upgrade, OneServerAfterTheOtherKeepsWhatWasSaidAndRaisesTheLevelAtItsEnd)
 
   // There is no way back from here, and that is said at once.
   servers_.at(2)->signal(SIGTERM);
-  servers_.at(2)->exit_code();
+  EXPECT_EQ(servers_.at(2)->exit_code(), 0);
   Program back({"--data", (root_ / "2").string()}, {}, old_program("lockd"));
   EXPECT_EQ(back.exit_code(), 78);
   EXPECT_NE(back.output().find("has the format 4, this program reads 2"), std::string::npos) << back.output();
@@ -183,7 +185,7 @@ TEST_F(Upgrade, WhatTheServersLackIsRefusedByName) {
 // Three servers of 0.2.0 with names, keys and a hold in two groups.
 class UpgradeOfGroups : public Upgrade {
  protected:
-  std::string release() const override { return "c2c429b"; }
+  std::string release() const override { return "0.2.0"; }
   void SetUp() override {
     Upgrade::SetUp();
     if (IsSkipped()) return;

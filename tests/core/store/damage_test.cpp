@@ -241,7 +241,7 @@ TEST_F(ChangedStore, IsRefusedWhereverOneBitOfTheDatabaseMatters) {
     damaged[at] = static_cast<char>(damaged[at] ^ (1 << at % 8));
     put_content(path, damaged);
     const auto opened = Store::open(scratch_.folder());
-    if (const auto* store = base::get_if<0>(&opened)) {
+    if (const auto* store = base::get_if<std::unique_ptr<Store>>(&opened)) {
       const auto found = (*store)->recover();
       EXPECT_EQ(found.entries, expected.entries) << "byte " << at;
       EXPECT_EQ(found.hard_state, expected.hard_state) << "byte " << at;

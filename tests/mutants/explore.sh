@@ -1,89 +1,55 @@
 #!/usr/bin/env bash
-# explore.sh: plants each bug of explore.txt in a copy of its source, and lets `raftsim explore` search the bounds that the
-# bug names: no seed, no scenario.
-#   explore.sh [--budget SECONDS] [NAME…]    120 s a bug unless told
-# Exit status 0 when every bug was found that is within reach, and no equivalent one was.
+# Builds each mutant of explore.txt into a private raftsim and runs `raftsim explore` within the mutant's `bounds`.
+#   explore.sh [--budget SECONDS] [NAME…]    at most 120 s for each mutant by default
+#   explore.sh --check                       check the list against the sources and stop
+# build/release/raftsim must be up to date.
+# Exit status: 0 every mutant within reach was killed, and no equivalent one; 1 otherwise; 64 usage; 65 the list is
+# wrong; 70 build/release is not built.
 set -euo pipefail
-root=$(cd "$(dirname "$0")/../.." && pwd)
-work=$root/build/mutants-explore
-budget=120
-names=()
+# shellcheck source=tests/mutants/mutant.sh
+source "$(dirname "$0")/mutant.sh"
+
+budget=120 check=no
+chosen=()
 while [ $# != 0 ]; do
   case $1 in
-    --budget) budget=${2:?}; shift ;;
-    -*) printf 'explore.sh: unknown option %s\n' "$1" >&2; exit 64 ;;
-    *) names+=("$1") ;;
+    --budget) [[ ${2:-} =~ ^[0-9]+$ ]] || die 64 "--budget takes seconds, not '${2:-}'"; budget=$2; shift ;;
+    --check) check=yes ;;
+    -*) die 64 "unknown option $1" ;;
+    *) chosen+=("$1") ;;
   esac
   shift
 done
+read_list "$root/tests/mutants/explore.txt"
+check_list equivalent beyond
+check_names "${chosen[@]}"
+[ "$check" = no ] || exit 0
+[ ${#chosen[@]} != 0 ] || chosen=("${mutants[@]}")
+need_program raftsim
+make_work_folder
 
-# Each bug costs one source compiled and one program linked: everything else comes from the release build.
-build=$root/build/release
-cmake --build "$build" --target raftsim -- -j2 >/dev/null
-mkdir -p "$work"
-compiler=$(sed -n 's/^CMAKE_CXX_COMPILER:[A-Z]*=//p' "$build/CMakeCache.txt")
-# As the build links it, but with another libcore_raft.a.
-link=$(ninja -C "$build" -t commands raftsim | tail -n 1)
-link=${link//libcore_raft.a/"$work/libcore_raft.a"}
-link=${link/-o raftsim /-o "$work/raftsim" }
-
-# The build compiles several sources as one, which includes them by their paths.
-plant() { # source
-  local unity object
-  unity=$(grep -lF "\"$root/$1\"" "$build"/CMakeFiles/core_raft.dir/Unity/*.cxx)
-  object=$work/$(basename "$unity").o
-  sed "s|\"$root/$1\"|\"$work/$1\"|" "$unity" >"$work/planted.cxx"
-  "$compiler" -std=c++20 -O2 -w -I"$root" -c "$work/planted.cxx" -o "$object" &&
-    cp "$build/libcore_raft.a" "$work/" && ar r "$work/libcore_raft.a" "$object" && (cd "$build" && bash -c "$link")
-}
-
-missed=0 found=0 alarms=0
-search() { # name bounds kind
-  local code=0 start=$EPOCHREALTIME end verdict
-  # The bounds are words of their own.
-  # shellcheck disable=SC2086
-  "$work/raftsim" explore $2 --budget "${budget}s" >"$work/out" 2>&1 || code=$?
-  end=$EPOCHREALTIME
-  case $3.$code in
-    equivalent.1) verdict='FALSE ALARM' alarms=$((alarms + 1)) ;;
-    equivalent.*) verdict=quiet ;;
-    beyond.0 | beyond.2) verdict='not reached' ;;
-    *.1) verdict=found found=$((found + 1)) ;;
-    *) verdict=MISSED missed=$((missed + 1)) ;;
+failures=0
+for name in "${chosen[@]}"; do
+  status=0
+  read -ra options <<<"${bounds[$name]}"
+  if build_mutant "$name" raftsim "$work" >"$work/output" 2>&1; then
+    "$work/program" explore "${options[@]}" --budget "${budget}s" >"$work/output" 2>&1 || status=$?
+  else
+    head -n 30 "$work/output" >&2
+    status=unbuilt
+  fi
+  rm -r "$work/overlay"
+  case ${kind[$name]}.$status in
+    *.unbuilt) result=BUILD-FAILED ;;
+    equivalent.1) result=FALSE-ALARM ;;
+    equivalent.[02]) result=equivalent ;;
+    beyond.[02]) result=beyond ;;
+    *.1) result=killed ;;
+    *) result=SURVIVED ;;
   esac
-  printf '%-42s %-11s %6ss  %-9s %-44s %s\n' "$1" "$verdict" \
-    "$(awk -v a="$start" -v b="$end" 'BEGIN{printf "%.1f", b - a}')" \
-    "$(grep -oE '^[0-9.]+[kMG]? states' "$work/out" | cut -d' ' -f1)" "$2" \
-    "$(grep -E '^(violation after|inconclusive|raftsim:|the whole)' "$work/out" | cut -c1-70)"
-}
-
-mutate() { # name file line becomes bounds kind
-  local content changed
-  content=$(<"$root/$2")
-  [ "${content#*"$3"}" != "$content" ] || { printf 'explore.sh: %s: its line is not in %s\n' "$1" "$2" >&2; exit 65; }
-  changed=${content/"$3"/"$4"}
-  mkdir -p "$work/$(dirname "$2")"
-  printf '%s\n' "$changed" >"$work/$2"
-  if plant "$2" >"$work/log" 2>&1; then search "$1" "$5" "$6"
-  else missed=$((missed + 1)); printf '%-42s does not compile\n' "$1"; fi
-}
-
-name='' file='' line='' becomes='' bounds='' kind=''
-flush() {
-  [ -n "$name" ] || return 0
-  [ ${#names[@]} = 0 ] || [[ " ${names[*]} " == *" $name "* ]] || return 0
-  mutate "$name" "$file" "$line" "$becomes" "$bounds" "${kind:-bug}"
-}
-while IFS= read -r row; do
-  case $row in
-    '['*']') flush; name=${row:1:-1} file='' line='' becomes='' bounds='' kind='' ;;
-    'file '*) file=${row#file } ;;
-    'line '*) line=${row#line } ;;
-    'becomes'*) becomes=${row#becomes}; becomes=${becomes# } ;;
-    'bounds '*) bounds=${row#bounds } ;;
-    'kind '*) kind=${row#kind } ;;
-  esac
-done <"$root/tests/mutants/explore.txt"
-flush
-printf '%d found, %d missed, %d false alarms\n' "$found" "$missed" "$alarms"
-[ "$missed" = 0 ] && [ "$alarms" = 0 ]
+  [[ $result =~ ^(killed|equivalent|beyond)$ ]] || failures=$((failures + 1))
+  printf '%-12s %-44s %-13s %s\n' "$result" "$name" "$(grep -oE '^[0-9.]+[kMG]? states' "$work/output")" \
+    "$(grep -E '^(violation after|inconclusive|raftsim:|the whole)' "$work/output" | cut -c1-70)"
+done
+echo "${#chosen[@]} mutants, $failures with an unexpected result"
+[ "$failures" = 0 ]

@@ -1,6 +1,7 @@
 #include "net/unix_socket.hpp"
 
 #include <boost/asio/local/stream_protocol.hpp>
+#include <cerrno>
 #include <cstdio>
 #include <memory>
 #include <pwd.h>
@@ -15,10 +16,17 @@ namespace {
 
 using Local = boost::asio::local::stream_protocol;
 
+// Several threads call this, so it must not use fgetpwent's shared buffer.
 std::string user_name(uid_t user) {
   const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::fopen("/etc/passwd", "re"), std::fclose);
-  while (const auto* entry = file ? ::fgetpwent(file.get()) : nullptr) {
-    if (entry->pw_uid == user) return entry->pw_name;
+  std::string line(1024, '\0');
+  while (file) {
+    passwd entry{}, *found = nullptr;
+    const int error = ::fgetpwent_r(file.get(), &entry, line.data(), line.size(), &found);
+    if (error == 0 && entry.pw_uid == user) return entry.pw_name;
+    // After ERANGE the same line is read again.
+    if (error == ERANGE) line.resize(2 * line.size());
+    if (error != 0 && error != ERANGE) break;
   }
   return "#" + std::to_string(user);
 }

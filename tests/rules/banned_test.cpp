@@ -82,6 +82,17 @@ TEST(BannedNames, VariantsAreThoseOfCoreBase) {
   }
 }
 
+TEST(BannedNames, CodeWithThreadsCallsNoFunctionWithASharedBuffer) {
+  const std::regex shared(
+      R"(\b(f?get(pw|gr)(ent|uid|gid|nam)|gethostby\w+|strtok|(local|gm|c|asc)time|inet_ntoa)\()");
+  for (const auto& source : sources_below({"core", "net", "library"})) {
+    for (const auto& line : source.lines) {
+      if (line.text.find('(') == std::string::npos) continue;
+      EXPECT_FALSE(std::regex_search(line.text, shared)) << source.path << ":" << line.number;
+    }
+  }
+}
+
 // Asio's timers may still report success after they were cancelled or destroyed.
 TEST(BannedNames, AsioTimersAreUsedOnlyThroughNetTimer) {
   const std::regex timer(R"(\b(steady|system|deadline|high_resolution|basic_waitable)_timer\b)");

@@ -27,7 +27,7 @@ TEST_F(Cycle, OfVeryManyIsToldInShort) {
     ring.push_back(world.open(Millis(60'000), std::string(200, 'w')));
     world.take(ring.back(), "n" + std::to_string(i));
   }
-  for (int i = 1; i < kSessions; ++i)
+  for (int i = kSessions - 1; i > 0; --i)  // in this order each search for a cycle ends at once
     world.ask(ring[static_cast<std::size_t>(i)], wait_for("n" + std::to_string(i - 1)));
   world.checks_each_command = true;
   const auto reply = world.ask(ring.front(), wait_for("n" + std::to_string(kSessions - 1)));

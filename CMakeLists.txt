@@ -155,6 +155,11 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION
   # RapidJSON 1.1.0 has an error in a member function that is never instantiated.
   target_compile_options(sim_check PRIVATE -fdelayed-template-parsing -Wno-delayed-template-parsing-in-cxx20)
 endif()
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND LOCKD_SANITIZE)
+  foreach(target net_redis sim_check)
+    target_compile_options(${target} PRIVATE -fsanitize-ignorelist=${PROJECT_SOURCE_DIR}/tests/sanitizer_ignore.txt)
+  endforeach()
+endif()
 lockd_library(sim/engine core_host)
 lockd_library(sim/machine sim_engine core_node core_store)
 lockd_library(sim/client sim_machine sim_check core_client)

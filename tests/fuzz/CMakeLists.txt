@@ -5,7 +5,7 @@ function(fuzz_library name)
   target_include_directories(${name} PUBLIC ${PROJECT_SOURCE_DIR})
   target_compile_definitions(${name} PRIVATE
     LOCKD_SOURCE_DIR="${PROJECT_SOURCE_DIR}" LOCKD_BINARY_DIR="${PROJECT_BINARY_DIR}")
-  target_compile_options(${name} PRIVATE -O0 $<$<CONFIG:RelWithDebInfo>:-g0>)
+  lockd_optimise_lightly(${name})
   target_link_libraries(${name} PUBLIC core_base ${arg_LINKS})
 endfunction()
 

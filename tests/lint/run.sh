@@ -1,0 +1,52 @@
+#!/usr/bin/env bash
+# Runs clang-format and clang-tidy on every C++ source that exempt.txt does not list. That file lists the sources of the
+# first release, so no git history is needed.
+#
+#   tests/lint/run.sh
+#
+# clang-tidy skips a unit that has passed if no file that it read, no flag and no setting has changed since.
+# Exit status: 0 no finding, 1 a finding.
+set -euo pipefail
+cd "$(dirname "$(readlink -f "$0")")/../.."
+export LC_ALL=C
+build=build/lint
+tidy=clang-tidy-22
+
+# Runs clang-tidy on one unit. A pass leaves the checksums of the files that were read.
+check_unit() {
+  local record
+  record=$PWD/$build/passed/$({ echo "$settings"; grep -F -- "-c $1\"" "$build/compile_commands.json"; } | sha256sum | cut -c1-32)
+  ! sha256sum --check --status "$record" 2>/dev/null || return 0
+  echo "$1" >>"$build/checked"
+  "$tidy" -p "$build" --quiet --header-filter='.*' --exclude-header-filter="$exempt_pattern" \
+    --extra-arg="-Wp,-MD,$record.d" "$1" || return 1
+  sed '1s/^[^:]*://; s/\\$//' "$record.d" | xargs sha256sum >"$record.new"
+  mv "$record.new" "$record"
+}
+
+mapfile -t exempt <tests/lint/exempt.txt
+for source in "${exempt[@]}"; do
+  [ -f "$source" ] || { echo "lint: tests/lint/exempt.txt lists $source, which does not exist; correct that line" >&2; exit 1; }
+done
+mapfile -t sources < <(find cli core library net sim tests -name '*.[ch]pp' | grep -vxFf tests/lint/exempt.txt | sort)
+clang-format --dry-run -Werror "${sources[@]}" || exit 1
+
+cmake --preset clang-debug -B "$build" >/dev/null
+mkdir -p "$build/passed"
+: >"$build/checked"
+printf '%s\n' "${sources[@]/#/$PWD/}" | grep '\.cpp$' >"$build/sources"
+# The sources are read in the units in which they are compiled, without the exempt ones.
+while IFS= read -r unit; do
+  [[ $unit != */Unity/* ]] || { grep -Ff "$build/sources" "$unit" >"$unit.kept" || true; mv "$unit.kept" "$unit"; }
+  if [[ $unit = */Unity/* ]]; then [ -s "$unit" ] || continue; else grep -qxF "$unit" "$build/sources" || continue; fi
+  echo "$unit"
+done < <(sed -n 's/^ *"file": "\(.*\)",\?$/\1/p' "$build/compile_commands.json" | sort -u) >"$build/units"
+unread=$({ cat "$build/units"; grep /Unity/ "$build/units" | xargs -d '\n' cut -d '"' -f 2; } | grep -vxFf - "$build/sources" || true)
+[ -z "$unread" ] || { printf 'lint: no CMake target compiles these sources; add them to one:\n%s\n' "$unread" >&2; exit 1; }
+
+exempt_pattern="/($(IFS='|'; echo "${exempt[*]}"))\$"
+settings=$({ "$tidy" --version; cat .clang-tidy tests/lint/exempt.txt tests/lint/run.sh; } | sha256sum)
+export -f check_unit
+export build tidy exempt_pattern settings
+xargs -d '\n' -P "$(nproc)" -n 1 bash -o pipefail -ec 'check_unit "$0"' <"$build/units" || exit 1
+echo "lint: no finding in ${#sources[@]} sources; $(wc -l <"$build/checked") of $(wc -l <"$build/units") units were new or changed"

@@ -14,7 +14,7 @@ namespace check {
 namespace {
 
 template <class M, class... Args>
-Judged search_with(std::span<const Item> items, const Budget& budget, Args... args) {
+Judged search_with(std::span<const Item> items, const Budget& budget, const Args&... args) {
   const auto useful = M::useful(items);
   std::vector<Item> kept;
   std::vector<std::uint32_t> numbers;

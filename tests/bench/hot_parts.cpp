@@ -99,7 +99,9 @@ BENCHMARK(decode_commands);
 void read_requests(benchmark::State& state) {
   std::string stream;
   for (const auto& command : batch())
-    stream += wire::encode_frame(wire::FrameType::request, wire::encode(wire::ClientRequest{1, {}, command}));
+    stream +=
+        wire::encode_frame(wire::FrameType::request,
+                           wire::encode(wire::ClientRequest{1, lock::Consistency::linearizable, command}));
   wire::FrameReader reader;
   while (state.KeepRunning()) {
     reader.feed(stream);

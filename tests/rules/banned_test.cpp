@@ -8,7 +8,8 @@ namespace rules {
 namespace {
 
 struct Ban {
-  std::string pattern;
+  Ban(const char* text, const char* reason) : pattern(text), why(reason) {}
+  std::regex pattern;
   std::string why;
 };
 
@@ -39,7 +40,7 @@ TEST(BannedNames, AreNotInCoreAndSim) {
     for (const auto& line : source.lines) {
       const auto code = code_of(line.text);
       for (const auto& ban : kBans) {
-        EXPECT_FALSE(std::regex_search(code, std::regex(ban.pattern)))
+        EXPECT_FALSE(std::regex_search(code, ban.pattern))
             << source.path << ":" << line.number << ": " << ban.why << ": " << line.text;
       }
     }

@@ -84,8 +84,8 @@ class KeyLock {
   static constexpr const char* kLost = "the key was erased or written by somebody else";
 
   int complain(const client::Outcome& outcome) {
-    return conclude(global_, {"run", {}, {}, {}, cli::kFailed}, cluster_, outcome,
-                    [](const lock::Reply& reply) { return unexpected(reply); });
+    return conclude(global_, {"run", {}, {}, lock::Consistency::linearizable, cli::kFailed}, cluster_,
+                    outcome, [](const lock::Reply& reply) { return unexpected(reply); });
   }
 
   // Whatever happens to the key: whether it is free, or not ours any more. A server may tell what is old.

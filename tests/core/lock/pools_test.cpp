@@ -8,7 +8,7 @@ using testing::ElementsAre;
 using testing::Pair;
 using Names = std::vector<std::string>;
 
-Acquire any_of(const Names& names, std::uint32_t any = 1, Mode mode = Exclusive{}) {
+Acquire any_of(const Names& names, std::uint32_t any = 1, const Mode& mode = Exclusive{}) {
   Acquire request;
   for (const auto& name : names) request.locks.push_back({name, mode});
   request.any = any;

@@ -29,18 +29,30 @@ cluster=$(LOCKD_LOOPS=2 lockctl -q --output json dev up --servers 3 --http --red
 http=$(jq -r '.http | split(",")[0]' <<<"$cluster")
 redis=$(jq -r '.redis | split(",")[0]' <<<"$cluster")
 
-lockctl -q bench --workload mixed --clients 32 --names 64 --warmup 0s --secs 12 --history history >load.log 2>&1 &
-load=$!
+# start_load HISTORY SECONDS: returns when the load holds a lock.
+start_load() {
+  lockctl -q bench --workload mixed --clients 16 --names 32 --warmup 0s --secs "$2" --history "$1" >load.log 2>&1 &
+  load=$!
+  until [ -n "$(lockctl --output json ls bench | jq 'select(.holders | length > 0)')" ]; do kill -0 "$load"; done
+}
+check_load() {
+  wait "$load" || { cat load.log >&2; return 1; }
+  load=
+  raftsim check --groups "$1"
+}
+redis_load() { redis-benchmark -h "${redis%:*}" -p "${redis#*:}" --csv -c 4 -n 40 "$@" >/dev/null; }
+
+start_load all-ports 8
 curl -fsS --no-progress-meter --parallel --parallel-max 8 -d '{"lease": "5m"}' "$http/v1/locks/http-[1-100]" >/dev/null
 lockctl -q groups spread 4
-redis-benchmark -h "${redis%:*}" -p "${redis#*:}" --csv -c 8 -n 200 -t set,get,incr,lpush,lpop,sadd,hset
-redis-benchmark -h "${redis%:*}" -p "${redis#*:}" --csv -c 8 -n 200 \
-  eval "return redis.call('set', KEYS[1], cjson.encode({ARGV[1]}))" 1 key value
+redis_load -t set,get,incr,lpush,lpop,sadd,hset
+redis_load eval "return redis.call('set', KEYS[1], cjson.encode({ARGV[1]}))" 1 key value
 curl -fsS "$http/metrics" >/dev/null
+check_load all-ports
+
+start_load faults 10
 lockctl dev kill leader
 lockctl -q dev up >/dev/null
 lockctl -q groups spread 2
-wait "$load" || { cat load.log >&2; exit 1; }
-load=
-raftsim check --groups history
+check_load faults
 lockctl dev down

@@ -130,10 +130,8 @@ class Variant {
   Variant(Variant&& other) noexcept : index_(other.index_) {
     Operations::move(index_, other.storage(), storage());
   }
-  Variant& operator=(const Variant& other) {
-    if (this != &other) *this = Variant(other);
-    return *this;
-  }
+  // NOLINTNEXTLINE(bugprone-unhandled-self-assignment): the copy is made first.
+  Variant& operator=(const Variant& other) { return *this = Variant(other); }
   // `other` must not be a part of the present value.
   Variant& operator=(Variant&& other) noexcept {
     if (this == &other) return *this;

@@ -68,6 +68,8 @@ int carry_out(const Global& global, const DevKill& kill) {
     return fail("server " + std::to_string(node) + " does not run", cli::kNo);
   }
   if (*signal == SIGSTOP) await_stop(*server);
+  // Otherwise `lockctl dev up` could take the dying server for a running one.
+  if (*signal == SIGKILL) await_end_of(*server, kServerTimeout);
   print_notice(global.quiet, "sent " + kill.signal + " to server " + std::to_string(node) + " (pid " +
                                  std::to_string(server->pid) + ", " + server->endpoint + ")" +
                                  what_next(*signal, node));

@@ -216,7 +216,10 @@ TEST(RedisService, CarriesOutWhatAClientHasSaidBeforeItLeft) {
   Client other(three().redis_port(0));
   {
     Client gone(three().redis_port(0));
-    for (int i = 0; i < 50; ++i) gone.send("INCR said");
+    // In one write: closing a socket with an unread reply discards what it has not sent yet.
+    std::string commands = "INCR said";
+    for (int i = 1; i < 50; ++i) commands += "\r\nINCR said";
+    gone.send(commands);
   }
   while (other.ask("GET said") != "50") ASSERT_TRUE(other.ask("PING") == "+PONG");
   EXPECT_EQ(other.ask("DEL said"), ":1");

@@ -33,7 +33,7 @@ add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Woverl
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # GCC 12 takes moved-from variants and optionals for uninitialised at -O2.
   add_compile_options(-Wno-maybe-uninitialized)
-  # GCC collects its garbage from 1 GiB on instead of 128 MiB, which saves a twentieth of its time.
+  # Collecting garbage from 128 MiB on, the default, takes a twentieth of GCC's time.
   add_compile_options(--param=ggc-min-heapsize=1048576)
 else()
   # Recent versions of clang report libstdc++ 12's own use of get_temporary_buffer.
@@ -82,9 +82,9 @@ set_target_properties(cares PROPERTIES IMPORTED_LOCATION ${CARES_LIBRARY}
   INTERFACE_INCLUDE_DIRECTORIES ${CARES_INCLUDE_DIR})
 
 # Asio's non-template half is compiled once, in net/asio.cpp.
-add_library(asio INTERFACE IMPORTED)
-target_link_libraries(asio INTERFACE Boost::headers)
-target_compile_definitions(asio INTERFACE BOOST_ASIO_SEPARATE_COMPILATION BOOST_ASIO_NO_DEPRECATED)
+add_library(lockd::asio INTERFACE IMPORTED)
+target_link_libraries(lockd::asio INTERFACE Boost::headers)
+target_compile_definitions(lockd::asio INTERFACE BOOST_ASIO_SEPARATE_COMPILATION BOOST_ASIO_NO_DEPRECATED)
 
 include(GNUInstallDirs)
 add_subdirectory(library)
@@ -105,10 +105,10 @@ find_package(tomlplusplus 3 REQUIRED)
 function(lockd_library folder)
   string(REPLACE "/" "_" name ${folder})
   file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${folder}/*.cpp)
-  if(TARGET ${name}_client)
-    get_target_property(compiled ${name}_client SOURCES)
+  if(TARGET lockd_client_${name})
+    get_target_property(compiled lockd_client_${name} SOURCES)
     list(REMOVE_ITEM sources ${compiled})
-    list(APPEND sources $<TARGET_OBJECTS:${name}_client>)
+    list(APPEND sources $<TARGET_OBJECTS:lockd_client_${name}>)
   endif()
   add_library(${name} STATIC ${sources})
   target_include_directories(${name} PUBLIC ${PROJECT_SOURCE_DIR})
@@ -128,7 +128,7 @@ lockd_library(core/client core_lock)
 lockd_library(core/store core_raft core_wire SQLite::SQLite3)
 lockd_library(core/host core_node core_wire)
 lockd_library(net/pki core_base OpenSSL::Crypto)
-lockd_library(net net_pki core_host core_client asio Threads::Threads cares OpenSSL::SSL)
+lockd_library(net net_pki core_host core_client lockd::asio Threads::Threads cares OpenSSL::SSL)
 # Apart, since every library that lockctl loads delays each of its commands.
 lockd_library(net/process net core_store)
 lockd_library(net/json core_lock core_json OpenSSL::Crypto)
@@ -218,8 +218,8 @@ function(lockd_optimise_lightly)
     target_compile_options(${target} PRIVATE $<$<AND:$<CXX_COMPILER_ID:GNU>,$<NOT:$<CONFIG:Debug>>>:-Og>)
   endforeach()
 endfunction()
-lockd_optimise_lightly(cli_common cli_lockd cli_lockctl cli_raftsim lockd lockctl raftsim net_pki net_pki_client
-  sim_scenario sim_campaign sim_shrink sim_explain sim_real)
+lockd_optimise_lightly(cli_common cli_lockd cli_lockctl cli_raftsim lockd lockctl raftsim net_pki
+  lockd_client_net_pki sim_scenario sim_campaign sim_shrink sim_explain sim_real)
 
 add_subdirectory(cli/man)
 add_subdirectory(packaging)

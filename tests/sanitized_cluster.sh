@@ -11,6 +11,7 @@ set -euo pipefail
 folder=$(mktemp -d "${TMPDIR:-/tmp}/sanitized-cluster.XXXXXX")
 load=
 clean_up() {
+  [ $? = 0 ] || find "$folder" -name '*log' -type f -exec tail -v -n 20 {} + >&2
   [ -z "$load" ] || kill "$load" 2>/dev/null || :
   lockctl -q dev down --dir "$folder" 2>/dev/null || :
   rm -rf "$folder"
@@ -23,12 +24,15 @@ cp "$(command -v lockctl)" "$folder/lockctl"
 ln -s "$(readlink -f "$1")" "$folder/lockd"
 cd "$folder"
 unset "${!LOCKD_@}"
-export PATH=$folder:$PATH
+export PATH=$folder:$PATH LOCKD_LOOPS=2
+# A failed CHECK aborts, which must leave a report too.
+export ASAN_OPTIONS=${ASAN_OPTIONS:-}:handle_abort=1 TSAN_OPTIONS=${TSAN_OPTIONS:-}:handle_abort=1
 
-cluster=$(LOCKD_LOOPS=2 lockctl -q --output json dev up --servers 3 --http --redis)
+cluster=$(lockctl -q --output json dev up --servers 3 --http --redis)
 http=$(jq -r '.http | split(",")[0]' <<<"$cluster")
 redis=$(jq -r '.redis | split(",")[0]' <<<"$cluster")
 
+servers_running() { { lockctl --output json dev status || :; } | jq -s 'map(select(.running)) | length'; }
 # start_load HISTORY SECONDS: returns when the load holds a lock.
 start_load() {
   lockctl -q bench --workload mixed --clients 16 --names 32 --warmup 0s --secs "$2" --history "$1" >load.log 2>&1 &
@@ -36,8 +40,9 @@ start_load() {
   until [ -n "$(lockctl --output json ls bench | jq 'select(.holders | length > 0)')" ]; do kill -0 "$load"; done
 }
 check_load() {
-  wait "$load" || { cat load.log >&2; return 1; }
+  wait "$load"
   load=
+  [ "$(servers_running)" = 3 ] || { echo "sanitized_cluster: a server has stopped" >&2; return 1; }
   raftsim check --groups "$1"
 }
 redis_load() { redis-benchmark -h "${redis%:*}" -p "${redis#*:}" --csv -c 4 -n 40 "$@" >/dev/null; }
@@ -55,4 +60,11 @@ lockctl dev kill leader
 lockctl -q dev up >/dev/null
 lockctl -q groups spread 2
 check_load faults
-lockctl dev down
+
+# `lockctl dev down` would kill a server that is still looking for leaks.
+for server in 1 2 3; do lockctl -q dev kill "$server" --signal TERM; done
+deadline=$((SECONDS + 120))
+until [ "$(servers_running)" = 0 ]; do
+  [ $SECONDS -lt $deadline ] || { echo "sanitized_cluster: a server ignores SIGTERM" >&2; exit 1; }
+  sleep 0.2
+done

@@ -82,14 +82,13 @@ class Child {
   void grow(const Inputs& corpus) {
     if (target_.bytes_max == 0) return;
     Mutator mutator(corpus, base::Random(budget_.seed, target_.name));
-    const auto bytes = target_.bytes_max * std::min(budget_.cases, Budget().cases) / Budget().cases;
     for (std::uint64_t i = 0; i * kCasesPerLargeInput < budget_.cases; ++i) {
       const auto step = "large input " + std::to_string(i);
       auto growth = mutator.any_growth();
       for (auto trials = i % 2 == 0 ? kGrowthTrials / target_.cost : 0;
            trials > 0 && !accepts(step, growth.with_repeats(3)); --trials)
         growth = mutator.any_growth();
-      accepts(step, growth.up_to(bytes));
+      accepts(step, growth.up_to(target_.bytes_max));
     }
   }
 

@@ -12,7 +12,6 @@ namespace fuzz {
 
 struct Budget {
   std::uint64_t seed = 1;
-  // The large inputs shrink in proportion if this is below the default.
   std::uint64_t cases = 10'000;
 };
 

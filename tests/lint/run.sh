@@ -15,7 +15,8 @@ tidy=clang-tidy-22
 # Runs clang-tidy on one unit. A pass leaves the checksums of the files that were read.
 check_unit() {
   local record
-  record=$PWD/$build/passed/$({ echo "$settings"; grep -F -- "-c $1\"" "$build/compile_commands.json"; } | sha256sum | cut -c1-32)
+  record=$PWD/$build/passed/$({ echo "$settings $1"; grep -F -- "-c $1\"" "$build/compile_commands.json" || :; } | sha256sum | cut -c1-32)
+  echo "$record" >>"$build/records"
   ! sha256sum --check --status "$record" 2>/dev/null || return 0
   echo "$1" >>"$build/checked"
   "$tidy" -p "$build" --quiet --header-filter='.*' --exclude-header-filter="$exempt_pattern" \
@@ -23,6 +24,9 @@ check_unit() {
   sed '1s/^[^:]*://; s/\\$//' "$record.d" | xargs sha256sum >"$record.new"
   mv "$record.new" "$record"
 }
+
+# Checks the units that standard input names, one per core at a time.
+check_units() { xargs -r -d '\n' -P "$(nproc)" -n 1 bash -o pipefail -ec 'check_unit "$0"' || exit 1; }
 
 mapfile -t exempt <tests/lint/exempt.txt
 for source in "${exempt[@]}"; do
@@ -34,6 +38,7 @@ clang-format --dry-run -Werror "${sources[@]}" || exit 1
 cmake --preset clang-debug -B "$build" >/dev/null
 mkdir -p "$build/passed"
 : >"$build/checked"
+: >"$build/records"
 printf '%s\n' "${sources[@]/#/$PWD/}" | grep '\.cpp$' >"$build/sources"
 # The sources are read in the units in which they are compiled, without the exempt ones.
 while IFS= read -r unit; do
@@ -48,5 +53,8 @@ exempt_pattern="/($(IFS='|'; echo "${exempt[*]}"))\$"
 settings=$({ "$tidy" --version; cat .clang-tidy tests/lint/exempt.txt tests/lint/run.sh; } | sha256sum)
 export -f check_unit
 export build tidy exempt_pattern settings
-xargs -d '\n' -P "$(nproc)" -n 1 bash -o pipefail -ec 'check_unit "$0"' <"$build/units" || exit 1
-echo "lint: no finding in ${#sources[@]} sources; $(wc -l <"$build/checked") of $(wc -l <"$build/units") units were new or changed"
+check_units <"$build/units"
+# A header that only exempt sources include is a unit of its own.
+xargs -d '\n' cut -c 67- <"$build/records" | sort -u >"$build/read"
+printf '%s\n' "${sources[@]/#/$PWD/}" | { grep -vxFf "$build/read" || :; } | check_units
+echo "lint: no finding in ${#sources[@]} sources; $(wc -l <"$build/checked") of $(wc -l <"$build/records") units were new or changed"

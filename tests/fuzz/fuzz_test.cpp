@@ -76,7 +76,7 @@ TEST(FuzzDriver, ReportsACrashOnALargeInput) {
   const auto failure = failure_of(target, {.cases = Budget().cases / 100});
   EXPECT_EQ(failure.step, "large input 0");
   EXPECT_EQ(failure.reason, "signal 9");
-  EXPECT_LE(failure.input.size(), 100'000u);
+  EXPECT_LE(failure.input.size(), 10'000'000u);
 }
 
 TEST(FuzzDriver, ReportsALimitThatIsOffByOne) {

@@ -2,12 +2,12 @@
 #include <future>
 #include <stdexcept>
 
+#include "core/api/limits.hpp"
 #include "core/client/ancestry.hpp"
-#include "core/lock/limits.hpp"
 #include "library/client_thread.hpp"
-#include "net/client_security.hpp"
-#include "net/endpoint.hpp"
-#include "net/redact.hpp"
+#include "net/dns/endpoint.hpp"
+#include "net/tls/client_security.hpp"
+#include "net/tls/redact.hpp"
 
 namespace lockd {
 

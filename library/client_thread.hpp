@@ -15,8 +15,8 @@
 
 #include "library/hold.hpp"
 #include "library/include/lockd/client.hpp"
-#include "net/client_driver.hpp"
-#include "net/timer.hpp"
+#include "net/client/client_driver.hpp"
+#include "net/os/timer.hpp"
 
 namespace lockd {
 

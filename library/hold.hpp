@@ -8,8 +8,8 @@
 #include <optional>
 #include <string>
 
+#include "core/api/types.hpp"
 #include "core/base/time.hpp"
-#include "core/lock/types.hpp"
 
 namespace lockd {
 

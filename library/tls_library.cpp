@@ -1,6 +1,6 @@
-// In the place of net/tls_library.cpp, which sets OpenSSL up for a whole process: this one belongs to others,
+// In the place of net/tls/tls_library.cpp, which sets OpenSSL up for a whole process: this one belongs to others,
 // and what they have set counts.
-#include "net/tls_library.hpp"
+#include "net/tls/tls_library.hpp"
 
 namespace net {
 

@@ -5,7 +5,7 @@
 
 #include "cli/lockd/failed.hpp"
 #include "core/base/variant.hpp"
-#include "core/node/restore.hpp"
+#include "core/recovery/restore.hpp"
 
 namespace lockd {
 

@@ -6,7 +6,7 @@
 
 #include "core/base/overload.hpp"
 #include "core/store/folder.hpp"
-#include "net/join.hpp"
+#include "net/peers/join.hpp"
 #include "net/process/run_server.hpp"
 
 namespace lockd {

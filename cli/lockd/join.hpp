@@ -8,8 +8,8 @@
 #include "cli/lockd/options.hpp"
 #include "core/base/variant.hpp"
 #include "core/store/store.hpp"
-#include "net/log.hpp"
-#include "net/security.hpp"
+#include "net/log/log.hpp"
+#include "net/tls/security.hpp"
 
 namespace lockd {
 

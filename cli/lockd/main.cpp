@@ -15,16 +15,16 @@
 #include "cli/lockd/removed.hpp"
 #include "cli/lockd/restore.hpp"
 #include "core/base/overload.hpp"
-#include "net/crash.hpp"
-#include "net/credential_source.hpp"
-#include "net/hang_ups.hpp"
 #include "net/http/service.hpp"
-#include "net/redis/service.hpp"
-#include "net/log_writer.hpp"
+#include "net/log/crash.hpp"
+#include "net/log/log_writer.hpp"
 #include "net/pki/names.hpp"
 #include "net/process/run_server.hpp"
-#include "net/redact.hpp"
-#include "net/slow_start.hpp"
+#include "net/redis/service.hpp"
+#include "net/server/hang_ups.hpp"
+#include "net/server/slow_start.hpp"
+#include "net/tls/credential_source.hpp"
+#include "net/tls/redact.hpp"
 
 namespace {
 

@@ -8,9 +8,9 @@
 
 #include "core/base/variant.hpp"
 #include "core/node/node.hpp"
-#include "net/credentials.hpp"
-#include "net/endpoint.hpp"
-#include "net/log_format.hpp"
+#include "net/dns/endpoint.hpp"
+#include "net/log/log_format.hpp"
+#include "net/tls/credentials.hpp"
 
 namespace lockd {
 

@@ -6,10 +6,10 @@
 #include <cstdio>
 #include <sys/random.h>
 
+#include "core/api/limits.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/utc.hpp"
-#include "core/lock/limits.hpp"
-#include "net/redact.hpp"
+#include "net/tls/redact.hpp"
 
 namespace lockd {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "cli/lockd/failed.hpp"
-#include "core/node/recovery.hpp"
+#include "core/recovery/recovery.hpp"
 
 namespace CLI {
 class App;

@@ -6,7 +6,7 @@
 #include <unistd.h>
 #include <utility>
 
-#include "net/log_writer.hpp"
+#include "net/log/log_writer.hpp"
 
 namespace lockd {
 

@@ -6,8 +6,8 @@
 
 #include "cli/lockd/options.hpp"
 #include "core/base/variant.hpp"
-#include "net/credential_source.hpp"
-#include "net/log.hpp"
+#include "net/log/log.hpp"
+#include "net/tls/credential_source.hpp"
 
 namespace lockd {
 

@@ -7,7 +7,7 @@
 
 #include "cli/lockd/failed.hpp"
 #include "core/store/store.hpp"
-#include "net/log.hpp"
+#include "net/log/log.hpp"
 
 namespace lockd {
 

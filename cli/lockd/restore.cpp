@@ -12,7 +12,7 @@
 #include "core/base/hex.hpp"
 #include "core/store/folder.hpp"
 #include "core/store/store.hpp"
-#include "net/endpoint.hpp"
+#include "net/dns/endpoint.hpp"
 
 namespace lockd {
 namespace {

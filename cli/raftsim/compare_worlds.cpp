@@ -9,7 +9,7 @@
 #include "core/base/check.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/overload.hpp"
-#include "sim/check/history_file.hpp"
+#include "sim/check/history/history_file.hpp"
 
 namespace raftsim {
 

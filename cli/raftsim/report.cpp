@@ -7,7 +7,7 @@
 #include "cli/raftsim/publish.hpp"
 #include "cli/raftsim/tables.hpp"
 #include "cli/raftsim/verbs.hpp"
-#include "sim/check/read_text.hpp"
+#include "sim/check/history/read_text.hpp"
 
 namespace raftsim {
 

@@ -12,7 +12,7 @@
 #include "cli/raftsim/print.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/duration.hpp"
-#include "sim/check/history_file.hpp"
+#include "sim/check/history/history_file.hpp"
 #include "sim/real/lockd_program.hpp"
 #include "sim/real/unsupported.hpp"
 #include "sim/real/world.hpp"

@@ -13,7 +13,7 @@
 #include "core/base/duration.hpp"
 #include "sim/campaign/report.hpp"
 #include "sim/campaign/workers.hpp"
-#include "sim/check/read_text.hpp"
+#include "sim/check/history/read_text.hpp"
 
 namespace raftsim {
 

@@ -12,7 +12,7 @@
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/duration.hpp"
 #include "sim/campaign/workers.hpp"
-#include "sim/check/read_text.hpp"
+#include "sim/check/history/read_text.hpp"
 #include "sim/shrink/scenario_edits.hpp"
 
 namespace raftsim {

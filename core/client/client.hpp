@@ -18,10 +18,10 @@
 #include <string>
 
 #include "core/base/variant.hpp"
+#include "core/client/direct_connections.hpp"
 #include "core/client/link.hpp"
 #include "core/client/range_cache.hpp"
 #include "core/client/session.hpp"
-#include "core/client/shortcuts.hpp"
 #include "core/client/types.hpp"
 #include "core/client/window.hpp"
 

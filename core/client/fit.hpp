@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "core/lock/command.hpp"
-#include "core/lock/reply.hpp"
+#include "core/api/command.hpp"
+#include "core/api/reply.hpp"
 
 namespace client {
 

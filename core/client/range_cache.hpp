@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/lock/group_map.hpp"
+#include "core/api/group_map.hpp"
 
 namespace client {
 

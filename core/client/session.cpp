@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/api/placement.hpp"
 #include "core/base/check.hpp"
-#include "core/lock/placement.hpp"
 
 namespace client {
 

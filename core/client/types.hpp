@@ -7,11 +7,11 @@
 #include <string>
 #include <vector>
 
+#include "core/api/command.hpp"
+#include "core/api/reply.hpp"
 #include "core/base/id.hpp"
 #include "core/base/time.hpp"
 #include "core/base/variant.hpp"
-#include "core/lock/command.hpp"
-#include "core/lock/reply.hpp"
 
 namespace client {
 

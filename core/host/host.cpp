@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/host/answers.hpp"
+#include "core/host/ports/answers.hpp"
 #include "core/wire/codec.hpp"
 
 namespace host {

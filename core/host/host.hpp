@@ -11,10 +11,10 @@
 #include <vector>
 
 #include "core/base/histogram.hpp"
-#include "core/host/dispatcher.hpp"
-#include "core/host/driver.hpp"
-#include "core/host/local_groups.hpp"
-#include "core/host/ports.hpp"
+#include "core/host/placement/driver.hpp"
+#include "core/host/ports/ports.hpp"
+#include "core/host/replicas/local_groups.hpp"
+#include "core/host/routing/dispatcher.hpp"
 
 namespace host {
 

@@ -2,10 +2,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/api/split_points.hpp"
 #include "core/base/overload.hpp"
 #include "core/host/host.hpp"
-#include "core/host/moving.hpp"
-#include "core/lock/cuts.hpp"
+#include "core/host/routing/moving.hpp"
 
 namespace host {
 namespace {

@@ -3,7 +3,7 @@
 #include <string>
 #include <utility>
 
-#include "core/wire/image.hpp"
+#include "core/state/snapshot/image.hpp"
 
 namespace node {
 

@@ -8,7 +8,7 @@
 
 #include "core/base/result.hpp"
 #include "core/base/time.hpp"
-#include "core/lock/machine.hpp"
+#include "core/state/machine.hpp"
 
 namespace node {
 

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "core/base/overload.hpp"
-#include "core/lock/letter.hpp"
 #include "core/node/node.hpp"
+#include "core/state/types/group_message.hpp"
 #include "core/wire/codec.hpp"
 
 namespace node {

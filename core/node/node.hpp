@@ -13,16 +13,16 @@
 #include <utility>
 #include <vector>
 
+#include "core/api/identity.hpp"
 #include "core/base/histogram.hpp"
 #include "core/base/variant.hpp"
-#include "core/lock/identity.hpp"
-#include "core/lock/machine.hpp"
 #include "core/node/epoch.hpp"
 #include "core/node/rates.hpp"
 #include "core/node/ticket.hpp"
 #include "core/node/watch.hpp"
 #include "core/raft/raft.hpp"
-#include "core/wire/image.hpp"
+#include "core/state/machine.hpp"
+#include "core/state/snapshot/image.hpp"
 
 namespace node {
 

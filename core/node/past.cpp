@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "core/api/end_reason.hpp"
 #include "core/base/check.hpp"
 #include "core/base/overload.hpp"
-#include "core/lock/end_reason.hpp"
 
 namespace node {
 namespace {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "core/lock/event.hpp"
-#include "core/lock/reply.hpp"
+#include "core/api/event.hpp"
+#include "core/api/reply.hpp"
 
 namespace node {
 

@@ -4,7 +4,7 @@
 
 #include <optional>
 
-#include "core/lock/machine.hpp"
+#include "core/state/machine.hpp"
 
 namespace node {
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "core/api/policy.hpp"
+#include "core/api/reply.hpp"
 #include "core/base/time.hpp"
-#include "core/lock/policy.hpp"
-#include "core/lock/reply.hpp"
 
 namespace node {
 

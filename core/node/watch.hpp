@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/lock/command.hpp"
+#include "core/api/command.hpp"
 #include "core/node/past.hpp"
 #include "core/node/ticket.hpp"
 

@@ -21,12 +21,12 @@
 #include <utility>
 #include <vector>
 
+#include "core/api/command.hpp"
 #include "core/base/bytes.hpp"
 #include "core/base/check.hpp"
 #include "core/base/level.hpp"
 #include "core/base/result.hpp"
 #include "core/base/variant.hpp"
-#include "core/lock/command.hpp"
 #include "core/raft/types.hpp"
 
 namespace wire {

@@ -9,10 +9,10 @@
 #include <string_view>
 #include <vector>
 
+#include "core/api/command.hpp"
+#include "core/api/reply.hpp"
 #include "core/base/level.hpp"
 #include "core/base/result.hpp"
-#include "core/lock/command.hpp"
-#include "core/lock/reply.hpp"
 #include "core/raft/message.hpp"
 
 namespace wire {

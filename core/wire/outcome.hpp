@@ -2,7 +2,7 @@
 // The other replies' tags are in codec_reply.cpp.
 #pragma once
 
-#include "core/lock/reply.hpp"
+#include "core/api/reply.hpp"
 #include "core/wire/archive.hpp"
 
 namespace wire {

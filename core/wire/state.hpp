@@ -5,7 +5,7 @@
 #include <type_traits>
 #include <utility>
 
-#include "core/lock/letter.hpp"
+#include "core/state/types/group_message.hpp"
 #include "core/wire/archive.hpp"
 #include "core/wire/outcome.hpp"
 

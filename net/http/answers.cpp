@@ -3,10 +3,10 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/overload.hpp"
-#include "net/json/key_json.hpp"
-#include "net/json/reply_json.hpp"
-#include "net/redact.hpp"
-#include "net/refusal.hpp"
+#include "net/render/key_json.hpp"
+#include "net/render/refusal.hpp"
+#include "net/render/reply_json.hpp"
+#include "net/tls/redact.hpp"
 
 namespace net::http {
 

@@ -4,7 +4,7 @@
 #include <boost/asio/ip/address.hpp>
 #include <optional>
 
-#include "net/json/base64.hpp"
+#include "net/render/base64.hpp"
 
 namespace net::http {
 

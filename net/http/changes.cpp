@@ -7,9 +7,9 @@
 #include "core/json/parse.hpp"
 #include "net/http/answers.hpp"
 #include "net/http/operations.hpp"
-#include "net/json/key_json.hpp"
-#include "net/json/reply_json.hpp"
-#include "net/timer.hpp"
+#include "net/os/timer.hpp"
+#include "net/render/key_json.hpp"
+#include "net/render/reply_json.hpp"
 
 namespace net::http {
 

@@ -8,8 +8,8 @@
 #include "core/base/time.hpp"
 #include "net/http/message.hpp"
 #include "net/http/request_reader.hpp"
-#include "net/stream.hpp"
-#include "net/timer.hpp"
+#include "net/os/timer.hpp"
+#include "net/transport/stream.hpp"
 
 namespace net::http {
 

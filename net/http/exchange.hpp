@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "net/client_driver.hpp"
+#include "net/client/client_driver.hpp"
 #include "net/http/connection.hpp"
 #include "net/http/target.hpp"
 

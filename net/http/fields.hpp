@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "core/lock/types.hpp"
+#include "core/api/types.hpp"
 #include "net/http/target.hpp"
 
 namespace net::http {

@@ -3,9 +3,9 @@
 
 #include "net/http/answers.hpp"
 #include "net/http/operations.hpp"
-#include "net/json/base64.hpp"
-#include "net/json/key_json.hpp"
-#include "net/json/transaction_json.hpp"
+#include "net/render/base64.hpp"
+#include "net/render/key_json.hpp"
+#include "net/render/transaction_json.hpp"
 
 namespace net::http {
 

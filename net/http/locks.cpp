@@ -3,7 +3,7 @@
 
 #include "net/http/answers.hpp"
 #include "net/http/operations.hpp"
-#include "net/json/reply_json.hpp"
+#include "net/render/reply_json.hpp"
 
 namespace net::http {
 

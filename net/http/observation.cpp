@@ -5,8 +5,8 @@
 #include "net/http/answers.hpp"
 #include "net/http/operations.hpp"
 #include "net/http/routes.hpp"
-#include "net/json/reply_json.hpp"
-#include "net/prometheus.hpp"
+#include "net/render/prometheus.hpp"
+#include "net/render/reply_json.hpp"
 
 namespace net::http {
 

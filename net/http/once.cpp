@@ -3,7 +3,7 @@
 #include <ctime>
 #include <nlohmann/json.hpp>
 
-#include "core/client/schedule.hpp"
+#include "core/schedule/schedule.hpp"
 #include "net/http/answers.hpp"
 #include "net/http/operations.hpp"
 

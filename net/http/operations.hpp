@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-#include "core/lock/command.hpp"
+#include "core/api/command.hpp"
 #include "net/http/fields.hpp"
 #include "net/http/routes.hpp"
 

@@ -6,15 +6,15 @@
 #include <thread>
 #include <utility>
 
-#include "net/caller.hpp"
-#include "net/connection.hpp"
-#include "net/door.hpp"
-#include "net/end_on_bug.hpp"
 #include "net/http/answers.hpp"
 #include "net/http/authorization.hpp"
 #include "net/http/routes.hpp"
-#include "net/listen.hpp"
-#include "net/refusal_log.hpp"
+#include "net/log/end_on_bug.hpp"
+#include "net/log/refusal_log.hpp"
+#include "net/server/listener.hpp"
+#include "net/transport/caller.hpp"
+#include "net/transport/connection.hpp"
+#include "net/transport/listen.hpp"
 
 namespace net::http {
 

@@ -4,10 +4,10 @@
 #include <memory>
 
 #include "core/base/result.hpp"
-#include "net/endpoint.hpp"
+#include "net/dns/endpoint.hpp"
 #include "net/http/connection.hpp"
-#include "net/log.hpp"
-#include "net/security.hpp"
+#include "net/log/log.hpp"
+#include "net/tls/security.hpp"
 
 namespace net::http {
 

@@ -17,7 +17,7 @@ constexpr std::size_t kCommonNameMax = 64;  // RFC 5280, appendix A.1, ub-common
 
 // The common name of a client's certificate, by which the servers know it: 1 to 64 bytes of printable UTF-8
 // without ':', since `unix:NAME` is a user of the server's own machine. Nor is it what rules have for several
-// (core/lock/policy.hpp).
+// (core/api/policy.hpp).
 base::Status check_client_name(std::string_view name);
 
 }  // namespace pki

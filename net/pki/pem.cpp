@@ -11,7 +11,7 @@ BioHandle reader_of(const std::string& text) {
   return BioHandle(BIO_new_mem_buf(text.data(), static_cast<int>(text.size())));
 }
 
-// Of the parts of OpenSSL that read files: a program may have left them out (net/tls_library.cpp).
+// Of the parts of OpenSSL that read files: a program may have left them out (net/tls/tls_library.cpp).
 void load_reasons() {
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Wdeprecated-declarations"
@@ -33,7 +33,7 @@ int refuse_passphrase(char*, int, int, void*) {
   return -1;
 }
 
-// OpenSSL's own decoder of PEM is one that a program may have left out (net/tls_library.cpp).
+// OpenSSL's own decoder of PEM is one that a program may have left out (net/tls/tls_library.cpp).
 KeyHandle read_key(BIO* reader, OSSL_LIB_CTX* library) {
   unsigned char* bytes = nullptr;
   long size = 0;

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "core/base/check.hpp"
-#include "net/clock.hpp"
-#include "net/end_on_bug.hpp"
-#include "net/metric_rows.hpp"
+#include "net/log/end_on_bug.hpp"
+#include "net/os/clock.hpp"
+#include "net/render/metric_rows.hpp"
 
 namespace net {
 

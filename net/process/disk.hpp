@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "core/base/histogram.hpp"
-#include "core/host/ports.hpp"
+#include "core/host/ports/ports.hpp"
 #include "core/store/store.hpp"
-#include "net/lifeline.hpp"
+#include "net/os/lifeline.hpp"
 
 namespace net {
 

@@ -3,7 +3,7 @@
 #include <boost/asio/post.hpp>
 #include <utility>
 
-#include "net/end_on_bug.hpp"
+#include "net/log/end_on_bug.hpp"
 
 namespace net {
 

@@ -6,8 +6,8 @@
 #include <deque>
 #include <functional>
 
-#include "core/host/ports.hpp"
-#include "net/lifeline.hpp"
+#include "core/host/ports/ports.hpp"
+#include "net/os/lifeline.hpp"
 
 namespace net {
 

@@ -8,16 +8,16 @@
 #include <utility>
 
 #include "core/base/hex.hpp"
-#include "net/end_on_bug.hpp"
-#include "net/hang_ups.hpp"
-#include "net/lifeline.hpp"
-#include "net/listen.hpp"
-#include "net/open_files.hpp"
+#include "net/log/end_on_bug.hpp"
+#include "net/os/lifeline.hpp"
+#include "net/os/timer.hpp"
 #include "net/process/server_process.hpp"
-#include "net/service_manager.hpp"
-#include "net/slow_start.hpp"
-#include "net/timer.hpp"
-#include "net/unix_socket.hpp"
+#include "net/server/hang_ups.hpp"
+#include "net/server/open_files.hpp"
+#include "net/server/service_manager.hpp"
+#include "net/server/slow_start.hpp"
+#include "net/transport/listen.hpp"
+#include "net/transport/unix_socket.hpp"
 
 namespace net {
 

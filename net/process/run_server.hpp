@@ -11,9 +11,9 @@
 #include "core/base/variant.hpp"
 #include "core/node/node.hpp"
 #include "core/store/store.hpp"
-#include "net/endpoint.hpp"
-#include "net/log.hpp"
-#include "net/security.hpp"
+#include "net/dns/endpoint.hpp"
+#include "net/log/log.hpp"
+#include "net/tls/security.hpp"
 
 namespace net {
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "core/base/overload.hpp"
-#include "net/event_line.hpp"
+#include "net/server/event_line.hpp"
 
 namespace net {
 

@@ -10,17 +10,17 @@
 
 #include "core/host/host.hpp"
 #include "core/store/store.hpp"
-#include "net/clock.hpp"
-#include "net/credential_watch.hpp"
-#include "net/log.hpp"
-#include "net/peers.hpp"
+#include "net/log/log.hpp"
+#include "net/os/clock.hpp"
+#include "net/os/timer.hpp"
+#include "net/peers/peers.hpp"
 #include "net/process/disk.hpp"
 #include "net/process/loops.hpp"
-#include "net/security.hpp"
-#include "net/server.hpp"
-#include "net/timer.hpp"
-#include "net/turn.hpp"
-#include "net/wakeups.hpp"
+#include "net/server/credential_watch.hpp"
+#include "net/server/server.hpp"
+#include "net/server/wakeups.hpp"
+#include "net/tls/security.hpp"
+#include "net/transport/turn.hpp"
 
 namespace net {
 

@@ -5,8 +5,8 @@
 #include <cstring>
 #include <utility>
 
-#include "net/caller.hpp"
-#include "net/redis/limits.hpp"
+#include "net/redis/protocol/limits.hpp"
+#include "net/transport/caller.hpp"
 
 namespace net::redis {
 namespace {

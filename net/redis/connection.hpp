@@ -5,10 +5,10 @@
 #include <memory>
 #include <string>
 
+#include "net/os/timer.hpp"
 #include "net/redis/conversation.hpp"
-#include "net/redis/resp.hpp"
-#include "net/stream.hpp"
-#include "net/timer.hpp"
+#include "net/redis/protocol/resp.hpp"
+#include "net/transport/stream.hpp"
 
 namespace net::redis {
 

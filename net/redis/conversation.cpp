@@ -6,8 +6,8 @@
 #include <cmath>
 #include <random>
 
-#include "net/redis/databases.hpp"
-#include "net/redis/limits.hpp"
+#include "net/redis/commands/databases.hpp"
+#include "net/redis/protocol/limits.hpp"
 
 namespace net::redis {
 namespace {

@@ -10,14 +10,14 @@
 #include <string>
 #include <vector>
 
-#include "net/client_driver.hpp"
+#include "net/client/client_driver.hpp"
 #include "net/redis/execution.hpp"
-#include "net/redis/resp.hpp"
-#include "net/redis/script.hpp"
+#include "net/redis/lua/script.hpp"
+#include "net/redis/protocol/resp.hpp"
 #include "net/redis/subscriptions.hpp"
 #include "net/redis/turns.hpp"
 #include "net/redis/waiting.hpp"
-#include "net/security.hpp"
+#include "net/tls/security.hpp"
 
 namespace net::redis {
 

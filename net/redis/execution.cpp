@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "core/base/overload.hpp"
-#include "net/redis/databases.hpp"
-#include "net/redis/script_budget.hpp"
-#include "net/refusal.hpp"
+#include "net/redis/commands/databases.hpp"
+#include "net/redis/lua/script_budget.hpp"
+#include "net/render/refusal.hpp"
 
 namespace net::redis {
 

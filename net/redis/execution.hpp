@@ -9,11 +9,11 @@
 #include <string>
 #include <vector>
 
-#include "net/client_driver.hpp"
-#include "net/redis/commands.hpp"
-#include "net/redis/resp.hpp"
+#include "net/client/client_driver.hpp"
+#include "net/redis/commands/commands.hpp"
+#include "net/redis/commands/transaction_buffer.hpp"
+#include "net/redis/protocol/resp.hpp"
 #include "net/redis/turns.hpp"
-#include "net/redis/workspace.hpp"
 
 namespace net::redis {
 

@@ -1,9 +1,9 @@
 // What clients ask about the server and themselves, most of it without their users' knowledge.
 #include <algorithm>
 
+#include "net/redis/commands/databases.hpp"
 #include "net/redis/conversation.hpp"
-#include "net/redis/databases.hpp"
-#include "net/redis/pattern.hpp"
+#include "net/redis/protocol/pattern.hpp"
 
 namespace net::redis {
 namespace {

@@ -5,11 +5,11 @@
 #include <thread>
 #include <utility>
 
-#include "net/connection.hpp"
-#include "net/door.hpp"
-#include "net/end_on_bug.hpp"
-#include "net/listen.hpp"
+#include "net/log/end_on_bug.hpp"
 #include "net/redis/connection.hpp"
+#include "net/server/listener.hpp"
+#include "net/transport/connection.hpp"
+#include "net/transport/listen.hpp"
 
 namespace net::redis {
 

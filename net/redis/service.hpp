@@ -5,9 +5,9 @@
 #include <memory>
 
 #include "core/base/result.hpp"
-#include "net/endpoint.hpp"
-#include "net/log.hpp"
-#include "net/security.hpp"
+#include "net/dns/endpoint.hpp"
+#include "net/log/log.hpp"
+#include "net/tls/security.hpp"
 
 namespace net::redis {
 

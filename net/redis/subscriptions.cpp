@@ -4,9 +4,9 @@
 #include <memory>
 #include <utility>
 
-#include "net/redis/databases.hpp"
-#include "net/redis/pattern.hpp"
-#include "net/redis/workspace.hpp"
+#include "net/redis/commands/databases.hpp"
+#include "net/redis/commands/transaction_buffer.hpp"
+#include "net/redis/protocol/pattern.hpp"
 
 namespace net::redis {
 namespace {

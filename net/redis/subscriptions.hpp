@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "net/client_driver.hpp"
-#include "net/redis/resp.hpp"
+#include "net/client/client_driver.hpp"
+#include "net/redis/protocol/resp.hpp"
 
 namespace net::redis {
 

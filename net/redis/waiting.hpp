@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
-#include "net/client_driver.hpp"
-#include "net/timer.hpp"
+#include "net/client/client_driver.hpp"
+#include "net/os/timer.hpp"
 
 namespace net::redis {
 

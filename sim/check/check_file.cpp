@@ -5,7 +5,7 @@
 #include <tuple>
 
 #include "core/base/overload.hpp"
-#include "sim/check/read_text.hpp"
+#include "sim/check/history/read_text.hpp"
 
 namespace check {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/base/result.hpp"
-#include "sim/check/history_file.hpp"
+#include "sim/check/history/history_file.hpp"
 #include "sim/check/linearizability.hpp"
 
 namespace check {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/check/drawing.hpp"
+#include "sim/check/history/drawing.hpp"
 
 namespace check {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "sim/check/models.hpp"
-#include "sim/check/moments.hpp"
+#include "sim/check/util/moments.hpp"
 
 namespace check {
 

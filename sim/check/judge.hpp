@@ -4,9 +4,9 @@
 #include <span>
 #include <vector>
 
+#include "sim/check/history/timeline.hpp"
 #include "sim/check/linearizability.hpp"
 #include "sim/check/search.hpp"
-#include "sim/check/timeline.hpp"
 
 namespace check {
 

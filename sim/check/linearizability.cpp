@@ -11,9 +11,9 @@
 #include "core/base/overload.hpp"
 #include "sim/check/explain.hpp"
 #include "sim/check/models.hpp"
-#include "sim/check/number_table.hpp"
-#include "sim/check/text_table.hpp"
 #include "sim/check/transactions.hpp"
+#include "sim/check/util/number_table.hpp"
+#include "sim/check/util/text_table.hpp"
 
 namespace check {
 

@@ -11,7 +11,7 @@
 
 #include "core/base/result.hpp"
 #include "core/base/variant.hpp"
-#include "sim/check/history.hpp"
+#include "sim/check/history/history.hpp"
 
 namespace check {
 

@@ -3,11 +3,11 @@
 #include <algorithm>
 
 #include "core/base/check.hpp"
-#include "sim/check/model_kv.hpp"
-#include "sim/check/model_lock.hpp"
-#include "sim/check/model_once.hpp"
-#include "sim/check/model_register.hpp"
-#include "sim/check/model_txn.hpp"
+#include "sim/check/models/model_kv.hpp"
+#include "sim/check/models/model_lock.hpp"
+#include "sim/check/models/model_once.hpp"
+#include "sim/check/models/model_register.hpp"
+#include "sim/check/models/model_txn.hpp"
 
 namespace check {
 

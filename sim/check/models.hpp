@@ -4,8 +4,8 @@
 #include <optional>
 #include <span>
 
-#include "sim/check/accesses.hpp"
 #include "sim/check/judge.hpp"
+#include "sim/check/models/accesses.hpp"
 
 namespace check {
 

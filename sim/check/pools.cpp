@@ -6,10 +6,10 @@
 #include <string>
 #include <utility>
 
-#include "sim/check/callers.hpp"
-#include "sim/check/drawing.hpp"
+#include "sim/check/history/drawing.hpp"
 #include "sim/check/linearizability.hpp"
-#include "sim/check/presence.hpp"
+#include "sim/check/models/callers.hpp"
+#include "sim/check/models/presence.hpp"
 
 namespace check {
 

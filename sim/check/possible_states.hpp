@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "sim/check/history.hpp"
-#include "sim/check/moments.hpp"
+#include "sim/check/history/history.hpp"
+#include "sim/check/util/moments.hpp"
 
 namespace check {
 

@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "core/base/variant.hpp"
+#include "sim/check/history/timeline.hpp"
 #include "sim/check/linearizability.hpp"
-#include "sim/check/row_set.hpp"
-#include "sim/check/timeline.hpp"
+#include "sim/check/util/row_set.hpp"
 
 namespace check {
 

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "sim/check/history.hpp"
+#include "sim/check/history/history.hpp"
 
 namespace check {
 

@@ -5,9 +5,9 @@
 #include <utility>
 #include <vector>
 
-#include "sim/check/drawing.hpp"
+#include "sim/check/history/drawing.hpp"
 #include "sim/check/linearizability.hpp"
-#include "sim/check/presence.hpp"
+#include "sim/check/models/presence.hpp"
 
 namespace check {
 

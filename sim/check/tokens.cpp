@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/check/drawing.hpp"
+#include "sim/check/history/drawing.hpp"
 #include "sim/check/linearizability.hpp"
 
 namespace check {

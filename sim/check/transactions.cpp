@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "sim/check/explain.hpp"
-#include "sim/check/text_table.hpp"
 #include "sim/check/transactions_core.hpp"
+#include "sim/check/util/text_table.hpp"
 
 namespace check {
 

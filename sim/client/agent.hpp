@@ -10,11 +10,11 @@
 #include <utility>
 #include <vector>
 
-#include "core/client/census.hpp"
 #include "core/client/client.hpp"
+#include "core/client/cluster_id_check.hpp"
 #include "core/wire/codec.hpp"
 #include "core/wire/frame.hpp"
-#include "sim/check/history.hpp"
+#include "sim/check/history/history.hpp"
 #include "sim/client/availability.hpp"
 #include "sim/client/history_recorder.hpp"
 #include "sim/client/object_store.hpp"

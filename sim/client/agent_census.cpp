@@ -1,4 +1,4 @@
-// Which cluster the endpoints of an agent mean: asked as net/client_driver.cpp does it, before the server
+// Which cluster the endpoints of an agent mean: asked as net/client/client_driver.cpp does it, before the server
 // that was reached is asked for anything.
 #include <utility>
 

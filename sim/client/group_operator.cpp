@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/lock/cuts.hpp"
+#include "core/api/split_points.hpp"
 #include "sim/client/operator_requests.hpp"
 
 namespace sim {

@@ -5,7 +5,7 @@
 #include "core/base/check.hpp"
 #include "core/base/overload.hpp"
 #include "core/client/fit.hpp"
-#include "sim/check/history_file.hpp"
+#include "sim/check/history/history_file.hpp"
 
 namespace sim {
 

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "core/client/history.hpp"
-#include "sim/check/history.hpp"
+#include "core/history/history.hpp"
+#include "sim/check/history/history.hpp"
 #include "sim/engine/event_queue.hpp"
 #include "sim/engine/trace.hpp"
 

@@ -1,7 +1,7 @@
 // The bounds of a cluster that an operator moves while a story runs.
 #pragma once
 
-#include "core/lock/limits.hpp"
+#include "core/api/limits.hpp"
 #include "sim/engine/random_streams.hpp"
 
 namespace sim {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "core/lock/types.hpp"
+#include "core/api/types.hpp"
 #include "sim/engine/coverage.hpp"
 #include "sim/engine/event_queue.hpp"
 #include "sim/engine/violation.hpp"

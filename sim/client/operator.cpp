@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "core/base/check.hpp"
-#include "core/node/backup_parts.hpp"
-#include "core/wire/backup.hpp"
+#include "core/recovery/backup_parts.hpp"
+#include "core/state/snapshot/backup.hpp"
 #include "sim/client/group_operator.hpp"
 #include "sim/client/limit_changes.hpp"
 #include "sim/client/operator_requests.hpp"

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "core/api/reply.hpp"
 #include "core/base/level.hpp"
-#include "core/lock/reply.hpp"
 #include "core/raft/configuration.hpp"
 #include "sim/engine/event_queue.hpp"
 #include "sim/machine/installed_program.hpp"

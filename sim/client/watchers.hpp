@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "core/lock/reply.hpp"
+#include "core/api/reply.hpp"
 
 namespace sim {
 

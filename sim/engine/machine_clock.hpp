@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "core/host/ports.hpp"
+#include "core/host/ports/ports.hpp"
 #include "sim/engine/event_queue.hpp"
 
 namespace sim {

@@ -1,6 +1,6 @@
 #include "sim/explain/conflict.hpp"
 
-#include "sim/check/history_file.hpp"
+#include "sim/check/history/history_file.hpp"
 #include "sim/world/judge_clients.hpp"
 
 namespace sim {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/check/history_file.hpp"
+#include "sim/check/history/history_file.hpp"
 #include "sim/explain/conflict.hpp"
 #include "sim/world/judge_clients.hpp"
 

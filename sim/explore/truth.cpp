@@ -4,7 +4,7 @@
 
 #include "core/base/check.hpp"
 #include "core/raft/quorum.hpp"
-#include "sim/check/persist_before_send.hpp"
+#include "sim/invariants/persist_before_send.hpp"
 
 namespace explore {
 

@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "sim/check/raft_invariants.hpp"
 #include "sim/explore/hash.hpp"
 #include "sim/explore/rename.hpp"
 #include "sim/explore/server.hpp"
+#include "sim/invariants/raft_invariants.hpp"
 
 namespace explore {
 

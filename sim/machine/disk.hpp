@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/base/variant.hpp"
-#include "core/host/ports.hpp"
+#include "core/host/ports/ports.hpp"
 #include "core/store/store.hpp"
 #include "sim/engine/coverage.hpp"
 #include "sim/engine/event_queue.hpp"

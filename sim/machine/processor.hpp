@@ -1,5 +1,5 @@
 // A server's processor where messages cost it time: what arrives meanwhile waits. As in lockd
-// (net/time_slices.hpp) all that servers have sent takes turns with a slice of time for clients, so that
+// (net/os/time_slices.hpp) all that servers have sent takes turns with a slice of time for clients, so that
 // neither starves.
 #pragma once
 

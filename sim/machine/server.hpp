@@ -163,7 +163,7 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
   };
   std::map<host::NodeId, Inquiry> inquiries_;
   std::map<ConnectionNumber, host::NodeId> inquired_;  // by the connection of each
-  // As net/peers.hpp has it: where a server is listed, where it is answered, and since when it calls from
+  // As net/peers/peers.hpp has it: where a server is listed, where it is answered, and since when it calls from
   // elsewhere.
   struct Way {
     std::optional<Address> listed;

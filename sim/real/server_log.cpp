@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/lock/end_reason.hpp"
+#include "core/api/end_reason.hpp"
 
 namespace real {
 

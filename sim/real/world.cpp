@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
-#include "net/clock.hpp"
+#include "net/os/clock.hpp"
 #include "sim/world/judge_clients.hpp"
 
 namespace real {

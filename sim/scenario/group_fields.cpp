@@ -1,6 +1,6 @@
 #include "sim/scenario/group_fields.hpp"
 
-#include "core/lock/placement.hpp"
+#include "core/api/placement.hpp"
 
 namespace sim {
 

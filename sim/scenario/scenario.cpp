@@ -5,7 +5,7 @@
 #include <set>
 
 #include "core/base/duration.hpp"
-#include "sim/check/read_text.hpp"
+#include "sim/check/history/read_text.hpp"
 #include "sim/engine/digest.hpp"
 #include "sim/engine/fault_overlaps.hpp"
 #include "sim/scenario/disk_fields.hpp"

@@ -11,7 +11,6 @@
 #include "core/base/variant.hpp"
 #include "core/node/node.hpp"
 #include "sim/client/operator_orders.hpp"
-#include "sim/client/programs.hpp"
 #include "sim/engine/coverage.hpp"
 #include "sim/engine/distribution.hpp"
 #include "sim/engine/random_streams.hpp"
@@ -19,6 +18,7 @@
 #include "sim/machine/network.hpp"
 #include "sim/machine/partitions.hpp"
 #include "sim/machine/processor.hpp"
+#include "sim/workloads/programs.hpp"
 
 namespace sim {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "core/client/schedule.hpp"
+#include "core/schedule/schedule.hpp"
 
 namespace sim {
 

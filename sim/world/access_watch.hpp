@@ -10,12 +10,12 @@
 #include <utility>
 #include <vector>
 
-#include "core/lock/machine.hpp"
 #include "core/raft/types.hpp"
+#include "core/state/machine.hpp"
 #include "core/wire/codec.hpp"
 #include "core/wire/frame.hpp"
-#include "sim/check/permissions.hpp"
 #include "sim/engine/coverage.hpp"
+#include "sim/invariants/permissions.hpp"
 #include "sim/machine/connections.hpp"
 
 namespace sim {

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "core/base/check.hpp"
-#include "sim/client/programs.hpp"
 #include "sim/scenario/drawn_clock.hpp"
+#include "sim/workloads/programs.hpp"
 #include "sim/world/faults.hpp"
 
 namespace sim {

@@ -5,7 +5,7 @@
 
 #include "core/base/duration.hpp"
 #include "core/base/overload.hpp"
-#include "sim/check/configurations.hpp"
+#include "sim/invariants/configurations.hpp"
 
 namespace sim {
 

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "core/base/check.hpp"
-#include "sim/check/configurations.hpp"
-#include "sim/check/raft_rules.hpp"
+#include "sim/invariants/configurations.hpp"
+#include "sim/invariants/raft_rules.hpp"
 #include "sim/world/world.hpp"
 
 namespace sim {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/base/check.hpp"
-#include "sim/check/persist_before_send.hpp"
+#include "sim/invariants/persist_before_send.hpp"
 
 namespace sim {
 namespace {

@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
-#include "sim/check/raft_invariants.hpp"
-#include "sim/check/raft_rules.hpp"
 #include "sim/engine/violation.hpp"
+#include "sim/invariants/raft_invariants.hpp"
+#include "sim/invariants/raft_rules.hpp"
 #include "sim/world/servers.hpp"
 
 namespace sim {

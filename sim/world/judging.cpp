@@ -3,9 +3,9 @@
 #include <utility>
 
 #include "core/base/duration.hpp"
-#include "sim/check/configurations.hpp"
-#include "sim/check/lines.hpp"
-#include "sim/check/persist_before_send.hpp"
+#include "sim/invariants/configurations.hpp"
+#include "sim/invariants/lines.hpp"
+#include "sim/invariants/persist_before_send.hpp"
 #include "sim/world/describe.hpp"
 #include "sim/world/judge_clients.hpp"
 #include "sim/world/obligations.hpp"

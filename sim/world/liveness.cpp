@@ -5,7 +5,7 @@
 #include <map>
 
 #include "core/raft/quorum.hpp"
-#include "sim/check/configurations.hpp"
+#include "sim/invariants/configurations.hpp"
 
 namespace sim {
 

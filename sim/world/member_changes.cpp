@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/check/configurations.hpp"
+#include "sim/invariants/configurations.hpp"
 #include "sim/world/world.hpp"
 
 namespace sim {

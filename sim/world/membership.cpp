@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "sim/check/configurations.hpp"
-#include "sim/check/raft_rules.hpp"
+#include "sim/invariants/configurations.hpp"
+#include "sim/invariants/raft_rules.hpp"
 
 namespace sim {
 

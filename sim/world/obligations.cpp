@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/base/duration.hpp"
-#include "sim/check/configurations.hpp"
+#include "sim/invariants/configurations.hpp"
 #include "sim/world/group_checks.hpp"
 
 namespace sim {

@@ -1,5 +1,5 @@
 // A majority is gone for good: what a person does with `lockd recover`.
-#include "core/node/recovery.hpp"
+#include "core/recovery/recovery.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,5 +1,5 @@
 // A backup of the cluster as it runs, and what a person does with `lockd restore`.
-#include "core/node/restore.hpp"
+#include "core/recovery/restore.hpp"
 
 #include <utility>
 

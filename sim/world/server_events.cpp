@@ -2,13 +2,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/api/end_reason.hpp"
 #include "core/base/check.hpp"
 #include "core/base/overload.hpp"
-#include "core/lock/end_reason.hpp"
 #include "core/wire/codec.hpp"
-#include "core/wire/relay.hpp"
-#include "sim/check/configurations.hpp"
-#include "sim/check/persist_before_send.hpp"
+#include "core/wire/peer/relay.hpp"
+#include "sim/invariants/configurations.hpp"
+#include "sim/invariants/persist_before_send.hpp"
 #include "sim/world/world.hpp"
 
 namespace sim {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "core/lock/types.hpp"
+#include "core/api/types.hpp"
 
 namespace sim {
 

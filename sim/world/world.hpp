@@ -12,9 +12,7 @@
 #include <tuple>
 #include <vector>
 
-#include "core/node/recovery.hpp"
-#include "sim/check/raft_invariants.hpp"
-#include "sim/check/raft_rules.hpp"
+#include "core/recovery/recovery.hpp"
 #include "sim/client/agent.hpp"
 #include "sim/client/history_recorder.hpp"
 #include "sim/client/object_store.hpp"
@@ -23,6 +21,8 @@
 #include "sim/engine/random_streams.hpp"
 #include "sim/engine/trace.hpp"
 #include "sim/engine/violation.hpp"
+#include "sim/invariants/raft_invariants.hpp"
+#include "sim/invariants/raft_rules.hpp"
 #include "sim/machine/network.hpp"
 #include "sim/machine/processor.hpp"
 #include "sim/machine/server.hpp"

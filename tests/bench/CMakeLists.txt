@@ -7,16 +7,16 @@ set_target_properties(core_bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_B
 
 add_executable(waiters_bench EXCLUDE_FROM_ALL waiters.cpp)
 target_include_directories(waiters_bench PRIVATE ${PROJECT_SOURCE_DIR})
-target_link_libraries(waiters_bench PRIVATE net)
+target_link_libraries(waiters_bench PRIVATE net_server)
 set_target_properties(waiters_bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 
 add_executable(records_bench EXCLUDE_FROM_ALL records.cpp)
 target_include_directories(records_bench PRIVATE ${PROJECT_SOURCE_DIR})
-target_link_libraries(records_bench PRIVATE net)
+target_link_libraries(records_bench PRIVATE net_server)
 set_target_properties(records_bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 
 add_executable(redis_pairs EXCLUDE_FROM_ALL redis_pairs.cpp)
-target_link_libraries(redis_pairs PRIVATE net)
+target_link_libraries(redis_pairs PRIVATE net_server)
 set_target_properties(redis_pairs PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 
 add_executable(checker_bench EXCLUDE_FROM_ALL checker.cpp)
@@ -28,6 +28,6 @@ find_package(benchmark QUIET)
 if(benchmark_FOUND)
   add_executable(hot_parts EXCLUDE_FROM_ALL hot_parts.cpp)
   target_include_directories(hot_parts PRIVATE ${PROJECT_SOURCE_DIR})
-  target_link_libraries(hot_parts PRIVATE core_store core_lock benchmark::benchmark)
+  target_link_libraries(hot_parts PRIVATE core_store core_state benchmark::benchmark)
   set_target_properties(hot_parts PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 endif()

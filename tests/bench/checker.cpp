@@ -16,7 +16,7 @@
 #include "cli/common/huge_pages.hpp"
 #include "core/base/random.hpp"
 #include "sim/check/check_file.hpp"
-#include "sim/check/history_file.hpp"
+#include "sim/check/history/history_file.hpp"
 
 namespace {
 

@@ -10,7 +10,7 @@
 #include "core/base/bytes.hpp"
 #include "core/base/check.hpp"
 #include "core/base/variant.hpp"
-#include "core/lock/machine.hpp"
+#include "core/state/machine.hpp"
 #include "core/store/store.hpp"
 #include "core/wire/codec.hpp"
 #include "core/wire/frame.hpp"

@@ -4,8 +4,8 @@
 #include <functional>
 #include <vector>
 
-#include "core/lock/machine.hpp"
 #include "core/node/watch.hpp"
+#include "core/state/machine.hpp"
 #include "tests/bench/core_bench.hpp"
 
 namespace bench {

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "net/client_driver.hpp"
-#include "net/endpoint.hpp"
+#include "net/client/client_driver.hpp"
+#include "net/dns/endpoint.hpp"
 
 namespace {
 

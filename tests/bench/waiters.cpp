@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "core/base/check.hpp"
-#include "net/client_driver.hpp"
+#include "net/client/client_driver.hpp"
 
 namespace {
 

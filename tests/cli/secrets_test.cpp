@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <openssl/evp.h>
 
-#include "net/access_key.hpp"
+#include "net/tls/access_key.hpp"
 #include "tests/cli/certified_cluster.hpp"
 
 namespace certified {

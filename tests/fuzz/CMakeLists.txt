@@ -29,8 +29,8 @@ endfunction()
 fuzz_tests(fuzz fuzz_service)
 fuzz_tests(fuzz_sim fuzz_simulator)
 
-add_executable(fuzz_seeds EXCLUDE_FROM_ALL seeds.cpp ../core/lock/story.cpp)
-target_link_libraries(fuzz_seeds PRIVATE core_store sim_check rapidcheck)
+add_executable(fuzz_seeds EXCLUDE_FROM_ALL seeds.cpp ../core/state/story.cpp)
+target_link_libraries(fuzz_seeds PRIVATE core_store core_node sim_check rapidcheck)
 
 if(LOCKD_FUZZ)
   add_executable(fuzzer EXCLUDE_FROM_ALL fuzz_main.cpp)

@@ -1,6 +1,6 @@
 // A backup that is cut anywhere gives the parts that the whole one gives, and what is accepted is written to
 // the same bytes. The first byte says how it is cut.
-#include "core/wire/backup.hpp"
+#include "core/state/snapshot/backup.hpp"
 
 #include <algorithm>
 

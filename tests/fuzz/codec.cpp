@@ -1,8 +1,8 @@
 #include "core/wire/codec.hpp"
 
 #include "core/wire/frame.hpp"
-#include "core/wire/relay.hpp"
-#include "core/wire/report.hpp"
+#include "core/wire/peer/relay.hpp"
+#include "core/wire/peer/report.hpp"
 #include "tests/fuzz/targets.hpp"
 #include "tests/fuzz/wire_samples.hpp"
 

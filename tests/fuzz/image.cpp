@@ -1,6 +1,6 @@
 // An image's pieces, each as its length and itself: what is accepted is a sound machine, and the image of
 // that machine.
-#include "core/wire/image.hpp"
+#include "core/state/snapshot/image.hpp"
 
 #include "core/base/bytes.hpp"
 #include "tests/fuzz/limits.hpp"

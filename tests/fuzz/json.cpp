@@ -3,8 +3,8 @@
 
 #include "core/json/parse.hpp"
 #include "net/http/request_reader.hpp"
-#include "net/json/base64.hpp"
-#include "net/json/transaction_json.hpp"
+#include "net/render/base64.hpp"
+#include "net/render/transaction_json.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace fuzz {

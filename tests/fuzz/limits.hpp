@@ -1,7 +1,7 @@
 // So tight that short inputs meet every bound.
 #pragma once
 
-#include "core/lock/types.hpp"
+#include "core/api/types.hpp"
 
 namespace fuzz {
 

@@ -6,7 +6,7 @@
 
 #include "core/node/node.hpp"
 #include "core/wire/frame.hpp"
-#include "net/security.hpp"
+#include "net/tls/security.hpp"
 
 namespace fuzz {
 

@@ -1,7 +1,7 @@
 // Scripts, and the Lua libraries that the project wrote: cjson, cmsgpack, struct and bit.
-#include "net/redis/limits.hpp"
-#include "net/redis/script.hpp"
-#include "net/redis/script_tables.hpp"
+#include "net/redis/lua/script.hpp"
+#include "net/redis/lua/script_tables.hpp"
+#include "net/redis/protocol/limits.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace fuzz {

@@ -2,8 +2,8 @@
 #include <algorithm>
 
 #include "net/redis/conversation.hpp"
-#include "net/redis/limits.hpp"
-#include "net/redis/pattern.hpp"
+#include "net/redis/protocol/limits.hpp"
+#include "net/redis/protocol/pattern.hpp"
 #include "tests/fuzz/local_server.hpp"
 #include "tests/fuzz/targets.hpp"
 

@@ -4,12 +4,12 @@
 #include <fstream>
 
 #include "core/base/random.hpp"
+#include "core/state/snapshot/backup.hpp"
+#include "core/state/snapshot/image.hpp"
 #include "core/store/rows.hpp"
-#include "core/wire/backup.hpp"
 #include "core/wire/frame.hpp"
-#include "core/wire/image.hpp"
-#include "sim/check/history_file.hpp"
-#include "tests/core/lock/story.hpp"
+#include "sim/check/history/history_file.hpp"
+#include "tests/core/state/story.hpp"
 #include "tests/core/wire/generators.hpp"
 
 namespace fuzz {

@@ -3,8 +3,8 @@
 #include <set>
 
 #include "core/base/bytes.hpp"
-#include "sim/check/edn.hpp"
-#include "sim/check/history_file.hpp"
+#include "sim/check/history/edn.hpp"
+#include "sim/check/history/history_file.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "tests/fuzz/targets.hpp"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "net/client_driver.hpp"
+#include "net/client/client_driver.hpp"
 #include "program.hpp"
 
 namespace kill_tree {

@@ -62,7 +62,7 @@ draw_sample() {
   local -a names
   local -A candidates
   for name in "${mutants[@]}"; do
-    folder=${file[$name]%/*}
+    folder=$(cut -d / -f 1,2 <<<"${file[$name]}")
     candidates[$folder]+=''
     [[ -n ${kind[$name]} || ${file[$name]} != *.cpp ]] || candidates[$folder]+=" $name"
   done

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "net/credentials.hpp"
 #include "net/pki/authority.hpp"
 #include "net/pki/handles.hpp"
+#include "net/tls/credentials.hpp"
 
 namespace testing_net {
 

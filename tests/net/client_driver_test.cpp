@@ -1,4 +1,4 @@
-#include "net/client_driver.hpp"
+#include "net/client/client_driver.hpp"
 
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/read.hpp>

@@ -4,8 +4,8 @@
 #include <openssl/ssl.h>
 #include <openssl/x509_vfy.h>
 
-#include "net/credential_source.hpp"
 #include "net/pki/pem_file.hpp"
+#include "net/tls/credential_source.hpp"
 #include "tests/net/authority.hpp"
 #include "tests/net/support.hpp"
 

@@ -1,4 +1,4 @@
-#include "net/dial.hpp"
+#include "net/transport/dial.hpp"
 
 #include <cstring>
 #include <fstream>
@@ -6,8 +6,8 @@
 #include <list>
 #include <optional>
 
-#include "net/client_driver.hpp"
-#include "net/peer_link.hpp"
+#include "net/client/client_driver.hpp"
+#include "net/peers/peer_link.hpp"
 #include "tests/net/name_server.hpp"
 #include "tests/net/support.hpp"
 

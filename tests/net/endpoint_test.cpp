@@ -1,4 +1,4 @@
-#include "net/endpoint.hpp"
+#include "net/dns/endpoint.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

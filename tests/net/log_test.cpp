@@ -10,9 +10,9 @@
 #include <utility>
 #include <vector>
 
-#include "net/crash.hpp"
-#include "net/log_writer.hpp"
-#include "net/slow_start.hpp"
+#include "net/log/crash.hpp"
+#include "net/log/log_writer.hpp"
+#include "net/server/slow_start.hpp"
 #include "tests/net/support.hpp"
 
 namespace net {

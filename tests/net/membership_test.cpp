@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <gtest/gtest.h>
 
-#include "net/clock.hpp"
+#include "net/os/clock.hpp"
 #include "tests/net/support.hpp"
 
 namespace testing_net {

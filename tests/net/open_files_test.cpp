@@ -1,4 +1,4 @@
-#include "net/open_files.hpp"
+#include "net/server/open_files.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "net/prometheus.hpp"
+#include "net/render/prometheus.hpp"
 
 #include <gtest/gtest.h>
 

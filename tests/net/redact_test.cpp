@@ -1,9 +1,9 @@
 // What a message keeps, and what it loses.
-#include "net/redact.hpp"
+#include "net/tls/redact.hpp"
 
 #include <gtest/gtest.h>
 
-#include "net/access_key.hpp"
+#include "net/tls/access_key.hpp"
 #include "tests/net/authority.hpp"
 
 namespace testing_net {

@@ -1,4 +1,4 @@
-#include "net/service_manager.hpp"
+#include "net/server/service_manager.hpp"
 
 #include <cstdlib>
 #include <gtest/gtest.h>

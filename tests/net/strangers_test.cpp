@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "net/knock.hpp"
-#include "net/listen.hpp"
-#include "net/peers.hpp"
+#include "net/client/port_probe.hpp"
+#include "net/peers/peers.hpp"
+#include "net/transport/listen.hpp"
 #include "tests/net/support.hpp"
 
 namespace testing_net {

@@ -8,7 +8,7 @@
 #include <thread>
 #include <unistd.h>
 
-#include "net/listen.hpp"
+#include "net/transport/listen.hpp"
 
 namespace testing_net {
 

@@ -19,7 +19,7 @@
 #include "core/store/store.hpp"
 #include "core/wire/codec.hpp"
 #include "core/wire/frame.hpp"
-#include "net/log.hpp"
+#include "net/log/log.hpp"
 #include "net/process/server_process.hpp"
 #include "tests/net/loopback.hpp"
 

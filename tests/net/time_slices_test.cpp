@@ -1,5 +1,5 @@
 // Whoever is not a client is served between two slices, however many clients have something to say.
-#include "net/time_slices.hpp"
+#include "net/os/time_slices.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // Each test lets a wait expire in the same turn of the event loop in which an earlier handler withdraws it.
-#include "net/timer.hpp"
+#include "net/os/timer.hpp"
 
 #include <array>
 #include <gtest/gtest.h>
@@ -7,7 +7,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "net/server.hpp"
+#include "net/server/server.hpp"
 
 namespace net {
 namespace {

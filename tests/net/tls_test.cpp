@@ -4,11 +4,11 @@
 #include <pwd.h>
 #include <unistd.h>
 
-#include "net/client_connection.hpp"
-#include "net/client_driver.hpp"
-#include "net/credential_source.hpp"
-#include "net/server.hpp"
-#include "net/unix_socket.hpp"
+#include "net/client/client_connection.hpp"
+#include "net/client/client_driver.hpp"
+#include "net/server/server.hpp"
+#include "net/tls/credential_source.hpp"
+#include "net/transport/unix_socket.hpp"
 #include "tests/net/authority.hpp"
 #include "tests/net/support.hpp"
 

@@ -1,9 +1,9 @@
 #include "tests/released/command_log.hpp"
 
 #include "core/base/bytes.hpp"
+#include "core/state/snapshot/image.hpp"
 #include "core/wire/codec.hpp"
-#include "core/wire/image.hpp"
-#include "tests/core/lock/founding.hpp"
+#include "tests/core/state/founding.hpp"
 
 namespace released {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "core/base/result.hpp"
-#include "core/lock/machine.hpp"
+#include "core/state/machine.hpp"
 
 namespace released {
 

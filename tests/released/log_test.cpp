@@ -6,8 +6,8 @@
 #include <set>
 #include <sstream>
 
+#include "core/state/snapshot/image.hpp"
 #include "core/wire/codec.hpp"
-#include "core/wire/image.hpp"
 #include "tests/released/command_log.hpp"
 
 namespace released {

@@ -17,47 +17,84 @@ std::vector<std::string> below_lockctl(const std::vector<std::string>& named) {
   return may;
 }
 
-// Folder → what its files may include besides the standard library. A subfolder needs a rule of its own.
-const std::map<std::string, std::vector<std::string>> kMayInclude = {
-    {"core/base/", {"core/base/"}},
-    {"core/json/", {"core/base/", "core/json/", "<nlohmann/"}},
-    {"core/raft/", {"core/base/", "core/raft/"}},
-    {"core/lock/", {"core/base/", "core/lock/"}},
-    {"core/wire/", {"core/base/", "core/raft/", "core/lock/", "core/wire/"}},
-    {"core/node/", {"core/base/", "core/raft/", "core/lock/", "core/wire/", "core/node/"}},
-    {"core/client/", {"core/base/", "core/lock/", "core/client/"}},
-    {"core/store/", {"core/base/", "core/raft/", "core/wire/", "core/store/", "<sqlite3.h>"}},
-    {"core/host/", {"core/base/", "core/raft/", "core/lock/", "core/wire/", "core/node/", "core/host/"}},
-    {"net/", {"core/", "net/", "<boost/asio", "<openssl/"}},
-    {"net/json/", {"core/", "net/json/", "<nlohmann/"}},
-    {"net/http/", {"core/", "net/", "<boost/asio", "<boost/beast", "<nlohmann/", "<openssl/"}},
-    {"net/pki/", {"core/base/", "net/pki/", "<openssl/"}},
-    {"net/process/", {"core/", "net/", "<boost/asio"}},
-    {"net/redis/", {"core/", "net/", "<boost/asio", "<openssl/", "<lua5.1/", "<rapidjson/"}},
-    {"library/", {"core/", "net/", "library/", "<boost/asio"}},
+using Prefixes = std::vector<std::string>;
+
+Prefixes with(Prefixes some, const Prefixes& more) {
+  some.insert(some.end(), more.begin(), more.end());
+  return some;
+}
+
+const Prefixes kNode = {"core/api/", "core/raft/", "core/state/", "core/wire/", "core/node/"};
+const Prefixes kSockets = {"core/api/", "core/wire/", "net/os/", "net/dns/",
+                           "net/pki/",  "net/tls/",   "<boost/asio"};
+const Prefixes kNetwork =
+    with(kSockets, {"core/", "net/transport/", "net/client/", "net/log/", "net/render/"});
+const Prefixes kScenario = {"core/",       "sim/check/",     "sim/engine/",   "sim/machine/",
+                            "sim/client/", "sim/workloads/", "sim/scenario/", "<nlohmann/"};
+const Prefixes kWorld = with(kScenario, {"sim/invariants/", "sim/world/"});
+
+// Folder → what its files may include besides the standard library, core/base, the folder itself and the
+// folders below it. A subfolder needs a rule of its own.
+const std::map<std::string, Prefixes> kMayInclude = {
+    {"core/base/", {}},
+    {"core/json/", {"<nlohmann/"}},
+    {"core/raft/", {}},
+    {"core/api/", {}},
+    {"core/schedule/", {"core/api/"}},
+    {"core/client/", {"core/api/"}},
+    {"core/history/", {"core/api/", "core/client/"}},
+    {"core/state/types/", {"core/api/"}},
+    {"core/wire/", {"core/api/", "core/raft/", "core/state/types/"}},
+    {"core/wire/peer/", {"core/api/", "core/raft/", "core/wire/"}},
+    {"core/store/", {"core/raft/", "core/wire/", "<sqlite3.h>"}},
+    {"core/state/data/", {"core/api/", "core/state/"}},
+    {"core/state/auth/", {"core/api/", "core/state/"}},
+    {"core/state/locks/", {"core/api/", "core/state/"}},
+    {"core/state/shards/", {"core/api/", "core/state/"}},
+    {"core/state/", {"core/api/"}},
+    {"core/state/snapshot/", {"core/api/", "core/state/", "core/wire/"}},
+    {"core/node/", {"core/api/", "core/raft/", "core/state/", "core/wire/"}},
+    {"core/recovery/", {"core/api/", "core/raft/", "core/state/", "core/wire/", "core/node/"}},
+    {"core/host/ports/", kNode},
+    {"core/host/replicas/", with(kNode, {"core/host/ports/"})},
+    {"core/host/routing/", with(kNode, {"core/host/ports/", "core/host/replicas/"})},
+    {"core/host/placement/", with(kNode, {"core/host/replicas/", "core/host/routing/"})},
+    {"core/host/", kNode},
+    {"net/os/", {"<boost/asio"}},
+    {"net/pki/", {"<openssl/"}},
+    {"net/dns/", {"net/os/", "<boost/asio"}},
+    {"net/tls/", {"core/api/", "net/dns/", "net/pki/", "<boost/asio", "<openssl/"}},
+    {"net/transport/", with(kSockets, {"<openssl/"})},
+    {"net/client/", with(kSockets, {"core/client/", "net/transport/"})},
+    {"net/log/", {"net/os/", "net/tls/", "<boost/asio"}},
+    {"net/render/", {"core/api/", "core/json/", "<nlohmann/", "<openssl/"}},
+    {"net/peers/", kNetwork},
+    {"net/server/", with(kNetwork, {"net/peers/"})},
+    {"net/process/", with(kNetwork, {"net/peers/", "net/server/"})},
+    {"net/http/", with(kNetwork, {"net/server/", "<boost/beast", "<nlohmann/", "<openssl/"})},
+    {"net/redis/protocol/", {"net/tls/"}},
+    {"net/redis/commands/", {"core/api/", "net/redis/protocol/"}},
+    {"net/redis/lua/",
+     {"net/redis/protocol/", "net/redis/commands/", "<openssl/", "<lua5.1/", "<rapidjson/"}},
+    {"net/redis/", with(kNetwork, {"net/server/"})},
+    {"library/", with(kSockets, {"core/client/", "net/client/"})},
     {"library/include/lockd/", {}},
-    {"sim/check/", {"core/", "sim/check/", "<nlohmann/", "<rapidjson/"}},
-    {"sim/engine/", {"core/", "sim/engine/"}},
-    {"sim/machine/", {"core/", "sim/engine/", "sim/machine/"}},
-    {"sim/client/", {"core/", "sim/check/", "sim/engine/", "sim/machine/", "sim/client/"}},
-    {"sim/scenario/",
-     {"core/", "sim/check/", "sim/engine/", "sim/machine/", "sim/client/", "sim/scenario/", "<nlohmann/"}},
-    {"sim/world/",
-     {"core/", "sim/check/", "sim/engine/", "sim/machine/", "sim/client/", "sim/scenario/", "sim/world/",
-      "<nlohmann/"}},
-    {"sim/campaign/",
-     {"core/", "sim/check/", "sim/engine/", "sim/machine/", "sim/client/", "sim/scenario/", "sim/world/",
-      "sim/campaign/", "<nlohmann/"}},
-    {"sim/shrink/",
-     {"core/", "sim/check/", "sim/engine/", "sim/machine/", "sim/client/", "sim/scenario/", "sim/world/",
-      "sim/campaign/", "sim/shrink/", "<nlohmann/"}},
-    {"sim/explain/",
-     {"core/", "sim/check/", "sim/engine/", "sim/machine/", "sim/client/", "sim/scenario/", "sim/world/",
-      "sim/campaign/", "sim/shrink/", "sim/explain/", "<nlohmann/"}},
-    {"sim/explore/", {"core/", "sim/check/", "sim/machine/", "sim/explore/"}},
-    {"sim/real/",
-     {"core/", "net/", "sim/check/", "sim/engine/", "sim/machine/", "sim/client/", "sim/scenario/",
-      "sim/world/", "sim/real/", "<boost/asio"}},
+    {"sim/check/util/", {}},
+    {"sim/check/history/", {"core/json/", "sim/check/", "<nlohmann/", "<rapidjson/"}},
+    {"sim/check/models/", {"sim/check/util/", "sim/check/history/"}},
+    {"sim/check/", {}},
+    {"sim/invariants/", kNode},
+    {"sim/engine/", {"core/"}},
+    {"sim/machine/", {"core/", "sim/engine/"}},
+    {"sim/client/", {"core/", "sim/check/", "sim/engine/", "sim/machine/"}},
+    {"sim/workloads/", {"core/", "sim/check/", "sim/engine/", "sim/client/"}},
+    {"sim/scenario/", kScenario},
+    {"sim/world/", kWorld},
+    {"sim/campaign/", kWorld},
+    {"sim/shrink/", with(kWorld, {"sim/campaign/"})},
+    {"sim/explain/", with(kWorld, {"sim/campaign/", "sim/shrink/"})},
+    {"sim/explore/", {"core/", "sim/invariants/", "sim/machine/"}},
+    {"sim/real/", with(kWorld, {"net/", "<boost/asio"})},
     {"cli/common/", {"core/", "cli/common/"}},
     {"cli/lockd/", {"core/", "net/", "cli/common/", "cli/lockd/", "<CLI/"}},
     {"cli/raftsim/", {"core/", "sim/", "cli/common/", "cli/raftsim/", "<CLI/", "<nlohmann/"}},
@@ -80,8 +117,8 @@ const std::map<std::string, std::vector<std::string>> kMayInclude = {
 const std::map<std::string, std::vector<std::string>> kAlso = {
     {"cli/lockd/toml_settings.cpp", {"<toml++/"}},
     {"sim/machine/sqlite_vfs.cpp", {"<sqlite3.h>"}},
-    {"net/name_query.cpp", {"<ares.h>"}},
-    {"net/json/base64.cpp", {"<openssl/evp.h>"}},
+    {"net/dns/name_query.cpp", {"<ares.h>"}},
+    {"net/render/base64.cpp", {"<openssl/evp.h>"}},
 };
 
 const std::vector<std::string> kProductFolders = {"core", "net", "library", "sim", "cli"};
@@ -115,7 +152,7 @@ TEST(Includes, FollowTheArchitecture) {
   for (const auto& source : sources_below(kProductFolders)) {
     const auto folder = folder_of(source.path);
     ASSERT_TRUE(kMayInclude.contains(folder)) << source.path << " lies in no known folder";
-    auto may = kMayInclude.at(folder);
+    auto may = with(kMayInclude.at(folder), {"core/base/", folder});
     if (const auto also = kAlso.find(source.path); also != kAlso.end()) {
       may.insert(may.end(), also->second.begin(), also->second.end());
     }

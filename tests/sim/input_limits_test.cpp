@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "sim/campaign/results.hpp"
-#include "sim/check/history_file.hpp"
+#include "sim/check/history/history_file.hpp"
 #include "tests/sim/scenario_text.hpp"
 
 namespace input_limits_test {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 #include <map>
 
-#include "sim/client/programs.hpp"
+#include "sim/workloads/programs.hpp"
 
 namespace sim {
 namespace {

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <gtest/gtest.h>
 
-#include "sim/check/read_text.hpp"
+#include "sim/check/history/read_text.hpp"
 #include "sim/scenario/swarm.hpp"
 #include "sim/shrink/sweep.hpp"
 #include "tests/sim/scenario_text.hpp"

@@ -4,7 +4,7 @@
 // SKEWED_CLOCK_PPM: parts per million that the monotonic clock runs fast, or slow where that is negative.
 // SKEWED_CLOCK_FILE: a file of ClockOffsets, which are added while the program runs. Those of the wall clock
 // reach whoever asks libc for it.
-#include "net/clock.hpp"
+#include "net/os/clock.hpp"
 
 #include <cerrno>
 #include <cstdlib>

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "cli/lockctl/args/global.hpp"
-#include "core/lock/admin.hpp"
-#include "core/lock/reply.hpp"
+#include "core/api/admin.hpp"
+#include "core/api/reply.hpp"
 
 namespace lockctl {
 

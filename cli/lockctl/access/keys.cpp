@@ -6,7 +6,7 @@
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
-#include "net/access_key.hpp"
+#include "net/tls/access_key.hpp"
 
 namespace lockctl {
 namespace {

@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "cli/lockctl/args/values.hpp"
-#include "core/lock/limits.hpp"
+#include "core/api/limits.hpp"
 
 namespace lockctl {
 namespace {

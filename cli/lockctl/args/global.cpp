@@ -4,8 +4,8 @@
 
 #include "cli/common/environment.hpp"
 #include "cli/lockctl/args/values.hpp"
-#include "core/lock/transaction.hpp"
-#include "net/redact.hpp"
+#include "core/api/transaction.hpp"
+#include "net/tls/redact.hpp"
 
 namespace lockctl {
 namespace {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "core/base/time.hpp"
-#include "net/client_security.hpp"
+#include "net/tls/client_security.hpp"
 
 namespace CLI {
 class App;

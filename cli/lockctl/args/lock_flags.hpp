@@ -4,7 +4,7 @@
 #include <string>
 
 #include "cli/lockctl/args/verb.hpp"
-#include "core/lock/command.hpp"
+#include "core/api/command.hpp"
 
 namespace lockctl {
 

@@ -21,7 +21,7 @@
 #include "cli/lockctl/cluster/user_cache.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
-#include "net/clock.hpp"
+#include "net/os/clock.hpp"
 
 namespace lockctl {
 namespace {

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "core/base/result.hpp"
-#include "core/client/history.hpp"
+#include "core/history/history.hpp"
 
 namespace lockctl {
 

@@ -4,8 +4,8 @@
 #include <optional>
 
 #include "cli/lockctl/cluster/security.hpp"
-#include "net/client_driver.hpp"
-#include "net/timer.hpp"
+#include "net/client/client_driver.hpp"
+#include "net/os/timer.hpp"
 
 namespace lockctl {
 

@@ -8,7 +8,7 @@
 #include "cli/lockctl/bench/samples.hpp"
 #include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/cluster/security.hpp"
-#include "net/client_driver.hpp"
+#include "net/client/client_driver.hpp"
 
 namespace lockctl {
 

@@ -9,9 +9,9 @@
 #include "cli/lockctl/cert/issued.hpp"
 #include "cli/lockctl/cert/new_files.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
-#include "net/client_security.hpp"
 #include "net/pki/certificate.hpp"
 #include "net/pki/names.hpp"
+#include "net/tls/client_security.hpp"
 
 namespace lockctl {
 namespace {

@@ -5,8 +5,8 @@
 #include "cli/lockctl/cert/issued.hpp"
 #include "cli/lockctl/cert/new_files.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
-#include "net/client_security.hpp"
 #include "net/pki/certificate.hpp"
+#include "net/tls/client_security.hpp"
 
 namespace lockctl {
 namespace {

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "core/base/result.hpp"
-#include "net/endpoint.hpp"
+#include "net/dns/endpoint.hpp"
 
 namespace lockctl {
 

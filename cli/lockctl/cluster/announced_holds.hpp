@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "cli/lockctl/cluster/hold_owners.hpp"
+#include "core/api/types.hpp"
 #include "core/base/id.hpp"
-#include "core/lock/types.hpp"
 
 namespace lockctl {
 

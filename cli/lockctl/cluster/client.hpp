@@ -9,7 +9,7 @@
 #include "cli/lockctl/args/global.hpp"
 #include "cli/lockctl/cluster/ancestry.hpp"
 #include "cli/lockctl/cluster/history_recorder.hpp"
-#include "net/client_driver.hpp"
+#include "net/client/client_driver.hpp"
 
 namespace boost::asio {
 class io_context;

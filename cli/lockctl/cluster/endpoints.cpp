@@ -6,8 +6,8 @@
 #include "cli/lockctl/cluster/dev_cluster.hpp"
 #include "cli/lockctl/cluster/security.hpp"
 #include "core/base/duration.hpp"
-#include "net/endpoint.hpp"
-#include "net/knock.hpp"
+#include "net/client/port_probe.hpp"
+#include "net/dns/endpoint.hpp"
 
 namespace lockctl {
 namespace {

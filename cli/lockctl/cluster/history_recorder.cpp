@@ -9,8 +9,8 @@
 
 #include "core/base/overload.hpp"
 #include "core/client/fit.hpp"
-#include "core/client/history_keys.hpp"
-#include "net/clock.hpp"
+#include "core/history/history_keys.hpp"
+#include "net/os/clock.hpp"
 
 namespace lockctl {
 namespace {

@@ -3,7 +3,7 @@
 #include <filesystem>
 
 #include "cli/lockctl/output/diagnostics.hpp"
-#include "net/credentials.hpp"
+#include "net/tls/credentials.hpp"
 
 namespace lockctl {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "cli/lockctl/args/global.hpp"
 #include "core/base/result.hpp"
-#include "net/security.hpp"
+#include "net/tls/security.hpp"
 
 namespace lockctl {
 

@@ -5,8 +5,8 @@
 #include <set>
 
 #include "cli/lockctl/cluster/security.hpp"
-#include "net/client_driver.hpp"
-#include "net/timer.hpp"
+#include "net/client/client_driver.hpp"
+#include "net/os/timer.hpp"
 
 namespace lockctl {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "cli/lockctl/output/diagnostics.hpp"
-#include "net/timer.hpp"
+#include "net/os/timer.hpp"
 
 namespace lockctl {
 namespace {

@@ -6,7 +6,7 @@
 #include <sstream>
 
 #include "cli/common/environment.hpp"
-#include "net/json/base64.hpp"
+#include "net/render/base64.hpp"
 
 namespace lockctl {
 namespace {

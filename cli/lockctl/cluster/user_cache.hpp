@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "core/lock/group_map.hpp"
+#include "core/api/group_map.hpp"
 
 namespace lockctl {
 

@@ -12,7 +12,7 @@
 #include "cli/lockctl/dev/server.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
-#include "core/lock/group_map.hpp"
+#include "core/api/group_map.hpp"
 
 namespace lockctl {
 namespace {

@@ -7,8 +7,8 @@
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
-#include "core/lock/cuts.hpp"
-#include "net/clock.hpp"
+#include "core/api/split_points.hpp"
+#include "net/os/clock.hpp"
 
 namespace lockctl {
 namespace {

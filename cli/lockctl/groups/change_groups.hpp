@@ -6,7 +6,7 @@
 #include <string>
 
 #include "cli/lockctl/args/global.hpp"
-#include "core/lock/reply.hpp"
+#include "core/api/reply.hpp"
 
 namespace lockctl {
 

@@ -9,7 +9,7 @@
 #include "cli/lockctl/groups/verbs.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
-#include "core/lock/placement.hpp"
+#include "core/api/placement.hpp"
 
 namespace lockctl {
 namespace {

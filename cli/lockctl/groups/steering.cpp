@@ -7,8 +7,8 @@
 #include "cli/lockctl/groups/verbs.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
+#include "core/api/placement.hpp"
 #include "core/base/duration.hpp"
-#include "core/lock/placement.hpp"
 
 namespace lockctl {
 namespace {

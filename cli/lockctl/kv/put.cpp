@@ -9,8 +9,8 @@
 #include "cli/lockctl/kv/keys.hpp"
 #include "cli/lockctl/kv/verbs.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
-#include "net/json/key_json.hpp"
-#include "net/json/reply_json.hpp"
+#include "net/render/key_json.hpp"
+#include "net/render/reply_json.hpp"
 
 namespace lockctl {
 namespace {

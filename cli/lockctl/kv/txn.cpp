@@ -7,9 +7,9 @@
 #include "cli/lockctl/kv/keys.hpp"
 #include "cli/lockctl/kv/verbs.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
-#include "net/json/key_json.hpp"
-#include "net/json/reply_json.hpp"
-#include "net/json/transaction_json.hpp"
+#include "net/render/key_json.hpp"
+#include "net/render/reply_json.hpp"
+#include "net/render/transaction_json.hpp"
 
 namespace lockctl {
 namespace {

@@ -14,7 +14,7 @@
 #include "cli/common/printable.hpp"
 #include "cli/common/write_all.hpp"
 #include "core/base/duration.hpp"
-#include "net/redact.hpp"
+#include "net/tls/redact.hpp"
 
 namespace lockctl {
 namespace {

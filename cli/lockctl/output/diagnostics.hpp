@@ -4,8 +4,8 @@
 #include <string>
 
 #include "cli/common/exit_code.hpp"
+#include "core/api/types.hpp"
 #include "core/base/time.hpp"
-#include "core/lock/types.hpp"
 
 namespace lockctl {
 

@@ -2,9 +2,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "net/json/key_json.hpp"
-#include "net/json/reply_json.hpp"
-#include "net/prometheus.hpp"
+#include "net/render/key_json.hpp"
+#include "net/render/prometheus.hpp"
+#include "net/render/reply_json.hpp"
 
 namespace lockctl {
 

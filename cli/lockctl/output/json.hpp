@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "core/api/reply.hpp"
 #include "core/base/variant.hpp"
-#include "core/lock/reply.hpp"
 
 namespace lockctl {
 

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "core/lock/reply.hpp"
+#include "core/api/reply.hpp"
 
 namespace lockctl {
 

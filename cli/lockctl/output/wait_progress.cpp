@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "net/clock.hpp"
+#include "net/os/clock.hpp"
 
 namespace lockctl {
 namespace {

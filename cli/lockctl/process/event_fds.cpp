@@ -7,7 +7,7 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
-#include "net/clock.hpp"
+#include "net/os/clock.hpp"
 
 namespace lockctl::guard {
 namespace {

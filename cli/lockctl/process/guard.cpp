@@ -19,7 +19,7 @@
 #include "cli/lockctl/process/kill_tree.hpp"
 #include "cli/lockctl/process/watchdog.hpp"
 #include "core/base/overload.hpp"
-#include "net/clock.hpp"
+#include "net/os/clock.hpp"
 
 namespace lockctl::guard {
 namespace {

@@ -14,7 +14,7 @@
 
 #include "cli/common/process.hpp"
 #include "cli/common/procfs.hpp"
-#include "net/clock.hpp"
+#include "net/os/clock.hpp"
 
 namespace lockctl {
 namespace {

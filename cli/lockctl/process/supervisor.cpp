@@ -14,9 +14,9 @@
 #include "cli/lockctl/process/watchdog.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/overload.hpp"
-#include "net/clock.hpp"
-#include "net/lifeline.hpp"
-#include "net/timer.hpp"
+#include "net/os/clock.hpp"
+#include "net/os/lifeline.hpp"
+#include "net/os/timer.hpp"
 
 namespace lockctl {
 using namespace std::chrono_literals;

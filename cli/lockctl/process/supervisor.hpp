@@ -13,7 +13,7 @@
 #include "cli/lockctl/process/command_end.hpp"
 #include "cli/lockctl/process/guard.hpp"
 #include "cli/lockctl/process/signals.hpp"
-#include "core/lock/types.hpp"
+#include "core/api/types.hpp"
 
 namespace boost::asio {
 class io_context;

@@ -13,7 +13,7 @@
 #include "cli/lockctl/process/event_fds.hpp"
 #include "cli/lockctl/process/guard_protocol.hpp"
 #include "cli/lockctl/process/kill_tree.hpp"
-#include "net/clock.hpp"
+#include "net/os/clock.hpp"
 
 namespace lockctl::guard {
 namespace {

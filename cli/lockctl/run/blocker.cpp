@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "cli/lockctl/output/diagnostics.hpp"
-#include "net/clock.hpp"
+#include "net/os/clock.hpp"
 
 namespace lockctl {
 namespace {

@@ -6,7 +6,7 @@
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/run/run_locked.hpp"
 #include "cli/lockctl/run/verbs.hpp"
-#include "net/clock.hpp"
+#include "net/os/clock.hpp"
 
 namespace lockctl {
 namespace {

@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "cli/lockctl/cluster/client.hpp"
-#include "net/timer.hpp"
+#include "net/os/timer.hpp"
 
 namespace lockctl {
 namespace {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "cli/lockctl/cluster/client.hpp"
-#include "core/lock/command.hpp"
+#include "core/api/command.hpp"
 
 namespace lockctl {
 

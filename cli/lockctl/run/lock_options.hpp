@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "cli/lockctl/args/verb.hpp"
+#include "core/api/command.hpp"
 #include "core/base/time.hpp"
-#include "core/lock/command.hpp"
 
 namespace lockctl {
 

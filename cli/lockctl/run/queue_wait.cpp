@@ -5,7 +5,7 @@
 #include "cli/lockctl/cluster/server_timeout.hpp"
 #include "cli/lockctl/output/wait_progress.hpp"
 #include "cli/lockctl/run/blocker.hpp"
-#include "net/timer.hpp"
+#include "net/os/timer.hpp"
 
 namespace lockctl {
 namespace {

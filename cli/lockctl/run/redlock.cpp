@@ -5,7 +5,7 @@
 
 #include "cli/lockctl/cluster/client.hpp"
 #include "cli/lockctl/cluster/security.hpp"
-#include "net/endpoint.hpp"
+#include "net/dns/endpoint.hpp"
 
 namespace lockctl {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "cli/lockctl/run/lock_options.hpp"
 #include "core/base/result.hpp"
-#include "net/client_driver.hpp"
+#include "net/client/client_driver.hpp"
 
 namespace boost::asio {
 class io_context;

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "core/base/result.hpp"
-#include "core/client/schedule.hpp"
+#include "core/schedule/schedule.hpp"
 
 namespace lockctl {
 

@@ -1,5 +1,5 @@
 // lockctl backup: the whole state of a cluster that goes on working, as a file.
-#include "core/wire/backup.hpp"
+#include "core/state/snapshot/backup.hpp"
 
 #include <chrono>
 #include <filesystem>
@@ -14,7 +14,7 @@
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/process/signals.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
-#include "core/node/backup_parts.hpp"
+#include "core/recovery/backup_parts.hpp"
 
 namespace lockctl {
 namespace {

@@ -8,7 +8,7 @@
 #include "cli/lockctl/cluster/server_health.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
-#include "net/endpoint.hpp"
+#include "net/dns/endpoint.hpp"
 
 namespace lockctl {
 namespace {

@@ -9,7 +9,7 @@
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
 #include "core/base/hex.hpp"
-#include "core/client/census.hpp"
+#include "core/client/cluster_id_check.hpp"
 
 namespace lockctl {
 namespace {

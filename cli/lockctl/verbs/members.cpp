@@ -6,7 +6,7 @@
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/verbs/change_members.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
-#include "net/json/reply_json.hpp"
+#include "net/render/reply_json.hpp"
 
 namespace lockctl {
 

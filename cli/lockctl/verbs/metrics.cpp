@@ -5,7 +5,7 @@
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/verbs/one_server.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
-#include "net/prometheus.hpp"
+#include "net/render/prometheus.hpp"
 
 namespace lockctl {
 namespace {

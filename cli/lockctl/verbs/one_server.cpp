@@ -5,7 +5,7 @@
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/server_health.hpp"
-#include "net/endpoint.hpp"
+#include "net/dns/endpoint.hpp"
 
 namespace lockctl {
 

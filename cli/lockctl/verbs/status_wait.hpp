@@ -5,9 +5,9 @@
 #include <string>
 
 #include "cli/lockctl/args/global.hpp"
+#include "core/api/command.hpp"
+#include "core/api/reply.hpp"
 #include "core/base/time.hpp"
-#include "core/lock/command.hpp"
-#include "core/lock/reply.hpp"
 
 namespace lockctl {
 

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "cli/lockctl/args/global.hpp"
-#include "core/lock/types.hpp"
+#include "core/api/types.hpp"
 
 namespace lockctl {
 

@@ -19,7 +19,7 @@
 #include "cli/raftsim/verbs.hpp"
 #include "core/json/parse.hpp"
 #include "sim/campaign/child_processes.hpp"
-#include "sim/check/read_text.hpp"
+#include "sim/check/history/read_text.hpp"
 
 namespace raftsim {
 

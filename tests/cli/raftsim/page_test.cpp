@@ -10,7 +10,7 @@
 #include "cli/common/svg.hpp"
 #include "cli/raftsim/page/time_axis.hpp"
 #include "cli/raftsim/verbs.hpp"
-#include "sim/check/read_text.hpp"
+#include "sim/check/history/read_text.hpp"
 #include "tests/cli/raftsim/tags.hpp"
 
 namespace raftsim {

@@ -11,7 +11,7 @@
 #include "core/base/random.hpp"
 #include "core/client/client.hpp"
 #include "core/client/fit.hpp"
-#include "core/lock/machine.hpp"
+#include "core/state/machine.hpp"
 #include "tests/core/client/skewed_clocks.hpp"
 
 namespace client {

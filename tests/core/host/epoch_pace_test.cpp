@@ -1,5 +1,5 @@
 // After a restore no counter outruns the epoch of the next restore, however fast clients write.
-#include "core/node/recovery.hpp"
+#include "core/recovery/recovery.hpp"
 #include "tests/core/host/group_elsewhere.hpp"
 
 namespace host {

@@ -1,5 +1,5 @@
 // Moves and maps that are larger than a frame.
-#include "core/lock/letter.hpp"
+#include "core/state/types/group_message.hpp"
 #include "tests/core/host/group_elsewhere.hpp"
 
 namespace host {

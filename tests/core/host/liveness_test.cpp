@@ -1,4 +1,4 @@
-#include "core/host/liveness.hpp"
+#include "core/host/replicas/liveness.hpp"
 
 #include <gtest/gtest.h>
 

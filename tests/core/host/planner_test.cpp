@@ -1,11 +1,11 @@
-#include "core/host/planner.hpp"
+#include "core/host/placement/planner.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "core/base/overload.hpp"
-#include "core/host/driver.hpp"
-#include "core/host/load.hpp"
+#include "core/host/placement/driver.hpp"
+#include "core/host/replicas/load.hpp"
 
 namespace host {
 namespace {

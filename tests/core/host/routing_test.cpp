@@ -1,7 +1,7 @@
 // Requests that reach a server which doesn't have their group.
 #include <gmock/gmock.h>
 
-#include "core/host/answers.hpp"
+#include "core/host/ports/answers.hpp"
 #include "tests/core/host/group_elsewhere.hpp"
 
 namespace host {

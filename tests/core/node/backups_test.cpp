@@ -1,7 +1,7 @@
 // What `lockctl backup` is told: the whole state as it was when it was asked for, while the cluster goes on.
 #include <gtest/gtest.h>
 
-#include "core/wire/image.hpp"
+#include "core/state/snapshot/image.hpp"
 #include "tests/core/node/servers.hpp"
 
 namespace node_test {

@@ -1,4 +1,4 @@
-#include "core/wire/backup.hpp"
+#include "core/state/snapshot/backup.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

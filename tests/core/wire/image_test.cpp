@@ -1,10 +1,10 @@
-#include "core/wire/image.hpp"
+#include "core/state/snapshot/image.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
 #include "core/base/bytes.hpp"
-#include "tests/core/lock/story.hpp"
+#include "tests/core/state/story.hpp"
 
 namespace lock {
 namespace {

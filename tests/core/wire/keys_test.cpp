@@ -3,8 +3,8 @@
 #include <rapidcheck/gtest.h>
 #include <set>
 
-#include "core/wire/image.hpp"
-#include "tests/core/lock/world.hpp"
+#include "core/state/snapshot/image.hpp"
+#include "tests/core/state/world.hpp"
 
 namespace lock {
 namespace {

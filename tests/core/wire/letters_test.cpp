@@ -2,10 +2,10 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
+#include "core/state/snapshot/image.hpp"
 #include "core/wire/codec.hpp"
-#include "core/wire/image.hpp"
-#include "tests/core/lock/founding.hpp"
-#include "tests/core/lock/story.hpp"
+#include "tests/core/state/founding.hpp"
+#include "tests/core/state/story.hpp"
 
 namespace lock {
 namespace {

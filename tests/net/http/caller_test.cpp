@@ -2,9 +2,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "net/access_key.hpp"
-#include "net/client_driver.hpp"
-#include "net/credential_source.hpp"
+#include "net/client/client_driver.hpp"
+#include "net/tls/access_key.hpp"
+#include "net/tls/credential_source.hpp"
 #include "tests/net/authority.hpp"
 #include "tests/net/http/world.hpp"
 

@@ -1,10 +1,10 @@
 // Commands and scripts on keys in memory: what they answer, and what they would write.
-#include "net/redis/commands.hpp"
+#include "net/redis/commands/commands.hpp"
 
 #include <gtest/gtest.h>
 #include <map>
 
-#include "net/redis/script.hpp"
+#include "net/redis/lua/script.hpp"
 
 namespace net::redis {
 namespace {

@@ -1,9 +1,9 @@
 // The protocol: what is read, however it comes in pieces, and what is written in both versions.
-#include "net/redis/resp.hpp"
+#include "net/redis/protocol/resp.hpp"
 
 #include <gtest/gtest.h>
 
-#include "net/redis/pattern.hpp"
+#include "net/redis/protocol/pattern.hpp"
 
 namespace net::redis {
 namespace {

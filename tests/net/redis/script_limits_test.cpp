@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 #include <sys/time.h>
 
-#include "net/redis/script.hpp"
+#include "net/redis/lua/script.hpp"
 #include "tests/net/http/world.hpp"
 
 namespace script_limits_test {

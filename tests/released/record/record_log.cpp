@@ -6,7 +6,7 @@
 #include <iostream>
 
 #include "core/base/random.hpp"
-#include "tests/core/lock/story.hpp"
+#include "tests/core/state/story.hpp"
 #include "tests/released/record/recorded_cluster.hpp"
 
 namespace released {

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/check/history.hpp"
+#include "sim/check/history/history.hpp"
 
 namespace check::test {
 

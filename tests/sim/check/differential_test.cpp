@@ -5,7 +5,7 @@
 
 #include "brute_force.hpp"
 #include "generate.hpp"
-#include "sim/check/history_file.hpp"
+#include "sim/check/history/history_file.hpp"
 #include "sim/check/judge.hpp"
 
 namespace check {

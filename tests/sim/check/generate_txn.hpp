@@ -5,7 +5,7 @@
 #include <string>
 
 #include "core/base/random.hpp"
-#include "sim/check/history.hpp"
+#include "sim/check/history/history.hpp"
 
 namespace check::test {
 

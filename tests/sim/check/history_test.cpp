@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/check/history_file.hpp"
+#include "sim/check/history/history_file.hpp"
 
 namespace check {
 namespace {

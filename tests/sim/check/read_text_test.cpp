@@ -1,4 +1,4 @@
-#include "sim/check/read_text.hpp"
+#include "sim/check/history/read_text.hpp"
 
 #include <gtest/gtest.h>
 

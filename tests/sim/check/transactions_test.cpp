@@ -5,7 +5,7 @@
 
 #include "core/base/random.hpp"
 #include "sim/check/check_file.hpp"
-#include "sim/check/value_tree.hpp"
+#include "sim/check/util/value_tree.hpp"
 
 namespace check {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "net/event_line.hpp"
+#include "net/server/event_line.hpp"
 
 namespace real {
 namespace {

@@ -1,0 +1,221 @@
+// What operators ask of a cluster beside its locks, and what they are told.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/api/identity.hpp"
+#include "core/api/limits.hpp"
+#include "core/api/policy.hpp"
+#include "core/api/transaction.hpp"
+#include "core/api/types.hpp"
+#include "core/base/level.hpp"
+#include "core/base/variant.hpp"
+
+namespace lock {
+
+// A new server, as a learner with an id of its own: answered MemberAdded once that is committed. A retry with
+// the same incarnation gets the same id; another server at an address that is taken is refused.
+struct AddMember {
+  std::string address;
+  std::uint64_t incarnation = 0;  // drawn at random by the server that joins
+  bool promote = true;            // becomes a voter when it has caught up
+  std::uint8_t priority = 1;
+  base::Level newest = base::kLevelFirst;  // that the server knows which joins
+  bool operator==(const AddMember&) const = default;
+};
+struct SetPriority {
+  base::NodeId member;
+  std::uint8_t priority = 1;
+  bool operator==(const SetPriority&) const = default;
+};
+struct SetAddress {
+  base::NodeId member;
+  std::string address;
+  bool operator==(const SetAddress&) const = default;
+};
+// All of it as one change (joint consensus), answered MembersChanged once it is done. What is so already is
+// no error: a retry may find it done. It waits until whoever is to vote answers and has caught up.
+struct ChangeMembers {
+  std::vector<base::NodeId> promote;
+  std::vector<base::NodeId> remove;
+  std::vector<SetPriority> priorities;
+  // What hasn't begun by then is Refused, with what it waited for; 0: it waits for as long as its asker.
+  Millis patience{0};
+  std::vector<SetAddress> addresses = {};  // of members that have moved
+  std::vector<base::NodeId> demote = {};   // voters that become learners
+  bool operator==(const ChangeMembers&) const = default;
+};
+// Answered Transferred once another server leads, Refused where the target did not take over in time.
+struct TransferLeadership {
+  base::NodeId to;  // 0: whoever is furthest
+  base::GroupId group = {};
+  bool operator==(const TransferLeadership&) const = default;
+};
+// Of the asked server's own state, at once: answered SnapshotTaken when it is on its disk.
+struct TakeSnapshot {
+  bool operator==(const TakeSnapshot&) const = default;
+};
+// Answered by the leader: Members.
+struct GetMembers {
+  bool operator==(const GetMembers&) const = default;
+};
+// Answered by any server about itself, at once: Metrics.
+struct GetMetrics {
+  bool operator==(const GetMetrics&) const = default;
+};
+// Moves bounds, all of them or none, in the log: a server that is asked proposes it as a command. A retry
+// sets the same. Answered Settings, or Refused.
+struct Configure {
+  std::vector<Setting> settings;
+  Identity by = {};  // as that of every command
+  bool operator==(const Configure&) const = default;
+};
+// Rules, groups, access keys and quotas, all of these changes or none, in the log as Configure. A retry finds
+// done what was done. Answered PolicyChanged, or Refused.
+struct ChangePolicy {
+  std::vector<PolicyChange> changes;
+  Identity by = {};
+  bool operator==(const ChangePolicy&) const = default;
+};
+// The cluster's level rises to the newest that every member knows, also where one holds it down. Answered
+// LevelRaised, also where it stands there already, or Refused with who doesn't know a newer one.
+struct RaiseLevel {
+  bool operator==(const RaiseLevel&) const = default;
+};
+// More Raft groups, which have no names yet: in the log of the first, as Configure. Answered GroupAdded once
+// they work.
+struct AddGroup {
+  Identity by = {};
+  std::uint32_t count = 1;
+  std::vector<base::NodeId> servers = {};  // to choose from, rising: the leader says which
+  std::string why = {};                    // for the audit trail
+  bool operator==(const AddGroup&) const = default;
+};
+// From now on that group has these names: in the log of the one that has them, a part in each entry. Names
+// that are held or waited for together with one of them go along. Answered NamesMoved once all have left.
+struct MoveNames {
+  KeyRange names;  // as scoped() writes them
+  base::GroupId to;
+  Identity by = {};
+  bool operator==(const MoveNames&) const = default;
+};
+// That group is to be on these servers, in rising order.
+struct PlaceReplicas {
+  base::GroupId group;
+  std::vector<base::NodeId> servers;
+  std::uint64_t version = 0;  // refused unless Replicas::version is still this; 0: whatever it is
+  bool operator==(const PlaceReplicas&) const = default;
+};
+// It has committed the members of that Replicas::version. Never said by a client.
+struct ReplicasPlaced {
+  base::GroupId group;
+  std::uint64_t version = 0;
+  bool operator==(const ReplicasPlaced&) const = default;
+};
+// What is given of Steering takes the place of what is there.
+struct Steer {
+  std::optional<bool> is_manual = {};
+  std::optional<std::uint32_t> replicas = {};
+  std::optional<std::uint32_t> groups_max = {};
+  std::optional<std::uint32_t> split_above = {};
+  std::optional<std::uint32_t> merge_below = {};
+  std::optional<Millis> split_after = {};
+  std::optional<Millis> merge_after = {};
+  std::optional<Millis> replace_after = {};
+  bool operator==(const Steer&) const = default;
+};
+// Something is about to be asked of other groups: for the audit trail. Refused where there is no such group.
+struct Announce {
+  base::GroupId group;
+  std::string what;
+  bool operator==(const Announce&) const = default;
+};
+using MapChange = base::Variant<PlaceReplicas, ReplicasPlaced, Steer, Announce>;
+// In the log of the first group, as Configure. A retry finds done what was done. Answered MapChanged, or
+// Refused.
+struct ChangeMap {
+  MapChange change;
+  std::string why = {};  // for the audit trail
+  Identity by = {};
+  bool operator==(const ChangeMap&) const = default;
+};
+using Admin = base::Variant<AddMember, ChangeMembers, TransferLeadership, TakeSnapshot, GetMembers,
+                            GetMetrics, Configure, RaiseLevel, ChangePolicy, AddGroup, MoveNames, ChangeMap>;
+
+struct MemberAdded {
+  base::NodeId id;
+  base::ClusterId cluster;
+  bool operator==(const MemberAdded&) const = default;
+};
+struct MembersChanged {
+  bool operator==(const MembersChanged&) const = default;
+};
+struct Transferred {
+  base::NodeId leader;
+  bool operator==(const Transferred&) const = default;
+};
+struct MapChanged {
+  bool operator==(const MapChanged&) const = default;
+};
+struct GroupAdded {
+  base::GroupId group;  // the last of them
+  bool operator==(const GroupAdded&) const = default;
+};
+struct NamesMoved {
+  bool all = true;  // else there are more to move
+  std::vector<base::GroupId> elsewhere = {};  // other groups that may have some of the names
+  bool operator==(const NamesMoved&) const = default;
+};
+struct SnapshotTaken {
+  std::uint64_t index = 0;
+  std::uint64_t bytes = 0;
+  bool operator==(const SnapshotTaken&) const = default;
+};
+struct LevelRaised {
+  base::Level level;
+  bool operator==(const LevelRaised&) const = default;
+};
+struct MemberView {
+  base::NodeId id;
+  std::string address;
+  std::string role;  // leader, voter, learner, leaving
+  bool promote = false;
+  std::uint8_t priority = 1;
+  std::uint64_t match = 0;  // durable there as far as the leader knows
+  Millis silent_for{0};     // since it last answered the leader
+  bool installing = false;  // is being sent a snapshot
+  base::Level newest;       // that its program knows; 0: it hasn't said so to the leader yet
+  std::string version;      // likewise empty
+  // It hasn't answered this leader yet: `silent_for` counts from when that began to lead.
+  bool is_unheard = false;
+  bool operator==(const MemberView&) const = default;
+};
+struct Members {
+  std::uint64_t term = 0;
+  std::uint64_t commit = 0;
+  bool changing = false;  // a change is under way
+  std::vector<MemberView> members;
+  base::Level level;                        // the cluster's; 0: its leader is of 83c91c0
+  std::vector<base::NodeId> level_held_by;  // members that hold it down
+  bool operator==(const Members&) const = default;
+};
+enum class MetricKind : std::uint8_t { counter = 1, gauge = 2, histogram = 3 };
+struct Metric {
+  std::string name;  // as Prometheus wants it: lockd_…, the unit last
+  std::string help;
+  MetricKind kind = MetricKind::gauge;
+  std::uint64_t value = 0;  // of a histogram: the sum
+  // Of a histogram: bucket b counts what is below 2^b and not below 2^(b-1).
+  std::vector<std::uint64_t> buckets;
+  bool operator==(const Metric&) const = default;
+};
+struct Metrics {
+  std::vector<Metric> metrics;
+  bool operator==(const Metrics&) const = default;
+};
+
+}  // namespace lock
+
+extern template struct base::VariantOperations<lock::Admin>;

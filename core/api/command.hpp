@@ -1,0 +1,391 @@
+// What clients ask. A Command goes through the log; a Query is answered by a leader from its applied state.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/api/admin.hpp"
+#include "core/api/identity.hpp"
+#include "core/api/limits.hpp"
+#include "core/api/positions.hpp"
+#include "core/api/transaction.hpp"
+#include "core/api/types.hpp"
+#include "core/base/bytes.hpp"
+#include "core/base/variant.hpp"
+
+namespace lock {
+
+struct OpenSession {
+  Millis ttl;
+  std::string who;  // shown to people: host, process, command
+  // The session of the process that this one runs under; 0: none. It enters what that one holds, and never
+  // waits for it.
+  SessionId parent = {};
+  // All that it runs under, also those that are over, in any order; none: its parent and those of its parent.
+  //
+  // The first level knows the parent alone, and there all sessions below one act for one owner: siblings
+  // enter one another's holds.
+  std::vector<SessionId> ancestors = {};
+  // Tokens of detached holds that it runs under, or was given: it enters those too.
+  std::vector<Token> shown = {};
+  // Of this and every other command: who asks, as the server says that has taken it in. The session is his
+  // from now on, and to anybody else as if it weren't there.
+  Identity by = {};
+  // A name that it is about to ask for: where a cluster has several groups, the session is that group's.
+  std::string near = {};
+  bool operator==(const OpenSession&) const = default;
+};
+// Extends the session, and with it every hold bound to it, to the entry's stamp plus its ttl.
+struct KeepAlive {
+  SessionId session;
+  Identity by = {};
+  Sequence acknowledged = {};  // as of a Sequenced
+  bool operator==(const KeepAlive&) const = default;
+};
+// A clean end: its holds are released, its waiters leave.
+struct CloseSession {
+  SessionId session;
+  Identity by = {};
+  bool operator==(const CloseSession&) const = default;
+};
+
+// Where a request stands among those that wait for the same name.
+struct Fifo {
+  bool operator==(const Fifo&) const = default;
+};
+// Granted at once where no holder is in the way, whoever waits already; else as Fifo.
+struct Barge {
+  bool operator==(const Barge&) const = default;
+};
+// Takes the place of every earlier Newest request for the same names: those are answered Superseded.
+struct Newest {
+  bool operator==(const Newest&) const = default;
+};
+// Before every request of a lower level, behind its equals. Fifo, Barge and Newest wait at level 0.
+struct Priority {
+  std::int32_t level = 0;
+  bool operator==(const Priority&) const = default;
+};
+using Queueing = base::Variant<Fifo, Barge, Newest, Priority>;
+
+struct Wanted {
+  std::string name;
+  Mode mode = Exclusive{};
+  bool operator==(const Wanted&) const = default;
+};
+// All names or none, in one grant with one token. A request waits for every incompatible holder and every
+// incompatible earlier waiter of each of its names, so that nobody starves.
+//
+// Where its session, or one that it runs under, holds all the names by one grant already, in modes at least
+// as strong, it re-enters: Granted with the same token and one more entry. Where they hold some of them, or
+// all by several grants: Refused. Shared held, exclusive wanted: Deadlock. A request whose waiting would
+// close a cycle of sessions that wait for one another: Deadlock; who waits for a holder waits for all that
+// run under it. Another limit for a counted name in use: Refused.
+//
+// A hold is as strong as its strongest entry, and has the names that some entry asked for.
+//
+// With `any` the names are a pool, and so many of them are wanted: the first that can be had, in the order in
+// which they are asked for. It waits in the line of every name, before all that come later, and leaves the
+// others when it has enough. Where its session, or one that it runs under, holds enough of them, it enters
+// those.
+struct Acquire {
+  std::vector<Wanted> locks;       // at least one, each name once
+  bool wait = true;                // false: granted at once or answered Held
+  std::optional<Millis> detached;  // the entry gets a lease of its own and outlives the session
+  std::string note;
+  // The hold ends so long after its grant, whatever is renewed; where it is entered again only that entry.
+  std::optional<Millis> max_hold = {};
+  // After an end that was not clean, of any entry, nobody gets the names for so long.
+  Millis lock_delay{0};
+  Queueing queueing = Fifo{};
+  std::uint32_t any = 0;  // less than there are names; 0: all of them
+  bool operator==(const Acquire&) const = default;
+};
+// Which detached entry of a hold: that of this Acquire, of a session that may be over.
+struct DetachedEntry {
+  SessionId session;
+  Sequence acquire;
+  bool operator==(const DetachedEntry&) const = default;
+};
+// Gives back what the caller's session has of the hold with this token; else one detached entry of it that
+// asked for the name; else the entry of the nearest session that the caller runs under. The hold ends with
+// its last entry. Who means none of them is refused: somebody's running hold is ended by a Break. At the
+// first level he ends it.
+struct Release {
+  std::string name;
+  Token token;
+  std::optional<DetachedEntry> entry = {};  // that very one; NotHeld where it was given back
+  bool operator==(const Release&) const = default;
+};
+// Gives back the one entry that this Acquire of the same session was granted; the hold ends with its last
+// entry. Answered Released or NotHeld.
+struct Leave {
+  Sequence acquire;
+  std::string name = {};  // as that of a Cancel
+  bool operator==(const Leave&) const = default;
+};
+// What a Release would give back, from exclusive to shared, for good. Answered Downgraded, also
+// where it is shared already; NotHeld.
+struct Downgrade {
+  std::string name;
+  Token token;
+  bool operator==(const Downgrade&) const = default;
+};
+// Ends somebody's hold, on the record. Nobody gets its names before its lease would have ended or its holder
+// has confirmed the end by a Release of the token; `now`: at once, while the holder may still act. Answered
+// Broken or NotHeld.
+struct Break {
+  std::string name;
+  Token token;
+  std::string reason;  // not empty
+  bool now = false;
+  bool operator==(const Break&) const = default;
+};
+// Extends a detached hold to the entry's stamp plus ttl; never shortens it.
+struct Renew {
+  std::string name;
+  Token token;
+  Millis ttl;
+  bool operator==(const Renew&) const = default;
+};
+// Gives up an Acquire or a Once of the same session that may still wait: answered Cancelled, or what it was
+// answered where it was too late.
+struct Cancel {
+  Sequence acquire;
+  std::string name = {};  // one that it asked for; empty: its client doesn't say, as 83c91c0's
+  bool operator==(const Cancel&) const = default;
+};
+struct SetStatus {
+  std::string name;
+  std::string state;  // pending running done failed lost, or the user's own word
+  std::optional<std::int64_t> code;
+  std::string value;
+  std::optional<Token> token;           // refused unless this hold of the same name is live
+  std::optional<Revision> if_revision;  // refused unless the record has it; 0: unless there is no record
+  Millis ttl{24 * 3600 * 1000};
+  bool operator==(const SetStatus&) const = default;
+};
+struct ClearStatus {
+  std::string name;
+  std::optional<Revision> if_revision;
+  bool operator==(const ClearStatus&) const = default;
+};
+// What becomes of a job whose command failed: the next caller runs it again, as long as attempts are left, or
+// its failure is the outcome.
+enum class OnFail : std::uint8_t { next = 1, replay = 2 };
+// A lock and its record in one: the first caller gets Granted (attempt 1) and runs; the others are Queued
+// until the outcome is there, then told OnceEnded. Where a runner's hold ends without a FinishOnce, the next
+// in line is Granted with attempt + 1; once all attempts are used up the outcome is `lost`. With nobody in
+// line the record stays pending and the next caller runs. keep, attempts, on_fail and input of the first
+// caller bind the record: who differs is Refused, as is who finds a record there that no Once made.
+//
+// With a period the record is that of one period, and binds its callers alone: who asks for a later one runs
+// anew, who asks for an earlier one is told the newest outcome.
+struct Once {
+  std::string name;
+  Millis keep{24 * 3600 * 1000};  // how long the outcome is kept
+  std::uint32_t attempts = 4;     // runs at most, the first included
+  OnFail on_fail = OnFail::replay;
+  std::string input;  // a hash of what the job works on; empty: not looked at
+  bool wait = true;   // false: Held where it would wait
+  std::string note;
+  std::optional<Period> period = {};
+  // An outcome counts whose run began at most so long ago; 0: any that is kept.
+  Millis fresh{0};
+  bool operator==(const Once&) const = default;
+};
+// The outcome, by whoever was granted the run; its hold ends with it. Answered OnceFinished, or StaleToken
+// where the run was not its own any more: the late result is kept beside the record as evidence.
+struct FinishOnce {
+  std::string name;
+  Token token;
+  std::int64_t code = 0;  // 0: done
+  base::Bytes output;
+  bool cut = false;  // the output is not whole
+  bool operator==(const FinishOnce&) const = default;
+};
+using Operation = base::Variant<Acquire, Release, Renew, Cancel, SetStatus, ClearStatus, Leave, Downgrade,
+                                Break, Once, FinishOnce, Transaction>;
+
+// Executed at most once: a retry gets the first answer. Everything up to `acknowledged` has been answered and
+// will never be asked again.
+struct Sequenced {
+  SessionId session;
+  Sequence sequence;
+  Sequence acknowledged;
+  Operation operation;
+  Identity by = {};
+  // Set by a server that has failed to move the names of an Acquire into one group. The refusal has to come
+  // from the log, because another copy of the request may still be carried out.
+  bool refuse_if_apart = false;
+  bool operator==(const Sequenced&) const = default;
+};
+
+// An operator forced a cluster to go on from a log that may lack its end. Never asked by a client: whoever
+// forces the recovery writes it into the log itself.
+struct Recover {
+  std::uint64_t epoch_floor = 0;  // every later token is above this: no token of the old cluster comes again
+  Millis no_grants_for{0};        // until whoever may hold what this log has forgotten has let go
+  std::string note;               // the value of the record lockd/recovered
+  bool operator==(const Recover&) const = default;
+};
+
+// The disks of these members have no room for a larger state; of none: all have. Until then what makes it
+// larger is refused. Never asked by a client: the leader writes it into the log.
+struct FullDisks {
+  std::vector<base::NodeId> members;
+  bool operator==(const FullDisks&) const = default;
+};
+
+// Between Raft groups (placement.hpp), whose servers ask it of one another.
+//
+// To the home of a session: it is about to ask for something there. Answered VisitBegun once it is known
+// there, or SessionExpired.
+struct BeginVisit {
+  SessionId session;
+  base::GroupId to;
+  bool operator==(const BeginVisit&) const = default;
+};
+struct Letter;
+// Those that were taken in before are passed over. Answered LettersTaken.
+struct TakeLetters {
+  base::GroupId from;
+  std::uint64_t first = 0;  // the number of the first of them; the others follow without a gap
+  std::vector<std::shared_ptr<const Letter>> letters;
+  bool operator==(const TakeLetters&) const = default;
+};
+// They have arrived.
+struct DropLetters {
+  base::GroupId to;
+  std::uint64_t through = 0;
+  bool operator==(const DropLetters&) const = default;
+};
+
+// Configure, ChangePolicy, AddGroup, MoveNames and ChangeMap: never asked by a client as a command, but as an
+// operator's request (admin.hpp).
+using Command =
+    base::Variant<OpenSession, KeepAlive, CloseSession, Sequenced, Recover, Configure, ChangePolicy,
+                  FullDisks, AddGroup, MoveNames, BeginVisit, TakeLetters, DropLetters, ChangeMap>;
+
+// Who asks, whatever he has written there himself. What groups ask of each other says nothing.
+inline void sign(Command& command, const Identity& by) {
+  base::visit(
+      [&](auto& its) {
+        if constexpr (requires { its.by; }) its.by = by;
+      },
+      command);
+}
+
+// Who holds and waits, and the record.
+struct GetStatus {
+  std::string name;
+  // A session that waits for it, perhaps among other names: the one that is in its way is shown, and its
+  // place there.
+  SessionId waiter = {};
+  bool operator==(const GetStatus&) const = default;
+};
+// Answered when the name has a record that is finished (done, failed, lost), or whose revision is above
+// `after` where that is given.
+struct WaitStatus {
+  std::string name;
+  std::optional<Revision> after;
+  bool operator==(const WaitStatus&) const = default;
+};
+// Names with a hold, a waiter or a record, in order.
+struct List {
+  std::string prefix;
+  std::string after;  // continue behind this name
+  bool operator==(const List&) const = default;
+};
+struct CheckHold {
+  std::string name;
+  Token token;
+  bool operator==(const CheckHold&) const = default;
+};
+// Answered by any server about itself, at once.
+struct GetHealth {
+  bool operator==(const GetHealth&) const = default;
+};
+// What happened to a name, newest first: AuditTrail.
+struct GetAudit {
+  std::string name;          // empty: all that is kept, of the cluster too
+  std::uint64_t before = 0;  // only entries with smaller numbers; 0: from the newest on
+  // Instead: only entries with larger numbers, the oldest first.
+  std::optional<std::uint64_t> after = {};
+  Positions positions = {};  // in place of `after`, for the groups that it has: as AuditTrail has told them
+  bool operator==(const GetAudit&) const = default;
+};
+// Answered Settings.
+struct GetSettings {
+  bool operator==(const GetSettings&) const = default;
+};
+// Stands until it is given up. What happens to the names is told as it is applied: Changes, any number of
+// them. Where `since` lies further back than the asked server remembers, or is not given, it is told Reset
+// first.
+struct Watch {
+  std::string name;                    // ends in '/': every name that begins so; empty: every name
+  std::optional<std::uint64_t> since;  // a `through` that was told before
+  Positions positions = {};            // in its place, where Reset and Changes have told them
+  bool operator==(const Watch&) const = default;
+};
+// Who asks, and what the rules say; of others only to whoever administers the cluster. Answered PolicyView.
+struct GetPolicy {
+  bool operator==(const GetPolicy&) const = default;
+};
+// The whole state, a piece at a time: BackupPiece. The first question freezes it, and the asked server keeps
+// that for the next ones until nobody has asked for a while.
+struct GetBackup {
+  std::uint64_t index = 0;  // that the piece before told; 0: of everything that is applied now
+  std::string cursor;       // the `next` of the piece before
+  base::GroupId group = {};
+  bool operator==(const GetBackup&) const = default;
+};
+// The Raft groups of the cluster, as the asked server sees them: Groups.
+struct GetGroups {
+  bool operator==(const GetGroups&) const = default;
+};
+// Which name a request of a session was about: servers ask it for a client that doesn't say, as 83c91c0's.
+// Answered RequestFound.
+struct FindRequest {
+  SessionId session;
+  Sequence sequence;
+  bool operator==(const FindRequest&) const = default;
+};
+using Query = base::Variant<GetStatus, WaitStatus, List, CheckHold, GetHealth, GetAudit, GetSettings, Watch,
+                            GetPolicy, GetBackup, GetKeys, GetGroups, FindRequest>;
+// Whether it may be answered whenever something happens.
+inline bool stands(const Query& query) {
+  return base::holds_alternative<WaitStatus>(query) || base::holds_alternative<Watch>(query);
+}
+
+using Request = base::Variant<Command, Query, Admin>;
+
+// What an answer to a Query may rest on; other requests take no notice of it.
+enum class Consistency : std::uint8_t {
+  linearizable = 1,  // a majority has confirmed the leader since the query was asked
+  lease = 2,         // … or so recently that, within the bound on clock drift, nobody else can lead
+  stale = 3,         // whatever the asked server has applied
+};
+
+const char* name_of(const Operation& operation);
+// What it is about, as scoped() writes it; none: it doesn't say.
+std::vector<std::string> names_in(const Operation& operation);
+// The first of them, by which its group is found; empty: none.
+std::string name_in(const Operation& operation);
+std::string name_in(const Query& query);
+std::string name_in(const Request& request);
+// The sessions with which a transaction's keys are to end, each once.
+std::vector<SessionId> sessions_in(const Operation& operation);
+// Whether it is about the names that begin so, which several groups may have.
+bool is_of_prefix(const Watch& watch);
+// As scoped() writes them.
+KeyRange watched_names(std::string_view watched);
+
+}  // namespace lock
+
+extern template struct base::VariantOperations<lock::Operation>;
+extern template struct base::VariantOperations<lock::Command>;
+extern template struct base::VariantOperations<lock::Query>;
+extern template struct base::VariantOperations<lock::Request>;

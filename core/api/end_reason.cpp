@@ -1,0 +1,34 @@
+#include "core/api/end_reason.hpp"
+
+#include "core/base/check.hpp"
+
+namespace lock {
+
+EndReasonText text_of(EndReason reason) {
+  switch (reason) {
+    case EndReason::released:
+      return {"released", "released", "released", "released"};
+    case EndReason::session_closed:
+      return {"session_closed", "its session closed", "closed", "its session was closed"};
+    case EndReason::session_expired:
+      return {"session_expired", "its session expired", "expired", "its session expired"};
+    case EndReason::lease_expired:
+      return {"lease_expired", "its lease expired", "expired", "its lease ended"};
+    case EndReason::over_max:
+      return {"over_max", "its maximum hold is over", "over-max", "over its maximum"};
+    case EndReason::broken:
+      return {"broken", "broken", "broken", "broken"};
+  }
+  CHECK(!"a reason for an end");
+  return {};
+}
+
+std::optional<EndReason> end_reason_logged_as(std::string_view text) {
+  for (const auto reason : {EndReason::released, EndReason::session_closed, EndReason::session_expired,
+                            EndReason::lease_expired, EndReason::over_max, EndReason::broken}) {
+    if (text == text_of(reason).logged) return reason;
+  }
+  return std::nullopt;
+}
+
+}  // namespace lock

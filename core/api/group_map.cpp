@@ -1,0 +1,134 @@
+#include "core/api/group_map.hpp"
+
+#include <algorithm>
+
+#include "core/api/placement.hpp"
+
+namespace lock {
+namespace {
+
+std::uint64_t piece_bytes(const std::string& first) {
+  return first.size() + 16;
+}
+
+}  // namespace
+
+NodeId Replicas::on(NodeId server) const {
+  for (const auto* some : {&wanted, &leaving}) {
+    for (const NodeId id : *some) {
+      if (id.value % kServerNumbers == server.value) return id;
+    }
+  }
+  return {};
+}
+
+std::vector<NodeId> Replicas::servers() const {
+  std::vector<NodeId> servers;
+  servers.reserve(wanted.size());
+  for (const NodeId id : wanted) servers.emplace_back(id.value % kServerNumbers);
+  std::ranges::sort(servers);
+  return servers;
+}
+
+Steering steered(const Steering& now, const Steer& change) {
+  return {change.is_manual.value_or(now.is_manual),     change.replicas.value_or(now.replicas),
+          change.groups_max.value_or(now.groups_max),   change.split_above.value_or(now.split_above),
+          change.merge_below.value_or(now.merge_below), change.split_after.value_or(now.split_after),
+          change.merge_after.value_or(now.merge_after), change.replace_after.value_or(now.replace_after)};
+}
+
+base::Status check(const Steering& steering) {
+  if (steering.replicas > kVotersMax)
+    return base::Error{"a group has at most " + std::to_string(kVotersMax) + " replicas"};
+  if (steering.groups_max == 0 || steering.groups_max >= kGroups)
+    return base::Error{"a cluster splits into 1 to " + std::to_string(kGroups - 1) + " groups"};
+  // Two groups that were merged would be split again.
+  if (std::uint64_t{steering.merge_below} * 4 > steering.split_above || steering.split_above == 0) {
+    return base::Error{"--merge-below is at most a quarter of --split-above, not " +
+                       std::to_string(steering.merge_below) + " of " + std::to_string(steering.split_above) +
+                       ": give both"};
+  }
+  if (std::min({steering.split_after, steering.merge_after, steering.replace_after}) <
+      std::chrono::seconds(1))
+    return base::Error{"the cluster waits at least 1s before it splits, merges or replaces"};
+  return base::Done{};
+}
+
+Directory::Directory(Pieces pieces) : pieces_(std::move(pieces)) {
+  for (const auto& [first, arrival] : pieces_) bytes_ += piece_bytes(first);
+}
+
+GroupId Directory::at(std::string_view name) const {
+  return std::prev(pieces_.upper_bound(name))->second.group;
+}
+
+Directory::Range Directory::range_at(std::string_view name) const {
+  const auto next = pieces_.upper_bound(name);
+  const auto& [first, arrival] = *std::prev(next);
+  return {{first, next == pieces_.end() ? std::string() : next->first}, arrival.group};
+}
+
+std::set<GroupId> Directory::groups_of(const KeyRange& names) const {
+  std::set<GroupId> groups;
+  for (auto piece = std::prev(pieces_.upper_bound(names.first));
+       piece != pieces_.end() && (names.end.empty() || piece->first < names.end); ++piece)
+    groups.insert(piece->second.group);
+  return groups;
+}
+
+Directory::Arrival Directory::last_arrival_in(const KeyRange& names) const {
+  auto piece = pieces_.upper_bound(names.first);
+  Arrival last = std::prev(piece)->second;
+  for (; piece != pieces_.end() && contains(names, piece->first); ++piece) {
+    if (piece->second.moves > last.moves) last = piece->second;
+  }
+  return last;
+}
+
+std::vector<Directory::Range> Directory::ranges() const {
+  std::vector<Range> ranges;
+  for (const auto& [first, arrival] : pieces_) {
+    if (!ranges.empty() && ranges.back().group == arrival.group) continue;
+    if (!ranges.empty()) ranges.back().names.end = first;
+    ranges.push_back({{first, ""}, arrival.group});
+  }
+  return ranges;
+}
+
+void Directory::note(const KeyRange& names, Arrival arrival) {
+  const auto cut = [&](const std::string& at) {
+    const auto [piece, is_new] = pieces_.emplace(at, std::prev(pieces_.upper_bound(at))->second);
+    if (is_new) bytes_ += piece_bytes(at);
+    return piece;
+  };
+  const auto end = names.end.empty() ? pieces_.end() : cut(names.end);
+  auto piece = cut(names.first);
+  for (auto at = piece; at != end; ++at) {
+    if (at->second.moves < arrival.moves) at->second = arrival;
+  }
+  const auto behind = end == pieces_.end() ? end : std::next(end);
+  while (piece != behind) {
+    const bool is_as_before = piece != pieces_.begin() && std::prev(piece)->second == piece->second;
+    if (is_as_before) bytes_ -= piece_bytes(piece->first);
+    piece = is_as_before ? pieces_.erase(piece) : std::next(piece);
+  }
+}
+
+std::map<NodeId, std::size_t> count_replicas(const GroupMap& map, const std::vector<NodeId>& servers) {
+  std::map<NodeId, std::size_t> counts;
+  for (const NodeId server : servers) counts[server] = 0;
+  for (const auto& [group, replicas] : map.groups) {
+    for (const NodeId id : replicas.wanted) {
+      if (const auto at = counts.find(server_of(group, id)); at != counts.end()) ++at->second;
+    }
+  }
+  return counts;
+}
+
+std::string list_of(const std::vector<NodeId>& servers) {
+  std::string text;
+  for (const NodeId id : servers) text += (text.empty() ? "" : ", ") + std::to_string(id.value);
+  return text;
+}
+
+}  // namespace lock

@@ -1,0 +1,342 @@
+#include "core/api/policy.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/duration.hpp"
+#include "core/base/overload.hpp"
+
+namespace lock {
+namespace {
+
+constexpr std::size_t kAccountBytesMax = 128;
+constexpr std::size_t kKeyNoteBytesMax = 256;
+constexpr std::size_t kDigestBytes = 32;
+constexpr Millis kKeyLastsMax{std::int64_t{3'650} * 24 * 3600 * 1000};
+
+bool is_group(std::string_view who) {
+  return who.starts_with('@');
+}
+
+base::Status check_who(std::string_view who) {
+  if (who == kEverybody) return base::Done{};
+  return check_account(is_group(who) ? who.substr(1) : who);
+}
+
+base::Status check_rule(const std::string& who, const std::string& names, Rights rights) {
+  if (auto status = check_who(who); !status) return status;
+  if (auto status = check_pattern(names); !status) return status;
+  if (rights.empty() || rights.bits() >= 1u << kRightMax)
+    return base::Error{"a rule allows some of see, lock, write, break and administer"};
+  return base::Done{};
+}
+
+base::Error too_many(std::size_t max, const std::string& what) {
+  return base::Error{"there are at most " + std::to_string(max) + " " + what + "; take some away first"};
+}
+
+bool is_over(const AccessKey& key, LogTime now) {
+  return key.ends && *key.ends <= now;
+}
+
+bool administers_all(const std::map<std::string, Rights>& names) {
+  const auto all = names.find("*");
+  return all != names.end() && all->second.has(Right::administer);
+}
+
+bool somebody_administers(const Policy::State& state) {
+  return std::ranges::any_of(state.rules, [&](const auto& rule) {
+    const auto& [who, names] = rule;
+    return administers_all(names) && (!is_group(who) || state.groups.contains(who.substr(1)));
+  });
+}
+
+std::string bound(const char* what, const std::optional<std::uint64_t>& max) {
+  return max ? std::string(" ") + what + "=" + std::to_string(*max) : "";
+}
+
+}  // namespace
+
+base::Status check_account(std::string_view account) {
+  if (account.empty() || account.size() > kAccountBytesMax)
+    return base::Error{"an account has 1 to " + std::to_string(kAccountBytesMax) + " bytes"};
+  if (account.front() == '@' || account.front() == '*')
+    return base::Error{"an account doesn't begin with '@' or '*'"};
+  const auto breaks = [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; };
+  if (std::ranges::any_of(account, breaks)) return base::Error{"an account has no control characters"};
+  return base::Done{};
+}
+
+std::string describe(const PolicyChange& change) {
+  return base::visit(
+      base::Overload{
+          [](const Allow& c) { return "allow " + c.who + " " + to_string(c.rights) + " " + c.names; },
+          [](const Disallow& c) { return "disallow " + c.who + " " + to_string(c.rights) + " " + c.names; },
+          [](const JoinGroup& c) { return c.account + " joins @" + c.group; },
+          [](const LeaveGroup& c) { return c.account + " leaves @" + c.group; },
+          [](const AddKey& c) {
+            return "a key for " + c.account + (c.lasts ? ", for " + base::format_duration(*c.lasts) : "");
+          },
+          [](const RevokeKey& c) { return "key " + std::to_string(c.number) + " is revoked"; },
+          [](const SetQuota& c) {
+            const Quota& q = c.quota;
+            return "quota of " + c.names + ":" +
+                   (q == Quota() ? " none"
+                                 : bound("locks", q.locks) + bound("waiters", q.waiters) +
+                                       bound("records", q.records) + bound("bytes", q.bytes) +
+                                       bound("requests", q.requests));
+          },
+      },
+      change);
+}
+
+Policy::Policy(State state) : state_(std::move(state)) {
+  index_groups();
+  index_keys();
+}
+
+const char* Policy::flaw_of(const State& state, LogTime stamp) {
+  std::size_t rules = 0, members = 0;
+  for (const auto& [who, names] : state.rules) {
+    if (names.empty()) return "somebody has rules, and none";
+    for (const auto& [pattern, rights] : names) {
+      if (!check_rule(who, pattern, rights)) return "a rule can't be";
+    }
+    rules += names.size();
+  }
+  for (const auto& [group, accounts] : state.groups) {
+    const bool rise = std::ranges::adjacent_find(accounts, std::greater_equal()) == accounts.end();
+    if (!check_account(group) || accounts.empty() || !rise ||
+        !std::ranges::all_of(accounts, [](const auto& one) { return check_account(one).ok(); }))
+      return "a group can't be";
+    members += accounts.size();
+  }
+  for (const auto& [digest, key] : state.keys) {
+    if (digest.size() != kDigestBytes || key.number == 0 || key.number > state.last_key ||
+        !check_account(key.account) || key.note.size() > kKeyNoteBytesMax || key.made > stamp ||
+        (key.ends && (*key.ends < key.made || *key.ends - key.made > kKeyLastsMax)))
+      return "an access key can't be";
+  }
+  for (const auto& [names, quota] : state.quotas) {
+    if (!check_pattern(names) || quota == Quota()) return "a quota can't be";
+  }
+  if (rules > kRulesMax || members > kMembersMax || state.keys.size() > kKeysMax ||
+      state.quotas.size() > kQuotasMax)
+    return "its policy is larger than it may be";
+  return rules > 0 && !somebody_administers(state) ? "nobody administers it" : nullptr;
+}
+
+std::optional<std::string> Policy::account_of(const Identity& identity, LogTime now) const {
+  if (identity.key.empty()) return check_account(identity.name) ? identity.name : std::string();
+  const auto key = state_.keys.find(identity.key);
+  if (key == state_.keys.end() || is_over(key->second, now)) return std::nullopt;
+  return key->second.account;
+}
+
+template <class See>
+bool Policy::any_rule_of(std::string_view account, See see) const {
+  const auto look = [&](const std::string& who) {
+    const auto rules = state_.rules.find(who);
+    return rules != state_.rules.end() && std::ranges::any_of(rules->second, [&](const auto& rule) {
+             return see(rules->first, rule.first, rule.second);
+           });
+  };
+  if (look(std::string(kEverybody))) return true;
+  if (account.empty()) return false;
+  if (look(std::string(account))) return true;
+  const auto groups = groups_of_.find(account);
+  return groups != groups_of_.end() &&
+         std::ranges::any_of(groups->second, [&](const std::string& group) { return look("@" + group); });
+}
+
+bool Policy::allows(std::string_view account, Right right, std::string_view names) const {
+  return is_open() || account == kLocalRoot || rule_for(account, right, names).has_value();
+}
+
+bool Policy::allows_anything(std::string_view account) const {
+  return is_open() || account == kLocalRoot ||
+         any_rule_of(account, [](const auto&, const auto&, Rights) { return true; });
+}
+
+std::optional<Allow> Policy::rule_for(std::string_view account, Right right, std::string_view names) const {
+  std::optional<Allow> found;
+  any_rule_of(account, [&](const std::string& who, const std::string& pattern, Rights rights) {
+    if (!rights.allow(right) || !covers_all(pattern, names)) return false;
+    found = Allow{who, pattern, rights};
+    return true;
+  });
+  return found;
+}
+
+std::vector<std::string> Policy::seen_by(std::string_view account) const {
+  if (is_open() || account == kLocalRoot) return {"*"};
+  std::vector<std::string> patterns;
+  any_rule_of(account, [&](const auto&, const std::string& pattern, Rights) {
+    patterns.push_back(pattern);
+    return false;
+  });
+  // By what the names begin with, the widest of equals first: what covers a pattern stands before it, and
+  // nothing between the two that it doesn't cover.
+  const auto begins = [](std::string_view pattern) {
+    return pattern.ends_with('*') ? std::pair(pattern.substr(0, pattern.size() - 1), 0)
+                                  : std::pair(pattern, 1);
+  };
+  std::ranges::sort(patterns, {}, begins);
+  std::vector<std::string> widest;
+  for (auto& pattern : patterns) {
+    if (widest.empty() || !covers_all(widest.back(), pattern)) widest.push_back(std::move(pattern));
+  }
+  return widest;
+}
+
+std::vector<std::string> Policy::groups_of(std::string_view account) const {
+  const auto groups = groups_of_.find(account);
+  return groups == groups_of_.end() ? std::vector<std::string>() : groups->second;
+}
+
+void Policy::index_groups() {
+  groups_of_.clear();
+  for (const auto& [group, accounts] : state_.groups) {
+    for (const auto& account : accounts) groups_of_[account].push_back(group);
+  }
+}
+
+void Policy::index_keys() {
+  key_ends_.clear();
+  for (const auto& [digest, key] : state_.keys) {
+    if (key.ends) key_ends_.push_back(*key.ends);
+  }
+  std::ranges::sort(key_ends_);
+}
+
+bool Policy::has_key_ended(LogTime since, LogTime now) const {
+  const auto next = next_key_end(since);
+  return next && *next <= now;
+}
+
+std::optional<LogTime> Policy::next_key_end(LogTime now) const {
+  const auto next = std::ranges::upper_bound(key_ends_, now);
+  return next == key_ends_.end() ? std::nullopt : std::optional(*next);
+}
+
+std::size_t Policy::rule_count() const {
+  std::size_t count = 0;
+  for (const auto& [who, names] : state_.rules) count += names.size();
+  return count;
+}
+
+std::size_t Policy::member_count() const {
+  std::size_t count = 0;
+  for (const auto& [group, accounts] : state_.groups) count += accounts.size();
+  return count;
+}
+
+base::Status Policy::change(const std::vector<PolicyChange>& changes, LogTime now) {
+  for (const PolicyChange& change : changes) {
+    const auto status = base::visit([&](const auto& one) { return carry_out(one, now); }, change);
+    if (!status) return status;
+  }
+  index_groups();
+  index_keys();
+  if (is_open() || somebody_administers(state_)) return base::Done{};
+  return base::Error{
+      "then nobody could administer the cluster: first allow somebody to administer every name"};
+}
+
+bool Policy::has_other_rights_than(const Policy& former) const {
+  const auto is_kept = [&](const auto& key) { return state_.keys.contains(key.first); };
+  return state_.rules != former.state_.rules || state_.groups != former.state_.groups ||
+         !std::ranges::all_of(former.state_.keys, is_kept);
+}
+
+base::Status Policy::carry_out(const Allow& change, LogTime) {
+  if (auto status = check_rule(change.who, change.names, change.rights); !status) return status;
+  const auto rules = state_.rules.find(change.who);
+  const bool is_new = rules == state_.rules.end() || !rules->second.contains(change.names);
+  if (is_new && rule_count() >= kRulesMax) return too_many(kRulesMax, "rules");
+  if (is_new && rules != state_.rules.end() && rules->second.size() >= kNamesMax)
+    return too_many(kNamesMax, "rules for one account or group");
+  state_.rules[change.who][change.names].add(change.rights);
+  return base::Done{};
+}
+
+base::Status Policy::carry_out(const Disallow& change, LogTime) {
+  if (auto status = check_rule(change.who, change.names, change.rights); !status) return status;
+  const auto rules = state_.rules.find(change.who);
+  if (rules == state_.rules.end()) return base::Done{};
+  const auto rule = rules->second.find(change.names);
+  if (rule == rules->second.end()) return base::Done{};
+  rule->second.remove(change.rights);
+  if (rule->second.empty()) rules->second.erase(rule);
+  if (rules->second.empty()) state_.rules.erase(rules);
+  return base::Done{};
+}
+
+base::Status Policy::carry_out(const JoinGroup& change, LogTime) {
+  for (const auto* name : {&change.group, &change.account}) {
+    if (auto status = check_account(*name); !status) return status;
+  }
+  const auto group = state_.groups.find(change.group);
+  if (group != state_.groups.end() && std::ranges::binary_search(group->second, change.account))
+    return base::Done{};
+  if (member_count() >= kMembersMax) return too_many(kMembersMax, "members of groups");
+  auto& accounts = state_.groups[change.group];
+  accounts.insert(std::ranges::lower_bound(accounts, change.account), change.account);
+  return base::Done{};
+}
+
+base::Status Policy::carry_out(const LeaveGroup& change, LogTime) {
+  for (const auto* name : {&change.group, &change.account}) {
+    if (auto status = check_account(*name); !status) return status;
+  }
+  const auto group = state_.groups.find(change.group);
+  if (group == state_.groups.end()) return base::Done{};
+  std::erase(group->second, change.account);
+  if (group->second.empty()) state_.groups.erase(group);
+  return base::Done{};
+}
+
+base::Status Policy::carry_out(const AddKey& change, LogTime now) {
+  if (auto status = check_account(change.account); !status) return status;
+  if (change.account.starts_with(kLocalUser))
+    return base::Error{"a key is no user of a server's machine: let " + change.account +
+                       " come by its socket"};
+  if (change.digest.size() != kDigestBytes) return base::Error{"the digest of an access key has 32 bytes"};
+  if (change.note.size() > kKeyNoteBytesMax)
+    return base::Error{"the note of an access key has at most " + std::to_string(kKeyNoteBytesMax) +
+                       " bytes"};
+  if (change.lasts && (*change.lasts <= Millis(0) || *change.lasts > kKeyLastsMax))
+    return base::Error{"an access key lasts at most " + base::format_duration(kKeyLastsMax)};
+  if (const auto known = state_.keys.find(change.digest); known != state_.keys.end()) {
+    if (known->second.account == change.account) return base::Done{};
+    return base::Error{"this access key is that of another account"};
+  }
+  std::erase_if(state_.keys,
+                [&](const auto& key) { return state_.keys.size() >= kKeysMax && is_over(key.second, now); });
+  if (state_.keys.size() >= kKeysMax) return too_many(kKeysMax, "access keys");
+  AccessKey key{++state_.last_key, change.account, change.note, now, {}};
+  if (change.lasts) key.ends = now + *change.lasts;
+  state_.keys.emplace(change.digest, std::move(key));
+  return base::Done{};
+}
+
+base::Status Policy::carry_out(const RevokeKey& change, LogTime) {
+  if (change.number == 0 || change.number > state_.last_key)
+    return base::Error{"there was never an access key " + std::to_string(change.number)};
+  std::erase_if(state_.keys, [&](const auto& key) { return key.second.number == change.number; });
+  return base::Done{};
+}
+
+base::Status Policy::carry_out(const SetQuota& change, LogTime) {
+  if (auto status = check_pattern(change.names); !status) return status;
+  if (change.quota == Quota()) {
+    state_.quotas.erase(change.names);
+    return base::Done{};
+  }
+  if (!state_.quotas.contains(change.names) && state_.quotas.size() >= kQuotasMax)
+    return too_many(kQuotasMax, "quotas");
+  state_.quotas[change.names] = change.quota;
+  return base::Done{};
+}
+
+}  // namespace lock

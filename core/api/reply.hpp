@@ -1,0 +1,437 @@
+// What the servers answer.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/api/admin.hpp"
+#include "core/api/command.hpp"
+#include "core/api/group_map.hpp"
+#include "core/api/types.hpp"
+#include "core/base/bytes.hpp"
+#include "core/base/variant.hpp"
+
+namespace lock {
+
+// A lease as a reply tells it: `stamp` of the entry that carried the request, `end` by the same clock. Its
+// length from the client's point of view is end - stamp, counted from before the first send of the request.
+struct Lease {
+  LogTime stamp;
+  LogTime end;
+  bool operator==(const Lease&) const = default;
+};
+
+struct SessionOpened {
+  SessionId session;
+  Lease lease;
+  bool operator==(const SessionOpened&) const = default;
+};
+// A hold of the session that somebody or its own time has ended: broken, released by its token, over its
+// maximum. Told with every renewal until the session releases it or ends.
+struct Taken {
+  Token token;
+  std::string why;
+  bool operator==(const Taken&) const = default;
+};
+struct KeptAlive {
+  Lease lease;
+  std::vector<Taken> taken = {};
+  // Other groups that know the session: an end that was told may be counted by the clock of one of them.
+  std::vector<base::GroupId> visited = {};
+  Sequence acknowledged = {};  // for those groups, where there are any
+  bool operator==(const KeptAlive&) const = default;
+};
+struct SessionClosed {
+  bool operator==(const SessionClosed&) const = default;
+};
+// The session is not there: expired, closed, or never minted. It is never re-created.
+struct SessionExpired {
+  bool operator==(const SessionExpired&) const = default;
+};
+
+struct Granted {
+  Token token;
+  // Of a detached hold its own lease, of any other the session's. After waiting, `stamp` is that of the entry
+  // that made the grant, so only a detached hold may be measured by it, and only from a request that entry
+  // answered at once.
+  Lease lease;
+  bool waited = false;
+  std::optional<LogTime> ends_by = {};  // the end of its maximum hold; `lease` does not reach beyond
+  std::uint32_t entries = 1;            // above 1: re-entered
+  std::uint32_t attempt = 0;            // of a Once
+  std::vector<std::string> names = {};  // of a pool, which of them; else none
+  // For each counted name a number below its limit that no other holder has.
+  std::map<std::string, std::uint32_t> slots = {};
+  bool operator==(const Granted&) const = default;
+};
+// Not final: the request stands in the queue; an answer follows.
+struct Queued {
+  std::string holder;  // who
+  Millis held_for{0};
+  std::uint64_t ahead = 0;  // waiters before this one
+  bool operator==(const Queued&) const = default;
+};
+// The lock is taken and the request does not wait.
+struct Held {
+  std::string holder;
+  Millis held_for{0};
+  bool operator==(const Held&) const = default;
+};
+// A newer request took its place in the queue.
+struct Superseded {
+  std::string by;
+  bool operator==(const Superseded&) const = default;
+};
+// It would wait for itself: each of these waits for the name it tells, which the next one holds or stands
+// before him in line for; the last of them waits for the first, who is the one that asked.
+struct Deadlock {
+  struct Link {
+    std::string who;
+    std::string waits_for;
+    bool operator==(const Link&) const = default;
+  };
+  std::vector<Link> cycle;
+  bool operator==(const Deadlock&) const = default;
+};
+// As it is told: of a long cycle the first links and the last, so that it fits every frame.
+Deadlock shortened(Deadlock deadlock);
+struct Downgraded {
+  bool operator==(const Downgraded&) const = default;
+};
+struct Broken {
+  Millis blocked_for{0};  // at most so long until others may get the names
+  bool operator==(const Broken&) const = default;
+};
+// The outcome of a Once, to whoever did not run it.
+struct OnceEnded {
+  std::string state;  // done, failed, lost
+  std::int64_t code = 0;
+  base::Bytes output;
+  bool cut = false;  // the output is not whole, or is gone
+  std::uint32_t attempt = 0;
+  std::string runner;
+  Revision revision;
+  bool operator==(const OnceEnded&) const = default;
+};
+struct OnceFinished {
+  std::string state;  // done, failed, or pending: the next caller runs
+  Revision revision;
+  bool operator==(const OnceFinished&) const = default;
+};
+struct Released {
+  bool operator==(const Released&) const = default;
+};
+struct Renewed {
+  Lease lease;
+  bool operator==(const Renewed&) const = default;
+};
+// No hold of that name has that token (any more).
+struct NotHeld {
+  bool operator==(const NotHeld&) const = default;
+};
+struct Cancelled {
+  bool operator==(const Cancelled&) const = default;
+};
+struct StatusSet {
+  Revision revision;
+  bool operator==(const StatusSet&) const = default;
+};
+// ClearStatus: whether there was a record.
+struct StatusCleared {
+  bool existed = false;
+  bool operator==(const StatusCleared&) const = default;
+};
+struct RevisionMismatch {
+  Revision actual;  // 0: no record
+  bool operator==(const RevisionMismatch&) const = default;
+};
+struct StaleToken {
+  bool operator==(const StaleToken&) const = default;
+};
+// The request breaks a bound or makes no sense; one line for a person.
+struct Refused {
+  std::string why;
+  bool operator==(const Refused&) const = default;
+};
+// At or below the acknowledged mark: dropped, not executed.
+struct StaleSequence {
+  bool operator==(const StaleSequence&) const = default;
+};
+
+// What a record that a Once made has beside.
+struct OnceView {
+  std::uint32_t attempts = 0;  // at most
+  OnFail on_fail = OnFail::replay;
+  std::string input;
+  std::optional<Period> period = {};
+  std::optional<Millis> begun = {};  // how long ago its last run began
+  bool operator==(const OnceView&) const = default;
+};
+// A result that came when its run was not its own any more.
+struct LateResult {
+  Token token;
+  std::int64_t code = 0;
+  std::string who;
+  Millis age{0};
+  bool operator==(const LateResult&) const = default;
+};
+struct Record {
+  std::string state;
+  std::optional<std::int64_t> code;
+  base::Bytes value;
+  std::string writer;
+  std::optional<Token> token;
+  std::uint64_t attempt = 0;  // how many tokens have written to it; of a Once how often it was run
+  Revision revision;
+  Millis age{0};
+  std::optional<Millis> left;  // nothing: while it runs it does not expire
+  bool cut = false;            // the value is not whole
+  std::optional<OnceView> once;
+  std::vector<LateResult> late;
+  bool operator==(const Record&) const = default;
+};
+struct Holder {
+  Token token;
+  std::string who;
+  std::string note;
+  Mode mode;
+  bool detached = false;
+  std::uint32_t entries = 1;
+  Millis held_for{0};
+  Millis left{0};
+  std::vector<std::string> with;  // the other names of the same grant
+  std::optional<std::uint32_t> slot = {};
+  std::string by = {};  // the account; empty: nobody has vouched for it
+  bool operator==(const Holder&) const = default;
+};
+// Who stands in line.
+struct Waiter {
+  std::string who;
+  std::string note;
+  Mode mode;
+  bool operator==(const Waiter&) const = default;
+};
+struct NameView {
+  std::string name;
+  std::vector<Holder> holders;  // by token, the first of them where they are many
+  std::uint64_t holder_count = 0;
+  std::uint64_t waiters = 0;
+  std::optional<Millis> blocked_for;  // by a lock delay, a break or a forced recovery: nobody gets it before
+  std::optional<Record> record;
+  std::optional<std::uint64_t> ahead = {};  // waiters before the one that GetStatus names
+  std::vector<Waiter> line = {};            // the first of those who wait
+  bool operator==(const NameView&) const = default;
+};
+struct Listing {
+  std::vector<NameView> names;
+  bool more = false;
+  // Between servers, of one group among several: which of the names that were asked for live there.
+  std::vector<KeyRange> covers = {};
+  bool operator==(const Listing&) const = default;
+};
+struct AuditEntry {
+  std::uint64_t number = 0;  // over all names, rising
+  // granted, re-entered, downgraded, released, closed, expired, over-max, broken, superseded, refused,
+  // policy, limits, created, erased, groups
+  std::string what;
+  Token token;
+  std::string who;
+  std::string why;  // a reason and who gave it; a note
+  Millis age{0};
+  std::string name = {};  // empty: it is about the cluster
+  std::string by = {};    // the account whose request did it; empty: time did, or nobody has vouched for it
+  bool operator==(const AuditEntry&) const = default;
+};
+struct AuditTrail {
+  std::vector<AuditEntry> entries;  // newest first
+  bool more = false;
+  Positions positions = {};  // of several groups, with GetAudit::after: the last of these entries of each
+  bool operator==(const AuditTrail&) const = default;
+};
+struct Settings {
+  std::vector<Setting> settings;
+  bool operator==(const Settings&) const = default;
+};
+// As far as the asker may know it.
+struct PolicyView {
+  struct Key {
+    std::uint64_t number = 0;
+    std::string account;
+    std::string note;
+    Millis age{0};
+    std::optional<Millis> left;
+    bool operator==(const Key&) const = default;
+  };
+  struct Used {
+    Quota quota;
+    Usage usage;
+    bool operator==(const Used&) const = default;
+  };
+  std::string account;   // who asks; empty: nobody has vouched for him
+  bool is_open = false;  // there is no rule: everything is allowed to everybody
+  bool is_whole = false;
+  std::map<std::string, std::map<std::string, Rights>> rules;  // by who, then by names
+  std::map<std::string, std::vector<std::string>> groups;
+  std::vector<Key> keys;
+  std::map<std::string, Used> quotas;
+  bool operator==(const PolicyView&) const = default;
+};
+struct PolicyChanged {
+  std::uint64_t last_key = 0;  // the number of the access key that was made last
+  bool operator==(const PolicyChanged&) const = default;
+};
+// One thing that happened to a name.
+struct Change {
+  std::uint64_t index = 0;  // of the log entry that made it
+  std::string name;
+  // As in AuditEntry; status: its record was written; cleared: it went. Of a key: written, erased, expired.
+  std::string what;
+  Token token;       // 0: none
+  std::string who;
+  std::string detail;  // of a record its state, of an end its reason, of a key its value
+  std::optional<std::int64_t> code;
+  Revision revision;  // of a record or a key
+  bool operator==(const Change&) const = default;
+};
+// Every change of the watched names up to log index `through` and behind the last message's.
+struct Changes {
+  std::uint64_t through = 0;
+  std::vector<Change> changes;
+  Positions positions = {};  // of a watch in several groups: how far the one that tells these has come
+  bool operator==(const Changes&) const = default;
+};
+// What came before is not told: the names as they are at `through`.
+struct Reset {
+  std::uint64_t through = 0;
+  std::vector<NameView> names;
+  bool more = false;  // there are more names than fit; List tells them
+  std::vector<KeyView> keys = {};  // in their place, of a watch of keys
+  std::vector<KeyRange> covers = {};  // as of a Listing
+  Positions positions = {};           // of a watch in several groups: of each of them
+  bool operator==(const Reset&) const = default;
+};
+// What a backup is of.
+struct BackupSource {
+  std::uint64_t cluster = 0;
+  std::uint64_t index = 0;  // everything up to this log entry
+  std::uint64_t term = 0;   // of that entry
+  std::vector<std::string> members;
+  std::string version;  // of the lockd that told it
+  bool operator==(const BackupSource&) const = default;
+};
+struct BackupPiece {
+  BackupSource source;
+  base::Bytes bytes;  // of a machine's image
+  std::string next;   // where the following piece begins; empty: this is the last
+  // With the first piece of one group among several: the names that live in it, and from the first group
+  // the others.
+  std::vector<KeyRange> covers = {};
+  std::vector<base::GroupId> others = {};
+  bool operator==(const BackupPiece&) const = default;
+};
+struct HoldStands {
+  Millis left;
+  bool operator==(const HoldStands&) const = default;
+};
+
+// When a certificate that a server uses ends.
+struct CertificateExpiry {
+  bool is_authority = false;  // that vouches for others; else the server's own
+  std::string name;
+  Millis left;
+  bool operator==(const CertificateExpiry&) const = default;
+};
+
+struct Health {
+  std::uint64_t node = 0;
+  std::uint64_t cluster = 0;
+  std::string version;
+  std::string role;  // leader, follower, candidate
+  std::uint64_t term = 0;
+  std::uint64_t leader = 0;  // 0: unknown
+  std::uint64_t commit = 0;
+  std::uint64_t last_index = 0;
+  std::vector<std::string> members;  // addresses, in the order of node ids
+  base::Level level;                 // the cluster's as this server has applied it; 0: it is of 83c91c0
+  std::vector<CertificateExpiry> certificates = {};  // none: it speaks no TLS
+  std::uint32_t other_groups = 0;                    // beside the first, which the fields above describe
+  bool operator==(const Health&) const = default;
+};
+
+// This server does not lead and has not proposed the request: nothing has happened, ask there.
+struct NotLeader {
+  std::string leader;  // its address; empty: unknown
+  bool operator==(const NotLeader&) const = default;
+};
+// Over its quota of requests, and not proposed: ask again after that time.
+struct Busy {
+  Millis again{0};
+  std::string why;
+  bool operator==(const Busy&) const = default;
+};
+// The server lost leadership while the request was under way: it may have happened, may still happen, or not.
+struct LeadershipLost {
+  bool operator==(const LeadershipLost&) const = default;
+};
+
+struct GroupView {
+  base::GroupId id;
+  std::string leader;           // its address; empty: none is known
+  std::vector<KeyRange> names;  // in their order
+  std::uint64_t sessions = 0;   // that live there
+  std::uint64_t locks = 0;      // names that are held or waited for
+  std::uint64_t records = 0;    // and keys
+  std::vector<NodeId> servers = {};  // that vote in it, rising
+  bool operator==(const GroupView&) const = default;
+};
+struct Groups {
+  std::vector<GroupView> groups;
+  // Of the map.
+  std::uint64_t version = 0;
+  Steering steering = {};
+  std::map<base::GroupId, std::vector<NodeId>> moving = {};  // groups that are on their way to these servers
+  bool operator==(const Groups&) const = default;
+};
+// Told to servers alone: nothing has happened, and that group knows more of the name. The group that was
+// asked itself: it doesn't know the session, whose home has to send it.
+struct Elsewhere {
+  base::GroupId group;
+  std::string name = {};
+  bool operator==(const Elsewhere&) const = default;
+};
+struct RequestFound {
+  std::string name;                    // empty: that group doesn't know it
+  std::vector<base::GroupId> visited;  // other groups that know the session
+  bool is_in_transit = false;          // something of the session may be on its way to one of them
+  bool operator==(const RequestFound&) const = default;
+};
+struct VisitBegun {
+  bool operator==(const VisitBegun&) const = default;
+};
+struct LettersTaken {
+  std::uint64_t through = 0;
+  bool operator==(const LettersTaken&) const = default;
+};
+
+using Reply =
+    base::Variant<SessionOpened, KeptAlive, SessionClosed, SessionExpired, Granted, Queued, Held, Released,
+                  Renewed, NotHeld, Cancelled, StatusSet, StatusCleared, RevisionMismatch, StaleToken,
+                  Refused, StaleSequence, NameView, Listing, HoldStands, Health, NotLeader, LeadershipLost,
+                  MemberAdded, MembersChanged, Transferred, SnapshotTaken, Members, Metrics, Superseded,
+                  Deadlock, Downgraded, Broken, OnceEnded, OnceFinished, AuditTrail, Settings, Changes, Reset,
+                  LevelRaised, PolicyView, PolicyChanged, Busy, BackupPiece, Committed, Conflict, Keys,
+                  GroupAdded, NamesMoved, Elsewhere, VisitBegun, LettersTaken, Groups, MapChanged,
+                  RequestFound>;
+
+// Whether another answer to the same request follows.
+inline bool is_interim(const Reply& reply) {
+  return base::holds_alternative<Queued>(reply) || base::holds_alternative<Changes>(reply) ||
+         base::holds_alternative<Reset>(reply);
+}
+const char* name_of(const Reply& reply);
+
+}  // namespace lock
+
+extern template struct base::VariantOperations<lock::Reply>;

@@ -1,0 +1,134 @@
+#include "core/history/history.hpp"
+
+#include <utility>
+
+#include "core/base/check.hpp"
+#include "core/client/fit.hpp"
+#include "core/history/history_words.hpp"
+
+namespace client {
+
+namespace {
+
+template <class Ids>
+std::string list(const Ids& ids) {
+  std::string out;
+  for (const auto id : ids) out += (out.empty() ? "[" : ", ") + std::to_string(id.value);
+  return out + "]";
+}
+
+std::string line(const Recorded& recorded, const Described& d, std::optional<std::uint64_t> group,
+                 std::optional<std::int64_t> end, const std::optional<JsonObject>& ret) {
+  JsonObject object;
+  object.number("client", recorded.client).text("key", d.key).text("op", d.op).raw("args", d.args.str());
+  if (group) object.number("group", *group);
+  if (recorded.asker) {
+    const auto& [session, under, level] = *recorded.asker;
+    object.number("session", session.value);
+    if (!under.sessions.empty()) object.raw("under", list(under.sessions));
+    if (!under.tokens.empty()) object.raw("shown", list(under.tokens));
+    if (level) object.number("level", level->value);
+  }
+  object.number("start", recorded.start_ns);
+  if (end) {
+    object.number("end", *end);
+  } else {
+    object.null("end");
+  }
+  if (ret) object.raw("ret", ret->str());
+  return object.str();
+}
+
+// A run of a Once has left its mark on the record, as a hold has in its queue.
+bool is_bound(const lock::Operation& operation) {
+  const auto* acquire = base::get_if<lock::Acquire>(&operation);
+  return (acquire && !acquire->detached) || base::holds_alternative<lock::Once>(operation);
+}
+
+// What becomes of it says the same of each name as a request for that name alone.
+bool wants_one_of_a_pool(const Recorded& recorded) {
+  const auto* operation = base::get_if<lock::Operation>(&recorded.question);
+  const auto* acquire = operation ? base::get_if<lock::Acquire>(operation) : nullptr;
+  return acquire && acquire->any == 1;
+}
+
+// The hold may stand without that entry.
+bool says_nothing_of_the_hold(const Recorded& recorded) {
+  const auto* operation = base::get_if<lock::Operation>(&recorded.question);
+  const auto* release = operation ? base::get_if<lock::Release>(operation) : nullptr;
+  return release && release->entry && base::holds_alternative<lock::NotHeld>(*recorded.reply);
+}
+
+// Of a detached request that waited SessionExpired says that it was never granted: until then it stood before
+// others.
+std::optional<Recorded> ended_in_line(const Recorded& recorded) {
+  const auto* operation = base::get_if<lock::Operation>(&recorded.question);
+  const auto* acquire = operation ? base::get_if<lock::Acquire>(operation) : nullptr;
+  const bool expired = recorded.reply && base::holds_alternative<lock::SessionExpired>(*recorded.reply);
+  if (!acquire || !acquire->detached || !expired || !recorded.end_ns) return std::nullopt;
+  return given_up(recorded, *recorded.end_ns);
+}
+
+}  // namespace
+
+bool is_unknown(const Recorded& recorded) {
+  if (!recorded.end_ns || !recorded.reply) return true;
+  const auto* operation = base::get_if<lock::Operation>(&recorded.question);
+  return operation && is_bound(*operation) && base::holds_alternative<lock::SessionExpired>(*recorded.reply);
+}
+
+std::vector<std::string> history_lines(const Recorded& recorded, std::uint64_t next_line) {
+  std::vector<std::string> lines;
+  if (const auto waited = ended_in_line(recorded)) return history_lines(*waited, next_line);
+  const bool unknown = is_unknown(recorded);
+  // A read that nobody saw says nothing.
+  if (unknown && base::holds_alternative<lock::Query>(recorded.question)) return lines;
+  if (!unknown && says_nothing_of_the_hold(recorded)) return lines;
+  const auto described = describe(recorded);
+  const bool is_one_request = described.size() > 1 && !wants_one_of_a_pool(recorded);
+  const auto group = is_one_request ? std::optional(next_line) : std::nullopt;
+  for (const auto& d : described) {
+    auto ret = unknown ? std::nullopt : returned(d.op, d.left ? lock::Reply(lock::Held{}) : *recorded.reply);
+    if (!unknown && !ret) return {};
+    if (ret && d.slot) ret->number("slot", std::uint64_t{*d.slot});
+    lines.push_back(line(recorded, d, group, unknown ? std::nullopt : recorded.end_ns, ret));
+  }
+  return lines;
+}
+
+std::optional<std::string> history_line(const Recorded& recorded) {
+  auto lines = history_lines(recorded, 0);
+  if (lines.empty()) return std::nullopt;
+  CHECK(lines.size() == 1);
+  return std::move(lines.front());
+}
+
+Recorded given_back(const Recorded& taken, const Undone& undone, std::int64_t granted_ns) {
+  const auto& operation = base::get<lock::Operation>(taken.question);
+  Recorded leave{taken.client, lock::Operation(lock::Leave{}), granted_ns, std::nullopt, std::nullopt};
+  leave.left = Grant{names_granted(operation, undone.names), undone.token};
+  leave.asker = taken.asker;
+  return leave;
+}
+
+std::optional<Recorded> given_up(Recorded waited, std::int64_t end_ns) {
+  const auto* operation = base::get_if<lock::Operation>(&waited.question);
+  const auto* acquire = operation ? base::get_if<lock::Acquire>(operation) : nullptr;
+  if (!acquire || !acquire->wait) return std::nullopt;
+  waited.end_ns = end_ns;
+  waited.reply = lock::Held{};
+  return waited;
+}
+
+std::string expiry_line(std::uint64_t client, const std::string& name, lock::Token token,
+                        std::int64_t start_ns, bool closed) {
+  Recorded expiry;
+  expiry.client = client;
+  expiry.start_ns = start_ns;
+  JsonObject args;
+  args.number("token", token.value);
+  if (closed) args.boolean("closed", true);
+  return line(expiry, Described{name, "expire", args}, std::nullopt, std::nullopt, std::nullopt);
+}
+
+}  // namespace client

@@ -1,0 +1,55 @@
+#include "core/host/replicas/load.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/api/split_points.hpp"
+
+namespace host {
+namespace {
+
+constexpr std::size_t kSampledMax = 384;
+// Clients that take turns would fall in step with an even stride.
+constexpr std::size_t kThinnedBy = 3;
+constexpr std::chrono::milliseconds kMeasuredOverMin{500};
+// The lesser side of a cut has an eighth of the requests or more.
+constexpr std::size_t kLeewayPercent = 75;
+
+}  // namespace
+
+// Renewals and letters stay where they are when names leave.
+void Load::count(const lock::Request& request) {
+  const bool is_about_names = base::holds_alternative<lock::Query>(request) ||
+                              base::get_if<lock::Sequenced>(base::get_if<lock::Command>(&request)) != nullptr;
+  if (!is_about_names || requests_++ % stride_ != 0) return;
+  auto name = lock::name_in(request);
+  // All keys stay together.
+  if (lock::is_scoped(name)) name = lock::kKeyScope;
+  if (lock::check_name(name) || name == lock::kKeyScope) sample_.push_back(std::move(name));
+  if (sample_.size() < kSampledMax) return;
+  for (std::size_t i = 1; i < kSampledMax / kThinnedBy; ++i) sample_[i] = std::move(sample_[i * kThinnedBy]);
+  sample_.resize(kSampledMax / kThinnedBy);
+  stride_ *= kThinnedBy;
+}
+
+const Load::Measure& Load::measure(base::Instant now) {
+  const auto passed = std::chrono::duration_cast<std::chrono::milliseconds>(now - since_);
+  if (passed < kMeasuredOverMin) return last_;
+  last_ = {requests_ * 1'000 / static_cast<std::uint64_t>(passed.count()), find_cut()};
+  since_ = now;
+  requests_ = 0;
+  stride_ = 1;
+  sample_ = {};
+  return last_;
+}
+
+std::string Load::find_cut() {
+  std::ranges::sort(sample_);
+  const auto found = lock::cuts(sample_, 2, kLeewayPercent);
+  if (found.empty()) return {};
+  const auto before = static_cast<std::size_t>(std::ranges::lower_bound(sample_, found[0]) - sample_.begin());
+  const auto lesser = std::min(before, sample_.size() - before);
+  return lesser * 200 >= sample_.size() * (100 - kLeewayPercent) ? found[0] : std::string();
+}
+
+}  // namespace host

@@ -1,0 +1,130 @@
+#include "core/host/replicas/replica.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/check.hpp"
+#include "core/wire/codec.hpp"
+#include "core/wire/frame.hpp"
+#include "core/wire/peer/relay.hpp"
+
+namespace host {
+namespace {
+
+// Every lock is looked at: the more there are, the more rarely.
+constexpr base::Duration kWaitsLookedForAgain = std::chrono::milliseconds(500);
+constexpr std::size_t kLocksLookedAt = 5'000;
+// What a command takes in a log entry, roughly.
+constexpr std::size_t kCommandBytes = 64;
+
+}  // namespace
+
+Replica::Replica(const node::Config& config, node::Recovered recovered, Instant now)
+    : group_(config.group),
+      id_(config.raft.self),
+      newest_level_(config.newest_level),
+      node_(config, std::move(recovered), now),
+      now_(now),
+      load_(now) {
+  look_at_node();
+}
+
+void Replica::tell(node::Input input) {
+  const auto* submitted = base::get_if<node::Submitted>(&input);
+  if (submitted != nullptr && standing_.leads) load_.count(submitted->request);
+  inputs_.push_back(std::move(input));
+}
+
+void Replica::never_mind(node::Ticket ticket) {
+  std::erase_if(inputs_, [&](const node::Input& input) {
+    const auto* abandoned = base::get_if<node::Abandoned>(&input);
+    return abandoned != nullptr && abandoned->ticket == ticket;
+  });
+}
+
+// A node that wants to step again at once has a backlog, or a snapshot to write. Entries that wait count only
+// where a disk or another server has spoken: requests alone commit none of them.
+bool Replica::has_work(std::size_t commands) const {
+  if (wake_at_ <= now_) return true;
+  std::size_t work = inputs_.size();
+  const auto is_request = [](const node::Input& input) {
+    return base::holds_alternative<node::Submitted>(input);
+  };
+  if (std::ranges::all_of(inputs_, is_request)) return work >= commands;
+  const auto& log = node_.raft().log();
+  for (auto at = node_.applied(); work < commands && at < log.last_index(); at = at.next()) {
+    const auto* command = base::get_if<raft::Command>(&log.at(at.next()).payload);
+    work += 1 + (command == nullptr ? 0 : command->bytes.size() / kCommandBytes);
+  }
+  return work >= commands;
+}
+
+void Replica::begin_step(Instant now) {
+  CHECK(!is_stepping_);
+  is_stepping_ = true;
+  now_ = now;
+  if (now >= wake_at_) inputs_.emplace_back(node::TimerFired{});
+  taken_ = std::exchange(inputs_, {});
+}
+
+// A cluster that has other groups than the first runs a level that knows them.
+void Replica::step() {
+  step_.effects = node_.step(now_, std::exchange(taken_, {}));
+  for (const auto& [to, message] : std::exchange(step_.effects.sends, {})) {
+    auto level = std::min(node_.raft().known_level(to), newest_level_);
+    if (group_) level = std::max(level, wire::kRelaysSince);
+    auto payload = wire::encode(message, level);
+    if (group_) payload = wire::in_group({group_, id_, to, payload});
+    const NodeId server = lock::server_of(group_, to);
+    if (payload.size() <= wire::message_bytes_max(level)) {
+      const auto type = group_ ? wire::FrameType::group : wire::FrameType::peer;
+      step_.frames.push_back({server, wire::encode_frame(type, payload, level)});
+    } else if (too_large_for_.insert(server).second) {
+      step_.effects.notes.push_back(
+          node::MessageTooLarge{server, payload.size(), wire::message_bytes_max(level)});
+    }
+  }
+}
+
+Replica::Step Replica::finish_step() {
+  CHECK(is_stepping_);
+  is_stepping_ = false;
+  wake_at_ = step_.effects.wake_at;
+  if (const auto& members = step_.effects.members) {
+    peers_.clear();
+    for (const auto& member : members->members) {
+      if (member.id != id_) peers_.push_back(member.id);
+    }
+  }
+  look_at_node();
+  return std::exchange(step_, {});
+}
+
+void Replica::look_at_node() {
+  const auto& raft = node_.raft();
+  const auto leader = raft.leader();
+  standing_ = {leader ? std::optional(lock::server_of(group_, *leader)) : std::nullopt,
+               raft.is_leader(),
+               raft.transfer_target() || raft.awaits_first_answers(now_),
+               raft.configuration().find(id_) != nullptr,
+               raft.rests(),
+               raft.configuration().voters(),
+               node_.placed()};
+  const auto& machine = node_.machine();
+  names_ = machine.locks().size() + machine.records().size() + machine.keys().size();
+  if (!standing_.leads || machine.placement() == nullptr || machine.waiters() == 0) {
+    waiters_.clear();
+    waits_ = {};
+  } else if (now_ >= waits_due_) {
+    waits_ = waits_in(machine, waiters_);
+    waits_due_ = now_ + kWaitsLookedForAgain * (1 + machine.locks().size() / kLocksLookedAt);
+  }
+}
+
+void Replica::add_to(wire::Report& report, Instant now) {
+  const auto& [rate, cut] = load_.measure(now);
+  report.groups.push_back({group_, standing_.placed, rate, names_, cut});
+  add_waits(report.waits, waits_);
+}
+
+}  // namespace host

@@ -1,0 +1,54 @@
+// A majority is gone for good: what is left at one server, and what makes a cluster of it alone.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "core/api/types.hpp"
+#include "core/base/result.hpp"
+#include "core/node/epoch.hpp"
+#include "core/raft/types.hpp"
+#include "core/state/machine.hpp"
+
+namespace node {
+
+struct Remains {
+  base::NodeId self;
+  std::string address;
+  raft::HardState hard_state;
+  raft::Index snapshot;
+  raft::Position last;
+  base::LogTime stamp;
+  raft::Configuration members;  // the newest that this server knows, committed or not
+  // Once the whole log has been applied, committed or not.
+  std::uint64_t sessions = 0, locks = 0, records = 0;
+  lock::Token token{};            // the last that was given out
+  lock::Token highest{};          // of that and the last revision
+  lock::Millis longest_lease{0};  // that anybody may have, by the bounds that were known here
+  // Where names lived in several groups: all of them together. The cluster goes on with one.
+  std::shared_ptr<const lock::Machine> united = {};
+  std::map<base::GroupId, std::vector<base::NodeId>> missing = {};  // had names, on these other servers
+};
+
+// Of every group but the first the newer log counts: `mine`, or that of another server's folder.
+void take_newer(std::map<base::GroupId, raft::Recovered>& mine, base::GroupId group, raft::Recovered other);
+
+// Reads the whole logs of all groups; error: what is there can't be gone on from. Term, entries and members
+// are those of the first.
+base::Result<Remains> look_at(base::NodeId self, const std::string& address,
+                              std::map<base::GroupId, raft::Recovered> recovered);
+
+// Of a server that has a snapshot and nothing else, such as one that is made of a backup.
+Remains remains_of(base::NodeId self, const std::string& address, const raft::SnapshotMeta& snapshot,
+                   const lock::Machine& machine);
+
+// Appends to what remains, in a new term: this server as the only member, and the state machine's part of it.
+// Its store forgets every group but the first.
+// `epoch`: tokens go on above it.
+raft::Write refounding(const Remains& remains, lock::Token epoch, lock::Millis grant_after, std::string note);
+
+}  // namespace node

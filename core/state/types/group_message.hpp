@@ -1,0 +1,64 @@
+// What Raft groups of one cluster write to each other (placement.hpp).
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "core/api/placement.hpp"
+#include "core/api/policy.hpp"
+#include "core/base/variant.hpp"
+#include "core/state/types/lock_state.hpp"
+#include "core/state/types/session.hpp"
+
+namespace lock {
+
+// All there is of some names, and the sessions that have to do with them. Times are by the sender's clock.
+struct Part {
+  LogTime stamp;
+  // The last that the sender has given out: of these names none was higher.
+  Token token;
+  Revision revision;
+  std::map<SessionId, Session> sessions;
+  std::map<Token, Hold> holds;
+  std::map<Token, Block> blocks;
+  std::map<std::string, RecordState> records;
+  std::map<std::string, KeyState> keys;
+  std::uint64_t audit = 0;  // the sender's last audit number: the receiver goes on above it
+};
+
+// These names are the receiver's from now on. None: a session comes that is about to ask for something there.
+struct NamesHandedOver {
+  std::vector<KeyRange> names;
+  Part part;
+  std::uint64_t moves = 0;  // the sender's count
+};
+// To the first group, for its directory.
+struct NamesArrived {
+  std::vector<KeyRange> names;
+  GroupId at;
+  std::uint64_t moves = 0;
+};
+// A session that has come there is over.
+struct GuestLeft {
+  SessionId session;
+  bool expired = false;
+};
+// To the home of a session, which has gone on from the sender to that group.
+struct GuestMovedOn {
+  SessionId session;
+  GroupId to;
+};
+// The bounds and the rules of the cluster, as the first group has them.
+struct RulesChanged {
+  LogTime stamp;  // by which the access keys end
+  std::vector<Setting> settings;
+  Policy::State policy;
+  GroupId last;  // that was made
+};
+
+struct Letter {
+  base::Variant<NamesHandedOver, GuestLeft, GuestMovedOn, RulesChanged, NamesArrived> what;
+};
+
+}  // namespace lock

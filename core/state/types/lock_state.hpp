@@ -1,0 +1,164 @@
+// Names, holds and status records as the state machine keeps them.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/api/command.hpp"
+#include "core/api/types.hpp"
+#include "core/base/bytes.hpp"
+#include "core/state/types/wait_queue.hpp"
+
+namespace lock {
+
+// Every token is below. A JSON reader keeps every integer below this whole.
+inline constexpr Token kTokenEnd{std::uint64_t{1} << 53};
+// Of a recovery: far from the end, so that grants remain to be made.
+inline constexpr Token kEpochMax{kTokenEnd.value / 2};
+
+// One Acquire that was granted a hold, the first or a re-entry. A bound one ends with its session.
+struct HoldEntry {
+  SessionId session;
+  Sequence acquire;
+  bool detached = false;
+  // What it asked for, by name; none: all that was granted, in its modes. At the first level always none.
+  std::vector<Wanted> locks = {};
+  std::optional<LogTime> max_end = {};  // its own, of one that entered again
+  bool operator==(const HoldEntry&) const = default;
+};
+// One grant: all its names under one token. It lives while any of its entries does.
+struct Hold {
+  SessionId owner;
+  SessionId acquirer;  // the session it was granted to first, which may have ended
+  base::Bytes who;     // that of the acquirer
+  std::string note;
+  LogTime since;
+  std::vector<Wanted> locks;            // by name
+  std::vector<HoldEntry> entries;       // in the order of their coming
+  std::optional<LogTime> detached_end;  // of all its detached entries together
+  std::optional<LogTime> max_end;
+  Millis lock_delay{0};
+  bool once = false;  // the run of a Once: one name, exclusive, one entry
+  // Until then an entry's unclean end keeps the names from others, however the hold ends.
+  std::optional<LogTime> owed_until = {};
+  std::optional<LogTime> entry_end = {};  // the first max_end of its entries: follows from them
+  // Of each name its slot, kNoSlot where it isn't counted; none: it has no counted name, or was granted at
+  // the first level.
+  std::vector<std::uint32_t> slots = {};
+  base::Bytes by = {};  // the account of its acquirer: its token is of use to no other
+};
+
+// Of the holders of a counted name each has a number below the limit to itself.
+inline constexpr std::uint32_t kNoSlot = ~std::uint32_t{0};
+
+// A hold as one of its names knows it.
+struct Holding {
+  Token token;
+  SessionId owner;
+  Mode mode;
+  std::uint32_t slot = kNoSlot;
+};
+// A hold that has ended and keeps a name from others still, as if it held it so.
+struct Blocked {
+  Token token;
+  std::optional<Mode> mode;  // nothing: from everybody
+  std::uint32_t slot = kNoSlot;
+};
+// Held, waited for, or blocked. A name of several may be waited for while nobody holds it.
+struct LockState {
+  std::vector<Holding> holders;  // by token; all of them go together
+  WaitQueue queue;
+  std::vector<Blocked> blocked_by;  // by token
+
+  bool idle() const { return holders.empty() && queue.empty() && blocked_by.empty(); }
+  // Nothing: it isn't counted at present.
+  std::optional<std::uint32_t> limit() const;
+  const Holding* holding_of(SessionId owner) const;
+  const Holding* find(Token token) const;
+  const Blocked* find_block(Token token) const;
+  // Whether who wants it so can't have it, with these before him in line.
+  bool is_in_the_way_of(const Mode& mode, const WaitQueue::Counts& earlier) const;
+  std::uint32_t free_slot() const;  // the least
+};
+
+// Nobody gets the names of a hold that has ended before that.
+struct Block {
+  LogTime until;
+  std::vector<std::string> names;  // rising
+  bool confirmable = false;        // was broken: it is over, too, once every entry has let go
+  // Of a broken hold, those that have not yet. None where it was broken at the first level: any Release of
+  // the token will do.
+  std::vector<HoldEntry> entries = {};
+  // Of each name, how it was held; none: nobody gets any of them, as at the first level.
+  std::vector<Mode> modes = {};
+  std::vector<std::uint32_t> slots = {};  // as those of the hold
+  // Of a broken hold: so long more where an entry has not let go in time, and until then in any case.
+  Millis lock_delay{0};
+  std::optional<LogTime> owed_until = {};
+  base::Bytes by = {};  // as that of the hold
+};
+
+// A word of a-z 0-9 _ -, of 1 to 32 bytes.
+bool is_state(std::string_view state);
+// done, failed, lost
+bool is_finished(std::string_view state);
+
+// What binds every caller of a Once.
+struct OnceTerms {
+  Millis keep{0};
+  std::uint32_t attempts = 0;
+  OnFail on_fail = OnFail::replay;
+  std::string input;
+  std::optional<Period> period = {};
+  bool operator==(const OnceTerms&) const = default;
+};
+struct LateState {
+  Token token;
+  std::int64_t code = 0;
+  base::Bytes who;
+  LogTime at;
+};
+struct RecordState {
+  std::string state;
+  std::optional<std::int64_t> code;
+  base::Bytes value;
+  base::Bytes writer;
+  std::optional<Token> token;  // of the last write
+  Token attempt_token;         // the last one that any write named; 0: none did
+  std::uint64_t attempt = 0;
+  Revision revision;
+  LogTime written;
+  std::optional<LogTime> end;  // nothing: of a Once that runs or is waited for
+  bool cut = false;
+  std::optional<OnceTerms> once;
+  std::vector<LateState> late;        // the last few
+  std::uint64_t touched = 0;          // by which touch of all records
+  std::optional<LogTime> begun = {};  // of a Once: its last run. The first level doesn't keep it
+};
+inline constexpr std::size_t kLateMax = 4;
+
+struct KeyState {
+  base::Bytes value;
+  Revision revision;
+  Revision created;
+  std::uint64_t writes = 0;    // since it was created
+  std::optional<LogTime> end;  // nothing: none of its own
+  SessionId session;           // that it goes with; 0: none
+};
+
+// Written by a recovery, whatever is there: so never the record of a Once.
+inline constexpr const char* kRecoveryRecord = "lockd/recovered";
+
+// After a forced recovery: until then nothing is granted, for fear of holders whom the recovered log forgot.
+struct Rest {
+  LogTime since;
+  LogTime until;
+};
+
+// `to - from`, or nothing where it is not after it.
+inline Millis time_between(LogTime from, LogTime to) {
+  return to > from ? to - from : Millis(0);
+}
+
+}  // namespace lock

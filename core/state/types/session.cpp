@@ -1,0 +1,3 @@
+#include "core/state/types/session.hpp"
+
+template struct base::VariantOperations<lock::Outcome>;

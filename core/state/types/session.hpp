@@ -1,0 +1,104 @@
+// A session as the state machine keeps it: its lease, what it holds and waits for, and the answers it may ask
+// for again.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/api/reply.hpp"
+#include "core/base/bytes.hpp"
+#include "core/base/cow_map.hpp"
+#include "core/base/variant.hpp"
+#include "core/state/types/lock_state.hpp"
+
+namespace lock {
+
+// A OnceEnded as it is stored: its output is the record's, as long as that is of the same revision.
+struct OnceOutcome {
+  std::string name;
+  OnceEnded ended;  // without the output
+  bool operator==(const OnceOutcome&) const = default;
+};
+// The final answer to a sequenced request: what may be stored. An interim Queued can't be.
+using Outcome = base::Variant<Granted, Held, Released, Renewed, NotHeld, Cancelled, StatusSet, StatusCleared,
+                              RevisionMismatch, StaleToken, StaleSequence, Refused, Superseded, Deadlock,
+                              Downgraded, Broken, OnceOutcome, OnceFinished, Committed, Conflict>;
+
+// An Acquire or a Once, and once it waits its place in the queues of all its names.
+struct Waiting {
+  std::vector<Wanted> locks;  // by name; of a pool in the order in which they were asked for
+  WaitQueue::Place place;
+  std::optional<Millis> detached;
+  std::string note;
+  std::optional<Millis> max_hold;
+  Millis lock_delay{0};
+  bool newest = false;
+  bool once = false;
+  std::optional<OnceTerms> terms = {};  // of a once, unless it came at the first level
+  std::uint32_t any = 0;                // of a pool: how many of them; 0: all
+};
+
+// A hold that was taken from its session, for each entry that was.
+struct TakenEntry {
+  Token token;
+  Sequence acquire;
+  std::string why;
+};
+inline constexpr std::size_t kTakenMax = 64;
+
+// A Raft group to which a session has gone on (placement.hpp), and the acknowledged mark that it was told.
+struct Visit {
+  base::GroupId to;
+  Sequence acknowledged;
+  bool is_dormant = false;  // as far as is known here
+  bool operator==(const Visit&) const = default;
+};
+
+struct Session {
+  Millis ttl{0};
+  base::Bytes who;                   // shared with its holds and the records it writes
+  SessionId owner;                   // itself; at the first level perhaps another one, which may have ended
+  std::vector<SessionId> ancestors;  // that it runs under, rising; some may have ended
+  std::vector<Token> shown;          // of detached holds that it runs under, rising
+  base::Bytes by;                    // the account that it belongs to; empty: anybody's who names it
+  LogTime end;
+  Sequence acknowledged;
+  // Every request that was new at or below this and isn't among `outcomes` was refused for want of room, and
+  // stays so.
+  Sequence overflowed;
+  std::map<Sequence, Outcome> outcomes;
+  std::map<Sequence, Waiting> waiting;
+  std::vector<TakenEntry> taken;  // the newest
+  // The holds of its granted Acquires, the detached ones too.
+  base::CowMap<Sequence, Token> entries;
+
+  // Where its cluster has several groups: those to which it has gone on from here, rising; and one name that
+  // each of its answers is about.
+  std::vector<Visit> visits = {};
+  std::map<Sequence, std::string> about = {};
+  // A guest that is here only so that late copies of its requests are known. It has nothing here and isn't
+  // renewed here; before it asks for anything, its home wakes it.
+  bool is_dormant = false;
+
+  // As base::CowMap::shed: a session may hold very much.
+  bool shed(std::size_t& budget) { return entries.shed(budget); }
+};
+
+// The session knows that it hasn't got it any more.
+inline void forget_taken(Session& session, Token token) {
+  std::erase_if(session.taken, [&](const TakenEntry& entry) { return entry.token == token; });
+}
+
+inline constexpr std::size_t kAncestorsMax = 64;
+
+// Of a session that others run under, or of an owner whom they act for or acted for and left holds behind.
+struct Family {
+  std::vector<SessionId> sessions;  // rising, without its own
+  std::uint64_t holds = 0;          // that were granted to another session than the owner's own
+};
+
+}  // namespace lock
+
+extern template struct base::VariantOperations<lock::Outcome>;

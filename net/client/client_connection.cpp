@@ -1,0 +1,138 @@
+#include "net/client/client_connection.hpp"
+
+#include <algorithm>
+#include <boost/asio/post.hpp>
+#include <utility>
+
+#include "core/base/check.hpp"
+#include "net/tls/protection.hpp"
+
+namespace net {
+
+namespace {
+
+// Another server is asked meanwhile, and the lookup goes on.
+constexpr base::Duration kLookupMax = std::chrono::milliseconds(250);
+
+}  // namespace
+
+ClientConnection::ClientConnection(boost::asio::io_context& io, Turn& turn, const Security& security,
+                                   base::Duration patience, Handlers handlers)
+    : io_(io),
+      turn_(turn),
+      security_(security),
+      patience_(patience),
+      handlers_(std::move(handlers)),
+      hello_timer_(io) {}
+
+void ClientConnection::open(const std::string& text) {
+  if (security_.way_in) return enter();
+  auto endpoint = parse_client_endpoint(text);
+  if (!endpoint)
+    return boost::asio::post(io_, [self = shared_from_this(), why = endpoint.error()] { self->gone(why); });
+  endpoint_ = std::move(endpoint).value();
+  dial();
+}
+
+void ClientConnection::dial() {
+  dial_.emplace(io_, endpoint_, Dial::Patience{.lookup = kLookupMax, .address = patience_},
+                [this](base::Result<Socket> result) {
+                  const auto self = shared_from_this();
+                  dial_.reset();
+                  result ? connected(std::move(result).value()) : gone(result.error());
+                });
+}
+
+void ClientConnection::enter() {
+  const int socket = security_.way_in();
+  boost::asio::post(io_, [self = shared_from_this(), socket] {
+    if (socket < 0) return self->gone("the operating system refuses a socket");
+    Socket opened(self->io_, Socket::protocol_type(AF_UNIX, 0), socket);
+    if (!self->closed_) self->connected(std::move(opened));
+  });
+}
+
+void ClientConnection::connected(Socket socket) {
+  set_no_delay(socket);
+  const auto protection = towards(endpoint_, security_);
+  const bool shows_key = base::holds_alternative<TlsClient>(protection) || endpoint_.is_path();
+  connection_ = std::make_shared<Connection>(std::move(socket), protection, turn_, wire::kMessageBytesMax);
+  await_hello();
+  const auto weak = weak_from_this();
+  connection_->start({.frame =
+                          [weak](const wire::Frame& frame) {
+                            if (const auto self = weak.lock()) self->on_frame(frame);
+                          },
+                      .ready = {},
+                      .closed =
+                          [weak](Connection::Ended ended, const std::string& why) {
+                            if (const auto self = weak.lock()) self->on_closed(ended, why);
+                          }});
+  const wire::ClientHello hello{shows_key ? security_.access_key : ""};
+  connection_->send(wire::encode_frame(wire::FrameType::client_hello, wire::encode(hello)));
+}
+
+// Where an answer waits to be read, it is this process that is late.
+void ClientConnection::await_hello() {
+  hello_timer_.start(patience_, [weak = weak_from_this()] {
+    const auto self = weak.lock();
+    if (self) self->connection_->has_unread() ? self->await_hello() : self->gone("no answer in time");
+  });
+}
+
+void ClientConnection::on_closed(Connection::Ended ended, const std::string& why) {
+  if (closed_ || ended != Connection::Ended::no_tls || !security_.plain_too) return gone(why);
+  security_ = {};
+  dial();
+}
+
+void ClientConnection::on_frame(const wire::Frame& frame) {
+  if (closed_) return;
+  const auto expected = hello_ ? wire::FrameType::reply : wire::FrameType::server_hello;
+  if (frame.type != expected) return connection_->close("a frame of a type that has no place here");
+  if (!hello_) {
+    const auto hello = wire::decode_server_hello(frame.payload);
+    if (!hello) return connection_->close(hello.error());
+    hello_timer_.cancel();
+    hello_ = hello.value();
+    return handlers_.connected(*hello_);
+  }
+  auto reply = wire::decode_reply(frame.payload, frame.level);
+  if (!reply) return connection_->close(reply.error());
+  handlers_.reply(std::move(reply).value());
+}
+
+std::optional<base::Level> ClientConnection::send(const wire::ClientRequest& request) {
+  CHECK(hello_);
+  const auto level = std::min(hello_->newest, base::kLevelNewest);
+  if (wire::level_needed(request.request) > level) return level;
+  const auto payload = wire::encode(request, level);
+  if (payload.size() <= wire::kClientPayloadBytesMax) {
+    connection_->send(wire::encode_frame(wire::FrameType::request, payload, level));
+    return std::nullopt;
+  }
+  // Every server would close the connection, and the client would retry until its timeout.
+  boost::asio::post(io_, [self = shared_from_this(), call = request.call] {
+    const lock::Refused refused{"a request has more than " + std::to_string(wire::kClientPayloadBytesMax) +
+                                " bytes, which no server reads"};
+    if (!self->closed_) self->handlers_.reply({call, refused});
+  });
+  return std::nullopt;
+}
+
+void ClientConnection::gone(const std::string& why) {
+  if (closed_) return;
+  const auto handlers = handlers_;
+  close();
+  handlers.gone(why);
+}
+
+void ClientConnection::close() {
+  if (std::exchange(closed_, true)) return;
+  dial_.reset();
+  hello_timer_.cancel();
+  // Not abandon(): one of its handlers may be what runs us.
+  if (connection_) connection_->close("no longer needed");
+}
+
+}  // namespace net

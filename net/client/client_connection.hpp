@@ -1,0 +1,65 @@
+// One connection of a client to one server: resolves, connects, greets, then carries requests and replies.
+#pragma once
+
+#include <boost/asio/io_context.hpp>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "core/wire/codec.hpp"
+#include "net/os/timer.hpp"
+#include "net/tls/security.hpp"
+#include "net/transport/connection.hpp"
+#include "net/transport/dial.hpp"
+#include "net/transport/turn.hpp"
+
+namespace net {
+
+class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
+ public:
+  struct Handlers {
+    // The server has greeted back, and said what it knows.
+    std::function<void(const wire::ServerHello&)> connected;
+    std::function<void(wire::ServerReply)> reply;
+    // At most once, also instead of `connected`: what is wrong with the endpoint, the network, or the bytes
+    // that came.
+    std::function<void(const std::string& why)> gone;
+  };
+
+  // `patience` with each of the server's addresses, and then with its hello. `turn` outlives it until
+  // close().
+  ClientConnection(boost::asio::io_context& io, Turn& turn, const Security& security, base::Duration patience,
+                   Handlers handlers);
+
+  // Never calls back from within. Security::plain_too: plainly where that server speaks no TLS.
+  void open(const std::string& endpoint);
+  // Only once connected. A server that knows nothing of such a request isn't asked: answers what it knows
+  // then.
+  std::optional<base::Level> send(const wire::ClientRequest& request);
+  // Nothing is called back any more.
+  void close();
+
+ private:
+  void dial();
+  void enter();
+  void connected(Socket socket);
+  void await_hello();
+  void on_closed(Connection::Ended ended, const std::string& why);
+  void on_frame(const wire::Frame& frame);
+  void gone(const std::string& why);
+
+  boost::asio::io_context& io_;
+  Turn& turn_;
+  Security security_;
+  Endpoint endpoint_;
+  base::Duration patience_;
+  Handlers handlers_;
+  std::optional<Dial> dial_;
+  Timer hello_timer_;
+  std::shared_ptr<Connection> connection_;
+  std::optional<wire::ServerHello> hello_;
+  bool closed_ = false;
+};
+
+}  // namespace net

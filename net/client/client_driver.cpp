@@ -1,0 +1,350 @@
+#include "net/client/client_driver.hpp"
+
+#include <algorithm>
+#include <boost/asio/post.hpp>
+#include <map>
+#include <random>
+#include <unistd.h>
+#include <utility>
+
+#include "core/base/check.hpp"
+#include "net/client/client_connection.hpp"
+#include "net/client/cluster_poll.hpp"
+#include "net/os/timer.hpp"
+#include "net/tls/credential_source.hpp"
+#include "net/transport/turn.hpp"
+
+namespace net {
+
+using base::Duration;
+using base::Instant;
+
+namespace {
+
+// The timer's clock stands still while the machine is suspended; ours doesn't. So look again at least so
+// often.
+constexpr Duration kTimerMax = std::chrono::seconds(1);
+
+// How much longer than at first a TLS handshake may take. It costs both ends a millisecond: where all
+// time-outs come too early, because everybody is busy with handshakes, beginning anew would go on for ever.
+constexpr int kPatienceGrowthMax = 16;
+// A session's renewal must have time for other servers.
+constexpr int kPatienceGrowthOfPlain = 2;
+
+// A connection that is being made ends by itself (ClientConnection): a name's lookup comes before it, and
+// there may be any number of addresses to try.
+client::Config without_connect_timeout(client::Config config) {
+  config.connect_timeout = std::chrono::hours(1);
+  return config;
+}
+
+}  // namespace
+
+client::Config client_config(const std::vector<std::string>& endpoints, lock::Millis session_ttl,
+                             const std::string& doing) {
+  char host[65] = "?";
+  ::gethostname(host, sizeof host - 1);
+  client::Config config;
+  config.endpoints = endpoints;
+  config.session_ttl = session_ttl;
+  config.who = (std::string(host) + ":" + std::to_string(::getpid()) + " " + doing)
+                   .substr(0, lock::Limits().text_bytes);
+  std::random_device random;
+  config.seed = (std::uint64_t{random()} << 32) | random();
+  return config;
+}
+
+struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
+  struct Call {
+    OnFinished finished;
+    OnProgress progress;
+    OnNoticed noticed;
+  };
+
+  Impl(boost::asio::io_context& loop, client::Config config, Security how)
+      : io(loop),
+        security(std::move(how)),
+        endpoints(config.endpoints),
+        is_known_here_alone(security.way_in || (config.endpoints.size() > 1 &&
+                                                std::ranges::all_of(config.endpoints, [](const auto& each) {
+                                                  return each.starts_with("unix:");
+                                                }))),
+        connect_timeout(config.connect_timeout),
+        patience(connect_timeout),
+        client(without_connect_timeout(std::move(config))),
+        turn(loop),
+        timer(loop) {}
+
+  client::CallId begin(client::Question question, std::optional<Duration> within, Call call,
+                       lock::Consistency consistency);
+  void stop();
+
+  void input(const client::Input& what);
+  enum class Leaves { at_once, with_what_follows };
+  void carry_out(client::Effects effects, Leaves sends = Leaves::at_once);
+  void connect(const client::Connect& wish);
+  void greeted(const client::Connect& wanted, const wire::ServerHello& hello);
+  void follow_doubt();
+  void lose(client::LinkId link);
+  void call_back(const client::Effects& effects);
+  void tell_of(const client::Effects& effects);
+  void wake_at(std::optional<Instant> when);
+  void arm();
+
+  boost::asio::io_context& io;
+  Security security;
+  std::vector<std::string> endpoints;
+  bool is_known_here_alone;  // as who it is: the leader has sockets of its own
+  Duration connect_timeout;  // of each address, and of the hello
+  Duration patience;         // the same, now
+  client::Client client;
+  Turn turn;
+  Timer timer;
+  std::optional<Instant> wish;       // when the client wants to be woken
+  std::optional<Instant> armed_for;  // when the timer fires; earlier than the wish is no harm
+  std::map<client::LinkId, std::shared_ptr<ClientConnection>> connections;
+  std::map<client::CallId, Call> calls;
+  client::CallId last_call;
+  OnLost lost;
+  OnMixture mixture;
+  // A server has greeted, and whether its cluster is the one that is meant isn't known yet.
+  struct Doubt {
+    client::Connected reached;
+    client::Census census;
+    std::unique_ptr<ClusterPoll> poll;
+  };
+  std::optional<Doubt> doubt;
+  bool stopped = false;
+};
+
+client::CallId ClientDriver::Impl::begin(client::Question question, std::optional<Duration> within, Call call,
+                                         lock::Consistency consistency) {
+  last_call = last_call.next();
+  calls.emplace(last_call, std::move(call));
+  auto effects = client.step(now(), client::Begin{last_call, std::move(question), within, consistency});
+  client::Effects later;
+  std::swap(later.finished, effects.finished);
+  std::swap(later.progress, effects.progress);
+  std::swap(later.noticed, effects.noticed);
+  std::swap(later.lost, effects.lost);
+  carry_out(std::move(effects), Leaves::with_what_follows);
+  if (!later.finished.empty() || !later.progress.empty() || !later.noticed.empty() || !later.lost.empty()) {
+    boost::asio::post(io, [self = shared_from_this(), later = std::move(later)] { self->call_back(later); });
+  }
+  return last_call;
+}
+
+void ClientDriver::Impl::stop() {
+  stopped = true;
+  timer.cancel();
+  doubt.reset();
+  for (const auto& [link, connection] : connections) connection->close();
+  connections.clear();
+  // The callback that is running may be one of these.
+  boost::asio::post(io, [kept = std::exchange(calls, {})] {});
+}
+
+void ClientDriver::Impl::input(const client::Input& what) {
+  if (!stopped) carry_out(client.step(now(), what));
+}
+
+// Everything that one step sends leaves in one write, and so does what is begun before the loop goes on.
+// Callbacks come last: they may begin calls, or end this driver.
+void ClientDriver::Impl::carry_out(client::Effects effects, Leaves sends) {
+  if (sends == Leaves::at_once) turn.begin();
+  for (const auto& send : effects.sends) {
+    const auto connection = connections.find(send.link);
+    CHECK(connection != connections.end());
+    const auto known = connection->second->send(
+        wire::ClientRequest{send.call, send.consistency, send.request, send.pass_on});
+    if (!known) continue;
+    boost::asio::post(io, [weak = weak_from_this(), link = send.link, call = send.call, known = *known,
+                           needed = wire::level_needed(send.request)] {
+      if (const auto self = weak.lock()) self->input(client::Unsayable{link, call, needed, known});
+    });
+  }
+  if (sends == Leaves::at_once) turn.end();
+  for (const auto& close : effects.closes) {
+    const auto connection = connections.extract(close.link);
+    if (connection) connection.mapped()->close();
+    if (doubt && doubt->reached.link == close.link) doubt.reset();
+  }
+  for (const auto& wanted : effects.connects) connect(wanted);
+  wake_at(effects.wake_at);
+  call_back(effects);
+}
+
+void ClientDriver::Impl::connect(const client::Connect& wanted) {
+  const auto weak = weak_from_this();
+  const auto link = wanted.link;
+  ClientConnection::Handlers handlers;
+  const auto is_greeted = std::make_shared<bool>(false);
+  handlers.connected = [weak, wanted, is_greeted](const wire::ServerHello& hello) {
+    const auto self = weak.lock();
+    if (!self) return;
+    *is_greeted = true;
+    self->patience = self->connect_timeout;
+    self->greeted(wanted, hello);
+  };
+  handlers.reply = [weak, link](wire::ServerReply reply) {
+    const auto self = weak.lock();
+    if (!self) return;
+    auto* elsewhere = base::get_if<lock::NotLeader>(&reply.reply);
+    if (elsewhere && self->is_known_here_alone) elsewhere->leader.clear();
+    if (self->is_known_here_alone) reply.location.reset();
+    self->input(client::Received{link, reply.call, std::move(reply.reply), std::move(reply.location)});
+  };
+  handlers.gone = [weak, link, is_greeted, too_late = now() + patience](const std::string&) {
+    const auto self = weak.lock();
+    if (!self) return;
+    const int growth = self->security.credentials ? kPatienceGrowthMax : kPatienceGrowthOfPlain;
+    if (!*is_greeted && now() >= too_late)
+      self->patience = std::min(2 * self->patience, growth * self->connect_timeout);
+    self->lose(link);
+  };
+  // What is wrong with changed files is no reason to end: the former ones stay in use.
+  if (security.credentials) (void)security.credentials->refresh();
+  const auto connection =
+      std::make_shared<ClientConnection>(io, turn, security, patience, std::move(handlers));
+  connections.emplace(link, connection);
+  connection->open(wanted.endpoint);
+}
+
+// 83c91c0 doesn't tell its cluster: it is taken as it comes.
+void ClientDriver::Impl::greeted(const client::Connect& wanted, const wire::ServerHello& hello) {
+  const client::Connected reached{wanted.link, hello.cluster, hello.is_full};
+  if (!hello.cluster || wanted.is_shortcut) return input(reached);
+  client::Census census(endpoints, {wanted.endpoint, hello.cluster, hello.members, hello.is_lone},
+                        client.cluster());
+  const auto unasked = census.unasked();
+  doubt.emplace(Doubt{reached, std::move(census), nullptr});
+  if (unasked.empty()) return follow_doubt();
+  doubt->poll = std::make_unique<ClusterPoll>(io, turn, security, unasked, patience,
+                                              [this](const std::vector<client::Affiliation>& answers) {
+                                                for (const auto& answer : answers) doubt->census.add(answer);
+                                                follow_doubt();
+                                              });
+}
+
+void ClientDriver::Impl::follow_doubt() {
+  const auto verdict = doubt->census.verdict();
+  if (verdict == client::Census::Verdict::open) return;
+  const auto self = shared_from_this();
+  const auto settled = std::exchange(doubt, std::nullopt);
+  if (verdict == client::Census::Verdict::one_cluster) return input(settled->reached);
+  if (verdict == client::Census::Verdict::mixture && mixture && !client.session()) {
+    boost::asio::post(io, [self, tell = mixture, why = settled->census.why()] {
+      if (!self->stopped) tell(why);
+    });
+  }
+  connections.at(settled->reached.link)->close();
+  lose(settled->reached.link);
+}
+
+void ClientDriver::Impl::lose(client::LinkId link) {
+  connections.erase(link);
+  if (doubt && doubt->reached.link == link) doubt.reset();
+  input(client::Disconnected{link});
+}
+
+void ClientDriver::Impl::call_back(const client::Effects& effects) {
+  const auto self = shared_from_this();
+  tell_of(effects);
+  for (const auto& finished : effects.finished) {
+    if (stopped) return;
+    const auto call = calls.extract(finished.call);
+    CHECK(!call.empty());
+    call.mapped().finished(finished);
+  }
+}
+
+// What ends no call. A callback may end this driver, and any call of it.
+void ClientDriver::Impl::tell_of(const client::Effects& effects) {
+  for (const auto& [token, why] : effects.lost) {
+    const auto tell = lost;
+    if (!stopped && tell) tell(token, why);
+  }
+  for (const auto& progress : effects.progress) {
+    const auto call = calls.find(progress.call);
+    if (!stopped && call != calls.end() && call->second.progress) call->second.progress(progress.queued);
+  }
+  for (const auto& noticed : effects.noticed) {
+    const auto call = calls.find(noticed.call);
+    if (!stopped && call != calls.end() && call->second.noticed) call->second.noticed(noticed.reply);
+  }
+}
+
+// A later wish leaves the timer alone: nearly every step has one, and nearly none comes true.
+void ClientDriver::Impl::wake_at(std::optional<Instant> when) {
+  wish = when;
+  if (wish && (!armed_for || *wish < *armed_for)) arm();
+}
+
+void ClientDriver::Impl::arm() {
+  const auto from = now();
+  armed_for = std::min(*wish, from + kTimerMax);
+  timer.start(std::max(*armed_for - from, Duration::zero()), [weak = weak_from_this()] {
+    const auto self = weak.lock();
+    if (!self || self->stopped) return;
+    self->armed_for.reset();
+    if (!self->wish) return;
+    if (*self->wish <= now()) return self->input(client::TimerFired{});
+    self->arm();
+  });
+}
+
+ClientDriver::ClientDriver(boost::asio::io_context& io, client::Config config, Security security)
+    : impl_(std::make_shared<Impl>(io, std::move(config), std::move(security))) {}
+
+ClientDriver::~ClientDriver() {
+  impl_->stop();
+}
+
+client::CallId ClientDriver::begin(client::Question question, std::optional<Duration> within,
+                                   OnFinished finished, OnProgress progress, lock::Consistency consistency,
+                                   OnNoticed noticed) {
+  return impl_->begin(std::move(question), within,
+                      {std::move(finished), std::move(progress), std::move(noticed)}, consistency);
+}
+
+void ClientDriver::on_lost(OnLost lost) {
+  impl_->lost = std::move(lost);
+}
+
+void ClientDriver::on_mixture(OnMixture mixture) {
+  impl_->mixture = std::move(mixture);
+}
+
+void ClientDriver::give_up(client::CallId call) {
+  auto& impl = *impl_;
+  boost::asio::post(impl.io, [weak = impl.weak_from_this(), call] {
+    if (const auto self = weak.lock()) self->input(client::GiveUp{call});
+  });
+}
+
+base::ClusterId ClientDriver::cluster() const {
+  return impl_->client.cluster();
+}
+std::optional<lock::SessionId> ClientDriver::session() const {
+  return impl_->client.session();
+}
+client::Ancestry ClientDriver::runs_under() const {
+  return impl_->client.runs_under();
+}
+const std::string& ClientDriver::endpoint() const {
+  return impl_->client.endpoint();
+}
+std::vector<lock::Location> ClientDriver::locations() const {
+  return impl_->client.locations();
+}
+std::optional<Instant> ClientDriver::session_deadline() const {
+  return impl_->client.session_deadline();
+}
+std::optional<Instant> ClientDriver::when(lock::LogTime time) const {
+  return impl_->client.when(time);
+}
+std::optional<Instant> ClientDriver::hold_deadline(std::optional<lock::LogTime> ends_by) const {
+  return impl_->client.hold_deadline(ends_by);
+}
+
+}  // namespace net

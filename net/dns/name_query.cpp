@@ -1,0 +1,279 @@
+#include "net/dns/name_query.hpp"
+
+#include <algorithm>
+#include <ares.h>
+#include <arpa/nameser.h>
+#include <array>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/posix/stream_descriptor.hpp>
+#include <boost/asio/post.hpp>
+#include <cstring>
+#include <map>
+#include <netdb.h>
+#include <netinet/in.h>
+#include <string_view>
+#include <utility>
+
+#include "core/base/check.hpp"
+#include "net/os/timer.hpp"
+
+namespace net {
+
+namespace {
+
+// Rounds through all name servers.
+constexpr int kRounds = 4;
+
+Addresses addresses_in(const unsigned char* answer, int bytes, int type) {
+  Addresses addresses;
+  if (type == ns_t_a) {
+    std::array<ares_addrttl, 32> found;
+    int count = found.size();
+    if (ares_parse_a_reply(answer, bytes, nullptr, found.data(), &count) != ARES_SUCCESS) return {};
+    for (int i = 0; i < count; ++i)
+      addresses.push_back(boost::asio::ip::address_v4(ntohl(found[i].ipaddr.s_addr)));
+  } else {
+    std::array<ares_addr6ttl, 32> found;
+    int count = found.size();
+    if (ares_parse_aaaa_reply(answer, bytes, nullptr, found.data(), &count) != ARES_SUCCESS) return {};
+    for (int i = 0; i < count; ++i) {
+      boost::asio::ip::address_v6::bytes_type raw;
+      std::memcpy(raw.data(), &found[i].ip6addr, raw.size());
+      addresses.push_back(boost::asio::ip::address_v6(raw));
+    }
+  }
+  return addresses;
+}
+
+// RFC 6761 §6.3: it is loopback, and no name server's concern. A chroot may have no hosts file that says so.
+bool is_localhost(std::string_view name) {
+  if (name.ends_with('.')) name.remove_suffix(1);
+  return name == "localhost" || name.ends_with(".localhost");
+}
+
+}  // namespace
+
+boost::asio::ip::address address_of(const sockaddr& from) {
+  boost::asio::ip::tcp::endpoint endpoint;
+  std::memcpy(endpoint.data(), &from, from.sa_family == AF_INET ? sizeof(sockaddr_in) : sizeof(sockaddr_in6));
+  return endpoint.address();
+}
+
+// c-ares calls back from within its functions, where its channel must not be destroyed. So its callbacks only
+// note what has come, and settle() acts on that once c-ares has returned.
+struct NameQuery::Impl : std::enable_shared_from_this<NameQuery::Impl> {
+  struct Socket {
+    // One that can't be watched is one that never answers.
+    Socket(boost::asio::io_context& io, int fd) : descriptor(io) {
+      boost::system::error_code ignored;
+      descriptor.assign(fd, ignored);
+    }
+    boost::asio::posix::stream_descriptor descriptor;
+    std::array<bool, 2> wanted{};   // to be told when it can be read, written
+    std::array<bool, 2> awaited{};  // is already being waited for
+  };
+  // Of one candidate, one family.
+  struct Question {
+    int type;
+    bool answered = true;
+    int status = ARES_SUCCESS;
+    Addresses addresses = {};
+  };
+
+  Impl(boost::asio::io_context& loop, std::string what, Handlers whom)
+      : io(loop), timer(loop), name(std::move(what)), handlers(std::move(whom)) {}
+
+  void start(const ResolverSettings& settings);
+  void read_hosts_file();
+  void list_candidates();
+  void ask();
+  void settle();
+  void close();
+
+  void watch(int fd, bool read, bool write);
+  void await(const std::shared_ptr<Socket>& socket, int fd);
+  void await_timeout();
+  void process(int read_fd, int write_fd);
+
+  boost::asio::io_context& io;
+  Timer timer;
+  std::string name;
+  Handlers handlers;
+  ares_channel channel = nullptr;
+  std::map<int, std::shared_ptr<Socket>> sockets;
+  std::vector<std::string> candidates;  // the name with the search list's domains, the next one last
+  std::array<Question, 2> questions{Question{.type = ns_t_aaaa}, Question{.type = ns_t_a}};
+  bool has_found = false;
+  bool is_over = false;  // nothing is called back any more
+};
+
+void NameQuery::Impl::start(const ResolverSettings& settings) {
+  ares_options options{};
+  // Of c-ares' own lookups only that of the hosts file is used.
+  std::string lookups = "f", resolv_conf = settings.resolv_conf;
+  options.lookups = lookups.data();
+  options.resolvconf_path = resolv_conf.data();
+  options.timeout = static_cast<int>(settings.patience.count());
+  options.tries = kRounds;
+  options.udp_port = options.tcp_port = settings.port;
+  options.sock_state_cb_data = this;
+  options.sock_state_cb = [](void* self, int fd, int read, int write) {
+    static_cast<Impl*>(self)->watch(fd, read != 0, write != 0);
+  };
+  const int status =
+      ares_init_options(&channel, &options,
+                        ARES_OPT_LOOKUPS | ARES_OPT_RESOLVCONF | ARES_OPT_TIMEOUTMS | ARES_OPT_TRIES |
+                            ARES_OPT_UDP_PORT | ARES_OPT_TCP_PORT | ARES_OPT_SOCK_STATE_CB);
+  if (status != ARES_SUCCESS) {
+    channel = nullptr;
+    is_over = true;
+    return handlers.ended(ares_strerror(status));
+  }
+  read_hosts_file();
+  if (!has_found) list_candidates();
+  if (!is_over) settle();
+}
+
+void NameQuery::Impl::read_hosts_file() {
+  ares_addrinfo_hints hints{};
+  hints.ai_flags = ARES_AI_NOSORT;
+  hints.ai_family = AF_UNSPEC;
+  Addresses found;
+  const auto collect = [](void* into, int, int, ares_addrinfo* result) {
+    if (!result) return;
+    for (const auto* node = result->nodes; node; node = node->ai_next)
+      static_cast<Addresses*>(into)->push_back(address_of(*node->ai_addr));
+    ares_freeaddrinfo(result);
+  };
+  // Calls back before it returns: a file is all that it reads.
+  ares_getaddrinfo(channel, name.c_str(), nullptr, &hints, collect, &found);
+  if (found.empty() && is_localhost(name))
+    found = {boost::asio::ip::address_v6::loopback(), boost::asio::ip::address_v4::loopback()};
+  if (found.empty()) return;
+  has_found = true;
+  handlers.found(found);
+}
+
+// resolv.conf(5), "search" and "ndots". One candidate after the other is asked for both families: asked for
+// each family alone, c-ares could find one in one domain and the other in the next, which are two machines.
+void NameQuery::Impl::list_candidates() {
+  const bool is_whole = name.ends_with('.');
+  ares_options options{};
+  int mask = 0;
+  candidates = {name};
+  if (!is_whole && ares_save_options(channel, &options, &mask) == ARES_SUCCESS) {
+    const bool is_first = std::ranges::count(name, '.') >= options.ndots;
+    for (int i = 0; i < options.ndomains; ++i) {
+      // "search ." stands for the name alone.
+      const std::string domain = options.domains[i];
+      if (domain != ".") candidates.insert(candidates.begin() + (is_first ? 0 : 1), name + "." + domain);
+    }
+  }
+  ares_destroy_options(&options);
+}
+
+void NameQuery::Impl::ask() {
+  const auto candidate = std::move(candidates.back());
+  candidates.pop_back();
+  for (auto& question : questions) question = Question{.type = question.type, .answered = false};
+  const auto keep = [](void* to, int status, int, unsigned char* answer, int bytes) {
+    auto& question = *static_cast<Question*>(to);
+    question.answered = true;
+    question.status = status;
+    if (status == ARES_SUCCESS) question.addresses = addresses_in(answer, bytes, question.type);
+  };
+  for (auto& question : questions)
+    ares_query(channel, candidate.c_str(), ns_c_in, question.type, keep, &question);
+}
+
+void NameQuery::Impl::settle() {
+  const auto self = shared_from_this();
+  for (;;) {
+    for (auto& question : questions) {
+      const auto found = std::exchange(question.addresses, {});
+      if (found.empty()) continue;
+      has_found = true;
+      handlers.found(found);
+      if (is_over) return;
+    }
+    if (!std::ranges::all_of(questions, &Question::answered)) return await_timeout();
+    // A server that fails at one domain may know the next; one that says nothing is no better then.
+    const auto failed = std::ranges::find_if(questions, [](const Question& question) {
+      return question.status != ARES_SUCCESS && question.status != ARES_ENODATA &&
+             question.status != ARES_ENOTFOUND && question.status != ARES_ESERVFAIL;
+    });
+    if (has_found || failed != questions.end() || candidates.empty()) {
+      const int status = failed != questions.end() ? failed->status : questions.back().status;
+      const std::string why = has_found ? "" : ares_strerror(status ? status : ARES_ENODATA);
+      close();
+      is_over = true;
+      return handlers.ended(why);
+    }
+    ask();
+  }
+}
+
+// c-ares tells of each socket before it closes it.
+void NameQuery::Impl::watch(int fd, bool read, bool write) {
+  if (!read && !write) {
+    if (const auto closing = sockets.extract(fd)) closing.mapped()->descriptor.release();
+    return;
+  }
+  auto& socket = sockets[fd];
+  if (!socket) socket = std::make_shared<Socket>(io, fd);
+  socket->wanted = {read, write};
+  await(socket, fd);
+}
+
+void NameQuery::Impl::await(const std::shared_ptr<Socket>& socket, int fd) {
+  using Descriptor = boost::asio::posix::stream_descriptor;
+  for (const int way : {0, 1}) {
+    if (!socket->wanted[way] || std::exchange(socket->awaited[way], true)) continue;
+    socket->descriptor.async_wait(way == 0 ? Descriptor::wait_read : Descriptor::wait_write,
+                                  [weak = weak_from_this(), socket, fd, way](const auto& error) {
+                                    socket->awaited[way] = false;
+                                    const auto self = weak.lock();
+                                    if (error || !self || !self->channel) return;
+                                    self->process(way == 0 ? fd : ARES_SOCKET_BAD,
+                                                  way == 1 ? fd : ARES_SOCKET_BAD);
+                                    if (socket->descriptor.is_open()) self->await(socket, fd);
+                                  });
+  }
+}
+
+void NameQuery::Impl::await_timeout() {
+  timeval left{};
+  if (!ares_timeout(channel, nullptr, &left)) return;
+  // It is cut to milliseconds.
+  const auto after = std::chrono::seconds(left.tv_sec) + std::chrono::microseconds(left.tv_usec + 1000);
+  timer.start(after, [weak = weak_from_this()] {
+    const auto self = weak.lock();
+    if (self && self->channel) self->process(ARES_SOCKET_BAD, ARES_SOCKET_BAD);
+  });
+}
+
+void NameQuery::Impl::process(int read_fd, int write_fd) {
+  ares_process_fd(channel, read_fd, write_fd);
+  settle();
+}
+
+void NameQuery::Impl::close() {
+  timer.cancel();
+  // Its last callbacks come from within.
+  if (channel) ares_destroy(std::exchange(channel, nullptr));
+}
+
+NameQuery::NameQuery(boost::asio::io_context& io, const ResolverSettings& settings, const std::string& name,
+                     Handlers handlers)
+    : impl_(std::make_shared<Impl>(io, name, std::move(handlers))) {
+  boost::asio::post(io, [weak = std::weak_ptr(impl_), settings] {
+    if (const auto impl = weak.lock()) impl->start(settings);
+  });
+}
+
+NameQuery::~NameQuery() {
+  impl_->is_over = true;
+  impl_->close();
+}
+
+}  // namespace net

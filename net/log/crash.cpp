@@ -1,0 +1,74 @@
+#include "net/log/crash.hpp"
+
+#include <array>
+#include <csignal>
+#include <ctime>
+#include <memory>
+#include <new>
+#include <string>
+#include <sys/resource.h>
+#include <sysexits.h>
+#include <unistd.h>
+#include <utility>
+
+#include "net/log/log_writer.hpp"
+
+namespace net {
+
+namespace {
+
+constexpr std::chrono::milliseconds kLastLinesWithin{500};
+// Freed for the line that says that there is no more.
+constexpr std::size_t kReserveBytes = 256 * 1024;
+
+constexpr std::array kFatal{SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGSYS, SIGTRAP};
+
+std::array<struct sigaction, kFatal.size()> former_actions;
+std::unique_ptr<char[]> reserve;
+
+// Nothing here may take a lock or memory: whoever was interrupted may hold both.
+void on_fatal_signal(int signal, siginfo_t* info, void*) {
+  const timespec pause{.tv_sec = 0, .tv_nsec = 5'000'000};
+  for (auto left = kLastLinesWithin; left.count() > 0; left -= std::chrono::milliseconds(5)) {
+    if (LogWriter::standard_error().is_flushed()) break;
+    ::nanosleep(&pause, nullptr);
+  }
+  for (std::size_t i = 0; i < kFatal.size(); ++i)
+    if (kFatal[i] == signal) ::sigaction(signal, &former_actions[i], nullptr);
+  // A fault comes again by itself, from where it was; what was sent does not.
+  if (info->si_code <= 0) ::raise(signal);
+}
+
+void on_out_of_memory() {
+  static thread_local bool is_telling = false;
+  if (std::exchange(is_telling, true)) ::_exit(EX_OSERR);
+  reserve.reset();
+  rusage usage{};
+  ::getrusage(RUSAGE_SELF, &usage);
+  say_last(
+      "out of memory, with " + std::to_string(usage.ru_maxrss / 1024) +
+      " MiB in use: nothing acknowledged is lost; start this server again where it may have more (ulimit "
+      "-v), or lower the bounds of lockctl limits first");
+  ::_exit(EX_OSERR);
+}
+
+}  // namespace
+
+void prepare_for_crashes() {
+  LogWriter::standard_error();
+  reserve = std::make_unique<char[]>(kReserveBytes);
+  std::set_new_handler(on_out_of_memory);
+  struct sigaction action {};
+  action.sa_sigaction = on_fatal_signal;
+  action.sa_flags = SA_SIGINFO;
+  ::sigfillset(&action.sa_mask);
+  for (std::size_t i = 0; i < kFatal.size(); ++i) ::sigaction(kFatal[i], &action, &former_actions[i]);
+}
+
+void say_last(std::string_view text) {
+  auto& log = LogWriter::standard_error();
+  log.write({Severity::error, "lockd", text});
+  log.flush(kLastLinesWithin);
+}
+
+}  // namespace net

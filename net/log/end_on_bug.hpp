@@ -1,0 +1,23 @@
+// A failed CHECK ends the process where it stands: nothing that the broken object still holds may reach the
+// disk.
+#pragma once
+
+#include <cstdlib>
+#include <string>
+
+#include "core/base/check.hpp"
+#include "net/log/crash.hpp"
+
+namespace net {
+
+template <class F>
+void end_on_bug(F f) {
+  try {
+    f();
+  } catch (const base::CheckFailed& bug) {
+    say_last(std::string("stopped by a bug of its own, please report it: ") + bug.what());
+    std::abort();
+  }
+}
+
+}  // namespace net

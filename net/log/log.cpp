@@ -1,0 +1,27 @@
+#include "net/log/log.hpp"
+
+#include <utility>
+
+#include "net/log/log_writer.hpp"
+#include "net/tls/redact.hpp"
+
+namespace net {
+
+Log::Log(std::string source, Verbosity verbosity, Sink sink)
+    : source_(std::move(source)), verbosity_(verbosity), sink_(std::move(sink)) {
+  if (!sink_) sink_ = [](const LogLine& line) { LogWriter::standard_error().write(line); };
+}
+
+void Log::error(std::string_view text) const {
+  sink_({Severity::error, source_, redact(text)});
+}
+
+void Log::event(std::string_view text) const {
+  if (verbosity_ >= Verbosity::events) sink_({Severity::info, source_, redact(text)});
+}
+
+void Log::detail(std::string_view text) const {
+  if (verbosity_ >= Verbosity::details) sink_({Severity::debug, source_, redact(text)});
+}
+
+}  // namespace net

@@ -1,0 +1,97 @@
+#include "net/log/log_format.hpp"
+
+#include <cstdio>
+#include <cstdlib>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "core/base/utc.hpp"
+#include "core/base/utf8.hpp"
+
+namespace net {
+
+namespace {
+
+const char* name_of(Severity severity) {
+  switch (severity) {
+    case Severity::error:
+      return "error";
+    case Severity::info:
+      return "info";
+    case Severity::debug:
+      return "debug";
+  }
+  return "";
+}
+
+// Those of syslog(3).
+const char* priority_of(Severity severity) {
+  switch (severity) {
+    case Severity::error:
+      return "<3>";
+    case Severity::info:
+      return "<6>";
+    case Severity::debug:
+      return "<7>";
+  }
+  return "";
+}
+
+std::string in_utc(std::chrono::system_clock::time_point at) {
+  const auto second = std::chrono::floor<std::chrono::seconds>(at);
+  char rest[16];
+  std::snprintf(rest, sizeof rest, ".%03dZ",
+                static_cast<int>(std::chrono::floor<std::chrono::milliseconds>(at - second).count()));
+  return base::in_utc(second) + rest;
+}
+
+// Names and addresses are others' bytes. What is no UTF-8 becomes U+FFFD.
+std::string quoted(std::string_view text) {
+  std::string json = "\"";
+  while (!text.empty()) {
+    const auto [value, bytes] = base::first_code_point(text);
+    if (bytes == 0 || value < 0x20) {
+      char escaped[16];
+      std::snprintf(escaped, sizeof escaped, "\\u%04x", bytes == 0 ? 0xFFFDu : unsigned{value});
+      json += escaped;
+    } else {
+      if (value == '"' || value == '\\') json += '\\';
+      json += text.substr(0, bytes);
+    }
+    text.remove_prefix(bytes == 0 ? 1 : bytes);
+  }
+  return json + '"';
+}
+
+// systemd.exec(5): the device and inode of the journal's socket.
+bool is_journal(const struct stat& file) {
+  const char* stream = std::getenv("JOURNAL_STREAM");
+  return stream && stream == std::to_string(file.st_dev) + ":" + std::to_string(file.st_ino);
+}
+
+}  // namespace
+
+LogFormat format_for(int fd) {
+  struct stat file {};
+  if (::fstat(fd, &file) != 0) return LogFormat::plain;
+  if (is_journal(file)) return LogFormat::journal;
+  return S_ISREG(file.st_mode) || ::isatty(fd) == 1 ? LogFormat::text : LogFormat::plain;
+}
+
+std::string format_line(LogFormat format, const LogLine& line, std::chrono::system_clock::time_point at) {
+  const auto plain = [&] { return std::string(line.source) + ": " + std::string(line.text) + '\n'; };
+  switch (format) {
+    case LogFormat::plain:
+      return plain();
+    case LogFormat::journal:
+      return priority_of(line.severity) + plain();
+    case LogFormat::text:
+      return in_utc(at) + " " + name_of(line.severity) + " " + plain();
+    case LogFormat::json:
+      return R"({"time":")" + in_utc(at) + R"(","level":")" + name_of(line.severity) + R"(","source":)" +
+             quoted(line.source) + R"(,"message":)" + quoted(line.text) + "}\n";
+  }
+  return plain();
+}
+
+}  // namespace net

@@ -1,0 +1,45 @@
+#include "net/log/refusal_log.hpp"
+
+#include <chrono>
+#include <utility>
+
+namespace net {
+
+namespace {
+
+constexpr std::chrono::seconds kTellEvery{10};
+// A stranger chooses some words of a reason.
+constexpr std::size_t kReasonsMax = 32;
+constexpr const char* kOtherReasons = "various reasons";
+
+}  // namespace
+
+void RefusalLog::add(const std::string& remote, const std::string& why) {
+  if (reasons_.empty()) tell_later();
+  const bool is_known = reasons_.contains(why);
+  if (is_known || reasons_.size() >= kReasonsMax) {
+    auto& repeated = reasons_[is_known ? why : kOtherReasons];
+    ++repeated.count;
+    repeated.last = remote;
+    return;
+  }
+  reasons_.emplace(why, Repeated{});
+  log_.event("closed " + remote + ": " + why);
+}
+
+void RefusalLog::tell_later() {
+  timer_.start(kTellEvery, [this] { tell(); });
+}
+
+// What goes on stays known, so that it is not told as new.
+void RefusalLog::tell() {
+  std::erase_if(reasons_, [](const auto& entry) { return entry.second.count == 0; });
+  for (auto& [why, repeated] : reasons_) {
+    log_.event("closed " + std::to_string(repeated.count) + " more within 10 s, the last from " +
+               repeated.last + ": " + why);
+    repeated = {};
+  }
+  if (!reasons_.empty()) tell_later();
+}
+
+}  // namespace net

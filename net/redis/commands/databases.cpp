@@ -1,0 +1,22 @@
+#include "net/redis/commands/databases.hpp"
+
+#include "net/redis/protocol/resp.hpp"
+
+namespace net::redis {
+
+std::string beginning_of_database(int number) {
+  return number == 0 ? std::string() : std::string(kOtherDatabases) + std::to_string(number) + "/";
+}
+
+KeyPlace place_of(std::string_view name) {
+  if (name.starts_with(kOtherDatabases)) {
+    const auto rest = name.substr(kOtherDatabases.size());
+    const auto slash = rest.find('/');
+    const auto number = slash == std::string_view::npos ? std::nullopt : integer_of(rest.substr(0, slash));
+    if (number && *number > 0 && *number < kDatabases)
+      return {static_cast<int>(*number), std::string(rest.substr(slash + 1))};
+  }
+  return {0, std::string(name)};
+}
+
+}  // namespace net::redis

@@ -1,0 +1,239 @@
+// Commands on lists.
+#include <algorithm>
+
+#include "net/redis/commands/commands.hpp"
+
+namespace net::redis {
+namespace {
+
+Answer list_push(Workspace& keys, const Words& words, const Moment&) {
+  const auto* list = value_of<List>(keys, words[1]);
+  if (!list) return wrong_type();
+  const auto name = capitals(words[0]);
+  if (name.ends_with('X') && list->empty()) return {std::int64_t{0}};
+  List changed = *list;
+  for (std::size_t i = 2; i < words.size(); ++i)
+    name.starts_with('L') ? changed.push_front(words[i]) : changed.push_back(words[i]);
+  const auto size = static_cast<std::int64_t>(changed.size());
+  keys.change(words[1], std::move(changed));
+  return {size};
+}
+
+Answer list_pop(Workspace& keys, const Words& words, const Moment&) {
+  const auto count = words.size() > 2 ? integer_of(words[2]) : 1;
+  if (!count || *count < 0) return error("value is out of range, must be positive");
+  const auto* list = value_of<List>(keys, words[1]);
+  if (!list) return wrong_type();
+  if (list->empty()) return words.size() > 2 ? Answer{NilArray{}} : Answer{Nil{}};
+  const bool from_left = capitals(words[0]) == "LPOP";
+  List changed = *list;
+  Array popped;
+  for (auto left = *count; left > 0 && !changed.empty(); --left) {
+    popped.items.push_back({from_left ? changed.front() : changed.back()});
+    from_left ? changed.pop_front() : changed.pop_back();
+  }
+  keys.change(words[1], std::move(changed));
+  return words.size() > 2 ? Answer{std::move(popped)} : popped.items.front();
+}
+
+Answer list_size(Workspace& keys, const Words& words, const Moment&) {
+  const auto* list = value_of<List>(keys, words[1]);
+  return list ? Answer{static_cast<std::int64_t>(list->size())} : wrong_type();
+}
+
+// From the end where it is negative.
+std::int64_t place(std::int64_t index, std::int64_t size) {
+  return index < 0 ? index + size : index;
+}
+
+Answer list_range(Workspace& keys, const Words& words, const Moment&) {
+  const auto first = integer_of(words[2]), last = integer_of(words[3]);
+  if (!first || !last) return not_an_integer();
+  const auto* list = value_of<List>(keys, words[1]);
+  if (!list) return wrong_type();
+  const auto count = static_cast<std::int64_t>(list->size());
+  Array array;
+  const auto to = std::min(place(*last, count), count - 1);
+  for (auto i = std::max<std::int64_t>(place(*first, count), 0); i <= to; ++i)
+    array.items.push_back({(*list)[static_cast<std::size_t>(i)]});
+  return {std::move(array)};
+}
+
+Answer list_at(Workspace& keys, const Words& words, const Moment&) {
+  const auto* list = value_of<List>(keys, words[1]);
+  if (!list) return wrong_type();
+  if (list->empty()) return {Nil{}};
+  const auto index = integer_of(words[2]);
+  if (!index) return not_an_integer();
+  const auto count = static_cast<std::int64_t>(list->size());
+  const auto i = place(*index, count);
+  return i < 0 || i >= count ? Answer{Nil{}} : Answer{(*list)[static_cast<std::size_t>(i)]};
+}
+
+Answer list_remove(Workspace& keys, const Words& words, const Moment&) {
+  const auto count = integer_of(words[2]);
+  if (!count) return not_an_integer();
+  const auto* list = value_of<List>(keys, words[1]);
+  if (!list) return wrong_type();
+  List changed = *list;
+  if (*count < 0) std::ranges::reverse(changed);
+  const auto most = *count == 0 ? changed.size() : static_cast<std::size_t>(std::abs(*count));
+  std::size_t removed = 0;
+  std::erase_if(changed,
+                [&](const std::string& item) { return item == words[3] && removed < most && ++removed > 0; });
+  if (*count < 0) std::ranges::reverse(changed);
+  if (removed > 0) keys.change(words[1], std::move(changed));
+  return {static_cast<std::int64_t>(removed)};
+}
+
+Answer list_trim(Workspace& keys, const Words& words, const Moment& moment) {
+  auto kept = list_range(keys, words, moment);
+  auto* array = base::get_if<Array>(&kept.value);
+  if (!array) return kept;
+  const auto* list = value_of<List>(keys, words[1]);
+  if (array->items.size() == list->size()) return ok();
+  List changed;
+  for (auto& item : array->items) changed.push_back(std::move(base::get<std::string>(item.value)));
+  keys.change(words[1], std::move(changed));
+  return ok();
+}
+
+Answer list_set(Workspace& keys, const Words& words, const Moment&) {
+  const auto index = integer_of(words[2]);
+  if (!index) return not_an_integer();
+  const auto* list = value_of<List>(keys, words[1]);
+  if (!list) return wrong_type();
+  if (list->empty()) return error("no such key");
+  const auto i = place(*index, static_cast<std::int64_t>(list->size()));
+  if (i < 0 || i >= static_cast<std::int64_t>(list->size())) return error("index out of range");
+  List changed = *list;
+  changed[static_cast<std::size_t>(i)] = words[3];
+  keys.change(words[1], std::move(changed));
+  return ok();
+}
+
+Answer list_insert(Workspace& keys, const Words& words, const Moment&) {
+  const auto where = capitals(words[2]);
+  if (where != "BEFORE" && where != "AFTER") return syntax_error();
+  const auto* list = value_of<List>(keys, words[1]);
+  if (!list) return wrong_type();
+  if (list->empty()) return {std::int64_t{0}};
+  List changed = *list;
+  const auto at = std::ranges::find(changed, words[3]);
+  if (at == changed.end()) return {std::int64_t{-1}};
+  changed.insert(at + (where == "AFTER" ? 1 : 0), words[4]);
+  const auto size = static_cast<std::int64_t>(changed.size());
+  keys.change(words[1], std::move(changed));
+  return {size};
+}
+
+std::string take(List& list, bool from_left) {
+  auto item = std::move(from_left ? list.front() : list.back());
+  from_left ? list.pop_front() : list.pop_back();
+  return item;
+}
+
+// From one end of a list to one of another, or of the same.
+Answer move_item(Workspace& keys, const Words& words, bool from_left, bool to_left) {
+  const auto *from = value_of<List>(keys, words[1]), *to = value_of<List>(keys, words[2]);
+  if (!from) return wrong_type();
+  if (from->empty()) return {Nil{}};
+  if (!to) return wrong_type();
+  List less = *from;
+  const auto item = take(less, from_left);
+  List more = words[1] == words[2] ? less : *to;
+  to_left ? more.push_front(item) : more.push_back(item);
+  if (words[1] != words[2]) keys.change(words[1], std::move(less));
+  keys.change(words[2], std::move(more));
+  return {item};
+}
+
+// LMOVE, BLMOVE.
+Answer list_move(Workspace& keys, const Words& words, const Moment&) {
+  const auto from = capitals(words[3]), to = capitals(words[4]);
+  for (const auto& side : {from, to}) {
+    if (side != "LEFT" && side != "RIGHT") return syntax_error();
+  }
+  return move_item(keys, words, from == "LEFT", to == "LEFT");
+}
+
+// RPOPLPUSH, BRPOPLPUSH.
+Answer list_turn(Workspace& keys, const Words& words, const Moment&) {
+  return move_item(keys, words, false, true);
+}
+
+// BLPOP, BRPOP: of the first key that has any.
+Answer list_pop_waiting(Workspace& keys, const Words& words, const Moment&) {
+  for (std::size_t i = 1; i + 1 < words.size(); ++i) {
+    const auto* list = value_of<List>(keys, words[i]);
+    if (!list) return wrong_type();
+    if (list->empty()) continue;
+    List changed = *list;
+    auto item = take(changed, capitals(words[0]) == "BLPOP");
+    keys.change(words[i], std::move(changed));
+    return texts({words[i], std::move(item)});
+  }
+  return {NilArray{}};
+}
+
+// LMPOP, BLMPOP: several of the first key that has any.
+Answer list_pop_several(Workspace& keys, const Words& words, const Moment&) {
+  const int count_at = capitals(words[0]) == "LMPOP" ? 1 : 2;
+  const auto names = counted_keys(words, count_at);
+  if (!names) return error("numkeys should be greater than 0");
+  const auto at = static_cast<std::size_t>(count_at) + names->size() + 1;
+  const auto side = at < words.size() ? capitals(words[at]) : "";
+  const bool is_counted = words.size() == at + 3 && capitals(words[at + 1]) == "COUNT";
+  if ((side != "LEFT" && side != "RIGHT") || (words.size() != at + 1 && !is_counted)) return syntax_error();
+  const auto count = is_counted ? integer_of(words[at + 2]) : 1;
+  if (!count || *count < 1) return error("count should be greater than 0");
+  for (const auto& name : *names) {
+    const auto* list = value_of<List>(keys, name);
+    if (!list) return wrong_type();
+    if (list->empty()) continue;
+    List changed = *list;
+    Words taken;
+    for (auto left = *count; left > 0 && !changed.empty(); --left)
+      taken.push_back(take(changed, side == "LEFT"));
+    keys.change(name, std::move(changed));
+    return {Array{{{name}, texts(taken)}}};
+  }
+  return {NilArray{}};
+}
+
+constexpr Command kListCommands[] = {
+    {"LPUSH", list_push, -3},
+    {"RPUSH", list_push, -3},
+    {"LPUSHX", list_push, -3},
+    {"RPUSHX", list_push, -3},
+    {"LPOP", list_pop, -2},
+    {"RPOP", list_pop, -2},
+    {"LLEN", list_size, 2},
+    {"LRANGE", list_range, 4},
+    {"LINDEX", list_at, 3},
+    {"LREM", list_remove, 4},
+    {"LTRIM", list_trim, 4},
+    {"LSET", list_set, 4},
+    {"LINSERT", list_insert, 5},
+    {"LMOVE", list_move, 5, 1, 2},
+    {"RPOPLPUSH", list_turn, 3, 1, 2},
+    {.name = "LMPOP", .run = list_pop_several, .words = -4, .first_key = 0, .key_count_at = 1},
+    {.name = "BLMPOP",
+     .run = list_pop_several,
+     .words = -5,
+     .first_key = 0,
+     .key_count_at = 2,
+     .timeout_at = 1},
+    {.name = "BLPOP", .run = list_pop_waiting, .words = -3, .last_key = -2, .timeout_at = -1},
+    {.name = "BRPOP", .run = list_pop_waiting, .words = -3, .last_key = -2, .timeout_at = -1},
+    {.name = "BLMOVE", .run = list_move, .words = 6, .last_key = 2, .timeout_at = -1},
+    {.name = "BRPOPLPUSH", .run = list_turn, .words = 4, .last_key = 2, .timeout_at = -1},
+};
+
+}  // namespace
+
+std::span<const Command> list_commands() {
+  return kListCommands;
+}
+
+}  // namespace net::redis

@@ -1,0 +1,424 @@
+#include "net/redis/lua/script.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdio>
+#include <cstdlib>
+#include <lua5.1/lauxlib.h>
+#include <lua5.1/lua.h>
+#include <lua5.1/lualib.h>
+#include <openssl/evp.h>
+#include <string_view>
+#include <utility>
+
+#include "core/base/overload.hpp"
+#include "net/redis/lua/script_libraries.hpp"
+
+namespace net::redis {
+namespace {
+
+// What a script is run with; its address stands in the registry.
+struct Run {
+  Workspace* workspace = nullptr;
+  const Moment* moment = nullptr;
+  std::size_t answered = 0;  // values in the answer
+  std::size_t answered_bytes = 0;
+};
+
+constexpr std::size_t kAnsweredMax = 100'000;
+constexpr int kAnswerDepthMax = 16;
+// Of one redis.call, whose arguments are copied out of Lua's memory however often they repeat a string.
+constexpr std::size_t kArgumentBytesMax = 8u << 20;
+
+char run_key;  // its address is the name
+
+Run& run_of(lua_State* lua) {
+  lua_pushlightuserdata(lua, &run_key);
+  lua_rawget(lua, LUA_REGISTRYINDEX);
+  auto* run = static_cast<Run*>(lua_touserdata(lua, -1));
+  lua_pop(lua, 1);
+  return *run;
+}
+
+// Where Lua has nobody to tell of an error it would end the process.
+struct Panic {};
+int panic(lua_State*) {
+  throw Panic{};
+}
+
+void push_text(lua_State* lua, const std::string& text) {
+  ScriptBudget::of(lua).check();
+  lua_pushlstring(lua, text.data(), text.size());
+}
+
+void push_field(lua_State* lua, const char* field, const std::string& text) {
+  lua_newtable(lua);
+  push_text(lua, text);
+  lua_setfield(lua, -2, field);
+}
+
+// By the rules of https://redis.io/docs/interact/programmability/lua-api, version 2.
+void push(lua_State* lua, const Answer& answer) {
+  luaL_checkstack(lua, 3, "an answer is nested too deep");
+  const auto push_items = [&](const std::vector<Answer>& items) {
+    lua_createtable(lua, static_cast<int>(items.size()), 0);
+    for (std::size_t i = 0; i < items.size(); ++i) {
+      push(lua, items[i]);
+      lua_rawseti(lua, -2, static_cast<int>(i + 1));
+    }
+  };
+  base::visit(base::Overload{
+                  [&](const Nil&) { lua_pushboolean(lua, 0); },
+                  [&](const NilArray&) { lua_pushboolean(lua, 0); },
+                  [&](const Status& v) { push_field(lua, "ok", v.text); },
+                  [&](const Failure& v) { push_field(lua, "err", v.text); },
+                  [&](std::int64_t v) { lua_pushnumber(lua, static_cast<lua_Number>(v)); },
+                  [&](const std::string& v) { push_text(lua, v); },
+                  [&](const Array& v) { push_items(v.items); },
+                  [&](const Map& v) { push_items(v.items); },
+                  [&](const Pairs& v) { push_items(v.items); },
+                  [&](const Members& v) { push_items(v.items); },
+                  [&](const TokenToCome&) { lua_pushboolean(lua, 0); },
+                  [&](const Double& v) { push_text(lua, text_of(v.value)); },
+                  [&](const Push& v) { push_items(v.items); },
+              },
+              answer.value);
+}
+
+std::string text_at(lua_State* lua, int at) {
+  std::size_t size = 0;
+  const char* text = lua_tolstring(lua, at, &size);
+  return text ? std::string(text, size) : std::string();
+}
+
+// A number as Redis writes it: a time in microseconds keeps all its digits.
+std::string word_at(lua_State* lua, int at) {
+  if (lua_type(lua, at) != LUA_TNUMBER) return text_at(lua, at);
+  char text[32];
+  return {text, static_cast<std::size_t>(std::snprintf(text, sizeof text, "%.17g", lua_tonumber(lua, at)))};
+}
+
+std::optional<std::string> field_at(lua_State* lua, int at, const char* field) {
+  lua_pushstring(lua, field);
+  lua_rawget(lua, at);
+  std::optional<std::string> text;
+  if (lua_isstring(lua, -1)) text = text_at(lua, -1);
+  lua_pop(lua, 1);
+  return text;
+}
+
+// Counts `text` as part of the script's reply.
+std::string counted(lua_State* lua, std::string text) {
+  auto& bytes = run_of(lua).answered_bytes;
+  bytes += text.size();
+  if (bytes > kToldBytesMax)
+    stop_script(lua, "its reply is too large: the limit is " + std::to_string(kToldBytesMax) + " bytes");
+  return text;
+}
+
+// Of what a script returns; `depth`: a table may hold itself.
+Answer answer_at(lua_State* lua, int at, int depth = 0) {
+  switch (lua_type(lua, at)) {
+    case LUA_TSTRING:
+      return {counted(lua, text_at(lua, at))};
+    case LUA_TNUMBER: {
+      const auto number = lua_tonumber(lua, at);
+      constexpr auto kMost = static_cast<lua_Number>(std::int64_t{1} << 62);
+      return {number > -kMost && number < kMost ? static_cast<std::int64_t>(number) : std::int64_t{0}};
+    }
+    case LUA_TBOOLEAN:
+      return lua_toboolean(lua, at) ? Answer{std::int64_t{1}} : Answer{Nil{}};
+    case LUA_TTABLE:
+      break;
+    default:
+      return {Nil{}};
+  }
+  if (depth > kAnswerDepthMax)
+    stop_script(lua,
+                "its reply is nested too deep: the limit is " + std::to_string(kAnswerDepthMax) + " levels");
+  luaL_checkstack(lua, 3, "an answer is nested too deep");
+  if (auto text = field_at(lua, at, "err")) return {Failure{counted(lua, *text)}};
+  if (auto text = field_at(lua, at, "ok")) return {Status{counted(lua, *text)}};
+  Array array;
+  for (int i = 1;; ++i) {
+    lua_rawgeti(lua, at, i);
+    const bool is_end = lua_isnil(lua, -1);
+    if (!is_end) array.items.push_back(answer_at(lua, lua_gettop(lua), depth + 1));
+    if (++run_of(lua).answered > kAnsweredMax)
+      stop_script(lua, "its reply is too large: the limit is " + std::to_string(kAnsweredMax) + " elements");
+    lua_pop(lua, 1);
+    if (is_end) return {std::move(array)};
+  }
+}
+
+Answer carry_out(lua_State* lua, Run& run) {
+  Words words;
+  std::size_t bytes = 0;
+  for (int i = 1; i <= lua_gettop(lua); ++i) {
+    if (!lua_isstring(lua, i)) return error("Lua redis lib command arguments must be strings or integers");
+    words.push_back(word_at(lua, i));
+    bytes += words.back().size();
+    if (bytes > kArgumentBytesMax)
+      stop_script(lua,
+                  "a command is too large: the limit is " + std::to_string(kArgumentBytesMax) + " bytes");
+  }
+  if (words.empty()) return error("Please specify at least one argument for this redis.call()");
+  const auto name = capitals(words.front());
+  const bool publishes = name == "PUBLISH" && words.size() == 3;
+  const auto* command = find_command(name);
+  if (command && command->timeout_at != 0) return error("This Redis command is not allowed from script");
+  if (!command && !publishes) return error("Unknown Redis command called from script: " + words.front());
+  if (auto wrong = publishes ? std::nullopt : misuse(*command, words)) return *wrong;
+  try {
+    if (publishes) return run.workspace->publish(words[1], words[2]), Answer{std::int64_t{0}};
+    auto answer = command->run(*run.workspace, words, *run.moment);
+    // No script can be told what comes of its own writes.
+    if (base::holds_alternative<TokenToCome>(answer.value))
+      return error("a token is known once the script has ended: ask for LOCKD.TOKEN KEY VALUE then");
+    return answer;
+  } catch (...) {
+    // LimitExceeded or Workspace::Missing, which a pcall would otherwise swallow.
+    ScriptBudget::of(lua).stop(std::current_exception());
+  }
+}
+
+int call_with(lua_State* lua, bool is_protected) {
+  const auto answer = carry_out(lua, run_of(lua));
+  push(lua, answer);
+  return answer.is_failure() && !is_protected ? lua_error(lua) : 1;
+}
+int call(lua_State* lua) {
+  return call_with(lua, false);
+}
+int pcall(lua_State* lua) {
+  return call_with(lua, true);
+}
+int status_reply(lua_State* lua) {
+  push_field(lua, "ok", text_at(lua, 1));
+  return 1;
+}
+int error_reply(lua_State* lua) {
+  auto text = text_at(lua, 1);
+  if (text.starts_with('-')) text.erase(0, 1);
+  push_field(lua, "err", text);
+  return 1;
+}
+int sha1hex(lua_State* lua) {
+  push_text(lua, digest_of_script(text_at(lua, 1)));
+  return 1;
+}
+int nothing(lua_State*) {
+  return 0;
+}
+int yes(lua_State* lua) {
+  lua_pushboolean(lua, 1);
+  return 1;
+}
+
+int refuse_global(lua_State* lua) {
+  return luaL_error(lua, "Script attempted to access nonexistent global variable '%s'", lua_tostring(lua, 2));
+}
+int refuse_new_global(lua_State* lua) {
+  return luaL_error(lua, "Attempt to modify a readonly table script: '%s'", lua_tostring(lua, 2));
+}
+
+void open_libraries(lua_State* lua) {
+  constexpr luaL_Reg kLibraries[] = {{"", luaopen_base},
+                                     {LUA_TABLIBNAME, luaopen_table},
+                                     {LUA_STRLIBNAME, luaopen_string},
+                                     {LUA_MATHLIBNAME, luaopen_math}};
+  for (const auto& [name, open] : kLibraries) {
+    lua_pushcfunction(lua, open);
+    lua_pushstring(lua, name);
+    lua_call(lua, 1, 0);
+  }
+  // What leads to files, to the machine's memory, or to code that nobody has checked.
+  for (const char* name : {"dofile", "loadfile", "load", "loadstring", "print", "collectgarbage", "newproxy",
+                           "module", "require", "gcinfo", "coroutine"}) {
+    lua_pushnil(lua);
+    lua_setglobal(lua, name);
+  }
+  bound_libraries(lua);
+  open_cjson(lua);
+  open_cmsgpack(lua);
+  open_struct(lua);
+  open_bit(lua);
+  // The replicas get what a script writes, never the script: `set_repl` and its like have nothing to do.
+  constexpr luaL_Reg kRedis[] = {{"call", call},
+                                 {"pcall", pcall},
+                                 {"status_reply", status_reply},
+                                 {"error_reply", error_reply},
+                                 {"sha1hex", sha1hex},
+                                 {"log", nothing},
+                                 {"setresp", nothing},
+                                 {"set_repl", nothing},
+                                 {"replicate_commands", yes},
+                                 {nullptr, nullptr}};
+  luaL_register(lua, "redis", kRedis);
+  int level = 0;
+  for (const char* name : {"LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING"}) {
+    lua_pushinteger(lua, level++);
+    lua_setfield(lua, -2, name);
+  }
+  lua_pop(lua, 1);
+}
+
+// As Redis does: a forgotten `local` is a mistake.
+void guard_globals(lua_State* lua) {
+  lua_pushvalue(lua, LUA_GLOBALSINDEX);
+  lua_newtable(lua);
+  lua_pushcfunction(lua, refuse_global);
+  lua_setfield(lua, -2, "__index");
+  lua_pushcfunction(lua, refuse_new_global);
+  lua_setfield(lua, -2, "__newindex");
+  lua_pushboolean(lua, 0);
+  lua_setfield(lua, -2, "__metatable");
+  lua_setmetatable(lua, -2);
+  lua_pop(lua, 1);
+}
+
+void set_words(lua_State* lua, const char* name, const Words& words) {
+  lua_pushstring(lua, name);
+  lua_createtable(lua, static_cast<int>(words.size()), 0);
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    push_text(lua, words[i]);
+    lua_rawseti(lua, -2, static_cast<int>(i + 1));
+  }
+  lua_rawset(lua, LUA_GLOBALSINDEX);
+}
+
+}  // namespace
+
+std::string digest_of_script(const std::string& source) {
+  unsigned char digest[EVP_MAX_MD_SIZE];
+  unsigned size = 0;
+  EVP_Digest(source.data(), source.size(), digest, &size, EVP_sha1(), nullptr);
+  std::string text;
+  for (unsigned i = 0; i < size; ++i) {
+    text += "0123456789abcdef"[digest[i] >> 4];
+    text += "0123456789abcdef"[digest[i] & 15];
+  }
+  return text;
+}
+
+struct ScriptEngine::Impl {
+  explicit Impl(ScriptLimits limits) : budget(limits) {}
+  ~Impl() { end(); }
+  Impl(const Impl&) = delete;
+  Impl& operator=(const Impl&) = delete;
+
+  // Returns the result of `work`, which uses `lua`, unless the budget stopped it: then throws the reason.
+  template <class Work>
+  Answer within_budget(std::chrono::nanoseconds cpu_deadline, const Work& work) {
+    // Many clients may be idle.
+    constexpr std::size_t kKeptBytesMax = 1u << 20;
+    begin();
+    budget.begin_run(cpu_deadline);
+    Answer answer;
+    try {
+      answer = work();
+      lua_settop(lua, 0);
+    } catch (const Panic&) {
+      // The budget refused an allocation outside a protected call.
+      end();
+    }
+    const auto stop_reason = budget.end_run();
+    if (budget.bytes_used() > kKeptBytesMax) end();
+    if (stop_reason) std::rethrow_exception(stop_reason);
+    return answer;
+  }
+
+  void end() {
+    if (lua) lua_close(std::exchange(lua, nullptr));
+  }
+
+  // The compiled script, on the stack; what is wrong with it: there as a text.
+  bool load(std::string source) {
+    // What is behind "#!" says how Redis is to treat the script, and not what it does.
+    if (source.starts_with("#!")) source.erase(0, std::min(source.find('\n'), source.size()));
+    const auto digest = digest_of_script(source);
+    lua_getfield(lua, LUA_REGISTRYINDEX, digest.c_str());
+    if (lua_isfunction(lua, -1)) return true;
+    lua_pop(lua, 1);
+    // A text never begins as what was compiled elsewhere.
+    if (source.starts_with('\x1b')) {
+      lua_pushstring(lua, "it is compiled already");
+      return false;
+    }
+    if (luaL_loadbuffer(lua, source.data(), source.size(), "@user_script") != 0) return false;
+    lua_pushvalue(lua, -1);
+    lua_setfield(lua, LUA_REGISTRYINDEX, digest.c_str());
+    return true;
+  }
+
+  Answer compile_error() const { return error("Error compiling script (new function): " + text_at(lua, -1)); }
+
+  void begin() {
+    if (lua) return;
+    lua = budget.new_state();
+    lua_atpanic(lua, panic);
+    open_libraries(lua);
+    guard_globals(lua);
+  }
+
+  ScriptBudget budget;
+  lua_State* lua = nullptr;
+};
+
+ScriptEngine::ScriptEngine(ScriptLimits limits) : impl_(std::make_unique<Impl>(limits)) {}
+ScriptEngine::~ScriptEngine() = default;
+
+namespace {
+
+// Everything that may raise an error of Lua, called so that it is caught.
+struct Asked {
+  const Words& keys;
+  const Words& arguments;
+  Run& run;
+  Answer answer = {};
+};
+
+int run_loaded(lua_State* lua) {
+  auto& asked = *static_cast<Asked*>(lua_touserdata(lua, 2));
+  lua_pushlightuserdata(lua, &run_key);
+  lua_pushlightuserdata(lua, &asked.run);
+  lua_rawset(lua, LUA_REGISTRYINDEX);
+  // As in Redis the same script makes the same choices: it may have to be run again.
+  std::srand(0);
+  set_words(lua, "KEYS", asked.keys);
+  set_words(lua, "ARGV", asked.arguments);
+  lua_pushvalue(lua, 1);
+  lua_call(lua, 0, 1);
+  asked.answer = answer_at(lua, lua_gettop(lua));
+  return 0;
+}
+
+}  // namespace
+
+Answer ScriptEngine::run(const std::string& source, const Words& keys, const Words& arguments,
+                         Workspace& workspace, const Moment& moment) {
+  return impl_->within_budget(moment.cpu_deadline, [&]() -> Answer {
+    lua_State* lua = impl_->lua;
+    Run run{&workspace, &moment};
+    Asked asked{keys, arguments, run};
+    lua_pushcfunction(lua, run_loaded);
+    if (!impl_->load(source)) return impl_->compile_error();
+    lua_pushlightuserdata(lua, &asked);
+    if (lua_pcall(lua, 2, 0, 0) == 0) return std::move(asked.answer);
+    // redis.call raises what the command said; anything else is a text.
+    const auto told = lua_istable(lua, -1) ? field_at(lua, lua_gettop(lua), "err") : std::nullopt;
+    return told ? Answer{Failure{*told}} : error("Error running script: " + text_at(lua, -1));
+  });
+}
+
+std::optional<Answer> ScriptEngine::check(const std::string& source) {
+  try {
+    const auto answer = impl_->within_budget(
+        std::chrono::nanoseconds::max(), [&] { return impl_->load(source) ? ok() : impl_->compile_error(); });
+    return answer.is_failure() ? std::optional(answer) : std::nullopt;
+  } catch (const LimitExceeded& exceeded) {
+    return exceeded.reply;
+  }
+}
+
+}  // namespace net::redis

@@ -1,0 +1,226 @@
+#include "net/redis/protocol/resp.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+#include <utility>
+
+#include "core/base/overload.hpp"
+#include "net/redis/protocol/limits.hpp"
+#include "net/tls/redact.hpp"
+
+namespace net::redis {
+namespace {
+
+void line_of(char kind, std::string_view text, std::string& out) {
+  out += kind;
+  // A line has no end within.
+  for (const char c : text) out += c == '\r' || c == '\n' ? ' ' : c;
+  out += "\r\n";
+}
+
+void items_of(char kind, const std::vector<Answer>& items, std::size_t count, int protocol,
+              std::string& out) {
+  line_of(kind, std::to_string(count), out);
+  for (const auto& item : items) write(item, protocol, out);
+}
+
+// Words of a typed line; "…" with \n, \r, \t, \\ and \", '…' as it is.
+std::optional<Words> split(std::string_view text) {
+  Words words;
+  for (std::size_t i = 0; i < text.size();) {
+    if (text[i] == ' ' || text[i] == '\t') {
+      ++i;
+      continue;
+    }
+    std::string word;
+    const char quote = text[i] == '"' || text[i] == '\'' ? text[i++] : '\0';
+    for (;; ++i) {
+      if (i == text.size()) {
+        if (quote != '\0') return std::nullopt;
+        break;
+      }
+      if (quote == '\0' ? text[i] == ' ' || text[i] == '\t' : text[i] == quote) break;
+      if (quote == '"' && text[i] == '\\' && i + 1 < text.size()) {
+        const char c = text[++i];
+        word += c == 'n' ? '\n' : c == 'r' ? '\r' : c == 't' ? '\t' : c;
+      } else {
+        word += text[i];
+      }
+    }
+    if (quote != '\0') ++i;
+    words.push_back(std::move(word));
+  }
+  return words;
+}
+
+CommandReader::Malformed too_long(std::size_t bytes_max) {
+  return {"Protocol error: a command has at most " + std::to_string(bytes_max) + " bytes"};
+}
+
+}  // namespace
+
+std::optional<std::int64_t> integer_of(std::string_view text) {
+  std::int64_t value = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+  return error == std::errc() && end == text.data() + text.size() ? std::optional(value) : std::nullopt;
+}
+
+std::optional<double> number_of(std::string_view text) {
+  if (text.starts_with('+') && !text.starts_with("+-")) text.remove_prefix(1);
+  double value = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+  const bool is_one = error == std::errc() && end == text.data() + text.size() && !std::isnan(value);
+  return is_one ? std::optional(value) : std::nullopt;
+}
+
+std::string text_of(double number) {
+  constexpr double kExact = 1e15;
+  if (std::trunc(number) == number && std::fabs(number) < kExact)
+    return std::to_string(static_cast<std::int64_t>(number));
+  char text[32];
+  return {text, std::to_chars(std::begin(text), std::end(text), number).ptr};
+}
+
+Answer ok() {
+  return {Status{"OK"}};
+}
+
+Answer error(const std::string& what) {
+  return {Failure{"ERR " + redact(what)}};
+}
+
+Answer texts(const std::vector<std::string>& items) {
+  Array array;
+  for (const auto& item : items) array.items.push_back({item});
+  return {std::move(array)};
+}
+
+std::size_t bytes_in(const Answer& answer) {
+  const auto all = [](const std::vector<Answer>& items) {
+    std::size_t bytes = 0;
+    for (const auto& item : items) bytes += bytes_in(item);
+    return bytes;
+  };
+  return base::visit(base::Overload{
+                         [](const std::string& text) { return text.size(); },
+                         [&](const Array& v) { return all(v.items); },
+                         [&](const Map& v) { return all(v.items); },
+                         [&](const Pairs& v) { return all(v.items); },
+                         [&](const Members& v) { return all(v.items); },
+                         [&](const Push& v) { return all(v.items); },
+                         [](const auto&) { return std::size_t{8}; },
+                     },
+                     answer.value);
+}
+
+void write(const Answer& answer, int protocol, std::string& out) {
+  base::visit(
+      base::Overload{
+          [&](const Nil&) { out += protocol == 3 ? "_\r\n" : "$-1\r\n"; },
+          [&](const NilArray&) { out += protocol == 3 ? "_\r\n" : "*-1\r\n"; },
+          [&](const Status& v) { line_of('+', v.text, out); },
+          [&](const Failure& v) { line_of('-', v.text, out); },
+          [&](std::int64_t v) { line_of(':', std::to_string(v), out); },
+          [&](const std::string& v) {
+            line_of('$', std::to_string(v.size()), out);
+            out += v;
+            out += "\r\n";
+          },
+          [&](const Array& v) { items_of('*', v.items, v.items.size(), protocol, out); },
+          [&](const Map& v) {
+            items_of(protocol == 3 ? '%' : '*', v.items, v.items.size() / (protocol == 3 ? 2 : 1), protocol,
+                     out);
+          },
+          [&](const Pairs& v) {
+            if (protocol == 2) return items_of('*', v.items, v.items.size(), protocol, out);
+            line_of('*', std::to_string(v.items.size() / 2), out);
+            for (std::size_t i = 0; i < v.items.size(); ++i) {
+              if (i % 2 == 0) out += "*2\r\n";
+              write(v.items[i], protocol, out);
+            }
+          },
+          [&](const Members& v) {
+            items_of(protocol == 3 ? '~' : '*', v.items, v.items.size(), protocol, out);
+          },
+          [&](const Double& v) {
+            protocol == 3 ? line_of(',', text_of(v.value), out) : write({text_of(v.value)}, protocol, out);
+          },
+          [&](const TokenToCome&) { out += protocol == 3 ? "_\r\n" : "$-1\r\n"; },
+          [&](const Push& v) { items_of(protocol == 3 ? '>' : '*', v.items, v.items.size(), protocol, out); },
+      },
+      answer.value);
+}
+
+void CommandReader::feed(std::string_view bytes) {
+  // Moves no more bytes than it frees.
+  if (taken_ >= unread()) {
+    input_.erase(0, taken_);
+    parsed_ -= std::exchange(taken_, 0);
+  }
+  input_ += bytes;
+}
+
+std::optional<std::string_view> CommandReader::take_line() {
+  const auto rest = std::string_view(input_).substr(parsed_);
+  const auto end = rest.find('\n', searched_);
+  searched_ = end == rest.npos ? rest.size() : 0;
+  if (end == rest.npos) return std::nullopt;
+  parsed_ += end + 1;
+  return rest.substr(0, end > 0 && rest[end - 1] == '\r' ? end - 1 : end);
+}
+
+CommandReader::Next CommandReader::incomplete() const {
+  if (unread() > bytes_max_) return too_long(bytes_max_);
+  return Incomplete{};
+}
+
+CommandReader::Next CommandReader::complete(Words words) {
+  if (parsed_ - taken_ > bytes_max_) return too_long(bytes_max_);
+  taken_ = parsed_;
+  return words;
+}
+
+std::optional<CommandReader::Next> CommandReader::take_argument() {
+  if (!argument_bytes_) {
+    const auto line = take_line();
+    if (!line) return incomplete();
+    if (!line->starts_with('$'))
+      return Malformed{"Protocol error: expected '$', got '" + std::string(line->substr(0, 1)) + "'"};
+    const auto size = integer_of(line->substr(1));
+    if (!size || *size < 0 || static_cast<std::size_t>(*size) > bytes_max_) {
+      return Malformed{"Protocol error: invalid bulk length: a command has at most " +
+                       std::to_string(bytes_max_) + " bytes"};
+    }
+    argument_bytes_ = static_cast<std::size_t>(*size);
+  }
+  if (input_.size() < parsed_ + *argument_bytes_ + 2) return incomplete();
+  words_.emplace_back(input_, parsed_, *argument_bytes_);
+  parsed_ += *argument_bytes_ + 2;
+  argument_bytes_.reset();
+  return std::nullopt;
+}
+
+CommandReader::Next CommandReader::next() {
+  if (words_missing_ == 0) {
+    const auto line = take_line();
+    if (!line) return incomplete();
+    if (!line->starts_with('*')) {
+      auto words = split(*line);
+      if (!words) return Malformed{"Protocol error: unbalanced quotes in request"};
+      return complete(std::move(*words));
+    }
+    const auto count = integer_of(line->substr(1));
+    if (!count || *count > static_cast<std::int64_t>(kWordsMax)) {
+      return Malformed{"Protocol error: invalid multibulk length: a command has at most " +
+                       std::to_string(kWordsMax) + " arguments"};
+    }
+    words_missing_ = static_cast<std::size_t>(std::max<std::int64_t>(*count, 0));
+  }
+  for (; words_missing_ > 0; --words_missing_) {
+    if (auto result = take_argument()) return std::move(*result);
+  }
+  return complete(std::exchange(words_, {}));
+}
+
+}  // namespace net::redis

@@ -1,0 +1,33 @@
+// Takes changed credentials over while a server runs, and tells its operator when they end.
+#pragma once
+
+#include <boost/asio/io_context.hpp>
+#include <memory>
+#include <vector>
+
+#include "core/api/admin.hpp"
+#include "core/api/reply.hpp"
+#include "net/log/log.hpp"
+#include "net/os/timer.hpp"
+#include "net/tls/credential_source.hpp"
+
+namespace net {
+
+class CredentialWatch {
+ public:
+  CredentialWatch(boost::asio::io_context& io, const Log& log, std::shared_ptr<CredentialSource> source);
+
+  std::vector<lock::CertificateExpiry> expiries() const;
+  std::vector<lock::Metric> metrics() const;
+
+ private:
+  void look_later();
+  void look();
+  void tell_warning() const;
+
+  const Log& log_;
+  std::shared_ptr<CredentialSource> source_;
+  Timer timer_;
+};
+
+}  // namespace net

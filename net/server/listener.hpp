@@ -1,0 +1,39 @@
+// Accepts connections at one place, for as long as it is open.
+#pragma once
+
+#include <boost/asio/io_context.hpp>
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "core/base/time.hpp"
+#include "net/log/log.hpp"
+#include "net/os/lifeline.hpp"
+#include "net/os/timer.hpp"
+#include "net/transport/listen.hpp"
+#include "net/transport/stream.hpp"
+
+namespace net {
+
+class Door {
+ public:
+  using OnCaller = std::function<void(Socket)>;
+
+  // `acceptor` listens.
+  Door(boost::asio::io_context& io, const Log& log, Acceptor acceptor, OnCaller on_caller);
+
+  void close();
+
+ private:
+  void accept();
+  void pause(const std::string& why);
+
+  const Log& log_;
+  Acceptor acceptor_;
+  OnCaller on_caller_;
+  Timer pause_;
+  std::optional<base::Instant> told_at_;  // that it can't accept
+  Lifeline lifeline_;
+};
+
+}  // namespace net

@@ -1,0 +1,318 @@
+#include "net/server/server.hpp"
+
+#include <algorithm>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <utility>
+
+#include "core/base/overload.hpp"
+#include "core/client/fit.hpp"
+#include "net/render/metric_rows.hpp"
+#include "net/transport/caller.hpp"
+#include "net/transport/unix_socket.hpp"
+
+namespace net {
+
+namespace {
+
+// A hello is a few bytes and a host name; whoever announces more is a stranger.
+constexpr std::size_t kHelloBytesMax = 320;
+// Of TLS, which take 32 KiB each. Further ones wait more than they speak.
+constexpr std::size_t kClientsWithBuffersMax = 2'000;
+// A client whose machine vanished without a word is noticed within about two minutes.
+constexpr int kClientSilentSecondsMax = 60, kAskedEverySeconds = 15;
+
+bool is_asked_in_passing(const wire::Frame& frame) {
+  const auto asked = wire::decode_request(frame.payload, frame.level);
+  if (!asked) return false;
+  const auto* query = base::get_if<lock::Query>(&asked->request);
+  return query ? !lock::stands(*query) : base::holds_alternative<lock::Admin>(asked->request);
+}
+
+}  // namespace
+
+Server::Server(boost::asio::io_context& io, Turn& turn, const Log& log, Security security,
+               ServerLimits limits, Handlers handlers, PeerAdmission* admission)
+    : io_(io),
+      turn_(turn),
+      log_(log),
+      refusals_(io, log),
+      security_(std::move(security)),
+      limits_(limits),
+      handlers_(std::move(handlers)),
+      admission_(admission),
+      slices_(io) {
+  counters_.clients.held_max = limits_.clients_held_bytes_max;
+}
+
+Server::~Server() {
+  for (auto& [id, caller] : callers_) caller.connection->abandon();
+}
+
+void Server::accept_at(Acceptor acceptor) {
+  doors_.push_back(std::make_unique<Door>(io_, log_, std::move(acceptor),
+                                          [this](Socket socket) { welcome(std::move(socket)); }));
+}
+
+void Server::admit(Socket socket, lock::Identity identity) {
+  welcome(std::move(socket), std::move(identity));
+}
+
+void Server::stop_accepting() {
+  for (const auto& door : doors_) door->close();
+}
+
+// Whoever means it says hello within milliseconds: where too many don't, the oldest of them makes room.
+void Server::welcome(Socket socket, std::optional<lock::Identity> known_as) {
+  if (strangers_.size() >= limits_.strangers_max) {
+    const auto oldest = *strangers_.begin();
+    strangers_.erase(oldest);
+    close(oldest, "no hello yet, and " + std::to_string(limits_.strangers_max) + " others are to say theirs");
+  }
+  set_no_delay(socket);
+  set_keep_alive(socket, kClientSilentSecondsMax, kAskedEverySeconds);
+  const auto id = last_id_ = last_id_.next();
+  const auto protection = is_local(socket) ? Protection(Plain{}) : from_callers(security_);
+  const auto connection = std::make_shared<Connection>(std::move(socket), protection, turn_, kHelloBytesMax);
+  connection->count_in(counters_.strangers);
+  connection->take_in(&slices_);
+  ++counters_.accepted;
+  auto patience = std::make_unique<Timer>(io_);
+  patience->start(limits_.hello_within, [connection] { connection->close("no hello in time"); });
+  callers_.emplace(id, Caller{connection, Stranger{std::move(patience), std::move(known_as)}});
+  strangers_.insert(id);
+  connection->start({
+      .frame = [this, id](const wire::Frame& frame) { on_frame(id, frame); },
+      .ready = {},
+      .closed = [this, id](Connection::Ended ended, const std::string& why) { on_closed(id, ended, why); },
+  });
+}
+
+void Server::on_frame(host::ConnectionId id, const wire::Frame& frame) {
+  auto& caller = callers_.at(id);
+  base::visit(base::Overload{
+                 [&](const Stranger&) { on_hello(caller, id, frame); },
+                 [&](const Peer& peer) {
+                   if (frame.type != wire::FrameType::peer && frame.type != wire::FrameType::relay &&
+                       frame.type != wire::FrameType::group && frame.type != wire::FrameType::alive &&
+                       frame.type != wire::FrameType::report)
+                     return caller.connection->close("not a peer's frame");
+                   const auto connection = caller.connection;
+                   if (auto status = handlers_.peer_frame(peer.id, frame); !status)
+                     connection->close(status.error());
+                 },
+                 [&](const Client&) { on_request(caller, id, frame); },
+             },
+             caller.as);
+}
+
+void Server::on_hello(Caller& caller, host::ConnectionId id, const wire::Frame& frame) {
+  switch (frame.type) {
+    case wire::FrameType::peer_hello:
+      return on_peer_hello(caller, id, frame);
+    case wire::FrameType::client_hello:
+      return on_client_hello(caller, id, frame);
+    case wire::FrameType::server_hello:
+    case wire::FrameType::peer:
+    case wire::FrameType::request:
+    case wire::FrameType::reply:
+    case wire::FrameType::relay:
+    case wire::FrameType::group:
+    case wire::FrameType::alive:
+    case wire::FrameType::report:
+    case wire::FrameType::fragment:
+      return caller.connection->close("its first frame is not a hello");
+  }
+}
+
+void Server::on_peer_hello(Caller& caller, host::ConnectionId id, const wire::Frame& frame) {
+  auto decoded = wire::decode_peer_hello(frame.payload);
+  if (!decoded) return caller.connection->close(decoded.error());
+  const auto& hello = decoded.value();
+  const auto from = std::to_string(hello.from.value);
+  const auto self = handlers_.hello();
+  if (hello.cluster != self.cluster) {
+    return caller.connection->close("server " + from +
+                                    " of another cluster calls: check its list of members");
+  }
+  if (hello.to != self.node) {
+    return caller.connection->close("server " + from + " takes this one for server " +
+                                    std::to_string(hello.to.value) + ": check its list of members");
+  }
+  if (!hello.from || hello.from == self.node) {
+    return caller.connection->close("a server calls itself " + from + ", and that is no other server's id");
+  }
+  const auto member = handlers_.member(hello.from);
+  const auto& stream = caller.connection->stream();
+  const auto known_at = member ? member->address : hello.address;
+  const bool has_proved = member && member->incarnation != 0 && stream.is_tls() &&
+                          member->incarnation == hello.incarnation;
+  const Peer peer{hello.from, certificate_identity_of(stream)};
+  auto proved = check_server(stream, known_at);
+  if (proved && has_proved && admission_ && peer.certificate) admission_->proved(peer.id, *peer.certificate);
+  // Its certificate may be that of the place where it is now. A copy of its folder would say the same, so it
+  // is let in only where nobody is known to be at the former one.
+  if (!proved && has_proved && !handlers_.is_reached(hello.from))
+    proved = check_server(stream, hello.address);
+  if (!proved) {
+    const auto advice = known_at == hello.address
+                            ? ""
+                            : "; where it has moved, lockctl members address " + from + " " + hello.address +
+                                  " tells the cluster";
+    return caller.connection->close("server " + from + ": " + proved.error() + advice);
+  }
+  if (const auto admitted = check_admitted(peer); !admitted)
+    return caller.connection->close(admitted.error());
+  make_peer(caller, id, hello, has_proved, peer);
+}
+
+base::Status Server::check_admitted(const Peer& peer) const {
+  if (!admission_ || !peer.certificate) return base::Done{};
+  auto admitted = admission_->check(peer.id, *peer.certificate);
+  if (admitted) return admitted;
+  return base::Error{"server " + std::to_string(peer.id.value) + ": " + admitted.error()};
+}
+
+void Server::recheck_peers() {
+  if (!admission_) return;
+  for (const auto& [peer, id] : peers_) {
+    const auto& caller = callers_.at(id);
+    if (const auto admitted = check_admitted(base::get<Peer>(caller.as)); !admitted)
+      caller.connection->close(admitted.error());
+  }
+}
+
+void Server::make_peer(Caller& caller, host::ConnectionId id, const wire::PeerHello& hello,
+                       bool has_proved, Peer admitted) {
+  const auto peer = hello.from;
+  if (auto welcome = handlers_.peer_called(peer, hello.address, has_proved); !welcome) {
+    return caller.connection->close("server " + std::to_string(peer.value) + ": " + welcome.error());
+  }
+  strangers_.erase(id);
+  // It dialled again: what may still come on the former connection is older than what comes now.
+  if (const auto former = peers_.find(peer); former != peers_.end())
+    close(former->second, "it has called again");
+  peers_[peer] = id;
+  caller.as = std::move(admitted);
+  caller.connection->limit_payload(wire::kMessageBytesMax);
+  caller.connection->keep_buffers();
+  caller.connection->count_in(counters_.peers);
+  caller.connection->take_in(nullptr);
+  log_.detail("server " + std::to_string(peer.value) + " calls from " + caller.connection->remote());
+}
+
+void Server::on_client_hello(Caller& caller, host::ConnectionId id, const wire::Frame& frame) {
+  const auto said = wire::decode_client_hello(frame.payload);
+  if (!said) return caller.connection->close(said.error());
+  const auto& known_as = base::get<Stranger>(caller.as).known_as;
+  auto identity = known_as ? base::Result<lock::Identity>(*known_as)
+                           : identity_of(caller.connection->stream(), said->access_key);
+  if (!identity) return caller.connection->close(identity.error());
+  auto hello = handlers_.hello();
+  hello.is_full = clients_ >= limits_.clients_max;
+  caller.connection->send(wire::encode_frame(wire::FrameType::server_hello, wire::encode(hello)));
+  strangers_.erase(id);
+  hello.is_full ? let_visit(id) : void(++clients_);
+  caller.as = Client{std::move(identity).value(), hello.is_full};
+  caller.connection->limit_payload(limits_.client_payload_bytes_max);
+  if (clients_ <= kClientsWithBuffersMax) caller.connection->keep_buffers();
+  caller.connection->count_in(counters_.clients);
+}
+
+// A full server stays one that can be asked about: by operators, and by other servers, who want to know what
+// it is (net/peers/version_probe.hpp). Each needs its place for a moment only.
+void Server::let_visit(host::ConnectionId id) {
+  if (visitors_.size() >= limits_.visitors_max) {
+    const auto oldest = callers_.at(*visitors_.begin()).connection;
+    visitors_.erase(visitors_.begin());
+    oldest->close_when_sent(full_of_clients());
+  }
+  visitors_.insert(id);
+}
+
+void Server::on_request(Caller& caller, host::ConnectionId id, const wire::Frame& frame) {
+  if (frame.type != wire::FrameType::request) return caller.connection->close("not a request");
+  const auto& client = base::get<Client>(caller.as);
+  if (client.is_visitor && !is_asked_in_passing(frame)) return caller.connection->close(full_of_clients());
+  if (!client.identity.is_server || may_join(caller, frame))
+    return handlers_.client_frame(id, frame, client.identity);
+  auto identity = client.identity;
+  identity.is_server = false;
+  handlers_.client_frame(id, frame, identity);
+}
+
+// Whether a caller with a server certificate keeps its privilege of joining without the administer right. It
+// has that privilege only for the hosts in its certificate.
+bool Server::may_join(const Caller& caller, const wire::Frame& request) const {
+  if (admission_ && !admission_->is_server(base::get<Client>(caller.as).identity)) return false;
+  const auto decoded = wire::decode_request(request.payload, request.level);
+  const auto* admin = decoded ? base::get_if<lock::Admin>(&decoded->request) : nullptr;
+  const auto* join = admin ? base::get_if<lock::AddMember>(admin) : nullptr;
+  return !join || check_server(caller.connection->stream(), join->address).ok();
+}
+
+std::string Server::full_of_clients() const {
+  return "there are " + std::to_string(clients_) + " clients already";
+}
+
+void Server::on_closed(host::ConnectionId id, Connection::Ended ended, const std::string& why) {
+  const auto caller = callers_.extract(id);
+  const auto& remote = caller.mapped().connection->remote();
+  // Whoever leaves by himself is no event; a peer that does is missed by the connection to it.
+  if (ended == Connection::Ended::by_us) {
+    ++counters_.refused;
+    refusals_.add(remote, why);
+  } else {
+    log_.detail("closed " + remote + ": " + why);
+  }
+  base::visit(base::Overload{
+                 [&](const Stranger&) { strangers_.erase(id); },
+                 [&](const Peer& peer) {
+                   const auto newest = peers_.find(peer.id);
+                   if (newest == peers_.end() || newest->second != id) return;
+                   peers_.erase(newest);
+                   handlers_.peer_gone(peer.id);
+                 },
+                 [&](const Client& client) {
+                   client.is_visitor ? void(visitors_.erase(id)) : void(--clients_);
+                   handlers_.client_gone(id);
+                 },
+             },
+             caller.mapped().as);
+}
+
+void Server::send(host::ConnectionId to, std::string frame) {
+  const auto caller = callers_.find(to);
+  if (caller == callers_.end()) return;
+  auto& connection = *caller->second.connection;
+  if (connection.unsent() > limits_.client_unsent_bytes_max)
+    return connection.close("it does not read its replies");
+  connection.send(frame);
+}
+
+void Server::close(host::ConnectionId id, const std::string& why) {
+  const auto caller = callers_.find(id);
+  if (caller != callers_.end()) caller->second.connection->close(why);
+}
+
+std::vector<lock::Metric> Server::metrics() const {
+  std::uint64_t unsent = 0;
+  for (const auto& [id, caller] : callers_) unsent += caller.connection->unsent();
+  return {
+      gauge("lockd_connections_clients", "Clients that are connected", clients_),
+      gauge("lockd_connections_visitors", "Clients beyond the limit, who ask in passing", visitors_.size()),
+      gauge("lockd_connections_peers", "Other servers that have called", peers_.size()),
+      gauge("lockd_connections_strangers", "Connections that have not said hello yet", strangers_.size()),
+      gauge("lockd_client_unsent_bytes", "Replies waiting to be taken by clients' sockets", unsent),
+      counter("lockd_connections_accepted_total", "Connections that were accepted", counters_.accepted),
+      counter("lockd_connections_ended_total", "Connections that this server ended", counters_.refused),
+      counter("lockd_client_received_frames_total", "Requests", counters_.clients.frames_in),
+      counter("lockd_client_received_bytes_total", "From clients", counters_.clients.bytes_in),
+      counter("lockd_client_sent_frames_total", "Replies", counters_.clients.frames_out),
+      counter("lockd_client_sent_bytes_total", "To clients", counters_.clients.bytes_out),
+      counter("lockd_peer_received_frames_total", "Messages from other servers", counters_.peers.frames_in),
+      counter("lockd_peer_received_bytes_total", "From other servers", counters_.peers.bytes_in),
+  };
+}
+
+}  // namespace net

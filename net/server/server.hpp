@@ -1,0 +1,143 @@
+// Accepts connections. The first frame of each says whether a peer or a client calls; whoever says anything
+// else is closed with a logged reason, and nobody else notices.
+#pragma once
+
+#include <boost/asio/io_context.hpp>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "core/base/variant.hpp"
+#include "core/host/ports/ports.hpp"
+#include "core/wire/codec.hpp"
+#include "net/log/log.hpp"
+#include "net/log/refusal_log.hpp"
+#include "net/os/lifeline.hpp"
+#include "net/os/timer.hpp"
+#include "net/peers/peer_admission.hpp"
+#include "net/server/listener.hpp"
+#include "net/tls/security.hpp"
+#include "net/transport/connection.hpp"
+#include "net/transport/turn.hpp"
+
+namespace net {
+
+struct ServerLimits {
+  std::size_t clients_max = 20'000;
+  std::size_t visitors_max = 64;      // beyond them; who asks in passing, as operators do, is answered
+  std::size_t strangers_max = 1'024;  // connections that have not said hello
+  base::Duration hello_within = std::chrono::seconds(5);
+  std::size_t client_payload_bytes_max = wire::kClientPayloadBytesMax;
+  // What a client has not read of its replies; one reply above it is still sent whole.
+  std::size_t client_unsent_bytes_max = 1u << 20;
+  // Of all together, what they have not sent whole or not taken yet: the cluster itself needs memory, too.
+  std::size_t clients_held_bytes_max = 256u << 20;
+};
+
+class Server final : public host::Clients {
+ public:
+  // Frames arrive only after a proper hello.
+  struct Handlers {
+    // A server of this cluster as the configuration has it; nothing: it is no member.
+    std::function<std::optional<raft::Member>(host::NodeId)> member;
+    // Whether this server is connected to that one where the configuration has it.
+    std::function<bool(host::NodeId)> is_reached;
+    // What this server is; `is_full` is said by this object.
+    std::function<wire::ServerHello()> hello;
+    // Another server of this cluster, and where it says that it is reached; an error ends the connection. See
+    // Peers::called.
+    std::function<base::Status(host::NodeId, const std::string& address, bool has_proved)> peer_called;
+    // Once for every peer that called, unless it has called again.
+    std::function<void(host::NodeId)> peer_gone;
+    std::function<base::Status(host::NodeId, const wire::Frame&)> peer_frame;
+    std::function<void(host::ConnectionId, const wire::Frame&, const lock::Identity&)> client_frame;
+    // Once for every client that sent a hello, never from within a call of this object.
+    std::function<void(host::ConnectionId)> client_gone;
+  };
+
+  // `security` may change: connections keep what they began with. `admission` outlives this object; null
+  // means that no access rules apply to peers.
+  Server(boost::asio::io_context& io, Turn& turn, const Log& log, Security security, ServerLimits limits,
+         Handlers handlers, PeerAdmission* admission = nullptr);
+  ~Server() override;
+
+  void send(host::ConnectionId to, std::string frame) override;
+  void close(host::ConnectionId connection, const std::string& why) override;
+
+  // Lets callers in there, too.
+  void accept_at(Acceptor acceptor);
+  // A client of which this process has made sure itself who it is.
+  void admit(Socket socket, lock::Identity identity);
+  // Nobody is let in any more; who is there is served on.
+  void stop_accepting();
+  // Closes the peer connections that a change of rules or members no longer allows.
+  void recheck_peers();
+
+  std::vector<lock::Metric> metrics() const;
+
+ private:
+  struct Stranger {
+    std::unique_ptr<Timer> patience;
+    std::optional<lock::Identity> known_as = {};  // of whom admit() has told
+  };
+  struct Peer {
+    host::NodeId id;
+    std::optional<lock::Identity> certificate;  // nullopt without TLS
+  };
+  struct Client {
+    lock::Identity identity;
+    bool is_visitor = false;
+  };
+  struct Caller {
+    std::shared_ptr<Connection> connection;
+    base::Variant<Stranger, Peer, Client> as = Stranger{};
+  };
+
+  void welcome(Socket socket, std::optional<lock::Identity> known_as = {});
+  void on_frame(host::ConnectionId id, const wire::Frame& frame);
+  void on_closed(host::ConnectionId id, Connection::Ended ended, const std::string& why);
+  void on_hello(Caller& caller, host::ConnectionId id, const wire::Frame& frame);
+  void on_peer_hello(Caller& caller, host::ConnectionId id, const wire::Frame& frame);
+  void on_client_hello(Caller& caller, host::ConnectionId id, const wire::Frame& frame);
+  void let_visit(host::ConnectionId id);
+  std::string full_of_clients() const;
+  void on_request(Caller& caller, host::ConnectionId id, const wire::Frame& frame);
+  void make_peer(Caller& caller, host::ConnectionId id, const wire::PeerHello& hello, bool has_proved,
+                 Peer admitted);
+  base::Status check_admitted(const Peer& peer) const;
+  bool may_join(const Caller& caller, const wire::Frame& request) const;
+
+  boost::asio::io_context& io_;
+  Turn& turn_;
+  const Log& log_;
+  RefusalLog refusals_;
+  std::vector<std::unique_ptr<Door>> doors_;
+  Security security_;
+  ServerLimits limits_;
+  Handlers handlers_;
+  PeerAdmission* admission_;
+
+  host::ConnectionId last_id_;
+  // A client's id here is its ConnectionId; strangers and peers share the numbers. Never walked through to
+  // decide anything.
+  std::unordered_map<host::ConnectionId, Caller> callers_;
+  std::map<host::NodeId, host::ConnectionId> peers_;  // the newest connection of each
+  std::size_t clients_ = 0;
+  std::set<host::ConnectionId> strangers_;  // the oldest first
+  std::set<host::ConnectionId> visitors_;   // the same
+  struct Counters {
+    std::uint64_t accepted = 0;
+    std::uint64_t refused = 0;  // ended by this side
+    Traffic strangers, peers, clients;
+  };
+  Counters counters_;
+  TimeSlices slices_;  // for whoever is no peer
+  Lifeline lifeline_;
+};
+
+}  // namespace net

@@ -1,0 +1,211 @@
+#include "net/tls/credentials.hpp"
+
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+#include <openssl/x509v3.h>
+#include <sys/stat.h>
+
+#include "core/base/check.hpp"
+#include "net/pki/names.hpp"
+#include "net/pki/pem.hpp"
+#include "net/pki/x509.hpp"
+#include "net/tls/redact.hpp"
+#include "net/tls/tls_library.hpp"
+
+namespace net {
+
+namespace {
+
+// Of what a stranger shows: a few certificates.
+constexpr int kChainBytesMax = 32 << 10;
+constexpr int kChainDepthMax = 8;
+
+// One of the three settings. Messages use `name`: `value` may be a secret.
+struct PemSetting {
+  std::string value;
+  std::string name;
+};
+struct PemSettings {
+  PemSetting certificate, key, authorities;
+};
+
+PemSettings settings_in(const CredentialFiles& files) {
+  const auto setting = [](const std::string& value, const std::string& given_by,
+                          const std::string& file_name) {
+    return PemSetting{value, is_pem_text(value) ? "the PEM text of " + given_by : file_name};
+  };
+  const std::string key = "--key or LOCKD_KEY";
+  return {setting(files.certificate, "--cert or LOCKD_CERT", files.certificate),
+          setting(files.key, key, name_of_secret_file(files.key, key)),
+          setting(files.authorities, "--ca or LOCKD_CA", files.authorities)};
+}
+
+base::Result<pki::PemFile> read_pem(const PemSetting& setting) {
+  if (!is_pem_text(setting.value)) return pki::read_pem_file(setting.value, setting.name);
+  if (setting.value.find('\n') == std::string::npos)
+    return base::Error{setting.name + " has lost its line breaks: give it unchanged, as in \"$(cat FILE)\""};
+  return pki::PemFile{setting.name, setting.value};
+}
+
+base::Result<std::vector<pki::X509Handle>> read_certificates(const PemSetting& setting) {
+  const auto file = read_pem(setting);
+  if (!file) return file.failure();
+  return pki::parse_certificates(file.value(), tls_library());
+}
+
+base::Result<pki::KeyHandle> read_key(const PemSetting& setting) {
+  const auto file = read_pem(setting);
+  if (!file) return file.failure();
+  return pki::parse_key(file.value(), tls_library());
+}
+
+base::Status check_time(const std::string& path, const X509& certificate) {
+  const auto [begins, ends] = pki::period_of(certificate);
+  if (ends <= pki::wall_now()) return base::Error{path + ": the certificate has expired: give a new one"};
+  if (begins > pki::wall_now())
+    return base::Error{path + ": the certificate is not valid yet: is this machine's clock right?"};
+  return base::Done{};
+}
+
+Expiry expiry_of(const X509& certificate, bool is_authority) {
+  const auto name = pki::name_of(certificate);
+  return {is_authority, name ? name.value() : "", pki::period_of(certificate).not_after};
+}
+
+// Whether others would believe this end.
+base::Status check_chain(const PemSettings& files, SSL_CTX* context) {
+  const std::unique_ptr<X509_STORE_CTX, pki::FreeWith<X509_STORE_CTX_free>> check(
+      X509_STORE_CTX_new_ex(tls_library(), nullptr));
+  STACK_OF(X509)* chain = nullptr;
+  SSL_CTX_get0_chain_certs(context, &chain);
+  X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(context), SSL_CTX_get0_certificate(context), chain);
+  X509_VERIFY_PARAM_set_flags(X509_STORE_CTX_get0_param(check.get()), X509_V_FLAG_PARTIAL_CHAIN);
+  if (X509_verify_cert(check.get()) == 1) return base::Done{};
+  ERR_clear_error();
+  return base::Error{files.certificate.name + ": no authority in " + files.authorities.name +
+                     " vouches for it (" +
+                     X509_verify_cert_error_string(X509_STORE_CTX_get_error(check.get())) + ")"};
+}
+
+base::Status use_certificate(const PemSettings& files, SSL_CTX* context, std::vector<Expiry>& expiries) {
+  auto chain = read_certificates(files.certificate);
+  if (!chain) return chain.failure();
+  const auto& own = *chain->front();
+  if (auto timely = check_time(files.certificate.name, own); !timely) return timely;
+  const auto key = read_key(files.key);
+  if (!key) return key.failure();
+  if (X509_check_private_key(&own, key->get()) != 1) {
+    ERR_clear_error();
+    return base::Error{files.key.name + ": it is the key of another certificate than " +
+                       files.certificate.name};
+  }
+  bool is_taken = SSL_CTX_use_certificate(context, chain->front().get()) == 1 &&
+                  SSL_CTX_use_PrivateKey(context, key->get()) == 1;
+  for (std::size_t i = 1; i < chain->size(); ++i)
+    is_taken = is_taken && SSL_CTX_add1_chain_cert(context, chain->at(i).get()) == 1;
+  ERR_clear_error();
+  if (!is_taken)
+    return base::Error{files.certificate.name + ": its key is too weak for TLS 1.3: make a new one"};
+  expiries.push_back(expiry_of(own, false));
+  return base::Done{};
+}
+
+base::Status use_authorities(const PemSetting& setting, SSL_CTX* context, std::vector<Expiry>& expiries) {
+  const auto authorities = read_certificates(setting);
+  if (!authorities) return authorities.failure();
+  bool is_any_timely = false;
+  for (const auto& authority : authorities.value()) {
+    is_any_timely = is_any_timely || check_time(setting.name, *authority).ok();
+    X509_STORE_add_cert(SSL_CTX_get_cert_store(context), authority.get());
+    expiries.push_back(expiry_of(*authority, true));
+  }
+  if (!is_any_timely) return check_time(setting.name, *authorities->front());
+  return base::Done{};
+}
+
+SSL_CTX* new_context() {
+  auto* context = SSL_CTX_new_ex(tls_library(), nullptr, TLS_method());
+  CHECK(context != nullptr);
+  SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
+  // The first that the other end knows. SHA-256 is in most processors, SHA-384 is not.
+  CHECK(SSL_CTX_set_ciphersuites(
+            context, "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256") == 1);
+  // A session that is resumed would outlive the certificate and the authority that it rests on, and saves
+  // less than a millisecond.
+  SSL_CTX_set_num_tickets(context, 0);
+  SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
+  // The chain that is shown is that of the file; else it would be looked for anew in every handshake.
+  // Thousands of connections that are idle need no buffers (Stream::keep_buffers).
+  SSL_CTX_set_mode(context, SSL_MODE_NO_AUTO_CHAIN | SSL_MODE_RELEASE_BUFFERS);
+  // All that has come, by one call; else a record's header is one of its own.
+  SSL_CTX_set_read_ahead(context, 1);
+  SSL_CTX_set_max_cert_list(context, kChainBytesMax);
+  SSL_CTX_set_verify_depth(context, kChainDepthMax);
+  SSL_CTX_set_verify(context, SSL_VERIFY_PEER, nullptr);
+  X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context), X509_V_FLAG_PARTIAL_CHAIN);
+  return context;
+}
+
+}  // namespace
+
+bool is_pem_text(const std::string& value) {
+  return value.find("-----BEGIN") != std::string::npos;
+}
+
+std::string warning_of_readers(const std::string& key) {
+  struct stat found {};
+  if (key.empty() || ::stat(key.c_str(), &found) != 0 || (found.st_mode & S_IROTH) == 0) return "";
+  return key + ": every user of this machine can read this key: chmod 600 it";
+}
+
+void SslDeleter::operator()(SSL* ssl) const {
+  SSL_free(ssl);
+}
+void SslDeleter::operator()(SSL_CTX* context) const {
+  SSL_CTX_free(context);
+}
+
+base::Result<std::shared_ptr<const Credentials>> Credentials::load(const CredentialFiles& given, Role role) {
+  const auto files = settings_in(given);
+  const std::shared_ptr<Credentials> made(new Credentials);
+  made->context_.reset(new_context());
+  auto* context = made->context_.get();
+  if (!given.certificate.empty()) {
+    if (auto used = use_certificate(files, context, made->expiries_); !used) return used.failure();
+  }
+  if (auto used = use_authorities(files.authorities, context, made->expiries_); !used) return used.failure();
+  if (role == Role::server) {
+    if (!pki::is_for_servers(*SSL_CTX_get0_certificate(context)))
+      return base::Error{files.certificate.name +
+                         ": this certificate is not for servers: it lacks the extended key usage serverAuth"};
+    if (auto vouched = check_chain(files, context); !vouched) return vouched.failure();
+  }
+  made->warning_ = warning_of_readers(given.key);
+  return std::shared_ptr<const Credentials>(made);
+}
+
+SslPtr Credentials::connect(const std::string& known_as) const {
+  const auto host = pki::without_zone(known_as);
+  SslPtr ssl(SSL_new(context_.get()));
+  CHECK(ssl != nullptr);
+  auto* expected = SSL_get0_param(ssl.get());
+  // Where it can't be set, every host would do.
+  if (pki::is_address(host)) {
+    CHECK(X509_VERIFY_PARAM_set1_ip_asc(expected, host.c_str()) == 1);
+  } else {
+    X509_VERIFY_PARAM_set_hostflags(expected, X509_CHECK_FLAG_NEVER_CHECK_SUBJECT);
+    CHECK(X509_VERIFY_PARAM_set1_host(expected, host.data(), host.size()) == 1);
+    SSL_set_tlsext_host_name(ssl.get(), host.c_str());
+  }
+  return ssl;
+}
+
+SslPtr Credentials::accept() const {
+  SslPtr ssl(SSL_new(context_.get()));
+  CHECK(ssl != nullptr);
+  // A server that dials shows a certificate for servers. What it is for is judged by what it says next.
+  SSL_set_purpose(ssl.get(), X509_PURPOSE_ANY);
+  return ssl;
+}
+
+}  // namespace net

@@ -1,0 +1,223 @@
+#include "net/transport/connection.hpp"
+
+#include <algorithm>
+#include <boost/asio/buffer.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/post.hpp>
+#include <cstring>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sstream>
+#include <utility>
+
+#include "core/base/check.hpp"
+#include "net/transport/unix_socket.hpp"
+
+namespace net {
+
+namespace {
+
+// A client's requests are small and its connections many; who fills the buffer gets a larger one.
+constexpr std::size_t kInputBytesMin = 4u << 10;
+constexpr std::size_t kInputBytesMax = 256u << 10;
+// What an outburst has allocated is given back.
+constexpr std::size_t kOutputBytesKept = 256u << 10;
+
+// As much as most clients ever need at once.
+constexpr std::size_t kHeldAlways = 64u << 10;
+
+// The wall clock may be set, and the timer's stands still while the machine is suspended.
+constexpr std::chrono::minutes kExpiryLookEvery{10};
+
+constexpr std::string_view kNoHttpHere =
+    "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n\r\n"
+    "lockctl speaks to this port. HTTP is served where lockd --http says.\n";
+
+std::string remote_of(const Socket& socket) {
+  if (is_local(socket)) return user_of(socket);
+  boost::system::error_code failed;
+  const auto remote = socket.remote_endpoint(failed);
+  if (failed) return "an address that is gone";
+  boost::asio::ip::tcp::endpoint endpoint;
+  std::memcpy(endpoint.data(), remote.data(), remote.size());
+  std::ostringstream text;
+  text << endpoint;
+  return text.str();
+}
+
+}  // namespace
+
+void set_no_delay(Socket& socket) {
+  boost::system::error_code ignored;
+  socket.set_option(boost::asio::ip::tcp::no_delay(true), ignored);
+}
+
+void set_keep_alive(Socket& socket, int silent_seconds, int every_seconds) {
+  using boost::asio::detail::socket_option::integer;
+  boost::system::error_code ignored;
+  socket.set_option(boost::asio::socket_base::keep_alive(true), ignored);
+  socket.set_option(integer<IPPROTO_TCP, TCP_KEEPIDLE>(silent_seconds), ignored);
+  socket.set_option(integer<IPPROTO_TCP, TCP_KEEPINTVL>(every_seconds), ignored);
+  socket.set_option(integer<IPPROTO_TCP, TCP_KEEPCNT>(4), ignored);
+}
+
+Connection::Connection(Socket socket, Protection protection, Turn& turn, std::size_t payload_max)
+    : stream_(std::move(socket), std::move(protection)),
+      turn_(turn),
+      remote_(remote_of(stream_.socket())),
+      reader_(payload_max),
+      input_(kInputBytesMin, '\0') {}
+
+void Connection::count_in(Traffic& traffic) {
+  const auto held = held_;
+  count_held(0);
+  traffic_ = &traffic;
+  count_held(held);
+}
+
+void Connection::count_held(std::size_t bytes) {
+  if (traffic_) traffic_->held += bytes - held_;
+  held_ = bytes;
+}
+
+void Connection::follow_held() {
+  count_held(reader_.buffered() + unsent());
+  if (traffic_ && traffic_->held > traffic_->held_max && held_ > kHeldAlways)
+    close("all that wait here hold " + std::to_string(traffic_->held >> 20) + " MiB, and it " +
+          std::to_string(held_ >> 10) + " KiB of them");
+}
+
+void Connection::start(Handlers handlers) {
+  handlers_ = std::move(handlers);
+  if (!stream_.needs_handshake()) return begin();
+  stream_.shake_hands(
+      [self = shared_from_this()](const std::optional<HandshakeFailure>& f) { self->on_handshake(f); });
+}
+
+void Connection::on_handshake(const std::optional<HandshakeFailure>& failure) {
+  if (!open_) return;
+  if (!failure) return begin();
+  using Kind = HandshakeFailure::Kind;
+  const auto ended = failure->kind == Kind::refused  ? Ended::by_us
+                     : failure->kind == Kind::no_tls ? Ended::no_tls
+                                                     : Ended::by_them;
+  end(ended, failure->why);
+}
+
+void Connection::begin() {
+  ready_ = true;
+  if (const auto ends = stream_.trusted_until()) end_with_certificate(*ends);
+  if (handlers_.ready) handlers_.ready();
+  flush();
+  if (open_) read();
+}
+
+void Connection::end_with_certificate(pki::Time ends) {
+  // In seconds: some certificates end in the year 9999, which is no number of nanoseconds.
+  const auto left = ends - pki::wall_now();
+  if (left <= left.zero()) return close("the certificate that it was accepted by has expired");
+  if (!expiry_) expiry_ = std::make_unique<Timer>(stream_.executor());
+  expiry_->start(std::min<std::chrono::seconds>(left, kExpiryLookEvery),
+                 [this, ends] { end_with_certificate(ends); });
+}
+
+void Connection::read() {
+  stream_.read_some(boost::asio::buffer(input_),
+                    [self = shared_from_this()](const boost::system::error_code& error, std::size_t bytes) {
+                      self->on_read(error, bytes);
+                    });
+}
+
+void Connection::on_read(const boost::system::error_code& error, std::size_t bytes) {
+  if (!open_) return;
+  if (error) return end(Ended::by_them, stream_.explain(error));
+  if (traffic_) traffic_->bytes_in += bytes;
+  reader_.feed(std::string_view(input_).substr(0, bytes));
+  hand_over_frames();
+  if (open_) follow_held();
+  if (!open_) return;
+  if (bytes == input_.size() && bytes < kInputBytesMax) input_.assign(bytes * 2, '\0');
+  read();
+}
+
+void Connection::hand_over_frames() {
+  while (open_ && !closes_when_sent_) {
+    auto frame = reader_.next();
+    if (!frame) return refuse(frame.error());
+    if (!frame.value()) return;
+    if (traffic_) ++traffic_->frames_in;
+    handlers_.frame(*frame.value());
+  }
+}
+
+// Whoever has come to the wrong port is told, in his own words where he speaks HTTP.
+void Connection::refuse(const std::string& why) {
+  const std::string_view said(input_);
+  if (is_tls_alert(said)) return close(kDemandsTls);
+  if (said.starts_with("HTTP/")) return close(kSpeaksHttp);
+  constexpr std::string_view kMethods[] = {"GET ", "HEAD ", "POST ", "PUT ", "DELETE ", "OPTIONS ", "PATCH "};
+  if (std::ranges::none_of(kMethods, [&](std::string_view method) { return said.starts_with(method); }))
+    return close(why);
+  send(kNoHttpHere);
+  close_when_sent("it speaks HTTP");
+}
+
+void Connection::send(std::string_view frame) {
+  if (!open_) return;
+  if (queued_.empty() && writing_.empty()) turn_.has_output(shared_from_this());
+  queued_ += frame;
+  if (traffic_) ++traffic_->frames_out;
+  follow_held();
+}
+
+void Connection::flush() {
+  if (!open_ || !ready_ || !writing_.empty() || queued_.empty()) return;
+  std::swap(queued_, writing_);
+  stream_.write(boost::asio::buffer(writing_),
+                [self = shared_from_this()](const boost::system::error_code& error, std::size_t) {
+                  self->on_written(error);
+                });
+}
+
+void Connection::on_written(const boost::system::error_code& error) {
+  if (traffic_ && !error) traffic_->bytes_out += writing_.size();
+  writing_.clear();
+  if (writing_.capacity() > kOutputBytesKept) writing_.shrink_to_fit();
+  if (!open_) return;
+  follow_held();
+  if (error) return end(Ended::by_them, stream_.explain(error));
+  if (closes_when_sent_ && queued_.empty()) return end(Ended::by_us, *closes_when_sent_);
+  flush();
+}
+
+void Connection::end(Ended ended, std::string why) {
+  if (!open_) return;
+  open_ = false;
+  count_held(0);
+  traffic_ = nullptr;
+  expiry_.reset();
+  stream_.take_in(nullptr);
+  stream_.close();
+  queued_.clear();
+  boost::asio::post(stream_.executor(), [self = shared_from_this(), ended, why = std::move(why)] {
+    const auto closed = std::exchange(self->handlers_, {}).closed;
+    if (closed) closed(ended, why);
+  });
+}
+
+bool Connection::has_unread() const {
+  boost::system::error_code closed;
+  return stream_.socket().available(closed) > 0;
+}
+
+void Connection::close_when_sent(std::string why) {
+  if (unsent() == 0) return close(std::move(why));
+  closes_when_sent_ = std::move(why);
+}
+
+void Connection::abandon() {
+  handlers_ = {};
+  close({});
+}
+
+}  // namespace net

@@ -1,0 +1,102 @@
+// A connection that carries frames both ways. Reads are cut into frames as they come; everything queued while
+// a write is under way leaves in the next one.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "core/wire/frame.hpp"
+#include "net/os/timer.hpp"
+#include "net/transport/stream.hpp"
+#include "net/transport/traffic.hpp"
+#include "net/transport/turn.hpp"
+
+namespace net {
+
+class Connection : public std::enable_shared_from_this<Connection> {
+ public:
+  // Who ended it: this side, for a reason, or the other side or the network. `no_tls`: this side has dialled
+  // with TLS, and the other one speaks none.
+  enum class Ended { by_us, by_them, no_tls };
+
+  struct Handlers {
+    std::function<void(const wire::Frame&)> frame;
+    // Both ends have proved what they are to: from within start() where it is plain. May be empty.
+    std::function<void()> ready = {};
+    // Exactly once, unless abandoned; never from within a call of this object. `why` is for the log.
+    std::function<void(Ended, const std::string& why)> closed;
+  };
+
+  Connection(Socket socket, Protection protection, Turn& turn, std::size_t payload_max);
+
+  void start(Handlers handlers);
+  // From the next frame on.
+  void limit_payload(std::size_t payload_max) { reader_.limit_payload(payload_max); }
+  // From now until its end, which `traffic` outlives.
+  void count_in(Traffic& traffic);
+
+  // After the end of the connection: dropped.
+  void send(std::string_view frame);
+  // Starts writing what was sent, unless a write is under way.
+  void flush();
+  // Something has come that this process has not got round to.
+  bool has_unread() const;
+  // Bytes that the kernel has not taken yet.
+  std::size_t unsent() const { return queued_.size() + writing_.size(); }
+
+  // No frame is handed over after this, and what was not sent is dropped.
+  void close(std::string why) { end(Ended::by_us, std::move(why)); }
+  // The same, once what was sent has left. What comes meanwhile is not read.
+  void close_when_sent(std::string why);
+  // Closes without calling back: the owner goes.
+  void abandon();
+  bool is_open() const { return open_; }
+
+  // The other end's address, also after the connection has ended.
+  const std::string& remote() const { return remote_; }
+  const Stream& stream() const { return stream_; }
+  // For one that is busy, or has few beside it.
+  void keep_buffers() { stream_.keep_buffers(); }
+  // As Stream::take_in, until its end.
+  void take_in(TimeSlices* slices) { stream_.take_in(slices); }
+
+ private:
+  void on_handshake(const std::optional<HandshakeFailure>& failure);
+  void begin();
+  void end_with_certificate(pki::Time ends);
+  void read();
+  void on_read(const boost::system::error_code& error, std::size_t bytes);
+  void hand_over_frames();
+  void refuse(const std::string& why);
+  void on_written(const boost::system::error_code& error);
+  void end(Ended ended, std::string why);
+  void count_held(std::size_t bytes);
+  void follow_held();
+
+  Stream stream_;
+  Turn& turn_;
+  std::string remote_;
+  wire::FrameReader reader_;
+  std::string input_;
+  std::string queued_;
+  std::string writing_;
+  Handlers handlers_;
+  Traffic* traffic_ = nullptr;
+  std::size_t held_ = 0;  // as counted there
+  bool open_ = true;
+  bool ready_ = false;
+  std::unique_ptr<Timer> expiry_;  // of what the other end has proved itself by
+  std::optional<std::string> closes_when_sent_;
+};
+
+// For messages that must not wait for company; the batching is ours.
+void set_no_delay(Socket& socket);
+// After so many silent seconds the other end's machine is asked, four times, whether it is there.
+void set_keep_alive(Socket& socket, int silent_seconds, int every_seconds);
+
+}  // namespace net

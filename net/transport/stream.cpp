@@ -1,0 +1,178 @@
+#include "net/transport/stream.hpp"
+
+#include <boost/asio/ssl/error.hpp>
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+#include <openssl/x509_vfy.h>
+#include <poll.h>
+#include <sys/socket.h>
+
+#include "net/pki/x509.hpp"
+
+namespace net {
+
+namespace {
+
+// RFC 8446 §5.1 and §6: a record's type comes first; an alert is answered in the version that any TLS has.
+constexpr char kHandshakeRecord = 0x16;
+constexpr std::string_view kAlertRecord("\x15\x03\x03", 3);
+constexpr std::string_view kProtocolVersionAlert("\x15\x03\x03\x00\x02\x02\x46", 7);
+
+constexpr const char* kNotForServers = "its certificate is not for servers";
+
+bool is_ssl(const boost::system::error_code& error) {
+  return error.category() == boost::asio::error::get_ssl_category();
+}
+
+bool has_hung_up(int socket) {
+  pollfd state{socket, POLLRDHUP, 0};
+  return ::poll(&state, 1, 0) > 0;
+}
+
+// What the other end says of this end's certificate.
+std::string why_alerted(const boost::system::error_code& error) {
+  switch (ERR_GET_REASON(static_cast<unsigned long>(error.value()))) {
+    case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED:
+      return "the other side refuses this one's certificate: it has expired";
+    case SSL_R_TLSV1_ALERT_UNKNOWN_CA:
+      return "the other side refuses this one's certificate: it doesn't know the authority";
+    case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE:
+    case SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN:
+    case SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE:
+    case SSL_R_SSLV3_ALERT_CERTIFICATE_REVOKED:
+      return "the other side refuses this one's certificate";
+    case SSL_R_TLSV1_ALERT_PROTOCOL_VERSION:
+    case SSL_R_UNSUPPORTED_PROTOCOL:
+      return "it speaks no TLS 1.3";
+    case SSL_R_WRONG_VERSION_NUMBER:
+    case SSL_R_HTTP_REQUEST:
+    case SSL_R_HTTPS_PROXY_REQUEST:
+    case SSL_R_PACKET_LENGTH_TOO_LONG:
+      return kSpeaksNoTls;
+    default:
+      return "TLS: " + error.message();
+  }
+}
+
+std::string why_unverified(long verdict, const std::string& host) {
+  switch (verdict) {
+    case X509_V_ERR_CERT_HAS_EXPIRED:
+      return "its certificate has expired, or one that vouches for it";
+    case X509_V_ERR_CERT_NOT_YET_VALID:
+      return "its certificate is not valid yet: are both clocks right?";
+    case X509_V_ERR_HOSTNAME_MISMATCH:
+    case X509_V_ERR_IP_ADDRESS_MISMATCH:
+      return "its certificate is another host's, not that of " + host;
+    case X509_V_ERR_INVALID_PURPOSE:
+      return kNotForServers;
+    case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
+    case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
+    case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
+    case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
+    case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
+    case X509_V_ERR_CERT_SIGNATURE_FAILURE:
+      return "its certificate is by an unknown authority";
+    default:
+      return std::string("its certificate can't be verified: ") + X509_verify_cert_error_string(verdict);
+  }
+}
+
+}  // namespace
+
+bool is_tls_alert(std::string_view bytes) {
+  return bytes.starts_with(kAlertRecord);
+}
+
+Stream::Stream(Socket socket, Protection protection)
+    : socket_(std::move(socket)), protection_(std::move(protection)) {}
+
+void Stream::shake_hands(OnHandshake done) {
+  if (base::holds_alternative<TlsServer>(protection_)) return look_who_speaks(done);
+  const auto& dialled = base::get<TlsClient>(protection_);
+  begin_tls(dialled.credentials->connect(dialled.host), TlsSession::Side::client, std::move(done));
+}
+
+// By the first byte, which stays where it is.
+void Stream::look_who_speaks(const OnHandshake& done) {
+  socket_.async_wait(Socket::wait_read, [this, done](const boost::system::error_code& error) {
+    char first = 0;
+    const auto got = error ? -1 : ::recv(socket_.native_handle(), &first, 1, MSG_PEEK | MSG_DONTWAIT);
+    // Where a busy server gets round to them late, callers have given up, and a handshake costs time that
+    // those need who still wait.
+    if (got <= 0 || (first == kHandshakeRecord && has_hung_up(socket_.native_handle())))
+      return done(HandshakeFailure{HandshakeFailure::Kind::closed, kClosedByThem});
+    const auto& dialled = base::get<TlsServer>(protection_);
+    if (first == kHandshakeRecord)
+      return begin_tls(dialled.credentials->accept(), TlsSession::Side::server, done);
+    if (dialled.takes_plain) return done(std::nullopt);
+    [[maybe_unused]] const auto sent = ::send(socket_.native_handle(), kProtocolVersionAlert.data(),
+                                              kProtocolVersionAlert.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
+    done(HandshakeFailure{HandshakeFailure::Kind::refused, kSpeaksNoTls});
+  });
+}
+
+void Stream::begin_tls(SslPtr ssl, TlsSession::Side side, OnHandshake done) {
+  tls_ = std::make_unique<TlsSession>(std::move(ssl), side, socket_);
+  boost::asio::post(executor(), [this, done = std::move(done)] {
+    const auto attempt = [this] { return tls_->shake_hands(); };
+    conclude(attempt(), attempt,
+             [this, done](const boost::system::error_code& error, std::size_t) { on_tls(error, done); });
+  });
+}
+
+void Stream::on_tls(const boost::system::error_code& error, const OnHandshake& done) {
+  if (error) return done(failure(error));
+  const bool is_client = base::holds_alternative<TlsClient>(protection_);
+  if (is_client && !pki::is_for_servers(*certificate()))
+    return done(HandshakeFailure{HandshakeFailure::Kind::refused, kNotForServers});
+  if (is_client) keep_buffers();
+  done(std::nullopt);
+}
+
+HandshakeFailure Stream::failure(const boost::system::error_code& error) const {
+  using Kind = HandshakeFailure::Kind;
+  auto* ssl = tls_->ssl();
+  const auto verdict = SSL_get_verify_result(ssl);
+  const auto* dialled = base::get_if<TlsClient>(&protection_);
+  if (verdict != X509_V_OK) return {Kind::refused, why_unverified(verdict, dialled ? dialled->host : "")};
+  // Whoever waits for plain frames closes on what no frame begins with.
+  const bool is_silent = BIO_number_read(SSL_get_rbio(ssl)) == 0;
+  const auto why = explain(error);
+  if (dialled && (is_silent || why == kSpeaksNoTls)) return {Kind::no_tls, kSpeaksNoTls};
+  return {is_ssl(error) ? Kind::refused : Kind::closed, why};
+}
+
+std::string Stream::explain(const boost::system::error_code& error) const {
+  if (error == boost::asio::error::eof) return kClosedByThem;
+  return is_ssl(error) ? why_alerted(error) : error.message();
+}
+
+void Stream::keep_buffers() {
+  if (tls_) SSL_clear_mode(tls_->ssl(), SSL_MODE_RELEASE_BUFFERS);
+}
+
+void Stream::end_output() {
+  boost::system::error_code ignored;
+  socket_.shutdown(Socket::shutdown_send, ignored);
+}
+
+void Stream::close() {
+  boost::system::error_code ignored;
+  socket_.close(ignored);
+}
+
+const X509* Stream::certificate() const {
+  return tls_ ? SSL_get0_peer_certificate(tls_->ssl()) : nullptr;
+}
+
+std::optional<pki::Time> Stream::trusted_until() const {
+  const auto* chain = tls_ ? SSL_get0_verified_chain(tls_->ssl()) : nullptr;
+  std::optional<pki::Time> until;
+  for (int i = 0; chain && i < sk_X509_num(chain); ++i) {
+    const auto ends = pki::period_of(*sk_X509_value(chain, i)).not_after;
+    until = std::min(until.value_or(ends), ends);
+  }
+  return until;
+}
+
+}  // namespace net

@@ -1,0 +1,92 @@
+#include "net/transport/unix_socket.hpp"
+
+#include <boost/asio/local/stream_protocol.hpp>
+#include <cerrno>
+#include <cstdio>
+#include <memory>
+#include <pwd.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+namespace net {
+
+namespace {
+
+using Local = boost::asio::local::stream_protocol;
+
+// Several threads call this, so it must not use fgetpwent's shared buffer.
+std::string user_name(uid_t user) {
+  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::fopen("/etc/passwd", "re"), std::fclose);
+  std::string line(1024, '\0');
+  while (file) {
+    passwd entry{}, *found = nullptr;
+    const int error = ::fgetpwent_r(file.get(), &entry, line.data(), line.size(), &found);
+    if (error == 0 && entry.pw_uid == user) return entry.pw_name;
+    // After ERANGE the same line is read again.
+    if (error == ERANGE) line.resize(2 * line.size());
+    if (error != 0 && error != ERANGE) break;
+  }
+  return "#" + std::to_string(user);
+}
+
+// 0: there is none.
+ino_t file_at(const std::string& path) {
+  struct stat found {};
+  return ::lstat(path.c_str(), &found) == 0 ? found.st_ino : 0;
+}
+
+// A new one can be made there.
+base::Status make_way(boost::asio::io_context& io, const std::string& path) {
+  struct stat found {};
+  if (::lstat(path.c_str(), &found) != 0) return base::Done{};
+  if (!S_ISSOCK(found.st_mode)) return base::Error{"--socket: " + path + " is there, and no socket"};
+  boost::system::error_code error;
+  Local::socket(io).connect(Local::endpoint(path), error);
+  if (error != boost::asio::error::connection_refused)
+    return base::Error{"--socket: somebody listens on " + path + " already"};
+  ::unlink(path.c_str());
+  return base::Done{};
+}
+
+}  // namespace
+
+bool is_local(const Socket& socket) {
+  boost::system::error_code failed;
+  const auto endpoint = socket.local_endpoint(failed);
+  return !failed && endpoint.protocol().family() == AF_UNIX;
+}
+
+std::string user_of(const Socket& socket) {
+  ucred caller{};
+  socklen_t size = sizeof caller;
+  auto fd = const_cast<Socket&>(socket).native_handle();
+  if (::getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &caller, &size) != 0) return "";
+  return "unix:" + user_name(caller.uid);
+}
+
+base::Result<SocketFile> SocketFile::listen(boost::asio::io_context& io, const std::string& path) {
+  if (auto free = make_way(io, path); !free) return free.failure();
+  Local::acceptor acceptor(io);
+  boost::system::error_code error;
+  acceptor.open(Local(), error);
+  if (!error) acceptor.bind(Local::endpoint(path), error);
+  // Nobody can call before it listens.
+  if (!error && ::chmod(path.c_str(), 0666) != 0) error.assign(errno, boost::system::system_category());
+  if (!error) acceptor.listen(boost::asio::socket_base::max_listen_connections, error);
+  if (error) return base::Error{"--socket: can't listen on " + path + ": " + error.message()};
+  return SocketFile(path, std::move(acceptor));
+}
+
+SocketFile::SocketFile(std::string path, Acceptor acceptor)
+    : path_(std::move(path)), file_(file_at(path_)), acceptor_(std::move(acceptor)) {}
+
+SocketFile::SocketFile(SocketFile&& other) noexcept
+    : path_(std::exchange(other.path_, {})), file_(other.file_), acceptor_(std::move(other.acceptor_)) {}
+
+SocketFile::~SocketFile() {
+  if (!path_.empty() && file_at(path_) == file_) ::unlink(path_.c_str());
+}
+
+}  // namespace net

@@ -1,0 +1,98 @@
+#include "sim/check/history/read_text.hpp"
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <fstream>
+#include <optional>
+
+#include "sim/check/history/history_file.hpp"
+
+namespace check {
+
+namespace {
+
+void append_utf8(std::string& text, char32_t c) {
+  const auto add = [&](char32_t bits) { text.push_back(static_cast<char>(bits)); };
+  if (c < 0x80) return add(c);
+  if (c < 0x800) return add(0xC0 | c >> 6), add(0x80 | (c & 0x3F));
+  if (c < 0x10000) {
+    add(0xE0 | c >> 12);
+  } else {
+    add(0xF0 | c >> 18);
+    add(0x80 | (c >> 12 & 0x3F));
+  }
+  add(0x80 | (c >> 6 & 0x3F));
+  add(0x80 | (c & 0x3F));
+}
+
+// Nothing: a character is broken.
+std::optional<std::string> from_utf16(std::string_view bytes, bool little) {
+  if (bytes.size() % 2 != 0) return std::nullopt;
+  const auto unit = [&](std::size_t at) {
+    const auto low = static_cast<unsigned char>(bytes[at + (little ? 0 : 1)]);
+    const auto high = static_cast<unsigned char>(bytes[at + (little ? 1 : 0)]);
+    return static_cast<char32_t>(high << 8 | low);
+  };
+  std::string text;
+  text.reserve(bytes.size() / 2);
+  for (std::size_t at = 0; at < bytes.size(); at += 2) {
+    auto c = unit(at);
+    if (c >= 0xD800 && c < 0xE000) {
+      const auto next = at + 2 < bytes.size() ? unit(at + 2) : 0;
+      if (c >= 0xDC00 || next < 0xDC00 || next >= 0xE000) return std::nullopt;
+      c = 0x10000 + ((c - 0xD800) << 10) + (next - 0xDC00);
+      at += 2;
+    }
+    append_utf8(text, c);
+  }
+  return text;
+}
+
+// Where a file begins with an ASCII character, as all of ours do, UTF-16 shows without a mark, too.
+std::optional<bool> is_little_utf16(std::string_view bytes) {
+  if (bytes.starts_with("\xFF\xFE")) return true;
+  if (bytes.starts_with("\xFE\xFF")) return false;
+  if (bytes.size() < 2 || (bytes[0] == '\0') == (bytes[1] == '\0')) return std::nullopt;
+  return bytes[1] == '\0';
+}
+
+}  // namespace
+
+base::Result<std::string> plain_text(std::string bytes) {
+  constexpr std::string_view kMark = "\xEF\xBB\xBF";
+  if (is_binary(bytes)) return bytes;
+  if (const auto little = is_little_utf16(bytes)) {
+    const auto text = from_utf16(bytes, *little);
+    if (!text || text->find('\0') != std::string::npos)
+      return base::Error{"is neither UTF-8 nor sound UTF-16; save it as UTF-8"};
+    bytes = *text;
+  }
+  if (bytes.starts_with(kMark)) bytes.erase(0, kMark.size());
+  // As old Macs and some tools end lines.
+  if (bytes.find('\n') == std::string::npos) std::ranges::replace(bytes, '\r', '\n');
+  return bytes;
+}
+
+base::Result<std::string> read_text(const std::string& path, const std::string& what) {
+  std::error_code ignored;
+  if (std::filesystem::is_directory(path, ignored))
+    return base::Error{path + ": is a folder; expected " + what};
+  std::ifstream file(path, std::ios::binary);
+  if (!file) return base::Error{path + ": can't be read; expected " + what};
+  std::string bytes;
+  const auto size = std::filesystem::file_size(path, ignored);
+  // Of a pipe it can't be told, and /proc tells 0.
+  if (!ignored) bytes.reserve(size);
+  for (std::array<char, 1 << 16> block; file;) {
+    file.read(block.data(), block.size());
+    bytes.append(block.data(), static_cast<std::size_t>(file.gcount()));
+  }
+  if (file.bad()) return base::Error{path + ": can't be read to its end"};
+  if (bytes.empty()) return base::Error{path + ": is empty; expected " + what};
+  auto text = plain_text(std::move(bytes));
+  if (!text.ok()) return base::Error{path + ": " + text.error()};
+  return text;
+}
+
+}  // namespace check

@@ -1,0 +1,164 @@
+#include "sim/check/models/accesses.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+
+#include "sim/check/util/moments.hpp"
+#include "sim/check/util/text_table.hpp"
+
+namespace check {
+
+namespace {
+
+using What = Access::What;
+
+constexpr const char* kNil = "\x01nil";
+
+std::string_view text_of(const Value& value) {
+  return value ? std::string_view(*value) : std::string_view(kNil);
+}
+
+// Which write of a record each revision is.
+class Revisions {
+ public:
+  void name(Revision revision) { numbers_.try_emplace(revision, 0); }
+  void settle() {
+    std::uint32_t last = 0;
+    for (auto& [revision, number] : numbers_) number = revision == 0 ? 0 : ++last;
+  }
+  std::uint32_t number(Revision revision) const { return numbers_.at(revision); }
+  std::uint32_t size() const { return static_cast<std::uint32_t>(numbers_.size()); }
+
+ private:
+  std::map<Revision, std::uint32_t> numbers_{{0, 0}};
+};
+
+bool wrote(const StatusSet& set, const RecordSeen& seen) {
+  return set.state == seen.state && set.code == seen.code && set.value == seen.value &&
+         set.token == seen.token;
+}
+
+// Whether nothing but plain writes and reads of the record happens, none of which ends by itself.
+bool is_plain_record(std::span<const Item> items) {
+  std::int64_t last = kEver;
+  for (const auto& item : items) {
+    last = std::max({last, item.operation->start, item.operation->end.value_or(kEver)});
+  }
+  return std::ranges::all_of(items, [&](const Item& item) {
+    const Operation& operation = *item.operation;
+    if (const auto* set = get_if<StatusSet>(&operation.op))
+      return !set->token && after(operation.start, set->ttl_ms) > last && !outcome<StaleToken>(operation);
+    const auto* seen = outcome<StatusSeen>(operation);
+    return holds_alternative<StatusGet>(operation.op) && (!seen || (seen->holders.empty() && !seen->more));
+  });
+}
+
+}  // namespace
+
+std::optional<Accesses> accesses_of_register(std::span<const Item> items, const Value& initial) {
+  TextTable values(items.size() + 1);
+  values.add(text_of(initial));
+  Accesses accesses;
+  accesses.all.reserve(items.size());
+  accesses.items.reserve(items.size());
+  std::vector<bool> written{true};
+  const auto write = [&](const Value& value) -> std::uint32_t {
+    const auto number = values.add(text_of(value)).first;
+    written.resize(values.size());
+    if (written[number]) return TextTable::none;
+    written[number] = true;
+    return number;
+  };
+  for (std::uint32_t i = 0; i < items.size(); ++i) {
+    const Operation& operation = *items[i].operation;
+    if (const auto* op = get_if<Write>(&operation.op)) {
+      const auto to = write(op->value);
+      if (to == TextTable::none) return std::nullopt;
+      accesses.add(items, i, What::write, 0, to);
+    } else if (const auto* cas = get_if<Cas>(&operation.op)) {
+      const auto from = values.add(text_of(cas->from)).first;
+      const bool refused = operation.ret && !get<Swapped>(*operation.ret).yes;
+      if (!refused && cas->from == cas->to) {
+        if (operation.ret) accesses.add(items, i, What::read, from, 0);
+        continue;
+      }
+      const auto to = refused ? 0 : write(cas->to);
+      if (to == TextTable::none) return std::nullopt;
+      accesses.add(items, i, refused ? What::refuse : What::swap, from, to);
+    } else if (operation.ret) {
+      accesses.add(items, i, What::read, values.add(text_of(get<ValueSeen>(*operation.ret).value)).first, 0);
+    }
+  }
+  accesses.values = values.size();
+  return accesses;
+}
+
+std::optional<Accesses> accesses_of_record(std::span<const Item> items) {
+  if (!is_plain_record(items)) return std::nullopt;
+  Revisions revisions;
+  std::map<Revision, std::uint32_t> writers;  // items
+  std::map<Revision, const RecordSeen*> untold;
+  std::set<Revision> found;  // by who asked for them, or was refused for them
+  for (std::uint32_t i = 0; i < items.size(); ++i) {
+    const Operation& operation = *items[i].operation;
+    if (const auto* written = outcome<StatusWritten>(operation)) {
+      revisions.name(written->revision);
+      if (!writers.emplace(written->revision, i).second) return std::nullopt;
+    }
+    if (const auto* differs = outcome<RevisionDiffers>(operation))
+      revisions.name(differs->actual), found.insert(differs->actual);
+    const auto* set = get_if<StatusSet>(&operation.op);
+    if (set && set->if_revision) revisions.name(*set->if_revision);
+    if (set && set->if_revision && outcome<StatusWritten>(operation)) found.insert(*set->if_revision);
+    const auto* seen = outcome<StatusSeen>(operation);
+    if (!seen || !seen->record) continue;
+    revisions.name(seen->record->revision);
+    untold.emplace(seen->record->revision, &*seen->record);
+  }
+  revisions.settle();
+  std::erase_if(untold, [&](const auto& one) { return writers.contains(one.first); });
+  // A write of unknown outcome is the one that somebody has seen, where no other can be meant.
+  bool any_unseen = false;
+  for (std::uint32_t i = 0; i < items.size(); ++i) {
+    const auto* set = get_if<StatusSet>(&items[i].operation->op);
+    if (!set || items[i].operation->ret) continue;
+    int meant = 0;
+    for (const auto& [revision, seen] : untold) {
+      if (!wrote(*set, *seen)) continue;
+      if (++meant > 1 || !writers.emplace(revision, i).second) return std::nullopt;
+    }
+    any_unseen = any_unseen || meant == 0;
+    if (meant > 0 && set->if_revision) found.insert(*set->if_revision);
+  }
+  const bool all_known = std::ranges::all_of(
+      found, [&](Revision revision) { return revision == 0 || writers.contains(revision); });
+  if (any_unseen && !all_known) return std::nullopt;
+  Accesses accesses;
+  accesses.in_turn = true;
+  accesses.values = revisions.size();
+  for (const auto& [revision, i] : writers) {
+    const auto& set = get<StatusSet>(items[i].operation->op);
+    const auto from = set.if_revision ? revisions.number(*set.if_revision) : 0;
+    accesses.add(items, i, set.if_revision ? What::swap : What::write, from, revisions.number(revision));
+  }
+  for (std::uint32_t i = 0; i < items.size(); ++i) {
+    const Operation& operation = *items[i].operation;
+    if (const auto* differs = outcome<RevisionDiffers>(operation)) {
+      const auto& asked = get<StatusSet>(operation.op).if_revision;
+      if (!asked || differs->actual == *asked) return std::nullopt;
+      accesses.add(items, i, What::read, revisions.number(differs->actual), 0);
+    }
+    const auto* seen = outcome<StatusSeen>(operation);
+    if (!seen) continue;
+    const auto revision = seen->record ? seen->record->revision : 0;
+    const auto writer = writers.find(revision);
+    if (writer != writers.end() && !wrote(get<StatusSet>(items[writer->second].operation->op), *seen->record))
+      accesses.contradiction = {i, writer->second};
+    accesses.add(items, i, What::read, revisions.number(revision), 0);
+  }
+  return accesses;
+}
+
+}  // namespace check

@@ -1,0 +1,122 @@
+// A lock whose holders come one after the other, as a register: each hold and each time without one is a
+// value, and the tokens tell their order.
+#include <algorithm>
+
+#include "sim/check/models/accesses.hpp"
+#include "sim/check/models/callers.hpp"
+#include "sim/check/util/number_table.hpp"
+
+namespace check {
+
+namespace {
+
+using What = Access::What;
+
+struct PlainHold {
+  Token token;
+  std::uint32_t granted;
+  std::uint32_t given_back = NumberTable::none;
+  // The first that may have ended it.
+  std::uint32_t may_end = NumberTable::none;
+};
+
+// Held exclusively, for as long as its one holder has it.
+bool is_plain(const Acquire& op) {
+  return op.mode == Mode::exclusive && op.lock_delay_ms == 0;
+}
+
+// By token; nothing: something else was granted, or somebody was sent away.
+std::optional<std::vector<PlainHold>> holds_of(std::span<const Item> items) {
+  std::vector<PlainHold> holds;
+  for (std::uint32_t i = 0; i < items.size(); ++i) {
+    const Operation& operation = *items[i].operation;
+    const auto* acquire = get_if<Acquire>(&operation.op);
+    if (!acquire) continue;
+    if (!is_plain(*acquire)) return std::nullopt;
+    const auto* granted = outcome<Granted>(operation);
+    const auto* refused = outcome<NotGranted>(operation);
+    if (granted && granted->entries() > 1) return std::nullopt;
+    if (refused && !acquire->wait && !refused->refused && !operation.group) return std::nullopt;
+    if (granted) holds.push_back({granted->token, i});
+  }
+  if (!std::ranges::is_sorted(holds, {}, &PlainHold::token)) std::ranges::sort(holds, {}, &PlainHold::token);
+  const auto twice = std::ranges::adjacent_find(holds, {}, &PlainHold::token);
+  return twice == holds.end() ? std::optional(std::move(holds)) : std::nullopt;
+}
+
+class LockAccesses {
+ public:
+  LockAccesses(std::span<const Item> items, std::vector<PlainHold> holds)
+      : items_(items), holds_(std::move(holds)) {
+    for (const PlainHold& hold : holds_) numbers_.add(hold.token);
+  }
+
+  std::optional<Accesses> read() {
+    accesses_.in_turn = true;
+    accesses_.values = static_cast<std::uint32_t>(2 * holds_.size() + 1);
+    accesses_.all.reserve(items_.size());
+    accesses_.items.reserve(items_.size());
+    for (std::uint32_t i = 0; i < items_.size(); ++i) {
+      if (!holds_alternative<Acquire>(items_[i].operation->op) && !add(i)) return std::nullopt;
+    }
+    for (std::uint32_t number = 0; number < holds_.size(); ++number) {
+      const PlainHold& hold = holds_[number];
+      const auto held = 2 * number + 1;
+      accesses_.add(items_, hold.granted, What::swap, held - 1, held);
+      const auto end = hold.given_back == NumberTable::none ? hold.may_end : hold.given_back;
+      if (end != NumberTable::none) accesses_.add(items_, end, What::swap, held, held + 1);
+    }
+    return std::move(accesses_);
+  }
+
+ private:
+  bool add(std::uint32_t item) {
+    const Operation& operation = *items_[item].operation;
+    const auto token = token_in<Release, Leave, Renew, CheckHold, Expire>(operation.op);
+    if (!token) return false;
+    const auto number = numbers_.find(*token);
+    const auto* stood = outcome<Stood>(operation);
+    // Nobody was told of that hold: who finds it must be explained by a grant without an outcome.
+    if (number == NumberTable::none) return !stood || !stood->yes;
+    PlainHold& hold = holds_[number];
+    const bool gives_back = token_in<Release, Leave>(operation.op).has_value();
+    const bool is_his = is_same_session(items_[item], items_[hold.granted]);
+    if (gives_back && !is_his) return false;
+    if (!stood) {
+      if (gives_back || holds_alternative<Expire>(operation.op)) may_end(hold, item);
+    } else if (!stood->yes) {
+      accesses_.add(items_, item, What::refuse, 2 * number + 1, 0);
+    } else if (!gives_back) {
+      accesses_.add(items_, item, What::read, 2 * number + 1, 0);
+    } else {
+      if (hold.given_back != NumberTable::none) return false;
+      hold.given_back = item;
+    }
+    return true;
+  }
+
+  void may_end(PlainHold& hold, std::uint32_t item) {
+    const Operation& operation = *items_[item].operation;
+    const Operation& granted = *items_[hold.granted].operation;
+    // What a client believed before it asked is of an earlier part in the hold.
+    const bool believed = holds_alternative<Expire>(operation.op);
+    if (believed && operation.client == granted.client && operation.start < granted.start) return;
+    if (hold.may_end == NumberTable::none || operation.start < items_[hold.may_end].operation->start)
+      hold.may_end = item;
+  }
+
+  std::span<const Item> items_;
+  std::vector<PlainHold> holds_;
+  NumberTable numbers_;
+  Accesses accesses_;
+};
+
+}  // namespace
+
+std::optional<Accesses> accesses_of_lock(std::span<const Item> items) {
+  auto holds = holds_of(items);
+  if (!holds || holds->empty()) return std::nullopt;
+  return LockAccesses(items, *std::move(holds)).read();
+}
+
+}  // namespace check

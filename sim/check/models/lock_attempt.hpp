@@ -1,0 +1,275 @@
+// One operation taking effect on a lock: what it demands of the state, and what becomes of it.
+#pragma once
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/check/models/callers.hpp"
+#include "sim/check/models/model_lock.hpp"
+#include "sim/check/util/moments.hpp"
+
+namespace check {
+
+// After an unmet demand ok is false.
+struct LockModel::Attempt {
+  const LockModel& model;
+  LockModel::State state;
+  std::uint32_t number;
+  std::int64_t now;
+  std::vector<LockModel::State>& out;
+  Holds holds;
+  bool ok = true;
+
+  const Item& caller() const { return model.items_[number]; }
+  const Operation& operation() const { return *caller().operation; }
+  const Item& granted(const Entry& entry) const { return model.items_[entry.item]; }
+  const Acquire& asked(const Entry& entry) const { return check::get<Acquire>(granted(entry).operation->op); }
+
+  Hold* find(Token token) {
+    const auto at = std::ranges::find(holds, token, &Hold::token);
+    return at == holds.end() ? nullptr : &*at;
+  }
+  Hold* live(Token token) {
+    auto* hold = find(token);
+    return hold && hold->life == Life::live ? hold : nullptr;
+  }
+  void erase(Token token) {
+    std::erase_if(holds, [&](const Hold& hold) { return hold.token == token; });
+  }
+
+  bool may_be_over(const Entry& entry) const { return entry.gone || model.over_from_[entry.item] <= now; }
+  bool may_be_over(const Hold& hold) const {
+    return std::ranges::all_of(hold.entries, [&](const Entry& entry) { return may_be_over(entry); });
+  }
+  // Until when at least others are kept from the name where nobody gives this entry back.
+  std::int64_t owes_until(const Entry& entry) const {
+    if (entry.delay_ms == 0) return kEver;
+    return std::min(after(model.over_from_[entry.item], entry.delay_ms), model.closed_from_[entry.item]);
+  }
+  // Whether it need not keep others from the name any more.
+  bool may_clear(const Hold& hold) const {
+    if (hold.owed_until > now || !may_be_over(hold)) return false;
+    const auto alive = model.alive_.find(hold.token);
+    const bool says_more = alive != model.alive_.end() && hold.life != Life::broken && !hold.entered_again;
+    return std::ranges::all_of(hold.entries, [&](const Entry& entry) {
+      if (entry.gone || entry.delay_ms == 0 || model.closed_from_[entry.item] <= now) return true;
+      return owes_until(entry) <= now && (!says_more || after(alive->second, entry.delay_ms) <= now);
+    });
+  }
+
+  void need_live(Token token) { ok &= live(token) != nullptr; }
+  void need_not_live(Token token) {
+    auto* hold = live(token);
+    if (!hold) return;
+    ok &= may_be_over(*hold);
+    if (!hold->may_owe) return erase(token);
+    hold->life = Life::ended;
+    std::erase_if(hold->entries, &Entry::gone);
+  }
+  // Every other hold is over.
+  void need_only(const std::vector<Token>& tokens) {
+    for (const auto& hold : Holds(holds)) {
+      if (std::ranges::find(tokens, hold.token) == tokens.end()) need_not_live(hold.token);
+    }
+  }
+  // What the caller was granted of it is over.
+  void end_his(Token token) {
+    Hold& hold = *find(token);
+    const auto is_own = [&](const Entry& entry) {
+      return !entry.gone && granted(entry).operation->ret && is_his(caller(), granted(entry));
+    };
+    const auto others = [&](const Entry& entry) { return !entry.gone && !is_own(entry); };
+    if (std::ranges::none_of(hold.entries, is_own)) return;
+    if (std::ranges::none_of(hold.entries, others)) return need_not_live(token);
+    for (std::size_t i = hold.entries.size(); i-- > 0;) {
+      if (!is_own(hold.entries[i])) continue;
+      ok &= may_be_over(hold.entries[i]);
+      end_entry(hold, i);
+    }
+    update_mode(hold);
+  }
+  // By itself; the hold stands by others.
+  void end_entry(Hold& hold, std::size_t place) const {
+    hold.some_ended |= hold.may_owe;
+    hold.owed_until = std::max(hold.owed_until, owes_until(hold.entries[place]));
+    hold.entries[place].gone = true;
+  }
+  // To the modes of its entries. What owes a lock delay is kept as it was.
+  void update_mode(Hold& hold) const {
+    if (hold.life != Life::live || hold.mode == Mode::counted) return;
+    hold.mode = Mode::shared;
+    bool first_level = false;
+    for (const auto& entry : hold.entries) {
+      if (entry.gone) continue;
+      if (!entry.weakened && asked(entry).mode == Mode::exclusive) hold.mode = Mode::exclusive;
+      first_level |= may_be_at_first_level(granted(entry));
+    }
+    if (!first_level && !hold.some_ended) hold.mode_max = hold.mode;
+  }
+  // These are given back, and the last one takes the hold along. One that its client did not give back itself
+  // leaves a trace: he may be told that it is gone.
+  template <class IsMeant>
+  void give_back(Token token, IsMeant is_meant) {
+    Hold& hold = *find(token);
+    std::vector<Entry> gone;
+    std::vector<Entry> left;
+    for (Entry entry : hold.entries) {
+      const bool meant = !entry.gone && is_meant(entry);
+      if (meant) gone.push_back(entry);
+      entry.gone |= meant;
+      if (!meant || !is_same_session(caller(), granted(entry))) left.push_back(entry);
+    }
+    ok &= !gone.empty();
+    // Others of his may have ended just before.
+    hold.some_ended |= hold.may_owe && gone.size() > 1 &&
+                       std::ranges::any_of(gone, [&](const Entry& entry) { return may_be_over(entry); });
+    hold.entries = std::move(left);
+    if (!std::ranges::all_of(hold.entries, &Entry::gone)) return update_mode(hold);
+    if (!hold.some_ended) return erase(token);
+    hold.life = Life::owing;
+    hold.delay_ms = 0;
+    hold.some_ended = hold.entered_again = false;
+    hold.entries.clear();
+  }
+
+  // Which entries whoever gives back or weakens by the token alone may mean: all of his; any detached one;
+  // where he has none, any of what he runs under.
+  template <class Then>
+  void each_meaning(Token token, Then then) const {
+    const auto at = std::ranges::find(holds, token, &Hold::token);
+    if (at == holds.end() || (at->life != Life::live && at->life != Life::broken)) return;
+    const auto is_own = [this](const Entry& entry) { return is_same_session(caller(), granted(entry)); };
+    Attempt without = *this;
+    Hold& rest = *without.find(token);
+    bool has_own = false;
+    bool his_stand = false;
+    for (std::size_t i = 0; i < rest.entries.size(); ++i) {
+      if (rest.entries[i].gone || !is_own(rest.entries[i])) continue;
+      has_own = true;
+      his_stand |= !may_be_over(rest.entries[i]);
+      end_entry(rest, i);
+    }
+    if (has_own) then(*this, is_own);
+    for (const auto& entry : at->entries) {
+      const auto is_meant = [entry](const Entry& other) { return other == entry; };
+      if (!entry.gone && is_detached(granted(entry))) then(*this, is_meant);
+      if (!entry.gone && !his_stand && runs_under(caller(), granted(entry))) then(without, is_meant);
+    }
+  }
+  // `then` with every way in which `count` of its entries have ended by themselves.
+  template <class Then>
+  void end_some(const Hold& hold, std::size_t count, std::size_t from, Then then) const {
+    if (count == 0) return then(hold);
+    for (std::size_t i = from; i < hold.entries.size(); ++i) {
+      if (hold.entries[i].gone || !may_be_over(hold.entries[i])) continue;
+      Hold rest = hold;
+      end_entry(rest, i);
+      end_some(rest, count - 1, i, then);
+    }
+  }
+  // `then` with every way in which entries of it have ended by themselves just before: what one of them owes
+  // keeps the hold as it was.
+  template <class Then>
+  void each_past(Token token, Then then) const {
+    then(*this);
+    const auto at = std::ranges::find(holds, token, &Hold::token);
+    if (at == holds.end() || at->life != Life::live || !at->may_owe || at->some_ended) return;
+    const auto count = static_cast<std::size_t>(std::ranges::count_if(
+        at->entries, [&](const Entry& entry) { return !entry.gone && may_be_over(entry); }));
+    for (std::size_t ended = 1; ended <= count && ended < at->entries.size(); ++ended) {
+      end_some(*at, ended, 0, [&](const Hold& rest) {
+        Attempt next = *this;
+        *next.find(token) = rest;
+        then(next);
+      });
+    }
+  }
+  // At the first level the end of one entry among others leaves no lock delay, and a second one asks for
+  // none.
+  void add_entry(Hold& hold, const Acquire& op) const {
+    const bool early = may_be_at_first_level(caller());
+    if (!early) hold.delay_ms = std::max(hold.delay_ms, delay_of(op));
+    for (auto& entry : hold.entries) {
+      if (early || may_be_at_first_level(granted(entry))) entry.delay_ms = 0;
+    }
+    hold.entries.push_back({number, early || !operation().ret ? 0 : hold.delay_ms});
+    hold.entered_again = true;
+    hold.may_owe |= op.lock_delay_ms > 0;
+    update_mode(hold);
+  }
+
+  // What can't be held beside it has ended, and of counted ones so many that there is room; `then` for every
+  // way in which that can be.
+  template <class Then>
+  void make_room(const Acquire& op, Then then) {
+    for (const auto& one : Holds(holds)) {
+      if (go_together(one.mode, one.limit, op.mode, op.limit)) continue;
+      if (op.mode == Mode::shared && one.life == Life::live && leave_to_readers(*find(one.token))) continue;
+      ok &= may_clear(one);
+      erase(one.token);
+    }
+    if (!ok) return;
+    const bool full = op.mode == Mode::counted && holds.size() >= op.limit;
+    drop(full ? holds.size() - op.limit + 1 : 0, 0, then);
+  }
+  // Its writers' entries may be over, and others stand.
+  bool leave_to_readers(Hold& hold) const {
+    Hold rest = hold;
+    for (std::size_t i = rest.entries.size(); i-- > 0;) {
+      const Entry& entry = rest.entries[i];
+      if (entry.gone || entry.weakened || asked(entry).mode != Mode::exclusive) continue;
+      if (!may_be_over(entry)) return false;
+      end_entry(rest, i);
+    }
+    if (std::ranges::all_of(rest.entries, &Entry::gone)) return false;
+    update_mode(rest);
+    if (rest.mode != Mode::shared) return false;
+    hold = rest;
+    return true;
+  }
+  template <class Then>
+  void drop(std::size_t count, std::size_t from, Then then) {
+    if (count == 0) return then(*this);
+    for (std::size_t i = from; i < holds.size(); ++i) {
+      if (!may_clear(holds[i])) continue;
+      Attempt next = *this;
+      next.holds.erase(next.holds.begin() + static_cast<std::ptrdiff_t>(i));
+      next.drop(count - 1, i, then);
+    }
+  }
+  // A client that never heard of his grant gives it back where he can, and that ends it without a delay.
+  std::uint64_t delay_of(const Acquire& op) const { return operation().ret ? op.lock_delay_ms : 0; }
+  void grant(Token token, const Acquire& op) {
+    holds.push_back({token,
+                     Life::live,
+                     op.mode,
+                     op.mode,
+                     op.mode == Mode::counted ? op.limit : 1,
+                     delay_of(op),
+                     op.lock_delay_ms > 0,
+                     false,
+                     false,
+                     kEver,
+                     {{number, delay_of(op)}}});
+    state[0] = token;
+  }
+
+  void need_record() { ok &= state[3] != 0; }
+  void need_no_record() {
+    if (state[3] == 0) return;
+    ok &= earliest_end(model.items_[state[3] - 1]) <= now;
+    state[3] = 0;
+  }
+  void need_revision(Revision revision) {
+    if (revision == 0) return need_no_record();
+    need_record();
+    ok &= state[2] == revision;
+  }
+  void done() {
+    if (!ok) return;
+    state[1] = model.holds_.number(holds);
+    out.push_back(state);
+  }
+};
+
+}  // namespace check

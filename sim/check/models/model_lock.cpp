@@ -1,0 +1,275 @@
+#include "sim/check/models/model_lock.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <set>
+#include <tuple>
+
+#include "core/base/overload.hpp"
+#include "sim/check/models/callers.hpp"
+#include "sim/check/models/presence.hpp"
+#include "sim/check/util/moments.hpp"
+
+namespace check {
+
+namespace {
+
+// Whoever names the hold, not as one of those who had entered it: he speaks for all of it.
+using Speakers = std::map<Token, std::vector<const Item*>>;
+
+// How many entries of a hold somebody has: by session, or by client where none is told.
+using Parts = std::map<std::pair<bool, std::uint64_t>, std::uint64_t>;
+
+std::uint64_t& part_of(Parts& parts, const Operation& operation) {
+  const auto& asker = operation.asker;
+  return parts[{asker.has_value(), asker ? asker->session : operation.client}];
+}
+
+// How often a client was granted a hold.
+struct Entered {
+  std::uint64_t all = 0;
+  std::uint64_t detached = 0;
+};
+
+// At the earliest; of an entry that isn't all that its session has, or, where it is detached, its client:
+// that one goes on believing in the hold until the last of them is over. A detached one may outlive its
+// session, and its client needn't know who has given it back.
+std::int64_t own_end(const Item& item, std::uint64_t of_session, const Entered& of_client) {
+  const auto& acquire = check::get<Acquire>(item.operation->op);
+  const bool has_lease_besides = of_client.detached > (acquire.detached_ms ? 1u : 0u);
+  auto end = kNever;
+  if (acquire.detached_ms && of_client.all > 1) end = after(item.start(), *acquire.detached_ms);
+  if (acquire.max_hold_ms > 0 && (of_session > 1 || has_lease_besides))
+    end = std::min(end, after(item.start(), acquire.max_hold_ms));
+  return end;
+}
+
+bool may_stand_before(Mode mode, std::int64_t level, const Acquire& next) {
+  return level >= next.level && (mode != next.mode || mode != Mode::shared);
+}
+
+}  // namespace
+
+LockModel::LockModel(std::span<const Item> items) : items_(items.begin(), items.end()) {
+  for (const auto& item : items_) learn(item);
+  // Whose an unknown grant was is told by who gives it back, and by who enters it.
+  for (const auto& item : items_) {
+    const auto token = ended_by(*item.operation);
+    who_matters_ |= (token && !tokens_.is_given(*token)) || may_share_holds(item);
+  }
+  tokens_.settle();
+  revisions_.settle();
+  learn_ends();
+  learn_requests();
+  for (std::uint32_t i = 0; i < items_.size(); ++i) traits_.push_back(traits_of(i));
+}
+
+// An entry that its client was told of stands until he stops believing in it, after he was granted it; one
+// that he was not told of may end at once. One beside others of his may end by its own lease or
+// maximum, and he goes on believing in the hold.
+void LockModel::learn_ends() {
+  std::map<Token, Parts> parts;
+  std::map<Token, std::map<std::uint64_t, Entered>> entered;  // by client
+  for (const auto& item : items_) {
+    const auto* granted = outcome<Granted>(*item.operation);
+    if (!granted) continue;
+    auto& his = entered[granted->token][item.operation->client];
+    ++his.all;
+    his.detached += is_detached(item) ? 1 : 0;
+    ++part_of(parts[granted->token], *item.operation);
+  }
+  Speakers speakers;
+  for (const auto& item : items_) {
+    if (const auto* expire = get_if<Expire>(&item.operation->op)) speakers[expire->token].push_back(&item);
+  }
+  over_from_.assign(items_.size(), kNever);
+  closed_from_.assign(items_.size(), kNever);
+  for (std::uint32_t i = 0; i < items_.size(); ++i) {
+    const Item& item = items_[i];
+    if (!holds_alternative<Acquire>(item.operation->op)) continue;
+    if (item.is_optional()) over_from_[i] = item.start();
+    const auto* granted = outcome<Granted>(*item.operation);
+    if (!granted) continue;
+    over_from_[i] = own_end(item, part_of(parts[granted->token], *item.operation),
+                            entered[granted->token][item.operation->client]);
+    for (const Item* expire : speakers[granted->token]) {
+      const auto client = expire->operation->client;
+      const bool his = client == item.operation->client && (expire->loose || expire->start() >= item.start());
+      if (!his && entered[granted->token].contains(client)) continue;
+      over_from_[i] = std::min(over_from_[i], expire->start());
+      if (check::get<Expire>(expire->operation->op).closed)
+        closed_from_[i] = std::min(closed_from_[i], expire->start());
+    }
+  }
+}
+
+// Whoever asks without waiting is sent away, too, where somebody stands in line before him: beside a holder
+// that he could join, or at a free name for one who waits for another name as well.
+void LockModel::learn_requests() {
+  before_.assign(items_.size(), Before::nobody);
+  // By what they ask for, and their priority.
+  std::map<std::pair<Mode, std::int64_t>, Presence> waiting;
+  std::map<std::pair<Mode, std::int64_t>, Presence> for_another;
+  for (const auto& item : items_) {
+    const auto* acquire = get_if<Acquire>(&item.operation->op);
+    if (!acquire || !acquire->wait) continue;
+    const auto until = item.is_optional() ? kNever : *item.operation->end;
+    const std::pair kind(acquire->mode, acquire->level);
+    waiting[kind].add(item.start(), until, {});
+    if (item.operation->group) for_another[kind].add(item.start(), until, {});
+  }
+  for (auto* all : {&waiting, &for_another}) {
+    for (auto& [kind, presence] : *all) presence.settle();
+  }
+  for (std::uint32_t i = 0; i < items_.size(); ++i) {
+    const auto* asked = get_if<Acquire>(&items_[i].operation->op);
+    if (!asked || asked->wait || !outcome<NotGranted>(*items_[i].operation)) continue;
+    constexpr Presence::Who nobody{~std::uint64_t{0}, 0};
+    const auto was_there = [&](const auto& one) {
+      return one.second.has_other(items_[i].start(), *items_[i].operation->end, nobody);
+    };
+    const bool stands = std::ranges::any_of(waiting, [&](const auto& one) {
+      return may_stand_before(one.first.first, one.first.second, *asked) && was_there(one);
+    });
+    if (!stands) continue;
+    // Or behind one who does.
+    before_[i] = std::ranges::any_of(for_another, was_there) ? Before::who_waits_for_another_name
+                                                             : Before::who_waits_for_a_holder;
+  }
+}
+
+std::int64_t LockModel::earliest_end(const Item& item) {
+  return after(item.start(), check::get<StatusSet>(item.operation->op).ttl_ms);
+}
+
+// Collects which tokens and revisions somebody saw in force, or named.
+void LockModel::learn(const Item& item) {
+  const Operation& operation = *item.operation;
+  const auto found_alive = [&](Token token) {
+    if (item.is_optional()) return;
+    const auto known = alive_.try_emplace(token, item.start()).first;
+    known->second = std::max(known->second, item.start());
+  };
+  const bool yes = !operation.ret || (outcome<Stood>(operation) && outcome<Stood>(operation)->yes);
+  const auto saw_token = [&](Token token, bool in_force) {
+    in_force ? tokens_.see(token) : tokens_.name(token);
+  };
+  const auto saw_revision = [&](Revision revision, bool in_force) {
+    in_force&& revision != 0 ? revisions_.see(revision) : revisions_.name(revision);
+  };
+  visit(base::Overload{
+            [](const Acquire&) {},
+            [&](const Release& o) { saw_token(o.token, yes); },
+            [&](const Renew& o) {
+              saw_token(o.token, yes && operation.ret);
+              if (yes) found_alive(o.token);
+            },
+            [&](const CheckHold& o) {
+              saw_token(o.token, yes && operation.ret);
+              if (yes) found_alive(o.token);
+            },
+            [&](const StatusSet& o) {
+              const bool written = !operation.ret || outcome<StatusWritten>(operation);
+              if (o.token) saw_token(*o.token, written);
+              if (o.token && written) found_alive(*o.token);
+              if (o.if_revision) saw_revision(*o.if_revision, written);
+            },
+            [&](const StatusClear& o) {
+              if (o.if_revision) saw_revision(*o.if_revision, !operation.ret || outcome<Cleared>(operation));
+            },
+            [](const StatusGet&) {},
+            [&](const Expire& o) { saw_token(o.token, false); },
+            [](const Read&) {},
+            [](const Write&) {},
+            [](const Cas&) {},
+            [](const Get&) {},
+            [](const Put&) {},
+            [](const Append&) {},
+            [&](const Leave& o) { saw_token(o.token, yes), who_matters_ |= yes; },
+            [&](const Downgrade& o) { saw_token(o.token, yes); },
+            [&](const Break& o) { saw_token(o.token, yes), broken_.insert(o.token); },
+            [](const Once&) {},
+            [](const OnceFinish&) {},
+            [](const Txn&) {},
+        },
+        operation.op);
+  if (const auto* granted = outcome<Granted>(operation)) {
+    granted->entries() > 1 ? saw_token(granted->token, true) : tokens_.give(granted->token);
+    who_matters_ |= granted->entries() > 1;
+    if (operation.group) several_.insert(granted->token);
+  }
+  if (const auto* written = outcome<StatusWritten>(operation)) revisions_.give(written->revision);
+  if (const auto* differs = outcome<RevisionDiffers>(operation)) saw_revision(differs->actual, true);
+  if (const auto* seen = outcome<StatusSeen>(operation)) {
+    for (const auto holder : seen->holders) saw_token(holder, true), found_alive(holder);
+    if (seen->record) saw_revision(seen->record->revision, true);
+    if (seen->record) records_seen_.try_emplace(seen->record->revision, *seen->record);
+  }
+}
+
+Traits LockModel::traits_of(std::uint32_t number) const {
+  const Item& item = items_[number];
+  const Operation& operation = *item.operation;
+  const auto* stood = outcome<Stood>(operation);
+  const bool asks = holds_alternative<Renew>(operation.op) || holds_alternative<CheckHold>(operation.op);
+  const auto* cleared = outcome<Cleared>(operation);
+  Traits traits;
+  const auto* leave = get_if<Leave>(&operation.op);
+  const bool confirms = leave && broken_.contains(leave->token);
+  traits.reads = asks || holds_alternative<StatusGet>(operation.op) || (stood && !stood->yes && !confirms) ||
+                 (cleared && !cleared->existed) || outcome<NotGranted>(operation) ||
+                 outcome<StaleToken>(operation) || outcome<RevisionDiffers>(operation);
+  traits.placed = !holds_alternative<Expire>(operation.op) && !says_nothing(operation) &&
+                  !(traits.reads && item.is_optional());
+  // Grants that nobody was told of are alike; of all else tokens and revisions make nearly everything
+  // different.
+  traits.kind = number;
+  const bool is_unknown = holds_alternative<Acquire>(operation.op) && !operation.ret;
+  for (std::uint32_t i = 0; is_unknown && i < number; ++i) {
+    if (!are_alike(items_[i], item)) continue;
+    traits.kind = i;
+    break;
+  }
+  return traits;
+}
+
+bool LockModel::are_alike(const Item& a, const Item& b) const {
+  const auto* x = get_if<Acquire>(&a.operation->op);
+  const auto& y = check::get<Acquire>(b.operation->op);
+  if (!x || a.operation->ret || x->mode != y.mode || x->limit != y.limit ||
+      x->lock_delay_ms != y.lock_delay_ms || x->detached_ms.has_value() != y.detached_ms.has_value())
+    return false;
+  return !who_matters_ || (a.operation->asker && a.operation->asker == b.operation->asker);
+}
+
+// One that was given up, or refused for what it asked. Of several names another one than this may have been
+// taken.
+bool LockModel::says_nothing(const Operation& operation) const {
+  const auto* not_granted = outcome<NotGranted>(operation);
+  if (!not_granted) return false;
+  return check::get<Acquire>(operation.op).wait || not_granted->refused || operation.group.has_value();
+}
+
+bool LockModel::fits(const Operation& operation) {
+  const auto& ret = operation.ret;
+  if (holds_alternative<Expire>(operation.op)) return !ret;
+  const bool foreign = holds_alternative<Read>(operation.op) || holds_alternative<Write>(operation.op) ||
+                       holds_alternative<Cas>(operation.op) || holds_alternative<Get>(operation.op) ||
+                       holds_alternative<Put>(operation.op) || holds_alternative<Append>(operation.op) ||
+                       holds_alternative<Once>(operation.op) || holds_alternative<OnceFinish>(operation.op);
+  if (foreign || !ret) return !foreign;
+  if (holds_alternative<Acquire>(operation.op))
+    return (outcome<Granted>(operation) && outcome<Granted>(operation)->entries() > 0) ||
+           outcome<NotGranted>(operation);
+  if (holds_alternative<StatusGet>(operation.op)) return outcome<StatusSeen>(operation);
+  if (holds_alternative<StatusClear>(operation.op)) {
+    return outcome<Cleared>(operation) || outcome<RevisionDiffers>(operation);
+  }
+  if (const auto* set = get_if<StatusSet>(&operation.op)) {
+    return outcome<StatusWritten>(operation) || (outcome<RevisionDiffers>(operation) && set->if_revision) ||
+           (outcome<StaleToken>(operation) && set->token);
+  }
+  return outcome<Stood>(operation);
+}
+
+}  // namespace check

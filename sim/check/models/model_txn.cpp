@@ -1,0 +1,201 @@
+#include "sim/check/models/model_txn.hpp"
+
+#include <algorithm>
+
+namespace check {
+
+TxnModel::TxnModel(std::span<const Item> items) {
+  for (const auto& item : items) {
+    add_steps(item);
+    ends_.push_back(steps_.size());
+    returns_.push_back(item.is_optional() ? kNever : *item.operation->end);
+  }
+  for (std::size_t i = 0; i < items.size(); ++i) learn_reads(items[i], steps_of(i));
+  for (std::size_t i = 0; i < items.size(); ++i) learn_writes(steps_of(i));
+  learn_writers(items);
+  give_traits(items);
+  tree_ = ValueTree(keys_.size());
+}
+
+// A loose one has the effect that it had, whatever it found.
+void TxnModel::add_steps(const Item& item) {
+  const Operation& operation = *item.operation;
+  if (const auto* differs = outcome<ValueDiffers>(operation)) {
+    if (!item.loose) add_step(Act::differ, differs->key, &differs->value);
+    return;
+  }
+  const auto& asked = get<Txn>(operation.op).ops;
+  const auto* committed = outcome<Committed>(operation);
+  for (std::size_t i = 0; i < asked.size(); ++i) {
+    const auto& [what, key, its] = committed ? committed->ops[i] : asked[i];
+    const auto* value = its ? &*its : nullptr;
+    if (what == MicroOp::What::read) {
+      if (value && !item.loose) add_step(Act::read, key, value);
+    } else if (what == MicroOp::What::write || (committed && item.loose)) {
+      add_step(Act::write, key, value);
+    } else {
+      add_step(Act::add, key, committed ? value : nullptr, *whole_number(**asked[i].value));
+    }
+  }
+}
+
+void TxnModel::add_step(Act act, std::string_view key, const Value* value, std::int64_t by) {
+  const auto number = key_names_.add(key).first;
+  if (number == keys_.size()) keys_.emplace_back();
+  keys_[number].is_counted |= act == Act::add;
+  keys_[number].is_denied |= act == Act::differ;
+  // 0 is nil's.
+  const auto text = !value ? kAny : *value ? texts_.add(**value).first + 1 : kNil;
+  steps_.push_back({act, number, text, by});
+}
+
+std::span<const TxnModel::Step> TxnModel::steps_of(std::size_t item) const {
+  const auto from = item == 0 ? 0 : ends_[item - 1];
+  return std::span(steps_).subspan(from, ends_[item] - from);
+}
+std::span<TxnModel::Step> TxnModel::steps_of(std::size_t item) {
+  const auto from = item == 0 ? 0 : ends_[item - 1];
+  return std::span(steps_).subspan(from, ends_[item] - from);
+}
+
+std::uint32_t TxnModel::number(std::uint32_t key, std::uint32_t text) const {
+  if (text == kNil) return kNil;
+  const auto [at, is_new] = numbers_.try_emplace({key, text}, static_cast<std::uint32_t>(contents_.size()));
+  if (is_new) contents_.push_back({text});
+  return at->second;
+}
+
+TxnModel::Content& TxnModel::content(std::uint32_t key, std::uint32_t value) const {
+  return value == kNil ? keys_[key].nil : contents_[value];
+}
+
+void TxnModel::learn_reads(const Item& item, std::span<Step> steps) {
+  for (auto& [act, key, value, by] : steps) {
+    if (act == Act::write || value == kAny) continue;
+    value = number(key, value);
+    keys_[key].is_nil_read |= value == kNil;
+    if (act != Act::read || item.is_optional() || keys_[key].is_counted) continue;
+    auto& its = content(key, value);
+    its.first_read = std::min(its.first_read, *item.operation->end);
+    its.last_read = std::max(its.last_read, item.start());
+  }
+}
+
+void TxnModel::learn_writes(std::span<Step> steps) {
+  for (auto& [act, key, value, by] : steps) {
+    if (act != Act::write) continue;
+    const bool is_named = keys_[key].is_counted || value == kNil || numbers_.contains({key, value});
+    value = is_named ? number(key, value) : kUnread;
+    ++content(key, value).writes;
+  }
+}
+
+void TxnModel::learn_writers(std::span<const Item> items) {
+  for (std::uint32_t i = 0; i < items.size(); ++i) {
+    for (const auto& step : steps_of(i)) {
+      const auto until = step.act == Act::write ? written_until(i, step) : kNever;
+      if (until != kNever) keys_[step.key].writers.emplace_back(items[i].start(), until);
+    }
+  }
+  for (auto& key : keys_) {
+    std::ranges::sort(key.writers);
+    auto least = kNever;
+    for (auto i = key.writers.size(); i-- > 0;)
+      least = key.writers[i].second = std::min(key.writers[i].second, least);
+  }
+}
+
+// Whoever finds what only this one writes comes after it.
+std::int64_t TxnModel::written_until(std::uint32_t item, const Step& write) const {
+  const auto& its = content(write.key, write.value);
+  return its.writes == 1 ? std::min(returns_[item], its.first_read) : returns_[item];
+}
+
+bool TxnModel::may_matter(const Step& step) const {
+  const auto& key = keys_[step.key];
+  if (step.act != Act::write) return step.act == Act::add;
+  return key.is_counted || key.is_denied || (step.value == kNil ? key.is_nil_read : step.value != kUnread);
+}
+
+// What need not happen is left out where it would explain nothing.
+void TxnModel::give_traits(std::span<const Item> items) {
+  std::map<std::vector<Step>, std::uint32_t> kinds;
+  for (std::size_t i = 0; i < items.size(); ++i) {
+    const auto steps = steps_of(i);
+    const bool reads =
+        std::ranges::all_of(steps, [](const Step& s) { return s.act == Act::read || s.act == Act::differ; });
+    const bool explains = std::ranges::any_of(steps, [&](const Step& s) { return may_matter(s); });
+    const auto next = static_cast<std::uint32_t>(kinds.size());
+    const auto kind = kinds.try_emplace({steps.begin(), steps.end()}, next).first->second;
+    traits_.push_back({!steps.empty() && (explains || !items[i].is_optional()), reads, kind});
+  }
+}
+
+// Whoever is called then and finds that value finds it still there: nobody writes it again.
+bool TxnModel::is_read_after(std::uint32_t key, std::uint32_t value, std::int64_t time) const {
+  const auto& its = content(key, value);
+  return its.writes == 1 && its.last_read > time;
+}
+
+// Whether somebody who has not been called yet writes another value before the last one finds this.
+bool TxnModel::is_lost(std::uint32_t key, std::uint32_t value, std::int64_t now) const {
+  const auto& writers = keys_[key].writers;
+  const auto next = std::ranges::upper_bound(writers, std::pair(now, kNever));
+  return next != writers.end() && is_read_after(key, value, next->second);
+}
+
+// As lockd adds: to nothing as to 0. kAny: it refuses to.
+std::uint32_t TxnModel::sum(std::uint32_t key, std::uint32_t value, std::int64_t by) const {
+  const auto before = value == kNil ? 0 : whole_number(texts_.text(contents_[value].text - 1));
+  std::int64_t sum = 0;
+  if (!before || __builtin_add_overflow(*before, by, &sum)) return kAny;
+  auto text = std::to_string(sum);
+  auto known = texts_.find(text);
+  if (known == TextTable::none) known = texts_.add(sums_.emplace_back(std::move(text))).first;
+  return number(key, known + 1);
+}
+
+void TxnModel::step(const State& state, std::uint32_t item, std::int64_t now, std::vector<State>& out) const {
+  auto root = state[0];
+  for (const auto& [act, key, value, by] : steps_of(item)) {
+    const auto before = static_cast<std::uint32_t>(tree_.value(root, key));
+    auto after = value;
+    switch (act) {
+      case Act::read:
+        if (before != value) return;
+        continue;
+      case Act::differ:
+        if (before == value) return;
+        continue;
+      case Act::write:
+        break;
+      case Act::add:
+        after = sum(key, before, by);
+        if (after == kAny || (value != kAny && value != after)) return;
+        break;
+    }
+    if (before == after) continue;
+    if (is_read_after(key, before, now) || is_lost(key, after, now)) return;
+    root = tree_.with(root, key, after);
+  }
+  out.push_back({root});
+}
+
+bool TxnModel::rules_out(const State& before, const State& after, std::uint32_t item) const {
+  if (before == after) return false;
+  return std::ranges::any_of(steps_of(item), [&](const Step& step) {
+    const auto old = tree_.value(before[0], step.key), now = tree_.value(after[0], step.key);
+    // A sum may come again.
+    if (old == now || keys_[step.key].is_counted) return false;
+    if (step.act == Act::read) return old == step.value && content(step.key, step.value).writes == 1;
+    return step.act == Act::write && now != step.value &&
+           is_read_after(step.key, static_cast<std::uint32_t>(now), written_until(item, step));
+  });
+}
+
+bool TxnModel::fits(const Operation& operation) {
+  const auto* txn = get_if<Txn>(&operation.op);
+  return txn && (!operation.ret || is_outcome(*txn, *operation.ret));
+}
+
+}  // namespace check

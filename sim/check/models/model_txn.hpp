@@ -1,0 +1,98 @@
+// A store of keys, none of them there at first, and transactions on it.
+#pragma once
+
+#include <array>
+#include <deque>
+#include <map>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "sim/check/history/timeline.hpp"
+#include "sim/check/util/moments.hpp"
+#include "sim/check/util/text_table.hpp"
+#include "sim/check/util/value_tree.hpp"
+
+namespace check {
+
+class TxnModel {
+ public:
+  using State = std::array<std::uint64_t, 1>;  // the numbers of all values, in the tree
+
+  explicit TxnModel(std::span<const Item> items);
+
+  State initial() const { return {ValueTree::kEmpty}; }
+  void step(const State& state, std::uint32_t item, std::int64_t now, std::vector<State>& out) const;
+  // It finds a value that was there before, and nobody writes that again; or it should have written before.
+  bool rules_out(const State& before, const State& after, std::uint32_t item) const;
+  std::span<const Traits> traits() const { return traits_; }
+  std::uint64_t bytes() const { return tree_.bytes(); }
+
+  // What is of no use has no place of its own: see give_traits().
+  static std::vector<bool> useful(std::span<const Item> items) {
+    return std::vector<bool>(items.size(), true);
+  }
+  static bool fits(const Operation& operation);
+
+ private:
+  enum class Act : std::uint8_t { read, differ, write, add };
+  // `value`: at first the number of its text, then that of the text as a value of the key.
+  struct Step {
+    Act act;
+    std::uint32_t key;
+    std::uint32_t value;
+    std::int64_t by = 0;  // of an addition, whose value is the sum
+    auto operator<=>(const Step&) const = default;
+  };
+  static constexpr std::uint32_t kNil = 0;
+  static constexpr std::uint32_t kUnread = 1;  // any that no transaction names but those that write it
+  static constexpr std::uint32_t kAny = ~std::uint32_t{0};
+
+  struct Content {
+    std::uint32_t text = kAny;
+    std::uint32_t writes = 0;
+    // By transactions that certainly find it: when the first has returned, and when the last is called.
+    std::int64_t first_read = kNever;
+    std::int64_t last_read = kEver;
+  };
+  struct Key {
+    Content nil = {kAny, 1};
+    bool is_nil_read = false;
+    bool is_denied = false;   // somebody found another value than one that he names
+    bool is_counted = false;  // somebody adds to it
+    // Of those who write it, by their calls: when, and until when one of them or of the later ones has to.
+    std::vector<std::pair<std::int64_t, std::int64_t>> writers = {};
+  };
+
+  void add_steps(const Item& item);
+  void add_step(Act act, std::string_view key, const Value* value, std::int64_t by = 0);
+  std::span<Step> steps_of(std::size_t item);
+  std::span<const Step> steps_of(std::size_t item) const;
+  void learn_reads(const Item& item, std::span<Step> steps);
+  void learn_writes(std::span<Step> steps);
+  void learn_writers(std::span<const Item> items);
+  void give_traits(std::span<const Item> items);
+  bool may_matter(const Step& step) const;
+
+  std::uint32_t number(std::uint32_t key, std::uint32_t text) const;
+  Content& content(std::uint32_t key, std::uint32_t value) const;
+  std::int64_t written_until(std::uint32_t item, const Step& write) const;
+  bool is_read_after(std::uint32_t key, std::uint32_t value, std::int64_t time) const;
+  bool is_lost(std::uint32_t key, std::uint32_t value, std::int64_t now) const;
+  std::uint32_t sum(std::uint32_t key, std::uint32_t value, std::int64_t by) const;
+
+  std::vector<Step> steps_;        // of one item after the other
+  std::vector<std::size_t> ends_;  // of each item's
+  std::vector<std::int64_t> returns_;
+  std::vector<Traits> traits_;
+  TextTable key_names_;
+  // Sums are met while searching; their numbers say nothing else.
+  mutable std::vector<Key> keys_;
+  mutable TextTable texts_;
+  mutable std::deque<std::string> sums_;
+  mutable std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t> numbers_;  // by key and text
+  mutable std::vector<Content> contents_{2};                                          // by these numbers
+  mutable ValueTree tree_{1};
+};
+
+}  // namespace check

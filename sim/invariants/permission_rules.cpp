@@ -1,0 +1,104 @@
+#include "sim/invariants/permission_rules.hpp"
+
+#include <algorithm>
+
+#include "core/base/overload.hpp"
+
+namespace check {
+
+namespace {
+
+std::set<lock::Right> each_of(lock::Rights rights) {
+  std::set<lock::Right> all;
+  for (const auto right : {lock::Right::see, lock::Right::lock, lock::Right::write, lock::Right::break_holds,
+                           lock::Right::administer}) {
+    if (rights.has(right)) all.insert(right);
+  }
+  return all;
+}
+
+}  // namespace
+
+bool is_within(const std::string& names, const std::string& pattern) {
+  if (pattern.empty() || pattern.back() != '*') return names == pattern;
+  return names.compare(0, pattern.size() - 1, pattern, 0, pattern.size() - 1) == 0;
+}
+
+void PermissionRules::follow(const lock::PolicyChange& change, lock::LogTime now) {
+  const auto rule_of = [&](const std::string& who, const std::string& names) {
+    return std::ranges::find_if(rules_,
+                                [&](const Rule& rule) { return rule.who == who && rule.names == names; });
+  };
+  base::visit(base::Overload{
+                  [&](const lock::Allow& c) {
+                    auto rule = rule_of(c.who, c.names);
+                    if (rule == rules_.end()) rule = rules_.insert(rule, Rule{c.who, c.names, {}});
+                    rule->rights.merge(each_of(c.rights));
+                  },
+                  [&](const lock::Disallow& c) {
+                    const auto rule = rule_of(c.who, c.names);
+                    if (rule == rules_.end()) return;
+                    for (const auto right : each_of(c.rights)) rule->rights.erase(right);
+                    if (rule->rights.empty()) rules_.erase(rule);
+                  },
+                  [&](const lock::JoinGroup& c) { members_.emplace(c.group, c.account); },
+                  [&](const lock::LeaveGroup& c) {
+                    members_.erase({c.group, c.account});
+                  },
+                  [&](const lock::AddKey& c) {
+                    if (std::ranges::count(keys_, c.digest, &Key::digest) > 0) return;
+                    keys_.push_back({++keys_made_, c.digest, c.account, {}});
+                    if (c.lasts) keys_.back().ends = now + *c.lasts;
+                  },
+                  [&](const lock::RevokeKey& c) {
+                    std::erase_if(keys_, [&](const Key& key) {
+                      return key.number == c.number && revoked_.insert(key.digest).second;
+                    });
+                  },
+                  [&](const lock::SetQuota& c) {
+                    quotas_.erase(c.names);
+                    if (c.quota != lock::Quota()) quotas_.emplace(c.names, c.quota);
+                  },
+              },
+              change);
+}
+
+std::optional<std::string> PermissionRules::account_of(const lock::Identity& by, lock::LogTime now) const {
+  if (!by.key.empty()) {
+    const auto key = std::ranges::find(keys_, by.key, &Key::digest);
+    if (key == keys_.end() || (key->ends && now >= *key->ends)) return std::nullopt;
+    return key->account;
+  }
+  // Nobody gets by his name what is said of a group, or of everybody.
+  const bool is_account = !by.name.empty() && by.name[0] != '@' && by.name[0] != '*';
+  return is_account ? by.name : std::string();
+}
+
+bool PermissionRules::is_about(const std::string& who, const std::string& account) const {
+  if (who == "*") return true;
+  if (account.empty()) return false;
+  return who == account || (who[0] == '@' && members_.contains({who.substr(1), account}));
+}
+
+bool PermissionRules::may(const std::string& account, lock::Right right, const std::string& names) const {
+  if (is_open() || account == "unix:root") return true;
+  for (const Rule& rule : rules_) {
+    if (!is_about(rule.who, account) || !is_within(names, rule.names)) continue;
+    if (right == lock::Right::see || rule.rights.contains(right) ||
+        rule.rights.contains(lock::Right::administer))
+      return true;
+  }
+  return false;
+}
+
+bool PermissionRules::may_anything(const std::string& account) const {
+  return is_open() || account == "unix:root" ||
+         std::ranges::any_of(rules_, [&](const Rule& rule) { return is_about(rule.who, account); });
+}
+
+bool PermissionRules::has_key(std::uint64_t number, const std::string& account) const {
+  const auto key = std::ranges::find(keys_, number, &Key::number);
+  return key != keys_.end() && key->account == account;
+}
+
+}  // namespace check

@@ -1,0 +1,168 @@
+// What commands got, held against what they had coming.
+#include "sim/invariants/permissions.hpp"
+
+#include <algorithm>
+
+#include "core/base/overload.hpp"
+
+namespace check {
+
+namespace {
+
+bool says(const lock::Reply& reply, const char* text) {
+  const auto* refused = base::get_if<lock::Refused>(&reply);
+  return refused && refused->why.find(text) != std::string::npos;
+}
+
+// Nothing has come of it, and nothing was told that only he may know who may do it.
+bool is_turned_away(const lock::Reply& reply) {
+  return base::holds_alternative<lock::Refused>(reply) ||
+         base::holds_alternative<lock::SessionExpired>(reply) ||
+         base::holds_alternative<lock::NotHeld>(reply) || base::holds_alternative<lock::StaleToken>(reply) ||
+         base::holds_alternative<lock::StaleSequence>(reply) ||
+         base::holds_alternative<lock::Cancelled>(reply);
+}
+
+}  // namespace
+
+bool is_for_want_of_a_right(const lock::Reply& reply) {
+  return says(reply, "lacks the right") || says(reply, "another account's") ||
+         says(reply, "has no right here") || says(reply, "access key that was shown");
+}
+
+bool is_for_a_quota(const lock::Reply& reply) {
+  return says(reply, "the quota of");
+}
+
+std::string Permissions::owner_of(lock::SessionId session) const {
+  const auto at = sessions_.find(session);
+  return at == sessions_.end() ? "" : at->second;
+}
+
+std::optional<std::string> Permissions::judge(const lock::Command& command, const lock::Reply& reply,
+                                              const lock::Machine& before) {
+  const auto* sequenced = base::get_if<lock::Sequenced>(&command);
+  const auto* keep_alive = base::get_if<lock::KeepAlive>(&command);
+  const auto* close = base::get_if<lock::CloseSession>(&command);
+  const auto session = sequenced    ? sequenced->session
+                       : keep_alive ? keep_alive->session
+                       : close      ? close->session
+                                    : lock::SessionId();
+  // Of a session that isn't there everybody is told that.
+  if (session && !before.sessions().contains(session)) return std::nullopt;
+  const auto bar = bar_for(command, before);
+  const bool is_again = sequenced && judged_.contains({sequenced->session, sequenced->sequence});
+  if (is_again && !bar.is_of_session) return std::nullopt;
+  if (sequenced && !bar.is_of_session) judged_.emplace(sequenced->session, sequenced->sequence);
+  const std::string answer = lock::name_of(reply);
+  if (!bar.why.empty()) {
+    if (bar.counter) ++tried_[bar.counter];
+    const bool is_right =
+        bar.is_of_session ? base::holds_alternative<lock::SessionExpired>(reply) : is_turned_away(reply);
+    if (!is_right) return bar.why + ", and was answered " + answer;
+    return std::nullopt;
+  }
+  // What became of another request is told as it was.
+  if (sequenced && base::holds_alternative<lock::Cancel>(sequenced->operation)) return std::nullopt;
+  if (session && base::holds_alternative<lock::SessionExpired>(reply))
+    return "session " + std::to_string(session.value) + " stands, and its owner is told that it doesn't";
+  if (is_for_want_of_a_right(reply))
+    return "this is allowed, and was refused: " + base::get<lock::Refused>(reply).why;
+  if (is_for_a_quota(reply)) {
+    ++tried_["quotas_refused"];
+    if (!sequenced || !is_over_quota(sequenced->operation, before))
+      return "there is room, and it was refused: " + base::get<lock::Refused>(reply).why;
+  }
+  return std::nullopt;
+}
+
+// What its session has taken and still has part in becomes the account's with it.
+void Permissions::take_over(lock::SessionId session, const std::string& account,
+                            const lock::Machine& before) {
+  sessions_[session] = account;
+  const auto at = before.sessions().find(session);
+  if (account.empty() || at == before.sessions().end()) return;
+  for (const auto& [acquire, token] : at->second.entries) {
+    const auto hold = tokens_.find(token);
+    if (hold != tokens_.end() && hold->second.empty() && takers_[token] == session) hold->second = account;
+  }
+}
+
+void Permissions::follow(const lock::Command& command, const lock::Reply& reply,
+                         const lock::Machine& before) {
+  const auto adopt = [&](lock::SessionId session, const lock::Identity& by) {
+    const auto account = rules_->account_of(by, now_);
+    if (account && !base::holds_alternative<lock::SessionExpired>(reply) && owner_of(session).empty())
+      take_over(session, *account, before);
+  };
+  base::visit(base::Overload{
+                  [&](const lock::OpenSession& c) {
+                    const auto* opened = base::get_if<lock::SessionOpened>(&reply);
+                    if (opened) adopt(opened->session, c.by);
+                  },
+                  [&](const lock::KeepAlive& c) { adopt(c.session, c.by); },
+                  [&](const lock::CloseSession& c) { adopt(c.session, c.by); },
+                  [&](const lock::Sequenced& c) {
+                    adopt(c.session, c.by);
+                    const auto* renew = base::get_if<lock::Renew>(&c.operation);
+                    if (!renew || !base::holds_alternative<lock::Renewed>(reply)) return;
+                    auto& owner = tokens_[renew->token];
+                    if (owner.empty()) owner = owner_of(c.session);
+                  },
+                  [&](const lock::ChangePolicy& c) {
+                    if (!base::holds_alternative<lock::PolicyChanged>(reply)) return;
+                    ++tried_["policy_changes"];
+                    auto changed = std::make_shared<PermissionRules>(*rules_);
+                    for (const auto& change : c.changes) changed->follow(change, now_);
+                    rules_ = std::move(changed);
+                  },
+                  [](const auto&) {},
+              },
+              command);
+}
+
+// At once or after a wait.
+std::optional<std::string> Permissions::judge_grants(const lock::Applied& applied) {
+  for (const auto& event : applied.events) {
+    const auto* granted = base::get_if<lock::LockGranted>(&event);
+    if (!granted) continue;
+    const auto owner = owner_of(granted->session);
+    tokens_[granted->token] = owner;
+    takers_[granted->token] = granted->session;
+    if (const auto bar = lacks(owner, lock::Right::lock, granted->name); !bar.why.empty())
+      return bar.why + ", and is granted it";
+  }
+  return std::nullopt;
+}
+
+// Who enters a hold that stands gets its token, and what it protects.
+std::optional<std::string> Permissions::judge_entry(const lock::Sequenced& command,
+                                                    const lock::Reply& reply) const {
+  const auto* granted = base::get_if<lock::Granted>(&reply);
+  const auto owner = granted ? tokens_.find(granted->token) : tokens_.end();
+  if (owner == tokens_.end() || owner->second.empty() || owner->second == owner_of(command.session))
+    return std::nullopt;
+  return told_as(owner_of(command.session)) + " enters the hold with token " +
+         std::to_string(granted->token.value) + ", which is " + owner->second + "'s";
+}
+
+std::optional<std::string> Permissions::carried_out(lock::LogTime now, const lock::Command* command,
+                                                    const lock::Applied& applied, const lock::Machine& before,
+                                                    const lock::Machine& after) {
+  now_ = now;
+  const auto answer =
+      std::ranges::find_if(applied.answers, [](const auto& one) { return one.command.has_value(); });
+  const auto* reply = answer == applied.answers.end() ? nullptr : &answer->reply;
+  // The first level knows no accounts.
+  const bool is_judged = before.level() > base::kLevelFirst;
+  std::optional<std::string> wrong;
+  if (is_judged && command && reply) wrong = judge(*command, *reply, before);
+  if (is_judged && command && reply) follow(*command, *reply, before);
+  if (auto found = judge_grants(applied); found && !wrong) wrong = std::move(found);
+  if (!is_judged || wrong) return wrong;
+  const auto* sequenced = command ? base::get_if<lock::Sequenced>(command) : nullptr;
+  if (sequenced && reply) wrong = judge_entry(*sequenced, *reply);
+  return wrong ? wrong : judge_usage(before, after);
+}
+
+}  // namespace check

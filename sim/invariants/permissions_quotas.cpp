@@ -1,0 +1,101 @@
+// What there is under each quota, counted anew each time.
+#include <algorithm>
+#include <array>
+
+#include "core/base/overload.hpp"
+#include "sim/invariants/permissions.hpp"
+
+namespace check {
+
+namespace {
+
+lock::Usage count_under(const std::string& pattern, const lock::Machine& machine) {
+  lock::Usage usage;
+  for (const auto& [name, lock] : machine.locks()) {
+    if (!is_within(name, pattern)) continue;
+    ++usage.locks;
+    usage.waiters += lock.queue.size();
+  }
+  for (const auto& [name, record] : machine.records()) {
+    if (!is_within(name, pattern)) continue;
+    ++usage.records;
+    usage.bytes += name.size() + record.value.size();
+  }
+  return usage;
+}
+
+struct Measure {
+  const char* what;
+  std::optional<std::uint64_t> lock::Quota::*bound;
+  std::uint64_t lock::Usage::*used;
+};
+constexpr std::array<Measure, 4> kMeasures = {{
+    {"names in use", &lock::Quota::locks, &lock::Usage::locks},
+    {"places in line", &lock::Quota::waiters, &lock::Usage::waiters},
+    {"records", &lock::Quota::records, &lock::Usage::records},
+    {"bytes of records", &lock::Quota::bytes, &lock::Usage::bytes},
+}};
+
+// What there would be more of under the pattern, were it granted at once or let wait.
+lock::Usage more_by(const lock::Operation& operation, const std::string& pattern,
+                    const lock::Machine& machine) {
+  lock::Usage more;
+  const auto lock_name = [&](const std::string& name) {
+    if (!is_within(name, pattern)) return;
+    if (!machine.locks().contains(name)) ++more.locks;
+    ++more.waiters;
+  };
+  const auto write = [&](const std::string& name, std::uint64_t value_bytes) {
+    if (!is_within(name, pattern)) return;
+    const auto record = machine.records().find(name);
+    const bool is_new = record == machine.records().end();
+    const std::uint64_t old = is_new ? 0 : name.size() + record->second.value.size();
+    if (is_new) ++more.records;
+    more.bytes += std::max(old, name.size() + value_bytes) - old;
+  };
+  base::visit(base::Overload{
+                  [&](const lock::Acquire& o) {
+                    for (const auto& wanted : o.locks) lock_name(wanted.name);
+                    if (o.any > 0) more.locks = std::min<std::uint64_t>(more.locks, o.any);
+                  },
+                  [&](const lock::Once& o) {
+                    lock_name(o.name);
+                    write(o.name, 0);
+                  },
+                  [&](const lock::SetStatus& o) { write(o.name, o.value.size()); },
+                  [](const auto&) {},
+              },
+              operation);
+  return more;
+}
+
+}  // namespace
+
+bool Permissions::is_over_quota(const lock::Operation& operation, const lock::Machine& before) const {
+  return std::ranges::any_of(rules_->quotas(), [&](const auto& quota) {
+    const auto used = count_under(quota.first, before);
+    const auto more = more_by(operation, quota.first, before);
+    return std::ranges::any_of(kMeasures, [&](const Measure& measure) {
+      const auto bound = quota.second.*measure.bound;
+      return bound && more.*measure.used > 0 && used.*measure.used + more.*measure.used > *bound;
+    });
+  });
+}
+
+// A bound that was lowered ends nothing that is there.
+std::optional<std::string> Permissions::judge_usage(const lock::Machine& before,
+                                                    const lock::Machine& after) const {
+  for (const auto& [pattern, quota] : rules_->quotas()) {
+    if (quota == lock::Quota{.requests = quota.requests}) continue;
+    const auto was = count_under(pattern, before), is = count_under(pattern, after);
+    for (const auto& measure : kMeasures) {
+      const auto bound = quota.*measure.bound;
+      if (bound && is.*measure.used > *bound && is.*measure.used > was.*measure.used)
+        return "there are " + std::to_string(is.*measure.used) + " " + measure.what + " under " + pattern +
+               ", and its quota is " + std::to_string(*bound);
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace check

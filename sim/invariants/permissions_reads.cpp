@@ -1,0 +1,141 @@
+// What whoever only asks is shown, and whether he may see it.
+#include <algorithm>
+
+#include "core/base/overload.hpp"
+#include "sim/invariants/permissions.hpp"
+
+namespace check {
+
+namespace {
+
+using Wrong = std::optional<std::string>;
+
+void add_names(const lock::NameView& view, std::vector<std::string>& names) {
+  names.push_back(view.name);
+  for (const auto& holder : view.holders) names.insert(names.end(), holder.with.begin(), holder.with.end());
+}
+
+std::vector<std::string> names_shown(const lock::Reply& reply) {
+  std::vector<std::string> names;
+  if (const auto* view = base::get_if<lock::NameView>(&reply)) add_names(*view, names);
+  if (const auto* listing = base::get_if<lock::Listing>(&reply)) {
+    for (const auto& row : listing->names) add_names(row, names);
+  }
+  if (const auto* reset = base::get_if<lock::Reset>(&reply)) {
+    for (const auto& row : reset->names) add_names(row, names);
+  }
+  if (const auto* changes = base::get_if<lock::Changes>(&reply)) {
+    for (const auto& change : changes->changes) names.push_back(change.name);
+  }
+  // What is about the cluster is for those who see every name.
+  if (const auto* trail = base::get_if<lock::AuditTrail>(&reply)) {
+    for (const auto& entry : trail->entries) names.push_back(entry.name.empty() ? "*" : entry.name);
+  }
+  return names;
+}
+
+// All that the query is about; nothing: it needs no right.
+std::optional<std::string> names_asked(const lock::Query& query) {
+  using Names = std::optional<std::string>;
+  return base::visit(base::Overload{
+                         [](const lock::GetStatus& q) { return Names(q.name); },
+                         [](const lock::WaitStatus& q) { return Names(q.name); },
+                         [](const lock::CheckHold& q) { return Names(q.name); },
+                         [](const lock::GetAudit& q) { return Names(q.name.empty() ? "*" : q.name); },
+                         [](const lock::Watch& q) {
+                           const bool are_many = q.name.empty() || q.name.back() == '/';
+                           return Names(are_many ? q.name + "*" : q.name);
+                         },
+                         [](const auto&) { return Names(); },
+                     },
+                     query);
+}
+
+bool needs_an_administrator(const lock::Admin& request, const lock::Identity& by) {
+  if (base::holds_alternative<lock::AddMember>(request)) return !by.is_server;
+  return !base::holds_alternative<lock::GetMembers>(request) &&
+         !base::holds_alternative<lock::GetMetrics>(request);
+}
+
+// Those are judged where they are carried out.
+bool is_a_command(const lock::Request& asked) {
+  const auto* admin = base::get_if<lock::Admin>(&asked);
+  return !admin ? base::holds_alternative<lock::Command>(asked)
+                : base::holds_alternative<lock::Configure>(*admin) ||
+                      base::holds_alternative<lock::ChangePolicy>(*admin);
+}
+
+Wrong judge_view(const PermissionRules& rules, const std::string& account, const lock::PolicyView& view) {
+  if (view.account != account) return "is taken for '" + view.account + "'";
+  if (rules.may_administer_all(account)) return std::nullopt;
+  for (const auto& [who, names] : view.rules) {
+    if (!rules.is_about(who, account)) return "is shown the rules of " + who;
+  }
+  for (const auto& [group, accounts] : view.groups) {
+    if (!rules.is_about("@" + group, account) || accounts != std::vector{account})
+      return "is shown who is in @" + group;
+  }
+  for (const auto& key : view.keys) {
+    if (!rules.has_key(key.number, account)) return "is shown an access key of " + key.account;
+  }
+  for (const auto& [names, used] : view.quotas) {
+    if (!rules.may_see(account, names)) return "is shown the quota of " + names;
+  }
+  return std::nullopt;
+}
+
+Wrong judge_query(const PermissionRules& rules, const std::string& account, const lock::Query& query,
+                  const lock::Reply& reply) {
+  const auto asked = names_asked(query);
+  const bool needs_any_right = base::holds_alternative<lock::GetSettings>(query);
+  const bool may = needs_any_right ? rules.may_anything(account) : !asked || rules.may_see(account, *asked);
+  if (base::holds_alternative<lock::Refused>(reply)) {
+    if (!may || !is_for_want_of_a_right(reply)) return std::nullopt;
+    return "may ask this, and is refused: " + base::get<lock::Refused>(reply).why;
+  }
+  if (!may) return "may not see " + asked.value_or("anything") + ", and is answered " + lock::name_of(reply);
+  for (const auto& name : names_shown(reply)) {
+    if (!rules.may_see(account, name)) return "is shown " + name + ", which is not for him";
+  }
+  const auto* view = base::get_if<lock::PolicyView>(&reply);
+  return view ? judge_view(rules, account, *view) : std::nullopt;
+}
+
+Wrong judge_admin(const PermissionRules& rules, const std::string& account, const lock::Reply& reply) {
+  const bool may = rules.may_administer_all(account);
+  if (base::holds_alternative<lock::Refused>(reply)) {
+    if (!may || !is_for_want_of_a_right(reply)) return std::nullopt;
+    return "may ask this, and is refused: " + base::get<lock::Refused>(reply).why;
+  }
+  if (may) return std::nullopt;
+  return std::string("doesn't administer the cluster, and is answered ") + lock::name_of(reply);
+}
+
+}  // namespace
+
+Wrong judge_read(const PermissionRules& rules, lock::LogTime now, const lock::Identity& by,
+                 const lock::Request& asked, const lock::Reply& reply) {
+  const bool says_nothing = base::holds_alternative<lock::NotLeader>(reply) ||
+                            base::holds_alternative<lock::LeadershipLost>(reply) ||
+                            base::holds_alternative<lock::Busy>(reply) ||
+                            base::holds_alternative<lock::Health>(reply);
+  const auto* admin = base::get_if<lock::Admin>(&asked);
+  if (says_nothing || is_a_command(asked) || (admin && !needs_an_administrator(*admin, by)))
+    return std::nullopt;
+  const auto account = rules.account_of(by, now);
+  if (!account) {
+    if (base::holds_alternative<lock::Refused>(reply)) return std::nullopt;
+    return std::string("somebody shows an access key that opens nothing, and is answered ") +
+           lock::name_of(reply);
+  }
+  // Reads go by the clock, which runs ahead of the last entry; an idle cluster writes one a minute.
+  constexpr lock::Millis kAheadMax{70'000};
+  if (base::holds_alternative<lock::Refused>(reply) && !rules.account_of(by, now + kAheadMax))
+    return std::nullopt;
+  auto wrong = admin ? judge_admin(rules, *account, reply)
+                     : judge_query(rules, *account, base::get<lock::Query>(asked), reply);
+  if (wrong) return told_as(*account) + " " + *wrong;
+  return std::nullopt;
+}
+
+}  // namespace check

@@ -1,0 +1,64 @@
+// What programs have in common that upload every object of the store which nobody else has uploaded.
+#pragma once
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/workloads/programs.hpp"
+
+namespace sim {
+
+class Uploads : public Program {
+ public:
+  explicit Uploads(const ProgramTuning& tuning) : tuning_(tuning) {
+    for (std::uint32_t i = 0; i < tuning.objects; ++i) wanted_.push_back("object/" + std::to_string(i));
+  }
+
+  // Over a crash he knows what is done, which was written beside the files.
+  Task run(Agent& agent) override {
+    forget_records();
+    while (!wanted_.empty()) {
+      std::swap(wanted_.back(), wanted_[agent.random().below(wanted_.size())]);
+      const auto name = wanted_.back();
+      bool done = false;
+      co_await attempt(agent, name, done);
+      if (done) {
+        agent.learnt_done(name);
+        std::erase(wanted_, name);
+      }
+      const auto pause = tuning_.pace.next(agent);
+      co_await agent.sleep(pause);
+    }
+    const auto close = agent.begin(client::CloseSession{});
+    co_await agent.answer(close);
+  }
+
+ protected:
+  // Between the first byte and the last nobody looks at the lease: what comes too late is the store's to
+  // refuse.
+  Task upload(Agent& agent, std::string name, lock::Token token, Time read_at, bool& stored) {
+    Agent::Until begun;
+    begun.request = agent.ask_store({Agent::UploadStep::begin, name, token, read_at});
+    begun.lost = token;
+    co_await agent.until(begun);
+    if (!agent.store_answered(*begun.request).value_or(false)) co_return;
+    const auto transfer = Duration(tuning_.hold_ns.sample(agent.random()));
+    co_await agent.sleep(transfer);
+    Agent::Until arrived;
+    arrived.request = agent.ask_store({Agent::UploadStep::commit, name, token, read_at});
+    co_await agent.until(arrived);
+    stored = agent.store_answered(*arrived.request).value_or(false);
+  }
+
+ private:
+  // `done`: somebody has uploaded it.
+  virtual Task attempt(Agent& agent, std::string name, bool& done) = 0;
+  virtual void forget_records() {}
+
+  ProgramTuning tuning_;
+  std::vector<std::string> wanted_;
+};
+
+}  // namespace sim

@@ -1,0 +1,184 @@
+#include "core/recovery/backup_parts.hpp"
+
+#include <gtest/gtest.h>
+
+#include "core/state/shards/merge.hpp"
+#include "tests/core/state/founding.hpp"
+
+namespace node {
+namespace {
+
+// A record in each of two groups: "a" in the first, "n" in the other.
+class BackupOfGroups : public testing::Test {
+ protected:
+  BackupOfGroups() : other_(lock::add_group(first_)) {
+    first_.apply({}, {lock::OpenSession{lock::Millis(10'000), "test"}});
+    std::uint64_t sequence = 0;
+    for (const char* name : {"a", "n"}) {
+      lock::SetStatus record;
+      record.name = name;
+      record.state = "done";
+      first_.apply({}, {lock::Sequenced{lock::SessionId(1), lock::Sequence(++sequence), {}, record}});
+    }
+    move(first_, other_, {"m", ""});
+  }
+
+  static void move(lock::Machine& from, lock::Machine& to, const lock::KeyRange& names) {
+    from.apply({}, {lock::MoveNames{names, to.placement()->self}});
+    lock::deliver_letters(from, to);
+  }
+  static lock::BackupPiece piece_of(const lock::Machine& frozen, const std::string& cursor = {}) {
+    auto piece = lock::Image(frozen).piece(cursor, 50);
+    lock::BackupPiece told{{.index = 7, .members = {}, .version = {}},
+                           base::Bytes(std::move(piece.bytes)),
+                           std::move(piece.next),
+                           frozen.names_here({})};
+    for (const auto& [group, replicas] : frozen.map().groups) told.others.push_back(group);
+    return told;
+  }
+  // Nothing: it has to begin anew.
+  static std::optional<lock::Machine> backup_of(const lock::Machine& first, const lock::Machine& other) {
+    BackupParts parts(piece_of(first));
+    while (const auto question = parts.next())
+      parts.take(piece_of(question->group ? other : first, question->cursor));
+    if (parts.have_names_moved()) return std::nullopt;
+    lock::ImageReader image{lock::Limits{}};
+    const auto pieces = parts.finish();
+    if (!pieces.ok()) {
+      ADD_FAILURE() << pieces.error();
+      return std::nullopt;
+    }
+    for (const auto& piece : pieces.value()) EXPECT_TRUE(image.feed(piece.view()));
+    return image.finish().value();
+  }
+
+  lock::Machine first_, other_;
+};
+
+TEST_F(BackupOfGroups, IsOneMachineWithAllNames) {
+  const auto all = backup_of(first_, other_);
+  ASSERT_TRUE(all);
+  EXPECT_EQ(all->records().size(), 2u);
+  EXPECT_EQ(all->elsewhere("n"), std::nullopt);
+}
+
+TEST_F(BackupOfGroups, HasTheAuditTrailsOfAll) {
+  const auto opened = other_.apply({}, {lock::OpenSession{lock::Millis(10'000), "test"}});
+  const auto session = base::get<lock::SessionOpened>(opened.answers.at(0).reply).session;
+  other_.apply(
+      {}, {lock::Sequenced{session, lock::Sequence(1), {}, lock::Acquire{{{"o"}}, true, std::nullopt, ""}}});
+  const auto all = backup_of(first_, other_);
+  ASSERT_TRUE(all);
+  lock::GetAudit question;
+  question.name = "o";
+  EXPECT_EQ(all->audit(question, {}).entries.back().what, "granted");
+}
+
+TEST_F(BackupOfGroups, HasAuditEntriesAsOldAsTheirOwnGroupsClockMadeThem) {
+  const auto opened = other_.apply({}, {lock::OpenSession{lock::Millis(10'000), "test"}});
+  const auto session = base::get<lock::SessionOpened>(opened.answers.at(0).reply).session;
+  other_.apply(
+      lock::LogTime{1'000},
+      {lock::Sequenced{session, lock::Sequence(1), {}, lock::Acquire{{{"o"}}, true, std::nullopt, ""}}});
+  other_.apply(lock::LogTime{1'500}, {});
+  first_.apply(lock::LogTime{9'000}, {});
+  const auto all = backup_of(first_, other_);
+  ASSERT_TRUE(all);
+  const auto is_the_grant = [](const auto& its) {
+    return its.second.record->what == lock::AuditWhat::granted;
+  };
+  const auto& entries = all->audit().entries();
+  const auto grant = std::find_if(entries.begin(), entries.end(), is_the_grant);
+  ASSERT_TRUE(grant != entries.end());
+  EXPECT_EQ(grant->second.record->at.ms, 8'500u);
+}
+
+TEST_F(BackupOfGroups, HasAHoldOfAPoolThatHasMovedWithoutThePoolsFirstName) {
+  lock::Acquire pool{{{"b"}, {"c"}}, true, std::nullopt, ""};
+  pool.any = 1;
+  for (const std::uint64_t id : {2, 3}) {
+    first_.apply({}, {lock::OpenSession{lock::Millis(10'000), "test"}});
+    first_.apply({}, {lock::Sequenced{lock::SessionId(id), lock::Sequence(1), {}, pool}});
+  }
+  move(first_, other_, lock::only("c"));
+  const auto all = backup_of(first_, other_);
+  ASSERT_TRUE(all);
+  EXPECT_EQ(all->holds().size(), 2u);
+}
+
+// "o" is held by a session of the other group, and a session of the first waits for it.
+class BackupOfAGuest : public BackupOfGroups {
+ protected:
+  BackupOfAGuest() {
+    const auto opened = other_.apply({}, {lock::OpenSession{lock::Millis(10'000), "holder"}});
+    holder_ = base::get<lock::SessionOpened>(opened.answers.at(0).reply).session;
+    const lock::Acquire acquire{{{"o"}}, true, std::nullopt, ""};
+    other_.apply({}, {lock::Sequenced{holder_, lock::Sequence(1), {}, acquire}});
+    move(other_, first_, lock::only("o"));
+    first_.apply({}, {lock::OpenSession{lock::Millis(60'000), "waiter"}});
+    first_.apply({}, {lock::Sequenced{lock::SessionId(2), lock::Sequence(1), {}, acquire}});
+  }
+  static lock::SessionId holder_at(lock::Machine& machine, std::uint64_t ms) {
+    machine.apply(lock::LogTime{ms}, {});
+    machine.check();
+    return machine.holds().size() == 1 ? machine.holds().begin()->second.acquirer : lock::SessionId();
+  }
+
+  lock::SessionId holder_;
+};
+
+TEST_F(BackupOfAGuest, KeepsItsHoldForAsLongAsItIsRenewed) {
+  auto all = backup_of(first_, other_);
+  ASSERT_TRUE(all);
+  EXPECT_EQ(holder_at(*all, 9'000), holder_);
+  all->apply(lock::LogTime{9'000}, {lock::KeepAlive{holder_}});
+  EXPECT_EQ(holder_at(*all, 18'000), holder_);
+  EXPECT_EQ(holder_at(*all, 19'000), lock::SessionId(2));
+}
+
+TEST_F(BackupOfAGuest, ThatItsHomeHasEndedGrantsNothingBeforeTheNewClusterDoes) {
+  other_.apply({}, {lock::CloseSession{holder_}});
+  auto all = backup_of(first_, other_);
+  ASSERT_TRUE(all);
+  EXPECT_EQ(holder_at(*all, 0), holder_);
+  EXPECT_EQ(holder_at(*all, 1), lock::SessionId(2));
+}
+
+TEST_F(BackupOfAGuest, WithoutItsHomeEndsItAndWhoeverHasVisitedThere) {
+  first_.apply({}, {lock::BeginVisit{lock::SessionId(1), other_.placement()->self}});
+  auto united = lock::unite({{base::GroupId(0), first_}}).value();
+  united.apply(lock::LogTime{1}, {});
+  EXPECT_FALSE(united.sessions().contains(holder_));
+  EXPECT_FALSE(united.sessions().contains(lock::SessionId(1)));
+  EXPECT_TRUE(united.sessions().contains(lock::SessionId(2)));
+}
+
+TEST_F(BackupOfAGuest, LetsItVisitGroupsThatTheNewClusterAdds) {
+  auto all = backup_of(first_, other_);
+  ASSERT_TRUE(all);
+  auto added = lock::add_group(*all);
+  move(*all, added, lock::only("o"));
+  EXPECT_EQ(holder_at(added, 1), holder_);
+  all->apply(lock::LogTime{1}, {lock::CloseSession{holder_}});
+  lock::deliver_letters(*all, added);
+  EXPECT_EQ(holder_at(added, 2), lock::SessionId(2));
+}
+
+TEST_F(BackupOfGroups, BeginsAnewWhereANameIsInNoneOrInTwo) {
+  const auto first_before = first_, other_before = other_;
+  move(other_, first_, lock::only("n"));
+  EXPECT_FALSE(backup_of(first_before, other_));
+  EXPECT_FALSE(backup_of(first_, other_before));
+}
+
+TEST_F(BackupOfGroups, HasANameOnceThatWentThereAndBackInBetween) {
+  const auto first_before = first_;
+  move(other_, first_, lock::only("n"));
+  move(first_, other_, lock::only("n"));
+  const auto all = backup_of(first_before, other_);
+  ASSERT_TRUE(all);
+  EXPECT_EQ(all->records().size(), 2u);
+}
+
+}  // namespace
+}  // namespace node

@@ -1,0 +1,95 @@
+// What `lockd recover` makes of a folder that was left.
+#include "core/recovery/recovery.hpp"
+
+#include <gtest/gtest.h>
+
+#include "core/node/beginning.hpp"
+#include "core/node/node.hpp"
+#include "core/recovery/restore.hpp"
+
+namespace node {
+namespace {
+
+raft::Recovered with_one_entry() {
+  raft::Recovered found;
+  found.hard_state.term = raft::Term(3);
+  found.snapshot.configuration = raft::bootstrap(3, {"a:1", "b:2", "c:3"});
+  found.entries.push_back({{raft::Index(1), raft::Term(3)}, {1'000}, raft::Noop{}});
+  return found;
+}
+
+// Numbers begin anew at the second level only (lock/rest.cpp): a log of the first must not stay there.
+TEST(Recovery, GoesOnAtTheNewestLevelSinceNobodyElseHasToKnowIt) {
+  const auto remains = look_at(base::NodeId(2), "b:2", {{base::GroupId(0), with_one_entry()}});
+  ASSERT_TRUE(remains.ok());
+  const auto write = refounding(remains.value(), next_epoch(remains->token), lock::Millis(0), "lost");
+  ASSERT_EQ(write.entries.size(), 2u);
+  EXPECT_EQ(base::get<raft::Configuration>(write.entries[0].payload).level, base::kLevelNewest);
+  EXPECT_EQ(write.level, base::kLevelNewest);
+}
+
+TEST(Recovery, HasNothingToGoOnFromWhereAServerWasNeverSentAnything) {
+  const auto remains = look_at(base::NodeId(4), "d:4", {{base::GroupId(0), raft::Recovered()}});
+  ASSERT_FALSE(remains.ok());
+  EXPECT_NE(remains.error().find("has never been sent anything"), std::string::npos);
+}
+
+// The cluster of a backup may have had other groups, without names.
+TEST(Restore, BeginsWithOneGroup) {
+  lock::Machine machine;
+  machine.apply({1'000}, {lock::AddGroup{.servers = {base::NodeId(1)}}});
+  wire::BackupWriter writer;
+  auto file = writer.begin({});
+  for (const auto& part : beginning(machine, {}, 1'000).parts) file += writer.piece(part.bytes.view());
+  file += writer.end();
+  BackupBuilder builder;
+  ASSERT_TRUE(builder.feed(file));
+  const auto backup = builder.finish();
+  ASSERT_TRUE(backup.ok()) << backup.error();
+  EXPECT_EQ(backup->machine.placement()->gone, base::GroupId(1));
+  lock::ImageReader image{lock::Limits{}};
+  for (const auto& piece : backup->pieces) EXPECT_TRUE(image.feed(piece.view()));
+  const auto restored = image.finish();
+  ASSERT_TRUE(restored.ok());
+  EXPECT_EQ(restored->digest(), backup->machine.digest());
+}
+
+constexpr std::chrono::nanoseconds kSince2020 = std::chrono::hours(24 * 365 * 7);
+
+TEST(Epoch, IsAnotherOneAtEachMomentAndAboveAllTokens) {
+  using namespace std::chrono_literals;
+  const lock::Token last(812);
+  const auto first = epoch_at(last, kSince2020).value();
+  EXPECT_GT(first, next_epoch(last));
+  EXPECT_GE(epoch_at(last, kSince2020 + 1ms).value().value - first.value, 1'900u);
+  EXPECT_GE(epoch_at(last, kSince2020 + 1s).value().value - first.value, 1'900'000u);
+  // Of what a restored cluster has given out in a second.
+  EXPECT_GT(epoch_at(lock::Token(first.value + 1'000'000), kSince2020 + 1s).value().value,
+            first.value + 1'000'000);
+}
+
+// With groups, 0.2.0 advanced a counter by 1,024 for each write.
+TEST(Epoch, RisesWithTimeAlsoForABackupThatHasOutrunTheEpochOfItsRelease) {
+  using namespace std::chrono_literals;
+  const lock::Token outrun(static_cast<std::uint64_t>(std::chrono::nanoseconds(kSince2020 + 1h).count()) /
+                           512);
+  EXPECT_LT(epoch_at(outrun, kSince2020).value(), epoch_at(outrun, kSince2020 + 2h).value());
+}
+
+TEST(Epoch, IsAboveAllTokensAlsoByAClockThatIsWrong) {
+  const lock::Token last(std::uint64_t{5} << 40);
+  for (const auto wrong : {-kSince2020, std::chrono::nanoseconds(0), std::chrono::nanoseconds(4096)})
+    EXPECT_GE(epoch_at(last, wrong).value(), next_epoch(last));
+  EXPECT_NE(epoch_at(last, std::chrono::nanoseconds(4096)).value(),
+            epoch_at(last, std::chrono::nanoseconds(8192)).value());
+}
+
+// Else the log would hold a Recover that every replica refuses (lock/rest.cpp).
+TEST(Epoch, IsRefusedWhereNoTokensAreLeft) {
+  EXPECT_TRUE(epoch_at(lock::Token(1), std::chrono::hours(24 * 365 * 72)).ok());
+  EXPECT_FALSE(epoch_at(lock::Token(1), std::chrono::hours(24 * 365 * 74)).ok());
+  EXPECT_FALSE(epoch_at(lock::kEpochMax, kSince2020).ok());
+}
+
+}  // namespace
+}  // namespace node

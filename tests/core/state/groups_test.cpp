@@ -1,0 +1,393 @@
+// Names in several Raft groups, against one machine that has them all: whoever asks can't tell the two apart.
+#include <gtest/gtest.h>
+#include <rapidcheck/gtest.h>
+
+#include "core/base/overload.hpp"
+#include "core/state/shards/merge.hpp"
+#include "core/state/snapshot/image.hpp"
+#include "core/state/types/group_message.hpp"
+#include "founding.hpp"
+#include "story.hpp"
+
+namespace lock {
+namespace {
+
+// Numbers that the one machine has given out, by those that the groups gave out in their place.
+template <class Id>
+class Twins {
+ public:
+  Id of(Id one) const {
+    const auto at = twins_.find(one);
+    return at == twins_.end() ? one : at->second;
+  }
+  void meet(Id one, Id other) {
+    if (!one && !other) return;
+    const auto [at, is_new] = twins_.emplace(one, other);
+    RC_ASSERT(at->second == other);
+    if (is_new) RC_ASSERT(others_.emplace(other, one).second);
+  }
+
+ private:
+  std::map<Id, Id> twins_, others_;
+};
+
+// Letters arrive at once; the clocks of all groups show the same.
+class Groups {
+ public:
+  explicit Groups(std::size_t more) {
+    machines_.emplace_back();
+    for (std::size_t i = 0; i < more; ++i) machines_.push_back(add_group(machines_[0]));
+    deliver();
+  }
+
+  void pass(LogTime stamp) {
+    stamp_ = stamp;
+    for (std::size_t group = 0; group < machines_.size(); ++group) apply(GroupId(group), {});
+    deliver();
+  }
+
+  // As a server asks for a client.
+  Reply ask(const Command& command) {
+    GroupId group = group_for(command);
+    for (int tries = 0; tries < 20; ++tries) {
+      auto reply = apply(group, {command});
+      const auto* elsewhere = base::get_if<Elsewhere>(&reply);
+      deliver();
+      if (elsewhere == nullptr) return reply;
+      const auto& asked = base::get<Sequenced>(command);
+      if (elsewhere->group == group) {
+        if (base::holds_alternative<SessionExpired>(
+                apply(home_of(asked.session), {BeginVisit{asked.session, group}})))
+          return SessionExpired{};
+        deliver();
+      } else if (names_in(asked.operation).size() > 1 && tries > 0) {
+        move(only(elsewhere->name), group);
+      } else {
+        group = elsewhere->group;
+      }
+    }
+    RC_FAIL("a request finds no group");
+  }
+
+  void move(const KeyRange& names, GroupId to) {
+    for (std::size_t from = 0; from < machines_.size(); ++from) {
+      for (bool all = false; !all;) {
+        const auto moved = apply(GroupId(from), {MoveNames{names, to}});
+        all = base::get<NamesMoved>(moved).all;
+        deliver();
+      }
+    }
+  }
+
+  // What a client lets go of is told to every group, as with its renewals.
+  void acknowledge(SessionId session, Sequence mark) {
+    for (std::size_t group = 0; mark && group < machines_.size(); ++group) {
+      if (machines_[group].sessions().contains(session))
+        apply(GroupId(group), {Sequenced{session, mark, mark, Leave{mark}}});
+    }
+    deliver();
+  }
+
+  const Machine& at(const std::string& name) const {
+    for (const Machine& machine : machines_) {
+      if (!machine.elsewhere(name)) return machine;
+    }
+    RC_FAIL("a name is nowhere");
+  }
+
+  std::map<GroupId, Machine> all() const {
+    std::map<GroupId, Machine> all;
+    for (std::size_t group = 0; group < machines_.size(); ++group)
+      all.emplace(GroupId(group), machines_[group]);
+    return all;
+  }
+
+  bool any_blocked(LogTime now) const {
+    for (int name = 0; name < kNames; ++name) {
+      if (at(name_at(name)).view(name_at(name), now).blocked_for) return true;
+    }
+    return false;
+  }
+
+  void check() const {
+    for (const Machine& machine : machines_) {
+      machine.check();
+      ImageReader reader{Limits{}};
+      const auto fed = reader.feed(Image(machine).piece({}, 1u << 20).bytes);
+      if (!fed) RC_FAIL(fed.error());
+      if (const auto read = reader.finish(); !read.ok()) RC_FAIL(read.error());
+    }
+    for (int name = 0; name < kNames; ++name) {
+      const auto here = [&](const Machine& machine) { return !machine.elsewhere(name_at(name)); };
+      RC_ASSERT(std::ranges::count_if(machines_, here) == 1);
+      RC_ASSERT(here(machines_[machines_[0].map().directory.at(name_at(name)).value]));
+    }
+  }
+
+  std::vector<Answer> late;  // answers of the present entry to earlier requests
+  std::map<std::pair<SessionId, Sequence>, std::string> asked_for;
+
+ private:
+  Reply apply(GroupId group, const std::vector<Command>& commands) {
+    auto applied = machines_[group.value].apply(stamp_, commands);
+    Reply reply;
+    for (Answer& answer : applied.answers) {
+      if (answer.command) {
+        reply = std::move(answer.reply);
+      } else {
+        late.push_back(std::move(answer));
+      }
+    }
+    return reply;
+  }
+
+  void deliver() {
+    for (bool any = true; std::exchange(any, false);) {
+      for (std::size_t from = 0; from < machines_.size(); ++from) {
+        const auto outboxes = machines_[from].placement()->outboxes;
+        for (const auto& [to, outbox] : outboxes) {
+          if (outbox.waiting.empty()) continue;
+          any = true;
+          const auto first = outbox.last - outbox.waiting.size() + 1;
+          apply(to, {TakeLetters{GroupId(from), first, outbox.waiting}});
+          // It may come twice.
+          apply(to, {TakeLetters{GroupId(from), first, outbox.waiting}});
+          apply(GroupId(from), {DropLetters{to, outbox.last}});
+        }
+      }
+    }
+  }
+
+  GroupId group_for(const Command& command) const {
+    return base::visit(base::Overload{
+                           [&](const OpenSession& c) {
+                             if (c.parent) return home_of(c.parent);
+                             if (!c.ancestors.empty()) return home_of(c.ancestors.front());
+                             return GroupId(c.who.size() % machines_.size());
+                           },
+                           [](const KeepAlive& c) { return home_of(c.session); },
+                           [](const CloseSession& c) { return home_of(c.session); },
+                           [&](const Sequenced& c) {
+                             const auto names = names_in(c.operation);
+                             return names.empty() ? home_of(c.session) : at(names.front()).placement()->self;
+                           },
+                           [](const auto&) { return GroupId(0); },
+                       },
+                       command);
+  }
+
+  std::vector<Machine> machines_;
+  LogTime stamp_;
+};
+
+struct Comparison {
+  Groups groups{2};
+  Twins<SessionId> sessions;
+  Twins<Token> tokens;
+  Twins<Revision> revisions;
+  std::map<std::pair<SessionId, Sequence>, std::string> asked;
+
+  // The same command, in the numbers of the groups. Nothing: no client would ask that.
+  std::optional<Command> translated(Command command) {
+    bool can_be = true;
+    const auto name_of_request = [&](SessionId session, Sequence acquire) {
+      const auto at = asked.find({session, acquire});
+      can_be = can_be && at != asked.end();
+      return at == asked.end() ? std::string() : at->second;
+    };
+    const auto operation = base::Overload{
+        [&](SessionId, Release& o) {
+          o.token = tokens.of(o.token);
+          if (o.entry) o.entry->session = sessions.of(o.entry->session);
+        },
+        [&](SessionId, SetStatus& o) {
+          if (o.token) o.token = tokens.of(*o.token);
+          if (o.if_revision) o.if_revision = revisions.of(*o.if_revision);
+        },
+        [&](SessionId, ClearStatus& o) {
+          if (o.if_revision) o.if_revision = revisions.of(*o.if_revision);
+        },
+        [&](SessionId session, Cancel& o) { o.name = name_of_request(session, o.acquire); },
+        [&](SessionId session, Leave& o) { o.name = name_of_request(session, o.acquire); },
+        [&](SessionId, auto& o) {
+          if constexpr (requires { o.token; }) o.token = tokens.of(o.token);
+        },
+    };
+    base::visit(base::Overload{
+                    [&](OpenSession& c) {
+                      c.parent = sessions.of(c.parent);
+                      for (auto& id : c.ancestors) id = sessions.of(id);
+                      for (auto& token : c.shown) token = tokens.of(token);
+                    },
+                    [&](Sequenced& c) {
+                      base::visit([&](auto& o) { operation(c.session, o); }, c.operation);
+                      const auto names = names_in(c.operation);
+                      const auto name = names.empty() ? std::string() : names.front();
+                      // No client uses a number twice.
+                      const auto [at, is_new] = asked.emplace(std::pair(c.session, c.sequence), name);
+                      can_be = can_be && (is_new || std::ranges::count(names, at->second) > 0);
+                      c.session = sessions.of(c.session);
+                    },
+                    [&](auto& c) {
+                      if constexpr (requires { c.session; }) c.session = sessions.of(c.session);
+                    },
+                },
+                command);
+    return can_be ? std::optional(command) : std::nullopt;
+  }
+
+  // Of a pool its client knows which names it has.
+  void learn(SessionId session, Sequence sequence, const Reply& reply) {
+    const auto* granted = base::get_if<Granted>(&reply);
+    if (granted != nullptr && !granted->names.empty()) asked[{session, sequence}] = granted->names.front();
+  }
+
+  void compare(const Reply& one, const Reply& other) {
+    if (one.index() != other.index()) RC_FAIL(std::string(name_of(one)) + " became " + name_of(other));
+    base::visit(
+        base::Overload{
+            [&](const SessionOpened& v) {
+              const auto& its = base::get<SessionOpened>(other);
+              sessions.meet(v.session, its.session);
+              RC_ASSERT(v.lease == its.lease);
+            },
+            [&](const Granted& v) {
+              auto its = base::get<Granted>(other);
+              tokens.meet(v.token, its.token);
+              its.token = v.token;
+              // A guest's session is renewed elsewhere.
+              its.lease = v.lease;
+              RC_ASSERT(its == v);
+            },
+            [&](const StatusSet& v) { revisions.meet(v.revision, base::get<StatusSet>(other).revision); },
+            [](const auto&) {},
+        },
+        one);
+  }
+};
+
+struct Move {
+  int name = 0;
+  int names = 0;  // how many in a row
+  int to = 0;
+};
+std::ostream& operator<<(std::ostream& out, const Move& move) {
+  return out << "{" << move.name << "," << move.names << "," << move.to << "}";
+}
+
+// As a cluster goes on from one server's disk, where one of the logs may end some entries earlier than the
+// others.
+void go_on_as_one(const std::vector<std::map<GroupId, Machine>>& past) {
+  const auto lag = std::min(*rc::gen::inRange<std::size_t>(0, 6), past.size() - 1);
+  const GroupId who_lags(*rc::gen::inRange<std::uint64_t>(0, 3));
+  auto machines = past.back();
+  machines.at(who_lags) = past.at(past.size() - 1 - lag).at(who_lags);
+  const auto united = unite(machines);
+  if (!united.ok()) RC_FAIL(united.error());
+  united->check();
+  RC_ASSERT(united->placement()->places == Places());
+  for (const auto& [group, machine] : machines) {
+    RC_ASSERT(united->counters().token >= machine.counters().token);
+    if (lag != 0) continue;
+    for (const auto& [record, state] : machine.records()) {
+      RC_ASSERT(united->records().contains(record));
+      if (!state.once) RC_ASSERT(united->records().at(record).value == state.value);
+    }
+  }
+}
+
+RC_GTEST_PROP(Groups, NobodyNoticesWhereANameIs, ()) {
+  auto told = *steps();
+  // Bounds are those of each group.
+  std::erase_if(told, [](const Step& step) { return step.what == 31; });
+  const auto below = [](int n) { return rc::gen::inRange(0, n); };
+  const auto moves = *rc::gen::container<std::vector<Move>>(
+      rc::gen::build<Move>(rc::gen::set(&Move::name, below(kNames)), rc::gen::set(&Move::names, below(3)),
+                           rc::gen::set(&Move::to, below(3))));
+  Story story;
+  story.machine = Machine();
+  Comparison both;
+  std::size_t entry = 0;
+  bool is_over = false;
+  std::vector<std::map<GroupId, Machine>> past;
+  story.tell(told, [&](const Chapter& chapter) {
+    if (is_over) return;
+    past.push_back(both.groups.all());
+    std::size_t ended = 0;
+    for (const auto& event : chapter.applied.events) ended += base::holds_alternative<SessionEnded>(event);
+    both.groups.late.clear();
+    if (entry++ < moves.size()) {
+      const Move& move = moves[entry - 1];
+      const auto end = move.name + move.names + 1;
+      both.groups.move({name_at(move.name), end < kNames ? name_at(end) : ""},
+                       GroupId(static_cast<std::uint64_t>(move.to)));
+    }
+    both.groups.pass(chapter.stamp);
+    std::vector<std::pair<Reply, Reply>> replies;
+    for (std::size_t i = 0; i < chapter.commands.size() && !is_over; ++i) {
+      const auto command = both.translated(chapter.commands[i]);
+      if (!command) {
+        is_over = true;
+        return;
+      }
+      const auto its = std::ranges::find(chapter.applied.answers, std::optional(i), &Answer::command);
+      const auto reply = both.groups.ask(*command);
+      // Circles over several groups are found by their servers.
+      if (base::holds_alternative<Deadlock>(its->reply) && base::holds_alternative<Queued>(reply)) {
+        is_over = true;
+        return;
+      }
+      // A guest lets go of a broken hold at his home, and its name may be kept from others for longer.
+      if (its->reply.index() != reply.index() && both.groups.any_blocked(chapter.stamp)) {
+        is_over = true;
+        return;
+      }
+      both.compare(its->reply, reply);
+      both.learn(its->session, its->sequence, its->reply);
+      if (const auto* request = base::get_if<Sequenced>(&*command))
+        both.groups.acknowledge(request->session, request->acknowledged);
+    }
+    // In which order sessions end that end together is not told.
+    if (ended > 1) is_over = true;
+    both.groups.check();
+    if (is_over) return;
+    std::vector<const Answer*> late;
+    for (const Answer& answer : chapter.applied.answers) {
+      if (!answer.command) late.push_back(&answer);
+    }
+    if (late.size() != both.groups.late.size() && both.groups.any_blocked(chapter.stamp)) {
+      is_over = true;
+      return;
+    }
+    RC_ASSERT(late.size() == both.groups.late.size());
+    for (const Answer* one : late) {
+      const auto other = std::ranges::find_if(both.groups.late, [&](const Answer& answer) {
+        return answer.session == both.sessions.of(one->session) && answer.sequence == one->sequence;
+      });
+      RC_ASSERT(other != both.groups.late.end());
+      // That a guest is over is told by his home, and what happens at that moment may come before.
+      if (base::holds_alternative<SessionExpired>(one->reply) &&
+          !base::holds_alternative<SessionExpired>(other->reply)) {
+        is_over = true;
+        return;
+      }
+      both.compare(one->reply, other->reply);
+      both.learn(one->session, one->sequence, one->reply);
+    }
+    for (int name = 0; name < kNames; ++name) {
+      const auto one = story.machine.view(name_at(name), chapter.stamp);
+      const auto other = both.groups.at(name_at(name)).view(name_at(name), chapter.stamp);
+      RC_ASSERT(one.holder_count == other.holder_count);
+      RC_ASSERT(one.waiters == other.waiters);
+      // How long a guest believes in a hold that was broken is known at his home alone.
+      RC_ASSERT(one.blocked_for.value_or(Millis(0)) <= other.blocked_for.value_or(Millis(0)));
+      RC_ASSERT(one.record.has_value() == other.record.has_value());
+      if (one.record)
+        RC_ASSERT(one.record->state == other.record->state && one.record->left == other.record->left);
+    }
+  });
+  if (!past.empty()) go_on_as_one(past);
+}
+
+}  // namespace
+}  // namespace lock

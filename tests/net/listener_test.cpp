@@ -1,0 +1,61 @@
+// Connections that can't be accepted for want of descriptors.
+#include "net/server/listener.hpp"
+
+#include <algorithm>
+#include <gtest/gtest.h>
+#include <sys/resource.h>
+#include <unistd.h>
+#include <vector>
+
+#include "tests/net/support.hpp"
+
+namespace net {
+namespace {
+
+// Leaves this process one descriptor, for as long as it is there.
+class OneDescriptorLeft {
+ public:
+  OneDescriptorLeft() {
+    ::getrlimit(RLIMIT_NOFILE, &former_);
+    const int lowest = ::dup(STDIN_FILENO);
+    ::close(lowest);
+    auto limit = former_;
+    limit.rlim_cur = static_cast<rlim_t>(lowest) + 1;
+    ::setrlimit(RLIMIT_NOFILE, &limit);
+  }
+  ~OneDescriptorLeft() { ::setrlimit(RLIMIT_NOFILE, &former_); }
+
+ private:
+  rlimit former_{};
+};
+
+TEST(Doors, SayOnceThatTheyCannotAcceptThoughNowAndThenTheyCan) {
+  constexpr std::size_t kCallers = 4;
+  testing_net::Lines lines;
+  const Log log("lockd", Verbosity::events, lines.sink());
+  boost::asio::io_context io;
+  const Endpoint place{testing_net::own_loopback_address(), 7101};
+  auto acceptor = listen(io, place, false).value();
+  std::vector<std::unique_ptr<testing_net::RawClient>> callers;
+  for (std::size_t i = 0; i < kCallers; ++i)
+    callers.push_back(std::make_unique<testing_net::RawClient>(place));
+  const OneDescriptorLeft scarce;
+  std::size_t accepted = 0;
+  std::vector<Socket> held;
+  const Door door(io, log, std::move(acceptor), [&](Socket socket) {
+    ++accepted;
+    held.push_back(std::move(socket));
+  });
+  const auto end = std::chrono::steady_clock::now() + testing_net::kPatience;
+  while (accepted < kCallers && std::chrono::steady_clock::now() < end) {
+    io.run_one_for(std::chrono::milliseconds(50));
+    // The next one has failed by now.
+    io.poll();
+    held.clear();
+  }
+  EXPECT_EQ(accepted, kCallers);
+  EXPECT_EQ(lines.count("can't accept connections for now: Too many open files"), 1u);
+}
+
+}  // namespace
+}  // namespace net

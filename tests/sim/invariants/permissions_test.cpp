@@ -1,0 +1,132 @@
+// The judge of accounts knows rules that the servers don't, or the reverse: then they let somebody through,
+// or shut him out.
+#include "sim/invariants/permissions.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace check {
+namespace {
+
+using lock::Right;
+using testing::HasSubstr;
+
+constexpr lock::LogTime kNow{1'000};
+
+class PermissionsTest : public testing::Test {
+ protected:
+  // Empty: nothing is wrong.
+  std::string apply(const lock::Command& command) {
+    const auto before = machine;
+    const auto applied = machine.apply(kNow, {command});
+    reply = applied.answers.front().reply;
+    return judge.carried_out(kNow, &command, applied, before, machine).value_or("");
+  }
+  static lock::ChangePolicy change_of(std::vector<lock::PolicyChange> changes) {
+    return {std::move(changes), {"root"}};
+  }
+  void only_the_judge_knows(std::vector<lock::PolicyChange> changes) {
+    const lock::Command command = change_of(std::move(changes));
+    lock::Applied applied;
+    applied.answers.push_back({0, {}, {}, lock::PolicyChanged{}});
+    ASSERT_EQ(judge.carried_out(kNow, &command, applied, machine, machine), std::nullopt);
+  }
+  void only_the_servers_know(std::vector<lock::PolicyChange> changes) {
+    machine.apply(kNow, {change_of(std::move(changes))});
+  }
+  void both_know(std::vector<lock::PolicyChange> changes) {
+    ASSERT_EQ(apply(change_of(std::move(changes))), "");
+    ASSERT_TRUE(base::holds_alternative<lock::PolicyChanged>(reply));
+  }
+  lock::SessionId open(const std::string& account) {
+    EXPECT_EQ(apply(lock::OpenSession{lock::Millis(10'000), account, {}, {}, {}, {account}}), "");
+    return base::get<lock::SessionOpened>(reply).session;
+  }
+  std::string ask(const std::string& account, lock::SessionId session, lock::Operation operation) {
+    return apply(lock::Sequenced{session, lock::Sequence(++sequence), {}, std::move(operation), {account}});
+  }
+  static lock::Acquire acquire(const std::string& name) {
+    lock::Acquire request;
+    request.locks = {{name}};
+    return request;
+  }
+
+  const lock::Allow administered{"root", "*", {Right::administer}};
+  lock::Machine machine;
+  Permissions judge;
+  lock::Reply reply;
+  std::uint64_t sequence = 0;
+};
+
+TEST_F(PermissionsTest, SeesAGrantThatNoRuleAllows) {
+  const auto session = open("ci");
+  only_the_judge_knows({administered, lock::Allow{"ci", "a", {Right::lock}}});
+  EXPECT_EQ(ask("ci", session, acquire("a")), "");
+  EXPECT_THAT(ask("ci", session, acquire("b")), HasSubstr("ci lacks the right 'lock' on b"));
+}
+
+TEST_F(PermissionsTest, SeesARefusalOfWhatIsAllowed) {
+  const auto session = open("ci");
+  only_the_servers_know({administered});
+  EXPECT_THAT(ask("ci", session, acquire("a")), HasSubstr("this is allowed, and was refused"));
+}
+
+TEST_F(PermissionsTest, SeesAQuotaThatIsOverrunAndOneThatHasRoom) {
+  const auto session = open("ci");
+  only_the_judge_knows({lock::SetQuota{"a/*", {.locks = 1}}});
+  EXPECT_EQ(ask("ci", session, acquire("a/1")), "");
+  EXPECT_THAT(ask("ci", session, acquire("a/2")), HasSubstr("2 names in use under a/*, and its quota is 1"));
+  only_the_servers_know({lock::SetQuota{"b/*", {.locks = 0}}});
+  EXPECT_THAT(ask("ci", session, acquire("b/1")), HasSubstr("there is room, and it was refused"));
+}
+
+TEST_F(PermissionsTest, SeesWhoseSessionAndTokenItIs) {
+  const auto session = open("ci");
+  EXPECT_EQ(apply(lock::CloseSession{session, {"eve"}}), "") << "it is refused";
+  EXPECT_EQ(judge.tried().at("foreign_sessions_refused"), 1u);
+  ASSERT_EQ(ask("ci", session, acquire("a")), "");
+  const auto token = base::get<lock::Granted>(reply).token;
+  const auto eves = open("eve");
+  EXPECT_EQ(ask("eve", eves, lock::Release{"a", token}), "");
+  EXPECT_EQ(judge.tried().at("foreign_tokens_refused"), 1u);
+  // The servers take the next one for nobody's, as at the first level.
+  const lock::Command close = lock::CloseSession{session, {"eve"}};
+  lock::Applied applied;
+  applied.answers.push_back({0, session, {}, lock::SessionClosed{}});
+  EXPECT_THAT(judge.carried_out(kNow, &close, applied, machine, machine).value_or(""),
+              HasSubstr("is ci's, not eve's, and was answered session_closed"));
+}
+
+TEST_F(PermissionsTest, KnowsWhichAccessKeysOpen) {
+  const std::string digest(32, 'k');
+  both_know({administered, lock::Allow{"ci", "*", {Right::lock}}, lock::AddKey{"ci", digest, {}, ""}});
+  const lock::OpenSession open{lock::Millis(10'000), "", {}, {}, {}, {"", digest}};
+  EXPECT_EQ(apply(open), "");
+  only_the_judge_knows({lock::RevokeKey{1}});
+  EXPECT_THAT(apply(open), HasSubstr("the access key that was shown opens nothing"));
+}
+
+TEST_F(PermissionsTest, SeesWhoIsShownWhat) {
+  both_know({administered, lock::Allow{"@staff", "a/*", {Right::lock}}, lock::JoinGroup{"staff", "ci"}});
+  const auto read = [&](const std::string& account, const lock::Query& query, const lock::Reply& shown) {
+    return judge_read(*judge.rules(), kNow, {account}, query, shown).value_or("");
+  };
+  lock::NameView one, other;
+  one.name = "a/1";
+  other.name = "b";
+  const lock::Listing both{{one, other}};
+  EXPECT_EQ(read("root", lock::List{}, both), "");
+  EXPECT_THAT(read("ci", lock::List{}, both), HasSubstr("ci is shown b"));
+  EXPECT_THAT(read("eve", lock::GetStatus{"a/1", {}}, one), HasSubstr("may not see a/1"));
+  EXPECT_THAT(read("ci", lock::GetStatus{"a/1", {}}, lock::Refused{"ci lacks the right to see a/1"}),
+              HasSubstr("may ask this, and is refused"));
+  lock::PolicyView view;
+  view.account = "ci";
+  view.rules["@staff"];
+  EXPECT_EQ(read("ci", lock::GetPolicy{}, view), "");
+  view.rules["root"];
+  EXPECT_THAT(read("ci", lock::GetPolicy{}, view), HasSubstr("is shown the rules of root"));
+}
+
+}  // namespace
+}  // namespace check

@@ -32,7 +32,7 @@ ClientThread::ClientThread(client::Config config, net::Security security)
     for (const auto& hold : std::vector(holds_.begin(), holds_.end()))
       if (hold->token == token) lose(*hold, why);
   });
-  driver_->on_mixture([this](const std::string& why) {
+  driver_->on_mismatch([this](const std::string& why) {
     mixture_ = why;
     for (const auto& request : requests_) give_up(*request);
   });

@@ -30,7 +30,7 @@ int carry_out(int argc, char** argv) {
             },
             [](const lockctl::InvalidUsage& usage) { return lockctl::fail(usage.message, usage.code); }},
         lockctl::read_command_line(lockctl::all_verbs(), argc, argv));
-  } catch (const lockctl::Mixture& mixture) {
+  } catch (const lockctl::ClusterMismatch& mixture) {
     return lockctl::fail(mixture.why, cli::kMixture);
   } catch (const std::exception& bug) {
     return lockctl::fail(std::string("stopped by a bug of its own, please report it: ") + bug.what());

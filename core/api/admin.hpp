@@ -115,7 +115,7 @@ struct ReplicasPlaced {
   bool operator==(const ReplicasPlaced&) const = default;
 };
 // What is given of Steering takes the place of what is there.
-struct Steer {
+struct SetPlacementPolicy {
   std::optional<bool> is_manual = {};
   std::optional<std::uint32_t> replicas = {};
   std::optional<std::uint32_t> groups_max = {};
@@ -124,7 +124,7 @@ struct Steer {
   std::optional<Millis> split_after = {};
   std::optional<Millis> merge_after = {};
   std::optional<Millis> replace_after = {};
-  bool operator==(const Steer&) const = default;
+  bool operator==(const SetPlacementPolicy&) const = default;
 };
 // Something is about to be asked of other groups: for the audit trail. Refused where there is no such group.
 struct Announce {
@@ -132,7 +132,7 @@ struct Announce {
   std::string what;
   bool operator==(const Announce&) const = default;
 };
-using MapChange = base::Variant<PlaceReplicas, ReplicasPlaced, Steer, Announce>;
+using MapChange = base::Variant<PlaceReplicas, ReplicasPlaced, SetPlacementPolicy, Announce>;
 // In the log of the first group, as Configure. A retry finds done what was done. Answered MapChanged, or
 // Refused.
 struct ChangeMap {

@@ -241,33 +241,33 @@ struct FullDisks {
 
 // Between Raft groups (placement.hpp), whose servers ask it of one another.
 //
-// To the home of a session: it is about to ask for something there. Answered VisitBegun once it is known
+// To the home of a session: it is about to ask for something there. Answered SessionRegistered once it is known
 // there, or SessionExpired.
-struct BeginVisit {
+struct RegisterSession {
   SessionId session;
   base::GroupId to;
-  bool operator==(const BeginVisit&) const = default;
+  bool operator==(const RegisterSession&) const = default;
 };
-struct Letter;
-// Those that were taken in before are passed over. Answered LettersTaken.
-struct TakeLetters {
+struct GroupMessage;
+// Those that were taken in before are passed over. Answered MessagesReceived.
+struct ReceiveMessages {
   base::GroupId from;
   std::uint64_t first = 0;  // the number of the first of them; the others follow without a gap
-  std::vector<std::shared_ptr<const Letter>> letters;
-  bool operator==(const TakeLetters&) const = default;
+  std::vector<std::shared_ptr<const GroupMessage>> messages;
+  bool operator==(const ReceiveMessages&) const = default;
 };
 // They have arrived.
-struct DropLetters {
+struct AcknowledgeMessages {
   base::GroupId to;
   std::uint64_t through = 0;
-  bool operator==(const DropLetters&) const = default;
+  bool operator==(const AcknowledgeMessages&) const = default;
 };
 
 // Configure, ChangePolicy, AddGroup, MoveNames and ChangeMap: never asked by a client as a command, but as an
 // operator's request (admin.hpp).
-using Command =
-    base::Variant<OpenSession, KeepAlive, CloseSession, Sequenced, Recover, Configure, ChangePolicy,
-                  FullDisks, AddGroup, MoveNames, BeginVisit, TakeLetters, DropLetters, ChangeMap>;
+using Command = base::Variant<OpenSession, KeepAlive, CloseSession, Sequenced, Recover, Configure,
+                              ChangePolicy, FullDisks, AddGroup, MoveNames, RegisterSession, ReceiveMessages,
+                              AcknowledgeMessages, ChangeMap>;
 
 // Who asks, whatever he has written there himself. What groups ask of each other says nothing.
 inline void sign(Command& command, const Identity& by) {

@@ -30,25 +30,26 @@ std::vector<NodeId> Replicas::servers() const {
   return servers;
 }
 
-Steering steered(const Steering& now, const Steer& change) {
+PlacementPolicy changed_policy(const PlacementPolicy& now, const SetPlacementPolicy& change) {
   return {change.is_manual.value_or(now.is_manual),     change.replicas.value_or(now.replicas),
           change.groups_max.value_or(now.groups_max),   change.split_above.value_or(now.split_above),
           change.merge_below.value_or(now.merge_below), change.split_after.value_or(now.split_after),
           change.merge_after.value_or(now.merge_after), change.replace_after.value_or(now.replace_after)};
 }
 
-base::Status check(const Steering& steering) {
-  if (steering.replicas > kVotersMax)
+base::Status check(const PlacementPolicy& placement_policy) {
+  if (placement_policy.replicas > kVotersMax)
     return base::Error{"a group has at most " + std::to_string(kVotersMax) + " replicas"};
-  if (steering.groups_max == 0 || steering.groups_max >= kGroups)
+  if (placement_policy.groups_max == 0 || placement_policy.groups_max >= kGroups)
     return base::Error{"a cluster splits into 1 to " + std::to_string(kGroups - 1) + " groups"};
   // Two groups that were merged would be split again.
-  if (std::uint64_t{steering.merge_below} * 4 > steering.split_above || steering.split_above == 0) {
+  if (std::uint64_t{placement_policy.merge_below} * 4 > placement_policy.split_above ||
+      placement_policy.split_above == 0) {
     return base::Error{"--merge-below is at most a quarter of --split-above, not " +
-                       std::to_string(steering.merge_below) + " of " + std::to_string(steering.split_above) +
-                       ": give both"};
+                       std::to_string(placement_policy.merge_below) + " of " +
+                       std::to_string(placement_policy.split_above) + ": give both"};
   }
-  if (std::min({steering.split_after, steering.merge_after, steering.replace_after}) <
+  if (std::min({placement_policy.split_after, placement_policy.merge_after, placement_policy.replace_after}) <
       std::chrono::seconds(1))
     return base::Error{"the cluster waits at least 1s before it splits, merges or replaces"};
   return base::Done{};

@@ -56,7 +56,7 @@ struct Replicas {
 };
 
 // How far a cluster arranges its groups by itself.
-struct Steering {
+struct PlacementPolicy {
   bool is_manual = false;
   std::uint32_t replicas = 0;          // servers of each group; 0: all that vote in the first
   std::uint32_t groups_max = 1;        // that have names; 1: nothing is split or merged
@@ -65,11 +65,11 @@ struct Steering {
   Millis split_after{10'000};
   Millis merge_after{600'000};
   Millis replace_after{300'000};  // of a server's silence
-  bool operator==(const Steering&) const = default;
+  bool operator==(const PlacementPolicy&) const = default;
 };
-Steering steered(const Steering& now, const Steer& change);
+PlacementPolicy changed_policy(const PlacementPolicy& now, const SetPlacementPolicy& change);
 // In one line, why it can't be.
-base::Status check(const Steering& steering);
+base::Status check(const PlacementPolicy& placement_policy);
 
 // Where names were last said to have arrived. Groups say so by letters, which overtake one another: of two
 // arrivals of a name the later has the higher count of moves. A group that has handed a name on knows where
@@ -116,7 +116,7 @@ struct GroupMap {
   std::uint64_t replicas_version = 0;  // as of the last change of `groups`
   std::map<GroupId, Replicas> groups;
   Directory directory;
-  Steering steering;
+  PlacementPolicy placement_policy;
   bool operator==(const GroupMap&) const = default;
 };
 

@@ -17,7 +17,7 @@
 
 namespace lock {
 
-struct Letter;
+struct GroupMessage;
 
 // The most that a cluster has.
 inline constexpr std::uint64_t kGroups = 1'024;
@@ -40,16 +40,16 @@ inline constexpr SessionId kSessionOfNoGroup = before_first_session_of(GroupId(k
 
 // To one other group.
 struct Outbox {
-  std::uint64_t last = 0;                              // the number of the newest
-  std::vector<std::shared_ptr<const Letter>> waiting;  // up to it
+  std::uint64_t last = 0;                                    // the number of the newest
+  std::vector<std::shared_ptr<const GroupMessage>> waiting;  // up to it
   bool operator==(const Outbox&) const = default;
 };
 
 // A letter that was written.
-struct Posted {
+struct SentMessage {
   GroupId to;
   std::uint64_t number = 0;
-  bool operator==(const Posted&) const = default;
+  bool operator==(const SentMessage&) const = default;
 };
 
 struct Placement {

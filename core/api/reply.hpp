@@ -390,7 +390,7 @@ struct Groups {
   std::vector<GroupView> groups;
   // Of the map.
   std::uint64_t version = 0;
-  Steering steering = {};
+  PlacementPolicy placement_policy = {};
   std::map<base::GroupId, std::vector<NodeId>> moving = {};  // groups that are on their way to these servers
   bool operator==(const Groups&) const = default;
 };
@@ -407,12 +407,12 @@ struct RequestFound {
   bool is_in_transit = false;          // something of the session may be on its way to one of them
   bool operator==(const RequestFound&) const = default;
 };
-struct VisitBegun {
-  bool operator==(const VisitBegun&) const = default;
+struct SessionRegistered {
+  bool operator==(const SessionRegistered&) const = default;
 };
-struct LettersTaken {
+struct MessagesReceived {
   std::uint64_t through = 0;
-  bool operator==(const LettersTaken&) const = default;
+  bool operator==(const MessagesReceived&) const = default;
 };
 
 using Reply =
@@ -422,7 +422,7 @@ using Reply =
                   MemberAdded, MembersChanged, Transferred, SnapshotTaken, Members, Metrics, Superseded,
                   Deadlock, Downgraded, Broken, OnceEnded, OnceFinished, AuditTrail, Settings, Changes, Reset,
                   LevelRaised, PolicyView, PolicyChanged, Busy, BackupPiece, Committed, Conflict, Keys,
-                  GroupAdded, NamesMoved, Elsewhere, VisitBegun, LettersTaken, Groups, MapChanged,
+                  GroupAdded, NamesMoved, Elsewhere, SessionRegistered, MessagesReceived, Groups, MapChanged,
                   RequestFound>;
 
 // Whether another answer to the same request follows.

@@ -51,8 +51,8 @@ std::vector<std::string> cuts_within(const std::vector<std::string>& names, std:
 
 }  // namespace
 
-std::vector<std::string> cuts(const std::vector<std::string>& names, std::size_t parts,
-                              std::size_t leeway_percent) {
+std::vector<std::string> split_points(const std::vector<std::string>& names, std::size_t parts,
+                                      std::size_t leeway_percent) {
   auto found = cuts_within(names, parts, (names.size() * leeway_percent + parts * 100 - 1) / (parts * 100));
   if (found.size() + 1 == parts) return found;
   auto even = cuts_within(names, parts, 0);

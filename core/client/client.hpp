@@ -177,7 +177,7 @@ class Client {
   Duration patience_;  // with a server that owes an answer
   Session session_;
   RangeCache ranges_;
-  Shortcuts shortcuts_;
+  DirectConnections shortcuts_;
   Window window_;
   bool acknowledges_ = true;  // not in a session that it has resumed
   std::map<CallId, Call> calls_;

@@ -6,7 +6,7 @@
 
 namespace client {
 
-std::optional<std::string> describe_mixture(const std::vector<Affiliation>& servers) {
+std::optional<std::string> describe_mismatch(const std::vector<Affiliation>& servers) {
   std::map<base::ClusterId, std::string> clusters;
   for (const auto& [endpoint, cluster] : servers) {
     if (!cluster) continue;
@@ -25,7 +25,8 @@ std::optional<std::string> describe_mixture(const std::vector<Affiliation>& serv
          "empty folder, by lockd --join";
 }
 
-Census::Census(const std::vector<std::string>& endpoints, const Reached& reached, base::ClusterId former)
+ClusterIdCheck::ClusterIdCheck(const std::vector<std::string>& endpoints, const Reached& reached,
+                               base::ClusterId former)
     : cluster_(reached.cluster), former_(former), is_lone_(reached.is_lone) {
   const bool is_former = former == reached.cluster;
   for (const auto& endpoint : endpoints) {
@@ -35,7 +36,7 @@ Census::Census(const std::vector<std::string>& endpoints, const Reached& reached
   }
 }
 
-std::vector<std::string> Census::unasked() const {
+std::vector<std::string> ClusterIdCheck::unasked() const {
   std::vector<std::string> endpoints;
   if (verdict() != Verdict::open) return endpoints;
   for (const auto& [endpoint, cluster] : clusters_) {
@@ -44,12 +45,12 @@ std::vector<std::string> Census::unasked() const {
   return endpoints;
 }
 
-void Census::add(const Affiliation& answer) {
+void ClusterIdCheck::add(const Affiliation& answer) {
   const auto known = clusters_.find(answer.endpoint);
   if (known != clusters_.end()) known->second = answer.cluster;
 }
 
-Census::Verdict Census::verdict() const {
+ClusterIdCheck::Verdict ClusterIdCheck::verdict() const {
   std::map<base::ClusterId, std::size_t> sizes;
   std::size_t unknown = 0;
   for (const auto& [endpoint, cluster] : clusters_) {
@@ -67,11 +68,11 @@ Census::Verdict Census::verdict() const {
   return former_ ? Verdict::elsewhere : Verdict::mixture;
 }
 
-std::string Census::why() const {
+std::string ClusterIdCheck::why() const {
   std::vector<Affiliation> servers;
   for (const auto& [endpoint, cluster] : clusters_)
     servers.push_back({endpoint, cluster.value_or(base::ClusterId())});
-  if (auto mixture = describe_mixture(servers)) return *mixture;
+  if (auto mixture = describe_mismatch(servers)) return *mixture;
   const auto reached = std::ranges::find(servers, cluster_, &Affiliation::cluster);
   return "of the endpoints only " + reached->endpoint +
          " answers, and its cluster has never had another server. Are the others down? Give its endpoint "

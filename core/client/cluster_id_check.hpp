@@ -26,9 +26,9 @@ struct Affiliation {
 };
 
 // One line: the clusters, their endpoints, and what to do. Nothing where there is one cluster at most.
-std::optional<std::string> describe_mixture(const std::vector<Affiliation>& servers);
+std::optional<std::string> describe_mismatch(const std::vector<Affiliation>& servers);
 
-class Census {
+class ClusterIdCheck {
  public:
   // What the server that was reached has told.
   struct Reached {
@@ -39,7 +39,7 @@ class Census {
   };
   // `former`: the cluster that the client has spoken to before; 0: none. As long as any endpoint belongs to
   // it, no other takes its place.
-  Census(const std::vector<std::string>& endpoints, const Reached& reached, base::ClusterId former);
+  ClusterIdCheck(const std::vector<std::string>& endpoints, const Reached& reached, base::ClusterId former);
 
   // Those that have to tell their cluster; none where it is decided.
   std::vector<std::string> unasked() const;

@@ -14,7 +14,7 @@ constexpr Duration kPauseMin = std::chrono::milliseconds(200), kPauseMax = std::
 
 }  // namespace
 
-bool Shortcuts::is_worth_opening(Instant now, const std::string& server) {
+bool DirectConnections::is_worth_opening(Instant now, const std::string& server) {
   Server& its = servers_[server];
   if (now - its.last_detour > kIdleMax) its.detours = 0;
   its.last_detour = now;
@@ -22,19 +22,19 @@ bool Shortcuts::is_worth_opening(Instant now, const std::string& server) {
   return ++its.detours >= kDetoursMax;
 }
 
-void Shortcuts::open(Instant now, const std::string& server, LinkId link, Effects& effects) {
+void DirectConnections::open(Instant now, const std::string& server, LinkId link, Effects& effects) {
   servers_.at(server).link = link;
-  open_.emplace(link, Shortcut{server, now});
+  open_.emplace(link, DirectConnection{server, now});
   effects.connects.push_back(Connect{link, server, true});
 }
 
-void Shortcuts::connected(Instant now, LinkId link) {
-  Shortcut& shortcut = open_.at(link);
+void DirectConnections::connected(Instant now, LinkId link) {
+  DirectConnection& shortcut = open_.at(link);
   shortcut.is_up = true;
   shortcut.heard = now;
 }
 
-std::string Shortcuts::give_up(Instant now, LinkId link, Effects& effects) {
+std::string DirectConnections::give_up(Instant now, LinkId link, Effects& effects) {
   auto server = open_.at(link).server;
   Server& its = servers_.at(server);
   its.pause = std::clamp(2 * its.pause, kPauseMin, kPauseMax);
@@ -43,29 +43,29 @@ std::string Shortcuts::give_up(Instant now, LinkId link, Effects& effects) {
   return server;
 }
 
-void Shortcuts::close_all(Effects& effects) {
+void DirectConnections::close_all(Effects& effects) {
   while (!open_.empty()) close(open_.begin()->first, effects);
 }
 
-void Shortcuts::close(LinkId link, Effects& effects) {
+void DirectConnections::close(LinkId link, Effects& effects) {
   Server& its = servers_.at(open_.extract(link).mapped().server);
   its.link = {};
   its.detours = 0;
   effects.closes.push_back(Close{link});
 }
 
-LinkId Shortcuts::to(std::string_view server) const {
+LinkId DirectConnections::to(std::string_view server) const {
   const auto at = servers_.find(server);
   return at != servers_.end() && at->second.link && open_.at(at->second.link).is_up ? at->second.link
                                                                                     : LinkId();
 }
 
-void Shortcuts::sent(Instant now, LinkId link, std::uint64_t call) {
+void DirectConnections::sent(Instant now, LinkId link, std::uint64_t call) {
   open_.at(link).due.emplace(call, now);
 }
 
-void Shortcuts::answered(Instant now, LinkId link, std::uint64_t call, bool is_final) {
-  Shortcut& shortcut = open_.at(link);
+void DirectConnections::answered(Instant now, LinkId link, std::uint64_t call, bool is_final) {
+  DirectConnection& shortcut = open_.at(link);
   shortcut.heard = now;
   servers_.at(shortcut.server).pause = {};
   shortcut.due.erase(call);
@@ -77,13 +77,13 @@ void Shortcuts::answered(Instant now, LinkId link, std::uint64_t call, bool is_f
 }
 
 // Calls are numbered in the order in which they are sent.
-Instant Shortcuts::deadline_of(const Shortcut& shortcut, Duration patience) const {
+Instant DirectConnections::deadline_of(const DirectConnection& shortcut, Duration patience) const {
   if (!shortcut.is_up) return shortcut.heard + connect_timeout_;
   if (!shortcut.due.empty()) return std::max(shortcut.heard, shortcut.due.begin()->second) + patience;
   return shortcut.heard + (shortcut.standing.empty() ? kIdleMax : probe_after_);
 }
 
-Shortcuts::Overdue Shortcuts::overdue(Instant now, Duration patience) const {
+DirectConnections::Overdue DirectConnections::overdue(Instant now, Duration patience) const {
   Overdue overdue;
   for (const auto& [link, shortcut] : open_) {
     if (now < deadline_of(shortcut, patience)) continue;
@@ -96,7 +96,7 @@ Shortcuts::Overdue Shortcuts::overdue(Instant now, Duration patience) const {
   return overdue;
 }
 
-std::optional<Instant> Shortcuts::wake_at(Duration patience) const {
+std::optional<Instant> DirectConnections::wake_at(Duration patience) const {
   std::optional<Instant> least;
   for (const auto& [link, shortcut] : open_)
     least = std::min(least.value_or(base::kNever), deadline_of(shortcut, patience));

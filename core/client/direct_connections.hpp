@@ -14,10 +14,10 @@
 
 namespace client {
 
-class Shortcuts {
+class DirectConnections {
  public:
   // `probe_after`: how long a link may be silent while its requests wait in queues.
-  Shortcuts(Duration connect_timeout, Duration probe_after)
+  DirectConnections(Duration connect_timeout, Duration probe_after)
       : connect_timeout_(connect_timeout), probe_after_(probe_after) {}
 
   // A request has been passed on to that server. Whether it is time for a link there: a connection costs as
@@ -56,7 +56,7 @@ class Shortcuts {
     Instant paused_until;
     LinkId link;
   };
-  struct Shortcut {
+  struct DirectConnection {
     std::string server;
     Instant heard;  // or begun
     bool is_up = false;
@@ -64,12 +64,12 @@ class Shortcuts {
     std::set<std::uint64_t> standing = {};      // that wait in a queue
   };
 
-  Instant deadline_of(const Shortcut& shortcut, Duration patience) const;
+  Instant deadline_of(const DirectConnection& shortcut, Duration patience) const;
 
   Duration connect_timeout_;
   Duration probe_after_;
   std::map<std::string, Server, std::less<>> servers_;
-  std::map<LinkId, Shortcut> open_;
+  std::map<LinkId, DirectConnection> open_;
 };
 
 }  // namespace client

@@ -26,7 +26,7 @@ void Host::introduce(const CallId& id, GroupId group, std::vector<lock::SessionI
   const auto session = sessions.back();
   sessions.pop_back();
   const auto then = [this, id, group, session, rest = std::move(sessions)](lock::Reply reply) mutable {
-    if (base::holds_alternative<lock::VisitBegun>(reply)) return introduce(id, group, std::move(rest));
+    if (base::holds_alternative<lock::SessionRegistered>(reply)) return introduce(id, group, std::move(rest));
     if (!base::holds_alternative<lock::SessionExpired>(reply)) return answer(id, lock::LeadershipLost{});
     Call& call = call_of(id);
     auto changed = *call.asked;
@@ -40,7 +40,7 @@ void Host::introduce(const CallId& id, GroupId group, std::vector<lock::SessionI
     call.asked = std::make_shared<const wire::ClientRequest>(std::move(changed));
     introduce(id, group, std::move(rest));
   };
-  dispatcher_.ask(home_of(session), lock::Command(lock::BeginVisit{session, group}), this_server(),
+  dispatcher_.ask(home_of(session), lock::Command(lock::RegisterSession{session, group}), this_server(),
                   while_open(id, then));
 }
 

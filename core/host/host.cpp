@@ -134,11 +134,11 @@ void Host::answered(GroupId group, node::Ticket ticket, lock::Reply reply) {
 }
 
 void Host::post(GroupId from, node::Mail mail) {
-  dispatcher_.ask(mail.to, lock::Command(std::move(mail.letters)), this_server(),
+  dispatcher_.ask(mail.to, lock::Command(std::move(mail.messages)), this_server(),
                   [this, from, to = mail.to](const lock::Reply& reply) {
-                    const auto* taken = base::get_if<lock::LettersTaken>(&reply);
+                    const auto* taken = base::get_if<lock::MessagesReceived>(&reply);
                     const auto through = taken ? std::optional(taken->through) : std::nullopt;
-                    groups_.tell(from, node::LettersArrived{to, through});
+                    groups_.tell(from, node::MessagesDelivered{to, through});
                   });
 }
 

@@ -17,19 +17,20 @@ constexpr std::size_t kLetterBytesAtOnce = 512u << 10;
 constexpr base::Duration kArriveWithin = std::chrono::seconds(2);
 constexpr base::Duration kAskedAgain = std::chrono::milliseconds(50);
 
-bool has_names(const lock::Letter& letter) {
-  const auto* names = base::get_if<lock::NamesHandedOver>(&letter.what);
+bool has_names(const lock::GroupMessage& letter) {
+  const auto* names = base::get_if<lock::RangeExported>(&letter.what);
   return names != nullptr && !names->names.empty();
 }
 
 // No message has the number 0, so the receiver only replies how many it has. 0.2.0 needs one in the list.
-lock::TakeLetters probe(base::GroupId from) {
-  return {from, 0, {std::make_shared<const lock::Letter>(lock::Letter{lock::GuestLeft{}})}};
+lock::ReceiveMessages probe(base::GroupId from) {
+  return {
+      from, 0, {std::make_shared<const lock::GroupMessage>(lock::GroupMessage{lock::RemoteSessionEnded{}})}};
 }
 
 }  // namespace
 
-void Node::take(const LettersArrived& arrived) {
+void Node::take(const MessagesDelivered& arrived) {
   const auto at = mailings_.find(arrived.to);
   if (at == mailings_.end() || !raft_.is_leader()) return;
   at->second.again.reset();
@@ -39,7 +40,7 @@ void Node::take(const LettersArrived& arrived) {
     at->second.again = now_ + kAskedAgain;
   } else if (*arrived.through > at->second.arrived) {
     at->second.arrived = *arrived.through;
-    batch_.push_back(lock::DropLetters{arrived.to, *arrived.through});
+    batch_.push_back(lock::AcknowledgeMessages{arrived.to, *arrived.through});
     batch_tickets_.push_back(Ticket());
   }
 }
@@ -66,27 +67,27 @@ void Node::send_letters(Instant now) {
     if (mailing.again && now < *mailing.again) continue;
     mailing.again.reset();
     if (mailing.arrived == outbox.last) continue;
-    lock::TakeLetters letters{placement->self, mailing.arrived + 1, {}};
+    lock::ReceiveMessages messages{placement->self, mailing.arrived + 1, {}};
     std::size_t bytes = 0;
     for (auto at = mailing.arrived - dropped; at < outbox.waiting.size(); ++at) {
       bytes += wire::encoded_size(outbox.waiting[at]);
-      if (bytes > kLetterBytesAtOnce && !letters.letters.empty()) break;
-      letters.letters.push_back(outbox.waiting[at]);
-      if (letters.letters.size() == kLettersAtOnce || has_names(*outbox.waiting[at])) break;
+      if (bytes > kLetterBytesAtOnce && !messages.messages.empty()) break;
+      messages.messages.push_back(outbox.waiting[at]);
+      if (messages.messages.size() == kLettersAtOnce || has_names(*outbox.waiting[at])) break;
     }
     // Sending a large message can cost this server its leadership, so it is never sent a second time
     // unless the receiver says that it lacks it.
     const bool is_current = std::exchange(mailing.is_current, false);
-    if (!is_current && letters.letters.size() == 1 &&
-        wire::encoded_size(letters.letters[0]) > kLetterBytesAtOnce)
-      letters = probe(placement->self);
+    if (!is_current && messages.messages.size() == 1 &&
+        wire::encoded_size(messages.messages[0]) > kLetterBytesAtOnce)
+      messages = probe(placement->self);
     mailing.again = now + kArriveWithin;
-    effects_.mail.push_back({to, std::move(letters)});
+    effects_.mail.push_back({to, std::move(messages)});
   }
 }
 
-bool Node::have_arrived(const std::vector<lock::Posted>& posted) const {
-  return std::ranges::all_of(posted, [&](const lock::Posted& letter) {
+bool Node::have_arrived(const std::vector<lock::SentMessage>& posted) const {
+  return std::ranges::all_of(posted, [&](const lock::SentMessage& letter) {
     const auto mailing = mailings_.find(letter.to);
     if (mailing != mailings_.end() && mailing->second.arrived >= letter.number) return true;
     const auto& outbox = machine_.placement()->outboxes.at(letter.to);

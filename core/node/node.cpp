@@ -91,7 +91,7 @@ Effects Node::step(Instant now, std::span<const Input> inputs) {
                    [&](const Abandoned& a) { abandon(a.ticket); }, [&](const Announced& a) { take(a); },
                    [&](const Silent& s) { raft_.lose_touch(now, s.peer); },
                    [&](const DiskRoom& r) { room_ = r.bytes; }, [&](const TimerFired&) { raft_.tick(now); },
-                   [&](const LettersArrived& l) { take(l); }, [&](const WantedMembers& w) { wanted_ = w; },
+                   [&](const MessagesDelivered& l) { take(l); }, [&](const WantedMembers& w) { wanted_ = w; },
                    [&](const Durable& d) {
                      raft_.durable(now, d.write);
                      saved(d.write);
@@ -230,7 +230,7 @@ bool Node::awaits_applied_state() const {
     if (base::holds_alternative<lock::MoveNames>(command)) return true;
     // An earlier leader may have moved keys.
     if (guards_level_2() && is_transaction(command) && log.term_at(applied_) != raft_.term()) return true;
-    has_letters = has_letters || base::holds_alternative<lock::TakeLetters>(command);
+    has_letters = has_letters || base::holds_alternative<lock::ReceiveMessages>(command);
   }
   // Messages of other groups may be copies of a large entry.
   for (auto at = applied_.next(); has_letters && at <= log.last_index(); at = at.next()) {
@@ -274,8 +274,8 @@ bool Node::may_propose(Ticket ticket, const lock::Command& command) {
     reply = pacer_.admit(now_, machine_, *request);
   if (const auto* move = base::get_if<lock::MoveNames>(&command); move != nullptr && !reply)
     reply = refuse_oversized(machine_, *move);
-  if (const auto* letters = base::get_if<lock::TakeLetters>(&command))
-    reply = reply_to_repeat(machine_, *letters);
+  if (const auto* messages = base::get_if<lock::ReceiveMessages>(&command))
+    reply = reply_to_repeat(machine_, *messages);
   if (!reply) return true;
   respond(ticket, std::move(*reply));
   return false;
@@ -294,7 +294,7 @@ void Node::propose_batch(Instant now, std::size_t begin, std::size_t end) {
     propose_batch(now, middle, end);
     return;
   }
-  const bool is_letter = base::holds_alternative<lock::TakeLetters>(batch_[begin]);
+  const bool is_letter = base::holds_alternative<lock::ReceiveMessages>(batch_[begin]);
   const std::size_t bytes_max = is_letter ? kLetterBytesMax : kEntryBytesMax;
   if (encoded.size() > bytes_max) {
     // Every server refuses it unread, so its retries get the same answer and it never happens.

@@ -111,7 +111,7 @@ struct Durable {
   raft::WriteId write;
 };
 // That group has taken in the letters up to this number; nullopt if it couldn't be asked.
-struct LettersArrived {
+struct MessagesDelivered {
   base::GroupId to;
   std::optional<std::uint64_t> through;
 };
@@ -124,7 +124,7 @@ struct WantedMembers {
   bool operator==(const WantedMembers&) const = default;
 };
 using Input = base::Variant<Received, Submitted, Abandoned, Announced, Silent, DiskRoom, TimerFired, Durable,
-                            LettersArrived, WantedMembers>;
+                            MessagesDelivered, WantedMembers>;
 
 struct Response {
   Ticket ticket;
@@ -198,10 +198,10 @@ using Note = base::Variant<DisksFull, BecameLeader, SteppedDown, Reconfigured, L
                            PeerTooOld, MessageTooLarge, PeerForgot, Halted, SnapshotSaved, SnapshotInstalled,
                            SnapshotRefused, DiskStalled, DiskResumed, lock::Event>;
 
-// To be asked of that group's leader, and answered by LettersArrived.
+// To be asked of that group's leader, and answered by MessagesDelivered.
 struct Mail {
   base::GroupId to;
-  lock::TakeLetters letters;
+  lock::ReceiveMessages messages;
 };
 // A member that may have replicas of the other groups.
 struct Candidate {
@@ -416,11 +416,11 @@ class Node {
   std::optional<lock::Refused> refuse(const Asking& asking) const;
 
   // groups.cpp
-  void take(const LettersArrived& arrived);
+  void take(const MessagesDelivered& arrived);
   void note_letters(const std::vector<base::GroupId>& to);
   bool may_send_letters() const;
   void send_letters(Instant now);
-  bool have_arrived(const std::vector<lock::Posted>& posted) const;
+  bool have_arrived(const std::vector<lock::SentMessage>& posted) const;
   void tell_withheld();
   // Who waits for what names have taken along is to ask there.
   void send_after(const std::vector<lock::KeyRange>& names);
@@ -493,7 +493,7 @@ class Node {
   struct Withheld {
     Ticket ticket;
     lock::Reply reply;
-    std::vector<lock::Posted> until;
+    std::vector<lock::SentMessage> until;
   };
   std::vector<Withheld> withheld_;
   std::optional<WantedMembers> wanted_;

@@ -27,14 +27,14 @@ std::optional<lock::Refused> refuse_oversized(const lock::Machine& applied, cons
                        std::to_string(kMoveBytesMax >> 10) + " KiB; retry when fewer are held together"};
 }
 
-std::optional<lock::LettersTaken> reply_to_repeat(const lock::Machine& applied,
-                                                  const lock::TakeLetters& letters) {
+std::optional<lock::MessagesReceived> reply_to_repeat(const lock::Machine& applied,
+                                                      const lock::ReceiveMessages& messages) {
   if (applied.placement() == nullptr) return std::nullopt;
   const auto& received = applied.placement()->received;
-  const auto last = received.find(letters.from);
-  if (last == received.end() || letters.first + letters.letters.size() > last->second + 1)
+  const auto last = received.find(messages.from);
+  if (last == received.end() || messages.first + messages.messages.size() > last->second + 1)
     return std::nullopt;
-  return lock::LettersTaken{last->second};
+  return lock::MessagesReceived{last->second};
 }
 
 std::optional<lock::Reply> guard_level_2(const lock::Machine& applied, const lock::Command& command) {

@@ -12,8 +12,8 @@ namespace node {
 std::optional<lock::Refused> refuse_oversized(const lock::Machine& applied, const lock::MoveNames& move);
 
 // Returns the reply if all these messages were applied before. They may be large, and need no second entry.
-std::optional<lock::LettersTaken> reply_to_repeat(const lock::Machine& applied,
-                                                  const lock::TakeLetters& letters);
+std::optional<lock::MessagesReceived> reply_to_repeat(const lock::Machine& applied,
+                                                      const lock::ReceiveMessages& messages);
 
 // Level 2 applies a transaction in the group of its first key, whichever group owns the others. So its leader
 // starts no move of keys, and proposes no transaction on keys that an earlier move has left in two groups.

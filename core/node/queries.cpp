@@ -22,7 +22,7 @@ lock::Groups groups_of(base::GroupId group, const raft::Raft& raft, const lock::
   }
   std::ranges::sort(view.servers);
   const auto& map = machine.map();
-  lock::Groups groups{{std::move(view)}, map.version, map.steering};
+  lock::Groups groups{{std::move(view)}, map.version, map.placement_policy};
   for (const auto& [other, replicas] : map.groups) {
     if (!replicas.is_placed) groups.moving[other] = replicas.servers();
   }

@@ -71,7 +71,7 @@ std::vector<Candidate> Node::candidates(Instant now) const {
     leaving.insert(leaving.end(), change.remove.begin(), change.remove.end());
   }
   const auto& peers = base::get<raft::Leader>(raft_.role()).peers;
-  const bool takes_all = machine_.map().steering.replicas != 0;
+  const bool takes_all = machine_.map().placement_policy.replicas != 0;
   std::vector<Candidate> candidates;
   for (const auto& member : raft_.configuration().members) {
     if (member.suffrage == raft::Suffrage::leaving || has(leaving, member.id)) continue;
@@ -101,7 +101,7 @@ bool Node::serve(Instant now, Asking& asking, const lock::AddGroup& request) {
   const auto is_silent = [&](const Candidate& its) {
     return its.silent_for >= config_.raft.tuning.election_min;
   };
-  const auto replicas = machine_.map().steering.replicas;
+  const auto replicas = machine_.map().placement_policy.replicas;
   if (replicas != 0 &&
       all.size() - static_cast<std::size_t>(std::ranges::count_if(all, is_silent)) >= replicas)
     std::erase_if(all, is_silent);
@@ -120,10 +120,10 @@ bool Node::serve(Instant now, Asking& asking, const lock::ChangeMap& request) {
     respond(asking.ticket, lock::Refused{std::move(why)});
     return true;
   };
-  if (place->version == 0 && machine_.map().steering.replicas == 0)
+  if (place->version == 0 && machine_.map().placement_policy.replicas == 0)
     return refuse("every group is on all servers that vote: first `lockctl groups set --replicas N`");
   const auto all = candidates(now);
-  const auto least = std::min<std::size_t>(machine_.map().steering.replicas, all.size());
+  const auto least = std::min<std::size_t>(machine_.map().placement_policy.replicas, all.size());
   if (place->version == 0 && place->servers.size() < least)
     return refuse("a group is on " + std::to_string(least) +
                   " servers: give as many, or `lockctl groups set --replicas N`");

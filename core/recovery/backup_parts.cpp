@@ -36,7 +36,7 @@ base::Result<std::vector<base::Bytes>> BackupParts::finish() {
     if (!machine.ok()) return base::Error{"group " + std::to_string(group.value) + ": " + machine.error()};
     machines.emplace(group, std::move(machine).value());
   }
-  const auto united = lock::unite(std::move(machines), lock::Moments::of_one_placement);
+  const auto united = lock::merge_groups(std::move(machines), lock::Moments::of_one_placement);
   if (!united.ok()) return united.failure();
   std::vector<base::Bytes> pieces;
   for (auto& part : beginning(united.value(), {}).parts) pieces.push_back(std::move(part.bytes));

@@ -111,7 +111,7 @@ base::Result<Remains> look_at(base::NodeId self, const std::string& address,
         remains.missing[group] = its->second.servers();
     }
     machines->emplace(base::GroupId(0), std::move(machine));
-    auto united = lock::unite(std::move(machines).value());
+    auto united = lock::merge_groups(std::move(machines).value());
     if (!united.ok()) return united.failure();
     remains.united = std::make_shared<const lock::Machine>(std::move(united).value());
   }

@@ -47,7 +47,7 @@ namespace {
 base::Result<Backup> alone(Backup backup) {
   std::map<base::GroupId, lock::Machine> first;
   first.emplace(base::GroupId(0), std::move(backup.machine));
-  auto machine = lock::unite(std::move(first));
+  auto machine = lock::merge_groups(std::move(first));
   if (!machine.ok()) return machine.failure();
   backup.machine = std::move(machine).value();
   backup.pieces.clear();
@@ -71,7 +71,8 @@ Remains remains_of(const Backup& backup, const std::string& address) {
   alone.level = backup.machine.level();
   const auto& source = backup.head.source;
   // Its numbers go on, as after a recovery: by that clients which know others by their list take it for what
-  // is left of a cluster, not for a server that was bootstrapped by mistake (core/client/cluster_id_check.hpp).
+  // is left of a cluster, not for a server that was bootstrapped by mistake
+  // (core/client/cluster_id_check.hpp).
   alone.last_id = base::NodeId(std::max<std::uint64_t>(source.members.size(), 2));
   return remains_of(kFirstServer, address,
                     {{raft::Index(source.index), raft::Term(source.term)}, backup.machine.stamp(), alone},

@@ -19,7 +19,7 @@ bool have_rising_names(const std::vector<Item>& items) {
 
 void Machine::check_session(SessionId id, const Session& session) const {
   CHECK(id && was_given_out(id));
-  const bool guest = is_guest(id);
+  const bool guest = is_remote(id);
   CHECK((guest || session.end > stamp_) && session.end <= stamp_ + session.ttl);
   CHECK(session.outcomes.empty() || session.outcomes.begin()->first > session.acknowledged);
   CHECK(session.waiting.empty() || session.waiting.begin()->first > session.acknowledged);
@@ -167,7 +167,7 @@ void Machine::check_record(const std::string& name, const RecordState& record) c
 
 void Machine::check_expiries() const {
   std::size_t expected = blocks_.size();
-  for (const auto& [id, session] : sessions_) expected += is_guest(id) ? 0 : 1;
+  for (const auto& [id, session] : sessions_) expected += is_remote(id) ? 0 : 1;
   for (const auto& [token, hold] : holds_)
     expected += (hold.detached_end ? 1u : 0u) + (hold.max_end ? 1u : 0u) + (hold.entry_end ? 1u : 0u);
   for (const auto& [token, block] : blocks_) {

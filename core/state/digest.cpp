@@ -95,7 +95,7 @@ class Hasher {
     (*this)(v.locks, v.place, v.detached, v.note, v.max_hold, v.lock_delay, v.newest, v.once);
     later(v.terms, v.any);
   }
-  void add(const Visit& v) { (*this)(v.to, v.acknowledged, v.is_dormant); }
+  void add(const SessionRegistration& v) { (*this)(v.to, v.acknowledged, v.is_inactive); }
   void add(const TakenEntry& v) { (*this)(v.token, v.acquire, v.why); }
   // What the first level doesn't know.
   void later(const auto&... values) {
@@ -104,7 +104,7 @@ class Hasher {
   void add(const Session& v) {
     (*this)(v.ttl, v.who, v.owner, v.end, v.acknowledged, v.overflowed, v.outcomes, v.waiting, v.taken);
     later(v.ancestors, v.shown, v.by);
-    if (!v.visits.empty() || !v.about.empty() || v.is_dormant) (*this)(v.visits, v.about, v.is_dormant);
+    if (!v.registrations.empty() || !v.about.empty() || v.is_inactive) (*this)(v.registrations, v.about, v.is_inactive);
   }
   void add(const HoldEntry& v) {
     (*this)(v.session, v.acquire, v.detached);

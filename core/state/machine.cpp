@@ -52,9 +52,9 @@ Applied Machine::apply(LogTime stamp, const std::vector<Command>& commands) {
                                   [&](const AddGroup& command) { return add_groups(command); },
                                   [&](const ChangeMap& command) { return change_map(command); },
                                   [&](const MoveNames& command) { return move_names(command, out); },
-                                  [&](const BeginVisit& command) { return begin_visit(command); },
-                                  [&](const TakeLetters& command) { return take_letters(command, out); },
-                                  [&](const DropLetters& command) { return drop_letters(command); },
+                                  [&](const RegisterSession& command) { return begin_visit(command); },
+                                  [&](const ReceiveMessages& command) { return take_letters(command, out); },
+                                  [&](const AcknowledgeMessages& command) { return drop_letters(command); },
                               },
                               commands[place]);
     answer.posted = posted_;

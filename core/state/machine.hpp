@@ -25,10 +25,10 @@
 namespace lock {
 
 struct Part;
-struct GuestLeft;
-struct GuestMovedOn;
-struct NamesHandedOver;
-struct NamesArrived;
+struct RemoteSessionEnded;
+struct RemoteSessionMoved;
+struct RangeExported;
+struct RangeImported;
 struct RulesChanged;
 
 // Every command of an entry gets one answer with its place. Besides, a request that leaves the queue without
@@ -39,7 +39,7 @@ struct Answer {
   SessionId session;                   // otherwise: a late answer to an earlier request of this session
   Sequence sequence;
   Reply reply;
-  std::vector<Posted> posted = {};  // it is true only once these have arrived
+  std::vector<SentMessage> posted = {};  // it is true only once these have arrived
   bool operator==(const Answer&) const = default;
 };
 
@@ -144,7 +144,7 @@ class Machine {
   // Only the first group's says anything.
   const GroupMap& map() const;
   // The message that the move would send if it were applied now; null if it would send none.
-  std::shared_ptr<const Letter> preview(const MoveNames& request) const;
+  std::shared_ptr<const GroupMessage> preview(const MoveNames& request) const;
   RequestFound find_request(const FindRequest& query) const;
 
   // For whoever writes it down; Rebuild (rebuild.hpp) makes a machine of them again.
@@ -208,7 +208,7 @@ class Machine {
   };
 
   // groups.cpp
-  bool is_guest(SessionId id) const { return placement_ && placement_->home(id) != placement_->self; }
+  bool is_remote(SessionId id) const { return placement_ && placement_->home(id) != placement_->self; }
   // Only of those that this group numbers more is known.
   bool was_given_out(SessionId id) const;
   std::uint64_t next_of(std::uint64_t last) const { return lane().next_after(last); }
@@ -221,16 +221,16 @@ class Machine {
   // What has to come here first: a further name or key, or a session with which a key is to end.
   std::optional<Elsewhere> find_missing(const Operation& operation) const;
   // A dormant one where there was none.
-  static Visit& visit_to(Session& session, GroupId group);
-  Reply begin_visit(const BeginVisit& request);
-  void post(GroupId to, Letter letter);
-  void post(GroupId to, std::shared_ptr<const Letter> letter);
-  std::shared_ptr<const Letter> rules_letter() const;
+  static SessionRegistration& visit_to(Session& session, GroupId group);
+  Reply begin_visit(const RegisterSession& request);
+  void post(GroupId to, GroupMessage letter);
+  void post(GroupId to, std::shared_ptr<const GroupMessage> letter);
+  std::shared_ptr<const GroupMessage> rules_letter() const;
   void post_rules();
-  Reply take_letters(const TakeLetters& request, Applied& out);
-  Reply drop_letters(const DropLetters& request);
-  void take_in(const GuestLeft& letter, Applied& out);
-  void take_in(const GuestMovedOn& letter);
+  Reply take_letters(const ReceiveMessages& request, Applied& out);
+  Reply drop_letters(const AcknowledgeMessages& request);
+  void take_in(const RemoteSessionEnded& letter, Applied& out);
+  void take_in(const RemoteSessionMoved& letter);
   void take_in(const RulesChanged& letter, Applied& out);
 
   // map_changes.cpp
@@ -241,9 +241,9 @@ class Machine {
   // What the audit trail is to say; empty: nothing.
   base::Result<std::string> carry_out(const PlaceReplicas& change);
   base::Result<std::string> carry_out(const ReplicasPlaced& change);
-  base::Result<std::string> carry_out(const Steer& change);
+  base::Result<std::string> carry_out(const SetPlacementPolicy& change);
   base::Result<std::string> carry_out(const Announce& change);
-  void take_in(const NamesArrived& letter);
+  void take_in(const RangeImported& letter);
 
   // handing_over.cpp
   struct Selection;
@@ -259,7 +259,7 @@ class Machine {
   void hand_over_sessions(const Selection& selection, GroupId to, Part& part);
 
   // taking_in.cpp
-  void take_in(const NamesHandedOver& letter, Applied& out);
+  void take_in(const RangeExported& letter, Applied& out);
   LogTime here(LogTime time, LogTime stamp) const;
   void take_in_session(SessionId id, const Part& part, Applied& out);
   void take_in_hold(Token token, const Part& part);
@@ -588,7 +588,7 @@ class Machine {
   mutable std::size_t search_steps_ = 0;  // left of this entry's
   base::Bytes account_;                   // whose command is carried out; empty: nobody's, or none is
   std::shared_ptr<Placement> placement_;  // shared with copies; null: it is alone
-  std::vector<Posted> posted_;            // by the command that is carried out
+  std::vector<SentMessage> posted_;            // by the command that is carried out
   std::vector<GroupId> written_to_;       // by the entry
 };
 

@@ -23,7 +23,7 @@ Reply Machine::sequenced(const Sequenced& request, Applied& out) {
   auto at = sessions_.find(request.session);
   if (at == sessions_.end()) {
     if (auto elsewhere = find_elsewhere(request.operation)) return std::move(*elsewhere);
-    if (is_guest(request.session)) return Elsewhere{group()};
+    if (is_remote(request.session)) return Elsewhere{group()};
     return SessionExpired{};
   }
   Session& session = sessions_.edit(at);
@@ -37,7 +37,7 @@ Reply Machine::sequenced(const Sequenced& request, Applied& out) {
     return queued(waits->second, stamp_);
   }
   if (auto elsewhere = find_elsewhere(request.operation)) return std::move(*elsewhere);
-  if (session.is_dormant) return Elsewhere{group()};
+  if (session.is_inactive) return Elsewhere{group()};
   // A request refused for want of room can't have its answer stored, yet a duplicate of it must not be
   // carried out once there is room again: its client was told that it never happened. So the whole range up
   // to it stays refused. A request that comes late out of that range was never carried out either, and gets

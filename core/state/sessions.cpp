@@ -180,12 +180,12 @@ Reply Machine::keep_alive(const KeepAlive& request, Applied& out) {
   // The stamp never falls and the ttl is the session's own, so this can't shorten the lease.
   const LogTime end = stamp_ + session.ttl;
   CHECK(end >= session.end);
-  if (!is_guest(at->first)) expiries_.move(expiry_of(at->first, session), end);
+  if (!is_remote(at->first)) expiries_.move(expiry_of(at->first, session), end);
   session.end = end;
   KeptAlive kept{Lease{stamp_, end}};
-  if (!session.visits.empty()) kept.acknowledged = session.acknowledged;
-  for (const Visit& visit : session.visits) {
-    if (visit.is_dormant) continue;
+  if (!session.registrations.empty()) kept.acknowledged = session.acknowledged;
+  for (const SessionRegistration& visit : session.registrations) {
+    if (visit.is_inactive) continue;
     kept.visited.push_back(visit.to);
     // What it holds may be on its way there, and is to be found when that group is asked.
     const auto outbox = placement_->outboxes.find(visit.to);
@@ -201,7 +201,7 @@ Reply Machine::keep_alive(const KeepAlive& request, Applied& out) {
 }
 
 Reply Machine::close(const CloseSession& request, Applied& out) {
-  if (is_guest(request.session)) return Elsewhere{placement_->home(request.session)};
+  if (is_remote(request.session)) return Elsewhere{placement_->home(request.session)};
   auto at = sessions_.find(request.session);
   if (at == sessions_.end() || !is_let_in(at->first, sessions_.edit(at), request.by)) return SessionExpired{};
   expiries_.remove(expiry_of(at->first, at->second));
@@ -218,10 +218,10 @@ void Machine::end_session(Sessions::const_iterator at, EndReason reason, Freed& 
   const Session session = std::move(sessions_.edit(at));
   sessions_.erase(at);
   leave_families(id, session);
-  for (const Visit& visit : session.visits) {
-    post(visit.to, Letter{GuestLeft{id, reason == EndReason::session_expired}});
+  for (const SessionRegistration& visit : session.registrations) {
+    post(visit.to, GroupMessage{RemoteSessionEnded{id, reason == EndReason::session_expired}});
     // It has nothing there that anybody waits for.
-    if (visit.is_dormant) posted_.pop_back();
+    if (visit.is_inactive) posted_.pop_back();
   }
   out.events.push_back(SessionEnded{id, reason == EndReason::session_expired});
   for (const auto& [sequence, waiting] : session.waiting) {

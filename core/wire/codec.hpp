@@ -79,7 +79,7 @@ std::string encode(const raft::SnapshotMeta& meta);
 // A log entry's payload: the commands of one batch, at the level of the log there.
 std::string encode(const std::vector<lock::Command>& commands, base::Level level = base::kLevelNewest);
 
-std::size_t encoded_size(const std::shared_ptr<const lock::Letter>& letter);
+std::size_t encoded_size(const std::shared_ptr<const lock::GroupMessage>& letter);
 
 // The first level at which it can be said.
 base::Level level_needed(const lock::Request& request);

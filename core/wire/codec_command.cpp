@@ -63,17 +63,17 @@ inline constexpr std::uint8_t kTag<lock::MoveNames> = 12;
 template <>
 inline constexpr base::Level kSince<lock::MoveNames> = base::Level(2);
 template <>
-inline constexpr std::uint8_t kTag<lock::BeginVisit> = 13;
+inline constexpr std::uint8_t kTag<lock::RegisterSession> = 13;
 template <>
-inline constexpr base::Level kSince<lock::BeginVisit> = base::Level(2);
+inline constexpr base::Level kSince<lock::RegisterSession> = base::Level(2);
 template <>
-inline constexpr std::uint8_t kTag<lock::TakeLetters> = 14;
+inline constexpr std::uint8_t kTag<lock::ReceiveMessages> = 14;
 template <>
-inline constexpr base::Level kSince<lock::TakeLetters> = base::Level(2);
+inline constexpr base::Level kSince<lock::ReceiveMessages> = base::Level(2);
 template <>
-inline constexpr std::uint8_t kTag<lock::DropLetters> = 15;
+inline constexpr std::uint8_t kTag<lock::AcknowledgeMessages> = 15;
 template <>
-inline constexpr base::Level kSince<lock::DropLetters> = base::Level(2);
+inline constexpr base::Level kSince<lock::AcknowledgeMessages> = base::Level(2);
 template <>
 inline constexpr std::uint8_t kTag<lock::ChangeMap> = 16;
 template <>
@@ -84,7 +84,7 @@ inline constexpr std::uint8_t kTag<lock::PlaceReplicas> = 1;
 template <>
 inline constexpr std::uint8_t kTag<lock::ReplicasPlaced> = 2;
 template <>
-inline constexpr std::uint8_t kTag<lock::Steer> = 3;
+inline constexpr std::uint8_t kTag<lock::SetPlacementPolicy> = 3;
 template <>
 inline constexpr std::uint8_t kTag<lock::Announce> = 4;
 
@@ -280,7 +280,7 @@ void fields(auto& archive, Is<lock::PlaceReplicas> auto& v) {
 void fields(auto& archive, Is<lock::ReplicasPlaced> auto& v) {
   archive(v.group, v.version);
 }
-void fields(auto& archive, Is<lock::Steer> auto& v) {
+void fields(auto& archive, Is<lock::SetPlacementPolicy> auto& v) {
   archive(v.is_manual, v.replicas, v.groups_max, v.split_above, v.merge_below, v.split_after, v.merge_after,
           v.replace_after);
 }
@@ -293,13 +293,13 @@ void fields(auto& archive, Is<lock::ChangeMap> auto& v) {
 void fields(auto& archive, Is<lock::MoveNames> auto& v) {
   archive(v.names, v.to, v.by);
 }
-void fields(auto& archive, Is<lock::BeginVisit> auto& v) {
+void fields(auto& archive, Is<lock::RegisterSession> auto& v) {
   archive(v.session, v.to);
 }
-void fields(auto& archive, Is<lock::TakeLetters> auto& v) {
-  archive(v.from, v.first, v.letters);
+void fields(auto& archive, Is<lock::ReceiveMessages> auto& v) {
+  archive(v.from, v.first, v.messages);
 }
-void fields(auto& archive, Is<lock::DropLetters> auto& v) {
+void fields(auto& archive, Is<lock::AcknowledgeMessages> auto& v) {
   archive(v.to, v.through);
 }
 void fields(auto& archive, Is<lock::Allow> auto& v) {
@@ -413,9 +413,9 @@ const char* flaw_of_clients(const lock::Command& command) {
           [](const lock::AddGroup&) -> Flaw { return "groups are an operator's request, not a command"; },
           [](const lock::MoveNames&) -> Flaw { return "groups are an operator's request, not a command"; },
           [](const lock::ChangeMap&) -> Flaw { return "groups are an operator's request, not a command"; },
-          [](const lock::BeginVisit&) -> Flaw { return "groups ask that of each other"; },
-          [](const lock::TakeLetters&) -> Flaw { return "groups ask that of each other"; },
-          [](const lock::DropLetters&) -> Flaw { return "groups ask that of each other"; },
+          [](const lock::RegisterSession&) -> Flaw { return "groups ask that of each other"; },
+          [](const lock::ReceiveMessages&) -> Flaw { return "groups ask that of each other"; },
+          [](const lock::AcknowledgeMessages&) -> Flaw { return "groups ask that of each other"; },
           [](const auto&) -> Flaw { return nullptr; },
       },
       command);
@@ -436,7 +436,7 @@ std::string encode(const ClientRequest& m, base::Level level) {
 std::string encode(const std::vector<lock::Command>& commands, base::Level level) {
   return write(commands, level);
 }
-std::size_t encoded_size(const std::shared_ptr<const lock::Letter>& letter) {
+std::size_t encoded_size(const std::shared_ptr<const lock::GroupMessage>& letter) {
   return write(letter).size();
 }
 base::Level level_needed(const lock::Request& request) {

@@ -87,13 +87,13 @@ inline constexpr std::uint8_t kTag<lock::Elsewhere> = 50;
 template <>
 inline constexpr base::Level kSince<lock::Elsewhere> = base::Level(2);
 template <>
-inline constexpr std::uint8_t kTag<lock::VisitBegun> = 51;
+inline constexpr std::uint8_t kTag<lock::SessionRegistered> = 51;
 template <>
-inline constexpr base::Level kSince<lock::VisitBegun> = base::Level(2);
+inline constexpr base::Level kSince<lock::SessionRegistered> = base::Level(2);
 template <>
-inline constexpr std::uint8_t kTag<lock::LettersTaken> = 52;
+inline constexpr std::uint8_t kTag<lock::MessagesReceived> = 52;
 template <>
-inline constexpr base::Level kSince<lock::LettersTaken> = base::Level(2);
+inline constexpr base::Level kSince<lock::MessagesReceived> = base::Level(2);
 
 template <>
 inline constexpr std::uint8_t kTag<lock::Groups> = 53;
@@ -112,7 +112,7 @@ void fields(auto& archive, Is<lock::GroupView> auto& v) {
   archive(v.id, v.leader, v.names, v.sessions, v.locks, v.records, v.servers);
 }
 void fields(auto& archive, Is<lock::Groups> auto& v) {
-  archive(v.groups, v.version, v.steering, v.moving);
+  archive(v.groups, v.version, v.placement_policy, v.moving);
 }
 void fields(auto& archive, Is<lock::RequestFound> auto& v) {
   archive(v.name, v.visited, v.is_in_transit);
@@ -126,7 +126,7 @@ void fields(auto& archive, Is<lock::NamesMoved> auto& v) {
 void fields(auto& archive, Is<lock::Elsewhere> auto& v) {
   archive(v.group, v.name);
 }
-void fields(auto& archive, Is<lock::LettersTaken> auto& v) {
+void fields(auto& archive, Is<lock::MessagesReceived> auto& v) {
   archive(v.through);
 }
 void fields(auto& archive, Is<lock::KeyView> auto& v) {

@@ -133,7 +133,7 @@ void fields(auto& archive, Is<lock::Refused> auto& v) {
   archive(v.why);
 }
 
-void fields(auto& archive, Is<lock::Steering> auto& v) {
+void fields(auto& archive, Is<lock::PlacementPolicy> auto& v) {
   archive(v.is_manual, v.replicas, v.groups_max, v.split_above, v.merge_below, v.split_after, v.merge_after,
           v.replace_after);
 }

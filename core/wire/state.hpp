@@ -30,8 +30,8 @@ void fields(auto& archive, Is<lock::Waiting> auto& v) {
   archive(v.locks, v.place, v.detached, v.note, v.max_hold, v.lock_delay, v.newest, v.once);
   archive.since(base::Level(2), v.terms, v.any);
 }
-void fields(auto& archive, Is<lock::Visit> auto& v) {
-  archive(v.to, v.acknowledged, v.is_dormant);
+void fields(auto& archive, Is<lock::SessionRegistration> auto& v) {
+  archive(v.to, v.acknowledged, v.is_inactive);
 }
 void fields(auto& archive, Is<lock::TakenEntry> auto& v) {
   archive(v.token, v.acquire, v.why);
@@ -39,7 +39,7 @@ void fields(auto& archive, Is<lock::TakenEntry> auto& v) {
 // Its holds are left out: they say whose they are.
 void fields(auto& archive, Is<lock::Session> auto& v) {
   archive(v.ttl, v.who, v.owner, v.end, v.acknowledged, v.overflowed, v.outcomes, v.waiting, v.taken);
-  archive.since(base::Level(2), v.ancestors, v.shown, v.by, v.visits, v.about, v.is_dormant);
+  archive.since(base::Level(2), v.ancestors, v.shown, v.by, v.registrations, v.about, v.is_inactive);
 }
 void fields(auto& archive, Is<lock::HoldEntry> auto& v) {
   archive(v.session, v.acquire, v.detached);
@@ -72,41 +72,41 @@ void fields(auto& archive, Is<lock::KeyState> auto& v) {
 
 // What groups write to each other.
 template <>
-inline constexpr std::uint8_t kTag<lock::NamesHandedOver> = 1;
+inline constexpr std::uint8_t kTag<lock::RangeExported> = 1;
 template <>
-inline constexpr std::uint8_t kTag<lock::GuestLeft> = 2;
+inline constexpr std::uint8_t kTag<lock::RemoteSessionEnded> = 2;
 template <>
-inline constexpr std::uint8_t kTag<lock::GuestMovedOn> = 3;
+inline constexpr std::uint8_t kTag<lock::RemoteSessionMoved> = 3;
 template <>
 inline constexpr std::uint8_t kTag<lock::RulesChanged> = 4;
 template <>
-inline constexpr std::uint8_t kTag<lock::NamesArrived> = 5;
+inline constexpr std::uint8_t kTag<lock::RangeImported> = 5;
 
 void fields(auto& archive, Is<lock::Part> auto& v) {
   archive(v.stamp, v.token, v.revision, v.sessions, v.holds, v.blocks, v.records, v.keys, v.audit);
 }
-void fields(auto& archive, Is<lock::NamesHandedOver> auto& v) {
+void fields(auto& archive, Is<lock::RangeExported> auto& v) {
   archive(v.names, v.part, v.moves);
 }
-void fields(auto& archive, Is<lock::NamesArrived> auto& v) {
+void fields(auto& archive, Is<lock::RangeImported> auto& v) {
   archive(v.names, v.at, v.moves);
 }
-void fields(auto& archive, Is<lock::GuestLeft> auto& v) {
+void fields(auto& archive, Is<lock::RemoteSessionEnded> auto& v) {
   archive(v.session, v.expired);
 }
-void fields(auto& archive, Is<lock::GuestMovedOn> auto& v) {
+void fields(auto& archive, Is<lock::RemoteSessionMoved> auto& v) {
   archive(v.session, v.to);
 }
 void fields(auto& archive, Is<lock::RulesChanged> auto& v) {
   archive(v.stamp, v.settings, v.policy, v.last);
 }
-void fields(auto& archive, Is<std::shared_ptr<const lock::Letter>> auto& v) {
+void fields(auto& archive, Is<std::shared_ptr<const lock::GroupMessage>> auto& v) {
   if constexpr (std::is_const_v<std::remove_reference_t<decltype(v)>>) {
     archive(v->what);
   } else {
-    lock::Letter letter;
+    lock::GroupMessage letter;
     archive(letter.what);
-    v = std::make_shared<const lock::Letter>(std::move(letter));
+    v = std::make_shared<const lock::GroupMessage>(std::move(letter));
   }
 }
 void fields(auto& archive, Is<lock::Outbox> auto& v) {
@@ -117,7 +117,7 @@ void fields(auto& archive, Is<lock::Placement> auto& v) {
   archive.known_since(base::kLevelThird, v.has_dense_lanes, v.has_torn_keys);
 }
 void fields(auto& archive, Is<lock::GroupMap> auto& v) {
-  archive(v.version, v.replicas_version, v.groups, v.directory, v.steering);
+  archive(v.version, v.replicas_version, v.groups, v.directory, v.placement_policy);
 }
 void fields(auto& archive, Is<lock::Replicas> auto& v) {
   archive(v.wanted, v.leaving, v.last_id, v.version, v.is_placed, v.founding);

@@ -106,11 +106,11 @@ struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
   std::map<client::CallId, Call> calls;
   client::CallId last_call;
   OnLost lost;
-  OnMixture mixture;
+  OnMismatch mixture;
   // A server has greeted, and whether its cluster is the one that is meant isn't known yet.
   struct Doubt {
     client::Connected reached;
-    client::Census census;
+    client::ClusterIdCheck census;
     std::unique_ptr<ClusterPoll> poll;
   };
   std::optional<Doubt> doubt;
@@ -214,7 +214,7 @@ void ClientDriver::Impl::connect(const client::Connect& wanted) {
 void ClientDriver::Impl::greeted(const client::Connect& wanted, const wire::ServerHello& hello) {
   const client::Connected reached{wanted.link, hello.cluster, hello.is_full};
   if (!hello.cluster || wanted.is_shortcut) return input(reached);
-  client::Census census(endpoints, {wanted.endpoint, hello.cluster, hello.members, hello.is_lone},
+  client::ClusterIdCheck census(endpoints, {wanted.endpoint, hello.cluster, hello.members, hello.is_lone},
                         client.cluster());
   const auto unasked = census.unasked();
   doubt.emplace(Doubt{reached, std::move(census), nullptr});
@@ -228,11 +228,11 @@ void ClientDriver::Impl::greeted(const client::Connect& wanted, const wire::Serv
 
 void ClientDriver::Impl::follow_doubt() {
   const auto verdict = doubt->census.verdict();
-  if (verdict == client::Census::Verdict::open) return;
+  if (verdict == client::ClusterIdCheck::Verdict::open) return;
   const auto self = shared_from_this();
   const auto settled = std::exchange(doubt, std::nullopt);
-  if (verdict == client::Census::Verdict::one_cluster) return input(settled->reached);
-  if (verdict == client::Census::Verdict::mixture && mixture && !client.session()) {
+  if (verdict == client::ClusterIdCheck::Verdict::one_cluster) return input(settled->reached);
+  if (verdict == client::ClusterIdCheck::Verdict::mixture && mixture && !client.session()) {
     boost::asio::post(io, [self, tell = mixture, why = settled->census.why()] {
       if (!self->stopped) tell(why);
     });
@@ -311,7 +311,7 @@ void ClientDriver::on_lost(OnLost lost) {
   impl_->lost = std::move(lost);
 }
 
-void ClientDriver::on_mixture(OnMixture mixture) {
+void ClientDriver::on_mismatch(OnMismatch mixture) {
   impl_->mixture = std::move(mixture);
 }
 

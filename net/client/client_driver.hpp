@@ -25,7 +25,7 @@ class ClientDriver {
   using OnProgress = std::function<void(const lock::Queued&)>;
   using OnNoticed = std::function<void(const lock::Reply&)>;  // Reset or Changes
   using OnLost = std::function<void(lock::Token, const std::string& why)>;
-  using OnMixture = std::function<void(const std::string& why)>;
+  using OnMismatch = std::function<void(const std::string& why)>;
 
   ClientDriver(boost::asio::io_context& io, client::Config config, Security security = {});
   // Closes every connection; calls that are under way never finish.
@@ -41,7 +41,7 @@ class ClientDriver {
   void on_lost(OnLost lost);
   // The endpoints belong to several clusters (core/client/cluster_id_check.hpp), and nothing has been asked of any:
   // called from the loop itself, so that it may throw. A driver that knows its cluster stays with it instead.
-  void on_mixture(OnMixture mixture);
+  void on_mismatch(OnMismatch mixture);
   void give_up(client::CallId call);
 
   // As of client::Client, like all below.

@@ -14,8 +14,8 @@ constexpr Dial::Patience kDialPatience{.lookup = kKnocksEvery, .address = kKnock
 
 }  // namespace
 
-Vacancy::Vacancy(boost::asio::io_context& io, Endpoint place, base::Duration within,
-                 std::function<void()> vacant)
+AddressProbe::AddressProbe(boost::asio::io_context& io, Endpoint place, base::Duration within,
+                           std::function<void()> vacant)
     : io_(io),
       place_(std::move(place)),
       within_(within),
@@ -25,7 +25,7 @@ Vacancy::Vacancy(boost::asio::io_context& io, Endpoint place, base::Duration wit
   knock();
 }
 
-void Vacancy::knock() {
+void AddressProbe::knock() {
   dial_.emplace(io_, place_, kDialPatience, [this](const base::Result<Socket>& answered) {
     dial_.reset();
     if (answered) silent_since_ = now();

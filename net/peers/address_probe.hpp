@@ -12,11 +12,12 @@
 
 namespace net {
 
-class Vacancy {
+class AddressProbe {
  public:
   // `vacant` is called each time that nobody has listened there for so long, never from within. It may
   // destroy this object.
-  Vacancy(boost::asio::io_context& io, Endpoint place, base::Duration within, std::function<void()> vacant);
+  AddressProbe(boost::asio::io_context& io, Endpoint place, base::Duration within,
+               std::function<void()> vacant);
 
  private:
   void knock();

@@ -50,7 +50,7 @@ Inquired ask(const std::vector<std::string>& endpoints, const Security& security
   boost::asio::io_context io(1);
   Inquired asked;
   ClientDriver driver(io, config_of(endpoints), security);
-  driver.on_mixture([&](const std::string& why) {
+  driver.on_mismatch([&](const std::string& why) {
     asked.mixture = why;
     io.stop();
   });

@@ -101,7 +101,7 @@ class PeerLink {
   bool is_elsewhere_ = false;  // the present attempt, or connection
   std::shared_ptr<Connection> connection_;
   std::optional<lock::Identity> certificate_;  // of the peer, once the connection is ready
-  std::optional<Inquiry> inquiry_;  // while there is a connection
+  std::optional<VersionProbe> inquiry_;  // while there is a connection
   base::Instant connected_at_;
   Seen seen_ = Seen::not_yet;
   std::string why_;            // it is unreachable, as told last

@@ -81,7 +81,7 @@ std::uint64_t Peers::proof() const {
 void Peers::found_elsewhere(host::NodeId peer, const std::string& address) {
   auto& way = ways_.at(peer);
   if (!way.member || !way.has_proved) return;
-  way.former = std::make_unique<Vacancy>(
+  way.former = std::make_unique<AddressProbe>(
       io_, parse_endpoint(way.address).value(), limits_.vacant_for,
       [this, peer, from = way.address, address] {
         log_.event("server " + std::to_string(peer.value) + " has moved from " + from + " to " + address +

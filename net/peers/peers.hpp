@@ -65,7 +65,7 @@ class Peers final : public host::Peers {
     bool has_proved = false;
     base::Instant used;  // of a guest: when something was last sent to it
     std::unique_ptr<PeerLink> link;
-    std::unique_ptr<Vacancy> former;  // where it was, while it is found elsewhere
+    std::unique_ptr<AddressProbe> former;  // where it was, while it is found elsewhere
   };
 
   void lead_to(host::NodeId peer, Way& way, const std::string& address);

@@ -13,7 +13,8 @@ constexpr base::Duration kPatienceMin = std::chrono::seconds(1), kPatienceMax = 
 
 }  // namespace
 
-Inquiry::Inquiry(boost::asio::io_context& io, Turn& turn, Security security, Whom whom, Answered answered)
+VersionProbe::VersionProbe(boost::asio::io_context& io, Turn& turn, Security security, Whom whom,
+                           Answered answered)
     : io_(io),
       turn_(turn),
       security_(std::move(security)),
@@ -24,11 +25,11 @@ Inquiry::Inquiry(boost::asio::io_context& io, Turn& turn, Security security, Who
   ask();
 }
 
-Inquiry::~Inquiry() {
+VersionProbe::~VersionProbe() {
   if (connection_) connection_->close();
 }
 
-void Inquiry::ask() {
+void VersionProbe::ask() {
   if (connection_) connection_->close();
   connection_ = std::make_shared<ClientConnection>(
       io_, turn_, security_, patience_,
@@ -42,20 +43,20 @@ void Inquiry::ask() {
   patience_ = std::min<base::Duration>(2 * patience_, kPatienceMax);
 }
 
-void Inquiry::on_hello(const wire::ServerHello& hello) {
+void VersionProbe::on_hello(const wire::ServerHello& hello) {
   if (hello.cluster == whom_.cluster && hello.node == whom_.node)
     return answer({.newest = hello.newest, .holds_level = hello.holds_level, .version = hello.version});
   // 83c91c0 doesn't say who it is.
   if (!hello.node) (void)connection_->send({.call = 1, .request = lock::Query(lock::GetHealth{})});
 }
 
-void Inquiry::on_reply(const lock::Reply& reply) {
+void VersionProbe::on_reply(const lock::Reply& reply) {
   const auto* health = base::get_if<lock::Health>(&reply);
   if (!health || health->node != whom_.node.value || health->cluster != whom_.cluster.value) return;
   answer({.newest = base::kLevelFirst, .version = health->version});
 }
 
-void Inquiry::answer(const node::Announcement& announcement) {
+void VersionProbe::answer(const node::Announcement& announcement) {
   again_.cancel();
   connection_->close();
   if (const auto answered = std::exchange(answered_, {})) answered(announcement);

@@ -16,7 +16,7 @@
 
 namespace net {
 
-class Inquiry {
+class VersionProbe {
  public:
   struct Whom {
     base::ClusterId cluster;
@@ -26,8 +26,8 @@ class Inquiry {
   // Once; until then it is asked again and again, also where another server answers.
   using Answered = std::function<void(const node::Announcement&)>;
 
-  Inquiry(boost::asio::io_context& io, Turn& turn, Security security, Whom whom, Answered answered);
-  ~Inquiry();
+  VersionProbe(boost::asio::io_context& io, Turn& turn, Security security, Whom whom, Answered answered);
+  ~VersionProbe();
 
  private:
   void ask();

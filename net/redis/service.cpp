@@ -42,7 +42,7 @@ struct Service::Impl {
   Security security;
   std::size_t connections_max;
   Shared shared;
-  std::unique_ptr<Door> door;
+  std::unique_ptr<Listener> door;
   std::set<std::shared_ptr<Connection>> opened;
   std::thread thread;
 };
@@ -54,8 +54,8 @@ base::Result<std::unique_ptr<Service>> Service::open(const Log& log, const Endpo
   auto acceptor = listen(impl->io, endpoint, security.credentials || security.plain_too);
   if (!acceptor) return acceptor.failure();
   auto* its = impl.get();
-  impl->door = std::make_unique<Door>(impl->io, log, std::move(acceptor).value(),
-                                      [its](Socket socket) { its->welcome(std::move(socket)); });
+  impl->door = std::make_unique<Listener>(impl->io, log, std::move(acceptor).value(),
+                                          [its](Socket socket) { its->welcome(std::move(socket)); });
   log.event("serving clients of Redis on " + to_string(endpoint));
   impl->thread = std::thread([its] { end_on_bug([its] { its->io.run(); }); });
   return std::unique_ptr<Service>(new Service(std::move(impl)));

@@ -15,18 +15,18 @@ constexpr base::Duration kFailureToldEvery = std::chrono::seconds(10);
 
 }  // namespace
 
-Door::Door(boost::asio::io_context& io, const Log& log, Acceptor acceptor, OnCaller on_caller)
+Listener::Listener(boost::asio::io_context& io, const Log& log, Acceptor acceptor, OnCaller on_caller)
     : log_(log), acceptor_(std::move(acceptor)), on_caller_(std::move(on_caller)), pause_(io) {
   accept();
 }
 
-void Door::close() {
+void Listener::close() {
   boost::system::error_code ignored;
   pause_.cancel();
   acceptor_.close(ignored);
 }
 
-void Door::accept() {
+void Listener::accept() {
   acceptor_.async_accept(lifeline_.guard([this](const boost::system::error_code& error, Socket socket) {
     if (!acceptor_.is_open()) return;
     if (error == boost::asio::error::connection_aborted) return accept();
@@ -36,7 +36,7 @@ void Door::accept() {
   }));
 }
 
-void Door::pause(const std::string& why) {
+void Listener::pause(const std::string& why) {
   if (!told_at_ || now() - *told_at_ >= kFailureToldEvery) {
     log_.error("can't accept connections for now: " + why);
     told_at_ = now();

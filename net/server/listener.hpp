@@ -15,12 +15,12 @@
 
 namespace net {
 
-class Door {
+class Listener {
  public:
   using OnCaller = std::function<void(Socket)>;
 
   // `acceptor` listens.
-  Door(boost::asio::io_context& io, const Log& log, Acceptor acceptor, OnCaller on_caller);
+  Listener(boost::asio::io_context& io, const Log& log, Acceptor acceptor, OnCaller on_caller);
 
   void close();
 

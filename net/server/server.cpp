@@ -50,7 +50,7 @@ Server::~Server() {
 }
 
 void Server::accept_at(Acceptor acceptor) {
-  doors_.push_back(std::make_unique<Door>(io_, log_, std::move(acceptor),
+  listeners_.push_back(std::make_unique<Listener>(io_, log_, std::move(acceptor),
                                           [this](Socket socket) { welcome(std::move(socket)); }));
 }
 
@@ -59,7 +59,7 @@ void Server::admit(Socket socket, lock::Identity identity) {
 }
 
 void Server::stop_accepting() {
-  for (const auto& door : doors_) door->close();
+  for (const auto& door : listeners_) door->close();
 }
 
 // Whoever means it says hello within milliseconds: where too many don't, the oldest of them makes room.

@@ -116,7 +116,7 @@ class Server final : public host::Clients {
   Turn& turn_;
   const Log& log_;
   RefusalLog refusals_;
-  std::vector<std::unique_ptr<Door>> doors_;
+  std::vector<std::unique_ptr<Listener>> listeners_;
   Security security_;
   ServerLimits limits_;
   Handlers handlers_;

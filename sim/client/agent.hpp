@@ -279,7 +279,7 @@ class Agent {
   // Whether the server that was reached belongs to the cluster that the endpoints mean.
   struct Doubt {
     client::Connected reached;
-    client::Census census;
+    client::ClusterIdCheck census;
     std::map<ConnectionNumber, std::string> asked;  // the other endpoints
   };
   std::optional<Doubt> doubt_;

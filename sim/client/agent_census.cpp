@@ -1,5 +1,5 @@
-// Which cluster the endpoints of an agent mean: asked as net/client/client_driver.cpp does it, before the server
-// that was reached is asked for anything.
+// Which cluster the endpoints of an agent mean: asked as net/client/client_driver.cpp does it, before the
+// server that was reached is asked for anything.
 #include <utility>
 
 #include "core/wire/codec.hpp"
@@ -17,8 +17,8 @@ void Agent::greeted(const client::Connect& wanted, const wire::ServerHello& hell
   const auto link = wanted.link;
   const client::Connected reached{link, hello.cluster, hello.is_full};
   if (!world_.has_strays || wanted.is_shortcut) return step(reached);
-  client::Census census(endpoints_, {wanted.endpoint, hello.cluster, hello.members, hello.is_lone},
-                        client_->cluster());
+  client::ClusterIdCheck census(endpoints_, {wanted.endpoint, hello.cluster, hello.members, hello.is_lone},
+                                client_->cluster());
   const auto unasked = census.unasked();
   doubt_.emplace(Doubt{reached, std::move(census), {}});
   for (const auto& other : unasked) {
@@ -56,11 +56,11 @@ void Agent::on_silence(client::LinkId link) {
 
 void Agent::follow_doubt() {
   const auto verdict = doubt_->census.verdict();
-  if (verdict == client::Census::Verdict::open) return;
+  if (verdict == client::ClusterIdCheck::Verdict::open) return;
   const auto reached = doubt_->reached;
   end_doubt();
-  if (verdict == client::Census::Verdict::one_cluster) return step(reached);
-  note(verdict == client::Census::Verdict::mixture ? "mixtures_refused" : "strays_refused");
+  if (verdict == client::ClusterIdCheck::Verdict::one_cluster) return step(reached);
+  note(verdict == client::ClusterIdCheck::Verdict::mixture ? "mixtures_refused" : "strays_refused");
   const auto connection = connections_.extract(reached.link).mapped();
   links_.erase(connection);
   world_.network.close(connection, place());

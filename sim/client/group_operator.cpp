@@ -80,14 +80,14 @@ Task GroupOperator::persist(Agent& agent, const client::Question& question, lock
 // As lockctl groups set, and spread. The cluster is left to itself only when that is done.
 Task GroupOperator::arrange(Agent& agent, const Order& order) {
   lock::Reply reply;
-  const client::Question by_hand =
-      lock::Admin(lock::ChangeMap{lock::Steer{.is_manual = true, .replicas = order.steer.replicas}});
+  const client::Question by_hand = lock::Admin(
+      lock::ChangeMap{lock::SetPlacementPolicy{.is_manual = true, .replicas = order.steer.replicas}});
   auto steer = order.steer;
   steer.is_manual = steer.is_manual.value_or(false);
   const client::Question at_last = lock::Admin(lock::ChangeMap{steer});
   co_await persist(agent, by_hand, reply);
   auto names = site_.names_of_programs();
-  auto begins = lock::cuts(names, order.groups, 0);
+  auto begins = lock::split_points(names, order.groups, 0);
   begins.insert(begins.begin(), "");
   const std::uint64_t first = order.steer.replicas && order.groups > 1 ? 1 : 0;
   const client::Question look = lock::Query(lock::GetGroups{});

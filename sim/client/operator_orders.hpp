@@ -40,7 +40,7 @@ struct Order {
   std::uint32_t groups = 3;                       // move: as many as there are to be at last
   Duration down{std::chrono::milliseconds(300)};  // rolling: for how long each
   std::optional<InstalledProgram> program = {};   // rolling: they start again with this one
-  lock::Steer steer = {};                         // arrange
+  lock::SetPlacementPolicy steer = {};            // arrange
 };
 using Orders = std::deque<Order>;
 

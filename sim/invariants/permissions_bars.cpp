@@ -154,9 +154,9 @@ Permissions::Bar Permissions::bar_for(const lock::Command& command, const lock::
                          [](const lock::AddGroup&) { return Bar{}; },
                          [](const lock::MoveNames&) { return Bar{}; },
                          [](const lock::ChangeMap&) { return Bar{}; },
-                         [](const lock::BeginVisit&) { return Bar{}; },
-                         [](const lock::TakeLetters&) { return Bar{}; },
-                         [](const lock::DropLetters&) { return Bar{}; },
+                         [](const lock::RegisterSession&) { return Bar{}; },
+                         [](const lock::ReceiveMessages&) { return Bar{}; },
+                         [](const lock::AcknowledgeMessages&) { return Bar{}; },
                      },
                      command);
 }

@@ -156,15 +156,15 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
     lock::Identity identity = {};
   };
   std::map<ConnectionNumber, Caller> callers_;
-  struct Inquiry {
+  struct VersionProbe {
     ConnectionNumber connection = 0;  // 0: there is none
     bool answered = false;
     Time again{0};
   };
-  std::map<host::NodeId, Inquiry> inquiries_;
+  std::map<host::NodeId, VersionProbe> inquiries_;
   std::map<ConnectionNumber, host::NodeId> inquired_;  // by the connection of each
-  // As net/peers/peers.hpp has it: where a server is listed, where it is answered, and since when it calls from
-  // elsewhere.
+  // As net/peers/peers.hpp has it: where a server is listed, where it is answered, and since when it calls
+  // from elsewhere.
   struct Way {
     std::optional<Address> listed;
     Address answered;

@@ -28,7 +28,8 @@ Order read_arrangement(const Field& field) {
                  time("split_after"),
                  time("merge_after"),
                  time("replace_after")};
-  if (const auto sound = lock::check(lock::steered({}, order.steer)); !sound) field.fail(sound.error());
+  if (const auto sound = lock::check(lock::changed_policy({}, order.steer)); !sound)
+    field.fail(sound.error());
   return order;
 }
 

@@ -76,12 +76,12 @@ Row server_row(const Server& server, const std::string& up) {
 Row group_row(const Server& server, host::GroupId group) {
   const auto& node = server.replica(group)->node();
   const auto& raft = node.raft();
-  std::string letters;
+  std::string messages;
   if (const auto* placement = node.machine().placement()) {
     for (const auto& [to, outbox] : placement->outboxes) {
       if (!outbox.waiting.empty())
-        letters +=
-            (letters.empty() ? "" : ", ") + std::to_string(outbox.waiting.size()) + " to " + number(to);
+        messages +=
+            (messages.empty() ? "" : ", ") + std::to_string(outbox.waiting.size()) + " to " + number(to);
     }
   }
   return {std::to_string(server.place() + 1),
@@ -92,7 +92,7 @@ Row group_row(const Server& server, host::GroupId group) {
           number(raft.commit()),
           number(node.applied()),
           std::to_string(node.machine().locks().size()),
-          letters.empty() ? "-" : letters,
+          messages.empty() ? "-" : messages,
           "[" + check::describe(raft.configuration()) + "]"};
 }
 

@@ -302,7 +302,7 @@ TEST(ClientDriver, AsksForNothingWhereItsEndpointsAreOfTwoClusters) {
   other.belong_to(2, {other.endpoint()});
   ClientDriver driver(io, config({one.endpoint(), other.endpoint()}));
   std::string why;
-  driver.on_mixture([&](const std::string& told) { why = told; });
+  driver.on_mismatch([&](const std::string& told) { why = told; });
   driver.begin(kAcquire, std::nullopt, [](const client::Finished&) {});
   EXPECT_TRUE(run_until(io, [&] { return !why.empty(); }));
   EXPECT_NE(why.find("belong to 2 clusters"), std::string::npos) << why;
@@ -320,7 +320,7 @@ TEST(ClientDriver, ReportsNoClusterMismatchAfterItWasDestroyed) {
     one.belong_to(1, {one.endpoint()});
     other.belong_to(2, {other.endpoint()});
     auto driver = std::make_unique<ClientDriver>(io, config({one.endpoint(), other.endpoint()}));
-    driver->on_mixture([&](const std::string&) {
+    driver->on_mismatch([&](const std::string&) {
       EXPECT_NE(driver, nullptr) << "destroyed after " << handlers << " handlers";
       reported = true;
     });
@@ -368,7 +368,7 @@ TEST(ClientDriver, StaysWithTheClusterThatItKnows) {
     known.cluster = base::ClusterId(2);
     known.seed = seed;
     ClientDriver driver(io, known);
-    driver.on_mixture([](const std::string& why) { ADD_FAILURE() << why; });
+    driver.on_mismatch([](const std::string& why) { ADD_FAILURE() << why; });
     Outcomes outcomes;
     driver.begin(kAcquire, std::nullopt, outcomes.keep());
     EXPECT_TRUE(run_until(io, [&] { return outcomes.last_is<lock::Granted>(); }));

@@ -42,7 +42,7 @@ TEST(Doors, SayOnceThatTheyCannotAcceptThoughNowAndThenTheyCan) {
   const OneDescriptorLeft scarce;
   std::size_t accepted = 0;
   std::vector<Socket> held;
-  const Door door(io, log, std::move(acceptor), [&](Socket socket) {
+  const net::Listener listener(io, log, std::move(acceptor), [&](Socket socket) {
     ++accepted;
     held.push_back(std::move(socket));
   });

@@ -98,7 +98,7 @@ TEST(BannedNames, CodeWithThreadsCallsNoFunctionWithASharedBuffer) {
 TEST(BannedNames, AsioTimersAreUsedOnlyThroughNetTimer) {
   const std::regex timer(R"(\b(steady|system|deadline|high_resolution|basic_waitable)_timer\b)");
   for (const auto& source : sources_below({"net", "library", "sim", "cli"})) {
-    if (source.path.starts_with("net/timer.")) continue;
+    if (source.path.starts_with("net/os/timer.")) continue;
     for (const auto& line : source.lines) {
       if (line.text.find("_timer") == std::string::npos) continue;
       EXPECT_FALSE(std::regex_search(line.text, timer)) << source.path << ":" << line.number;

@@ -28,7 +28,7 @@ client::Config nested_config_of(const std::vector<std::string>& endpoints, lock:
 }  // namespace
 
 void refuse_mixture(const std::string& why) {
-  throw Mixture{why};
+  throw ClusterMismatch{why};
 }
 
 client::Config config_of(const std::vector<std::string>& endpoints, lock::Millis session_ttl,
@@ -45,7 +45,7 @@ ClusterClient::ClusterClient(std::vector<std::string> endpoints, lock::Millis se
       endpoints_(std::move(endpoints)),
       ancestry_(ancestry_of_this_process(endpoints_)),
       driver_(*io_, nested_config_of(endpoints_, session_ttl, doing, ancestry_, shown), security()) {
-  driver_.on_mixture(refuse_mixture);
+  driver_.on_mismatch(refuse_mixture);
   locations_ = driver_.locations();
 }
 

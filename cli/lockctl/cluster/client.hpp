@@ -19,10 +19,10 @@ namespace lockctl {
 
 // The endpoints belong to several clusters: what one of them grants, another may have given away. Ends the
 // program, which has asked for nothing yet, with cli::kMixture.
-struct Mixture {
+struct ClusterMismatch {
   std::string why;
 };
-// For ClientDriver::on_mixture.
+// For ClientDriver::on_mismatch.
 [[noreturn]] void refuse_mixture(const std::string& why);
 
 // Of a session that runs under no other. `doing` as for ClusterClient.

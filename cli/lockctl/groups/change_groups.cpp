@@ -85,10 +85,10 @@ int spread_names(const Global& global, std::uint32_t parts, Within within) {
   lock::Groups now;
   if (const int code = list_groups(global, now); code != cli::kYes) return code;
   // What lives in the first group is written on every server.
-  const std::size_t spared = now.steering.replicas != 0 && parts > 1 ? 1 : 0;
+  const std::size_t spared = now.placement_policy.replicas != 0 && parts > 1 ? 1 : 0;
   std::vector<std::string> names;
   if (const int code = list_names(global, names); code != cli::kYes) return code;
-  auto begins = lock::cuts(names, parts, kLeewayPercent);
+  auto begins = lock::split_points(names, parts, kLeewayPercent);
   if (begins.size() + 1 < parts) {
     return fail("there are too few names for " + std::to_string(parts) +
                     " groups: " + std::to_string(names.size()) +

@@ -13,7 +13,7 @@
 namespace lockctl {
 namespace {
 
-constexpr const char* kSteeringHelp = R"(
+constexpr const char* kPlacementHelp = R"(
   lockctl groups set                        what is set
   lockctl groups set --max 8                hot groups are split, into 8 at most, and cold ones merged
   lockctl groups set --replicas 3           each group is on 3 servers; one that is gone for 5m is replaced
@@ -26,8 +26,8 @@ Exit codes: 0 done, or so already; 1 refused by the servers, who say why; 120 no
 done (ask again); 124 not in time. As JSON: manual, replicas (0: all), max, split_above, split_after_ms,
 merge_below, merge_after_ms, replace_after_ms, version (of the map).)";
 
-void print_steering(const Global& global, const lock::Groups& all) {
-  const auto& its = all.steering;
+void print_placement_policy(const Global& global, const lock::Groups& all) {
+  const auto& its = all.placement_policy;
   if (global.output == Output::json) {
     const auto ms = [](lock::Millis time) { return static_cast<std::uint64_t>(time.count()); };
     print(json_object({{"manual", its.is_manual},
@@ -52,8 +52,8 @@ void print_steering(const Global& global, const lock::Groups& all) {
                     {"replace-after", base::format_duration(its.replace_after)}}));
 }
 
-int steer(const Global& global, const lock::Steer& change) {
-  if (change != lock::Steer()) {
+int steer(const Global& global, const lock::SetPlacementPolicy& change) {
+  if (change != lock::SetPlacementPolicy()) {
     const OneShot request{
         "groups", lock::Admin(lock::ChangeMap{change}), {}, lock::Consistency::linearizable, cli::kNo};
     const int code = ask_once(global, request, [](const lock::Reply& reply) -> int {
@@ -63,11 +63,11 @@ int steer(const Global& global, const lock::Steer& change) {
   }
   lock::Groups all;
   if (const int code = list_groups(global, all); code != cli::kYes) return code;
-  print_steering(global, all);
+  print_placement_policy(global, all);
   return cli::kYes;
 }
 
-struct SteeringFlags {
+struct PlacementFlags {
   bool manual = false, automatic = false;
   std::string replicas, max, split_above, split_after, merge_below, merge_after, replace_after;
 
@@ -98,14 +98,15 @@ struct SteeringFlags {
       return duration ? std::optional(std::chrono::ceil<lock::Millis>(*duration)) : std::nullopt;
     };
     constexpr std::uint64_t kRateMax = 1'000'000'000;
-    const lock::Steer change{manual || automatic ? std::optional(manual) : std::nullopt,
-                             replicas == "all" ? 0 : number("--replicas", replicas, 1, lock::kVotersMax),
-                             number("--max", max, 1, lock::kGroups - 1),
-                             number("--split-above", split_above, 1, kRateMax),
-                             number("--merge-below", merge_below, 0, kRateMax),
-                             time("--split-after", split_after),
-                             time("--merge-after", merge_after),
-                             time("--replace-after", replace_after)};
+    const lock::SetPlacementPolicy change{
+        manual || automatic ? std::optional(manual) : std::nullopt,
+        replicas == "all" ? 0 : number("--replicas", replicas, 1, lock::kVotersMax),
+        number("--max", max, 1, lock::kGroups - 1),
+        number("--split-above", split_above, 1, kRateMax),
+        number("--merge-below", merge_below, 0, kRateMax),
+        time("--split-after", split_after),
+        time("--merge-after", merge_after),
+        time("--replace-after", replace_after)};
     return [global, change] { return steer(global, change); };
   }
 };
@@ -115,8 +116,8 @@ struct SteeringFlags {
 Verb groups_set_verb() {
   return {.name = "set",
           .about = "How far the cluster splits, merges and moves groups by itself",
-          .help = kSteeringHelp,
-          .declare = declare<SteeringFlags>};
+          .help = kPlacementHelp,
+          .declare = declare<PlacementFlags>};
 }
 
 }  // namespace lockctl

@@ -68,7 +68,7 @@ std::optional<std::string> find_mixture(const std::vector<ServerHealth>& servers
   std::vector<client::Affiliation> affiliations;
   for (const auto& server : servers)
     affiliations.push_back({server.endpoint, base::ClusterId(server.health ? server.health->cluster : 0)});
-  return client::describe_mixture(affiliations);
+  return client::describe_mismatch(affiliations);
 }
 
 // Those of one cluster together, its id before them.

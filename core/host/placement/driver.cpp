@@ -33,7 +33,7 @@ Driver::Driver(LocalGroups& groups, Dispatcher& dispatcher, Ports ports)
 
 bool Driver::is_needed() const {
   const auto& map = groups_.map();
-  return !map.groups.empty() || map.steering.groups_max > 1 || map.steering.replicas != 0;
+  return !map.groups.empty() || map.placement_policy.groups_max > 1 || map.placement_policy.replicas != 0;
 }
 
 Instant Driver::wake_at() const {
@@ -102,7 +102,7 @@ base::Status Driver::report_frame(NodeId from, const wire::Frame& frame) {
 }
 
 void Driver::take(Instant now, NodeId from, wire::Report report) {
-  office_->planner.take(now, from, report, groups_.map().steering);
+  office_->planner.take(now, from, report, groups_.map().placement_policy);
   office_->waiting[from] = {now, std::move(report.waits)};
 }
 

@@ -43,34 +43,36 @@ void Planner::move(Round& round, GroupId from, const lock::MoveNames& names, std
 
 void Planner::plan_names(Round& round) {
   const auto& map = round.cluster.map;
-  const auto& steering = map.steering;
-  if (steering.groups_max == 1) return;
+  const auto& placement_policy = map.placement_policy;
+  if (placement_policy.groups_max == 1) return;
   const auto ranges = map.directory.ranges();
   std::set<GroupId> inhabited;
   for (const auto& range : ranges) inhabited.insert(range.group);
   const auto members = round.cluster.members.members.size();
-  const bool spares_first = steering.replicas != 0 && members > steering.replicas;
+  const bool spares_first = placement_policy.replicas != 0 && members > placement_policy.replicas;
   if (spares_first && inhabited.contains(GroupId(0)) && is_ready(round.now, GroupId(0))) {
     split(round, inhabited, GroupId(0), "",
           "the first group is on all " + std::to_string(members) + " servers, the others on " +
-              std::to_string(steering.replicas));
+              std::to_string(placement_policy.replicas));
   }
   // The hottest first, while there is room. Names may be on their way to a group that is busy.
   std::vector<GroupId> hot;
   std::size_t groups = 0;
   for (const auto& [group, seen] : seen_) {
     groups += inhabited.contains(group) || seen.busy_until > round.now ? 1 : 0;
-    if (seen.hot_since && round.now - *seen.hot_since >= steering.split_after && !seen.report.cut.empty())
+    if (seen.hot_since && round.now - *seen.hot_since >= placement_policy.split_after &&
+        !seen.report.cut.empty())
       hot.push_back(group);
   }
   std::ranges::stable_sort(hot, std::greater(), [&](GroupId group) { return seen_[group].report.rate; });
   for (const GroupId group : hot) {
-    if (groups >= steering.groups_max) break;
+    if (groups >= placement_policy.groups_max) break;
     if (!inhabited.contains(group) || !is_ready(round.now, group)) continue;
     const auto& report = seen_[group].report;
     const auto why = group_named(group) + " has " + std::to_string(report.rate) +
-                     " requests a second, and has had more than " + std::to_string(steering.split_above) +
-                     " for " + base::format_duration(steering.split_after);
+                     " requests a second, and has had more than " +
+                     std::to_string(placement_policy.split_above) + " for " +
+                     base::format_duration(placement_policy.split_after);
     if (!split(round, inhabited, group, report.cut, why)) break;
     ++groups;
   }
@@ -101,18 +103,18 @@ bool Planner::split(Round& round, const std::set<GroupId>& inhabited, GroupId gr
 
 // Neighbours, into the one with the lower number.
 void Planner::merge(Round& round, const std::vector<lock::Directory::Range>& ranges, bool spares_first) {
-  const auto& steering = round.cluster.map.steering;
+  const auto& placement_policy = round.cluster.map.placement_policy;
   const auto is_cold = [&](GroupId group) {
     const auto& since = seen_[group].cold_since;
-    return is_ready(round.now, group) && since && round.now - *since >= steering.merge_after;
+    return is_ready(round.now, group) && since && round.now - *since >= placement_policy.merge_after;
   };
   for (std::size_t i = 1; i < ranges.size(); ++i) {
     const auto [to, from] = std::minmax(ranges[i - 1].group, ranges[i].group);
     if ((spares_first && !to) || !is_cold(to) || !is_cold(from)) continue;
     if (seen_[to].report.names + seen_[from].report.names > kNamesMergedMax) continue;
     move(round, from, {{}, to},
-         "both have had fewer than " + std::to_string(steering.merge_below) + " requests a second for " +
-             base::format_duration(steering.merge_after));
+         "both have had fewer than " + std::to_string(placement_policy.merge_below) +
+             " requests a second for " + base::format_duration(placement_policy.merge_after));
   }
 }
 

@@ -69,12 +69,13 @@ void Planner::place(Round& round, GroupId group, std::vector<NodeId> servers, st
 
 void Planner::repair(Round& round, GroupId group, const lock::Replicas& replicas) {
   if (round.moving >= kRepairsAtOnce || is_busy(round.now, group)) return;
-  const auto& steering = round.cluster.map.steering;
-  const bool is_on_all = steering.replicas == 0;
+  const auto& placement_policy = round.cluster.map.placement_policy;
+  const bool is_on_all = placement_policy.replicas == 0;
   auto servers = replicas.servers();
-  const std::size_t wanted = is_on_all            ? std::min(round.silence.size(), lock::kVotersMax)
-                             : steering.is_manual ? std::max<std::size_t>(servers.size(), steering.replicas)
-                                                  : steering.replicas;
+  const std::size_t wanted = is_on_all ? std::min(round.silence.size(), lock::kVotersMax)
+                             : placement_policy.is_manual
+                                 ? std::max<std::size_t>(servers.size(), placement_policy.replicas)
+                                 : placement_policy.replicas;
   std::string why;
   std::erase_if(servers, [&](NodeId server) {
     if (round.silence.contains(server)) return false;
@@ -98,10 +99,10 @@ void Planner::repair(Round& round, GroupId group, const lock::Replicas& replicas
     if (why.empty()) why = asked_for;
   }
   // A group without a leader can't move.
-  if (!is_on_all && !steering.is_manual && is_ready(round.now, group)) {
+  if (!is_on_all && !placement_policy.is_manual && is_ready(round.now, group)) {
     for (NodeId& server : servers) {
       const auto silent_for = round.silence.at(server);
-      if (silent_for < steering.replace_after) continue;
+      if (silent_for < placement_policy.replace_after) continue;
       const auto other = emptiest(round, replicas, servers, true);
       if (other) why = silence_of(std::exchange(server, *other), silent_for);
     }
@@ -136,7 +137,8 @@ void Planner::replace_voter(Round& round) {
   if (members.is_joint() || is_busy(round.now, GroupId(0))) return;
   std::optional<NodeId> gone, heir;
   for (const auto& [server, silent_for] : round.silence) {
-    if (members.is_voter(server) && silent_for >= round.cluster.map.steering.replace_after) gone = server;
+    if (members.is_voter(server) && silent_for >= round.cluster.map.placement_policy.replace_after)
+      gone = server;
     if (!heir && !members.is_voter(server) && is_steady(round.now, server)) heir = server;
   }
   if (!gone || !heir) return;

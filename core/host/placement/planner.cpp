@@ -14,7 +14,8 @@ constexpr base::Duration kNamesSettleWithin = std::chrono::seconds(2);
 
 }  // namespace
 
-void Planner::take(Instant now, NodeId from, const wire::Report& report, const lock::Steering& steering) {
+void Planner::take(Instant now, NodeId from, const wire::Report& report,
+                   const lock::PlacementPolicy& placement_policy) {
   for (const auto& its : report.groups) {
     if (its.group.value >= lock::kGroups) continue;
     Seen& seen = seen_[its.group];
@@ -24,8 +25,8 @@ void Planner::take(Instant now, NodeId from, const wire::Report& report, const l
     const auto note = [&](std::optional<Instant>& since, bool holds) {
       since = holds ? std::optional(since.value_or(now)) : std::nullopt;
     };
-    note(seen.hot_since, its.rate > steering.split_above);
-    note(seen.cold_since, its.rate < steering.merge_below);
+    note(seen.hot_since, its.rate > placement_policy.split_above);
+    note(seen.cold_since, its.rate < placement_policy.merge_below);
   }
 }
 
@@ -78,9 +79,9 @@ std::vector<Decision> Planner::decide(Instant now, const Cluster& cluster) {
   }
   for (const auto& [group, replicas] : cluster.map.groups) repair(round, group, replicas);
   finish_key_move(round);
-  if (cluster.map.steering.is_manual) return std::move(round.decisions);
+  if (cluster.map.placement_policy.is_manual) return std::move(round.decisions);
   plan_names(round);
-  if (cluster.map.steering.replicas != 0) {
+  if (cluster.map.placement_policy.replicas != 0) {
     replace_voter(round);
     even_out_replicas(round);
   }

@@ -35,7 +35,8 @@ class Planner {
     std::vector<node::Candidate> candidates;  // rising
   };
 
-  void take(Instant now, NodeId from, const wire::Report& report, const lock::Steering& steering);
+  void take(Instant now, NodeId from, const wire::Report& report,
+            const lock::PlacementPolicy& placement_policy);
   // Nothing more is decided of their groups until they are done(), or for long.
   std::vector<Decision> decide(Instant now, const Cluster& cluster);
   // Well or badly.

@@ -45,7 +45,7 @@ const Load::Measure& Load::measure(base::Instant now) {
 
 std::string Load::find_cut() {
   std::ranges::sort(sample_);
-  const auto found = lock::cuts(sample_, 2, kLeewayPercent);
+  const auto found = lock::split_points(sample_, 2, kLeewayPercent);
   if (found.empty()) return {};
   const auto before = static_cast<std::size_t>(std::ranges::lower_bound(sample_, found[0]) - sample_.begin());
   const auto lesser = std::min(before, sample_.size() - before);

@@ -164,7 +164,7 @@ LogTime Machine::end_of(const Hold& hold) const {
 LogTime Machine::latest_end_of(const Hold& hold) const {
   LogTime end = end_of(hold);
   for (const HoldEntry& entry : hold.entries) {
-    if (entry.detached || !is_guest(entry.session)) continue;
+    if (entry.detached || !is_remote(entry.session)) continue;
     const LogTime latest = stamp_ + sessions_.at(entry.session).ttl;
     end = std::max(end, std::min(latest, entry.max_end.value_or(latest)));
   }

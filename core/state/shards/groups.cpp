@@ -11,7 +11,7 @@ namespace lock {
 
 bool Machine::was_given_out(SessionId id) const {
   const bool is_of_one_gone = placement_ && home_of(id) <= placement_->gone && home_of(id);
-  return is_guest(id) || is_of_one_gone || id <= last_.session;
+  return is_remote(id) || is_of_one_gone || id <= last_.session;
 }
 
 Placement& Machine::edit_placement() {
@@ -70,9 +70,9 @@ std::optional<Elsewhere> Machine::find_missing(const Operation& operation) const
     if (auto unowned = find_unowned(*transaction)) return unowned;
   }
   for (const SessionId id : sessions_in(operation)) {
-    if (!is_guest(id) || id >= kSessionOfNoGroup) continue;
+    if (!is_remote(id) || id >= kSessionOfNoGroup) continue;
     const auto at = sessions_.find(id);
-    if (at == sessions_.end() || at->second.is_dormant) return Elsewhere{group()};
+    if (at == sessions_.end() || at->second.is_inactive) return Elsewhere{group()};
   }
   return std::nullopt;
 }
@@ -93,8 +93,8 @@ RequestFound Machine::find_request(const FindRequest& query) const {
   } else if (const auto about = session.about.find(query.sequence); about != session.about.end()) {
     found.name = about->second;
   }
-  for (const Visit& visit : session.visits) {
-    if (visit.is_dormant) continue;
+  for (const SessionRegistration& visit : session.registrations) {
+    if (visit.is_inactive) continue;
     found.visited.push_back(visit.to);
     const auto outbox = placement_->outboxes.find(visit.to);
     found.is_in_transit |= outbox != placement_->outboxes.end() && !outbox->second.waiting.empty();
@@ -102,20 +102,20 @@ RequestFound Machine::find_request(const FindRequest& query) const {
   return found;
 }
 
-void Machine::post(GroupId to, Letter letter) {
-  post(to, std::make_shared<const Letter>(std::move(letter)));
+void Machine::post(GroupId to, GroupMessage letter) {
+  post(to, std::make_shared<const GroupMessage>(std::move(letter)));
 }
 
-void Machine::post(GroupId to, std::shared_ptr<const Letter> letter) {
+void Machine::post(GroupId to, std::shared_ptr<const GroupMessage> letter) {
   Outbox& outbox = edit_placement().outboxes[to];
   outbox.waiting.push_back(std::move(letter));
   posted_.push_back({to, ++outbox.last});
   written_to_.push_back(to);
 }
 
-std::shared_ptr<const Letter> Machine::rules_letter() const {
-  return std::make_shared<const Letter>(
-      Letter{RulesChanged{stamp_, settings_of(limits_), policy_->state(), placement_->last}});
+std::shared_ptr<const GroupMessage> Machine::rules_letter() const {
+  return std::make_shared<const GroupMessage>(
+      GroupMessage{RulesChanged{stamp_, settings_of(limits_), policy_->state(), placement_->last}});
 }
 
 // To all that the first group has made.
@@ -125,70 +125,71 @@ void Machine::post_rules() {
   for (GroupId to = placement_->gone.next(); to <= placement_->last; to = to.next()) post(to, rules);
 }
 
-Visit& Machine::visit_to(Session& session, GroupId group) {
-  const auto place = std::ranges::lower_bound(session.visits, group, {}, &Visit::to);
-  if (place != session.visits.end() && place->to == group) return *place;
-  return *session.visits.insert(place, Visit{group, Sequence(), true});
+SessionRegistration& Machine::visit_to(Session& session, GroupId group) {
+  const auto place = std::ranges::lower_bound(session.registrations, group, {}, &SessionRegistration::to);
+  if (place != session.registrations.end() && place->to == group) return *place;
+  return *session.registrations.insert(place, SessionRegistration{group, Sequence(), true});
 }
 
-Reply Machine::begin_visit(const BeginVisit& request) {
+Reply Machine::begin_visit(const RegisterSession& request) {
   auto at = sessions_.find(request.session);
   if (at == sessions_.end()) return SessionExpired{};
-  if (request.to == group()) return VisitBegun{};
-  if (!visit_to(sessions_.edit(at), request.to).is_dormant) {
+  if (request.to == group()) return SessionRegistered{};
+  if (!visit_to(sessions_.edit(at), request.to).is_inactive) {
     // It may still be on its way: from here, or from where it has gone on.
     const auto outbox = placement_->outboxes.find(request.to);
     if (outbox != placement_->outboxes.end()) posted_.push_back({request.to, outbox->second.last});
-    return VisitBegun{};
+    return SessionRegistered{};
   }
-  NamesHandedOver letter{{}, {stamp_, last_.token, last_.revision, {}, {}, {}, {}, {}}};
+  RangeExported letter{{}, {stamp_, last_.token, last_.revision, {}, {}, {}, {}, {}}};
   enlist(request.session, letter.part);
   hand_over_sessions(Selection(), request.to, letter.part);
-  post(request.to, Letter{std::move(letter)});
-  return VisitBegun{};
+  post(request.to, GroupMessage{std::move(letter)});
+  return SessionRegistered{};
 }
 
-Reply Machine::take_letters(const TakeLetters& request, Applied& out) {
+Reply Machine::take_letters(const ReceiveMessages& request, Applied& out) {
   // Without the rules it would let anybody have the names.
-  if (group() && !placement_->knows_rules && request.from && request.from != group()) return LettersTaken{};
+  if (group() && !placement_->knows_rules && request.from && request.from != group())
+    return MessagesReceived{};
   std::uint64_t number = request.first;
-  for (const auto& letter : request.letters) {
+  for (const auto& letter : request.messages) {
     auto& received = edit_placement().received[request.from];
     if (number++ != received + 1) continue;
     ++received;
-    base::visit(base::Overload{[&](const GuestMovedOn& what) { take_in(what); },
-                               [&](const NamesArrived& what) { take_in(what); },
+    base::visit(base::Overload{[&](const RemoteSessionMoved& what) { take_in(what); },
+                               [&](const RangeImported& what) { take_in(what); },
                                [&](const auto& what) { take_in(what, out); }},
                 letter->what);
   }
   // What follows from them takes its own time.
   posted_.clear();
-  return LettersTaken{placement_->received.at(request.from)};
+  return MessagesReceived{placement_->received.at(request.from)};
 }
 
-Reply Machine::drop_letters(const DropLetters& request) {
+Reply Machine::drop_letters(const AcknowledgeMessages& request) {
   Outbox& outbox = edit_placement().outboxes[request.to];
   const std::uint64_t dropped = outbox.last - outbox.waiting.size();
   if (request.through > dropped && request.through <= outbox.last) {
     const auto end = outbox.waiting.begin() + static_cast<std::ptrdiff_t>(request.through - dropped);
     outbox.waiting.erase(outbox.waiting.begin(), end);
   }
-  return LettersTaken{request.through};
+  return MessagesReceived{request.through};
 }
 
-void Machine::take_in(const GuestLeft& letter, Applied& out) {
+void Machine::take_in(const RemoteSessionEnded& letter, Applied& out) {
   const auto at = sessions_.find(letter.session);
-  if (at == sessions_.end() || !is_guest(letter.session)) return;
+  if (at == sessions_.end() || !is_remote(letter.session)) return;
   Freed freed;
   end_session(at, letter.expired ? EndReason::session_expired : EndReason::session_closed, freed, out);
   settle(freed, out);
 }
 
 // Of one that is over the sender knows, or soon will, and tells that group.
-void Machine::take_in(const GuestMovedOn& letter) {
+void Machine::take_in(const RemoteSessionMoved& letter) {
   const auto at = sessions_.find(letter.session);
   if (at == sessions_.end()) return;
-  visit_to(sessions_.edit(letter.session), letter.to).is_dormant = false;
+  visit_to(sessions_.edit(letter.session), letter.to).is_inactive = false;
 }
 
 void Machine::take_in(const RulesChanged& letter, Applied& out) {

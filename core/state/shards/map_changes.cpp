@@ -55,15 +55,15 @@ std::string with_reason(const std::string& what, const std::string& why) {
   return why.empty() ? what : what + ": " + why;
 }
 
-std::string text_of(const Steering& steering) {
-  return std::string(steering.is_manual ? "manual" : "auto") +
-         " replicas=" + (steering.replicas == 0 ? "all" : std::to_string(steering.replicas)) +
-         " max=" + std::to_string(steering.groups_max) +
-         " split-above=" + std::to_string(steering.split_above) +
-         " split-after=" + base::format_duration(steering.split_after) +
-         " merge-below=" + std::to_string(steering.merge_below) +
-         " merge-after=" + base::format_duration(steering.merge_after) +
-         " replace-after=" + base::format_duration(steering.replace_after);
+std::string text_of(const PlacementPolicy& placement_policy) {
+  return std::string(placement_policy.is_manual ? "manual" : "auto") +
+         " replicas=" + (placement_policy.replicas == 0 ? "all" : std::to_string(placement_policy.replicas)) +
+         " max=" + std::to_string(placement_policy.groups_max) +
+         " split-above=" + std::to_string(placement_policy.split_above) +
+         " split-after=" + base::format_duration(placement_policy.split_after) +
+         " merge-below=" + std::to_string(placement_policy.merge_below) +
+         " merge-after=" + base::format_duration(placement_policy.merge_after) +
+         " replace-after=" + base::format_duration(placement_policy.replace_after);
 }
 
 }  // namespace
@@ -116,8 +116,8 @@ Reply Machine::add_groups(const AddGroup& request) {
   placement_->last = last;
   const auto rules = rules_letter();
   for (GroupId added = first; added <= last; added = added.next()) {
-    const auto servers =
-        choose_servers(counts, map.steering.replicas == 0 ? kVotersMax : map.steering.replicas, added);
+    const auto servers = choose_servers(
+        counts, map.placement_policy.replicas == 0 ? kVotersMax : map.placement_policy.replicas, added);
     const Founding founding{servers, stamp_, level_, rest_ ? std::optional(rest_->until) : std::nullopt};
     map.groups[added] = {servers, {}, servers.back(), map.version, true, founding};
     // That it is there is told once it has taken them.
@@ -184,13 +184,13 @@ base::Result<std::string> Machine::carry_out(const ReplicasPlaced& change) {
   return std::string();
 }
 
-base::Result<std::string> Machine::carry_out(const Steer& change) {
-  const Steering& now = map().steering;
-  const Steering steering = steered(now, change);
-  if (const auto sound = lock::check(steering); !sound) return sound.failure();
-  if (steering == now) return std::string();
-  edit_map().steering = steering;
-  return text_of(steering);
+base::Result<std::string> Machine::carry_out(const SetPlacementPolicy& change) {
+  const PlacementPolicy& now = map().placement_policy;
+  const PlacementPolicy placement_policy = changed_policy(now, change);
+  if (const auto sound = lock::check(placement_policy); !sound) return sound.failure();
+  if (placement_policy == now) return std::string();
+  edit_map().placement_policy = placement_policy;
+  return text_of(placement_policy);
 }
 
 base::Result<std::string> Machine::carry_out(const Announce& change) {
@@ -199,7 +199,7 @@ base::Result<std::string> Machine::carry_out(const Announce& change) {
   return change.what;
 }
 
-void Machine::take_in(const NamesArrived& letter) {
+void Machine::take_in(const RangeImported& letter) {
   if (group()) return;
   GroupMap& map = edit_map();
   for (const KeyRange& names : letter.names) map.directory.note(names, {letter.at, letter.moves});

@@ -48,7 +48,7 @@ class Reunion {
   void drop_letters() {
     for (const auto& [from, machine] : machines_) {
       const auto outboxes = machine.placement()->outboxes;
-      for (const auto& [to, outbox] : outboxes) ask(from, DropLetters{to, outbox.last});
+      for (const auto& [to, outbox] : outboxes) ask(from, AcknowledgeMessages{to, outbox.last});
       if (from && !machine.placement()->knows_rules) tell_rules(from, first().placement()->last);
     }
     renumbers_ = true;
@@ -85,8 +85,8 @@ class Reunion {
     if (home == machines_.end()) return true;
     const auto session = home->second.sessions().find(id);
     if (session == home->second.sessions().end()) return id <= home->second.counters().session;
-    return std::ranges::any_of(session->second.visits, [&](const Visit& visit) {
-      return !visit.is_dormant && !machines_.contains(visit.to);
+    return std::ranges::any_of(session->second.registrations, [&](const SessionRegistration& visit) {
+      return !visit.is_inactive && !machines_.contains(visit.to);
     });
   }
   // The constructor's rest goes into the result where somebody waits, who is served at its end.
@@ -103,9 +103,9 @@ class Reunion {
           any = true;
           if (machines_.contains(to)) {
             const auto before = renumbers_ ? received(to, from) : outbox.last - outbox.waiting.size();
-            ask(to, TakeLetters{from, before + 1, outbox.waiting});
+            ask(to, ReceiveMessages{from, before + 1, outbox.waiting});
           }
-          ask(from, DropLetters{to, outbox.last});
+          ask(from, AcknowledgeMessages{to, outbox.last});
         }
       }
     }
@@ -163,7 +163,8 @@ class Reunion {
   void tell_rules(GroupId group, GroupId last) {
     const RulesChanged rules{first().stamp(), first().settings().settings, first().policy().state(), last};
     ask(group,
-        TakeLetters{group, received(group, group) + 1, {std::make_shared<const Letter>(Letter{rules})}});
+        ReceiveMessages{
+            group, received(group, group) + 1, {std::make_shared<const GroupMessage>(GroupMessage{rules})}});
   }
 
   // What others have is handed over into nowhere: to one that has had all letters already, and gets no more.
@@ -177,7 +178,7 @@ class Reunion {
           hand_over(behind, {at->first, next == pieces.end() ? "" : next->first}, ahead);
       }
     }
-    ask(behind, DropLetters{ahead, written(behind, ahead)});
+    ask(behind, AcknowledgeMessages{ahead, written(behind, ahead)});
   }
 
   void hand_over(GroupId from, const KeyRange& names, GroupId to) {
@@ -216,7 +217,7 @@ base::Result<Machine> alone(const Reunion& reunion) {
     if (!home_of(id)) counters.session = std::max(counters.session, id);
   }
   Placement placement{GroupId(0), last, Places(), {}, {}, last};
-  placement.map.steering = machine.map().steering;
+  placement.map.placement_policy = machine.map().placement_policy;
   Rebuild rebuild(machine.limits());
   auto status =
       rebuild.begin({machine.level(), machine.stamp(), counters, reunion.rest(), machine.settings().settings,
@@ -231,10 +232,10 @@ base::Result<Machine> alone(const Reunion& reunion) {
   for (const auto& [id, its] : machine.sessions()) {
     Session session = its;
     session.end = reunion.end_of(id, session);
-    session.is_dormant = false;
+    session.is_inactive = false;
     tell_of_grants(session, machine.stamp());
     session.entries = {};
-    session.visits = {};
+    session.registrations = {};
     if (status) status = rebuild.add(id, std::move(session));
   }
   for (const auto& [token, its] : machine.holds()) {
@@ -252,7 +253,7 @@ base::Result<Machine> alone(const Reunion& reunion) {
 
 }  // namespace
 
-base::Result<Machine> unite(std::map<GroupId, Machine> machines, Moments moments) {
+base::Result<Machine> merge_groups(std::map<GroupId, Machine> machines, Moments moments) {
   if (machines.at(GroupId(0)).placement() == nullptr) return std::move(machines.at(GroupId(0)));
   Reunion reunion(std::move(machines));
   if (moments == Moments::of_one_placement) {

@@ -21,6 +21,7 @@ enum class Moments : std::uint8_t {
 
 // The first is among them. Nothing is granted on the way. Sessions that were opened in another group go on
 // with a whole lease. A session ends if it was opened or used in a group that is missing.
-base::Result<Machine> unite(std::map<GroupId, Machine> groups, Moments moments = Moments::ends_of_logs);
+base::Result<Machine> merge_groups(std::map<GroupId, Machine> groups,
+                                   Moments moments = Moments::ends_of_logs);
 
 }  // namespace lock

@@ -21,8 +21,8 @@ constexpr std::size_t kWaiterBytes = 256;  // about
 // A late copy of a request is known by the acknowledged mark. So wherever names go that mark has gone before,
 // of every session that may have asked for them.
 bool knows_less(const Session& session, GroupId group) {
-  const auto visit = std::ranges::lower_bound(session.visits, group, {}, &Visit::to);
-  const bool is_known = visit != session.visits.end() && visit->to == group;
+  const auto visit = std::ranges::lower_bound(session.registrations, group, {}, &SessionRegistration::to);
+  const bool is_known = visit != session.registrations.end() && visit->to == group;
   return session.acknowledged > (is_known ? visit->acknowledged : Sequence());
 }
 
@@ -37,7 +37,7 @@ Session person(const Session& session) {
   same.by = session.by;
   same.end = session.end;
   same.acknowledged = session.acknowledged;
-  same.is_dormant = true;
+  same.is_inactive = true;
   return same;
 }
 
@@ -64,7 +64,7 @@ Reply Machine::move_names(const MoveNames& request, Applied& out) {
     return Refused{"more than " + std::to_string(kTiedMax) + " names are held or waited for together with " +
                    here->first + " and those behind it; try later"};
   }
-  NamesHandedOver letter{{*selection.row}, {stamp_, last_.token, last_.revision, {}, {}, {}, {}, {}}};
+  RangeExported letter{{*selection.row}, {stamp_, last_.token, last_.revision, {}, {}, {}, {}, {}}};
   for (const auto& name : selection.tied) letter.names.push_back(only(name));
   std::vector<std::string> locks(selection.tied.begin(), selection.tied.end());
   for (auto at = locks_.lower_bound(selection.row->first);
@@ -79,14 +79,14 @@ Reply Machine::move_names(const MoveNames& request, Applied& out) {
   letter.part.audit = last_.audit;
   out.left.insert(out.left.end(), letter.names.begin(), letter.names.end());
   letter.moves = ++edit_placement().moves;
-  post(request.to, Letter{std::move(letter)});
+  post(request.to, GroupMessage{std::move(letter)});
   moved.all = !placement_->places.first_at(group(), request.names);
   return moved;
 }
 
 // The copy gets only the ranges that the move looks at: with the map it would be as expensive as that is
 // large.
-std::shared_ptr<const Letter> Machine::preview(const MoveNames& request) const {
+std::shared_ptr<const GroupMessage> Machine::preview(const MoveNames& request) const {
   const auto row = placement_ ? placement_->places.first_at(group(), request.names) : std::nullopt;
   if (!row) return nullptr;
   Placement some{group(), placement_->last, Places(kNoGroup), {}, {}, placement_->gone};
@@ -102,12 +102,12 @@ std::shared_ptr<const Letter> Machine::preview(const MoveNames& request) const {
 
 // Whether there are so many that names have to wait.
 bool Machine::introduce_sessions(GroupId to) {
-  NamesHandedOver letter{{}, {stamp_, last_.token, last_.revision, {}, {}, {}, {}, {}}};
+  RangeExported letter{{}, {stamp_, last_.token, last_.revision, {}, {}, {}, {}, {}}};
   for (const auto& [id, session] : sessions_) {
     if (!knows_less(session, to)) continue;
     if (letter.part.sessions.size() == kSessionsAtOnce) {
       hand_over_sessions(Selection(), to, letter.part);
-      post(to, Letter{std::move(letter)});
+      post(to, GroupMessage{std::move(letter)});
       return true;
     }
     enlist_dormant(id, letter.part);
@@ -176,7 +176,7 @@ void Machine::select_tied(Selection& selection) const {
 // Among those who go along; it stays here as well.
 Session& Machine::enlist(SessionId id, Part& part) const {
   Session& there = enlist_dormant(id, part);
-  there.is_dormant = false;
+  there.is_inactive = false;
   return there;
 }
 
@@ -272,12 +272,12 @@ void Machine::hand_over_sessions(const Selection& selection, GroupId to, Part& p
     for (const TakenEntry& entry : session.taken) {
       if (part.blocks.contains(entry.token)) there.taken.push_back(entry);
     }
-    there.is_dormant = there.is_dormant && there.taken.empty();
-    Visit& visit = visit_to(session, to);
+    there.is_inactive = there.is_inactive && there.taken.empty();
+    SessionRegistration& visit = visit_to(session, to);
     visit.acknowledged = session.acknowledged;
-    if (there.is_dormant || !std::exchange(visit.is_dormant, false)) continue;
+    if (there.is_inactive || !std::exchange(visit.is_inactive, false)) continue;
     const GroupId home = placement_->home(id);
-    if (home != group() && home != to) post(home, Letter{GuestMovedOn{id, to}});
+    if (home != group() && home != to) post(home, GroupMessage{RemoteSessionMoved{id, to}});
   }
 }
 

@@ -23,15 +23,15 @@ Outcome translated(Outcome outcome, const auto& here) {
 
 }  // namespace
 
-void Machine::take_in(const NamesHandedOver& letter, Applied& out) {
+void Machine::take_in(const RangeExported& letter, Applied& out) {
   const Part& part = letter.part;
   for (const KeyRange& names : letter.names) edit_placement().places.set(names, group());
   out.came.insert(out.came.end(), letter.names.begin(), letter.names.end());
   if (!letter.names.empty()) {
     placement_->has_torn_keys = placement_->has_torn_keys && has_part_of_the_keys();
     placement_->moves = std::max(placement_->moves, letter.moves);
-    NamesArrived arrived{letter.names, group(), letter.moves};
-    group() ? post(GroupId(0), Letter{std::move(arrived)}) : take_in(arrived);
+    RangeImported arrived{letter.names, group(), letter.moves};
+    group() ? post(GroupId(0), GroupMessage{std::move(arrived)}) : take_in(arrived);
   }
   last_.token = std::max(last_.token, part.token);
   last_.revision = std::max(last_.revision, part.revision);
@@ -39,7 +39,7 @@ void Machine::take_in(const NamesHandedOver& letter, Applied& out) {
   // Whose home this is and who isn't here any more has ended while his holds were on their way.
   std::vector<SessionId> over;
   for (const auto& [id, session] : part.sessions) {
-    if (!is_guest(id) && !sessions_.contains(id)) over.push_back(id);
+    if (!is_remote(id) && !sessions_.contains(id)) over.push_back(id);
     take_in_session(id, part, out);
   }
   for (const auto& [token, hold] : part.holds) take_in_hold(token, part);
@@ -92,11 +92,11 @@ void Machine::take_in_session(SessionId id, const Part& part, Applied& out) {
     session.ancestors = there.ancestors;
     session.shown = there.shown;
     session.by = there.by;
-    session.is_dormant = true;
+    session.is_inactive = true;
   }
-  if (session.is_dormant) {
+  if (session.is_inactive) {
     session.end = std::max(session.end, here(there.end, part.stamp));
-    session.is_dormant = there.is_dormant;
+    session.is_inactive = there.is_inactive;
   }
   acknowledge(id, session, there.acknowledged, out);
   session.overflowed = std::max(session.overflowed, there.overflowed);

@@ -107,7 +107,7 @@ const char* Rebuild::flaw_of(SessionId id, const Session& session) const {
     return "a session runs under one that can't be";
   if (!lasts(session.ttl, widest_.ttl_min, widest_.ttl_max))
     return "a session's time to live is out of bounds";
-  if ((session.end <= stamp && !machine_.is_guest(id)) || session.end > stamp + session.ttl)
+  if ((session.end <= stamp && !machine_.is_remote(id)) || session.end > stamp + session.ttl)
     return "a session's end can't be";
   if (!has_text(session.who.size())) return "a client's description is too long";
   // One more than the bound: a Cancel that took the last place answers its request too.

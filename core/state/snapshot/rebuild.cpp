@@ -95,7 +95,7 @@ base::Status Rebuild::add(SessionId id, Session session) {
   if (const char* flaw = flaw_of(id, session)) return verdict(flaw);
   if (const char* flaw = join_families(id, session)) return verdict(flaw);
   if (const char* flaw = stand_in_line(id, session)) return verdict(flaw);
-  if (!machine_.is_guest(id)) machine_.expiries_.add({session.end, Expiry::Kind::session, id.value});
+  if (!machine_.is_remote(id)) machine_.expiries_.add({session.end, Expiry::Kind::session, id.value});
   machine_.sessions_.try_emplace(id, std::move(session));
   last_session_ = id;
   return base::Done{};

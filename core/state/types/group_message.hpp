@@ -28,24 +28,24 @@ struct Part {
 };
 
 // These names are the receiver's from now on. None: a session comes that is about to ask for something there.
-struct NamesHandedOver {
+struct RangeExported {
   std::vector<KeyRange> names;
   Part part;
   std::uint64_t moves = 0;  // the sender's count
 };
 // To the first group, for its directory.
-struct NamesArrived {
+struct RangeImported {
   std::vector<KeyRange> names;
   GroupId at;
   std::uint64_t moves = 0;
 };
 // A session that has come there is over.
-struct GuestLeft {
+struct RemoteSessionEnded {
   SessionId session;
   bool expired = false;
 };
 // To the home of a session, which has gone on from the sender to that group.
-struct GuestMovedOn {
+struct RemoteSessionMoved {
   SessionId session;
   GroupId to;
 };
@@ -57,8 +57,8 @@ struct RulesChanged {
   GroupId last;  // that was made
 };
 
-struct Letter {
-  base::Variant<NamesHandedOver, GuestLeft, GuestMovedOn, RulesChanged, NamesArrived> what;
+struct GroupMessage {
+  base::Variant<RangeExported, RemoteSessionEnded, RemoteSessionMoved, RulesChanged, RangeImported> what;
 };
 
 }  // namespace lock

@@ -49,11 +49,11 @@ struct TakenEntry {
 inline constexpr std::size_t kTakenMax = 64;
 
 // A Raft group to which a session has gone on (placement.hpp), and the acknowledged mark that it was told.
-struct Visit {
+struct SessionRegistration {
   base::GroupId to;
   Sequence acknowledged;
-  bool is_dormant = false;  // as far as is known here
-  bool operator==(const Visit&) const = default;
+  bool is_inactive = false;  // as far as is known here
+  bool operator==(const SessionRegistration&) const = default;
 };
 
 struct Session {
@@ -76,11 +76,11 @@ struct Session {
 
   // Where its cluster has several groups: those to which it has gone on from here, rising; and one name that
   // each of its answers is about.
-  std::vector<Visit> visits = {};
+  std::vector<SessionRegistration> registrations = {};
   std::map<Sequence, std::string> about = {};
   // A guest that is here only so that late copies of its requests are known. It has nothing here and isn't
   // renewed here; before it asks for anything, its home wakes it.
-  bool is_dormant = false;
+  bool is_inactive = false;
 
   // As base::CowMap::shed: a session may hold very much.
   bool shed(std::size_t& budget) { return entries.shed(budget); }

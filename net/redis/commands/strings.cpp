@@ -6,7 +6,7 @@
 namespace net::redis {
 namespace {
 
-std::optional<Answer> text_of(Workspace& keys, const std::string& key) {
+std::optional<Answer> string_at(Workspace& keys, const std::string& key) {
   const auto& value = keys.read(key).value;
   if (!value) return Answer{Nil{}};
   const auto* text = base::get_if<std::string>(&*value);
@@ -14,7 +14,7 @@ std::optional<Answer> text_of(Workspace& keys, const std::string& key) {
 }
 
 Answer text_get(Workspace& keys, const Words& words, const Moment&) {
-  return text_of(keys, words[1]).value_or(wrong_type());
+  return string_at(keys, words[1]).value_or(wrong_type());
 }
 
 // EX, PX, EXAT and PXAT with their number, as SET and GETEX take them.
@@ -76,7 +76,7 @@ Answer text_set(Workspace& keys, const Words& words, const Moment& moment) {
   if (options.wrong) return *options.wrong;
   Answer before{Nil{}};
   if (options.gets) {
-    const auto text = text_of(keys, words[1]);
+    const auto text = string_at(keys, words[1]);
     if (!text) return wrong_type();
     before = *text;
   }
@@ -107,21 +107,21 @@ Answer text_setex(Workspace& keys, const Words& words, const Moment& moment) {
 }
 
 Answer text_getset(Workspace& keys, const Words& words, const Moment&) {
-  const auto before = text_of(keys, words[1]);
+  const auto before = string_at(keys, words[1]);
   if (!before) return wrong_type();
   keys.set(words[1], words[2], {});
   return *before;
 }
 
 Answer text_getdel(Workspace& keys, const Words& words, const Moment&) {
-  const auto before = text_of(keys, words[1]);
+  const auto before = string_at(keys, words[1]);
   if (!before) return wrong_type();
   keys.erase(words[1]);
   return *before;
 }
 
 Answer text_getex(Workspace& keys, const Words& words, const Moment& moment) {
-  const auto text = text_of(keys, words[1]);
+  const auto text = string_at(keys, words[1]);
   if (!text) return wrong_type();
   const auto value = keys.read(words[1]).value;
   if (words.size() == 2 || !value) return *text;
@@ -142,7 +142,7 @@ Answer text_mget(Workspace& keys, const Words& words, const Moment&) {
   Array array;
   AnswerBytes told;
   for (std::size_t i = 1; i < words.size(); ++i) {
-    array.items.push_back(text_of(keys, words[i]).value_or(Answer{Nil{}}));
+    array.items.push_back(string_at(keys, words[i]).value_or(Answer{Nil{}}));
     told.add(bytes_in(array.items.back()));
   }
   return {std::move(array)};

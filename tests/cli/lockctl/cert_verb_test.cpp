@@ -7,9 +7,9 @@
 #include <nlohmann/json.hpp>
 #include <sys/mount.h>
 
-#include "lockctl_world.hpp"
 #include "net/pki/authority.hpp"
 #include "net/pki/certificate.hpp"
+#include "tests/cli/lockctl_world.hpp"
 
 namespace cert_verb_test {
 namespace {

@@ -8,7 +8,7 @@
 #include <thread>
 #include <unistd.h>
 
-#include "lockctl_world.hpp"
+#include "tests/cli/lockctl_world.hpp"
 
 namespace {
 

@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "cli/lockctl/cluster/announced_holds.hpp"
-#include "lockctl_world.hpp"
+#include "tests/cli/lockctl_world.hpp"
 
 namespace lockctl {
 namespace {

@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 #include <memory>
 
-#include "lockctl_world.hpp"
+#include "tests/cli/lockctl_world.hpp"
 
 namespace lockctl {
 namespace {

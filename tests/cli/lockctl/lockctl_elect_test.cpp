@@ -3,7 +3,7 @@
 #include <memory>
 
 #include "cli/common/process.hpp"
-#include "lockctl_world.hpp"
+#include "tests/cli/lockctl_world.hpp"
 
 namespace {
 

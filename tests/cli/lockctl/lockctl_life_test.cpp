@@ -6,7 +6,7 @@
 
 #include "cli/common/process.hpp"
 #include "cli/lockctl/process/guard_protocol.hpp"
-#include "lockctl_world.hpp"
+#include "tests/cli/lockctl_world.hpp"
 
 namespace {
 

@@ -7,7 +7,7 @@
 #include <sstream>
 #include <unistd.h>
 
-#include "lockctl_world.hpp"
+#include "tests/cli/lockctl_world.hpp"
 
 namespace {
 

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "lockctl_world.hpp"
+#include "tests/cli/lockctl_world.hpp"
 #include "tests/cli/status_json.hpp"
 
 namespace {

@@ -3,8 +3,8 @@
 #include <fstream>
 #include <gtest/gtest.h>
 
-#include "lockctl_world.hpp"
-#include "status_json.hpp"
+#include "tests/cli/lockctl_world.hpp"
+#include "tests/cli/status_json.hpp"
 
 namespace {
 

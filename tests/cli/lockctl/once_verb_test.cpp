@@ -6,7 +6,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
-#include "lockctl_world.hpp"
+#include "tests/cli/lockctl_world.hpp"
 #include "tests/cli/status_json.hpp"
 
 namespace {

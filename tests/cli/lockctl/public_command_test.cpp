@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "lockctl_world.hpp"
+#include "tests/cli/lockctl_world.hpp"
 
 namespace {
 

@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "lockctl_world.hpp"
+#include "tests/cli/lockctl_world.hpp"
 #include "tests/cli/status_json.hpp"
 
 namespace {

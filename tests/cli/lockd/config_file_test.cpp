@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "cli/lockd/options.hpp"
-#include "lockctl_world.hpp"
+#include "tests/cli/lockctl_world.hpp"
 
 namespace {
 

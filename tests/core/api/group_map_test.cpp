@@ -63,9 +63,9 @@ TEST(RangesOfNames, AreNotMovedWhereTheyHaveNoName) {
   EXPECT_EQ(first.elsewhere("n"), std::nullopt);
 }
 
-TEST(Steering, LeavesTheTokensOfOneGroupAsTheyAre) {
+TEST(PlacementPolicy, LeavesTheTokensOfOneGroupAsTheyAre) {
   Machine machine;
-  answer_of(machine, ChangeMap{Steer{.is_manual = true}});
+  answer_of(machine, ChangeMap{SetPlacementPolicy{.is_manual = true}});
   const auto session =
       base::get<SessionOpened>(answer_of(machine, OpenSession{Millis(10'000), "test"})).session;
   const auto granted =
@@ -76,7 +76,7 @@ TEST(Steering, LeavesTheTokensOfOneGroupAsTheyAre) {
 class MapOfGroups : public testing::Test {
  protected:
   MapOfGroups() {
-    answer_of(first_, ChangeMap{Steer{.replicas = 3}});
+    answer_of(first_, ChangeMap{SetPlacementPolicy{.replicas = 3}});
     answer_of(first_, AddGroup{.servers = servers_numbered({1, 2, 3})});
   }
   Reply place(const std::vector<std::uint64_t>& servers, std::uint64_t version = 0) {
@@ -126,7 +126,7 @@ TEST_F(MapOfGroups, KeepsWhoLeavesUntilTheNewestPlacementIsDone) {
 }
 
 TEST_F(MapOfGroups, RefusesToMergeWhatItWouldSplitAgain) {
-  const auto reply = answer_of(first_, ChangeMap{Steer{.split_above = 100, .merge_below = 50}});
+  const auto reply = answer_of(first_, ChangeMap{SetPlacementPolicy{.split_above = 100, .merge_below = 50}});
   EXPECT_THAT(base::get<Refused>(reply).why, HasSubstr("at most a quarter"));
 }
 
@@ -136,10 +136,10 @@ TEST(ANewGroup, TakesNoNamesBeforeItHasTheRules) {
   answer_of(first, MoveNames{{}, GroupId(1)});
   deliver_letters(first, one);
   answer_of(one, MoveNames{{}, GroupId(2)});
-  const TakeLetters names{GroupId(1), 1, one.placement()->outboxes.at(GroupId(2)).waiting};
-  EXPECT_EQ(answer_of(two, names), Reply(LettersTaken{0}));
+  const ReceiveMessages names{GroupId(1), 1, one.placement()->outboxes.at(GroupId(2)).waiting};
+  EXPECT_EQ(answer_of(two, names), Reply(MessagesReceived{0}));
   deliver_letters(first, two);
-  EXPECT_EQ(answer_of(two, names), Reply(LettersTaken{1}));
+  EXPECT_EQ(answer_of(two, names), Reply(MessagesReceived{1}));
 }
 
 // It has taken "a" and given it back, and keeps "b".
@@ -163,7 +163,7 @@ TEST(ASession, IsRenewedOnlyWhereItHasSomething) {
   EXPECT_THAT(renewed_in(), ElementsAre(GroupId(2)));
   EXPECT_EQ(answer_of(one, ask(1, take("a"))), Reply(StaleSequence{})) << "a late copy";
   EXPECT_EQ(answer_of(one, ask(4, take("a"))), Reply(Elsewhere{GroupId(1)}));
-  answer_of(first, BeginVisit{session, GroupId(1)});
+  answer_of(first, RegisterSession{session, GroupId(1)});
   deliver_letters(first, one);
   EXPECT_TRUE(base::holds_alternative<Granted>(answer_of(one, ask(4, take("a")))));
   EXPECT_THAT(renewed_in(), ElementsAre(GroupId(1), GroupId(2)));

@@ -10,22 +10,22 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
-using Verdict = Census::Verdict;
+using Verdict = ClusterIdCheck::Verdict;
 
 const base::ClusterId kOne(1), kOther(2), kNone;
 const std::vector<std::string> kEndpoints = {"a:1", "b:1", "c:1"};
 
-TEST(Census, AsksNobodyWhereMostEndpointsAreMembers) {
-  const Census all(kEndpoints, {"a:1", kOne, {"a:1", "b:1", "c:1"}}, kNone);
+TEST(ClusterIdCheck, AsksNobodyWhereMostEndpointsAreMembers) {
+  const ClusterIdCheck all(kEndpoints, {"a:1", kOne, {"a:1", "b:1", "c:1"}}, kNone);
   EXPECT_EQ(all.verdict(), Verdict::one_cluster);
   EXPECT_THAT(all.unasked(), IsEmpty());
-  const Census after_a_replacement(kEndpoints, {"a:1", kOne, {"a:1", "b:1", "d:1"}}, kNone);
+  const ClusterIdCheck after_a_replacement(kEndpoints, {"a:1", kOne, {"a:1", "b:1", "d:1"}}, kNone);
   EXPECT_EQ(after_a_replacement.verdict(), Verdict::one_cluster);
-  EXPECT_EQ(Census({"a:1"}, {"a:1", kOne, {}}, kNone).verdict(), Verdict::one_cluster);
+  EXPECT_EQ(ClusterIdCheck({"a:1"}, {"a:1", kOne, {}}, kNone).verdict(), Verdict::one_cluster);
 }
 
-TEST(Census, LeavesTheServerThatWasBootstrappedAlone) {
-  Census census(kEndpoints, {"c:1", kOther, {"c:1"}}, kNone);
+TEST(ClusterIdCheck, LeavesTheServerThatWasBootstrappedAlone) {
+  ClusterIdCheck census(kEndpoints, {"c:1", kOther, {"c:1"}}, kNone);
   EXPECT_THAT(census.unasked(), ElementsAre("a:1", "b:1"));
   census.add({"b:1", kOne});
   EXPECT_EQ(census.verdict(), Verdict::open);
@@ -33,23 +33,23 @@ TEST(Census, LeavesTheServerThatWasBootstrappedAlone) {
   EXPECT_EQ(census.verdict(), Verdict::elsewhere);
 }
 
-TEST(Census, TellsWhoBelongsWhereOnceNoClusterIsMeant) {
-  Census census(kEndpoints, {"c:1", kOther, {"c:1"}}, kNone);
+TEST(ClusterIdCheck, TellsWhoBelongsWhereOnceNoClusterIsMeant) {
+  ClusterIdCheck census(kEndpoints, {"c:1", kOther, {"c:1"}}, kNone);
   census.add({"b:1", kOne});
   census.add({"a:1", kNone});
   ASSERT_EQ(census.verdict(), Verdict::mixture);
   EXPECT_THAT(census.why(), HasSubstr("2 clusters: b:1 to 0000000000000001; c:1 to 0000000000000002"));
 }
 
-TEST(Census, TakesServersByOtherNamesOnceMostHaveToldTheirCluster) {
-  Census census(kEndpoints, {"a:1", kOne, {"10.0.0.1:1", "10.0.0.2:1", "10.0.0.3:1"}}, kNone);
+TEST(ClusterIdCheck, TakesServersByOtherNamesOnceMostHaveToldTheirCluster) {
+  ClusterIdCheck census(kEndpoints, {"a:1", kOne, {"10.0.0.1:1", "10.0.0.2:1", "10.0.0.3:1"}}, kNone);
   EXPECT_THAT(census.unasked(), ElementsAre("b:1", "c:1"));
   census.add({"c:1", kOne});
   EXPECT_EQ(census.verdict(), Verdict::one_cluster);
 }
 
-TEST(Census, TakesTheOnlyOneThatAnswersWhereTheOthersAreGone) {
-  Census census(kEndpoints, {"a:1", kOne, {"a:1"}}, kNone);
+TEST(ClusterIdCheck, TakesTheOnlyOneThatAnswersWhereTheOthersAreGone) {
+  ClusterIdCheck census(kEndpoints, {"a:1", kOne, {"a:1"}}, kNone);
   census.add({"b:1", kNone});
   EXPECT_EQ(census.verdict(), Verdict::open);
   census.add({"c:1", kNone});
@@ -57,9 +57,9 @@ TEST(Census, TakesTheOnlyOneThatAnswersWhereTheOthersAreGone) {
 }
 
 // It was bootstrapped by mistake, perhaps, and the cluster that is meant is out of reach.
-TEST(Census, DoesNotTakeTheOnlyOneThatAnswersWhereItHasAlwaysBeenAlone) {
+TEST(ClusterIdCheck, DoesNotTakeTheOnlyOneThatAnswersWhereItHasAlwaysBeenAlone) {
   const auto after_silence = [](base::ClusterId former) {
-    Census census(kEndpoints, {"a:1", kOne, {"a:1"}, true}, former);
+    ClusterIdCheck census(kEndpoints, {"a:1", kOne, {"a:1"}, true}, former);
     census.add({"b:1", kNone});
     census.add({"c:1", kNone});
     return census;
@@ -68,27 +68,27 @@ TEST(Census, DoesNotTakeTheOnlyOneThatAnswersWhereItHasAlwaysBeenAlone) {
   EXPECT_EQ(census.verdict(), Verdict::mixture);
   EXPECT_THAT(census.why(), HasSubstr("only a:1 answers, and its cluster has never had another"));
   EXPECT_EQ(after_silence(kOther).verdict(), Verdict::elsewhere);
-  Census of_two_names({"a:1", "localhost:1"}, {"a:1", kOne, {"a:1"}, true}, kNone);
+  ClusterIdCheck of_two_names({"a:1", "localhost:1"}, {"a:1", kOne, {"a:1"}, true}, kNone);
   of_two_names.add({"localhost:1", kOne});
   EXPECT_EQ(of_two_names.verdict(), Verdict::one_cluster);
 }
 
-TEST(Census, LetsNoClusterTakeThePlaceOfTheFormerWhileThatAnswers) {
-  const Census::Reached another{"c:1", kOther, kEndpoints};
-  EXPECT_EQ(Census(kEndpoints, another, kOther).verdict(), Verdict::one_cluster);
-  Census census(kEndpoints, another, kOne);
+TEST(ClusterIdCheck, LetsNoClusterTakeThePlaceOfTheFormerWhileThatAnswers) {
+  const ClusterIdCheck::Reached another{"c:1", kOther, kEndpoints};
+  EXPECT_EQ(ClusterIdCheck(kEndpoints, another, kOther).verdict(), Verdict::one_cluster);
+  ClusterIdCheck census(kEndpoints, another, kOne);
   EXPECT_THAT(census.unasked(), ElementsAre("a:1", "b:1"));
   census.add({"a:1", kNone});
   census.add({"b:1", kOne});
   EXPECT_EQ(census.verdict(), Verdict::elsewhere);
-  Census after_a_recovery(kEndpoints, another, kOne);
+  ClusterIdCheck after_a_recovery(kEndpoints, another, kOne);
   after_a_recovery.add({"a:1", kOther});
   EXPECT_EQ(after_a_recovery.verdict(), Verdict::one_cluster);
 }
 
-TEST(Census, TellsOfNoMixtureWhereThereIsOneClusterAtMost) {
-  EXPECT_FALSE(describe_mixture({{"a:1", kOne}, {"b:1", kNone}, {"c:1", kOne}}));
-  EXPECT_FALSE(describe_mixture({}));
+TEST(ClusterIdCheck, TellsOfNoMixtureWhereThereIsOneClusterAtMost) {
+  EXPECT_FALSE(describe_mismatch({{"a:1", kOne}, {"b:1", kNone}, {"c:1", kOne}}));
+  EXPECT_FALSE(describe_mismatch({}));
 }
 
 }  // namespace

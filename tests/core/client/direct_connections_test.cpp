@@ -7,14 +7,14 @@ namespace client {
 namespace {
 
 // Its first link is to a:1. Names from "m" on are led by b:1.
-struct ClientShortcut : testing::Test {
+struct ClientDirectConnection : testing::Test {
   static Config led_by_a() {
     auto its = config();
     its.leader = "a:1";
     return its;
   }
 
-  ClientShortcut() {
+  ClientDirectConnection() {
     sent_operation(s, set_status("a"));
     s.reply(&s.sent.back(), lock::StatusSet{});
     first = s.link;
@@ -48,7 +48,7 @@ struct ClientShortcut : testing::Test {
   LinkId first;
 };
 
-TEST_F(ClientShortcut, IsOpenedAfterSomeDetoursAndCarriesTheNamesOfItsServer) {
+TEST_F(ClientDirectConnection, IsOpenedAfterSomeDetoursAndCarriesTheNamesOfItsServer) {
   take_detours(3);
   EXPECT_EQ(s.connects, 1u);
   take_detours(1);
@@ -65,7 +65,7 @@ TEST_F(ClientShortcut, IsOpenedAfterSomeDetoursAndCarriesTheNamesOfItsServer) {
   EXPECT_EQ(s.sent.back().link, first);
 }
 
-TEST_F(ClientShortcut, LetsNoRequestOvertakeAnotherOfTheSameName) {
+TEST_F(ClientDirectConnection, LetsNoRequestOvertakeAnotherOfTheSameName) {
   take_detours(4);
   EXPECT_EQ(send(set_status("n")), first);
   s.connected();
@@ -74,13 +74,13 @@ TEST_F(ClientShortcut, LetsNoRequestOvertakeAnotherOfTheSameName) {
   EXPECT_EQ(send(set_status("p")), s.link);
 }
 
-TEST_F(ClientShortcut, IsLeftWhereItsServerCorrectsTheMap) {
+TEST_F(ClientDirectConnection, IsLeftWhereItsServerCorrectsTheMap) {
   const auto shortcut = open();
   EXPECT_EQ(ask_and_answer("n", lock::Location{{"m", ""}, "a:1", 2}), shortcut);
   EXPECT_EQ(ask_and_answer("n"), first);
 }
 
-TEST_F(ClientShortcut, ThatFailsLeavesItsRequestsToTheFirstLink) {
+TEST_F(ClientDirectConnection, ThatFailsLeavesItsRequestsToTheFirstLink) {
   const std::function<void(const Send&)> failures[] = {
       [&](const Send& sent) { s.step(Disconnected{sent.link}); },
       [&](const Send& sent) { s.reply(&sent, lock::NotLeader{"c:1"}); },
@@ -101,7 +101,7 @@ TEST_F(ClientShortcut, ThatFailsLeavesItsRequestsToTheFirstLink) {
   }
 }
 
-TEST_F(ClientShortcut, ThatCannotBeConnectedIsTriedMoreAndMoreRarely) {
+TEST_F(ClientDirectConnection, ThatCannotBeConnectedIsTriedMoreAndMoreRarely) {
   for (int i = 0; i < 300; ++i) {
     const auto connects = s.connects;
     take_detours(1);
@@ -111,7 +111,7 @@ TEST_F(ClientShortcut, ThatCannotBeConnectedIsTriedMoreAndMoreRarely) {
   EXPECT_EQ(s.connects, 1u + 4u);
 }
 
-TEST_F(ClientShortcut, IsProbedWhileARequestWaitsThere) {
+TEST_F(ClientDirectConnection, IsProbedWhileARequestWaitsThere) {
   const auto shortcut = open();
   send(acquire("n"));
   s.reply(&s.sent.back(), lock::Queued{});
@@ -122,7 +122,7 @@ TEST_F(ClientShortcut, IsProbedWhileARequestWaitsThere) {
   EXPECT_EQ(s.newest_operation<lock::Acquire>()->link, first);
 }
 
-TEST_F(ClientShortcut, IsClosedWhenNobodyUsesIt) {
+TEST_F(ClientDirectConnection, IsClosedWhenNobodyUsesIt) {
   const auto shortcut = open();
   pass_and_renew(5s);
   s.pass(5s);
@@ -130,7 +130,7 @@ TEST_F(ClientShortcut, IsClosedWhenNobodyUsesIt) {
   EXPECT_EQ(s.last.closes[0].link, shortcut);
 }
 
-TEST_F(ClientShortcut, ToAnotherClusterOrAFullServerIsNotUsed) {
+TEST_F(ClientDirectConnection, ToAnotherClusterOrAFullServerIsNotUsed) {
   for (const bool is_full : {false, true}) {
     take_detours(4);
     s.step(Connected{s.link, base::ClusterId(is_full ? 0 : 9), is_full});
@@ -141,7 +141,7 @@ TEST_F(ClientShortcut, ToAnotherClusterOrAFullServerIsNotUsed) {
 }
 
 TEST(ClientWithAMap, BeginsAtTheServerOfItsFirstName) {
-  auto its = ClientShortcut::led_by_a();
+  auto its = ClientDirectConnection::led_by_a();
   its.locations = {{{"m", ""}, "c:1"}};
   for (const auto& [name, server] : {std::pair("n", "c:1"), std::pair("b", "a:1")}) {
     Script s(its);

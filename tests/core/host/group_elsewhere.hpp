@@ -27,7 +27,7 @@ struct GroupElsewhere : testing::Test {
       : world(5, std::move(configure)) {
     world.announce(5, std::min(announced_by_5, world.at(5).newest_level));
     world.elect(1);
-    answer(1, lock::Admin(lock::ChangeMap{lock::Steer{.is_manual = true, .replicas = 3}}));
+    answer(1, lock::Admin(lock::ChangeMap{lock::SetPlacementPolicy{.is_manual = true, .replicas = 3}}));
   }
   void add_group() {
     answer(1, lock::Admin(lock::AddGroup{}));

@@ -52,11 +52,12 @@ struct LargeState : GroupElsewhere {
   }
   // Adds that many bytes of ranges, as if another group had reported them.
   void fill_map(int bytes) {
-    lock::NamesArrived arrived{{}, GroupId(0), 1'000};
+    lock::RangeImported arrived{{}, GroupId(0), 1'000};
     for (int i = 0; i < bytes / 2'080; ++i)
       arrived.names.push_back(lock::only("b/" + std::to_string(i) + std::string(1'024, 'x')));
     propose(GroupId(0),
-            lock::TakeLetters{GroupId(7), 1, {std::make_shared<const lock::Letter>(lock::Letter{arrived})}});
+            lock::ReceiveMessages{
+                GroupId(7), 1, {std::make_shared<const lock::GroupMessage>(lock::GroupMessage{arrived})}});
   }
 
   lock::SessionId session;
@@ -98,7 +99,7 @@ TEST_F(LargeState, ALargerMoveThatIsInTheLogAlreadyArrives) {
   lock::Machine source = machine(1, 1);
   source.apply(source.stamp(), {lock::MoveNames{lock::only("z"), GroupId(0)}});
   const auto& outbox = source.placement()->outboxes.at(GroupId(0));
-  propose(GroupId(0), lock::TakeLetters{GroupId(1), outbox.last, {outbox.waiting.back()}});
+  propose(GroupId(0), lock::ReceiveMessages{GroupId(1), outbox.last, {outbox.waiting.back()}});
   EXPECT_EQ(machine(5, 0).records().size(), 18u);
 }
 

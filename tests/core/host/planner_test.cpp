@@ -19,7 +19,7 @@ class Planning : public testing::Test {
  protected:
   Planning() : members_(raft::bootstrap(5)) {
     members_.level = base::kLevelNewest;
-    map_.steering.replicas = 3;
+    map_.placement_policy.replicas = 3;
     for (const auto& member : members_.members) silence_[member.id] = 0s;
     add(1, {1, 2, 3});
     add(2, {3, 4, 5});
@@ -39,7 +39,8 @@ class Planning : public testing::Test {
   std::vector<std::string> decisions_within(std::chrono::seconds time) {
     std::vector<std::string> all;
     for (const auto end = now_ + time; now_ < end && all.empty(); now_ = now_ + 1s) {
-      for (const auto& [group, its] : reports_) planner_.take(now_, its.first, {{its.second}}, map_.steering);
+      for (const auto& [group, its] : reports_)
+        planner_.take(now_, its.first, {{its.second}}, map_.placement_policy);
       Planner::Cluster cluster{map_, members_, {}};
       for (const auto& [server, silent_for] : silence_) cluster.candidates.push_back({server, silent_for});
       for (const auto& decision : planner_.decide(now_, cluster)) {
@@ -92,8 +93,8 @@ TEST_F(Planning, LetsALearnerVoteForAServerThatIsGone) {
 }
 
 TEST_F(Planning, DoesNothingByHandButLeaveAServerThatIsRemoved) {
-  map_.steering.is_manual = true;
-  map_.steering.groups_max = 8;
+  map_.placement_policy.is_manual = true;
+  map_.placement_policy.groups_max = 8;
   silence_[NodeId(2)] = 1h;
   report_of(1).rate = 1'000'000;
   EXPECT_THAT(decisions_within(1h), IsEmpty());
@@ -102,13 +103,13 @@ TEST_F(Planning, DoesNothingByHandButLeaveAServerThatIsRemoved) {
 }
 
 TEST_F(Planning, LeavesNoGroupOnTooFewServersAlsoWhereItIsSteeredByHand) {
-  map_.steering.is_manual = true;
+  map_.placement_policy.is_manual = true;
   map_.groups.at(GroupId(1)).wanted.pop_back();
   EXPECT_THAT(decisions_within(1s), ElementsAre(testing::EndsWith("groups are to be on 3 servers")));
 }
 
 TEST_F(Planning, HasGroupsOnAllWhoVoteUnlessTold) {
-  map_.steering.replicas = 0;
+  map_.placement_policy.replicas = 0;
   map_.groups.erase(GroupId(2));
   EXPECT_THAT(decisions_within(1s),
               ElementsAre("group 1 on 1, 2, 3, 4, 5: groups are on all servers that vote"));
@@ -134,9 +135,9 @@ TEST_F(Planning, LetsGoOfWhoLeavesOnceTheGroupSaysSo) {
 TEST_F(Planning, SplitsOnlyWhereItIsAllowedTo) {
   report_of(1).rate = 20'000;
   EXPECT_THAT(decisions_within(1min), IsEmpty());
-  map_.steering.groups_max = 2;
+  map_.placement_policy.groups_max = 2;
   EXPECT_THAT(decisions_within(1min), IsEmpty());
-  map_.steering.groups_max = 3;
+  map_.placement_policy.groups_max = 3;
   const std::string why = ": group 1 has 20000 requests a second, and has had more than 10000 for 10s";
   EXPECT_THAT(decisions_within(1s), ElementsAre("one more" + why));
   add(3, {2, 4, 5});
@@ -144,7 +145,7 @@ TEST_F(Planning, SplitsOnlyWhereItIsAllowedTo) {
 }
 
 TEST_F(Planning, SplitsNeitherForABurstNorForOneName) {
-  map_.steering.groups_max = 8;
+  map_.placement_policy.groups_max = 8;
   for (const std::uint64_t rate : {20'000, 10'000, 20'000}) {
     report_of(1).rate = rate;
     EXPECT_THAT(decisions_within(9s), IsEmpty());
@@ -154,7 +155,7 @@ TEST_F(Planning, SplitsNeitherForABurstNorForOneName) {
 }
 
 TEST_F(Planning, MergesNeighboursThatAreColdAndSmall) {
-  map_.steering.groups_max = 8;
+  map_.placement_policy.groups_max = 8;
   report_of(1).rate = 99;
   EXPECT_THAT(decisions_within(1h), IsEmpty());
   report_of(2).rate = 0;

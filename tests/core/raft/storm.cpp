@@ -9,18 +9,18 @@
 namespace raft_test {
 namespace {
 
-using Log = std::vector<std::uint64_t>;
+using Terms = std::vector<std::uint64_t>;
 
-std::uint64_t last_term(const Log& log) {
+std::uint64_t last_term(const Terms& log) {
   return log.empty() ? 0 : log.back();
 }
 
-bool accepts(const Log& mine, const Log& candidate) {
+bool accepts(const Terms& mine, const Terms& candidate) {
   return std::pair(last_term(candidate), candidate.size()) >= std::pair(last_term(mine), mine.size());
 }
 
 // As Append does it: only a proven conflict is cut off.
-void overwrite(Log& log, const Log& leader, std::size_t up_to) {
+void overwrite(Terms& log, const Terms& leader, std::size_t up_to) {
   for (std::size_t i = 0; i < up_to; ++i) {
     if (i < log.size() && log[i] == leader[i]) continue;
     log.resize(i);
@@ -45,12 +45,12 @@ constexpr std::size_t kBagMax = 80;
 
 }  // namespace
 
-std::vector<Log> past_logs(base::Random& random, std::uint64_t servers, std::uint64_t terms) {
-  std::vector<Log> logs(servers);
+std::vector<Terms> past_logs(base::Random& random, std::uint64_t servers, std::uint64_t terms) {
+  std::vector<Terms> logs(servers);
   for (std::uint64_t term = 1; term <= terms; ++term) {
     const auto leader = random.below(servers);
     const auto votes =
-        std::count_if(logs.begin(), logs.end(), [&](const Log& log) { return accepts(log, logs[leader]); });
+        std::count_if(logs.begin(), logs.end(), [&](const Terms& log) { return accepts(log, logs[leader]); });
     if (2 * static_cast<std::uint64_t>(votes) <= servers) continue;
     for (auto left = random.below(5); left > 0; --left) logs[leader].push_back(term);
     for (auto& log : logs) {

@@ -145,8 +145,8 @@ TEST_F(BackupOfAGuest, ThatItsHomeHasEndedGrantsNothingBeforeTheNewClusterDoes) 
 }
 
 TEST_F(BackupOfAGuest, WithoutItsHomeEndsItAndWhoeverHasVisitedThere) {
-  first_.apply({}, {lock::BeginVisit{lock::SessionId(1), other_.placement()->self}});
-  auto united = lock::unite({{base::GroupId(0), first_}}).value();
+  first_.apply({}, {lock::RegisterSession{lock::SessionId(1), other_.placement()->self}});
+  auto united = lock::merge_groups({{base::GroupId(0), first_}}).value();
   united.apply(lock::LogTime{1}, {});
   EXPECT_FALSE(united.sessions().contains(holder_));
   EXPECT_FALSE(united.sessions().contains(lock::SessionId(1)));

@@ -16,8 +16,8 @@ inline Machine add_group(Machine& first) {
 inline void deliver_letters(Machine& from, Machine& to) {
   const GroupId sender = from.placement()->self, receiver = to.placement()->self;
   const auto outbox = from.placement()->outboxes.at(receiver);
-  to.apply(to.stamp(), {TakeLetters{sender, outbox.last - outbox.waiting.size() + 1, outbox.waiting}});
-  from.apply(from.stamp(), {DropLetters{receiver, outbox.last}});
+  to.apply(to.stamp(), {ReceiveMessages{sender, outbox.last - outbox.waiting.size() + 1, outbox.waiting}});
+  from.apply(from.stamp(), {AcknowledgeMessages{receiver, outbox.last}});
 }
 
 }  // namespace lock

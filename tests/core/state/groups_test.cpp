@@ -57,7 +57,7 @@ class Groups {
       const auto& asked = base::get<Sequenced>(command);
       if (elsewhere->group == group) {
         if (base::holds_alternative<SessionExpired>(
-                apply(home_of(asked.session), {BeginVisit{asked.session, group}})))
+                apply(home_of(asked.session), {RegisterSession{asked.session, group}})))
           return SessionExpired{};
         deliver();
       } else if (names_in(asked.operation).size() > 1 && tries > 0) {
@@ -149,10 +149,10 @@ class Groups {
           if (outbox.waiting.empty()) continue;
           any = true;
           const auto first = outbox.last - outbox.waiting.size() + 1;
-          apply(to, {TakeLetters{GroupId(from), first, outbox.waiting}});
+          apply(to, {ReceiveMessages{GroupId(from), first, outbox.waiting}});
           // It may come twice.
-          apply(to, {TakeLetters{GroupId(from), first, outbox.waiting}});
-          apply(GroupId(from), {DropLetters{to, outbox.last}});
+          apply(to, {ReceiveMessages{GroupId(from), first, outbox.waiting}});
+          apply(GroupId(from), {AcknowledgeMessages{to, outbox.last}});
         }
       }
     }
@@ -282,7 +282,7 @@ void go_on_as_one(const std::vector<std::map<GroupId, Machine>>& past) {
   const GroupId who_lags(*rc::gen::inRange<std::uint64_t>(0, 3));
   auto machines = past.back();
   machines.at(who_lags) = past.at(past.size() - 1 - lag).at(who_lags);
-  const auto united = unite(machines);
+  const auto united = merge_groups(machines);
   if (!united.ok()) RC_FAIL(united.error());
   united->check();
   RC_ASSERT(united->placement()->places == Places());

@@ -44,7 +44,7 @@ class StrayKeys : public testing::Test {
 
 TEST_F(StrayKeys, ThatWereWrittenAheadOfTheMoveKeepTheirValue) {
   target_.ask(in_target_, Transaction{{}, {}, {put_of(0, "new"), put_of(599, "new")}});
-  const auto united = unite({{GroupId(0), source_.machine}, {GroupId(1), target_.machine}});
+  const auto united = merge_groups({{GroupId(0), source_.machine}, {GroupId(1), target_.machine}});
   ASSERT_TRUE(united.ok()) << united.error();
   EXPECT_EQ(value_in(united.value(), 599), "new");
   step(source_, target_);

@@ -133,7 +133,7 @@ TEST(WireTags, OfRequestsAreForEver) {
   EXPECT_EQ(encode(request(Admin(MoveNames{}))).at(3), 12);
   EXPECT_EQ(encode(request(Admin(ChangeMap{}))).at(3), 16);
   const auto map = [&](MapChange c) { return request(Admin(ChangeMap{std::move(c)})); };
-  expect_tags<MapChange, PlaceReplicas, ReplicasPlaced, Steer, Announce>(4, map);
+  expect_tags<MapChange, PlaceReplicas, ReplicasPlaced, SetPlacementPolicy, Announce>(4, map);
   const auto policy = [&](PolicyChange c) { return request(Admin(ChangePolicy{{std::move(c)}, {}})); };
   expect_tags<PolicyChange, Allow, Disallow, JoinGroup, LeaveGroup, AddKey, RevokeKey, SetQuota>(5, policy);
   const auto operation = [&](Operation o) {
@@ -158,7 +158,7 @@ TEST(WireTags, OfRepliesAreForEver) {
               MembersChanged, Transferred, SnapshotTaken, Members, Metrics, Superseded, Deadlock, Downgraded,
               Broken, OnceEnded, OnceFinished, AuditTrail, Settings, Changes, Reset, LevelRaised, PolicyView,
               PolicyChanged, Busy, BackupPiece, Committed, Conflict, Keys, GroupAdded, NamesMoved, Elsewhere,
-              VisitBegun, LettersTaken, Groups, MapChanged, RequestFound>(1, [](Reply reply) {
+              SessionRegistered, MessagesReceived, Groups, MapChanged, RequestFound>(1, [](Reply reply) {
     return ServerReply{0, std::move(reply)};
   });
 }

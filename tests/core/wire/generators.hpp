@@ -133,7 +133,7 @@ class Filler {
   void fill(lock::PlaceReplicas& v) { (*this)(v.group, v.servers, v.version); }
   void fill(lock::ReplicasPlaced& v) { (*this)(v.group, v.version); }
   template <class T>
-  requires std::same_as<T, lock::Steer> || std::same_as<T, lock::Steering>
+  requires std::same_as<T, lock::SetPlacementPolicy> || std::same_as<T, lock::PlacementPolicy>
   void fill(T& v) {
     (*this)(v.is_manual, v.replicas, v.groups_max, v.split_above, v.merge_below, v.split_after, v.merge_after,
             v.replace_after);
@@ -144,15 +144,15 @@ class Filler {
   void fill(lock::FindRequest& v) { (*this)(v.session, v.sequence); }
   void fill(lock::RequestFound& v) { (*this)(v.name, v.visited, v.is_in_transit); }
   void fill(lock::MoveNames& v) { (*this)(v.names, v.to, v.by); }
-  void fill(lock::BeginVisit& v) { (*this)(v.session, v.to); }
-  void fill(lock::DropLetters& v) { (*this)(v.to, v.through); }
+  void fill(lock::RegisterSession& v) { (*this)(v.session, v.to); }
+  void fill(lock::AcknowledgeMessages& v) { (*this)(v.to, v.through); }
   // Letters are compared by what becomes of them (tests/core/wire/letters_test.cpp).
-  void fill(lock::TakeLetters& v) { (*this)(v.from, v.first); }
+  void fill(lock::ReceiveMessages& v) { (*this)(v.from, v.first); }
   void fill(lock::GroupAdded& v) { fill(v.group); }
   void fill(lock::NamesMoved& v) { (*this)(v.all, v.elsewhere); }
   void fill(lock::Elsewhere& v) { (*this)(v.group, v.name); }
-  void fill(lock::VisitBegun&) {}
-  void fill(lock::LettersTaken& v) { fill(v.through); }
+  void fill(lock::SessionRegistered&) {}
+  void fill(lock::MessagesReceived& v) { fill(v.through); }
   void fill(lock::ChangePolicy& v) { (*this)(v.changes, v.by); }
   void fill(lock::Exclusive&) {}
   void fill(lock::Shared&) {}
@@ -187,7 +187,7 @@ class Filler {
   void fill(lock::GroupView& v) {
     (*this)(v.id, v.leader, v.names, v.sessions, v.locks, v.records, v.servers);
   }
-  void fill(lock::Groups& v) { (*this)(v.groups, v.version, v.steering, v.moving[base::GroupId(1)]); }
+  void fill(lock::Groups& v) { (*this)(v.groups, v.version, v.placement_policy, v.moving[base::GroupId(1)]); }
   void fill(lock::GetBackup& v) { (*this)(v.index, v.cursor, v.group); }
   void fill(lock::KeyRange& v) { (*this)(v.first, v.end); }
   void fill(lock::KeyRead& v) { (*this)(v.key, v.revision); }

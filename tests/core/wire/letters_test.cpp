@@ -36,8 +36,8 @@ RC_GTEST_PROP(Letters, SayTheSameBehindTheLog, ()) {
   Machine to = add_group(from);
   from.apply(now, {MoveNames{{"a", "c"}, GroupId(1)}});
   RC_ASSERT(behind_its_image(from).digest() == from.digest());
-  const auto letters = from.placement()->outboxes.at(GroupId(1)).waiting;
-  const std::vector<Command> said{TakeLetters{GroupId(0), 1, letters}};
+  const auto messages = from.placement()->outboxes.at(GroupId(1)).waiting;
+  const std::vector<Command> said{ReceiveMessages{GroupId(0), 1, messages}};
   const auto heard = wire::decode_commands(wire::encode(said));
   RC_ASSERT(heard.ok());
   Machine twin = to;

@@ -241,7 +241,8 @@ class Features {
     const lock::MapChange changes[] = {
         lock::PlaceReplicas{group, {base::NodeId(1 + below(2)), base::NodeId(3 + below(2))}},
         lock::ReplicasPlaced{group, version}, lock::Announce{group, "a reason"},
-        lock::Steer{.is_manual = below(2) == 0, .replicas = static_cast<std::uint32_t>(below(12))}};
+        lock::SetPlacementPolicy{.is_manual = below(2) == 0,
+                                 .replicas = static_cast<std::uint32_t>(below(12))}};
     cluster_.apply(GroupId(0), {lock::ChangeMap{changes[below(std::size(changes))], "why", root()}});
     if (below(3) != 0) return;
     cluster_.apply(GroupId(0), {lock::FullDisks{{base::NodeId(2)}}, lock::AddGroup{root(), 0}});

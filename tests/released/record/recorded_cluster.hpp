@@ -80,8 +80,8 @@ class RecordedCluster {
 
  private:
   bool register_in(GroupId group, lock::SessionId session) {
-    const auto reply = apply(lock::home_of(session), {lock::BeginVisit{session, group}});
-    return base::holds_alternative<lock::VisitBegun>(reply);
+    const auto reply = apply(lock::home_of(session), {lock::RegisterSession{session, group}});
+    return base::holds_alternative<lock::SessionRegistered>(reply);
   }
 
   lock::Reply append(GroupId group, const std::vector<lock::Command>& commands) {
@@ -100,8 +100,8 @@ class RecordedCluster {
         for (const auto& [to, outbox] : outboxes) {
           if (outbox.waiting.empty()) continue;
           any = true;
-          append(to, {lock::TakeLetters{from, outbox.last - outbox.waiting.size() + 1, outbox.waiting}});
-          append(from, {lock::DropLetters{to, outbox.last}});
+          append(to, {lock::ReceiveMessages{from, outbox.last - outbox.waiting.size() + 1, outbox.waiting}});
+          append(from, {lock::AcknowledgeMessages{to, outbox.last}});
         }
       }
     }

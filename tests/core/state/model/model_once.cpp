@@ -102,8 +102,8 @@ Reply Model::finish(SessionId id, const FinishOnce& request) {
 }
 
 Reply Model::set_status(SessionId id, const SetStatus& request) {
-  const std::string letters = "abcdefghijklmnopqrstuvwxyz0123456789_-";
-  if (request.state.empty() || request.state.find_first_not_of(letters) != std::string::npos)
+  const std::string messages = "abcdefghijklmnopqrstuvwxyz0123456789_-";
+  if (request.state.empty() || request.state.find_first_not_of(messages) != std::string::npos)
     return Refused{};
   if (request.ttl < limits_.ttl_min || request.ttl > limits_.record_ttl_max) return Refused{};
   if (request.token && live(request.name, *request.token) == nullptr) {

@@ -6,7 +6,7 @@
 #include <rapidcheck/gtest.h>
 
 #include "core/base/overload.hpp"
-#include "story.hpp"
+#include "tests/core/state/story.hpp"
 
 namespace lock {
 namespace {

@@ -5,8 +5,8 @@
 
 #include "core/base/overload.hpp"
 #include "core/json/parse.hpp"
-#include "net/http/answers.hpp"
 #include "net/http/operations.hpp"
+#include "net/http/responses.hpp"
 #include "net/os/timer.hpp"
 #include "net/render/key_json.hpp"
 #include "net/render/reply_json.hpp"

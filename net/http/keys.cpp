@@ -1,8 +1,8 @@
 // Keys and their values, and transactions on them.
 #include <nlohmann/json.hpp>
 
-#include "net/http/answers.hpp"
 #include "net/http/operations.hpp"
+#include "net/http/responses.hpp"
 #include "net/render/base64.hpp"
 #include "net/render/key_json.hpp"
 #include "net/render/transaction_json.hpp"

@@ -1,8 +1,8 @@
 // Locks: taken with a lease of their own, which outlives the connection and the session.
 #include <nlohmann/json.hpp>
 
-#include "net/http/answers.hpp"
 #include "net/http/operations.hpp"
+#include "net/http/responses.hpp"
 #include "net/render/reply_json.hpp"
 
 namespace net::http {

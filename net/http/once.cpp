@@ -4,8 +4,8 @@
 #include <nlohmann/json.hpp>
 
 #include "core/schedule/schedule.hpp"
-#include "net/http/answers.hpp"
 #include "net/http/operations.hpp"
+#include "net/http/responses.hpp"
 
 namespace net::http {
 

@@ -5,7 +5,7 @@
 #include <random>
 
 #include "core/base/random.hpp"
-#include "net/http/answers.hpp"
+#include "net/http/responses.hpp"
 
 namespace net::http {
 

@@ -1,8 +1,8 @@
 // Records: what is told of a name, and kept when nobody holds it.
 #include <nlohmann/json.hpp>
 
-#include "net/http/answers.hpp"
 #include "net/http/operations.hpp"
+#include "net/http/responses.hpp"
 #include "net/render/reply_json.hpp"
 
 namespace net::http {

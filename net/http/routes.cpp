@@ -4,7 +4,7 @@
 #include <optional>
 #include <vector>
 
-#include "net/http/answers.hpp"
+#include "net/http/responses.hpp"
 
 namespace net::http {
 

@@ -6,8 +6,8 @@
 #include <thread>
 #include <utility>
 
-#include "net/http/answers.hpp"
 #include "net/http/authorization.hpp"
+#include "net/http/responses.hpp"
 #include "net/http/routes.hpp"
 #include "net/log/end_on_bug.hpp"
 #include "net/log/refusal_log.hpp"

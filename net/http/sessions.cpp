@@ -2,8 +2,8 @@
 #include <charconv>
 #include <nlohmann/json.hpp>
 
-#include "net/http/answers.hpp"
 #include "net/http/operations.hpp"
+#include "net/http/responses.hpp"
 
 namespace net::http {
 

@@ -6,8 +6,8 @@
 
 #include "core/base/utc.hpp"
 #include "core/json/parse.hpp"
-#include "net/http/answers.hpp"
 #include "net/http/operations.hpp"
+#include "net/http/responses.hpp"
 
 namespace net::http {
 

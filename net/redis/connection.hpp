@@ -6,8 +6,8 @@
 #include <string>
 
 #include "net/os/timer.hpp"
-#include "net/redis/conversation.hpp"
 #include "net/redis/protocol/resp.hpp"
+#include "net/redis/session.hpp"
 #include "net/transport/stream.hpp"
 
 namespace net::redis {

@@ -13,7 +13,7 @@
 #include "net/redis/commands/commands.hpp"
 #include "net/redis/commands/transaction_buffer.hpp"
 #include "net/redis/protocol/resp.hpp"
-#include "net/redis/turns.hpp"
+#include "net/redis/retry_queues.hpp"
 
 namespace net::redis {
 

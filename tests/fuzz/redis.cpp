@@ -1,9 +1,9 @@
 // The Redis front end: RESP, the arguments of each command, a whole session, stored values and glob patterns.
 #include <algorithm>
 
-#include "net/redis/conversation.hpp"
 #include "net/redis/protocol/limits.hpp"
 #include "net/redis/protocol/pattern.hpp"
+#include "net/redis/session.hpp"
 #include "tests/fuzz/local_server.hpp"
 #include "tests/fuzz/targets.hpp"
 

@@ -10,7 +10,7 @@
 #include <thread>
 #include <unistd.h>
 
-#include "tests/net/http/world.hpp"
+#include "tests/net/http/fixture.hpp"
 
 namespace http_test {
 

@@ -6,7 +6,7 @@
 #include "net/tls/access_key.hpp"
 #include "net/tls/credential_source.hpp"
 #include "tests/net/authority.hpp"
-#include "tests/net/http/world.hpp"
+#include "tests/net/http/fixture.hpp"
 
 namespace http_test {
 namespace {

@@ -6,7 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "net/http/connection.hpp"
-#include "tests/net/http/world.hpp"
+#include "tests/net/http/fixture.hpp"
 
 namespace http_test {
 namespace {

@@ -6,7 +6,7 @@
 #include <set>
 #include <sstream>
 
-#include "tests/net/http/world.hpp"
+#include "tests/net/http/fixture.hpp"
 
 namespace http_test {
 namespace {

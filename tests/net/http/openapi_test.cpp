@@ -4,7 +4,7 @@
 #include <set>
 
 #include "net/http/routes.hpp"
-#include "tests/net/http/world.hpp"
+#include "tests/net/http/fixture.hpp"
 
 namespace http_test {
 namespace {

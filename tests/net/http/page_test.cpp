@@ -4,7 +4,7 @@
 #include <thread>
 
 #include "tests/net/http/browser.hpp"
-#include "tests/net/http/world.hpp"
+#include "tests/net/http/fixture.hpp"
 
 namespace http_test {
 namespace {

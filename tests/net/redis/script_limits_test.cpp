@@ -6,7 +6,7 @@
 #include <sys/time.h>
 
 #include "net/redis/lua/script.hpp"
-#include "tests/net/http/world.hpp"
+#include "tests/net/http/fixture.hpp"
 
 namespace script_limits_test {
 namespace {

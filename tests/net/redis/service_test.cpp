@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 #include <thread>
 
-#include "tests/net/http/world.hpp"
+#include "tests/net/http/fixture.hpp"
 
 namespace redis_test {
 namespace {

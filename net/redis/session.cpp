@@ -1,4 +1,4 @@
-#include "net/redis/conversation.hpp"
+#include "net/redis/session.hpp"
 
 #include <algorithm>
 #include <boost/asio/post.hpp>

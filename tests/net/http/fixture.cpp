@@ -1,4 +1,4 @@
-#include "tests/net/http/world.hpp"
+#include "tests/net/http/fixture.hpp"
 
 #include <algorithm>
 #include <arpa/inet.h>

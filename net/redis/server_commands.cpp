@@ -2,8 +2,8 @@
 #include <algorithm>
 
 #include "net/redis/commands/databases.hpp"
-#include "net/redis/conversation.hpp"
 #include "net/redis/protocol/pattern.hpp"
+#include "net/redis/session.hpp"
 
 namespace net::redis {
 namespace {

@@ -11,12 +11,12 @@
 #include <vector>
 
 #include "net/client/client_driver.hpp"
+#include "net/redis/blocked_command.hpp"
 #include "net/redis/execution.hpp"
 #include "net/redis/lua/script.hpp"
 #include "net/redis/protocol/resp.hpp"
+#include "net/redis/retry_queues.hpp"
 #include "net/redis/subscriptions.hpp"
-#include "net/redis/turns.hpp"
-#include "net/redis/waiting.hpp"
 #include "net/tls/security.hpp"
 
 namespace net::redis {

@@ -1,4 +1,4 @@
-#include "net/redis/waiting.hpp"
+#include "net/redis/blocked_command.hpp"
 
 #include <algorithm>
 #include <boost/asio/post.hpp>

@@ -1,4 +1,4 @@
-#include "net/http/answers.hpp"
+#include "net/http/responses.hpp"
 
 #include <nlohmann/json.hpp>
 

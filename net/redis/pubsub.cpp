@@ -1,6 +1,6 @@
 // What a client says of messages: to whom he listens, and who listens.
-#include "net/redis/conversation.hpp"
 #include "net/redis/protocol/pattern.hpp"
+#include "net/redis/session.hpp"
 
 namespace net::redis {
 namespace {

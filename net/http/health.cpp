@@ -2,8 +2,8 @@
 // the others are.
 #include <nlohmann/json.hpp>
 
-#include "net/http/answers.hpp"
 #include "net/http/operations.hpp"
+#include "net/http/responses.hpp"
 #include "net/http/routes.hpp"
 #include "net/render/prometheus.hpp"
 #include "net/render/reply_json.hpp"

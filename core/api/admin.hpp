@@ -10,6 +10,7 @@
 #include "core/api/policy.hpp"
 #include "core/api/transaction.hpp"
 #include "core/api/types.hpp"
+#include "core/base/fields.hpp"
 #include "core/base/level.hpp"
 #include "core/base/variant.hpp"
 
@@ -24,16 +25,20 @@ struct AddMember {
   std::uint8_t priority = 1;
   base::Level newest = base::kLevelFirst;  // that the server knows which joins
   bool operator==(const AddMember&) const = default;
+  static constexpr base::Tag kTag{1, "add_member"};
+  FIELDS(address, incarnation, promote, priority, IGNORABLE_SINCE(2, newest));
 };
 struct SetPriority {
   base::NodeId member;
   std::uint8_t priority = 1;
   bool operator==(const SetPriority&) const = default;
+  FIELDS(member, priority);
 };
 struct SetAddress {
   base::NodeId member;
   std::string address;
   bool operator==(const SetAddress&) const = default;
+  FIELDS(member, address);
 };
 // All of it as one change (joint consensus), answered MembersChanged once it is done. What is so already is
 // no error: a retry may find it done. It waits until whoever is to vote answers and has caught up.
@@ -46,24 +51,31 @@ struct ChangeMembers {
   std::vector<SetAddress> addresses = {};  // of members that have moved
   std::vector<base::NodeId> demote = {};   // voters that become learners
   bool operator==(const ChangeMembers&) const = default;
+  static constexpr base::Tag kTag{2, "change_members"};
+  FIELDS(promote, remove, priorities, IGNORABLE_SINCE(2, patience), SINCE(2, addresses, demote));
 };
 // Answered Transferred once another server leads, Refused where the target did not take over in time.
 struct TransferLeadership {
   base::NodeId to;  // 0: whoever is furthest
   base::GroupId group = {};
   bool operator==(const TransferLeadership&) const = default;
+  static constexpr base::Tag kTag{3, "transfer_leadership"};
+  FIELDS(to, SINCE(2, group));
 };
 // Of the asked server's own state, at once: answered SnapshotTaken when it is on its disk.
 struct TakeSnapshot {
   bool operator==(const TakeSnapshot&) const = default;
+  static constexpr base::Tag kTag{4, "take_snapshot"};
 };
 // Answered by the leader: Members.
 struct GetMembers {
   bool operator==(const GetMembers&) const = default;
+  static constexpr base::Tag kTag{5, "get_members"};
 };
 // Answered by any server about itself, at once: Metrics.
 struct GetMetrics {
   bool operator==(const GetMetrics&) const = default;
+  static constexpr base::Tag kTag{6, "get_metrics"};
 };
 // Moves bounds, all of them or none, in the log: a server that is asked proposes it as a command. A retry
 // sets the same. Answered Settings, or Refused.
@@ -71,6 +83,9 @@ struct Configure {
   std::vector<Setting> settings;
   Identity by = {};  // as that of every command
   bool operator==(const Configure&) const = default;
+  // A type that is both a Command and an Admin request needs a number that is free in both variants.
+  static constexpr base::Tag kTag{7, "configure"};
+  FIELDS(settings, IGNORABLE_SINCE(2, by));
 };
 // Rules, groups, access keys and quotas, all of these changes or none, in the log as Configure. A retry finds
 // done what was done. Answered PolicyChanged, or Refused.
@@ -78,11 +93,14 @@ struct ChangePolicy {
   std::vector<PolicyChange> changes;
   Identity by = {};
   bool operator==(const ChangePolicy&) const = default;
+  static constexpr base::Tag kTag{9, "change_policy", base::kLevelSecond};
+  FIELDS(changes, by);
 };
 // The cluster's level rises to the newest that every member knows, also where one holds it down. Answered
 // LevelRaised, also where it stands there already, or Refused with who doesn't know a newer one.
 struct RaiseLevel {
   bool operator==(const RaiseLevel&) const = default;
+  static constexpr base::Tag kTag{8, "raise_level", base::kLevelSecond};
 };
 // More Raft groups, which have no names yet: in the log of the first, as Configure. Answered GroupAdded once
 // they work.
@@ -92,6 +110,8 @@ struct AddGroup {
   std::vector<base::NodeId> servers = {};  // to choose from, rising: the leader says which
   std::string why = {};                    // for the audit trail
   bool operator==(const AddGroup&) const = default;
+  static constexpr base::Tag kTag{11, "add_group", base::kLevelSecond};
+  FIELDS(by, count, servers, why);
 };
 // From now on that group has these names: in the log of the one that has them, a part in each entry. Names
 // that are held or waited for together with one of them go along. Answered NamesMoved once all have left.
@@ -100,6 +120,8 @@ struct MoveNames {
   base::GroupId to;
   Identity by = {};
   bool operator==(const MoveNames&) const = default;
+  static constexpr base::Tag kTag{12, "move_names", base::kLevelSecond};
+  FIELDS(names, to, by);
 };
 // That group is to be on these servers, in rising order.
 struct PlaceReplicas {
@@ -107,12 +129,16 @@ struct PlaceReplicas {
   std::vector<base::NodeId> servers;
   std::uint64_t version = 0;  // refused unless Replicas::version is still this; 0: whatever it is
   bool operator==(const PlaceReplicas&) const = default;
+  static constexpr base::Tag kTag{1, "place_replicas"};
+  FIELDS(group, servers, version);
 };
 // It has committed the members of that Replicas::version. Never said by a client.
 struct ReplicasPlaced {
   base::GroupId group;
   std::uint64_t version = 0;
   bool operator==(const ReplicasPlaced&) const = default;
+  static constexpr base::Tag kTag{2, "replicas_placed"};
+  FIELDS(group, version);
 };
 // What is given of Steering takes the place of what is there.
 struct SetPlacementPolicy {
@@ -125,12 +151,16 @@ struct SetPlacementPolicy {
   std::optional<Millis> merge_after = {};
   std::optional<Millis> replace_after = {};
   bool operator==(const SetPlacementPolicy&) const = default;
+  static constexpr base::Tag kTag{3, "set_placement_policy"};
+  FIELDS(is_manual, replicas, groups_max, split_above, merge_below, split_after, merge_after, replace_after);
 };
 // Something is about to be asked of other groups: for the audit trail. Refused where there is no such group.
 struct Announce {
   base::GroupId group;
   std::string what;
   bool operator==(const Announce&) const = default;
+  static constexpr base::Tag kTag{4, "announce"};
+  FIELDS(group, what);
 };
 using MapChange = base::Variant<PlaceReplicas, ReplicasPlaced, SetPlacementPolicy, Announce>;
 // In the log of the first group, as Configure. A retry finds done what was done. Answered MapChanged, or
@@ -140,6 +170,8 @@ struct ChangeMap {
   std::string why = {};  // for the audit trail
   Identity by = {};
   bool operator==(const ChangeMap&) const = default;
+  static constexpr base::Tag kTag{16, "change_map", base::kLevelSecond};
+  FIELDS(change, why, by);
 };
 using Admin = base::Variant<AddMember, ChangeMembers, TransferLeadership, TakeSnapshot, GetMembers,
                             GetMetrics, Configure, RaiseLevel, ChangePolicy, AddGroup, MoveNames, ChangeMap>;
@@ -148,34 +180,48 @@ struct MemberAdded {
   base::NodeId id;
   base::ClusterId cluster;
   bool operator==(const MemberAdded&) const = default;
+  static constexpr base::Tag kTag{24, "member_added"};
+  FIELDS(id, cluster);
 };
 struct MembersChanged {
   bool operator==(const MembersChanged&) const = default;
+  static constexpr base::Tag kTag{25, "members_changed"};
 };
 struct Transferred {
   base::NodeId leader;
   bool operator==(const Transferred&) const = default;
+  static constexpr base::Tag kTag{26, "transferred"};
+  FIELDS(leader);
 };
 struct MapChanged {
   bool operator==(const MapChanged&) const = default;
+  static constexpr base::Tag kTag{54, "map_changed", base::kLevelSecond};
 };
 struct GroupAdded {
   base::GroupId group;  // the last of them
   bool operator==(const GroupAdded&) const = default;
+  static constexpr base::Tag kTag{48, "group_added", base::kLevelSecond};
+  FIELDS(group);
 };
 struct NamesMoved {
   bool all = true;  // else there are more to move
   std::vector<base::GroupId> elsewhere = {};  // other groups that may have some of the names
   bool operator==(const NamesMoved&) const = default;
+  static constexpr base::Tag kTag{49, "names_moved", base::kLevelSecond};
+  FIELDS(all, elsewhere);
 };
 struct SnapshotTaken {
   std::uint64_t index = 0;
   std::uint64_t bytes = 0;
   bool operator==(const SnapshotTaken&) const = default;
+  static constexpr base::Tag kTag{27, "snapshot_taken"};
+  FIELDS(index, bytes);
 };
 struct LevelRaised {
   base::Level level;
   bool operator==(const LevelRaised&) const = default;
+  static constexpr base::Tag kTag{40, "level_raised", base::kLevelSecond};
+  FIELDS(level);
 };
 struct MemberView {
   base::NodeId id;
@@ -191,6 +237,8 @@ struct MemberView {
   // It hasn't answered this leader yet: `silent_for` counts from when that began to lead.
   bool is_unheard = false;
   bool operator==(const MemberView&) const = default;
+  FIELDS(id, address, role, promote, priority, match, silent_for, installing,
+         IGNORABLE_SINCE(2, newest, version, is_unheard));
 };
 struct Members {
   std::uint64_t term = 0;
@@ -200,8 +248,13 @@ struct Members {
   base::Level level;                        // the cluster's; 0: its leader is of 83c91c0
   std::vector<base::NodeId> level_held_by;  // members that hold it down
   bool operator==(const Members&) const = default;
+  static constexpr base::Tag kTag{28, "members"};
+  FIELDS(term, commit, changing, members, IGNORABLE_SINCE(2, level, level_held_by));
 };
 enum class MetricKind : std::uint8_t { counter = 1, gauge = 2, histogram = 3 };
+constexpr MetricKind max_value(MetricKind) {
+  return MetricKind::histogram;
+}
 struct Metric {
   std::string name;  // as Prometheus wants it: lockd_…, the unit last
   std::string help;
@@ -210,10 +263,13 @@ struct Metric {
   // Of a histogram: bucket b counts what is below 2^b and not below 2^(b-1).
   std::vector<std::uint64_t> buckets;
   bool operator==(const Metric&) const = default;
+  FIELDS(name, help, kind, value, buckets);
 };
 struct Metrics {
   std::vector<Metric> metrics;
   bool operator==(const Metrics&) const = default;
+  static constexpr base::Tag kTag{29, "metrics"};
+  FIELDS(metrics);
 };
 
 }  // namespace lock

@@ -13,6 +13,7 @@
 #include "core/api/transaction.hpp"
 #include "core/api/types.hpp"
 #include "core/base/bytes.hpp"
+#include "core/base/fields.hpp"
 #include "core/base/variant.hpp"
 
 namespace lock {
@@ -36,6 +37,8 @@ struct OpenSession {
   // A name that it is about to ask for: where a cluster has several groups, the session is that group's.
   std::string near = {};
   bool operator==(const OpenSession&) const = default;
+  static constexpr base::Tag kTag{1, "open_session"};
+  FIELDS(ttl, who, parent, IGNORABLE_SINCE(2, ancestors, shown, by, near));
 };
 // Extends the session, and with it every hold bound to it, to the entry's stamp plus its ttl.
 struct KeepAlive {
@@ -43,30 +46,39 @@ struct KeepAlive {
   Identity by = {};
   Sequence acknowledged = {};  // as of a Sequenced
   bool operator==(const KeepAlive&) const = default;
+  static constexpr base::Tag kTag{2, "keep_alive"};
+  FIELDS(session, IGNORABLE_SINCE(2, by, acknowledged));
 };
 // A clean end: its holds are released, its waiters leave.
 struct CloseSession {
   SessionId session;
   Identity by = {};
   bool operator==(const CloseSession&) const = default;
+  static constexpr base::Tag kTag{3, "close_session"};
+  FIELDS(session, IGNORABLE_SINCE(2, by));
 };
 
 // Where a request stands among those that wait for the same name.
 struct Fifo {
   bool operator==(const Fifo&) const = default;
+  static constexpr base::Tag kTag{1, "fifo"};
 };
 // Granted at once where no holder is in the way, whoever waits already; else as Fifo.
 struct Barge {
   bool operator==(const Barge&) const = default;
+  static constexpr base::Tag kTag{2, "barge"};
 };
 // Takes the place of every earlier Newest request for the same names: those are answered Superseded.
 struct Newest {
   bool operator==(const Newest&) const = default;
+  static constexpr base::Tag kTag{3, "newest"};
 };
 // Before every request of a lower level, behind its equals. Fifo, Barge and Newest wait at level 0.
 struct Priority {
   std::int32_t level = 0;
   bool operator==(const Priority&) const = default;
+  static constexpr base::Tag kTag{4, "priority"};
+  FIELDS(level);
 };
 using Queueing = base::Variant<Fifo, Barge, Newest, Priority>;
 
@@ -74,6 +86,7 @@ struct Wanted {
   std::string name;
   Mode mode = Exclusive{};
   bool operator==(const Wanted&) const = default;
+  FIELDS(name, mode);
 };
 // All names or none, in one grant with one token. A request waits for every incompatible holder and every
 // incompatible earlier waiter of each of its names, so that nobody starves.
@@ -102,12 +115,15 @@ struct Acquire {
   Queueing queueing = Fifo{};
   std::uint32_t any = 0;  // less than there are names; 0: all of them
   bool operator==(const Acquire&) const = default;
+  static constexpr base::Tag kTag{1, "acquire"};
+  FIELDS(locks, wait, detached, note, max_hold, lock_delay, queueing, SINCE(2, any));
 };
 // Which detached entry of a hold: that of this Acquire, of a session that may be over.
 struct DetachedEntry {
   SessionId session;
   Sequence acquire;
   bool operator==(const DetachedEntry&) const = default;
+  FIELDS(session, acquire);
 };
 // Gives back what the caller's session has of the hold with this token; else one detached entry of it that
 // asked for the name; else the entry of the nearest session that the caller runs under. The hold ends with
@@ -118,6 +134,8 @@ struct Release {
   Token token;
   std::optional<DetachedEntry> entry = {};  // that very one; NotHeld where it was given back
   bool operator==(const Release&) const = default;
+  static constexpr base::Tag kTag{2, "release"};
+  FIELDS(name, token, SINCE(2, entry));
 };
 // Gives back the one entry that this Acquire of the same session was granted; the hold ends with its last
 // entry. Answered Released or NotHeld.
@@ -125,6 +143,8 @@ struct Leave {
   Sequence acquire;
   std::string name = {};  // as that of a Cancel
   bool operator==(const Leave&) const = default;
+  static constexpr base::Tag kTag{7, "leave"};
+  FIELDS(acquire, IGNORABLE_SINCE(2, name));
 };
 // What a Release would give back, from exclusive to shared, for good. Answered Downgraded, also
 // where it is shared already; NotHeld.
@@ -132,6 +152,8 @@ struct Downgrade {
   std::string name;
   Token token;
   bool operator==(const Downgrade&) const = default;
+  static constexpr base::Tag kTag{8, "downgrade"};
+  FIELDS(name, token);
 };
 // Ends somebody's hold, on the record. Nobody gets its names before its lease would have ended or its holder
 // has confirmed the end by a Release of the token; `now`: at once, while the holder may still act. Answered
@@ -142,6 +164,8 @@ struct Break {
   std::string reason;  // not empty
   bool now = false;
   bool operator==(const Break&) const = default;
+  static constexpr base::Tag kTag{9, "break"};
+  FIELDS(name, token, reason, now);
 };
 // Extends a detached hold to the entry's stamp plus ttl; never shortens it.
 struct Renew {
@@ -149,6 +173,8 @@ struct Renew {
   Token token;
   Millis ttl;
   bool operator==(const Renew&) const = default;
+  static constexpr base::Tag kTag{3, "renew"};
+  FIELDS(name, token, ttl);
 };
 // Gives up an Acquire or a Once of the same session that may still wait: answered Cancelled, or what it was
 // answered where it was too late.
@@ -156,6 +182,8 @@ struct Cancel {
   Sequence acquire;
   std::string name = {};  // one that it asked for; empty: its client doesn't say, as 83c91c0's
   bool operator==(const Cancel&) const = default;
+  static constexpr base::Tag kTag{4, "cancel"};
+  FIELDS(acquire, IGNORABLE_SINCE(2, name));
 };
 struct SetStatus {
   std::string name;
@@ -166,15 +194,22 @@ struct SetStatus {
   std::optional<Revision> if_revision;  // refused unless the record has it; 0: unless there is no record
   Millis ttl{24 * 3600 * 1000};
   bool operator==(const SetStatus&) const = default;
+  static constexpr base::Tag kTag{5, "set_status"};
+  FIELDS(name, state, code, value, token, if_revision, ttl);
 };
 struct ClearStatus {
   std::string name;
   std::optional<Revision> if_revision;
   bool operator==(const ClearStatus&) const = default;
+  static constexpr base::Tag kTag{6, "clear_status"};
+  FIELDS(name, if_revision);
 };
 // What becomes of a job whose command failed: the next caller runs it again, as long as attempts are left, or
 // its failure is the outcome.
 enum class OnFail : std::uint8_t { next = 1, replay = 2 };
+constexpr OnFail max_value(OnFail) {
+  return OnFail::replay;
+}
 // A lock and its record in one: the first caller gets Granted (attempt 1) and runs; the others are Queued
 // until the outcome is there, then told OnceEnded. Where a runner's hold ends without a FinishOnce, the next
 // in line is Granted with attempt + 1; once all attempts are used up the outcome is `lost`. With nobody in
@@ -195,6 +230,8 @@ struct Once {
   // An outcome counts whose run began at most so long ago; 0: any that is kept.
   Millis fresh{0};
   bool operator==(const Once&) const = default;
+  static constexpr base::Tag kTag{10, "once"};
+  FIELDS(name, keep, attempts, on_fail, input, wait, note, SINCE(2, period), IGNORABLE_SINCE(2, fresh));
 };
 // The outcome, by whoever was granted the run; its hold ends with it. Answered OnceFinished, or StaleToken
 // where the run was not its own any more: the late result is kept beside the record as evidence.
@@ -205,6 +242,8 @@ struct FinishOnce {
   base::Bytes output;
   bool cut = false;  // the output is not whole
   bool operator==(const FinishOnce&) const = default;
+  static constexpr base::Tag kTag{11, "finish_once"};
+  FIELDS(name, token, code, output, cut);
 };
 using Operation = base::Variant<Acquire, Release, Renew, Cancel, SetStatus, ClearStatus, Leave, Downgrade,
                                 Break, Once, FinishOnce, Transaction>;
@@ -221,6 +260,9 @@ struct Sequenced {
   // from the log, because another copy of the request may still be carried out.
   bool refuse_if_apart = false;
   bool operator==(const Sequenced&) const = default;
+  static constexpr base::Tag kTag{4, "sequenced"};
+  FIELDS(session, sequence, acknowledged, operation, IGNORABLE_SINCE(2, by),
+         IGNORABLE_SINCE(3, refuse_if_apart));
 };
 
 // An operator forced a cluster to go on from a log that may lack its end. Never asked by a client: whoever
@@ -230,6 +272,8 @@ struct Recover {
   Millis no_grants_for{0};        // until whoever may hold what this log has forgotten has let go
   std::string note;               // the value of the record lockd/recovered
   bool operator==(const Recover&) const = default;
+  static constexpr base::Tag kTag{5, "recover"};
+  FIELDS(epoch_floor, no_grants_for, note);
 };
 
 // The disks of these members have no room for a larger state; of none: all have. Until then what makes it
@@ -237,6 +281,8 @@ struct Recover {
 struct FullDisks {
   std::vector<base::NodeId> members;
   bool operator==(const FullDisks&) const = default;
+  static constexpr base::Tag kTag{10, "full_disks", base::kLevelSecond};
+  FIELDS(members);
 };
 
 // Between Raft groups (placement.hpp), whose servers ask it of one another.
@@ -247,6 +293,8 @@ struct RegisterSession {
   SessionId session;
   base::GroupId to;
   bool operator==(const RegisterSession&) const = default;
+  static constexpr base::Tag kTag{13, "register_session", base::kLevelSecond};
+  FIELDS(session, to);
 };
 struct GroupMessage;
 // Those that were taken in before are passed over. Answered MessagesReceived.
@@ -255,12 +303,16 @@ struct ReceiveMessages {
   std::uint64_t first = 0;  // the number of the first of them; the others follow without a gap
   std::vector<std::shared_ptr<const GroupMessage>> messages;
   bool operator==(const ReceiveMessages&) const = default;
+  static constexpr base::Tag kTag{14, "receive_messages", base::kLevelSecond};
+  FIELDS(from, first, messages);
 };
 // They have arrived.
 struct AcknowledgeMessages {
   base::GroupId to;
   std::uint64_t through = 0;
   bool operator==(const AcknowledgeMessages&) const = default;
+  static constexpr base::Tag kTag{15, "acknowledge_messages", base::kLevelSecond};
+  FIELDS(to, through);
 };
 
 // Configure, ChangePolicy, AddGroup, MoveNames and ChangeMap: never asked by a client as a command, but as an
@@ -285,6 +337,8 @@ struct GetStatus {
   // place there.
   SessionId waiter = {};
   bool operator==(const GetStatus&) const = default;
+  static constexpr base::Tag kTag{1, "get_status"};
+  FIELDS(name, IGNORABLE_SINCE(2, waiter));
 };
 // Answered when the name has a record that is finished (done, failed, lost), or whose revision is above
 // `after` where that is given.
@@ -292,21 +346,28 @@ struct WaitStatus {
   std::string name;
   std::optional<Revision> after;
   bool operator==(const WaitStatus&) const = default;
+  static constexpr base::Tag kTag{2, "wait_status"};
+  FIELDS(name, after);
 };
 // Names with a hold, a waiter or a record, in order.
 struct List {
   std::string prefix;
   std::string after;  // continue behind this name
   bool operator==(const List&) const = default;
+  static constexpr base::Tag kTag{3, "list"};
+  FIELDS(prefix, after);
 };
 struct CheckHold {
   std::string name;
   Token token;
   bool operator==(const CheckHold&) const = default;
+  static constexpr base::Tag kTag{4, "check_hold"};
+  FIELDS(name, token);
 };
 // Answered by any server about itself, at once.
 struct GetHealth {
   bool operator==(const GetHealth&) const = default;
+  static constexpr base::Tag kTag{5, "get_health"};
 };
 // What happened to a name, newest first: AuditTrail.
 struct GetAudit {
@@ -316,10 +377,13 @@ struct GetAudit {
   std::optional<std::uint64_t> after = {};
   Positions positions = {};  // in place of `after`, for the groups that it has: as AuditTrail has told them
   bool operator==(const GetAudit&) const = default;
+  static constexpr base::Tag kTag{6, "get_audit"};
+  FIELDS(name, before, SINCE(2, after), IGNORABLE_SINCE(2, positions));
 };
 // Answered Settings.
 struct GetSettings {
   bool operator==(const GetSettings&) const = default;
+  static constexpr base::Tag kTag{7, "get_settings"};
 };
 // Stands until it is given up. What happens to the names is told as it is applied: Changes, any number of
 // them. Where `since` lies further back than the asked server remembers, or is not given, it is told Reset
@@ -329,10 +393,13 @@ struct Watch {
   std::optional<std::uint64_t> since;  // a `through` that was told before
   Positions positions = {};            // in its place, where Reset and Changes have told them
   bool operator==(const Watch&) const = default;
+  static constexpr base::Tag kTag{8, "watch"};
+  FIELDS(name, since, IGNORABLE_SINCE(2, positions));
 };
 // Who asks, and what the rules say; of others only to whoever administers the cluster. Answered PolicyView.
 struct GetPolicy {
   bool operator==(const GetPolicy&) const = default;
+  static constexpr base::Tag kTag{9, "get_policy", base::kLevelSecond};
 };
 // The whole state, a piece at a time: BackupPiece. The first question freezes it, and the asked server keeps
 // that for the next ones until nobody has asked for a while.
@@ -341,10 +408,13 @@ struct GetBackup {
   std::string cursor;       // the `next` of the piece before
   base::GroupId group = {};
   bool operator==(const GetBackup&) const = default;
+  static constexpr base::Tag kTag{10, "get_backup", base::kLevelSecond};
+  FIELDS(index, cursor, group);
 };
 // The Raft groups of the cluster, as the asked server sees them: Groups.
 struct GetGroups {
   bool operator==(const GetGroups&) const = default;
+  static constexpr base::Tag kTag{12, "get_groups", base::kLevelSecond};
 };
 // Which name a request of a session was about: servers ask it for a client that doesn't say, as 83c91c0's.
 // Answered RequestFound.
@@ -352,6 +422,8 @@ struct FindRequest {
   SessionId session;
   Sequence sequence;
   bool operator==(const FindRequest&) const = default;
+  static constexpr base::Tag kTag{13, "find_request", base::kLevelSecond};
+  FIELDS(session, sequence);
 };
 using Query = base::Variant<GetStatus, WaitStatus, List, CheckHold, GetHealth, GetAudit, GetSettings, Watch,
                             GetPolicy, GetBackup, GetKeys, GetGroups, FindRequest>;
@@ -368,6 +440,9 @@ enum class Consistency : std::uint8_t {
   lease = 2,         // … or so recently that, within the bound on clock drift, nobody else can lead
   stale = 3,         // whatever the asked server has applied
 };
+constexpr Consistency max_value(Consistency) {
+  return Consistency::stale;
+}
 
 const char* name_of(const Operation& operation);
 // What it is about, as scoped() writes it; none: it doesn't say.
@@ -384,6 +459,13 @@ bool is_of_prefix(const Watch& watch);
 KeyRange watched_names(std::string_view watched);
 
 }  // namespace lock
+
+template <>
+inline constexpr base::Tag base::kTagOf<lock::Command>{1, "command"};
+template <>
+inline constexpr base::Tag base::kTagOf<lock::Query>{2, "query"};
+template <>
+inline constexpr base::Tag base::kTagOf<lock::Admin>{3, "admin"};
 
 extern template struct base::VariantOperations<lock::Operation>;
 extern template struct base::VariantOperations<lock::Command>;

@@ -6,6 +6,7 @@
 
 #include "core/api/types.hpp"
 #include "core/base/bytes.hpp"
+#include "core/base/fields.hpp"
 #include "core/base/variant.hpp"
 
 namespace lock {
@@ -17,6 +18,7 @@ struct LockGranted {
   base::Bytes who;
   std::uint32_t attempt = 0;  // of a Once
   bool operator==(const LockGranted&) const = default;
+  static constexpr base::Tag kTag{.name = "lock_granted"};
 };
 enum class EndReason { released, session_closed, session_expired, lease_expired, over_max, broken };
 // One event a name of the grant.
@@ -27,6 +29,7 @@ struct HoldEnded {
   EndReason reason;
   base::Bytes who;
   bool operator==(const HoldEnded&) const = default;
+  static constexpr base::Tag kTag{.name = "hold_ended"};
 };
 // From exclusive to shared.
 struct HoldDowngraded {
@@ -35,6 +38,7 @@ struct HoldDowngraded {
   SessionId session;  // whose entry it was
   base::Bytes who;
   bool operator==(const HoldDowngraded&) const = default;
+  static constexpr base::Tag kTag{.name = "hold_downgraded"};
 };
 // One event a name of the request.
 struct RequestSuperseded {
@@ -43,6 +47,7 @@ struct RequestSuperseded {
   base::Bytes who;
   std::string by;
   bool operator==(const RequestSuperseded&) const = default;
+  static constexpr base::Tag kTag{.name = "request_superseded"};
 };
 struct StatusChanged {
   std::string name;
@@ -53,12 +58,14 @@ struct StatusChanged {
   base::Bytes who;
   std::optional<std::int64_t> code;
   bool operator==(const StatusChanged&) const = default;
+  static constexpr base::Tag kTag{.name = "status_changed"};
 };
 struct StaleTokenRefused {
   std::string name;
   Token token;
   SessionId session;
   bool operator==(const StaleTokenRefused&) const = default;
+  static constexpr base::Tag kTag{.name = "stale_token_refused"};
 };
 // Of both `name` is the key as scoped() has it.
 struct KeyWritten {
@@ -68,6 +75,7 @@ struct KeyWritten {
   SessionId session;
   base::Bytes who;
   bool operator==(const KeyWritten&) const = default;
+  static constexpr base::Tag kTag{.name = "key_written"};
 };
 struct KeyErased {
   enum class Reason { erased, expired, session_ended };
@@ -77,11 +85,13 @@ struct KeyErased {
   SessionId session;
   base::Bytes who;
   bool operator==(const KeyErased&) const = default;
+  static constexpr base::Tag kTag{.name = "key_erased"};
 };
 struct SessionEnded {
   SessionId session;
   bool expired;  // else closed
   bool operator==(const SessionEnded&) const = default;
+  static constexpr base::Tag kTag{.name = "session_ended"};
 };
 
 using Event = base::Variant<LockGranted, HoldEnded, HoldDowngraded, RequestSuperseded, StatusChanged,

@@ -8,11 +8,13 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/api/admin.hpp"
 #include "core/api/places.hpp"
 #include "core/api/types.hpp"
+#include "core/base/fields.hpp"
 #include "core/base/level.hpp"
 #include "core/base/result.hpp"
 
@@ -37,6 +39,7 @@ struct Founding {
   base::Level level = base::kLevelFirst;
   std::optional<LogTime> rests_until;  // after a forced recovery
   bool operator==(const Founding&) const = default;
+  FIELDS(founders, stamp, level, rests_until);
 };
 
 // Of a group but the first.
@@ -48,6 +51,7 @@ struct Replicas {
   bool is_placed = true;        // the group's members are the wanted ones
   Founding founding;
   bool operator==(const Replicas&) const = default;
+  FIELDS(wanted, leaving, last_id, version, is_placed, founding);
 
   // Wanted or leaving; 0: none.
   NodeId on(NodeId server) const;
@@ -66,6 +70,7 @@ struct PlacementPolicy {
   Millis merge_after{600'000};
   Millis replace_after{300'000};  // of a server's silence
   bool operator==(const PlacementPolicy&) const = default;
+  FIELDS(is_manual, replicas, groups_max, split_above, merge_below, split_after, merge_after, replace_after);
 };
 PlacementPolicy changed_policy(const PlacementPolicy& now, const SetPlacementPolicy& change);
 // In one line, why it can't be.
@@ -80,6 +85,7 @@ class Directory {
     GroupId group;
     std::uint64_t moves = 0;
     bool operator==(const Arrival&) const = default;
+    FIELDS(group, moves);
   };
   // As Places::Pieces.
   using Pieces = std::map<std::string, Arrival, std::less<>>;
@@ -105,6 +111,12 @@ class Directory {
 
   const Pieces& pieces() const { return pieces_; }
   bool operator==(const Directory&) const = default;
+  // These stand in for FIELDS, because reading has to recompute `bytes_`.
+  void fields(auto& archive) const { archive(pieces_); }
+  void fields(auto& archive) {
+    archive(pieces_);
+    *this = Directory(std::move(pieces_));
+  }
 
  private:
   Pieces pieces_;
@@ -118,6 +130,7 @@ struct GroupMap {
   Directory directory;
   PlacementPolicy placement_policy;
   bool operator==(const GroupMap&) const = default;
+  FIELDS(version, replicas_version, groups, directory, placement_policy);
 };
 
 // A piece of the map as clients keep it: where requests for these names are answered without a detour.
@@ -126,6 +139,7 @@ struct Location {
   std::string server;         // its address
   std::uint64_t version = 0;  // of the map
   bool operator==(const Location&) const = default;
+  FIELDS(names, server, version);
 };
 
 // How many replicas are wanted on each of these servers.

@@ -3,6 +3,8 @@
 
 #include <string>
 
+#include "core/base/fields.hpp"
+
 namespace lock {
 
 // As the server has made sure of it that took the request in; never as the client says.
@@ -18,6 +20,8 @@ struct Identity {
   bool is_stranger = false;
 
   bool operator==(const Identity&) const = default;
+  // `is_server` matters only to the server that checked the certificate.
+  FIELDS(name, key, is_stranger);
 };
 
 }  // namespace lock

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/api/types.hpp"
+#include "core/base/fields.hpp"
 #include "core/base/result.hpp"
 
 namespace lock {
@@ -44,6 +45,7 @@ struct Setting {
   std::string name;
   std::uint64_t value = 0;
   bool operator==(const Setting&) const = default;
+  FIELDS(name, value);
 };
 
 // Those that can be moved, in the order of their names.

@@ -8,21 +8,7 @@
 namespace lock {
 
 const char* name_of(const Operation& operation) {
-  return base::visit(base::Overload{
-                        [](const Acquire&) { return "acquire"; },
-                        [](const Release&) { return "release"; },
-                        [](const Renew&) { return "renew"; },
-                        [](const Cancel&) { return "cancel"; },
-                        [](const SetStatus&) { return "set_status"; },
-                        [](const ClearStatus&) { return "clear_status"; },
-                        [](const Leave&) { return "leave"; },
-                        [](const Downgrade&) { return "downgrade"; },
-                        [](const Break&) { return "break"; },
-                        [](const Once&) { return "once"; },
-                        [](const FinishOnce&) { return "finish_once"; },
-                        [](const Transaction&) { return "transaction"; },
-                    },
-                    operation);
+  return base::tag_name(operation);
 }
 
 std::vector<std::string> names_in(const Operation& operation) {
@@ -99,79 +85,11 @@ KeyRange watched_names(std::string_view watched) {
 }
 
 const char* name_of(const Event& event) {
-  return base::visit(base::Overload{
-                        [](const LockGranted&) { return "lock_granted"; },
-                        [](const HoldEnded&) { return "hold_ended"; },
-                        [](const HoldDowngraded&) { return "hold_downgraded"; },
-                        [](const RequestSuperseded&) { return "request_superseded"; },
-                        [](const StatusChanged&) { return "status_changed"; },
-                        [](const StaleTokenRefused&) { return "stale_token_refused"; },
-                        [](const SessionEnded&) { return "session_ended"; },
-                        [](const KeyWritten&) { return "key_written"; },
-                        [](const KeyErased&) { return "key_erased"; },
-                    },
-                    event);
+  return base::tag_name(event);
 }
 
 const char* name_of(const Reply& reply) {
-  return base::visit(base::Overload{
-                        [](const SessionOpened&) { return "session_opened"; },
-                        [](const KeptAlive&) { return "kept_alive"; },
-                        [](const SessionClosed&) { return "session_closed"; },
-                        [](const SessionExpired&) { return "session_expired"; },
-                        [](const Granted&) { return "granted"; },
-                        [](const Queued&) { return "queued"; },
-                        [](const Held&) { return "held"; },
-                        [](const Released&) { return "released"; },
-                        [](const Renewed&) { return "renewed"; },
-                        [](const NotHeld&) { return "not_held"; },
-                        [](const Cancelled&) { return "cancelled"; },
-                        [](const StatusSet&) { return "status_set"; },
-                        [](const StatusCleared&) { return "status_cleared"; },
-                        [](const RevisionMismatch&) { return "revision_mismatch"; },
-                        [](const StaleToken&) { return "stale_token"; },
-                        [](const Refused&) { return "refused"; },
-                        [](const StaleSequence&) { return "stale_sequence"; },
-                        [](const NameView&) { return "name_view"; },
-                        [](const Listing&) { return "listing"; },
-                        [](const HoldStands&) { return "hold_stands"; },
-                        [](const Health&) { return "health"; },
-                        [](const NotLeader&) { return "not_leader"; },
-                        [](const LeadershipLost&) { return "leadership_lost"; },
-                        [](const MemberAdded&) { return "member_added"; },
-                        [](const MembersChanged&) { return "members_changed"; },
-                        [](const Transferred&) { return "transferred"; },
-                        [](const SnapshotTaken&) { return "snapshot_taken"; },
-                        [](const Members&) { return "members"; },
-                        [](const Metrics&) { return "metrics"; },
-                        [](const Superseded&) { return "superseded"; },
-                        [](const Deadlock&) { return "deadlock"; },
-                        [](const Downgraded&) { return "downgraded"; },
-                        [](const Broken&) { return "broken"; },
-                        [](const OnceEnded&) { return "once_ended"; },
-                        [](const OnceFinished&) { return "once_finished"; },
-                        [](const AuditTrail&) { return "audit_trail"; },
-                        [](const Settings&) { return "settings"; },
-                        [](const Changes&) { return "changes"; },
-                        [](const Reset&) { return "reset"; },
-                        [](const LevelRaised&) { return "level_raised"; },
-                        [](const PolicyView&) { return "policy_view"; },
-                        [](const PolicyChanged&) { return "policy_changed"; },
-                        [](const Busy&) { return "busy"; },
-                        [](const BackupPiece&) { return "backup_piece"; },
-                        [](const Committed&) { return "committed"; },
-                        [](const Conflict&) { return "conflict"; },
-                        [](const Keys&) { return "keys"; },
-                        [](const GroupAdded&) { return "group_added"; },
-                        [](const NamesMoved&) { return "names_moved"; },
-                        [](const Elsewhere&) { return "elsewhere"; },
-                        [](const SessionRegistered&) { return "visit_begun"; },
-                        [](const MessagesReceived&) { return "letters_taken"; },
-                        [](const Groups&) { return "groups"; },
-                        [](const MapChanged&) { return "map_changed"; },
-                        [](const RequestFound&) { return "request_found"; },
-                    },
-                    reply);
+  return base::tag_name(reply);
 }
 
 }  // namespace lock

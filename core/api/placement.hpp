@@ -14,6 +14,7 @@
 #include "core/api/places.hpp"
 #include "core/api/positions.hpp"
 #include "core/api/types.hpp"
+#include "core/base/fields.hpp"
 
 namespace lock {
 
@@ -43,6 +44,7 @@ struct Outbox {
   std::uint64_t last = 0;                                    // the number of the newest
   std::vector<std::shared_ptr<const GroupMessage>> waiting;  // up to it
   bool operator==(const Outbox&) const = default;
+  FIELDS(last, waiting);
 };
 
 // A letter that was written.
@@ -72,6 +74,8 @@ struct Placement {
   // write now could not be ordered against such a copy, so none is applied until the move is complete.
   bool has_torn_keys = false;
   bool operator==(const Placement&) const = default;
+  FIELDS(self, last, places, received, outboxes, gone, moves, knows_rules, map,
+         IGNORABLE_SINCE(3, has_dense_lanes, has_torn_keys));
 
   // The first group has taken over the sessions of those that are gone.
   GroupId home(SessionId id) const { return home_of(id) > gone ? home_of(id) : GroupId(0); }

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/api/transaction.hpp"
+#include "core/base/fields.hpp"
 #include "core/base/id.hpp"
 
 namespace lock {
@@ -37,6 +38,7 @@ class Places {
 
   const Pieces& pieces() const { return pieces_; }
   bool operator==(const Places&) const = default;
+  FIELDS(pieces_);
 
  private:
   void join_at(const std::string& first);

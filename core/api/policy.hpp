@@ -11,6 +11,7 @@
 #include "core/api/identity.hpp"
 #include "core/api/rights.hpp"
 #include "core/api/types.hpp"
+#include "core/base/fields.hpp"
 #include "core/base/result.hpp"
 #include "core/base/variant.hpp"
 
@@ -34,6 +35,7 @@ struct AccessKey {
   LogTime made;
   std::optional<LogTime> ends;
   bool operator==(const AccessKey&) const = default;
+  FIELDS(number, account, note, made, ends);
 };
 
 // At most so much under a pattern; nothing: no bound. A lower bound ends nothing that is there.
@@ -46,6 +48,7 @@ struct Quota {
   std::optional<std::uint64_t> bytes = {};     // names and values of records
   std::optional<std::uint64_t> requests = {};  // a second, at each server
   bool operator==(const Quota&) const = default;
+  FIELDS(locks, waiters, records, bytes, requests);
 };
 struct Usage {
   std::uint64_t locks = 0;
@@ -53,6 +56,7 @@ struct Usage {
   std::uint64_t records = 0;
   std::uint64_t bytes = 0;
   bool operator==(const Usage&) const = default;
+  FIELDS(locks, waiters, records, bytes);
 };
 
 // To an account, to all of a `@group`, or to everybody.
@@ -61,6 +65,8 @@ struct Allow {
   std::string names;
   Rights rights;
   bool operator==(const Allow&) const = default;
+  static constexpr base::Tag kTag{1, "allow"};
+  FIELDS(who, names, rights);
 };
 // What an Allow of the very same names gave.
 struct Disallow {
@@ -68,16 +74,22 @@ struct Disallow {
   std::string names;
   Rights rights;
   bool operator==(const Disallow&) const = default;
+  static constexpr base::Tag kTag{2, "disallow"};
+  FIELDS(who, names, rights);
 };
 struct JoinGroup {
   std::string group;  // without its `@`
   std::string account;
   bool operator==(const JoinGroup&) const = default;
+  static constexpr base::Tag kTag{3, "join_group"};
+  FIELDS(group, account);
 };
 struct LeaveGroup {
   std::string group;
   std::string account;
   bool operator==(const LeaveGroup&) const = default;
+  static constexpr base::Tag kTag{4, "leave_group"};
+  FIELDS(group, account);
 };
 struct AddKey {
   std::string account;
@@ -85,15 +97,21 @@ struct AddKey {
   std::optional<Millis> lasts;
   std::string note;
   bool operator==(const AddKey&) const = default;
+  static constexpr base::Tag kTag{5, "add_key"};
+  FIELDS(account, digest, lasts, note);
 };
 struct RevokeKey {
   std::uint64_t number = 0;
   bool operator==(const RevokeKey&) const = default;
+  static constexpr base::Tag kTag{6, "revoke_key"};
+  FIELDS(number);
 };
 struct SetQuota {
   std::string names;
   Quota quota;  // without a bound: none from now on
   bool operator==(const SetQuota&) const = default;
+  static constexpr base::Tag kTag{7, "set_quota"};
+  FIELDS(names, quota);
 };
 using PolicyChange = base::Variant<Allow, Disallow, JoinGroup, LeaveGroup, AddKey, RevokeKey, SetQuota>;
 // As it is written into the audit trail.
@@ -110,6 +128,7 @@ class Policy {
     std::map<std::string, Quota> quotas;                         // by names
     std::uint64_t last_key = 0;
     bool operator==(const State&) const = default;
+    FIELDS(rules, groups, keys, quotas, last_key);
   };
   static constexpr std::size_t kRulesMax = 4'000;     // pairs of who and names
   static constexpr std::size_t kNamesMax = 500;       // of one account or group

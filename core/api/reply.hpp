@@ -11,6 +11,7 @@
 #include "core/api/group_map.hpp"
 #include "core/api/types.hpp"
 #include "core/base/bytes.hpp"
+#include "core/base/fields.hpp"
 #include "core/base/variant.hpp"
 
 namespace lock {
@@ -21,12 +22,15 @@ struct Lease {
   LogTime stamp;
   LogTime end;
   bool operator==(const Lease&) const = default;
+  FIELDS(stamp, end);
 };
 
 struct SessionOpened {
   SessionId session;
   Lease lease;
   bool operator==(const SessionOpened&) const = default;
+  static constexpr base::Tag kTag{1, "session_opened"};
+  FIELDS(session, lease);
 };
 // A hold of the session that somebody or its own time has ended: broken, released by its token, over its
 // maximum. Told with every renewal until the session releases it or ends.
@@ -34,6 +38,7 @@ struct Taken {
   Token token;
   std::string why;
   bool operator==(const Taken&) const = default;
+  FIELDS(token, why);
 };
 struct KeptAlive {
   Lease lease;
@@ -42,13 +47,17 @@ struct KeptAlive {
   std::vector<base::GroupId> visited = {};
   Sequence acknowledged = {};  // for those groups, where there are any
   bool operator==(const KeptAlive&) const = default;
+  static constexpr base::Tag kTag{2, "kept_alive"};
+  FIELDS(lease, taken, IGNORABLE_SINCE(2, visited, acknowledged));
 };
 struct SessionClosed {
   bool operator==(const SessionClosed&) const = default;
+  static constexpr base::Tag kTag{3, "session_closed"};
 };
 // The session is not there: expired, closed, or never minted. It is never re-created.
 struct SessionExpired {
   bool operator==(const SessionExpired&) const = default;
+  static constexpr base::Tag kTag{4, "session_expired"};
 };
 
 struct Granted {
@@ -65,6 +74,8 @@ struct Granted {
   // For each counted name a number below its limit that no other holder has.
   std::map<std::string, std::uint32_t> slots = {};
   bool operator==(const Granted&) const = default;
+  static constexpr base::Tag kTag{5, "granted"};
+  FIELDS(token, lease, waited, ends_by, entries, attempt, IGNORABLE_SINCE(2, names, slots));
 };
 // Not final: the request stands in the queue; an answer follows.
 struct Queued {
@@ -72,17 +83,23 @@ struct Queued {
   Millis held_for{0};
   std::uint64_t ahead = 0;  // waiters before this one
   bool operator==(const Queued&) const = default;
+  static constexpr base::Tag kTag{6, "queued"};
+  FIELDS(holder, held_for, ahead);
 };
 // The lock is taken and the request does not wait.
 struct Held {
   std::string holder;
   Millis held_for{0};
   bool operator==(const Held&) const = default;
+  static constexpr base::Tag kTag{7, "held"};
+  FIELDS(holder, held_for);
 };
 // A newer request took its place in the queue.
 struct Superseded {
   std::string by;
   bool operator==(const Superseded&) const = default;
+  static constexpr base::Tag kTag{30, "superseded"};
+  FIELDS(by);
 };
 // It would wait for itself: each of these waits for the name it tells, which the next one holds or stands
 // before him in line for; the last of them waits for the first, who is the one that asked.
@@ -91,18 +108,24 @@ struct Deadlock {
     std::string who;
     std::string waits_for;
     bool operator==(const Link&) const = default;
+    FIELDS(who, waits_for);
   };
   std::vector<Link> cycle;
   bool operator==(const Deadlock&) const = default;
+  static constexpr base::Tag kTag{31, "deadlock"};
+  FIELDS(cycle);
 };
 // As it is told: of a long cycle the first links and the last, so that it fits every frame.
 Deadlock shortened(Deadlock deadlock);
 struct Downgraded {
   bool operator==(const Downgraded&) const = default;
+  static constexpr base::Tag kTag{32, "downgraded"};
 };
 struct Broken {
   Millis blocked_for{0};  // at most so long until others may get the names
   bool operator==(const Broken&) const = default;
+  static constexpr base::Tag kTag{33, "broken"};
+  FIELDS(blocked_for);
 };
 // The outcome of a Once, to whoever did not run it.
 struct OnceEnded {
@@ -114,50 +137,69 @@ struct OnceEnded {
   std::string runner;
   Revision revision;
   bool operator==(const OnceEnded&) const = default;
+  static constexpr base::Tag kTag{34, "once_ended"};
+  FIELDS(state, code, output, cut, attempt, runner, revision);
 };
 struct OnceFinished {
   std::string state;  // done, failed, or pending: the next caller runs
   Revision revision;
   bool operator==(const OnceFinished&) const = default;
+  static constexpr base::Tag kTag{35, "once_finished"};
+  FIELDS(state, revision);
 };
 struct Released {
   bool operator==(const Released&) const = default;
+  static constexpr base::Tag kTag{8, "released"};
 };
 struct Renewed {
   Lease lease;
   bool operator==(const Renewed&) const = default;
+  static constexpr base::Tag kTag{9, "renewed"};
+  FIELDS(lease);
 };
 // No hold of that name has that token (any more).
 struct NotHeld {
   bool operator==(const NotHeld&) const = default;
+  static constexpr base::Tag kTag{10, "not_held"};
 };
 struct Cancelled {
   bool operator==(const Cancelled&) const = default;
+  static constexpr base::Tag kTag{11, "cancelled"};
 };
 struct StatusSet {
   Revision revision;
   bool operator==(const StatusSet&) const = default;
+  static constexpr base::Tag kTag{12, "status_set"};
+  FIELDS(revision);
 };
 // ClearStatus: whether there was a record.
 struct StatusCleared {
   bool existed = false;
   bool operator==(const StatusCleared&) const = default;
+  static constexpr base::Tag kTag{13, "status_cleared"};
+  FIELDS(existed);
 };
 struct RevisionMismatch {
   Revision actual;  // 0: no record
   bool operator==(const RevisionMismatch&) const = default;
+  static constexpr base::Tag kTag{14, "revision_mismatch"};
+  FIELDS(actual);
 };
 struct StaleToken {
   bool operator==(const StaleToken&) const = default;
+  static constexpr base::Tag kTag{15, "stale_token"};
 };
 // The request breaks a bound or makes no sense; one line for a person.
 struct Refused {
   std::string why;
   bool operator==(const Refused&) const = default;
+  static constexpr base::Tag kTag{16, "refused"};
+  FIELDS(why);
 };
 // At or below the acknowledged mark: dropped, not executed.
 struct StaleSequence {
   bool operator==(const StaleSequence&) const = default;
+  static constexpr base::Tag kTag{17, "stale_sequence"};
 };
 
 // What a record that a Once made has beside.
@@ -168,6 +210,7 @@ struct OnceView {
   std::optional<Period> period = {};
   std::optional<Millis> begun = {};  // how long ago its last run began
   bool operator==(const OnceView&) const = default;
+  FIELDS(attempts, on_fail, input, IGNORABLE_SINCE(2, period, begun));
 };
 // A result that came when its run was not its own any more.
 struct LateResult {
@@ -176,6 +219,7 @@ struct LateResult {
   std::string who;
   Millis age{0};
   bool operator==(const LateResult&) const = default;
+  FIELDS(token, code, who, age);
 };
 struct Record {
   std::string state;
@@ -191,6 +235,7 @@ struct Record {
   std::optional<OnceView> once;
   std::vector<LateResult> late;
   bool operator==(const Record&) const = default;
+  FIELDS(state, code, value, writer, token, attempt, revision, age, left, cut, once, late);
 };
 struct Holder {
   Token token;
@@ -205,6 +250,7 @@ struct Holder {
   std::optional<std::uint32_t> slot = {};
   std::string by = {};  // the account; empty: nobody has vouched for it
   bool operator==(const Holder&) const = default;
+  FIELDS(token, who, note, mode, detached, entries, held_for, left, with, IGNORABLE_SINCE(2, slot, by));
 };
 // Who stands in line.
 struct Waiter {
@@ -212,6 +258,7 @@ struct Waiter {
   std::string note;
   Mode mode;
   bool operator==(const Waiter&) const = default;
+  FIELDS(who, note, mode);
 };
 struct NameView {
   std::string name;
@@ -223,6 +270,8 @@ struct NameView {
   std::optional<std::uint64_t> ahead = {};  // waiters before the one that GetStatus names
   std::vector<Waiter> line = {};            // the first of those who wait
   bool operator==(const NameView&) const = default;
+  static constexpr base::Tag kTag{18, "name_view"};
+  FIELDS(name, holders, holder_count, waiters, blocked_for, record, IGNORABLE_SINCE(2, ahead, line));
 };
 struct Listing {
   std::vector<NameView> names;
@@ -230,6 +279,8 @@ struct Listing {
   // Between servers, of one group among several: which of the names that were asked for live there.
   std::vector<KeyRange> covers = {};
   bool operator==(const Listing&) const = default;
+  static constexpr base::Tag kTag{19, "listing"};
+  FIELDS(names, more, IGNORABLE_SINCE(2, covers));
 };
 struct AuditEntry {
   std::uint64_t number = 0;  // over all names, rising
@@ -243,16 +294,21 @@ struct AuditEntry {
   std::string name = {};  // empty: it is about the cluster
   std::string by = {};    // the account whose request did it; empty: time did, or nobody has vouched for it
   bool operator==(const AuditEntry&) const = default;
+  FIELDS(number, what, token, who, why, age, IGNORABLE_SINCE(2, name, by));
 };
 struct AuditTrail {
   std::vector<AuditEntry> entries;  // newest first
   bool more = false;
   Positions positions = {};  // of several groups, with GetAudit::after: the last of these entries of each
   bool operator==(const AuditTrail&) const = default;
+  static constexpr base::Tag kTag{36, "audit_trail"};
+  FIELDS(entries, more, IGNORABLE_SINCE(2, positions));
 };
 struct Settings {
   std::vector<Setting> settings;
   bool operator==(const Settings&) const = default;
+  static constexpr base::Tag kTag{37, "settings"};
+  FIELDS(settings);
 };
 // As far as the asker may know it.
 struct PolicyView {
@@ -263,11 +319,13 @@ struct PolicyView {
     Millis age{0};
     std::optional<Millis> left;
     bool operator==(const Key&) const = default;
+    FIELDS(number, account, note, age, left);
   };
   struct Used {
     Quota quota;
     Usage usage;
     bool operator==(const Used&) const = default;
+    FIELDS(quota, usage);
   };
   std::string account;   // who asks; empty: nobody has vouched for him
   bool is_open = false;  // there is no rule: everything is allowed to everybody
@@ -277,10 +335,14 @@ struct PolicyView {
   std::vector<Key> keys;
   std::map<std::string, Used> quotas;
   bool operator==(const PolicyView&) const = default;
+  static constexpr base::Tag kTag{41, "policy_view", base::kLevelSecond};
+  FIELDS(account, is_open, is_whole, rules, groups, keys, quotas);
 };
 struct PolicyChanged {
   std::uint64_t last_key = 0;  // the number of the access key that was made last
   bool operator==(const PolicyChanged&) const = default;
+  static constexpr base::Tag kTag{42, "policy_changed", base::kLevelSecond};
+  FIELDS(last_key);
 };
 // One thing that happened to a name.
 struct Change {
@@ -294,6 +356,7 @@ struct Change {
   std::optional<std::int64_t> code;
   Revision revision;  // of a record or a key
   bool operator==(const Change&) const = default;
+  FIELDS(index, name, what, token, who, detail, code, revision);
 };
 // Every change of the watched names up to log index `through` and behind the last message's.
 struct Changes {
@@ -301,6 +364,8 @@ struct Changes {
   std::vector<Change> changes;
   Positions positions = {};  // of a watch in several groups: how far the one that tells these has come
   bool operator==(const Changes&) const = default;
+  static constexpr base::Tag kTag{38, "changes"};
+  FIELDS(through, changes, IGNORABLE_SINCE(2, positions));
 };
 // What came before is not told: the names as they are at `through`.
 struct Reset {
@@ -311,6 +376,8 @@ struct Reset {
   std::vector<KeyRange> covers = {};  // as of a Listing
   Positions positions = {};           // of a watch in several groups: of each of them
   bool operator==(const Reset&) const = default;
+  static constexpr base::Tag kTag{39, "reset"};
+  FIELDS(through, names, more, IGNORABLE_SINCE(2, keys, covers, positions));
 };
 // What a backup is of.
 struct BackupSource {
@@ -320,6 +387,7 @@ struct BackupSource {
   std::vector<std::string> members;
   std::string version;  // of the lockd that told it
   bool operator==(const BackupSource&) const = default;
+  FIELDS(cluster, index, term, members, version);
 };
 struct BackupPiece {
   BackupSource source;
@@ -330,10 +398,14 @@ struct BackupPiece {
   std::vector<KeyRange> covers = {};
   std::vector<base::GroupId> others = {};
   bool operator==(const BackupPiece&) const = default;
+  static constexpr base::Tag kTag{44, "backup_piece", base::kLevelSecond};
+  FIELDS(source, bytes, next, covers, others);
 };
 struct HoldStands {
   Millis left;
   bool operator==(const HoldStands&) const = default;
+  static constexpr base::Tag kTag{20, "hold_stands"};
+  FIELDS(left);
 };
 
 // When a certificate that a server uses ends.
@@ -342,6 +414,7 @@ struct CertificateExpiry {
   std::string name;
   Millis left;
   bool operator==(const CertificateExpiry&) const = default;
+  FIELDS(is_authority, name, left);
 };
 
 struct Health {
@@ -358,22 +431,30 @@ struct Health {
   std::vector<CertificateExpiry> certificates = {};  // none: it speaks no TLS
   std::uint32_t other_groups = 0;                    // beside the first, which the fields above describe
   bool operator==(const Health&) const = default;
+  static constexpr base::Tag kTag{21, "health"};
+  FIELDS(node, cluster, version, role, term, leader, commit, last_index, members,
+         IGNORABLE_SINCE(2, level, certificates, other_groups));
 };
 
 // This server does not lead and has not proposed the request: nothing has happened, ask there.
 struct NotLeader {
   std::string leader;  // its address; empty: unknown
   bool operator==(const NotLeader&) const = default;
+  static constexpr base::Tag kTag{22, "not_leader"};
+  FIELDS(leader);
 };
 // Over its quota of requests, and not proposed: ask again after that time.
 struct Busy {
   Millis again{0};
   std::string why;
   bool operator==(const Busy&) const = default;
+  static constexpr base::Tag kTag{43, "busy", base::kLevelSecond};
+  FIELDS(again, why);
 };
 // The server lost leadership while the request was under way: it may have happened, may still happen, or not.
 struct LeadershipLost {
   bool operator==(const LeadershipLost&) const = default;
+  static constexpr base::Tag kTag{23, "leadership_lost"};
 };
 
 struct GroupView {
@@ -385,6 +466,7 @@ struct GroupView {
   std::uint64_t records = 0;    // and keys
   std::vector<NodeId> servers = {};  // that vote in it, rising
   bool operator==(const GroupView&) const = default;
+  FIELDS(id, leader, names, sessions, locks, records, servers);
 };
 struct Groups {
   std::vector<GroupView> groups;
@@ -393,6 +475,8 @@ struct Groups {
   PlacementPolicy placement_policy = {};
   std::map<base::GroupId, std::vector<NodeId>> moving = {};  // groups that are on their way to these servers
   bool operator==(const Groups&) const = default;
+  static constexpr base::Tag kTag{53, "groups", base::kLevelSecond};
+  FIELDS(groups, version, placement_policy, moving);
 };
 // Told to servers alone: nothing has happened, and that group knows more of the name. The group that was
 // asked itself: it doesn't know the session, whose home has to send it.
@@ -400,19 +484,26 @@ struct Elsewhere {
   base::GroupId group;
   std::string name = {};
   bool operator==(const Elsewhere&) const = default;
+  static constexpr base::Tag kTag{50, "elsewhere", base::kLevelSecond};
+  FIELDS(group, name);
 };
 struct RequestFound {
   std::string name;                    // empty: that group doesn't know it
   std::vector<base::GroupId> visited;  // other groups that know the session
   bool is_in_transit = false;          // something of the session may be on its way to one of them
   bool operator==(const RequestFound&) const = default;
+  static constexpr base::Tag kTag{55, "request_found", base::kLevelSecond};
+  FIELDS(name, visited, is_in_transit);
 };
 struct SessionRegistered {
   bool operator==(const SessionRegistered&) const = default;
+  static constexpr base::Tag kTag{51, "visit_begun", base::kLevelSecond};
 };
 struct MessagesReceived {
   std::uint64_t through = 0;
   bool operator==(const MessagesReceived&) const = default;
+  static constexpr base::Tag kTag{52, "letters_taken", base::kLevelSecond};
+  FIELDS(through);
 };
 
 using Reply =

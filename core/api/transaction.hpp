@@ -12,6 +12,7 @@
 
 #include "core/api/types.hpp"
 #include "core/base/bytes.hpp"
+#include "core/base/fields.hpp"
 #include "core/base/result.hpp"
 #include "core/base/variant.hpp"
 
@@ -37,6 +38,7 @@ struct KeyRange {
   std::string first;
   std::string end;
   bool operator==(const KeyRange&) const = default;
+  FIELDS(first, end);
 };
 KeyRange only(const std::string& key);
 KeyRange beginning_with(std::string prefix);
@@ -58,11 +60,13 @@ struct KeyRead {
   std::string key;
   Revision revision;  // 0: there was none
   bool operator==(const KeyRead&) const = default;
+  FIELDS(key, revision);
 };
 struct KeyIs {
   std::string key;
   std::optional<base::Bytes> value;  // nothing: any
   bool operator==(const KeyIs&) const = default;
+  FIELDS(key, value);
 };
 // Where nothing has changed there are as many keys as before, and none that was written later.
 struct RangeRead {
@@ -70,6 +74,7 @@ struct RangeRead {
   std::uint64_t keys = 0;
   Revision newest;  // of them; 0: there was none
   bool operator==(const RangeRead&) const = default;
+  FIELDS(range, keys, newest);
 };
 
 struct PutKey {
@@ -79,16 +84,22 @@ struct PutKey {
   SessionId session;          // the key goes with it; 0: with none
   bool keeps_end = false;     // it ends as the value before would have; `ttl` and `session` are for a new key
   bool operator==(const PutKey&) const = default;
+  static constexpr base::Tag kTag{1, "put_key"};
+  FIELDS(key, value, ttl, session, keeps_end);
 };
 struct EraseKey {
   std::string key;
   bool operator==(const EraseKey&) const = default;
+  static constexpr base::Tag kTag{2, "erase_key"};
+  FIELDS(key);
 };
 // To a whole number in decimal digits; where there is no key, to 0. It ends as before.
 struct AddToKey {
   std::string key;
   std::int64_t by = 1;
   bool operator==(const AddToKey&) const = default;
+  static constexpr base::Tag kTag{3, "add_to_key"};
+  FIELDS(key, by);
 };
 using KeyWrite = base::Variant<PutKey, EraseKey, AddToKey>;
 const std::string& key_of(const KeyWrite& write);
@@ -100,6 +111,8 @@ struct Transaction {
   std::vector<KeyWrite> writes;  // each key once
   std::vector<KeyIs> values = {};
   bool operator==(const Transaction&) const = default;
+  static constexpr base::Tag kTag{12, "transaction", base::kLevelSecond};
+  FIELDS(keys, ranges, writes, values);
 };
 // Its bounds, but that of a single value.
 base::Status check(const Transaction& transaction);
@@ -108,12 +121,16 @@ struct Committed {
   std::uint64_t erased = 0;        // keys that were there
   std::vector<std::int64_t> sums;  // of each AddToKey, in their order
   bool operator==(const Committed&) const = default;
+  static constexpr base::Tag kTag{45, "committed", base::kLevelSecond};
+  FIELDS(revision, erased, sums);
 };
 // Something is not, or no longer, as the transaction says.
 struct Conflict {
   std::string key;  // of a range its first
   Revision actual;  // of a range that of its newest key; 0: there is none
   bool operator==(const Conflict&) const = default;
+  static constexpr base::Tag kTag{46, "conflict", base::kLevelSecond};
+  FIELDS(key, actual);
 };
 
 // In the order of their bytes. Answered Keys.
@@ -122,6 +139,8 @@ struct GetKeys {
   std::uint32_t limit = 0;  // at most so many; 0: as many as an answer carries
   bool without_values = false;
   bool operator==(const GetKeys&) const = default;
+  static constexpr base::Tag kTag{11, "get_keys", base::kLevelSecond};
+  FIELDS(range, limit, without_values);
 };
 struct KeyView {
   std::string key;
@@ -132,11 +151,14 @@ struct KeyView {
   std::optional<Millis> left;
   SessionId session;
   bool operator==(const KeyView&) const = default;
+  FIELDS(key, value, revision, created, writes, left, session);
 };
 struct Keys {
   std::vector<KeyView> keys;
   bool more = false;
   bool operator==(const Keys&) const = default;
+  static constexpr base::Tag kTag{47, "keys", base::kLevelSecond};
+  FIELDS(keys, more);
 };
 
 }  // namespace lock

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/base/fields.hpp"
 #include "core/base/id.hpp"
 #include "core/base/result.hpp"
 #include "core/base/time.hpp"
@@ -35,13 +36,17 @@ using Revision = base::Id<RevisionKind>;
 // holders, the same number for everybody who uses it; nothing else goes together.
 struct Exclusive {
   bool operator==(const Exclusive&) const = default;
+  static constexpr base::Tag kTag{1, "exclusive"};
 };
 struct Shared {
   bool operator==(const Shared&) const = default;
+  static constexpr base::Tag kTag{2, "shared"};
 };
 struct Counted {
   std::uint32_t limit = 1;  // at least 1
   bool operator==(const Counted&) const = default;
+  static constexpr base::Tag kTag{3, "counted"};
+  FIELDS(limit);
 };
 using Mode = base::Variant<Exclusive, Shared, Counted>;
 
@@ -53,6 +58,7 @@ struct Period {
   std::int64_t latest = 0;  // whoever has told of a later one has a clock that is wrong
   std::string schedule;     // in words, with its zone
   bool operator==(const Period&) const = default;
+  FIELDS(begins, ends, latest, schedule);
 };
 
 // `/`-separated printable UTF-8 of at most 256 bytes, without spaces and `,` `=` `:`, not beginning with `-`

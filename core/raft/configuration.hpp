@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/fields.hpp"
 #include "core/base/id.hpp"
 #include "core/base/level.hpp"
 #include "core/base/result.hpp"
@@ -20,6 +21,9 @@ enum class Suffrage : std::uint8_t {
   learner = 2,  // is sent the log, counts for nothing (Ongaro §4.2.1)
   leaving = 3,  // a voter of the former configuration only; forgotten when the change is done
 };
+constexpr Suffrage max_value(Suffrage) {
+  return Suffrage::leaving;
+}
 
 struct Member {
   NodeId id;
@@ -33,6 +37,7 @@ struct Member {
   // The higher one stands for election sooner; any may still be elected.
   std::uint8_t priority = 1;
   bool operator==(const Member&) const = default;
+  FIELDS(id, address, incarnation, suffrage, outgoing, promote, priority);
 };
 
 constexpr std::size_t members_max(base::Level level) {
@@ -45,6 +50,7 @@ struct Configuration {
   // Of this entry and all that follow, up to the next configuration. Never falls along the log.
   base::Level level = base::kLevelFirst;
   bool operator==(const Configuration&) const = default;
+  static constexpr base::Tag kTag{3, "configuration"};
 
   const Member* find(NodeId id) const;
   // Votes in the new configuration, the former, or both.

@@ -4,6 +4,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/base/fields.hpp"
 #include "core/base/variant.hpp"
 #include "core/raft/types.hpp"
 
@@ -14,15 +15,21 @@ struct PreVote {
   Term term;  // the one the sender would enter
   Position last;
   bool operator==(const PreVote&) const = default;
+  static constexpr base::Tag kTag{1, "pre_vote"};
+  FIELDS(term, last);
 };
 struct PreVoteGranted {
   Term term;  // as asked
   bool operator==(const PreVoteGranted&) const = default;
+  static constexpr base::Tag kTag{2, "pre_vote_granted"};
+  FIELDS(term);
 };
 struct PreVoteRefused {
   Term term;            // the refuser's own: it teaches a sender that lags behind
   NodeId removed = {};  // the sender, where it is known to have left for good: it need not ask again
   bool operator==(const PreVoteRefused&) const = default;
+  static constexpr base::Tag kTag{3, "pre_vote_refused"};
+  FIELDS(term, removed);
 };
 
 // Raft §5.2, §5.4.1.
@@ -32,14 +39,20 @@ struct RequestVote {
   // The leader asked for this election: whoever hears it doesn't mind (Ongaro §3.10, §4.2.3).
   bool transfer = false;
   bool operator==(const RequestVote&) const = default;
+  static constexpr base::Tag kTag{4, "request_vote"};
+  FIELDS(term, last, transfer);
 };
 struct VoteGranted {
   Term term;
   bool operator==(const VoteGranted&) const = default;
+  static constexpr base::Tag kTag{5, "vote_granted"};
+  FIELDS(term);
 };
 struct VoteRefused {
   Term term;
   bool operator==(const VoteRefused&) const = default;
+  static constexpr base::Tag kTag{6, "vote_refused"};
+  FIELDS(term);
 };
 
 // Raft §5.3. Never empty but as a probe for the place where the logs part.
@@ -49,12 +62,16 @@ struct Append {
   Index commit;
   std::vector<Entry> entries;
   bool operator==(const Append&) const = default;
+  static constexpr base::Tag kTag{7, "append"};
+  FIELDS(term, previous, commit, entries);
 };
 // Everything up to `match` agrees with the leader's log and is durable.
 struct AppendAccepted {
   Term term;
   Index match;
   bool operator==(const AppendAccepted&) const = default;
+  static constexpr base::Tag kTag{8, "append_accepted"};
+  FIELDS(term, match);
 };
 // The entry before the request's was not there, or had another term.
 struct AppendRejected {
@@ -62,6 +79,8 @@ struct AppendRejected {
   Index previous;  // of the request that is refused; 0: it was of an older term
   Position hint;   // the refuser's last entry at or before `previous` whose term is at most the request's
   bool operator==(const AppendRejected&) const = default;
+  static constexpr base::Tag kTag{9, "append_rejected"};
+  FIELDS(term, previous, hint);
 };
 
 struct Heartbeat {
@@ -73,6 +92,8 @@ struct Heartbeat {
   // Whoever has the whole log is to wait for no other heartbeat.
   bool may_rest = false;
   bool operator==(const Heartbeat&) const = default;
+  static constexpr base::Tag kTag{10, "heartbeat"};
+  FIELDS(term, round, commit, IGNORABLE_SINCE(2, wants_promise, may_rest));
 };
 // Answered at once, whatever the disk does.
 struct HeartbeatReply {
@@ -85,6 +106,8 @@ struct HeartbeatReply {
   bool disk_is_full = false;  // has no room for a larger state
   bool rests = false;         // it will
   bool operator==(const HeartbeatReply&) const = default;
+  static constexpr base::Tag kTag{11, "heartbeat_reply"};
+  FIELDS(term, round, matched, durable, IGNORABLE_SINCE(2, promise_ms, disk_is_full, rests));
 };
 
 // A piece of a snapshot (Raft §7), sent ahead of the answers within a window.
@@ -95,6 +118,8 @@ struct InstallSnapshot {
   bool last = false;
   base::Bytes bytes;
   bool operator==(const InstallSnapshot&) const = default;
+  static constexpr base::Tag kTag{12, "install_snapshot"};
+  FIELDS(term, meta, number, last, bytes);
 };
 // Every piece before `next` has arrived; 0: this snapshot's beginning isn't there. The last piece is answered
 // by AppendAccepted. `snapshot` 0/0: the piece was of an older term.
@@ -103,12 +128,16 @@ struct PieceAccepted {
   Position snapshot;
   std::uint64_t next = 0;
   bool operator==(const PieceAccepted&) const = default;
+  static constexpr base::Tag kTag{13, "piece_accepted"};
+  FIELDS(term, snapshot, next);
 };
 
 // Stand for election at once (Ongaro §3.10).
 struct TimeoutNow {
   Term term;
   bool operator==(const TimeoutNow&) const = default;
+  static constexpr base::Tag kTag{14, "timeout_now"};
+  FIELDS(term);
 };
 
 // A follower's read: up to where must be applied before it is answered? (Ongaro §6.4)
@@ -116,6 +145,8 @@ struct ReadIndex {
   Term term;
   ReadId read;
   bool operator==(const ReadIndex&) const = default;
+  static constexpr base::Tag kTag{15, "read_index"};
+  FIELDS(term, read);
 };
 struct ReadIndexAnswer {
   Term term;
@@ -124,6 +155,8 @@ struct ReadIndexAnswer {
   // The log clock when the question came. Nothing: there is no index, or the sender is of 83c91c0.
   std::optional<LogTime> time = {};
   bool operator==(const ReadIndexAnswer&) const = default;
+  static constexpr base::Tag kTag{16, "read_index_answer"};
+  FIELDS(term, read, index, IGNORABLE_SINCE(2, time));
 };
 
 using Message = base::Variant<PreVote, PreVoteGranted, PreVoteRefused, RequestVote, VoteGranted, VoteRefused,

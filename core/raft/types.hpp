@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/base/bytes.hpp"
+#include "core/base/fields.hpp"
 #include "core/base/id.hpp"
 #include "core/base/time.hpp"
 #include "core/base/variant.hpp"
@@ -37,17 +38,21 @@ struct Position {
   Index index;
   Term term;
   bool operator==(const Position&) const = default;
+  FIELDS(index, term);
 };
 
 // Carries its stamp and nothing else: a new leader's first entry (Raft §8), and a tick of the log clock when
 // idle.
 struct Noop {
   bool operator==(const Noop&) const = default;
+  static constexpr base::Tag kTag{1, "noop"};
 };
 // Opaque to Raft.
 struct Command {
   base::Bytes bytes;
   bool operator==(const Command&) const = default;
+  static constexpr base::Tag kTag{2, "command"};
+  FIELDS(bytes);
 };
 // A Configuration takes effect when it is appended, committed or not (Raft §6).
 using Payload = base::Variant<Noop, Command, Configuration>;
@@ -57,6 +62,7 @@ struct Entry {
   LogTime stamp;
   Payload payload;
   bool operator==(const Entry&) const = default;
+  FIELDS(at, stamp, payload);
 };
 
 // What must survive a crash beside the log (Raft figure 2, persistent state).
@@ -72,6 +78,7 @@ struct SnapshotMeta {
   LogTime stamp;
   Configuration configuration;  // as of `at`
   bool operator==(const SnapshotMeta&) const = default;
+  FIELDS(at, stamp, configuration);
 };
 
 // A piece of a snapshot for the disk. Pieces come in order from number 0, which drops what was staged before;

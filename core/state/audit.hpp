@@ -9,6 +9,7 @@
 #include "core/api/types.hpp"
 #include "core/base/bytes.hpp"
 #include "core/base/cow_map.hpp"
+#include "core/base/fields.hpp"
 
 namespace lock {
 
@@ -32,7 +33,9 @@ enum class AuditWhat : std::uint8_t {
   // Raft groups were added, placed, split or merged.
   groups
 };
-inline constexpr std::uint8_t kAuditWhatMax = 15;
+constexpr AuditWhat max_value(AuditWhat) {
+  return AuditWhat::groups;
+}
 const char* name_of(AuditWhat what);
 
 struct AuditRecord {
@@ -43,6 +46,7 @@ struct AuditRecord {
   std::string why;
   LogTime at;
   base::Bytes by = {};  // the account whose request did it
+  FIELDS(name, what, token, who, why, at, SINCE(2, by));
 };
 
 // Entries have rising numbers; the oldest go. An entry knows the one before it whose name falls into the same

@@ -72,6 +72,7 @@ class Machine {
     std::uint64_t arrival = 0;
     std::uint64_t touch = 0;
     std::uint64_t audit = 0;
+    FIELDS(session, token, revision, arrival, touch, audit);
   };
 
   // At the level of the log that it is to apply.

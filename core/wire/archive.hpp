@@ -1,19 +1,11 @@
-// One function a struct names its fields in their order on the wire, and serves both directions:
-//
-//   void fields(auto& archive, Is<raft::Position> auto& v) { archive(v.index, v.term); }
-//
-// Writer appends them, Reader fills them in. A struct without members needs no such function. An alternative
-// of a variant is its tag, then itself; its tag is a specialisation of kTag.
-//
-// What came with a later level than the first says so, and is left out of what is written at an earlier one:
-// an alternative by kSince, a field by `archive.since(level, v.field)`, or by `archive.known_since(…)` where
-// whoever doesn't know it does the same without.
+// The archives that encode and decode a value by its field list (core/base/fields.hpp). Writer appends the
+// fields and Reader fills them in. The layout is described in codec.cpp.
 #pragma once
 
 #include <algorithm>
-#include <concepts>
 #include <limits>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -21,85 +13,39 @@
 #include <utility>
 #include <vector>
 
-#include "core/api/command.hpp"
+#include "core/api/rights.hpp"
+#include "core/api/types.hpp"
 #include "core/base/bytes.hpp"
 #include "core/base/check.hpp"
+#include "core/base/fields.hpp"
 #include "core/base/level.hpp"
 #include "core/base/result.hpp"
 #include "core/base/variant.hpp"
-#include "core/raft/types.hpp"
 
 namespace wire {
-
-// T, const or not.
-template <class U, class T>
-concept Is = std::same_as<std::remove_const_t<U>, T>;
-
-// Tags are for ever: never change one, never reuse one that has been taken out. Zero: the type has none.
-template <class T>
-inline constexpr std::uint8_t kTag = 0;
-
-// The level that an alternative came with.
-template <class T>
-inline constexpr base::Level kSince = base::kLevelFirst;
-
-// An enumeration's values are 1 to this.
-template <class T>
-inline constexpr std::uint8_t kEnumMax = 0;
-template <>
-inline constexpr std::uint8_t kEnumMax<raft::Suffrage> = 3;
-template <>
-inline constexpr std::uint8_t kEnumMax<lock::Consistency> = 3;
-template <>
-inline constexpr std::uint8_t kEnumMax<lock::MetricKind> = 3;
-template <>
-inline constexpr std::uint8_t kEnumMax<lock::OnFail> = 2;
 
 // Bounds that keep every later sum and difference within its type.
 inline constexpr std::int64_t kMillisMax = std::int64_t{36'500} * 24 * 3600 * 1000;  // 100 years
 inline constexpr std::uint64_t kLogTimeMax = std::uint64_t{1} << 53;
-template <class Kind>
-inline constexpr std::uint64_t kIdMax = std::numeric_limits<std::uint64_t>::max();
-template <>
-inline constexpr std::uint64_t kIdMax<base::NodeKind> = std::numeric_limits<std::uint32_t>::max();
-template <>
-inline constexpr std::uint64_t kIdMax<raft::TermKind> = std::numeric_limits<std::int64_t>::max();
-template <>
-inline constexpr std::uint64_t kIdMax<raft::IndexKind> = std::numeric_limits<std::int64_t>::max();
-template <>
-inline constexpr std::uint64_t kIdMax<raft::RoundKind> = std::numeric_limits<std::int64_t>::max();
-
-// What is read stays below what may be written, so that a stranger's number can be counted on from.
-template <class Kind>
-inline constexpr std::uint64_t kIdReadMax = kIdMax<Kind>;
-template <>
-inline constexpr std::uint64_t kIdReadMax<base::NodeKind> = std::uint64_t{1} << 31;
-template <>
-inline constexpr std::uint64_t kIdReadMax<raft::TermKind> = std::uint64_t{1} << 62;
-template <>
-inline constexpr std::uint64_t kIdReadMax<raft::IndexKind> = std::uint64_t{1} << 62;
-template <>
-inline constexpr std::uint64_t kIdReadMax<raft::RoundKind> = std::uint64_t{1} << 62;
 inline constexpr std::uint64_t kLogTimeReadMax = std::uint64_t{1} << 52;
 
-// A configuration's level and last id in one number, the level in the upper half from 0 on: at the first
-// level that is the id alone.
-struct LevelAndId {
-  base::Level level;
-  base::NodeId id;
+// The limit for reading is below the one for writing, so that a number from outside can still be incremented.
+struct IdLimits {
+  std::uint64_t written = std::numeric_limits<std::uint64_t>::max();
+  std::uint64_t read = written;
 };
+inline constexpr IdLimits kSignedIdLimits{std::numeric_limits<std::int64_t>::max(), std::uint64_t{1} << 62};
+template <class Kind>
+inline constexpr IdLimits kIdLimits{};
+template <>
+inline constexpr IdLimits kIdLimits<base::NodeKind>{std::numeric_limits<std::uint32_t>::max(), 1u << 31};
 
 template <class... Ts>
 constexpr bool has_distinct_tags() {
   std::size_t times_seen[256] = {};
-  (++times_seen[kTag<Ts>], ...);
+  (++times_seen[base::kTagOf<Ts>.number], ...);
   return times_seen[0] == 0 &&
          std::all_of(times_seen, times_seen + 256, [](std::size_t n) { return n <= 1; });
-}
-
-template <class T>
-bool is_default(const T& value) {
-  return value == T{};
 }
 
 class Writer {
@@ -109,12 +55,13 @@ class Writer {
   void operator()(const auto&... values) { (put(values), ...); }
   // Below that level they say nothing: level_needed() tells beforehand.
   void since(base::Level level, const auto&... values) {
-    CHECK(level_ >= level || (is_default(values) && ...));
+    CHECK(level_ >= level || (base::is_default(values) && ...));
     if (level_ >= level) (put(values), ...);
   }
-  void known_since(base::Level level, const auto&... values) {
+  void ignorable_since(base::Level level, const auto&... values) {
     if (level_ >= level) (put(values), ...);
   }
+  base::Level level() const { return level_; }
 
  private:
   void put(bool v) { out_.boolean(v); }
@@ -137,19 +84,19 @@ class Writer {
     out_.varint(v.ms);
   }
   void put(lock::Rights v) { out_.u8(v.bits()); }
-  void put(const LevelAndId& v) {
-    CHECK(v.level && v.level <= level_ && v.id.value <= kIdMax<base::NodeKind>);
-    out_.varint(v.level.previous().value << 32 | v.id.value);
-  }
   template <class Kind>
   void put(base::Id<Kind> v) {
-    CHECK(v.value <= kIdMax<Kind>);
+    CHECK(v.value <= kIdLimits<Kind>.written);
     out_.varint(v.value);
   }
   template <class T>
   void put(const std::optional<T>& v) {
     out_.boolean(v.has_value());
     if (v) put(*v);
+  }
+  template <class T>
+  void put(const std::shared_ptr<const T>& v) {
+    put(*v);
   }
   template <class T>
   void put(const std::vector<T>& v) {
@@ -169,17 +116,15 @@ class Writer {
     static_assert(has_distinct_tags<Ts...>(), "every alternative needs a kTag of its own");
     base::visit(
         [this]<class T>(const T& alternative) {
-          CHECK(level_ >= kSince<T>);
-          out_.u8(kTag<T>);
+          CHECK(level_ >= base::kTagOf<T>.since);
+          out_.u8(base::kTagOf<T>.number);
           put(alternative);
         },
         v);
   }
   template <class T>
   requires std::is_class_v<T>
-  void put(const T& v) {
-    if constexpr (!std::is_empty_v<T>) fields(*this, v);
-  }
+  void put(const T& v) { base::visit_fields(*this, v); }
 
   base::Encoder out_;
   base::Level level_;
@@ -190,11 +135,11 @@ class Reader {
  public:
   explicit Reader(std::string_view in, base::Level level = base::kLevelNewest) : in_(in), level_(level) {}
 
-  void operator()(auto&... values) { (get(values), ...); }
+  void operator()(auto&&... values) { (get(values), ...); }
   void since(base::Level level, auto&... values) {
     if (level_ >= level) (get(values), ...);
   }
-  void known_since(base::Level level, auto&... values) { since(level, values...); }
+  void ignorable_since(base::Level level, auto&... values) { since(level, values...); }
 
   // From the next value on.
   void speak(base::Level level) { level_ = level; }
@@ -210,12 +155,13 @@ class Reader {
     return in_.ok() ? nullptr : "it is cut short, or a number in it is malformed";
   }
   std::uint8_t tag() { return in_.u8(); }
-
- private:
+  base::Level level() const { return level_; }
   void refuse(const char* flaw) {
     if (in_.ok()) flaw_ = flaw;
     in_.fail();
   }
+
+ private:
   std::uint64_t bounded(std::uint64_t max, const char* flaw) {
     const auto v = in_.varint();
     if (v <= max) return v;
@@ -229,7 +175,7 @@ class Reader {
   requires std::is_enum_v<T>
   void get(T& v) {
     const auto number = in_.u8();
-    if (number == 0 || number > kEnumMax<T>) return refuse("a value is unknown");
+    if (number == 0 || number > static_cast<std::uint8_t>(max_value(v))) return refuse("a value is unknown");
     v = static_cast<T>(number);
   }
   void get(std::uint32_t& v) {
@@ -250,19 +196,19 @@ class Reader {
   }
   void get(base::LogTime& v) { v = {bounded(kLogTimeReadMax, "a time is out of range")}; }
   void get(lock::Rights& v) { v = lock::Rights(in_.u8()); }
-  void get(LevelAndId& v) {
-    const auto number = in_.varint();
-    v = {base::Level((number >> 32) + 1), base::NodeId(number & 0xFFFF'FFFFu)};
-    if (v.level > level_) return refuse("it is of a later level");
-    if (v.id.value > kIdReadMax<base::NodeKind>) refuse("a number is out of range");
-  }
   template <class Kind>
   void get(base::Id<Kind>& v) {
-    v = base::Id<Kind>(bounded(kIdReadMax<Kind>, "a number is out of range"));
+    v = base::Id<Kind>(bounded(kIdLimits<Kind>.read, "a number is out of range"));
   }
   template <class T>
   void get(std::optional<T>& v) {
     if (in_.boolean()) get(v.emplace());
+  }
+  template <class T>
+  void get(std::shared_ptr<const T>& v) {
+    T value;
+    get(value);
+    v = std::make_shared<const T>(std::move(value));
   }
   template <class T>
   void get(std::vector<T>& v) {
@@ -273,6 +219,7 @@ class Reader {
   }
   template <class K, class V, class Less>
   void get(std::map<K, V, Less>& v) {
+    v.clear();
     const auto count = in_.count();
     for (std::uint64_t i = 0; i < count && in_.ok(); ++i) {
       K key{};
@@ -288,15 +235,13 @@ class Reader {
   }
   template <class T>
   bool get_if_tagged(std::uint8_t tag, auto& variant) {
-    if (tag != kTag<T> || kSince < T >> level_) return false;
+    if (tag != base::kTagOf<T>.number || level_ < base::kTagOf<T>.since) return false;
     get(variant.template emplace<T>());
     return true;
   }
   template <class T>
   requires std::is_class_v<T>
-  void get(T& v) {
-    if constexpr (!std::is_empty_v<T>) fields(*this, v);
-  }
+  void get(T& v) { base::visit_fields(*this, v); }
 
   base::Decoder in_;
   base::Level level_;

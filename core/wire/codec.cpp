@@ -1,39 +1,28 @@
 // The layout of what a frame carries. There is no padding, no alignment, and one encoding for each value.
 //
-//   number        unsigned varint: 7 bits a byte, lowest first, the high bit says that more follow; in its
-//   shortest form signed        the varint of its zigzag form id, duration, log time   a number (a duration
-//   in milliseconds, at most 100 years) truth value   one byte, 0 or 1 text, bytes   a number, its length;
-//   then itself optional      a truth value; then the value where it is 1 sequence      a number, its length;
-//   then its elements, of a map each key and its value, keys rising struct        its fields in the order of
-//   its `fields` function; a struct without members is no bytes at all variant       one byte, the tag of the
-//   alternative (kTag in the codec_*.cpp); then the alternative
+//   number        unsigned varint in its shortest form: 7 bits a byte, lowest first; the high bit says that
+//                 more follow. Also an id, a log time, and a duration in milliseconds (at most 100 years)
+//   signed        the varint of its zigzag form
+//   truth value   one byte, 0 or 1
+//   text, bytes   a number, its length; then itself
+//   optional      a truth value; then the value where it is 1
+//   sequence      a number, its length; then its elements, of a map each key and its value, keys rising
+//   struct        its fields in the order of its FIELDS; a struct without members is no bytes at all
+//   variant       one byte, the number in the alternative's kTag; then the alternative
 //
-//   peer_hello    PeerHello                              codec.cpp
-//   client_hello  ClientHello, or nothing                codec.cpp
-//   server_hello  ServerHello, or nothing                codec.cpp
-//   peer          raft::Message                          codec_raft.cpp
-//   request       ClientRequest: call, lock::Request     codec_command.cpp
-//   reply         ServerReply: call, lock::Reply         codec_reply.cpp
-//   relay         RelayMessage                           codec_relay.cpp
+//   peer_hello    PeerHello
+//   client_hello  ClientHello, or nothing
+//   server_hello  ServerHello, or nothing
+//   peer          raft::Message
+//   request       ClientRequest: call, lock::Request
+//   reply         ServerReply: call, lock::Reply
+//   relay         RelayMessage
 //   a log entry   index, term, stamp, payload; a command's payload is a sequence of lock::Command
 #include "core/wire/codec.hpp"
 
 #include "core/wire/archive.hpp"
 
 namespace wire {
-
-void fields(auto& archive, Is<PeerHello> auto& v) {
-  archive(v.cluster, v.from, v.to, v.address);
-  archive.since(base::Level(2), v.incarnation);
-}
-
-void fields(auto& archive, Is<ClientHello> auto& v) {
-  archive(v.access_key);
-}
-
-void fields(auto& archive, Is<ServerHello> auto& v) {
-  archive(v.cluster, v.node, v.newest, v.holds_level, v.is_full, v.version, v.members, v.is_lone);
-}
 
 std::string encode(const PeerHello& m) {
   return write(m, m.incarnation == 0 ? base::kLevelFirst : base::Level(2));

@@ -11,6 +11,7 @@
 
 #include "core/api/command.hpp"
 #include "core/api/reply.hpp"
+#include "core/base/fields.hpp"
 #include "core/base/level.hpp"
 #include "core/base/result.hpp"
 #include "core/raft/message.hpp"
@@ -26,6 +27,7 @@ struct PeerHello {
   // Of the caller: it proves which member it is, wherever it calls from. 0: nothing is said, as by 83c91c0.
   std::uint64_t incarnation = 0;
   bool operator==(const PeerHello&) const = default;
+  FIELDS(cluster, from, to, address, SINCE(2, incarnation));
 };
 
 // First frame of a client.
@@ -34,6 +36,7 @@ struct ClientHello {
   // may say more behind it.
   std::string access_key;
   bool operator==(const ClientHello&) const = default;
+  FIELDS(access_key);
 };
 
 // What a server answers to a client's hello. 83c91c0 says nothing there, and its clients read nothing. Later
@@ -48,6 +51,7 @@ struct ServerHello {
   std::vector<std::string> members = {};  // of its cluster, their addresses; empty: it tells none
   bool is_lone = false;                   // its cluster has never had another server
   bool operator==(const ServerHello&) const = default;
+  FIELDS(cluster, node, newest, holds_level, is_full, version, members, is_lone);
 };
 
 // A client's request; `call` is echoed in every reply to it.
@@ -58,6 +62,7 @@ struct ClientRequest {
   // The client reaches no leader itself: whoever doesn't lead asks the leader for it.
   bool pass_on = false;
   bool operator==(const ClientRequest&) const = default;
+  FIELDS(call, consistency, request, IGNORABLE_SINCE(2, pass_on));
 };
 struct ServerReply {
   std::uint64_t call = 0;
@@ -65,6 +70,7 @@ struct ServerReply {
   // Where names live in several groups, and another server was asked for this one.
   std::optional<lock::Location> location = {};
   bool operator==(const ServerReply&) const = default;
+  FIELDS(call, reply, IGNORABLE_SINCE(2, location));
 };
 
 std::string encode(const PeerHello& m);

@@ -1,5 +1,4 @@
-// The third archive beside Writer and Reader (archive.hpp): finds the first level at which a value can be
-// said.
+// An archive (core/base/fields.hpp) that finds the lowest level at which a value can be encoded.
 #pragma once
 
 #include <algorithm>
@@ -18,15 +17,19 @@ class LevelFinder {
 
   void operator()(const auto&... values) { (look(values), ...); }
   void since(base::Level level, const auto&... values) {
-    if (!(is_default(values) && ...)) needed_ = std::max(needed_, level);
+    if (!(base::is_default(values) && ...)) needed_ = std::max(needed_, level);
     (look(values), ...);
   }
-  void known_since(base::Level, const auto&...) {}
+  void ignorable_since(base::Level, const auto&...) {}
 
  private:
   template <class T>
   void look(const std::optional<T>& value) {
     if (value) look(*value);
+  }
+  template <class T>
+  void look(const std::shared_ptr<const T>& value) {
+    look(*value);
   }
   template <class T>
   void look(const std::vector<T>& value) {
@@ -40,7 +43,7 @@ class LevelFinder {
   void look(const base::Variant<Ts...>& value) {
     base::visit(
         [this]<class T>(const T& alternative) {
-          needed_ = std::max(needed_, kSince<T>);
+          needed_ = std::max(needed_, base::kTagOf<T>.since);
           look(alternative);
         },
         value);
@@ -54,7 +57,7 @@ class LevelFinder {
   void look(base::LogTime) {}
   template <class T>
   void look(const T& value) {
-    if constexpr (std::is_class_v<T> && !std::is_empty_v<T>) fields(*this, value);
+    if constexpr (std::is_class_v<T>) base::visit_fields(*this, value);
   }
 
   base::Level needed_ = base::kLevelFirst;

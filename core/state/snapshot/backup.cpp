@@ -8,14 +8,6 @@
 
 namespace wire {
 
-void fields(auto& archive, Is<BackupHead> auto& v) {
-  archive(v.format, v.taken_ms, v.source.cluster, v.source.index, v.source.term, v.source.members,
-          v.source.version);
-}
-void fields(auto& archive, Is<BackupEnd> auto& v) {
-  archive(v.pieces, v.bytes);
-}
-
 namespace {
 
 constexpr std::string_view kTitle = "lockd backup\n";

@@ -17,6 +17,7 @@
 
 #include "core/api/reply.hpp"
 #include "core/base/bytes.hpp"
+#include "core/base/fields.hpp"
 #include "core/base/result.hpp"
 #include "core/base/variant.hpp"
 
@@ -30,11 +31,13 @@ struct BackupHead {
   std::int64_t taken_ms = 0;  // since 1970, by the clock of whoever took it: for people
   lock::BackupSource source;
   bool operator==(const BackupHead&) const = default;
+  FIELDS(format, taken_ms, source.cluster, source.index, source.term, source.members, source.version);
 };
 struct BackupEnd {
   std::uint64_t pieces = 0;
   std::uint64_t bytes = 0;
   bool operator==(const BackupEnd&) const = default;
+  FIELDS(pieces, bytes);
 };
 
 // Each call answers the next bytes of the file.

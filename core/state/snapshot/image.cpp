@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/state/types/group_message.hpp"
 #include "core/wire/archive.hpp"
-#include "core/wire/state.hpp"
 
 namespace lock {
 namespace {
@@ -36,34 +36,6 @@ Rebuild::Head head_of(const Machine& machine) {
           machine.keys().size(),
           machine.placement() == nullptr ? std::nullopt : std::optional(*machine.placement())};
 }
-
-}  // namespace
-}  // namespace lock
-
-namespace wire {
-
-template <>
-inline constexpr std::uint8_t kEnumMax<lock::AuditWhat> = lock::kAuditWhatMax;
-
-void fields(auto& archive, Is<lock::Machine::Counters> auto& v) {
-  archive(v.session, v.token, v.revision, v.arrival, v.touch, v.audit);
-}
-void fields(auto& archive, Is<lock::Rest> auto& v) {
-  archive(v.since, v.until);
-}
-void fields(auto& archive, Is<lock::Rebuild::Head> auto& v) {
-  archive(v.stamp, v.counters, v.rest, v.settings, v.sessions, v.holds, v.blocks, v.records, v.audits);
-  archive.since(base::Level(2), v.policy, v.full_disks, v.keys, v.placement);
-}
-void fields(auto& archive, Is<lock::AuditRecord> auto& v) {
-  archive(v.name, v.what, v.token, v.who, v.why, v.at);
-  archive.since(base::Level(2), v.by);
-}
-
-}  // namespace wire
-
-namespace lock {
-namespace {
 
 // Puts elements into a piece until one is too many, and knows where that one stands.
 class Packer {

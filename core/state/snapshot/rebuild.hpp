@@ -39,6 +39,8 @@ class Rebuild {
     std::vector<base::NodeId> full_disks = {};
     std::uint64_t keys = 0;
     std::optional<Placement> placement = {};
+    FIELDS(stamp, counters, rest, settings, sessions, holds, blocks, records, audits,
+           SINCE(2, policy, full_disks, keys, placement));
   };
 
   // The bounds that no setting moves are taken from `limits`.

@@ -8,6 +8,7 @@
 #include "core/api/command.hpp"
 #include "core/api/types.hpp"
 #include "core/base/bytes.hpp"
+#include "core/base/fields.hpp"
 #include "core/state/types/wait_queue.hpp"
 
 namespace lock {
@@ -26,6 +27,7 @@ struct HoldEntry {
   std::vector<Wanted> locks = {};
   std::optional<LogTime> max_end = {};  // its own, of one that entered again
   bool operator==(const HoldEntry&) const = default;
+  FIELDS(session, acquire, detached, SINCE(2, locks, max_end));
 };
 // One grant: all its names under one token. It lives while any of its entries does.
 struct Hold {
@@ -47,6 +49,8 @@ struct Hold {
   // the first level.
   std::vector<std::uint32_t> slots = {};
   base::Bytes by = {};  // the account of its acquirer: its token is of use to no other
+  FIELDS(owner, acquirer, who, note, since, locks, entries, detached_end, max_end, lock_delay, once,
+         SINCE(2, owed_until, slots, by));
 };
 
 // Of the holders of a counted name each has a number below the limit to itself.
@@ -97,6 +101,7 @@ struct Block {
   Millis lock_delay{0};
   std::optional<LogTime> owed_until = {};
   base::Bytes by = {};  // as that of the hold
+  FIELDS(until, names, confirmable, SINCE(2, entries, modes, lock_delay, owed_until, slots, by));
 };
 
 // A word of a-z 0-9 _ -, of 1 to 32 bytes.
@@ -112,12 +117,14 @@ struct OnceTerms {
   std::string input;
   std::optional<Period> period = {};
   bool operator==(const OnceTerms&) const = default;
+  FIELDS(keep, attempts, on_fail, input, SINCE(2, period));
 };
 struct LateState {
   Token token;
   std::int64_t code = 0;
   base::Bytes who;
   LogTime at;
+  FIELDS(token, code, who, at);
 };
 struct RecordState {
   std::string state;
@@ -135,6 +142,8 @@ struct RecordState {
   std::vector<LateState> late;        // the last few
   std::uint64_t touched = 0;          // by which touch of all records
   std::optional<LogTime> begun = {};  // of a Once: its last run. The first level doesn't keep it
+  FIELDS(state, code, value, writer, token, attempt_token, attempt, revision, written, end, cut, once, late,
+         touched, SINCE(2, begun));
 };
 inline constexpr std::size_t kLateMax = 4;
 
@@ -145,6 +154,7 @@ struct KeyState {
   std::uint64_t writes = 0;    // since it was created
   std::optional<LogTime> end;  // nothing: none of its own
   SessionId session;           // that it goes with; 0: none
+  FIELDS(value, revision, created, writes, end, session);
 };
 
 // Written by a recovery, whatever is there: so never the record of a Once.
@@ -154,6 +164,7 @@ inline constexpr const char* kRecoveryRecord = "lockd/recovered";
 struct Rest {
   LogTime since;
   LogTime until;
+  FIELDS(since, until);
 };
 
 // `to - from`, or nothing where it is not after it.

@@ -10,6 +10,7 @@
 #include "core/api/reply.hpp"
 #include "core/base/bytes.hpp"
 #include "core/base/cow_map.hpp"
+#include "core/base/fields.hpp"
 #include "core/base/variant.hpp"
 #include "core/state/types/lock_state.hpp"
 
@@ -20,6 +21,8 @@ struct OnceOutcome {
   std::string name;
   OnceEnded ended;  // without the output
   bool operator==(const OnceOutcome&) const = default;
+  static constexpr base::Tag kTag{128, "once_outcome"};
+  FIELDS(name, ended.state, ended.code, ended.attempt, ended.runner, ended.revision);
 };
 // The final answer to a sequenced request: what may be stored. An interim Queued can't be.
 using Outcome = base::Variant<Granted, Held, Released, Renewed, NotHeld, Cancelled, StatusSet, StatusCleared,
@@ -38,6 +41,7 @@ struct Waiting {
   bool once = false;
   std::optional<OnceTerms> terms = {};  // of a once, unless it came at the first level
   std::uint32_t any = 0;                // of a pool: how many of them; 0: all
+  FIELDS(locks, place, detached, note, max_hold, lock_delay, newest, once, SINCE(2, terms, any));
 };
 
 // A hold that was taken from its session, for each entry that was.
@@ -45,6 +49,7 @@ struct TakenEntry {
   Token token;
   Sequence acquire;
   std::string why;
+  FIELDS(token, acquire, why);
 };
 inline constexpr std::size_t kTakenMax = 64;
 
@@ -54,6 +59,7 @@ struct SessionRegistration {
   Sequence acknowledged;
   bool is_inactive = false;  // as far as is known here
   bool operator==(const SessionRegistration&) const = default;
+  FIELDS(to, acknowledged, is_inactive);
 };
 
 struct Session {
@@ -81,6 +87,9 @@ struct Session {
   // A guest that is here only so that late copies of its requests are known. It has nothing here and isn't
   // renewed here; before it asks for anything, its home wakes it.
   bool is_inactive = false;
+  // `entries` is left out: it is rebuilt from the holds.
+  FIELDS(ttl, who, owner, end, acknowledged, overflowed, outcomes, waiting, taken,
+         SINCE(2, ancestors, shown, by), SPARSE_SINCE(2, registrations, about, is_inactive));
 
   // As base::CowMap::shed: a session may hold very much.
   bool shed(std::size_t& budget) { return entries.shed(budget); }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/api/types.hpp"
+#include "core/base/fields.hpp"
 
 namespace lock {
 
@@ -18,6 +19,7 @@ class WaitQueue {
     std::int32_t level = 0;
     std::uint64_t arrival = 0;
     bool operator==(const Place&) const = default;
+    FIELDS(level, arrival);
     std::strong_ordering operator<=>(const Place& other) const {
       return level != other.level ? other.level <=> level : arrival <=> other.arrival;
     }

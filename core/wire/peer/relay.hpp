@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/api/identity.hpp"
+#include "core/base/fields.hpp"
 #include "core/base/id.hpp"
 #include "core/base/level.hpp"
 #include "core/base/result.hpp"
@@ -22,23 +23,31 @@ struct RelayedRequest {
   std::string request;       // an encoded ClientRequest, at the level of the frame
   base::GroupId group = {};
   bool operator==(const RelayedRequest&) const = default;
+  static constexpr base::Tag kTag{1, "relayed_request"};
+  FIELDS(number, by.name, by.key, by.is_server, by.is_stranger, request, group);
 };
 struct RelayedReply {
   std::uint64_t number = 0;
   std::string reply;         // an encoded ServerReply
   std::uint64_t before = 0;  // how many answers to it were sent before
   bool operator==(const RelayedReply&) const = default;
+  static constexpr base::Tag kTag{2, "relayed_reply"};
+  FIELDS(number, reply, before);
 };
 // All that is still waited for. What else was asked up to `last` is abandoned.
 struct RelayPoll {
   std::uint64_t last = 0;
   std::map<std::uint64_t, std::uint64_t> open;  // by number, how many answers have come
   bool operator==(const RelayPoll&) const = default;
+  static constexpr base::Tag kTag{3, "relay_poll"};
+  FIELDS(last, open);
 };
 // Of a poll: what will not be answered any more, or was never heard of.
 struct RelayLost {
   std::vector<std::uint64_t> numbers;
   bool operator==(const RelayLost&) const = default;
+  static constexpr base::Tag kTag{4, "relay_lost"};
+  FIELDS(numbers);
 };
 
 struct RelayMessage {
@@ -46,6 +55,7 @@ struct RelayMessage {
   std::uint64_t run = 0;
   base::Variant<RelayedRequest, RelayedReply, RelayPoll, RelayLost> what;
   bool operator==(const RelayMessage&) const = default;
+  FIELDS(run, what);
 };
 
 // The level that relays came with: whoever doesn't know it is passed nothing on.

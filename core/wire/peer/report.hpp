@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/api/types.hpp"
+#include "core/base/fields.hpp"
 #include "core/base/id.hpp"
 #include "core/base/result.hpp"
 
@@ -21,6 +22,7 @@ struct GroupReport {
   std::uint64_t names = 0;   // locks, records and keys
   std::string cut = {};      // from this name on comes about half of the rate; empty: there is no such name
   bool operator==(const GroupReport&) const = default;
+  FIELDS(group, placed, rate, names, cut);
 };
 
 // Who has been waiting for whom for a while.
@@ -30,12 +32,14 @@ struct Waits {
     lock::SessionId on;
     std::string name;
     bool operator==(const Wait&) const = default;
+    FIELDS(from, on, name);
   };
   // What a session runs under.
   struct Party {
     std::vector<lock::SessionId> above;
     std::vector<lock::Token> shown;
     bool operator==(const Party&) const = default;
+    FIELDS(above, shown);
   };
   std::vector<Wait> waits;
   std::map<lock::SessionId, Party> parties;
@@ -47,6 +51,7 @@ struct Report {
   std::vector<GroupReport> groups;
   Waits waits = {};
   bool operator==(const Report&) const = default;
+  FIELDS(groups, waits.waits, waits.parties, waits.owners);
 };
 
 std::string encode(const Report& m);

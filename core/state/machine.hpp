@@ -24,7 +24,7 @@
 
 namespace lock {
 
-struct Part;
+struct ExportedState;
 struct RemoteSessionEnded;
 struct RemoteSessionMoved;
 struct RangeExported;
@@ -252,23 +252,23 @@ class Machine {
   bool introduce_sessions(GroupId to);
   Selection select(const KeyRange& names) const;
   void select_tied(Selection& selection) const;
-  Session& enlist(SessionId id, Part& part) const;
-  Session& enlist_dormant(SessionId id, Part& part) const;
-  void hand_over_lock(const std::string& name, Part& part);
-  void hand_over_content(const Selection& selection, Part& part);
-  void hand_over_keys(const KeyRange& names, Part& part);
-  void hand_over_sessions(const Selection& selection, GroupId to, Part& part);
+  Session& enlist(SessionId id, ExportedState& part) const;
+  Session& enlist_dormant(SessionId id, ExportedState& part) const;
+  void hand_over_lock(const std::string& name, ExportedState& part);
+  void hand_over_content(const Selection& selection, ExportedState& part);
+  void hand_over_keys(const KeyRange& names, ExportedState& part);
+  void hand_over_sessions(const Selection& selection, GroupId to, ExportedState& part);
 
   // taking_in.cpp
   void take_in(const RangeExported& letter, Applied& out);
   LogTime here(LogTime time, LogTime stamp) const;
-  void take_in_session(SessionId id, const Part& part, Applied& out);
-  void take_in_hold(Token token, const Part& part);
-  void take_in_block(Token token, const Part& part);
-  void refuse_circles(const Part& part, Applied& out);
-  void take_in_line(const Part& part, Freed& freed);
-  void take_in_record(const std::string& name, const Part& part);
-  void take_in_key(const std::string& key, const Part& part);
+  void take_in_session(SessionId id, const ExportedState& part, Applied& out);
+  void take_in_hold(Token token, const ExportedState& part);
+  void take_in_block(Token token, const ExportedState& part);
+  void refuse_circles(const ExportedState& part, Applied& out);
+  void take_in_line(const ExportedState& part, Freed& freed);
+  void take_in_record(const std::string& name, const ExportedState& part);
+  void take_in_key(const std::string& key, const ExportedState& part);
 
   // sessions.cpp
   Reply open(const OpenSession& request);

@@ -174,19 +174,19 @@ void Machine::select_tied(Selection& selection) const {
 }
 
 // Among those who go along; it stays here as well.
-Session& Machine::enlist(SessionId id, Part& part) const {
+Session& Machine::enlist(SessionId id, ExportedState& part) const {
   Session& there = enlist_dormant(id, part);
   there.is_inactive = false;
   return there;
 }
 
-Session& Machine::enlist_dormant(SessionId id, Part& part) const {
+Session& Machine::enlist_dormant(SessionId id, ExportedState& part) const {
   const auto at = part.sessions.find(id);
   return at != part.sessions.end() ? at->second
                                    : part.sessions.emplace(id, person(sessions_.at(id))).first->second;
 }
 
-void Machine::hand_over_lock(const std::string& name, Part& part) {
+void Machine::hand_over_lock(const std::string& name, ExportedState& part) {
   const LockState lock = locks_.at(name);
   for (const auto& waiter : lock.queue) {
     // It has left with another of its names.
@@ -216,7 +216,7 @@ void Machine::hand_over_lock(const std::string& name, Part& part) {
   forget_name(locks_.find(name));
 }
 
-void Machine::hand_over_content(const Selection& selection, Part& part) {
+void Machine::hand_over_content(const Selection& selection, ExportedState& part) {
   std::vector<std::string> records(selection.tied.begin(), selection.tied.end());
   for (auto at = records_.lower_bound(selection.row->first);
        at != records_.end() && contains(*selection.row, at->first); ++at)
@@ -234,7 +234,7 @@ void Machine::hand_over_content(const Selection& selection, Part& part) {
 
 // `names` belong to the other group already. At level 2 a transaction could write keys that had left: those
 // follow with the last of the others.
-void Machine::hand_over_keys(const KeyRange& names, Part& part) {
+void Machine::hand_over_keys(const KeyRange& names, ExportedState& part) {
   if (!overlap(names, key_scope())) return;
   const bool takes_all = level_ >= base::kLevelThird && names_here(key_scope()).empty();
   const auto first = !takes_all && is_scoped(names.first) ? names.first.substr(kKeyScope.size()) : "";
@@ -248,7 +248,7 @@ void Machine::hand_over_keys(const KeyRange& names, Part& part) {
 }
 
 // A retry of what was answered here finds the answer there.
-void Machine::hand_over_sessions(const Selection& selection, GroupId to, Part& part) {
+void Machine::hand_over_sessions(const Selection& selection, GroupId to, ExportedState& part) {
   if (selection.row) {
     for (const auto& [id, session] : sessions_) {
       if (knows_less(session, to)) enlist_dormant(id, part);

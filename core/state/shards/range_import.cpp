@@ -24,7 +24,7 @@ Outcome translated(Outcome outcome, const auto& here) {
 }  // namespace
 
 void Machine::take_in(const RangeExported& letter, Applied& out) {
-  const Part& part = letter.part;
+  const ExportedState& part = letter.part;
   for (const KeyRange& names : letter.names) edit_placement().places.set(names, group());
   out.came.insert(out.came.end(), letter.names.begin(), letter.names.end());
   if (!letter.names.empty()) {
@@ -54,7 +54,7 @@ void Machine::take_in(const RangeExported& letter, Applied& out) {
 }
 
 // Who waits with the names of two groups may have come to wait for himself: whoever came last is refused.
-void Machine::refuse_circles(const Part& part, Applied& out) {
+void Machine::refuse_circles(const ExportedState& part, Applied& out) {
   std::vector<std::tuple<std::uint64_t, SessionId, Sequence>> line;
   for (const auto& [id, there] : part.sessions) {
     for (const auto& [sequence, waiting] : there.waiting)
@@ -81,7 +81,7 @@ LogTime Machine::here(LogTime time, LogTime stamp) const {
   return time.ms + stamp_.ms >= stamp.ms ? LogTime{time.ms + stamp_.ms - stamp.ms} : LogTime();
 }
 
-void Machine::take_in_session(SessionId id, const Part& part, Applied& out) {
+void Machine::take_in_session(SessionId id, const ExportedState& part, Applied& out) {
   const Session& there = part.sessions.at(id);
   auto [at, is_new] = sessions_.try_emplace(id);
   Session& session = sessions_.edit(at);
@@ -125,7 +125,7 @@ void Machine::take_in_session(SessionId id, const Part& part, Applied& out) {
   if (is_new) join_families(id, session);
 }
 
-void Machine::take_in_hold(Token token, const Part& part) {
+void Machine::take_in_hold(Token token, const ExportedState& part) {
   Hold hold = part.holds.at(token);
   hold.since = here(hold.since, part.stamp);
   for (auto* end : {&hold.detached_end, &hold.max_end, &hold.owed_until}) {
@@ -151,7 +151,7 @@ void Machine::take_in_hold(Token token, const Part& part) {
   CHECK(holds_.try_emplace(token, std::move(hold)).second);
 }
 
-void Machine::take_in_block(Token token, const Part& part) {
+void Machine::take_in_block(Token token, const ExportedState& part) {
   Block block = part.blocks.at(token);
   block.until = here(block.until, part.stamp);
   if (block.owed_until) block.owed_until = here(*block.owed_until, part.stamp);
@@ -169,7 +169,7 @@ void Machine::take_in_block(Token token, const Part& part) {
   CHECK(blocks_.try_emplace(token, std::move(block)).second);
 }
 
-void Machine::take_in_record(const std::string& name, const Part& part) {
+void Machine::take_in_record(const std::string& name, const ExportedState& part) {
   RecordState record = part.records.at(name);
   record.written = here(record.written, part.stamp);
   if (record.end) record.end = here(*record.end, part.stamp);
@@ -183,7 +183,7 @@ void Machine::take_in_record(const std::string& name, const Part& part) {
 
 // At level 2 a transaction could write the key in a group that didn't own it, so both groups may have it. A
 // write that followed the other has the higher revision, because each step of a move carries the counter.
-void Machine::take_in_key(const std::string& key, const Part& part) {
+void Machine::take_in_key(const std::string& key, const ExportedState& part) {
   KeyState state = part.keys.at(key);
   if (const auto known = keys_.find(key); known != keys_.end()) {
     if (known->second.revision > state.revision) return;
@@ -195,7 +195,7 @@ void Machine::take_in_key(const std::string& key, const Part& part) {
 }
 
 // In the order in which they stood.
-void Machine::take_in_line(const Part& part, Freed& freed) {
+void Machine::take_in_line(const ExportedState& part, Freed& freed) {
   std::vector<std::tuple<std::uint64_t, SessionId, Sequence>> line;
   for (const auto& [id, session] : part.sessions) {
     for (const auto& [sequence, waiting] : session.waiting)

@@ -15,7 +15,7 @@
 namespace lock {
 
 // All there is of some names, and the sessions that have to do with them. Times are by the sender's clock.
-struct Part {
+struct ExportedState {
   LogTime stamp;
   // The last that the sender has given out: of these names none was higher.
   Token token;
@@ -32,7 +32,7 @@ struct Part {
 // These names are the receiver's from now on. None: a session comes that is about to ask for something there.
 struct RangeExported {
   std::vector<KeyRange> names;
-  Part part;
+  ExportedState part;
   std::uint64_t moves = 0;  // the sender's count
   static constexpr base::Tag kTag{1, "range_exported"};
   FIELDS(names, part, moves);

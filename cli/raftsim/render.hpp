@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/raftsim/page/failure_groups.hpp"
+#include "cli/raftsim/failure_groups.hpp"
 #include "sim/campaign/results.hpp"
 
 namespace raftsim {

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "core/base/overload.hpp"
-#include "sim/check/explain.hpp"
-#include "sim/check/models.hpp"
+#include "sim/check/search/explain.hpp"
+#include "sim/check/search/model_table.hpp"
 #include "sim/check/transactions.hpp"
 #include "sim/check/util/number_table.hpp"
 #include "sim/check/util/text_table.hpp"

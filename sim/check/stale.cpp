@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/check/possible_states.hpp"
+#include "sim/check/models/possible_states.hpp"
 
 namespace check {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "sim/check/explain.hpp"
-#include "sim/check/transactions_core.hpp"
+#include "sim/check/search/explain.hpp"
+#include "sim/check/search/txn_counterexample.hpp"
 #include "sim/check/util/text_table.hpp"
 
 namespace check {

@@ -82,6 +82,7 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"sim/check/util/", {}},
     {"sim/check/history/", {"core/json/", "sim/check/", "<nlohmann/", "<rapidjson/"}},
     {"sim/check/models/", {"sim/check/util/", "sim/check/history/"}},
+    {"sim/check/search/", {"sim/check/"}},
     {"sim/check/", {}},
     {"sim/invariants/", kNode},
     {"sim/engine/", {"core/"}},

@@ -6,7 +6,7 @@
 #include "brute_force.hpp"
 #include "generate.hpp"
 #include "sim/check/history/history_file.hpp"
-#include "sim/check/judge.hpp"
+#include "sim/check/search/judge.hpp"
 
 namespace check {
 namespace {

@@ -4,7 +4,7 @@
 #include <span>
 #include <string>
 
-#include "sim/check/judge.hpp"
+#include "sim/check/search/judge.hpp"
 
 namespace check {
 

@@ -1,4 +1,4 @@
-#include "sim/check/transactions_core.hpp"
+#include "sim/check/search/txn_counterexample.hpp"
 
 #include <algorithm>
 #include <map>

@@ -1,4 +1,4 @@
-#include "sim/check/possible_states.hpp"
+#include "sim/check/models/possible_states.hpp"
 
 #include <algorithm>
 

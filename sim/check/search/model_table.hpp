@@ -4,8 +4,8 @@
 #include <optional>
 #include <span>
 
-#include "sim/check/judge.hpp"
 #include "sim/check/models/accesses.hpp"
+#include "sim/check/search/judge.hpp"
 
 namespace check {
 

@@ -6,7 +6,7 @@
 
 #include "sim/check/history/timeline.hpp"
 #include "sim/check/linearizability.hpp"
-#include "sim/check/search.hpp"
+#include "sim/check/search/search.hpp"
 
 namespace check {
 

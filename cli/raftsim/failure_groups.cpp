@@ -1,4 +1,4 @@
-#include "cli/raftsim/page/failure_groups.hpp"
+#include "cli/raftsim/failure_groups.hpp"
 
 #include <algorithm>
 #include <cctype>

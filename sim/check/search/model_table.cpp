@@ -1,4 +1,4 @@
-#include "sim/check/models.hpp"
+#include "sim/check/search/model_table.hpp"
 
 #include <algorithm>
 

@@ -4,7 +4,7 @@
 #include <optional>
 #include <span>
 
-#include "sim/check/judge.hpp"
+#include "sim/check/search/judge.hpp"
 
 namespace check {
 

@@ -1,8 +1,8 @@
-#include "sim/check/judge.hpp"
+#include "sim/check/search/judge.hpp"
 
 #include <algorithm>
 
-#include "sim/check/models.hpp"
+#include "sim/check/search/model_table.hpp"
 #include "sim/check/util/moments.hpp"
 
 namespace check {

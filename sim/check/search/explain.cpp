@@ -1,4 +1,4 @@
-#include "sim/check/explain.hpp"
+#include "sim/check/search/explain.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -7,7 +7,7 @@
 #include <unistd.h>
 #include <utility>
 
-#include "cli/lockd/refounding.hpp"
+#include "cli/lockd/recovery_command.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/hex.hpp"
 

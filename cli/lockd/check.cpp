@@ -5,7 +5,7 @@
 #include <string>
 
 #include "cli/lockd/backup_file.hpp"
-#include "cli/lockd/refounding.hpp"
+#include "cli/lockd/recovery_command.hpp"
 
 namespace lockd {
 namespace {

@@ -10,7 +10,7 @@
 #include <unistd.h>
 #include <vector>
 
-#include "cli/lockd/refounding.hpp"
+#include "cli/lockd/recovery_command.hpp"
 #include "cli/lockd/removed.hpp"
 #include "core/base/hex.hpp"
 #include "core/store/store.hpp"

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "cli/lockd/backup_file.hpp"
-#include "cli/lockd/refounding.hpp"
+#include "cli/lockd/recovery_command.hpp"
 #include "core/base/hex.hpp"
 #include "core/store/folder.hpp"
 #include "core/store/store.hpp"

@@ -2,7 +2,6 @@
 #include <cstdio>
 #include <optional>
 
-#include "cli/raftsim/drawn_run.hpp"
 #include "cli/raftsim/gather.hpp"
 #include "cli/raftsim/hunt.hpp"
 #include "cli/raftsim/interruption.hpp"
@@ -11,6 +10,7 @@
 #include "cli/raftsim/progress.hpp"
 #include "cli/raftsim/publish.hpp"
 #include "cli/raftsim/tables.hpp"
+#include "cli/raftsim/trace_file.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/duration.hpp"
 

@@ -7,7 +7,7 @@
 
 #include "sim/check/history/drawing.hpp"
 #include "sim/check/linearizability.hpp"
-#include "sim/check/models/presence.hpp"
+#include "sim/check/models/overlap_index.hpp"
 
 namespace check {
 

@@ -39,7 +39,7 @@ class Permissions {
     const char* counter = nullptr;
   };
 
-  // permissions_bars.cpp
+  // permissions_denials.cpp
   Bar bar_for(const lock::Command& command, const lock::Machine& before);
   Bar bar_for_opener(const lock::OpenSession& command, const lock::Machine& before);
   Bar bar_for_session(lock::SessionId session, const lock::Identity& by);

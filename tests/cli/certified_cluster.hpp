@@ -10,8 +10,8 @@
 
 #include "tests/cli/lockctl_world.hpp"
 #include "tests/cli/lockd_program.hpp"
-#include "tests/net/authority.hpp"
 #include "tests/net/loopback.hpp"
+#include "tests/net/test_ca.hpp"
 
 namespace certified {
 

@@ -6,8 +6,8 @@
 
 #include "net/pki/pem_file.hpp"
 #include "net/tls/credential_source.hpp"
-#include "tests/net/authority.hpp"
 #include "tests/net/support.hpp"
+#include "tests/net/test_ca.hpp"
 
 namespace testing_net {
 namespace {

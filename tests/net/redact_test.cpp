@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "net/tls/access_key.hpp"
-#include "tests/net/authority.hpp"
+#include "tests/net/test_ca.hpp"
 
 namespace testing_net {
 namespace {

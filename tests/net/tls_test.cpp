@@ -9,8 +9,8 @@
 #include "net/server/server.hpp"
 #include "net/tls/credential_source.hpp"
 #include "net/transport/unix_socket.hpp"
-#include "tests/net/authority.hpp"
 #include "tests/net/support.hpp"
+#include "tests/net/test_ca.hpp"
 
 namespace testing_net {
 namespace {

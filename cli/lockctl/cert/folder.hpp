@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "cli/lockctl/args/verb.hpp"
-#include "net/pki/authority.hpp"
+#include "net/pki/certificate_authority.hpp"
 
 namespace lockctl {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "cli/lockctl/args/global.hpp"
-#include "net/pki/authority.hpp"
+#include "net/pki/certificate_authority.hpp"
 
 namespace lockctl {
 

@@ -6,7 +6,7 @@
 
 #include "core/base/bytes.hpp"
 #include "core/base/overload.hpp"
-#include "sim/check/history/askers.hpp"
+#include "sim/check/history/caller_cache.hpp"
 #include "sim/check/history/history_file.hpp"
 #include "sim/check/linearizability.hpp"
 

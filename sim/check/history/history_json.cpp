@@ -9,7 +9,7 @@
 
 #include "core/base/overload.hpp"
 #include "core/json/limits.hpp"
-#include "sim/check/history/askers.hpp"
+#include "sim/check/history/caller_cache.hpp"
 #include "sim/check/history/history_file.hpp"
 #include "sim/check/history/micro_ops_json.hpp"
 

@@ -5,8 +5,8 @@
 #include <set>
 #include <string>
 
-#include "sim/check/util/moments.hpp"
 #include "sim/check/util/text_table.hpp"
+#include "sim/check/util/timestamps.hpp"
 
 namespace check {
 

@@ -7,7 +7,7 @@
 
 #include "sim/check/history/timeline.hpp"
 #include "sim/check/models/value_order.hpp"
-#include "sim/check/util/moments.hpp"
+#include "sim/check/util/timestamps.hpp"
 
 namespace check {
 

@@ -6,7 +6,7 @@
 
 #include "sim/check/models/callers.hpp"
 #include "sim/check/models/model_lock.hpp"
-#include "sim/check/util/moments.hpp"
+#include "sim/check/util/timestamps.hpp"
 
 namespace check {
 

@@ -7,8 +7,8 @@
 
 #include "core/base/overload.hpp"
 #include "sim/check/models/callers.hpp"
-#include "sim/check/models/presence.hpp"
-#include "sim/check/util/moments.hpp"
+#include "sim/check/models/overlap_index.hpp"
+#include "sim/check/util/timestamps.hpp"
 
 namespace check {
 

@@ -4,7 +4,7 @@
 #include <limits>
 
 #include "core/base/overload.hpp"
-#include "sim/check/util/moments.hpp"
+#include "sim/check/util/timestamps.hpp"
 
 namespace check {
 

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "sim/check/history/timeline.hpp"
-#include "sim/check/util/moments.hpp"
 #include "sim/check/util/text_table.hpp"
+#include "sim/check/util/timestamps.hpp"
 #include "sim/check/util/value_tree.hpp"
 
 namespace check {

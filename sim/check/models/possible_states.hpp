@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "sim/check/history/history.hpp"
-#include "sim/check/util/moments.hpp"
+#include "sim/check/util/timestamps.hpp"
 
 namespace check {
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "sim/check/util/large_array.hpp"
-#include "sim/check/util/moments.hpp"
+#include "sim/check/util/timestamps.hpp"
 
 namespace check {
 

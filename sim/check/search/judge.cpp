@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "sim/check/search/model_table.hpp"
-#include "sim/check/util/moments.hpp"
+#include "sim/check/util/timestamps.hpp"
 
 namespace check {
 

@@ -4,7 +4,7 @@
 #include <map>
 #include <string_view>
 
-#include "sim/check/util/moments.hpp"
+#include "sim/check/util/timestamps.hpp"
 
 namespace check {
 

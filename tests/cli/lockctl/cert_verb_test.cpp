@@ -7,8 +7,8 @@
 #include <nlohmann/json.hpp>
 #include <sys/mount.h>
 
-#include "net/pki/authority.hpp"
 #include "net/pki/certificate.hpp"
+#include "net/pki/certificate_authority.hpp"
 #include "tests/cli/lockctl_world.hpp"
 
 namespace cert_verb_test {

@@ -9,8 +9,8 @@
 #include "tests/cli/lockctl_world.hpp"
 #include "tests/cli/lockd_program.hpp"
 #include "tests/cli/released.hpp"
-#include "tests/net/authority.hpp"
 #include "tests/net/loopback.hpp"
+#include "tests/net/test_ca.hpp"
 
 namespace lockd_test {
 namespace {

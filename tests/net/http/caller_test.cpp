@@ -5,8 +5,8 @@
 #include "net/client/client_driver.hpp"
 #include "net/tls/access_key.hpp"
 #include "net/tls/credential_source.hpp"
-#include "tests/net/authority.hpp"
 #include "tests/net/http/fixture.hpp"
+#include "tests/net/test_ca.hpp"
 
 namespace http_test {
 namespace {

@@ -5,7 +5,7 @@
 #include <openssl/x509_vfy.h>
 #include <string>
 
-#include "net/pki/authority.hpp"
+#include "net/pki/certificate_authority.hpp"
 #include "net/pki/handles.hpp"
 
 namespace pki_test {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "net/pki/authority.hpp"
+#include "net/pki/certificate_authority.hpp"
 #include "net/pki/handles.hpp"
 #include "net/tls/credentials.hpp"
 

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/check/util/moments.hpp"
+#include "sim/check/util/timestamps.hpp"
 
 namespace check {
 

@@ -1,4 +1,4 @@
-#include "cli/raftsim/drawn_run.hpp"
+#include "cli/raftsim/trace_file.hpp"
 
 #include "sim/campaign/child_processes.hpp"
 

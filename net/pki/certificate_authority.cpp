@@ -1,4 +1,4 @@
-#include "net/pki/authority.hpp"
+#include "net/pki/certificate_authority.hpp"
 
 #include <algorithm>
 #include <openssl/rand.h>

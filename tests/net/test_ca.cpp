@@ -1,4 +1,4 @@
-#include "tests/net/authority.hpp"
+#include "tests/net/test_ca.hpp"
 
 #include <filesystem>
 #include <fstream>

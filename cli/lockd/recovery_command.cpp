@@ -1,4 +1,4 @@
-#include "cli/lockd/refounding.hpp"
+#include "cli/lockd/recovery_command.hpp"
 
 #include <CLI/CLI.hpp>
 #include <algorithm>

@@ -1,5 +1,5 @@
 // What an authority issues, judged by OpenSSL's own verification, with its strict checks of RFC 5280.
-#include "net/pki/authority.hpp"
+#include "net/pki/certificate_authority.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

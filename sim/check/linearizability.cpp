@@ -239,11 +239,6 @@ std::optional<std::string> misfit(const History& history, Model model) {
   return std::nullopt;
 }
 
-void one_by_one(std::size_t count, const std::function<bool(std::size_t)>& act) {
-  for (std::size_t i = 0; i < count && !act(i); ++i) {
-  }
-}
-
 Verdict check(const History& history, Model model, const Budget& budget) {
   if (model == Model::txn) return check_transactions(history, budget);
   const Keys keys(history);

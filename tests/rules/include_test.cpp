@@ -80,9 +80,9 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"library/", with(kSockets, {"core/client/", "net/client/"})},
     {"library/include/lockd/", {}},
     {"sim/check/util/", {}},
-    {"sim/check/history/", {"core/json/", "sim/check/", "<nlohmann/", "<rapidjson/"}},
+    {"sim/check/history/", {"core/json/", "sim/check/util/", "<nlohmann/", "<rapidjson/"}},
     {"sim/check/models/", {"sim/check/util/", "sim/check/history/"}},
-    {"sim/check/search/", {"sim/check/"}},
+    {"sim/check/search/", {"sim/check/util/", "sim/check/history/", "sim/check/models/"}},
     {"sim/check/", {}},
     {"sim/invariants/", kNode},
     {"sim/engine/", {"core/"}},
@@ -99,7 +99,7 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"cli/common/", {"core/", "cli/common/"}},
     {"cli/lockd/", {"core/", "net/", "cli/common/", "cli/lockd/", "<CLI/"}},
     {"cli/raftsim/", {"core/", "sim/", "cli/common/", "cli/raftsim/", "<CLI/", "<nlohmann/"}},
-    {"cli/raftsim/page/", {"core/", "sim/", "cli/common/", "cli/raftsim/", "<nlohmann/"}},
+    {"cli/raftsim/page/", {"core/", "sim/", "cli/common/", "<nlohmann/"}},
     {"cli/lockctl/", {"core/", "cli/common/", "cli/lockctl/"}},
     {"cli/lockctl/args/", below_lockctl({"args", "<CLI/"})},
     {"cli/lockctl/output/", below_lockctl({"args", "output", "<nlohmann/"})},
@@ -137,6 +137,53 @@ bool is_system(const std::string& include) {
 
 bool is_operating_system(const std::string& include) {
   return is_system(include) && include.find(".h>") != std::string::npos;
+}
+
+// Folder → the other folders whose headers it includes → one such include, as "file:line".
+using FolderGraph = std::map<std::string, std::map<std::string, std::string>>;
+
+// Cycles within one of these trees are tolerated. A cycle that leaves the tree is not.
+const Prefixes kTreesWithKnownCycles = {"core/state/", "core/host/"};
+
+FolderGraph folder_graph() {
+  const std::string directive = "#include \"";
+  FolderGraph graph;
+  for (const auto& source : sources_below(kProductFolders)) {
+    const auto from = folder_of(source.path);
+    for (const auto& line : source.lines) {
+      if (!line.text.starts_with(directive)) continue;
+      const auto length = line.text.find('"', directive.size()) - directive.size();
+      const auto to = folder_of(line.text.substr(directive.size(), length));
+      if (to != from) graph[from].emplace(to, source.path + ":" + std::to_string(line.number));
+    }
+  }
+  return graph;
+}
+
+bool reaches(const FolderGraph& graph, const std::string& from, const std::string& to) {
+  std::set<std::string> seen = {from};
+  for (std::vector<std::string> pending = {from}; !pending.empty();) {
+    const auto edges = graph.find(pending.back());
+    pending.pop_back();
+    if (edges == graph.end()) continue;
+    for (const auto& [next, where] : edges->second) {
+      if (seen.insert(next).second) pending.push_back(next);
+    }
+  }
+  return seen.contains(to);
+}
+
+TEST(Includes, FormNoCycleBetweenFolders) {
+  const auto graph = folder_graph();
+  ASSERT_TRUE(reaches(graph, "cli/lockd/", "core/raft/"));
+  for (const auto& [from, edges] : graph) {
+    for (const auto& [to, where] : edges) {
+      bool known = false;
+      for (const auto& tree : kTreesWithKnownCycles) known |= from.starts_with(tree) && to.starts_with(tree);
+      EXPECT_TRUE(known || !reaches(graph, to, from))
+          << where << ": " << from << " includes " << to << ", which depends on " << from;
+    }
+  }
 }
 
 TEST(Includes, HaveARuleForEveryFolderAndAFolderForEveryRule) {

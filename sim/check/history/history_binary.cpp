@@ -8,7 +8,6 @@
 #include "core/base/overload.hpp"
 #include "sim/check/history/caller_cache.hpp"
 #include "sim/check/history/history_file.hpp"
-#include "sim/check/linearizability.hpp"
 
 namespace check {
 

@@ -7,10 +7,9 @@
 
 #include "core/base/result.hpp"
 #include "sim/check/history/history.hpp"
+#include "sim/check/history/model.hpp"
 
 namespace check {
-
-enum class Model;
 
 enum class Format {
   json,         // one object a line; strict: an unknown key or operation is refused

@@ -4,8 +4,8 @@
 #include <span>
 #include <vector>
 
+#include "sim/check/history/model.hpp"
 #include "sim/check/history/timeline.hpp"
-#include "sim/check/linearizability.hpp"
 #include "sim/check/search/search.hpp"
 
 namespace check {

@@ -13,7 +13,7 @@
 
 #include "core/base/variant.hpp"
 #include "sim/check/history/timeline.hpp"
-#include "sim/check/linearizability.hpp"
+#include "sim/check/search/verdict.hpp"
 #include "sim/check/util/row_set.hpp"
 
 namespace check {

@@ -1,0 +1,15 @@
+// The kinds of object that a history can be checked against.
+#pragma once
+
+namespace check {
+
+enum class Model {
+  lock,           // a lock with fencing tokens and its status record, or a Once; one object per key
+  once,           // a Once only
+  register_nil,   // a register with compare-and-set, initially nil
+  register_zero,  // the same, initially "0"
+  kv,             // get, put and append on strings, initially ""
+  txn,            // transactions on initially absent keys; all keys form one object
+};
+
+}  // namespace check

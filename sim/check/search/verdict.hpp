@@ -1,0 +1,46 @@
+// The budget of a check and its possible results.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include "core/base/variant.hpp"
+#include "sim/check/history/history.hpp"
+
+namespace check {
+
+// Calls `action` for each index below `count`, in any order or in parallel, until a call returns true.
+using ForEach = std::function<void(std::size_t count, const std::function<bool(std::size_t)>& action)>;
+
+inline void for_each_sequentially(std::size_t count, const std::function<bool(std::size_t)>& action) {
+  for (std::size_t i = 0; i < count && !action(i); ++i) {
+  }
+}
+
+// The limits apply to each key. Both limit memory, and `configurations` also limits time. They count work,
+// not time, so without `is_over` a history gets the same verdict on every machine.
+struct Budget {
+  std::uint64_t configurations = 20'000'000;
+  std::uint64_t bytes = std::uint64_t{4} << 30;
+  std::function<bool()> is_over = {};  // polled periodically; true leaves the remaining keys undecided
+  ForEach for_each_key = for_each_sequentially;
+};
+
+struct Linearizable {
+  std::size_t keys = 0;
+};
+struct NotLinearizable {
+  std::string key;
+  std::string why;      // one sentence
+  History core;         // the smallest set of operations found that still has no valid order
+  std::string drawing;  // a timeline of `core`, one row per client
+};
+struct Undecided {
+  std::string key;
+  std::string why;
+};
+using Verdict = base::Variant<Linearizable, NotLinearizable, Undecided>;
+
+}  // namespace check

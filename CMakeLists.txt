@@ -122,6 +122,9 @@ endfunction()
 # What a client needs. The shared library is linked from these.
 lockd_library(core/base FOR_CLIENTS LINKS Boost::headers)
 lockd_library(core/api FOR_CLIENTS WITH ../state/types LINKS core_base)
+# Header-only, so that no program loads another shared library.
+find_package(fmt 9 REQUIRED)
+target_link_libraries(${prefix}core_api PRIVATE fmt::fmt-header-only)
 lockd_library(core/wire FOR_CLIENTS LINKS core_api)
 lockd_library(core/client FOR_CLIENTS LINKS core_api)
 lockd_library(net/pki FOR_CLIENTS LINKS core_base OpenSSL::Crypto)

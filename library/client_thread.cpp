@@ -138,7 +138,8 @@ Outcome ClientThread::judge_reply(const Request& request, const client::Finished
       waiting += (waiting.empty() ? "" : ", ") + who + " waits for " + waits_for;
     return none(Reason::deadlock, "waiting would never end: " + waiting);
   }
-  if (const auto* refused = base::get_if<lock::Refused>(&reply)) return none(Reason::refused, refused->why);
+  if (const auto* refused = base::get_if<lock::Refused>(&reply))
+    return none(Reason::refused, refused->text());
   if (base::holds_alternative<lock::SessionExpired>(reply))
     return none(Reason::no_answer,
                 "the servers have heard nothing of this client for the length of its lease");

@@ -37,21 +37,18 @@ PlacementPolicy changed_policy(const PlacementPolicy& now, const SetPlacementPol
           change.merge_after.value_or(now.merge_after), change.replace_after.value_or(now.replace_after)};
 }
 
-base::Status check(const PlacementPolicy& placement_policy) {
-  if (placement_policy.replicas > kVotersMax)
-    return base::Error{"a group has at most " + std::to_string(kVotersMax) + " replicas"};
+Checked<> check(const PlacementPolicy& placement_policy) {
+  if (placement_policy.replicas > kVotersMax) return refusal(Code::too_many_replicas, kVotersMax);
   if (placement_policy.groups_max == 0 || placement_policy.groups_max >= kGroups)
-    return base::Error{"a cluster splits into 1 to " + std::to_string(kGroups - 1) + " groups"};
+    return refusal(Code::bad_group_limit, kGroups - 1);
   // Two groups that were merged would be split again.
   if (std::uint64_t{placement_policy.merge_below} * 4 > placement_policy.split_above ||
       placement_policy.split_above == 0) {
-    return base::Error{"--merge-below is at most a quarter of --split-above, not " +
-                       std::to_string(placement_policy.merge_below) + " of " +
-                       std::to_string(placement_policy.split_above) + ": give both"};
+    return refusal(Code::bad_merge_threshold, placement_policy.merge_below, placement_policy.split_above);
   }
   if (std::min({placement_policy.split_after, placement_policy.merge_after, placement_policy.replace_after}) <
       std::chrono::seconds(1))
-    return base::Error{"the cluster waits at least 1s before it splits, merges or replaces"};
+    return refusal(Code::bad_placement_delay);
   return base::Done{};
 }
 

@@ -74,7 +74,7 @@ struct PlacementPolicy {
 };
 PlacementPolicy changed_policy(const PlacementPolicy& now, const SetPlacementPolicy& change);
 // In one line, why it can't be.
-base::Status check(const PlacementPolicy& placement_policy);
+Checked<> check(const PlacementPolicy& placement_policy);
 
 // Where names were last said to have arrived. Groups say so by letters, which overtake one another: of two
 // arrivals of a name the later has the higher count of moves. A group that has handed a name on knows where

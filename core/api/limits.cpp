@@ -76,7 +76,7 @@ std::vector<Setting> settings_of(const Limits& limits) {
   return settings;
 }
 
-base::Status apply_setting(Limits& limits, const Setting& setting) {
+Checked<> apply_setting(Limits& limits, const Setting& setting) {
   std::string names;
   for (const Bound& bound : kBounds) {
     if (setting.name != bound.name) {
@@ -84,13 +84,12 @@ base::Status apply_setting(Limits& limits, const Setting& setting) {
       continue;
     }
     if (setting.value < bound.min || setting.value > bound.max) {
-      return base::Error{setting.name + " is " + std::to_string(bound.min) + " to " +
-                         std::to_string(bound.max) + ", not " + std::to_string(setting.value)};
+      return refusal(Code::setting_out_of_range, setting.name, bound.min, bound.max, setting.value);
     }
     set(limits, bound.field, setting.value);
     return base::Done{};
   }
-  return base::Error{"there is no such setting; there are " + names};
+  return refusal(Code::no_such_setting, names);
 }
 
 Limits widest_limits(Limits limits) {

@@ -7,7 +7,6 @@
 
 #include "core/api/types.hpp"
 #include "core/base/fields.hpp"
-#include "core/base/result.hpp"
 
 namespace lock {
 
@@ -52,7 +51,7 @@ struct Setting {
 std::vector<Setting> settings_of(const Limits& limits);
 // Changes what `setting` names. Refuses an unknown name (and tells the nearest or all), and a value that is
 // out of the bounds of the bound, in one line.
-base::Status apply_setting(Limits& limits, const Setting& setting);
+Checked<> apply_setting(Limits& limits, const Setting& setting);
 // With every bound that can be moved as wide as it can be: what a machine holds was within that when it came.
 Limits widest_limits(Limits limits);
 

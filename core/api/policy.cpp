@@ -18,21 +18,16 @@ bool is_group(std::string_view who) {
   return who.starts_with('@');
 }
 
-base::Status check_who(std::string_view who) {
+Checked<> check_who(std::string_view who) {
   if (who == kEverybody) return base::Done{};
   return check_account(is_group(who) ? who.substr(1) : who);
 }
 
-base::Status check_rule(const std::string& who, const std::string& names, Rights rights) {
+Checked<> check_rule(const std::string& who, const std::string& names, Rights rights) {
   if (auto status = check_who(who); !status) return status;
   if (auto status = check_pattern(names); !status) return status;
-  if (rights.empty() || rights.bits() >= 1u << kRightMax)
-    return base::Error{"a rule allows some of see, lock, write, break and administer"};
+  if (rights.empty() || rights.bits() >= 1u << kRightMax) return refusal(Code::bad_rights);
   return base::Done{};
-}
-
-base::Error too_many(std::size_t max, const std::string& what) {
-  return base::Error{"there are at most " + std::to_string(max) + " " + what + "; take some away first"};
 }
 
 bool is_over(const AccessKey& key, LogTime now) {
@@ -57,13 +52,12 @@ std::string bound(const char* what, const std::optional<std::uint64_t>& max) {
 
 }  // namespace
 
-base::Status check_account(std::string_view account) {
+Checked<> check_account(std::string_view account) {
   if (account.empty() || account.size() > kAccountBytesMax)
-    return base::Error{"an account has 1 to " + std::to_string(kAccountBytesMax) + " bytes"};
-  if (account.front() == '@' || account.front() == '*')
-    return base::Error{"an account doesn't begin with '@' or '*'"};
+    return refusal(Code::bad_account_size, kAccountBytesMax);
+  if (account.front() == '@' || account.front() == '*') return refusal(Code::bad_account_prefix);
   const auto breaks = [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; };
-  if (std::ranges::any_of(account, breaks)) return base::Error{"an account has no control characters"};
+  if (std::ranges::any_of(account, breaks)) return refusal(Code::account_has_control);
   return base::Done{};
 }
 
@@ -231,7 +225,7 @@ std::size_t Policy::member_count() const {
   return count;
 }
 
-base::Status Policy::change(const std::vector<PolicyChange>& changes, LogTime now) {
+Checked<> Policy::change(const std::vector<PolicyChange>& changes, LogTime now) {
   for (const PolicyChange& change : changes) {
     const auto status = base::visit([&](const auto& one) { return carry_out(one, now); }, change);
     if (!status) return status;
@@ -239,8 +233,7 @@ base::Status Policy::change(const std::vector<PolicyChange>& changes, LogTime no
   index_groups();
   index_keys();
   if (is_open() || somebody_administers(state_)) return base::Done{};
-  return base::Error{
-      "then nobody could administer the cluster: first allow somebody to administer every name"};
+  return refusal(Code::no_administrator_left);
 }
 
 bool Policy::has_other_rights_than(const Policy& former) const {
@@ -249,18 +242,18 @@ bool Policy::has_other_rights_than(const Policy& former) const {
          !std::ranges::all_of(former.state_.keys, is_kept);
 }
 
-base::Status Policy::carry_out(const Allow& change, LogTime) {
+Checked<> Policy::carry_out(const Allow& change, LogTime) {
   if (auto status = check_rule(change.who, change.names, change.rights); !status) return status;
   const auto rules = state_.rules.find(change.who);
   const bool is_new = rules == state_.rules.end() || !rules->second.contains(change.names);
-  if (is_new && rule_count() >= kRulesMax) return too_many(kRulesMax, "rules");
+  if (is_new && rule_count() >= kRulesMax) return refusal(Code::too_many_rules, kRulesMax);
   if (is_new && rules != state_.rules.end() && rules->second.size() >= kNamesMax)
-    return too_many(kNamesMax, "rules for one account or group");
+    return refusal(Code::too_many_rules_for_one, kNamesMax);
   state_.rules[change.who][change.names].add(change.rights);
   return base::Done{};
 }
 
-base::Status Policy::carry_out(const Disallow& change, LogTime) {
+Checked<> Policy::carry_out(const Disallow& change, LogTime) {
   if (auto status = check_rule(change.who, change.names, change.rights); !status) return status;
   const auto rules = state_.rules.find(change.who);
   if (rules == state_.rules.end()) return base::Done{};
@@ -272,20 +265,20 @@ base::Status Policy::carry_out(const Disallow& change, LogTime) {
   return base::Done{};
 }
 
-base::Status Policy::carry_out(const JoinGroup& change, LogTime) {
+Checked<> Policy::carry_out(const JoinGroup& change, LogTime) {
   for (const auto* name : {&change.group, &change.account}) {
     if (auto status = check_account(*name); !status) return status;
   }
   const auto group = state_.groups.find(change.group);
   if (group != state_.groups.end() && std::ranges::binary_search(group->second, change.account))
     return base::Done{};
-  if (member_count() >= kMembersMax) return too_many(kMembersMax, "members of groups");
+  if (member_count() >= kMembersMax) return refusal(Code::too_many_group_members, kMembersMax);
   auto& accounts = state_.groups[change.group];
   accounts.insert(std::ranges::lower_bound(accounts, change.account), change.account);
   return base::Done{};
 }
 
-base::Status Policy::carry_out(const LeaveGroup& change, LogTime) {
+Checked<> Policy::carry_out(const LeaveGroup& change, LogTime) {
   for (const auto* name : {&change.group, &change.account}) {
     if (auto status = check_account(*name); !status) return status;
   }
@@ -296,45 +289,41 @@ base::Status Policy::carry_out(const LeaveGroup& change, LogTime) {
   return base::Done{};
 }
 
-base::Status Policy::carry_out(const AddKey& change, LogTime now) {
+Checked<> Policy::carry_out(const AddKey& change, LogTime now) {
   if (auto status = check_account(change.account); !status) return status;
-  if (change.account.starts_with(kLocalUser))
-    return base::Error{"a key is no user of a server's machine: let " + change.account +
-                       " come by its socket"};
-  if (change.digest.size() != kDigestBytes) return base::Error{"the digest of an access key has 32 bytes"};
-  if (change.note.size() > kKeyNoteBytesMax)
-    return base::Error{"the note of an access key has at most " + std::to_string(kKeyNoteBytesMax) +
-                       " bytes"};
+  if (change.account.starts_with(kLocalUser)) return refusal(Code::access_key_for_local_user, change.account);
+  if (change.digest.size() != kDigestBytes) return refusal(Code::bad_access_key_digest);
+  if (change.note.size() > kKeyNoteBytesMax) return refusal(Code::access_key_note_too_long, kKeyNoteBytesMax);
   if (change.lasts && (*change.lasts <= Millis(0) || *change.lasts > kKeyLastsMax))
-    return base::Error{"an access key lasts at most " + base::format_duration(kKeyLastsMax)};
+    return refusal(Code::bad_access_key_ttl, kKeyLastsMax);
   if (const auto known = state_.keys.find(change.digest); known != state_.keys.end()) {
     if (known->second.account == change.account) return base::Done{};
-    return base::Error{"this access key is that of another account"};
+    return refusal(Code::access_key_in_use);
   }
   std::erase_if(state_.keys,
                 [&](const auto& key) { return state_.keys.size() >= kKeysMax && is_over(key.second, now); });
-  if (state_.keys.size() >= kKeysMax) return too_many(kKeysMax, "access keys");
+  if (state_.keys.size() >= kKeysMax) return refusal(Code::too_many_access_keys, kKeysMax);
   AccessKey key{++state_.last_key, change.account, change.note, now, {}};
   if (change.lasts) key.ends = now + *change.lasts;
   state_.keys.emplace(change.digest, std::move(key));
   return base::Done{};
 }
 
-base::Status Policy::carry_out(const RevokeKey& change, LogTime) {
+Checked<> Policy::carry_out(const RevokeKey& change, LogTime) {
   if (change.number == 0 || change.number > state_.last_key)
-    return base::Error{"there was never an access key " + std::to_string(change.number)};
+    return refusal(Code::no_such_access_key, change.number);
   std::erase_if(state_.keys, [&](const auto& key) { return key.second.number == change.number; });
   return base::Done{};
 }
 
-base::Status Policy::carry_out(const SetQuota& change, LogTime) {
+Checked<> Policy::carry_out(const SetQuota& change, LogTime) {
   if (auto status = check_pattern(change.names); !status) return status;
   if (change.quota == Quota()) {
     state_.quotas.erase(change.names);
     return base::Done{};
   }
   if (!state_.quotas.contains(change.names) && state_.quotas.size() >= kQuotasMax)
-    return too_many(kQuotasMax, "quotas");
+    return refusal(Code::too_many_quotas, kQuotasMax);
   state_.quotas[change.names] = change.quota;
   return base::Done{};
 }

@@ -19,7 +19,7 @@ namespace lock {
 
 // A caller as rules name him: of a certificate, an access key or a user of the machine. 1 to 128 bytes of
 // printable text, which doesn't begin with `@` or `*`.
-base::Status check_account(std::string_view account);
+Checked<> check_account(std::string_view account);
 // May do everything, whatever the rules say: he has the server's disk.
 inline constexpr std::string_view kLocalRoot = "unix:root";
 // What the accounts of users of a server's machine begin with.
@@ -163,19 +163,19 @@ class Policy {
 
   // All of them. Refuses, in one line, what is out of bounds or leaves nobody who administers the cluster: of
   // no use then. A retry finds done what was done.
-  base::Status change(const std::vector<PolicyChange>& changes, LogTime now);
+  Checked<> change(const std::vector<PolicyChange>& changes, LogTime now);
   // Whether somebody may do something there that he may not do here, or the other way round. Keys that have
   // come let nobody do more than before.
   bool has_other_rights_than(const Policy& former) const;
 
  private:
-  base::Status carry_out(const Allow& change, LogTime now);
-  base::Status carry_out(const Disallow& change, LogTime now);
-  base::Status carry_out(const JoinGroup& change, LogTime now);
-  base::Status carry_out(const LeaveGroup& change, LogTime now);
-  base::Status carry_out(const AddKey& change, LogTime now);
-  base::Status carry_out(const RevokeKey& change, LogTime now);
-  base::Status carry_out(const SetQuota& change, LogTime now);
+  Checked<> carry_out(const Allow& change, LogTime now);
+  Checked<> carry_out(const Disallow& change, LogTime now);
+  Checked<> carry_out(const JoinGroup& change, LogTime now);
+  Checked<> carry_out(const LeaveGroup& change, LogTime now);
+  Checked<> carry_out(const AddKey& change, LogTime now);
+  Checked<> carry_out(const RevokeKey& change, LogTime now);
+  Checked<> carry_out(const SetQuota& change, LogTime now);
 
   // Rules of the account itself, of its groups and of everybody, until one says stop (true).
   template <class See>

@@ -189,13 +189,6 @@ struct StaleToken {
   bool operator==(const StaleToken&) const = default;
   static constexpr base::Tag kTag{15, "stale_token"};
 };
-// The request breaks a bound or makes no sense; one line for a person.
-struct Refused {
-  std::string why;
-  bool operator==(const Refused&) const = default;
-  static constexpr base::Tag kTag{16, "refused"};
-  FIELDS(why);
-};
 // At or below the acknowledged mark: dropped, not executed.
 struct StaleSequence {
   bool operator==(const StaleSequence&) const = default;
@@ -446,7 +439,7 @@ struct NotLeader {
 // Over its quota of requests, and not proposed: ask again after that time.
 struct Busy {
   Millis again{0};
-  std::string why;
+  Refused why;
   bool operator==(const Busy&) const = default;
   static constexpr base::Tag kTag{43, "busy", base::kLevelSecond};
   FIELDS(again, why);

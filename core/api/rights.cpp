@@ -39,7 +39,7 @@ std::string to_string(Rights rights) {
 }
 
 // Keys may be any bytes; a pattern has to be typed and read.
-base::Status check_key_pattern(std::string_view pattern) {
+Checked<> check_key_pattern(std::string_view pattern) {
   constexpr std::size_t kBytesMax = 256;
   for (auto rest = pattern; !rest.empty() && pattern.size() <= kBytesMax;) {
     const auto point = base::first_code_point(rest);
@@ -47,11 +47,10 @@ base::Status check_key_pattern(std::string_view pattern) {
     rest.remove_prefix(point.bytes);
     if (rest.empty()) return base::Done{};
   }
-  return base::Error{"keys in a rule or a quota are 'kv:' and 1 to " + std::to_string(kBytesMax) +
-                     " bytes of printable text, such as kv:builds/*"};
+  return refusal(Code::bad_key_pattern, kBytesMax);
 }
 
-base::Status check_pattern(std::string_view pattern) {
+Checked<> check_pattern(std::string_view pattern) {
   if (is_scoped(pattern)) return check_key_pattern(pattern.substr(kKeyScope.size()));
   if (!pattern.ends_with('*')) return check_name(pattern);
   auto beginning = beginning_of(pattern);

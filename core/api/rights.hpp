@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/base/result.hpp"
+#include "core/api/refusal.hpp"
 
 namespace lock {
 
@@ -50,7 +50,7 @@ class Rights {
 std::string to_string(Rights rights);
 
 // A name, or with a `*` behind it every name that begins so; `*`: every name.
-base::Status check_pattern(std::string_view pattern);
+Checked<> check_pattern(std::string_view pattern);
 bool covers(std::string_view pattern, std::string_view name);
 // Every name that the other covers, too.
 bool covers_all(std::string_view pattern, std::string_view other);

@@ -60,12 +60,11 @@ std::vector<std::string> split_points(const std::vector<std::string>& names, std
 }
 
 // The keys stay together: a transaction is about any of them.
-base::Status check_movable(const KeyRange& names) {
-  if (!names.end.empty() && names.end <= names.first)
-    return base::Error{"a range of names ends behind its first name"};
+Checked<> check_movable(const KeyRange& names) {
+  if (!names.end.empty() && names.end <= names.first) return refusal(Code::bad_range);
   const auto is_among_keys = [](const std::string& end) { return is_scoped(end) && end != kKeyScope; };
   if (is_among_keys(names.first) || is_among_keys(names.end))
-    return base::Error{"all keys stay in one group: move them together, as " + std::string(kKeyScope)};
+    return refusal(Code::range_splits_keys, kKeyScope);
   return base::Done{};
 }
 

@@ -17,6 +17,6 @@ std::vector<std::string> split_points(const std::vector<std::string>& names, std
                                       std::size_t leeway_percent);
 
 // In one line, why these names can't go to a group by themselves.
-base::Status check_movable(const KeyRange& names);
+Checked<> check_movable(const KeyRange& names);
 
 }  // namespace lock

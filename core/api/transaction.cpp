@@ -57,9 +57,9 @@ KeyRange watched_keys(std::string_view name) {
   return key.empty() || key.ends_with('/') ? beginning_with(std::move(key)) : only(key);
 }
 
-base::Status check(const KeyRange& range) {
+Checked<> check(const KeyRange& range) {
   if (range.first.size() <= kKeyBytesMax + 1 && range.end.size() <= kKeyBytesMax + 1) return base::Done{};
-  return base::Error{"a key has at most " + std::to_string(kKeyBytesMax) + " bytes"};
+  return refusal(Code::key_too_long, kKeyBytesMax);
 }
 
 namespace {
@@ -67,15 +67,14 @@ namespace {
 // The most that a record's value may be allowed to have (limits.cpp).
 constexpr std::size_t kValueBytesMax = 508 * 1024;
 
-base::Status check_key(const std::string& key) {
+Checked<> check_key(const std::string& key) {
   if (!key.empty() && key.size() <= kKeyBytesMax) return base::Done{};
-  return base::Error{"a key has 1 to " + std::to_string(kKeyBytesMax) + " bytes, not " +
-                     std::to_string(key.size())};
+  return refusal(Code::bad_key_size, kKeyBytesMax, key.size());
 }
 
 }  // namespace
 
-base::Status check(const Transaction& transaction) {
+Checked<> check(const Transaction& transaction) {
   std::size_t bytes = 0;
   for (const KeyRead& read : transaction.keys) {
     if (auto status = check_key(read.key); !status) return status;
@@ -92,18 +91,16 @@ base::Status check(const Transaction& transaction) {
     read += std::min(range.keys, kKeysReadMax + 1);
   }
   if (read > kKeysReadMax) {
-    return base::Error{"the ranges that a transaction has read have at most " + std::to_string(kKeysReadMax) +
-                       " keys together"};
+    return refusal(Code::too_many_keys_read, kKeysReadMax);
   }
   std::set<std::string_view> written;
   for (const KeyWrite& write : transaction.writes) {
     const auto& key = key_of(write);
     if (auto status = check_key(key); !status) return status;
-    if (!written.insert(key).second) return base::Error{"a transaction writes each key once"};
+    if (!written.insert(key).second) return refusal(Code::key_written_twice);
     const auto* put = base::get_if<PutKey>(&write);
     if (put != nullptr && put->value.size() > kValueBytesMax) {
-      return base::Error{"a value has at most " + std::to_string(kValueBytesMax) + " bytes, not " +
-                         std::to_string(put->value.size())};
+      return refusal(Code::key_value_too_long, kValueBytesMax, put->value.size());
     }
     bytes += key.size() + (put == nullptr ? 0 : put->value.size());
   }
@@ -112,9 +109,7 @@ base::Status check(const Transaction& transaction) {
   if (parts <= 2 * kTransactionPartsMax && transaction.writes.size() <= kTransactionPartsMax &&
       bytes <= kTransactionBytesMax)
     return base::Done{};
-  return base::Error{"a transaction writes at most " + std::to_string(kTransactionPartsMax) +
-                     " keys, reads as many, and has " + std::to_string(kTransactionBytesMax / 1'024) +
-                     " KiB"};
+  return refusal(Code::transaction_too_large, kTransactionPartsMax, kTransactionBytesMax / 1'024);
 }
 
 const std::string& key_of(const KeyWrite& write) {

@@ -49,7 +49,7 @@ bool contains(const KeyRange& range, std::string_view key);
 bool overlap(const KeyRange& one, const KeyRange& other);
 // Neither end is longer than the first key behind the longest one. To be asked before anything else is made
 // of a range that came from a client.
-base::Status check(const KeyRange& range);
+Checked<> check(const KeyRange& range);
 // The narrowest pattern of rights that covers the range.
 std::string pattern_of(const KeyRange& range);
 
@@ -115,7 +115,7 @@ struct Transaction {
   FIELDS(keys, ranges, writes, values);
 };
 // Its bounds, but that of a single value.
-base::Status check(const Transaction& transaction);
+Checked<> check(const Transaction& transaction);
 struct Committed {
   Revision revision;               // of the last key that was written; 0: none was
   std::uint64_t erased = 0;        // keys that were there

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/api/refusal.hpp"
 #include "core/base/fields.hpp"
 #include "core/base/id.hpp"
 #include "core/base/result.hpp"
@@ -63,6 +64,6 @@ struct Period {
 
 // `/`-separated printable UTF-8 of at most 256 bytes, without spaces and `,` `=` `:`, not beginning with `-`
 // or `/`, not ending in `/`, no empty part. Says in one line what is wrong and what would be right.
-base::Status check_name(std::string_view name);
+Checked<> check_name(std::string_view name);
 
 }  // namespace lock

@@ -9,15 +9,24 @@
 
 namespace base {
 
-struct Error {
-  std::string message;
+enum class ErrorCode : unsigned char {
+  invalid,  // The input is malformed, damaged or out of range.
+  too_new,  // The input comes from a newer version of the program.
+  system,   // A call to the operating system failed.
 };
 
-template <class T>
+struct Error {
+  std::string message;
+  ErrorCode code = ErrorCode::invalid;
+
+  const std::string& text() const { return message; }
+};
+
+template <class T, class E = Error>
 class [[nodiscard]] Result {
  public:
   Result(T value) : state_(std::move(value)) {}
-  Result(Error error) : state_(std::move(error)) {}
+  Result(E error) : state_(std::move(error)) {}
 
   bool ok() const { return state_.index() == 0; }
   explicit operator bool() const { return ok(); }
@@ -30,11 +39,11 @@ class [[nodiscard]] Result {
   const T* operator->() const { return &value(); }
 
   // Only where not ok().
-  const std::string& error() const { return base::get<Error>(state_).message; }
-  Error failure() const { return Error{error()}; }
+  decltype(auto) error() const { return base::get<E>(state_).text(); }
+  E failure() const { return base::get<E>(state_); }
 
  private:
-  base::Variant<T, Error> state_;
+  base::Variant<T, E> state_;
 };
 
 struct Done {};

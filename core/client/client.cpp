@@ -183,11 +183,8 @@ void Client::unsayable(Turn& turn, const Unsayable& unsayable) {
     link_.leave(turn.now, {}, turn.effects);
     return link_lost(turn);
   }
-  const auto number = [](base::Level level) { return std::to_string(level.value); };
   CHECK(
-      answer(turn, found.mapped(),
-             lock::Refused{"this needs level " + number(unsayable.needed) + ", and the servers know level " +
-                           number(unsayable.known) + " only: upgrade them first"}));
+      answer(turn, found.mapped(), refusal(lock::Code::servers_too_old, unsayable.needed, unsayable.known)));
 }
 
 void Client::run_deadlines(Turn& turn) {

@@ -69,7 +69,7 @@ class Client {
     bool after_close = false;         // an Operation that was begun while the session was closing
     std::optional<Asked> asked = {};  // of what is no Operation
     std::uint32_t in_doubt = 0;       // of a CloseSession or an Admin, as in Numbered
-    std::string busy = {};            // why a server has put it off
+    std::optional<lock::Refused> busy = {};  // why a server has put it off
   };
   // An Acquire or Once that is being taken back.
   struct Undo {

@@ -123,7 +123,7 @@ using Input = base::Variant<Begin, GiveUp, Connected, Disconnected, Received, Un
 // that got it refused it unread, or it was cancelled, or what it was granted has been given back. A query has
 // no effect, so it ends only so.
 struct TimedOut {
-  std::string why = {};  // where a server has put it off: its quota
+  std::optional<lock::Refused> why = {};  // where a server has put it off
 };
 // It was sent, and nobody knows what became of it.
 struct Unknown {};

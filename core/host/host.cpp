@@ -15,7 +15,7 @@ constexpr lock::Millis kMovePatience{5'000};
 lock::Reply in_words_of_the_first_level(const lock::Reply& reply) {
   // To ask elsewhere is to wait.
   if (base::holds_alternative<lock::Busy>(reply)) return lock::NotLeader{};
-  return lock::Refused{"the answer is of a later version: install a newer client"};
+  return refusal(lock::Code::client_too_old);
 }
 
 }  // namespace

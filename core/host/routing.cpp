@@ -116,7 +116,7 @@ bool Host::steers(const CallId& id) {
   const auto* transfer = base::get_if<lock::TransferLeadership>(admin);
   if (move == nullptr && (transfer == nullptr || !transfer->group)) return false;
   if (const auto movable = move != nullptr ? lock::check_movable(move->names) : base::Done{}; !movable)
-    return answer(id, lock::Refused{movable.error()}), true;
+    return answer(id, movable.failure()), true;
   // The call keeps its question.
   const auto announced = [this, id, move, transfer](lock::Reply reply) {
     if (!base::holds_alternative<lock::MapChanged>(reply)) return answer(id, std::move(reply));
@@ -197,7 +197,7 @@ void Host::go_on(const CallId& id, GroupId asked, const lock::Elsewhere& elsewhe
     // The keys are split between two groups until their move is complete. A watch may have sent changes.
     const auto* query = base::get_if<lock::Query>(&request);
     if (query != nullptr && lock::stands(*query)) return answer(id, lock::LeadershipLost{});
-    return answer(id, lock::Busy{kKeysMovingRetry, "the keys are moving to another group"});
+    return answer(id, lock::Busy{kKeysMovingRetry, refusal(lock::Code::keys_are_moving)});
   }
   if (command != nullptr && elsewhere.name != first &&
       std::ranges::count(lock::names_in(command->operation), elsewhere.name) != 0)

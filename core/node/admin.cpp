@@ -7,13 +7,13 @@
 #include "core/base/check.hpp"
 #include "core/base/overload.hpp"
 #include "core/node/node.hpp"
+#include "core/node/raft_refusal.hpp"
 
 namespace node {
 namespace {
 
 constexpr std::size_t kAskingMax = 256;
 constexpr std::size_t kAddressBytesMax = 256;
-constexpr const char* kAddressBounds = "a server's address has 1 to 256 bytes";
 
 bool is_for_any_server(const lock::Admin& request) {
   return base::holds_alternative<lock::TakeSnapshot>(request) ||
@@ -35,11 +35,11 @@ const char* role_of(const raft::Member& member, bool leads) {
 }
 
 // What of a change has not come about yet. In one line: what makes no sense.
-base::Result<raft::Change> remaining(const raft::Configuration& now, const lock::ChangeMembers& wanted) {
+lock::Checked<raft::Change> remaining(const raft::Configuration& now, const lock::ChangeMembers& wanted) {
   raft::Change change;
   for (const auto id : wanted.remove) {
     if (!id || id > now.last_id) {
-      return base::Error{"server " + std::to_string(id.value) + " has never been a member"};
+      return refusal(lock::Code::never_a_member, id);
     }
     if (now.find(id)) change.remove.push_back(id);
   }
@@ -56,10 +56,10 @@ base::Result<raft::Change> remaining(const raft::Configuration& now, const lock:
     if (!member || member->priority != priority) change.priorities.emplace_back(id, priority);
   }
   for (const auto& [id, address] : wanted.addresses) {
-    if (address.empty() || address.size() > kAddressBytesMax) return base::Error{kAddressBounds};
+    if (address.empty() || address.size() > kAddressBytesMax) return refusal(lock::Code::bad_address);
     for (const auto& member : now.members) {
       if (member.id != id && member.address == address)
-        return base::Error{"server " + std::to_string(member.id.value) + " has the address " + address};
+        return refusal(lock::Code::address_in_use, member.id, address);
     }
     const auto* member = now.find(id);
     if (!member || member->address != address) change.addresses.emplace_back(id, address);
@@ -88,7 +88,7 @@ void Node::serve_admin(Instant now) {
   for (std::size_t waiting = 0; waiting < admin_.size();) {
     auto& asking = admin_[waiting];
     if (waiting >= kAskingMax) {
-      respond(asking.ticket, lock::Refused{"too many requests of operators are under way; try again"});
+      respond(asking.ticket, refusal(lock::Code::too_many_admin_requests));
     } else if (!raft_.is_leader() && !is_for_any_server(asking.request)) {
       respond(asking.ticket, asking.begun ? lock::Reply(lock::LeadershipLost{}) : redirection());
     } else if (auto refused = refuse(asking)) {
@@ -128,18 +128,15 @@ bool Node::serve(Instant now, Asking& asking) {
 
 bool Node::serve(Instant now, Asking& asking, const lock::AddMember& request) {
   if (request.address.empty() || request.address.size() > kAddressBytesMax) {
-    respond(asking.ticket, lock::Refused{kAddressBounds});
+    respond(asking.ticket, refusal(lock::Code::bad_address));
     return true;
   }
   if (request.incarnation == 0) {
-    respond(asking.ticket, lock::Refused{"a server that joins draws an incarnation, which isn't 0"});
+    respond(asking.ticket, refusal(lock::Code::zero_incarnation));
     return true;
   }
   if (const auto level = raft_.configuration().level; request.newest < level) {
-    respond(asking.ticket,
-            lock::Refused{"the cluster runs level " + std::to_string(level.value) +
-                          ", and the server that joins knows level " + std::to_string(request.newest.value) +
-                          " only: install the lockd of the others there"});
+    respond(asking.ticket, refusal(lock::Code::joiner_too_old, level, request.newest));
     return true;
   }
   const auto& members = raft_.configuration().members;
@@ -150,8 +147,7 @@ bool Node::serve(Instant now, Asking& asking, const lock::AddMember& request) {
       return true;
     }
     if (member.address != request.address) continue;
-    respond(asking.ticket, lock::Refused{"server " + std::to_string(member.id.value) + " has the address " +
-                                         request.address + ": remove it first, it has lost its memory"});
+    respond(asking.ticket, refusal(lock::Code::address_of_lost_member, member.id, request.address));
     return true;
   }
   raft::Change change;
@@ -170,17 +166,23 @@ bool Node::serve(Instant now, Asking& asking, const lock::AddMember& request) {
 
 // Whether it has begun, or waits for what may pass by itself; else it is refused.
 bool Node::begin(Instant now, Asking& asking, const raft::Change& change, lock::Millis patience) {
-  auto obstacle = raft_.obstacle(now, change);
+  struct Obstacle {
+    lock::Refused refused;
+    bool may_pass = false;
+  };
+  std::optional<Obstacle> obstacle;
+  if (const auto found = raft_.obstacle(now, change))
+    obstacle = Obstacle{refusal_of(*found, raft_.configuration().level), found->may_pass};
   if (!obstacle && voters_after(raft_.configuration(), change) > lock::kVotersMax)
-    obstacle = {"at most " + std::to_string(lock::kVotersMax) + " servers vote; more may be learners"};
+    obstacle = Obstacle{refusal(lock::Code::too_many_voters, lock::kVotersMax)};
   if (!obstacle && !change.remove.empty() && machine_.placement() != nullptr) {
     asking.drains = true;
-    obstacle = replicas_in_the_way(change.remove);
+    if (auto refused = replicas_in_the_way(change.remove)) obstacle = Obstacle{std::move(*refused), true};
   }
   if (obstacle) {
     const bool waits = patience == lock::Millis(0) || now - asking.since < patience;
     if (obstacle->may_pass && waits) return true;
-    respond(asking.ticket, lock::Refused{obstacle->why});
+    respond(asking.ticket, obstacle->refused);
     return false;
   }
   CHECK(raft_.change(now, change).ok());
@@ -194,14 +196,12 @@ bool Node::serve(Instant now, Asking& asking, const lock::ChangeMembers& request
   for (const auto& [id, address] : request.addresses) {
     if (!forgetful_.contains(id)) continue;
     // A copy of a folder has forgotten votes as well.
-    respond(asking.ticket,
-            lock::Refused{"server " + std::to_string(id.value) + " lacks entries that it had acknowledged: " +
-                          "remove it, and let it join with an empty folder"});
+    respond(asking.ticket, refusal(lock::Code::member_lost_entries, id));
     return true;
   }
   const auto change = remaining(raft_.configuration(), request);
   if (!change.ok()) {
-    respond(asking.ticket, lock::Refused{change.error()});
+    respond(asking.ticket, change.failure());
     return true;
   }
   if (!is_nothing(change.value())) return !begin(now, asking, change.value(), request.patience);
@@ -219,8 +219,7 @@ bool Node::serve(Instant now, Asking& asking, const lock::TransferLeadership& re
     if (!asking.begun) {
       respond(asking.ticket, redirection());
     } else if (request.to && server(*leader) != request.to) {
-      respond(asking.ticket,
-              lock::Refused{"server " + std::to_string(server(*leader).value) + " leads instead"});
+      respond(asking.ticket, refusal(lock::Code::other_server_leads, server(*leader)));
     } else {
       respond(asking.ticket, lock::Transferred{server(*leader)});
     }
@@ -231,8 +230,7 @@ bool Node::serve(Instant now, Asking& asking, const lock::TransferLeadership& re
     return false;
   }
   if (asking.begun) {
-    respond(asking.ticket, lock::Refused{"the target did not take over in time; server " +
-                                         std::to_string(server(raft_.self()).value) + " leads on"});
+    respond(asking.ticket, refusal(lock::Code::transfer_timed_out, server(raft_.self())));
     return true;
   }
   if (request.to == server(raft_.self())) {
@@ -251,9 +249,8 @@ bool Node::serve(Instant now, Asking& asking, const lock::TransferLeadership& re
   }
   // Raft's words have the numbers of replicas.
   const bool is_of_a_replica = config_.group && request.to;
-  respond(asking.ticket, lock::Refused{is_of_a_replica ? "server " + std::to_string(request.to.value) +
-                                                             " doesn't vote in that group, or doesn't answer"
-                                                       : begun.error()});
+  respond(asking.ticket, is_of_a_replica ? refusal(lock::Code::replica_unavailable, request.to)
+                                         : refusal_of(begun.failure(), raft_.configuration().level));
   return true;
 }
 

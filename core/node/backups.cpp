@@ -23,19 +23,17 @@ lock::Reply Node::backup(const lock::GetBackup& query) {
     if (applied_ < raft_.log().snapshot().at.index || !applied_) return redirection();
     at = applied_.value;
     if (backups_.size() >= kBackupsMax && !backups_.contains(at) && !forget_a_backup())
-      return lock::Refused{std::to_string(kBackupsMax) + " backups are under way here; try again"};
+      return refusal(lock::Code::too_many_backups, kBackupsMax);
     if (!backups_.contains(at))
       backups_.emplace(at,
                        Backup{raft_.log().meta_at(applied_), lock::Image(machine_, kBackupLevelMax), now_});
   }
   const auto found = backups_.find(at);
-  if (found == backups_.end())
-    return lock::Refused{"this server has no backup of entry " + std::to_string(at) +
-                         " under way: begin anew"};
+  if (found == backups_.end()) return refusal(lock::Code::no_such_backup, at);
   auto& backup = found->second;
   backup.asked = now_;
   auto piece = backup.image.piece(query.cursor, config_.snapshots.piece_bytes);
-  if (piece.bytes.empty()) return lock::Refused{"no piece of a backup begins there"};
+  if (piece.bytes.empty()) return refusal(lock::Code::bad_backup_position);
   // With several groups a client may drop a backup after its first piece, because names have moved.
   backup.may_make_room = piece.next.empty() || (query.cursor.empty() && machine_.placement() != nullptr);
   lock::BackupSource source{config_.cluster.value, at, backup.meta.at.term.value, {}, LOCKD_VERSION};

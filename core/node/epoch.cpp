@@ -58,9 +58,7 @@ std::optional<lock::Busy> CounterPacer::admit(base::Instant now, const lock::Mac
   const auto credit = std::min(now - used_until_, kCreditMax);
   if (cost > credit) {
     return lock::Busy{std::chrono::ceil<lock::Millis>(cost - credit),
-                      "after a restore or a recovery this group makes at most " +
-                          std::to_string(std::chrono::seconds(1) / kPacePerNumber / stride) +
-                          " grants and writes a second"};
+                      refusal(lock::Code::paced, std::chrono::seconds(1) / kPacePerNumber / stride)};
   }
   used_until_ = now - (credit - cost);
   return std::nullopt;

@@ -79,9 +79,7 @@ bool Node::set_aside_later_level(Ticket ticket, const lock::Command& command) {
 void Node::answer(Ticket ticket, base::Level needed) {
   // It has risen meanwhile: the client asks again.
   if (machine_.level() >= needed) return respond(ticket, lock::NotLeader{});
-  respond(ticket,
-          lock::Refused{"this needs level " + std::to_string(needed.value) + ", and the cluster runs level " +
-                        std::to_string(machine_.level().value) + ": see lockctl members"});
+  respond(ticket, refusal(lock::Code::cluster_level_too_low, needed, machine_.level()));
 }
 
 bool Node::serve(Instant now, Asking& asking, const lock::RaiseLevel&) {
@@ -103,8 +101,7 @@ bool Node::serve(Instant now, Asking& asking, const lock::RaiseLevel&) {
     }
   }
   respond(asking.ticket, why.empty() ? lock::Reply(lock::LevelRaised{level})
-                                     : lock::Refused{"the cluster stays at level " +
-                                                     std::to_string(level.value) + ": " + why});
+                                     : refusal(lock::Code::level_not_raised, level, why));
   return true;
 }
 

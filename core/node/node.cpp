@@ -298,8 +298,7 @@ void Node::propose_batch(Instant now, std::size_t begin, std::size_t end) {
   const std::size_t bytes_max = is_letter ? kLetterBytesMax : kEntryBytesMax;
   if (encoded.size() > bytes_max) {
     // Every server refuses it unread, so its retries get the same answer and it never happens.
-    return respond(batch_tickets_[begin],
-                   lock::Refused{"a request has at most " + std::to_string(bytes_max) + " bytes"});
+    return respond(batch_tickets_[begin], refusal(lock::Code::request_too_large, bytes_max));
   }
   counters_.batch_commands.add(end - begin);
   const auto at = raft_.propose(now, raft::Command{base::Bytes(std::move(encoded))});

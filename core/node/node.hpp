@@ -435,7 +435,7 @@ class Node {
   bool serve(Instant now, Asking& asking, const lock::ChangeMap& request);
   bool can_place() const;
   void propose_placing(const Asking& asking, lock::Command command);
-  std::optional<raft::Obstacle> replicas_in_the_way(const std::vector<NodeId>& leaving) const;
+  std::optional<lock::Refused> replicas_in_the_way(const std::vector<NodeId>& leaving) const;
 
   // stalled_disk.cpp
   void follow_stall(Instant now);

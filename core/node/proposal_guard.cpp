@@ -22,9 +22,7 @@ std::optional<lock::Refused> refuse_oversized(const lock::Machine& applied, cons
   const auto letter = applied.preview(move);
   const std::size_t bytes = letter ? wire::encoded_size(letter) : 0;
   if (bytes <= kMoveBytesMax) return std::nullopt;
-  return lock::Refused{"cannot move these names now: " + std::to_string(bytes >> 10) +
-                       " KiB of holds, waiters and records would have to move at once, and the limit is " +
-                       std::to_string(kMoveBytesMax >> 10) + " KiB; retry when fewer are held together"};
+  return refusal(lock::Code::move_too_large, bytes >> 10, kMoveBytesMax >> 10);
 }
 
 std::optional<lock::MessagesReceived> reply_to_repeat(const lock::Machine& applied,
@@ -43,9 +41,7 @@ std::optional<lock::Reply> guard_level_2(const lock::Machine& applied, const loc
   if (move == nullptr || move->to == applied.group()) return std::nullopt;
   const auto is_moved = [&](const lock::KeyRange& keys) { return lock::overlap(keys, move->names); };
   if (std::ranges::none_of(applied.names_here(lock::key_scope()), is_moved)) return std::nullopt;
-  return lock::Refused{
-      "moving the keys (kv:) to another group needs level 3, and the cluster runs level 2: finish the "
-      "upgrade first, see lockctl members"};
+  return refusal(lock::Code::key_move_needs_level);
 }
 
 bool is_transaction(const lock::Command& command) {

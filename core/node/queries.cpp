@@ -107,8 +107,7 @@ void Node::answer(const Reading& reading, bool is_confirmed) {
 std::optional<lock::Refused> Node::refuse(const lock::Identity& by, const lock::Query& query) const {
   if (base::holds_alternative<lock::GetHealth>(query)) return std::nullopt;
   const auto* keys = base::get_if<lock::GetKeys>(&query);
-  if (const auto status = keys ? lock::check(keys->range) : base::Status(base::Done{}); !status)
-    return lock::Refused{status.error()};
+  if (const auto status = keys ? lock::check(keys->range) : base::Done{}; !status) return status.failure();
   const auto now = read_time();
   if (auto refused = machine_.refuse_unknown(by, now); refused || machine_.policy().is_open()) return refused;
   const auto see = [&](const std::string& names) {

@@ -17,8 +17,7 @@ std::optional<lock::Busy> Rates::admit(base::Instant now, const lock::Policy& po
       return lock::covers(under, name);
     };
     if (!quota.requests || std::ranges::none_of(names, is_under)) continue;
-    const auto most = std::to_string(*quota.requests);
-    const std::string why = "the quota of " + pattern + " is " + most + " requests a second at each server";
+    const auto why = refusal(lock::Code::quota_requests, pattern, *quota.requests);
     if (*quota.requests == 0) return lock::Busy{std::chrono::milliseconds(1000), why};
     const auto each =
         kBurst / static_cast<std::int64_t>(std::min<std::uint64_t>(*quota.requests, 1'000'000'000));

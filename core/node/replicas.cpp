@@ -116,34 +116,31 @@ bool Node::serve(Instant now, Asking& asking, const lock::ChangeMap& request) {
   const auto* place = base::get_if<lock::PlaceReplicas>(&request.change);
   if (place == nullptr) return serve<lock::ChangeMap>(now, asking, request);
   if (!can_place()) return false;
-  const auto refuse = [&](std::string why) {
-    respond(asking.ticket, lock::Refused{std::move(why)});
+  const auto refuse = [&](lock::Refused refused) {
+    respond(asking.ticket, std::move(refused));
     return true;
   };
   if (place->version == 0 && machine_.map().placement_policy.replicas == 0)
-    return refuse("every group is on all servers that vote: first `lockctl groups set --replicas N`");
+    return refuse(refusal(lock::Code::replicas_not_set));
   const auto all = candidates(now);
   const auto least = std::min<std::size_t>(machine_.map().placement_policy.replicas, all.size());
   if (place->version == 0 && place->servers.size() < least)
-    return refuse("a group is on " + std::to_string(least) +
-                  " servers: give as many, or `lockctl groups set --replicas N`");
+    return refuse(refusal(lock::Code::too_few_replicas, least));
   for (const NodeId server : place->servers) {
     if (std::ranges::count(all, server, &Candidate::server) == 0)
-      return refuse("server " + std::to_string(server.value) + " is no member, or is being removed");
+      return refuse(refusal(lock::Code::server_not_eligible, server));
   }
   propose_placing(asking, request);
   return true;
 }
 
-std::optional<raft::Obstacle> Node::replicas_in_the_way(const std::vector<NodeId>& leaving) const {
+std::optional<lock::Refused> Node::replicas_in_the_way(const std::vector<NodeId>& leaving) const {
   if (!placing_ || applied_ < std::max(*placing_, raft_.commit()))
-    return raft::Obstacle{"groups are being placed; try again", true};
+    return refusal(lock::Code::placement_in_progress);
   for (const auto& [group, replicas] : machine_.map().groups) {
     for (const NodeId server : leaving) {
       if (!replicas.on(server)) continue;
-      return raft::Obstacle{"group " + std::to_string(group.value) + " has not left server " +
-                                std::to_string(server.value) + " yet: see lockctl groups",
-                            true};
+      return refusal(lock::Code::server_has_replicas, group, server);
     }
   }
   return std::nullopt;

@@ -31,7 +31,7 @@ void Node::wait(Ticket ticket, const lock::Identity& by, const lock::WaitStatus&
   if (halted_) return respond(ticket, redirection());
   // Of a name that can't be, it would wait for ever.
   if (const auto name = lock::check_name(wait.name); !name) {
-    return respond(ticket, lock::Refused{name.error()});
+    return respond(ticket, name.failure());
   }
   if (machine_.wait_is_over(wait)) return respond(ticket, view(lock::GetStatus{wait.name}, by));
   if (gone_.erase(ticket)) return;
@@ -58,7 +58,7 @@ void Node::answer_waits(const std::string& name) {
 
 void Node::stand(Ticket ticket, const lock::Identity& by, const lock::Watch& watch, bool is_confirmed) {
   if (halted_) return respond(ticket, redirection());
-  if (const auto name = Watches::check(watch); !name) return respond(ticket, lock::Refused{name.error()});
+  if (const auto name = Watches::check(watch); !name) return respond(ticket, name.failure());
   if (gone_.erase(ticket)) return;
   auto missed = watches_.stand(ticket, {watch.name, index_of(watch, machine_)}, is_confirmed);
   standing_[ticket] = Watching{watch.name, by};

@@ -23,12 +23,12 @@ bool covers(std::string_view watched, std::string_view name) {
 
 }  // namespace
 
-base::Status Watches::check(const lock::Watch& watch) {
+lock::Checked<> Watches::check(const lock::Watch& watch) {
   std::string_view name = watch.name;
   if (name.empty() || name == lock::kKeyScope) return base::Done{};
   if (lock::is_scoped(name)) {
     if (name.size() <= lock::kKeyScope.size() + lock::kKeyBytesMax) return base::Done{};
-    return base::Error{"a key has at most " + std::to_string(lock::kKeyBytesMax) + " bytes"};
+    return refusal(lock::Code::key_too_long, lock::kKeyBytesMax);
   }
   if (name.back() == '/') name.remove_suffix(1);
   return lock::check_name(name);

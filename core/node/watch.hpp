@@ -31,7 +31,7 @@ class Watches {
 
   // A name, or the beginning of names with the slash at its end, or nothing for all. The same of keys, behind
   // lock::kKeyScope.
-  static base::Status check(const lock::Watch& watch);
+  static lock::Checked<> check(const lock::Watch& watch);
 
   // Nothing up to `index` is known. Only while no watch stands.
   void begin(std::uint64_t index);

@@ -7,10 +7,6 @@
 namespace raft {
 namespace {
 
-std::string name(NodeId id) {
-  return "server " + std::to_string(id.value);
-}
-
 Member* find(Configuration& configuration, NodeId id) {
   return const_cast<Member*>(std::as_const(configuration).find(id));
 }
@@ -82,47 +78,48 @@ Configuration bootstrap(std::uint64_t voters, const std::vector<std::string>& ad
   return configuration;
 }
 
-base::Result<Configuration> changed(const Configuration& from, const Change& change) {
+base::Result<Configuration, Obstacle> changed(const Configuration& from, const Change& change) {
+  using enum Obstacle::Reason;
   CHECK(!from.is_joint());
   Configuration to = from;
   for (const NodeId id : change.remove) {
     Member* member = find(to, id);
-    if (!member) return base::Error{name(id) + " is no member"};
+    if (!member) return Obstacle{not_a_member, id};
     member->suffrage = Suffrage::leaving;
   }
   for (const NodeId id : change.promote) {
     Member* member = find(to, id);
-    if (!member || member->suffrage == Suffrage::leaving) return base::Error{name(id) + " is no member"};
+    if (!member || member->suffrage == Suffrage::leaving) return Obstacle{not_a_member, id};
     member->suffrage = Suffrage::voter;
     member->promote = false;
   }
   for (const NodeId id : change.demote) {
     Member* member = find(to, id);
-    if (!member || member->suffrage == Suffrage::leaving) return base::Error{name(id) + " is no member"};
+    if (!member || member->suffrage == Suffrage::leaving) return Obstacle{not_a_member, id};
     member->suffrage = Suffrage::learner;
   }
   for (const auto& [id, priority] : change.priorities) {
     Member* member = find(to, id);
-    if (!member) return base::Error{name(id) + " is no member"};
+    if (!member) return Obstacle{not_a_member, id};
     member->priority = priority;
   }
   for (const auto& [id, address] : change.addresses) {
     Member* member = find(to, id);
-    if (!member) return base::Error{name(id) + " is no member"};
+    if (!member) return Obstacle{not_a_member, id};
     member->address = address;
   }
   for (Member member : change.add) {
     if (!member.id) member.id = to.last_id.next();
-    if (find(to, member.id)) return base::Error{name(member.id) + " is a member"};
+    if (find(to, member.id)) return Obstacle{already_a_member, member.id};
     to.last_id = std::max(to.last_id, member.id);
     member.suffrage = Suffrage::learner;
     member.outgoing = false;
     const auto place = std::ranges::upper_bound(to.members, member.id, {}, &Member::id);
     to.members.insert(place, std::move(member));
   }
-  if (to.voters() == 0) return base::Error{"no voter would be left"};
+  if (to.voters() == 0) return Obstacle{no_voter_left};
   if (const auto most = members_max(to.level); settled(to).members.size() > most)
-    return base::Error{"a cluster has at most " + std::to_string(most) + " servers"};
+    return Obstacle{too_many_members, {}, most};
   to.last_id = std::max(to.last_id, change.last_id);
   return joined(from, std::move(to));
 }

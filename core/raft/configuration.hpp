@@ -10,6 +10,7 @@
 #include "core/base/id.hpp"
 #include "core/base/level.hpp"
 #include "core/base/result.hpp"
+#include "core/raft/obstacle.hpp"
 
 namespace raft {
 
@@ -77,9 +78,9 @@ struct Change {
   std::vector<NodeId> demote;  // voters that become learners
   NodeId last_id;              // no id up to this one is given out any more
 };
-// The configuration after a change, joint where votes change. `from` isn't joint. In one line, why not: an
+// The configuration after a change, joint where votes change. `from` isn't joint. Or why not: an
 // unknown server, no voter left, too many.
-base::Result<Configuration> changed(const Configuration& from, const Change& change);
+base::Result<Configuration, Obstacle> changed(const Configuration& from, const Change& change);
 // The end of a joint change.
 Configuration settled(const Configuration& joint);
 

@@ -13,8 +13,11 @@ namespace {
 // How far behind the commit index a learner may be when it becomes a voter: less than is under way anyhow.
 constexpr std::uint64_t kCaughtUpWithin = 64;
 
-std::string name_of(NodeId id) {
-  return "server " + std::to_string(id.value);
+using Reason = Obstacle::Reason;
+
+Obstacle passing(Obstacle obstacle) {
+  obstacle.may_pass = true;
+  return obstacle;
 }
 
 }  // namespace
@@ -58,8 +61,8 @@ bool Raft::change_is_under_way() const {
   return log_.configuration_index() > commit_ || configuration().is_joint();
 }
 
-base::Status Raft::change(Instant now, const Change& change) {
-  if (const auto obstacle = this->obstacle(now, change)) return base::Error{obstacle->why};
+base::Result<base::Done, Obstacle> Raft::change(Instant now, const Change& change) {
+  if (const auto obstacle = this->obstacle(now, change)) return *obstacle;
   auto next = changed(configuration(), change);
   CHECK(next.ok());
   if (next.value() != configuration()) propose_configuration(now, std::move(next).value());
@@ -67,25 +70,24 @@ base::Status Raft::change(Instant now, const Change& change) {
 }
 
 std::optional<Obstacle> Raft::obstacle(Instant now, const Change& change) const {
-  if (!is_leader()) return Obstacle{"this server does not lead"};
-  if (!takes_proposals()) return Obstacle{"leadership is being handed over; try again", true};
+  if (!is_leader()) return Obstacle{Reason::not_leading};
+  if (!takes_proposals()) return passing({Reason::transfer_in_progress});
   // Without it two leaders' changes could each find a majority that knows nothing of the other's (Ongaro
   // §4.1, as corrected in 2015).
-  if (!commit_is_current())
-    return Obstacle{"the leader is new and has committed nothing yet; try again", true};
-  if (change_is_under_way()) return Obstacle{"another change of the members is under way; try again", true};
+  if (!commit_is_current()) return passing({Reason::leader_is_new});
+  if (change_is_under_way()) return passing({Reason::change_in_progress});
   const auto next = changed(configuration(), change);
-  if (!next.ok()) return Obstacle{next.error()};
+  if (!next.ok()) return next.failure();
   if (next.value() == configuration()) return std::nullopt;
   const auto after = settled(next.value());
   for (const NodeId id : change.promote) {
     if (!configuration().is_voter(id) && !has_caught_up(now, id, kCaughtUpWithin))
-      return Obstacle{why_no_vote(now, id), true};
+      return passing(why_no_vote(now, id));
   }
   if (!is_quorum(after, [&](NodeId id) { return id == config_.self || answers(now, id); }))
     // Whoever has moved is on its way.
-    return Obstacle{"too few of the servers that would vote answer: the cluster would stand still",
-                    awaits_first_answers(now) || !change.addresses.empty()};
+    return Obstacle{
+        Reason::quorum_unreachable, {}, 0, awaits_first_answers(now) || !change.addresses.empty()};
   return lag_of_quorum(now, after);
 }
 
@@ -99,7 +101,7 @@ std::optional<Obstacle> Raft::lag_of_quorum(Instant now, const Configuration& af
     return member.suffrage == Suffrage::voter && answers(now, member.id) && !follows(member.id);
   });
   CHECK(lags != after.members.end());
-  return Obstacle{"the cluster would stand still: " + why_no_vote(now, lags->id), true};
+  return passing({Reason::quorum_lags, lags->id, why_no_vote(now, lags->id).number});
 }
 
 // Whether that peer has answered this leader, and not long ago. Whoever hasn't may be down for long.
@@ -116,15 +118,10 @@ bool Raft::has_caught_up(Instant now, NodeId id, std::uint64_t within) const {
   return match && match.value + within >= commit_.value;
 }
 
-std::string Raft::why_no_vote(Instant now, NodeId id) const {
-  if (is_too_old(id)) {
-    return name_of(id) + " knows level " + std::to_string(known_level(id).value) +
-           " only, and the cluster runs level " + std::to_string(configuration().level.value);
-  }
-  if (!answers(now, id)) return name_of(id) + " does not answer";
-  const auto match = base::get<Leader>(role_).peers.at(id).match.value;
-  return name_of(id) + " has not caught up: it lacks " + std::to_string(commit_.value - match) +
-         " entries of the log";
+Obstacle Raft::why_no_vote(Instant now, NodeId id) const {
+  if (is_too_old(id)) return {Reason::server_too_old, id, known_level(id).value};
+  if (!answers(now, id)) return {Reason::server_unreachable, id};
+  return {Reason::server_lags, id, commit_.value - base::get<Leader>(role_).peers.at(id).match.value};
 }
 
 bool Raft::awaits_first_answers(Instant now) const {
@@ -187,16 +184,16 @@ NodeId Raft::successor(Instant now) const {
   return best;
 }
 
-base::Status Raft::transfer(Instant now, NodeId to) {
+base::Result<base::Done, Obstacle> Raft::transfer(Instant now, NodeId to) {
   auto* leader = base::get_if<Leader>(&role_);
-  if (!leader) return base::Error{"this server does not lead"};
-  if (leader->transfer) return base::Error{"leadership is being handed over already"};
+  if (!leader) return Obstacle{Reason::not_leading};
+  if (leader->transfer) return Obstacle{Reason::second_transfer};
   if (to == config_.self) return base::Done{};
   if (!to) to = successor(now);
-  if (!to) return base::Error{"there is no other voter that answers"};
+  if (!to) return Obstacle{Reason::no_successor};
   const Member* member = configuration().find(to);
-  if (!member || member->suffrage != Suffrage::voter) return base::Error{name_of(to) + " is no voter"};
-  if (!answers(now, to)) return base::Error{why_no_vote(now, to)};
+  if (!member || member->suffrage != Suffrage::voter) return Obstacle{Reason::not_a_voter, to};
+  if (!answers(now, to)) return why_no_vote(now, to);
   ++counters_.transfers_begun;
   leader->transfer = Transfer{to, now + config_.tuning.election_max};
   return base::Done{};

@@ -55,13 +55,6 @@ enum class ReadBy : std::uint8_t {
           // §6.4.1); rests on the bound on clock drift. Where no lease holds: by a round
 };
 
-// What stands in the way of a change of the members.
-struct Obstacle {
-  std::string why;  // in one line
-  // By itself, and perhaps soon: a server catches up, or is yet to answer a new leader; another change ends.
-  bool may_pass = false;
-};
-
 // A piece of a snapshot that has come in.
 struct ArrivedPiece {
   std::uint64_t number = 0;
@@ -104,10 +97,10 @@ class Raft {
   void read_behind(Index index) { read_floor_ = index; }
 
   // Starts a change of the cluster's members (Raft §6); it is done when the configuration that is in force is
-  // committed and not joint. Refused in one line where there is an obstacle: this server doesn't lead, a
+  // committed and not joint. Refused where there is an obstacle: this server doesn't lead, a
   // change is under way, no entry of this term is committed yet (Ongaro §4.1 and its erratum of 2015), who
   // would vote doesn't answer or lags, or as changed() says.
-  base::Status change(Instant now, const Change& change);
+  base::Result<base::Done, Obstacle> change(Instant now, const Change& change);
   std::optional<Obstacle> obstacle(Instant now, const Change& change) const;
   // A new leader's first round may still be answered by some: until then it can't know who is alive. Over
   // within Tuning::election_min.
@@ -121,7 +114,7 @@ class Raft {
   base::Level known_level(NodeId peer) const;
   // Hands leadership to another voter that answers; 0: to the one that is furthest (see successor()). Its
   // outcome is seen in leader(). In one line, why not.
-  base::Status transfer(Instant now, NodeId to);
+  base::Result<base::Done, Obstacle> transfer(Instant now, NodeId to);
   std::optional<NodeId> transfer_target() const;
 
   // A peer lags behind the log: call offer_snapshot() before the next flush.
@@ -266,7 +259,7 @@ class Raft {
   bool answers(Instant now, NodeId id) const;
   // Answers, and lacks at most so many committed entries.
   bool has_caught_up(Instant now, NodeId id, std::uint64_t within) const;
-  std::string why_no_vote(Instant now, NodeId id) const;
+  Obstacle why_no_vote(Instant now, NodeId id) const;
   void propose_configuration(Instant now, Configuration configuration);
   void follow_transfer(Instant now);
   NodeId successor(Instant now) const;

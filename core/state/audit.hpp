@@ -46,8 +46,14 @@ struct AuditRecord {
   std::string why;
   LogTime at;
   base::Bytes by = {};  // the account whose request did it
-  FIELDS(name, what, token, who, why, at, SINCE(2, by));
+  Refused refusal = {};  // takes the place of `why` in an entry of a refusal
+  FIELDS(
+      name, what, token, who, [&] { what == AuditWhat::refused ? archive(refusal) : archive(why); }, at,
+      SINCE(2, by));
 };
+inline std::string why_of(const AuditRecord& record) {
+  return record.what == AuditWhat::refused ? released_text(record.refusal) : record.why;
+}
 
 // Entries have rising numbers; the oldest go. An entry knows the one before it whose name falls into the same
 // bucket, so that neither a new one nor the loss of an old one costs a search by name.

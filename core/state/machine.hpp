@@ -240,10 +240,10 @@ class Machine {
   Reply add_groups(const AddGroup& request);
   Reply change_map(const ChangeMap& request);
   // What the audit trail is to say; empty: nothing.
-  base::Result<std::string> carry_out(const PlaceReplicas& change);
-  base::Result<std::string> carry_out(const ReplicasPlaced& change);
-  base::Result<std::string> carry_out(const SetPlacementPolicy& change);
-  base::Result<std::string> carry_out(const Announce& change);
+  Checked<std::string> carry_out(const PlaceReplicas& change);
+  Checked<std::string> carry_out(const ReplicasPlaced& change);
+  Checked<std::string> carry_out(const SetPlacementPolicy& change);
+  Checked<std::string> carry_out(const Announce& change);
   void take_in(const RangeImported& letter);
 
   // handing_over.cpp
@@ -320,7 +320,8 @@ class Machine {
   // A token is of use to the account alone that it was granted to.
   bool is_own(const base::Bytes& by) const { return by.size() == 0 || by == account_; }
   Refused refuse_token(Token token) const;
-  void note_refusal(const std::string& name, const base::Bytes& who, const std::string& why);
+  void note_down(AuditRecord record);
+  void note_refusal(const std::string& name, const base::Bytes& who, Refused refused);
   void hide_unseen(Deadlock& deadlock) const;
   Reply change_policy(const ChangePolicy& request, Applied& out);
 

@@ -7,14 +7,11 @@ namespace lock {
 namespace {
 
 Outcome no_room(const Limits& limits) {
-  return Refused{"this session has " + std::to_string(limits.replies_per_session) +
-                 " answers that it has not acknowledged, the most that are kept; acknowledge them first"};
+  return refusal(Code::too_many_replies, limits.replies_per_session);
 }
 
 Outcome cannot_move(const std::string& name) {
-  return Refused{name +
-                 " belongs to another group than the request's first name and cannot be moved now: too much is "
-                 "held together with it, or the map of groups is full; retry later, or see lockctl groups"};
+  return refusal(Code::name_not_movable, name);
 }
 
 }  // namespace
@@ -59,6 +56,7 @@ Reply Machine::sequenced(const Sequenced& request, Applied& out) {
   }
   if (!outcome) return queued(session.waiting.at(request.sequence), stamp_);
   Reply reply = retold(*outcome);
+  if (auto* refused = base::get_if<Refused>(&*outcome)) normalize(*refused, level_);
   const bool stored = session.outcomes.emplace(request.sequence, std::move(*outcome)).second;
   CHECK(stored);
   if (placement_) session.about[request.sequence] = name_in(request.operation);
@@ -112,8 +110,7 @@ std::optional<Outcome> Machine::execute(const Caller& caller, const Operation& o
 
 Outcome Machine::cancel(const Caller& caller, const Cancel& request, Applied& out) {
   Session& session = caller.session;
-  if (request.acquire >= caller.sequence)
-    return Refused{"only an earlier request of the session can be cancelled"};
+  if (request.acquire >= caller.sequence) return refusal(Code::bad_cancel);
   // What became of it is forgotten: "cancelled" might be false.
   if (request.acquire <= session.acknowledged) return StaleSequence{};
   if (const auto known = session.outcomes.find(request.acquire); known != session.outcomes.end())
@@ -149,6 +146,7 @@ Reply Machine::retold(const Outcome& outcome) const {
 
 void Machine::answer_late(SessionId id, Sequence sequence, Outcome outcome, Applied& out) {
   Reply reply = retold(outcome);
+  if (auto* refused = base::get_if<Refused>(&outcome)) normalize(*refused, level_);
   const bool stored = sessions_.edit(id).outcomes.emplace(sequence, std::move(outcome)).second;
   CHECK(stored);
   out.answers.push_back(Answer{std::nullopt, id, sequence, std::move(reply)});

@@ -28,16 +28,15 @@ Reply Machine::recover(const Recover& request, Applied& out) {
 
 std::optional<Refused> Machine::refuse_recovery(const Recover& request) const {
   if (request.epoch_floor > kEpochMax.value) {
-    return Refused{"a recovery's lowest token is at most " + std::to_string(kEpochMax.value)};
+    return refusal(Code::bad_token_floor, kEpochMax);
   }
   // Not by the bounds in force: an operator may have moved them, and nobody reads the answer.
   constexpr Limits fixed;
   if (request.no_grants_for < Millis(0) || request.no_grants_for > fixed.record_ttl_max) {
-    return Refused{"after a recovery nothing is granted for at most " +
-                   base::format_duration(fixed.record_ttl_max)};
+    return refusal(Code::bad_grace_period, fixed.record_ttl_max);
   }
   if (request.note.size() > fixed.value_bytes) {
-    return Refused{"a recovery's note has at most " + std::to_string(fixed.value_bytes) + " bytes"};
+    return refusal(Code::recovery_note_too_long, fixed.value_bytes);
   }
   return std::nullopt;
 }
@@ -54,8 +53,7 @@ void Machine::rest_until(LogTime end) {
 }
 
 Refused Machine::resting() const {
-  return Refused{"nothing is granted yet after a forced recovery, for another " +
-                 base::format_duration(time_between(stamp_, rest_->until))};
+  return refusal(Code::grace_period, time_between(stamp_, rest_->until));
 }
 
 Machine::Freed Machine::waited_for() const {

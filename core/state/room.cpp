@@ -40,10 +40,7 @@ std::optional<Refused> Machine::refuse_growth(const Operation& operation) const 
   if (!grows) return std::nullopt;
   std::vector<NodeId> servers;
   for (const auto id : full_disks_) servers.push_back(server_of(group(), id));
-  return Refused{
-      "the disk of server " + list_of(servers) +
-      " is full: nothing new is taken or written until it has room; what is held can be renewed and "
-      "released"};
+  return refusal(Code::disk_full, list_of(servers));
 }
 
 }  // namespace lock

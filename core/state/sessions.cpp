@@ -71,19 +71,16 @@ Reply Machine::open(const OpenSession& asked) {
 
 std::optional<Refused> Machine::refuse_session(const OpenSession& request, std::size_t ancestors) const {
   if (request.ttl < limits_.ttl_min || request.ttl > limits_.ttl_max) {
-    return Refused{"a session's time to live is " + base::format_duration(limits_.ttl_min) + " to " +
-                   base::format_duration(limits_.ttl_max)};
+    return refusal(Code::bad_session_ttl, limits_.ttl_min, limits_.ttl_max);
   }
   if (request.who.size() > limits_.text_bytes) {
-    return Refused{"a client's description has at most " + std::to_string(limits_.text_bytes) + " bytes"};
+    return refusal(Code::description_too_long, limits_.text_bytes);
   }
   if (sessions_.size() >= limits_.sessions) {
-    return Refused{"there are " + std::to_string(limits_.sessions) +
-                   " sessions, the most there may be; try later"};
+    return refusal(Code::too_many_sessions, limits_.sessions);
   }
   if (ancestors > kAncestorsMax || request.shown.size() > kAncestorsMax) {
-    return Refused{"a session runs under at most " + std::to_string(kAncestorsMax) +
-                   " others, and shows as many tokens"};
+    return refusal(Code::too_many_ancestors, kAncestorsMax);
   }
   return std::nullopt;
 }

@@ -324,13 +324,14 @@ AuditTrail Machine::audit(const GetAudit& query, LogTime now) const {
   std::size_t bytes = 0;
   for (const std::uint64_t number : audit_numbers(query)) {
     const AuditRecord& record = audit_.at(number);
-    bytes += 64 + record.name.size() + record.who.size() + record.why.size() + record.by.size();
+    auto why = why_of(record);
+    bytes += 64 + record.name.size() + record.who.size() + why.size() + record.by.size();
     if (!trail.entries.empty() && (trail.entries.size() >= limits_.listed || bytes > limits_.listed_bytes)) {
       trail.more = true;
       return trail;
     }
     trail.entries.push_back({number, lock::name_of(record.what), record.token, std::string(record.who.view()),
-                             record.why, time_between(record.at, now), record.name,
+                             std::move(why), time_between(record.at, now), record.name,
                              std::string(record.by.view())});
   }
   return trail;

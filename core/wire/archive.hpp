@@ -83,6 +83,7 @@ class Writer {
     CHECK(v.ms <= kLogTimeMax);
     out_.varint(v.ms);
   }
+  void put(const lock::Refused& v) { put(lock::released_text(v)); }
   void put(lock::Rights v) { out_.u8(v.bits()); }
   template <class Kind>
   void put(base::Id<Kind> v) {
@@ -195,6 +196,7 @@ class Reader {
     v = lock::Millis(static_cast<std::int64_t>(bounded(kMillisMax, "a duration is longer than 100 years")));
   }
   void get(base::LogTime& v) { v = {bounded(kLogTimeReadMax, "a time is out of range")}; }
+  void get(lock::Refused& v) { v = lock::from_released_text(in_.text()); }
   void get(lock::Rights& v) { v = lock::Rights(in_.u8()); }
   template <class Kind>
   void get(base::Id<Kind>& v) {

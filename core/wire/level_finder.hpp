@@ -53,6 +53,7 @@ class LevelFinder {
   void look(const std::string&) {}
   void look(const base::Bytes&) {}
   void look(lock::Millis) {}
+  void look(const lock::Refused&) {}
   void look(lock::Rights) {}
   void look(base::LogTime) {}
   template <class T>

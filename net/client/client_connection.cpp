@@ -113,8 +113,7 @@ std::optional<base::Level> ClientConnection::send(const wire::ClientRequest& req
   }
   // Every server would close the connection, and the client would retry until its timeout.
   boost::asio::post(io_, [self = shared_from_this(), call = request.call] {
-    const lock::Refused refused{"a request has more than " + std::to_string(wire::kClientPayloadBytesMax) +
-                                " bytes, which no server reads"};
+    const auto refused = refusal(lock::Code::frame_too_large, wire::kClientPayloadBytesMax);
     if (!self->closed_) self->handlers_.reply({call, refused});
   });
   return std::nullopt;

@@ -27,16 +27,16 @@ namespace {
 Response refusal(const lock::Refused& refused) {
   switch (kind_of(refused)) {
     case RefusalKind::unknown_caller:
-      return problem(401, "unknown_caller", refused.why);
+      return problem(401, "unknown_caller", refused.text());
     case RefusalKind::no_right:
-      return problem(403, "forbidden", refused.why);
+      return problem(403, "forbidden", refused.text());
     case RefusalKind::no_room:
-      return problem(503, "no_room", refused.why);
+      return problem(503, "no_room", refused.text());
     case RefusalKind::session_full:
       return problem(409, "session_full",
                      "this session has answered all the requests that it can: open another");
     case RefusalKind::invalid:
-      return problem(422, "invalid", refused.why);
+      return problem(422, "invalid", refused.text());
   }
   return {};
 }
@@ -98,7 +98,7 @@ Response problem_of(const client::Outcome& outcome) {
       base::Overload{
           [](const lock::Reply& reply) { return unhoped(reply); },
           [](const client::TimedOut& timed_out) {
-            if (!timed_out.why.empty()) return problem(429, "over_quota", timed_out.why);
+            if (timed_out.why) return problem(429, "over_quota", timed_out.why->text());
             return problem(503, "unavailable",
                            "no majority of the servers answered in time; nothing was done");
           },

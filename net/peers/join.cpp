@@ -82,7 +82,7 @@ JoinAnswer ask_to_join(const Log& log, const std::vector<std::string>& endpoints
   if (!mixture.empty()) return JoinMixture{mixture};
   if (!reply) return NoAnswer{};
   if (const auto* added = base::get_if<lock::MemberAdded>(&*reply)) return *added;
-  if (const auto* refused = base::get_if<lock::Refused>(&*reply)) return JoinRefused{refused->why};
+  if (const auto* refused = base::get_if<lock::Refused>(&*reply)) return JoinRefused{refused->text()};
   return JoinRefused{std::string("an answer of another kind: ") + lock::name_of(*reply)};
 }
 

@@ -17,14 +17,14 @@ Answer failure_of(const client::Outcome& outcome) {
             if (const auto* refused = base::get_if<lock::Refused>(&reply)) {
               const auto kind = kind_of(*refused);
               if (kind == RefusalKind::no_right || kind == RefusalKind::unknown_caller)
-                return {Failure{"NOPERM " + refused->why}};
+                return {Failure{"NOPERM " + refused->text()}};
               // Some clients tell their users of no ERR.
-              return {Failure{(kind == RefusalKind::no_room ? "OOM " : "ERR ") + refused->why}};
+              return {Failure{(kind == RefusalKind::no_room ? "OOM " : "ERR ") + refused->text()}};
             }
             return error(std::string("the cluster answered something else: ") + lock::name_of(reply));
           },
           [](const client::TimedOut& timed_out) -> Answer {
-            if (!timed_out.why.empty()) return {Failure{"BUSY " + timed_out.why}};
+            if (timed_out.why) return {Failure{"BUSY " + timed_out.why->text()}};
             return {Failure{"CLUSTERDOWN no majority of the servers answered in time; nothing was done"}};
           },
           [](const client::Unknown&) -> Answer {

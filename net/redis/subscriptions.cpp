@@ -89,7 +89,7 @@ void Subscriptions::add(const std::string& channel, bool pattern, const OnStandi
         audience_.remove(wanted.channel, wanted.is_pattern);
         const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
         const auto* refused = reply ? base::get_if<lock::Refused>(reply) : nullptr;
-        if (refused) tell_({Failure{"NOPERM " + refused->why}});
+        if (refused) tell_({Failure{"NOPERM " + refused->text()}});
         stands(false);
       },
       {}, lock::Consistency::linearizable,

@@ -29,7 +29,7 @@ constexpr std::array kPhrases = {
 
 RefusalKind kind_of(const lock::Refused& refused) {
   for (const auto& phrase : kPhrases) {
-    if (refused.why.find(phrase.text) != std::string::npos) return phrase.kind;
+    if (refused.text().find(phrase.text) != std::string::npos) return phrase.kind;
   }
   return RefusalKind::invalid;
 }

@@ -11,7 +11,7 @@ namespace {
 
 bool says(const lock::Reply& reply, const char* text) {
   const auto* refused = base::get_if<lock::Refused>(&reply);
-  return refused && refused->why.find(text) != std::string::npos;
+  return refused && refused->text().find(text) != std::string::npos;
 }
 
 // Nothing has come of it, and nothing was told that only he may know who may do it.
@@ -67,11 +67,11 @@ std::optional<std::string> Permissions::judge(const lock::Command& command, cons
   if (session && base::holds_alternative<lock::SessionExpired>(reply))
     return "session " + std::to_string(session.value) + " stands, and its owner is told that it doesn't";
   if (is_for_want_of_a_right(reply))
-    return "this is allowed, and was refused: " + base::get<lock::Refused>(reply).why;
+    return "this is allowed, and was refused: " + base::get<lock::Refused>(reply).text();
   if (is_for_a_quota(reply)) {
     ++tried_["quotas_refused"];
     if (!sequenced || !is_over_quota(sequenced->operation, before))
-      return "there is room, and it was refused: " + base::get<lock::Refused>(reply).why;
+      return "there is room, and it was refused: " + base::get<lock::Refused>(reply).text();
   }
   return std::nullopt;
 }

@@ -91,7 +91,7 @@ Wrong judge_query(const PermissionRules& rules, const std::string& account, cons
   const bool may = needs_any_right ? rules.may_anything(account) : !asked || rules.may_see(account, *asked);
   if (base::holds_alternative<lock::Refused>(reply)) {
     if (!may || !is_for_want_of_a_right(reply)) return std::nullopt;
-    return "may ask this, and is refused: " + base::get<lock::Refused>(reply).why;
+    return "may ask this, and is refused: " + base::get<lock::Refused>(reply).text();
   }
   if (!may) return "may not see " + asked.value_or("anything") + ", and is answered " + lock::name_of(reply);
   for (const auto& name : names_shown(reply)) {
@@ -105,7 +105,7 @@ Wrong judge_admin(const PermissionRules& rules, const std::string& account, cons
   const bool may = rules.may_administer_all(account);
   if (base::holds_alternative<lock::Refused>(reply)) {
     if (!may || !is_for_want_of_a_right(reply)) return std::nullopt;
-    return "may ask this, and is refused: " + base::get<lock::Refused>(reply).why;
+    return "may ask this, and is refused: " + base::get<lock::Refused>(reply).text();
   }
   if (may) return std::nullopt;
   return std::string("doesn't administer the cluster, and is answered ") + lock::name_of(reply);

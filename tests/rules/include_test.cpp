@@ -116,9 +116,8 @@ const std::map<std::string, Prefixes> kMayInclude = {
 };
 // One source each, because a library is wanted there and nowhere else in its folder.
 const std::map<std::string, std::vector<std::string>> kAlso = {
-    {"cli/lockd/toml_settings.cpp", {"<toml++/"}},
-    {"sim/machine/sqlite_vfs.cpp", {"<sqlite3.h>"}},
-    {"net/dns/name_query.cpp", {"<ares.h>"}},
+    {"core/api/sentence.cpp", {"<fmt/core.h>"}},     {"cli/lockd/toml_settings.cpp", {"<toml++/"}},
+    {"sim/machine/sqlite_vfs.cpp", {"<sqlite3.h>"}}, {"net/dns/name_query.cpp", {"<ares.h>"}},
     {"net/render/base64.cpp", {"<openssl/evp.h>"}},
 };
 

@@ -39,7 +39,7 @@ class Mixed : public LoadClient {
     const auto* refused = reply_of<lock::Refused>(finished);
     if (refused == nullptr) return;
     ++samples_.failed;
-    samples_.failure = refused->why;
+    samples_.failure = refused->text();
   }
 
   template <class T>

@@ -11,7 +11,7 @@ namespace {
 int judge(const OneShot& request, const lock::Reply& reply,
           const std::function<int(const lock::Reply&)>& answered) {
   if (const auto* refused = base::get_if<lock::Refused>(&reply))
-    return fail(refused->why, request.refused_code);
+    return fail(refused->text(), request.refused_code);
   if (base::holds_alternative<lock::SessionExpired>(reply)) {
     return fail("the session expired before the servers carried it out; try again", cli::kFailed);
   }
@@ -20,8 +20,8 @@ int judge(const OneShot& request, const lock::Reply& reply,
 
 int late(const Global& global, const OneShot& request, const ClusterClient& cluster,
          const client::TimedOut& outcome) {
-  if (!outcome.why.empty()) {
-    print_error(outcome.why);
+  if (outcome.why) {
+    print_error(outcome.why->text());
   } else if (request.late.empty()) {
     print_error(why_not_reached(cluster.endpoints(), request.within.value_or(global.timeout)));
   } else {

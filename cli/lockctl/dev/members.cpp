@@ -113,7 +113,7 @@ int carry_out(const Global& global, const DevRemove& remove) {
           .outcome;
   const auto* reply = base::get_if<lock::Reply>(&outcome);
   if (!reply) return fail(why_not_reached(cluster.endpoints(), kServerTimeout), cli::kNotInTime);
-  if (const auto* refused = base::get_if<lock::Refused>(reply)) return fail(refused->why, cli::kNo);
+  if (const auto* refused = base::get_if<lock::Refused>(reply)) return fail(refused->text(), cli::kNo);
   // One that is told of its removal ends by itself.
   if (!await_end_of(*server.value(), 3s)) stop_servers({*server.value()});
   const auto said = title_of(*server.value()) + " is removed, and its data";

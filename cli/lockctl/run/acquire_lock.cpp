@@ -47,8 +47,8 @@ Deadlock deadlock(const Global& global, const LockOptions& options, const lock::
 
 // As the servers word it where only the owner's own end could free the name.
 bool waits_for_itself(const lock::Refused& refused) {
-  return refused.why.starts_with("this owner holds it already") ||
-         refused.why.starts_with("this owner runs it as a once");
+  return refused.text().starts_with("this owner holds it already") ||
+         refused.text().starts_with("this owner runs it as a once");
 }
 
 bool answers(ClusterClient& cluster, const Global& global) {
@@ -93,8 +93,8 @@ AcquireResult judge_reply(const lock::Reply& answer, ClusterClient& cluster, con
   if (const auto* cycle = base::get_if<lock::Deadlock>(&answer)) return deadlock(global, options, *cycle);
   if (const auto* refused = base::get_if<lock::Refused>(&answer)) {
     if (waits_for_itself(*refused))
-      return Deadlock{{options.title() + " would wait for itself: " + refused->why}};
-    return Refused{refused->why};
+      return Deadlock{{options.title() + " would wait for itself: " + refused->text()}};
+    return Refused{refused->text()};
   }
   if (base::holds_alternative<lock::SessionExpired>(answer)) return SessionLost{};
   return Refused{std::string("the server gave an answer that does not belong to the question: ") +

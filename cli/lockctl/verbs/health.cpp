@@ -101,7 +101,7 @@ int judge_groups(const Global& global, const std::vector<ServerHealth>& servers)
   if (all == nullptr) {
     const auto* refused = reply ? base::get_if<lock::Refused>(&*reply) : nullptr;
     print_notice(global.quiet, "whether the other groups have leaders is not known: " +
-                                   (refused ? refused->why : "no answer in time"));
+                                   (refused ? refused->text() : "no answer in time"));
     return refused ? cli::kYes : cli::kNo;
   }
   int code = cli::kYes;

@@ -53,7 +53,7 @@ Taken take_snapshot(const std::string& endpoint, base::Duration within) {
   const auto outcome = cluster.ask(lock::Admin(lock::TakeSnapshot{}), within).outcome;
   const auto* reply = base::get_if<lock::Reply>(&outcome);
   if (!reply) return {endpoint, {}, why_not_reached({endpoint}, within)};
-  if (const auto* refused = base::get_if<lock::Refused>(reply)) return {endpoint, {}, refused->why};
+  if (const auto* refused = base::get_if<lock::Refused>(reply)) return {endpoint, {}, refused->text()};
   const auto* taken = base::get_if<lock::SnapshotTaken>(reply);
   if (!taken) return {endpoint, {}, std::string("it answered with ") + lock::name_of(*reply)};
   return {endpoint, *taken, ""};

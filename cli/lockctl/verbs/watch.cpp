@@ -153,7 +153,7 @@ class Watcher {
   void refused(const client::Finished& finished) {
     const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
     const auto* why = reply ? base::get_if<lock::Refused>(reply) : nullptr;
-    print_error(why ? why->why : "the watch has ended");
+    print_error(why ? why->text() : "the watch has ended");
     end(cli::kFailed);
   }
 

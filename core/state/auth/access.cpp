@@ -9,39 +9,13 @@
 namespace lock {
 namespace {
 
-const char* verb_of(Right right) {
-  switch (right) {
-    case Right::see:
-      return "see";
-    case Right::lock:
-      return "lock";
-    case Right::write:
-      return "write the record of";
-    case Right::break_holds:
-      return "break a hold of";
-    case Right::administer:
-      return "administer";
-  }
-  return "";
-}
-
-std::string with_article(std::string_view names) {
-  if (names == "*") return "the cluster";
-  return names.ends_with('*') ? "every " + std::string(names) : std::string(names);
-}
-
 Refused refuse_account(std::string_view account, Right right, std::string_view names) {
-  const std::string what = std::string(verb_of(right)) + " " + with_article(names);
-  if (account.empty()) {
-    return Refused{"whoever shows no certificate and no access key lacks the right to " + what};
-  }
-  return Refused{std::string(account) + " lacks the right to " + what +
-                 "; `lockctl access` shows what it has"};
+  return account.empty() ? refusal(Code::anonymous_lacks_right, name_of(right), names)
+                         : refusal(Code::lacks_right, account, name_of(right), names);
 }
 
 Refused refuse_rightless(std::string_view account) {
-  return Refused{(account.empty() ? "whoever shows no certificate and no access key" : std::string(account)) +
-                 " has no right here: no rule gives it any"};
+  return account.empty() ? refusal(Code::anonymous_has_no_rights) : refusal(Code::has_no_rights, account);
 }
 
 // Who administers some names gives rights on them; all else is for who administers the cluster.
@@ -79,10 +53,10 @@ std::uint64_t before_the_latest(const Audit& audit, std::uint64_t last) {
 
 std::optional<Refused> Machine::refuse_unknown(const Identity& by, LogTime now) const {
   if (!policy_->account_of(by, now)) {
-    return Refused{"the access key that was shown is unknown here, was revoked, or is over"};
+    return refusal(Code::unknown_access_key);
   }
   if (!by.is_stranger || !policy_->is_open()) return std::nullopt;
-  return Refused{"the servers want to know who asks: show them a certificate or an access key"};
+  return refusal(Code::identity_required);
 }
 
 std::optional<Refused> Machine::refuse_any(const Identity& by, LogTime now) const {
@@ -143,7 +117,7 @@ std::optional<Refused> Machine::refuse_opener(const OpenSession& request) {
   for (const SessionId id : above) {
     const auto at = sessions_.find(id);
     if (at == sessions_.end() || is_own(at->second.by)) continue;
-    return Refused{"it runs under session " + std::to_string(id.value) + ", which is another account's"};
+    return refusal(Code::foreign_parent_session, id);
   }
   for (const Token token : request.shown) {
     const auto at = holds_.find(token);
@@ -200,7 +174,7 @@ std::optional<Refused> Machine::refuse_right(const Caller& caller, const Operati
     const auto* name = find_unallowed(account_.view(), right, locks);
     if (name == nullptr) return std::nullopt;
     Refused refused = refuse_account(account_.view(), right, *name);
-    note_refusal(*name, caller.session.who, refused.why);
+    note_refusal(*name, caller.session.who, refused);
     return refused;
   };
   const auto need_for = [&](Right right, const std::string& name) {
@@ -209,7 +183,7 @@ std::optional<Refused> Machine::refuse_right(const Caller& caller, const Operati
   const auto need_pattern = [&](Right right, const std::string& names) -> Refusal {
     if (policy_->allows(account_.view(), right, names)) return std::nullopt;
     Refused refused = refuse_account(account_.view(), right, names);
-    note_refusal(check_pattern(names) ? names : scoped("*"), caller.session.who, refused.why);
+    note_refusal(check_pattern(names) ? names : scoped("*"), caller.session.who, refused);
     return refused;
   };
   // A conflict tells what has been written there.
@@ -243,20 +217,22 @@ std::optional<Refused> Machine::refuse_right(const Caller& caller, const Operati
 }
 
 Refused Machine::refuse_token(Token token) const {
-  return Refused{"token " + std::to_string(token.value) + " is another account's"};
+  return refusal(Code::foreign_token, token);
 }
 
 // A caller that goes on trying doesn't drive out what else is kept.
-void Machine::note_refusal(const std::string& name, const base::Bytes& who, const std::string& why) {
+void Machine::note_refusal(const std::string& name, const base::Bytes& who, Refused refused) {
+  normalize(refused, level_);
   std::uint64_t known = 0;
   const std::uint64_t oldest = before_the_latest(audit_, last_.audit);
   for (auto at = audit_.entries().upper_bound(oldest); at != audit_.entries().end(); ++at) {
     const AuditRecord& record = *at->second.record;
     if (record.what != AuditWhat::refused || record.by != account_) continue;
-    if (record.name == name && record.why == why) return;
+    if (record.name == name && record.refusal == refused) return;
     ++known;
   }
-  if (known < kRefusalsLookedAt / 2) note_down(name, AuditWhat::refused, Token(), who, why);
+  if (known < kRefusalsLookedAt / 2)
+    note_down({name, AuditWhat::refused, Token(), who, {}, stamp_, account_, std::move(refused)});
 }
 
 void Machine::hide_unseen(Deadlock& deadlock) const {
@@ -273,23 +249,20 @@ Reply Machine::change_policy(const ChangePolicy& request, Applied& out) {
   account_ = base::Bytes(account);
   for (const PolicyChange& change : request.changes) {
     const auto names = names_to_administer(change);
-    if (const auto status = check_pattern(names); !status) return Refused{status.error()};
+    if (const auto status = check_pattern(names); !status) return status.failure();
     if (policy_->allows(account, Right::administer, names)) continue;
     Refused refused = refuse_account(account, Right::administer, names);
-    note_refusal({}, {}, refused.why);
+    note_refusal({}, {}, refused);
     return refused;
   }
   auto changed = std::make_shared<Policy>(*policy_);
-  if (const auto status = changed->change(request.changes, stamp_); !status) return Refused{status.error()};
+  if (const auto status = changed->change(request.changes, stamp_); !status) return status.failure();
   const bool was_administrator = policy_->allows(account, Right::administer, "*");
   if (was_administrator && !changed->allows(account, Right::administer, "*")) {
     if (account.empty()) {
-      return Refused{
-          "you show no certificate and no access key, and could not administer the cluster any more; ask as "
-          "somebody whom the rules let do that"};
+      return refusal(Code::locks_out_anonymous);
     }
-    return Refused{
-        account + " could not administer the cluster any more; first allow that, or let somebody else do it"};
+    return refusal(Code::locks_out_caller, account);
   }
   const bool counts_anew = changed->state().quotas != policy_->state().quotas;
   const bool changes_rights = changed->has_other_rights_than(*policy_);
@@ -345,7 +318,7 @@ Reply Machine::configure(const Configure& request) {
   if (auto refused = refuse_operator(request.by)) return std::move(*refused);
   Limits limits = limits_;
   for (const Setting& setting : request.settings) {
-    if (const auto status = apply_setting(limits, setting); !status) return Refused{status.error()};
+    if (const auto status = apply_setting(limits, setting); !status) return status.failure();
   }
   limits_ = limits;
   post_rules();

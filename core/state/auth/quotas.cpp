@@ -4,14 +4,6 @@
 #include "core/state/machine.hpp"
 
 namespace lock {
-namespace {
-
-Refused over(const std::string& names, std::uint64_t max, const char* what) {
-  return Refused{"the quota of " + names + " is " + std::to_string(max) + " " + what +
-                 ", and that is used up; try later"};
-}
-
-}  // namespace
 
 void Machine::count(std::string_view name, std::uint64_t Usage::*what, std::uint64_t more) {
   if (usage_.empty()) return;
@@ -59,7 +51,8 @@ std::optional<Refused> Machine::refuse_over_quota(const Waiting& wish) const {
     };
     auto more = static_cast<std::uint64_t>(std::ranges::count_if(wish.locks, is_new));
     if (wish.any > 0) more = std::min<std::uint64_t>(more, wish.any);
-    if (more > 0 && usage.locks + more > *bounds.locks) return over(pattern, *bounds.locks, "locks in use");
+    if (more > 0 && usage.locks + more > *bounds.locks)
+      return refusal(Code::quota_locks, pattern, *bounds.locks);
   }
   return std::nullopt;
 }
@@ -72,7 +65,7 @@ std::optional<Refused> Machine::refuse_line_over_quota(const Waiting& wish) cons
     const auto more = static_cast<std::uint64_t>(std::ranges::count_if(
         wish.locks, [&, &names = pattern](const Wanted& wanted) { return covers(names, wanted.name); }));
     if (more > 0 && usage.waiters + more > *bounds.waiters)
-      return over(pattern, *bounds.waiters, "places in line");
+      return refusal(Code::quota_waiters, pattern, *bounds.waiters);
   }
   return std::nullopt;
 }
@@ -89,9 +82,9 @@ std::optional<Refused> Machine::refuse_record_over_quota(const std::string& name
     const Usage& usage = usage_[quota++];
     if (!covers(pattern, name)) continue;
     if (bounds.records && old == nullptr && usage.records + 1 > *bounds.records)
-      return over(pattern, *bounds.records, "status records");
+      return refusal(Code::quota_records, pattern, *bounds.records);
     if (bounds.bytes && bytes > freed && usage.bytes - freed + bytes > *bounds.bytes)
-      return over(pattern, *bounds.bytes, "bytes of status records");
+      return refusal(Code::quota_record_bytes, pattern, *bounds.bytes);
   }
   return std::nullopt;
 }
@@ -112,9 +105,9 @@ std::optional<Refused> Machine::refuse_keys_over_quota(const std::vector<Planned
       after.bytes += key->size() + state->value.size();
     }
     if (bounds.records && after.records > usage.records && after.records > *bounds.records)
-      return over(pattern, *bounds.records, "keys");
+      return refusal(Code::quota_keys, pattern, *bounds.records);
     if (bounds.bytes && after.bytes > usage.bytes && after.bytes > *bounds.bytes)
-      return over(pattern, *bounds.bytes, "bytes of keys");
+      return refusal(Code::quota_key_bytes, pattern, *bounds.bytes);
   }
   return std::nullopt;
 }

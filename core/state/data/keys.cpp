@@ -61,7 +61,7 @@ Outcome Machine::transact(const Caller& caller, const Transaction& request, Appl
 
 // Before anything is said or kept of its keys.
 std::optional<Refused> Machine::refuse_transaction(const Transaction& request) const {
-  if (const auto status = lock::check(request); !status) return Refused{status.error()};
+  if (const auto status = lock::check(request); !status) return status.failure();
   return std::nullopt;
 }
 
@@ -107,9 +107,7 @@ std::optional<Refused> Machine::plan_write(const KeyWrite& write, std::vector<Pl
     const auto before = old == nullptr ? 0 : whole_number(old->value.view());
     std::int64_t sum = 0;
     if (!before || __builtin_add_overflow(*before, add->by, &sum)) {
-      return Refused{
-          before ? "the sum would be out of range: 64 bits, signed"
-                 : "the value is not a whole number of 64 bits in decimal digits, with nothing behind it"};
+      return refusal(before ? Code::sum_out_of_range : Code::not_an_integer);
     }
     committed.sums.push_back(sum);
     state.value = base::Bytes(std::to_string(sum));
@@ -120,14 +118,12 @@ std::optional<Refused> Machine::plan_write(const KeyWrite& write, std::vector<Pl
   state.value = put.value;
   if (old == nullptr || !put.keeps_end) {
     if (put.ttl && (*put.ttl <= Millis(0) || *put.ttl > kKeyTtlMax)) {
-      return Refused{"a key is kept for 1ms to " + base::format_duration(kKeyTtlMax) +
-                     ", or until it is erased"};
+      return refusal(Code::bad_key_ttl, kKeyTtlMax);
     }
     const auto session = sessions_.find(put.session);
     if (put.session && (session == sessions_.end() || !is_own(session->second.by))) {
-      const auto which = put.session == kSessionOfNoGroup ? std::string("the session")
-                                                          : "session " + std::to_string(put.session.value);
-      return Refused{which + " is over, or another account's: no key can live as long"};
+      return put.session == kSessionOfNoGroup ? refusal(Code::key_session_unknown)
+                                              : refusal(Code::key_session_ended, put.session);
     }
     state.end = put.ttl ? std::optional(stamp_ + *put.ttl) : std::nullopt;
     state.session = put.session;

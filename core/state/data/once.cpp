@@ -15,8 +15,7 @@ const char* name_of(OnFail on_fail) {
 std::optional<Refused> refuse_other_terms(const std::string& name, const OnceTerms& terms,
                                           const OnceTerms& asked, base::Level level) {
   const auto differs = [&](const std::string& what, const std::string& is, const std::string& other) {
-    return Refused{name + " was begun with " + what + " " + is + ", not " + other +
-                   "; ask for the same, or clear its record"};
+    return refusal(Code::once_option_differs, name, what, is, other);
   };
   if (terms.period && terms.period->schedule != asked.period->schedule)
     return differs("schedule", terms.period->schedule, asked.period->schedule);
@@ -27,9 +26,9 @@ std::optional<Refused> refuse_other_terms(const std::string& name, const OnceTer
   if (terms.on_fail != asked.on_fail)
     return differs("on-fail", name_of(terms.on_fail), name_of(asked.on_fail));
   if (terms.input.empty() && !asked.input.empty() && level > base::kLevelFirst)
-    return Refused{name + " was begun without a word on its input; ask without one, or clear its record"};
+    return refusal(Code::once_had_no_input, name);
   if (!terms.input.empty() && !asked.input.empty() && terms.input != asked.input)
-    return Refused{name + " was begun with another input; ask for the same, or clear its record"};
+    return refusal(Code::once_input_differs, name);
   return std::nullopt;
 }
 
@@ -58,7 +57,7 @@ std::optional<Outcome> Machine::once(const Caller& caller, const Once& request, 
   if (auto outcome = outcome_of(request)) return outcome;
   const LockState* lock = find_lock(request.name);
   if (const Holding* holding = lock == nullptr ? nullptr : holding_for(caller, *lock))
-    return Refused{"this owner holds it already, with token " + std::to_string(holding->token.value)};
+    return refusal(Code::holds_as_lock, holding->token.value);
   if (auto refused = refuse_wish(caller, wish)) return std::move(*refused);
   if (auto refused = refuse_over_quota(wish)) return std::move(*refused);
   if (auto refused = refuse_record_over_quota(request.name, 0)) return std::move(*refused);
@@ -68,23 +67,19 @@ std::optional<Outcome> Machine::once(const Caller& caller, const Once& request, 
 }
 
 std::optional<Refused> Machine::refuse_once(const Once& request) const {
-  if (const auto name = check_name(request.name); !name) return Refused{name.error()};
-  if (request.name == kRecoveryRecord)
-    return Refused{request.name + " is written by a recovery; take another name"};
+  if (const auto name = check_name(request.name); !name) return name.failure();
+  if (request.name == kRecoveryRecord) return refusal(Code::reserved_name, request.name);
   if (request.keep < limits_.ttl_min || request.keep > limits_.record_ttl_max) {
-    return Refused{"an outcome is kept for " + base::format_duration(limits_.ttl_min) + " to " +
-                   base::format_duration(limits_.record_ttl_max)};
+    return refusal(Code::bad_keep, limits_.ttl_min, limits_.record_ttl_max);
   }
   if (request.period && (request.period->begins >= request.period->ends ||
                          request.period->schedule.size() > limits_.text_bytes)) {
-    return Refused{"a period ends behind its beginning, and its schedule has at most " +
-                   std::to_string(limits_.text_bytes) + " bytes"};
+    return refusal(Code::bad_period, limits_.text_bytes);
   }
   if (request.attempts == 0 || request.attempts > limits_.attempts_max)
-    return Refused{"a once has 1 to " + std::to_string(limits_.attempts_max) + " attempts"};
+    return refusal(Code::bad_attempts, limits_.attempts_max);
   if (request.note.size() > limits_.text_bytes || request.input.size() > limits_.text_bytes) {
-    return Refused{"a note and the hash of an input have at most " + std::to_string(limits_.text_bytes) +
-                   " bytes"};
+    return refusal(Code::once_note_too_long, limits_.text_bytes);
   }
   return std::nullopt;
 }
@@ -93,8 +88,7 @@ std::optional<Refused> Machine::refuse_once(const Once& request) const {
 std::optional<Outcome> Machine::outcome_of(const Once& request) {
   const RecordState* record = find_record(request.name);
   if (record == nullptr) return std::nullopt;
-  if (!record->once)
-    return Refused{"the record of " + request.name + " was written by status; clear it first"};
+  if (!record->once) return refusal(Code::record_not_of_once, request.name);
   const auto asked = terms_of(request);
   const bool is_over = is_finished(record->state);
   if (is_over && (!reaches(*record->once, asked) || is_stale(*record, request.fresh))) return std::nullopt;
@@ -237,10 +231,9 @@ void Machine::see_to_pending(const std::string& name) {
 }
 
 Outcome Machine::finish_once(const Caller& caller, const FinishOnce& request, Applied& out) {
-  if (const auto name = check_name(request.name); !name) return Refused{name.error()};
+  if (const auto name = check_name(request.name); !name) return name.failure();
   if (request.output.size() > limits_.value_bytes) {
-    return Refused{"an output has at most " + std::to_string(limits_.value_bytes) + " bytes; this one has " +
-                   std::to_string(request.output.size()) + ": cut it"};
+    return refusal(Code::output_too_long, limits_.value_bytes, request.output.size());
   }
   const Hold* hold = find_hold(request.name, request.token);
   if (hold == nullptr) {
@@ -253,7 +246,7 @@ Outcome Machine::finish_once(const Caller& caller, const FinishOnce& request, Ap
     return StaleToken{};
   }
   if (!is_own(hold->by)) return refuse_token(request.token);
-  if (!hold->once) return Refused{"this token is that of a lock, not of a once"};
+  if (!hold->once) return refusal(Code::token_not_of_once);
   const base::Bytes runner = hold->who;
   const std::string by = "released by " + std::string(caller.session.who.view());
   Freed freed;

@@ -27,18 +27,15 @@ bool is_finished(std::string_view state) {
 }
 
 std::optional<Refused> Machine::refuse_status(const SetStatus& request) const {
-  if (const auto name = check_name(request.name); !name) return Refused{name.error()};
+  if (const auto name = check_name(request.name); !name) return name.failure();
   if (!is_state(request.state)) {
-    return Refused{"a state is a word of 1 to " + std::to_string(kStateBytes) +
-                   " of a-z 0-9 _ -, such as pending, running, done, failed or lost"};
+    return refusal(Code::bad_state, kStateBytes);
   }
   if (request.value.size() > limits_.value_bytes) {
-    return Refused{"a value has at most " + std::to_string(limits_.value_bytes) + " bytes; this one has " +
-                   std::to_string(request.value.size())};
+    return refusal(Code::record_value_too_long, limits_.value_bytes, request.value.size());
   }
   if (request.ttl < limits_.ttl_min || request.ttl > limits_.record_ttl_max) {
-    return Refused{"a record's time to live is " + base::format_duration(limits_.ttl_min) + " to " +
-                   base::format_duration(limits_.record_ttl_max)};
+    return refusal(Code::bad_record_ttl, limits_.ttl_min, limits_.record_ttl_max);
   }
   return std::nullopt;
 }
@@ -52,10 +49,9 @@ std::optional<Refused> Machine::refuse_over_once(const std::string& name, const 
   if (clears && rests) return std::nullopt;
   if (is_finished(record->state)) {
     if (clears) return std::nullopt;
-    return Refused{"the record of " + name + " is the outcome of a once; clear it first"};
+    return refusal(Code::record_of_finished_once, name);
   }
-  return Refused{"the record of " + name + " is that of a once that is " + record->state +
-                 "; let it run to its end, or break its hold and wait for that"};
+  return refusal(Code::record_of_active_once, name, record->state);
 }
 
 // The token before the revision: whoever lost the lock is told that, whatever else has changed meanwhile.
@@ -98,7 +94,7 @@ Revision Machine::put_status(const SetStatus& request, const base::Bytes& writer
 }
 
 Outcome Machine::clear_status(const Caller& caller, const ClearStatus& request, Applied& out) {
-  if (const auto name = check_name(request.name); !name) return Refused{name.error()};
+  if (const auto name = check_name(request.name); !name) return name.failure();
   const auto at = records_.find(request.name);
   const RecordState* old = at == records_.end() ? nullptr : &at->second;
   if (auto refused = refuse_over_once(request.name, old, true)) return std::move(*refused);
@@ -194,11 +190,11 @@ bool Machine::make_room(const std::string& name, const RecordState* old, std::si
 }
 
 Refused Machine::no_room_for_records() const {
-  return Refused{"there are " + std::to_string(records_.size()) + " status records " +
-                 (keys_.empty() ? "" : "and " + std::to_string(keys_.size()) + " keys ") + "of " +
-                 std::to_string(record_bytes_ + key_bytes_) + " bytes, and at most " + std::to_string(limits_.records) +
-                 " of " + std::to_string(limits_.record_bytes) +
-                 " bytes are kept; clear some or let them expire"};
+  if (keys_.empty())
+    return refusal(Code::records_full, records_.size(), record_bytes_ + key_bytes_, limits_.records,
+                   limits_.record_bytes);
+  return refusal(Code::records_and_keys_full, records_.size(), keys_.size(), record_bytes_ + key_bytes_,
+                 limits_.records, limits_.record_bytes);
 }
 
 const RecordState* Machine::find_record(const std::string& name) const {

@@ -38,16 +38,11 @@ std::optional<std::string> name_given_twice(const std::vector<Wanted>& locks) {
   return twice == names.end() ? std::nullopt : std::optional(std::string(*twice));
 }
 
-std::string span(Millis min, Millis max) {
-  return base::format_duration(min) + " to " + base::format_duration(max);
-}
-
 }  // namespace
 
 std::optional<Outcome> Machine::acquire(const Caller& caller, const Acquire& request, Applied& out) {
   if (auto refused = refuse_acquire(request)) return std::move(*refused);
-  if (const auto name = name_given_twice(request.locks))
-    return Refused{"it asks for " + *name + " twice; ask for each name once"};
+  if (const auto name = name_given_twice(request.locks)) return refusal(Code::name_given_twice, *name);
   Waiting wish = wish_of(request);
   if (auto refused = refuse_over_quota(wish)) return std::move(*refused);
   if (are_unknown(wish) && !rest_ && locks_.size() + wish.locks.size() <= limits_.locks)
@@ -67,19 +62,17 @@ bool Machine::are_unknown(const Waiting& wish) const {
 std::optional<Refused> Machine::refuse_acquire(const Acquire& request) const {
   if (auto refused = refuse_count(request)) return refused;
   for (const Wanted& wanted : request.locks) {
-    if (const auto name = check_name(wanted.name); !name) return Refused{name.error()};
+    if (const auto name = check_name(wanted.name); !name) return name.failure();
     const auto* counted = base::get_if<Counted>(&wanted.mode);
-    if (counted != nullptr && counted->limit == 0)
-      return Refused{"a counted lock has at least 1 holder; " + wanted.name + " is asked for with 0"};
+    if (counted != nullptr && counted->limit == 0) return refusal(Code::zero_limit, wanted.name);
   }
-  if (request.note.size() > limits_.text_bytes)
-    return Refused{"a note has at most " + std::to_string(limits_.text_bytes) + " bytes"};
+  if (request.note.size() > limits_.text_bytes) return refusal(Code::note_too_long, limits_.text_bytes);
   if (request.detached && (*request.detached < limits_.ttl_min || *request.detached > limits_.ttl_max))
-    return Refused{"a lease lasts " + span(limits_.ttl_min, limits_.ttl_max)};
+    return refusal(Code::bad_lease, limits_.ttl_min, limits_.ttl_max);
   if (request.max_hold && (*request.max_hold < limits_.ttl_min || *request.max_hold > limits_.record_ttl_max))
-    return Refused{"a maximum hold is " + span(limits_.ttl_min, limits_.record_ttl_max)};
+    return refusal(Code::bad_max_hold, limits_.ttl_min, limits_.record_ttl_max);
   if (request.lock_delay < Millis(0) || request.lock_delay > limits_.lock_delay_max)
-    return Refused{"a lock delay is at most " + base::format_duration(limits_.lock_delay_max)};
+    return refusal(Code::bad_lock_delay, limits_.lock_delay_max);
   return std::nullopt;
 }
 
@@ -87,17 +80,13 @@ std::optional<Refused> Machine::refuse_count(const Acquire& request) const {
   const auto& locks = request.locks;
   const std::uint32_t any = request.any;
   if (any == 0 && !locks.empty() && locks.size() <= limits_.names_per_request) return std::nullopt;
-  if (any == 0)
-    return Refused{"a request is for 1 to " + std::to_string(limits_.names_per_request) + " names"};
-  if (locks.size() > limits_.names_per_pool)
-    return Refused{"a pool has at most " + std::to_string(limits_.names_per_pool) + " names"};
+  if (any == 0) return refusal(Code::bad_name_count, limits_.names_per_request);
+  if (locks.size() > limits_.names_per_pool) return refusal(Code::pool_too_large, limits_.names_per_pool);
   if (any >= locks.size()) {
-    return Refused{"it asks for any " + std::to_string(any) + " of " + std::to_string(locks.size()) +
-                   " names; ask for all of them, or for fewer"};
+    return refusal(Code::pool_too_small, any, locks.size());
   }
   if (any > limits_.names_per_request) {
-    return Refused{"a request is granted at most " + std::to_string(limits_.names_per_request) +
-                   " names of a pool"};
+    return refusal(Code::pool_share_too_large, limits_.names_per_request);
   }
   return std::nullopt;
 }
@@ -146,18 +135,14 @@ std::optional<Outcome> Machine::reenter(const Caller& caller, const Waiting& wis
       upgrade = &wanted;
   }
   if (held == 0) return std::nullopt;
-  const std::string known = "with token " + std::to_string(token->value);
-  if (held < needed || !by_one)
-    return Refused{"this owner holds some of the names already, " + known +
-                   "; release them or ask for all at once"};
+  if (held < needed || !by_one) return refusal(Code::holds_some_names, *token);
   const Hold& hold = holds_.at(*token);
-  if (hold.once) return Refused{"this owner runs it as a once, " + known};
+  if (hold.once) return refusal(Code::holds_as_once, *token);
   if (upgrade != nullptr)
     return Deadlock{{Deadlock::Link{std::string(caller.session.who.view()), upgrade->name}}};
-  if (weak != nullptr) return Refused{"this owner holds " + weak->name + " in another mode, " + known};
+  if (weak != nullptr) return refusal(Code::holds_in_other_mode, weak->name, *token);
   if (hold.entries.size() >= limits_.entries_per_hold) {
-    return Refused{"this owner has entered it " + std::to_string(hold.entries.size()) +
-                   " times, the most that may be, " + known};
+    return refusal(Code::too_many_entries, hold.entries.size(), *token);
   }
   return reentered(caller, wish, *token);
 }
@@ -207,13 +192,12 @@ std::optional<Refused> Machine::refuse_wish(const Caller& caller, const Waiting&
     const auto* counted = base::get_if<Counted>(&wanted.mode);
     const auto limit = counted == nullptr ? std::nullopt : lock->limit();
     if (limit && *limit != counted->limit) {
-      return Refused{wanted.name + " is in use with at most " + std::to_string(*limit) + " holders, not " +
-                     std::to_string(counted->limit) + "; ask for " + std::to_string(*limit)};
+      return refusal(Code::limit_differs, wanted.name, *limit, counted->limit);
     }
   }
   if (auto refused = refuse_second_wait(caller, wish)) return refused;
   if (unknown > 0 && locks_.size() + unknown > limits_.locks)
-    return Refused{std::to_string(limits_.locks) + " locks are held, the most that may be; try later"};
+    return refusal(Code::too_many_locks, limits_.locks);
   return std::nullopt;
 }
 
@@ -226,8 +210,7 @@ std::optional<Refused> Machine::refuse_second_wait(const Caller& caller, const W
       if (!share_a_name(waiting, wish)) continue;
       // That one makes room for this one.
       if (waiting.newest && wish.newest && are_for_the_same_names(waiting, wish)) continue;
-      refused = Refused{"this owner already waits for it, by request " + std::to_string(sequence.value) +
-                        " of session " + std::to_string(id.value)};
+      refused = refusal(Code::already_waiting, sequence, id);
       return true;
     }
     return false;
@@ -243,13 +226,11 @@ std::optional<Refused> Machine::refuse_second_wait(const Caller& caller, const W
 std::optional<Refused> Machine::refuse_line(const Waiting& wish) const {
   // A pool's request stands in so many lines that a few of them weigh as much as all others.
   const bool is_wide = wish.any > 0 && places_ + wish.locks.size() > kPlacesPerWaiter * limits_.waiters;
-  if (waiters_ >= limits_.waiters || is_wide)
-    return Refused{std::to_string(limits_.waiters) + " requests wait, the most that may; try later"};
+  if (waiters_ >= limits_.waiters || is_wide) return refusal(Code::too_many_waiters, limits_.waiters);
   for (const Wanted& wanted : wish.locks) {
     const LockState* lock = find_lock(wanted.name);
     if (lock == nullptr || lock->queue.size() < limits_.waiters_per_lock) continue;
-    return Refused{std::to_string(limits_.waiters_per_lock) + " requests wait for " + wanted.name +
-                   ", the most that may; try later"};
+    return refusal(Code::wait_queue_full, limits_.waiters_per_lock, wanted.name);
   }
   return refuse_line_over_quota(wish);
 }

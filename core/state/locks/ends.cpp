@@ -183,13 +183,16 @@ void Machine::note_down(const std::string& name, AuditWhat what, Token token, co
 
 void Machine::note_down(const std::string& name, AuditWhat what, Token token, const base::Bytes& who,
                         std::string why, const base::Bytes& by) {
+  note_down({name, what, token, who, std::move(why), stamp_, by});
+}
+
+void Machine::note_down(AuditRecord record) {
   // Of several groups by their clocks, so that they can be told as one trail.
   const bool has_others = placement_ && placement_->last;
   last_.audit = has_others
                     ? Lane{kGroups, group().value}.next_after(std::max(last_.audit, stamp_.ms * kGroups))
                     : last_.audit + 1;
-  audit_.add(last_.audit, AuditRecord{name, what, token, who, std::move(why), stamp_, by},
-             limits_.audit_entries);
+  audit_.add(last_.audit, std::move(record), limits_.audit_entries);
 }
 
 }  // namespace lock

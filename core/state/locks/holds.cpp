@@ -8,7 +8,7 @@
 namespace lock {
 
 Outcome Machine::release(const Caller& caller, const Release& request, Applied& out) {
-  if (const auto name = check_name(request.name); !name) return Refused{name.error()};
+  if (const auto name = check_name(request.name); !name) return name.failure();
   forget_taken(caller.session, request.token);
   const Hold* hold = find_hold(request.name, request.token);
   if (hold == nullptr) return release_block(caller, request, out);
@@ -39,8 +39,7 @@ Outcome Machine::release_entry(const Caller& caller, const Release& request, con
   const auto found = meant(caller, hold.entries, request.name, request.entry);
   if (found == hold.entries.end()) {
     if (request.entry) return NotHeld{};
-    return Refused{"it is held by a command that runs, " + std::string(hold.who.view()) +
-                   "; from outside it is ended by `lockctl break`"};
+    return refusal(Code::release_of_attached, hold.who.view());
   }
   const HoldEntry entry = *found;
   const bool is_own = entry.session == caller.id;
@@ -118,16 +117,16 @@ Outcome Machine::leave(const Caller& caller, const Leave& request, Applied& out)
 }
 
 Outcome Machine::downgrade(const Caller& caller, const Downgrade& request, Applied& out) {
-  if (const auto name = check_name(request.name); !name) return Refused{name.error()};
+  if (const auto name = check_name(request.name); !name) return name.failure();
   const Hold* held = find_hold(request.name, request.token);
   if (held == nullptr) return NotHeld{};
   if (!is_own(held->by)) return refuse_token(request.token);
-  if (held->once) return Refused{"it is held by a once, which runs alone"};
+  if (held->once) return refusal(Code::downgrade_of_once);
   const auto of_name = [&](const std::vector<Wanted>& locks) {
     return std::ranges::find(locks, request.name, &Wanted::name);
   };
   if (base::holds_alternative<Counted>(of_name(held->locks)->mode))
-    return Refused{"a counted hold can't be shared"};
+    return refusal(Code::downgrade_of_counted);
   Freed freed;
   if (level_ == base::kLevelFirst) {
     downgrade_whole(request, freed, out);
@@ -135,9 +134,7 @@ Outcome Machine::downgrade(const Caller& caller, const Downgrade& request, Appli
     return Downgraded{};
   }
   const auto found = meant(caller, held->entries, request.name);
-  if (found == held->entries.end())
-    return Refused{"it is held by a command that runs, " + std::string(held->who.view()) +
-                   ", and is not this one's to weaken"};
+  if (found == held->entries.end()) return refusal(Code::downgrade_of_attached, held->who.view());
   const HoldEntry weakened = *found;
   Hold& hold = holds_.edit(request.token);
   for (HoldEntry& entry : hold.entries) {
@@ -167,9 +164,9 @@ void Machine::downgrade_whole(const Downgrade& request, Freed& freed, Applied& o
 }
 
 Outcome Machine::break_hold(const Caller& caller, const Break& request, Applied& out) {
-  if (const auto name = check_name(request.name); !name) return Refused{name.error()};
+  if (const auto name = check_name(request.name); !name) return name.failure();
   if (request.reason.empty() || request.reason.size() > limits_.text_bytes)
-    return Refused{"a reason has 1 to " + std::to_string(limits_.text_bytes) + " bytes"};
+    return refusal(Code::bad_break_reason, limits_.text_bytes);
   const std::string by = std::string(caller.session.who.view()) + ": " + request.reason;
   Freed freed;
   const Hold* hold = find_hold(request.name, request.token);
@@ -200,16 +197,14 @@ Outcome Machine::free_at_once(const Break& request, const std::string& by, Appli
 }
 
 Outcome Machine::renew(const Renew& request) {
-  if (const auto name = check_name(request.name); !name) return Refused{name.error()};
+  if (const auto name = check_name(request.name); !name) return name.failure();
   if (request.ttl < limits_.ttl_min || request.ttl > limits_.ttl_max) {
-    return Refused{"a lease lasts " + base::format_duration(limits_.ttl_min) + " to " +
-                   base::format_duration(limits_.ttl_max)};
+    return refusal(Code::bad_lease, limits_.ttl_min, limits_.ttl_max);
   }
   const Hold* held = find_hold(request.name, request.token);
   if (held == nullptr) return NotHeld{};
   if (!is_own(held->by)) return refuse_token(request.token);
-  if (!held->detached_end)
-    return Refused{"this hold is kept alive by its session; only a detached one is renewed"};
+  if (!held->detached_end) return refusal(Code::renewal_of_attached);
   Hold& hold = holds_.edit(request.token);
   const LogTime end = std::max(*hold.detached_end, stamp_ + request.ttl);
   expiries_.move({*hold.detached_end, Expiry::Kind::hold, request.token.value}, end);

@@ -16,14 +16,10 @@ constexpr std::size_t kReasonBytesMax = 2'048;
 
 std::optional<Refused> refuse_servers(const std::vector<NodeId>& servers) {
   if (servers.empty() || std::ranges::adjacent_find(servers, std::greater_equal()) != servers.end())
-    return Refused{"a group is on one server or more, named in rising order and each once"};
+    return refusal(Code::bad_server_list);
   if (!servers.front() || servers.back().value >= kServerNumbers)
-    return Refused{"groups are on servers 1 to " + std::to_string(kServerNumbers - 1)};
+    return refusal(Code::bad_server_number, kServerNumbers - 1);
   return std::nullopt;
-}
-
-Refused no_group(GroupId group) {
-  return Refused{"there is no group " + std::to_string(group.value)};
 }
 
 // Those with the fewest replicas. Ties fall another way for each group, so that the groups of a server that
@@ -94,9 +90,8 @@ GroupMap& Machine::edit_map() {
 
 std::optional<Refused> Machine::refuse_map_change(const Identity& by, const std::string& why) {
   if (auto refused = refuse_operator(by)) return refused;
-  if (group()) return Refused{"the first group has the map"};
-  if (why.size() > kReasonBytesMax)
-    return Refused{"a reason has at most " + std::to_string(kReasonBytesMax) + " bytes"};
+  if (group()) return refusal(Code::not_the_first_group);
+  if (why.size() > kReasonBytesMax) return refusal(Code::reason_too_long, kReasonBytesMax);
   return std::nullopt;
 }
 
@@ -105,8 +100,7 @@ Reply Machine::add_groups(const AddGroup& request) {
   if (auto refused = refuse_servers(request.servers)) return std::move(*refused);
   const GroupId first = placement_ ? placement_->last.next() : GroupId(1);
   if (request.count == 0 || first.value + request.count > kGroups) {
-    return Refused{"a cluster has at most " + std::to_string(kGroups) + " groups: there is room for " +
-                   std::to_string(kGroups - first.value) + " more"};
+    return refusal(Code::too_many_groups, kGroups, kGroups - first.value);
   }
   GroupMap& map = edit_map();
   if (map.groups.empty()) placement_->has_dense_lanes = level_ >= base::kLevelThird;
@@ -132,36 +126,32 @@ Reply Machine::add_groups(const AddGroup& request) {
 Reply Machine::change_map(const ChangeMap& request) {
   if (auto refused = refuse_map_change(request.by, request.why)) return std::move(*refused);
   const auto done = base::visit([&](const auto& change) { return carry_out(change); }, request.change);
-  if (!done.ok()) return Refused{done.error()};
+  if (!done.ok()) return done.failure();
   if (!done->empty()) note_down({}, AuditWhat::groups, Token(), {}, with_reason(done.value(), request.why));
   return MapChanged{};
 }
 
-base::Result<std::string> Machine::carry_out(const PlaceReplicas& change) {
+Checked<std::string> Machine::carry_out(const PlaceReplicas& change) {
   const auto at = map().groups.find(change.group);
-  if (!change.group) return base::Error{"the first group is on all members: see lockctl members"};
-  if (at == map().groups.end()) return base::Error{no_group(change.group).why};
-  if (const auto refused = refuse_servers(change.servers)) return base::Error{refused->why};
-  if (change.servers.size() > kVotersMax)
-    return base::Error{"a group has at most " + std::to_string(kVotersMax) + " replicas"};
-  const auto name = "group " + std::to_string(change.group.value);
+  if (!change.group) return refusal(Code::first_group_is_fixed);
+  if (at == map().groups.end()) return refusal(Code::no_such_group, change.group);
+  if (const auto refused = refuse_servers(change.servers)) return *refused;
+  if (change.servers.size() > kVotersMax) return refusal(Code::too_many_replicas, kVotersMax);
   Replicas replicas = at->second;
   const auto before = replicas.servers();
   if (before == change.servers) return std::string();
   if (change.version != 0 && change.version != replicas.version)
-    return base::Error{name + " was placed anew meanwhile"};
+    return refusal(Code::placement_changed, change.group);
   std::vector<NodeId> wanted;
   for (const NodeId server : change.servers) {
     NodeId id = replicas.on(server);
     if (std::ranges::count(replicas.leaving, id) != 0) {
-      return base::Error{name + " is still leaving server " + std::to_string(server.value) +
-                         "; try again when it has"};
+      return refusal(Code::replica_is_leaving, change.group, server);
     }
     if (!id) id = replicas.last_id = replica_behind(replicas.last_id, server);
     wanted.push_back(id);
   }
-  if (replicas.last_id.value > kReplicaNumberMax)
-    return base::Error{name + " has been moved too often: move its names to another"};
+  if (replicas.last_id.value > kReplicaNumberMax) return refusal(Code::group_moved_too_often, change.group);
   std::ranges::sort(wanted);
   std::ranges::set_difference(replicas.wanted, wanted, std::back_inserter(replicas.leaving));
   replicas.wanted = std::move(wanted);
@@ -169,10 +159,11 @@ base::Result<std::string> Machine::carry_out(const PlaceReplicas& change) {
   GroupMap& map = edit_map();
   map.replicas_version = replicas.version = map.version;
   map.groups[change.group] = std::move(replicas);
-  return name + " goes from servers " + list_of(before) + " to " + list_of(change.servers);
+  return "group " + std::to_string(change.group.value) + " goes from servers " + list_of(before) + " to " +
+         list_of(change.servers);
 }
 
-base::Result<std::string> Machine::carry_out(const ReplicasPlaced& change) {
+Checked<std::string> Machine::carry_out(const ReplicasPlaced& change) {
   const auto at = map().groups.find(change.group);
   if (at == map().groups.end() || at->second.is_placed || at->second.version != change.version)
     return std::string();
@@ -184,7 +175,7 @@ base::Result<std::string> Machine::carry_out(const ReplicasPlaced& change) {
   return std::string();
 }
 
-base::Result<std::string> Machine::carry_out(const SetPlacementPolicy& change) {
+Checked<std::string> Machine::carry_out(const SetPlacementPolicy& change) {
   const PlacementPolicy& now = map().placement_policy;
   const PlacementPolicy placement_policy = changed_policy(now, change);
   if (const auto sound = lock::check(placement_policy); !sound) return sound.failure();
@@ -193,9 +184,9 @@ base::Result<std::string> Machine::carry_out(const SetPlacementPolicy& change) {
   return text_of(placement_policy);
 }
 
-base::Result<std::string> Machine::carry_out(const Announce& change) {
-  if (change.group && !map().groups.contains(change.group)) return base::Error{no_group(change.group).why};
-  if (change.what.size() > kReasonBytesMax * 2) return base::Error{"that is too long for the audit trail"};
+Checked<std::string> Machine::carry_out(const Announce& change) {
+  if (change.group && !map().groups.contains(change.group)) return refusal(Code::no_such_group, change.group);
+  if (change.what.size() > kReasonBytesMax * 2) return refusal(Code::announcement_too_long);
   return change.what;
 }
 

@@ -64,7 +64,7 @@ class Reunion {
         if (moved == nullptr) {
           const auto* refused = base::get_if<Refused>(&reply);
           return base::Error{"the names of group " + std::to_string(group.value) +
-                             " can't be taken together" + (refused ? ": " + refused->why : "")};
+                             " can't be taken together" + (refused ? ": " + refused->text() : "")};
         }
         all = moved->all;
         deliver();

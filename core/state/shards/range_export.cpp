@@ -45,11 +45,11 @@ Session person(const Session& session) {
 
 Reply Machine::move_names(const MoveNames& request, Applied& out) {
   if (auto refused = refuse_operator(request.by)) return std::move(*refused);
-  if (const auto movable = check_movable(request.names); !movable) return Refused{movable.error()};
+  if (const auto movable = check_movable(request.names); !movable) return movable.failure();
   // Whoever asks another group than the first has made sure of it there.
   const bool is_gone = request.to && placement_ && request.to <= placement_->gone;
   const GroupId last = group() ? GroupId(kGroups - 1) : placement_ ? placement_->last : GroupId(0);
-  if (is_gone || request.to > last) return Refused{"there is no group " + std::to_string(request.to.value)};
+  if (is_gone || request.to > last) return refusal(Code::no_such_group, request.to);
   if (!placement_) return NamesMoved{};
   NamesMoved moved;
   for (const GroupId other : placement_->places.groups_of(request.names)) {
@@ -61,8 +61,7 @@ Reply Machine::move_names(const MoveNames& request, Applied& out) {
   if (introduce_sessions(request.to)) return NamesMoved{false};
   const Selection selection = select(*here);
   if (selection.tied.size() > kTiedMax) {
-    return Refused{"more than " + std::to_string(kTiedMax) + " names are held or waited for together with " +
-                   here->first + " and those behind it; try later"};
+    return refusal(Code::too_many_tied_names, kTiedMax, here->first);
   }
   RangeExported letter{{*selection.row}, {stamp_, last_.token, last_.revision, {}, {}, {}, {}, {}}};
   for (const auto& name : selection.tied) letter.names.push_back(only(name));

@@ -288,7 +288,7 @@ const char* Rebuild::flaw_of(const AuditRecord& record) const {
   const std::uint64_t newest = is_of_key ? machine_.last_.revision.value : machine_.last_.token.value;
   if (record.token.value > newest || record.at > machine_.stamp_)
     return "an audit entry is ahead of time";
-  if (!has_text(record.who.size()) || record.why.size() > 3 * widest_.text_bytes)
+  if (!has_text(record.who.size()) || why_of(record).size() > 3 * widest_.text_bytes)
     return "an audit entry is too long";
   return nullptr;
 }

@@ -49,6 +49,7 @@ class Hasher {
   void add(const base::Bytes& v) { add(v.view()); }
   void add(LogTime v) { number(v.ms); }
   void add(Millis v) { number(static_cast<std::uint64_t>(v.count())); }
+  void add(const Refused& v) { add(released_text(v)); }
   void add(Rights v) { number(v.bits()); }
   template <class Kind>
   void add(base::Id<Kind> v) {

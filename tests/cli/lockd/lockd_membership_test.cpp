@@ -61,7 +61,7 @@ class LockdMembers : public testing::Test {
     client::Config config;
     for (int server = 1; server <= 5; ++server) config.endpoints.push_back(at(server));
     net::ClientDriver driver(io, config);
-    lock::Reply reply = lock::Refused{"no answer"};
+    lock::Reply reply = lock::from_released_text("no answer");
     driver.begin(request, std::chrono::seconds(20), [&](const client::Finished& finished) {
       if (const auto* answered = base::get_if<lock::Reply>(&finished.outcome)) reply = *answered;
       io.stop();
@@ -123,7 +123,7 @@ TEST_F(LockdMembers, ThatHaveMovedAreFoundAndKeepTheirNewAddress) {
     change.addresses.push_back({base::NodeId(static_cast<std::uint64_t>(server)), address});
   const auto told = ask(change);
   ASSERT_TRUE(base::holds_alternative<lock::MembersChanged>(told))
-      << (base::holds_alternative<lock::Refused>(told) ? base::get<lock::Refused>(told).why : "")
+      << (base::holds_alternative<lock::Refused>(told) ? base::get<lock::Refused>(told).text() : "")
       << servers_[1]->output();
   // So it has learnt the addresses.
   EXPECT_TRUE(servers_[2]->says("connected to server 3 at " + at(5))) << servers_[2]->output();

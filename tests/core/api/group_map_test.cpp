@@ -98,14 +98,14 @@ TEST_F(MapOfGroups, HasNewGroupsOnTheServersWithTheFewest) {
     if (its.on(NodeId(1))) partners.insert(its.wanted.begin(), its.wanted.end());
   }
   EXPECT_EQ(partners.size(), all.size()) << "a server that fails is made up for by all";
-  EXPECT_THAT(base::get<Refused>(answer_of(first_, AddGroup{.count = 924, .servers = all})).why,
+  EXPECT_THAT(base::get<Refused>(answer_of(first_, AddGroup{.count = 924, .servers = all})).text(),
               HasSubstr("room for 923 more"));
 }
 
 TEST_F(MapOfGroups, GivesAServerThatComesBackAnotherNumber) {
   place({1, 2, 4});
   EXPECT_THAT(replicas().leaving, ElementsAre(NodeId(3)));
-  EXPECT_THAT(base::get<Refused>(place({1, 2, 3})).why, HasSubstr("still leaving server 3"));
+  EXPECT_THAT(base::get<Refused>(place({1, 2, 3})).text(), HasSubstr("still leaving server 3"));
   placed(replicas().version);
   place({1, 2, 3});
   EXPECT_GT(replicas().on(NodeId(3)), NodeId(4));
@@ -120,14 +120,14 @@ TEST_F(MapOfGroups, KeepsWhoLeavesUntilTheNewestPlacementIsDone) {
   place({1, 2, 5});
   placed(former);
   EXPECT_THAT(replicas().leaving, ElementsAre(NodeId(3), NodeId(4)));
-  EXPECT_THAT(base::get<Refused>(place({1, 2, 6}, former)).why, HasSubstr("placed anew meanwhile"));
+  EXPECT_THAT(base::get<Refused>(place({1, 2, 6}, former)).text(), HasSubstr("placed anew meanwhile"));
   placed(replicas().version);
   EXPECT_THAT(replicas().leaving, IsEmpty());
 }
 
 TEST_F(MapOfGroups, RefusesToMergeWhatItWouldSplitAgain) {
   const auto reply = answer_of(first_, ChangeMap{SetPlacementPolicy{.split_above = 100, .merge_below = 50}});
-  EXPECT_THAT(base::get<Refused>(reply).why, HasSubstr("at most a quarter"));
+  EXPECT_THAT(base::get<Refused>(reply).text(), HasSubstr("at most a quarter"));
 }
 
 TEST(ANewGroup, TakesNoNamesBeforeItHasTheRules) {

@@ -17,8 +17,8 @@ std::string message_of(const char* file) {
 }
 
 TEST(Check, SaysWhatFailedAndWhereWithinTheSources) {
-  EXPECT_EQ(message_of("/anywhere/at/all/core/lock/locks.cpp"),
-            "check failed: a == b at core/lock/locks.cpp:7");
+  EXPECT_EQ(message_of("/anywhere/at/all/core/api/locks.cpp"),
+            "check failed: a == b at core/api/locks.cpp:7");
   EXPECT_EQ(message_of("/somewhere/core/x/net/wire.cpp"), "check failed: a == b at net/wire.cpp:7");
   EXPECT_EQ(message_of("sim/world/world.cpp"), "check failed: a == b at sim/world/world.cpp:7");
 }

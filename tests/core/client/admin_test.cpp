@@ -55,7 +55,7 @@ TEST(ClientAdmin, ARefusalIsAnAnswer) {
   Script s;
   const auto call = administer(s, kRemove);
   s.connected();
-  s.reply(newest_admin<lock::ChangeMembers>(s), lock::Refused{"server 3 is no member"});
+  s.reply(newest_admin<lock::ChangeMembers>(s), lock::from_released_text("server 3 is no member"));
   EXPECT_TRUE(s.replied<lock::Refused>(call));
 }
 

@@ -91,7 +91,8 @@ TEST(ClientCalls, WhatAServerPutsOffIsAskedThereAgainAndNotBefore) {
   Script s;
   const auto call = sent_operation(s, set_status());
   const auto asked = s.newest_operation<lock::SetStatus>()->call;
-  s.reply(s.newest_operation<lock::SetStatus>(), lock::Busy{lock::Millis(300), "too much"});
+  s.reply(s.newest_operation<lock::SetStatus>(),
+          lock::Busy{lock::Millis(300), refusal(lock::Code::keys_are_moving)});
   s.pass(299ms);
   EXPECT_EQ(s.newest_operation<lock::SetStatus>()->call, asked);
   s.pass(1ms);
@@ -104,10 +105,11 @@ TEST(ClientCalls, WhatAServerPutsOffIsAskedThereAgainAndNotBefore) {
 TEST(ClientCalls, WhatWasPutOffUntilItsTimeWasOverCertainlyDidNotHappen) {
   Script s;
   const auto call = sent_operation(s, set_status(), 1s);
-  s.reply(s.newest_operation<lock::SetStatus>(), lock::Busy{lock::Millis(2000), "too much"});
+  s.reply(s.newest_operation<lock::SetStatus>(),
+          lock::Busy{lock::Millis(2000), refusal(lock::Code::keys_are_moving)});
   s.pass(1s);
   ASSERT_TRUE(s.ended<TimedOut>(call));
-  EXPECT_EQ(base::get<TimedOut>(s.outcome(call)->outcome).why, "too much");
+  EXPECT_EQ(base::get<TimedOut>(s.outcome(call)->outcome).why, refusal(lock::Code::keys_are_moving));
 }
 
 TEST(ClientCalls, AnOperationThatWasSentAndNotAnsweredIsUnknown) {

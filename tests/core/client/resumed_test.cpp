@@ -144,7 +144,7 @@ TEST(RenewSession, IsRefusedWithTheSession) {
   Script s;
   const auto call = s.begin(RenewSession{});
   s.connected();
-  s.reply(s.newest<lock::OpenSession>(), lock::Refused{"no"});
+  s.reply(s.newest<lock::OpenSession>(), lock::from_released_text("no"));
   EXPECT_TRUE(s.replied<lock::Refused>(call));
   EXPECT_FALSE(s.client.session());
 }

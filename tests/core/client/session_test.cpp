@@ -68,7 +68,7 @@ TEST(ClientSession, ARefusedSessionEndsTheOperationsThatWantedIt) {
   Script s;
   const auto call = s.operate(acquire());
   s.connected();
-  s.reply(s.newest<lock::OpenSession>(), lock::Refused{"too many"});
+  s.reply(s.newest<lock::OpenSession>(), lock::from_released_text("too many"));
   ASSERT_TRUE(s.replied<lock::Refused>(call));
   s.disconnected();
   EXPECT_EQ(s.connects, 1u);

@@ -87,7 +87,7 @@ TEST_F(ClientWatch, IsAskedElsewhereWhereNothingIsToldAtFirst) {
 }
 
 TEST_F(ClientWatch, EndsWhereItIsRefused) {
-  tell(lock::Refused{"no such name"});
+  tell(lock::from_released_text("no such name"));
   EXPECT_TRUE(s.replied<lock::Refused>(call));
 }
 

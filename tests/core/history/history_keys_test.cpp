@@ -72,7 +72,7 @@ TEST(HistoryOfKeys, TellsOfAConflictOnlyWhichValueWasNotThere) {
   EXPECT_THAT(told(operation, lock::Conflict{"b", other}),
               ElementsAre(line_of(asked, R"({"differs": ["b", null]})")));
   EXPECT_THAT(told(operation, lock::Conflict{"c", other}), IsEmpty()) << "only its revision was named";
-  EXPECT_THAT(told(operation, lock::Refused{"no number"}), IsEmpty());
+  EXPECT_THAT(told(operation, lock::from_released_text("no number")), IsEmpty());
   transaction.ranges = {{lock::beginning_with("a"), 1, lock::Revision(3)}};
   EXPECT_THAT(told(lock::Operation(transaction), lock::Conflict{"a", other}), IsEmpty())
       << "perhaps another key of that range";
@@ -89,7 +89,7 @@ TEST(HistoryOfKeys, TellsFromWhenOnAKeyMayBeGone) {
   EXPECT_EQ(lines[1], open_line_of(R"(["w", "a", null])", kCalled + 9'990'000'000));
   EXPECT_EQ(lines[2], open_line_of(R"(["w", "b", null])")) << "its session may end at any time";
   EXPECT_EQ(told_unknown(lock::Operation(transaction)).size(), 3u);
-  EXPECT_THAT(told(lock::Operation(transaction), lock::Refused{"no"}), IsEmpty());
+  EXPECT_THAT(told(lock::Operation(transaction), lock::from_released_text("no")), IsEmpty());
 }
 
 TEST(HistoryOfKeys, TellsWhatAReaderFound) {

@@ -175,7 +175,7 @@ TEST(History, WritesALineForEveryNameOfARequest) {
                   R"({"client": 3, "key": "x", "op": "acquire", "args": {"mode": "exclusive", )" + rest,
                   R"({"client": 3, "key": "y", "op": "acquire", "args": {"mode": "shared", )" + rest));
   EXPECT_THROW(history_line(recorded), base::CheckFailed);
-  recorded.reply = lock::Refused{"no"};
+  recorded.reply = lock::from_released_text("no");
   EXPECT_TRUE(history_lines(recorded, 12).empty());
 }
 
@@ -270,7 +270,7 @@ TEST(History, EscapesWhatJsonWantsEscaped) {
 }
 
 TEST(History, IsSilentAboutWhatConstrainsNothing) {
-  EXPECT_EQ(line(acquire_operation(), lock::Refused{"no"}), "nothing");
+  EXPECT_EQ(line(acquire_operation(), lock::from_released_text("no")), "nothing");
   EXPECT_EQ(line(CloseSession{}, lock::SessionClosed{}), "nothing");
   EXPECT_EQ(line(lock::Query(lock::GetHealth{}), lock::Health{}), "nothing");
   EXPECT_EQ(line(lock::Query(lock::List{}), lock::Listing{}), "nothing");

@@ -12,7 +12,8 @@ testing::Matcher<const lock::Reply&> is_a() {
   return testing::VariantWith<Kind>(testing::_);
 }
 inline testing::Matcher<const lock::Reply&> is_refused_with(const std::string& part) {
-  return testing::VariantWith<lock::Refused>(testing::Field(&lock::Refused::why, testing::HasSubstr(part)));
+  return testing::VariantWith<lock::Refused>(
+      testing::Property(&lock::Refused::text, testing::HasSubstr(part)));
 }
 
 // Five servers. Names from "m" on live in group 1, on servers 1 to 3; server 1 leads both groups.

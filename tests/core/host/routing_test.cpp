@@ -51,7 +51,7 @@ TEST_F(GroupElsewhere, HasASessionWithWhichAKeyOfAnotherGroupGoes) {
   EXPECT_EQ(keys(), 0u);
   const auto refused = put(2);
   ASSERT_TRUE(base::holds_alternative<lock::Refused>(refused));
-  EXPECT_THAT(base::get<lock::Refused>(refused).why, testing::StartsWith("the session is over"));
+  EXPECT_THAT(base::get<lock::Refused>(refused).text(), testing::StartsWith("the session is over"));
 }
 
 TEST_F(GroupElsewhere, HasItsSessionsRenewedByAServerThatHasNotHeardOfIt) {

@@ -116,7 +116,7 @@ TEST_F(AccessTest, ManyRequestsForNamesWithAQuotaArePutOffAndOthersAreNot) {
   // Nobody uses up what he has no right to.
   EXPECT_TRUE(is<lock::Refused>(ask(nobody, lock::Query(lock::GetStatus{"a/x"}))));
   const auto put_off = base::get<lock::Busy>(ask(root, lock::Query(lock::GetStatus{"a/y"})));
-  EXPECT_EQ(put_off.why, "the quota of a/* is 5 requests a second at each server");
+  EXPECT_EQ(put_off.why.text(), "the quota of a/* is 5 requests a second at each server");
   servers.run(put_off.again);
   EXPECT_FALSE(busy("a/x"));
   EXPECT_TRUE(busy("a/x"));

@@ -73,9 +73,9 @@ TEST_F(LevelTest, IsRaisedByAnOperatorAsFarAsAllKnow) {
 TEST_F(LevelTest, IsNotRaisedByAnOperatorOverSomebodyWhoDoesNotKnowIt) {
   tell(2, knows(base::kLevelFirst));
   const auto reply = servers.ask(1, lock::Admin(lock::RaiseLevel{}));
-  EXPECT_EQ(reply,
-            lock::Reply(lock::Refused{"the cluster stays at level 1: server 2 (lockd test) knows no higher "
-                                      "one; server 3 is not reached"}));
+  EXPECT_EQ(reply, lock::Reply(lock::from_released_text(
+                       "the cluster stays at level 1: server 2 (lockd test) knows no higher "
+                       "one; server 3 is not reached")));
 }
 
 TEST_F(LevelTest, ASingleServerRaisesItByItself) {
@@ -152,7 +152,7 @@ TEST_F(LevelTest, AServerThatIsTooOldDoesNotJoin) {
   lock::AddMember old{.address = "host4:1", .incarnation = 11};
   const auto refused = servers.ask(1, lock::Admin(old));
   ASSERT_TRUE(is<lock::Refused>(refused));
-  EXPECT_NE(base::get<lock::Refused>(refused).why.find("the cluster runs level 3"), std::string::npos);
+  EXPECT_NE(base::get<lock::Refused>(refused).text().find("the cluster runs level 3"), std::string::npos);
   old.newest = kNext;
   EXPECT_TRUE(is<lock::MemberAdded>(servers.ask(1, lock::Admin(old))));
 }

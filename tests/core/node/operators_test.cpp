@@ -43,7 +43,7 @@ TEST_F(OperatorTest, TheTenthServerJoinsAsALearnerAndIsNotPromoted) {
   lock::ChangeMembers promotion;
   promotion.promote = {base::NodeId(10)};
   EXPECT_EQ(servers.ask(1, lock::Admin(promotion)),
-            lock::Reply(lock::Refused{"at most 9 servers vote; more may be learners"}));
+            lock::Reply(lock::from_released_text("at most 9 servers vote; more may be learners")));
 }
 
 TEST_F(OperatorTest, ARetryOfAJoinGetsTheSameIdAndAnotherServerNone) {
@@ -51,7 +51,7 @@ TEST_F(OperatorTest, ARetryOfAJoinGetsTheSameIdAndAnotherServerNone) {
   EXPECT_EQ(servers.ask(1, add("host4:1", 11)), first);
   const auto other = servers.ask(1, add("host4:1", 12));
   ASSERT_TRUE(is<lock::Refused>(other));
-  EXPECT_NE(base::get<lock::Refused>(other).why.find("server 4 has the address"), std::string::npos);
+  EXPECT_NE(base::get<lock::Refused>(other).text().find("server 4 has the address"), std::string::npos);
 }
 
 TEST_F(OperatorTest, ALearnerThatIsToStayOneStaysOne) {
@@ -108,7 +108,7 @@ TEST_F(OperatorTest, AChangeThatWouldStopTheClusterIsRefused) {
   servers.run(450ms);
   const auto reply = servers.ask(1, lock::Admin(lock::ChangeMembers{{}, {base::NodeId(2)}, {}}));
   ASSERT_TRUE(is<lock::Refused>(reply));
-  EXPECT_NE(base::get<lock::Refused>(reply).why.find("too few"), std::string::npos);
+  EXPECT_NE(base::get<lock::Refused>(reply).text().find("too few"), std::string::npos);
   EXPECT_EQ(members(1).voters(), 3u);
 }
 
@@ -135,8 +135,8 @@ TEST(OperatorsOfANewLeader, WaitForItsFirstRoundAndAreJudgedByWhatIsAlive) {
   servers.run(400ms);
   ASSERT_EQ(servers.replies(2, removal).size(), 1u);
   EXPECT_EQ(servers.replies(2, removal)[0],
-            lock::Reply(lock::Refused{
-                "too few of the servers that would vote answer: the cluster would stand still"}));
+            lock::Reply(lock::from_released_text(
+                "too few of the servers that would vote answer: the cluster would stand still")));
   // One of the dead may go.
   EXPECT_TRUE(is<lock::MembersChanged>(servers.ask(2, change(5))));
 }
@@ -201,7 +201,8 @@ TEST_F(PromotionTest, OfOneThatHangsIsRefusedInTimeAndSaysWhy) {
   servers.run(3s);
   for (const auto ticket : {promotion, replacement}) {
     ASSERT_EQ(servers.replies(1, ticket).size(), 1u);
-    EXPECT_EQ(servers.replies(1, ticket)[0], lock::Reply(lock::Refused{"server 4 does not answer"}));
+    EXPECT_EQ(servers.replies(1, ticket)[0],
+              lock::Reply(lock::from_released_text("server 4 does not answer")));
   }
   EXPECT_EQ(members(1).voters(), 3u);
   EXPECT_NE(members(1).find(base::NodeId(3)), nullptr);
@@ -211,7 +212,7 @@ TEST_F(OperatorTest, LeadershipGoesToWhoAnswers) {
   servers.isolate(2);
   servers.run(500ms);
   EXPECT_EQ(servers.ask(1, lock::Admin(lock::TransferLeadership{base::NodeId(2)})),
-            lock::Reply(lock::Refused{"server 2 does not answer"}));
+            lock::Reply(lock::from_released_text("server 2 does not answer")));
   const auto transfer = servers.submit(1, lock::Admin(lock::TransferLeadership{}));
   servers.run(200ms);
   EXPECT_EQ(servers.replies(1, transfer).at(0), lock::Reply(lock::Transferred{base::NodeId(3)}));
@@ -254,7 +255,7 @@ TEST_F(OperatorTest, NonsenseIsRefusedInOneLine) {
   EXPECT_TRUE(is<lock::Refused>(servers.ask(1, add("host4:1", 0))));
   EXPECT_TRUE(is<lock::Refused>(servers.ask(1, add(std::string(257, 'a'), 5))));
   const auto reply = servers.ask(1, lock::Admin(lock::ChangeMembers{{}, {base::NodeId(9)}, {}}));
-  EXPECT_EQ(reply, lock::Reply(lock::Refused{"server 9 has never been a member"}));
+  EXPECT_EQ(reply, lock::Reply(lock::from_released_text("server 9 has never been a member")));
 }
 
 TEST_F(OperatorTest, LeadershipIsHandedOverOnRequestAndNothingIsLostMeanwhile) {

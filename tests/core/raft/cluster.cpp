@@ -132,21 +132,21 @@ void Cluster::meet_members(const raft::Configuration& configuration) {
   }
 }
 
-base::Status Cluster::change(std::uint64_t id, const raft::Change& change) {
-  base::Status status = base::Done{};
+Cluster::Started Cluster::change(std::uint64_t id, const raft::Change& change) {
+  Started status = base::Done{};
   step(NodeId(id), [&](raft::Raft& raft, Instant now) { status = raft.change(now, change); });
   return status;
 }
 
-base::Status Cluster::add_learner(std::uint64_t id, bool promote) {
+Cluster::Started Cluster::add_learner(std::uint64_t id, bool promote) {
   raft::Change added;
   added.add.resize(1);
   added.add[0].promote = promote;
   return change(id, added);
 }
 
-base::Status Cluster::transfer(std::uint64_t id, std::uint64_t to) {
-  base::Status status = base::Done{};
+Cluster::Started Cluster::transfer(std::uint64_t id, std::uint64_t to) {
+  Started status = base::Done{};
   step(NodeId(id), [&](raft::Raft& raft, Instant now) { status = raft.transfer(now, NodeId(to)); });
   return status;
 }

@@ -56,9 +56,10 @@ class Cluster {
   void propose(std::uint64_t id);
   raft::ReadId read(std::uint64_t id, raft::ReadBy by = raft::ReadBy::round);
   // An operator's wishes, at a leader. A server that is added comes up with an empty disk, under the next id.
-  base::Status change(std::uint64_t id, const raft::Change& change);
-  base::Status add_learner(std::uint64_t id, bool promote = true);
-  base::Status transfer(std::uint64_t id, std::uint64_t to = 0);
+  using Started = base::Result<base::Done, raft::Obstacle>;
+  Started change(std::uint64_t id, const raft::Change& change);
+  Started add_learner(std::uint64_t id, bool promote = true);
+  Started transfer(std::uint64_t id, std::uint64_t to = 0);
   // A snapshot of all that is committed here; the log keeps `keep` entries before it.
   void snapshot(std::uint64_t id, std::uint64_t keep = 0);
   // The first piece of one that is never completed.

@@ -5,8 +5,8 @@ namespace raft_test {
 namespace {
 
 // `refused` at the end of a line: it must be.
-void judge_answer(const base::Status& answer, bool refused) {
-  if (answer.ok() == refused) throw BadLine(answer.ok() ? "is not refused" : answer.error());
+void judge_answer(const Cluster::Started& answer, bool refused) {
+  if (answer.ok() == refused) throw BadLine(answer.ok() ? "is not refused" : "is refused");
 }
 
 }  // namespace

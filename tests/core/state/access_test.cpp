@@ -386,7 +386,7 @@ TEST_F(Access, ARefusalOfEndlessNamesIsShort) {
                                  change("ci", {Disallow{endless, "a", {Right::see}}}),
                                  ask(session, acquire({{endless, Exclusive{}}, {"a", Exclusive{}}})),
                                  ask(session, write(endless, "done"))};
-  for (const auto& refusal : refusals) EXPECT_LT(base::get<Refused>(refusal).why.size(), 500u);
+  for (const auto& refusal : refusals) EXPECT_LT(base::get<Refused>(refusal).text().size(), 500u);
   for (const auto& entry : world.machine.audit({"", 0, 0}, world.now).entries)
     EXPECT_LT(entry.why.size(), 500u);
 }

@@ -214,7 +214,7 @@ TEST_F(KeysTest, AreNotRepeatedWhereTheyAreTooLong) {
                                  Transaction{{}, {{{endless, endless}, 0, {}}}, {}}}) {
     const auto reply = world.apply(Sequenced{opened.session, Sequence(++sequence), {}, one, {"ci"}});
     ASSERT_THAT(reply, is<Refused>());
-    EXPECT_LT(base::get<Refused>(reply).why.size(), 200u);
+    EXPECT_LT(base::get<Refused>(reply).text().size(), 200u);
   }
 }
 

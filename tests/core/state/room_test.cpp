@@ -26,7 +26,7 @@ class Room : public testing::Test {
 TEST_F(Room, RefusesWhatGrowsAndSaysWhoseDiskIsFull) {
   fill({base::NodeId(2)});
   EXPECT_EQ(
-      base::get<Refused>(world.ask(session, try_for("a"))).why,
+      base::get<Refused>(world.ask(session, try_for("a"))).text(),
       "the disk of server 2 is full: nothing new is taken or written until it has room; what is held can be "
       "renewed and released");
   EXPECT_THAT(set("a", ""), is<Refused>());

@@ -75,7 +75,7 @@ std::optional<Reply> World::late(SessionId session, Sequence sequence) const {
 }
 
 testing::Matcher<const Reply&> refused_because(const std::string& part) {
-  return testing::VariantWith<Refused>(testing::Field(&Refused::why, testing::HasSubstr(part)));
+  return testing::VariantWith<Refused>(testing::Property(&Refused::text, testing::HasSubstr(part)));
 }
 
 Acquire acquire(std::vector<Wanted> locks, Queueing queueing) {

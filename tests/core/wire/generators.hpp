@@ -235,7 +235,11 @@ class Filler {
   void fill(lock::StatusCleared& v) { fill(v.existed); }
   void fill(lock::RevisionMismatch& v) { fill(v.actual); }
   void fill(lock::StaleToken&) {}
-  void fill(lock::Refused& v) { fill(v.why); }
+  void fill(lock::Refused& v) {
+    std::string text;
+    fill(text);
+    v = lock::from_released_text(text);
+  }
   void fill(lock::StaleSequence&) {}
   void fill(lock::Superseded& v) { fill(v.by); }
   void fill(lock::Deadlock::Link& v) { (*this)(v.who, v.waits_for); }

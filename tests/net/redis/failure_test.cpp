@@ -6,14 +6,13 @@
 namespace net::redis {
 namespace {
 
-std::string told(const std::string& why) {
-  return base::get<Failure>(failure_of(lock::Reply(lock::Refused{why})).value).text;
+std::string told(const lock::Refused& refused) {
+  return base::get<Failure>(failure_of(lock::Reply(refused)).value).text;
 }
 
 TEST(RedisFailure, SaysWhetherItIsTheRightThatLacks) {
-  EXPECT_EQ(told("ann lacks the right to write kv:a"), "NOPERM ann lacks the right to write kv:a");
-  EXPECT_EQ(told("session 7 is another account's"), "NOPERM session 7 is another account's");
-  EXPECT_EQ(told("that is not the right length"), "ERR that is not the right length");
+  EXPECT_EQ(told(refusal(lock::Code::foreign_token, 7)), "NOPERM token 7 is another account's");
+  EXPECT_EQ(told(refusal(lock::Code::key_written_twice)), "ERR a transaction writes each key once");
 }
 
 }  // namespace

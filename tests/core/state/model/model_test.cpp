@@ -31,7 +31,7 @@ std::string told(const std::vector<Answer>& answers) {
   for (const auto& answer : answers) {
     const auto* refused = base::get_if<Refused>(&answer.reply);
     text += " " + std::to_string(answer.session.value) + "/" + std::to_string(answer.sequence.value) + " " +
-            name_of(answer.reply) + (refused == nullptr ? "" : " (" + refused->why + ")");
+            name_of(answer.reply) + (refused == nullptr ? "" : " (" + refused->text() + ")");
   }
   return text;
 }

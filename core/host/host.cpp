@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "core/host/ports/answers.hpp"
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 
 namespace host {
 

@@ -7,7 +7,7 @@
 #include "core/node/beginning.hpp"
 #include "core/node/node.hpp"
 #include "core/state/shards/merge.hpp"
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 
 namespace node {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "core/store/folder.hpp"
 #include "core/store/making.hpp"
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 
 namespace store {
 namespace {

@@ -1,7 +1,7 @@
 #include "core/store/rows.hpp"
 
 #include "core/base/bytes.hpp"
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 
 namespace store {
 

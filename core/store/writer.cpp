@@ -8,7 +8,7 @@
 #include "core/base/bytes.hpp"
 #include "core/base/check.hpp"
 #include "core/store/making.hpp"
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 
 namespace store {
 namespace {

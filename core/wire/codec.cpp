@@ -24,9 +24,6 @@
 
 namespace wire {
 
-std::string encode(const PeerHello& m) {
-  return write(m, m.incarnation == 0 ? base::kLevelFirst : base::Level(2));
-}
 std::string encode(const ClientHello& m) {
   return m.access_key.empty() ? "" : write(m);
 }
@@ -50,12 +47,6 @@ base::Result<T> read_hello(std::string_view bytes, const char* whose) {
 
 }  // namespace
 
-base::Result<PeerHello> decode_peer_hello(std::string_view bytes) {
-  auto hello = read<PeerHello>(bytes, "a peer's hello", base::kLevelFirst);
-  if (hello.ok()) return hello;
-  auto longer = read<PeerHello>(bytes, "a peer's hello", base::Level(2));
-  return longer.ok() && longer->incarnation != 0 ? longer : hello;
-}
 base::Result<ClientHello> decode_client_hello(std::string_view bytes) {
   return read_hello<ClientHello>(bytes, "a client's");
 }

@@ -1,4 +1,5 @@
-// The encoding of every message. decode(encode(m)) == m, and only what encode can produce is accepted.
+// The encoding of requests and replies; peer/codec.hpp adds what only servers need. decode(encode(m)) == m,
+// and only what encode can produce is accepted.
 //
 // What travels is encoded at a level that the other end knows, and its frame says which. What is on a disk
 // says so itself.
@@ -14,21 +15,8 @@
 #include "core/base/fields.hpp"
 #include "core/base/level.hpp"
 #include "core/base/result.hpp"
-#include "core/raft/message.hpp"
 
 namespace wire {
-
-// First frame of a connection between servers: who calls, and whom it believes to have reached.
-struct PeerHello {
-  base::ClusterId cluster;
-  base::NodeId from;
-  base::NodeId to;
-  std::string address;  // of the caller: who isn't a member as far as is known here is answered there
-  // Of the caller: it proves which member it is, wherever it calls from. 0: nothing is said, as by 83c91c0.
-  std::uint64_t incarnation = 0;
-  bool operator==(const PeerHello&) const = default;
-  FIELDS(cluster, from, to, address, SINCE(2, incarnation));
-};
 
 // First frame of a client.
 struct ClientHello {
@@ -73,15 +61,11 @@ struct ServerReply {
   FIELDS(call, reply, IGNORABLE_SINCE(2, location));
 };
 
-std::string encode(const PeerHello& m);
 std::string encode(const ClientHello& m);
 std::string encode(const ServerHello& m);
-std::string encode(const raft::Message& m, base::Level level = base::kLevelNewest);
 // `level` is at least level_needed(m.request).
 std::string encode(const ClientRequest& m, base::Level level = base::kLevelNewest);
 std::string encode(const ServerReply& m, base::Level level = base::kLevelNewest);
-std::string encode(const raft::Entry& entry);
-std::string encode(const raft::SnapshotMeta& meta);
 // A log entry's payload: the commands of one batch, at the level of the log there.
 std::string encode(const std::vector<lock::Command>& commands, base::Level level = base::kLevelNewest);
 
@@ -92,17 +76,13 @@ base::Level level_needed(const lock::Request& request);
 base::Level level_needed(const lock::Command& command);
 base::Level level_needed(const lock::Reply& reply);
 
-base::Result<PeerHello> decode_peer_hello(std::string_view bytes);
 base::Result<ClientHello> decode_client_hello(std::string_view bytes);
 base::Result<ServerHello> decode_server_hello(std::string_view bytes);
-base::Result<raft::Message> decode_message(std::string_view bytes, base::Level level = base::kLevelNewest);
 base::Result<ClientRequest> decode_request(std::string_view bytes, base::Level level = base::kLevelNewest);
 // That another server passes on, or asks for a group of its own.
 base::Result<ClientRequest> decode_relayed_request(std::string_view bytes,
                                                    base::Level level = base::kLevelNewest);
 base::Result<ServerReply> decode_reply(std::string_view bytes, base::Level level = base::kLevelNewest);
-base::Result<raft::Entry> decode_entry(std::string_view bytes);
-base::Result<raft::SnapshotMeta> decode_snapshot_meta(std::string_view bytes);
 base::Result<std::vector<lock::Command>> decode_commands(std::string_view bytes,
                                                          base::Level level = base::kLevelNewest);
 

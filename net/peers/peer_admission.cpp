@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "core/api/policy.hpp"
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 
 namespace net {
 namespace {

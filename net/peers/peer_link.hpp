@@ -11,7 +11,7 @@
 
 #include "core/base/id.hpp"
 #include "core/base/time.hpp"
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 #include "net/dns/endpoint.hpp"
 #include "net/log/log.hpp"
 #include "net/os/timer.hpp"

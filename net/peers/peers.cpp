@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 #include "net/os/clock.hpp"
 #include "net/render/metric_rows.hpp"
 

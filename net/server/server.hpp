@@ -14,7 +14,7 @@
 
 #include "core/base/variant.hpp"
 #include "core/host/ports/ports.hpp"
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 #include "net/log/log.hpp"
 #include "net/log/refusal_log.hpp"
 #include "net/os/lifeline.hpp"

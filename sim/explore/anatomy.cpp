@@ -5,7 +5,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/overload.hpp"
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 
 namespace raft {
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 #include "sim/machine/persisted_state.hpp"
 
 namespace explore {

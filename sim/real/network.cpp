@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 
 namespace real {
 

@@ -12,8 +12,8 @@
 
 #include "core/raft/types.hpp"
 #include "core/state/machine.hpp"
-#include "core/wire/codec.hpp"
 #include "core/wire/frame.hpp"
+#include "core/wire/peer/codec.hpp"
 #include "sim/engine/coverage.hpp"
 #include "sim/invariants/permissions.hpp"
 #include "sim/machine/connections.hpp"

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/check.hpp"
+#include "core/wire/peer/codec.hpp"
 #include "sim/invariants/persist_before_send.hpp"
 
 namespace sim {

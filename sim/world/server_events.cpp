@@ -5,7 +5,7 @@
 #include "core/api/end_reason.hpp"
 #include "core/base/check.hpp"
 #include "core/base/overload.hpp"
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 #include "core/wire/peer/relay.hpp"
 #include "sim/invariants/configurations.hpp"
 #include "sim/invariants/persist_before_send.hpp"

@@ -12,8 +12,8 @@
 #include "core/base/variant.hpp"
 #include "core/state/machine.hpp"
 #include "core/store/store.hpp"
-#include "core/wire/codec.hpp"
 #include "core/wire/frame.hpp"
+#include "core/wire/peer/codec.hpp"
 
 namespace {
 

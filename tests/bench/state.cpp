@@ -8,7 +8,7 @@
 
 #include "core/base/check.hpp"
 #include "core/node/node.hpp"
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 #include "tests/bench/core_bench.hpp"
 
 namespace bench {

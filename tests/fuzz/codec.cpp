@@ -1,6 +1,6 @@
-#include "core/wire/codec.hpp"
 
 #include "core/wire/frame.hpp"
+#include "core/wire/peer/codec.hpp"
 #include "core/wire/peer/relay.hpp"
 #include "core/wire/peer/report.hpp"
 #include "tests/fuzz/targets.hpp"

@@ -3,7 +3,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 
 namespace fuzz {
 namespace {

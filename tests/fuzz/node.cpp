@@ -6,8 +6,8 @@
 
 #include "core/base/bytes.hpp"
 #include "core/raft/invariants.hpp"
-#include "core/wire/codec.hpp"
 #include "core/wire/frame.hpp"
+#include "core/wire/peer/codec.hpp"
 #include "tests/fuzz/contradicted.hpp"
 #include "tests/fuzz/limits.hpp"
 #include "tests/fuzz/targets.hpp"

@@ -7,7 +7,7 @@
 
 #include "core/base/bytes.hpp"
 #include "core/raft/invariants.hpp"
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 #include "tests/fuzz/contradicted.hpp"
 #include "tests/fuzz/targets.hpp"
 

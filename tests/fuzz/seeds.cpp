@@ -8,6 +8,7 @@
 #include "core/state/snapshot/image.hpp"
 #include "core/store/rows.hpp"
 #include "core/wire/frame.hpp"
+#include "core/wire/peer/codec.hpp"
 #include "sim/check/history/history_file.hpp"
 #include "tests/core/state/story.hpp"
 #include "tests/core/wire/generators.hpp"

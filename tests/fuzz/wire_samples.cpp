@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 
 namespace fuzz {
 namespace {

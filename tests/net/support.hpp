@@ -17,8 +17,8 @@
 #include <vector>
 
 #include "core/store/store.hpp"
-#include "core/wire/codec.hpp"
 #include "core/wire/frame.hpp"
+#include "core/wire/peer/codec.hpp"
 #include "net/log/log.hpp"
 #include "net/process/server_process.hpp"
 #include "tests/net/loopback.hpp"

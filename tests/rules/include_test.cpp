@@ -44,7 +44,7 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"core/client/", {"core/api/"}},
     {"core/history/", {"core/api/", "core/client/"}},
     {"core/state/types/", {"core/api/"}},
-    {"core/wire/", {"core/api/", "core/raft/", "core/state/types/"}},
+    {"core/wire/", {"core/api/"}},
     {"core/wire/peer/", {"core/api/", "core/raft/", "core/wire/"}},
     {"core/store/", {"core/raft/", "core/wire/", "<sqlite3.h>"}},
     {"core/state/data/", {"core/api/", "core/state/"}},
@@ -116,8 +116,12 @@ const std::map<std::string, Prefixes> kMayInclude = {
 };
 // One source each, because a library is wanted there and nowhere else in its folder.
 const std::map<std::string, std::vector<std::string>> kAlso = {
-    {"core/api/sentence.cpp", {"<fmt/core.h>"}},     {"cli/lockd/toml_settings.cpp", {"<toml++/"}},
-    {"sim/machine/sqlite_vfs.cpp", {"<sqlite3.h>"}}, {"net/dns/name_query.cpp", {"<ares.h>"}},
+    {"core/api/sentence.cpp", {"<fmt/core.h>"}},
+    // A command can carry the state that one group exports to another.
+    {"core/wire/codec_command.cpp", {"core/state/types/group_message.hpp"}},
+    {"cli/lockd/toml_settings.cpp", {"<toml++/"}},
+    {"sim/machine/sqlite_vfs.cpp", {"<sqlite3.h>"}},
+    {"net/dns/name_query.cpp", {"<ares.h>"}},
     {"net/render/base64.cpp", {"<openssl/evp.h>"}},
 };
 
@@ -210,6 +214,17 @@ TEST(Includes, FollowTheArchitecture) {
       const std::string name = what[0] == '"' ? what.substr(1, what.size() - 2) : what;
       EXPECT_TRUE(is_system(what) || starts_with_any(name, may))
           << source.path << ":" << line.number << ": " << folder << " may not include " << what;
+    }
+  }
+}
+
+// A rule for core/wire/ also admits its subfolder, which only servers may use.
+TEST(Includes, KeepThePeerProtocolOutOfClients) {
+  for (const auto& source : sources_below({"core/wire", "net/client", "net/transport", "library"})) {
+    if (source.path.starts_with("core/wire/peer/")) continue;
+    for (const auto& line : source.lines) {
+      EXPECT_EQ(line.text.find("#include \"core/wire/peer/"), std::string::npos)
+          << source.path << ":" << line.number;
     }
   }
 }

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 #include "core/wire/peer/relay.hpp"
 
 namespace host {

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "core/base/check.hpp"
-#include "core/wire/codec.hpp"
 #include "core/wire/frame.hpp"
+#include "core/wire/peer/codec.hpp"
 #include "core/wire/peer/relay.hpp"
 
 namespace host {

@@ -1,5 +1,5 @@
 #include "core/wire/archive.hpp"
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 
 namespace wire {
 
@@ -23,6 +23,16 @@ void irregular_fields(Reader& reader, raft::Configuration& v) {
   v.last_id = base::NodeId(number & 0xFFFF'FFFFu);
   if (v.level > reader.level()) return reader.refuse("it is of a later level");
   if (v.last_id.value > kIdLimits<base::NodeKind>.read) reader.refuse("a number is out of range");
+}
+
+std::string encode(const PeerHello& m) {
+  return write(m, m.incarnation == 0 ? base::kLevelFirst : base::Level(2));
+}
+base::Result<PeerHello> decode_peer_hello(std::string_view bytes) {
+  auto hello = read<PeerHello>(bytes, "a peer's hello", base::kLevelFirst);
+  if (hello.ok()) return hello;
+  auto longer = read<PeerHello>(bytes, "a peer's hello", base::Level(2));
+  return longer.ok() && longer->incarnation != 0 ? longer : hello;
 }
 
 std::string encode(const raft::Message& m, base::Level level) {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "core/host/host.hpp"
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 
 namespace host {
 namespace {

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "core/host/ports/answers.hpp"
+#include "core/wire/peer/codec.hpp"
 #include "tests/core/host/group_elsewhere.hpp"
 
 namespace host {

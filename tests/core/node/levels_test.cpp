@@ -1,7 +1,7 @@
 // A cluster's level: it rises once everybody knows the next one, and who doesn't is sent nothing of it.
 #include <gtest/gtest.h>
 
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 #include "tests/core/node/servers.hpp"
 
 namespace node_test {

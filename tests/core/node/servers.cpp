@@ -4,7 +4,7 @@
 
 #include "core/base/check.hpp"
 #include "core/raft/invariants.hpp"
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 
 namespace node_test {
 namespace {

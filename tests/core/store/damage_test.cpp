@@ -4,7 +4,7 @@
 
 #include "core/base/bytes.hpp"
 #include "core/store/rows.hpp"
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 #include "tests/core/store/scratch.hpp"
 
 namespace store {

@@ -1,7 +1,7 @@
-#include "core/wire/codec.hpp"
 
 #include <gtest/gtest.h>
 
+#include "core/wire/peer/codec.hpp"
 #include "tests/core/wire/generators.hpp"
 
 namespace wire {

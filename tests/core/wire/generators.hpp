@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "core/base/variant.hpp"
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 
 namespace generate {
 

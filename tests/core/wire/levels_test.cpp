@@ -1,7 +1,7 @@
 // What is said at an earlier level is what programs of that level say themselves.
 #include <gtest/gtest.h>
 
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 
 namespace wire {
 namespace {

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/wire/codec.hpp"
+#include "core/wire/peer/codec.hpp"
 #include "tests/released/command_log.hpp"
 
 namespace released {

@@ -6,7 +6,7 @@
 namespace net {
 
 std::string to_base64(std::string_view bytes) {
-  // OpenSSL writes a zero behind it.
+  // OpenSSL appends a terminating zero.
   std::string out((bytes.size() + 2) / 3 * 4 + 1, '\0');
   const auto size =
       EVP_EncodeBlock(reinterpret_cast<unsigned char*>(out.data()),

@@ -1,4 +1,4 @@
-// Bytes as JSON carries them where they are no text (RFC 4648, section 4).
+// Base64 (RFC 4648, section 4), in which JSON carries bytes that are not text.
 #pragma once
 
 #include <optional>
@@ -8,7 +8,7 @@
 namespace net {
 
 std::string to_base64(std::string_view bytes);
-// Nothing: it is no base64, with its padding.
+// Returns nullopt unless the text is padded base64.
 std::optional<std::string> from_base64(std::string_view text);
 
 }  // namespace net

@@ -4,6 +4,7 @@
 
 #include "core/base/utf8.hpp"
 #include "net/render/base64.hpp"
+#include "net/render/field_json.hpp"
 
 namespace net {
 namespace {
@@ -30,20 +31,17 @@ void add_bytes(json& out, const std::string& name, std::string_view bytes) {
 }
 
 json json_of(const lock::KeyView& view, const std::string& shown_key) {
-  json out = {{"index", view.revision.value},
-              {"created", view.created.value},
-              {"writes", view.writes},
-              {"left_ms", view.left ? json(view.left->count()) : json()},
-              {"session", view.session ? json(view.session.value) : json()}};
+  json out = json_of_fields(view, {{"key", Show::never},
+                                   {"value", Show::never},
+                                   {"revision", Show::always, "index"},
+                                   {"session", Show::null_if_default}});
   add_bytes(out, "key", shown_key);
   add_bytes(out, "value", view.value.view());
   return out;
 }
 
 json json_of(const lock::Committed& committed) {
-  return {{"index", committed.revision ? json(committed.revision.value) : json()},
-          {"erased", committed.erased},
-          {"sums", committed.sums}};
+  return json_of_fields(committed, {{"revision", Show::null_if_default, "index"}});
 }
 
 json json_of_key(const lock::Change& change, const std::string& shown_key) {

@@ -1,4 +1,4 @@
-// Keys and their values as JSON. Both are bytes: what is no UTF-8 stands in a field of its own, in base64.
+// Keys and their values as JSON. Both are arbitrary bytes, and invalid UTF-8 is rendered in base64.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -9,12 +9,12 @@
 
 namespace net {
 
-// `name`, or `name`_base64 in its place.
+// Adds the bytes under `name`, or under `name`_base64 if they are not valid UTF-8.
 void add_bytes(nlohmann::json& out, const std::string& name, std::string_view bytes);
 
 nlohmann::json json_of(const lock::KeyView& view, const std::string& shown_key);
 nlohmann::json json_of(const lock::Committed& committed);
-// Of a change of a key; its value is in `detail`.
+// Renders a change of a key. The key's value is in `change.detail`.
 nlohmann::json json_of_key(const lock::Change& change, const std::string& shown_key);
 
 }  // namespace net

@@ -25,14 +25,14 @@ Name split(const std::string& name) {
 
 constexpr std::string_view kNanoseconds = "_nanoseconds";
 
-// What the numbers of a family are told in.
+// Formats a family's values in its unit.
 using Text = std::string (*)(std::uint64_t);
 
 std::string whole(std::uint64_t value) {
   return std::to_string(value);
 }
 
-// Exactly, without a fraction's last zeros.
+// The result is exact and has no trailing zeros in its fraction.
 std::string seconds(std::uint64_t nanoseconds) {
   constexpr std::uint64_t kSecond = 1'000'000'000;
   auto fraction = std::to_string(kSecond + nanoseconds % kSecond).substr(1);

@@ -2,16 +2,16 @@
 
 #include <nlohmann/json.hpp>
 
-#include "core/base/overload.hpp"
+#include "net/render/field_json.hpp"
 
 namespace net {
 
 using nlohmann::json;
 
-// Values are bytes: what is not UTF-8 is shown as such, never thrown over.
+// Values are arbitrary bytes, so invalid UTF-8 is replaced and never causes an exception.
 //
-// The library leaves U+0080 to U+009F as they are, and a terminal obeys some of them: U+009B begins a
-// command.
+// The library does not escape U+0080 to U+009F, and a terminal interprets some of them: U+009B begins a
+// control sequence.
 std::string json_line(const json& value) {
   const auto text = value.dump(-1, ' ', false, json::error_handler_t::replace);
   std::string out;
@@ -29,38 +29,13 @@ std::string json_line(const json& value) {
   return out + "\n";
 }
 
-namespace {
-
-// Of a counted hold also `limit`.
-void add_mode(json& out, const lock::Mode& mode) {
-  base::visit(base::Overload{[&](const lock::Exclusive&) { out["mode"] = "exclusive"; },
-                             [&](const lock::Shared&) { out["mode"] = "shared"; },
-                             [&](const lock::Counted& counted) {
-                               out["mode"] = "counted";
-                               out["limit"] = counted.limit;
-                             }},
-              mode);
+json json_of(const lock::Holder& holder) {
+  return json_of_fields(holder, {{"slot", Show::unless_default}, {"by", Show::unless_default, "account"}});
 }
 
-json json_of_holder(const lock::Holder& holder) {
-  json out = {{"token", holder.token.value},
-              {"who", holder.who},
-              {"note", holder.note},
-              {"detached", holder.detached},
-              {"entries", holder.entries},
-              {"with", holder.with},
-              {"held_for_ms", holder.held_for.count()},
-              {"left_ms", holder.left.count()}};
-  if (holder.slot) out["slot"] = *holder.slot;
-  if (!holder.by.empty()) out["account"] = holder.by;
-  add_mode(out, holder.mode);
-  return out;
-}
-
-json json_of_once(const lock::OnceView& once) {
-  json out{{"attempts", once.attempts},
-           {"on_fail", once.on_fail == lock::OnFail::next ? "next" : "replay"},
-           {"input", once.input}};
+json json_of(const lock::OnceView& once) {
+  json out = json_of_fields(once, {{"period", Show::never}, {"begun", Show::never}});
+  out["on_fail"] = once.on_fail == lock::OnFail::next ? "next" : "replay";
   if (once.period) {
     out["schedule"] = once.period->schedule;
     out["period_begins_ms"] = once.period->begins;
@@ -69,80 +44,27 @@ json json_of_once(const lock::OnceView& once) {
   return out;
 }
 
-json json_of_late(const std::vector<lock::LateResult>& results) {
-  auto out = json::array();
-  for (const auto& late : results)
-    out.push_back(
-        {{"token", late.token.value}, {"code", late.code}, {"who", late.who}, {"age_ms", late.age.count()}});
-  return out;
-}
-
-}  // namespace
-
 json json_of(const lock::Record& record) {
-  return {{"state", record.state},
-          {"code", record.code ? json(*record.code) : json()},
-          {"value", std::string(record.value.view())},
-          {"cut", record.cut},
-          {"writer", record.writer},
-          {"token", record.token ? json(record.token->value) : json()},
-          {"attempt", record.attempt},
-          {"index", record.revision.value},
-          {"age_ms", record.age.count()},
-          {"left_ms", record.left ? json(record.left->count()) : json()},
-          {"once", record.once ? json_of_once(*record.once) : json()},
-          {"late", json_of_late(record.late)}};
+  return json_of_fields(record, {{"revision", Show::always, "index"}});
 }
 
 json json_of(const lock::NameView& view, const std::string& shown_name) {
-  auto line = json::array();
-  for (const auto& waiter : view.line) {
-    line.push_back({{"who", waiter.who}, {"note", waiter.note}});
-    add_mode(line.back(), waiter.mode);
-  }
-  auto holders = json::array();
-  for (const auto& holder : view.holders) holders.push_back(json_of_holder(holder));
-  json out = {{"name", shown_name},
-              {"holder", holders.empty() ? json() : holders.front()},
-              {"holders", holders},
-              {"holder_count", view.holder_count},
-              {"waiters", view.waiters},
-              {"blocked_for_ms", view.blocked_for ? json(view.blocked_for->count()) : json()},
-              {"record", view.record ? json_of(*view.record) : json()}};
-  if (!line.empty()) out["line"] = std::move(line);
+  json out = json_of_fields(view, {{"ahead", Show::never}, {"line", Show::unless_default}});
+  out["name"] = shown_name;
+  out["holder"] = view.holders.empty() ? json() : out["holders"].front();
   return out;
 }
 
 json json_of(const lock::Change& change, const std::string& shown_name) {
-  return {{"index", change.index},
-          {"name", shown_name},
-          {"what", change.what},
-          {"token", change.token ? json(change.token.value) : json()},
-          {"who", change.who},
-          {"detail", change.detail},
-          {"code", change.code ? json(*change.code) : json()},
-          {"revision", change.revision ? json(change.revision.value) : json()}};
+  json out = json_of_fields(change, {{"token", Show::null_if_default}, {"revision", Show::null_if_default}});
+  out["name"] = shown_name;
+  return out;
 }
 
 json json_of(const lock::Health& health) {
-  json out = json::object();
-  out["node"] = health.node;
-  // A cluster id uses all 64 bits, more than many a JSON reader keeps.
+  json out = json_of_fields(health, {{"other_groups", Show::never}});
+  // A cluster id uses all 64 bits, which is more than many JSON readers preserve.
   out["cluster"] = std::to_string(health.cluster);
-  out["version"] = health.version;
-  out["role"] = health.role;
-  out["term"] = health.term;
-  out["leader"] = health.leader;
-  out["commit"] = health.commit;
-  out["last_index"] = health.last_index;
-  out["members"] = health.members;
-  out["level"] = health.level.value;
-  out["certificates"] = json::array();
-  for (const auto& certificate : health.certificates) {
-    out["certificates"].push_back({{"name", certificate.name},
-                                   {"is_authority", certificate.is_authority},
-                                   {"left_ms", certificate.left.count()}});
-  }
   return out;
 }
 
@@ -151,22 +73,11 @@ std::uint64_t lag_of(const lock::Members& members, const lock::MemberView& membe
 }
 
 json json_of(const lock::Members& members, const lock::MemberView& member) {
-  return {{"id", member.id.value},
-          {"address", member.address},
-          {"role", member.role},
-          {"priority", member.priority},
-          {"match", member.match},
-          {"lag", lag_of(members, member)},
-          {"silent_for_ms", member.silent_for.count()},
-          {"heard", !member.is_unheard},
-          {"promote", member.promote},
-          {"installing", member.installing},
-          {"version", member.version},
-          {"newest_level", member.newest.value},
-          {"term", members.term},
-          {"commit", members.commit},
-          {"changing", members.changing},
-          {"level", members.level.value}};
+  json out = json_of_fields(member, {{"newest", Show::always, "newest_level"}, {"is_unheard", Show::never}});
+  out.update(json_of_fields(members, {{"members", Show::never}, {"level_held_by", Show::never}}));
+  out["lag"] = lag_of(members, member);
+  out["heard"] = !member.is_unheard;
+  return out;
 }
 
 }  // namespace net

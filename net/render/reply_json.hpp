@@ -1,5 +1,5 @@
-// What the cluster tells, as JSON: the same to lockctl's readers and to those of HTTP. Lengths of time are in
-// milliseconds, in fields that end in `_ms`.
+// Replies as JSON, shared by lockctl and the HTTP API. Durations are in milliseconds, under keys that end in
+// `_ms`.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -9,17 +9,19 @@
 
 namespace net {
 
-// On one line, with its newline; whatever others have written into it is text there, also to a terminal.
+// Returns one line with its newline. Control characters are escaped, so it is safe to print on a terminal.
 std::string json_line(const nlohmann::json& value);
 
 nlohmann::json json_of(const lock::NameView& view, const std::string& shown_name);
+nlohmann::json json_of(const lock::Holder& holder);
+nlohmann::json json_of(const lock::OnceView& once);
 nlohmann::json json_of(const lock::Record& record);
 nlohmann::json json_of(const lock::Change& change, const std::string& shown_name);
 nlohmann::json json_of(const lock::Health& health);
 
-// How many committed entries are not on its disk, as far as the leader knows.
+// Returns how many committed entries are not on the member's disk, as far as the leader knows.
 std::uint64_t lag_of(const lock::Members& members, const lock::MemberView& member);
-// One member, with what counts for all of them.
+// Renders one member together with the fields that apply to the whole cluster.
 nlohmann::json json_of(const lock::Members& members, const lock::MemberView& member);
 
 }  // namespace net

@@ -13,12 +13,12 @@ namespace {
 using nlohmann::json;
 using KeyOf = std::function<std::string(const std::string&)>;
 
-// Caught by read_transaction(): the first thing that is wrong ends the reading.
-struct Wrong {
+// The first error ends parsing. read_transaction() catches it.
+struct SyntaxError {
   std::string what;
 };
 
-// One object of the two lists.
+// An element of the `if` or `then` list.
 class Item {
  public:
   Item(const json& object, std::string place, const char* example)
@@ -31,7 +31,7 @@ class Item {
     if (!object_.at(name).is_string()) fail("has '" + name + "', which is no text");
     return object_.at(name).get<std::string>();
   }
-  // `name`, or name_base64 in its place.
+  // Reads `name`, or else decodes `name`_base64. Returns nullopt if the object has neither.
   std::optional<std::string> bytes(const std::string& name) const {
     if (has(name)) return text(name);
     const auto encoded = name + "_base64";
@@ -61,7 +61,7 @@ class Item {
       fail("has '" + name + "'; known there: " + known);
     }
   }
-  [[noreturn]] void fail(const std::string& what) const { throw Wrong{place_ + " " + what}; }
+  [[noreturn]] void fail(const std::string& what) const { throw SyntaxError{place_ + " " + what}; }
 
  private:
   const json& object_;
@@ -110,7 +110,8 @@ template <class Read>
 void read_list(const json& whole, const char* name, const char* example, const Read& read) {
   if (!whole.contains(name)) return;
   const auto& list = whole.at(name);
-  if (!list.is_array()) throw Wrong{std::string("'") + name + "' is no list, such as [" + example + "]"};
+  if (!list.is_array())
+    throw SyntaxError{std::string("'") + name + "' is no list, such as [" + example + "]"};
   for (std::size_t i = 0; i < list.size(); ++i)
     read(Item(list[i], "entry " + std::to_string(i + 1) + " of '" + name + "'", example));
 }
@@ -123,19 +124,19 @@ base::Result<lock::Transaction> read_transaction(const std::string& text, const 
   if (!parsed) return parsed.failure();
   const auto& whole = parsed.value();
   try {
-    if (!whole.is_object()) throw Wrong{"it is no object with 'then', and perhaps 'if'"};
+    if (!whole.is_object()) throw SyntaxError{"it is no object with 'then', and perhaps 'if'"};
     for (const auto& [name, value] : whole.items()) {
-      if (name != "if" && name != "then") throw Wrong{"'" + name + "' is neither 'if' nor 'then'"};
+      if (name != "if" && name != "then") throw SyntaxError{"'" + name + "' is neither 'if' nor 'then'"};
     }
     lock::Transaction transaction;
     read_list(whole, "if", R"({"key": "a", "is": "1"})",
               [&](const Item& item) { read_condition(item, key, transaction); });
     read_list(whole, "then", R"({"put": "a", "value": "1"})",
               [&](const Item& item) { transaction.writes.push_back(read_write(item, key)); });
-    if (transaction == lock::Transaction()) throw Wrong{"'if' and 'then' are both empty"};
+    if (transaction == lock::Transaction()) throw SyntaxError{"'if' and 'then' are both empty"};
     return transaction;
-  } catch (const Wrong& wrong) {
-    return base::Error{wrong.what};
+  } catch (const SyntaxError& error) {
+    return base::Error{error.what};
   }
 }
 

@@ -1,9 +1,9 @@
-// A transaction as people write it in JSON: for `lockctl kv txn` and HTTP.
+// Parses the JSON form of a transaction, for `lockctl kv txn` and the HTTP API.
 //
 //   {"if": [{"key": "owner", "is": "alice"}, {"key": "b", "index": 17}, {"key": "c", "exists": false}],
 //    "then": [{"put": "owner", "value": "bob", "ttl": "1h"}, {"add": "moves", "by": 1}, {"rm": "b"}]}
 //
-// `is_base64` and `value_base64` are for bytes that are no UTF-8.
+// `is_base64` and `value_base64` carry bytes that are not valid UTF-8.
 #pragma once
 
 #include <functional>
@@ -14,8 +14,8 @@
 
 namespace net {
 
-// `key`: makes of a key as it is written the one that the servers know. An error says in one line what is
-// wrong and where.
+// `key` maps a key as written to the key on the servers. An error is one line that states what is wrong and
+// where.
 base::Result<lock::Transaction> read_transaction(const std::string& text,
                                                  const std::function<std::string(const std::string&)>& key);
 

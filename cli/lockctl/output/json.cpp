@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "net/render/field_json.hpp"
 #include "net/render/key_json.hpp"
 #include "net/render/prometheus.hpp"
 #include "net/render/reply_json.hpp"
@@ -9,6 +10,8 @@
 namespace lockctl {
 
 using net::json_line;
+using net::json_of_fields;
+using net::Show;
 using nlohmann::json;
 
 std::string json_of(const lock::Members& members) {
@@ -18,30 +21,17 @@ std::string json_of(const lock::Members& members) {
 }
 
 std::string json_of(const lock::GroupView& group) {
-  json names = json::array();
-  for (const auto& range : group.names) names.push_back({{"first", range.first}, {"end", range.end}});
-  json servers = json::array();
-  for (const auto server : group.servers) servers.push_back(server.value);
-  const auto count = [&](std::uint64_t number) {
-    return group.leader.empty() && number == 0 ? json() : json(number);
-  };
-  return json_line({{"group", group.id.value},
-                    {"leader", group.leader},
-                    {"servers", std::move(servers)},
-                    {"sessions", count(group.sessions)},
-                    {"locks", count(group.locks)},
-                    {"records", count(group.records)},
-                    {"names", std::move(names)}});
+  const auto count = group.leader.empty() ? Show::null_if_default : Show::always;
+  return json_line(json_of_fields(
+      group, {{"id", Show::always, "group"}, {"sessions", count}, {"locks", count}, {"records", count}}));
 }
 
 std::string json_of(const lock::Metrics& metrics) {
   std::string out;
   for (const auto& metric : metrics.metrics) {
-    json one = {{"name", metric.name},
-                {"kind", net::name_of(metric.kind)},
-                {"help", metric.help},
-                {"value", metric.value}};
-    if (metric.kind == lock::MetricKind::histogram) one["buckets"] = metric.buckets;
+    const bool has_buckets = metric.kind == lock::MetricKind::histogram;
+    json one = json_of_fields(metric, {{"buckets", has_buckets ? Show::always : Show::never}});
+    one["kind"] = net::name_of(metric.kind);
     out += json_line(one);
   }
   return out;
@@ -52,18 +42,13 @@ std::string json_of(const lock::NameView& view, const std::string& shown_name) {
 }
 
 std::string json_of(const lock::AuditEntry& entry, const std::string& shown_name) {
-  return json_line({{"name", shown_name},
-                    {"number", entry.number},
-                    {"what", entry.what},
-                    {"token", entry.token ? json(entry.token.value) : json()},
-                    {"who", entry.who},
-                    {"why", entry.why},
-                    {"account", entry.by.empty() ? json() : json(entry.by)},
-                    {"age_ms", entry.age.count()}});
+  json out =
+      json_of_fields(entry, {{"token", Show::null_if_default}, {"by", Show::null_if_default, "account"}});
+  out["name"] = shown_name;
+  return json_line(out);
 }
 
 std::string json_of(const lock::PolicyView& policy) {
-  const auto bound = [](const std::optional<std::uint64_t>& most) { return most ? json(*most) : json(); };
   auto rules = json::array(), keys = json::array(), quotas = json::array();
   for (const auto& [who, names] : policy.rules) {
     for (const auto& [pattern, rights] : names) {
@@ -75,26 +60,11 @@ std::string json_of(const lock::PolicyView& policy) {
       rules.push_back({{"who", who}, {"names", pattern}, {"rights", words}});
     }
   }
-  for (const auto& key : policy.keys) {
-    keys.push_back({{"number", key.number},
-                    {"account", key.account},
-                    {"note", key.note},
-                    {"age_ms", key.age.count()},
-                    {"left_ms", key.left ? json(key.left->count()) : json()}});
-  }
+  for (const auto& key : policy.keys) keys.push_back(json_of_fields(key));
   for (const auto& [names, its] : policy.quotas) {
-    const auto& [quota, usage] = its;
-    quotas.push_back({{"names", names},
-                      {"locks", bound(quota.locks)},
-                      {"waiters", bound(quota.waiters)},
-                      {"records", bound(quota.records)},
-                      {"bytes", bound(quota.bytes)},
-                      {"requests", bound(quota.requests)},
-                      {"used",
-                       {{"locks", usage.locks},
-                        {"waiters", usage.waiters},
-                        {"records", usage.records},
-                        {"bytes", usage.bytes}}}});
+    quotas.push_back(json_of_fields(its.quota));
+    quotas.back()["names"] = names;
+    quotas.back()["used"] = json_of_fields(its.usage);
   }
   return json_line({{"account", policy.account.empty() ? json() : json(policy.account)},
                     {"open", policy.is_open},

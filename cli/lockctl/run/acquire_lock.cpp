@@ -15,15 +15,11 @@ using namespace std::chrono_literals;
 
 lock::Acquire request_of(const Global& global, const LockOptions& options,
                          std::optional<lock::Millis> detached) {
-  lock::Acquire request;
+  lock::Acquire request = options.request;
   for (const auto& wanted : options.locks)
     request.locks.push_back({global.full_name(wanted.name), wanted.mode});
   request.wait = !options.no_wait;
   request.detached = detached;
-  request.note = options.note;
-  request.max_hold = options.max_hold;
-  request.lock_delay = options.lock_delay;
-  request.queueing = options.queueing;
   request.any = options.any;
   return request;
 }

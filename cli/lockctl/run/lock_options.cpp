@@ -133,13 +133,13 @@ void LockFlags::declare_waiting(Flags& flags, const char* ttl_about) {
   flags.value("-w,--wait", wait, "DUR", "Wait at most so long; for ever unless given");
   flags.value("-t,--ttl", ttl, "TTL", ttl_about);
   flags.value("-E,--timeout-code", timeout_code, "CODE", "Exit with this instead of 124");
-  flags.value("--note", note, "TEXT", "Shown to those who wait");
+  flags.value("--note", request.note, "TEXT", "Shown to those who wait");
 }
 
 LockOptions LockFlags::read(const Global& global, const char* default_ttl) const {
   if (no_wait && !wait.empty()) throw UsageError("-n and -w contradict each other: give one of them");
   if (timeout_code < 0 || timeout_code > 255) throw UsageError("-E: an exit code is 0 to 255");
-  check_text("--note", note);
+  check_text("--note", request.note);
   LockOptions options;
   const auto longest_wait = read_maybe_duration("-w", wait);
   // As with flock(1), no time at all is no waiting.
@@ -148,12 +148,14 @@ LockOptions LockFlags::read(const Global& global, const char* default_ttl) const
   const auto limits = lock::widest_limits(lock::Limits());
   options.ttl = read_ttl(ttl, default_ttl, limits.ttl_max);
   options.timeout_code = timeout_code;
-  options.note = note;
+  options.request = request;
   if (!max_hold.empty())
-    options.max_hold = read_millis("--max-hold", max_hold, lock::Limits().ttl_min, limits.record_ttl_max);
+    options.request.max_hold =
+        read_millis("--max-hold", max_hold, lock::Limits().ttl_min, limits.record_ttl_max);
   if (!lock_delay.empty())
-    options.lock_delay = read_millis("--lock-delay", lock_delay, lock::Millis(0), limits.lock_delay_max);
-  options.queueing = queueing_of(*this);
+    options.request.lock_delay =
+        read_millis("--lock-delay", lock_delay, lock::Millis(0), limits.lock_delay_max);
+  options.request.queueing = queueing_of(*this);
   if (!token.empty()) options.shown = read_token(token, name);
   if (any.empty()) {
     options.locks = wanted(name, *this, global);

@@ -20,10 +20,7 @@ struct LockOptions {
   std::optional<base::Duration> wait;
   lock::Millis ttl{0};
   int timeout_code = 0;
-  std::string note;
-  std::optional<lock::Millis> max_hold;
-  lock::Millis lock_delay{0};
-  lock::Queueing queueing;
+  lock::Acquire request;             // complete but for `locks`, `any`, `wait` and `detached`
   std::optional<lock::Token> shown;  // of the detached hold that is entered
   bool allow_leftovers = false;      // that can't be found
   std::string public_command;        // what others may read of the command under the lock
@@ -38,7 +35,8 @@ struct LockFlags {
   bool exclusive = false, shared = false;
   std::string permits;  // of a semaphore
   bool no_wait = false;
-  std::string wait, ttl, note;
+  std::string wait, ttl;
+  lock::Acquire request;  // a flag that needs no conversion is read straight into its field
   int timeout_code = 124;
   bool barge = false;
   std::string queue, max_hold, lock_delay, token;

@@ -55,7 +55,7 @@ lock::Once request_of(const Global& global, const Once& once) {
           once.on_fail,
           once.input,
           !once.lock.no_wait,
-          once.lock.note,
+          once.lock.request.note,
           once.period,
           once.fresh};
 }

@@ -75,7 +75,7 @@ struct RunFlags {
     if (!lock.name.empty() || !lock.any.empty() || red)
       throw UsageError("--redis-key stands in the place of a name, of --any and of --red");
     if (lock.shared || !lock.permits.empty() || lock.barge || !lock.queue.empty() || !lock.max_hold.empty() ||
-        !lock.lock_delay.empty() || !lock.token.empty() || !lock.note.empty())
+        !lock.lock_delay.empty() || !lock.token.empty() || !lock.request.note.empty())
       throw UsageError(
           "--redis-key goes with -n, -w, -t, -E, -k and --on-lost alone: a key has one holder and no line");
     if (global.full_name(redis_key).size() > lock::kKeyBytesMax)

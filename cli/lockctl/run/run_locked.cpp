@@ -98,7 +98,7 @@ int code_of(const CommandEnd& end, const Global& global, const LockedCommand& he
 }
 
 RunResult run_locked(const Global& global, const LockedCommand& asked) {
-  const auto plan = cli::kill_plan(asked.lock.ttl, asked.kill_after, asked.lock.max_hold);
+  const auto plan = cli::kill_plan(asked.lock.ttl, asked.kill_after, asked.lock.request.max_hold);
   if (!plan) return {fail(plan.error())};
   if (const auto found = check_leftovers_found(asked.lock); !found) return {fail(found.error())};
   const auto endpoints = find_endpoints(global);
@@ -130,7 +130,7 @@ RunResult run_locked(const Global& global, const LockedCommand& asked) {
   }
   const SupervisorConfig config{held.lock.title(), held.lock.ttl,
                                 last_plan,         held.warn_when_lost,
-                                global.quiet,      held.lock.max_hold.value_or(lock::Millis(0))};
+                                global.quiet,      held.lock.request.max_hold.value_or(lock::Millis(0))};
   const auto deadline = [&] { return cluster.driver().hold_deadline(granted->ends_by); };
   const auto at_longest = [&] { return deadline() < cluster.driver().session_deadline(); };
   Supervisor supervisor({cluster.io(), deadline, at_longest}, signals, guard, config);

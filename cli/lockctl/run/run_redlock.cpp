@@ -139,15 +139,15 @@ lock::Acquire request_of(const Global& global, const LockOptions& options) {
   lock::Acquire request;
   for (const auto& wanted : options.locks)
     request.locks.push_back({global.full_name(wanted.name), wanted.mode});
-  request.note = options.note;
-  request.lock_delay = options.lock_delay;
+  request.note = options.request.note;
+  request.lock_delay = options.request.lock_delay;
   return request;
 }
 
 }  // namespace
 
 int run_redlock(const Global& global, const LockedCommand& held) {
-  if (held.lock.max_hold)
+  if (held.lock.request.max_hold)
     return fail("--max-hold can't be had with --red: no cluster knows when a majority began");
   const auto clusters = parse_clusters(global.endpoints);
   if (!clusters) return fail(clusters.error());

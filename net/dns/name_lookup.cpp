@@ -12,12 +12,13 @@ namespace net {
 
 namespace {
 
-// Addresses of guests and hints come from others, and could name ever new ones.
+// Addresses of non-member peers and leader hints come from the network, so the number of names needs a limit.
 constexpr std::size_t kNamesMax = 64;
 
 }  // namespace
 
-// Services end in the reverse order of their making, so those that lookups rest on are made first.
+// Asio destroys services in reverse order of creation, so the services that lookups depend on are created
+// first.
 NameLookup::NameLookup(boost::asio::execution_context& io)
     : service(io), io_(static_cast<boost::asio::io_context&>(io)) {
   const Timer timer(io_);
@@ -28,12 +29,12 @@ void NameLookup::shutdown() {
   names_.clear();
 }
 
-std::shared_ptr<const NameLookup::News> NameLookup::look_up(const std::string& text, News news) {
+std::shared_ptr<const NameLookup::Observer> NameLookup::look_up(const std::string& text, Observer observer) {
   if (names_.size() >= kNamesMax && !names_.contains(text)) forget_idle();
   auto& name = names_[text];
-  auto token = std::make_shared<const News>(std::move(news));
-  std::erase_if(name.news, [](const auto& other) { return other.expired(); });
-  name.news.push_back(token);
+  auto token = std::make_shared<const Observer>(std::move(observer));
+  std::erase_if(name.observers, [](const auto& other) { return other.expired(); });
+  name.observers.push_back(token);
   const bool is_fresh = !name.known.addresses.empty() && now() - name.found_at < settings_.fresh;
   if (!name.query && !is_fresh) begin(text, name);
   return token;
@@ -52,8 +53,8 @@ void NameLookup::connected(const std::string& text, const boost::asio::ip::addre
 
 void NameLookup::begin(const std::string& text, Name& name) {
   auto& known = name.known;
-  if (!known.addresses.empty()) known.former = std::exchange(known.addresses, {});
-  known.is_under_way = true;
+  if (!known.addresses.empty()) known.previous = std::exchange(known.addresses, {});
+  known.in_progress = true;
   name.query = std::make_unique<NameQuery>(
       io_, settings_, text,
       NameQuery::Handlers{.found = [this, &name](const Addresses& addresses) { found(name, addresses); },
@@ -68,35 +69,35 @@ void NameLookup::found(Name& name, const Addresses& addresses) {
     return std::pair(address == name.connected, address.is_v6());
   });
   name.found_at = now();
-  tell(name);
+  notify(name);
 }
 
 void NameLookup::ended(const std::string& text, Name& name, const std::string& why) {
   name.query.reset();
   name.known.why = why;
-  // A thread that still asks the system for this name, since an earlier lookup, answers this one too.
-  if (name.known.addresses.empty() && !name.system && SystemLookup::knows_more()) {
+  // A system lookup that is still running from an earlier query also serves this one.
+  if (name.known.addresses.empty() && !name.system && SystemLookup::has_other_sources()) {
     name.system = std::make_unique<SystemLookup>(io_, text, [this, &name](const Addresses& addresses) {
       name.system.reset();
-      name.known.is_under_way = name.query != nullptr;
-      addresses.empty() ? tell(name) : found(name, addresses);
+      name.known.in_progress = name.query != nullptr;
+      addresses.empty() ? notify(name) : found(name, addresses);
     });
   }
-  name.known.is_under_way = name.known.addresses.empty() && name.system;
-  tell(name);
+  name.known.in_progress = name.known.addresses.empty() && name.system;
+  notify(name);
 }
 
-// Whoever is told may look up again, or go.
-void NameLookup::tell(const Name& name) {
-  for (const auto& weak : std::vector(name.news))
-    if (const auto news = weak.lock()) (*news)();
+// An observer may start another lookup or unregister itself.
+void NameLookup::notify(const Name& name) {
+  for (const auto& weak : std::vector(name.observers))
+    if (const auto observer = weak.lock()) (*observer)();
 }
 
 void NameLookup::forget_idle() {
   std::erase_if(names_, [](const auto& entry) {
     const auto& name = entry.second;
     return !name.query && !name.system &&
-           std::ranges::all_of(name.news, [](const auto& news) { return news.expired(); });
+           std::ranges::all_of(name.observers, [](const auto& observer) { return observer.expired(); });
   });
 }
 

@@ -1,5 +1,5 @@
-// What is known of the addresses of names, for everybody on one event loop. Each name has a lookup of its
-// own, which goes on when whoever asked for it has gone: the next one finds its answer.
+// The cache of resolved host names, shared by all users of one event loop. Each name has its own lookup,
+// which continues after its caller has gone, so that the next caller finds the result.
 #pragma once
 
 #include <boost/asio/execution_context.hpp>
@@ -22,28 +22,28 @@ class NameLookup final : public boost::asio::execution_context::service {
   inline static boost::asio::execution_context::id id;
 
   struct Known {
-    // Of the lookup that is under way, or else of the last one. The one that could be connected to last comes
-    // first, then IPv6.
+    // The result of the running lookup, or else of the last one. The address that was last connected to comes
+    // first, then the IPv6 addresses.
     Addresses addresses;
-    // Of the last successful lookup before that.
-    Addresses former;
-    bool is_under_way = false;
-    std::string why;  // a lookup that has ended found nothing
+    // The result of the last successful lookup before that one.
+    Addresses previous;
+    bool in_progress = false;
+    std::string why;  // why a finished lookup found nothing
   };
-  using News = std::function<void()>;
+  using Observer = std::function<void()>;
 
   explicit NameLookup(boost::asio::execution_context& io);
   static NameLookup& of(boost::asio::io_context& io) { return boost::asio::use_service<NameLookup>(io); }
 
-  // Looks the name up, unless that is under way or has succeeded a moment ago. `news` is called at each
-  // change of what is known, never from within, for as long as the answer lives.
-  [[nodiscard]] std::shared_ptr<const News> look_up(const std::string& name, News news);
-  // Of a name that was looked up, and for whose news somebody still waits.
+  // Starts a lookup unless one is running or has just succeeded. `observer` is called whenever the cached
+  // entry changes, never from within this call, for as long as the returned pointer lives.
+  [[nodiscard]] std::shared_ptr<const Observer> look_up(const std::string& name, Observer observer);
+  // Requires that the name was looked up and still has an observer.
   const Known& known(const std::string& name) const;
-  // A connection was made to that address of it.
+  // Records that a connection to this address of the name succeeded.
   void connected(const std::string& name, const boost::asio::ip::address& address);
 
-  // For tests, before the first lookup.
+  // Tests call this before the first lookup.
   void use(ResolverSettings settings) { settings_ = std::move(settings); }
 
  private:
@@ -51,7 +51,7 @@ class NameLookup final : public boost::asio::execution_context::service {
     Known known;
     base::Instant found_at;
     std::optional<boost::asio::ip::address> connected;
-    std::vector<std::weak_ptr<const News>> news;
+    std::vector<std::weak_ptr<const Observer>> observers;
     std::unique_ptr<NameQuery> query;
     std::unique_ptr<SystemLookup> system;
   };
@@ -60,7 +60,7 @@ class NameLookup final : public boost::asio::execution_context::service {
   void begin(const std::string& text, Name& name);
   void found(Name& name, const Addresses& addresses);
   void ended(const std::string& text, Name& name, const std::string& why);
-  void tell(const Name& name);
+  void notify(const Name& name);
   void forget_idle();
 
   boost::asio::io_context& io_;

@@ -21,21 +21,21 @@ namespace net {
 
 namespace {
 
-// Rounds through all name servers.
+// The number of rounds through all name servers.
 constexpr int kRounds = 4;
 
-Addresses addresses_in(const unsigned char* answer, int bytes, int type) {
+Addresses addresses_in(const unsigned char* reply, int bytes, int type) {
   Addresses addresses;
   if (type == ns_t_a) {
     std::array<ares_addrttl, 32> found;
     int count = found.size();
-    if (ares_parse_a_reply(answer, bytes, nullptr, found.data(), &count) != ARES_SUCCESS) return {};
+    if (ares_parse_a_reply(reply, bytes, nullptr, found.data(), &count) != ARES_SUCCESS) return {};
     for (int i = 0; i < count; ++i)
       addresses.push_back(boost::asio::ip::address_v4(ntohl(found[i].ipaddr.s_addr)));
   } else {
     std::array<ares_addr6ttl, 32> found;
     int count = found.size();
-    if (ares_parse_aaaa_reply(answer, bytes, nullptr, found.data(), &count) != ARES_SUCCESS) return {};
+    if (ares_parse_aaaa_reply(reply, bytes, nullptr, found.data(), &count) != ARES_SUCCESS) return {};
     for (int i = 0; i < count; ++i) {
       boost::asio::ip::address_v6::bytes_type raw;
       std::memcpy(raw.data(), &found[i].ip6addr, raw.size());
@@ -45,7 +45,7 @@ Addresses addresses_in(const unsigned char* answer, int bytes, int type) {
   return addresses;
 }
 
-// RFC 6761 §6.3: it is loopback, and no name server's concern. A chroot may have no hosts file that says so.
+// RFC 6761 §6.3: localhost is loopback and is not sent to a name server. A chroot may lack a hosts file.
 bool is_localhost(std::string_view name) {
   if (name.ends_with('.')) name.remove_suffix(1);
   return name == "localhost" || name.ends_with(".localhost");
@@ -59,20 +59,20 @@ boost::asio::ip::address address_of(const sockaddr& from) {
   return endpoint.address();
 }
 
-// c-ares calls back from within its functions, where its channel must not be destroyed. So its callbacks only
-// note what has come, and settle() acts on that once c-ares has returned.
+// c-ares invokes callbacks from within its functions, where its channel must not be destroyed. The callbacks
+// therefore only store results, and process_results() handles them after c-ares has returned.
 struct NameQuery::Impl : std::enable_shared_from_this<NameQuery::Impl> {
   struct Socket {
-    // One that can't be watched is one that never answers.
+    // A socket that cannot be registered behaves like one that never gets a reply.
     Socket(boost::asio::io_context& io, int fd) : descriptor(io) {
       boost::system::error_code ignored;
       descriptor.assign(fd, ignored);
     }
     boost::asio::posix::stream_descriptor descriptor;
-    std::array<bool, 2> wanted{};   // to be told when it can be read, written
-    std::array<bool, 2> awaited{};  // is already being waited for
+    std::array<bool, 2> wanted{};   // whether c-ares wants read and write readiness
+    std::array<bool, 2> awaited{};  // whether that wait is pending
   };
-  // Of one candidate, one family.
+  // The DNS question for one candidate name and one address family.
   struct Question {
     int type;
     bool answered = true;
@@ -80,14 +80,14 @@ struct NameQuery::Impl : std::enable_shared_from_this<NameQuery::Impl> {
     Addresses addresses = {};
   };
 
-  Impl(boost::asio::io_context& loop, std::string what, Handlers whom)
-      : io(loop), timer(loop), name(std::move(what)), handlers(std::move(whom)) {}
+  Impl(boost::asio::io_context& loop, std::string host, Handlers callbacks)
+      : io(loop), timer(loop), name(std::move(host)), handlers(std::move(callbacks)) {}
 
   void start(const ResolverSettings& settings);
   void read_hosts_file();
   void list_candidates();
-  void ask();
-  void settle();
+  void query_next_candidate();
+  void process_results();
   void close();
 
   void watch(int fd, bool read, bool write);
@@ -101,15 +101,15 @@ struct NameQuery::Impl : std::enable_shared_from_this<NameQuery::Impl> {
   Handlers handlers;
   ares_channel channel = nullptr;
   std::map<int, std::shared_ptr<Socket>> sockets;
-  std::vector<std::string> candidates;  // the name with the search list's domains, the next one last
+  std::vector<std::string> candidates;  // the name with each search domain; the last is tried next
   std::array<Question, 2> questions{Question{.type = ns_t_aaaa}, Question{.type = ns_t_a}};
   bool has_found = false;
-  bool is_over = false;  // nothing is called back any more
+  bool is_done = false;  // no further handler is called
 };
 
 void NameQuery::Impl::start(const ResolverSettings& settings) {
   ares_options options{};
-  // Of c-ares' own lookups only that of the hosts file is used.
+  // The hosts file is the only built-in lookup of c-ares that is used.
   std::string lookups = "f", resolv_conf = settings.resolv_conf;
   options.lookups = lookups.data();
   options.resolvconf_path = resolv_conf.data();
@@ -126,12 +126,12 @@ void NameQuery::Impl::start(const ResolverSettings& settings) {
                             ARES_OPT_UDP_PORT | ARES_OPT_TCP_PORT | ARES_OPT_SOCK_STATE_CB);
   if (status != ARES_SUCCESS) {
     channel = nullptr;
-    is_over = true;
+    is_done = true;
     return handlers.ended(ares_strerror(status));
   }
   read_hosts_file();
   if (!has_found) list_candidates();
-  if (!is_over) settle();
+  if (!is_done) process_results();
 }
 
 void NameQuery::Impl::read_hosts_file() {
@@ -145,7 +145,7 @@ void NameQuery::Impl::read_hosts_file() {
       static_cast<Addresses*>(into)->push_back(address_of(*node->ai_addr));
     ares_freeaddrinfo(result);
   };
-  // Calls back before it returns: a file is all that it reads.
+  // This call only reads a file, so it invokes the callback before it returns.
   ares_getaddrinfo(channel, name.c_str(), nullptr, &hints, collect, &found);
   if (found.empty() && is_localhost(name))
     found = {boost::asio::ip::address_v6::loopback(), boost::asio::ip::address_v4::loopback()};
@@ -154,17 +154,17 @@ void NameQuery::Impl::read_hosts_file() {
   handlers.found(found);
 }
 
-// resolv.conf(5), "search" and "ndots". One candidate after the other is asked for both families: asked for
-// each family alone, c-ares could find one in one domain and the other in the next, which are two machines.
+// Applies "search" and "ndots" of resolv.conf(5). Each candidate is queried for both families together. With
+// one search per family, c-ares could resolve them in different domains, that is, to different machines.
 void NameQuery::Impl::list_candidates() {
-  const bool is_whole = name.ends_with('.');
+  const bool is_absolute = name.ends_with('.');
   ares_options options{};
   int mask = 0;
   candidates = {name};
-  if (!is_whole && ares_save_options(channel, &options, &mask) == ARES_SUCCESS) {
+  if (!is_absolute && ares_save_options(channel, &options, &mask) == ARES_SUCCESS) {
     const bool is_first = std::ranges::count(name, '.') >= options.ndots;
     for (int i = 0; i < options.ndomains; ++i) {
-      // "search ." stands for the name alone.
+      // "search ." means the bare name.
       const std::string domain = options.domains[i];
       if (domain != ".") candidates.insert(candidates.begin() + (is_first ? 0 : 1), name + "." + domain);
     }
@@ -172,21 +172,21 @@ void NameQuery::Impl::list_candidates() {
   ares_destroy_options(&options);
 }
 
-void NameQuery::Impl::ask() {
+void NameQuery::Impl::query_next_candidate() {
   const auto candidate = std::move(candidates.back());
   candidates.pop_back();
   for (auto& question : questions) question = Question{.type = question.type, .answered = false};
-  const auto keep = [](void* to, int status, int, unsigned char* answer, int bytes) {
+  const auto keep = [](void* to, int status, int, unsigned char* reply, int bytes) {
     auto& question = *static_cast<Question*>(to);
     question.answered = true;
     question.status = status;
-    if (status == ARES_SUCCESS) question.addresses = addresses_in(answer, bytes, question.type);
+    if (status == ARES_SUCCESS) question.addresses = addresses_in(reply, bytes, question.type);
   };
   for (auto& question : questions)
     ares_query(channel, candidate.c_str(), ns_c_in, question.type, keep, &question);
 }
 
-void NameQuery::Impl::settle() {
+void NameQuery::Impl::process_results() {
   const auto self = shared_from_this();
   for (;;) {
     for (auto& question : questions) {
@@ -194,10 +194,10 @@ void NameQuery::Impl::settle() {
       if (found.empty()) continue;
       has_found = true;
       handlers.found(found);
-      if (is_over) return;
+      if (is_done) return;
     }
     if (!std::ranges::all_of(questions, &Question::answered)) return await_timeout();
-    // A server that fails at one domain may know the next; one that says nothing is no better then.
+    // After SERVFAIL for one domain the next domain may still resolve. After a timeout it would not.
     const auto failed = std::ranges::find_if(questions, [](const Question& question) {
       return question.status != ARES_SUCCESS && question.status != ARES_ENODATA &&
              question.status != ARES_ENOTFOUND && question.status != ARES_ESERVFAIL;
@@ -206,14 +206,14 @@ void NameQuery::Impl::settle() {
       const int status = failed != questions.end() ? failed->status : questions.back().status;
       const std::string why = has_found ? "" : ares_strerror(status ? status : ARES_ENODATA);
       close();
-      is_over = true;
+      is_done = true;
       return handlers.ended(why);
     }
-    ask();
+    query_next_candidate();
   }
 }
 
-// c-ares tells of each socket before it closes it.
+// c-ares reports each socket before it closes it.
 void NameQuery::Impl::watch(int fd, bool read, bool write) {
   if (!read && !write) {
     if (const auto closing = sockets.extract(fd)) closing.mapped()->descriptor.release();
@@ -227,15 +227,15 @@ void NameQuery::Impl::watch(int fd, bool read, bool write) {
 
 void NameQuery::Impl::await(const std::shared_ptr<Socket>& socket, int fd) {
   using Descriptor = boost::asio::posix::stream_descriptor;
-  for (const int way : {0, 1}) {
-    if (!socket->wanted[way] || std::exchange(socket->awaited[way], true)) continue;
-    socket->descriptor.async_wait(way == 0 ? Descriptor::wait_read : Descriptor::wait_write,
-                                  [weak = weak_from_this(), socket, fd, way](const auto& error) {
-                                    socket->awaited[way] = false;
+  for (const int direction : {0, 1}) {
+    if (!socket->wanted[direction] || std::exchange(socket->awaited[direction], true)) continue;
+    socket->descriptor.async_wait(direction == 0 ? Descriptor::wait_read : Descriptor::wait_write,
+                                  [weak = weak_from_this(), socket, fd, direction](const auto& error) {
+                                    socket->awaited[direction] = false;
                                     const auto self = weak.lock();
                                     if (error || !self || !self->channel) return;
-                                    self->process(way == 0 ? fd : ARES_SOCKET_BAD,
-                                                  way == 1 ? fd : ARES_SOCKET_BAD);
+                                    self->process(direction == 0 ? fd : ARES_SOCKET_BAD,
+                                                  direction == 1 ? fd : ARES_SOCKET_BAD);
                                     if (socket->descriptor.is_open()) self->await(socket, fd);
                                   });
   }
@@ -244,7 +244,7 @@ void NameQuery::Impl::await(const std::shared_ptr<Socket>& socket, int fd) {
 void NameQuery::Impl::await_timeout() {
   timeval left{};
   if (!ares_timeout(channel, nullptr, &left)) return;
-  // It is cut to milliseconds.
+  // c-ares truncates the timeout to milliseconds.
   const auto after = std::chrono::seconds(left.tv_sec) + std::chrono::microseconds(left.tv_usec + 1000);
   timer.start(after, [weak = weak_from_this()] {
     const auto self = weak.lock();
@@ -254,12 +254,12 @@ void NameQuery::Impl::await_timeout() {
 
 void NameQuery::Impl::process(int read_fd, int write_fd) {
   ares_process_fd(channel, read_fd, write_fd);
-  settle();
+  process_results();
 }
 
 void NameQuery::Impl::close() {
   timer.cancel();
-  // Its last callbacks come from within.
+  // ares_destroy() invokes the remaining callbacks.
   if (channel) ares_destroy(std::exchange(channel, nullptr));
 }
 
@@ -272,7 +272,7 @@ NameQuery::NameQuery(boost::asio::io_context& io, const ResolverSettings& settin
 }
 
 NameQuery::~NameQuery() {
-  impl_->is_over = true;
+  impl_->is_done = true;
   impl_->close();
 }
 

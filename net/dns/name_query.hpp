@@ -1,4 +1,4 @@
-// One lookup of a name on the event loop, without a thread: the hosts file, then DNS as resolv.conf(5) says.
+// One lookup of a name on the event loop, without a thread: the hosts file, then DNS as in resolv.conf(5).
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -14,33 +14,33 @@
 namespace net {
 
 using Addresses = std::vector<boost::asio::ip::address>;
-// Of the family AF_INET or AF_INET6.
+// Requires the family AF_INET or AF_INET6.
 boost::asio::ip::address address_of(const sockaddr& from);
 
-// How names are looked up; anything but the defaults is for tests.
+// Only tests change these defaults.
 struct ResolverSettings {
   std::string resolv_conf = "/etc/resolv.conf";
   std::uint16_t port = 53;
-  // A name server that has not answered for so long isn't waited for alone: the next one is asked as well,
-  // and after the last one all of them again, each time twice as patiently.
+  // After this long without a reply the next name server is queried as well. After the last one all are
+  // queried again, and the timeout doubles in each round.
   std::chrono::milliseconds patience{500};
-  // An answer stands for so long: whoever dials again at once needs no other.
+  // A result is cached for this long, so that an immediate redial needs no new lookup.
   std::chrono::milliseconds fresh{1000};
 };
 
 class NameQuery {
  public:
   struct Handlers {
-    // Addresses of one family, or all there are: each set as soon as it is there.
+    // Receives the addresses of one family, or all addresses, as soon as each set arrives.
     std::function<void(const Addresses&)> found;
-    // Exactly once, after the last `found`. `why` there was none, in words for the log.
+    // Called exactly once, after the last `found`. If nothing was found, `why` is the reason for the log.
     std::function<void(const std::string& why)> ended;
   };
 
-  // Never calls back from within.
+  // The constructor never calls a handler.
   NameQuery(boost::asio::io_context& io, const ResolverSettings& settings, const std::string& name,
             Handlers handlers);
-  // At any time, also from within a handler: nothing is called back any more.
+  // Cancels all callbacks. It may run at any time, also from within a handler.
   ~NameQuery();
   NameQuery(const NameQuery&) = delete;
   NameQuery& operator=(const NameQuery&) = delete;

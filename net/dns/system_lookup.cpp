@@ -13,7 +13,8 @@
 
 namespace net {
 
-// Between the loop and the thread. The thread posts only while `done` is there, which the destructor takes.
+// The state shared by the event loop and the thread. The thread posts only while `done` is set, and the
+// destructor clears it.
 struct SystemLookup::Shared {
   std::mutex mutex;
   boost::asio::io_context* io;
@@ -23,12 +24,12 @@ struct SystemLookup::Shared {
 namespace {
 
 #ifdef LOCKD_STATIC
-// glibc would load its plug-ins, which have to be of the very version that the program was linked with.
-Addresses ask_system(const std::string&) {
+// glibc would load its NSS modules, which must have exactly the version that the program was linked with.
+Addresses resolve(const std::string&) {
   return {};
 }
 #else
-Addresses ask_system(const std::string& name) {
+Addresses resolve(const std::string& name) {
   addrinfo hints{}, *found = nullptr;
   hints.ai_socktype = SOCK_STREAM;
   if (::getaddrinfo(name.c_str(), nullptr, &hints, &found) != 0) return {};
@@ -45,25 +46,25 @@ SystemLookup::SystemLookup(boost::asio::io_context& io, const std::string& name,
     : shared_(std::make_shared<Shared>()) {
   shared_->io = &io;
   shared_->done = std::move(done);
-  // Signals are for the threads that expect them.
-  sigset_t all, former;
+  // The new thread blocks all signals, so that they reach the threads that handle them.
+  sigset_t all, previous_mask;
   ::sigfillset(&all);
-  ::pthread_sigmask(SIG_SETMASK, &all, &former);
-  const auto answer = [](const std::shared_ptr<Shared>& shared, const Addresses& addresses) {
+  ::pthread_sigmask(SIG_SETMASK, &all, &previous_mask);
+  const auto deliver = [](const std::shared_ptr<Shared>& shared, const Addresses& addresses) {
     const std::lock_guard lock(shared->mutex);
     if (!shared->done) return;
     boost::asio::post(*shared->io, [weak = std::weak_ptr(shared), addresses] {
-      const auto still = weak.lock();
-      if (!still) return;
-      if (const auto tell = std::exchange(still->done, {})) tell(addresses);
+      const auto state = weak.lock();
+      if (!state) return;
+      if (const auto callback = std::exchange(state->done, {})) callback(addresses);
     });
   };
   try {
-    std::thread([shared = shared_, name, answer] { answer(shared, ask_system(name)); }).detach();
+    std::thread([shared = shared_, name, deliver] { deliver(shared, resolve(name)); }).detach();
   } catch (const std::system_error&) {
-    answer(shared_, {});
+    deliver(shared_, {});
   }
-  ::pthread_sigmask(SIG_SETMASK, &former, nullptr);
+  ::pthread_sigmask(SIG_SETMASK, &previous_mask, nullptr);
 }
 
 SystemLookup::~SystemLookup() {
@@ -71,18 +72,18 @@ SystemLookup::~SystemLookup() {
   shared_->done = nullptr;
 }
 
-bool SystemLookup::knows_more() {
-  // A library that is loaded first may answer for the system, as cwrap's nss_wrapper does.
+bool SystemLookup::has_other_sources() {
+  // A preloaded library, such as cwrap's nss_wrapper, may replace the system resolver.
   const char* preloaded = std::getenv("LD_PRELOAD");
   if (preloaded && *preloaded != '\0') return true;
   std::ifstream file("/etc/nsswitch.conf");
   for (std::string line; std::getline(file, line);) {
-    std::istringstream words(line.substr(0, line.find('#')));
-    std::string word;
-    if (!(words >> word) || word != "hosts:") continue;
-    while (words >> word) {
-      // [NOTFOUND=return] and the like
-      if (word != "files" && word != "dns" && word.find_first_of("[]=") == std::string::npos) return true;
+    std::istringstream fields(line.substr(0, line.find('#')));
+    std::string field;
+    if (!(fields >> field) || field != "hosts:") continue;
+    while (fields >> field) {
+      // Actions such as [NOTFOUND=return] are not sources.
+      if (field != "files" && field != "dns" && field.find_first_of("[]=") == std::string::npos) return true;
     }
   }
   return false;

@@ -1,5 +1,5 @@
-// What only the system's own resolver knows: names by multicast DNS, of the machine itself, of directories
-// (nsswitch.conf(5)).
+// Resolves names that only the system resolver knows: multicast DNS, the machine's own name and directory
+// services (nsswitch.conf(5)).
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -11,21 +11,21 @@
 
 namespace net {
 
-// getaddrinfo(3) can't be cancelled. It runs on a thread of its own, which nobody waits for: neither other
-// names nor the end of the process.
+// getaddrinfo(3) cannot be cancelled. It runs on a detached thread, so it delays neither other lookups nor
+// the exit of the process.
 class SystemLookup {
  public:
-  // None where there are none. Once; never from within.
+  // Called once, never from the constructor. The list is empty if the name has no addresses.
   using Done = std::function<void(const Addresses&)>;
 
   SystemLookup(boost::asio::io_context& io, const std::string& name, Done done);
-  // Nothing is called back any more. `io` outlives this object, not the thread.
+  // Cancels the callback. `io` must outlive this object, but not the thread.
   ~SystemLookup();
   SystemLookup(const SystemLookup&) = delete;
   SystemLookup& operator=(const SystemLookup&) = delete;
 
-  // Whether hosts are looked up elsewhere than in the hosts file and DNS.
-  static bool knows_more();
+  // Returns whether the system has sources of host names besides the hosts file and DNS.
+  static bool has_other_sources();
 
  private:
   struct Shared;

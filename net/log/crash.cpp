@@ -17,31 +17,31 @@ namespace net {
 
 namespace {
 
-constexpr std::chrono::milliseconds kLastLinesWithin{500};
-// Freed for the line that says that there is no more.
+constexpr std::chrono::milliseconds kFlushTimeout{500};
+// This reserve is freed so that the out-of-memory line can be logged.
 constexpr std::size_t kReserveBytes = 256 * 1024;
 
 constexpr std::array kFatal{SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGSYS, SIGTRAP};
 
-std::array<struct sigaction, kFatal.size()> former_actions;
+std::array<struct sigaction, kFatal.size()> previous_actions;
 std::unique_ptr<char[]> reserve;
 
-// Nothing here may take a lock or memory: whoever was interrupted may hold both.
+// The handler must not lock or allocate: the interrupted code may hold the mutex or the allocator's lock.
 void on_fatal_signal(int signal, siginfo_t* info, void*) {
   const timespec pause{.tv_sec = 0, .tv_nsec = 5'000'000};
-  for (auto left = kLastLinesWithin; left.count() > 0; left -= std::chrono::milliseconds(5)) {
+  for (auto left = kFlushTimeout; left.count() > 0; left -= std::chrono::milliseconds(5)) {
     if (LogWriter::standard_error().is_flushed()) break;
     ::nanosleep(&pause, nullptr);
   }
   for (std::size_t i = 0; i < kFatal.size(); ++i)
-    if (kFatal[i] == signal) ::sigaction(signal, &former_actions[i], nullptr);
-  // A fault comes again by itself, from where it was; what was sent does not.
+    if (kFatal[i] == signal) ::sigaction(signal, &previous_actions[i], nullptr);
+  // A hardware fault recurs when the handler returns, but a signal that was sent must be raised again.
   if (info->si_code <= 0) ::raise(signal);
 }
 
 void on_out_of_memory() {
-  static thread_local bool is_telling = false;
-  if (std::exchange(is_telling, true)) ::_exit(EX_OSERR);
+  static thread_local bool is_reporting = false;
+  if (std::exchange(is_reporting, true)) ::_exit(EX_OSERR);
   reserve.reset();
   rusage usage{};
   ::getrusage(RUSAGE_SELF, &usage);
@@ -62,13 +62,13 @@ void prepare_for_crashes() {
   action.sa_sigaction = on_fatal_signal;
   action.sa_flags = SA_SIGINFO;
   ::sigfillset(&action.sa_mask);
-  for (std::size_t i = 0; i < kFatal.size(); ++i) ::sigaction(kFatal[i], &action, &former_actions[i]);
+  for (std::size_t i = 0; i < kFatal.size(); ++i) ::sigaction(kFatal[i], &action, &previous_actions[i]);
 }
 
 void say_last(std::string_view text) {
   auto& log = LogWriter::standard_error();
   log.write({Severity::error, "lockd", text});
-  log.flush(kLastLinesWithin);
+  log.flush(kFlushTimeout);
 }
 
 }  // namespace net

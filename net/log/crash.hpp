@@ -1,15 +1,15 @@
-// An end that nobody chose: what the log still holds comes out before it, where somebody reads.
+// Flushes the log before the process crashes, provided that the log has a reader.
 #pragma once
 
 #include <string_view>
 
 namespace net {
 
-// For the whole process. A fatal signal does what it did, at most half a second later. Where memory runs out
-// there is a line that says so, and exit code 71 (EX_OSERR).
+// Installs process-wide handlers. A fatal signal keeps its effect, delayed by at most half a second. Running
+// out of memory logs one line and exits with 71 (EX_OSERR).
 void prepare_for_crashes();
 
-// The last line before an end that is to follow.
+// Logs and flushes the last line before the process exits.
 void say_last(std::string_view text);
 
 }  // namespace net

@@ -24,7 +24,7 @@ const char* name_of(Severity severity) {
   return "";
 }
 
-// Those of syslog(3).
+// Returns the syslog(3) priority.
 const char* priority_of(Severity severity) {
   switch (severity) {
     case Severity::error:
@@ -45,7 +45,7 @@ std::string in_utc(std::chrono::system_clock::time_point at) {
   return base::in_utc(second) + rest;
 }
 
-// Names and addresses are others' bytes. What is no UTF-8 becomes U+FFFD.
+// Names and addresses are untrusted bytes. Invalid UTF-8 becomes U+FFFD.
 std::string quoted(std::string_view text) {
   std::string json = "\"";
   while (!text.empty()) {
@@ -63,7 +63,7 @@ std::string quoted(std::string_view text) {
   return json + '"';
 }
 
-// systemd.exec(5): the device and inode of the journal's socket.
+// JOURNAL_STREAM holds the device and inode of the journal's socket (systemd.exec(5)).
 bool is_journal(const struct stat& file) {
   const char* stream = std::getenv("JOURNAL_STREAM");
   return stream && stream == std::to_string(file.st_dev) + ":" + std::to_string(file.st_ino);

@@ -11,18 +11,18 @@
 namespace net {
 
 LogWriter::LogWriter(int fd) : fd_(fd), format_(format_for(fd)) {
-  // When memory runs out there is a line to be said about it.
+  // Logging an out-of-memory error must not need an allocation here.
   waiting_.reserve(kBytesMax);
-  // Signals are for the threads that expect them; SIGTTOU and SIGPIPE are for nobody.
-  sigset_t all, former;
+  // The writer thread blocks all signals: other threads handle them, and SIGTTOU and SIGPIPE are unwanted.
+  sigset_t all, previous_mask;
   ::sigfillset(&all);
-  ::pthread_sigmask(SIG_SETMASK, &all, &former);
+  ::pthread_sigmask(SIG_SETMASK, &all, &previous_mask);
   try {
     thread_ = std::thread([this] { work(); });
   } catch (const std::system_error&) {
-    // Where there are no threads there will be no server: write() waits for its reader instead.
+    // The server cannot run without threads anyway. write() falls back to blocking writes.
   }
-  ::pthread_sigmask(SIG_SETMASK, &former, nullptr);
+  ::pthread_sigmask(SIG_SETMASK, &previous_mask, nullptr);
 }
 
 LogWriter::~LogWriter() {
@@ -45,7 +45,7 @@ void LogWriter::write(const LogLine& line) {
   {
     const std::lock_guard lock(mutex_);
     is_flushed_ = false;
-    // One that still fits behind a lost one would stand in the wrong place.
+    // After one line is dropped, later lines are dropped too, so that the report of the loss is in order.
     if (lost_ > 0 || waiting_.size() + whole.size() > kBytesMax) {
       ++lost_;
     } else {
@@ -55,9 +55,9 @@ void LogWriter::write(const LogLine& line) {
   changed_.notify_all();
 }
 
-bool LogWriter::flush(base::Duration within) {
+bool LogWriter::flush(base::Duration timeout) {
   std::unique_lock lock(mutex_);
-  return changed_.wait_for(lock, within, [this] { return is_flushed_.load(); });
+  return changed_.wait_for(lock, timeout, [this] { return is_flushed_.load(); });
 }
 
 void LogWriter::work() {
@@ -84,7 +84,7 @@ std::string LogWriter::line_of(std::uint64_t lost) const {
   return format_line(format_, {Severity::error, "lockd", text}, std::chrono::system_clock::now());
 }
 
-// Whole lines at once, and no more than a pipe takes in one piece: those of several servers don't mix.
+// Each write has whole lines and at most PIPE_BUF bytes, so that lines of several servers do not interleave.
 void LogWriter::write_out(std::string_view lines) const {
   while (!lines.empty()) {
     auto end = lines.substr(0, PIPE_BUF).rfind('\n');
@@ -93,11 +93,11 @@ void LogWriter::write_out(std::string_view lines) const {
     if (written > 0) {
       lines.remove_prefix(static_cast<std::size_t>(written));
     } else if (written < 0 && errno == EAGAIN) {
-      // Another program has made the open file so.
+      // Another program has made the open file non-blocking.
       pollfd ready{.fd = fd_, .events = POLLOUT, .revents = 0};
       ::poll(&ready, 1, -1);
     } else if (written == 0 || errno != EINTR) {
-      return;  // Nobody is left to tell.
+      return;  // The reader is gone.
     }
   }
 }

@@ -1,4 +1,4 @@
-// The log's way out, to somebody who may have stopped reading: whoever has something to say never waits.
+// Writes the log without ever blocking the caller, even if the reader has stopped reading.
 #pragma once
 
 #include <atomic>
@@ -13,29 +13,29 @@
 
 namespace net {
 
-// A thread of its own writes. O_NONBLOCK would do without, but it belongs to the open file, which the shell
-// and other programs share.
+// A dedicated thread does the writing. O_NONBLOCK would avoid the thread, but it is a flag of the open file,
+// which the shell and other programs share.
 class LogWriter {
  public:
-  // Of lines that wait to be read; those beyond are lost, and counted.
+  // The limit on buffered lines. Further lines are dropped and counted.
   static constexpr std::size_t kBytesMax = 1u << 20;
 
-  // `fd` stays open for as long as this object lives.
+  // `fd` must stay open for the lifetime of this object.
   explicit LogWriter(int fd);
-  // Waits for what is being written.
+  // Waits for the write in progress.
   ~LogWriter();
   LogWriter(const LogWriter&) = delete;
   LogWriter& operator=(const LogWriter&) = delete;
 
-  // This process's own, which is never destroyed: its thread may wait for a reader when the process ends.
+  // Returns the process-wide writer. It is never destroyed, because its thread may be blocked at exit.
   static LogWriter& standard_error();
 
-  // From any thread.
+  // Any thread may call this.
   void write(const LogLine& line);
   void use(LogFormat format) { format_ = format; }
-  // Whether all that was said is out by then.
-  bool flush(base::Duration within);
-  // The same for a handler of signals, at any moment.
+  // Returns whether all lines were written within the timeout.
+  bool flush(base::Duration timeout);
+  // This check is async-signal-safe.
   bool is_flushed() const noexcept { return is_flushed_; }
 
  private:
@@ -49,7 +49,7 @@ class LogWriter {
   std::mutex mutex_;
   std::condition_variable changed_;
   std::string waiting_;     // whole lines
-  std::uint64_t lost_ = 0;  // behind those
+  std::uint64_t lost_ = 0;  // lines dropped after `waiting_`
   bool is_ended_ = false;
   std::thread thread_;
 };

@@ -7,15 +7,15 @@ namespace net {
 
 namespace {
 
-constexpr std::chrono::seconds kTellEvery{10};
-// A stranger chooses some words of a reason.
+constexpr std::chrono::seconds kSummaryInterval{10};
+// An unauthenticated client controls part of a reason's text.
 constexpr std::size_t kReasonsMax = 32;
 constexpr const char* kOtherReasons = "various reasons";
 
 }  // namespace
 
 void RefusalLog::add(const std::string& remote, const std::string& why) {
-  if (reasons_.empty()) tell_later();
+  if (reasons_.empty()) schedule_summary();
   const bool is_known = reasons_.contains(why);
   if (is_known || reasons_.size() >= kReasonsMax) {
     auto& repeated = reasons_[is_known ? why : kOtherReasons];
@@ -27,19 +27,19 @@ void RefusalLog::add(const std::string& remote, const std::string& why) {
   log_.event("closed " + remote + ": " + why);
 }
 
-void RefusalLog::tell_later() {
-  timer_.start(kTellEvery, [this] { tell(); });
+void RefusalLog::schedule_summary() {
+  timer_.start(kSummaryInterval, [this] { log_summary(); });
 }
 
-// What goes on stays known, so that it is not told as new.
-void RefusalLog::tell() {
+// A recurring reason stays in the map, so that it is not logged as new.
+void RefusalLog::log_summary() {
   std::erase_if(reasons_, [](const auto& entry) { return entry.second.count == 0; });
   for (auto& [why, repeated] : reasons_) {
     log_.event("closed " + std::to_string(repeated.count) + " more within 10 s, the last from " +
                repeated.last + ": " + why);
     repeated = {};
   }
-  if (!reasons_.empty()) tell_later();
+  if (!reasons_.empty()) schedule_summary();
 }
 
 }  // namespace net

@@ -1,4 +1,4 @@
-// Connections that this server has ended: one line for many of a kind.
+// Logs the connections that this server has closed, aggregated by reason.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -15,20 +15,20 @@ class RefusalLog {
  public:
   RefusalLog(boost::asio::io_context& io, const Log& log) : log_(log), timer_(io) {}
 
-  // The first with this reason is told at once, further ones by their number every 10 s.
+  // The first connection with a reason is logged at once. Further ones are logged as a count every 10 s.
   void add(const std::string& remote, const std::string& why);
 
  private:
   struct Repeated {
     std::uint64_t count = 0;
-    std::string last;  // its remote address
+    std::string last;  // remote address of the last connection
   };
 
-  void tell_later();
-  void tell();
+  void schedule_summary();
+  void log_summary();
 
   const Log& log_;
-  std::map<std::string, Repeated> reasons_;  // of the last 10 s
+  std::map<std::string, Repeated> reasons_;  // reasons seen in the last 10 s
   Timer timer_;
 };
 

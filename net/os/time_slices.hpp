@@ -1,5 +1,5 @@
-// The event loop's time for clients, in slices: between two of them comes whatever else is due, such as what
-// other servers have sent. However many clients speak at once, the cluster keeps its leader.
+// Divides the event loop's time for clients into slices. Other ready work, such as messages from peers, runs
+// between two slices, so that no number of active clients makes the cluster lose its leader.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -20,7 +20,7 @@ class TimeSlices {
   explicit TimeSlices(boost::asio::io_context& io, Clock now = std::chrono::steady_clock::now)
       : io_(io), now_(std::move(now)) {}
 
-  // Does it at once while this slice lasts, else in a later one: in the order of calls.
+  // Runs `work` at once if the current slice has time left, and otherwise in a later slice, in call order.
   template <class Work>
   void run(Work work) {
     ++arrived_;
@@ -29,12 +29,12 @@ class TimeSlices {
   }
 
  private:
-  // Far below the 50 ms between two heartbeats.
+  // A slice is much shorter than the heartbeat interval of 50 ms.
   static constexpr std::chrono::milliseconds kSlice{5};
 
-  // epoll tells of 128 sockets at a time, and of another server's perhaps last: where so many come at once,
-  // all are heard before any is served. Each has one request here at most, so that takes milliseconds.
-  static constexpr std::size_t kCrowd = 64;
+  // epoll reports 128 sockets at a time, and a peer's may come last. When this many are ready at once, all
+  // are read before any is served. Each has at most one request here, so the delay is milliseconds.
+  static constexpr std::size_t kBurstSize = 64;
 
   bool has_time() {
     if (!ends_) begin();
@@ -44,13 +44,13 @@ class TimeSlices {
     ends_ = now_() + kSlice;
     call_next();
   }
-  // The loop takes things in their order: once it comes to this, it has seen to all that was due before.
+  // The event loop is FIFO: when it runs this handler, it has run everything that was ready before.
   void call_next() {
     boost::asio::post(io_, lifeline_.guard([this] { next(); }));
   }
   void next() {
-    const bool is_crowded = std::exchange(arrived_, 0) >= kCrowd;
-    if (is_crowded && !waiting_.empty()) return call_next();
+    const bool is_burst = std::exchange(arrived_, 0) >= kBurstSize;
+    if (is_burst && !waiting_.empty()) return call_next();
     ends_.reset();
     while (!waiting_.empty() && has_time()) {
       const auto work = std::move(waiting_.front());
@@ -61,7 +61,7 @@ class TimeSlices {
 
   boost::asio::io_context& io_;
   Clock now_;
-  std::optional<std::chrono::steady_clock::time_point> ends_;  // of the slice that has begun
+  std::optional<std::chrono::steady_clock::time_point> ends_;  // end of the current slice
   std::deque<std::function<void()>> waiting_;
   std::size_t arrived_ = 0;
   Lifeline lifeline_;

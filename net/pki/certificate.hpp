@@ -1,4 +1,4 @@
-// What a certificate says.
+// Reads the contents of certificates for display.
 #pragma once
 
 #include <string>
@@ -11,8 +11,8 @@ namespace pki {
 
 struct Description {
   std::string name;                // the common name, else the whole subject
-  std::vector<std::string> hosts;  // its alternative names: addresses and names of DNS
-  std::string issuer;              // as `name`
+  std::vector<std::string> hosts;  // subject alternative names: IP addresses and DNS names
+  std::string issuer;              // in the same form as `name`
   bool is_self_signed = false;
   bool is_authority = false;
   bool for_servers = false;
@@ -24,10 +24,10 @@ struct Description {
   std::string sha256;  // of the whole certificate, in hexadecimal
 };
 
-// Each in the file, one at least.
+// Describes each certificate in the file. Fails if there is none.
 base::Result<std::vector<Description>> describe(const PemFile& certificates);
 
-// Whether the key is that of the first certificate; fails where one of both can't be read.
+// Returns whether the key belongs to the first certificate. Fails if either file cannot be parsed.
 base::Result<bool> is_key_of(const PemFile& key, const PemFile& certificates);
 
 }  // namespace pki

@@ -11,8 +11,8 @@
 namespace pki {
 namespace {
 
-// So that nobody takes one for another, neither a person nor a program that looks for an issuer by its name.
-std::string authority_name() {
+// The random suffix lets people, and programs that look up an issuer by name, distinguish CAs.
+std::string ca_name() {
   unsigned char bytes[4];
   CHECK(RAND_bytes(bytes, sizeof bytes) == 1);
   return "lockd authority " + hex_of(bytes, sizeof bytes);
@@ -41,7 +41,7 @@ bool is_issued_by(X509& certificate, X509& issuer) {
 
 Credentials make_authority(Time now, days lifetime) {
   const auto key = make_key();
-  const auto certificate = issue(*key, authority_name(), period_from(now, lifetime),
+  const auto certificate = issue(*key, ca_name(), period_from(now, lifetime),
                                  {{NID_basic_constraints, "critical,CA:TRUE,pathlen:0"},
                                   {NID_key_usage, "critical,keyCertSign,cRLSign"}},
                                  {nullptr, key.get()});
@@ -53,22 +53,22 @@ base::Result<Authority> Authority::open(const PemFile& certificates, const PemFi
   if (!trusted) return trusted.failure();
   auto key = parse_key(key_file);
   if (!key) return key.failure();
-  Authority authority;
-  for (auto& one : trusted.value()) authority.trusted_.emplace_back(std::move(one));
-  authority.key_ = std::move(key).value();
-  const auto own = std::ranges::find_if(authority.trusted_, [&](const auto& one) {
-    return EVP_PKEY_eq(X509_get0_pubkey(one.get()), authority.key_.get()) == 1;
+  Authority ca;
+  for (auto& one : trusted.value()) ca.trusted_.emplace_back(std::move(one));
+  ca.key_ = std::move(key).value();
+  const auto own = std::ranges::find_if(ca.trusted_, [&](const auto& one) {
+    return EVP_PKEY_eq(X509_get0_pubkey(one.get()), ca.key_.get()) == 1;
   });
-  if (own == authority.trusted_.end()) {
+  if (own == ca.trusted_.end()) {
     return base::Error{key_file.path + " does not belong to " + certificates.path +
                        ": both have to be of the same authority"};
   }
   if (X509_check_ca(own->get()) == 0)
     return base::Error{certificates.path + " is no authority's certificate: it may issue none"};
-  authority.certificate_ = *own;
-  authority.file_ = certificates;
-  authority.now_ = now;
-  return authority;
+  ca.certificate_ = *own;
+  ca.file_ = certificates;
+  ca.now_ = now;
+  return ca;
 }
 
 Time Authority::ends() const {

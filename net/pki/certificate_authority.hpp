@@ -1,4 +1,4 @@
-// A private authority, and what it issues.
+// A private certificate authority (CA) that issues server and client certificates.
 #pragma once
 
 #include <memory>
@@ -13,40 +13,39 @@ struct x509_st;
 
 namespace pki {
 
-// In PEM, one for each file. EC keys on P-256.
+// Each member is the PEM text of one file. Keys are EC keys on P-256.
 struct Credentials {
   std::string certificate;
   std::string key;
 };
 
-// Whatever is issued is valid from an hour before `now`, for clocks that differ. No two authorities have the
-// same name.
+// Every certificate is valid from one hour before `now`, to allow for clock skew. Each CA gets a unique name.
 Credentials make_authority(Time now, days lifetime);
 
 class Authority {
  public:
-  // `certificates` may hold several, such as a new and an old one: the first that `key` belongs to issues.
+  // `certificates` may hold several CAs, such as a new and an old one. The first that matches `key` signs.
   static base::Result<Authority> open(const PemFile& certificates, const PemFile& key, Time now);
 
   Time ends() const;
-  // Whether anybody would trust what it issues now; required for that.
+  // Fails if the CA is not valid now. Issuing requires a valid CA.
   base::Status check_valid() const;
 
-  // What follows is never valid for longer than the authority.
+  // No certificate issued below is valid for longer than the CA.
 
-  // `hosts`: addresses and names of DNS, one at least. A server calls others, too: it is good for both ends
-  // of a connection.
+  // `hosts` holds at least one IP address or DNS name. A server also dials its peers, so the certificate is
+  // valid for both ends of a connection.
   Credentials issue_server(const std::vector<std::string>& hosts, days lifetime) const;
-  // `name`: one that check_client_name() takes.
+  // Requires that check_client_name() accepts `name`.
   Credentials issue_client(const std::string& name, days lifetime) const;
-  // The same names, uses and key for a lifetime that begins now. Fails for what none of `certificates` has
-  // issued.
+  // Issues a certificate with the same names, usages and key, and a lifetime that starts now. Fails if none
+  // of the CAs in `certificates` has signed the old one.
   base::Result<std::string> renew(const PemFile& certificate, days lifetime) const;
 
-  // All of `certificates`, its own with a lifetime that begins now. What it has issued stays valid.
-  // Only for an authority that signs itself.
+  // Returns all of `certificates`, with a new lifetime for this CA's own. Certificates that it has issued
+  // stay valid. Fails unless the CA is self-signed.
   base::Result<std::string> renew_itself(days lifetime) const;
-  // Its own certificate alone.
+  // Returns only this CA's certificate.
   std::string certificate() const;
 
  private:
@@ -55,7 +54,7 @@ class Authority {
 
   PemFile file_;
   std::vector<std::shared_ptr<x509_st>> trusted_;
-  std::shared_ptr<x509_st> certificate_;  // one of them
+  std::shared_ptr<x509_st> certificate_;  // an element of `trusted_`
   std::shared_ptr<evp_pkey_st> key_;
   Time now_;
 };

@@ -1,4 +1,4 @@
-// What OpenSSL allocates, freed with its handle. For the sources of this folder.
+// RAII handles for OpenSSL objects. This header is internal to net/pki.
 #pragma once
 
 #include <memory>

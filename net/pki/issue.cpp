@@ -41,7 +41,7 @@ void set_issuer(X509& certificate, X509& issuer) {
     add_extension(certificate, &issuer, {NID_authority_key_identifier, "keyid:always"});
 }
 
-// By the digest that is usual with the key: SHA-256 with EC and RSA.
+// OpenSSL uses the key's default digest, which is SHA-256 for EC and RSA.
 void sign(X509& certificate, EVP_PKEY& key) {
   CHECK(X509_sign(&certificate, &key, nullptr) > 0);
 }
@@ -60,7 +60,7 @@ X509Handle issue(EVP_PKEY& key, const std::string& common_name, const Period& pe
   CHECK(certificate && X509_set_version(certificate.get(), X509_VERSION_3) == 1);
   set_serial(*certificate);
   set_period(*certificate, period);
-  // A host's name may be longer; its alternative names are what counts then.
+  // A host name may be too long for a common name. Verification uses the alternative names anyway.
   if (!common_name.empty() && common_name.size() <= kCommonNameMax) {
     const auto* text = reinterpret_cast<const unsigned char*>(common_name.data());
     CHECK(X509_NAME_add_entry_by_NID(X509_get_subject_name(certificate.get()), NID_commonName, MBSTRING_UTF8,

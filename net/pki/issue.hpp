@@ -1,4 +1,4 @@
-// One certificate: its names and uses written, and signed. For the sources of this folder.
+// Builds and signs one certificate. This header is internal to net/pki.
 #pragma once
 
 #include <string>
@@ -15,14 +15,14 @@ struct Extension {
 };
 
 struct Issuer {
-  X509* certificate;  // nullptr: it signs itself
+  X509* certificate;  // nullptr for a self-signed certificate
   EVP_PKEY* key;
 };
 
 KeyHandle make_key();
 X509Handle issue(EVP_PKEY& key, const std::string& common_name, const Period& period,
                  const std::vector<Extension>& extensions, const Issuer& issuer);
-// A copy with another serial number.
+// Returns a copy with a new serial number.
 X509Handle reissue(X509& certificate, const Period& period, const Issuer& issuer);
 
 Period period_from(Time now, days lifetime);

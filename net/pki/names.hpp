@@ -1,4 +1,4 @@
-// For whom a certificate can be issued.
+// Validates the names that a certificate can be issued for.
 #pragma once
 
 #include <string>
@@ -8,16 +8,17 @@
 
 namespace pki {
 
-// Rather than a name of DNS.
+// Returns true for an IP address and false for a DNS name.
 bool is_address(const std::string& host);
-// As a certificate has it: of `fe80::1%eth0` the end is this machine's own word (RFC 4007 §11).
+// Removes the zone from an address such as `fe80::1%eth0`. A zone is local to one machine, so certificates do
+// not contain it (RFC 4007 §11).
 std::string without_zone(const std::string& host);
 
 constexpr std::size_t kCommonNameMax = 64;  // RFC 5280, appendix A.1, ub-common-name
 
-// The common name of a client's certificate, by which the servers know it: 1 to 64 bytes of printable UTF-8
-// without ':', since `unix:NAME` is a user of the server's own machine. Nor is it what rules have for several
-// (core/api/policy.hpp).
+// Checks the common name of a client certificate, which servers use as its account. It must be 1 to 64 bytes
+// of printable UTF-8 without ':', since `unix:NAME` is a local user of the server. It must not be a name that
+// access rules use for a group or for all accounts (core/api/policy.hpp).
 base::Status check_client_name(std::string_view name);
 
 }  // namespace pki

@@ -11,7 +11,7 @@ BioHandle reader_of(const std::string& text) {
   return BioHandle(BIO_new_mem_buf(text.data(), static_cast<int>(text.size())));
 }
 
-// Of the parts of OpenSSL that read files: a program may have left them out (net/tls/tls_library.cpp).
+// Loads the error strings of OpenSSL's parsers, which net/tls/tls_library.cpp skips at start-up.
 void load_reasons() {
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Wdeprecated-declarations"
@@ -28,12 +28,12 @@ std::string last_reason() {
   return reason ? reason : "unknown";
 }
 
-// What OpenSSL asks for a passphrase: nobody is there to type it.
+// This passphrase callback always fails, because no user is present to type one.
 int refuse_passphrase(char*, int, int, void*) {
   return -1;
 }
 
-// OpenSSL's own decoder of PEM is one that a program may have left out (net/tls/tls_library.cpp).
+// Decodes the PEM layer separately, because net/tls/tls_library.cpp omits OpenSSL's PEM decoder.
 KeyHandle read_key(BIO* reader, OSSL_LIB_CTX* library) {
   unsigned char* bytes = nullptr;
   long size = 0;
@@ -92,7 +92,7 @@ base::Result<KeyHandle> parse_key(const PemFile& file, OSSL_LIB_CTX* library) {
   const auto reason = last_reason();
   ERR_clear_error();
   if (key) return key;
-  // -----BEGIN ENCRYPTED PRIVATE KEY-----, or Proc-Type: 4,ENCRYPTED (RFC 1421).
+  // This matches "BEGIN ENCRYPTED PRIVATE KEY" and "Proc-Type: 4,ENCRYPTED" (RFC 1421).
   if (file.text.find("ENCRYPTED") != std::string::npos) {
     return base::Error{file.path +
                        " is encrypted, and nobody is there to type its passphrase: `openssl pkey "

@@ -1,5 +1,5 @@
-// Certificates and keys in PEM (RFC 7468), for the sources of this folder. Errors name the file, and what
-// would be right.
+// Parses and writes certificates and keys in PEM (RFC 7468). Errors name the file and the remedy. This header
+// is internal to net/pki.
 #pragma once
 
 #include <openssl/types.h>
@@ -11,16 +11,17 @@
 
 namespace pki {
 
-// Of `library`, nullptr: all of OpenSSL. At least one certificate; other things may stand between them.
+// A null `library` selects OpenSSL's default context. The file must hold at least one certificate, and may
+// hold other text between certificates.
 base::Result<std::vector<X509Handle>> parse_certificates(const PemFile& file,
                                                          OSSL_LIB_CTX* library = nullptr);
-// Asks nobody for a passphrase.
+// Never prompts for a passphrase.
 base::Result<KeyHandle> parse_key(const PemFile& file, OSSL_LIB_CTX* library = nullptr);
 
 std::string pem_of(X509& certificate);
 std::string pem_of(EVP_PKEY& key);
 
-// What a memory BIO holds.
+// Returns the contents of a memory BIO.
 std::string written(const BioHandle& memory);
 
 }  // namespace pki

@@ -27,7 +27,7 @@ base::Result<PemFile> read_pem_file(const std::string& path, const std::string& 
   const auto failed = [&] { return base::Error{"cannot read " + name + ": " + std::strerror(errno)}; };
   const std::unique_ptr<FILE, int (*)(FILE*)> file(std::fopen(path.c_str(), "rbe"), &std::fclose);
   if (!file) return failed();
-  // Not in one piece of that bound: clearing it would take lockctl longer than a handshake.
+  // The buffer grows in steps, because zeroing kPemBytesMax bytes would take longer than a handshake.
   std::string text;
   char part[8192];
   while (const auto read = text.size() <= kPemBytesMax ? std::fread(part, 1, sizeof part, file.get()) : 0)

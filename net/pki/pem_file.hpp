@@ -1,4 +1,4 @@
-// A file with certificates or a key, as it was read.
+// Reads a file with certificates or a key.
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@
 
 namespace pki {
 
-// A bundle of every public authority has a quarter of that.
+// A bundle of all public CAs is a quarter of this size.
 inline constexpr std::size_t kPemBytesMax = 1 << 20;
 
 struct PemFile {
@@ -15,7 +15,7 @@ struct PemFile {
   std::string text;
 };
 
-// In ASCII, whatever Windows has made of it: a byte-order mark is gone, and UTF-16 is none any more.
+// Returns the text as ASCII: a byte-order mark is removed and UTF-16, as Windows writes it, is converted.
 base::Result<PemFile> read_pem_file(const std::string& path);
 // The same, but errors and the result call the file `name`.
 base::Result<PemFile> read_pem_file(const std::string& path, const std::string& name);

@@ -1,4 +1,4 @@
-// When certificates are valid.
+// The validity period of a certificate.
 #pragma once
 
 #include <chrono>
@@ -14,10 +14,10 @@ struct Period {
   Time not_after;
 };
 
-// By the wall clock, which certificates go by.
+// Returns the wall-clock time, which certificate validity refers to.
 Time wall_now();
 
-// `2027-06-01`, in UTC.
+// Returns the UTC date, such as `2027-06-01`.
 std::string date_of(Time time);
 
 }  // namespace pki

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::size_t kShownNameBytesMax = 256;
 
-// 1970 where it is malformed, as in a certificate from elsewhere it may be: over, in any case.
+// A malformed time, which a foreign certificate may have, becomes 1970 and therefore lies in the past.
 Time time_of(const ASN1_TIME* time) {
   std::tm parts{};
   if (ASN1_TIME_to_tm(time, &parts) != 1) return {};
@@ -85,9 +85,9 @@ std::string unchecked_name_of(const X509& certificate) {
   return names.empty() ? "" : names.front();
 }
 
-// Nothing: it doesn't say what it is for.
+// Returns nullopt if the certificate has no extended key usage.
 std::optional<std::uint32_t> purposes(const X509& certificate) {
-  auto* mutable_certificate = const_cast<X509*>(&certificate);  // OpenSSL notes there what it has parsed
+  auto* mutable_certificate = const_cast<X509*>(&certificate);  // OpenSSL caches parsed extensions in it
   if ((X509_get_extension_flags(mutable_certificate) & EXFLAG_XKUSAGE) == 0) return std::nullopt;
   return X509_get_extended_key_usage(mutable_certificate);
 }

@@ -1,4 +1,4 @@
-// What a certificate says that OpenSSL has read: to the sources of this folder, and to connections.
+// Accessors for a certificate that OpenSSL has parsed, used by net/pki and by connections.
 #pragma once
 
 #include <openssl/types.h>
@@ -10,13 +10,13 @@
 
 namespace pki {
 
-// In UTF-8.
+// Returns UTF-8.
 std::string text_of(const ASN1_STRING* string);
 // The common name if a single one stands for the subject, else the whole distinguished name.
 std::string shown_name(const X509_NAME* name);
 // The DNS names and IP addresses among the subject alternative names.
 std::vector<std::string> hosts_of(const X509& certificate);
-// In lower case.
+// Returns lower-case digits.
 std::string hex_of(const unsigned char* bytes, std::size_t size);
 
 Period period_of(const X509& certificate);
@@ -26,8 +26,8 @@ Period period_of(const X509& certificate);
 // address. Fails if there is no name, or if it is unprintable, too long or reserved for local users.
 base::Result<std::string> name_of(const X509& certificate);
 
-// Whether it says itself that it is for servers, or for clients (RFC 5280 §4.2.1.12). One without such a word
-// passes for a client's alone, so that nobody becomes a server by an authority's omission.
+// Return whether the extended key usage allows servers, or clients (RFC 5280 §4.2.1.12). A certificate
+// without that extension is valid for clients only, so that a CA's omission does not create a server.
 bool is_for_servers(const X509& certificate);
 bool is_for_clients(const X509& certificate);
 
@@ -35,7 +35,7 @@ bool is_for_clients(const X509& certificate);
 // one with both counts only if its name is one of its own hosts.
 bool is_server_certificate(const X509& certificate);
 
-// `host`: a name or an address. A common name doesn't count (RFC 9525 §2).
+// `host` is a DNS name or an IP address. The common name is ignored (RFC 9525 §2).
 bool is_valid_for(const X509& certificate, const std::string& host);
 
 }  // namespace pki

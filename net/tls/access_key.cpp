@@ -12,11 +12,11 @@ namespace net {
 std::string make_access_key() {
   std::array<unsigned char, 32> random{};
   CHECK(RAND_bytes(random.data(), static_cast<int>(random.size())) == 1);
-  // 44 characters, of which the last is padding, and a zero.
+  // The encoding has 43 characters, one padding character and a terminating NUL.
   std::array<unsigned char, 45> text{};
   EVP_EncodeBlock(text.data(), random.data(), static_cast<int>(random.size()));
   std::string key(reinterpret_cast<const char*>(text.data()), 43);
-  // RFC 4648 §5.
+  // The key uses the URL-safe alphabet (RFC 4648 §5).
   std::ranges::replace(key, '+', '-');
   std::ranges::replace(key, '/', '_');
   return std::string(kKeyBeginning) + key;

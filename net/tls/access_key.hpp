@@ -1,4 +1,4 @@
-// The secret that stands for a caller without a certificate.
+// Access keys: the secrets that identify clients without a certificate.
 #pragma once
 
 #include <string>
@@ -6,13 +6,14 @@
 
 namespace net {
 
-// So that scanners for leaked secrets find one.
+// The prefix lets secret scanners recognise a leaked key.
 inline constexpr std::string_view kKeyBeginning = "lockd_";
 
-// 256 random bits as text that a shell and a URL take as it is.
+// Returns 256 random bits as text that needs no quoting in a shell or a URL.
 std::string make_access_key();
 
-// Its SHA-256, 32 bytes: all that a cluster keeps of it. So much randomness needs no salt and no slow hash.
+// Returns the 32-byte SHA-256 digest, which is all that a cluster stores. A key has enough entropy to need
+// neither a salt nor a slow hash.
 std::string digest_of_access_key(std::string_view key);
 
 }  // namespace net

@@ -15,17 +15,17 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// More than any hello carries.
+// No hello carries a longer key.
 constexpr std::size_t kAccessKeyBytesMax = 256;
 
-// Empty: it is not set, or to nothing.
+// Returns "" if the variable is unset or empty.
 std::string variable(const char* name) {
   const char* value = std::getenv(name);
   return value ? value : "";
 }
 
-// Empty: there is no such file.
-std::string in_home(const std::string& name) {
+// Returns "" if the file does not exist.
+std::string config_file(const std::string& name) {
   const auto folder = home_folder();
   std::error_code error;
   return folder && fs::exists(folder.value() + "/" + name, error) ? folder.value() + "/" + name : "";
@@ -35,13 +35,13 @@ base::Result<CredentialFiles> find_files(const ClientFiles& given) {
   CredentialFiles files{given.certificate, given.key, given.authorities};
   if (files.certificate.empty() != files.key.empty())
     return base::Error{"--cert and --key belong together: give both"};
-  if (files.authorities.empty()) files.authorities = in_home("ca.crt");
+  if (files.authorities.empty()) files.authorities = config_file("ca.crt");
   if (!files.certificate.empty() && files.authorities.empty())
     return base::Error{
         "--ca: missing: who vouches for the servers? Give that file, or `none` to speak plainly"};
   if (files.certificate.empty()) {
-    files.certificate = in_home("client.crt");
-    files.key = in_home("client.key");
+    files.certificate = config_file("client.crt");
+    files.key = config_file("client.key");
     if (files.certificate.empty() || files.key.empty()) files.certificate = files.key = "";
   }
   return files;
@@ -56,7 +56,7 @@ base::Result<std::string> read_access_key(const std::string& path) {
   return key;
 }
 
-// What editors, `echo` and Windows add to it counts for nothing.
+// Removes the whitespace that editors, `echo` and Windows add.
 std::string trimmed_key(std::string key) {
   constexpr const char* kBlanks = " \t\r\n";
   key.erase(key.find_last_not_of(kBlanks) + 1);
@@ -64,14 +64,16 @@ std::string trimmed_key(std::string key) {
   return key;
 }
 
-void warn_of_readers(ClientSecurity& made, const std::string& secret) {
-  if (const auto warning = warning_of_readers(secret); !warning.empty()) made.warnings.push_back(warning);
+void warn_if_readable(ClientSecurity& result, const std::string& secret) {
+  if (const auto warning = warning_of_readers(secret); !warning.empty()) result.warnings.push_back(warning);
 }
 
-base::Status find_access_key(const ClientFiles& given, ClientSecurity& made) {
+base::Status find_access_key(const ClientFiles& given, ClientSecurity& result) {
   const auto set = variable("LOCKD_ACCESS_KEY");
-  const auto path = !given.access_key.empty() ? given.access_key : set.empty() ? in_home("access-key") : "";
-  warn_of_readers(made, path);
+  const auto path = !given.access_key.empty() ? given.access_key
+                    : set.empty()             ? config_file("access-key")
+                                              : "";
+  warn_if_readable(result, path);
   auto key = path.empty() ? base::Result<std::string>(set) : read_access_key(path);
   if (!key) return key.failure();
   const auto text = trimmed_key(key.value());
@@ -80,7 +82,7 @@ base::Status find_access_key(const ClientFiles& given, ClientSecurity& made) {
     return base::Error{source + ": this access key is empty"};
   if (text.size() > kAccessKeyBytesMax)
     return base::Error{source + ": this is no access key: it is too long"};
-  made.security.access_key = text;
+  result.security.access_key = text;
   return base::Done{};
 }
 
@@ -96,9 +98,9 @@ base::Result<std::string> home_folder() {
 
 base::Result<ClientSecurity> open_client_security(const ClientFiles& given,
                                                   const std::vector<std::string>& endpoints) {
-  ClientSecurity made;
-  if (const auto found = find_access_key(given, made); !found) return found.failure();
-  if (given.authorities == kNoAuthorities) return made;
+  ClientSecurity result;
+  if (const auto found = find_access_key(given, result); !found) return found.failure();
+  if (given.authorities == kNoAuthorities) return result;
   const auto files = find_files(given);
   if (!files) return files.failure();
   const bool is_local =
@@ -109,12 +111,12 @@ base::Result<ClientSecurity> open_client_security(const ClientFiles& given,
         "an access key is shown over TLS only: give the authority of the servers' certificates with --ca "
         "FILE"};
   }
-  if (files->authorities.empty()) return made;
+  if (files->authorities.empty()) return result;
   auto source = CredentialSource::open(files.value(), Credentials::Role::client);
   if (!source) return source.failure();
-  warn_of_readers(made, files->key);
-  made.security.credentials = std::move(source).value();
-  return made;
+  warn_if_readable(result, files->key);
+  result.security.credentials = std::move(source).value();
+  return result;
 }
 
 }  // namespace net

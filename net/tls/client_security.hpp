@@ -1,4 +1,4 @@
-// How a client proves itself to servers, and they to it.
+// Finds and loads a client's TLS credentials and access key.
 #pragma once
 
 #include <string>
@@ -9,11 +9,11 @@
 
 namespace net {
 
-// As it was told; empty: not at all.
+// The values that the user gave. An empty string means that none was given.
 struct ClientFiles {
   std::string certificate, key;
-  std::string authorities;  // `none`: plainly
-  std::string access_key;   // a file; the key itself only ever stands in LOCKD_ACCESS_KEY
+  std::string authorities;  // `none` turns TLS off
+  std::string access_key;   // a file name; the key itself is accepted only in LOCKD_ACCESS_KEY
 };
 inline constexpr const char* kNoAuthorities = "none";
 
@@ -22,12 +22,12 @@ struct ClientSecurity {
   std::vector<std::string> warnings;
 };
 
-// Where this user's ca.crt, client.crt, client.key and access-key are looked for. The error: no folder is
-// his.
+// Returns the folder that is searched for ca.crt, client.crt, client.key and access-key. Fails if the user
+// has no configuration folder.
 base::Result<std::string> home_folder();
 
-// By those files and LOCKD_ACCESS_KEY, else by what is in ${XDG_CONFIG_HOME:-~/.config}/lockd. Before the
-// first connection to these servers. The error is one line.
+// Uses the given files and LOCKD_ACCESS_KEY, or else the files in ${XDG_CONFIG_HOME:-~/.config}/lockd. A
+// client calls this before its first connection to `endpoints`. An error is one line.
 base::Result<ClientSecurity> open_client_security(const ClientFiles& given,
                                                   const std::vector<std::string>& endpoints);
 

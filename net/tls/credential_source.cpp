@@ -8,8 +8,8 @@ namespace net {
 base::Result<std::shared_ptr<CredentialSource>> CredentialSource::open(CredentialFiles files,
                                                                        Credentials::Role role) {
   const std::shared_ptr<CredentialSource> source(new CredentialSource(std::move(files), role));
-  // Before they are read: what changes meanwhile is read again.
-  source->taken_ = source->stamp();
+  // The stamp is taken before the files are read, so that a concurrent change causes a reload.
+  source->loaded_ = source->stamp();
   auto loaded = Credentials::load(source->files_, role);
   if (!loaded) return loaded.failure();
   source->current_ = std::move(loaded).value();
@@ -21,10 +21,10 @@ std::shared_ptr<const Credentials> CredentialSource::current() const {
   return current_;
 }
 
-// PEM text has no stamp that would show the change.
+// Inline PEM text has no stamp that would reveal the change, so this forces a reload.
 void CredentialSource::follow(CredentialFiles files) {
   files_ = std::move(files);
-  taken_.reset();
+  loaded_.reset();
 }
 
 CredentialSource::Stamp CredentialSource::stamp() const {
@@ -39,17 +39,17 @@ CredentialSource::Stamp CredentialSource::stamp() const {
   return stamp;
 }
 
-// A certificate and its key are two files, written one after the other: what can't be used is a mistake only
-// when it still stands at the next look.
+// A certificate and its key are written one after the other. Unusable files are therefore an error only if
+// they are unchanged at the next refresh.
 std::optional<base::Status> CredentialSource::refresh() {
   const auto found = stamp();
-  if (found == taken_) return std::nullopt;
+  if (found == loaded_) return std::nullopt;
   auto loaded = Credentials::load(files_, role_);
   if (!loaded && unusable_ != found) {
     unusable_ = found;
     return std::nullopt;
   }
-  taken_ = found;
+  loaded_ = found;
   unusable_.reset();
   if (!loaded) return loaded.failure();
   const std::lock_guard lock(mutex_);

@@ -1,4 +1,4 @@
-// The credentials that some files hold now.
+// Keeps credentials up to date with the files that they are loaded from.
 #pragma once
 
 #include <array>
@@ -15,19 +15,19 @@ namespace net {
 
 class CredentialSource {
  public:
-  // The error is that of Credentials::load.
+  // Fails with the error of Credentials::load().
   static base::Result<std::shared_ptr<CredentialSource>> open(CredentialFiles files, Credentials::Role role);
 
-  // Connections keep those that they began with. From any thread, and nothing else here.
+  // A connection keeps the credentials that it started with. This is the only thread-safe method.
   std::shared_ptr<const Credentials> current() const;
-  // Takes over what has changed. Nothing: no file has, or not all of them yet. An error: they hold nothing
-  // that could be used, and the former credentials stay; said once.
+  // Reloads changed files. Returns nullopt if no file has changed or an update may be incomplete. Returns an
+  // error, once, if the files are unusable; the previous credentials then stay in use.
   std::optional<base::Status> refresh();
-  // From the next refresh on.
+  // The new files take effect at the next refresh().
   void follow(CredentialFiles files);
 
  private:
-  // Of each file: inode, size, time of change in nanoseconds.
+  // The inode, size and modification time in nanoseconds of each file.
   using Stamp = std::array<std::array<std::int64_t, 3>, 3>;
 
   CredentialSource(CredentialFiles files, Credentials::Role role) : files_(std::move(files)), role_(role) {}
@@ -35,10 +35,10 @@ class CredentialSource {
 
   CredentialFiles files_;
   Credentials::Role role_;
-  mutable std::mutex mutex_;  // of the next
+  mutable std::mutex mutex_;  // guards `current_`
   std::shared_ptr<const Credentials> current_;
-  std::optional<Stamp> taken_;     // what was judged last
-  std::optional<Stamp> unusable_;  // seen once, and perhaps half-written
+  std::optional<Stamp> loaded_;    // of the files that were last loaded or rejected
+  std::optional<Stamp> unusable_;  // of files that failed once and may be half-written
 };
 
 }  // namespace net

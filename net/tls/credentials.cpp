@@ -16,7 +16,7 @@ namespace net {
 
 namespace {
 
-// Of what a stranger shows: a few certificates.
+// These limit the certificate chain of an unauthenticated peer.
 constexpr int kChainBytesMax = 32 << 10;
 constexpr int kChainDepthMax = 8;
 
@@ -72,7 +72,7 @@ Expiry expiry_of(const X509& certificate, bool is_authority) {
   return {is_authority, name ? name.value() : "", pki::period_of(certificate).not_after};
 }
 
-// Whether others would believe this end.
+// Checks that other processes with the same CAs would accept this certificate.
 base::Status check_chain(const PemSettings& files, SSL_CTX* context) {
   const std::unique_ptr<X509_STORE_CTX, pki::FreeWith<X509_STORE_CTX_free>> check(
       X509_STORE_CTX_new_ex(tls_library(), nullptr));
@@ -91,7 +91,7 @@ base::Status use_certificate(const PemSettings& files, SSL_CTX* context, std::ve
   auto chain = read_certificates(files.certificate);
   if (!chain) return chain.failure();
   const auto& own = *chain->front();
-  if (auto timely = check_time(files.certificate.name, own); !timely) return timely;
+  if (auto valid = check_time(files.certificate.name, own); !valid) return valid;
   const auto key = read_key(files.key);
   if (!key) return key.failure();
   if (X509_check_private_key(&own, key->get()) != 1) {
@@ -99,27 +99,27 @@ base::Status use_certificate(const PemSettings& files, SSL_CTX* context, std::ve
     return base::Error{files.key.name + ": it is the key of another certificate than " +
                        files.certificate.name};
   }
-  bool is_taken = SSL_CTX_use_certificate(context, chain->front().get()) == 1 &&
-                  SSL_CTX_use_PrivateKey(context, key->get()) == 1;
+  bool is_accepted = SSL_CTX_use_certificate(context, chain->front().get()) == 1 &&
+                     SSL_CTX_use_PrivateKey(context, key->get()) == 1;
   for (std::size_t i = 1; i < chain->size(); ++i)
-    is_taken = is_taken && SSL_CTX_add1_chain_cert(context, chain->at(i).get()) == 1;
+    is_accepted = is_accepted && SSL_CTX_add1_chain_cert(context, chain->at(i).get()) == 1;
   ERR_clear_error();
-  if (!is_taken)
+  if (!is_accepted)
     return base::Error{files.certificate.name + ": its key is too weak for TLS 1.3: make a new one"};
   expiries.push_back(expiry_of(own, false));
   return base::Done{};
 }
 
-base::Status use_authorities(const PemSetting& setting, SSL_CTX* context, std::vector<Expiry>& expiries) {
+base::Status use_cas(const PemSetting& setting, SSL_CTX* context, std::vector<Expiry>& expiries) {
   const auto authorities = read_certificates(setting);
   if (!authorities) return authorities.failure();
-  bool is_any_timely = false;
-  for (const auto& authority : authorities.value()) {
-    is_any_timely = is_any_timely || check_time(setting.name, *authority).ok();
-    X509_STORE_add_cert(SSL_CTX_get_cert_store(context), authority.get());
-    expiries.push_back(expiry_of(*authority, true));
+  bool is_any_valid = false;
+  for (const auto& ca : authorities.value()) {
+    is_any_valid = is_any_valid || check_time(setting.name, *ca).ok();
+    X509_STORE_add_cert(SSL_CTX_get_cert_store(context), ca.get());
+    expiries.push_back(expiry_of(*ca, true));
   }
-  if (!is_any_timely) return check_time(setting.name, *authorities->front());
+  if (!is_any_valid) return check_time(setting.name, *authorities->front());
   return base::Done{};
 }
 
@@ -127,17 +127,17 @@ SSL_CTX* new_context() {
   auto* context = SSL_CTX_new_ex(tls_library(), nullptr, TLS_method());
   CHECK(context != nullptr);
   SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
-  // The first that the other end knows. SHA-256 is in most processors, SHA-384 is not.
+  // The first suite that the peer supports is used. Most processors accelerate SHA-256, but not SHA-384.
   CHECK(SSL_CTX_set_ciphersuites(
             context, "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256") == 1);
-  // A session that is resumed would outlive the certificate and the authority that it rests on, and saves
-  // less than a millisecond.
+  // A resumed session would outlive the certificate and the CA that it depends on, and would save less than a
+  // millisecond.
   SSL_CTX_set_num_tickets(context, 0);
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
-  // The chain that is shown is that of the file; else it would be looked for anew in every handshake.
-  // Thousands of connections that are idle need no buffers (Stream::keep_buffers).
+  // The chain is sent as it is in the file; otherwise OpenSSL would rebuild it in every handshake. Idle
+  // connections, of which there may be thousands, release their buffers (see Stream::keep_buffers).
   SSL_CTX_set_mode(context, SSL_MODE_NO_AUTO_CHAIN | SSL_MODE_RELEASE_BUFFERS);
-  // All that has come, by one call; else a record's header is one of its own.
+  // Read-ahead takes all available input in one call, where a record's header would need a call of its own.
   SSL_CTX_set_read_ahead(context, 1);
   SSL_CTX_set_max_cert_list(context, kChainBytesMax);
   SSL_CTX_set_verify_depth(context, kChainDepthMax);
@@ -167,21 +167,21 @@ void SslDeleter::operator()(SSL_CTX* context) const {
 
 base::Result<std::shared_ptr<const Credentials>> Credentials::load(const CredentialFiles& given, Role role) {
   const auto files = settings_in(given);
-  const std::shared_ptr<Credentials> made(new Credentials);
-  made->context_.reset(new_context());
-  auto* context = made->context_.get();
+  const std::shared_ptr<Credentials> credentials(new Credentials);
+  credentials->context_.reset(new_context());
+  auto* context = credentials->context_.get();
   if (!given.certificate.empty()) {
-    if (auto used = use_certificate(files, context, made->expiries_); !used) return used.failure();
+    if (auto used = use_certificate(files, context, credentials->expiries_); !used) return used.failure();
   }
-  if (auto used = use_authorities(files.authorities, context, made->expiries_); !used) return used.failure();
+  if (auto used = use_cas(files.authorities, context, credentials->expiries_); !used) return used.failure();
   if (role == Role::server) {
     if (!pki::is_for_servers(*SSL_CTX_get0_certificate(context)))
       return base::Error{files.certificate.name +
                          ": this certificate is not for servers: it lacks the extended key usage serverAuth"};
-    if (auto vouched = check_chain(files, context); !vouched) return vouched.failure();
+    if (auto verified = check_chain(files, context); !verified) return verified.failure();
   }
-  made->warning_ = warning_of_readers(given.key);
-  return std::shared_ptr<const Credentials>(made);
+  credentials->warning_ = warning_of_readers(given.key);
+  return std::shared_ptr<const Credentials>(credentials);
 }
 
 SslPtr Credentials::connect(const std::string& known_as) const {
@@ -189,7 +189,7 @@ SslPtr Credentials::connect(const std::string& known_as) const {
   SslPtr ssl(SSL_new(context_.get()));
   CHECK(ssl != nullptr);
   auto* expected = SSL_get0_param(ssl.get());
-  // Where it can't be set, every host would do.
+  // If setting the host failed silently, every host would be accepted.
   if (pki::is_address(host)) {
     CHECK(X509_VERIFY_PARAM_set1_ip_asc(expected, host.c_str()) == 1);
   } else {
@@ -203,7 +203,7 @@ SslPtr Credentials::connect(const std::string& known_as) const {
 SslPtr Credentials::accept() const {
   SslPtr ssl(SSL_new(context_.get()));
   CHECK(ssl != nullptr);
-  // A server that dials shows a certificate for servers. What it is for is judged by what it says next.
+  // A peer dials with a server certificate. The usage is checked later, according to the hello.
   SSL_set_purpose(ssl.get(), X509_PURPOSE_ANY);
   return ssl;
 }

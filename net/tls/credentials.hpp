@@ -1,4 +1,4 @@
-// What this end proves itself by, and whose word it takes for others: a certificate, its key and authorities.
+// The TLS credentials of this process: its certificate, its key and the CAs that it trusts.
 #pragma once
 
 #include <memory>
@@ -13,9 +13,9 @@ namespace net {
 
 // Each is the name of a PEM file, or PEM text.
 struct CredentialFiles {
-  std::string certificate;  // behind it those that lead to an authority, where there are any; empty: none
+  std::string certificate;  // followed by any intermediate certificates; may be empty
   std::string key;
-  std::string authorities;  // one or more: a new one is rolled in beside the old one
+  std::string authorities;  // one or more CAs, so that a new CA can be added beside the old one
 
   bool operator==(const CredentialFiles&) const = default;
 };
@@ -23,10 +23,10 @@ struct CredentialFiles {
 // Whether one of these values is PEM text rather than a file name.
 bool is_pem_text(const std::string& value);
 
-// Of a file that holds a secret; empty: there is nothing to warn of.
+// Returns a warning if all users can read the secret file `key`, and "" otherwise.
 std::string warning_of_readers(const std::string& key);
 
-// When a certificate of this end's ends, or an authority.
+// The expiry of this process's certificate or of a trusted CA.
 struct Expiry {
   bool is_authority = false;
   std::string name;
@@ -39,22 +39,22 @@ struct SslDeleter {
 };
 using SslPtr = std::unique_ptr<SSL, SslDeleter>;
 
-// Never change: changed files make others (credential_source.hpp).
+// Credentials are immutable. Changed files produce a new object (credential_source.hpp).
 class Credentials {
  public:
-  // A client needs no certificate; a server does, one for servers and by one of the authorities.
+  // A client needs no certificate. A server needs a server certificate that one of the CAs has signed.
   enum class Role { client, server };
 
-  // The error names the file and what would be right.
+  // An error names the file and the remedy.
   static base::Result<std::shared_ptr<const Credentials>> load(const CredentialFiles& given, Role role);
 
-  // Of one connection. Both sides speak TLS 1.3 alone. Whoever is dialled proves to be `host`; whoever dials
-  // may show a certificate, and only a valid one.
+  // These create the state of one connection, which uses TLS 1.3 only. The server must prove to be `host`.
+  // The client's certificate is optional, but must be valid if it is sent.
   SslPtr connect(const std::string& host) const;
   SslPtr accept() const;
 
   const std::vector<Expiry>& expiries() const { return expiries_; }
-  // Empty: there is nothing to warn of.
+  // Returns "" if there is no warning.
   const std::string& warning() const { return warning_; }
 
  private:

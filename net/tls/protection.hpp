@@ -1,4 +1,4 @@
-// What protects one connection.
+// The TLS role and credentials of one connection.
 #pragma once
 
 #include <memory>
@@ -12,15 +12,15 @@
 namespace net {
 
 struct Plain {};
-// This end has dialled, and the other one is to be `host`.
+// This end has dialled, and expects a certificate for `host`.
 struct TlsClient {
   std::shared_ptr<const Credentials> credentials;
   std::string host;
 };
-// This end was dialled. Whoever speaks plainly is refused, or not.
+// This end has accepted the connection. Plaintext is refused unless `accepts_plaintext` is set.
 struct TlsServer {
   std::shared_ptr<const Credentials> credentials;
-  bool takes_plain = false;
+  bool accepts_plaintext = false;
 };
 using Protection = base::Variant<Plain, TlsClient, TlsServer>;
 

@@ -9,9 +9,9 @@ namespace net {
 namespace {
 
 constexpr std::string_view kHidden = "[hidden]";
-// A line of PEM has 64.
+// A line of PEM has 64 characters.
 constexpr std::size_t kKeyMaterialCharsMin = 40;
-// After its prefix an access key has 43. A truncated one is hidden too.
+// An access key has 43 characters after its prefix. A truncated key is hidden too.
 constexpr std::size_t kAccessKeyCharsMin = 20, kAccessKeyChars = 43;
 
 bool is_upper_case(char c) {

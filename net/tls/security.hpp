@@ -1,4 +1,4 @@
-// How this process speaks with others.
+// The transport security settings of this process.
 #pragma once
 
 #include <functional>
@@ -11,16 +11,16 @@ namespace net {
 
 class CredentialSource;
 
-// Security::way_in as some caller, whom the server takes at this process's word.
+// Opens an in-process connection with the given identity, which the server trusts without a proof.
 using Admission = std::function<int(const lock::Identity&)>;
 
 struct Security {
-  std::shared_ptr<CredentialSource> credentials = {};  // null: everything is plain
-  // Of a server that has credentials: also with those that speak no TLS.
+  std::shared_ptr<CredentialSource> credentials = {};  // null if TLS is off
+  // Whether a server with credentials also accepts and makes plaintext connections.
   bool plain_too = false;
-  // Of a client: shown over TLS and to Unix sockets, never plainly.
+  // A client sends this key over TLS and Unix sockets, never over plain TCP.
   std::string access_key = {};
-  // Of a client within a server's own process (Admission): a connected socket, in the place of any endpoint.
+  // A client inside the server's process uses this to get a connected socket in place of any endpoint.
   std::function<int()> way_in = {};
 };
 

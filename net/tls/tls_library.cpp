@@ -32,10 +32,10 @@ const std::map<int, Names> kNeeded = {
 
 const Names kGroups = {"x25519", "secp256r1", "x448", "secp521r1", "secp384r1"};
 
-// Of keys: what Windows writes, and second names of other forms.
+// These key formats are Microsoft's, or aliases of other formats.
 constexpr const char* kUnneededForms[] = {"input=msblob", "input=pvk", "structure=rsa", "structure=ec"};
 
-// `names`: with colons between.
+// `names` is a colon-separated list.
 bool is_needed(const Names& needed, std::string_view names) {
   while (!names.empty()) {
     const auto name = names.substr(0, names.find(':'));
@@ -51,15 +51,15 @@ bool is_needed(const Names& needed, const OSSL_ALGORITHM& algorithm) {
          std::ranges::none_of(kUnneededForms, [&](const char* form) { return properties.ends_with(form); });
 }
 
-// OpenSSL's own, which does the work.
-OSSL_PROVIDER* whole_provider = nullptr;
+// OpenSSL's default provider, which implements the algorithms.
+OSSL_PROVIDER* default_provider = nullptr;
 
 std::map<int, std::vector<OSSL_ALGORITHM>> reduce_algorithms() {
   std::map<int, std::vector<OSSL_ALGORITHM>> reduced;
   for (const auto& [operation, needed] : kNeeded) {
     auto& algorithms = reduced[operation];
     int ignored = 0;
-    const auto* each = OSSL_PROVIDER_query_operation(whole_provider, operation, &ignored);
+    const auto* each = OSSL_PROVIDER_query_operation(default_provider, operation, &ignored);
     for (; each != nullptr && each->algorithm_names != nullptr; ++each) {
       if (is_needed(needed, *each)) algorithms.push_back(*each);
     }
@@ -68,7 +68,7 @@ std::map<int, std::vector<OSSL_ALGORITHM>> reduce_algorithms() {
   return reduced;
 }
 
-// OpenSSL asks on whichever thread first needs the operation.
+// OpenSSL calls this on the thread that first needs the operation.
 const OSSL_ALGORITHM* needed_algorithms(void*, int operation, int* no_cache) {
   static const auto reduced = reduce_algorithms();
   *no_cache = 0;
@@ -76,25 +76,25 @@ const OSSL_ALGORITHM* needed_algorithms(void*, int operation, int* no_cache) {
   return needed == reduced.end() ? nullptr : needed->second.data();
 }
 
-// Whom OpenSSL's provider tells of its groups for a key exchange.
-struct Listener {
-  OSSL_CALLBACK* tell;
+// The callback to which OpenSSL's provider reports its key exchange groups.
+struct GroupCallback {
+  OSSL_CALLBACK* callback;
   void* argument;
 };
 
-int tell_if_needed(const OSSL_PARAM* group, void* to) {
-  const auto& [tell, argument] = *static_cast<const Listener*>(to);
+int report_if_needed(const OSSL_PARAM* group, void* to) {
+  const auto& [callback, argument] = *static_cast<const GroupCallback*>(to);
   const char* name = "";
   const auto* found = OSSL_PARAM_locate_const(group, OSSL_CAPABILITY_TLS_GROUP_NAME);
   if (found != nullptr && OSSL_PARAM_get_utf8_string_ptr(found, &name) == 1 && !is_needed(kGroups, name))
     return 1;
-  return tell(group, argument);
+  return callback(group, argument);
 }
 
-// OpenSSL looks for the algorithm of each of fifty groups, most of which TLS 1.3 doesn't have.
-int capabilities(void*, const char* capability, OSSL_CALLBACK* tell, void* argument) {
-  Listener listener{tell, argument};
-  return OSSL_PROVIDER_get_capabilities(whole_provider, capability, tell_if_needed, &listener);
+// Filters the groups. OpenSSL would look up the algorithm of each of fifty, most of them not in TLS 1.3.
+int capabilities(void*, const char* capability, OSSL_CALLBACK* callback, void* argument) {
+  GroupCallback listener{callback, argument};
+  return OSSL_PROVIDER_get_capabilities(default_provider, capability, report_if_needed, &listener);
 }
 
 template <class Function>
@@ -108,7 +108,7 @@ int begin_provider(const OSSL_CORE_HANDLE*, const OSSL_DISPATCH*, const OSSL_DIS
                                         entry(OSSL_FUNC_PROVIDER_GET_CAPABILITIES, capabilities),
                                         {0, nullptr}};
   *functions = table;
-  *context = OSSL_PROVIDER_get0_provider_ctx(whole_provider);
+  *context = OSSL_PROVIDER_get0_provider_ctx(default_provider);
   return 1;
 }
 
@@ -126,8 +126,8 @@ int random_status() {
   return 1;
 }
 
-// A generator of OpenSSL's own for each context and thread would take longer to seed than a handshake.
-void take_random_bytes_of_the_kernel() {
+// Seeding one of OpenSSL's generators for each context and thread would take longer than a handshake.
+void use_kernel_randomness() {
   static const RAND_METHOD method = {nullptr, random_bytes, nullptr, nullptr, random_bytes, random_status};
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Wdeprecated-declarations"
@@ -135,10 +135,10 @@ void take_random_bytes_of_the_kernel() {
 #pragma GCC diagnostic pop
 }
 
-// Half of what lockctl would need to get ready for TLS. Every context begins with all names that there are,
-// and a certificate's signature is verified by a digest that is found by its short name. What is wrong with a
-// file is told in texts that net/pki/pem.cpp loads.
-void leave_out_names_and_texts() {
+// Loading all algorithm names and error strings would be half of lockctl's TLS start-up. Every context starts
+// with all registered names, so only the digests are registered: signature verification finds them by their
+// short names. net/pki/pem.cpp loads the error strings that it needs.
+void skip_names_and_error_strings() {
   OPENSSL_init_crypto(
       OPENSSL_INIT_NO_ADD_ALL_CIPHERS | OPENSSL_INIT_NO_ADD_ALL_DIGESTS | OPENSSL_INIT_NO_LOAD_CRYPTO_STRINGS,
       nullptr);
@@ -149,17 +149,17 @@ void leave_out_names_and_texts() {
 }
 
 OSSL_LIB_CTX* make_library() {
-  // What openssl.cnf has is for other programs. Nothing needs to be undone at the end of this one.
-  leave_out_names_and_texts();
+  // openssl.cnf is meant for other programs, and this process needs no cleanup at exit.
+  skip_names_and_error_strings();
   OPENSSL_init_ssl(OPENSSL_INIT_NO_LOAD_CONFIG | OPENSSL_INIT_NO_ATEXIT, nullptr);
-  take_random_bytes_of_the_kernel();
+  use_kernel_randomness();
   auto* library = OSSL_LIB_CTX_new();
-  // OpenSSL's provider looks for digests in the library that it is in: so it is in this one. Unloaded it
-  // stays there, and its algorithms are not found by their names.
-  whole_provider = library ? OSSL_PROVIDER_load(library, "default") : nullptr;
+  // The default provider looks for digests in its own library context, so it is loaded into this one. After
+  // unloading it stays there, but its algorithms are no longer found by name.
+  default_provider = library ? OSSL_PROVIDER_load(library, "default") : nullptr;
   const bool is_reduced =
-      whole_provider != nullptr && OSSL_PROVIDER_add_builtin(library, "lockd", begin_provider) == 1 &&
-      OSSL_PROVIDER_load(library, "lockd") != nullptr && OSSL_PROVIDER_unload(whole_provider) == 1;
+      default_provider != nullptr && OSSL_PROVIDER_add_builtin(library, "lockd", begin_provider) == 1 &&
+      OSSL_PROVIDER_load(library, "lockd") != nullptr && OSSL_PROVIDER_unload(default_provider) == 1;
   return is_reduced ? library : nullptr;
 }
 

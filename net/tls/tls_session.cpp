@@ -14,7 +14,7 @@ namespace net {
 
 namespace {
 
-// As Connection has them: most requests are small; who fills the buffer gets a larger one.
+// As in Connection, the buffer starts small, since most requests are small, and grows when it fills up.
 constexpr std::size_t kCiphertextBytesMin = 4u << 10;
 constexpr std::size_t kCiphertextBytesMax = 64u << 10;
 
@@ -26,12 +26,12 @@ long control_transport(BIO*, int command, long, void*) {
 
 const BIO_METHOD* TlsSession::transport() {
   static const auto* const method = [] {
-    auto* made = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "lockd");
-    CHECK(made != nullptr);
-    BIO_meth_set_read(made, take_input);
-    BIO_meth_set_write(made, send);
-    BIO_meth_set_ctrl(made, control_transport);
-    return made;
+    auto* written = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "lockd");
+    CHECK(written != nullptr);
+    BIO_meth_set_read(written, take_input);
+    BIO_meth_set_write(written, send);
+    BIO_meth_set_ctrl(written, control_transport);
+    return written;
   }();
   return method;
 }
@@ -88,7 +88,7 @@ TlsSession::Outcome TlsSession::outcome(int result, std::size_t bytes) {
   return {.error = send_error_ ? send_error_ : boost::asio::error::connection_aborted};
 }
 
-// What stands in OpenSSL's queue of errors would be taken for that of this call.
+// Each operation clears OpenSSL's error queue, so that an older error is not attributed to it.
 TlsSession::Outcome TlsSession::shake_hands() {
   ERR_clear_error();
   return outcome(SSL_do_handshake(ssl_.get()), 0);
@@ -105,10 +105,10 @@ TlsSession::Outcome TlsSession::write(boost::asio::const_buffer from) {
   ERR_clear_error();
   std::size_t bytes = 0;
   const int result = SSL_write_ex(ssl_.get(), from.data(), from.size(), &bytes);
-  const auto made = outcome(result, bytes);
-  // The other end has begun a handshake's message and not ended it. Nobody who means well does.
-  if (made.need == Need::input) return {.error = boost::asio::error::connection_aborted};
-  return made;
+  const auto written = outcome(result, bytes);
+  // The peer has sent an incomplete handshake message, which no correct peer does.
+  if (written.need == Need::input) return {.error = boost::asio::error::connection_aborted};
+  return written;
 }
 
 bool TlsSession::has_input() const {

@@ -1,4 +1,4 @@
-// TLS between two buffers of ciphertext: what a socket has received, and what it takes at once.
+// A non-blocking TLS session. It reads ciphertext from a buffer and writes it directly to the socket.
 #pragma once
 
 #include <boost/asio/buffer.hpp>
@@ -13,13 +13,13 @@
 
 namespace net {
 
-// Over TCP or a Unix socket.
+// A TCP or Unix socket.
 using Socket = boost::asio::generic::stream_protocol::socket;
 
 class TlsSession {
  public:
   enum class Side { client, server };
-  // What has to come first, before the same is tried again.
+  // What the caller must wait for before it repeats the operation.
   enum class Need { nothing, input, room };
 
   struct Outcome {
@@ -28,21 +28,21 @@ class TlsSession {
     std::size_t bytes = 0;
   };
 
-  // `socket` outlives it, and may be closed meanwhile.
+  // `socket` must outlive the session, but may be closed earlier.
   TlsSession(SslPtr ssl, Side side, Socket& socket);
-  // OpenSSL holds its address.
+  // OpenSSL stores the address of this object.
   TlsSession(const TlsSession&) = delete;
   TlsSession& operator=(const TlsSession&) = delete;
 
   Outcome shake_hands();
-  // Of one record, at most.
+  // Reads at most one record.
   Outcome read(boost::asio::mutable_buffer into);
-  // All of it.
+  // Writes the whole buffer.
   Outcome write(boost::asio::const_buffer from);
 
-  // What has been received may hold more than was read: to wait for further input could be in vain.
+  // Returns whether received input is still unread. If so, waiting for the socket could block for ever.
   bool has_input() const;
-  // For what is received next, once the last of it has been needed.
+  // Returns the buffer for the next receive. Requires that all earlier input has been consumed.
   boost::asio::mutable_buffer input_buffer();
   void received(std::size_t bytes) { input_ = std::string_view(input_buffer_).substr(0, bytes); }
 

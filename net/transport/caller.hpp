@@ -1,4 +1,4 @@
-// Who has connected to a server, as far as it can make sure of that.
+// Authenticates the other end of a connection that a server has accepted.
 #pragma once
 
 #include <optional>
@@ -10,15 +10,15 @@
 
 namespace net {
 
-// A client, by its certificate, its user on this machine and the access key that it has shown; nobody where
-// it has none of them. The error: it has shown what it can't be known by.
+// Identifies a client by its certificate, its local user and its access key. A client with none of them is
+// anonymous. Fails if the client presents unusable credentials.
 base::Result<lock::Identity> identity_of(const Stream& stream, const std::string& access_key);
 
 // The identity in the other end's certificate. Returns nullopt if it has shown no usable certificate.
 std::optional<lock::Identity> certificate_identity_of(const Stream& stream);
 
-// Whether another server of the cluster may call so, which is known at that address. Plainly, where it isn't
-// refused already, it may.
+// Checks that the caller may act as the cluster's server at `address`. A plaintext connection passes, unless
+// it has been refused earlier.
 base::Status check_server(const Stream& stream, const std::string& address);
 
 }  // namespace net

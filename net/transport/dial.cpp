@@ -12,8 +12,8 @@ using boost::asio::ip::tcp;
 
 // RFC 8305 §8: "Connection Attempt Delay".
 constexpr base::Duration kStagger = std::chrono::milliseconds(250);
-// RFC 8305 §8, "Resolution Delay": IPv6 addresses that come a little later than others are still tried first.
-// Former addresses wait as long for present ones.
+// RFC 8305 §8, "Resolution Delay": IPv6 addresses that arrive slightly later are still tried first. Previous
+// addresses wait equally long for current ones.
 constexpr base::Duration kGrace = std::chrono::milliseconds(50);
 
 }  // namespace
@@ -35,18 +35,18 @@ Dial::Dial(boost::asio::io_context& io, const Endpoint& endpoint, Patience patie
   if (!is_name) {
     numeric_ = address;
   } else {
-    lookup_ = NameLookup::of(io).look_up(endpoint.host, [this] { go_on(); });
+    lookup_ = NameLookup::of(io).look_up(endpoint.host, [this] { advance(); });
     start_timer(grace_timer_, kGrace, grace_is_over_);
     start_timer(lookup_timer_, patience.lookup, lookup_is_over_);
   }
-  go_on();
+  advance();
 }
 
 void Dial::start_timer(Timer& timer, base::Duration after, bool& is_over) {
   is_over = false;
   timer.start(after, [this, &is_over] {
     is_over = true;
-    go_on();
+    advance();
   });
 }
 
@@ -55,11 +55,11 @@ Addresses Dial::candidates() const {
   if (endpoint_.is_path()) return {};
   const auto& known = NameLookup::of(io_).known(endpoint_.host);
   const bool has_v6 = std::ranges::any_of(known.addresses, [](const auto& each) { return each.is_v6(); });
-  if (known.is_under_way && !has_v6 && !grace_is_over_) return {};
-  return known.addresses.empty() ? known.former : known.addresses;
+  if (known.in_progress && !has_v6 && !grace_is_over_) return {};
+  return known.addresses.empty() ? known.previous : known.addresses;
 }
 
-// RFC 8305 §4: the families in turn, in the order of the list otherwise.
+// RFC 8305 §4: the families alternate, and otherwise the order of the list is kept.
 std::optional<boost::asio::ip::address> Dial::next_address() const {
   const auto all = candidates();
   std::optional<boost::asio::ip::address> next;
@@ -72,10 +72,10 @@ std::optional<boost::asio::ip::address> Dial::next_address() const {
 }
 
 bool Dial::may_find_more() const {
-  return lookup_ && !lookup_is_over_ && NameLookup::of(io_).known(endpoint_.host).is_under_way;
+  return lookup_ && !lookup_is_over_ && NameLookup::of(io_).known(endpoint_.host).in_progress;
 }
 
-void Dial::go_on() {
+void Dial::advance() {
   if (!attempts_.empty() && !stagger_is_over_) return;
   if (const auto address = next_address()) return attempt(*address);
   if (!attempts_.empty() || may_find_more()) return;
@@ -101,12 +101,12 @@ void Dial::connect(std::size_t number, const Socket::endpoint_type& to) {
   }));
 }
 
-// An attempt that has ended can still have a callback under way.
+// The callback of a finished attempt may still be queued.
 void Dial::failed(std::size_t attempt, const std::string& why) {
   if (attempts_.erase(attempt) == 0) return;
   why_ = why;
   stagger_is_over_ = true;
-  go_on();
+  advance();
 }
 
 void Dial::succeeded(std::size_t attempt) {

@@ -1,4 +1,4 @@
-// Connects to a server, whichever of its addresses answers first (RFC 8305).
+// Connects to the first address of a server that accepts (Happy Eyeballs, RFC 8305).
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -19,20 +19,20 @@
 
 namespace net {
 
-// An address is tried while the former one still may answer, IPv6 and IPv4 in turn; the others are closed
-// when one has answered. While a name's lookup is slow or fails, the addresses that it had last are tried.
+// Attempts overlap and alternate between IPv6 and IPv4. When one succeeds, the others are closed. While the
+// name lookup is slow or fails, the name's previous addresses are tried.
 class Dial {
  public:
   struct Patience {
-    // With a lookup that finds nothing. It goes on, and the next Dial finds what it has found.
+    // How long to wait for a lookup without results. The lookup continues, and the next Dial uses its result.
     base::Duration lookup;
-    // With each address, from when it is tried.
+    // How long to wait for each address, from the start of its attempt.
     base::Duration address;
   };
-  // The error says why nothing answers, for the log.
+  // The error is the reason for the log.
   using Done = std::function<void(base::Result<Socket>)>;
 
-  // `done` is called once, never from within, and may destroy this object.
+  // `done` is called once, never from the constructor, and may destroy this object.
   Dial(boost::asio::io_context& io, const Endpoint& endpoint, Patience patience, Done done);
 
  private:
@@ -42,11 +42,11 @@ class Dial {
   };
 
   void start_timer(Timer& timer, base::Duration after, bool& is_over);
-  // What may be tried by now.
+  // Returns the addresses that may be tried now.
   Addresses candidates() const;
   std::optional<boost::asio::ip::address> next_address() const;
   bool may_find_more() const;
-  void go_on();
+  void advance();
   void attempt(const boost::asio::ip::address& address);
   void connect(std::size_t attempt, const Socket::endpoint_type& to);
   void failed(std::size_t attempt, const std::string& why);
@@ -59,13 +59,13 @@ class Dial {
   Done done_;
 
   std::optional<boost::asio::ip::address> numeric_;
-  std::shared_ptr<const NameLookup::News> lookup_;
+  std::shared_ptr<const NameLookup::Observer> lookup_;
   Timer grace_timer_, lookup_timer_, stagger_timer_;
   bool grace_is_over_ = false, lookup_is_over_ = false, stagger_is_over_ = true;
 
   Addresses tried_;
-  std::map<std::size_t, Attempt> attempts_;  // by their place in tried_
-  std::string why_;                          // the last one failed
+  std::map<std::size_t, Attempt> attempts_;  // by index in `tried_`
+  std::string why_;                          // why the last attempt failed
   Lifeline lifeline_;
 };
 

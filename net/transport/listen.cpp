@@ -33,7 +33,7 @@ base::Result<tcp::endpoint> address_to_listen_on(const Endpoint& endpoint) {
   const auto token = lookup.look_up(endpoint.host, [] {});
   const auto& known = lookup.known(endpoint.host);
   // Half an answer could be the other family's address the next time.
-  while (known.is_under_way) io.run_one();
+  while (known.in_progress) io.run_one();
   if (known.addresses.empty()) return base::Error{"can't resolve " + to_string(endpoint) + ": " + known.why};
   const auto own = std::ranges::find_if(known.addresses, [&](const auto& each) { return is_own(io, each); });
   return tcp::endpoint(own != known.addresses.end() ? *own : known.addresses.front(), endpoint.port);

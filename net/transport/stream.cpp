@@ -13,7 +13,8 @@ namespace net {
 
 namespace {
 
-// RFC 8446 §5.1 and §6: a record's type comes first; an alert is answered in the version that any TLS has.
+// RFC 8446 §5.1 and §6: a record starts with its type. The alert uses the version that all TLS versions
+// accept.
 constexpr char kHandshakeRecord = 0x16;
 constexpr std::string_view kAlertRecord("\x15\x03\x03", 3);
 constexpr std::string_view kProtocolVersionAlert("\x15\x03\x03\x00\x02\x02\x46", 7);
@@ -29,8 +30,8 @@ bool has_hung_up(int socket) {
   return ::poll(&state, 1, 0) > 0;
 }
 
-// What the other end says of this end's certificate.
-std::string why_alerted(const boost::system::error_code& error) {
+// Describes an alert from the peer, which is usually about this end's certificate.
+std::string describe_alert(const boost::system::error_code& error) {
   switch (ERR_GET_REASON(static_cast<unsigned long>(error.value()))) {
     case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED:
       return "the other side refuses this one's certificate: it has expired";
@@ -54,7 +55,7 @@ std::string why_alerted(const boost::system::error_code& error) {
   }
 }
 
-std::string why_unverified(long verdict, const std::string& host) {
+std::string describe_verify_error(long verdict, const std::string& host) {
   switch (verdict) {
     case X509_V_ERR_CERT_HAS_EXPIRED:
       return "its certificate has expired, or one that vouches for it";
@@ -87,24 +88,24 @@ Stream::Stream(Socket socket, Protection protection)
     : socket_(std::move(socket)), protection_(std::move(protection)) {}
 
 void Stream::shake_hands(OnHandshake done) {
-  if (base::holds_alternative<TlsServer>(protection_)) return look_who_speaks(done);
+  if (base::holds_alternative<TlsServer>(protection_)) return detect_protocol(done);
   const auto& dialled = base::get<TlsClient>(protection_);
   begin_tls(dialled.credentials->connect(dialled.host), TlsSession::Side::client, std::move(done));
 }
 
-// By the first byte, which stays where it is.
-void Stream::look_who_speaks(const OnHandshake& done) {
+// Peeks at the first byte to distinguish TLS from plaintext.
+void Stream::detect_protocol(const OnHandshake& done) {
   socket_.async_wait(Socket::wait_read, [this, done](const boost::system::error_code& error) {
     char first = 0;
     const auto got = error ? -1 : ::recv(socket_.native_handle(), &first, 1, MSG_PEEK | MSG_DONTWAIT);
-    // Where a busy server gets round to them late, callers have given up, and a handshake costs time that
-    // those need who still wait.
+    // On an overloaded server the client may have given up already. Its handshake would delay the clients
+    // that still wait.
     if (got <= 0 || (first == kHandshakeRecord && has_hung_up(socket_.native_handle())))
       return done(HandshakeFailure{HandshakeFailure::Kind::closed, kClosedByThem});
     const auto& dialled = base::get<TlsServer>(protection_);
     if (first == kHandshakeRecord)
       return begin_tls(dialled.credentials->accept(), TlsSession::Side::server, done);
-    if (dialled.takes_plain) return done(std::nullopt);
+    if (dialled.accepts_plaintext) return done(std::nullopt);
     [[maybe_unused]] const auto sent = ::send(socket_.native_handle(), kProtocolVersionAlert.data(),
                                               kProtocolVersionAlert.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
     done(HandshakeFailure{HandshakeFailure::Kind::refused, kSpeaksNoTls});
@@ -134,8 +135,9 @@ HandshakeFailure Stream::failure(const boost::system::error_code& error) const {
   auto* ssl = tls_->ssl();
   const auto verdict = SSL_get_verify_result(ssl);
   const auto* dialled = base::get_if<TlsClient>(&protection_);
-  if (verdict != X509_V_OK) return {Kind::refused, why_unverified(verdict, dialled ? dialled->host : "")};
-  // Whoever waits for plain frames closes on what no frame begins with.
+  if (verdict != X509_V_OK)
+    return {Kind::refused, describe_verify_error(verdict, dialled ? dialled->host : "")};
+  // A server that expects plaintext frames closes the connection at the first byte of a handshake.
   const bool is_silent = BIO_number_read(SSL_get_rbio(ssl)) == 0;
   const auto why = explain(error);
   if (dialled && (is_silent || why == kSpeaksNoTls)) return {Kind::no_tls, kSpeaksNoTls};
@@ -144,7 +146,7 @@ HandshakeFailure Stream::failure(const boost::system::error_code& error) const {
 
 std::string Stream::explain(const boost::system::error_code& error) const {
   if (error == boost::asio::error::eof) return kClosedByThem;
-  return is_ssl(error) ? why_alerted(error) : error.message();
+  return is_ssl(error) ? describe_alert(error) : error.message();
 }
 
 void Stream::keep_buffers() {

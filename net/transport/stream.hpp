@@ -1,4 +1,4 @@
-// The bytes of a connection, over TCP or a Unix socket: plain, or TLS.
+// The byte stream of a connection: TCP or a Unix socket, with or without TLS.
 #pragma once
 
 #include <boost/asio/post.hpp>
@@ -17,9 +17,8 @@
 
 namespace net {
 
-// Why there was no handshake.
 struct HandshakeFailure {
-  // `no_tls`: this end has dialled, and the other one waits for plain frames.
+  // `no_tls` means that this end has dialled and the peer expects plaintext frames.
   enum class Kind { refused, closed, no_tls };
   Kind kind;
   std::string why;  // for the log
@@ -31,48 +30,49 @@ class Stream {
 
   Stream(Socket socket, Protection protection);
 
-  // Before anything is read or written, unless it is Plain. What `done` holds keeps this object.
+  // Unless the protection is Plain, the handshake precedes all reads and writes. `done` must keep this object
+  // alive.
   bool needs_handshake() const { return !base::holds_alternative<Plain>(protection_); }
   void shake_hands(OnHandshake done);
 
-  // What comes is taken in these slices; nullptr: as it comes.
+  // Read completions run in these time slices, or immediately if `slices` is null.
   void take_in(TimeSlices* slices) { slices_ = slices; }
 
   template <class Handler>
   void read_some(boost::asio::mutable_buffer into, Handler handler) {
     if (tls_) return read_tls(into, std::move(handler));
-    socket_.async_read_some(into, in_time(std::move(handler)));
+    socket_.async_read_some(into, in_time_slice(std::move(handler)));
   }
   template <class Handler>
   void write(boost::asio::const_buffer from, Handler handler) {
     if (tls_) return write_tls(from, std::move(handler));
     boost::asio::async_write(socket_, from, std::move(handler));
   }
-  // What became of a read or write, for the log.
+  // Describes the error of a read or write for the log.
   std::string explain(const boost::system::error_code& error) const;
-  // The other end learns that nothing follows what was written.
+  // Shuts down the sending side, so that the peer reads end of file.
   void end_output();
   void close();
-  // OpenSSL's two, of 16 KiB each, also between records. To allocate them anew for each costs a busy server a
+  // Keeps OpenSSL's two 16 KiB buffers between records. Allocating them for each record costs a busy server a
   // tenth of its time.
   void keep_buffers();
 
   const Socket& socket() const { return socket_; }
   Socket::executor_type executor() { return socket_.get_executor(); }
   bool is_tls() const { return tls_ != nullptr; }
-  // That of the other end, which has been verified; nullptr: it has shown none.
+  // Returns the peer's verified certificate, or nullptr if it has sent none.
   const X509* certificate() const;
-  // When that ends, or one that it rests on.
+  // Returns the earliest expiry in the peer's certificate chain.
   std::optional<pki::Time> trusted_until() const;
 
  private:
-  void look_who_speaks(const OnHandshake& done);
+  void detect_protocol(const OnHandshake& done);
   void begin_tls(SslPtr ssl, TlsSession::Side side, OnHandshake done);
   void on_tls(const boost::system::error_code& error, const OnHandshake& done);
   HandshakeFailure failure(const boost::system::error_code& error) const;
 
   template <class Handler>
-  auto in_time(Handler handler) {
+  auto in_time_slice(Handler handler) {
     return [this, handler = std::move(handler)](const boost::system::error_code& error,
                                                 std::size_t bytes) mutable {
       if (!slices_) return handler(error, bytes);
@@ -97,7 +97,7 @@ class Stream {
       handler(outcome.error, outcome.bytes);
     });
   }
-  // Once the session has what it needs, and as often as it takes. `handler` keeps this object.
+  // Repeats `attempt` each time that the session's need is met. `handler` must keep this object alive.
   template <class Attempt, class Handler>
   void attempt_with(TlsSession::Need need, Attempt attempt, Handler handler) {
     auto again = [this, attempt, handler = std::move(handler)](const boost::system::error_code& error,
@@ -107,7 +107,7 @@ class Stream {
       conclude(attempt(), attempt, std::move(handler));
     };
     if (need == TlsSession::Need::input)
-      return socket_.async_read_some(tls_->input_buffer(), in_time(std::move(again)));
+      return socket_.async_read_some(tls_->input_buffer(), in_time_slice(std::move(again)));
     socket_.async_wait(Socket::wait_write, std::move(again));
   }
   template <class Attempt, class Handler>
@@ -123,12 +123,12 @@ class Stream {
   TimeSlices* slices_ = nullptr;
 };
 
-// Whether a plain connection was answered by a server that speaks TLS alone.
+// Returns whether the reply on a plaintext connection comes from a server that requires TLS.
 bool is_tls_alert(std::string_view bytes);
 inline constexpr const char* kDemandsTls = "it speaks TLS alone: name the authority of its certificate";
 inline constexpr const char* kSpeaksNoTls = "it speaks no TLS";
 inline constexpr const char* kSpeaksHttp = "it speaks HTTP: name the port of --listen, not that of --http";
-// Without a word on why.
+// The reason when the peer closes the connection without giving one.
 inline constexpr const char* kClosedByThem = "closed by the other side";
 
 }  // namespace net

@@ -31,14 +31,14 @@ std::string user_name(uid_t user) {
   return "#" + std::to_string(user);
 }
 
-// 0: there is none.
-ino_t file_at(const std::string& path) {
+// Returns 0 if the file does not exist.
+ino_t inode_of(const std::string& path) {
   struct stat found {};
   return ::lstat(path.c_str(), &found) == 0 ? found.st_ino : 0;
 }
 
-// A new one can be made there.
-base::Status make_way(boost::asio::io_context& io, const std::string& path) {
+// On success a new socket can be created at `path`.
+base::Status remove_stale_socket(boost::asio::io_context& io, const std::string& path) {
   struct stat found {};
   if (::lstat(path.c_str(), &found) != 0) return base::Done{};
   if (!S_ISSOCK(found.st_mode)) return base::Error{"--socket: " + path + " is there, and no socket"};
@@ -67,12 +67,12 @@ std::string user_of(const Socket& socket) {
 }
 
 base::Result<SocketFile> SocketFile::listen(boost::asio::io_context& io, const std::string& path) {
-  if (auto free = make_way(io, path); !free) return free.failure();
+  if (auto free = remove_stale_socket(io, path); !free) return free.failure();
   Local::acceptor acceptor(io);
   boost::system::error_code error;
   acceptor.open(Local(), error);
   if (!error) acceptor.bind(Local::endpoint(path), error);
-  // Nobody can call before it listens.
+  // No client can connect before listen().
   if (!error && ::chmod(path.c_str(), 0666) != 0) error.assign(errno, boost::system::system_category());
   if (!error) acceptor.listen(boost::asio::socket_base::max_listen_connections, error);
   if (error) return base::Error{"--socket: can't listen on " + path + ": " + error.message()};
@@ -80,13 +80,13 @@ base::Result<SocketFile> SocketFile::listen(boost::asio::io_context& io, const s
 }
 
 SocketFile::SocketFile(std::string path, Acceptor acceptor)
-    : path_(std::move(path)), file_(file_at(path_)), acceptor_(std::move(acceptor)) {}
+    : path_(std::move(path)), inode_(inode_of(path_)), acceptor_(std::move(acceptor)) {}
 
 SocketFile::SocketFile(SocketFile&& other) noexcept
-    : path_(std::exchange(other.path_, {})), file_(other.file_), acceptor_(std::move(other.acceptor_)) {}
+    : path_(std::exchange(other.path_, {})), inode_(other.inode_), acceptor_(std::move(other.acceptor_)) {}
 
 SocketFile::~SocketFile() {
-  if (!path_.empty() && file_at(path_) == file_) ::unlink(path_.c_str());
+  if (!path_.empty() && inode_of(path_) == inode_) ::unlink(path_.c_str());
 }
 
 }  // namespace net

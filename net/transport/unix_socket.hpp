@@ -1,4 +1,4 @@
-// A socket in the file system, whose callers the kernel knows.
+// Unix domain sockets, whose peers the kernel identifies.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -11,30 +11,30 @@
 
 namespace net {
 
-// Whether it is one, and no port.
+// Returns true for a Unix socket and false for TCP.
 bool is_local(const Socket& socket);
-// `unix:` and the name that /etc/passwd has for the other end's user, else `#` and its number. Directories
-// aren't asked: they may take long. Empty: it isn't known.
+// Returns `unix:` followed by the peer's user name in /etc/passwd, or else by `#` and the uid. Directory
+// services are not queried, because they may be slow. Returns "" if the user is unknown.
 std::string user_of(const Socket& socket);
 
-// Listens there for as long as it lives, and removes the file then. Everybody may call: whoever does is
-// known.
+// Listens on a socket file, and removes the file on destruction. Every user may connect, since every client
+// is identified.
 class SocketFile {
  public:
-  // Replaces one whose server is gone. The error: something else is there, or somebody listens.
+  // Replaces a stale socket file. Fails if the path is another kind of file or a server listens on it.
   static base::Result<SocketFile> listen(boost::asio::io_context& io, const std::string& path);
   SocketFile(SocketFile&& other) noexcept;
   SocketFile& operator=(SocketFile&&) = delete;
   ~SocketFile();
 
-  // Once.
+  // The caller may call this only once.
   Acceptor take_acceptor() { return std::move(acceptor_); }
 
  private:
   SocketFile(std::string path, Acceptor acceptor);
 
   std::string path_;
-  ino_t file_;  // another server may have replaced it
+  ino_t inode_;  // detects that another server has replaced the file
   Acceptor acceptor_;
 };
 

@@ -75,7 +75,7 @@ class Names : public testing::Test {
   std::optional<NameLookup::Known> look_up(const std::string& name) {
     auto& lookup = NameLookup::of(io);
     const auto token = lookup.look_up(name, [] {});
-    if (!run_until([&] { return !lookup.known(name).is_under_way; })) return std::nullopt;
+    if (!run_until([&] { return !lookup.known(name).in_progress; })) return std::nullopt;
     return lookup.known(name);
   }
   Addresses found(const std::string& name) { return look_up(name).value_or(NameLookup::Known{}).addresses; }
@@ -169,7 +169,7 @@ TEST_F(Names, MayBeForgottenAtAnyTime) {
   server.set("one.test", {"10.0.0.1"});
   auto& lookup = NameLookup::of(io);
   for (const std::string name : {"slow.test", "one.test"}) {
-    std::shared_ptr<const NameLookup::News> token;
+    std::shared_ptr<const NameLookup::Observer> token;
     token = lookup.look_up(name, [&] { token.reset(); });
     ASSERT_TRUE(run_until([&] { return server.asked(name) > 0; }));
   }
@@ -234,7 +234,7 @@ TEST_F(Names, WithoutAnAnswerEndADialAndGoOn) {
   server.silence("slow.test");
   const Dial::Patience none{.lookup = 0ms, .address = testing_net::kPatience};
   EXPECT_EQ(dialled("slow.test", 1, none), "its name can't be resolved: no name server has answered yet");
-  EXPECT_TRUE(NameLookup::of(io).known("slow.test").is_under_way);
+  EXPECT_TRUE(NameLookup::of(io).known("slow.test").in_progress);
 }
 
 TEST_F(Names, MayEndTheirDialFromWithinOrBefore) {

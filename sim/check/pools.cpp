@@ -1,5 +1,4 @@
-// What a single name doesn't show: which names of a pool somebody got, and whose slot of a counted name it
-// is.
+// Checks that span several names or holders: the names granted from a pool, and the slots of a counted name.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -15,23 +14,23 @@ namespace check {
 
 namespace {
 
-NotLinearizable complaint(History core, std::string why) {
+NotLinearizable violation(History core, std::string why) {
   auto drawing = draw(core);
   auto key = core.front().key;
   return {std::move(key), std::move(why), std::move(core), std::move(drawing)};
 }
 
-Presence::Who who_of(const Operation& operation) {
+OverlapIndex::RequestId request_id_of(const Operation& operation) {
   return {operation.client, operation.start};
 }
 
-// When a hold is over, as far as a history tells it for certain.
+// The time by which each hold has certainly ended.
 class Ends {
  public:
   explicit Ends(const History& history) {
     for (const auto& operation : history) {
       if (const auto* granted = outcome<Granted>(operation))
-        requests_[granted->token].insert(who_of(operation));
+        requests_[granted->token].insert(request_id_of(operation));
     }
     for (const auto& operation : history) {
       const auto* stood = outcome<Stood>(operation);
@@ -41,7 +40,7 @@ class Ends {
       known->second = std::min(known->second, *operation.end);
     }
   }
-  // Of a hold that was entered again one release ends but a part.
+  // One release ends only a part of a hold that was re-acquired.
   std::int64_t of(Token token) const {
     const auto known = at_.find(token);
     const auto requests = requests_.find(token);
@@ -50,11 +49,11 @@ class Ends {
   }
 
  private:
-  std::map<Token, std::set<Presence::Who>> requests_;
+  std::map<Token, std::set<OverlapIndex::RequestId>> requests_;
   std::map<Token, std::int64_t> at_;
 };
 
-// Whether a name was certainly free: nobody held, awaited or blocked it.
+// Determines whether a name was certainly free, that is, not held, awaited or blocked.
 class FreeNames {
  public:
   explicit FreeNames(const History& history) {
@@ -67,43 +66,44 @@ class FreeNames {
       if (!acquire) continue;
       const auto* granted = outcome<Granted>(operation);
       const auto until = granted ? ends.of(granted->token) : operation.end.value_or(kNever);
-      users_[operation.key].add(operation.start, until, who_of(operation));
+      users_[operation.key].add(operation.start, until, request_id_of(operation));
     }
-    for (auto& [key, users] : users_) users.settle();
+    for (auto& [key, users] : users_) users.finalize();
   }
   bool was_free(const std::string& key, const Operation& during) const {
     if (uncertain_.contains(key)) return false;
     const auto users = users_.find(key);
-    return users == users_.end() || !users->second.has_other(during.start, *during.end, who_of(during));
+    return users == users_.end() ||
+           !users->second.has_other(during.start, *during.end, request_id_of(during));
   }
 
  private:
   std::set<std::string> uncertain_;
-  std::map<std::string, Presence> users_;
+  std::map<std::string, OverlapIndex> users_;
 };
 
-// One request for names of a pool, by the names that it was granted.
+// The operations of one pool request, by granted name.
 using PoolGrant = std::map<std::string, const Operation*>;
 
 std::optional<NotLinearizable> check_grant(const PoolGrant& grant, const FreeNames& names) {
   const Operation& first = *grant.begin()->second;
-  const auto& asked = get<Acquire>(first.op);
+  const auto& acquire = get<Acquire>(first.op);
   History core;
   for (const auto& [key, operation] : grant) core.push_back(*operation);
-  const auto who = "client " + std::to_string(first.client);
-  if (grant.size() != asked.any) {
-    return complaint(std::move(core), who + " asks for any " + std::to_string(asked.any) +
+  const auto client = "client " + std::to_string(first.client);
+  if (grant.size() != acquire.any) {
+    return violation(std::move(core), client + " asks for any " + std::to_string(acquire.any) +
                                           " of a pool and gets " + std::to_string(grant.size()));
   }
   for (const auto& [key, operation] : grant) {
-    if (std::ranges::find(asked.of, key) == asked.of.end())
-      return complaint(std::move(core), who + " gets " + key + ", which is not in its pool");
+    if (std::ranges::find(acquire.of, key) == acquire.of.end())
+      return violation(std::move(core), client + " gets " + key + ", which is not in its pool");
   }
   if (outcome<Granted>(first)->entries() > 1) return std::nullopt;
   const std::string* passed_over = nullptr;
-  for (const auto& name : asked.of) {
+  for (const auto& name : acquire.of) {
     if (passed_over && grant.contains(name)) {
-      return complaint(std::move(core), who + " gets " + name + ", though " + *passed_over +
+      return violation(std::move(core), client + " gets " + name + ", though " + *passed_over +
                                             " stands before it in its pool and was free all the time");
     }
     if (!passed_over && !grant.contains(name) && names.was_free(name, first)) passed_over = &name;
@@ -111,7 +111,7 @@ std::optional<NotLinearizable> check_grant(const PoolGrant& grant, const FreeNam
   return std::nullopt;
 }
 
-// From when to when somebody certainly had a slot.
+// The interval in which a client certainly had a slot.
 struct Use {
   std::int64_t from;
   std::int64_t until;
@@ -121,12 +121,12 @@ struct Use {
 }  // namespace
 
 std::optional<NotLinearizable> check_pools(const History& history) {
-  std::map<std::pair<Presence::Who, Token>, PoolGrant> grants;
+  std::map<std::pair<OverlapIndex::RequestId, Token>, PoolGrant> grants;
   for (const auto& operation : history) {
     const auto* acquire = get_if<Acquire>(&operation.op);
     const auto* granted = outcome<Granted>(operation);
     if (acquire && granted && acquire->any > 0)
-      grants[{who_of(operation), granted->token}].emplace(operation.key, &operation);
+      grants[{request_id_of(operation), granted->token}].emplace(operation.key, &operation);
   }
   if (grants.empty()) return std::nullopt;
   const FreeNames names(history);
@@ -144,7 +144,7 @@ std::optional<NotLinearizable> check_slots(const History& history) {
   if (!any) return std::nullopt;
   std::map<Token, std::int64_t> may_end;
   for (const auto& operation : history) {
-    // Whoever was broken keeps his slot until he has heard of it.
+    // The holder of a broken hold keeps its slot until it learns of the break.
     const auto* broken = get_if<Break>(&operation.op);
     const auto token = token_in<Release, Leave, Break, Expire>(operation.op);
     if (!token || (broken && !broken->now)) continue;
@@ -156,7 +156,7 @@ std::optional<NotLinearizable> check_slots(const History& history) {
     const auto* granted = outcome<Granted>(operation);
     if (!granted || !granted->slot()) continue;
     if (*granted->slot() >= get<Acquire>(operation.op).limit) {
-      return complaint({operation}, "client " + std::to_string(operation.client) + " has slot " +
+      return violation({operation}, "client " + std::to_string(operation.client) + " has slot " +
                                         std::to_string(*granted->slot()) + " of " + operation.key +
                                         ", which has " + std::to_string(get<Acquire>(operation.op).limit));
     }
@@ -166,11 +166,11 @@ std::optional<NotLinearizable> check_slots(const History& history) {
   }
   for (auto& [slot, uses] : slots) {
     std::ranges::sort(uses, {}, &Use::from);
-    const Use* last = nullptr;  // of those so far, who keeps it longest
+    const Use* last = nullptr;  // the use so far that ends last
     for (const auto& use : uses) {
       if (last && last->until > use.from && use.until > use.from &&
           outcome<Granted>(*last->grant)->token != outcome<Granted>(*use.grant)->token) {
-        return complaint({*last->grant, *use.grant},
+        return violation({*last->grant, *use.grant},
                          "slot " + std::to_string(slot.second) + " of " + slot.first + " belongs to client " +
                              std::to_string(last->grant->client) + " and to client " +
                              std::to_string(use.grant->client) + " at the same time");

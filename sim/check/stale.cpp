@@ -10,7 +10,7 @@ std::optional<std::string> judge_stale_reads(const History& history, const Histo
   std::map<std::string, PossibleStates> by_name;
   for (const auto& operation : history) by_name[operation.key].learn(operation);
   const auto ends = PossibleStates::ends_of(history);
-  for (auto& [key, possible] : by_name) possible.settle(ends);
+  for (auto& [key, possible] : by_name) possible.finalize(ends);
   for (const auto& read : reads) {
     const auto* seen = outcome<StatusSeen>(read);
     if (!seen) continue;

@@ -33,25 +33,25 @@ std::optional<NotLinearizable> check_superseded(const History& history) {
     if (acquire && acquire->any > 0) return Names(acquire->of.begin(), acquire->of.end());
     return operation.group ? several.at({operation.client, *operation.group}) : Names{operation.key};
   };
-  std::map<Names, Presence> newest;
+  std::map<Names, OverlapIndex> newest;
   for (const auto& operation : history) {
     const auto* acquire = get_if<Acquire>(&operation.op);
     if (acquire && acquire->queue == "newest")
       newest[names_of(operation)].add(operation.start, operation.end.value_or(kNever),
                                       {operation.client, operation.start});
   }
-  for (auto& [names, presence] : newest) presence.settle();
-  for (const auto& sent_away : history) {
-    const auto* not_granted = outcome<NotGranted>(sent_away);
+  for (auto& [names, index] : newest) index.finalize();
+  for (const auto& rejected : history) {
+    const auto* not_granted = outcome<NotGranted>(rejected);
     if (!not_granted || !not_granted->superseded) continue;
-    const auto same = newest.find(names_of(sent_away));
+    const auto same = newest.find(names_of(rejected));
     if (same != newest.end() &&
-        same->second.has_other(sent_away.start, *sent_away.end, {sent_away.client, sent_away.start}))
+        same->second.has_other(rejected.start, *rejected.end, {rejected.client, rejected.start}))
       continue;
-    History core{sent_away};
+    History core{rejected};
     auto drawing = draw(core);
-    return NotLinearizable{sent_away.key,
-                           "client " + std::to_string(sent_away.client) + " on " + sent_away.key +
+    return NotLinearizable{rejected.key,
+                           "client " + std::to_string(rejected.client) + " on " + rejected.key +
                                " is sent away for a newer request; nobody asked for just the same names, "
                                "as the newest, meanwhile",
                            std::move(core), std::move(drawing)};

@@ -10,7 +10,7 @@ namespace check {
 
 namespace {
 
-// Keys that some transactions have in common, and the transactions.
+// Partitions transactions into groups that are connected by shared keys.
 class KeyGroups {
  public:
   explicit KeyGroups(const History& transactions) {
@@ -52,37 +52,37 @@ class KeyGroups {
   std::vector<std::vector<Item>> groups_;
 };
 
-// Nearly every history has an order that is found at once. To find out that there is none may take very long,
-// but not where one key shows it.
-Judged judge_group(std::span<const Item> items, const Budget& budget) {
+// For nearly every history an order is found at once. Proving that none exists can take very long, unless a
+// single key shows it.
+Judged check_group(std::span<const Item> items, const Budget& budget) {
   auto first = budget;
   first.configurations = std::min<std::uint64_t>(budget.configurations, 10'000 + 16 * items.size());
-  auto judged = judge(items, Model::txn, first);
-  if (base::holds_alternative<Ordered>(judged.found)) return judged;
-  if (auto clash = clash_on_one_key(items)) return {*std::move(clash), judged.configurations};
-  if (base::holds_alternative<GaveUp>(judged.found)) judged = judge(items, Model::txn, budget);
-  if (base::holds_alternative<Unorderable>(judged.found)) judged.found = clash_on_several_keys(items);
-  return judged;
+  auto checked = judge(items, Model::txn, first);
+  if (base::holds_alternative<Ordered>(checked.found)) return checked;
+  if (auto clash = clash_on_one_key(items)) return {*std::move(clash), checked.configurations};
+  if (base::holds_alternative<GaveUp>(checked.found)) checked = judge(items, Model::txn, budget);
+  if (base::holds_alternative<Unorderable>(checked.found)) checked.found = clash_on_several_keys(items);
+  return checked;
 }
 
 }  // namespace
 
 Verdict check_transactions(const History& transactions, const Budget& budget) {
   const KeyGroups groups(transactions);
-  std::vector<std::optional<Judged>> judged(groups.all().size());
-  budget.for_each_key(judged.size(), [&](std::size_t i) {
-    judged[i] = judge_group(groups.all()[i], budget);
-    return base::holds_alternative<Unorderable>(judged[i]->found);
+  std::vector<std::optional<Judged>> checked(groups.all().size());
+  budget.for_each_key(checked.size(), [&](std::size_t i) {
+    checked[i] = check_group(groups.all()[i], budget);
+    return base::holds_alternative<Unorderable>(checked[i]->found);
   });
   const std::string name = "transactions";
   std::optional<Undecided> undecided;
-  for (std::size_t i = 0; i < judged.size(); ++i) {
-    if (!judged[i]) continue;
+  for (std::size_t i = 0; i < checked.size(); ++i) {
+    if (!checked[i]) continue;
     const auto& items = groups.all()[i];
-    if (const auto* clash = base::get_if<Unorderable>(&judged[i]->found))
+    if (const auto* clash = base::get_if<Unorderable>(&checked[i]->found))
       return explain(name, items, *clash, Model::txn);
-    if (base::holds_alternative<GaveUp>(judged[i]->found) && !undecided) {
-      undecided = Undecided{name, name + ": undecided after " + std::to_string(judged[i]->configurations) +
+    if (base::holds_alternative<GaveUp>(checked[i]->found) && !undecided) {
+      undecided = Undecided{name, name + ": undecided after " + std::to_string(checked[i]->configurations) +
                                       " configurations; a larger budget may decide"};
     }
   }

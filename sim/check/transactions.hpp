@@ -1,6 +1,6 @@
-// Transactions on several keys: is there one order of all of them, each between its call and its return, in
-// which every one sees what those before it wrote, and nothing else? (Strict serializability; Papadimitriou
-// 1979, Herlihy and Wing 1990.)
+// Checks multi-key transactions for strict serializability (Papadimitriou 1979, Herlihy and Wing 1990): there
+// must be one order, with each transaction between its call and its return, in which each sees exactly the
+// writes of the earlier ones.
 #pragma once
 
 #include <optional>
@@ -9,7 +9,8 @@
 
 namespace check {
 
-// As check() judges Model::txn. Those that have no key in common, not even through others, are judged apart.
+// Implements check() for Model::txn. Transactions that share no key, even transitively, are checked
+// separately.
 Verdict check_transactions(const History& transactions, const Budget& budget = {});
 
 }  // namespace check

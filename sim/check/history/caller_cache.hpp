@@ -1,4 +1,4 @@
-// Clients ask mostly as they did before: their operations have in common what is told of them.
+// Shares the caller information among consecutive operations of a client, for which it rarely changes.
 #pragma once
 
 #include <utility>
@@ -9,7 +9,7 @@
 
 namespace check {
 
-class Askers {
+class CallerCache {
  public:
   Shared<Asker> add(std::uint64_t client, Asker asker) {
     const auto number = clients_.add(client);

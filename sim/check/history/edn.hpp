@@ -1,4 +1,4 @@
-// EDN (extensible data notation), as Clojure programs print their data.
+// A reader for EDN (extensible data notation), the format in which Clojure programs print data.
 #pragma once
 
 #include <cstddef>
@@ -9,11 +9,11 @@
 
 namespace check {
 
-// Levels of nesting within the outermost value.
+// The limit on nesting within the outermost value.
 inline constexpr int kEdnDepthMax = 64;
 
-// A word with its colon, a number, a text's content; or what stands between brackets of any kind, of a map
-// keys and values in turn.
+// An atom (a keyword with its colon, a number or a string's content) or a list (the items between brackets of
+// any kind). The items of a map are its keys and values, alternating.
 struct Edn {
   std::string atom;
   std::vector<Edn> items;
@@ -27,15 +27,15 @@ class EdnReader {
   explicit EdnReader(std::string_view text) : text_(text) {}
 
   std::size_t line() const { return line_; }
-  // The next character that means something; 0 at the end.
+  // Returns the next significant character, or 0 at the end.
   char peek();
   bool take(char c);
-  // Tags (`#inst`, `#jepsen.history.Op`) are left out. Nothing: there is no whole value here, or it exceeds a
+  // Skips tags (`#inst`, `#jepsen.history.Op`). Returns nullopt if the value is incomplete or exceeds a
   // limit.
   std::optional<Edn> value(int depth = 0);
   // Names the limit that value() has exceeded; empty if it has exceeded none.
   const std::string& exceeded() const { return exceeded_; }
-  // A text's content, or a bare word; nothing at anything else.
+  // Returns a string's content or a bare word, and nullopt for anything else.
   std::optional<std::string> atom();
 
  private:

@@ -1,4 +1,4 @@
-// The compact form of a long history; its layout is in histories.md.
+// The compact binary format for long histories. histories.md describes the layout.
 #include <algorithm>
 #include <concepts>
 #include <map>
@@ -13,12 +13,12 @@ namespace check {
 
 namespace {
 
-// No text begins so, and whatever turns line ends into others shows in it.
+// No text file starts with these bytes, and a conversion of line endings changes them.
 constexpr std::string_view kMagic = "\x89raftsim history\r\n";
 constexpr std::uint8_t kVersion = 1;
-// A few bytes of the file stand for a key that occurred before, and each operation gets its own copy.
+// A repeated key takes a few bytes in the file, but each operation gets its own copy in memory.
 constexpr std::size_t kRepeatedKeyBytesMax = 4'096;
-// By their numbers from 1.
+// The file numbers the models from 1.
 constexpr Model kModelsByNumber[] = {Model::lock, Model::once, Model::register_nil, Model::register_zero,
                                      Model::kv};
 
@@ -27,8 +27,7 @@ concept Is = std::same_as<std::remove_const_t<T>, Plain>;
 
 enum Part : std::uint8_t { kEnd = 1, kGroup = 2, kQueued = 4, kAsker = 8 };
 
-// A field after the other, in both directions: what walk() says is written and read. Tokens and revisions are
-// never 0.
+// Writer and Reader share the field lists in walk(). Tokens and revisions are never 0.
 class Writer {
  public:
   explicit Writer(std::string& out) : out_(out) {}
@@ -44,10 +43,10 @@ class Writer {
     out_.boolean(v.has_value());
     if (v) out_.text(*v);
   }
-  void demand(bool) {}
+  void require(bool) {}
   void nonzero(std::uint64_t v) { out_.varint(v); }
   void nonzero(const std::optional<std::uint64_t>& v) { out_.varint(v.value_or(0)); }
-  // The first time the name itself stands behind a 0, then its number in their order.
+  // The first occurrence of a name is written as 0 and the text. Later ones are written as its ordinal.
   void name(std::string_view v) {
     if (last_ && last_->first == v) return out_.varint(last_->second);
     auto at = names_.find(v);
@@ -105,12 +104,12 @@ class Reader {
     field(text);
     v = std::move(text);
   }
-  void demand(bool sound) {
-    if (!sound) in_.fail();
+  void require(bool condition) {
+    if (!condition) in_.fail();
   }
   void nonzero(std::uint64_t& v) {
     v = in_.varint();
-    demand(v != 0);
+    require(v != 0);
   }
   void nonzero(std::optional<std::uint64_t>& v) {
     const auto number = in_.varint();
@@ -129,7 +128,7 @@ class Reader {
   template <class T>
   void field(std::optional<T>& v) {
     if (!in_.boolean()) return;
-    // Clang doesn't see that a struct within another one can be made by emplace().
+    // Clang does not accept emplace() for a nested struct here.
     T value{};
     field(value);
     v = std::move(value);
@@ -151,175 +150,176 @@ class Reader {
   std::vector<Text> names_;
 };
 
-template <class Way>
-void walk(Way& way, Is<Acquire> auto& it) {
-  way.field(it.wait);
-  way.field(it.detached_ms);
-  way.field(it.mode);
-  if (it.mode == Mode::counted) way.nonzero(it.limit);
-  way.field(it.lock_delay_ms);
-  way.field(it.max_hold_ms);
-  way.field(it.queue);
-  way.field(it.level);
-  way.field(it.any);
-  way.field(it.of);
-  way.demand(it.any == 0 || !it.of.empty());
+template <class Codec>
+void walk(Codec& codec, Is<Acquire> auto& it) {
+  codec.field(it.wait);
+  codec.field(it.detached_ms);
+  codec.field(it.mode);
+  if (it.mode == Mode::counted) codec.nonzero(it.limit);
+  codec.field(it.lock_delay_ms);
+  codec.field(it.max_hold_ms);
+  codec.field(it.queue);
+  codec.field(it.level);
+  codec.field(it.any);
+  codec.field(it.of);
+  codec.require(it.any == 0 || !it.of.empty());
 }
-template <class Way>
-void walk(Way& way, Is<Renew> auto& it) {
-  way.nonzero(it.token);
-  way.field(it.ttl_ms);
+template <class Codec>
+void walk(Codec& codec, Is<Renew> auto& it) {
+  codec.nonzero(it.token);
+  codec.field(it.ttl_ms);
 }
-template <class Way>
-void walk(Way& way, Is<Break> auto& it) {
-  way.nonzero(it.token);
-  way.field(it.now);
+template <class Codec>
+void walk(Codec& codec, Is<Break> auto& it) {
+  codec.nonzero(it.token);
+  codec.field(it.now);
 }
-template <class Way>
-void walk(Way& way, Is<Expire> auto& it) {
-  way.nonzero(it.token);
-  way.field(it.closed);
+template <class Codec>
+void walk(Codec& codec, Is<Expire> auto& it) {
+  codec.nonzero(it.token);
+  codec.field(it.closed);
 }
-template <class Way, class T>
-void walk(Way& way, T& it) requires Is<T, Release> || Is<T, CheckHold> || Is<T, Leave> || Is<T, Downgrade> {
-  way.nonzero(it.token);
+template <class Codec, class T>
+void walk(Codec& codec,
+          T& it) requires Is<T, Release> || Is<T, CheckHold> || Is<T, Leave> || Is<T, Downgrade> {
+  codec.nonzero(it.token);
 }
-template <class Way>
-void walk(Way& way, Is<StatusSet> auto& it) {
-  way.field(it.state);
-  way.field(it.code);
-  way.field(it.value);
-  way.nonzero(it.token);
-  way.field(it.if_revision);
-  way.field(it.ttl_ms);
+template <class Codec>
+void walk(Codec& codec, Is<StatusSet> auto& it) {
+  codec.field(it.state);
+  codec.field(it.code);
+  codec.field(it.value);
+  codec.nonzero(it.token);
+  codec.field(it.if_revision);
+  codec.field(it.ttl_ms);
 }
-template <class Way>
-void walk(Way& way, Is<StatusClear> auto& it) {
-  way.field(it.if_revision);
+template <class Codec>
+void walk(Codec& codec, Is<StatusClear> auto& it) {
+  codec.field(it.if_revision);
 }
-template <class Way>
-void walk(Way& way, Is<Once::Period> auto& it) {
-  way.field(it.begins);
-  way.field(it.latest);
+template <class Codec>
+void walk(Codec& codec, Is<Once::Period> auto& it) {
+  codec.field(it.begins);
+  codec.field(it.latest);
 }
-template <class Way>
-void walk(Way& way, Is<Once> auto& it) {
-  way.field(it.keep_ms);
-  way.field(it.attempts);
-  way.field(it.replay);
-  way.field(it.input);
-  way.field(it.wait);
-  way.field(it.period);
+template <class Codec>
+void walk(Codec& codec, Is<Once> auto& it) {
+  codec.field(it.keep_ms);
+  codec.field(it.attempts);
+  codec.field(it.replay);
+  codec.field(it.input);
+  codec.field(it.wait);
+  codec.field(it.period);
 }
-template <class Way>
-void walk(Way& way, Is<OnceFinish> auto& it) {
-  way.nonzero(it.token);
-  way.field(it.code);
-  way.field(it.value);
-  way.field(it.cut);
+template <class Codec>
+void walk(Codec& codec, Is<OnceFinish> auto& it) {
+  codec.nonzero(it.token);
+  codec.field(it.code);
+  codec.field(it.value);
+  codec.field(it.cut);
 }
-template <class Way>
-void walk(Way& way, Is<Cas> auto& it) {
-  way.field(it.from);
-  way.field(it.to);
+template <class Codec>
+void walk(Codec& codec, Is<Cas> auto& it) {
+  codec.field(it.from);
+  codec.field(it.to);
 }
-template <class Way, class T>
-void walk(Way& way, T& it) requires Is<T, Write> || Is<T, Put> || Is<T, Append> || Is<T, ValueSeen> {
-  way.field(it.value);
+template <class Codec, class T>
+void walk(Codec& codec, T& it) requires Is<T, Write> || Is<T, Put> || Is<T, Append> || Is<T, ValueSeen> {
+  codec.field(it.value);
 }
-template <class Way, class T>
-void walk(Way&,
+template <class Codec, class T>
+void walk(Codec&,
           T&) requires Is<T, StatusGet> || Is<T, Read> || Is<T, Get> || Is<T, StaleToken> || Is<T, Done> {}
 
-template <class Way, class T>
-void walk(Way& way, T& it) requires Is<T, Granted> {
+template <class Codec, class T>
+void walk(Codec& codec, T& it) requires Is<T, Granted> {
   auto token = it.token;
   auto entries = it.entries();
   auto slot = it.slot();
-  way.nonzero(token);
-  way.field(entries);
-  way.field(slot);
+  codec.nonzero(token);
+  codec.field(entries);
+  codec.field(slot);
   if constexpr (!std::is_const_v<T>) it = Granted(token, entries, slot);
 }
-template <class Way>
-void walk(Way& way, Is<NotGranted> auto& it) {
-  way.field(it.refused);
-  if (it.refused) way.field(it.superseded);
+template <class Codec>
+void walk(Codec& codec, Is<NotGranted> auto& it) {
+  codec.field(it.refused);
+  if (it.refused) codec.field(it.superseded);
 }
-template <class Way, class T>
-void walk(Way& way, T& it) requires Is<T, Stood> || Is<T, Swapped> {
-  way.field(it.yes);
+template <class Codec, class T>
+void walk(Codec& codec, T& it) requires Is<T, Stood> || Is<T, Swapped> {
+  codec.field(it.yes);
 }
-template <class Way>
-void walk(Way& way, Is<StatusWritten> auto& it) {
-  way.nonzero(it.revision);
+template <class Codec>
+void walk(Codec& codec, Is<StatusWritten> auto& it) {
+  codec.nonzero(it.revision);
 }
-template <class Way>
-void walk(Way& way, Is<RevisionDiffers> auto& it) {
-  way.field(it.actual);
+template <class Codec>
+void walk(Codec& codec, Is<RevisionDiffers> auto& it) {
+  codec.field(it.actual);
 }
-template <class Way>
-void walk(Way& way, Is<Cleared> auto& it) {
-  way.field(it.existed);
+template <class Codec>
+void walk(Codec& codec, Is<Cleared> auto& it) {
+  codec.field(it.existed);
 }
-template <class Way>
-void walk(Way& way, Is<RecordSeen> auto& it) {
-  way.field(it.state);
-  way.field(it.code);
-  way.field(it.value);
-  way.nonzero(it.revision);
-  way.nonzero(it.token);
+template <class Codec>
+void walk(Codec& codec, Is<RecordSeen> auto& it) {
+  codec.field(it.state);
+  codec.field(it.code);
+  codec.field(it.value);
+  codec.nonzero(it.revision);
+  codec.nonzero(it.token);
 }
-template <class Way>
-void walk(Way& way, Is<StatusSeen> auto& it) {
-  way.field(it.record);
-  way.field(it.holders);
-  way.field(it.more);
+template <class Codec>
+void walk(Codec& codec, Is<StatusSeen> auto& it) {
+  codec.field(it.record);
+  codec.field(it.holders);
+  codec.field(it.more);
 }
-template <class Way>
-void walk(Way& way, Is<Run> auto& it) {
-  way.nonzero(it.token);
-  way.field(it.attempt);
+template <class Codec>
+void walk(Codec& codec, Is<Run> auto& it) {
+  codec.nonzero(it.token);
+  codec.field(it.attempt);
 }
-template <class Way>
-void walk(Way& way, Is<JobOutcome> auto& it) {
-  way.field(it.state);
-  way.field(it.code);
-  way.field(it.value);
-  way.field(it.attempt);
-  way.nonzero(it.revision);
-  way.field(it.cut);
+template <class Codec>
+void walk(Codec& codec, Is<JobOutcome> auto& it) {
+  codec.field(it.state);
+  codec.field(it.code);
+  codec.field(it.value);
+  codec.field(it.attempt);
+  codec.nonzero(it.revision);
+  codec.field(it.cut);
 }
-template <class Way>
-void walk(Way& way, Is<Finished> auto& it) {
-  way.field(it.state);
-  way.nonzero(it.revision);
+template <class Codec>
+void walk(Codec& codec, Is<Finished> auto& it) {
+  codec.field(it.state);
+  codec.nonzero(it.revision);
 }
-template <class Way>
-void walk(Way& way, Is<MicroOp> auto& it) {
-  way.field(it.what);
-  way.field(it.key);
-  way.field(it.value);
+template <class Codec>
+void walk(Codec& codec, Is<MicroOp> auto& it) {
+  codec.field(it.what);
+  codec.field(it.key);
+  codec.field(it.value);
 }
-template <class Way, class T>
-void walk(Way& way, T& it) requires Is<T, Txn> || Is<T, Committed> {
-  way.field(it.ops);
-  way.demand(is_sound(it.ops));
+template <class Codec, class T>
+void walk(Codec& codec, T& it) requires Is<T, Txn> || Is<T, Committed> {
+  codec.field(it.ops);
+  codec.require(is_sound(it.ops));
 }
-template <class Way>
-void walk(Way& way, Is<ValueDiffers> auto& it) {
-  way.field(it.key);
-  way.field(it.value);
+template <class Codec>
+void walk(Codec& codec, Is<ValueDiffers> auto& it) {
+  codec.field(it.key);
+  codec.field(it.value);
 }
-template <class Way>
-void walk(Way& way, Is<Asker> auto& it) {
-  way.field(it.session);
-  way.field(it.under);
-  way.field(it.shown);
-  way.field(it.level);
+template <class Codec>
+void walk(Codec& codec, Is<Asker> auto& it) {
+  codec.field(it.session);
+  codec.field(it.under);
+  codec.field(it.shown);
+  codec.field(it.level);
 }
 
-// The numbers of operations and outcomes in the file: a later version may only add to them.
+// The file numbers operations and outcomes in this order. A later version may only append to it.
 using Ops =
     CompactVariant<Acquire, Release, Renew, CheckHold, StatusSet, StatusClear, StatusGet, Expire, Read, Write,
                    Cas, Get, Put, Append, Leave, Downgrade, Break, Once, OnceFinish, Txn>;
@@ -328,7 +328,7 @@ using Rets =
                    StatusSeen, ValueSeen, Swapped, Done, Run, JobOutcome, Finished, Committed, ValueDiffers>;
 static_assert(std::same_as<Ops, Op> && std::same_as<Rets, Ret>);
 
-// The alternative of that number, which must be one.
+// Reads the alternative with the index `number`, which must be valid.
 template <class... Ts>
 void read_alternative(Reader& in, std::size_t number, CompactVariant<Ts...>& variant) {
   const auto read = [&]<class T>(T value) {
@@ -340,42 +340,42 @@ void read_alternative(Reader& in, std::size_t number, CompactVariant<Ts...>& var
 }
 
 template <class... Rets>
-auto answers(const Ret& ret) {
+auto is_one_of(const Ret& ret) {
   return (holds_alternative<Rets>(ret) || ...);
 }
 
-// As the JSON form has them.
+// Accepts the same pairs of operation and outcome as the JSON format.
 bool fits(const Op& op, const Ret& ret) {
   return visit(
       base::Overload{
           [&](const Acquire&) {
-    return answers<Granted, NotGranted>(ret); },
+    return is_one_of<Granted, NotGranted>(ret); },
           [&](const StatusSet&) {
-    return answers<StatusWritten, RevisionDiffers, StaleToken>(ret); },
+    return is_one_of<StatusWritten, RevisionDiffers, StaleToken>(ret); },
           [&](const StatusClear&) {
-    return answers<Cleared, RevisionDiffers>(ret); },
+    return is_one_of<Cleared, RevisionDiffers>(ret); },
           [&](const StatusGet&) {
-    return answers<StatusSeen>(ret); },
+    return is_one_of<StatusSeen>(ret); },
           [&](const Expire&) {
     return false; },
           [&](const Cas&) {
-    return answers<Swapped>(ret); },
+    return is_one_of<Swapped>(ret); },
           [&](const Once&) {
-    return answers<Run, JobOutcome, NotGranted>(ret); },
+    return is_one_of<Run, JobOutcome, NotGranted>(ret); },
           [&](const OnceFinish&) {
-    return answers<Finished, StaleToken>(ret); },
+    return is_one_of<Finished, StaleToken>(ret); },
           [&](const Txn& txn) {
     return is_outcome(txn, ret); },
           [&]<class T>(const T&)
             requires Is<T, Read> || Is<T, Get>
-          { return answers<ValueSeen>(ret);
+          { return is_one_of<ValueSeen>(ret);
 }
 , [&]<class T>(const T&) requires Is<T, Write> || Is<T, Put> || Is<T, Append> {
-  return answers<Done>(ret);
+  return is_one_of<Done>(ret);
 }
 , [&]<class T>(const T&) requires Is<T, Release> || Is<T, Renew> || Is<T, CheckHold> || Is<T, Leave> ||
     Is<T, Downgrade> || Is<T, Break> {
-  return answers<Stood>(ret);
+  return is_one_of<Stood>(ret);
 }
 ,
 }  // namespace
@@ -405,14 +405,14 @@ void write(Writer& out, const Operation& operation, std::int64_t before) {
   visit([&](const auto& ret) { out.field(ret); }, *operation.ret);
 }
 
-// A moment so much later; nothing: there is none.
+// Returns `from + distance`, or nullopt on overflow.
 std::optional<std::int64_t> later(std::int64_t from, std::uint64_t distance) {
   const auto at = static_cast<std::int64_t>(static_cast<std::uint64_t>(from) + distance);
   return at < from ? std::nullopt : std::optional(at);
 }
 
-// False: no operation stands here.
-bool read(Reader& in, Operation& operation, std::int64_t before, Askers& askers) {
+// Returns false if the input is not a valid operation.
+bool read(Reader& in, Operation& operation, std::int64_t before, CallerCache& callers) {
   in.field(operation.client);
   in.name(operation.key);
   std::uint64_t number = 0;
@@ -441,7 +441,7 @@ bool read(Reader& in, Operation& operation, std::int64_t before, Askers& askers)
   if (parts & kAsker) {
     Asker asker;
     in.field(asker);
-    operation.asker = askers.add(operation.client, std::move(asker));
+    operation.asker = callers.add(operation.client, std::move(asker));
   }
   if (!(parts & kEnd)) return true;
   in.field(distance);
@@ -500,17 +500,17 @@ base::Result<History> parse_binary(std::string_view bytes, const std::string& fi
     return base::Error{file + ": this binary history is of a model that raftsim doesn't know"};
   base::Decoder in(body.substr(kMagic.size() + 2));
   const auto count = in.varint();
-  // An operation has six bytes at least, and takes far more in memory.
+  // An operation takes at least six bytes in the file and far more in memory.
   if (count > in.rest().size() / 6)
     return base::Error{file + ": this binary history has room for fewer operations than it tells of"};
   History history;
   history.reserve(count);
   Reader reader(in, borrows);
-  Askers askers;
+  CallerCache callers;
   std::int64_t before = 0;
   while (history.size() < count) {
     auto& operation = history.emplace_back();
-    const bool is_read = read(reader, operation, before, askers);
+    const bool is_read = read(reader, operation, before, callers);
     if (reader.repeats_long_key())
       return base::Error{file + ": operation " + std::to_string(history.size()) +
                          " repeats a key of more than " + std::to_string(kRepeatedKeyBytesMax) + " bytes"};

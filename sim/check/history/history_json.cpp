@@ -397,7 +397,7 @@ void read_outcome(Members& line, std::string_view name, const Shape& shape, Oper
     line.fail("\"ret.txn\" is not what became of \"args.txn\"; expected the same steps, each with its value");
 }
 
-void read_line(const Json& json, Operation& operation, Askers& askers, std::string& error) {
+void read_line(const Json& json, Operation& operation, CallerCache& callers, std::string& error) {
   Members line(&json, "", error);
   operation.client = line.number("client");
   if (line.has("key")) operation.key = line.view("key");
@@ -409,7 +409,7 @@ void read_line(const Json& json, Operation& operation, Askers& askers, std::stri
     if (line.has("under")) asker.under = line.tokens("under");
     if (line.has("shown")) asker.shown = line.tokens("shown");
     asker.level = line.maybe_number("level").value_or(0);
-    operation.asker = askers.add(operation.client, std::move(asker));
+    operation.asker = callers.add(operation.client, std::move(asker));
   }
   const auto name = line.view("op");
   // A transaction has its keys in its steps.
@@ -443,7 +443,7 @@ base::Result<History> parse_json(std::string_view text, const std::string& file)
   history.reserve(static_cast<std::size_t>(std::ranges::count(text, '\n')) + 1);
   std::string copy;  // in which a line is parsed where it stands
   std::string error;
-  Askers askers;
+  CallerCache callers;
   // Enough for nearly every line.
   std::vector<char> room(std::size_t{1} << 16);
   rapidjson::MemoryPoolAllocator<> pool(room.data(), room.size());
@@ -469,7 +469,7 @@ base::Result<History> parse_json(std::string_view text, const std::string& file)
                          "not a JSON object; expected one operation a line, as {\"client\": …, \"key\": …, "
                          "\"op\": …, \"args\": {…}, \"start\": …, \"end\": …, \"ret\": {…}}"};
     }
-    read_line(json, history.emplace_back(), askers, error);
+    read_line(json, history.emplace_back(), callers, error);
     if (error.empty()) continue;
     // It may tell of a key with a line end in it.
     std::ranges::replace_if(

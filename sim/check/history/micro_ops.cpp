@@ -41,8 +41,8 @@ bool is_sound(const MicroOps& ops) {
   });
 }
 
-bool is_outcome(const MicroOps& asked, const MicroOps& seen) {
-  return std::ranges::equal(asked, seen, [](const MicroOp& a, const MicroOp& b) {
+bool is_outcome(const MicroOps& requested, const MicroOps& seen) {
+  return std::ranges::equal(requested, seen, [](const MicroOp& a, const MicroOp& b) {
     if (a.what != b.what || a.key != b.key || !b.value) return false;
     return a.what == MicroOp::What::add || !a.value || *a.value == *b.value;
   });

@@ -1,4 +1,4 @@
-// What a transaction does with keys, step by step, in the form of Jepsen's transactions.
+// The steps of a transaction, modelled on Jepsen's micro-operations.
 #pragma once
 
 #include <cstdint>
@@ -11,35 +11,35 @@
 
 namespace check {
 
-// One after the other, so that each sees what those before it did.
+// Steps run in order, so each sees the effects of the earlier ones.
 struct MicroOp {
   enum class What : std::uint8_t { read, write, add };
 
   What what = What::read;
   Text key;
-  // Of a read what it finds, of a write what it leaves; nil: no such key. Of an addition what is added, and
-  // in its outcome the sum. Nothing: a read of whatever is there.
+  // The value that a read finds or a write stores; nil means that the key is absent. For an addition it is
+  // the increment in the request and the sum in the outcome. A read without a value accepts any.
   std::optional<Value> value = {};
 
   bool operator==(const MicroOp&) const = default;
 };
 using MicroOps = std::vector<MicroOp>;
 
-// "r", "w", "add".
+// Returns "r", "w" or "add".
 const char* name_of(MicroOp::What what);
-// Writes and additions have values, and those of additions are whole numbers of 64 bits, as
-// std::to_string() writes them.
+// Returns whether all writes and additions have values, and all increments are 64-bit integers in the form
+// that std::to_string() writes.
 bool is_sound(const MicroOps& ops);
-// Whether `seen` is what became of `asked`: the same, with a value for each read. A read that was asked with
-// a value has found it.
-bool is_outcome(const MicroOps& asked, const MicroOps& seen);
+// Returns whether `seen` is a valid outcome of `requested`: it has the same steps and a value for each read,
+// and a read that expected a value has found it.
+bool is_outcome(const MicroOps& requested, const MicroOps& seen);
 
-// In decimal digits with nothing around them, as lockd takes what is to be added to.
+// Parses a decimal integer without surrounding text, as lockd parses the target of an addition.
 std::optional<std::int64_t> whole_number(std::string_view text);
 
-// For people: "r a, w b=2, add n 1".
+// Returns text such as "r a, w b=2, add n 1".
 std::string describe(const MicroOps& ops);
-// What `seen` tells beyond what was asked: "a=7, n=4"; "ok" where that is nothing.
+// Returns the results of reads and additions, such as "a=7, n=4", or "ok" if there are none.
 std::string describe_outcome(const MicroOps& seen);
 
 }  // namespace check

@@ -1,4 +1,4 @@
-// The steps of a transaction in Jepsen's own histories: [[:r 1 nil] [:w 2 3]].
+// Reads the steps of a transaction from a Jepsen history: [[:r 1 nil] [:w 2 3]].
 #pragma once
 
 #include "core/base/result.hpp"
@@ -7,7 +7,7 @@
 
 namespace check {
 
-// `has_happened`: what its reads found is known; when it is called they have nil.
+// `has_happened` means that the results of the reads are known. In an invocation they are nil.
 base::Result<MicroOps> read_micro_ops(const Edn& value, bool has_happened);
 
 }  // namespace check

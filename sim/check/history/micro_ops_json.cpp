@@ -12,7 +12,7 @@ std::string_view view_of(const JsonValue& json) {
   return {json.GetString(), json.GetStringLength()};
 }
 
-// Nothing: neither a text nor null. A whole number is the text of its digits.
+// An integer becomes its decimal text. Returns nullopt for anything but a string, an integer or null.
 std::optional<Value> value_in(const JsonValue& json) {
   if (json.IsNull()) return Value();
   if (json.IsInt64()) return Value(std::to_string(json.GetInt64()));

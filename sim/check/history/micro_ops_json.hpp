@@ -1,4 +1,4 @@
-// The steps of a transaction in a line of a history: [["r", "a"], ["w", "b", "2"], ["add", "n", 1]].
+// Reads the steps of a transaction from a JSON history: [["r", "a"], ["w", "b", "2"], ["add", "n", 1]].
 #pragma once
 
 #include <optional>
@@ -8,9 +8,9 @@
 
 namespace check {
 
-// Nothing: it is no such list.
+// Returns nullopt if `json` is not such a list.
 std::optional<MicroOps> read_micro_ops(const rapidjson::Value& json);
-// ["a", "7"]
+// Reads a pair such as ["a", "7"].
 std::optional<ValueDiffers> read_key_and_value(const rapidjson::Value& json);
 
 }  // namespace check

@@ -20,11 +20,11 @@ std::string_view text_of(const Value& value) {
   return value ? std::string_view(*value) : std::string_view(kNil);
 }
 
-// Which write of a record each revision is.
+// Maps each revision of a record to the ordinal of its write.
 class Revisions {
  public:
   void name(Revision revision) { numbers_.try_emplace(revision, 0); }
-  void settle() {
+  void finalize() {
     std::uint32_t last = 0;
     for (auto& [revision, number] : numbers_) number = revision == 0 ? 0 : ++last;
   }
@@ -40,7 +40,7 @@ bool wrote(const StatusSet& set, const RecordSeen& seen) {
          set.token == seen.token;
 }
 
-// Whether nothing but plain writes and reads of the record happens, none of which ends by itself.
+// Returns whether all operations are plain reads and writes of the record and no write expires.
 bool is_plain_record(std::span<const Item> items) {
   std::int64_t last = kEver;
   for (const auto& item : items) {
@@ -98,9 +98,9 @@ std::optional<Accesses> accesses_of_register(std::span<const Item> items, const 
 std::optional<Accesses> accesses_of_record(std::span<const Item> items) {
   if (!is_plain_record(items)) return std::nullopt;
   Revisions revisions;
-  std::map<Revision, std::uint32_t> writers;  // items
-  std::map<Revision, const RecordSeen*> untold;
-  std::set<Revision> found;  // by who asked for them, or was refused for them
+  std::map<Revision, std::uint32_t> writers;  // the item that wrote each revision
+  std::map<Revision, const RecordSeen*> unattributed;
+  std::set<Revision> found;  // revisions that a conditional write matched or was refused with
   for (std::uint32_t i = 0; i < items.size(); ++i) {
     const Operation& operation = *items[i].operation;
     if (const auto* written = outcome<StatusWritten>(operation)) {
@@ -115,28 +115,28 @@ std::optional<Accesses> accesses_of_record(std::span<const Item> items) {
     const auto* seen = outcome<StatusSeen>(operation);
     if (!seen || !seen->record) continue;
     revisions.name(seen->record->revision);
-    untold.emplace(seen->record->revision, &*seen->record);
+    unattributed.emplace(seen->record->revision, &*seen->record);
   }
-  revisions.settle();
-  std::erase_if(untold, [&](const auto& one) { return writers.contains(one.first); });
-  // A write of unknown outcome is the one that somebody has seen, where no other can be meant.
+  revisions.finalize();
+  std::erase_if(unattributed, [&](const auto& one) { return writers.contains(one.first); });
+  // A write with an unknown outcome is matched to an observed record if no other match is possible.
   bool any_unseen = false;
   for (std::uint32_t i = 0; i < items.size(); ++i) {
     const auto* set = get_if<StatusSet>(&items[i].operation->op);
     if (!set || items[i].operation->ret) continue;
-    int meant = 0;
-    for (const auto& [revision, seen] : untold) {
+    int matches = 0;
+    for (const auto& [revision, seen] : unattributed) {
       if (!wrote(*set, *seen)) continue;
-      if (++meant > 1 || !writers.emplace(revision, i).second) return std::nullopt;
+      if (++matches > 1 || !writers.emplace(revision, i).second) return std::nullopt;
     }
-    any_unseen = any_unseen || meant == 0;
-    if (meant > 0 && set->if_revision) found.insert(*set->if_revision);
+    any_unseen = any_unseen || matches == 0;
+    if (matches > 0 && set->if_revision) found.insert(*set->if_revision);
   }
   const bool all_known = std::ranges::all_of(
       found, [&](Revision revision) { return revision == 0 || writers.contains(revision); });
   if (any_unseen && !all_known) return std::nullopt;
   Accesses accesses;
-  accesses.in_turn = true;
+  accesses.consecutive = true;
   accesses.values = revisions.size();
   for (const auto& [revision, i] : writers) {
     const auto& set = get<StatusSet>(items[i].operation->op);
@@ -146,8 +146,8 @@ std::optional<Accesses> accesses_of_record(std::span<const Item> items) {
   for (std::uint32_t i = 0; i < items.size(); ++i) {
     const Operation& operation = *items[i].operation;
     if (const auto* differs = outcome<RevisionDiffers>(operation)) {
-      const auto& asked = get<StatusSet>(operation.op).if_revision;
-      if (!asked || differs->actual == *asked) return std::nullopt;
+      const auto& expected = get<StatusSet>(operation.op).if_revision;
+      if (!expected || differs->actual == *expected) return std::nullopt;
       accesses.add(items, i, What::read, revisions.number(differs->actual), 0);
     }
     const auto* seen = outcome<StatusSeen>(operation);

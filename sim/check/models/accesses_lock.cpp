@@ -1,5 +1,5 @@
-// A lock whose holders come one after the other, as a register: each hold and each time without one is a
-// value, and the tokens tell their order.
+// Models an exclusive lock as a register. Each hold and each gap between holds is a value, and the tokens
+// give their order.
 #include <algorithm>
 
 #include "sim/check/models/accesses.hpp"
@@ -15,17 +15,18 @@ using What = Access::What;
 struct PlainHold {
   Token token;
   std::uint32_t granted;
-  std::uint32_t given_back = NumberTable::none;
-  // The first that may have ended it.
+  std::uint32_t released = NumberTable::none;
+  // The first item that may have ended the hold.
   std::uint32_t may_end = NumberTable::none;
 };
 
-// Held exclusively, for as long as its one holder has it.
+// Returns whether the hold is exclusive and has no lock delay.
 bool is_plain(const Acquire& op) {
   return op.mode == Mode::exclusive && op.lock_delay_ms == 0;
 }
 
-// By token; nothing: something else was granted, or somebody was sent away.
+// Returns the holds sorted by token, or nullopt if any other kind of hold was granted or a request without
+// waiting was denied.
 std::optional<std::vector<PlainHold>> holds_of(std::span<const Item> items) {
   std::vector<PlainHold> holds;
   for (std::uint32_t i = 0; i < items.size(); ++i) {
@@ -52,7 +53,7 @@ class LockAccesses {
   }
 
   std::optional<Accesses> read() {
-    accesses_.in_turn = true;
+    accesses_.consecutive = true;
     accesses_.values = static_cast<std::uint32_t>(2 * holds_.size() + 1);
     accesses_.all.reserve(items_.size());
     accesses_.items.reserve(items_.size());
@@ -63,7 +64,7 @@ class LockAccesses {
       const PlainHold& hold = holds_[number];
       const auto held = 2 * number + 1;
       accesses_.add(items_, hold.granted, What::swap, held - 1, held);
-      const auto end = hold.given_back == NumberTable::none ? hold.may_end : hold.given_back;
+      const auto end = hold.released == NumberTable::none ? hold.may_end : hold.released;
       if (end != NumberTable::none) accesses_.add(items_, end, What::swap, held, held + 1);
     }
     return std::move(accesses_);
@@ -76,21 +77,22 @@ class LockAccesses {
     if (!token) return false;
     const auto number = numbers_.find(*token);
     const auto* stood = outcome<Stood>(operation);
-    // Nobody was told of that hold: who finds it must be explained by a grant without an outcome.
+    // No known grant has this token. If the hold was observed, a grant with an unknown outcome must explain
+    // it.
     if (number == NumberTable::none) return !stood || !stood->yes;
     PlainHold& hold = holds_[number];
-    const bool gives_back = token_in<Release, Leave>(operation.op).has_value();
-    const bool is_his = is_same_session(items_[item], items_[hold.granted]);
-    if (gives_back && !is_his) return false;
+    const bool releases = token_in<Release, Leave>(operation.op).has_value();
+    const bool same_session = is_same_session(items_[item], items_[hold.granted]);
+    if (releases && !same_session) return false;
     if (!stood) {
-      if (gives_back || holds_alternative<Expire>(operation.op)) may_end(hold, item);
+      if (releases || holds_alternative<Expire>(operation.op)) may_end(hold, item);
     } else if (!stood->yes) {
       accesses_.add(items_, item, What::refuse, 2 * number + 1, 0);
-    } else if (!gives_back) {
+    } else if (!releases) {
       accesses_.add(items_, item, What::read, 2 * number + 1, 0);
     } else {
-      if (hold.given_back != NumberTable::none) return false;
-      hold.given_back = item;
+      if (hold.released != NumberTable::none) return false;
+      hold.released = item;
     }
     return true;
   }
@@ -98,9 +100,9 @@ class LockAccesses {
   void may_end(PlainHold& hold, std::uint32_t item) {
     const Operation& operation = *items_[item].operation;
     const Operation& granted = *items_[hold.granted].operation;
-    // What a client believed before it asked is of an earlier part in the hold.
-    const bool believed = holds_alternative<Expire>(operation.op);
-    if (believed && operation.client == granted.client && operation.start < granted.start) return;
+    // A local lease deadline from before the client's request belongs to an earlier entry of the hold.
+    const bool is_lease_deadline = holds_alternative<Expire>(operation.op);
+    if (is_lease_deadline && operation.client == granted.client && operation.start < granted.start) return;
     if (hold.may_end == NumberTable::none || operation.start < items_[hold.may_end].operation->start)
       hold.may_end = item;
   }

@@ -1,4 +1,4 @@
-// Who asked, as far as a history tells: whose entries of a hold are his, and which holds he may enter.
+// What a history reveals about callers: which entries of a hold they own and which holds they may re-acquire.
 #pragma once
 
 #include <algorithm>
@@ -7,13 +7,13 @@
 
 namespace check {
 
-// Whose hold it ends, weakens, or leaves with an entry less.
+// Returns the token of the hold that the operation ends, downgrades or removes an entry from.
 inline std::optional<Token> ended_by(const Operation& operation) {
   return token_in<Release, Leave, Downgrade, Break>(operation.op);
 }
 
-// Where a history doesn't tell sessions, a client is one, and goes on under another number after a call
-// without an outcome.
+// In a history without sessions each client is one session, and continues under a new client number after a
+// call with an unknown outcome.
 inline bool is_same_session(const Item& a, const Item& b) {
   const auto& x = a.operation->asker;
   const auto& y = b.operation->asker;
@@ -22,8 +22,8 @@ inline bool is_same_session(const Item& a, const Item& b) {
          b.client_until <= a.client_since;
 }
 
-// Only where that is certain.
-inline bool is_his(const Item& caller, const Item& granted) {
+// Returns true only if the entry certainly belongs to the caller.
+inline bool is_own_entry(const Item& caller, const Item& granted) {
   const auto& x = caller.operation->asker;
   const auto& y = granted.operation->asker;
   return x && y ? x->session == y->session : caller.operation->client == granted.operation->client;
@@ -35,8 +35,8 @@ inline bool runs_under(const Item& caller, const Item& above) {
   return x && y && std::ranges::find(x->under, y->session) != x->under.end();
 }
 
-// Whether the cluster may have been at its first level then: there all that run under one root are one owner,
-// and a release ends the hold for all of them.
+// Returns whether the cluster may have been at level 1. There all sessions under one root are one owner, and
+// a release ends the hold for all of them.
 inline bool may_be_at_first_level(const Item& caller) {
   const auto& asker = caller.operation->asker;
   return !asker || asker->level < 2;
@@ -46,7 +46,7 @@ inline std::uint64_t root_of(const Asker& asker) {
   return asker.under.empty() ? asker.session : asker.under.front();
 }
 
-inline bool is_one_family(const Item& a, const Item& b) {
+inline bool has_same_root(const Item& a, const Item& b) {
   const auto& x = a.operation->asker;
   const auto& y = b.operation->asker;
   return x && y && root_of(*x) == root_of(*y);
@@ -57,7 +57,7 @@ inline bool is_detached(const Item& granted) {
   return acquire && acquire->detached_ms;
 }
 
-// Whether others than who was granted it may have a part in a hold, for all that this operation tells.
+// Returns whether this operation leaves it possible that sessions other than the grantee share a hold.
 inline bool may_share_holds(const Item& caller) {
   if (!holds_alternative<Acquire>(caller.operation->op) && !ended_by(*caller.operation)) return false;
   const auto& asker = caller.operation->asker;
@@ -69,11 +69,11 @@ inline bool shows(const Item& caller, Token token) {
   return asker && std::ranges::find(asker->shown, token) != asker->shown.end();
 }
 
-// Whether who was granted `entry` lets the caller in.
-inline bool may_enter(const Item& caller, const Item& entry, Token token) {
+// Returns whether `entry` allows the caller to re-acquire the hold.
+inline bool may_reacquire(const Item& caller, const Item& entry, Token token) {
   return is_same_session(caller, entry) || runs_under(caller, entry) ||
          (is_detached(entry) && shows(caller, token)) ||
-         (may_be_at_first_level(caller) && is_one_family(caller, entry));
+         (may_be_at_first_level(caller) && has_same_root(caller, entry));
 }
 
 }  // namespace check

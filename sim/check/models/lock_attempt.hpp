@@ -1,4 +1,4 @@
-// One operation taking effect on a lock: what it demands of the state, and what becomes of it.
+// Applies one operation to the lock model: it checks the preconditions and computes the next states.
 #pragma once
 
 #include <algorithm>
@@ -10,7 +10,7 @@
 
 namespace check {
 
-// After an unmet demand ok is false.
+// `ok` becomes false when a precondition fails.
 struct LockModel::Attempt {
   const LockModel& model;
   LockModel::State state;
@@ -23,7 +23,9 @@ struct LockModel::Attempt {
   const Item& caller() const { return model.items_[number]; }
   const Operation& operation() const { return *caller().operation; }
   const Item& granted(const Entry& entry) const { return model.items_[entry.item]; }
-  const Acquire& asked(const Entry& entry) const { return check::get<Acquire>(granted(entry).operation->op); }
+  const Acquire& request_of(const Entry& entry) const {
+    return check::get<Acquire>(granted(entry).operation->op);
+  }
 
   Hold* find(Token token) {
     const auto at = std::ranges::find(holds, token, &Hold::token);
@@ -41,12 +43,12 @@ struct LockModel::Attempt {
   bool may_be_over(const Hold& hold) const {
     return std::ranges::all_of(hold.entries, [&](const Entry& entry) { return may_be_over(entry); });
   }
-  // Until when at least others are kept from the name where nobody gives this entry back.
+  // Returns the earliest end of the lock delay that follows if this entry is not released.
   std::int64_t owes_until(const Entry& entry) const {
     if (entry.delay_ms == 0) return kEver;
     return std::min(after(model.over_from_[entry.item], entry.delay_ms), model.closed_from_[entry.item]);
   }
-  // Whether it need not keep others from the name any more.
+  // Returns whether the hold may have stopped blocking the name.
   bool may_clear(const Hold& hold) const {
     if (hold.owed_until > now || !may_be_over(hold)) return false;
     const auto alive = model.alive_.find(hold.token);
@@ -66,17 +68,17 @@ struct LockModel::Attempt {
     hold->life = Life::ended;
     std::erase_if(hold->entries, &Entry::gone);
   }
-  // Every other hold is over.
+  // Requires every hold except `tokens` to have ended.
   void need_only(const std::vector<Token>& tokens) {
     for (const auto& hold : Holds(holds)) {
       if (std::ranges::find(tokens, hold.token) == tokens.end()) need_not_live(hold.token);
     }
   }
-  // What the caller was granted of it is over.
-  void end_his(Token token) {
+  // Requires the caller's entries of the hold to have ended.
+  void end_own_entries(Token token) {
     Hold& hold = *find(token);
     const auto is_own = [&](const Entry& entry) {
-      return !entry.gone && granted(entry).operation->ret && is_his(caller(), granted(entry));
+      return !entry.gone && granted(entry).operation->ret && is_own_entry(caller(), granted(entry));
     };
     const auto others = [&](const Entry& entry) { return !entry.gone && !is_own(entry); };
     if (std::ranges::none_of(hold.entries, is_own)) return;
@@ -88,39 +90,39 @@ struct LockModel::Attempt {
     }
     update_mode(hold);
   }
-  // By itself; the hold stands by others.
+  // Expires one entry, while other entries keep the hold alive.
   void end_entry(Hold& hold, std::size_t place) const {
     hold.some_ended |= hold.may_owe;
     hold.owed_until = std::max(hold.owed_until, owes_until(hold.entries[place]));
     hold.entries[place].gone = true;
   }
-  // To the modes of its entries. What owes a lock delay is kept as it was.
+  // Derives the hold's mode from its entries. A hold that owes a lock delay keeps its strongest mode.
   void update_mode(Hold& hold) const {
     if (hold.life != Life::live || hold.mode == Mode::counted) return;
     hold.mode = Mode::shared;
     bool first_level = false;
     for (const auto& entry : hold.entries) {
       if (entry.gone) continue;
-      if (!entry.weakened && asked(entry).mode == Mode::exclusive) hold.mode = Mode::exclusive;
+      if (!entry.weakened && request_of(entry).mode == Mode::exclusive) hold.mode = Mode::exclusive;
       first_level |= may_be_at_first_level(granted(entry));
     }
     if (!first_level && !hold.some_ended) hold.mode_max = hold.mode;
   }
-  // These are given back, and the last one takes the hold along. One that its client did not give back itself
-  // leaves a trace: he may be told that it is gone.
-  template <class IsMeant>
-  void give_back(Token token, IsMeant is_meant) {
+  // Releases the selected entries, and the hold with the last of them. An entry that another client releases
+  // is kept as gone, because its own client may later get a reply that says so.
+  template <class IsSelected>
+  void release_entries(Token token, IsSelected is_selected) {
     Hold& hold = *find(token);
     std::vector<Entry> gone;
     std::vector<Entry> left;
     for (Entry entry : hold.entries) {
-      const bool meant = !entry.gone && is_meant(entry);
-      if (meant) gone.push_back(entry);
-      entry.gone |= meant;
-      if (!meant || !is_same_session(caller(), granted(entry))) left.push_back(entry);
+      const bool selected = !entry.gone && is_selected(entry);
+      if (selected) gone.push_back(entry);
+      entry.gone |= selected;
+      if (!selected || !is_same_session(caller(), granted(entry))) left.push_back(entry);
     }
     ok &= !gone.empty();
-    // Others of his may have ended just before.
+    // Some of the caller's other entries may have expired just before.
     hold.some_ended |= hold.may_owe && gone.size() > 1 &&
                        std::ranges::any_of(gone, [&](const Entry& entry) { return may_be_over(entry); });
     hold.entries = std::move(left);
@@ -132,31 +134,32 @@ struct LockModel::Attempt {
     hold.entries.clear();
   }
 
-  // Which entries whoever gives back or weakens by the token alone may mean: all of his; any detached one;
-  // where he has none, any of what he runs under.
+  // Calls `then` for each set of entries that a release or downgrade by token may select: all of the caller's
+  // own, any detached entry, or, if the caller has none, any entry of an ancestor session.
   template <class Then>
-  void each_meaning(Token token, Then then) const {
+  void for_each_selection(Token token, Then then) const {
     const auto at = std::ranges::find(holds, token, &Hold::token);
     if (at == holds.end() || (at->life != Life::live && at->life != Life::broken)) return;
     const auto is_own = [this](const Entry& entry) { return is_same_session(caller(), granted(entry)); };
     Attempt without = *this;
     Hold& rest = *without.find(token);
     bool has_own = false;
-    bool his_stand = false;
+    bool own_entries_live = false;
     for (std::size_t i = 0; i < rest.entries.size(); ++i) {
       if (rest.entries[i].gone || !is_own(rest.entries[i])) continue;
       has_own = true;
-      his_stand |= !may_be_over(rest.entries[i]);
+      own_entries_live |= !may_be_over(rest.entries[i]);
       end_entry(rest, i);
     }
     if (has_own) then(*this, is_own);
     for (const auto& entry : at->entries) {
-      const auto is_meant = [entry](const Entry& other) { return other == entry; };
-      if (!entry.gone && is_detached(granted(entry))) then(*this, is_meant);
-      if (!entry.gone && !his_stand && runs_under(caller(), granted(entry))) then(without, is_meant);
+      const auto is_selected = [entry](const Entry& other) { return other == entry; };
+      if (!entry.gone && is_detached(granted(entry))) then(*this, is_selected);
+      if (!entry.gone && !own_entries_live && runs_under(caller(), granted(entry)))
+        then(without, is_selected);
     }
   }
-  // `then` with every way in which `count` of its entries have ended by themselves.
+  // Calls `then` for every way in which `count` entries of the hold can have expired.
   template <class Then>
   void end_some(const Hold& hold, std::size_t count, std::size_t from, Then then) const {
     if (count == 0) return then(hold);
@@ -167,10 +170,10 @@ struct LockModel::Attempt {
       end_some(rest, count - 1, i, then);
     }
   }
-  // `then` with every way in which entries of it have ended by themselves just before: what one of them owes
-  // keeps the hold as it was.
+  // Calls `then` for every way in which entries of the hold can have expired just before. The lock delay of
+  // such an entry keeps the hold's previous mode.
   template <class Then>
-  void each_past(Token token, Then then) const {
+  void for_each_expiry(Token token, Then then) const {
     then(*this);
     const auto at = std::ranges::find(holds, token, &Hold::token);
     if (at == holds.end() || at->life != Life::live || !at->may_owe || at->some_ended) return;
@@ -184,8 +187,7 @@ struct LockModel::Attempt {
       });
     }
   }
-  // At the first level the end of one entry among others leaves no lock delay, and a second one asks for
-  // none.
+  // At level 1 the end of one entry among several causes no lock delay, and a second entry requests none.
   void add_entry(Hold& hold, const Acquire& op) const {
     const bool early = may_be_at_first_level(caller());
     if (!early) hold.delay_ms = std::max(hold.delay_ms, delay_of(op));
@@ -198,10 +200,9 @@ struct LockModel::Attempt {
     update_mode(hold);
   }
 
-  // What can't be held beside it has ended, and of counted ones so many that there is room; `then` for every
-  // way in which that can be.
+  // Ends all conflicting holds, and enough counted holds to free a slot. Calls `then` for every way to do so.
   template <class Then>
-  void make_room(const Acquire& op, Then then) {
+  void end_conflicting_holds(const Acquire& op, Then then) {
     for (const auto& one : Holds(holds)) {
       if (go_together(one.mode, one.limit, op.mode, op.limit)) continue;
       if (op.mode == Mode::shared && one.life == Life::live && leave_to_readers(*find(one.token))) continue;
@@ -212,12 +213,12 @@ struct LockModel::Attempt {
     const bool full = op.mode == Mode::counted && holds.size() >= op.limit;
     drop(full ? holds.size() - op.limit + 1 : 0, 0, then);
   }
-  // Its writers' entries may be over, and others stand.
+  // Returns whether the hold can become shared because all of its exclusive entries may have ended.
   bool leave_to_readers(Hold& hold) const {
     Hold rest = hold;
     for (std::size_t i = rest.entries.size(); i-- > 0;) {
       const Entry& entry = rest.entries[i];
-      if (entry.gone || entry.weakened || asked(entry).mode != Mode::exclusive) continue;
+      if (entry.gone || entry.weakened || request_of(entry).mode != Mode::exclusive) continue;
       if (!may_be_over(entry)) return false;
       end_entry(rest, i);
     }
@@ -237,7 +238,7 @@ struct LockModel::Attempt {
       next.drop(count - 1, i, then);
     }
   }
-  // A client that never heard of his grant gives it back where he can, and that ends it without a delay.
+  // A client that never learned of its grant releases it if it can, which ends it without a lock delay.
   std::uint64_t delay_of(const Acquire& op) const { return operation().ret ? op.lock_delay_ms : 0; }
   void grant(Token token, const Acquire& op) {
     holds.push_back({token,

@@ -1,4 +1,4 @@
-// What each operation demands of the holds of a name, and what becomes of them.
+// The preconditions and effects of each operation on the holds of a name.
 #include "core/base/overload.hpp"
 #include "sim/check/models/lock_attempt.hpp"
 
@@ -11,7 +11,7 @@ bool covers(const Hold& hold, const Acquire& op) {
   return hold.mode_max == op.mode && (op.mode == Mode::shared || hold.limit == op.limit);
 }
 
-bool says_no(const Operation& operation) {
+bool has_failed(const Operation& operation) {
   const auto* stood = outcome<Stood>(operation);
   return stood && !stood->yes;
 }
@@ -43,17 +43,17 @@ void LockModel::acquire(Attempt& attempt, const Acquire& op) const {
   if (!granted) return enter_unknown(attempt, op);
   if (granted->entries() > 1) return enter(attempt, op, *granted);
   attempt.ok &= granted->token > attempt.state[0];
-  attempt.make_room(op, [&](Attempt next) {
+  attempt.end_conflicting_holds(op, [&](Attempt next) {
     next.grant(granted->token, op);
     next.done();
   });
 }
 
-// Who holds it would have entered it again. By who holds the name or keeps it from others, or by who may have
-// stood in line for it.
+// A caller that held the name would have re-acquired it. A refusal needs a holder, a lock delay or block, or
+// a possible earlier waiter in the queue.
 void LockModel::refuse(Attempt& attempt, const Acquire& op) const {
   for (const auto& hold : Holds(attempt.holds)) {
-    if (hold.life == Life::live) attempt.end_his(hold.token);
+    if (hold.life == Life::live) attempt.end_own_entries(hold.token);
   }
   const bool is_early = may_be_at_first_level(attempt.caller());
   const bool held = std::ranges::any_of(attempt.holds, [&](const Hold& hold) {
@@ -68,7 +68,7 @@ void LockModel::refuse(Attempt& attempt, const Acquire& op) const {
     attempt.ok &= held || full || queues;
     return attempt.done();
   }
-  // One of them may be over by now, and keep the name for its lock delay.
+  // One of the holds may have ended and still block the name with its lock delay.
   for (const auto& hold : attempt.holds) {
     if (hold.life != Life::live || !hold.may_owe) continue;
     Attempt next = attempt;
@@ -80,36 +80,38 @@ void LockModel::refuse(Attempt& attempt, const Acquire& op) const {
 void LockModel::enter_unknown(Attempt& attempt, const Acquire& op) const {
   for (std::size_t i = 0; i < attempt.holds.size(); ++i) {
     const Hold& hold = attempt.holds[i];
-    const auto lets_in = [&](const Entry& entry) {
-      return !entry.gone && may_enter(attempt.caller(), attempt.granted(entry), hold.token);
+    const auto allows_reentry = [&](const Entry& entry) {
+      return !entry.gone && may_reacquire(attempt.caller(), attempt.granted(entry), hold.token);
     };
-    if (hold.life != Life::live || !covers(hold, op) || !std::ranges::any_of(hold.entries, lets_in)) continue;
+    if (hold.life != Life::live || !covers(hold, op) || !std::ranges::any_of(hold.entries, allows_reentry))
+      continue;
     Attempt next = attempt;
     next.add_entry(next.holds[i], op);
     next.done();
   }
-  attempt.make_room(op, [&](const Attempt& room) {
-    for (const auto token : tokens_.unknown_after(room.state[0])) {
-      Attempt next = room;
+  attempt.end_conflicting_holds(op, [&](const Attempt& cleared) {
+    for (const auto token : tokens_.unknown_after(cleared.state[0])) {
+      Attempt next = cleared;
       next.grant(token, op);
       next.done();
     }
   });
 }
 
-// He is told how many entries there are: of those that may be over so many have ended.
+// The reply gives the number of entries, which determines how many of the expirable entries have ended.
 void LockModel::enter(Attempt& attempt, const Acquire& op, const Granted& granted) const {
   const auto* hold = attempt.live(granted.token);
   if (!hold) return;
-  const auto stand = static_cast<std::uint64_t>(std::ranges::count(hold->entries, false, &Entry::gone));
+  const auto live_entries =
+      static_cast<std::uint64_t>(std::ranges::count(hold->entries, false, &Entry::gone));
   const bool counts = !several_.contains(granted.token);
-  if (counts && granted.entries() > stand + 1) return;
-  attempt.end_some(*hold, counts ? stand + 1 - granted.entries() : 0, 0, [&](Hold rest) {
+  if (counts && granted.entries() > live_entries + 1) return;
+  attempt.end_some(*hold, counts ? live_entries + 1 - granted.entries() : 0, 0, [&](Hold rest) {
     attempt.update_mode(rest);
-    const auto lets_in = [&](const Entry& entry) {
-      return !entry.gone && may_enter(attempt.caller(), attempt.granted(entry), rest.token);
+    const auto allows_reentry = [&](const Entry& entry) {
+      return !entry.gone && may_reacquire(attempt.caller(), attempt.granted(entry), rest.token);
     };
-    if (!covers(rest, op) || !std::ranges::any_of(rest.entries, lets_in)) return;
+    if (!covers(rest, op) || !std::ranges::any_of(rest.entries, allows_reentry)) return;
     Attempt next = attempt;
     *next.find(rest.token) = rest;
     next.add_entry(*next.find(rest.token), op);
@@ -117,33 +119,33 @@ void LockModel::enter(Attempt& attempt, const Acquire& op, const Granted& grante
   });
 }
 
-// All that the caller has; or one detached entry, since its token is all that one needs; or, where he has
-// none, one of what he runs under.
+// A release removes all of the caller's entries, or one detached entry (for which the token suffices), or, if
+// the caller has none, one entry of an ancestor session.
 void LockModel::release(Attempt& attempt, const Release& op) const {
-  if (says_no(attempt.operation())) return release_in_vain(attempt, op);
-  attempt.each_past(op.token, [&](const Attempt& now) {
-    now.each_meaning(op.token, [&](Attempt next, auto is_meant) {
-      next.give_back(op.token, is_meant);
+  if (has_failed(attempt.operation())) return failed_release(attempt, op);
+  attempt.for_each_expiry(op.token, [&](const Attempt& now) {
+    now.for_each_selection(op.token, [&](Attempt next, auto is_selected) {
+      next.release_entries(op.token, is_selected);
       next.done();
     });
   });
   const auto* hold = attempt.find(op.token);
-  const bool stands = hold && (hold->life == Life::live || hold->life == Life::broken);
-  if (!stands || !may_be_at_first_level(attempt.caller())) return;
+  const bool exists = hold && (hold->life == Life::live || hold->life == Life::broken);
+  if (!exists || !may_be_at_first_level(attempt.caller())) return;
   attempt.erase(op.token);
   attempt.done();
 }
 
-// Of a broken hold he has let go already, or never had any part, or his has ended by itself.
+// Requires that the caller has no entry in a broken hold: it released it, never had one, or it expired.
 void LockModel::need_no_part(Attempt& attempt, Token token) const {
   const auto* hold = attempt.find(token);
   if (!hold || hold->life != Life::broken) return;
   attempt.ok &= std::ranges::none_of(hold->entries, [&](const Entry& entry) {
-    return is_his(attempt.caller(), attempt.granted(entry)) && !attempt.may_be_over(entry);
+    return is_own_entry(attempt.caller(), attempt.granted(entry)) && !attempt.may_be_over(entry);
   });
 }
 
-void LockModel::release_in_vain(Attempt& attempt, const Release& op) const {
+void LockModel::failed_release(Attempt& attempt, const Release& op) const {
   attempt.need_not_live(op.token);
   need_no_part(attempt, op.token);
   attempt.done();
@@ -151,28 +153,28 @@ void LockModel::release_in_vain(Attempt& attempt, const Release& op) const {
 
 void LockModel::leave(Attempt& attempt, const Leave& op) const {
   const auto* hold = attempt.find(op.token);
-  const bool stands = hold && (hold->life == Life::live || hold->life == Life::broken);
-  const bool in_vain = says_no(attempt.operation());
+  const bool exists = hold && (hold->life == Life::live || hold->life == Life::broken);
+  const bool failed = has_failed(attempt.operation());
   const bool confirms = hold && hold->life == Life::broken;
-  // Who leaves a broken hold is told that it is over.
-  const bool may_give_back = !attempt.operation().ret || in_vain == confirms;
-  for (std::size_t i = 0; stands && may_give_back && i < hold->entries.size(); ++i) {
+  // A caller that leaves a broken hold gets the reply that the hold has ended.
+  const bool may_release = !attempt.operation().ret || failed == confirms;
+  for (std::size_t i = 0; exists && may_release && i < hold->entries.size(); ++i) {
     const Entry entry = hold->entries[i];
     if (entry.gone || !is_same_session(attempt.caller(), attempt.granted(entry))) continue;
-    attempt.each_past(op.token, [&](Attempt next) {
-      next.give_back(op.token, [&](const Entry& other) { return other == entry; });
+    attempt.for_each_expiry(op.token, [&](Attempt next) {
+      next.release_entries(op.token, [&](const Entry& other) { return other == entry; });
       next.done();
     });
   }
-  if (in_vain) leave_in_vain(attempt, op);
+  if (failed) failed_leave(attempt, op);
 }
 
-// The hold is over, or just this entry: by itself, or given back by somebody who runs under its client.
-void LockModel::leave_in_vain(Attempt& attempt, const Leave& op) const {
+// Either the hold has ended or only this entry has, by expiry or through a release by a descendant session.
+void LockModel::failed_leave(Attempt& attempt, const Leave& op) const {
   const auto* hold = attempt.find(op.token);
   const bool broken = hold && hold->life == Life::broken;
-  const bool stands = hold && (hold->life == Life::live || broken);
-  for (std::size_t i = 0; stands && i < hold->entries.size(); ++i) {
+  const bool exists = hold && (hold->life == Life::live || broken);
+  for (std::size_t i = 0; exists && i < hold->entries.size(); ++i) {
     const Entry& entry = hold->entries[i];
     const bool is_over = broken ? entry.gone : attempt.may_be_over(entry);
     if (!is_over || !is_same_session(attempt.caller(), attempt.granted(entry))) continue;
@@ -189,16 +191,16 @@ void LockModel::leave_in_vain(Attempt& attempt, const Leave& op) const {
 }
 
 void LockModel::downgrade(Attempt& attempt, const Downgrade& op) const {
-  if (says_no(attempt.operation())) {
+  if (has_failed(attempt.operation())) {
     attempt.need_not_live(op.token);
     return attempt.done();
   }
   const auto* hold = attempt.live(op.token);
   if (!hold || hold->mode == Mode::counted) return;
-  attempt.each_past(op.token, [&](const Attempt& now) {
-    now.each_meaning(op.token, [&](Attempt next, auto is_meant) {
+  attempt.for_each_expiry(op.token, [&](const Attempt& now) {
+    now.for_each_selection(op.token, [&](Attempt next, auto is_selected) {
       Hold& weaker = *next.find(op.token);
-      for (auto& entry : weaker.entries) entry.weakened |= !entry.gone && is_meant(entry);
+      for (auto& entry : weaker.entries) entry.weakened |= !entry.gone && is_selected(entry);
       next.update_mode(weaker);
       next.done();
     });
@@ -211,12 +213,12 @@ void LockModel::downgrade(Attempt& attempt, const Downgrade& op) const {
 }
 
 void LockModel::break_hold(Attempt& attempt, const Break& op) const {
-  if (says_no(attempt.operation())) {
+  if (has_failed(attempt.operation())) {
     attempt.need_not_live(op.token);
     return attempt.done();
   }
   auto* hold = attempt.find(op.token);
-  // Broken before, and its names wait for its clients: they needn't any more.
+  // An immediate break of an already broken hold ends the wait for its clients.
   if (!hold || (hold->life != Life::live && !(op.now && hold->life == Life::broken))) return;
   if (op.now) {
     attempt.erase(op.token);

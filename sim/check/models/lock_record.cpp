@@ -1,4 +1,4 @@
-// What each operation demands of a name's status record, and what becomes of it.
+// The preconditions and effects of each operation on the status record of a name.
 #include "sim/check/models/lock_attempt.hpp"
 
 namespace check {
@@ -38,7 +38,7 @@ void LockModel::set(Attempt& attempt, const StatusSet& op) const {
   }
 }
 
-// A revision whose record somebody saw stands for that content only.
+// A revision that a read has observed can belong only to a write with the observed content.
 std::vector<Revision> LockModel::possible_revisions(const LockModel::State& state,
                                                     const StatusSet& op) const {
   auto revisions = revisions_.unknown_after(state[2]);

@@ -108,8 +108,8 @@ void LockModel::learn_ends() {
 void LockModel::learn_requests() {
   before_.assign(items_.size(), Before::nobody);
   // By what they ask for, and their priority.
-  std::map<std::pair<Mode, std::int64_t>, Presence> waiting;
-  std::map<std::pair<Mode, std::int64_t>, Presence> for_another;
+  std::map<std::pair<Mode, std::int64_t>, OverlapIndex> waiting;
+  std::map<std::pair<Mode, std::int64_t>, OverlapIndex> for_another;
   for (const auto& item : items_) {
     const auto* acquire = get_if<Acquire>(&item.operation->op);
     if (!acquire || !acquire->wait) continue;
@@ -119,12 +119,12 @@ void LockModel::learn_requests() {
     if (item.operation->group) for_another[kind].add(item.start(), until, {});
   }
   for (auto* all : {&waiting, &for_another}) {
-    for (auto& [kind, presence] : *all) presence.settle();
+    for (auto& [kind, presence] : *all) presence.finalize();
   }
   for (std::uint32_t i = 0; i < items_.size(); ++i) {
     const auto* asked = get_if<Acquire>(&items_[i].operation->op);
     if (!asked || asked->wait || !outcome<NotGranted>(*items_[i].operation)) continue;
-    constexpr Presence::Who nobody{~std::uint64_t{0}, 0};
+    constexpr OverlapIndex::RequestId nobody{~std::uint64_t{0}, 0};
     const auto was_there = [&](const auto& one) {
       return one.second.has_other(items_[i].start(), *items_[i].operation->end, nobody);
     };

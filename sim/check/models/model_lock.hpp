@@ -55,9 +55,9 @@ class LockModel {
   void enter_unknown(Attempt& attempt, const Acquire& op) const;
   void enter(Attempt& attempt, const Acquire& op, const Granted& granted) const;
   void release(Attempt& attempt, const Release& op) const;
-  void release_in_vain(Attempt& attempt, const Release& op) const;
+  void failed_release(Attempt& attempt, const Release& op) const;
   void leave(Attempt& attempt, const Leave& op) const;
-  void leave_in_vain(Attempt& attempt, const Leave& op) const;
+  void failed_leave(Attempt& attempt, const Leave& op) const;
   void need_no_part(Attempt& attempt, Token token) const;
   void downgrade(Attempt& attempt, const Downgrade& op) const;
   void break_hold(Attempt& attempt, const Break& op) const;

@@ -13,28 +13,28 @@ TxnModel::TxnModel(std::span<const Item> items) {
   for (std::size_t i = 0; i < items.size(); ++i) learn_reads(items[i], steps_of(i));
   for (std::size_t i = 0; i < items.size(); ++i) learn_writes(steps_of(i));
   learn_writers(items);
-  give_traits(items);
+  compute_traits(items);
   tree_ = ValueTree(keys_.size());
 }
 
-// A loose one has the effect that it had, whatever it found.
+// A loose item keeps its writes, but its reads are not checked.
 void TxnModel::add_steps(const Item& item) {
   const Operation& operation = *item.operation;
   if (const auto* differs = outcome<ValueDiffers>(operation)) {
     if (!item.loose) add_step(Act::differ, differs->key, &differs->value);
     return;
   }
-  const auto& asked = get<Txn>(operation.op).ops;
+  const auto& requested = get<Txn>(operation.op).ops;
   const auto* committed = outcome<Committed>(operation);
-  for (std::size_t i = 0; i < asked.size(); ++i) {
-    const auto& [what, key, its] = committed ? committed->ops[i] : asked[i];
+  for (std::size_t i = 0; i < requested.size(); ++i) {
+    const auto& [what, key, its] = committed ? committed->ops[i] : requested[i];
     const auto* value = its ? &*its : nullptr;
     if (what == MicroOp::What::read) {
       if (value && !item.loose) add_step(Act::read, key, value);
     } else if (what == MicroOp::What::write || (committed && item.loose)) {
       add_step(Act::write, key, value);
     } else {
-      add_step(Act::add, key, committed ? value : nullptr, *whole_number(**asked[i].value));
+      add_step(Act::add, key, committed ? value : nullptr, *whole_number(**requested[i].value));
     }
   }
 }
@@ -44,7 +44,7 @@ void TxnModel::add_step(Act act, std::string_view key, const Value* value, std::
   if (number == keys_.size()) keys_.emplace_back();
   keys_[number].is_counted |= act == Act::add;
   keys_[number].is_denied |= act == Act::differ;
-  // 0 is nil's.
+  // Number 0 is reserved for nil.
   const auto text = !value ? kAny : *value ? texts_.add(**value).first + 1 : kNil;
   steps_.push_back({act, number, text, by});
 }
@@ -105,7 +105,7 @@ void TxnModel::learn_writers(std::span<const Item> items) {
   }
 }
 
-// Whoever finds what only this one writes comes after it.
+// Returns the deadline of a write. A reader of a value that only this item writes comes after it.
 std::int64_t TxnModel::written_until(std::uint32_t item, const Step& write) const {
   const auto& its = content(write.key, write.value);
   return its.writes == 1 ? std::min(returns_[item], its.first_read) : returns_[item];
@@ -117,8 +117,8 @@ bool TxnModel::may_matter(const Step& step) const {
   return key.is_counted || key.is_denied || (step.value == kNil ? key.is_nil_read : step.value != kUnread);
 }
 
-// What need not happen is left out where it would explain nothing.
-void TxnModel::give_traits(std::span<const Item> items) {
+// An optional item is excluded if it could not explain any observation.
+void TxnModel::compute_traits(std::span<const Item> items) {
   std::map<std::vector<Step>, std::uint32_t> kinds;
   for (std::size_t i = 0; i < items.size(); ++i) {
     const auto steps = steps_of(i);
@@ -131,20 +131,21 @@ void TxnModel::give_traits(std::span<const Item> items) {
   }
 }
 
-// Whoever is called then and finds that value finds it still there: nobody writes it again.
+// Returns whether a transaction called after `time` reads the value, which is written only once and must
+// therefore still be there.
 bool TxnModel::is_read_after(std::uint32_t key, std::uint32_t value, std::int64_t time) const {
   const auto& its = content(key, value);
   return its.writes == 1 && its.last_read > time;
 }
 
-// Whether somebody who has not been called yet writes another value before the last one finds this.
+// Returns whether a transaction that has not been called yet must overwrite the value before its last read.
 bool TxnModel::is_lost(std::uint32_t key, std::uint32_t value, std::int64_t now) const {
   const auto& writers = keys_[key].writers;
   const auto next = std::ranges::upper_bound(writers, std::pair(now, kNever));
   return next != writers.end() && is_read_after(key, value, next->second);
 }
 
-// As lockd adds: to nothing as to 0. kAny: it refuses to.
+// Adds as lockd does: an absent key counts as 0. Returns kAny if lockd would refuse the addition.
 std::uint32_t TxnModel::sum(std::uint32_t key, std::uint32_t value, std::int64_t by) const {
   const auto before = value == kNil ? 0 : whole_number(texts_.text(contents_[value].text - 1));
   std::int64_t sum = 0;
@@ -185,7 +186,7 @@ bool TxnModel::rules_out(const State& before, const State& after, std::uint32_t 
   if (before == after) return false;
   return std::ranges::any_of(steps_of(item), [&](const Step& step) {
     const auto old = tree_.value(before[0], step.key), now = tree_.value(after[0], step.key);
-    // A sum may come again.
+    // A sum may recur.
     if (old == now || keys_[step.key].is_counted) return false;
     if (step.act == Act::read) return old == step.value && content(step.key, step.value).writes == 1;
     return step.act == Act::write && now != step.value &&

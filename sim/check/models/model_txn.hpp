@@ -1,4 +1,4 @@
-// A store of keys, none of them there at first, and transactions on it.
+// The model of transactions on a key-value store that is initially empty.
 #pragma once
 
 #include <array>
@@ -17,18 +17,19 @@ namespace check {
 
 class TxnModel {
  public:
-  using State = std::array<std::uint64_t, 1>;  // the numbers of all values, in the tree
+  using State = std::array<std::uint64_t, 1>;  // the root of the tree of all value numbers
 
   explicit TxnModel(std::span<const Item> items);
 
   State initial() const { return {ValueTree::kEmpty}; }
   void step(const State& state, std::uint32_t item, std::int64_t now, std::vector<State>& out) const;
-  // It finds a value that was there before, and nobody writes that again; or it should have written before.
+  // Returns whether the item reads a value that was overwritten and is never written again, or should already
+  // have written.
   bool rules_out(const State& before, const State& after, std::uint32_t item) const;
   std::span<const Traits> traits() const { return traits_; }
   std::uint64_t bytes() const { return tree_.bytes(); }
 
-  // What is of no use has no place of its own: see give_traits().
+  // Keeps every item here. compute_traits() excludes those that explain nothing.
   static std::vector<bool> useful(std::span<const Item> items) {
     return std::vector<bool>(items.size(), true);
   }
@@ -36,31 +37,31 @@ class TxnModel {
 
  private:
   enum class Act : std::uint8_t { read, differ, write, add };
-  // `value`: at first the number of its text, then that of the text as a value of the key.
+  // `value` is first the number of the string, and later the number of that string as a value of the key.
   struct Step {
     Act act;
     std::uint32_t key;
     std::uint32_t value;
-    std::int64_t by = 0;  // of an addition, whose value is the sum
+    std::int64_t by = 0;  // the increment of an addition, whose `value` is the sum
     auto operator<=>(const Step&) const = default;
   };
   static constexpr std::uint32_t kNil = 0;
-  static constexpr std::uint32_t kUnread = 1;  // any that no transaction names but those that write it
+  static constexpr std::uint32_t kUnread = 1;  // any value that is written but never read
   static constexpr std::uint32_t kAny = ~std::uint32_t{0};
 
   struct Content {
     std::uint32_t text = kAny;
     std::uint32_t writes = 0;
-    // By transactions that certainly find it: when the first has returned, and when the last is called.
+    // The earliest return and the latest call of the transactions that certainly read this value.
     std::int64_t first_read = kNever;
     std::int64_t last_read = kEver;
   };
   struct Key {
     Content nil = {kAny, 1};
     bool is_nil_read = false;
-    bool is_denied = false;   // somebody found another value than one that he names
-    bool is_counted = false;  // somebody adds to it
-    // Of those who write it, by their calls: when, and until when one of them or of the later ones has to.
+    bool is_denied = false;   // a comparison on the key has failed
+    bool is_counted = false;  // a transaction adds to the key
+    // The writers, sorted by call: the time of the call, and the earliest deadline of this or a later writer.
     std::vector<std::pair<std::int64_t, std::int64_t>> writers = {};
   };
 
@@ -71,7 +72,7 @@ class TxnModel {
   void learn_reads(const Item& item, std::span<Step> steps);
   void learn_writes(std::span<Step> steps);
   void learn_writers(std::span<const Item> items);
-  void give_traits(std::span<const Item> items);
+  void compute_traits(std::span<const Item> items);
   bool may_matter(const Step& step) const;
 
   std::uint32_t number(std::uint32_t key, std::uint32_t text) const;
@@ -81,17 +82,17 @@ class TxnModel {
   bool is_lost(std::uint32_t key, std::uint32_t value, std::int64_t now) const;
   std::uint32_t sum(std::uint32_t key, std::uint32_t value, std::int64_t by) const;
 
-  std::vector<Step> steps_;        // of one item after the other
-  std::vector<std::size_t> ends_;  // of each item's
+  std::vector<Step> steps_;        // the steps of all items, concatenated
+  std::vector<std::size_t> ends_;  // the end of each item's steps
   std::vector<std::int64_t> returns_;
   std::vector<Traits> traits_;
   TextTable key_names_;
-  // Sums are met while searching; their numbers say nothing else.
+  // The search discovers sums and numbers them. The numbers have no other meaning.
   mutable std::vector<Key> keys_;
   mutable TextTable texts_;
   mutable std::deque<std::string> sums_;
   mutable std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t> numbers_;  // by key and text
-  mutable std::vector<Content> contents_{2};                                          // by these numbers
+  mutable std::vector<Content> contents_{2};  // indexed by these numbers
   mutable ValueTree tree_{1};
 };
 

@@ -1,4 +1,4 @@
-// Who was there at the same time as others, of many, without a look at each pair.
+// Finds out whether an interval overlaps that of another request, without comparing all pairs.
 #pragma once
 
 #include <algorithm>
@@ -10,50 +10,52 @@
 
 namespace check {
 
-class Presence {
+class OverlapIndex {
  public:
-  using Who = std::pair<std::uint64_t, std::int64_t>;  // a client, and when he asked
+  using RequestId = std::pair<std::uint64_t, std::int64_t>;  // a client and the time of its call
 
-  void add(std::int64_t from, std::int64_t until, Who who) { all_.push_back({from, until, who, {}, {}}); }
-  // When all are added.
-  void settle() {
-    std::ranges::sort(all_, {}, &Stay::from);
+  void add(std::int64_t from, std::int64_t until, RequestId request) {
+    all_.push_back({from, until, request, {}, {}});
+  }
+  // Must be called after the last add().
+  void finalize() {
+    std::ranges::sort(all_, {}, &Entry::from);
     Latest last;
     Latest other;
-    for (auto& stay : all_) {
-      const Latest its{stay.until, stay.who};
+    for (auto& entry : all_) {
+      const Latest its{entry.until, entry.request};
       if (its.until > last.until) {
-        if (last.who != its.who) other = last;
+        if (last.request != its.request) other = last;
         last = its;
-      } else if (its.who != last.who && its.until > other.until) {
+      } else if (its.request != last.request && its.until > other.until) {
         other = its;
       }
-      stay.last = last;
-      stay.other = other;
+      entry.last = last;
+      entry.other = other;
     }
   }
-  // Whether anybody but him was there at any time from one moment to the other.
-  bool has_other(std::int64_t from, std::int64_t until, Who him) const {
-    const auto behind = std::ranges::upper_bound(all_, until, {}, &Stay::from);
-    if (behind == all_.begin()) return false;
-    const auto& stay = *std::prev(behind);
-    return (stay.last.who == him ? stay.other : stay.last).until >= from;
+  // Returns whether the interval of any request other than `self` overlaps [from, until].
+  bool has_other(std::int64_t from, std::int64_t until, RequestId self) const {
+    const auto next = std::ranges::upper_bound(all_, until, {}, &Entry::from);
+    if (next == all_.begin()) return false;
+    const auto& entry = *std::prev(next);
+    return (entry.last.request == self ? entry.other : entry.last).until >= from;
   }
 
  private:
   struct Latest {
     std::int64_t until = kEver;
-    Who who = {};
+    RequestId request = {};
   };
-  struct Stay {
+  struct Entry {
     std::int64_t from;
     std::int64_t until;
-    Who who;
-    // Of all who came until then: who stayed longest, and who did of the others.
+    RequestId request;
+    // Among all intervals up to this one: the latest end, and the latest end of a different request.
     Latest last;
     Latest other;
   };
-  std::vector<Stay> all_;
+  std::vector<Entry> all_;
 };
 
 }  // namespace check

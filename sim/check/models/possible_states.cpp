@@ -11,7 +11,7 @@ void earlier(std::map<std::uint64_t, std::int64_t>& times, std::uint64_t key, st
   known->second = std::min(known->second, time);
 }
 
-// What holds of a number holds of all below it.
+// Propagates each time to all lower keys.
 void spread_down(std::map<std::uint64_t, std::int64_t>& times) {
   auto least = kNever;
   for (auto at = times.rbegin(); at != times.rend(); ++at) least = at->second = std::min(least, at->second);
@@ -22,7 +22,7 @@ std::int64_t first_above(const std::map<std::uint64_t, std::int64_t>& times, std
   return above == times.end() ? kNever : above->second;
 }
 
-// A hold that is certainly over when the operation is.
+// Returns the token of a hold that has certainly ended when the operation returns.
 std::optional<Token> found_over(const Operation& operation) {
   const auto* stood = outcome<Stood>(operation);
   if (!stood) return std::nullopt;
@@ -37,7 +37,7 @@ bool wrote(const Operation& operation, const RecordSeen& seen) {
 
 }  // namespace
 
-void Intervals::settle() {
+void Intervals::finalize() {
   std::ranges::sort(all_, {}, &Interval::from);
   reach_.clear();
   for (const auto& interval : all_)
@@ -76,7 +76,7 @@ void PossibleStates::learn(const Operation& operation) {
   if (const auto* acquire = get_if<Acquire>(&operation.op)) {
     if (!operation.ret) earliest_unknown_grant_ = std::min(earliest_unknown_grant_, operation.start);
     if (const auto* granted = outcome<Granted>(operation)) {
-      // Whoever enters a hold doesn't tell when it was taken.
+      // A re-acquisition does not reveal when the hold was granted.
       const auto from = granted->entries() == 1 ? operation.start : kNever;
       auto& grant = grants_.try_emplace(granted->token, Interval{from, by, 0}).first->second;
       grant = {std::min(grant.from, from), std::min(grant.until, by), 0};
@@ -89,7 +89,7 @@ void PossibleStates::learn(const Operation& operation) {
   if (const auto over = found_over(operation)) earlier(found_over_, *over, by);
 }
 
-void PossibleStates::settle(const Ends& ends) {
+void PossibleStates::finalize(const Ends& ends) {
   spread_down(revisions_);
   spread_down(exclusive_);
   for (const auto& [token, grant] : grants_) {
@@ -97,7 +97,7 @@ void PossibleStates::settle(const Ends& ends) {
     const auto until = end == ends.end() ? kNever : end->second;
     if (grant.until < until) with_holder_.add({grant.until, until, token});
   }
-  // Whatever was done after a write began may have taken its place, and vanish before it.
+  // Any write that completed after this one began may have replaced it, and may expire before it.
   std::ranges::sort(written_, {}, &Written::by);
   std::vector<std::int64_t> vanishes(written_.size() + 1, kNever);
   for (auto i = written_.size(); i-- != 0;) vanishes[i] = std::min(vanishes[i + 1], written_[i].vanishes);
@@ -106,11 +106,11 @@ void PossibleStates::settle(const Ends& ends) {
     const auto until = vanishes[static_cast<std::size_t>(later)];
     if (*write->end < until) with_record_.add({*write->end, until, 0});
   }
-  with_holder_.settle();
-  with_record_.settle();
+  with_holder_.finalize();
+  with_record_.finalize();
 }
 
-// From when on it may have stood, and until when.
+// Returns the interval in which the record may have existed.
 Interval PossibleStates::written(const RecordSeen& seen) const {
   const auto until = first_above(revisions_, seen.revision);
   const auto known = writes_.find(seen.revision);
@@ -127,10 +127,10 @@ Interval PossibleStates::held(Token holder) const {
   const auto until =
       std::min(first_above(exclusive_, holder), found == found_over_.end() ? kNever : found->second);
   const auto known = grants_.find(holder);
-  const bool is_told =
+  const bool is_known =
       known != grants_.end() && known->second.until != kNever && known->second.from != kNever;
   const auto from = known == grants_.end() ? kNever : known->second.from;
-  return {is_told ? from : std::min(from, earliest_unknown_grant_), until, holder};
+  return {is_known ? from : std::min(from, earliest_unknown_grant_), until, holder};
 }
 
 std::optional<std::int64_t> PossibleStates::moment_of(const StatusSeen& seen, std::int64_t until) const {

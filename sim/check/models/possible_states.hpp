@@ -1,4 +1,4 @@
-// What certainly was, and what can't have been, at the moments of a name's past.
+// The states that a name certainly had, or cannot have had, at each time of its history.
 #pragma once
 
 #include <map>
@@ -11,59 +11,62 @@
 
 namespace check {
 
-// The moments between two others, without them.
+// An open interval of time.
 struct Interval {
   std::int64_t from = kEver;
   std::int64_t until = kNever;
-  Token holder = 0;  // of a hold
+  Token holder = 0;  // set if the interval describes a hold
 };
 
 class Intervals {
  public:
   void add(Interval interval) { all_.push_back(interval); }
-  void settle();
-  // The first moment from `at` on that none of them has, but for those of `allowed`, which rise.
+  void finalize();
+  // Returns the first time from `at` on that lies in no interval, ignoring those of the holders in `allowed`,
+  // which is sorted.
   std::int64_t first_outside(std::int64_t at, const std::vector<Token>& allowed) const;
 
  private:
-  std::vector<Interval> all_;        // by their beginnings
-  std::vector<std::int64_t> reach_;  // the latest end up to each
+  std::vector<Interval> all_;        // sorted by start
+  std::vector<std::int64_t> reach_;  // the running maximum of their ends
 };
 
 class PossibleStates {
  public:
-  // From when on a token's hold may have been over; of all names, since a request may have asked for several.
+  // The earliest time at which each token's hold may have ended. It covers all names, since one request may
+  // acquire several.
   using Ends = std::map<Token, std::int64_t>;
   static Ends ends_of(const History& history);
 
   void learn(const Operation& operation);
-  // When all is learnt.
-  void settle(const Ends& ends);
+  // Must be called after the last learn().
+  void finalize(const Ends& ends);
 
-  // The first moment at which the name can have looked so, none where it never can until the read's end.
+  // Returns the first time at which the name can have had this state, or nullopt if there is none up to
+  // `until`, the end of the read.
   std::optional<std::int64_t> moment_of(const StatusSeen& seen, std::int64_t until) const;
-  // Whether somebody can have written it, or taken it, by then.
+  // These return whether the record can have been written, or the hold granted, by `until`.
   bool explains(const RecordSeen& seen, std::int64_t until) const { return written(seen).from <= until; }
   bool explains(Token holder, std::int64_t until) const { return held(holder).from <= until; }
 
  private:
   struct Written {
-    std::int64_t vanishes;  // at the earliest
-    std::int64_t by;        // done; kNever: nobody knows
+    std::int64_t vanishes;  // the earliest time at which the record can disappear
+    std::int64_t by;        // the time of completion; kNever if unknown
   };
   Interval written(const RecordSeen& seen) const;
   Interval held(Token holder) const;
 
-  std::map<Revision, const Operation*> writes_;   // that were answered
-  std::vector<const Operation*> unknown_writes_;  // their revisions, too
-  std::map<Token, Interval> grants_;              // asked for, and told
+  std::map<Revision, const Operation*> writes_;   // writes with a known outcome
+  std::vector<const Operation*> unknown_writes_;  // writes whose outcome and revision are unknown
+  std::map<Token, Interval> grants_;              // from the request to the reply
   std::int64_t earliest_unknown_grant_ = kNever;
-  // By when each had come, told to somebody; once settled: by when this one or one above it had.
+  // The time by which a client had observed each. After finalize(), the time for it or any higher one.
   std::map<Revision, std::int64_t> revisions_;
   std::map<Token, std::int64_t> exclusive_;
   std::map<Token, std::int64_t> found_over_;
   std::vector<Written> written_;
-  // In which a record certainly stood, and in which each hold did.
+  // The intervals in which a record certainly existed, and in which each hold certainly did.
   Intervals with_record_;
   Intervals with_holder_;
 };

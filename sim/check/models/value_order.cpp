@@ -13,12 +13,12 @@ namespace {
 
 constexpr std::uint32_t kNone = std::numeric_limits<std::uint32_t>::max();
 
-// An access by its call or its return.
+// The time of an access's call or return.
 struct Bound {
   std::int64_t time;
   std::uint32_t access = kNone;
 
-  // Without branches: the processor guesses half of these wrong.
+  // These are branchless, because the processor would mispredict half of the comparisons.
   void rise(std::int64_t to, std::uint32_t by) {
     access = to > time ? by : access;
     time = to > time ? to : time;
@@ -31,14 +31,14 @@ struct Bound {
 
 struct Written {
   std::uint32_t writer = kNone;
-  std::uint32_t next = kNone;  // by whoever swaps it away
+  std::uint32_t next = kNone;  // the value that a swap replaces it with
   bool needed = false;
-  std::uint32_t found_by = kNone;  // the first who needs it
-  Bound first_return{kNever};      // of those who read it
+  std::uint32_t found_by = kNone;  // the first access that observes it
+  Bound first_return{kNever};      // among its readers
   Bound last_call{kEver};
 };
 
-// Values that follow one another, and the time that they must be there.
+// A chain of values, and the interval in which it must occupy the register.
 struct Block {
   std::uint32_t head;
   Bound first_return{kNever};
@@ -53,12 +53,12 @@ bool clash(const Block& a, const Block& b) {
 
 class Order {
  public:
-  Order(std::span<const Access> accesses, std::uint32_t values, bool in_turn)
-      : accesses_(accesses), values_(values), in_turn_(in_turn) {}
+  Order(std::span<const Access> accesses, std::uint32_t values, bool consecutive)
+      : accesses_(accesses), values_(values), consecutive_(consecutive) {}
 
-  ValueOrder judge() {
-    if (!find_writers()) return CantTell{};
-    for (auto step : {&Order::need, &Order::link, &Order::gather, &Order::set_apart}) {
+  ValueOrder check() {
+    if (!find_writers()) return Inconclusive{};
+    for (auto step : {&Order::mark_needed, &Order::link, &Order::build_blocks, &Order::check_disjoint}) {
       if (auto found = (this->*step)()) return with_witnesses(*std::move(found));
     }
     if (refusals_.empty()) return InOrder{};
@@ -83,20 +83,21 @@ class Order {
     return true;
   }
 
-  // What has no outcome has happened where somebody has found its value.
-  MaybeClash need() {
+  // Marks the values that were certainly written. A write with an unknown outcome has happened if its value
+  // was observed.
+  MaybeClash mark_needed() {
     std::vector<std::uint32_t> open;
     const auto find = [&](std::uint32_t value, std::uint32_t by) -> MaybeClash {
       if (value != 0 && values_[value].writer == kNone) {
-        // Where values follow one another it may be that the one before it never ended.
-        const auto before = in_turn_ && value > 1 ? values_[value - 1].writer : kNone;
+        // With consecutive values, the cause may be that the previous value never ended.
+        const auto before = consecutive_ && value > 1 ? values_[value - 1].writer : kNone;
         return before == kNone || before == by ? Clash{{by}} : Clash{{by, before}};
       }
       Written& found = values_[value];
       found.found_by = found.found_by == kNone ? by : found.found_by;
       const bool was_needed = std::exchange(found.needed, true);
       if (value == 0) return std::nullopt;
-      // Whoever has an outcome is looked at anyway.
+      // The loop below visits every access with a known outcome anyway.
       if (const bool is_open = accesses_[found.writer].ret == kNever; is_open & !was_needed)
         open.push_back(found.writer);
       return std::nullopt;
@@ -128,7 +129,7 @@ class Order {
   }
 
   MaybeClash link() {
-    if (in_turn_) return link_in_turn();
+    if (consecutive_) return link_consecutive();
     for (std::uint32_t i = 0; i < accesses_.size(); ++i) {
       const Access& access = accesses_[i];
       if (access.what != What::swap || !happened(i)) continue;
@@ -139,7 +140,7 @@ class Order {
     return std::nullopt;
   }
 
-  MaybeClash link_in_turn() {
+  MaybeClash link_consecutive() {
     std::uint32_t last = 0;
     for (std::uint32_t value = 1; value < values_.size(); ++value) {
       if (!values_[value].needed || values_[value].writer == kNone) continue;
@@ -155,26 +156,26 @@ class Order {
     return std::nullopt;
   }
 
-  // Each block from its first value on; who comes too late or too early within it.
-  MaybeClash gather() {
-    std::size_t gathered = 0;
+  // Builds each block from its first value, and finds accesses that are too late or too early within it.
+  MaybeClash build_blocks() {
+    std::size_t in_blocks = 0;
     for (std::uint32_t value = 0; value < values_.size(); ++value) {
       if (value != 0 && !is_head(value)) continue;
       Block block{value};
       if (value == 0) block.first_return.time = kEver;
-      for (auto at = value; at != kNone; at = values_[at].next, ++gathered) {
+      for (auto at = value; at != kNone; at = values_[at].next, ++in_blocks) {
         if (auto clash = add(block, at)) return clash;
       }
       blocks_.push_back(block);
     }
     std::size_t real = 1;
     for (std::uint32_t value = 1; value < values_.size(); ++value) real += is_real(value) ? 1 : 0;
-    return gathered == real ? std::nullopt : MaybeClash(circle());
+    return in_blocks == real ? std::nullopt : MaybeClash(cycle());
   }
 
   bool is_real(std::uint32_t value) const { return values_[value].needed && values_[value].writer != kNone; }
   bool is_head(std::uint32_t value) const {
-    return is_real(value) && !in_turn_ && accesses_[values_[value].writer].what == What::write;
+    return is_real(value) && !consecutive_ && accesses_[values_[value].writer].what == What::write;
   }
 
   MaybeClash add(Block& block, std::uint32_t at) {
@@ -192,7 +193,7 @@ class Order {
     return take(value.first_return, value.last_call);
   }
 
-  // The nearest behind it in the block that had returned when it was called.
+  // Pairs `late` with the nearest later access in its block that returned before `late` was called.
   Clash too_late(std::uint32_t late) const {
     const Access& access = accesses_[late];
     const bool reads = access.what == What::read;
@@ -206,7 +207,7 @@ class Order {
       }
       if ((!is_own || !reads) && value.first_return.time < access.call) {
         found.accesses.push_back(value.first_return.access);
-        // Between a writer and who read him stands nothing.
+        // No access lies between a writer and its reader.
         if (!is_own) found.accesses.push_back(value.writer);
         return found;
       }
@@ -214,15 +215,15 @@ class Order {
     return found;
   }
 
-  // Values that come from one another.
-  Clash circle() const {
+  // Returns swaps that form a cycle.
+  Clash cycle() const {
     std::vector<bool> seen(values_.size());
     for (const Block& block : blocks_) {
       for (auto at = block.head; at != kNone; at = values_[at].next) seen[at] = true;
     }
     std::uint32_t first = 1;
     while (seen[first] || !is_real(first)) ++first;
-    // Back along its swaps: whoever comes from nowhere ends in the circle.
+    // Following the swaps backwards from an unreachable value leads into the cycle.
     for (std::size_t i = 0; i < values_.size(); ++i) first = accesses_[values_[first].writer].from;
     Clash found;
     for (auto at = first;;) {
@@ -234,8 +235,8 @@ class Order {
     return found;
   }
 
-  // No two blocks are there at once.
-  MaybeClash set_apart() {
+  // Checks that no two blocks overlap.
+  MaybeClash check_disjoint() {
     std::vector<const Block*> lasting;
     for (const Block& block : blocks_) {
       if (block.lasts()) lasting.push_back(&block);
@@ -247,9 +248,9 @@ class Order {
     }
     for (const Block& block : blocks_) {
       if (block.lasts()) continue;
-      const auto behind = std::ranges::lower_bound(lasting, block.last_call.time, {}, by_return);
-      if (behind != lasting.begin() && clash(**std::prev(behind), block))
-        return two_at_once(block, **std::prev(behind));
+      const auto next = std::ranges::lower_bound(lasting, block.last_call.time, {}, by_return);
+      if (next != lasting.begin() && clash(**std::prev(next), block))
+        return two_at_once(block, **std::prev(next));
     }
     return std::nullopt;
   }
@@ -264,7 +265,7 @@ class Order {
     return with_writers(std::move(found.accesses));
   }
 
-  // What was found was written first.
+  // Adds the writers of the values that the accesses observed.
   Clash with_writers(std::vector<std::uint32_t> accesses) const {
     for (std::size_t i = 0, count = accesses.size(); i < count; ++i) {
       const Access& access = accesses_[accesses[i]];
@@ -275,7 +276,8 @@ class Order {
     return {std::move(accesses)};
   }
 
-  // Of what has no outcome, who shows that it happened. One with an outcome comes first.
+  // For each write with an unknown outcome, adds the access that proves that it happened. An access with a
+  // known outcome is moved to the front.
   Clash with_witnesses(Clash found) const {
     auto& accesses = found.accesses;
     for (std::size_t i = 0; i < accesses.size(); ++i) {
@@ -291,51 +293,51 @@ class Order {
     return found;
   }
 
-  // A value that is written at one moment and gone at the next.
-  struct Stay {
+  // The period during which one value is in the register.
+  struct Period {
     std::uint32_t value;
-    std::int64_t from;                    // at the earliest, as things stand
-    std::vector<std::uint32_t> refusals;  // of it
+    std::int64_t from;                    // the earliest start found so far
+    std::vector<std::uint32_t> refusals;  // the refusals of this value
   };
 
-  // Every value as early as it can be. Where a refusal then meets the value all the time, it must come later.
+  // Places every value as early as possible. A value that would then cover a whole refusal is postponed.
   ValueOrder place_refusals() {
-    auto stays = line_up();
+    auto periods = order_values_by_block();
     std::vector<std::uint32_t> place(values_.size(), kNone);
-    for (std::uint32_t i = 0; i < stays.size(); ++i) place[stays[i].value] = i;
+    for (std::uint32_t i = 0; i < periods.size(); ++i) place[periods[i].value] = i;
     for (const auto refusal : refusals_) {
       const auto at = place[accesses_[refusal].from];
       if (at == kNone) continue;
       if (auto clash = surely_there(refusal)) return *std::move(clash);
-      stays[at].refusals.push_back(refusal);
+      periods[at].refusals.push_back(refusal);
     }
-    std::size_t steps = 8 * (stays.size() + refusals_.size()) + 64;
-    for (std::size_t i = 0; i < stays.size();) {
-      if (steps-- == 0) return CantTell{};
-      if (!move_up(stays, i)) return CantTell{};
-      const auto later = put_off(stays, i);
+    std::size_t steps = 8 * (periods.size() + refusals_.size()) + 64;
+    for (std::size_t i = 0; i < periods.size();) {
+      if (steps-- == 0) return Inconclusive{};
+      if (!move_up(periods, i)) return Inconclusive{};
+      const auto later = postpone(periods, i);
       if (!later) {
         ++i;
       } else {
-        stays[i].from = *later;
-        // Whoever was refused the value before may now have met it for too long.
+        periods[i].from = *later;
+        // The previous value now lasts longer, and may cover one of its own refusals.
         i -= i > 0 ? 1 : 0;
       }
     }
     return InOrder{};
   }
 
-  // The blocks that last in their order, and each other one as late as it can be.
-  std::vector<Stay> line_up() const {
+  // Orders the blocks that span an interval by time, and places each other block as late as possible.
+  std::vector<Period> order_values_by_block() const {
     std::vector<const Block*> lasting, others;
     for (const Block& block : blocks_)
       (block.lasts() || block.head == 0 ? lasting : others).push_back(&block);
     const auto by_return = [](const Block* block) { return block->first_return.time; };
     std::ranges::sort(lasting, {}, by_return);
     std::ranges::sort(others, {}, by_return);
-    std::vector<Stay> stays;
+    std::vector<Period> periods;
     const auto add = [&](const Block& block) {
-      for (auto at = block.head; at != kNone; at = values_[at].next) stays.push_back({at, kEver, {}});
+      for (auto at = block.head; at != kNone; at = values_[at].next) periods.push_back({at, kEver, {}});
     };
     std::size_t next = 0;
     for (const Block* block : lasting) {
@@ -344,40 +346,41 @@ class Order {
       add(*block);
     }
     while (next < others.size()) add(*others[next++]);
-    return stays;
+    return periods;
   }
 
-  // To the earliest moment that those before allow; false: too late for those who found it.
-  bool move_up(std::vector<Stay>& stays, std::size_t i) const {
-    const Written& value = values_[stays[i].value];
+  // Moves a value to the earliest time that its predecessors allow. Returns false if that is too late for its
+  // readers.
+  bool move_up(std::vector<Period>& periods, std::size_t i) const {
+    const Written& value = values_[periods[i].value];
     if (i > 0) {
-      const Written& before = values_[stays[i - 1].value];
-      stays[i].from = std::max({stays[i].from, stays[i - 1].from, before.last_call.time});
+      const Written& before = values_[periods[i - 1].value];
+      periods[i].from = std::max({periods[i].from, periods[i - 1].from, before.last_call.time});
     }
-    if (stays[i].value == 0) return stays[i].from == kEver;
+    if (periods[i].value == 0) return periods[i].from == kEver;
     const Access& writer = accesses_[value.writer];
-    stays[i].from = std::max(stays[i].from, writer.call);
-    return stays[i].from <= std::min(writer.ret, value.first_return.time);
+    periods[i].from = std::max(periods[i].from, writer.call);
+    return periods[i].from <= std::min(writer.ret, value.first_return.time);
   }
 
-  // Until when a value must be put off, since somebody was refused it; nothing: all is well.
-  std::optional<std::int64_t> put_off(const std::vector<Stay>& stays, std::size_t i) const {
+  // Returns the time to which a refusal forces the value to be postponed, or nullopt if none does.
+  std::optional<std::int64_t> postpone(const std::vector<Period>& periods, std::size_t i) const {
     auto gone = kNever;
-    if (i + 1 < stays.size()) {
-      const auto next = accesses_[values_[stays[i + 1].value].writer].call;
-      gone = std::max({stays[i].from, values_[stays[i].value].last_call.time, next, stays[i + 1].from});
+    if (i + 1 < periods.size()) {
+      const auto next = accesses_[values_[periods[i + 1].value].writer].call;
+      gone = std::max({periods[i].from, values_[periods[i].value].last_call.time, next, periods[i + 1].from});
     }
     std::optional<std::int64_t> until;
-    for (const auto refusal : stays[i].refusals) {
+    for (const auto refusal : periods[i].refusals) {
       const Access& access = accesses_[refusal];
-      if (stays[i].from < access.call && gone > access.ret)
+      if (periods[i].from < access.call && gone > access.ret)
         until = std::max(until.value_or(kEver), access.call);
     }
     return until;
   }
 
-  // Somebody had found the value, or a later one, when it was called, and somebody found it, or an earlier
-  // one, when it had returned.
+  // Finds a contradiction if the value, or a later one, was observed before the refusal was called, and the
+  // value, or an earlier one, was observed after the refusal returned.
   MaybeClash surely_there(std::uint32_t refusal) const {
     const Access& access = accesses_[refusal];
     const Written& value = values_[access.from];
@@ -397,15 +400,15 @@ class Order {
 
   std::span<const Access> accesses_;
   LargeArray<Written> values_;
-  bool in_turn_;
+  bool consecutive_;
   std::vector<std::uint32_t> refusals_;
   LargeArray<Block> blocks_;
 };
 
 }  // namespace
 
-ValueOrder order_values(std::span<const Access> accesses, std::uint32_t values, bool in_turn) {
-  return Order(accesses, values, in_turn).judge();
+ValueOrder order_values(std::span<const Access> accesses, std::uint32_t values, bool consecutive) {
+  return Order(accesses, values, consecutive).check();
 }
 
 }  // namespace check

@@ -1,8 +1,9 @@
-// Registers whose values are written once each: there the values tell the order (Gibbons and Korach 1997).
+// Checks a register in which each value is written once, so that the values determine the order (Gibbons and
+// Korach 1997).
 //
-// Whoever swaps a for b puts b right behind a, so that values follow one another in blocks, and each block is
-// in the register for one stretch of time. It can't be ordered where somebody finds a value too early or too
-// late within its block, or where two blocks would have to be there at once. Costs a sort.
+// A swap of a for b places b directly after a. Values therefore form chains, called blocks, and each block
+// occupies the register for one interval. There is no valid order if a value is read too early or too late
+// within its block, or if two blocks would have to overlap. The cost is one sort.
 #pragma once
 
 #include <cstdint>
@@ -16,29 +17,29 @@ namespace check {
 
 struct Access {
   enum class What : std::uint8_t {
-    read,    // found `from`
-    write,   // left `to` behind
-    swap,    // found `from` and left `to`, which is another
-    refuse,  // did not find `from`
+    read,    // read `from`
+    write,   // wrote `to`
+    swap,    // read `from` and wrote a different value `to`
+    refuse,  // found a value other than `from`
   };
   What what;
   std::uint32_t from;
   std::uint32_t to;
   std::int64_t call;
-  std::int64_t ret;  // kNever: it may have happened, or not
+  std::int64_t ret;  // kNever if the outcome is unknown
 };
 
-// Accesses that fit no order, whatever else happened: the first of them contradicts the others.
+// Accesses that have no valid order, whatever else happened. The first contradicts the others.
 struct Clash {
   std::vector<std::uint32_t> accesses;
 };
 struct InOrder {};
-// A value is written twice, or a refusal allows of no quick answer.
-struct CantTell {};
-using ValueOrder = base::Variant<InOrder, Clash, CantTell>;
+// A value is written twice, or a refusal cannot be decided quickly.
+struct Inconclusive {};
+using ValueOrder = base::Variant<InOrder, Clash, Inconclusive>;
 
-// Value 0 is there at first; all are below `values`. `in_turn`: each value is known to stand right behind the
-// one below it.
-ValueOrder order_values(std::span<const Access> accesses, std::uint32_t values, bool in_turn = false);
+// Value 0 is the initial value, and all values are below `values`. `consecutive` means that each value is
+// known to follow the next lower one directly.
+ValueOrder order_values(std::span<const Access> accesses, std::uint32_t values, bool consecutive = false);
 
 }  // namespace check

@@ -9,8 +9,8 @@ namespace check {
 
 namespace {
 
-// What was called after the stuck return can't be the cause. Nor can what returned after it: what would have
-// explained that, a release say, may be among what is left out.
+// Operations called after the stuck return cannot be the cause, and are dropped. Operations that returned
+// after it are loosened, because their explanation, such as a release, may have been dropped.
 std::vector<Item> up_to(std::span<const Item> items, const Operation& stuck) {
   std::vector<Item> kept;
   for (auto item : items) {
@@ -30,21 +30,21 @@ History firm(const std::vector<Item>& items) {
   return core;
 }
 
-// As a replay tells times; places in a recorded log as they are.
-std::string moment(std::int64_t ns) {
+// Formats a time as a replay does. Small numbers are positions in a recorded log and stay as they are.
+std::string time_text(std::int64_t ns) {
   if (ns < 1'000'000) return std::to_string(ns);
   auto micros = std::to_string(ns / 1'000 % 1'000'000);
   return std::to_string(ns / 1'000'000'000) + "." + std::string(6 - micros.size(), '0') + micros + "s";
 }
 
-std::string told(const Operation& operation) {
+std::string describe_call(const Operation& operation) {
   std::string text = "client " + std::to_string(operation.client) + "'s " + describe(operation.op);
-  if (operation.ret) text += " returned \"" + describe(operation.ret) + "\" at " + moment(*operation.end);
+  if (operation.ret) text += " returned \"" + describe(operation.ret) + "\" at " + time_text(*operation.end);
   return text;
 }
 
 NotLinearizable contradiction(const std::string& key, const Operation& stuck, History core) {
-  std::string why = key + ": " + told(stuck);
+  std::string why = key + ": " + describe_call(stuck);
   std::vector<const Operation*> others;
   for (const auto& operation : core) {
     if (!(operation == stuck)) others.push_back(&operation);
@@ -52,7 +52,7 @@ NotLinearizable contradiction(const std::string& key, const Operation& stuck, Hi
   if (others.empty()) {
     why += ", which no order of the operations allows";
   } else if (others.size() == 1) {
-    why += ", which contradicts that " + told(*others.front());
+    why += ", which contradicts that " + describe_call(*others.front());
   } else {
     why += ", which fits no order together with " + std::to_string(others.size()) + " other operations";
   }
@@ -71,15 +71,15 @@ NotLinearizable explain(const std::string& key, std::span<const Item> items, con
     std::ranges::stable_sort(core, {}, &Operation::start);
     return contradiction(key, stuck, std::move(core));
   }
-  // Loose ones may explain more than they did: then the whole history is what can't be ordered.
+  // Loosened operations may make the prefix orderable. The whole history is then used instead.
   auto early = up_to(items, stuck);
-  const auto alone = judge(early, model, Budget{});
-  const auto shrunk = shrink(base::holds_alternative<Unorderable>(alone.found)
+  const auto prefix = judge(early, model, Budget{});
+  const auto shrunk = shrink(base::holds_alternative<Unorderable>(prefix.found)
                                  ? std::move(early)
                                  : std::vector<Item>(items.begin(), items.end()),
                              model);
-  const auto judged = judge(shrunk, model, Budget{});
-  const auto* still = base::get_if<Unorderable>(&judged.found);
+  const auto result = judge(shrunk, model, Budget{});
+  const auto* still = base::get_if<Unorderable>(&result.found);
   return contradiction(key, still ? *shrunk[still->item].operation : stuck, firm(shrunk));
 }
 

@@ -1,4 +1,4 @@
-// Why the operations on a key fit no order: as few of them as were found to be enough.
+// Builds a small counterexample from the operations on a key that have no valid order.
 #pragma once
 
 #include <span>

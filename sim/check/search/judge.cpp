@@ -28,12 +28,12 @@ std::optional<Found> judge_by_values(std::span<const Item> items, Model model) {
     access.call *= 2;
     if (access.ret != kNever) access.ret = std::max(access.call, access.ret * 2 - 1);
   }
-  if (base::holds_alternative<InOrder>(order_values(accesses->all, accesses->values, accesses->in_turn)))
+  if (base::holds_alternative<InOrder>(order_values(accesses->all, accesses->values, accesses->consecutive)))
     return Ordered{};
   for (auto& access : accesses->all) {
     if (access.ret != kNever) access.ret += access.ret & 1;
   }
-  const auto order = order_values(accesses->all, accesses->values, accesses->in_turn);
+  const auto order = order_values(accesses->all, accesses->values, accesses->consecutive);
   const auto* clash = base::get_if<Clash>(&order);
   if (!clash) return std::nullopt;
   std::vector<std::uint32_t> core;

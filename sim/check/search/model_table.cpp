@@ -37,7 +37,7 @@ bool fits_lock(const Operation& operation) {
   return LockModel::fits(operation) || OnceModel::fits(operation);
 }
 
-// A lock, or its status record alone.
+// Handles a name that is used only as a lock or only as a status record.
 std::optional<Accesses> accesses_of_name(std::span<const Item> items) {
   auto accesses = accesses_of_lock(items);
   return accesses ? std::move(accesses) : accesses_of_record(items);

@@ -1,4 +1,4 @@
-// The models that there are, a row each.
+// The table of all models.
 #pragma once
 
 #include <optional>
@@ -12,10 +12,10 @@ namespace check {
 struct ModelKind {
   Model model;
   const char* name;
-  // Whether the operation and its outcome belong to the model.
+  // Returns whether the operation and its outcome belong to the model.
   bool (*fits)(const Operation& operation);
   Judged (*search)(std::span<const Item> items, const Budget& budget);
-  // As a register, where the values tell the order; nullptr: never.
+  // Translates the items into register accesses if their values determine the order. It may be nullptr.
   std::optional<Accesses> (*accesses)(std::span<const Item> items);
 };
 

@@ -10,9 +10,9 @@ namespace check {
 
 namespace {
 
-using KeySet = std::vector<std::string_view>;  // in their order
+using KeySet = std::vector<std::string_view>;  // sorted
 
-// What transactions did to some of their keys. Where the whole has an order, this has it, too.
+// Transactions restricted to some of their keys. If the whole has a valid order, so has the projection.
 class Projection {
  public:
   Projection(std::span<const Item> transactions, const KeySet& keys) {
@@ -27,12 +27,12 @@ class Projection {
   Projection(const Projection&) = delete;
   Projection& operator=(const Projection&) = delete;
 
-  // False also where that took too long to find out.
+  // Returns false also if the budget runs out.
   bool is_unorderable() const {
     const Budget budget{100'000 + 8 * items_.size(), std::uint64_t{1} << 30};
     return base::holds_alternative<Unorderable>(judge(items_, Model::txn, budget).found);
   }
-  // Requires that it is unorderable.
+  // Requires is_unorderable().
   Unorderable core() const {
     const auto shrunk = shrink(items_, Model::txn);
     Unorderable found{0, {}};
@@ -41,7 +41,7 @@ class Projection {
       if (shrunk[i].loose) continue;
       found.core.push_back(origins_[i]);
       const auto& end = shrunk[i].operation->end;
-      // Before it returned nothing was wrong.
+      // The violation appears only with the last return.
       if (end && *end >= last) last = *end, found.item = origins_[i];
     }
     return found;
@@ -59,7 +59,7 @@ class Projection {
     const auto* differs = outcome<ValueDiffers>(whole);
     if (committed) part.ret = Committed{among(committed->ops)};
     if (differs && has(differs->key)) part.ret = *differs;
-    // It did nothing, for a reason that lies elsewhere.
+    // The transaction had no effect, because of a key outside the projection.
     if (differs && !has(differs->key)) part.op = Txn(), part.ret = Committed();
     return part;
   }
@@ -69,7 +69,7 @@ class Projection {
   std::vector<Item> items_;
 };
 
-// Each with the transactions that have it.
+// Maps each key to the transactions that use it.
 std::map<std::string_view, std::vector<std::uint32_t>> keys_of(std::span<const Item> transactions) {
   std::map<std::string_view, std::vector<std::uint32_t>> keys;
   const auto add = [&](std::string_view key, std::uint32_t i) {
@@ -100,7 +100,7 @@ std::optional<Unorderable> clash_on_one_key(std::span<const Item> transactions) 
   return std::nullopt;
 }
 
-// Leaves out keys as long as no order is found.
+// Removes keys for as long as the rest still has no valid order.
 Unorderable clash_on_several_keys(std::span<const Item> transactions) {
   KeySet keys;
   for (const auto& [key, numbers] : keys_of(transactions)) keys.push_back(key);

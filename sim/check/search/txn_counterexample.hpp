@@ -1,4 +1,4 @@
-// Why transactions fit no order: as few of them as were found to be enough.
+// Finds a small set of transactions that have no valid order.
 #pragma once
 
 #include <optional>
@@ -8,10 +8,10 @@
 
 namespace check {
 
-// What fits no order on some key by itself, whatever happened to the others; nothing: no such key was found.
+// Returns transactions that have no valid order on a single key, or nullopt if no such key is found.
 std::optional<Unorderable> clash_on_one_key(std::span<const Item> transactions);
 
-// Requires that there is no order of them.
+// Requires that the transactions have no valid order.
 Unorderable clash_on_several_keys(std::span<const Item> transactions);
 
 }  // namespace check

@@ -1,4 +1,4 @@
-// Values that stand elsewhere, for what most operations have as it is by default or share with others.
+// Out-of-line storage for fields that most operations leave at their default or share with others.
 #pragma once
 
 #include <memory>
@@ -7,7 +7,7 @@
 
 namespace check {
 
-// A value behind a pointer; copied with it.
+// A heap-allocated value with value semantics.
 template <class T>
 class Boxed {
  public:
@@ -34,10 +34,10 @@ class Boxed {
     return value;
   }
 
-  std::unique_ptr<T> value_;  // nullptr: as T{}
+  std::unique_ptr<T> value_;  // nullptr represents T{}
 };
 
-// A value that copies have in common, or none.
+// An optional immutable value that copies share.
 template <class T>
 class Shared {
  public:

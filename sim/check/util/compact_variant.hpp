@@ -1,6 +1,5 @@
-// A variant as small as its small alternatives: a large one stands elsewhere, and nowhere if it is as it is
-// by default. Used as a std::variant, through get_if(), get(), holds_alternative() and visit() of this
-// namespace.
+// A variant that is only as large as its small alternatives. A large alternative is stored on the heap, or
+// not at all if it has its default value. get_if(), get(), holds_alternative() and visit() below give access.
 #pragma once
 
 #include <concepts>
@@ -36,7 +35,7 @@ class CompactVariant {
   bool holds() const {
     return base::holds_alternative<Stored<T>>(value_);
   }
-  // The alternative if it is this one, else nullptr.
+  // Returns nullptr if the variant holds another alternative.
   template <class T>
   const T* find() const {
     return value_of(base::get_if<Stored<T>>(&value_));
@@ -52,7 +51,7 @@ class CompactVariant {
   }
 
  private:
-  // `stored`: nullptr where it is another alternative.
+  // `stored` is nullptr if the variant holds another alternative.
   template <class S>
   static auto value_of(S* stored) -> decltype(&**stored) requires(!has<std::remove_const_t<S>>) {
     return stored ? &**stored : nullptr;

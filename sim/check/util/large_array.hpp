@@ -1,6 +1,6 @@
-// Arrays with an element an operation. Of a million operations they take so many pages that the first touch
-// of each costs more than judging what is in it. So a large one is asked of std::pmr::get_default_resource(),
-// in whole huge pages: a program may have such pages given (cli/common/huge_pages.hpp).
+// Arrays with one element per operation. With a million operations, the page faults cost more than the check
+// itself. Large arrays are therefore allocated from std::pmr::get_default_resource() in multiples of the huge
+// page size, so that a program can supply huge pages (cli/common/huge_pages.hpp).
 #pragma once
 
 #include <cstddef>

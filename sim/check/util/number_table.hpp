@@ -1,4 +1,4 @@
-// Numbers ids such as clients and tokens in the order of their coming.
+// Assigns consecutive numbers to ids, such as clients and tokens, in order of first appearance.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// A number that may be missing, in no more room than the number: a std::optional takes twice as much.
+// An optional number that is no larger than the number. std::optional would double the size.
 #pragma once
 
 #include <compare>
@@ -7,7 +7,7 @@
 
 namespace check {
 
-// `kNone` stands for a missing one; who assigns it gets its neighbour.
+// `kNone` represents a missing number. Assigning that value stores `kNeighbour` instead.
 template <class T, T kNone, T kNeighbour>
 class OptionalNumber {
  public:

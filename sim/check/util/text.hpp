@@ -1,4 +1,4 @@
-// Texts of a history, of which there are millions: in 16 bytes, a short one without an allocation.
+// A 16-byte string for histories, which hold millions of them. Short strings need no allocation.
 #pragma once
 
 #include <array>
@@ -32,7 +32,7 @@ class Text {
   }
   template <PlainText T>
   Text(const T& text) : Text(std::string_view(text)) {}
-  // A long one stays where it is, and must outlive this text; copies have their own.
+  // A long string is not copied and must outlive the result. Copies of the result own their characters.
   static Text borrowed(std::string_view text) {
     if (text.size() <= kNear) return text;
     Text borrower;
@@ -57,7 +57,7 @@ class Text {
     if (size_ == kFar) delete[] far().data();
   }
 
-  // Touches none of its characters: those of a long one may be in no cache.
+  // Does not read the characters, which for a long string may not be in the CPU cache.
   std::string_view view() const { return is_far() ? far() : std::string_view(near_.data(), size_); }
   std::size_t size() const { return view().size(); }
   bool empty() const { return size_ == 0; }
@@ -82,7 +82,7 @@ class Text {
 
   bool is_far() const { return size_ >= kBorrowed; }
 
-  // Where a long one stands, and its size in the six bytes behind.
+  // A long string is stored as a pointer followed by a six-byte size.
   std::string_view far() const {
     const char* at = nullptr;
     std::uint32_t size = 0;
@@ -102,10 +102,10 @@ class Text {
   }
 
   alignas(char*) std::array<char, kNear> near_ = {};
-  std::uint8_t size_ = 0;  // kFar, kBorrowed: it stands elsewhere; kNil: of a Value without one
+  std::uint8_t size_ = 0;  // kFar, kBorrowed: stored out of line; kNil: a nil Value
 };
 
-// A register's content; nothing: nil.
+// The content of a register: a string or nil.
 class Value {
  public:
   Value() { text_.size_ = Text::kNil; }

@@ -1,4 +1,4 @@
-// Numbers texts in the order of their coming. The texts must outlive it.
+// Assigns consecutive numbers to strings in order of first appearance. The strings must outlive the table.
 #pragma once
 
 #include <bit>
@@ -16,10 +16,10 @@ class TextTable {
   static constexpr std::uint32_t none = ~std::uint32_t{0};
 
   TextTable() = default;
-  // With room for so many.
+  // Reserves capacity for `count` strings.
   explicit TextTable(std::size_t count) : slots_(std::bit_ceil(2 * count + 2)) { entries_.reserve(count); }
 
-  // Its number, and whether it is new.
+  // Returns the string's number and whether it is new.
   std::pair<std::uint32_t, bool> add(std::string_view text) {
     if ((entries_.size() + 1) * 2 > slots_.size()) grow();
     const Entry entry(text);
@@ -35,7 +35,7 @@ class TextTable {
     const Entry entry(text);
     return slots_[find_slot(entry, entry.hash())].number;
   }
-  // `likely`: the number that it has, if any, more often than not.
+  // `likely` is a guess of the number, which is tried first.
   std::uint32_t find(std::string_view text, std::uint32_t likely) const {
     return likely < size() && entries_[likely] == Entry(text) ? likely : find(text);
   }
@@ -43,7 +43,7 @@ class TextTable {
   std::uint32_t size() const { return static_cast<std::uint32_t>(entries_.size()); }
 
  private:
-  // With its first and its last characters: they are all of a short text, which may itself be in no cache.
+  // Caches the first and last characters. They cover a short string completely, which avoids a cache miss.
   struct Entry {
     std::string_view text;
     std::uint64_t first;
@@ -77,7 +77,8 @@ class TextTable {
     std::memcpy(&word, from, sizeof word);
     return word;
   }
-  // Of less than 8 characters all, some of them twice: so that no load waits for stores of single bytes.
+  // Packs all characters of a string shorter than 8, some of them twice, so that no load stalls on
+  // single-byte stores.
   static std::uint64_t first_word(std::string_view text) {
     const char* const end = text.data() + text.size();
     if (text.size() >= 8) return load<std::uint64_t>(text.data());
@@ -88,10 +89,11 @@ class TextTable {
 
   struct Slot {
     std::uint32_t number = none;
-    std::uint32_t code = 0;  // the lower half of the text's: most texts that differ need no look at them
+    // The low half of the hash, which rejects most other strings without reading them.
+    std::uint32_t code = 0;
   };
 
-  // By the highest bits: a difference in a text's last characters shows in no others.
+  // Uses the highest bits, because only they depend on the last characters of a string.
   std::size_t first_slot(std::uint64_t code) const { return code >> (64 - std::countr_zero(slots_.size())); }
   std::size_t find_slot(const Entry& entry, std::uint64_t code) const {
     auto at = first_slot(code);

@@ -1,4 +1,4 @@
-// Moments of a history, in nanoseconds.
+// Timestamps of a history, in nanoseconds.
 #pragma once
 
 #include <cstdint>
@@ -7,9 +7,9 @@
 namespace check {
 
 constexpr std::int64_t kNever = std::numeric_limits<std::int64_t>::max();
-constexpr std::int64_t kEver = std::numeric_limits<std::int64_t>::min();  // at any time
+constexpr std::int64_t kEver = std::numeric_limits<std::int64_t>::min();  // before all times
 
-// By a clock that runs fast by at most one part in a thousand.
+// Returns the earliest end of a timer of `ms` on a clock that runs fast by at most 0.1%.
 inline std::int64_t after(std::int64_t start, std::uint64_t ms) {
   if (start == kEver) return start;
   if (ms > static_cast<std::uint64_t>(kNever / 1'000'000)) return kNever;

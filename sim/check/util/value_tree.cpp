@@ -5,7 +5,7 @@
 
 namespace check {
 
-// Node 0 has zeros only, on every level.
+// Node 0 holds only zeros and serves every level.
 ValueTree::ValueTree(std::uint64_t keys) : nodes_(kWidth) {
   while (keys > kWidth) keys = (keys + kWidth - 1) >> kBits, top_ += kBits;
   nodes_.insert(std::array<std::uint64_t, kWidth>{});

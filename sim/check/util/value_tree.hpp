@@ -1,7 +1,7 @@
-// The values of any number of keys as one number: where the numbers are equal, all values are.
+// Represents the values of any number of keys as one number. Equal numbers mean equal values.
 //
-// A tree of nodes that are never written again and stand there once each, so that a state shares with others
-// what it has in common with them: a change costs a node a level, however many keys there are.
+// The nodes of the tree are immutable and hash-consed, so states share their common parts. An update costs
+// one node per level.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@ class ValueTree {
   using Root = std::uint64_t;
   static constexpr Root kEmpty = 0;  // all values are 0
 
-  // For keys below this.
+  // All keys must be below `keys`.
   explicit ValueTree(std::uint64_t keys);
 
   std::uint64_t value(Root root, std::uint64_t key) const;
@@ -30,7 +30,7 @@ class ValueTree {
   std::uint64_t with(std::uint64_t node, std::uint64_t key, std::uint64_t value, unsigned shift);
 
   RowSet nodes_;
-  unsigned top_ = 0;  // by how much a key is shifted at the root
+  unsigned top_ = 0;  // the shift of a key at the root
 };
 
 }  // namespace check

@@ -1,4 +1,4 @@
-// Variables of this process's environment.
+// Reads environment variables.
 #pragma once
 
 #include <cstdlib>
@@ -6,7 +6,7 @@
 
 namespace cli {
 
-// Empty: it is not set, or to nothing.
+// Returns "" if the variable is unset or empty.
 inline std::string environment(const char* name) {
   const char* value = std::getenv(name);
   return value ? value : "";

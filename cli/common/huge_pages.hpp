@@ -1,5 +1,5 @@
-// Memory for what takes many megabytes, in pages of two where the system gives them on request: the first
-// touch of a page is dear on a virtual machine.
+// A memory resource for large arrays that asks the system for 2 MiB pages. Page faults are expensive on a
+// virtual machine.
 #pragma once
 
 #include <cstddef>
@@ -14,7 +14,7 @@ class HugePages final : public std::pmr::memory_resource {
   void* do_allocate(std::size_t bytes, std::size_t alignment) override {
     void* at = ::operator new(bytes, std::align_val_t(alignment));
 #ifdef MADV_HUGEPAGE
-    // Where it fails the pages are small ones.
+    // If this fails, normal pages are used.
     madvise(at, bytes, MADV_HUGEPAGE);
 #endif
     return at;
@@ -27,8 +27,8 @@ class HugePages final : public std::pmr::memory_resource {
   }
 };
 
-// For all that asks the default resource from now on. What std::pmr::new_delete_resource() gave before may be
-// given back to it.
+// Installs HugePages as the default resource. It can also free memory that std::pmr::new_delete_resource()
+// allocated earlier.
 inline void use_huge_pages() {
   static HugePages pages;
   std::pmr::set_default_resource(&pages);

@@ -35,7 +35,7 @@ void SignalState::restore() const {
 void take_over_process() {
   stdout_closed = is_closed(STDOUT_FILENO);
   for (const int fd : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
-    // The lowest free number is the one that is missing.
+    // open() returns the lowest free descriptor, which is the closed one.
     const int direction = fd == STDIN_FILENO ? O_WRONLY : O_RDONLY;
     if (is_closed(fd)) [[maybe_unused]]
       const int opened = ::open("/dev/null", direction | O_CLOEXEC);

@@ -1,4 +1,4 @@
-// What a process inherits that would mislead it, and what a command started by it is to inherit in turn.
+// Normalises the state that a process inherits, and saves it for the commands that the process starts.
 #pragma once
 
 #include <array>
@@ -6,7 +6,7 @@
 
 namespace cli {
 
-// How signals are treated: dispositions and the mask.
+// The signal dispositions and the signal mask.
 class SignalState {
  public:
   static SignalState now();
@@ -17,15 +17,15 @@ class SignalState {
   sigset_t mask_{};
 };
 
-// First in main(). Closed standard files are opened, so that no other file gets their numbers: reading and
-// writing fail as before, and whatever is executed later finds them closed. An ignored SIGCHLD, which would
-// take the status of children away, has its default again.
+// main() calls this first. Closed standard descriptors are opened, so that no other file gets their numbers;
+// reading and writing still fail, and executed programs find them closed. An ignored SIGCHLD is reset to its
+// default, because it would discard the exit status of children.
 void take_over_process();
 
-// As it was before take_over_process().
+// Returns the state from before take_over_process().
 const SignalState& inherited_signals();
 
-// Whether standard output was closed when this process began.
+// Returns whether standard output was closed when this process started.
 bool stdout_was_closed();
 
 }  // namespace cli

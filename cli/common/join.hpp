@@ -1,4 +1,4 @@
-// Words in one line.
+// Joins strings with a separator.
 #pragma once
 
 #include <string>
@@ -6,9 +6,9 @@
 
 namespace cli {
 
-inline std::string join(const std::vector<std::string>& words, const char* between = " ") {
+inline std::string join(const std::vector<std::string>& parts, const char* separator = " ") {
   std::string out;
-  for (const auto& word : words) out += (out.empty() ? "" : between) + word;
+  for (const auto& part : parts) out += (out.empty() ? "" : separator) + part;
   return out;
 }
 

@@ -1,4 +1,4 @@
-// Any text as text, in XML and HTML, also within an attribute.
+// Escapes text for XML and HTML, including attribute values.
 #pragma once
 
 #include <string>
@@ -6,7 +6,7 @@
 
 namespace cli {
 
-// A character that XML 1.0 can't hold, however written, becomes U+FFFD; so do bytes that are no UTF-8.
+// Invalid UTF-8 and characters that XML 1.0 cannot represent become U+FFFD.
 std::string markup(std::string_view text);
 
 }  // namespace cli

@@ -9,7 +9,7 @@
 namespace cli {
 namespace {
 
-// /proc/self names the reader by its number in the namespace that was mounted.
+// /proc/self gives the reader's pid in the namespace of the mount.
 bool shows_this_process(int folder) {
   char pid[24] = {};
   return ::readlinkat(folder, "self", pid, sizeof pid - 1) > 0 && std::atoi(pid) == ::getpid();
@@ -22,8 +22,8 @@ int open_mounted() {
   return -1;
 }
 
-// A mount of its own, attached nowhere: root may have one. By number: glibc 2.36 has these calls, but its
-// headers for them and the kernel's exclude each other.
+// Creates a detached mount, which root may do. The system calls are made by number, because the headers of
+// glibc 2.36 for them conflict with the kernel's.
 int mount_detached() {
   const int context = static_cast<int>(::syscall(SYS_fsopen, "proc", FSOPEN_CLOEXEC));
   if (context < 0) return -1;

@@ -1,10 +1,10 @@
-// The proc file system as this process's own PID namespace has it.
+// Opens the proc file system of this process's PID namespace.
 #pragma once
 
 namespace cli {
 
-// Its folder's descriptor, closed on exec. -1: /proc is not there or shows other processes than this one, as
-// in some chroots and containers, and this process may not mount one for itself.
+// Returns a close-on-exec descriptor of its root. Returns -1 if /proc is missing or belongs to another
+// namespace, as in some chroots and containers, and this process may not mount its own.
 int procfs();
 
 }  // namespace cli

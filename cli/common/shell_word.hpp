@@ -1,11 +1,11 @@
-// Commands that a person copies into a shell.
+// Quoting for commands that a user copies into a shell.
 #pragma once
 
 #include <string>
 
 namespace cli {
 
-// One word of such a command: in single quotes where a shell would not take it as it stands.
+// Returns `text` as one shell word, in single quotes if necessary.
 std::string shell_word(const std::string& text);
 
 }  // namespace cli

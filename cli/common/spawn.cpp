@@ -24,7 +24,7 @@ struct Pipe {
   }
 };
 
-// 0: it was closed without a word.
+// Returns 0 if the pipe is closed without data.
 int read_int(int fd) {
   int number = 0;
   while (::read(fd, &number, sizeof number) < 0 && errno == EINTR) {
@@ -32,7 +32,8 @@ int read_int(int fd) {
   return number;
 }
 
-[[noreturn]] void become(const Spawn& what, std::vector<char*>& arguments, const Pipe& start, int report) {
+[[noreturn]] void exec_child(const Spawn& what, std::vector<char*>& arguments, const Pipe& start,
+                             int report) {
   ::close(start.in);
   read_int(start.out);
   for (const auto& entry : what.environment) ::putenv(const_cast<char*>(entry.c_str()));
@@ -56,7 +57,7 @@ Spawned spawn(const Spawn& what) {
     return {0, error};
   }
   const pid_t pid = ::fork();
-  if (pid == 0) become(what, arguments, start, report.in);
+  if (pid == 0) exec_child(what, arguments, start, report.in);
   int error = pid < 0 ? errno : 0;
   if (pid > 0 && what.in_parent) what.in_parent();
   start.close();

@@ -1,4 +1,4 @@
-// From fork to exec.
+// Starts a command with fork and exec.
 #pragma once
 
 #include <functional>
@@ -10,15 +10,15 @@ namespace cli {
 
 struct Spawn {
   std::vector<std::string> command;
-  std::vector<std::string> environment = {};  // NAME=value, over what is inherited; NAME: taken away
-  // In this process, when the child is there and before it goes on.
+  std::vector<std::string> environment = {};  // NAME=value overrides a variable; NAME removes it
+  // Runs in the parent after the fork, before the child continues.
   std::function<void()> in_parent = {};
-  // In the child, last before it executes the command.
+  // Runs in the child just before exec.
   std::function<void()> in_child = {};
 };
 struct Spawned {
   pid_t pid = 0;
-  int error = 0;  // the errno of fork or exec; then there is no child
+  int error = 0;  // the errno of fork or exec; if set, there is no child
 };
 Spawned spawn(const Spawn& what);
 

@@ -13,7 +13,7 @@
 namespace cli {
 namespace {
 
-// A link stays one: what it leads to is written.
+// A symbolic link is kept, and its target is written.
 std::string target_of(const std::string& path) {
   std::error_code error;
   const auto target = std::filesystem::canonical(path, error);
@@ -47,7 +47,7 @@ base::Status StagedFile::finish() {
   return base::Done{};
 }
 
-// A full quota may be told no sooner than here.
+// An exceeded disk quota may be reported only by close().
 void StagedFile::close() {
   const int fd = std::exchange(fd_, -1);
   if (fd >= 0 && ::close(fd) != 0 && error_ == 0) error_ = errno;
@@ -56,7 +56,7 @@ void StagedFile::close() {
 base::Status StagedFile::put_in_place(bool replace) {
   const unsigned flags = replace ? 0 : RENAME_NOREPLACE;
   int failed = ::renameat2(AT_FDCWD, staged_.c_str(), AT_FDCWD, target_.c_str(), flags);
-  // Some file systems know no flags.
+  // Some file systems do not support the flags.
   if (failed != 0 && errno == EINVAL) failed = std::rename(staged_.c_str(), target_.c_str());
   exists_ = failed != 0;
   if (!exists_) return base::Done{};

@@ -1,4 +1,4 @@
-// A file that is there whole or not at all: written beside its place, and renamed once it is on the disk.
+// Writes a file atomically: it writes a temporary file beside the target, syncs it and renames it.
 #pragma once
 
 #include <string>
@@ -10,19 +10,19 @@ namespace cli {
 
 class StagedFile {
  public:
-  // Made at once. `mode` as of open(2).
+  // Creates the temporary file. `mode` is as in open(2).
   StagedFile(const std::string& path, unsigned mode);
   StagedFile(const StagedFile&) = delete;
   StagedFile& operator=(const StagedFile&) = delete;
-  // What was not put in its place is gone.
+  // Removes the temporary file unless it was renamed.
   ~StagedFile();
 
   void write(std::string_view text);
-  // Whether everything so far has gone well; from the first failure on nothing is written.
+  // Syncs and closes the file, and returns the first error. Nothing is written after an error.
   base::Status finish();
-  // Behind finish(). `replace`: else a file that is there stays, and this fails.
+  // Requires finish(). Unless `replace` is set, this fails if the target exists and leaves it unchanged.
   base::Status put_in_place(bool replace);
-  // What was put in place survives a loss of power after this.
+  // Makes the rename durable.
   void sync_folder() const;
 
  private:
@@ -34,7 +34,7 @@ class StagedFile {
   std::string staged_;
   int fd_;
   bool exists_;
-  int error_ = 0;  // of errno
+  int error_ = 0;  // an errno value
 };
 
 }  // namespace cli

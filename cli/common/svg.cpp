@@ -8,10 +8,10 @@ namespace cli::svg {
 
 namespace {
 
-// Of the page's pictures: 12 px, sans-serif. Wider than most letters are.
+// The charts use 12 px sans-serif. Most letters are narrower than this.
 constexpr int kLetter = 7;
-// Of a bar that is wider than a screen some label is to be seen.
-constexpr int kAgain = 480;
+// The label repeats at this distance, so that one is visible on a bar that is wider than the screen.
+constexpr int kRepeatDistance = 480;
 
 std::string attribute(const char* name, int value) {
   return std::string(" ") + name + "=\"" + std::to_string(value) + "\"";
@@ -69,12 +69,13 @@ std::string curve(const std::vector<std::pair<int, int>>& points, const std::str
 
 std::string bar(const Box& box, const std::string& classes, const std::string& label,
                 const std::string& title) {
-  constexpr int kWorthIt = 4 * kLetter;
+  constexpr int kLabelledWidthMin = 4 * kLetter;
   auto drawn = rect(box, classes, title);
-  const auto room = (box.width - 6) / kLetter;
-  if (box.width < kWorthIt && width_of(label) > box.width) return drawn;
-  const auto shown = cut(label, static_cast<std::size_t>(std::max(1, room)));
-  for (int x = 0; x == 0 || x + width_of(label) < box.width; x += std::max(kAgain, 2 * width_of(label)))
+  const auto letters_max = (box.width - 6) / kLetter;
+  if (box.width < kLabelledWidthMin && width_of(label) > box.width) return drawn;
+  const auto shown = cut(label, static_cast<std::size_t>(std::max(1, letters_max)));
+  for (int x = 0; x == 0 || x + width_of(label) < box.width;
+       x += std::max(kRepeatDistance, 2 * width_of(label)))
     drawn += text(box.x + x + 4, box.y + box.height / 2 + 4, "on " + classes, shown);
   return drawn;
 }

@@ -1,4 +1,4 @@
-// Parts of a picture within a page.
+// SVG elements for the charts in HTML reports.
 #pragma once
 
 #include <string>
@@ -14,17 +14,17 @@ struct Box {
   int height = 0;
 };
 
-// `classes` are the page's own words; `title` is any text, shown where a pointer rests; empty: none.
+// `classes` are trusted CSS class names. `title` is arbitrary text for a tooltip; empty means none.
 std::string rect(const Box& box, const std::string& classes, const std::string& title = "");
 std::string text(int x, int y, const std::string& classes, const std::string& text);
 std::string line(int x1, int y1, int x2, int y2, const std::string& classes, const std::string& title = "");
-// A box with a text in it: cut where it doesn't fit, left out where hardly anything would, and repeated along
-// a long one.
+// Returns a labelled box. The label is truncated to fit, omitted if hardly any of it fits, and repeated along
+// a wide box.
 std::string bar(const Box& box, const std::string& classes, const std::string& label,
                 const std::string& title);
-// Through all of them; from left to right.
+// Returns a polyline through the points, from left to right.
 std::string curve(const std::vector<std::pair<int, int>>& points, const std::string& classes);
-// About what a label takes.
+// Returns the approximate width of a label in pixels.
 int width_of(const std::string& label);
 
 }  // namespace cli::svg

@@ -1,4 +1,4 @@
-// write(2) until nothing is left.
+// Calls write(2) until all bytes are written.
 #pragma once
 
 #include <cerrno>
@@ -7,7 +7,7 @@
 
 namespace cli {
 
-// False, with errno: not all of it could be written.
+// Returns false and sets errno on failure.
 inline bool write_all(int fd, std::string_view text) {
   while (!text.empty()) {
     const auto n = ::write(fd, text.data(), text.size());

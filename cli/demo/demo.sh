@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# demo.sh: the founding story with real processes and `lockctl once` alone: five servers, ten clients that all want to
-# upload the same file. The leader is killed in the middle, then the one that uploads. Expects lockd and lockctl in PATH.
+# demo.sh: runs the introductory scenario with real processes and only `lockctl once`. Five servers run, and ten clients
+# all try to upload the same file. The leader is killed during the upload, and then the uploading client. Expects lockd
+# and lockctl in PATH.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 for program in lockd lockctl; do
@@ -23,10 +24,10 @@ start=${EPOCHREALTIME/./}
 clock() { local us=$((${EPOCHREALTIME/./} - start)); printf '%2d.%03d s' $((us / 1000000)) $((us / 1000 % 1000)); }
 tell() { printf '%s  %s\n' "$(clock)" "$*"; }
 headline() { printf '\n%s%s%s\n' "$bold" "$*" "$plain"; }
-# All processes below one, itself first.
+# Prints a process and all its descendants.
 tree_of() { local p; echo "$1"; for p in $(cat /proc/"$1"/task/*/children 2>/dev/null); do tree_of "$p"; done; }
 gone() { ! kill -0 "$1"; }
-# until_true SECONDS COMMAND…: waits for it, looking every 20 ms.
+# until_true SECONDS COMMAND…: polls COMMAND every 20 ms until it succeeds.
 until_true() {
   local left=$(($1 * 50)); shift
   until "$@" >/dev/null 2>&1; do ((left-- > 0)) || { tell "gave up waiting for: $*"; exit 1; }; sleep 0.02; done
@@ -39,14 +40,14 @@ lockctl -q dev up --servers 5 >/dev/null
 tell "five lockd serve on loopback; server $(leader) leads"
 mkdir target
 head -c 6M /dev/urandom >original
-# A client's word goes to the log with the time at which it was said.
+# `say` appends a client's message to the log, with a timestamp.
 cat >say <<'SAY'
 #!/bin/bash
 us=$((${EPOCHREALTIME/./} - START))
 printf '%2d.%03d s  client %s: %s\n' $((us / 1000000)) $((us / 1000 % 1000)) "$CLIENT" "$*" >>"$LOG"
 SAY
 chmod +x say
-# What each client runs: the job, once for all of them, and then what it has learned.
+# Each client runs the job through `lockctl once` and logs the outcome.
 cat >client <<CLIENT
 #!/bin/bash
 export CLIENT=\$1 SLOW=0.35
@@ -78,7 +79,7 @@ tell "server $(leader) leads now; the upload goes on under the same token"
 winner=$(sed -n 's/.*client \([0-9]*\): uploads, attempt 1.*/\1/p' log)
 sleep 0.5
 tell "${bold}kill -9 of client $winner and all it runs${plain}, in the middle of its upload; its lease ends by itself"
-# One of them may end by itself before the signal; the second attempt shows that the client is gone.
+# A process may exit before the signal arrives. The second attempt proves that the client is gone.
 kill -KILL $(tree_of "${clients[winner - 1]}") 2>/dev/null || true
 until_true 15 grep -q 'uploads, attempt 2' log
 for pid in "${clients[@]}"; do until_true 20 gone "$pid"; done

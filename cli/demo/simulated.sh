@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# simulated.sh: what demo.sh told, in the simulator; then what to type next. Expects lockctl and raftsim in PATH.
+# simulated.sh: runs the scenario of demo.sh in the simulator and suggests next commands. Expects lockctl and raftsim in
+# PATH.
 set -euo pipefail
 scenarios=$(cd "$(dirname "$0")/../../scenarios" && pwd)
 bold=$(tput bold 2>/dev/null || true) plain=$(tput sgr0 2>/dev/null || true)

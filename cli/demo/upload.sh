@@ -1,6 +1,6 @@
 #!/bin/sh
-# upload.sh FILE TARGET: uploads FILE to TARGET. What a user of `lockctl once` would write: nothing in it asks whether
-# somebody else is at it or was. The demo slows the copying down so that there is time to break things.
+# upload.sh FILE TARGET: uploads FILE to TARGET. This is what a user of `lockctl once` would write: it never checks for
+# other uploaders. The demo slows the copy down to leave time for faults.
 say "uploads, attempt $LOCKD_ATTEMPT, token $LOCKD_TOKEN"
 part=$2.part.$LOCKD_TOKEN
 : >"$part"
@@ -9,6 +9,6 @@ for piece in 0 1 2 3 4 5 6 7; do
   dd if="$1" of="$part" bs=$((size / 8)) skip=$piece seek=$piece count=1 conv=notrunc status=none
   sleep "${SLOW:-0}"
 done
-# Whoever has overslept its lease must not overwrite what a later one has written.
+# A client whose lease has expired must not overwrite the file of a later holder.
 lockctl fence target/token -- mv "$part" "$2" || exit
 echo "uploaded by client $CLIENT"

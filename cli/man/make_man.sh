@@ -1,11 +1,11 @@
 #!/bin/sh
-# make_man.sh PROGRAM: its manual page, made of what its --help says; of a program with verbs also theirs.
+# make_man.sh PROGRAM: prints a manual page generated from the --help of PROGRAM and of its verbs.
 set -eu
 program=$1
 name=$(basename "$program")
 date=2026-11-21
 
-# A backslash, and a dot or a quote that begins a line, mean something to roff.
+# Backslashes, and a dot or quote at the start of a line, are special in roff.
 literal() { sed -e 's/\\/\\e/g' -e "s/^\([.']\)/\\\\\&\1/" -e 's/-/\\-/g'; }
 block() { printf '.nf\n'; literal; printf '.fi\n'; }
 
@@ -17,7 +17,7 @@ printf '.SH NAME\n%s \\- %s\n' "$name" "$(printf %s "$about" | sed 's/\.$//' | l
 printf '.SH DESCRIPTION\n'
 printf '%s\n' "$help" | sed '1d' | sed -e '/./,$!d' | block
 
-# The verbs are the first words of the lines below the headline that tells them.
+# The verbs are the first words of the lines below their heading.
 verbs_of() { "$program" "$@" --help | awk '/^(Subcommands|Verbs|Commands):/ {on = 1; next} /^[^ ]/ {on = 0} on && /^  [a-z]/ {print $1}'; }
 verb() {
   printf '.SS "%s %s"\n' "$name" "$*"

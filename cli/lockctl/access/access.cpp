@@ -1,4 +1,4 @@
-// lockctl access: who one is to the cluster, and what its rules say.
+// lockctl access: shows the caller's account and the access rules.
 #include "cli/common/exit_code.hpp"
 #include "cli/common/join.hpp"
 #include "cli/common/table.hpp"
@@ -26,8 +26,8 @@ std::string left_of(const std::optional<lock::Millis>& left) {
   return *left == lock::Millis(0) ? "over" : format_rounded(*left);
 }
 
-std::string shown(const std::optional<std::uint64_t>& bound, std::uint64_t used) {
-  return bound ? std::to_string(used) + " of " + std::to_string(*bound) : "-";
+std::string shown(const std::optional<std::uint64_t>& limit, std::uint64_t used) {
+  return limit ? std::to_string(used) + " of " + std::to_string(*limit) : "-";
 }
 
 void print_policy(const lock::PolicyView& policy) {
@@ -38,7 +38,7 @@ void print_policy(const lock::PolicyView& policy) {
   std::vector<std::vector<std::string>> rules, keys, quotas, groups;
   for (const auto& [who, names] : policy.rules) {
     for (const auto& [pattern, rights] : names)
-      rules.push_back({shown_who(who), lock::to_string(rights), pattern});
+      rules.push_back({principal_text(who), lock::to_string(rights), pattern});
   }
   for (const auto& [group, accounts] : policy.groups)
     groups.push_back({"@" + group, cli::join(accounts, ", ")});

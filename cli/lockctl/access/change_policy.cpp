@@ -15,7 +15,7 @@ std::string read_pattern(const std::string& text, const Global& global) {
   return pattern;
 }
 
-std::string read_who(const std::string& text) {
+std::string read_principal(const std::string& text) {
   if (text == "everybody") return std::string(lock::kEverybody);
   const auto account = text.starts_with('@') ? text.substr(1) : text;
   if (const auto status = lock::check_account(account); !status)
@@ -23,7 +23,7 @@ std::string read_who(const std::string& text) {
   return text;
 }
 
-std::string shown_who(const std::string& who) {
+std::string principal_text(const std::string& who) {
   return who == lock::kEverybody ? "everybody" : who;
 }
 

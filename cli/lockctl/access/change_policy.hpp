@@ -1,4 +1,4 @@
-// What the verbs that change rules have in common.
+// Helpers for the verbs that change the access rules.
 #pragma once
 
 #include <functional>
@@ -11,20 +11,21 @@
 
 namespace lockctl {
 
-// Names as a rule has them: `deploy/` stands for all below it, nothing for all there are, each below the
-// namespace. Throws UsageError.
+// Parses the names of a rule, relative to the namespace: `deploy/` means all names below it, and "" means all
+// names. Throws UsageError.
 std::string read_pattern(const std::string& text, const Global& global);
-// An account, a @group, or `everybody`. Throws UsageError.
-std::string read_who(const std::string& text);
-std::string shown_who(const std::string& who);
+// Parses an account, a @group or `everybody`. Throws UsageError.
+std::string read_principal(const std::string& text);
+std::string principal_text(const std::string& who);
 // Throws UsageError.
 lock::Right read_right(const std::string& word);
 
 struct PolicyRequest {
   std::vector<lock::PolicyChange> changes;
-  std::string done;  // told when they are made
+  std::string done;  // printed on success
 };
-// Exit codes: 0 done, or so already; 1 refused; 120 nobody knows; 124 not in time.
+// The exit code is 0 if the change is made or was already in effect, 1 if it is refused, 120 if the outcome
+// is unknown and 124 on a timeout.
 int carry_out(const Global& global, const PolicyRequest& request);
 int change_policy(const Global& global, const std::vector<lock::PolicyChange>& changes,
                   const std::function<void(const lock::PolicyChanged&)>& done);

@@ -1,4 +1,4 @@
-// lockctl access join, leave: accounts that have the rights of a group.
+// lockctl access join, leave: changes the members of an account group.
 #include "cli/common/exit_code.hpp"
 #include "cli/common/join.hpp"
 #include "cli/lockctl/access/change_policy.hpp"
@@ -30,9 +30,9 @@ struct GroupFlags {
     for (const auto& account : accounts) {
       if (account == "everybody" || account.starts_with('@'))
         throw UsageError("'" + account + "' is no account, and only accounts belong to a group");
-      changes.push_back(Change{name, read_who(account)});
+      changes.push_back(Change{name, read_principal(account)});
     }
-    const auto done = cli::join(accounts, ", ") + " " + verb + " @" + read_who(name);
+    const auto done = cli::join(accounts, ", ") + " " + verb + " @" + read_principal(name);
     return carrying_out(global, PolicyRequest{changes, done});
   }
 };

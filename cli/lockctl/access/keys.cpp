@@ -1,4 +1,4 @@
-// lockctl access key, revoke: secrets for machines that have no certificate.
+// lockctl access key, revoke: manages access keys for clients without a certificate.
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/access/change_policy.hpp"
 #include "cli/lockctl/access/verbs.hpp"
@@ -55,7 +55,7 @@ struct KeyFlags {
     const auto given = read_maybe_duration("--lasts", lasts);
     const auto time = given ? std::optional(std::chrono::duration_cast<lock::Millis>(*given)) : std::nullopt;
     if (time && *time <= lock::Millis(0)) throw UsageError("--lasts: give more than 0");
-    const auto who = read_who(account);
+    const auto who = read_principal(account);
     return carrying_out(global, NewKey{who, time, note});
   }
 };

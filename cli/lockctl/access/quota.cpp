@@ -1,4 +1,4 @@
-// lockctl access quota: how much there may be of some names.
+// lockctl access quota: sets the quota of a name pattern.
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/access/change_policy.hpp"
 #include "cli/lockctl/access/verbs.hpp"
@@ -17,39 +17,39 @@ names.
 What is given replaces the quota that was there. Who is over it is refused, with the quota named; what is
 there already stays. `lockctl access` shows how much is used. Exit 1: refused.)";
 
-struct Bound {
+struct QuotaField {
   const char* name;
   std::optional<std::uint64_t> lock::Quota::*field;
 };
-constexpr Bound kQuotaBounds[] = {{"locks", &lock::Quota::locks},
-                                  {"waiters", &lock::Quota::waiters},
-                                  {"records", &lock::Quota::records},
-                                  {"bytes", &lock::Quota::bytes},
-                                  {"requests", &lock::Quota::requests}};
+constexpr QuotaField kQuotaFields[] = {{"locks", &lock::Quota::locks},
+                                       {"waiters", &lock::Quota::waiters},
+                                       {"records", &lock::Quota::records},
+                                       {"bytes", &lock::Quota::bytes},
+                                       {"requests", &lock::Quota::requests}};
 
-void read_bound(lock::Quota& quota, const std::string& word) {
-  const auto equals = std::min(word.find('='), word.size());
-  for (const Bound& bound : kQuotaBounds) {
-    if (word.substr(0, equals) != bound.name || equals == word.size()) continue;
-    quota.*bound.field = read_number<std::uint64_t>(bound.name, word.substr(equals + 1));
+void read_limit(lock::Quota& quota, const std::string& argument) {
+  const auto equals = std::min(argument.find('='), argument.size());
+  for (const QuotaField& limit : kQuotaFields) {
+    if (argument.substr(0, equals) != limit.name || equals == argument.size()) continue;
+    quota.*limit.field = read_number<std::uint64_t>(limit.name, argument.substr(equals + 1));
     return;
   }
-  throw UsageError("'" + word + "': write locks=, waiters=, records=, bytes= or requests= and a number");
+  throw UsageError("'" + argument + "': write locks=, waiters=, records=, bytes= or requests= and a number");
 }
 
 struct QuotaFlags {
   std::string names;
-  std::vector<std::string> bounds;
+  std::vector<std::string> limits;
 
   void declare(Flags& flags) {
     flags.operand("NAMES", names, "team-a/ is all below it, '*' every name");
-    flags.optional_operand("WHAT=NUMBER", bounds, "See above");
+    flags.optional_operand("WHAT=NUMBER", limits, "See above");
   }
   Action read(const Global& global) const {
     lock::Quota quota;
-    for (const auto& word : bounds) read_bound(quota, word);
+    for (const auto& argument : limits) read_limit(quota, argument);
     const auto pattern = read_pattern(names, global);
-    const auto done = pattern + (bounds.empty() ? " has no quota any more" : " has its quota");
+    const auto done = pattern + (limits.empty() ? " has no quota any more" : " has its quota");
     return carrying_out(global, PolicyRequest{{lock::SetQuota{pattern, quota}}, done});
   }
 };

@@ -1,4 +1,4 @@
-// lockctl access allow, disallow: who may do what with which names.
+// lockctl access allow, disallow: changes the access rules.
 #include "cli/common/exit_code.hpp"
 #include "cli/common/join.hpp"
 #include "cli/lockctl/access/change_policy.hpp"
@@ -44,27 +44,27 @@ struct RuleFlags {
     flags.optional_operand("NAMES", names, "deploy/ is all below it, gpu* all that begin so");
   }
 
-  // `otherwise`: the rights, where none are given.
+  // `otherwise` is the default if no rights are given.
   template <class Change>
   PolicyRequest read_changes(const Global& global, lock::Rights otherwise, const char* verb) const {
-    // RIGHTS NAMES…, with or without `to` before them.
-    std::vector<std::string> words = names;
-    if (rights != "to") words.insert(words.begin(), rights);
-    if (words.empty()) words.emplace_back();
-    if (words.front().empty() && otherwise.empty())
+    // The operands are RIGHTS NAMES…, optionally preceded by `to`.
+    std::vector<std::string> operands = names;
+    if (rights != "to") operands.insert(operands.begin(), rights);
+    if (operands.empty()) operands.emplace_back();
+    if (operands.front().empty() && otherwise.empty())
       throw UsageError("say what " + who + " may do: see, lock, write, break or administer");
-    const auto given = words.front().empty() ? otherwise : read_rights(words.front());
-    words.erase(words.begin());
-    if (words.empty()) words.emplace_back();
-    const auto whose = read_who(who);
+    const auto given = operands.front().empty() ? otherwise : read_rights(operands.front());
+    operands.erase(operands.begin());
+    if (operands.empty()) operands.emplace_back();
+    const auto principal = read_principal(who);
     std::vector<lock::PolicyChange> changes;
     std::vector<std::string> patterns;
-    for (const auto& name : words) {
+    for (const auto& name : operands) {
       patterns.push_back(read_pattern(name, global));
-      changes.push_back(Change{whose, patterns.back(), given});
+      changes.push_back(Change{principal, patterns.back(), given});
     }
-    return {changes,
-            shown_who(whose) + " " + verb + " " + lock::to_string(given) + " " + cli::join(patterns)};
+    return {changes, principal_text(principal) + " " + verb + " " + lock::to_string(given) + " " +
+                         cli::join(patterns)};
   }
 };
 

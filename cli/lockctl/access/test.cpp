@@ -1,4 +1,4 @@
-// lockctl access test: whether somebody may do something, and why.
+// lockctl access test: shows whether an account has a right, and by which rule.
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/access/change_policy.hpp"
 #include "cli/lockctl/access/verbs.hpp"
@@ -27,7 +27,7 @@ struct Verdict {
   std::string why;
 };
 
-Verdict judge_access(const TestAccess& test, const lock::PolicyView& view) {
+Verdict evaluate_access(const TestAccess& test, const lock::PolicyView& view) {
   const std::string what = std::string(lock::name_of(test.right)) + " " + test.names;
   if (view.is_open) return {true, "there is no rule: everybody may " + what};
   if (test.who == lock::kLocalRoot) return {true, test.who + " may do everything, whatever the rules say"};
@@ -37,7 +37,7 @@ Verdict judge_access(const TestAccess& test, const lock::PolicyView& view) {
   const auto rule = lock::Policy(state).rule_for(test.who, test.right, test.names);
   if (!rule)
     return {false, test.who + " may not " + what + ": no rule of it, its groups or everybody says so"};
-  return {true, test.who + " may " + what + ": " + shown_who(rule->who) + " may " +
+  return {true, test.who + " may " + what + ": " + principal_text(rule->who) + " may " +
                     lock::to_string(rule->rights) + " " + rule->names};
 }
 
@@ -48,7 +48,7 @@ int carry_out(const Global& global, const TestAccess& test) {
         if (!view) return unexpected(reply);
         if (!view->is_whole && test.who != view->account)
           return fail("only whoever administers the cluster may ask about others than oneself", cli::kUsage);
-        const auto verdict = judge_access(test, *view);
+        const auto verdict = evaluate_access(test, *view);
         print(global.output == Output::json
                   ? json_object({{"allowed", verdict.allowed}, {"why", verdict.why}})
                   : verdict.why + "\n");
@@ -66,7 +66,7 @@ struct TestFlags {
   }
   Action read(const Global& global) const {
     const auto wanted = read_right(right);
-    const auto account = read_who(who);
+    const auto account = read_principal(who);
     const auto pattern = read_pattern(names, global);
     return carrying_out(global, TestAccess{account, wanted, pattern});
   }

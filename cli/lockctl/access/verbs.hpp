@@ -1,4 +1,4 @@
-// lockctl access and the verbs below it.
+// lockctl access and its subcommands.
 #pragma once
 
 #include "cli/lockctl/args/verb.hpp"

@@ -18,19 +18,19 @@ const CLI::App* innermost(const CLI::App& app) {
   return at;
 }
 
-// That of the first word which is a verb, where it runs a command.
-std::vector<std::string>* command_words(const CLI::App& app, const DeclaredVerbs& declared,
-                                        const std::vector<std::string>& arguments) {
+// Returns where to store the command after `--` if the first verb on the line runs a command, else nullptr.
+std::vector<std::string>* command_arguments(const CLI::App& app, const DeclaredVerbs& declared,
+                                            const std::vector<std::string>& arguments) {
   const auto verbs = app.get_subcommands([](const CLI::App*) { return true; });
-  for (const auto& word : arguments) {
-    if (word == "--") return nullptr;
-    const auto verb = std::ranges::find(verbs, word, &CLI::App::get_name);
+  for (const auto& argument : arguments) {
+    if (argument == "--") return nullptr;
+    const auto verb = std::ranges::find(verbs, argument, &CLI::App::get_name);
     if (verb != verbs.end()) return declared.at(*verb).command;
   }
   return nullptr;
 }
 
-// An environment file with Windows' line ends leaves a carriage return in each variable.
+// An environment file with Windows line endings leaves a carriage return in each variable.
 void drop_carriage_returns(const CLI::App& app) {
   for (const auto* option : app.get_options()) {
     const char* found = std::getenv(option->get_envname().c_str());
@@ -43,21 +43,21 @@ void drop_carriage_returns(const CLI::App& app) {
     drop_carriage_returns(*verb);
 }
 
-// CLI11 takes the next word for the value of `--wait=`.
+// CLI11 would take the next argument as the value of `--wait=`.
 std::vector<std::string> with_empty_values(const std::vector<std::string>& arguments) {
-  std::vector<std::string> words;
+  std::vector<std::string> result;
   for (const auto& argument : arguments) {
     const bool empty = argument.starts_with("--") && argument.find('=') == argument.size() - 1;
-    words.push_back(empty ? argument.substr(0, argument.size() - 1) : argument);
-    if (empty) words.emplace_back();
+    result.push_back(empty ? argument.substr(0, argument.size() - 1) : argument);
+    if (empty) result.emplace_back();
   }
-  return words;
+  return result;
 }
 
-// CLI11 takes arguments from the back.
-std::vector<std::string> reversed(std::vector<std::string> words) {
-  std::ranges::reverse(words);
-  return words;
+// CLI11 expects the arguments in reverse order.
+std::vector<std::string> reversed(std::vector<std::string> result) {
+  std::ranges::reverse(result);
+  return result;
 }
 
 base::Variant<Invocation, HelpText, InvalidUsage> read_flags(const DeclaredVerb& verb,
@@ -82,8 +82,8 @@ base::Variant<Invocation, HelpText, InvalidUsage> read_as(const std::vector<Verb
   const auto declared = declare_verbs(app, verbs);
   drop_carriage_returns(app);
   if (arguments.empty()) return InvalidUsage{"which verb? `lockctl --help` tells them", cli::kUsage};
-  // A command belongs to itself: none of its words is a flag of ours.
-  auto* command = command_words(app, declared, arguments);
+  // The arguments of the command are never parsed as lockctl's flags.
+  auto* command = command_arguments(app, declared, arguments);
   const int code = command ? int{cli::kFailed} : int{cli::kUsage};
   const auto dashes = std::ranges::find(arguments, "--");
   if (command && dashes != arguments.end()) {
@@ -102,8 +102,8 @@ base::Variant<Invocation, HelpText, InvalidUsage> read_as(const std::vector<Verb
   }
   const auto& sub = *innermost(app);
   auto extra = app.remaining(true);
-  std::erase(extra, "--");  // what is behind it is no flag, and that is all it says
-  if (!extra.empty()) return InvalidUsage{usage::unknown_word(sub, declared, extra.front()), code};
+  std::erase(extra, "--");  // it only marks the end of the flags
+  if (!extra.empty()) return InvalidUsage{usage::unknown_argument(sub, declared, extra.front()), code};
   if (const auto empty = usage::empty_value(sub); !empty.empty()) return InvalidUsage{empty, code};
   if (!problem.empty())
     return InvalidUsage{problem + "; `lockctl " + usage::help_of(sub) + "` shows how", code};
@@ -113,8 +113,8 @@ base::Variant<Invocation, HelpText, InvalidUsage> read_as(const std::vector<Verb
 
 }  // namespace
 
-// Who asks for one verb needn't wait until the flags of all are declared. What is wrong or asks for help is
-// told with all of them.
+// For a fast start, only the named verb is declared at first. Errors and help are produced by a second pass
+// with all verbs.
 base::Variant<Invocation, HelpText, InvalidUsage> read_command_line(const std::vector<Verb>& verbs, int argc,
                                                                     char** argv) {
   const std::vector<std::string> arguments(argv + 1, argv + argc);
@@ -122,7 +122,7 @@ base::Variant<Invocation, HelpText, InvalidUsage> read_command_line(const std::v
   bool is_understood = false;
   if (named != arguments.end()) {
     auto invocation = read_as({*std::ranges::find(verbs, *named, &Verb::name)}, arguments, is_understood);
-    // What a flag has read, such as standard input, can't be read again.
+    // Input that a flag has consumed, such as standard input, cannot be read again.
     if (is_understood) return invocation;
   }
   return read_as(verbs, arguments, is_understood);

@@ -1,4 +1,4 @@
-// The command line and its environment: what is to be done.
+// Parses the command line and the environment into an action.
 #pragma once
 
 #include <string>
@@ -14,7 +14,7 @@ struct Invocation {
   Global global;
   Action action;
 };
-// Print this and leave with exit code 0.
+// The program prints this text and exits with 0.
 struct HelpText {
   std::string text;
 };

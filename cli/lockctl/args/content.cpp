@@ -16,15 +16,15 @@ void check_content_size(const std::string& flag, const std::string& content) {
   if (content.size() > most) throw UsageError(flag + ": too many bytes: at most " + std::to_string(most));
 }
 
-// By read(2): a stream makes the end of a file of what can't be read.
+// Uses read(2), because a stream reports a read error as end of file.
 std::string read_all(int fd, const std::string& flag, const std::string& what) {
   std::string text;
-  for (char piece[1 << 16];;) {
-    const auto n = ::read(fd, piece, sizeof piece);
+  for (char chunk[1 << 16];;) {
+    const auto n = ::read(fd, chunk, sizeof chunk);
     if (n < 0 && errno == EINTR) continue;
     if (n < 0) throw UsageError(flag + ": cannot read " + what + ": " + std::strerror(errno));
     if (n == 0) return text;
-    text.append(piece, static_cast<std::size_t>(n));
+    text.append(chunk, static_cast<std::size_t>(n));
     check_content_size(flag, text);
   }
 }

@@ -1,11 +1,11 @@
-// What is given as a text, as `@FILE`, or as `-` for standard input.
+// Reads a value that is given as text, as `@FILE`, or as `-` for standard input.
 #pragma once
 
 #include <string>
 
 namespace lockctl {
 
-// `flag`: as errors call it. Throws UsageError; also where it is more than any record or key may have.
+// `flag` is the name used in errors. Throws UsageError, also if the value is too large for any record or key.
 std::string read_content(const std::string& flag, const std::string& given);
 
 }  // namespace lockctl

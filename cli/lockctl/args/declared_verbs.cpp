@@ -13,7 +13,7 @@ void declare_below(CLI::App& parent, const std::string& before, const std::vecto
     Flags flags(*sub);
     const auto read = verb.declare ? verb.declare(flags) : ReadFlags();
     if (!verb.declare) sub->require_subcommand(1);
-    out[sub] = {before + verb.name, read, flags.command_words(), verb.names_lock, verb.has_result_line};
+    out[sub] = {before + verb.name, read, flags.command_arguments(), verb.names_lock, verb.has_result_line};
     declare_below(*sub, before + verb.name + " ", verb.below, out);
   }
 }

@@ -1,4 +1,4 @@
-// Every verb as CLI11 is to know it.
+// Registers the verbs with CLI11.
 #pragma once
 
 #include <map>
@@ -16,11 +16,12 @@ namespace lockctl {
 struct DeclaredVerb {
   std::string name;  // `run`, `dev up`
   ReadFlags read;
-  std::vector<std::string>* command;  // where the words behind `--` go; nullptr: it has none
+  // Receives the arguments after `--`; nullptr if the verb runs no command.
+  std::vector<std::string>* command;
   bool names_lock;
   bool has_result_line;
 };
-// Flags are read into what these own: they must live until `app` has parsed.
+// The entries own the variables that flags are parsed into, so they must live until `app` has parsed.
 using DeclaredVerbs = std::map<const CLI::App*, DeclaredVerb>;
 
 DeclaredVerbs declare_verbs(CLI::App& app, const std::vector<Verb>& verbs);

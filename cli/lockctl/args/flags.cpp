@@ -8,7 +8,7 @@
 namespace lockctl {
 namespace {
 
-// CLI11 never sees what stands behind `--`.
+// Adds the command to the usage line, because CLI11 never sees the arguments after `--`.
 class CommandFormatter : public CLI::Formatter {
  public:
   std::string make_usage(const CLI::App* app, std::string name) const override {
@@ -61,8 +61,8 @@ void Flags::operand_unless(const std::vector<const char*>& flags, const char* na
   });
 }
 
-void Flags::command(std::vector<std::string>& words) {
-  command_ = &words;
+void Flags::command(std::vector<std::string>& arguments) {
+  command_ = &arguments;
   verb_.formatter(std::make_shared<CommandFormatter>());
 }
 

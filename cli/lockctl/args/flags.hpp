@@ -1,6 +1,6 @@
-// The flags of one verb, as its source declares them.
+// Declares the flags of one verb.
 //
-// CLI11 reads them. Its headers cost the compiler seconds, so they are included in this folder only.
+// CLI11 parses them. Its headers take seconds to compile, so only this folder includes them.
 #pragma once
 
 #include <string>
@@ -12,29 +12,31 @@ class App;
 
 namespace lockctl {
 
-// Whatever is declared is read into the variable given with it, which must live until then.
+// Each flag is parsed into the given variable, which must live until parsing is done.
 class Flags {
  public:
   explicit Flags(CLI::App& verb) : verb_(verb) {}
 
-  // `names`: `-w,--wait`. `type`: what the help calls the value. T: a string, a number or an optional number.
+  // `names` looks like `-w,--wait`. `type` names the value in the help. T is a string, a number or an
+  // optional number.
   template <class T>
   void value(const char* names, T& value, const char* type, const char* about);
-  // Takes no value: `--keep=no` is refused. `variable`: of the environment, where it may be set as well.
+  // Declares a flag without a value: `--keep=no` is refused. `variable` names an environment variable that
+  // also sets it.
   void toggle(const char* names, bool& given, const char* about, const char* variable = nullptr);
-  // By its place, not by a name. T: a string, or several.
+  // Declares a positional argument. T is a string or a vector of strings.
   template <class T>
   void operand(const char* name, T& value, const char* about);
   template <class T>
   void optional_operand(const char* name, T& value, const char* about);
-  // Required unless one of `flags` is given, which were declared before.
+  // Declares an operand that is required unless one of the previously declared `flags` is given.
   void operand_unless(const std::vector<const char*>& flags, const char* name, std::string& value,
                       const char* about);
-  // What stands behind `--`, none of whose words is a flag of ours.
-  void command(std::vector<std::string>& words);
+  // Declares the command after `--`, whose arguments are not parsed as flags.
+  void command(std::vector<std::string>& arguments);
 
-  // Where that is to go; nullptr: the verb runs no command.
-  std::vector<std::string>* command_words() const { return command_; }
+  // Returns the variable for that command, or nullptr if the verb runs none.
+  std::vector<std::string>* command_arguments() const { return command_; }
 
  private:
   CLI::App& verb_;

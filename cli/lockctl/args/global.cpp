@@ -17,7 +17,7 @@ std::string prefix_of(const std::string& ns) {
 }  // namespace
 
 std::string Global::full_name(const std::string& name) const {
-  // The namespace of keys begins behind what tells them from names.
+  // For a key, the namespace follows the prefix that distinguishes keys from names.
   if (lock::is_scoped(name)) return lock::scoped(prefix_of(ns) + name.substr(lock::kKeyScope.size()));
   return prefix_of(ns) + name;
 }
@@ -63,10 +63,11 @@ void GlobalFlags::describe(CLI::App& app) {
 }
 
 Global GlobalFlags::read(const std::vector<std::string>& forms) const {
-  // An unset variable behind --endpoints must not lead to another cluster than the environment names.
+  // An empty --endpoints, as from an unset shell variable, must not override LOCKD_ENDPOINTS.
   const auto where = endpoints.empty() ? cli::environment("LOCKD_ENDPOINTS") : endpoints;
-  const char* patience = timeout == cli::environment("LOCKD_TIMEOUT") ? "LOCKD_TIMEOUT" : "--timeout";
-  Global global{where, ns, Output::text, quiet, verbose, read_duration(patience, timeout), history, security};
+  const char* timeout_source = timeout == cli::environment("LOCKD_TIMEOUT") ? "LOCKD_TIMEOUT" : "--timeout";
+  Global global{where,   ns,      Output::text, quiet, verbose, read_duration(timeout_source, timeout),
+                history, security};
   read_one_of("--output", output, forms);
   if (output == "json") global.output = Output::json;
   if (output == "result") global.output = Output::result;

@@ -1,4 +1,4 @@
-// What every verb may be given, beside its own.
+// The flags that all verbs accept.
 #pragma once
 
 #include <string>
@@ -16,28 +16,28 @@ namespace lockctl {
 enum class Output { text, json, result };
 
 struct Global {
-  std::string endpoints;  // as given; empty: look for a local cluster
-  std::string ns;         // put before every name, with a slash between
+  std::string endpoints;  // as given; if empty, a local cluster is used
+  std::string ns;         // prepended to every name, with a slash
   Output output = Output::text;
   bool quiet = false;
   bool verbose = false;
   base::Duration timeout = std::chrono::seconds(10);
-  std::string history = {};  // the file that what this client saw is added to; empty: none
+  std::string history = {};  // the file that operations are appended to; may be empty
   net::ClientFiles security = {};
 
   std::string full_name(const std::string& name) const;
-  // The name without the prefix, as its user knows it.
+  // Returns the name without the namespace prefix.
   std::string short_name(const std::string& full) const;
 };
 
-// As it was typed, or set in the environment.
+// The raw values from the command line or the environment.
 struct GlobalFlags {
   std::string endpoints, ns, output = "text", timeout = "10s", history;
   bool quiet = false, verbose = false;
   net::ClientFiles security;
 
   void describe(CLI::App& app);
-  // `forms`: what --output may be. Throws UsageError.
+  // `forms` lists the valid values of --output. Throws UsageError.
   Global read(const std::vector<std::string>& forms) const;
 };
 

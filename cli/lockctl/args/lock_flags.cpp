@@ -38,8 +38,8 @@ void declare_token(Flags& flags, std::string& token) {
 }
 
 lock::Token read_token(const std::string& token, const std::string& name) {
-  // Of the locks that this runs under each has a token of its own; LOCKD_TOKEN is the innermost one's, or
-  // what a script has set for a hold that it took itself.
+  // Each enclosing lock has its own token. LOCKD_TOKEN is that of the innermost lock, or of a hold that a
+  // script acquired itself.
   const auto own = token.empty() ? cli::token_held(cli::environment("LOCKD_HELD"), name) : std::nullopt;
   if (own) return lock::Token(*own);
   const auto text = token.empty() ? cli::environment("LOCKD_TOKEN") : token;
@@ -49,7 +49,7 @@ lock::Token read_token(const std::string& token, const std::string& name) {
   return lock::Token(parsed.value());
 }
 
-// The widest that an operator can allow; what is allowed now the servers say.
+// This checks only the widest limits that an operator can set. The servers enforce the current ones.
 lock::Millis read_ttl(const std::string& ttl, const char* otherwise, lock::Millis at_most) {
   return read_millis("-t/--ttl", ttl.empty() ? otherwise : ttl, lock::Limits().ttl_min, at_most);
 }

@@ -1,4 +1,4 @@
-// What the verbs for a lock, a hold or a record are given alike. All that reads throws UsageError.
+// Flags shared by the verbs for locks, holds and records. All parsing functions throw UsageError.
 #pragma once
 
 #include <string>
@@ -9,19 +9,19 @@
 namespace lockctl {
 
 void declare_name(Flags& flags, std::string& name);
-// One name, and not a list of several.
+// Accepts one name, but not a list.
 std::string read_name(const std::string& name, const Global& global);
-// A name as the servers take it, below the namespace.
+// Checks that the servers would accept the name with its namespace prefix.
 void check_name(const std::string& name, const Global& global);
 
 void declare_token(Flags& flags, std::string& token);
-// `token` as given, else that of the hold which this process runs under: of `name`, or the innermost.
+// Returns `token` if it is given, else the token of the enclosing hold of `name`, else the innermost one.
 lock::Token read_token(const std::string& token, const std::string& name);
 
-// `otherwise`: where -t was not given.
+// `otherwise` is the default for -t.
 lock::Millis read_ttl(const std::string& ttl, const char* otherwise, lock::Millis at_most);
 lock::Millis read_millis(const char* flag, const std::string& text, lock::Millis least, lock::Millis most);
-// A text that others are to see.
+// Checks the length of a text that other clients see.
 void check_text(const char* flag, const std::string& text);
 
 struct ConsistencyFlags {
@@ -31,7 +31,7 @@ struct ConsistencyFlags {
   void declare(Flags& flags);
   lock::Consistency read() const;
 };
-// Behind the help of a verb that has them.
+// This text is appended to the help of every verb with ConsistencyFlags.
 extern const char* const kConsistencyHelp;
 
 }  // namespace lockctl

@@ -1,5 +1,4 @@
-// Every verb and flag, as `lockctl completion` tells them to a shell: taken from what the command line itself
-// is read by.
+// The verbs and flags for `lockctl completion`, derived from the declarations that parse the command line.
 #pragma once
 
 #include <string>
@@ -13,13 +12,13 @@ struct FlagSyntax {
   std::vector<std::string> names;  // with their dashes
   std::string about;
   bool takes_value = false;
-  std::vector<std::string> values;  // those that are always the same words
+  std::vector<std::string> values;  // the possible values, if they are fixed
 };
 struct VerbSyntax {
   std::string name;  // `run`, `dev up`
   std::string about;
   std::vector<FlagSyntax> flags;
-  bool names_lock = false;  // those in use are offered
+  bool names_lock = false;  // completion offers the names in use
 };
 struct Syntax {
   std::vector<VerbSyntax> verbs;

@@ -47,7 +47,7 @@ std::vector<std::string> verbs_below(const CLI::App& verb) {
   return names;
 }
 
-// `up, status and down`
+// Returns text such as `up, status and down`.
 std::string listed(const std::vector<std::string>& names) {
   std::string list;
   for (std::size_t i = 0; i < names.size(); ++i)
@@ -60,15 +60,16 @@ std::string first_operand(const CLI::App& verb) {
   return options.empty() ? "" : options.front()->get_name(true);
 }
 
-std::string unknown_flag(const CLI::App& verb, const std::string& word) {
-  const auto flag = word.substr(0, word.find('='));
+std::string unknown_flag(const CLI::App& verb, const std::string& argument) {
+  const auto flag = argument.substr(0, argument.find('='));
   std::vector<std::string> flags;
   for (const auto* app = &verb; app != nullptr; app = app->get_parent()) add_flags_of(app, flags);
-  // Of one letter every other is as near.
-  const auto meant = flag.size() > 2 ? cli::nearest(flag, flags) : std::nullopt;
-  if (meant == flag) return flag + " goes behind the verb, as `lockctl " + help_of(verb) + "` tells";
-  return "there is no flag " + (flag.size() > 1 ? flag : word) +
-         (meant ? "; did you mean " + *meant + "?" : "; `lockctl " + help_of(verb) + "` tells them");
+  // A one-letter flag gets no suggestion, since all other letters are equally near.
+  const auto suggestion = flag.size() > 2 ? cli::nearest(flag, flags) : std::nullopt;
+  if (suggestion == flag) return flag + " goes behind the verb, as `lockctl " + help_of(verb) + "` tells";
+  return "there is no flag " + (flag.size() > 1 ? flag : argument) +
+         (suggestion ? "; did you mean " + *suggestion + "?"
+                     : "; `lockctl " + help_of(verb) + "` tells them");
 }
 
 std::string not_a_number(const std::string& flag, const std::string& value) {
@@ -84,22 +85,23 @@ std::string help_of(const CLI::App& verb) {
   return (parent->get_parent() ? parent->get_name() + " " : "") + verb.get_name() + " --help";
 }
 
-std::string unknown_word(const CLI::App& verb, const DeclaredVerbs& declared, const std::string& word) {
-  if (word.starts_with('-')) return unknown_flag(verb, word);
-  if (verb.get_name() == "members" && word == "add") {
+std::string unknown_argument(const CLI::App& verb, const DeclaredVerbs& declared,
+                             const std::string& argument) {
+  if (argument.starts_with('-')) return unknown_flag(verb, argument);
+  if (verb.get_name() == "members" && argument == "add") {
     return "servers join by themselves: start `lockd --join HOST:PORT --data DIR --listen HOST:PORT` where "
            "the "
            "new one is to run";
   }
   const auto its = declared.find(&verb);
   if (its != declared.end() && its->second.command) {
-    return "'" + word + "' is one word too many: write the command behind `--`: lockctl " + its->second.name +
-           " " + first_operand(verb) +
+    return "'" + argument + "' is one word too many: write the command behind `--`: lockctl " +
+           its->second.name + " " + first_operand(verb) +
            " -- CMD..., or in quotes behind -c; a flag's value of several words needs quotes too";
   }
   const auto verbs = verbs_below(verb);
-  if (verbs.empty()) return "'" + word + "' is one word too many";
-  return "there is no verb '" + word + "'" + cli::did_you_mean(word, verbs);
+  if (verbs.empty()) return "'" + argument + "' is one word too many";
+  return "there is no verb '" + argument + "'" + cli::did_you_mean(argument, verbs);
 }
 
 std::string empty_value(const CLI::App& verb) {

@@ -1,4 +1,4 @@
-// What is said of a command line that can't be read.
+// Error messages for an invalid command line.
 #pragma once
 
 #include <string>
@@ -10,14 +10,15 @@ namespace lockctl::usage {
 extern const char* const kAbout;
 extern const char* const kTop;
 
-// `run --help`
+// Returns the arguments that show the verb's help, such as `run --help`.
 std::string help_of(const CLI::App& verb);
-// Of a word that `verb`, the innermost, has no place for.
-std::string unknown_word(const CLI::App& verb, const DeclaredVerbs& declared, const std::string& word);
-// The first option that was given nothing: an unset variable of a script, more likely than a wish. Empty:
-// there is none.
+// Returns the message for an argument that `verb`, the innermost verb, does not accept.
+std::string unknown_argument(const CLI::App& verb, const DeclaredVerbs& declared,
+                             const std::string& argument);
+// Returns the message for the first option with an empty value, or "" if there is none. Such a value usually
+// comes from an unset shell variable.
 std::string empty_value(const CLI::App& verb);
-// What CLI11 complains about, in our words.
+// Rewords an error message of CLI11.
 std::string reworded(const std::string& problem, const CLI::App& verb);
 
 }  // namespace lockctl::usage

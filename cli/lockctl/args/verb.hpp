@@ -1,4 +1,4 @@
-// What `lockctl VERB` is: its name, its help, its flags, and what they make it do.
+// The definition of a `lockctl VERB`: its name, help, flags and action.
 #pragma once
 
 #include <functional>
@@ -11,22 +11,22 @@
 
 namespace lockctl {
 
-// Does it, and answers the exit code.
+// Runs the verb and returns the exit code.
 using Action = std::function<int()>;
-// Checks what was given. Throws UsageError.
+// Validates the parsed flags. Throws UsageError.
 using ReadFlags = std::function<Action(const Global&)>;
 
 struct Verb {
   std::string name;
-  std::string about;                              // in one line
-  std::string help;                               // by example
-  std::function<ReadFlags(Flags&)> declare = {};  // nothing: one of `below` must follow
-  std::vector<Verb> below = {};                   // such as `dev up` below `dev`
-  bool names_lock = false;                        // the Tab key offers the names in use
-  bool has_result_line = false;                   // --output result
+  std::string about;                              // one line
+  std::string help;                               // mostly examples
+  std::function<ReadFlags(Flags&)> declare = {};  // if unset, one of `subcommands` must follow
+  std::vector<Verb> below = {};                   // such as `up` for `dev`
+  bool names_lock = false;                        // completion offers the names in use
+  bool has_result_line = false;                   // supports --output result
 };
 
-// For a verb whose flags are a struct:
+// Implements Verb::declare for a struct of flags with these methods:
 //   void declare(Flags& flags);
 //   Action read(const Global& global) const;
 template <class GivenFlags>
@@ -36,7 +36,7 @@ ReadFlags declare(Flags& flags) {
   return [given](const Global& global) { return given->read(global); };
 }
 
-// For carry_out(global, options), which answers the exit code.
+// Returns an action that calls carry_out(global, options), which returns the exit code.
 template <class Options>
 Action carrying_out(const Global& global, Options options) {
   return [global, options = std::move(options)] { return carry_out(global, options); };

@@ -16,26 +16,26 @@ struct LeaderWatch::Impl {
     std::string endpoint;
     net::ClientDriver driver;
     net::Timer pause;
-    std::optional<std::uint64_t> leads;  // in which term
+    std::optional<std::uint64_t> leads;  // the term in which it leads
   };
   std::vector<std::unique_ptr<Server>> servers;
   std::vector<Leader> leaders;
 
-  void ask(Server& server) {
-    constexpr auto kPatience = std::chrono::milliseconds(300);
-    const auto asked = net::now();
+  void poll(Server& server) {
+    constexpr auto kTimeout = std::chrono::milliseconds(300);
+    const auto sent_at = net::now();
     server.driver.begin(
-        lock::Query(lock::GetHealth{}), kPatience, [&, asked](const client::Finished& finished) {
+        lock::Query(lock::GetHealth{}), kTimeout, [&, sent_at](const client::Finished& finished) {
           const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
           const auto* health = reply ? base::get_if<lock::Health>(reply) : nullptr;
           server.leads = health && health->role == "leader" ? std::optional(health->term) : std::nullopt;
-          // Of one that is silent nothing is known since it was asked.
-          note(health ? net::now() : asked);
-          server.pause.start(std::chrono::milliseconds(100), [&] { ask(server); });
+          // The state of a silent server has been unknown since the request was sent.
+          note(health ? net::now() : sent_at);
+          server.pause.start(std::chrono::milliseconds(100), [&] { poll(server); });
         });
   }
 
-  // One that was left behind may still say that it leads: the newest term counts.
+  // A deposed leader may still claim to lead, so the highest term wins.
   void note(base::Instant since) {
     Leader now{since, "", 0};
     for (const auto& server : servers) {
@@ -59,7 +59,7 @@ LeaderWatch::LeaderWatch(boost::asio::io_context& io, const std::vector<std::str
     config.seed = impl_->servers.size();
     impl_->servers.push_back(std::make_unique<Impl::Server>(io, config));
   }
-  for (const auto& server : impl_->servers) impl_->ask(*server);
+  for (const auto& server : impl_->servers) impl_->poll(*server);
 }
 
 LeaderWatch::~LeaderWatch() = default;

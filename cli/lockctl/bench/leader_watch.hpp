@@ -1,4 +1,4 @@
-// Who leads while a load runs, as the servers say it.
+// Tracks which server is the leader during a benchmark, by polling the servers.
 #pragma once
 
 #include <memory>
@@ -15,14 +15,14 @@ namespace lockctl {
 
 class LeaderWatch {
  public:
-  // From `from` on, until the next one.
+  // An entry is valid from `from` until the next entry.
   struct Leader {
     base::Instant from;
-    std::string endpoint;  // empty: nobody says that he leads
+    std::string endpoint;  // empty if no server claims to be the leader
     std::uint64_t term = 0;
   };
 
-  // Asks each of them ten times a second, until it is destroyed. `io` lives longer.
+  // Polls each endpoint ten times a second until it is destroyed. `io` must outlive it.
   LeaderWatch(boost::asio::io_context& io, const std::vector<std::string>& endpoints);
   ~LeaderWatch();
 

@@ -32,7 +32,7 @@ std::string number(double value) {
 
 struct Line {
   std::string classes;
-  std::vector<double> values;  // one a slot
+  std::vector<double> values;  // one per slot
 };
 
 class Chart {
@@ -74,7 +74,7 @@ class Chart {
                                                0.0, 1.0) *
                                     kWidth);
   }
-  // Where nobody led, and where somebody began to.
+  // Shades the periods without a leader and marks each change of leader.
   std::string shade(const std::vector<LeaderWatch::Leader>& leaders) const {
     std::string text;
     for (std::size_t i = 0; i < leaders.size(); ++i) {
@@ -86,9 +86,9 @@ class Chart {
         text += cli::svg::rect({from, kTop, to - from, kHeight}, "nobody", "no leader");
         continue;
       }
-      const auto told = endpoint + " leads, term " + std::to_string(leaders[i].term);
-      if (from > kLeft) text += cli::svg::line(from, kTop, from, kTop + kHeight, "change", told);
-      if (to - from > cli::svg::width_of(told)) text += cli::svg::text(from + 4, 14, "leader", told);
+      const auto title = endpoint + " leads, term " + std::to_string(leaders[i].term);
+      if (from > kLeft) text += cli::svg::line(from, kTop, from, kTop + kHeight, "change", title);
+      if (to - from > cli::svg::width_of(title)) text += cli::svg::text(from + 4, 14, "leader", title);
     }
     return text;
   }

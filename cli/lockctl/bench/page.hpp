@@ -1,4 +1,4 @@
-// A load as a page: throughput and latency over time, and who led.
+// Renders a benchmark as an HTML page: throughput, latency and the leader over time.
 #pragma once
 
 #include <string>
@@ -14,7 +14,7 @@ struct Figure {
   std::string what;
 };
 
-// One file that needs nothing else.
+// Returns a self-contained HTML file.
 std::string bench_page(const std::string& title, const std::vector<Figure>& figures, Course& course,
                        const std::vector<LeaderWatch::Leader>& leaders);
 

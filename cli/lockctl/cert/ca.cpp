@@ -1,4 +1,4 @@
-// lockctl cert ca: an authority, its next lifetime, and its successor.
+// lockctl cert ca: creates, renews or replaces a CA.
 #include <algorithm>
 #include <filesystem>
 
@@ -27,20 +27,19 @@ Another authority, because somebody else may have read ca.key, or it is lost, an
 
 Servers and clients take changed files over by themselves.)";
 
-struct AuthorityOptions {
+struct CaOptions {
   CertFolder folder;
   pki::days lifetime;
   bool force;
 
-  std::string old_key() const { return folder.authority_key() + ".old"; }
+  std::string old_key() const { return folder.ca_key() + ".old"; }
 };
 
-// The files, then what they are and what comes next. Of `certificates` the first is the authority's own.
-int write_authority(const Global& global, const AuthorityOptions& options, const std::vector<NewFile>& files,
-                    const std::string& certificates, const std::string& next) {
+// Writes the files, then prints a summary and the next steps. The first of `certificates` is the CA's own.
+int write_ca(const Global& global, const CaOptions& options, const std::vector<NewFile>& files,
+             const std::string& certificates, const std::string& next) {
   if (const auto written = write_files(files, true); !written) return fail(written.error());
-  const IssuedFiles issued{
-      options.folder.authority_certificate(), options.folder.authority_key(), {certificates, ""}};
+  const IssuedFiles issued{options.folder.ca_certificate(), options.folder.ca_key(), {certificates, ""}};
   const auto own = pki::describe({issued.certificate_path, certificates}).value().front();
   print_notice(global.quiet,
                issued.certificate_path + ": " + own.name + ", until " + pki::date_of(own.period.not_after));
@@ -48,50 +47,50 @@ int write_authority(const Global& global, const AuthorityOptions& options, const
   return cli::kYes;
 }
 
-base::Status check_no_authority(const CertFolder& folder) {
-  const auto certificate = folder.authority_certificate();
+base::Status check_no_ca(const CertFolder& folder) {
+  const auto certificate = folder.ca_certificate();
   if (file_exists(certificate)) {
     return base::Error{certificate +
                        " is there already: --renew gives it another lifetime, --replace puts a new authority "
                        "beside it; with --force nobody trusts any more what it has issued"};
   }
-  if (!file_exists(folder.authority_key())) return base::Done{};
-  return base::Error{folder.authority_key() + " is there already, without " + certificate +
+  if (!file_exists(folder.ca_key())) return base::Done{};
+  return base::Error{folder.ca_key() + " is there already, without " + certificate +
                      ": with --force it is overwritten, and nothing brings a lost key back"};
 }
 
-int make_authority(const Global& global, const AuthorityOptions& options) {
+int create_ca(const Global& global, const CaOptions& options) {
   const auto& folder = options.folder;
-  if (const auto unused = check_no_authority(folder); !unused && !options.force) return fail(unused.error());
+  if (const auto unused = check_no_ca(folder); !unused && !options.force) return fail(unused.error());
   std::error_code error;
   if (!folder.path.empty()) std::filesystem::create_directories(folder.path, error);
   if (error) return fail("cannot make the folder " + folder.path + ": " + error.message());
   const auto made = pki::make_authority(pki::wall_now(), options.lifetime);
-  const std::vector<NewFile> files = {{folder.authority_key(), made.key, Access::owner},
-                                      {folder.authority_certificate(), made.certificate}};
-  return write_authority(global, options, files, made.certificate,
-                         "# Keep " + cli::shell_word(folder.authority_key()) +
-                             " here. Next, each server's address as the others know it, and you:\n"
-                             "lockctl cert server" +
-                             folder.flag() + " 10.0.0.1 10.0.0.2 10.0.0.3\nlockctl cert client" +
-                             folder.flag() + " alice --install\n");
+  const std::vector<NewFile> files = {{folder.ca_key(), made.key, Access::owner},
+                                      {folder.ca_certificate(), made.certificate}};
+  return write_ca(global, options, files, made.certificate,
+                  "# Keep " + cli::shell_word(folder.ca_key()) +
+                      " here. Next, each server's address as the others know it, and you:\n"
+                      "lockctl cert server" +
+                      folder.flag() + " 10.0.0.1 10.0.0.2 10.0.0.3\nlockctl cert client" + folder.flag() +
+                      " alice --install\n");
 }
 
-int renew_authority(const Global& global, const AuthorityOptions& options) {
-  const auto authority = options.folder.open_authority();
-  if (!authority) return fail(authority.error());
-  const auto renewed = authority->renew_itself(options.lifetime);
+int renew_ca(const Global& global, const CaOptions& options) {
+  const auto ca = options.folder.open_ca();
+  if (!ca) return fail(ca.error());
+  const auto renewed = ca->renew_itself(options.lifetime);
   if (!renewed) return fail(renewed.error());
-  const auto path = options.folder.authority_certificate();
-  return write_authority(global, options, {{path, renewed.value()}}, renewed.value(),
-                         "# Copy " + cli::shell_word(path) +
-                             " to every machine. What it has issued stays valid until its own end.\n");
+  const auto path = options.folder.ca_certificate();
+  return write_ca(global, options, {{path, renewed.value()}}, renewed.value(),
+                  "# Copy " + cli::shell_word(path) +
+                      " to every machine. What it has issued stays valid until its own end.\n");
 }
 
-// Needs no key of the old one: it may be lost.
-int replace_authority(const Global& global, const AuthorityOptions& options) {
+// This does not need the old CA's key, which may be lost.
+int replace_ca(const Global& global, const CaOptions& options) {
   const auto& folder = options.folder;
-  const auto path = folder.authority_certificate();
+  const auto path = folder.ca_certificate();
   const auto old = pki::read_pem_file(path);
   if (!old) return fail(old.error());
   if (const auto described = pki::describe(old.value()); !described) return fail(described.error());
@@ -102,26 +101,26 @@ int replace_authority(const Global& global, const AuthorityOptions& options) {
         "--force that key is lost");
   }
   const auto made = pki::make_authority(pki::wall_now(), options.lifetime);
-  std::vector<NewFile> files = {{folder.authority_key(), made.key, Access::owner},
+  std::vector<NewFile> files = {{folder.ca_key(), made.key, Access::owner},
                                 {path, made.certificate + old->text}};
-  if (file_exists(folder.authority_key())) {
-    const auto old_key = pki::read_pem_file(folder.authority_key());
+  if (file_exists(folder.ca_key())) {
+    const auto old_key = pki::read_pem_file(folder.ca_key());
     if (!old_key) return fail(old_key.error());
     files.insert(files.begin(), {options.old_key(), old_key->text, Access::owner});
   }
-  return write_authority(global, options, files, made.certificate,
-                         "# 1. Copy " + cli::shell_word(path) +
-                             " to every machine. Then:\n"
-                             "lockctl cert renew" +
-                             folder.flag() + "\n");
+  return write_ca(global, options, files, made.certificate,
+                  "# 1. Copy " + cli::shell_word(path) +
+                      " to every machine. Then:\n"
+                      "lockctl cert renew" +
+                      folder.flag() + "\n");
 }
 
-// A certificate that nobody would trust any more.
-base::Status check_nothing_of_others(const CertFolder& folder, const std::string& authority) {
+// Fails if a certificate in the folder was signed by another CA, and would no longer be trusted.
+base::Status check_all_signed_by(const CertFolder& folder, const std::string& ca) {
   for (const auto& path : folder.issued()) {
     const auto file = pki::read_pem_file(path);
     const auto issued = file ? pki::describe(file.value()) : file.failure();
-    if (!issued || issued->front().issuer == authority) continue;
+    if (!issued || issued->front().issuer == ca) continue;
     return base::Error{
         path + " is still of " + issued->front().issuer +
         ": `lockctl cert renew` first, and copy what it makes; with --force nobody trusts that "
@@ -130,22 +129,22 @@ base::Status check_nothing_of_others(const CertFolder& folder, const std::string
   return base::Done{};
 }
 
-int forget_old_authorities(const Global& global, const AuthorityOptions& options) {
-  const auto authority = options.folder.open_authority();
-  if (!authority) return fail(authority.error());
-  const auto path = options.folder.authority_certificate();
-  const auto own = authority->certificate();
+int forget_old_cas(const Global& global, const CaOptions& options) {
+  const auto ca = options.folder.open_ca();
+  if (!ca) return fail(ca.error());
+  const auto path = options.folder.ca_certificate();
+  const auto own = ca->certificate();
   const auto name = pki::describe({path, own}).value().front().name;
-  const auto checked = check_nothing_of_others(options.folder, name);
+  const auto checked = check_all_signed_by(options.folder, name);
   if (!checked && !options.force) return fail(checked.error());
-  const auto code = write_authority(global, options, {{path, own}}, own,
-                                    "# Copy " + cli::shell_word(path) + " to every machine.\n");
+  const auto code = write_ca(global, options, {{path, own}}, own,
+                             "# Copy " + cli::shell_word(path) + " to every machine.\n");
   std::error_code error;
   if (code == cli::kYes) std::filesystem::remove(options.old_key(), error);
   return error ? fail("cannot remove " + options.old_key() + ": " + error.message()) : code;
 }
 
-struct AuthorityFlags {
+struct CaFlags {
   CertFolder folder;
   LifetimeFlag days;
   bool force = false, renew = false, replace = false, forget_old = false;
@@ -161,11 +160,8 @@ struct AuthorityFlags {
   Action read(const Global& global) const {
     if (renew + replace + forget_old > 1)
       throw UsageError("--renew, --replace and --forget-old contradict each other: give one of them");
-    const AuthorityOptions options{folder, days.read(kAuthorityDays), force};
-    const auto act = renew        ? renew_authority
-                     : replace    ? replace_authority
-                     : forget_old ? forget_old_authorities
-                                  : make_authority;
+    const CaOptions options{folder, days.read(kCaDays), force};
+    const auto act = renew ? renew_ca : replace ? replace_ca : forget_old ? forget_old_cas : create_ca;
     return [=] { return act(global, options); };
   }
 };
@@ -176,7 +172,7 @@ Verb cert_ca_verb() {
   return {.name = "ca",
           .about = "A private authority, its next lifetime, or its successor",
           .help = kCaHelp,
-          .declare = declare<AuthorityFlags>};
+          .declare = declare<CaFlags>};
 }
 
 }  // namespace lockctl

@@ -1,4 +1,4 @@
-// What is below `lockctl cert`.
+// The subcommands of `lockctl cert`.
 #pragma once
 
 #include "cli/lockctl/args/verb.hpp"

@@ -12,7 +12,7 @@ std::string use_of(const pki::Description& certificate) {
                                    : "other";
 }
 
-std::string whose(const pki::Description& certificate) {
+std::string subject_of(const pki::Description& certificate) {
   if (!certificate.account.empty()) return certificate.account;
   return certificate.hosts.empty() ? certificate.name : cli::join(certificate.hosts, ", ");
 }

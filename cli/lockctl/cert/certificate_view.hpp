@@ -1,4 +1,4 @@
-// A certificate as a person or a program reads it.
+// Formats a certificate as text or JSON.
 #pragma once
 
 #include <string>
@@ -7,13 +7,13 @@
 
 namespace lockctl {
 
-// `authority`, `server`, `client`, or nothing that lockd knows: `other`.
+// Returns `ca`, `server`, `client` or `other`.
 std::string use_of(const pki::Description& certificate);
-// Its hosts, else its name.
-std::string whose(const pki::Description& certificate);
-// Valid, with less than a third of its lifetime and less than a month left.
+// Returns the certificate's account, else its hosts, else its name.
+std::string subject_of(const pki::Description& certificate);
+// Returns whether it is valid but has less than a third of its lifetime and less than a month left.
 bool ends_soon(const pki::Description& certificate, pki::Time now);
-// `key_file`: empty, if it isn't known.
+// `key_file` is empty if it is unknown.
 std::string json_of(const pki::Description& certificate, const std::string& file, const std::string& key_file,
                     pki::Time now);
 

@@ -1,4 +1,4 @@
-// lockctl cert client: a key and a certificate for whoever calls.
+// lockctl cert client: issues a key and a certificate for a client.
 #include <algorithm>
 #include <filesystem>
 
@@ -34,13 +34,13 @@ std::string copy_steps(const ClientOptions& options, const IssuedFiles& issued) 
   const std::string folder = ".config/lockd/";
   return "# To the machine that is to have it, where lockctl finds it by itself:\n"
          "ssh HOST mkdir -p .config/lockd\n" +
-         copy_line({options.folder.authority_certificate()}, "HOST", folder + "ca.crt") +
+         copy_line({options.folder.ca_certificate()}, "HOST", folder + "ca.crt") +
          copy_line({issued.certificate_path}, "HOST", folder + "client.crt") +
          copy_line({issued.key_path}, "HOST", folder + "client.key");
 }
 
-// Whether it is trusted still if `authorities` takes the place of the file.
-base::Status check_installed_authority(const std::string& path, const std::string& authorities) {
+// Fails if replacing the file at `path` by `authorities` would drop a trusted CA.
+base::Status check_installed_ca(const std::string& path, const std::string& authorities) {
   if (!file_exists(path)) return base::Done{};
   const auto file = pki::read_pem_file(path);
   if (!file) return file.failure();
@@ -58,10 +58,10 @@ base::Status check_installed_authority(const std::string& path, const std::strin
 
 base::Status install_client(const ClientOptions& options, const IssuedFiles& issued) {
   const auto folder = std::filesystem::path(issued.certificate_path).parent_path();
-  const auto authorities = pki::read_pem_file(options.folder.authority_certificate());
+  const auto authorities = pki::read_pem_file(options.folder.ca_certificate());
   if (!authorities) return authorities.failure();
   const auto path = (folder / "ca.crt").string();
-  const auto trusted = check_installed_authority(path, authorities->text);
+  const auto trusted = check_installed_ca(path, authorities->text);
   if (!trusted && !options.force) return trusted;
   std::error_code error;
   std::filesystem::create_directories(folder, error);
@@ -71,20 +71,19 @@ base::Status install_client(const ClientOptions& options, const IssuedFiles& iss
 }
 
 int carry_out(const Global& global, const ClientOptions& options) {
-  const auto authority = options.folder.valid_authority();
-  if (!authority) return fail(authority.error());
+  const auto ca = options.folder.valid_ca();
+  if (!ca) return fail(ca.error());
   auto stem = options.folder.file(file_stem(options.name));
   if (options.install) {
     const auto folder = net::home_folder();
     if (!folder) return fail(folder.error());
     stem = folder.value() + "/client";
   }
-  const IssuedFiles issued{stem + ".crt", stem + ".key",
-                           authority->issue_client(options.name, options.lifetime)};
+  const IssuedFiles issued{stem + ".crt", stem + ".key", ca->issue_client(options.name, options.lifetime)};
   const auto written =
       options.install ? install_client(options, issued) : write_issued({issued}, options.force);
   if (!written) return fail(written.error());
-  print_notices(global, authority.value(), {issued}, options.lifetime);
+  print_notices(global, ca.value(), {issued}, options.lifetime);
   print_issued(global, {issued},
                options.install
                    ? "# lockctl shows it to the servers from now on. What it may do there:\nlockctl access\n"

@@ -22,30 +22,30 @@ std::string CertFolder::flag() const {
   return path.empty() ? "" : " --dir " + cli::shell_word(path);
 }
 
-base::Result<pki::Authority> CertFolder::open_authority() const {
-  if (!file_exists(authority_certificate())) {
-    return base::Error{"there is no " + authority_certificate() +
+base::Result<pki::Authority> CertFolder::open_ca() const {
+  if (!file_exists(ca_certificate())) {
+    return base::Error{"there is no " + ca_certificate() +
                        ": `lockctl cert ca` makes an authority, and --dir says where one is"};
   }
-  if (!file_exists(authority_key())) {
+  if (!file_exists(ca_key())) {
     return base::Error{
-        "there is no " + authority_key() +
+        "there is no " + ca_key() +
         ", without which nothing is issued: --dir says where it is; `lockctl cert ca --replace` "
         "makes another authority"};
   }
-  const auto certificates = pki::read_pem_file(authority_certificate());
+  const auto certificates = pki::read_pem_file(ca_certificate());
   if (!certificates) return certificates.failure();
-  const auto key = pki::read_pem_file(authority_key());
+  const auto key = pki::read_pem_file(ca_key());
   if (!key) return key.failure();
   return pki::Authority::open(certificates.value(), key.value(), pki::wall_now());
 }
 
-base::Result<pki::Authority> CertFolder::valid_authority() const {
-  auto authority = open_authority();
-  if (!authority) return authority;
-  if (const auto valid = authority->check_valid(); !valid)
+base::Result<pki::Authority> CertFolder::valid_ca() const {
+  auto ca = open_ca();
+  if (!ca) return ca;
+  if (const auto valid = ca->check_valid(); !valid)
     return base::Error{valid.error() + "; `lockctl cert ca --renew` gives it another lifetime"};
-  return authority;
+  return ca;
 }
 
 std::vector<std::string> CertFolder::issued() const {
@@ -71,7 +71,7 @@ pki::days LifetimeFlag::read(int otherwise) const {
   return pki::days(given ? static_cast<int>(*given) : otherwise);
 }
 
-// A link that leads nowhere is something, too.
+// A dangling symbolic link counts as existing.
 bool file_exists(const std::string& path) {
   std::error_code error;
   return fs::symlink_status(path, error).type() != fs::file_type::not_found;

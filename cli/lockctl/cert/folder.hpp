@@ -1,4 +1,4 @@
-// The folder in which an authority and what it has issued lie.
+// The folder that holds a CA and the certificates that it has issued.
 #pragma once
 
 #include <chrono>
@@ -12,23 +12,23 @@
 namespace lockctl {
 
 struct CertFolder {
-  std::string path;  // empty: the present one
+  std::string path;  // empty for the current folder
 
   void declare(Flags& flags);
   std::string file(const std::string& name) const;
-  // ` --dir DIR`, for a command to copy.
+  // Returns ` --dir DIR` for use in a suggested command.
   std::string flag() const;
-  std::string authority_certificate() const { return file("ca.crt"); }
-  std::string authority_key() const { return file("ca.key"); }
-  // With its key, whether or not it is over.
-  base::Result<pki::Authority> open_authority() const;
-  // Whose certificates are trusted today.
-  base::Result<pki::Authority> valid_authority() const;
-  // Every certificate but its own, in order.
+  std::string ca_certificate() const { return file("ca.crt"); }
+  std::string ca_key() const { return file("ca.key"); }
+  // Opens the CA with its key, even if it has expired.
+  base::Result<pki::Authority> open_ca() const;
+  // Opens the CA, and fails unless it is valid now.
+  base::Result<pki::Authority> valid_ca() const;
+  // Returns the sorted paths of all certificates except the CA's.
   std::vector<std::string> issued() const;
 };
 
-// --days
+// The flag --days.
 struct LifetimeFlag {
   std::optional<std::uint32_t> given;
 
@@ -36,7 +36,7 @@ struct LifetimeFlag {
   // Throws UsageError.
   pki::days read(int otherwise) const;
 };
-constexpr int kAuthorityDays = 3650;
+constexpr int kCaDays = 3650;
 constexpr int kIssuedDays = 365;
 
 bool file_exists(const std::string& path);

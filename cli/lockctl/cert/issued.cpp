@@ -13,14 +13,14 @@ pki::Description description_of(const std::string& path, const std::string& cert
   return pki::describe({path, certificate}).value().front();
 }
 
-// What is lost with the files that are there.
+// Fails if the files exist, and says what overwriting them would lose.
 base::Status check_unused(const IssuedFiles& issued) {
   if (file_exists(issued.certificate_path)) {
     const auto file = pki::read_pem_file(issued.certificate_path);
     const auto there = file ? pki::describe(file.value()) : file.failure();
-    const auto what =
-        there ? ", for " + whose(there->front()) + " until " + pki::date_of(there->front().period.not_after)
-              : "";
+    const auto what = there ? ", for " + subject_of(there->front()) + " until " +
+                                  pki::date_of(there->front().period.not_after)
+                            : "";
     return base::Error{issued.certificate_path + " is there already" + what +
                        ": `lockctl cert renew` gives it another lifetime; --force makes a new one with a new "
                        "key, and what uses the old key needs both"};
@@ -39,13 +39,13 @@ std::string file_stem(const std::string& name) {
     if (c == '/' || c == ':' || c == '*') c = '_';
   }
   if (stem.front() == '.' || stem.front() == '-') stem.front() = '_';
-  return stem == "ca" ? "_ca" : stem;  // the authority's
+  return stem == "ca" ? "_ca" : stem;  // "ca" is taken by the CA
 }
 
 std::string copy_line(const std::vector<std::string>& files, const std::string& host, const std::string& as) {
   std::string line = "scp ";
   for (const auto& file : files) line += cli::shell_word(file) + " ";
-  // It would cut an address of IPv6 at its first colon.
+  // scp would split an IPv6 address at its first colon.
   const auto target = host.find(':') == std::string::npos ? host : "[" + host + "]";
   return line + cli::shell_word(target + ":" + as) + "\n";
 }
@@ -71,15 +71,16 @@ void print_issued(const Global& global, const std::vector<IssuedFiles>& issued, 
   }
 }
 
-void print_notices(const Global& global, const pki::Authority& authority,
-                   const std::vector<IssuedFiles>& issued, pki::days lifetime) {
+void print_notices(const Global& global, const pki::Authority& ca, const std::vector<IssuedFiles>& issued,
+                   pki::days lifetime) {
   for (const auto& one : issued) {
     const auto certificate = description_of(one.certificate_path, one.credentials.certificate);
-    print_notice(global.quiet, one.certificate_path + ": " + use_of(certificate) + " " + whose(certificate) +
-                                   ", until " + pki::date_of(certificate.period.not_after));
+    print_notice(global.quiet, one.certificate_path + ": " + use_of(certificate) + " " +
+                                   subject_of(certificate) + ", until " +
+                                   pki::date_of(certificate.period.not_after));
   }
-  if (authority.ends() < pki::wall_now() + lifetime) {
-    print_notice(global.quiet, "the authority itself ends on " + pki::date_of(authority.ends()) +
+  if (ca.ends() < pki::wall_now() + lifetime) {
+    print_notice(global.quiet, "the authority itself ends on " + pki::date_of(ca.ends()) +
                                    ": `lockctl cert ca --renew` gives it another lifetime");
   }
 }

@@ -1,4 +1,4 @@
-// What an authority has just issued: into its files, and told.
+// Writes newly issued certificates to their files and reports them.
 #pragma once
 
 #include <string>
@@ -15,21 +15,22 @@ struct IssuedFiles {
   pki::Credentials credentials;
 };
 
-// The name of its files: of a host or a client, without what a file or `scp` would take for something else.
+// Returns the file name for a host or a client, without characters that are special in a path or to `scp`.
 std::string file_stem(const std::string& name);
 
-// The command that copies files to a machine: into the home there, or to `as` below it.
+// Returns a command that copies files to the home folder on `host`, or to the path `as` below it.
 std::string copy_line(const std::vector<std::string>& files, const std::string& host,
                       const std::string& as = "");
 
-// All of them or none. Unless `force`, refuses to overwrite any, and says what would be lost.
+// Writes all files or none. Unless `force` is set, it refuses to overwrite a file and says what would be
+// lost.
 base::Status write_issued(const std::vector<IssuedFiles>& issued, bool force);
 
-// One notice each; whether the authority's end cuts the lifetime short.
-void print_notices(const Global& global, const pki::Authority& authority,
-                   const std::vector<IssuedFiles>& issued, pki::days lifetime);
+// Prints one notice per certificate, and a warning if the CA's expiry shortens their lifetime.
+void print_notices(const Global& global, const pki::Authority& ca, const std::vector<IssuedFiles>& issued,
+                   pki::days lifetime);
 
-// As JSON a line for each, else `next`, the commands that make use of them.
+// Prints one JSON line per certificate, or in text mode `next`, the commands that use them.
 void print_issued(const Global& global, const std::vector<IssuedFiles>& issued, const std::string& next);
 
 }  // namespace lockctl

@@ -1,4 +1,4 @@
-// Certificates and keys on their way to the disk.
+// Writes a set of certificates and keys to disk.
 #pragma once
 
 #include <string>
@@ -16,9 +16,8 @@ struct NewFile {
   Access access = Access::everybody;
 };
 
-// Each is written beside its place, readable for its owner alone if that is its access, synced, and renamed
-// when all are: whatever fails before that has changed nothing. `replace`: else one that has come meanwhile
-// is left as it is, and this fails.
+// Each file is staged with its access mode and synced, and only then are all renamed, so an earlier failure
+// changes nothing. Unless `replace` is set, a file that has appeared meanwhile is kept and the call fails.
 base::Status write_files(const std::vector<NewFile>& files, bool replace);
 
 }  // namespace lockctl

@@ -1,4 +1,4 @@
-// lockctl cert renew: another lifetime for what an authority has issued.
+// lockctl cert renew: extends the lifetime of issued certificates.
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cert/cert.hpp"
 #include "cli/lockctl/cert/folder.hpp"
@@ -24,21 +24,21 @@ struct RenewOptions {
   pki::days lifetime;
 };
 
-base::Result<IssuedFiles> renewed_certificate(const pki::Authority& authority, const std::string& path,
+base::Result<IssuedFiles> renewed_certificate(const pki::Authority& ca, const std::string& path,
                                               pki::days lifetime) {
   const auto file = pki::read_pem_file(path);
   if (!file) return file.failure();
-  auto certificate = authority.renew(file.value(), lifetime);
+  auto certificate = ca.renew(file.value(), lifetime);
   if (!certificate) return certificate.failure();
   return IssuedFiles{path, "", {certificate.value(), ""}};
 }
 
-// All that this authority has issued; of others it is said that they are left alone.
-std::vector<IssuedFiles> renew_all(const Global& global, const pki::Authority& authority,
+// Renews all certificates that this CA has issued, and prints a notice for each other one.
+std::vector<IssuedFiles> renew_all(const Global& global, const pki::Authority& ca,
                                    const RenewOptions& options) {
   std::vector<IssuedFiles> issued;
   for (const auto& path : options.folder.issued()) {
-    auto one = renewed_certificate(authority, path, options.lifetime);
+    auto one = renewed_certificate(ca, path, options.lifetime);
     if (one) {
       issued.push_back(std::move(one).value());
     } else {
@@ -47,24 +47,23 @@ std::vector<IssuedFiles> renew_all(const Global& global, const pki::Authority& a
   }
   const auto own = net::home_folder();
   if (!own || !file_exists(own.value() + "/client.crt")) return issued;
-  // It may be of another cluster, and is nobody's concern then.
-  if (auto one = renewed_certificate(authority, own.value() + "/client.crt", options.lifetime))
+  // The installed certificate may belong to another cluster, so a failure is not reported.
+  if (auto one = renewed_certificate(ca, own.value() + "/client.crt", options.lifetime))
     issued.push_back(std::move(one).value());
   return issued;
 }
 
-base::Result<std::vector<IssuedFiles>> renew_given(const pki::Authority& authority,
-                                                   const RenewOptions& options) {
+base::Result<std::vector<IssuedFiles>> renew_given(const pki::Authority& ca, const RenewOptions& options) {
   std::vector<IssuedFiles> issued;
   for (const auto& path : options.files) {
-    auto one = renewed_certificate(authority, path, options.lifetime);
+    auto one = renewed_certificate(ca, path, options.lifetime);
     if (!one) return one.failure();
     issued.push_back(std::move(one).value());
   }
   return issued;
 }
 
-// Where the others go, their names don't tell.
+// Prints copy commands for servers only: the name of a client does not say where its certificate goes.
 std::string renewal_steps(const CertFolder& folder, const std::vector<IssuedFiles>& issued) {
   std::string steps = "# The keys are the same. Copy each over the old one; nothing has to be restarted:\n";
   for (const auto& one : issued) {
@@ -72,7 +71,7 @@ std::string renewal_steps(const CertFolder& folder, const std::vector<IssuedFile
     if (certificate.for_servers && !certificate.hosts.empty() && !certificate.hosts.front().starts_with('*'))
       steps += copy_line({one.certificate_path}, certificate.hosts.front());
   }
-  const auto trusted = pki::read_pem_file(folder.authority_certificate());
+  const auto trusted = pki::read_pem_file(folder.ca_certificate());
   const auto authorities = trusted ? pki::describe(trusted.value()) : trusted.failure();
   if (authorities && authorities->size() > 1)
     steps += "# Once all are there, nobody needs the old authority:\nlockctl cert ca" + folder.flag() +
@@ -81,16 +80,16 @@ std::string renewal_steps(const CertFolder& folder, const std::vector<IssuedFile
 }
 
 int carry_out(const Global& global, const RenewOptions& options) {
-  const auto authority = options.folder.valid_authority();
-  if (!authority) return fail(authority.error());
-  const auto issued = options.files.empty() ? renew_all(global, authority.value(), options)
-                                            : renew_given(authority.value(), options);
+  const auto ca = options.folder.valid_ca();
+  if (!ca) return fail(ca.error());
+  const auto issued =
+      options.files.empty() ? renew_all(global, ca.value(), options) : renew_given(ca.value(), options);
   if (!issued) return fail(issued.error());
   if (issued->empty()) return fail("there is nothing to renew: no certificate of this authority is here");
   std::vector<NewFile> files;
   for (const auto& one : issued.value()) files.push_back({one.certificate_path, one.credentials.certificate});
   if (const auto written = write_files(files, true); !written) return fail(written.error());
-  print_notices(global, authority.value(), issued.value(), options.lifetime);
+  print_notices(global, ca.value(), issued.value(), options.lifetime);
   print_issued(global, issued.value(), renewal_steps(options.folder, issued.value()));
   return cli::kYes;
 }

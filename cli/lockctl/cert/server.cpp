@@ -1,4 +1,4 @@
-// lockctl cert server: a key and a certificate for each machine that runs lockd.
+// lockctl cert server: issues a key and a certificate for each machine that runs lockd.
 #include <algorithm>
 
 #include "cli/common/exit_code.hpp"
@@ -33,7 +33,7 @@ struct ServerOptions {
   bool is_one, force;
 };
 
-// Of a wildcard the reader knows the machine.
+// For a wildcard the user has to fill in the host.
 net::Endpoint place_of(const net::Endpoint& server) {
   return {server.host.starts_with('*') ? "HOST" : server.host, server.port == 0 ? kUsualPort : server.port};
 }
@@ -48,9 +48,8 @@ std::string next_steps(const ServerOptions& options, const std::vector<IssuedFil
   std::string start = is_cluster ? "# Then, on each:\n" : "# Then, with any server of the cluster:\n";
   for (std::size_t i = 0; i < issued.size(); ++i) {
     const auto stem = file_stem(options.servers[i].host);
-    copy +=
-        copy_line({options.folder.authority_certificate(), issued[i].certificate_path, issued[i].key_path},
-                  place_of(options.servers[i]).host);
+    copy += copy_line({options.folder.ca_certificate(), issued[i].certificate_path, issued[i].key_path},
+                      place_of(options.servers[i]).host);
     start += "lockd --cert " + stem + ".crt --key " + stem +
              ".key --ca ca.crt --data /var/lib/lockd --listen " + cli::shell_word(members[i]) + cluster +
              "\n";
@@ -58,37 +57,37 @@ std::string next_steps(const ServerOptions& options, const std::vector<IssuedFil
   return copy + start;
 }
 
-// One for each server, or for all of them together.
-std::vector<IssuedFiles> issue_servers(const pki::Authority& authority, const ServerOptions& options) {
+// Issues one certificate per server, or with --one a single certificate for all hosts.
+std::vector<IssuedFiles> issue_servers(const pki::Authority& ca, const ServerOptions& options) {
   std::vector<IssuedFiles> issued;
   std::vector<std::string> hosts;
   for (const auto& server : options.servers) {
     hosts.push_back(server.host);
     if (options.is_one && hosts.size() < options.servers.size()) continue;
     const auto stem = options.folder.file(file_stem(hosts.front()));
-    issued.push_back({stem + ".crt", stem + ".key", authority.issue_server(hosts, options.lifetime)});
+    issued.push_back({stem + ".crt", stem + ".key", ca.issue_server(hosts, options.lifetime)});
     hosts.clear();
   }
   return issued;
 }
 
 int carry_out(const Global& global, const ServerOptions& options) {
-  const auto authority = options.folder.valid_authority();
-  if (!authority) return fail(authority.error());
-  const auto issued = issue_servers(authority.value(), options);
+  const auto ca = options.folder.valid_ca();
+  if (!ca) return fail(ca.error());
+  const auto issued = issue_servers(ca.value(), options);
   if (const auto written = write_issued(issued, options.force); !written) return fail(written.error());
-  print_notices(global, authority.value(), issued, options.lifetime);
+  print_notices(global, ca.value(), issued, options.lifetime);
   print_issued(global, issued, next_steps(options, issued));
   return cli::kYes;
 }
 
-// Each once, also from a list as --bootstrap has it: with commas, of which one may stand at the end.
-std::vector<net::Endpoint> read_servers(const std::vector<std::string>& words) {
+// Removes duplicates. An argument may be a comma-separated list as for --bootstrap, with a trailing comma.
+std::vector<net::Endpoint> read_servers(const std::vector<std::string>& arguments) {
   std::vector<net::Endpoint> servers;
-  for (const auto& word : words) {
-    for (std::size_t from = 0; from < std::max<std::size_t>(word.size(), 1);) {
-      const auto comma = std::min(word.find(',', from), word.size());
-      const auto host = parse_server_host(std::string_view(word).substr(from, comma - from));
+  for (const auto& argument : arguments) {
+    for (std::size_t from = 0; from < std::max<std::size_t>(argument.size(), 1);) {
+      const auto comma = std::min(argument.find(',', from), argument.size());
+      const auto host = parse_server_host(std::string_view(argument).substr(from, comma - from));
       if (!host) throw UsageError(host.error());
       if (std::ranges::find(servers, host->host, &net::Endpoint::host) == servers.end())
         servers.push_back(host.value());

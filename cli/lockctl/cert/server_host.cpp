@@ -27,7 +27,7 @@ bool has_labels_only(std::string_view name) {
   }
 }
 
-// `10.0.0.1`, `[::1]` and `::1` lack what an endpoint has behind them.
+// Also accepts hosts without a port, such as `10.0.0.1`, `[::1]` and `::1`.
 base::Result<net::Endpoint> parse_place(const std::string& text) {
   if (auto endpoint = net::parse_endpoint(text)) return endpoint;
   for (const auto& completed : {text + ":1", "[" + text + "]:1"}) {

@@ -1,4 +1,4 @@
-// The machine that a server's certificate is for.
+// Parses the host that a server certificate is for.
 #pragma once
 
 #include <string_view>
@@ -8,8 +8,8 @@
 
 namespace lockctl {
 
-// As others know it: an address in its canonical form, or a DNS name in lower case, before which `*.` may
-// stand where it has two labels at least. An endpoint is taken for its host. Port 0: none was given.
+// Returns an IP address in canonical form, or a lower-case DNS name. A name of at least two labels may be
+// prefixed with `*.`. An endpoint is accepted too; the port is 0 if none was given.
 base::Result<net::Endpoint> parse_server_host(std::string_view text);
 
 }  // namespace lockctl

@@ -1,4 +1,4 @@
-// lockctl cert show: whose certificates these are, for what, until when, and by whom.
+// lockctl cert show: prints the subject, usage, expiry and issuer of certificates.
 #include <sys/stat.h>
 
 #include "cli/common/exit_code.hpp"
@@ -23,13 +23,13 @@ struct ShownCertificate {
   pki::Description certificate;
 };
 
-// `ci.key` beside `ci.crt`; empty: there is none, or none that this user may read.
+// Returns `ci.key` for `ci.crt`, or "" if this user cannot read such a file.
 std::string key_beside(const std::string& path) {
   const auto key = path.substr(0, path.rfind('.')) + ".key";
   return path.ends_with(".crt") && ::access(key.c_str(), R_OK) == 0 ? key : "";
 }
 
-// False: it can't be used. An authority's certificate may stand with others in its file.
+// Returns false if the key is unusable. A CA's certificate may share its file with others.
 bool check_key(const Global& global, const pki::PemFile& file, const std::string& path) {
   struct stat status {};
   if (::stat(path.c_str(), &status) == 0 && (status.st_mode & 077) != 0)
@@ -41,10 +41,10 @@ bool check_key(const Global& global, const pki::PemFile& file, const std::string
   return false;
 }
 
-// False: it is not valid now.
+// Returns false if the certificate is not valid now.
 bool check_period(const Global& global, const ShownCertificate& shown, pki::Time now) {
   const auto [from, until] = shown.certificate.period;
-  const auto whole = shown.file + " (" + whose(shown.certificate) + ")";
+  const auto whole = shown.file + " (" + subject_of(shown.certificate) + ")";
   if (until <= now) print_error(whole + " ended on " + pki::date_of(until));
   if (from > now)
     print_error(whole + " begins on " + pki::date_of(from) + ": is this machine's clock right?");
@@ -60,7 +60,8 @@ void print_certificates(const Global& global, const std::vector<ShownCertificate
   std::vector<std::vector<std::string>> rows;
   for (const auto& [file, certificate] : all) {
     if (global.output == Output::json) print(json_of(certificate, file, key_beside(file), now));
-    rows.push_back({file, use_of(certificate), whose(certificate), pki::date_of(certificate.period.not_after),
+    rows.push_back({file, use_of(certificate), subject_of(certificate),
+                    pki::date_of(certificate.period.not_after),
                     certificate.is_self_signed ? "itself" : certificate.issuer});
   }
   if (global.output == Output::text) print(cli::table({"FILE", "USE", "FOR", "UNTIL", "BY"}, rows));
@@ -97,8 +98,8 @@ struct ShowFlags {
     return [global, *this] {
       auto paths = files;
       if (paths.empty()) paths = folder.issued();
-      if (files.empty() && file_exists(folder.authority_certificate()))
-        paths.insert(paths.begin(), folder.authority_certificate());
+      if (files.empty() && file_exists(folder.ca_certificate()))
+        paths.insert(paths.begin(), folder.ca_certificate());
       if (paths.empty()) return fail("there is no certificate here: give a FILE, or --dir DIR");
       return show_certificates(global, paths);
     };

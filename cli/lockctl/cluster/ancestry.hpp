@@ -1,4 +1,4 @@
-// What this process runs under: it enters those holds.
+// Finds the sessions and holds that enclose this process, and that it may therefore re-acquire.
 #pragma once
 
 #include <string>
@@ -8,8 +8,8 @@
 
 namespace lockctl {
 
-// From the environment, and from the lease renewers of `acquire --while-pid` for processes above this one.
-// Under cluster 0 what doesn't tell its cluster, and may be meant by who asks these servers.
+// They come from the environment and from the lease renewers of `acquire --while-pid` for ancestor processes.
+// Entries that name no cluster and may belong to `endpoints` are stored under cluster 0.
 client::AncestryMap ancestry_of_this_process(const std::vector<std::string>& endpoints);
 
 }  // namespace lockctl

@@ -21,7 +21,7 @@ namespace {
 
 constexpr std::string_view kPrefix = "lockctl-keeps/";
 
-// Processes of two containers may have one number, and containers may share a network.
+// Containers may share a network namespace, while their processes may have equal pids.
 std::uint64_t pid_namespace() {
   struct stat its {};
   return ::stat("/proc/self/ns/pid", &its) == 0 ? its.st_ino : 0;
@@ -33,7 +33,7 @@ struct Announcement {
   std::string socket;
   OwnerLink link;
   AnnouncedHold hold;
-  pid_t acquirer = 0;  // The pid of `lockctl acquire` tells the chains of one hold apart.
+  pid_t acquirer = 0;  // the pid of `lockctl acquire`; distinguishes the chains of one hold
   std::uint64_t rank = 0;
 };
 
@@ -71,7 +71,7 @@ struct Address {
   explicit Address(std::string_view name) {
     unix.sun_family = AF_UNIX;
     const auto bytes = std::min(name.size(), sizeof unix.sun_path - 1);
-    std::memcpy(unix.sun_path + 1, name.data(), bytes);  // behind a zero: in no file system
+    std::memcpy(unix.sun_path + 1, name.data(), bytes);  // the leading NUL makes the name abstract
     length = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + 1 + bytes);
   }
   const sockaddr* get() const { return reinterpret_cast<const sockaddr*>(&unix); }
@@ -79,7 +79,8 @@ struct Address {
   socklen_t length = 0;
 };
 
-// Anybody may give a socket that name. Whoever owns the process could mislead it in other ways as well.
+// Any user may bind such a name, so the socket must belong to root or to the owner of the process, who could
+// mislead it in other ways anyway.
 bool is_of_owner(std::string_view name, const cli::Process& process) {
   struct stat owner {};
   if (::stat(("/proc/" + std::to_string(process.pid)).c_str(), &owner) != 0) return false;
@@ -97,8 +98,8 @@ bool is_of_owner(std::string_view name, const cli::Process& process) {
 std::vector<std::vector<Announcement>> read_chains() {
   std::map<std::tuple<std::uint64_t, std::uint64_t, pid_t>, std::vector<Announcement>> by_acquire;
   const auto prefix = socket_prefix();
-  // proc(5): the last column is the name, behind an @ where it is in no file system. The flags of one that
-  // listens are these; a connection to it that is not yet taken has the same name.
+  // proc(5): the last column is the name, prefixed with @ if it is abstract. The flags select listening
+  // sockets, because a connection that is not yet accepted has the same name.
   std::ifstream sockets("/proc/net/unix");
   for (std::string line; std::getline(sockets, line);) {
     const auto at = line.find(" @" + prefix);

@@ -1,9 +1,9 @@
-// Detached holds that last as long as a process, as the other lockctls on its machine find them.
+// Lets other lockctl processes on this machine find detached holds that are tied to a process.
 //
-// A script that took a name by `acquire --while-pid $$` may run a command under it: that lockctl is not told
-// the token, and would wait for the script. So the lease renewer listens on one abstract socket for each link
-// of the hold's owner chain (hold_owners.hpp), whose name identifies the process and the hold. A client
-// connects only to learn the socket's user from the kernel. The names vanish with the renewer.
+// A script that took a name with `acquire --while-pid $$` may run a command under it. That lockctl does not
+// get the token, and would wait for the script. The lease renewer therefore listens on one abstract socket
+// for each link of the hold's owner chain (hold_owners.hpp), whose name identifies the process and the hold.
+// A client connects only to learn the socket's user from the kernel. The names vanish with the renewer.
 #pragma once
 
 #include <optional>
@@ -28,8 +28,8 @@ std::vector<int> announce_hold(const OwnerChain& owners, const AnnouncedHold& ho
 // Returns the holds that belong to this process or to one of its ancestors.
 std::vector<AnnouncedHold> announced_holds();
 
-// Whether `process` is `above` or runs below it. Nothing: this process runs elsewhere, such as in another
-// container, and can't tell.
+// Returns whether `process` is a descendant of `above`. Returns nullopt if this process cannot determine
+// that, for example because it runs in another container.
 std::optional<bool> runs_below(pid_t process, pid_t above);
 
 }  // namespace lockctl

@@ -8,18 +8,18 @@
 namespace lockctl {
 namespace {
 
-// What this process has spoken to: a later client of the same endpoints takes no other cluster for it.
+// The cluster that this process has used. A later client of the same endpoints accepts no other cluster.
 struct Known {
   std::vector<std::string> endpoints;
   base::ClusterId cluster;
 };
-Known spoken_to;
+Known last_cluster;
 
 client::Config nested_config_of(const std::vector<std::string>& endpoints, lock::Millis session_ttl,
                                 const std::string& doing, const client::AncestryMap& under,
                                 std::optional<lock::Token> shown) {
   auto config = config_of(endpoints, session_ttl, doing);
-  if (spoken_to.endpoints == endpoints) config.cluster = spoken_to.cluster;
+  if (last_cluster.endpoints == endpoints) config.cluster = last_cluster.cluster;
   config.under = under;
   if (shown) config.under[base::ClusterId()].tokens = {*shown};
   return config;
@@ -27,7 +27,7 @@ client::Config nested_config_of(const std::vector<std::string>& endpoints, lock:
 
 }  // namespace
 
-void refuse_mixture(const std::string& why) {
+void throw_mismatch(const std::string& why) {
   throw ClusterMismatch{why};
 }
 
@@ -45,16 +45,16 @@ ClusterClient::ClusterClient(std::vector<std::string> endpoints, lock::Millis se
       endpoints_(std::move(endpoints)),
       ancestry_(ancestry_of_this_process(endpoints_)),
       driver_(*io_, nested_config_of(endpoints_, session_ttl, doing, ancestry_, shown), security()) {
-  driver_.on_mismatch(refuse_mixture);
+  driver_.on_mismatch(throw_mismatch);
   locations_ = driver_.locations();
 }
 
 ClusterClient::~ClusterClient() {
   const auto locations = driver_.locations();
-  // With several groups the server that has answered may lead just one of them.
+  // With several groups, the server that replied may lead only one of them.
   if (!leader_.empty() && locations.empty()) remember_leader(endpoints_, leader_);
   if (locations != locations_) remember_locations(endpoints_, locations);
-  if (const auto cluster = driver_.cluster()) spoken_to = {endpoints_, cluster};
+  if (const auto cluster = driver_.cluster()) last_cluster = {endpoints_, cluster};
 }
 
 client::CallId ClusterClient::begin(client::Question question, std::optional<base::Duration> within,

@@ -12,10 +12,10 @@
 namespace lockctl {
 namespace {
 
-constexpr base::Duration kKnocksFor = std::chrono::milliseconds(300);
+constexpr base::Duration kProbeTimeout = std::chrono::milliseconds(300);
 
-// That of `lockctl dev up` here, whose endpoints a command under a lock is told by LOCKD_ENDPOINTS. It
-// listens at loopback addresses alone.
+// Returns whether the endpoints belong to the local cluster of `lockctl dev up`, as when a locked command
+// inherits them in LOCKD_ENDPOINTS. That cluster listens only on loopback.
 bool is_local_cluster(const std::vector<std::string>& endpoints) {
   const auto local = find_dev_cluster();
   if (!local || !local.value()) return false;
@@ -52,21 +52,21 @@ base::Result<std::vector<std::string>> find_endpoints(const Global& global) {
 }
 
 std::string why_not_reached(const std::vector<std::string>& endpoints, base::Duration tried_for) {
-  const auto knocked = net::knock(endpoints, security(), kKnocksFor);
+  const auto probes = net::knock(endpoints, security(), kProbeTimeout);
   std::vector<std::string> tried;
-  bool anybody = false;
+  bool any_listens = false;
   for (std::size_t i = 0; i < endpoints.size(); ++i) {
-    const auto& [problem, is_full] = knocked[i];
-    anybody = anybody || problem.empty();
+    const auto& [problem, is_full] = probes[i];
+    any_listens = any_listens || problem.empty();
     tried.push_back(endpoints[i] + " (" +
                     (!problem.empty() ? problem
                      : is_full        ? "is full of clients"
                                       : "listens") +
                     ")");
   }
-  return std::string(anybody ? "the cluster did not answer" : "no server was reached") + " within " +
+  return std::string(any_listens ? "the cluster did not answer" : "no server was reached") + " within " +
          base::format_duration(tried_for) + ": tried " + cli::join(tried, ", ") +
-         (anybody ? "; `lockctl health` tells whether a majority is up" : "");
+         (any_listens ? "; `lockctl health` tells whether a majority is up" : "");
 }
 
 }  // namespace lockctl

@@ -1,10 +1,10 @@
-// Decides which process took the lock of `acquire --while-pid`. Only commands below that process re-enter the
-// hold (docs/nesting.md).
+// Decides which process took the lock of `acquire --while-pid`. Only commands below that process re-acquire
+// the hold (docs/nesting.md).
 //
-// The process of --while-pid is not the answer: background jobs of a script all pass the same $$. Neither is
-// the parent: in `token=$(lockctl acquire ... 2>/dev/null)` it is a subshell that exits at once. So a hold
-// starts with the shell that runs lockctl, and passes up when a process exits whose parent captures its
-// output. Where nothing shows who took the lock, no process owns it and every command waits.
+// It is not the process of --while-pid: background jobs of a script all pass the same $$. Nor is it the
+// parent: in `token=$(lockctl acquire ... 2>/dev/null)` that is a subshell that exits at once. A hold
+// therefore starts with the shell that runs lockctl, and passes up when a process exits whose parent captures
+// its output. If nothing shows which process took the lock, none owns it and every command waits.
 #pragma once
 
 #include <vector>

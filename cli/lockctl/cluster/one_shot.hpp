@@ -1,4 +1,4 @@
-// Verbs that ask once and answer.
+// Support for verbs that send one request and print the reply.
 #pragma once
 
 #include <functional>
@@ -14,23 +14,22 @@ namespace lockctl {
 struct OneShot {
   std::string doing;  // as for ClusterClient
   client::Question question;
-  std::optional<base::Duration> within = {};  // else Global::timeout
+  std::optional<base::Duration> within = {};  // defaults to Global::timeout
   lock::Consistency consistency = lock::Consistency::linearizable;
   int refused_code = cli::kUsage;
-  std::string late = {};  // said instead of the state of the servers, where they are known to answer
+  std::string late = {};  // the timeout message if the servers are known to be reachable
 };
-// Asks, closes the session where there was one, and hands a reply over to `answered`, which answers the exit
-// code. Refused and SessionExpired it never gets: they are complained about, with `refused_code` and 125.
-// Without a reply it complains as well: 124 when the question was certainly not carried out in time, 120 when
-// nobody knows.
+// Sends the request, closes any session and passes the reply to `on_reply`, which returns the exit code.
+// Refused and SessionExpired are reported as errors instead, with `refused_code` and 125. A missing reply is
+// an error too: 124 if the request was certainly not applied in time, 120 if the outcome is unknown.
 int ask_once(const Global& global, const OneShot& request,
              const std::function<int(const lock::Reply&)>& answered);
 
-// The second half of it: what became of a question that `cluster` was asked.
+// Handles the outcome of a request that was already sent through `cluster`, in the same way.
 int conclude(const Global& global, const OneShot& request, ClusterClient& cluster,
              const client::Outcome& outcome, const std::function<int(const lock::Reply&)>& answered);
 
-// For a reply that does not belong to the question.
+// Reports a reply of the wrong type and returns the exit code.
 int unexpected(const lock::Reply& reply);
 
 }  // namespace lockctl

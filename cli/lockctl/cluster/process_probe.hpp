@@ -34,8 +34,8 @@ struct OpenPipes {
 };
 OpenPipes open_pipes_of(pid_t pid);
 
-// Tells how a shell started its child. A shell without job control shields a background job from SIGINT and
-// gives it /dev/null as input (POSIX, Shell Command Language §2.9.3). That shows only where the shell itself
+// How a shell started its child. A shell without job control shields a background job from SIGINT and gives
+// it /dev/null as input (POSIX, Shell Command Language §2.9.3). That is visible only if the shell itself
 // differs.
 enum class JobKind { foreground, background, unknown };
 JobKind job_kind_of(const cli::Process& child, const cli::Process& shell);

@@ -16,12 +16,12 @@ struct Opened {
 };
 
 Opened& opened() {
-  // Never destroyed: that would take longer than what it frees is worth.
+  // The value is never destroyed, because freeing it would only slow down the exit.
   static auto& value = *new Opened;
   return value;
 }
 
-// For a command in another folder.
+// Paths are made absolute, because the command may run in another folder.
 void announce(std::vector<std::string>& environment, const std::string& variable, const std::string& value) {
   if (value.empty()) return;
   std::error_code error;
@@ -39,7 +39,7 @@ std::vector<std::string> security_environment() {
   return opened().environment;
 }
 
-// A command in another folder can't tell that the cluster is a local one.
+// A command in another folder cannot detect that the cluster is local, so it gets LOCKD_CA=none.
 void speak_plainly(const Global& global) {
   opened() = {};
   const auto home = net::home_folder();

@@ -1,4 +1,4 @@
-// How this process proves itself to servers, and they to it: one value for all its connections.
+// The transport security settings that all connections of this process share.
 #pragma once
 
 #include <string>
@@ -10,17 +10,17 @@
 
 namespace lockctl {
 
-// Plain until it is opened.
+// TLS is off until open_security() is called.
 const net::Security& security();
 
-// With a local cluster of `lockctl dev`, whatever files there are for others.
+// Turns TLS off for a local cluster of `lockctl dev`, whatever credentials exist for other clusters.
 void speak_plainly(const Global& global);
 
-// As net::open_client_security, by flags and variables.
+// Calls net::open_client_security() with the flags and environment variables.
 base::Status open_security(const Global& global, const std::vector<std::string>& endpoints);
 
-// What a command that runs under a lock needs to reach the same servers in the same way: NAME=value. A file
-// is passed by name, never by content; PEM text is passed as it was given.
+// Returns the NAME=value entries that a locked command needs to reach the same servers with the same
+// credentials. A file is passed by name, never by content; PEM text is passed as it was given.
 std::vector<std::string> security_environment();
 
 }  // namespace lockctl

@@ -1,4 +1,4 @@
-// What servers say of themselves.
+// Queries the health of individual servers.
 #pragma once
 
 #include <cstdint>
@@ -11,18 +11,17 @@
 
 namespace lockctl {
 
-// The endpoints, each asked itself, and behind them those members that only the servers know of.
+// Queries each endpoint directly, and then the members that only the servers' replies name.
 std::vector<ServerHealth> health_of_cluster(const std::vector<std::string>& endpoints, base::Duration within);
-// Without those others.
+// Queries only the endpoints.
 std::vector<ServerHealth> health_of(const std::vector<std::string>& endpoints, base::Duration within);
 
-// The leader that a majority of its members follows in its own term; nothing: none.
+// Returns the leader that a majority of its members follows in its term, or nullptr.
 const lock::Health* leader_of(const std::vector<ServerHealth>& servers);
-// By way of one of those that know a leader; nothing: no answer in time.
+// Sends the query through a server that knows a leader. Returns nullopt on a timeout.
 std::optional<lock::Reply> ask_any(const std::vector<ServerHealth>& servers, const lock::Query& query,
                                    base::Duration within);
-// A leader that doesn't answer here itself, but by way of a server that does, which takes a majority behind
-// it; 0: none.
+// Returns the id of a leader that is reachable only through another server and has a majority, or 0.
 std::uint64_t leader_behind(const std::vector<ServerHealth>& servers, base::Duration within);
 
 }  // namespace lockctl

@@ -10,8 +10,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr base::Duration kAskAfter = 4s;
-constexpr base::Duration kTellEvery = 5s;
+constexpr base::Duration kProbeAfter = 4s;
+constexpr base::Duration kNoticeInterval = 5s;
 
 }  // namespace
 
@@ -22,12 +22,12 @@ struct ServerTimeout::Impl : std::enable_shared_from_this<ServerTimeout::Impl> {
 
   void answered() {
     last = net::now();
-    told = last;
+    last_notice = last;
     reached = true;
     if (std::exchange(awaits_first_answer, false)) length.reset();
   }
 
-  bool may_ask() const { return !asked && !awaits_first_answer; }
+  bool may_probe() const { return !pending_probe && !awaits_first_answer; }
 
   void check() {
     const auto now = net::now();
@@ -35,36 +35,36 @@ struct ServerTimeout::Impl : std::enable_shared_from_this<ServerTimeout::Impl> {
       if (auto then = std::exchange(on_timeout, nullptr)) then();
       return;
     }
-    if (now - told >= kTellEvery) {
-      told = now;
+    if (now - last_notice >= kNoticeInterval) {
+      last_notice = now;
       print_notice(quiet, "no server has answered for " +
                               format_rounded(std::chrono::floor<std::chrono::seconds>(now - last)) +
                               "; still trying");
     }
-    if (may_ask() && now - last >= ask_after()) ask();
+    if (may_probe() && now - last >= probe_after()) probe();
     sleep();
   }
 
-  // Early enough for an answer before it is given up.
-  base::Duration ask_after() const { return length ? std::min(kAskAfter, *length / 3) : kAskAfter; }
+  // The probe is sent early enough for its reply to arrive before the timeout.
+  base::Duration probe_after() const { return length ? std::min(kProbeAfter, *length / 3) : kProbeAfter; }
 
   void sleep() {
-    auto next = told + kTellEvery;
-    if (may_ask()) next = std::min(next, last + ask_after());
+    auto next = last_notice + kNoticeInterval;
+    if (may_probe()) next = std::min(next, last + probe_after());
     if (length) next = std::min(next, last + *length);
     timer.start(std::clamp<base::Duration>(next - net::now(), 1ms, 1s), [this] { check(); });
   }
 
-  // No hold has the token 1: the smallest question that only a leader with a majority answers.
-  void ask() {
+  // No hold has token 1, so CheckHold is the cheapest query that needs a leader with a majority.
+  void probe() {
     const auto waiter = cluster.driver().session().value_or(lock::SessionId());
-    const lock::Query question = on_view ? lock::Query(lock::GetStatus{name, waiter})
-                                         : lock::Query(lock::CheckHold{name, lock::Token(1)});
-    asked = cluster.driver().begin(
-        question, std::nullopt, [weak = weak_from_this()](const client::Finished& finished) {
+    const lock::Query query = on_view ? lock::Query(lock::GetStatus{name, waiter})
+                                      : lock::Query(lock::CheckHold{name, lock::Token(1)});
+    pending_probe = cluster.driver().begin(
+        query, std::nullopt, [weak = weak_from_this()](const client::Finished& finished) {
           const auto self = weak.lock();
           if (!self) return;
-          self->asked.reset();
+          self->pending_probe.reset();
           const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
           if (!reply) return;
           self->answered();
@@ -81,8 +81,8 @@ struct ServerTimeout::Impl : std::enable_shared_from_this<ServerTimeout::Impl> {
   std::function<void(const lock::NameView&)> on_view;
   net::Timer timer;
   base::Instant last = net::now();
-  base::Instant told = last;
-  std::optional<client::CallId> asked;
+  base::Instant last_notice = last;
+  std::optional<client::CallId> pending_probe;
   bool reached = false;
   bool awaits_first_answer = false;
 };
@@ -95,7 +95,7 @@ ServerTimeout::ServerTimeout(ClusterClient& cluster, const Global& global, const
 
 ServerTimeout::~ServerTimeout() {
   impl_->timer.cancel();
-  if (impl_->asked) impl_->cluster.driver().give_up(*impl_->asked);
+  if (impl_->pending_probe) impl_->cluster.driver().give_up(*impl_->pending_probe);
 }
 
 void ServerTimeout::answered() {
@@ -104,7 +104,7 @@ void ServerTimeout::answered() {
 
 void ServerTimeout::check(bool at_once, std::function<void(const lock::NameView&)> on_view) {
   impl_->on_view = std::move(on_view);
-  if (at_once && !impl_->asked) impl_->ask();
+  if (at_once && !impl_->pending_probe) impl_->probe();
 }
 
 void ServerTimeout::limit_first_answer_only() {

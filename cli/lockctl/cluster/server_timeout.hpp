@@ -1,4 +1,5 @@
-// How long a cluster may say nothing to one that waits: asked now and then, complained about, and given up.
+// Detects a silent cluster while a request waits: it probes periodically, prints notices and finally gives
+// up.
 #pragma once
 
 #include <functional>
@@ -11,23 +12,23 @@ namespace lockctl {
 
 class ServerTimeout {
  public:
-  // `on_timeout` is called once, when no server has answered for `length`; nothing: never. `name`, with its
-  // prefix: what the question that shows whether a majority is there is about.
+  // `on_timeout` is called once, when no server has replied for `length`; nullopt means never. `name`, with
+  // its prefix, is the name used in the probe that checks for a majority.
   ServerTimeout(ClusterClient& cluster, const Global& global, const std::string& name,
                 std::optional<base::Duration> length, std::function<void()> on_timeout);
   ~ServerTimeout();
   ServerTimeout(const ServerTimeout&) = delete;
   ServerTimeout& operator=(const ServerTimeout&) = delete;
 
-  // Something came from the cluster.
+  // Records that the cluster has replied.
   void answered();
-  // From now on what it is asked is who has the name, which `on_view` is told every few seconds; `at_once`:
-  // now, too.
+  // Makes the probe read the status of the name, which `on_view` then receives every few seconds. `at_once`
+  // also sends a probe now.
   void check(bool at_once, std::function<void(const lock::NameView&)> on_view);
-  // `length` holds until answered() is first called, and never after. Nothing is asked before that: another
-  // group than the caller's might answer.
+  // Applies `length` only until answered() is first called. No probe is sent before that, because a group
+  // other than the caller's might reply.
   void limit_first_answer_only();
-  // Somebody has answered since this began.
+  // Returns whether any server has replied since construction.
   bool reached() const;
 
  private:

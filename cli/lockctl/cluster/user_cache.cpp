@@ -11,12 +11,12 @@
 namespace lockctl {
 namespace {
 
-// As many clusters as somebody has to do with.
+// This exceeds the number of clusters that one user works with.
 constexpr std::size_t kLeadersMax = 32;
-// Every command reads them all.
+// Every command reads all locations.
 constexpr std::size_t kLocationsMax = 256;
 
-// Empty: this user has no place for it.
+// Returns "" if the user has no cache folder.
 std::string cache_folder() {
   if (const auto cache = cli::environment("XDG_CACHE_HOME"); !cache.empty()) return cache + "/lockd";
   const auto home = cli::environment("HOME");
@@ -27,15 +27,15 @@ bool is_among(const std::vector<std::string>& endpoints, const std::string& serv
   return std::ranges::find(endpoints, server) != endpoints.end();
 }
 
-// A pipe or a huge file reads as empty: it would hold up every command.
+// A pipe or a huge file is treated as empty, because it would delay every command.
 std::ifstream open_cached(const std::string& path) {
   constexpr std::uintmax_t kBytesMax = 1u << 20;
   std::error_code error;
   return std::filesystem::file_size(path, error) <= kBytesMax ? std::ifstream(path) : std::ifstream();
 }
 
-// The new file is for this user alone: the ends of ranges are names, which others may have no right to see.
-// A command that reads it half-written takes a detour.
+// Only the user may read the file: range boundaries are names, which others may have no right to see. A
+// command that reads it half-written only pays for a forwarded request.
 std::ofstream make_cached(const std::string& path) {
   namespace fs = std::filesystem;
   std::error_code error;
@@ -46,7 +46,7 @@ std::ofstream make_cached(const std::string& path) {
   return file;
 }
 
-// The latest first.
+// The most recent leader comes first.
 std::vector<std::string> read_leaders(const std::string& folder) {
   std::vector<std::string> leaders;
   auto file = open_cached(folder + "/leaders");
@@ -60,7 +60,7 @@ std::string latest_of(const std::vector<std::string>& endpoints, const std::vect
   return found == leaders.end() ? "" : *found;
 }
 
-// A line each: the server, and in base64 the first name and the end, with commas between them.
+// Each line has three comma-separated fields: the server, and the start and end of the range in base64.
 std::vector<lock::Location> read_locations(const std::string& folder) {
   std::vector<lock::Location> locations;
   auto file = open_cached(folder + "/ranges");

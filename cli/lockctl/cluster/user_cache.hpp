@@ -1,6 +1,6 @@
-// What a command has learnt of the servers, for the next command: any other server would only send it on, and
-// over TLS each connection costs a handshake. It is kept in the user's cache where it can be, and nothing
-// rests on it. Only servers among the endpoints count.
+// Caches leaders and group locations in the user's cache folder for the next command. Any other server would
+// only redirect it, and with TLS each connection costs a handshake. The cache is best-effort, and correctness
+// does not depend on it. Only servers among the endpoints are used.
 #pragma once
 
 #include <string>
@@ -10,13 +10,13 @@
 
 namespace lockctl {
 
-// Empty: nothing is known of them.
+// Returns "" if no leader is cached for these endpoints.
 std::string last_leader(const std::vector<std::string>& endpoints);
 void remember_leader(const std::vector<std::string>& endpoints, const std::string& leader);
 
-// Without versions: these may have been those of another cluster at the same addresses.
+// The locations have no versions, because they may come from another cluster at the same addresses.
 std::vector<lock::Location> last_locations(const std::vector<std::string>& endpoints);
-// In place of all that were known of them.
+// Replaces all cached locations of these endpoints.
 void remember_locations(const std::vector<std::string>& endpoints,
                         const std::vector<lock::Location>& locations);
 

@@ -1,4 +1,4 @@
-// The verbs behind `lockctl dev`: a cluster on this machine, in this folder, to try things on.
+// The subcommands of `lockctl dev`, which manage a local test cluster in the current folder.
 #pragma once
 
 #include <string>
@@ -7,10 +7,10 @@
 
 namespace lockctl {
 
-// One text for all of them.
+// All subcommands share this help text.
 extern const char* const kDevHelp;
 
-// The folder of the cluster, as each of them is given it.
+// The flag --dir, which all subcommands accept.
 struct DirFlags {
   std::string folder;
 

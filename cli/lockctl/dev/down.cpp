@@ -1,4 +1,4 @@
-// lockctl dev down: the end of the local cluster.
+// lockctl dev down: stops and removes the local cluster.
 #include <filesystem>
 
 #include "cli/common/exit_code.hpp"
@@ -16,7 +16,7 @@ struct DevDown {
   bool keep = false;
 };
 
-// Only of the folder itself: what removes a cluster does not look for one further up.
+// Because this verb is destructive, it does not act on a cluster in a parent folder.
 int carry_out(const Global& global, const DevDown& down) {
   const auto cluster = existing_dev_cluster(down.folder.empty() ? "." : down.folder);
   if (!cluster) {

@@ -1,4 +1,4 @@
-// lockctl dev restart: the servers are renewed while the cluster serves.
+// lockctl dev restart: a rolling restart of the local cluster.
 #include <algorithm>
 #include <thread>
 
@@ -15,13 +15,13 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// By its own word: it knows a leader, and its log reaches `commit`.
+// Waits until the server reports that it knows a leader and has committed up to `commit`.
 base::Status await_back(const DevCluster& cluster, const DevServer& server, std::uint64_t commit) {
   const auto end = net::now() + kServerTimeout;
   while (net::now() < end) {
-    const auto asked = health_of_cluster({server.endpoint}, 500ms);
-    const auto& health = asked.front().health;
-    if (health && health->leader != 0 && health->commit >= commit && leader_of(asked)) return base::Done{};
+    const auto servers = health_of_cluster({server.endpoint}, 500ms);
+    const auto& health = servers.front().health;
+    if (health && health->leader != 0 && health->commit >= commit && leader_of(servers)) return base::Done{};
     if (!server.running()) return base::Error{title_of(server) + " ended: " + last_log_line(cluster, server)};
     std::this_thread::sleep_for(20ms);
   }
@@ -36,7 +36,7 @@ base::Status restart(const std::string& lockd, DevCluster& cluster, DevServer& s
   return saved ? await_back(cluster, server, commit) : saved;
 }
 
-// Those that somebody took out of the cluster: none of them would ever catch up.
+// Returns the servers that were removed from the cluster, which would never catch up.
 std::vector<std::uint64_t> no_members(const Global& global, const DevCluster& cluster) {
   ClusterClient client(cluster.endpoints(), kSessionTtl, "dev restart");
   const auto outcome = client.ask(lock::Admin(lock::GetMembers{}), kServerTimeout).outcome;
@@ -56,7 +56,7 @@ std::vector<std::uint64_t> no_members(const Global& global, const DevCluster& cl
   return out;
 }
 
-// The leader last, so that leadership moves once only.
+// The leader is restarted last, so that leadership moves only once.
 std::vector<DevServer>::iterator next_of(DevCluster& cluster, const std::vector<std::uint64_t>& done,
                                          std::uint64_t leader) {
   const auto open = [&](const DevServer& server) {
@@ -69,7 +69,7 @@ std::vector<DevServer>::iterator next_of(DevCluster& cluster, const std::vector<
 
 struct DevRestart {
   std::string folder;
-  std::uint64_t node = 0;  // 0: all, one after the other
+  std::uint64_t node = 0;  // 0 means all, one after the other
 };
 
 int carry_out(const Global& global, const DevRestart& wanted) {

@@ -1,4 +1,4 @@
-// lockctl dev kill, pause, resume: signals for a server of the local cluster.
+// lockctl dev kill, pause, resume: sends signals to a server of the local cluster.
 #include <algorithm>
 #include <charconv>
 #include <chrono>
@@ -19,7 +19,7 @@ using namespace std::chrono_literals;
 
 struct DevKill {
   std::string folder;
-  std::string whom;  // a node's number, or "leader"
+  std::string target;  // a node's number, or "leader"
   std::string signal = "KILL";
 };
 
@@ -28,13 +28,13 @@ std::string what_next(int signal, std::uint64_t node) {
   return signal == SIGKILL || signal == SIGTERM ? "; `lockctl dev up` starts what is down" : "";
 }
 
-// Nothing: it does not run.
+// Returns nullopt if the server is not running.
 std::optional<char> state_of(const DevServer& server) {
   const auto process = server.running() ? cli::find_process(server.pid) : std::nullopt;
   return process ? std::optional(process->state) : std::nullopt;
 }
 
-// A thread in the midst of a sync stops only when that is done.
+// A thread that is in fsync stops only after that call returns.
 void await_stop(const DevServer& server) {
   const auto until = std::chrono::steady_clock::now() + 2s;
   while (state_of(server).value_or('T') != 'T' && std::chrono::steady_clock::now() < until)
@@ -49,17 +49,17 @@ int carry_out(const Global& global, const DevKill& kill) {
     return fail("--signal: '" + kill.signal + "' is no signal: give a name such as KILL, TERM, STOP or CONT",
                 cli::kUsage);
   std::uint64_t node = 0;
-  if (kill.whom == "leader") {
+  if (kill.target == "leader") {
     const auto health = health_of_cluster(cluster->endpoints(), 2s);
     const auto* leader = leader_of(health);
     if (!leader) return fail("there is no leader now", cli::kNo);
     node = leader->node;
   } else {
-    std::from_chars(kill.whom.data(), kill.whom.data() + kill.whom.size(), node);
+    std::from_chars(kill.target.data(), kill.target.data() + kill.target.size(), node);
   }
   const auto server = std::ranges::find(cluster->servers, node, &DevServer::node);
   if (server == cluster->servers.end()) {
-    return fail("'" + kill.whom +
+    return fail("'" + kill.target +
                     "' is no server: give `leader` or one of the numbers that `lockctl dev status` shows",
                 cli::kUsage);
   }
@@ -78,7 +78,7 @@ int carry_out(const Global& global, const DevKill& kill) {
 
 struct DevResume {
   std::string folder;
-  std::string whom;  // a node's number, or "all"
+  std::string target;  // a node's number, or "all"
 };
 
 int resume(const Global& global, const DevServer& server) {
@@ -104,46 +104,46 @@ int resume_all(const Global& global, const DevCluster& cluster) {
 int carry_out(const Global& global, const DevResume& wanted) {
   const auto cluster = existing_dev_cluster(wanted.folder);
   if (!cluster) return fail(cluster.error(), cli::kNo);
-  if (wanted.whom == "all") return resume_all(global, cluster.value());
+  if (wanted.target == "all") return resume_all(global, cluster.value());
   std::uint64_t node = 0;
-  std::from_chars(wanted.whom.data(), wanted.whom.data() + wanted.whom.size(), node);
+  std::from_chars(wanted.target.data(), wanted.target.data() + wanted.target.size(), node);
   for (const auto& server : cluster->servers) {
     if (server.node == node && node != 0) return resume(global, server);
   }
-  return fail(
-      "'" + wanted.whom + "' is no server: give `all` or one of the numbers that `lockctl dev status` shows",
-      cli::kUsage);
+  return fail("'" + wanted.target +
+                  "' is no server: give `all` or one of the numbers that `lockctl dev status` shows",
+              cli::kUsage);
 }
 
 struct DevKillFlags : DirFlags {
-  std::string whom, signal = "KILL";
+  std::string target, signal = "KILL";
 
   void declare(Flags& flags) {
-    flags.operand("WHOM", whom, "A server's number, or leader");
+    flags.operand("WHOM", target, "A server's number, or leader");
     flags.value("--signal", signal, "SIG", "KILL unless given");
     DirFlags::declare(flags);
   }
-  Action read(const Global& global) const { return carrying_out(global, DevKill{folder, whom, signal}); }
+  Action read(const Global& global) const { return carrying_out(global, DevKill{folder, target, signal}); }
 };
 
 struct DevPauseFlags : DirFlags {
-  std::string whom;
+  std::string target;
 
   void declare(Flags& flags) {
-    flags.operand("WHOM", whom, "A server's number, or leader");
+    flags.operand("WHOM", target, "A server's number, or leader");
     DirFlags::declare(flags);
   }
-  Action read(const Global& global) const { return carrying_out(global, DevKill{folder, whom, "STOP"}); }
+  Action read(const Global& global) const { return carrying_out(global, DevKill{folder, target, "STOP"}); }
 };
 
 struct DevResumeFlags : DirFlags {
-  std::string whom;
+  std::string target;
 
   void declare(Flags& flags) {
-    flags.operand("WHOM", whom, "A server's number, or all");
+    flags.operand("WHOM", target, "A server's number, or all");
     DirFlags::declare(flags);
   }
-  Action read(const Global& global) const { return carrying_out(global, DevResume{folder, whom}); }
+  Action read(const Global& global) const { return carrying_out(global, DevResume{folder, target}); }
 };
 
 }  // namespace

@@ -1,4 +1,4 @@
-// lockctl dev status: the servers of the local cluster.
+// lockctl dev status: lists the servers of the local cluster.
 #include "cli/common/exit_code.hpp"
 #include "cli/common/table.hpp"
 #include "cli/lockctl/cluster/server_health.hpp"
@@ -19,8 +19,8 @@ int print_servers(const Global& global, const std::string& folder) {
   std::vector<std::vector<std::string>> rows;
   for (std::size_t i = 0; i < cluster->servers.size(); ++i) {
     const auto& server = cluster->servers[i];
-    const auto& said = health[i].health;
-    const std::string role = said ? said->role : server.running() ? "no answer" : "down";
+    const auto& reported = health[i].health;
+    const std::string role = reported ? reported->role : server.running() ? "no answer" : "down";
     if (global.output == Output::json) {
       print(json_object({{"node", server.node},
                          {"endpoint", server.endpoint},
@@ -30,7 +30,7 @@ int print_servers(const Global& global, const std::string& folder) {
     }
     rows.push_back({std::to_string(server.node), server.endpoint,
                     server.running() ? std::to_string(server.pid) : "-", role,
-                    said ? std::to_string(said->commit) : "-", cluster->log_of(server)});
+                    reported ? std::to_string(reported->commit) : "-", cluster->log_of(server)});
   }
   if (global.output != Output::json)
     print(cli::table({"NODE", "ADDRESS", "PID", "ROLE", "COMMIT", "LOG"}, rows));

@@ -1,4 +1,4 @@
-// lockctl dev up: a new cluster, or what of it is down.
+// lockctl dev up: starts a new local cluster, or the stopped servers of an existing one.
 #include <algorithm>
 #include <filesystem>
 #include <map>
@@ -17,7 +17,7 @@ namespace lockctl {
 namespace {
 
 struct DevUp {
-  std::uint32_t servers = 0;  // 0: as there are, else 5
+  std::uint32_t servers = 0;  // 0 means the existing number, or else 5
   bool http = false;
   bool redis = false;
   std::string folder;
@@ -26,7 +26,7 @@ struct DevUp {
 using namespace std::chrono_literals;
 namespace fs = std::filesystem;
 
-// Of a cluster that cluster.json doesn't tell of any more: a server's folder that isn't empty.
+// Returns a non-empty server folder of a cluster whose cluster.json is gone.
 std::optional<std::string> left_behind(const std::string& folder) {
   std::error_code error;
   for (fs::directory_iterator entry(folder, error), end; !error && entry != end; entry.increment(error)) {
@@ -69,8 +69,8 @@ base::Error ended(const DevCluster& cluster, const DevServer& server) {
           " ended: " + last_log_line(cluster, server)};
 }
 
-// Until a leader answers a read that needs a majority. A cluster that has begun may do without some servers,
-// which may have been removed.
+// Waits until a leader serves a read that needs a majority. A cluster that has run before may lack some
+// servers, which may have been removed.
 base::Status await_service(const DevCluster& cluster, base::Duration within) {
   const auto end = net::now() + within;
   ClusterClient client(cluster.endpoints(), kSessionTtl, "dev up");
@@ -136,7 +136,7 @@ int bring_up(const Global& global, const DevUp& up, const std::string& folder) {
   for (auto& server : cluster.servers) {
     if (server.running()) continue;
     const auto started = start_server(lockd.value(), cluster, server);
-    // At once: a server that nobody remembers could not be stopped.
+    // The pid is saved at once, because a server that is not recorded could not be stopped.
     const auto saved = save_dev_cluster(cluster);
     if (!started || !saved) {
       stop_servers(cluster.servers);
@@ -149,7 +149,7 @@ int bring_up(const Global& global, const DevUp& up, const std::string& folder) {
   const auto saved = save_dev_cluster(cluster);
   if (!saved) return fail(saved.error(), cli::kFailed);
   print_welcome(global, cluster);
-  // A majority serves without them.
+  // Stopped servers only get a notice, since a majority is serving.
   for (const auto& server : cluster.servers) {
     if (!server.running()) print_notice(global.quiet, ended(cluster, server).message);
   }
@@ -163,7 +163,7 @@ int carry_out(const Global& global, const DevUp& up) {
   fs::create_directories(folder, ignored);
   const DevLock only_one(folder);
   const auto code = bring_up(global, up, folder);
-  // Nothing was started: nothing is left behind.
+  // If nothing was started, no folder is left.
   if (new_here && code != cli::kYes && !fs::exists(fs::path(folder) / "cluster.json", ignored))
     fs::remove_all(folder, ignored);
   return code;

@@ -1,4 +1,4 @@
-// lockctl dev, the verb above those of the local cluster.
+// lockctl dev, the parent of the verbs for the local cluster.
 #pragma once
 
 #include "cli/lockctl/args/verb.hpp"

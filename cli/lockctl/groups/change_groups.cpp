@@ -14,16 +14,16 @@ namespace lockctl {
 namespace {
 
 constexpr std::size_t kLeewayPercent = 25;
-constexpr std::chrono::milliseconds kLookedAgainAfter{100};
+constexpr std::chrono::milliseconds kPollInterval{100};
 
 std::string group_named(base::GroupId group) {
   return "group " + std::to_string(group.value);
 }
 
 template <class Done>
-int ask_for(const Global& global, const lock::Admin& request, Within within, Done* done = nullptr) {
-  const OneShot asking{"groups", request, within, lock::Consistency::linearizable, cli::kNo};
-  return ask_once(global, asking, [&](const lock::Reply& reply) -> int {
+int send_admin(const Global& global, const lock::Admin& request, Within within, Done* done = nullptr) {
+  const OneShot one_shot{"groups", request, within, lock::Consistency::linearizable, cli::kNo};
+  return ask_once(global, one_shot, [&](const lock::Reply& reply) -> int {
     if (!base::holds_alternative<Done>(reply)) return unexpected(reply);
     if (done != nullptr) *done = base::get<Done>(reply);
     return cli::kYes;
@@ -66,7 +66,7 @@ int list_groups(const Global& global, lock::Groups& groups, lock::Consistency co
 
 int add_groups(const Global& global, std::uint32_t count, Within within) {
   lock::GroupAdded added;
-  if (const int code = ask_for(global, lock::AddGroup{.count = count}, within, &added); code != cli::kYes)
+  if (const int code = send_admin(global, lock::AddGroup{.count = count}, within, &added); code != cli::kYes)
     return code;
   const auto last = added.group.value, first = last + 1 - count;
   for (auto group = first; group <= last && global.output == Output::json; ++group)
@@ -78,13 +78,13 @@ int add_groups(const Global& global, std::uint32_t count, Within within) {
 }
 
 int move_names(const Global& global, const lock::MoveNames& move, Within within) {
-  return ask_for<lock::NamesMoved>(global, move, within);
+  return send_admin<lock::NamesMoved>(global, move, within);
 }
 
 int spread_names(const Global& global, std::uint32_t parts, Within within) {
   lock::Groups now;
   if (const int code = list_groups(global, now); code != cli::kYes) return code;
-  // What lives in the first group is written on every server.
+  // The first group is replicated on every server, so it gets no names if the others have fewer replicas.
   const std::size_t spared = now.placement_policy.replicas != 0 && parts > 1 ? 1 : 0;
   std::vector<std::string> names;
   if (const int code = list_names(global, names); code != cli::kYes) return code;
@@ -127,7 +127,7 @@ int split_group(const Global& global, const std::string& name, Within within) {
   const auto empty = std::ranges::find_if(
       now.groups, [](const auto& its) { return its.id && its.names.empty() && !its.leader.empty(); });
   lock::GroupAdded to{empty == now.groups.end() ? base::GroupId() : empty->id};
-  if (const int code = to.group ? cli::kYes : ask_for(global, lock::AddGroup{}, within, &to);
+  if (const int code = to.group ? cli::kYes : send_admin(global, lock::AddGroup{}, within, &to);
       code != cli::kYes)
     return code;
   if (const int code = move_ranges(global, ranges, to.group, within); code != cli::kYes) return code;
@@ -152,11 +152,12 @@ int merge_groups(const Global& global, base::GroupId from, base::GroupId into, W
 }
 
 int place_group(const Global& global, const lock::PlaceReplicas& place, Within within) {
-  if (const int code = ask_for<lock::MapChanged>(global, lock::ChangeMap{place}, within); code != cli::kYes)
+  if (const int code = send_admin<lock::MapChanged>(global, lock::ChangeMap{place}, within);
+      code != cli::kYes)
     return code;
   const auto where = " servers " + lock::list_of(place.servers);
   for (const auto until = net::now() + within.value_or(global.timeout);;
-       std::this_thread::sleep_for(kLookedAgainAfter)) {
+       std::this_thread::sleep_for(kPollInterval)) {
     lock::Groups now;
     if (const int code = list_groups(global, now); code != cli::kYes) return code;
     const auto view = std::ranges::find(now.groups, place.group, &lock::GroupView::id);
@@ -174,7 +175,8 @@ int place_group(const Global& global, const lock::PlaceReplicas& place, Within w
 }
 
 int lead_group(const Global& global, const lock::TransferLeadership& transfer, Within within) {
-  if (const int code = ask_for<lock::Transferred>(global, transfer, within); code != cli::kYes) return code;
+  if (const int code = send_admin<lock::Transferred>(global, transfer, within); code != cli::kYes)
+    return code;
   print_notice(global.quiet,
                "server " + std::to_string(transfer.to.value) + " leads " + group_named(transfer.group));
   return cli::kYes;

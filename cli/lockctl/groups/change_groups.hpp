@@ -1,4 +1,4 @@
-// What changes the groups of a cluster. Each answers the exit code and says what it has done.
+// Operations that change the groups of a cluster. Each prints what it has done and returns the exit code.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +10,7 @@
 
 namespace lockctl {
 
-// For each step; nothing: Global::timeout.
+// The timeout of each step. nullopt means Global::timeout.
 using Within = std::optional<base::Duration>;
 
 int list_groups(const Global& global, lock::Groups& groups,
@@ -18,13 +18,12 @@ int list_groups(const Global& global, lock::Groups& groups,
 
 int add_groups(const Global& global, std::uint32_t count, Within within);
 int move_names(const Global& global, const lock::MoveNames& move, Within within);
-// Into `parts` groups, about as many in each. Groups that are missing are added.
+// Spreads the names evenly over `parts` groups, and adds groups as needed.
 int spread_names(const Global& global, std::uint32_t parts, Within within);
-// The group that has `name` gives what it has from there on to one without names, which is added where there
-// is none.
+// Moves the names from `name` on out of their group into an empty group, which is added if there is none.
 int split_group(const Global& global, const std::string& name, Within within);
 int merge_groups(const Global& global, base::GroupId from, base::GroupId into, Within within);
-// Ends when the group is there.
+// Returns when the group runs on the requested servers.
 int place_group(const Global& global, const lock::PlaceReplicas& place, Within within);
 int lead_group(const Global& global, const lock::TransferLeadership& transfer, Within within);
 

@@ -1,4 +1,4 @@
-// lockctl groups: which Raft group has which names.
+// lockctl groups: shows and changes which Raft group has which names.
 #include <algorithm>
 
 #include "cli/common/exit_code.hpp"
@@ -42,7 +42,7 @@ std::vector<std::string> row_of(const lock::GroupView& group, const lock::Groups
   if (const auto moving = all.moving.find(group.id); moving != all.moving.end())
     servers += " -> " + lock::list_of(moving->second);
   std::erase(servers, ' ');
-  // Of a group that doesn't answer nothing is known but what the map says.
+  // For a group that does not reply, only the group map is known.
   const auto count = [&](std::uint64_t number) {
     return group.leader.empty() && number == 0 ? "-" : std::to_string(number);
   };
@@ -78,8 +78,8 @@ base::GroupId read_group(const std::string& text) {
   return base::GroupId(read_number<std::uint32_t>("the group", text, 0, kGroupsMax - 1));
 }
 
-// A name, or what names begin with. What is wrong with one among the keys the servers say.
-std::string read_bound(const Global& global, const std::string& text) {
+// Parses a name or a prefix. The servers validate boundaries among keys.
+std::string read_boundary(const Global& global, const std::string& text) {
   if (text == lock::kKeyScope) return text;
   auto whole = global.full_name(text);
   if (whole.empty() || lock::is_scoped(whole)) return whole;
@@ -131,7 +131,7 @@ struct MoveFlags : WaitFlag {
   Action read(const Global& global) const {
     const auto at_most = read_wait();
     const auto to = read_group(group);
-    const lock::MoveNames move{lock::beginning_with(read_bound(global, prefix)), to};
+    const lock::MoveNames move{lock::beginning_with(read_boundary(global, prefix)), to};
     return [global, move, at_most] {
       const int code = move_names(global, move, at_most);
       if (code == cli::kYes)
@@ -163,7 +163,7 @@ struct SplitFlags : WaitFlag {
     declare_wait(flags);
   }
   Action read(const Global& global) const {
-    const auto first = read_bound(global, name);
+    const auto first = read_boundary(global, name);
     return [global, first, at_most = read_wait()] { return split_group(global, first, at_most); };
   }
 };
@@ -216,9 +216,9 @@ struct LeadFlags : WaitFlag {
   }
 };
 
-template <class Words>
+template <class GivenFlags>
 Verb below_groups(const char* name, const char* about) {
-  return {.name = name, .about = about, .help = kGroupsHelp, .declare = declare<Words>};
+  return {.name = name, .about = about, .help = kGroupsHelp, .declare = declare<GivenFlags>};
 }
 
 }  // namespace

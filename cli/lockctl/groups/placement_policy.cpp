@@ -1,4 +1,4 @@
-// lockctl groups set: how far a cluster arranges its groups by itself.
+// lockctl groups set: shows and changes the placement policy.
 #include "cli/common/exit_code.hpp"
 #include "cli/common/table.hpp"
 #include "cli/lockctl/args/values.hpp"
@@ -52,7 +52,7 @@ void print_placement_policy(const Global& global, const lock::Groups& all) {
                     {"replace-after", base::format_duration(its.replace_after)}}));
 }
 
-int steer(const Global& global, const lock::SetPlacementPolicy& change) {
+int set_placement_policy(const Global& global, const lock::SetPlacementPolicy& change) {
   if (change != lock::SetPlacementPolicy()) {
     const OneShot request{
         "groups", lock::Admin(lock::ChangeMap{change}), {}, lock::Consistency::linearizable, cli::kNo};
@@ -107,7 +107,7 @@ struct PlacementFlags {
         time("--split-after", split_after),
         time("--merge-after", merge_after),
         time("--replace-after", replace_after)};
-    return [global, change] { return steer(global, change); };
+    return [global, change] { return set_placement_policy(global, change); };
   }
 };
 

@@ -1,4 +1,4 @@
-// lockctl groups and the verbs below it.
+// lockctl groups and its subcommands.
 #pragma once
 
 #include "cli/lockctl/args/verb.hpp"

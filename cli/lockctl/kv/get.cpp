@@ -1,4 +1,4 @@
-// lockctl kv get, kv ls: what there is.
+// lockctl kv get, kv ls: reads keys.
 #include <unistd.h>
 
 #include "cli/common/table.hpp"

@@ -1,4 +1,4 @@
-// What the verbs for keys have in common.
+// Helpers for the `lockctl kv` verbs.
 #pragma once
 
 #include <functional>
@@ -9,10 +9,10 @@
 
 namespace lockctl {
 
-// As the servers take it, below the namespace. Throws UsageError.
+// Returns the key with its namespace prefix. Throws UsageError.
 std::string read_key(const std::string& key, const Global& global);
 
-// Asks for the transaction and prints nothing of a conflict: `committed` and `conflict` answer the exit code.
+// Sends the transaction and prints nothing about a conflict. `committed` and `conflict` return the exit code.
 int transact(const Global& global, const std::string& doing, lock::Transaction transaction,
              const std::function<int(const lock::Committed&)>& committed,
              const std::function<int(const lock::Conflict&)>& conflict);

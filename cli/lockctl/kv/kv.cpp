@@ -1,4 +1,4 @@
-// lockctl kv, the verb above those of keys.
+// lockctl kv, the parent of the verbs for keys.
 #include "cli/lockctl/kv/verbs.hpp"
 
 namespace lockctl {

@@ -1,4 +1,4 @@
-// lockctl kv put, kv rm, kv next: a write of one key.
+// lockctl kv put, kv rm, kv next: writes one key.
 #include <nlohmann/json.hpp>
 
 #include "cli/common/environment.hpp"
@@ -38,7 +38,7 @@ constexpr const char* kNextHelp = R"(
 
 What is there must be a whole number, or nothing. As JSON: key, value.)";
 
-int tell_conflict(const Global& global, const std::string& key, const lock::Conflict& conflict) {
+int report_conflict(const Global& global, const std::string& key, const lock::Conflict& conflict) {
   print_notice(global.quiet, global.short_name(key) + ": nothing was written: " +
                                  (conflict.actual ? "its index is " + std::to_string(conflict.actual.value)
                                                   : std::string("there is no such key")));
@@ -76,10 +76,10 @@ int carry_out(const Global& global, const Put& what) {
                                             : std::to_string(index) + "\n");
         return cli::kYes;
       },
-      [&](const lock::Conflict& conflict) { return tell_conflict(global, what.put.key, conflict); });
+      [&](const lock::Conflict& conflict) { return report_conflict(global, what.put.key, conflict); });
 }
 
-// Adds as many keys as one transaction may erase; none once all are gone.
+// Appends as many keys as one transaction may erase, and none if the range is empty.
 int list_some(const Global& global, const lock::KeyRange& range, std::vector<std::string>& keys) {
   const lock::Query query = lock::GetKeys{range, lock::kTransactionPartsMax, true};
   return ask_once(global, {"kv rm", query}, [&](const lock::Reply& reply) -> int {
@@ -100,7 +100,7 @@ int remove_keys(const Global& global, const Remove& what, std::uint64_t& erased)
         erased += committed.erased;
         return cli::kYes;
       },
-      [&](const lock::Conflict& conflict) { return tell_conflict(global, what.keys.front(), conflict); });
+      [&](const lock::Conflict& conflict) { return report_conflict(global, what.keys.front(), conflict); });
 }
 
 int carry_out(const Global& global, const Remove& what) {
@@ -134,7 +134,7 @@ int carry_out(const Global& global, const Next& next) {
                                             : std::to_string(sum) + "\n");
         return cli::kYes;
       },
-      [&](const lock::Conflict& conflict) { return tell_conflict(global, next.key, conflict); });
+      [&](const lock::Conflict& conflict) { return report_conflict(global, next.key, conflict); });
 }
 
 struct PutFlags {

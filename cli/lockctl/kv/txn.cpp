@@ -1,4 +1,4 @@
-// lockctl kv txn: several keys, all or none.
+// lockctl kv txn: an atomic transaction on several keys.
 #include <nlohmann/json.hpp>
 
 #include "cli/lockctl/args/content.hpp"

@@ -1,4 +1,4 @@
-// lockctl kv: the keys that the cluster keeps beside locks and records.
+// lockctl kv: the key-value store that the cluster keeps beside locks and records.
 #pragma once
 
 #include "cli/lockctl/args/verb.hpp"

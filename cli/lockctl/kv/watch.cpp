@@ -1,4 +1,4 @@
-// lockctl kv watch: every write of keys, a line each, as it happens.
+// lockctl kv watch: prints one line for each write of a key, as it happens.
 #include "cli/lockctl/verbs/watch.hpp"
 
 #include "cli/lockctl/args/lock_flags.hpp"

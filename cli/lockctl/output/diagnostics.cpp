@@ -21,9 +21,9 @@ namespace {
 
 int stdout_error = 0;  // the errno of the last print that failed
 
-// One write a line, so that lines of several processes don't mix. Whoever reads it may have gone: what is
-// said is lost then, and nothing else.
-void write_to_person(const std::string& text) {
+// Each line is one write, so that lines of several processes do not interleave. If the reader is gone, the
+// line is lost but the process continues.
+void write_to_stderr(const std::string& text) {
   const auto before = ::signal(SIGPIPE, SIG_IGN);
   cli::write_all(STDERR_FILENO, text);
   ::signal(SIGPIPE, before);
@@ -34,10 +34,10 @@ std::size_t columns() {
   return ::ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col : 80;
 }
 
-// As much of the text as takes no more columns: a character takes none, one or two.
+// Truncates the text to `columns` terminal columns. A character takes zero, one or two.
 std::string cut(const std::string& text, std::size_t columns) {
   static const locale_t utf8 = ::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
-  const locale_t former = utf8 ? ::uselocale(utf8) : nullptr;
+  const locale_t previous = utf8 ? ::uselocale(utf8) : nullptr;
   std::size_t end = 0;
   for (std::size_t taken = 0; end < text.size();) {
     wchar_t character = 0;
@@ -49,18 +49,18 @@ std::string cut(const std::string& text, std::size_t columns) {
     if (taken > columns) break;
     end += is_one ? length : 1;
   }
-  if (former) ::uselocale(former);
+  if (previous) ::uselocale(previous);
   return text.substr(0, end);
 }
 
-// Whether a live line stands where the next one is to begin.
+// Whether the cursor is on a progress line, which the next message must erase.
 bool progress_line = false;
 
 }  // namespace
 
 void print_error(const std::string& line) {
   const std::string_view start = std::exchange(progress_line, false) ? "\r\x1b[K" : "";
-  write_to_person(std::string(start) + "lockctl: " + cli::printable(net::redact(line)) + "\n");
+  write_to_stderr(std::string(start) + "lockctl: " + cli::printable(net::redact(line)) + "\n");
 }
 
 int fail(const std::string& line, int code) {
@@ -80,12 +80,12 @@ std::string format_rounded(base::Duration duration) {
 }
 
 void ProgressLine::show(const std::string& line) {
-  write_to_person("\r" + cut("lockctl: " + cli::printable(net::redact(line)), columns() - 1) + "\x1b[K");
+  write_to_stderr("\r" + cut("lockctl: " + cli::printable(net::redact(line)), columns() - 1) + "\x1b[K");
   progress_line = true;
 }
 
 void ProgressLine::clear() {
-  if (std::exchange(progress_line, false)) write_to_person("\r\x1b[K");
+  if (std::exchange(progress_line, false)) write_to_stderr("\r\x1b[K");
 }
 
 bool stderr_is_terminal() {

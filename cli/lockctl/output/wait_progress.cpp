@@ -10,7 +10,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr base::Duration kFirstAfter = 3s;
-// Doubled each time, up to about five minutes and an hour.
+// These intervals double each time, up to about five minutes and one hour.
 constexpr base::Duration kChangeAfter = 5s;
 constexpr base::Duration kReminderAfter = 1min;
 constexpr unsigned kDoubledMax = 6;
@@ -24,22 +24,23 @@ base::Duration doubled(base::Duration length, unsigned times) {
 WaitProgress::WaitProgress(const Global& global)
     : quiet_(global.quiet), verbose_(global.verbose), terminal_(stderr_is_terminal()), begun_(net::now()) {}
 
-void WaitProgress::tell(const std::string& text, const std::string& news) {
+void WaitProgress::report(const std::string& text, const std::string& identity) {
   if (quiet_) return;
   if (terminal_) return line_.show(text);
   const auto now = net::now();
-  const bool changed = news != news_;
+  const bool changed = identity != identity_;
   if (!is_due(changed, now)) return;
   ++(changed ? changes_ : reminders_);
-  told_ = now;
-  news_ = news;
+  printed_at_ = now;
+  identity_ = identity;
   print_error(text);
 }
 
 bool WaitProgress::is_due(bool changed, base::Instant now) const {
   if (verbose_ && changed) return true;
   if (changes_ == 0) return now - begun_ >= kFirstAfter;
-  return now - told_ >= (changed ? doubled(kChangeAfter, changes_ - 1) : doubled(kReminderAfter, reminders_));
+  return now - printed_at_ >=
+         (changed ? doubled(kChangeAfter, changes_ - 1) : doubled(kReminderAfter, reminders_));
 }
 
 }  // namespace lockctl

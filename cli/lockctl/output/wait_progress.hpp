@@ -1,4 +1,4 @@
-// What somebody who waits is told meanwhile, on standard error.
+// Prints progress on standard error while a request waits.
 #pragma once
 
 #include <string>
@@ -9,18 +9,18 @@
 
 namespace lockctl {
 
-// On a terminal at once, in one line that is written over. Elsewhere, where lines stay, after a few seconds
-// and then the more rarely the more there were; a change sooner than the same again. With -v each change
-// there at once, with -q nothing.
+// On a terminal, progress appears at once in one line that is overwritten. Otherwise the first line comes
+// after a few seconds and later ones at growing intervals, a change sooner than a reminder. -v prints each
+// change at once, and -q prints nothing.
 class WaitProgress {
  public:
   explicit WaitProgress(const Global& global);
 
-  // How it is now. `news`: what of the text is told again sooner when it is another; the rest changes by
-  // itself.
-  void tell(const std::string& text, const std::string& news);
+  // Reports the current state. A new `identity` counts as a change; the rest of `text`, such as times, does
+  // not.
+  void report(const std::string& text, const std::string& identity);
   void clear() { line_.clear(); }
-  // Whether anything would be told if it were known now.
+  // Returns whether a state would be printed at once if it were known.
   bool is_urgent() const { return !quiet_ && (terminal_ || verbose_); }
 
  private:
@@ -31,8 +31,8 @@ class WaitProgress {
   bool terminal_;
   ProgressLine line_;
   base::Instant begun_;
-  base::Instant told_;
-  std::string news_;  // as last told
+  base::Instant printed_at_;
+  std::string identity_;  // as last printed
   unsigned changes_ = 0;
   unsigned reminders_ = 0;
 };

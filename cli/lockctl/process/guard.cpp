@@ -56,7 +56,7 @@ class Loop {
     }
   }
 
-  // The command runs on under the deadlines as they stand: nobody renews any more.
+  // The command keeps running under the current deadlines, but the lease is no longer renewed.
   void lockctl_is_gone() {
     if (pid_ == 0) ::_exit(0);
     ::close(channel_);
@@ -67,8 +67,7 @@ class Loop {
     if (channel_ >= 0) send_packet(channel_, encode(message));
   }
 
-  // A command that has ended leaves no more than its grace to what it left behind, and one that was told to
-  // end has no more than that either.
+  // The deadline is not extended after the command has exited or got SIGTERM: only the grace period remains.
   void extend(const cli::KillTimes& times) {
     if (status_ || (termed_ && times_ && times.kill_at > times_->kill_at)) return;
     times_ = times;
@@ -81,7 +80,7 @@ class Loop {
   }
 
   void start_command(const Start& message) {
-    // This process may have been stopped since the deadline came.
+    // This process may have been stopped until after the deadline.
     if (times_ && net::now() >= times_->kill_at) {
       send(OutOfTime{KillStage::kill});
       ::_exit(0);
@@ -99,10 +98,11 @@ class Loop {
     send(Started{pid_});
   }
 
-  // Until the command is there: only from here can a process be put into the caller's group.
+  // The guard leaves the session only after the fork, so that the command joins the caller's process group.
   static void leave_session() { ::setsid(); }
 
-  // In this process's group, with the signals that lockctl inherited; killed when its guard is gone.
+  // The command gets the caller's process group and the signal state that lockctl inherited. It is killed if
+  // its guard dies.
   static void be_the_command_of(pid_t guard) {
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (::getppid() != guard) ::_exit(125);
@@ -120,14 +120,14 @@ class Loop {
     while ((pid = ::waitpid(-1, &status, WNOHANG)) > 0) {
       if (pid == pid_) ended = status;
     }
-    // To a subreaper no child means no process at all below it.
+    // A subreaper without children has no descendants at all.
     childless_ = pid < 0 && errno == ECHILD;
     if (ended) command_ended(*ended);
   }
 
   void command_ended(int status) {
     status_ = status;
-    // Without /proc nobody can be found who was left behind.
+    // Without /proc, leftover processes cannot be found.
     childless_ = childless_ || cli::procfs() < 0;
     if (childless_) return;
     left_behind_ = signal_tree(::getpid(), SIGTERM);
@@ -155,7 +155,7 @@ class Loop {
   void kill_all() {
     if (pid_ == 0) ::_exit(0);
     KillTree tree{.command = status_ ? 0 : pid_, .session = session_};
-    // As long as the lock stands it is not given back before they are gone.
+    // While the lock is still held, it is not released before these processes are gone.
     if (status_) {
       tree.on_stuck = [this](std::uint64_t processes) {
         times_.reset();
@@ -180,8 +180,8 @@ class Loop {
 
   const GuardConfig& config_;
   int channel_;
-  int watchdog_;   // to the watchdog
-  pid_t session_;  // of whoever runs lockctl
+  int watchdog_;   // socket to the watchdog
+  pid_t session_;  // the session of lockctl's caller
   ChildSignals children_;
   DeadlineTimer timer_;
   pid_t pid_ = 0;
@@ -192,7 +192,7 @@ class Loop {
   std::uint64_t left_behind_ = 0;
 };
 
-// No signal but SIGKILL and SIGSTOP reaches it: what is blocked here the command unblocks.
+// Blocks all signals, so that only SIGKILL and SIGSTOP reach this process. The command restores its own mask.
 void isolate() {
   sigset_t all;
   ::sigfillset(&all);

@@ -21,7 +21,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// As timeout(1) does: what is told to end is continued, so that it can.
+// As in timeout(1), a stopped process that gets a terminating signal is continued, so that it can exit.
 bool signal_and_continue(const cli::Process& process, int signal) {
   if (cli::send_signal(process, signal) != cli::Signalled::yes) return false;
   const bool ends = signal == SIGTERM || signal == SIGHUP || signal == SIGINT || signal == SIGQUIT;
@@ -53,18 +53,17 @@ void signal_job(pid_t command, int signal, pid_t sender) {
 
 namespace {
 
-// A process that SIGKILL has reached can't fork any more. So its children are looked up after it was killed,
-// and the search goes down to the youngest. A step takes some microseconds, a fraction of a fork(2), so that
-// neither a chain nor thousands that fork at once outrun it. Orphans come to this process, the subreaper, and
-// are met in the next round.
+// A process with SIGKILL pending cannot fork. Its children are therefore listed after it is killed, down to
+// the youngest. A step takes a few microseconds, a fraction of a fork(2), so that neither a chain nor
+// thousands of concurrent forks outrun it. Orphans are reparented to this process, the subreaper, and are
+// found in the next round.
 //
-// By pid, although a pid may come to mean another process: they are given out in a circle, and a round is
-// over long before that comes round.
+// Using pids is safe, because they are assigned cyclically and a round ends long before they wrap around.
 class TreeKiller {
  public:
   explicit TreeKiller(const KillTree& tree) : tree_(tree), me_(::getpid()) {}
 
-  // Whether anybody was met who had not been killed before.
+  // Returns whether the round found a process that had not been killed before.
   bool round(cli::Threads threads) {
     bool fresh = false;
     groups_.clear();
@@ -85,9 +84,9 @@ class TreeKiller {
     return fresh;
   }
 
-  // Once a round meets nobody new: who is still there.
+  // The processes that remain after a round has found no new one.
   struct Left {
-    std::uint64_t pending = 0;        // killed
+    std::uint64_t pending = 0;        // already killed
     std::uint64_t not_permitted = 0;  // may not be signalled
   };
   Left left() const {
@@ -100,14 +99,15 @@ class TreeKiller {
   }
 
  private:
-  // A killed process needs a processor once more to end. Where this is not permitted it waits for its turn.
+  // A killed process must be scheduled once more to exit. If raising its priority is not permitted, it waits
+  // for its turn.
   static void hurry(pid_t killed) {
     const sched_param lowest{1};
     ::sched_setscheduler(killed, SCHED_RR, &lowest);
   }
 
-  // One kill(2) for all who are in it, where that is nobody of the caller's: its leader is in the tree, or
-  // its session is.
+  // Kills a whole process group with one kill(2) if it cannot contain processes of the caller, that is, if
+  // its leader or its session belongs to the tree.
   void kill_group_of(pid_t process) {
     const pid_t group = ::getpgid(process);
     const pid_t session = ::getsid(process);
@@ -121,11 +121,12 @@ class TreeKiller {
   std::set<pid_t> groups_;  // killed in this round
 };
 
-// A kill is only pending when kill(2) returns; that the kernel carries it out takes a moment, or for ever
-// where a process sleeps uninterruptibly.
+// When kill(2) returns, the signal is only pending. The process ends a moment later, or never if it is in an
+// uninterruptible sleep.
 constexpr base::Duration kFirstPause = 50us, kLongestPause = 100ms, kStuckAfter = 1s;
 
-// Notes in `killed` how the command ended, if it is among them. Nothing: there are no children.
+// Reaps children and stores the command's status in `killed`. Returns whether any was reaped, or nullopt if
+// there are no children.
 std::optional<bool> reap(const KillTree& tree, Killed& killed) {
   bool any = false;
   int status = 0;
@@ -138,7 +139,7 @@ std::optional<bool> reap(const KillTree& tree, Killed& killed) {
   return any;
 }
 
-// Without /proc nobody else can be found than the command itself.
+// Without /proc only the command itself can be found.
 Killed kill_command_alone(const KillTree& tree) {
   Killed killed{SIGKILL};
   if (tree.command > 1) ::kill(tree.command, SIGKILL);
@@ -160,26 +161,27 @@ Killed kill_everything_below_me(const KillTree& tree) {
   TreeKiller killer(tree);
   auto pause = kFirstPause;
   auto progress_at = net::now();
-  int empty_looks = 0;
-  for (bool told = false;;) {
+  int empty_scans = 0;
+  for (bool reported = false;;) {
     const bool fresh = killer.round(cli::Threads::first) || killer.round(cli::Threads::all);
     const auto reaped = reap(tree, killed);
-    // To a subreaper no child means no process at all below it.
+    // A subreaper without children has no descendants at all.
     if (!reaped) return killed;
     if (fresh || *reaped) {
       pause = kFirstPause;
       progress_at = net::now();
-      empty_looks = 0;
+      empty_scans = 0;
       continue;
     }
     const auto left = killer.left();
     killed.not_permitted = left.not_permitted;
-    // Beside strangers, and those who are spared, only looks tell; one may miss a process while it forks.
-    if (left.pending == 0 && ++empty_looks == 4) return killed;
+    // With unrelated or unkillable children, only scans show that the tree is gone, and one scan may miss a
+    // forking process.
+    if (left.pending == 0 && ++empty_scans == 4) return killed;
     if (left.pending > 0 && net::now() - progress_at >= kStuckAfter) {
       killed.stuck = left.pending;
       if (!tree.on_stuck) return killed;
-      if (!std::exchange(told, true)) tree.on_stuck(left.pending);
+      if (!std::exchange(reported, true)) tree.on_stuck(left.pending);
     }
     std::this_thread::sleep_for(pause);
     pause = std::min(2 * pause, kLongestPause);

@@ -21,8 +21,8 @@
 namespace lockctl {
 namespace {
 
-// Left out: what tells of a fault of this very process, what does nothing by default, and what stops it other
-// than Ctrl-Z, which needs no word.
+// The list omits signals for faults of this process, signals without a default effect, and stop signals other
+// than Ctrl-Z, which need no notice.
 std::vector<int> handled_signals() {
   std::vector<int> all = {SIGHUP, SIGINT,  SIGQUIT,   SIGTERM, SIGUSR1,  SIGUSR2, SIGALRM,
                           SIGPWR, SIGPOLL, SIGVTALRM, SIGPROF, SIGWINCH, SIGCONT, SIGTSTP};
@@ -35,9 +35,10 @@ bool comes_from_terminal(const siginfo_t& info) {
   return info.si_code == SI_KERNEL && std::ranges::find(kTerminals, info.si_signo) != std::end(kTerminals);
 }
 
-int pipe_end = -1;  // of the pipe to the loop
+int pipe_end = -1;  // write end of the pipe to the event loop
 
-// A pipe, and no signalfd(2): for that every thread must have blocked them, also those of libraries.
+// The handler writes to a pipe. signalfd(2) would require all threads, also those of libraries, to block the
+// signals.
 void on_signal(int number, siginfo_t* info, void*) {
   const int error = errno;
   const Signal signal{number, comes_from_terminal(*info), info->si_code <= 0 ? info->si_pid : 0};
@@ -103,7 +104,8 @@ struct Signals::Impl : std::enable_shared_from_this<Impl> {
     }
   }
 
-  // By the signal itself and not by SIGSTOP: where nobody could continue this process group, it does nothing.
+  // Raises SIGTSTP instead of SIGSTOP, because it has no effect in an orphaned process group, which nothing
+  // could continue.
   void stop() const {
     if (before_stop) before_stop();
     ::signal(SIGTSTP, SIG_DFL);
@@ -137,7 +139,7 @@ int ended_by(int signal) {
 
 int end_process(int code) {
   if (!ended_by_signal || code != cli::kSignalBase + *ended_by_signal) return code;
-  // The command may have left a core file; this process has nothing to tell in one.
+  // The command may have written a core file. One of this process would be useless.
   const rlimit none{0, 0};
   ::setrlimit(RLIMIT_CORE, &none);
   ::prctl(PR_SET_DUMPABLE, 0);
@@ -147,7 +149,7 @@ int end_process(int code) {
   ::sigaddset(&own, *ended_by_signal);
   ::sigprocmask(SIG_UNBLOCK, &own, nullptr);
   ::raise(*ended_by_signal);
-  return code;  // process 1 of a container is not ended by signals
+  return code;  // PID 1 of a container is not ended by the signal
 }
 
 }  // namespace lockctl

@@ -1,4 +1,4 @@
-// Signals as events of the loop, with who sent them.
+// Delivers signals, with their sender, as events of the event loop.
 #pragma once
 
 #include <functional>
@@ -13,16 +13,16 @@ namespace lockctl {
 
 struct Signal {
   int number = 0;
-  // By its keys, or because it is gone: the whole foreground process group has got it.
+  // The terminal sent it, for a key or a hang-up, so the whole foreground process group has received it.
   bool from_terminal = false;
-  pid_t sender = 0;  // where a process sent it
+  pid_t sender = 0;  // set if a process sent it
 
-  // Where nobody handles it.
+  // Returns whether the default action terminates the process.
   bool ends_process() const;
 };
 
-// One at a time. All signals that would end this process and that another one may send it, but those that
-// were ignored when it began: nohup and background jobs of a shell mean it.
+// Catches all terminating signals that another process may send, except those that were ignored at start-up,
+// as nohup and background jobs intend. Only one instance may exist at a time.
 class Signals {
  public:
   using OnSignal = std::function<void(const Signal&)>;
@@ -30,7 +30,7 @@ class Signals {
 
   explicit Signals(boost::asio::io_context& io);
   ~Signals();
-  // From now on. Ctrl-Z stops this process all the same, after `before_stop`.
+  // Replaces the handlers. Ctrl-Z still stops this process, after `before_stop` has run.
   void handle(OnSignal on_signal, BeforeStop before_stop = nullptr);
 
  private:
@@ -38,10 +38,10 @@ class Signals {
   std::shared_ptr<Impl> impl_;
 };
 
-// The exit code of a program that a signal has ended, 128+N. Where that is SIGINT or SIGQUIT the program also
-// ends by it: to a shell that is what ends a script or a loop, and an exit code is not.
+// Returns 128+N, the exit code for signal N. For SIGINT and SIGQUIT end_process() also raises the signal,
+// because a shell ends a script or loop only then, and not for an exit code.
 int ended_by(int signal);
-// Last in main().
+// main() calls this last.
 int end_process(int code);
 
 }  // namespace lockctl

@@ -30,7 +30,7 @@ struct Supervisor::Impl {
         guard_(guard),
         channel_(lease_.io, guard.channel()),
         timer_(lease_.io) {
-    signals_.handle([this](const Signal& signal) { forward(signal); }, [this] { say_not_renewed(); });
+    signals_.handle([this](const Signal& signal) { forward(signal); }, [this] { warn_not_renewed(); });
   }
   ~Impl() { signals_.handle(nullptr); }
 
@@ -59,10 +59,11 @@ struct Supervisor::Impl {
     end_.lost = true;
     print_error(config_.lock + " was lost: " + why +
                 (config_.warn_when_lost ? "; the command runs on without it" : ""));
-    if (config_.warn_when_lost || !told_) return;
+    if (config_.warn_when_lost || !sent_deadline_) return;
     taken_ = true;
     const auto now = net::now();
-    send(guard::Deadline{{now, std::min(now + config_.plan.kill_after, config_.plan.at(*told_).kill_at)}});
+    send(guard::Deadline{
+        {now, std::min(now + config_.plan.kill_after, config_.plan.at(*sent_deadline_).kill_at)}});
   }
 
  private:
@@ -71,7 +72,7 @@ struct Supervisor::Impl {
     flush();
   }
 
-  // A stopped guard reads nothing: what it has not taken waits here, and renewing goes on.
+  // A stopped guard does not read. Its messages are queued here, so that lease renewal continues.
   bool flush() {
     while (!unsent_.empty() && guard::send_packet(guard_.channel(), unsent_.front()) != guard::Sent::full)
       unsent_.pop_front();
@@ -105,9 +106,9 @@ struct Supervisor::Impl {
     }
   }
 
-  // The kernel has killed the command; what it had started comes to this process.
+  // The kernel has killed the command, and its descendants have been reparented to this process.
   void guard_is_gone() {
-    if (!end_.lost && told_ && net::now() >= config_.plan.at(*told_).kill_at)
+    if (!end_.lost && sent_deadline_ && net::now() >= config_.plan.at(*sent_deadline_).kill_at)
       out_of_time(guard::KillStage::kill);
     if (!end_.lost) print_error("the guard process was killed, so the command was ended with it");
     const auto killed = kill_everything_below_me(
@@ -118,8 +119,8 @@ struct Supervisor::Impl {
     over_ = true;
   }
 
-  // The terminal reaches the command by itself, where that has begun and is in this process's group; and when
-  // it is closed it tells the leader of the session alone.
+  // A terminal's signal reaches the command directly if it is running in this process group. A hang-up,
+  // however, goes only to the session leader.
   bool has_reached_command(const Signal& signal) const {
     const bool to_leader = signal.number == SIGHUP && ::getsid(0) == ::getpid();
     return signal.from_terminal && command_ != 0 && ::getpgid(command_) == ::getpgrp() && !to_leader;
@@ -132,7 +133,7 @@ struct Supervisor::Impl {
     if (!has_reached_command(signal)) send(guard::Forward{signal.number, signal.sender});
   }
 
-  void say_not_renewed() const {
+  void warn_not_renewed() const {
     print_notice(config_.quiet,
                  config_.lock +
                      " is not renewed while the job is stopped; the command is killed before the lease ends");
@@ -153,7 +154,7 @@ struct Supervisor::Impl {
     end_.lost = true;
   }
 
-  // The guard listens no more.
+  // The guard no longer reads messages.
   void wait_for_stuck(std::uint64_t processes) {
     waits_for_stuck_ = true;
     print_notice(config_.quiet,
@@ -172,23 +173,23 @@ struct Supervisor::Impl {
     end_.not_permitted = m.not_permitted;
     end_.stuck = m.stuck;
     over_ = true;
-    // The driver's word may be newer than the last look at it.
-    look_at_lease();
+    // The lease may have been lost since the last check.
+    check_lease();
   }
 
   void watch_lease() {
-    look_at_lease();
+    check_lease();
     if (over_) return;
-    timer_.start(until_next_look(), [this] {
+    timer_.start(until_next_check(), [this] {
       if (!over_) watch_lease();
     });
   }
 
-  void look_at_lease() {
+  void check_lease() {
     const auto deadline = lease_.deadline();
     if (!deadline) {
       lost("its session has expired at the servers", true);
-      if (told_) backstop();
+      if (sent_deadline_) backstop();
       return;
     }
     if (config_.warn_when_lost) {
@@ -197,26 +198,26 @@ struct Supervisor::Impl {
       lost(end_.over_max ? max_hold_is_over() : "its lease has run out without a renewal", false);
       return;
     }
-    if (deadline != told_ && !taken_ && (waits_for_stuck_ || flush())) {
-      told_ = deadline;
+    if (deadline != sent_deadline_ && !taken_ && (waits_for_stuck_ || flush())) {
+      sent_deadline_ = deadline;
       if (!waits_for_stuck_) send(guard::Deadline{config_.plan.at(*deadline)});
     }
     backstop();
   }
 
-  base::Duration until_next_look() const {
+  base::Duration until_next_check() const {
     const auto pause = std::clamp<base::Duration>(config_.ttl / 20, 5ms, 500ms);
-    return told_ ? std::clamp<base::Duration>(next_backstop() - net::now(), 1ms, pause) : pause;
+    return sent_deadline_ ? std::clamp<base::Duration>(next_backstop() - net::now(), 1ms, pause) : pause;
   }
 
   base::Instant next_backstop() const {
-    const auto [term_at, kill_at] = config_.plan.at(*told_);
+    const auto [term_at, kill_at] = config_.plan.at(*sent_deadline_);
     if (guards_) return kill_at + config_.plan.margin / 4;
     return termed_ ? kill_at : term_at + config_.plan.kill_after / 4;
   }
 
-  // For guards that are stopped or starved: when they have not said in time that they act, this process does
-  // all that they should. When they have, it kills a quarter of the margin after them.
+  // Covers for guards that are stopped or starved. If they have not reported in time that they are acting,
+  // this process does their work. If they have, it kills a quarter of the margin after them.
   void backstop() {
     receive();
     while (!over_ && net::now() >= next_backstop()) {
@@ -243,11 +244,11 @@ struct Supervisor::Impl {
   boost::asio::posix::stream_descriptor channel_;
   net::Timer timer_;
   std::deque<std::string> unsent_;
-  std::optional<base::Instant> told_;  // the guard
+  std::optional<base::Instant> sent_deadline_;  // the last deadline sent to the guard
   pid_t command_ = 0;
   CommandEnd end_;
-  bool guards_ = false;  // act, now that the lease ends
-  bool termed_ = false;  // by this process, in their place
+  bool guards_ = false;  // the guards have reported that they are ending the command
+  bool termed_ = false;  // this process has sent SIGTERM in their place
   bool taken_ = false;
   bool waits_for_stuck_ = false;
   bool over_ = false;

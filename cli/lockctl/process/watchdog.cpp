@@ -39,7 +39,7 @@ class Watchdog {
       children.drain();
       timer.drain();
       receive();
-      look_at_guard();
+      check_guard();
       if (guard_.kill_at != kNever && net::now() >= guard_.kill_at + config_.grace) kill_all(true);
     }
   }
@@ -52,12 +52,12 @@ class Watchdog {
       guard_ = state;
   }
 
-  void look_at_guard() {
+  void check_guard() {
     int status = 0;
     for (pid_t pid; (pid = ::waitpid(-1, &status, WNOHANG)) > 0;) {
       if (pid != config_.guard) continue;
       if (WIFEXITED(status)) ::_exit(0);
-      // lockctl, should it live, learns by the end of this process.
+      // If lockctl is alive, it notices when this process exits.
       kill_all(false);
     }
   }
@@ -83,7 +83,7 @@ void run_watchdog(const WatchdogConfig& config) {
 }
 
 void raise_priority() {
-  // Only from the default on: what is reset at a fork is the default.
+  // Only the default scheduling is raised, because SCHED_RESET_ON_FORK gives children the default.
   if (::sched_getscheduler(0) != SCHED_OTHER || ::getpriority(PRIO_PROCESS, 0) != 0) return;
   const sched_param lowest{1};
   ::sched_setscheduler(0, SCHED_RR | SCHED_RESET_ON_FORK, &lowest);

@@ -1,4 +1,4 @@
-// lockctl acquire: a hold that outlives this process, named by its token.
+// lockctl acquire: takes a detached hold, which outlives this process and is identified by its token.
 #include <cerrno>
 #include <csignal>
 #include <cstdlib>
@@ -38,7 +38,7 @@ struct Acquire {
 
 using namespace std::chrono_literals;
 
-// Takes the lock and closes its session; a grant remains as a detached hold.
+// Acquires the lock and closes the session. A grant remains as a detached hold.
 AcquireResult take(const Global& global, const Acquire& acquire, const std::vector<std::string>& endpoints,
                    base::ClusterId& where, lock::DetachedEntry& entry) {
   ClusterClient cluster(endpoints, kSessionTtl, "acquire " + acquire.lock.name, acquire.lock.shown);
@@ -51,14 +51,14 @@ AcquireResult take(const Global& global, const Acquire& acquire, const std::vect
   return acquired;
 }
 
-// Whether it may: a hold that is entered under a `lockctl run` ends with what runs there.
+// Under `lockctl run`, only a process below that run may be watched: a re-acquired hold ends with the run.
 bool may_watch(pid_t process) {
   const char* text = std::getenv("LOCKD_PID");
   const int run = text ? std::atoi(text) : 0;
   return run <= 0 || runs_below(process, run).value_or(true);
 }
 
-void give_back(const Acquire& acquire, const DetachedHold& hold) {
+void release_hold(const Acquire& acquire, const DetachedHold& hold) {
   ClusterClient cluster(hold.endpoints, kSessionTtl, "acquire " + acquire.lock.name);
   release_entry(cluster, hold, 2s);
   cluster.close();
@@ -81,7 +81,7 @@ std::string text_of(const LockOptions& held, const Granted& granted) {
 int carry_out(const Global& global, const Acquire& acquire) {
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.error(), cli::kUsage);
-  // Opened before anything else: from here on the pid can't come to mean another process.
+  // The pidfd is opened first, so that reuse of the pid cannot matter from here on.
   int watched = -1;
   OwnerChain owners;
   if (acquire.while_pid) {
@@ -104,7 +104,7 @@ int carry_out(const Global& global, const Acquire& acquire) {
   const auto acquired = take(global, acquire, endpoints.value(), where, own);
   const auto* granted = base::get_if<Granted>(&acquired);
   if (!granted) return exit_code_of(acquired, global, acquire.lock, cli::kNotInTime, cli::kUsage);
-  // Here, so that a command which follows this one finds it.
+  // The hold is announced before this process exits, so that the next command finds it.
   const auto announced = announce_hold(owners, {where, granted->token});
   const auto held = held_of(global, acquire.lock, *granted);
   const DetachedHold hold{
@@ -112,15 +112,15 @@ int carry_out(const Global& global, const Acquire& acquire) {
       granted->entries > 1};
   if (watched >= 0 && !start_lease_renewer(hold)) {
     const std::string why = std::strerror(errno);
-    give_back(acquire, hold);
+    release_hold(acquire, hold);
     return fail("cannot start the keeper: " + why, cli::kFailed);
   }
-  // Nobody who can't read the token could ever release the hold.
+  // If the token cannot be written, the hold must be released here, because no caller could do it.
   ::signal(SIGPIPE, SIG_IGN);
   if (print(global.output == Output::json ? json_of_hold(global, held, *granted) : text_of(held, *granted)))
     return cli::kYes;
   const std::string why = std::strerror(errno);
-  give_back(acquire, hold);
+  release_hold(acquire, hold);
   return fail("cannot write the token to standard output: " + why + "; " + held.name +
                   (granted->entries > 1 ? " is still held by the outer lockctl" : " was given back"),
               cli::kFailed);

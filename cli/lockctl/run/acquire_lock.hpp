@@ -1,4 +1,4 @@
-// Taking locks, one or several at once, with everything that may come of it.
+// Acquires one or several locks and classifies the result.
 #pragma once
 
 #include <map>
@@ -16,10 +16,10 @@ namespace lockctl {
 
 struct Granted {
   lock::Token token;
-  std::optional<lock::LogTime> ends_by;  // the end of its maximum hold
-  std::uint32_t entries = 1;             // above 1: the owner holds it already, by an outer lockctl
-  lock::Sequence sequence = {};          // of the request: a Leave of it ends this one's part
-  // As lock::Granted tells them.
+  std::optional<lock::LogTime> ends_by;  // the end of its maximum hold time
+  std::uint32_t entries = 1;             // above 1 if an outer lockctl of the same owner already holds it
+  lock::Sequence sequence = {};          // identifies the request in a Leave, which releases this entry
+  // These are copied from lock::Granted.
   std::vector<std::string> names = {};
   std::map<std::string, std::uint32_t> slots = {};
 };
@@ -33,9 +33,9 @@ struct OutcomeUnknown {};
 struct Refused {
   std::string why;
 };
-// Nobody renewed the session while it waited, such as while this process was stopped.
+// The session expired during the wait, for example because this process was stopped.
 struct SessionLost {};
-// It would wait for itself.
+// The request would wait for its own owner.
 struct Deadlock {
   std::vector<std::string> lines;
 };
@@ -45,18 +45,19 @@ struct Interrupted {
 using AcquireResult = base::Variant<Granted, NotInTime, NotReached, OutcomeUnknown, Refused, SessionLost,
                                     Deadlock, Interrupted>;
 
-// `detached`: for so long, and apart from the session. A grant that came after a signal is given back first.
+// `detached` is the TTL of a hold that is independent of the session. A grant that arrives after a signal is
+// released before this returns.
 AcquireResult acquire_lock(ClusterClient& cluster, Signals& signals, const Global& global,
                            const LockOptions& options, std::optional<lock::Millis> detached);
 
-// With the names that were granted, where a pool was asked for.
+// Returns the options with the names that were granted from a pool.
 LockOptions held_of(const Global& global, const LockOptions& asked, const Granted& granted);
 
-// Of what is no grant, for others that wait.
+// Classifies the result of a wait. Other verbs that wait use it for results other than a grant.
 AcquireResult judge_waiting(const QueueWait& waited, ClusterClient& cluster, const Global& global,
                             const LockOptions& options, bool leaves_something);
 
-// Complains about what is no grant, and answers the exit code.
+// Reports any result other than a grant, and returns the exit code.
 int exit_code_of(const AcquireResult& acquired, const Global& global, const LockOptions& options,
                  int not_reached_code, int refused_code);
 

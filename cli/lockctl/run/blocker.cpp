@@ -59,8 +59,8 @@ std::optional<Blocker> find_blocker(ClusterClient& cluster, const Global& global
   for (const auto& wanted : options.locks) {
     const auto left = until - net::now();
     if (left <= 0ms) break;
-    const auto asked = cluster.ask(lock::Query(lock::GetStatus{global.full_name(wanted.name)}), left);
-    const auto* reply = base::get_if<lock::Reply>(&asked.outcome);
+    const auto finished = cluster.ask(lock::Query(lock::GetStatus{global.full_name(wanted.name)}), left);
+    const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
     const auto* view = reply ? base::get_if<lock::NameView>(reply) : nullptr;
     if (!view) break;
     const auto its = std::ranges::find(view->holders, holder, &lock::Holder::who);

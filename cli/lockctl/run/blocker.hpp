@@ -1,4 +1,4 @@
-// Who is in the way of one that wants a lock.
+// Describes what blocks a request for a lock.
 #pragma once
 
 #include <cstdint>
@@ -11,24 +11,24 @@
 namespace lockctl {
 
 struct Blocker {
-  std::string name;          // which of several that are wanted; of one nothing
-  std::string holder;        // nothing: nobody holds it
-  std::string note;          // the holder's
-  std::uint64_t others = 0;  // that hold it beside him
+  std::string name;          // empty unless several names were requested
+  std::string holder;        // empty if the name has no holder
+  std::string note;          // the holder's note
+  std::uint64_t others = 0;  // the number of further holders
   base::Instant since;
   std::optional<base::Instant> blocked_until;
-  std::optional<std::uint64_t> ahead;  // in the queue
+  std::optional<std::uint64_t> ahead;  // the number of earlier waiters
 };
 
 Blocker blocker_in(const Global& global, const LockOptions& options, const lock::NameView& view);
 
-// `held for 3m by ci-7:411 make (note: moving house)`
+// Returns text such as `held for 3m by ci-7:411 make (note: moving house)`.
 std::string text_of(const Blocker& blocker);
-// What of it is news when it is another: not how long that lasts.
+// Returns the parts whose change is worth reporting, that is, all but the times.
 std::string identity_of(const Blocker& blocker);
 
-// Asks who has what is wanted. `holder`: who was in the way when a server answered last. Nothing: it is free
-// by now, or nobody answers soon.
+// Queries the holders of the requested names. `holder` is the blocker from the last reply. Returns nullopt if
+// the names are free by now or no server replies soon.
 std::optional<Blocker> find_blocker(ClusterClient& cluster, const Global& global, const LockOptions& options,
                                     const std::string& holder);
 

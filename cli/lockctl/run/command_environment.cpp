@@ -31,7 +31,7 @@ std::vector<std::string> command_environment(const Global& global, ClusterClient
     const auto slot = slots.find(global.full_name(wanted.name));
     if (slot != slots.end()) numbers.push_back(std::to_string(slot->second));
   }
-  // That of an outer lock would be another one's.
+  // The slot of an outer lock must not be inherited.
   if (!numbers.empty() || !cli::environment("LOCKD_SLOT").empty())
     entries.push_back("LOCKD_SLOT=" + cli::join(numbers, ","));
   if (!global.ns.empty()) entries.push_back("LOCKD_NS=" + global.ns);

@@ -1,4 +1,4 @@
-// What a command that runs under a lock is given.
+// The environment of a command that runs under a lock.
 #pragma once
 
 #include <map>
@@ -11,14 +11,14 @@
 
 namespace lockctl {
 
-// LOCKD_LOCK, LOCKD_SLOT, LOCKD_TOKEN, LOCKD_SESSION, LOCKD_SESSIONS, LOCKD_HELD, LOCKD_ENDPOINTS and
-// LOCKD_NS, as NAME=value. `slots`: as lock::Granted tells them. The guard adds LOCKD_PID, which is its own:
-// what runs below it runs below the lock.
+// Returns LOCKD_LOCK, LOCKD_SLOT, LOCKD_TOKEN, LOCKD_SESSION, LOCKD_SESSIONS, LOCKD_HELD, LOCKD_ENDPOINTS and
+// LOCKD_NS as NAME=value. `slots` comes from lock::Granted. The guard adds its own pid as LOCKD_PID: its
+// descendants run under the lock.
 std::vector<std::string> command_environment(const Global& global, ClusterClient& cluster,
                                              const LockOptions& options, lock::Token token,
                                              const std::map<std::string, std::uint32_t>& slots = {});
-// Where /proc doesn't show this machine's processes, what a command leaves behind would work on under the
-// next holder's lock.
+// Fails if /proc does not show this machine's processes, because processes that the command leaves running
+// would then continue under the next holder's lock.
 base::Status check_leftovers_found(const LockOptions& options);
 
 }  // namespace lockctl

@@ -9,15 +9,15 @@ namespace lockctl {
 void CommandFlags::declare(Flags& flags) {
   flags.value("-c,--command", shell_line, "LINE",
               "Instead of `-- CMD...`: a line for the shell, by $SHELL or /bin/sh");
-  flags.command(words);
+  flags.command(arguments);
 }
 
-// As flock(1) has it: -c is run by the user's own shell.
+// As in flock(1), the user's shell runs the value of -c.
 std::vector<std::string> CommandFlags::read(const std::string& form) const {
-  if (words.empty() && shell_line.empty())
+  if (arguments.empty() && shell_line.empty())
     throw UsageError("which command? Write it behind `--`: lockctl " + form + " -- CMD...");
-  if (shell_line.empty()) return words;
-  if (!words.empty())
+  if (shell_line.empty()) return arguments;
+  if (!arguments.empty())
     throw UsageError("-c and a command behind `--` contradict each other: give one of them");
   const auto shell = cli::environment("SHELL");
   return {shell.empty() ? "/bin/sh" : shell, "-c", shell_line};
@@ -34,17 +34,17 @@ void LockedCommandFlags::declare(Flags& flags) {
                "LOCKD_SHOW_ARGS");
 }
 
-// What may throw comes before the braces: GCC 12 ends the members of an aggregate twice when the next one
-// throws.
+// Calls that may throw come before the braces: GCC 12 destroys the members of an aggregate twice if a later
+// initialiser throws.
 LockedCommand LockedCommandFlags::read(const std::string& verb, const Global& global,
                                        const char* exclusive) const {
-  const auto words = command.read(verb + " NAME");
+  const auto arguments = command.read(verb + " NAME");
   if (exclusive) lock.check_exclusive(exclusive);
   const auto grace = read_maybe_duration("-k", kill_after);
   auto options = lock.read(global, "15s");
   options.allow_leftovers = allow_leftovers;
-  options.public_command = public_command(words, show_args);
-  return {verb, options, words, grace};
+  options.public_command = public_command(arguments, show_args);
+  return {verb, options, arguments, grace};
 }
 
 }  // namespace lockctl

@@ -1,4 +1,4 @@
-// The command that a verb runs, and what goes with it where that is under a lock.
+// The flags and options for a command that a verb runs, with or without a lock.
 #pragma once
 
 #include <optional>
@@ -10,19 +10,19 @@
 namespace lockctl {
 
 struct LockedCommand {
-  std::string verb;  // as others see it
+  std::string verb;  // shown to other clients
   LockOptions lock;
   std::vector<std::string> command;
   std::optional<base::Duration> kill_after;
-  bool warn_when_lost = false;  // rather than kill
+  bool warn_when_lost = false;  // instead of killing the command
 };
 
 struct CommandFlags {
-  std::vector<std::string> words;  // behind `--`
-  std::string shell_line;          // of -c
+  std::vector<std::string> arguments;  // the arguments after `--`
+  std::string shell_line;              // the value of -c
 
   void declare(Flags& flags);
-  // `form`: how the command line begins, such as `run NAME`.
+  // `form` is the start of the command line for error messages, such as `run NAME`.
   std::vector<std::string> read(const std::string& form) const;
 };
 
@@ -33,9 +33,9 @@ struct LockedCommandFlags {
   bool allow_leftovers = false;
   bool show_args = false;
 
-  // Behind those of the lock, which the verb declares itself.
+  // The verb declares the flags of the lock itself, before it calls this.
   void declare(Flags& flags);
-  // `exclusive`: what has one name and one holder, such as `a job`; nullptr: any lock will do.
+  // If `exclusive` is set, only one exclusive name is allowed, and errors call it so, such as `a job`.
   LockedCommand read(const std::string& verb, const Global& global, const char* exclusive = nullptr) const;
 };
 

@@ -1,4 +1,4 @@
-// lockctl elect: stand for the lock, run the command while it is held, stand again when it was lost.
+// lockctl elect: waits for the lock, runs the command while it is held, and starts over when it is lost.
 #include <algorithm>
 #include <thread>
 
@@ -21,7 +21,7 @@ Exit codes as of run. The command sees what `lockctl run` would give it.)";
 
 using namespace std::chrono_literals;
 
-// Between two tries where no server answers: doubled from try to try.
+// The back-off while no server replies. It doubles with each attempt.
 constexpr base::Duration kPauseMin = 250ms, kPauseMax = 5s;
 
 int elect(const Global& global, const LockedCommand& command) {
@@ -34,7 +34,7 @@ int elect(const Global& global, const LockedCommand& command) {
         return result.code;
       case RunEnd::lost:
         print_notice(global.quiet, "stands for " + command.lock.title() + " again");
-        // Lost as soon as it was won, it may be so for a while.
+        // A lock that is lost right after the grant may keep failing, so the retry backs off.
         if (net::now() - begun < kPauseMax) {
           std::this_thread::sleep_for(wait);
           wait = std::min(2 * wait, kPauseMax);

@@ -1,4 +1,4 @@
-// lockctl fence: a file that remembers the highest token, and a command that runs only with one as high.
+// lockctl fence: runs a command only if its token is at least the highest that a file has recorded.
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
@@ -33,7 +33,7 @@ LOCKD_TOKEN. Exit codes: the command's; 122 a higher token was there; 125 not st
 struct Fence {
   std::string file;
   lock::Token token;
-  bool is_inherited = false;  // the token: of the innermost lock that this runs under
+  bool is_inherited = false;  // the token is that of the innermost enclosing lock
   std::vector<std::string> command;
 };
 
@@ -41,7 +41,7 @@ int fail_at(const Fence& fence, const std::string& what) {
   return fail(fence.file + ": " + what + ": " + std::strerror(errno), cli::kFailed);
 }
 
-// Nothing was seen yet: 0.
+// Returns 0 if the file is empty.
 base::Result<std::uint64_t> read_highest_token(int fd) {
   char text[64];
   const auto n = ::pread(fd, text, sizeof text, 0);
@@ -58,15 +58,16 @@ base::Result<std::uint64_t> read_highest_token(int fd) {
   return token.value();
 }
 
-// In place: the file is what others wait for by flock(2). Tokens grow, so what is there is written over.
+// The file is overwritten in place, because other processes wait for it with flock(2). Tokens only grow, so
+// the new text covers the old.
 bool write_token(int fd, std::uint64_t token) {
   const auto line = std::to_string(token) + "\n";
   const auto size = static_cast<ssize_t>(line.size());
   return ::pwrite(fd, line.data(), line.size(), 0) == size && ::ftruncate(fd, size) == 0 && ::fsync(fd) == 0;
 }
 
-// Which lock's tokens the file has seen stands beside its content, which older versions read too. A file
-// system that keeps no such attributes leaves it unknown.
+// An extended attribute names the lock whose tokens the file has seen, so that older versions can still read
+// the content. On a file system without such attributes the lock is unknown.
 constexpr const char* kLockAttribute = "user.lockd.lock";
 
 std::string lock_of(int fd) {
@@ -80,14 +81,14 @@ void remember_lock(int fd, const std::string& name) {
     const int ignored = ::fsetxattr(fd, kLockAttribute, name.data(), name.size(), 0);
 }
 
-// Of several locks that this runs under, that whose tokens the file knows.
+// Among several enclosing locks, picks the token of the lock that the file names.
 std::uint64_t token_for(int fd, const Fence& fence) {
   if (!fence.is_inherited) return fence.token.value;
   return cli::token_held(cli::environment("LOCKD_HELD"), lock_of(fd)).value_or(fence.token.value);
 }
 
-// Device and inode of the files that are locked above this process. What runs there waits for it: it must not
-// wait in turn.
+// This variable lists the device and inode of the files that ancestors have locked. They wait for this
+// process, so it must not wait for them.
 constexpr const char* kFencedVariable = "LOCKD_FENCED";
 
 std::string identity_of(int fd) {
@@ -107,11 +108,11 @@ bool lock_file(int fd) {
   return true;
 }
 
-// In the place of this process, with the file locked for as long as anything of it has the descriptor: a
-// newer holder waits for the last write of an older one, also for one that was left in the background.
-int become(const Fence& fence) {
+// Executes the command. The file stays locked while any of its processes has the descriptor, so a newer
+// holder waits for the last write of an older one, even from a background process.
+int exec_command(const Fence& fence) {
   std::vector<char*> arguments;
-  for (const auto& word : fence.command) arguments.push_back(const_cast<char*>(word.c_str()));
+  for (const auto& argument : fence.command) arguments.push_back(const_cast<char*>(argument.c_str()));
   arguments.push_back(nullptr);
   cli::inherited_signals().restore();
   ::execvp(arguments[0], arguments.data());
@@ -132,7 +133,7 @@ int run_fenced(const Fence& fence) {
   }
   if (token > seen.value() && !write_token(fd, token)) return fail_at(fence, "cannot be written");
   remember_lock(fd, cli::name_held(cli::environment("LOCKD_HELD"), token));
-  return become(fence);
+  return exec_command(fence);
 }
 
 struct FenceFlags {
@@ -145,9 +146,9 @@ struct FenceFlags {
     declare_token(flags, token);
   }
   Action read(const Global&) const {
-    const auto words = command.read("fence FILE");
+    const auto arguments = command.read("fence FILE");
     const auto shown = read_token(token, "");
-    return [fence = Fence{file, shown, token.empty(), words}] { return run_fenced(fence); };
+    return [fence = Fence{file, shown, token.empty(), arguments}] { return run_fenced(fence); };
   }
 };
 

@@ -11,22 +11,21 @@ namespace lockctl {
 
 struct DetachedHold {
   std::vector<std::string> endpoints;
-  std::string name;  // with its prefix
+  std::string name;  // with its namespace prefix
   lock::Token token;
   lock::Millis ttl;
   int watched = -1;                 // a pidfd
   std::vector<int> announced = {};  // sockets (announced_holds.hpp); they close with the renewer
   lock::DetachedEntry entry = {};
-  bool entered = false;  // a hold that stood: others go on holding it
+  bool entered = false;  // the hold already existed, and others keep holding it
 };
 
-// Gives back that very part, and no other. The first level knows holds only as a whole: there one that was
-// entered ends with its lease.
+// Releases only this entry of the hold. Level 1 can release only whole holds, so there a re-acquired hold
+// ends with its lease.
 void release_entry(ClusterClient& cluster, const DetachedHold& hold, base::Duration within);
 
-// In a session of its own, without this process's terminal and files. It ends with the hold: when the watched
-// process is gone (after releasing), or when the hold no longer stands. False, with errno: it can't be
-// started.
+// Starts the renewer in its own session, without this process's terminal and files. It exits when the watched
+// process is gone (after releasing the hold) or the hold has ended. Returns false and sets errno on failure.
 bool start_lease_renewer(const DetachedHold& hold);
 
 }  // namespace lockctl

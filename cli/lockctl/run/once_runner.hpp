@@ -1,4 +1,4 @@
-// The caller who was granted the run of a job: runs it, and records its outcome.
+// Runs a job for the caller that was granted the run, and records its outcome.
 #pragma once
 
 #include <string>
@@ -15,14 +15,14 @@ namespace lockctl {
 
 struct Once : LockedCommand {
   lock::Millis keep{0};
-  std::uint32_t attempts = 0;  // runs at most
+  std::uint32_t attempts = 0;  // the maximum number of runs
   lock::OnFail on_fail = lock::OnFail::replay;
-  std::string input;  // empty: not looked at
+  std::string input;  // not compared if empty
   lock::Millis fresh{0};
   client::Zone zone = {};
   std::optional<client::Schedule> schedule = {};
   bool catch_up = false;
-  std::optional<lock::Period> period = {};  // of the schedule, which is wanted now
+  std::optional<lock::Period> period = {};  // the period of the schedule that is requested now
 };
 
 class OnceRunner {
@@ -35,7 +35,7 @@ class OnceRunner {
   OnceRunner(const Global& global, const Once& once, ClusterClient& cluster, const Granted& run)
       : global_(global), once_(once), cluster_(cluster), run_(run) {}
 
-  // Gives the run back: nobody wants it any more. Answers the exit code, as run() does.
+  // Releases a run that is no longer wanted. Returns the exit code, as run() does.
   int decline();
   int run(Signals& signals, guard::Guard& guard, const cli::KillPlan& plan, OutputCapture& output);
 
@@ -52,7 +52,7 @@ class OnceRunner {
   const Once& once_;
   ClusterClient& cluster_;
   Granted run_;
-  bool told_ = false;  // to end
+  bool told_ = false;  // a terminating signal has arrived
 };
 
 }  // namespace lockctl

@@ -22,8 +22,8 @@ base::Variant<LockOptions, NoPool> find_pool(ClusterClient& cluster, const Globa
   found.locks.clear();
   lock::List query{pattern.substr(0, pattern.find_first_of("*?[")), ""};
   for (bool more = true; more;) {
-    const auto asked = cluster.ask(lock::Query(query), global.timeout);
-    const auto* reply = base::get_if<lock::Reply>(&asked.outcome);
+    const auto finished = cluster.ask(lock::Query(query), global.timeout);
+    const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
     const auto* page = reply ? base::get_if<lock::Listing>(reply) : nullptr;
     if (!page) return NoPool{false, why_not_reached(cluster.endpoints(), global.timeout)};
     for (const auto& view : page->names) {

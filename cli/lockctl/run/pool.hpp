@@ -1,4 +1,4 @@
-// The names that a pattern of --any stands for.
+// Resolves the pattern of --any to names.
 #pragma once
 
 #include <string>
@@ -10,12 +10,12 @@
 namespace lockctl {
 
 struct NoPool {
-  bool reached = true;  // false: no server has answered
+  bool reached = true;  // false if no server has replied
   std::string why;
 };
 
-// Of the names with a record that nobody's `once` has made, those that the pattern matches, as the options
-// of a request for them. `*` and `?` stand for no `/`.
+// Returns the options of a request for all names that match the pattern and have a record that `once` did not
+// write. `*` and `?` do not match `/`.
 base::Variant<LockOptions, NoPool> find_pool(ClusterClient& cluster, const Global& global,
                                              const LockOptions& options);
 

@@ -1,4 +1,4 @@
-// What others may read of a command under a lock: waiting clients, the audit trail, a record of `once`.
+// The part of a locked command that is visible to waiting clients, the audit trail and the record of `once`.
 #pragma once
 
 #include <string>
@@ -6,11 +6,11 @@
 
 namespace lockctl {
 
-// The name of the program. Arguments may be secret, so nothing behind the first word counts, nor what a first
-// word has behind a blank (a whole line in quotes) or behind the `=` of an assignment.
+// Returns the name of the program. Arguments may be secret, so it drops everything after the first argument,
+// after a blank within it (a whole line in quotes) and after the `=` of an assignment.
 std::string program_name(const std::vector<std::string>& command);
 
-// The whole line where `with_arguments`, else the name of the program.
+// Returns the whole command line if `with_arguments` is set, and otherwise the name of the program.
 std::string public_command(const std::vector<std::string>& command, bool with_arguments);
 
 }  // namespace lockctl

@@ -12,39 +12,39 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Tells for whom the request waits, as it was seen last.
-class WaitingLine {
+// Prints the last known blocker of the request.
+class BlockerDisplay {
  public:
-  WaitingLine(boost::asio::io_context& io, const Global& global, const LockOptions& options)
+  BlockerDisplay(boost::asio::io_context& io, const Global& global, const LockOptions& options)
       : timer_(io), global_(global), options_(options), progress_(global) {}
 
-  // Unless the cluster is asked soon, it would be told late.
+  // Returns whether the blocker should be queried at once, because it would be printed at once.
   bool is_urgent() const { return progress_.is_urgent(); }
 
   void update(const lock::NameView& view, const lock::Queued& queued) {
     const bool first = !blocker_;
     blocker_ = blocker_in(global_, options_, view);
-    // Servers of the first level don't tell the place again: it is that of the beginning or better.
+    // Servers at level 1 do not update the queue position. It is at most the initial one.
     if (!blocker_->ahead && view.waiters > 0) blocker_->ahead = std::min(queued.ahead, view.waiters - 1);
     if (first)
       tick();
     else
-      tell();
+      report();
   }
 
  private:
-  void tell() {
+  void report() {
     const auto ahead = blocker_->ahead;
     const auto place = !ahead        ? std::string()
                        : *ahead == 0 ? "; next in the queue"
                                      : "; " + std::to_string(*ahead) + " ahead in the queue";
-    // A narrow terminal cuts the end off.
-    progress_.tell("waiting for " + options_.title() + ": " + text_of(*blocker_) + place,
-                   identity_of(*blocker_));
+    // The position comes last, because a narrow terminal truncates the line.
+    progress_.report("waiting for " + options_.title() + ": " + text_of(*blocker_) + place,
+                     identity_of(*blocker_));
   }
-  // How long it has been so changes by itself.
+  // The text is refreshed every second, because it contains the elapsed time.
   void tick() {
-    tell();
+    report();
     timer_.start(1s, [this] { tick(); });
   }
 
@@ -61,7 +61,7 @@ QueueWait wait_in_queue(ClusterClient& cluster, Signals& signals, const Global& 
                         const LockOptions& options, lock::Operation operation) {
   std::optional<client::Outcome> outcome;
   QueueWait waited{client::TimedOut{}, {}, false, false, {}, {}};
-  WaitingLine line(cluster.io(), global, options);
+  BlockerDisplay display(cluster.io(), global, options);
   std::optional<client::CallId> call;
   ServerTimeout server_timeout(cluster, global, global.full_name(options.name), global.timeout, [&] {
     waited.silent = true;
@@ -79,8 +79,8 @@ QueueWait wait_in_queue(ClusterClient& cluster, Signals& signals, const Global& 
         const bool first = !waited.queued;
         waited.queued = queued;
         if (!first || global.quiet) return;
-        server_timeout.check(line.is_urgent(),
-                             [&](const lock::NameView& view) { line.update(view, *waited.queued); });
+        server_timeout.check(display.is_urgent(),
+                             [&](const lock::NameView& view) { display.update(view, *waited.queued); });
       });
   signals.handle([&](const Signal& signal) {
     if (waited.signal || !signal.ends_process()) return;

@@ -1,5 +1,4 @@
-// A request that may stand in a queue, with everything that may come between: a time-out, a signal, an absent
-// cluster.
+// Waits for a request that may be queued, and handles timeouts, signals and an unreachable cluster.
 #pragma once
 
 #include <optional>
@@ -13,14 +12,14 @@ namespace lockctl {
 
 struct QueueWait {
   client::Outcome outcome;
-  std::optional<int> signal;           // which told it to end
-  bool reached = false;                // a server has answered it
-  bool silent = false;                 // given up, since no server has answered for Global::timeout
-  std::optional<lock::Queued> queued;  // as it was told last; nothing: it never waited
-  lock::Sequence sequence = {};        // what a Leave of it names
+  std::optional<int> signal;           // the signal that ended the wait
+  bool reached = false;                // a server has replied
+  bool silent = false;                 // abandoned because no server has replied for Global::timeout
+  std::optional<lock::Queued> queued;  // the last queue position; nullopt if it never waited
+  lock::Sequence sequence = {};        // identifies the request in a Leave
 };
 
-// An Acquire or a Once, from its start to its outcome. While it waits, people are told for whom
+// Sends an Acquire or a Once and waits for its outcome. Meanwhile it prints what blocks the request
 // (wait_progress.hpp).
 QueueWait wait_in_queue(ClusterClient& cluster, Signals& signals, const Global& global,
                         const LockOptions& options, lock::Operation operation);

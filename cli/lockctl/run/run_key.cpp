@@ -1,5 +1,5 @@
-// lockctl run --redis-key: the lock is a key, as `SET KEY … NX` of a client of Redis takes it. It goes with
-// this process's session, so that it needs no renewals of its own and nobody can take it while that lives.
+// lockctl run --redis-key: the lock is a key, as with `SET KEY … NX` in Redis. The key is bound to this
+// process's session, so it needs no renewals of its own and cannot be taken while the session lives.
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
@@ -22,8 +22,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Whoever looks at the key sees who has it.
-std::string mark_of_this_process() {
+// The value of the key identifies its holder.
+std::string holder_description() {
   char host[256] = {};
   ::gethostname(host, sizeof host - 1);
   return "lockctl run at " + std::string(host) + ":" + std::to_string(::getpid());
@@ -31,26 +31,26 @@ std::string mark_of_this_process() {
 
 class KeyLock {
  public:
-  KeyLock(const Global& global, const LockedCommand& asked, ClusterClient& cluster)
-      : global_(global), asked_(asked), cluster_(cluster), key_(global.full_name(asked.lock.name)) {
-    if (asked.lock.wait) until_ = net::now() + *asked.lock.wait;
+  KeyLock(const Global& global, const LockedCommand& requested, ClusterClient& cluster)
+      : global_(global), command_(requested), cluster_(cluster), key_(global.full_name(requested.lock.name)) {
+    if (requested.lock.wait) until_ = net::now() + *requested.lock.wait;
   }
 
   void interrupt(int signal) { signal_ = signal_.value_or(signal); }
   lock::Token token() const { return lock::Token(revision_.value); }
 
-  // Nothing: it is held. Else the exit code.
+  // Returns nullopt if the key was acquired, and otherwise the exit code.
   std::optional<int> acquire() {
     const auto opened = cluster_.ask(client::RenewSession{}, global_.timeout);
-    if (!base::holds_alternative<lock::Reply>(opened.outcome)) return complain(opened.outcome);
+    if (!base::holds_alternative<lock::Reply>(opened.outcome)) return report_failure(opened.outcome);
     for (;;) {
       const auto session = cluster_.driver().session();
       if (!session) return fail("the session expired before the key was written; try again", cli::kFailed);
       lock::PutKey put;
       put.key = key_;
-      put.value = base::Bytes(mark_of_this_process());
+      put.value = base::Bytes(holder_description());
       put.session = *session;
-      // What is told while this is under way counts for the next try.
+      // A notification that arrives during this request counts for the next attempt.
       is_free_ = false;
       const auto written =
           cluster_.ask(lock::Operation(lock::Transaction{{{key_, {}}}, {}, {put}}), global_.timeout);
@@ -58,22 +58,22 @@ class KeyLock {
       if (const auto* committed = reply ? base::get_if<lock::Committed>(reply) : nullptr) {
         revision_ = committed->revision;
         watch();
-        judge();
+        check_still_held();
         return signal_ ? std::optional(ended_by(*signal_)) : std::nullopt;
       }
-      if (!reply || !base::holds_alternative<lock::Conflict>(*reply)) return complain(written.outcome);
+      if (!reply || !base::holds_alternative<lock::Conflict>(*reply)) return report_failure(written.outcome);
       if (const auto code = wait_until_free()) return code;
     }
   }
 
-  // From now on; also where the key is gone already.
+  // Sets the callback, and calls it at once if the key is already gone.
   void on_lost(std::function<void(const std::string&)> lost) {
     lost_ = std::move(lost);
     if (is_gone_ && lost_) lost_(kLost);
   }
 
-  // Whether it stood until now.
-  bool give_back() {
+  // Returns whether the key was still held.
+  bool release() {
     const auto erased =
         cluster_.ask(lock::Operation(lock::Transaction{{{key_, revision_}}, {}, {lock::EraseKey{key_}}}), 2s);
     const auto* reply = base::get_if<lock::Reply>(&erased.outcome);
@@ -83,33 +83,34 @@ class KeyLock {
  private:
   static constexpr const char* kLost = "the key was erased or written by somebody else";
 
-  int complain(const client::Outcome& outcome) {
+  int report_failure(const client::Outcome& outcome) {
     return conclude(global_, {"run", {}, {}, lock::Consistency::linearizable, cli::kFailed}, cluster_,
                     outcome, [](const lock::Reply& reply) { return unexpected(reply); });
   }
 
-  // Whatever happens to the key: whether it is free, or not ours any more. A server may tell what is old.
+  // Watches the key to learn when it is free or lost. A server may send outdated changes.
   void watch() {
     if (std::exchange(is_watched_, true)) return;
     cluster_.begin(
         lock::Query(lock::Watch{lock::scoped(key_), {}}), std::nullopt, [](const client::Finished&) {}, {},
         lock::Consistency::linearizable,
         [this](const lock::Reply& reply) {
-          // Where something isn't told, what is there now has to be read.
-          if (base::holds_alternative<lock::Reset>(reply)) return look();
+          // A reset means that changes were skipped, so the current state must be read.
+          if (base::holds_alternative<lock::Reset>(reply)) return read_current();
           if (const auto* changes = base::get_if<lock::Changes>(&reply)) {
             for (const auto& change : changes->changes) see(change.revision, change.what != "written");
           }
         });
   }
-  void look() {
+  void read_current() {
     cluster_.begin(lock::Query(lock::GetKeys{lock::only(key_)}), global_.timeout,
-                   [this, asked_as = revision_](const client::Finished& finished) {
+                   [this, held_revision = revision_](const client::Finished& finished) {
                      const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
                      const auto* found = reply ? base::get_if<lock::Keys>(reply) : nullptr;
                      if (found && !found->keys.empty()) return see(found->keys.front().revision, false);
-                     // Nothing, though it was ours when this was asked.
-                     if (found) see(asked_as, true);
+                     // The key is absent, so the revision that was held at the time of the request has been
+                     // erased.
+                     if (found) see(held_revision, true);
                    });
   }
   void see(lock::Revision revision, bool is_erased) {
@@ -117,16 +118,16 @@ class KeyLock {
     newest_ = revision;
     newest_is_erased_ = is_erased;
     is_free_ = is_erased;
-    judge();
+    check_still_held();
   }
-  // Ours is the newest that was written, and nobody has erased it.
-  void judge() {
-    const bool stands = newest_ < revision_ || (newest_ == revision_ && !newest_is_erased_);
-    if (!revision_ || stands || std::exchange(is_gone_, true)) return;
+  // The key is still held if this process wrote its newest revision and it has not been erased.
+  void check_still_held() {
+    const bool is_held = newest_ < revision_ || (newest_ == revision_ && !newest_is_erased_);
+    if (!revision_ || is_held || std::exchange(is_gone_, true)) return;
     if (lost_) lost_(kLost);
   }
 
-  // Whoever runs under the `lockctl run` that has the key would wait for himself.
+  // A descendant of the `lockctl run` that holds the key would deadlock.
   bool is_of_an_ancestor() {
     const auto view = read();
     return view && view->session && std::ranges::any_of(cluster_.ancestry(), [&](const auto& ancestry) {
@@ -135,18 +136,18 @@ class KeyLock {
            });
   }
 
-  // Nothing: there is none, or nobody answers.
+  // Returns nullopt if the key is absent or no server replies.
   std::optional<lock::KeyView> read() {
-    const auto asked = cluster_.ask(lock::Query(lock::GetKeys{lock::only(key_)}), global_.timeout);
-    const auto* reply = base::get_if<lock::Reply>(&asked.outcome);
+    const auto requested = cluster_.ask(lock::Query(lock::GetKeys{lock::only(key_)}), global_.timeout);
+    const auto* reply = base::get_if<lock::Reply>(&requested.outcome);
     const auto* found = reply ? base::get_if<lock::Keys>(reply) : nullptr;
     return found && !found->keys.empty() ? std::optional(found->keys.front()) : std::nullopt;
   }
 
   std::optional<int> wait_until_free() {
-    if (asked_.lock.no_wait) return not_in_time();
+    if (command_.lock.no_wait) return not_in_time();
     if (!is_watched_ && is_of_an_ancestor())
-      return fail("the `lockctl run` that this runs under has the key " + asked_.lock.name, cli::kDeadlock);
+      return fail("the `lockctl run` that this runs under has the key " + command_.lock.name, cli::kDeadlock);
     watch();
     while (!is_free_ && !signal_) {
       if (until_ && net::now() >= *until_) return not_in_time();
@@ -158,25 +159,25 @@ class KeyLock {
   }
 
   int not_in_time() {
-    auto why = "the key " + asked_.lock.name + " is somebody else's";
-    if (asked_.lock.wait) why += ", and was for " + base::format_duration(*asked_.lock.wait);
+    auto why = "the key " + command_.lock.name + " is somebody else's";
+    if (command_.lock.wait) why += ", and was for " + base::format_duration(*command_.lock.wait);
     if (const auto view = read()) {
       why += ": it holds '" + cli::printable(view->value.view().substr(0, 100)) + "'";
       if (view->left) why += ", for " + format_rounded(*view->left) + " more";
     }
     print_notice(global_.quiet, why);
-    return asked_.lock.timeout_code;
+    return command_.lock.timeout_code;
   }
 
   const Global& global_;
-  const LockedCommand& asked_;
+  const LockedCommand& command_;
   ClusterClient& cluster_;
   std::string key_;
   std::optional<base::Instant> until_;
   std::optional<int> signal_;
-  lock::Revision revision_;  // 0: not held
+  lock::Revision revision_;  // 0 if the key is not held
   std::function<void(const std::string&)> lost_;
-  lock::Revision newest_;  // that was told of the key
+  lock::Revision newest_;  // the newest revision reported for the key
   bool newest_is_erased_ = false;
   bool is_watched_ = false;
   bool is_free_ = false;
@@ -185,43 +186,44 @@ class KeyLock {
 
 }  // namespace
 
-int run_with_key(const Global& global, const LockedCommand& asked) {
-  const auto plan = cli::kill_plan(asked.lock.ttl, asked.kill_after);
+int run_with_key(const Global& global, const LockedCommand& requested) {
+  const auto plan = cli::kill_plan(requested.lock.ttl, requested.kill_after);
   if (!plan) return fail(plan.error());
-  if (const auto found = check_leftovers_found(asked.lock); !found) return fail(found.error());
+  if (const auto found = check_leftovers_found(requested.lock); !found) return fail(found.error());
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.error());
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
-  auto guard = guard::start({asked.command, plan->kill_after, plan->margin});
+  auto guard = guard::start({requested.command, plan->kill_after, plan->margin});
   if (!guard.started()) return fail(std::string("cannot start a process: ") + std::strerror(errno));
 
-  ClusterClient cluster(endpoints.value(), asked.lock.ttl, asked.verb + " " + asked.lock.public_command);
+  ClusterClient cluster(endpoints.value(), requested.lock.ttl,
+                        requested.verb + " " + requested.lock.public_command);
   Signals signals(cluster.io());
-  KeyLock key(global, asked, cluster);
+  KeyLock key(global, requested, cluster);
   signals.handle([&](const Signal& signal) {
     if (signal.ends_process()) key.interrupt(signal.number);
   });
   if (const auto code = key.acquire()) return cluster.close(), *code;
-  const SupervisorConfig config{asked.lock.name, asked.lock.ttl, plan.value(), asked.warn_when_lost,
-                                global.quiet};
+  const SupervisorConfig config{requested.lock.name, requested.lock.ttl, plan.value(),
+                                requested.warn_when_lost, global.quiet};
   CommandEnd end;
   {
     Supervisor supervisor({cluster.io(), [&] { return cluster.driver().session_deadline(); }}, signals, guard,
                           config);
     key.on_lost([&](const std::string& why) { supervisor.taken(why); });
-    // A key is no lock that lockctl's verbs know by its name.
-    LockOptions nameless = asked.lock;
+    // lockctl's verbs cannot address a key as a lock, so the environment names no lock.
+    LockOptions nameless = requested.lock;
     nameless.locks.clear();
     auto environment = command_environment(global, cluster, nameless, key.token());
     environment.emplace_back("LOCKD_LOCK");
     end = supervisor.run(environment);
     key.on_lost({});
   }
-  const bool stood = end.session_expired || key.give_back();
+  const bool was_held = end.session_expired || key.release();
   cluster.close();
-  const int code = code_of(end, global, asked);
-  if (stood || end.lost || end.exec_error != 0) return code;
-  print_error("the key " + asked.lock.name + " was lost before the command ended");
+  const int code = code_of(end, global, requested);
+  if (was_held || end.lost || end.exec_error != 0) return code;
+  print_error("the key " + requested.lock.name + " was lost before the command ended");
   return cli::kLost;
 }
 

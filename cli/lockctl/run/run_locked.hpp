@@ -1,4 +1,4 @@
-// A command under a lock: take it, run the command, give it back.
+// Acquires a lock, runs a command and releases the lock.
 #pragma once
 
 #include "cli/lockctl/process/supervisor.hpp"
@@ -6,23 +6,23 @@
 
 namespace lockctl {
 
-// over: the command has ended, or never will be. lost: the lock went while it ran. not_reached: the servers
-// were not there to grant it.
+// over: the command has ended or will never start. lost: the lock ended while the command ran. not_reached:
+// no server was available to grant the lock.
 enum class RunEnd { over, lost, not_reached };
 struct RunResult {
   int code;
   RunEnd end = RunEnd::over;
 };
 
-// Complains about whatever goes wrong.
+// Prints an error for every failure.
 RunResult run_locked(const Global& global, const LockedCommand& asked);
-// On a majority of independent clusters. Answers the exit code.
+// Holds the lock on a majority of independent clusters. Returns the exit code.
 int run_redlock(const Global& global, const LockedCommand& held);
 
-// While the key `held.lock.name` is this process's (run_key.cpp). Answers the exit code.
+// Holds the key `held.lock.name` as the lock (run_key.cpp). Returns the exit code.
 int run_with_key(const Global& global, const LockedCommand& held);
 
-// What a shell is told of the command's end, once what a person should know is said.
+// Prints the notices about the command's end and returns the exit code.
 int code_of(const CommandEnd& end, const Global& global, const LockedCommand& held);
 
 }  // namespace lockctl

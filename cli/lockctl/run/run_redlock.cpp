@@ -111,8 +111,8 @@ class RedlockRun {
                        "; still trying");
     }
     const auto view = redlock_.blocker();
-    progress_.tell("waiting for " + held_.lock.title() + ": " + holder() + clusters,
-                   view ? view->holders.front().who : clusters);
+    progress_.report("waiting for " + held_.lock.title() + ": " + holder() + clusters,
+                     view ? view->holders.front().who : clusters);
   }
 
   int not_in_time(std::size_t granted) const {

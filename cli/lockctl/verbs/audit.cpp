@@ -1,4 +1,4 @@
-// lockctl audit: grants, ends and breaks of a name, with reasons; or all that the cluster keeps.
+// lockctl audit: prints the grants, ends and breaks of one name or all names, with their reasons.
 #include <thread>
 
 #include "cli/common/exit_code.hpp"
@@ -26,11 +26,11 @@ it, as the servers have made sure of it. Exit 1: nothing is known. As JSON, a li
 what, token, who, why, account, age_ms. With several `lockctl groups` numbers rise only within each, and
 --after can miss an entry or tell it again.)";
 
-// How long nothing is asked when nothing has come.
+// The polling interval while there are no new entries.
 constexpr base::Duration kFollowEvery = std::chrono::seconds(1);
 
 struct Audit {
-  std::string name;  // empty: all
+  std::string name;  // empty for all names
   bool follows = false;
   std::uint64_t after = 0;
 };
@@ -56,20 +56,20 @@ std::vector<std::string> columns_of(const Audit& audit) {
   return {"WHEN", "WHAT", "TOKEN", "WHO", "ACCOUNT", "WHY"};
 }
 
-lock::GetAudit question_of(const Global& global, const Audit& audit) {
+lock::GetAudit query_of(const Global& global, const Audit& audit) {
   lock::GetAudit query;
   if (!audit.name.empty()) query.name = global.full_name(audit.name);
   return query;
 }
 
-using Tell = std::function<void(const lock::AuditEntry&)>;
+using OnEntry = std::function<void(const lock::AuditEntry&)>;
 
-// A page; `more`: there is another behind it, which `query` then asks for.
-int ask_for_page(const Global& global, lock::GetAudit& query, const Tell& tell, bool& more) {
+// Fetches one page. If another follows, it sets `more` and advances `query` to it.
+int fetch_page(const Global& global, lock::GetAudit& query, const OnEntry& on_entry, bool& more) {
   return ask_once(global, {"audit " + query.name, lock::Query(query)}, [&](const lock::Reply& reply) -> int {
     const auto* trail = base::get_if<lock::AuditTrail>(&reply);
     if (!trail) return unexpected(reply);
-    for (const auto& entry : trail->entries) tell(entry);
+    for (const auto& entry : trail->entries) on_entry(entry);
     more = trail->more && !trail->entries.empty();
     for (const auto& [group, position] : trail->positions) query.positions[group] = position;
     if (trail->entries.empty() || !trail->positions.empty()) return cli::kYes;
@@ -81,38 +81,38 @@ int ask_for_page(const Global& global, lock::GetAudit& query, const Tell& tell, 
 
 int list_audit(const Global& global, const Audit& audit) {
   std::vector<std::vector<std::string>> rows;
-  auto query = question_of(global, audit);
-  std::uint64_t told = 0;
+  auto query = query_of(global, audit);
+  std::uint64_t count = 0;
   for (bool more = true; more;) {
-    const auto tell = [&](const lock::AuditEntry& entry) {
-      ++told;
+    const auto on_entry = [&](const lock::AuditEntry& entry) {
+      ++count;
       if (global.output == Output::json) {
         print(json_of(entry, shown_name(global, entry, audit)));
       } else {
         rows.push_back(row_of(global, entry, audit));
       }
     };
-    const int code = ask_for_page(global, query, tell, more);
+    const int code = fetch_page(global, query, on_entry, more);
     if (code != cli::kYes) return code;
   }
   if (!rows.empty()) print(cli::table(columns_of(audit), rows));
-  if (told == 0)
+  if (count == 0)
     print_notice(global.quiet, "nothing is known" + (audit.name.empty() ? "" : " of " + audit.name));
-  return told > 0 ? cli::kYes : cli::kNo;
+  return count > 0 ? cli::kYes : cli::kNo;
 }
 
-// Until it is ended, or nobody reads it.
+// Runs until the process is ended or the reader of the output is gone.
 int follow_audit(const Global& global, const Audit& audit) {
-  auto query = question_of(global, audit);
+  auto query = query_of(global, audit);
   query.after = audit.after;
   for (bool read = true; read;) {
     bool more = false;
-    const auto tell = [&](const lock::AuditEntry& entry) {
+    const auto on_entry = [&](const lock::AuditEntry& entry) {
       read =
           read && print(global.output == Output::json ? json_of(entry, shown_name(global, entry, audit))
                                                       : cli::join(row_of(global, entry, audit), "  ") + "\n");
     };
-    const int code = ask_for_page(global, query, tell, more);
+    const int code = fetch_page(global, query, on_entry, more);
     if (code != cli::kYes) return code;
     if (!more) std::this_thread::sleep_for(kFollowEvery);
   }
@@ -138,8 +138,8 @@ struct AuditFlags {
     if (!name.empty() && all) throw UsageError("--all: leave out the name");
     if (!after.empty() && !follows) throw UsageError("--after: goes with --follow");
     const auto from = read_maybe_number<std::uint64_t>("--after", after).value_or(0);
-    const auto whose = name.empty() || lock::is_scoped(name) ? name : read_name(name, global);
-    return carrying_out(global, Audit{whose, follows, from});
+    const auto checked_name = name.empty() || lock::is_scoped(name) ? name : read_name(name, global);
+    return carrying_out(global, Audit{checked_name, follows, from});
   }
 };
 

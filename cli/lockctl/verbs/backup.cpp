@@ -1,4 +1,4 @@
-// lockctl backup: the whole state of a cluster that goes on working, as a file.
+// lockctl backup: writes the whole state of a running cluster to a file.
 #include "core/state/snapshot/backup.hpp"
 
 #include <chrono>
@@ -36,7 +36,7 @@ struct Backup {
   bool replace = false;
 };
 
-// Where it goes: a file beside its place, or standard output.
+// A staged file or standard output.
 class Destination {
  public:
   explicit Destination(const Backup& backup) : backup_(backup) {
@@ -44,7 +44,7 @@ class Destination {
   }
   bool is_stdout() const { return backup_.file == "-"; }
 
-  // False: nobody reads it any more, or the disk is full.
+  // Returns false if the reader is gone or the disk is full.
   bool write(const std::string& text) {
     bytes_ += text.size();
     if (is_stdout()) return print(text);
@@ -71,7 +71,7 @@ std::int64_t now_ms() {
   return std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
 }
 
-// The pieces in their order; all but the first of what the asked server has frozen for it.
+// Fetches the chunks in order. All but the first come from the snapshot that the server froze for the backup.
 class BackupTransfer {
  public:
   BackupTransfer(const Global& global, ClusterClient& cluster)
@@ -79,16 +79,16 @@ class BackupTransfer {
     signals_.handle([this](const Signal& signal) { signal_ = signal.number; });
   }
 
-  // Answers an exit code.
+  // Returns the exit code.
   int copy_to(Destination& destination) {
     for (int attempt = 0; attempt < kAttemptsMax; ++attempt) {
-      if (const int code = ask({}); code != cli::kYes) return code;
-      source_ = piece_.source;
-      if (piece_.others.empty()) return copy_one_group(destination);
-      node::BackupParts parts(piece_);
+      if (const int code = fetch({}); code != cli::kYes) return code;
+      source_ = chunk_.source;
+      if (chunk_.others.empty()) return copy_one_group(destination);
+      node::BackupParts parts(chunk_);
       const int code = collect(parts);
       if (code == cli::kYes && !parts.have_names_moved()) return write_all(parts, destination);
-      if (code != cli::kYes && code != kBeginAnew) return code;
+      if (code != cli::kYes && code != kRestart) return code;
     }
     return fail("names or leaders kept moving; try again when they rest: lockctl groups set --manual",
                 cli::kNo);
@@ -97,58 +97,58 @@ class BackupTransfer {
 
  private:
   static constexpr int kAttemptsMax = 20;
-  static constexpr int kBeginAnew = -1;  // no exit code
+  static constexpr int kRestart = -1;  // distinct from all exit codes
 
-  // Only the server that has frozen a group has its pieces, and a group is asked wherever it is led by now.
+  // Only the server that froze a group has its chunks, but each request goes to the group's current leader.
   int collect(node::BackupParts& parts) {
-    while (const auto question = parts.next()) {
-      if (const int code = ask(*question, question->index != 0); code != cli::kYes) return code;
-      parts.take(piece_);
+    while (const auto query = parts.next()) {
+      if (const int code = fetch(*query, query->index != 0); code != cli::kYes) return code;
+      parts.take(chunk_);
     }
     return cli::kYes;
   }
 
-  // False: as Destination::write(). That ends with kFailed: check_printed() tells what went wrong at standard
-  // output.
-  bool write(Destination& destination, std::string_view piece, bool is_last) {
+  // Returns false if Destination::write() does. For standard output, check_printed() then reports the error
+  // and the exit code is kFailed.
+  bool write(Destination& destination, std::string_view chunk, bool is_last) {
     std::string text =
         std::exchange(begun_, true) ? "" : writer_.begin({.taken_ms = now_ms(), .source = source_});
-    text += writer_.piece(piece);
+    text += writer_.piece(chunk);
     return destination.write(is_last ? text + writer_.end() : text);
   }
 
   int copy_one_group(Destination& destination) {
-    while (write(destination, piece_.bytes.view(), piece_.next.empty())) {
-      if (piece_.next.empty()) return cli::kYes;
-      if (const int code = ask({source_.index, piece_.next}); code != cli::kYes) return code;
+    while (write(destination, chunk_.bytes.view(), chunk_.next.empty())) {
+      if (chunk_.next.empty()) return cli::kYes;
+      if (const int code = fetch({source_.index, chunk_.next}); code != cli::kYes) return code;
     }
     return cli::kNo;
   }
 
   int write_all(node::BackupParts& parts, Destination& destination) {
-    const auto pieces = parts.finish();
-    if (!pieces.ok()) return fail(pieces.error());
-    for (const auto& piece : pieces.value()) {
-      if (!write(destination, piece.view(), &piece == &pieces->back())) return cli::kNo;
+    const auto chunks = parts.finish();
+    if (!chunks.ok()) return fail(chunks.error());
+    for (const auto& chunk : chunks.value()) {
+      if (!write(destination, chunk.view(), &chunk == &chunks->back())) return cli::kNo;
     }
     return cli::kYes;
   }
 
-  int ask(const lock::GetBackup& wanted, bool may_begin_anew = false) {
-    const lock::Query question = wanted;
-    const OneShot request{.doing = "backup", .question = question, .refused_code = cli::kNo};
+  int fetch(const lock::GetBackup& wanted, bool may_restart = false) {
+    const lock::Query query = wanted;
+    const OneShot request{.doing = "backup", .question = query, .refused_code = cli::kNo};
     std::optional<client::Finished> answer;
     cluster_.begin(
-        question, global_.timeout, [&](const client::Finished& finished) { answer = finished; }, {},
+        query, global_.timeout, [&](const client::Finished& finished) { answer = finished; }, {},
         wanted.index != 0 ? lock::Consistency::stale : lock::Consistency::linearizable);
     while (!answer && signal_ == 0) cluster_.io().run_one();
     if (signal_ != 0) return ended_by(signal_);
-    if (may_begin_anew && base::get_if<lock::Refused>(base::get_if<lock::Reply>(&answer->outcome)) != nullptr)
-      return kBeginAnew;
+    if (may_restart && base::get_if<lock::Refused>(base::get_if<lock::Reply>(&answer->outcome)) != nullptr)
+      return kRestart;
     return conclude(global_, request, cluster_, answer->outcome, [this](const lock::Reply& reply) -> int {
-      const auto* piece = base::get_if<lock::BackupPiece>(&reply);
-      if (!piece) return unexpected(reply);
-      piece_ = *piece;
+      const auto* chunk = base::get_if<lock::BackupPiece>(&reply);
+      if (!chunk) return unexpected(reply);
+      chunk_ = *chunk;
       return cli::kYes;
     });
   }
@@ -160,7 +160,7 @@ class BackupTransfer {
   bool begun_ = false;
   wire::BackupWriter writer_;
   lock::BackupSource source_;  // of the first group
-  lock::BackupPiece piece_;    // the last that was told
+  lock::BackupPiece chunk_;    // the last chunk received
 };
 
 int carry_out(const Global& global, const Backup& backup) {

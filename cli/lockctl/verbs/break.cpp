@@ -1,4 +1,4 @@
-// lockctl break: the end of somebody else's hold, on the record.
+// lockctl break: ends another client's hold and records that in the audit trail.
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
@@ -62,7 +62,7 @@ struct BreakFlags : HoldFlags {
     flags.value("--reason", reason, "TEXT", "Why; kept in the audit trail");
     flags.toggle("--now", now, "Free at once, though the holder may still act: only fencing protects then");
   }
-  // Whose hold is broken is said by its token, aloud: the one of one's own environment is never meant.
+  // The token must be given explicitly. The one in the environment is the caller's own and is never meant.
   Action read(const Global& global) const {
     if (token.empty())
       throw UsageError("which hold? Give --token, as `lockctl status " + name + "` shows it");

@@ -17,19 +17,19 @@ using namespace std::chrono_literals;
 
 struct AlterMembers {
   lock::ChangeMembers change;
-  std::string done;  // told when it is
+  std::string done;  // printed on success
   std::optional<base::Duration> wait;
 };
 
-// The servers say what they wait for while there is time left to hear it.
-lock::Millis patience_of(base::Duration within) {
-  const auto patience = std::min<base::Duration>(within - std::min<base::Duration>(within / 4, 1s), 24h);
-  return std::max(std::chrono::floor<lock::Millis>(patience), lock::Millis(1));
+// The servers time out earlier than the client, so that their reason for waiting arrives in time.
+lock::Millis server_timeout_for(base::Duration within) {
+  const auto timeout = std::min<base::Duration>(within - std::min<base::Duration>(within / 4, 1s), 24h);
+  return std::max(std::chrono::floor<lock::Millis>(timeout), lock::Millis(1));
 }
 
 int carry_out(const Global& global, const AlterMembers& alter) {
   auto change = alter.change;
-  change.patience = patience_of(alter.wait.value_or(global.timeout));
+  change.patience = server_timeout_for(alter.wait.value_or(global.timeout));
   const OneShot request{"members", lock::Admin(change), alter.wait, lock::Consistency::linearizable,
                         cli::kNo};
   return ask_once(global, request, [&](const lock::Reply& reply) -> int {
@@ -43,11 +43,11 @@ int carry_out(const Global& global, const AlterMembers& alter) {
 struct MoveServer {
   base::NodeId member;
   std::string address;
-  bool unseen = false;  // also where nobody answers there
+  bool unseen = false;  // proceed even if no server replies at the address
   std::optional<base::Duration> wait;
 };
 
-// Whoever is looked for in the wrong place is lost to the others, and perhaps a majority with him.
+// A wrong address makes the member unreachable, which may cost the majority.
 std::optional<std::string> why_not_there(const Global& global, const MoveServer& move) {
   const auto there = health_of({move.address}, global.timeout).front();
   const auto server = "server " + std::to_string(move.member.value);
@@ -82,9 +82,9 @@ int carry_out(const Global& global, const RaiseLevel& raise) {
   });
 }
 
-std::vector<base::NodeId> ids(const std::vector<std::string>& words) {
+std::vector<base::NodeId> ids(const std::vector<std::string>& arguments) {
   std::vector<base::NodeId> out;
-  for (const auto& word : words) out.push_back(read_server_id(word));
+  for (const auto& argument : arguments) out.push_back(read_server_id(argument));
   return out;
 }
 
@@ -114,8 +114,8 @@ struct SeveralFlags : ChangeFlags {
   }
 };
 
-// Here and below, what may throw comes before the braces: GCC 12 ends the members of an aggregate twice when
-// the next one throws.
+// Here and below, calls that may throw come before the braces: GCC 12 destroys the members of an aggregate
+// twice if a later initialiser throws.
 struct PromoteFlags : SeveralFlags {
   Action read(const Global& global) const {
     const auto at_most = read_wait();

@@ -1,11 +1,11 @@
-// The verbs behind `lockctl members`: changes of the configuration.
+// The subcommands of `lockctl members`, which change the Raft configuration.
 #pragma once
 
 #include "cli/lockctl/args/verb.hpp"
 
 namespace lockctl {
 
-// One text for all of them.
+// All subcommands share this help text.
 extern const char* const kMembersHelp;
 
 Verb promote_verb();

@@ -1,4 +1,4 @@
-// lockctl check: whether a hold still stands.
+// lockctl check: tests whether a hold still exists.
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
@@ -25,11 +25,11 @@ int carry_out(const Global& global, const Check& check) {
         if (base::holds_alternative<lock::NotHeld>(reply)) {
           return print_not_held(global, check, check.title() + ": no longer held");
         }
-        const auto* stands = base::get_if<lock::HoldStands>(&reply);
-        if (!stands) return unexpected(reply);
-        print_time_left(global, check, stands->left,
+        const auto* held = base::get_if<lock::HoldStands>(&reply);
+        if (!held) return unexpected(reply);
+        print_time_left(global, check, held->left,
                         check.name + " is held by " + "token " + std::to_string(check.token.value) +
-                            " for another " + format_rounded(stands->left));
+                            " for another " + format_rounded(held->left));
         return cli::kYes;
       });
 }
@@ -42,8 +42,8 @@ struct CheckFlags : HoldFlags {
     consistency.declare(flags);
   }
   Action read(const Global& global) const {
-    const auto rests_on = consistency.read();
-    return carrying_out(global, Check{HoldFlags::read(global), rests_on});
+    const auto read_consistency = consistency.read();
+    return carrying_out(global, Check{HoldFlags::read(global), read_consistency});
   }
 };
 

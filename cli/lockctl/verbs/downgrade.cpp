@@ -1,4 +1,4 @@
-// lockctl downgrade: from exclusive to shared.
+// lockctl downgrade: changes a hold from exclusive to shared.
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"

@@ -1,4 +1,4 @@
-// A hold by its token, whoever asks: what the verbs for one have in common.
+// Helpers for the verbs that address a hold by its token, from any client.
 #pragma once
 
 #include <string>
@@ -11,7 +11,7 @@ struct Hold {
   std::string name;
   lock::Token token;
 
-  // `deploy with token 41`
+  // Returns text such as `deploy with token 41`.
   std::string title() const;
 };
 
@@ -22,9 +22,9 @@ struct HoldFlags {
   Hold read(const Global& global) const;
 };
 
-// The answer that it stands no more. Answers the exit code.
+// Reports that the hold has ended, and returns the exit code.
 int print_not_held(const Global& global, const Hold& hold, const std::string& line);
-// As JSON, else `line` unless that is empty.
+// Prints JSON, or in text mode `line` unless it is empty.
 void print_time_left(const Global& global, const Hold& hold, lock::Millis left, const std::string& line);
 
 }  // namespace lockctl

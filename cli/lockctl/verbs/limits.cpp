@@ -1,4 +1,4 @@
-// lockctl limits: the bounds that every server of the cluster keeps, and moving them.
+// lockctl limits: shows and changes the cluster-wide limits.
 #include <algorithm>
 
 #include "cli/common/exit_code.hpp"
@@ -21,10 +21,10 @@ constexpr const char* kLimitsHelp = R"(
 Of the whole cluster at once, kept in its log; all of them are moved or none. A lower bound ends nothing
 that is there, it refuses what would be new. Exit 1: refused. As JSON: one object, name: value.)";
 
-// How a bound is written and shown: the servers know numbers only.
+// How a limit is parsed and shown. The servers know only numbers.
 enum class SettingKind { number, time, on_off };
 
-// What the servers don't know is a number; they refuse it.
+// An unknown name is treated as a number, and the servers refuse it.
 SettingKind kind_of_setting(const std::string& name) {
   if (name == "evict_lru") return SettingKind::on_off;
   const bool time =
@@ -44,7 +44,7 @@ std::string text_of(const lock::Setting& setting) {
   return std::to_string(setting.value);
 }
 
-int answer(const Global& global, const lock::Reply& reply) {
+int print_settings(const Global& global, const lock::Reply& reply) {
   const auto* settings = base::get_if<lock::Settings>(&reply);
   if (!settings) return unexpected(reply);
   std::map<std::string, Field> fields;
@@ -59,13 +59,14 @@ int answer(const Global& global, const lock::Reply& reply) {
 
 int print_limits(const Global& global) {
   return ask_once(global, {"limits", lock::Query(lock::GetSettings{})},
-                  [&](const lock::Reply& reply) -> int { return answer(global, reply); });
+                  [&](const lock::Reply& reply) -> int { return print_settings(global, reply); });
 }
 
-int move_limits(const Global& global, const std::vector<lock::Setting>& settings) {
+int set_limits(const Global& global, const std::vector<lock::Setting>& settings) {
   const OneShot request{
       "limits", lock::Admin(lock::Configure{settings}), {}, lock::Consistency::linearizable, cli::kNo};
-  return ask_once(global, request, [&](const lock::Reply& reply) -> int { return answer(global, reply); });
+  return ask_once(global, request,
+                  [&](const lock::Reply& reply) -> int { return print_settings(global, reply); });
 }
 
 std::uint64_t setting_value(const std::string& setting, const std::string& text) {
@@ -99,16 +100,16 @@ struct LimitsFlags {
   }
   Action read(const Global& global) const {
     if (settings.empty()) return [global] { return print_limits(global); };
-    std::vector<lock::Setting> moved;
-    for (const auto& word : settings) {
-      const auto equals = word.find('=');
-      if (equals == 0 || equals == std::string::npos || equals + 1 == word.size())
-        throw UsageError("'" + word + "': write NAME=VALUE; `lockctl limits` lists them");
-      const auto name = word.substr(0, equals);
-      const auto value = setting_value(name, word.substr(equals + 1));
-      moved.push_back({name, value});
+    std::vector<lock::Setting> changes;
+    for (const auto& argument : settings) {
+      const auto equals = argument.find('=');
+      if (equals == 0 || equals == std::string::npos || equals + 1 == argument.size())
+        throw UsageError("'" + argument + "': write NAME=VALUE; `lockctl limits` lists them");
+      const auto name = argument.substr(0, equals);
+      const auto value = setting_value(name, argument.substr(equals + 1));
+      changes.push_back({name, value});
     }
-    return [global, moved] { return move_limits(global, moved); };
+    return [global, changes] { return set_limits(global, changes); };
   }
 };
 

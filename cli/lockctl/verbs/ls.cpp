@@ -1,4 +1,4 @@
-// lockctl ls: every name with a hold, a waiter or a record.
+// lockctl ls: lists every name with a hold, a waiter or a record.
 #include "cli/common/exit_code.hpp"
 #include "cli/common/table.hpp"
 #include "cli/lockctl/args/lock_flags.hpp"
@@ -83,8 +83,8 @@ struct ListFlags {
     consistency.declare(flags);
   }
   Action read(const Global& global) const {
-    const auto rests_on = consistency.read();
-    return carrying_out(global, List{prefix, rests_on, late});
+    const auto read_consistency = consistency.read();
+    return carrying_out(global, List{prefix, read_consistency, late});
   }
 };
 

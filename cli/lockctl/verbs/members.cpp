@@ -1,4 +1,4 @@
-// lockctl members: who belongs to the cluster, and how far each is.
+// lockctl members: lists the members of the cluster and their replication progress.
 #include "cli/common/exit_code.hpp"
 #include "cli/common/table.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
@@ -39,7 +39,7 @@ std::string flags_of(const lock::MemberView& member) {
   return flags.empty() ? "-" : flags;
 }
 
-// A new leader can't know how long somebody has been silent who hasn't answered it.
+// A new leader cannot know how long a member that has never replied to it has been silent.
 std::string silence_of(const lock::MemberView& member) {
   if (member.role == "leader") return "-";
   return member.is_unheard ? "not heard yet" : format_rounded(member.silent_for);
@@ -51,7 +51,8 @@ std::string listed(const std::vector<std::uint64_t>& ids) {
   return list;
 }
 
-// Why the cluster doesn't run the newest level that a member knows; empty: it does, or its leader can't say.
+// Explains why the cluster does not run the newest level that a member supports. Returns "" if it does, or if
+// the leader does not report levels.
 std::string why_held(const lock::Members& members) {
   std::vector<std::uint64_t> old, silent, holding;
   bool is_behind = false;
@@ -93,8 +94,8 @@ void print_members(const Global& global, const lock::Members& members) {
 }
 
 int list_members(const Global& global) {
-  const lock::Admin question = lock::GetMembers{};
-  return ask_once(global, {"members", question}, [&](const lock::Reply& reply) -> int {
+  const lock::Admin admin = lock::GetMembers{};
+  return ask_once(global, {"members", admin}, [&](const lock::Reply& reply) -> int {
     const auto* members = base::get_if<lock::Members>(&reply);
     if (!members) return unexpected(reply);
     print_members(global, *members);

@@ -1,4 +1,4 @@
-// lockctl metrics: the counters of one server.
+// lockctl metrics: prints the metrics of one server.
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
@@ -22,8 +22,8 @@ int print_metrics(const Global& global, const std::string& wanted) {
   if (!server) return fail(server.error(), cli::kNotInTime);
   Global there = global;
   there.endpoints = server.value();
-  const lock::Admin question = lock::GetMetrics{};
-  return ask_once(there, {"metrics", question}, [&](const lock::Reply& reply) -> int {
+  const lock::Admin admin = lock::GetMetrics{};
+  return ask_once(there, {"metrics", admin}, [&](const lock::Reply& reply) -> int {
     const auto* metrics = base::get_if<lock::Metrics>(&reply);
     if (!metrics) return unexpected(reply);
     const auto in_both = [&] { return net::prometheus(*metrics, net::TimeUnits::both); };

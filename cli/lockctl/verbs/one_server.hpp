@@ -1,4 +1,4 @@
-// For verbs that ask one server for itself.
+// Support for verbs that address one specific server.
 #pragma once
 
 #include <string>
@@ -12,12 +12,12 @@ struct ServerFlags {
   std::string server;
 
   void declare(Flags& flags);
-  // An endpoint; empty: the first that answers. Throws UsageError.
+  // Returns an endpoint, or "" for the first server that replies. Throws UsageError.
   std::string read() const;
 };
 
-// The one that is meant, or the first of the endpoints that answers. Nobody is asked who does not answer at
-// all: a snapshot may take its time, a dead server is known at once.
+// Returns the given server, or the first endpoint that replies. The health probe detects a dead server at
+// once, whereas the request itself, such as a snapshot, may have a long timeout.
 base::Result<std::string> pick_server(const Global& global, const std::string& server);
 
 }  // namespace lockctl

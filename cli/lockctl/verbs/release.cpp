@@ -1,4 +1,4 @@
-// lockctl release: end a hold.
+// lockctl release: ends a hold.
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"

@@ -1,4 +1,4 @@
-// lockctl renew: a longer lease for a detached hold.
+// lockctl renew: extends the lease of a detached hold.
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"

@@ -1,4 +1,4 @@
-// lockctl status: who holds a name, who waits, and the recorded outcome.
+// lockctl status: shows the holders, waiters and recorded outcome of a name.
 #include "cli/common/environment.hpp"
 #include "cli/common/exit_code.hpp"
 #include "cli/common/held.hpp"
@@ -52,7 +52,7 @@ int carry_out(const Global& global, const ReadStatus& read) {
 struct StatusFlags {
   std::string name, set, if_index, code, value, token, ttl;
   bool wait = false, watch = false, clear = false;
-  std::string at_most;  // of the waiting
+  std::string at_most;  // the timeout of --wait
   ConsistencyFlags consistency;
 
   void declare(Flags& flags) {
@@ -72,14 +72,14 @@ struct StatusFlags {
 
   Action read(const Global& global) const {
     check_forms();
-    const auto rests_on = consistency.read();
+    const auto read_consistency = consistency.read();
     const auto longest_wait = read_maybe_duration("-w", at_most);
     const auto checked = read_name(name, global);
     const auto index = read_maybe_number<std::uint64_t>("--if-index", if_index);
     if (watch) return carrying_out(global, Watch{checked, std::nullopt, true});
-    if (wait) return carrying_out(global, WaitStatus{checked, longest_wait, rests_on});
+    if (wait) return carrying_out(global, WaitStatus{checked, longest_wait, read_consistency});
     if (clear) return carrying_out(global, ClearStatus{checked, index});
-    if (set.empty()) return carrying_out(global, ReadStatus{checked, rests_on});
+    if (set.empty()) return carrying_out(global, ReadStatus{checked, read_consistency});
     return carrying_out(global, read_write(checked, index));
   }
 
@@ -93,7 +93,7 @@ struct StatusFlags {
     return {checked, set, index, exit_code, text, shown, kept};
   }
 
-  // Below `lockctl run` of the very name, its hold is what vouches for a write.
+  // Under `lockctl run` of the same name, the write is fenced with that hold's token.
   std::optional<lock::Token> read_writing_token() const {
     const auto locks = "," + cli::environment("LOCKD_LOCK") + ",";
     const bool is_innermost =
@@ -102,10 +102,10 @@ struct StatusFlags {
     return token.empty() && !within_run ? std::nullopt : std::optional(read_token(token, name));
   }
 
-  // What goes with some of its forms only.
+  // Rejects flags that do not apply to the chosen form of the verb.
   void check_forms() const {
-    const int asked = (set.empty() ? 0 : 1) + (wait ? 1 : 0) + (watch ? 1 : 0) + (clear ? 1 : 0);
-    if (asked > 1) throw UsageError("give one of --set, --wait, --watch and --clear");
+    const int forms = (set.empty() ? 0 : 1) + (wait ? 1 : 0) + (watch ? 1 : 0) + (clear ? 1 : 0);
+    if (forms > 1) throw UsageError("give one of --set, --wait, --watch and --clear");
     const auto only_with = [](bool given, const char* flag, const char* with) {
       if (given) throw UsageError(std::string(flag) + " goes with " + with + " only");
     };

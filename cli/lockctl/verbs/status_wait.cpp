@@ -25,7 +25,7 @@ int print_outcome(const Global& global, const lock::NameView& view) {
   return view.record && view.record->state == "done" ? cli::kYes : cli::kNo;
 }
 
-// Time passes for want of an outcome only, as long as the cluster answers at all.
+// The wait continues for as long as the cluster replies. A silent cluster ends it after Global::timeout.
 int await_outcome(const Global& global, const WaitStatus& wait) {
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.error(), cli::kUsage);
@@ -55,7 +55,7 @@ bool has_outcome(const lock::NameView& view) {
   return state == "done" || state == "failed" || state == "lost";
 }
 
-// No time at all: what is there is the answer.
+// With a timeout of zero, the current state is the result.
 int outcome_now(const Global& global, const WaitStatus& wait) {
   const lock::Query query = lock::GetStatus{global.full_name(wait.name)};
   const OneShot request{"status --wait " + wait.name, query, {}, wait.consistency};
@@ -72,7 +72,7 @@ int outcome_now(const Global& global, const WaitStatus& wait) {
 
 int carry_out(const Global& global, const WaitStatus& wait) {
   if (wait.wait == base::Duration(0)) return outcome_now(global, wait);
-  // First whether the cluster answers at all: behind that, time passes for want of an outcome only.
+  // The probe checks that the cluster is reachable, so that a later timeout means a missing outcome.
   const OneShot probe{"status " + wait.name, lock::Query(lock::GetStatus{global.full_name(wait.name)}),
                       wait.wait ? std::optional(std::min(*wait.wait, global.timeout)) : std::nullopt,
                       wait.consistency};

@@ -1,4 +1,4 @@
-// lockctl status --wait: until a record tells an outcome.
+// lockctl status --wait: waits until a record has an outcome.
 #pragma once
 
 #include <optional>
@@ -17,10 +17,10 @@ struct WaitStatus {
   lock::Consistency consistency;
 };
 
-// Answers the exit code.
+// Returns the exit code.
 int carry_out(const Global& global, const WaitStatus& wait);
 
-// A name as `lockctl status` prints it.
+// Prints a name as `lockctl status` does.
 void print_status(const Global& global, const lock::NameView& view);
 
 }  // namespace lockctl

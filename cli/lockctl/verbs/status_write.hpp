@@ -1,4 +1,4 @@
-// lockctl status --set, --clear: writes to a record.
+// lockctl status --set, --clear: writes a record.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +24,7 @@ struct ClearStatus {
   std::optional<std::uint64_t> if_index;
 };
 
-// Both answer the exit code.
+// Both return the exit code.
 int carry_out(const Global& global, const SetStatus& set);
 int carry_out(const Global& global, const ClearStatus& clear);
 

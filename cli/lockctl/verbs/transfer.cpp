@@ -1,4 +1,4 @@
-// lockctl transfer: another server leads.
+// lockctl transfer: transfers leadership to another server.
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
@@ -17,13 +17,13 @@ Exit codes: 0 another server leads, or 2 did already; 1 it did not take over in 
 124 not in time. As JSON: leader.)";
 
 struct Transfer {
-  base::NodeId to;  // 0: whoever is furthest
+  base::NodeId to;  // 0 selects the most up-to-date server
   std::optional<base::Duration> wait;
 };
 
 int carry_out(const Global& global, const Transfer& transfer) {
-  const lock::Admin question = lock::TransferLeadership{transfer.to};
-  const OneShot request{"transfer", question, transfer.wait, lock::Consistency::linearizable, cli::kNo};
+  const lock::Admin admin = lock::TransferLeadership{transfer.to};
+  const OneShot request{"transfer", admin, transfer.wait, lock::Consistency::linearizable, cli::kNo};
   return ask_once(global, request, [&](const lock::Reply& reply) -> int {
     const auto* transferred = base::get_if<lock::Transferred>(&reply);
     if (!transferred) return unexpected(reply);

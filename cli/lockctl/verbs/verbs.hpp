@@ -1,4 +1,4 @@
-// The verbs that ask the servers, and `completion`.
+// The verbs that only send requests to the servers, and `completion`.
 #pragma once
 
 #include "cli/lockctl/args/verb.hpp"
@@ -21,7 +21,7 @@ Verb snapshot_verb();
 Verb backup_verb();
 Verb metrics_verb();
 Verb limits_verb();
-// `all`: the verbs that it tells a shell.
+// `all` returns the verbs to complete.
 Verb completion_verb(std::vector<Verb> (*all)());
 
 }  // namespace lockctl

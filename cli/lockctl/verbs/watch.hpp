@@ -1,4 +1,4 @@
-// Changes of names, told as they happen.
+// Prints changes of names as they happen.
 #pragma once
 
 #include <cstdint>
@@ -10,12 +10,12 @@
 namespace lockctl {
 
 struct Watch {
-  std::string name;  // ends in '/': a prefix; empty: every name
+  std::string name;  // a prefix if it ends in '/'; empty for all names
   std::optional<std::uint64_t> since;
-  bool of_status = false;  // begins with the status of the one name
+  bool of_status = false;  // print the status of the name first
 };
 
-// Until a signal ends it. Answers the exit code.
+// Runs until a signal ends it. Returns the exit code.
 int carry_out(const Global& global, const Watch& watch);
 
 }  // namespace lockctl

@@ -27,7 +27,7 @@ class InputFile {
     if (fd_ >= 0) ::close(fd_);
   }
 
-  // What comes next; empty at the end; nothing, with errno: it can't be read.
+  // Returns the next chunk, which is empty at end of file. Returns nullopt and sets errno on failure.
   std::optional<std::string_view> read() {
     errno = error_;
     if (fd_ < 0) return std::nullopt;
@@ -40,7 +40,7 @@ class InputFile {
 
  private:
   int fd_;
-  int error_;  // of opening it
+  int error_;  // the errno of open()
   std::string buffer_ = std::string(kReadAtOnce, '\0');
 };
 

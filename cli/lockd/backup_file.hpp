@@ -1,4 +1,4 @@
-// What `lockctl backup` has written, read as a whole.
+// Reads a whole file that `lockctl backup` has written.
 #pragma once
 
 #include <string>
@@ -9,10 +9,10 @@
 
 namespace lockd {
 
-// `path` may be -, for standard input. Every checksum and every rule of the state is checked.
+// `path` may be - for standard input. All checksums and all invariants of the state are verified.
 base::Variant<node::Backup, Failed> read_backup(const std::string& path);
 
-// For people: where it comes from and how old it is.
+// Describes the origin and age of the backup.
 std::string describe_backup(const wire::BackupHead& head);
 
 }  // namespace lockd

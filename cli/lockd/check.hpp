@@ -1,9 +1,9 @@
-// lockd check: whether a backup is whole, and what it holds.
+// lockd check: verifies a backup and shows what it contains.
 #pragma once
 
 namespace lockd {
 
-// `argv` begins with the word check. Answers the exit code.
+// `argv` starts with "check". Returns the exit code.
 int check(int argc, char** argv);
 
 }  // namespace lockd

@@ -16,7 +16,7 @@ namespace {
 constexpr const char* kRight =
     "; write lines such as listen = \"127.0.0.1:7101\" or join = [\"a:7101\", \"b:7101\"]";
 
-// Where CLI11 finds the setting: by a flag's name, with or without dashes.
+// Finds the option as CLI11 does: by a flag's name, with or without dashes.
 const CLI::Option* option_of(const CLI::App& app, const std::string& name) {
   for (const auto& flag : {"--" + name, name.size() == 1 ? "-" + name : name, name}) {
     if (const auto* option = app.get_option_no_throw(flag); option && !option->get_lnames().empty())
@@ -29,7 +29,7 @@ bool is_list(const CLI::Option& option) {
   return option.get_items_expected_max() > 1;
 }
 
-// The first line that sets it; 0: none does.
+// Returns the number of the first line that sets `name`, or 0.
 std::size_t line_of(const std::string& text, const std::string& name) {
   std::istringstream lines(text);
   std::size_t number = 1;
@@ -40,8 +40,8 @@ std::size_t line_of(const std::string& text, const std::string& name) {
   return 0;
 }
 
-// What is left of a quote that nobody closed, or that a word processor has bent.
-bool is_torn(const std::string& value) {
+// Detects an unclosed quote, or typographic quotes from a word processor.
+bool has_stray_quote(const std::string& value) {
   constexpr const char* kQuotes[] = {"\"", "'", "\u201c", "\u201d", "\u201e", "\u2018", "\u2019"};
   return std::ranges::any_of(
       kQuotes, [&](const char* quote) { return value.starts_with(quote) || value.ends_with(quote); });
@@ -52,9 +52,9 @@ std::string trimmed(const std::string& text) {
   return from == std::string::npos ? "" : text.substr(from, text.find_last_not_of(" \t\r") + 1 - from);
 }
 
-// CLI11 takes for a list whatever begins with a bracket, up to a line that ends with one, and cuts a
-// character off where none does; and it drops what is missing behind a comma.
-std::optional<TomlError> torn_list(const std::string& text) {
+// Detects lists that CLI11 would misread. It treats any value that starts with a bracket as a list up to a
+// line that ends with one, and otherwise cuts off a character. It also ignores a missing item after a comma.
+std::optional<TomlError> find_malformed_list(const std::string& text) {
   std::istringstream lines(text);
   std::size_t number = 0, opened = 0;
   for (std::string line; std::getline(lines, line);) {
@@ -88,8 +88,8 @@ class ConfigFile::Format : public CLI::ConfigBase {
     const auto& text = base::get<std::string>(file);
     const auto parsed = parse_toml(text);
     const auto* wrong = base::get_if<TomlError>(&parsed);
-    if (const auto torn = wrong ? torn_list(text) : std::nullopt)
-      throw CLI::ConfigError(at(torn->line) + torn->message + kRight);
+    if (const auto malformed = wrong ? find_malformed_list(text) : std::nullopt)
+      throw CLI::ConfigError(at(malformed->line) + malformed->message + kRight);
     const auto settings =
         wrong ? settings_of_first_release(text) : std::optional(base::get<std::vector<Setting>>(parsed));
     if (!settings) throw CLI::ConfigError(at(wrong->line) + wrong->message + kRight);
@@ -117,7 +117,7 @@ class ConfigFile::Format : public CLI::ConfigBase {
     CLI::ConfigItem item;
     item.name = setting.name;
     item.inputs = setting.values;
-    // TOML parts the digits of a long number so.
+    // TOML allows underscores between the digits of a number.
     if (option->get_type_name() == "N") {
       for (auto& value : item.inputs) std::erase(value, '_');
     }
@@ -130,20 +130,20 @@ class ConfigFile::Format : public CLI::ConfigBase {
       if (option->get_configurable() && !option->get_lnames().empty())
         names.push_back(option->get_lnames().front());
     }
-    const auto meant = cli::nearest(name, names);
-    return "there is no setting '" + name + "'" + (meant ? "; did you mean " + *meant + "?" : "");
+    const auto suggestion = cli::nearest(name, names);
+    return "there is no setting '" + name + "'" + (suggestion ? "; did you mean " + *suggestion + "?" : "");
   }
 
-  // CLI11's own reader, which was the first release's, takes texts without quotes, lists without brackets, a
-  // name alone for true, `;` before a comment, a name that is set twice, and any bytes. Nothing: the
-  // file doesn't make sense to it either.
+  // Uses CLI11's reader, as the first release did. It accepts unquoted strings, lists without brackets, a
+  // bare name for true, `;` comments, duplicate names and any bytes. Returns nullopt if it rejects the file
+  // too.
   std::optional<std::vector<Setting>> settings_of_first_release(const std::string& text) const {
     std::istringstream input(text);
     std::vector<Setting> settings;
     for (const auto& item : CLI::ConfigBase::from_config(input)) {
       const auto* option = option_of(app_, item.name);
       if (!item.parents.empty() || !option) return std::nullopt;
-      if (std::ranges::any_of(item.inputs, is_torn)) return std::nullopt;
+      if (std::ranges::any_of(item.inputs, has_stray_quote)) return std::nullopt;
       settings.push_back({item.name, item.inputs, line_of(text, item.name)});
     }
     return settings;

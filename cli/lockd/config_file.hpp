@@ -1,4 +1,4 @@
-// The file of lockd's --config: TOML, and what else the first release took for it.
+// Reads the file of lockd's --config: TOML, or the looser syntax that the first release accepted.
 #pragma once
 
 #include <map>
@@ -13,11 +13,11 @@ namespace lockd {
 
 class ConfigFile {
  public:
-  // `app` has the flag --config, and reads the file in this way from now on.
+  // Installs this reader in `app`, which must have the flag --config.
   explicit ConfigFile(CLI::App& app);
 
-  // Once `app` has parsed: the message, behind file and line where a flag that it names has its value from
-  // there.
+  // Prefixes the message with file and line if it names a flag that was set in the file. Requires that `app`
+  // has parsed.
   std::string located(const std::string& message) const;
 
  private:

@@ -8,7 +8,7 @@
 namespace lockd {
 namespace {
 
-// A line that closes a multi-line string can look like a comment and still go on with a value.
+// A line that closes a multi-line string can look like a comment and still continue with a value.
 bool is_comment_line(std::string_view line) {
   const auto first = line.find_first_not_of(" \t");
   return first != line.npos && (line[first] == '#' || line[first] == ';') &&

@@ -92,7 +92,7 @@ std::string warn(const Remains& remains, lock::Token epoch, lock::Millis grant_a
   }
   text += "* Tokens go on above " + std::to_string(epoch.value) +
           ", so that fencing refuses whoever still works under an old one.\n";
-  return text + tell_of_grants(remains, grant_after, "behind the log's end");
+  return text + describe_grants(remains, grant_after, "behind the log's end");
 }
 
 std::string note_for(base::ClusterId cluster, const Remains& remains) {

@@ -19,12 +19,12 @@ using namespace std::chrono_literals;
 // 2020-01-01, UTC.
 constexpr auto k2020 = std::chrono::sys_days{std::chrono::year{2020} / 1 / 1};
 
-// No bound on leases can be moved beyond.
+// No lease limit can be raised above this.
 lock::Millis longest_lease_ever() {
   return lock::widest_limits({}).ttl_max;
 }
 
-std::string in_words(lock::Millis duration) {
+std::string duration_text(lock::Millis duration) {
   return base::format_duration(duration);
 }
 
@@ -46,9 +46,9 @@ std::optional<int> parse(CLI::App& app, int argc, char** argv) {
   }
 }
 
-void describe_grant_after(CLI::App& app, std::string& word) {
+void describe_grant_after(CLI::App& app, std::string& argument) {
   app.add_option(
-         "--grant-after", word,
+         "--grant-after", argument,
          "Grant nothing for so long, or grant from now on, instead of after the longest lease there can "
          "be: risks two holders")
       ->type_name("DUR|now");
@@ -63,32 +63,32 @@ int fail(const std::string& doing, const Failed& why) {
   return fail(doing, why.message, why.code);
 }
 
-base::Result<std::optional<lock::Millis>> read_grant_after(const std::string& word) {
-  if (word.empty()) return std::optional<lock::Millis>();
-  if (word == "now") return std::optional(lock::Millis(0));
-  const auto duration = base::parse_duration(word);
+base::Result<std::optional<lock::Millis>> read_grant_after(const std::string& argument) {
+  if (argument.empty()) return std::optional<lock::Millis>();
+  if (argument == "now") return std::optional(lock::Millis(0));
+  const auto duration = base::parse_duration(argument);
   if (!duration) return base::Error{"--grant-after: " + duration.error() + "; or now"};
   const auto grant_after = std::chrono::ceil<lock::Millis>(duration.value());
   if (grant_after <= longest_lease_ever()) return std::optional(grant_after);
-  return base::Error{"--grant-after: no lease is longer than " + in_words(longest_lease_ever()) +
+  return base::Error{"--grant-after: no lease is longer than " + duration_text(longest_lease_ever()) +
                      ": give that or less"};
 }
 
-std::string tell_of_grants(const node::Remains& remains, lock::Millis grant_after, const std::string& lost) {
-  const auto longest = in_words(remains.longest_lease);
+std::string describe_grants(const node::Remains& remains, lock::Millis grant_after, const std::string& lost) {
+  const auto longest = duration_text(remains.longest_lease);
   if (grant_after >= remains.longest_lease) {
-    return "* Nothing is granted for " + in_words(grant_after) +
+    return "* Nothing is granted for " + duration_text(grant_after) +
            " once the server runs: no lock that was granted " + lost +
            "\n  has a longer lease. --grant-after shortens it.\n";
   }
-  const std::string when = grant_after == 0ms
-                               ? "Locks are granted as soon as the server runs"
-                               : "Nothing is granted for " + in_words(grant_after) + " once the server runs";
+  const std::string when =
+      grant_after == 0ms ? "Locks are granted as soon as the server runs"
+                         : "Nothing is granted for " + duration_text(grant_after) + " once the server runs";
   return "* " + when + ". A lock that was granted " + lost + ", with a\n  longer lease (at most " + longest +
          "), may then have two holders: only fencing tells them apart.\n";
 }
 
-// The number comes from the operating system.
+// The id comes from the operating system's random source.
 base::Variant<NewCluster, Failed> draw_cluster(lock::Token last) {
   std::uint64_t id = 0;
   while (id == 0) {

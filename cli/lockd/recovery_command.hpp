@@ -1,4 +1,4 @@
-// What `lockd recover` and `lockd restore` share: one server goes on alone, as a new cluster.
+// Code shared by `lockd recover` and `lockd restore`, which both start a new cluster from one server.
 #pragma once
 
 #include <cstdint>
@@ -14,32 +14,33 @@ class App;
 
 namespace lockd {
 
-// Nothing: it can be gone on with. Else the exit code; whatever there is to say has been said.
+// Returns nullopt if the command should continue. Otherwise it prints help or an error and returns the exit
+// code.
 std::optional<int> parse(CLI::App& app, int argc, char** argv);
 
-// In one line, before it the name of the program and what it does, such as `restore`.
+// Prints one line, prefixed with the program and the subcommand, such as `restore`.
 int fail(const std::string& doing, const std::string& line, int code);
 int fail(const std::string& doing, const Failed& why);
 
-void describe_grant_after(CLI::App& app, std::string& word);
-// The words of --grant-after: for how long nothing is granted. Nothing: not given.
-base::Result<std::optional<lock::Millis>> read_grant_after(const std::string& word);
-// For people who choose: what is granted when, and what that risks. `lost`: what the new cluster doesn't
-// know of, such as "after the backup".
-std::string tell_of_grants(const node::Remains& remains, lock::Millis grant_after, const std::string& lost);
+void describe_grant_after(CLI::App& app, std::string& argument);
+// Parses --grant-after, the grace period in which nothing is granted. Returns nullopt if it was not given.
+base::Result<std::optional<lock::Millis>> read_grant_after(const std::string& argument);
+// Explains to the operator when grants resume and what that risks. `lost` describes the grants that the new
+// cluster does not know, such as "after the backup".
+std::string describe_grants(const node::Remains& remains, lock::Millis grant_after, const std::string& lost);
 
-// No other cluster has the same; the epoch is node::epoch_at this moment.
+// The id is unique, and the epoch is node::epoch_at() for the current time.
 struct NewCluster {
   base::ClusterId id;
   lock::Token epoch;
 };
 base::Variant<NewCluster, Failed> draw_cluster(lock::Token last);
 
-// UTC, to the second; `ms` since 1970.
+// Formats milliseconds since 1970 as UTC, to the second.
 std::string date_of(std::int64_t ms);
 std::int64_t now_ms();
 
-// "12 names held or waited for, …"
+// Returns text such as "12 names held or waited for, …".
 std::string describe_state(const node::Remains& remains);
 
 }  // namespace lockd

@@ -12,9 +12,9 @@ namespace lockd {
 
 namespace {
 
-// What a server was made with: they count while its folder is empty.
-constexpr std::array<std::string_view, 7> kOfTheFirstStart{"bootstrap",   "id",      "cluster", "join",
-                                                           "join-within", "learner", "priority"};
+// These settings apply only while the server's folder is empty.
+constexpr std::array<std::string_view, 7> kFirstStartOnly{"bootstrap",   "id",      "cluster", "join",
+                                                          "join-within", "learner", "priority"};
 
 void append(std::string& list, const std::string& name) {
   list += (list.empty() ? "" : ", ") + name;
@@ -26,7 +26,7 @@ Reload::Reload(Read read, const Options& in_force, net::Log& log,
                std::shared_ptr<net::CredentialSource> credentials)
     : read_(std::move(read)), in_force_(in_force.settings), log_(log), credentials_(std::move(credentials)) {}
 
-bool Reload::take_over(const std::string& name, const Options& wanted) {
+bool Reload::apply(const std::string& name, const Options& wanted) {
   if (name == "verbose" || name == "quiet") {
     log_.use(wanted.verbosity);
     return true;
@@ -48,22 +48,22 @@ void Reload::operator()() {
     const auto* wrong = base::get_if<UsageError>(&read);
     return log_.error("HUP: the former settings stay: " + (wrong ? wrong->message : "these start no server"));
   }
-  std::string taken, later, past;
+  std::string taken, later, first_start_only;
   for (const auto& [name, value] : wanted->settings) {
     if (in_force_[name] == value) continue;
-    if (std::ranges::find(kOfTheFirstStart, name) != kOfTheFirstStart.end()) {
-      append(past, name);
-    } else if (take_over(name, *wanted)) {
+    if (std::ranges::find(kFirstStartOnly, name) != kFirstStartOnly.end()) {
+      append(first_start_only, name);
+    } else if (apply(name, *wanted)) {
       in_force_[name] = value;
       append(taken, name);
     } else {
       append(later, name);
     }
   }
-  std::string told = taken.empty() ? "" : "; taken over: " + taken;
-  if (!later.empty()) told += "; not before a restart: " + later;
-  if (!past.empty()) told += "; only with an empty folder: " + past;
-  log_.event("HUP: " + (told.empty() ? "no setting has changed" : told.substr(2)));
+  std::string summary = taken.empty() ? "" : "; taken over: " + taken;
+  if (!later.empty()) summary += "; not before a restart: " + later;
+  if (!first_start_only.empty()) summary += "; only with an empty folder: " + first_start_only;
+  log_.event("HUP: " + (summary.empty() ? "no setting has changed" : summary.substr(2)));
 }
 
 }  // namespace lockd

@@ -1,4 +1,4 @@
-// What a running server takes over of its settings when HUP asks for it.
+// Reloads the settings of a running server on SIGHUP.
 #pragma once
 
 #include <functional>
@@ -15,16 +15,16 @@ class Reload {
  public:
   using Read = std::function<base::Variant<Options, Answer, UsageError>()>;
 
-  // `in_force` is what `read` answered when the server was started. `log` outlives this object. `credentials`
-  // may be null: no TLS.
+  // `in_force` is what `read` returned at start-up. `log` must outlive this object. `credentials` is null
+  // without TLS.
   Reload(Read read, const Options& in_force, net::Log& log,
          std::shared_ptr<net::CredentialSource> credentials);
 
-  // Reads again. Whatever is wrong leaves all as it is. One line tells what has come of it.
+  // Reads the settings again and logs the result in one line. After any error all settings stay unchanged.
   void operator()();
 
  private:
-  bool take_over(const std::string& name, const Options& wanted);
+  bool apply(const std::string& name, const Options& wanted);
 
   Read read_;
   std::map<std::string, std::string> in_force_;

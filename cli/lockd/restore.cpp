@@ -32,10 +32,10 @@ Exit codes: 0 done; 64 wrong usage; 65 the backup is damaged, or of a later vers
 the disk refuses; 78 the folder holds a store, or what is left of one.
 )";
 
-// Within the folder, until the store is whole.
+// The store is built in this subfolder until it is complete.
 constexpr const char* kDraftName = "/restoring";
 
-struct RestoreWords {
+struct RestoreArguments {
   std::string file;
   std::string data;
   std::string listen;
@@ -48,7 +48,7 @@ std::string note_of(const wire::BackupHead& head) {
          std::to_string(head.source.index) + " is lost";
 }
 
-// Closed: then a database has everything in its one file.
+// The store is closed afterwards, so that all its data is in the main database file.
 std::optional<store::Failure> make_draft(const std::string& draft, const store::Identity& identity,
                                          const raft::Configuration& alone,
                                          const std::vector<raft::Write>& writes) {
@@ -67,7 +67,7 @@ std::optional<store::Failure> make_draft(const std::string& draft, const store::
   return store::Failure{store::Fault::disk, "the disk under " + draft + " fails: the store can't be closed"};
 }
 
-// The folder holds a whole store, or none.
+// Afterwards the folder holds either a complete store or none.
 std::optional<store::Failure> make_store(const std::string& folder, const store::Identity& identity,
                                          const raft::Configuration& alone,
                                          const std::vector<raft::Write>& writes) {
@@ -87,20 +87,21 @@ std::optional<store::Failure> make_store(const std::string& folder, const store:
   return failure ? failure : store::sync_folder(files, folder);
 }
 
-int carry_out(const RestoreWords& words, const std::string& address, std::optional<lock::Millis> told) {
-  if (auto used = store::Store::check_unused(words.data)) return fail("restore", failed(*used));
-  const auto read = read_backup(words.file);
+int carry_out(const RestoreArguments& arguments, const std::string& address,
+              std::optional<lock::Millis> requested_grace) {
+  if (auto used = store::Store::check_unused(arguments.data)) return fail("restore", failed(*used));
+  const auto read = read_backup(arguments.file);
   if (const auto* failure = base::get_if<Failed>(&read)) return fail("restore", *failure);
   const auto& backup = base::get<node::Backup>(read);
   const auto remains = node::remains_of(backup, address);
   const auto drawn = draw_cluster(remains.highest);
   if (const auto* failure = base::get_if<Failed>(&drawn)) return fail("restore", *failure);
   const auto& cluster = base::get<NewCluster>(drawn);
-  const auto grant_after = told.value_or(remains.longest_lease);
+  const auto grant_after = requested_grace.value_or(remains.longest_lease);
   const auto writes = node::writes_of(
       backup, remains, node::refounding(remains, cluster.epoch, grant_after, note_of(backup.head)));
   const auto failure =
-      make_store(words.data, {cluster.id, node::kFirstServer, address}, remains.members, writes);
+      make_store(arguments.data, {cluster.id, node::kFirstServer, address}, remains.members, writes);
   if (failure) return fail("restore", failed(*failure));
   std::printf(
       "%sstate      %s\n\n%s holds the first server of a new cluster, %s. Start it: lockd --data %s\n"
@@ -109,11 +110,11 @@ int carry_out(const RestoreWords& words, const std::string& address, std::option
       "with\n"
       "  empty folders, by lockd --join.\n"
       "* Tokens go on above %llu, so that fencing refuses whoever still works under an old one.\n%s",
-      describe_backup(backup.head).c_str(), describe_state(remains).c_str(), words.data.c_str(),
-      base::hex(cluster.id.value).c_str(), words.data.c_str(),
+      describe_backup(backup.head).c_str(), describe_state(remains).c_str(), arguments.data.c_str(),
+      base::hex(cluster.id.value).c_str(), arguments.data.c_str(),
       static_cast<unsigned long long>(backup.head.source.index),
       static_cast<unsigned long long>(cluster.epoch.value),
-      tell_of_grants(remains, grant_after, "after the backup").c_str());
+      describe_grants(remains, grant_after, "after the backup").c_str());
   return EX_OK;
 }
 
@@ -121,22 +122,22 @@ int carry_out(const RestoreWords& words, const std::string& address, std::option
 
 int restore(int argc, char** argv) {
   CLI::App app(kRestoreAbout, "lockd restore");
-  RestoreWords words;
+  RestoreArguments arguments;
   app.footer(kRestoreFooter);
-  app.add_option("FILE", words.file, "What lockctl backup has written; -: standard input")->required();
-  app.add_option("--data", words.data, "The new server's folder, which holds no store yet")
+  app.add_option("FILE", arguments.file, "What lockctl backup has written; -: standard input")->required();
+  app.add_option("--data", arguments.data, "The new server's folder, which holds no store yet")
       ->type_name("DIR")
       ->required();
-  app.add_option("--listen", words.listen, "Its address, at which the other servers will reach it")
+  app.add_option("--listen", arguments.listen, "Its address, at which the other servers will reach it")
       ->type_name("HOST:PORT")
       ->required();
-  describe_grant_after(app, words.grant_after);
+  describe_grant_after(app, arguments.grant_after);
   if (const auto code = parse(app, argc, argv)) return *code;
-  const auto address = net::parse_endpoint(words.listen);
+  const auto address = net::parse_endpoint(arguments.listen);
   if (!address) return fail("restore", "--listen: " + address.error(), EX_USAGE);
-  const auto grant_after = read_grant_after(words.grant_after);
+  const auto grant_after = read_grant_after(arguments.grant_after);
   if (!grant_after) return fail("restore", grant_after.error(), EX_USAGE);
-  return carry_out(words, net::to_string(address.value()), grant_after.value());
+  return carry_out(arguments, net::to_string(address.value()), grant_after.value());
 }
 
 }  // namespace lockd

@@ -1,9 +1,9 @@
-// lockd restore: a new cluster of what a backup holds.
+// lockd restore: creates a new cluster from a backup.
 #pragma once
 
 namespace lockd {
 
-// `argv` begins with the word restore. Answers the exit code.
+// `argv` starts with "restore". Returns the exit code.
 int restore(int argc, char** argv);
 
 }  // namespace lockd

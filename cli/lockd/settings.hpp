@@ -1,4 +1,4 @@
-// How each setting of a command line stands, to tell what has changed when it is read again.
+// Captures the value of every setting, so that a reload can detect changes.
 #pragma once
 
 #include <map>
@@ -10,7 +10,7 @@ class App;
 
 namespace lockd {
 
-// By the long flag, without dashes, wherever it was set. Once `app` has parsed.
+// The keys are long flags without dashes, wherever the value was set. Requires that `app` has parsed.
 std::map<std::string, std::string> settings_of(const CLI::App& app);
 
 }  // namespace lockd

@@ -42,7 +42,7 @@ void append_utf8(std::string& text, char32_t point) {
   }
 }
 
-// Without its byte-order mark. A lone surrogate becomes U+FFFD.
+// `file` has no byte-order mark. A lone surrogate becomes U+FFFD.
 std::string from_utf16(std::string_view file, bool big_endian) {
   std::string text;
   char32_t high = 0;
@@ -59,7 +59,7 @@ std::string from_utf16(std::string_view file, bool big_endian) {
   return text;
 }
 
-// Of a scalar, which stands on one line. toml++ counts columns in code points, from 1.
+// Returns the source text of a single-line scalar. toml++ counts columns in code points, from 1.
 std::string_view as_written(std::string_view text, const toml::source_region& place) {
   for (toml::source_index line = 1; line < place.begin.line; ++line) text.remove_prefix(text.find('\n') + 1);
   const auto byte_at = [&](toml::source_index column) {
@@ -84,8 +84,9 @@ std::optional<TomlError> add_value(std::string_view text, const toml::node& node
     }
     return std::nullopt;
   }
-  const auto* words = node.as_string();
-  setting.values.emplace_back(words ? std::string_view(words->get()) : as_written(text, node.source()));
+  const auto* string_value = node.as_string();
+  setting.values.emplace_back(string_value ? std::string_view(string_value->get())
+                                           : as_written(text, node.source()));
   return std::nullopt;
 }
 
@@ -104,7 +105,8 @@ std::optional<TomlError> add_settings(std::string_view text, const toml::table& 
   return std::nullopt;
 }
 
-// toml++ tells what it was parsing first, and of a missing quote that the line's end may not be in a text.
+// toml++ starts a message with what it was parsing, and reports a missing quote as a forbidden control
+// character.
 std::string reworded_toml(std::string_view description) {
   if (description.find("control characters") != std::string_view::npos) return "a text has no closing quote";
   if (description.find("utf-8") != std::string_view::npos) return "this is no UTF-8: save the file as that";

@@ -1,4 +1,4 @@
-// The settings of a TOML file, as the words that their flags would have.
+// Parses a TOML file into settings whose values are the arguments of the corresponding flags.
 #pragma once
 
 #include <cstddef>
@@ -12,7 +12,7 @@ namespace lockd {
 
 struct Setting {
   std::string name;
-  std::vector<std::string> values;  // of an array: each
+  std::vector<std::string> values;  // one per element of an array
   std::size_t line = 0;
 };
 struct TomlError {
@@ -20,12 +20,12 @@ struct TomlError {
   std::string message;
 };
 
-// Without a byte-order mark, from UTF-16 where that says so, and with `\n` where lines end in `\r` alone. Any
-// other text stays as it is.
+// Removes a byte-order mark, converts UTF-16 if the mark indicates it, and converts lone `\r` line endings to
+// `\n`. Other text is unchanged.
 std::string to_utf8(std::string_view file);
 
-// `text` is UTF-8. Settings stand at the top, or in a table `default`. A number or a date is told as it is
-// written: `1.10` may be a name.
+// `text` is UTF-8. Settings are at the top level or in a table `default`. A number or a date is returned as
+// written, because `1.10` may be a name.
 base::Variant<std::vector<Setting>, TomlError> parse_toml(std::string_view text);
 
 }  // namespace lockd

@@ -31,10 +31,10 @@ using Clock = std::chrono::steady_clock;
 
 constexpr auto kTimeOfOne = std::chrono::seconds(20);
 constexpr auto kTimeOfAll = std::chrono::seconds(60);
-// Of one process: a run that never ends must not hold up the page.
+// This limits each process, so that an endless run cannot block the report.
 constexpr rlim_t kCpuSecondsMax = 40;
 
-// One that is there as it was run, or nothing.
+// Returns the text of the scenario file, or nullopt if it is gone or has changed since the run.
 std::optional<std::string> text_of(const sim::Scenario& scenario) {
   const auto text = check::read_text(scenario.file, "a scenario file");
   if (!text.ok()) return std::nullopt;
@@ -45,11 +45,11 @@ std::optional<std::string> text_of(const sim::Scenario& scenario) {
 
 using Examine = std::function<base::Result<sim::Examined>()>;
 
-// In a process of its own, which may die as the run that failed did. Answers what went wrong instead.
-std::optional<std::string> examine_apart(FailureGroup& group, const Examine& examine) {
+// Runs in a child process, which may crash as the failed run did. Returns an error message on failure.
+std::optional<std::string> examine_in_child(FailureGroup& group, const Examine& examine) {
   const auto work = [&](std::size_t) {
     const rlimit limit{kCpuSecondsMax, kCpuSecondsMax};
-    setrlimit(RLIMIT_CPU, &limit);  // also of those that it starts
+    setrlimit(RLIMIT_CPU, &limit);  // its children inherit the limit
     const auto run = examine();
     if (!run.ok()) return nlohmann::json{{"error", run.error()}}.dump();
     const nlohmann::json answer{{"why", cause_of(run.value())},
@@ -59,11 +59,11 @@ std::optional<std::string> examine_apart(FailureGroup& group, const Examine& exa
   };
   const auto answer = sim::each_in_a_process(1, 1, work).front();
   if (answer.died) return "the process that examined it died with " + *answer.died;
-  const auto told = bounded_json::parse(answer.text, bounded_json::kOwnValuesMax).value();
-  if (told.contains("error")) return told.at("error").get<std::string>();
-  group.why = told.at("why");
-  group.html = told.at("html");
-  group.scenario = told.at("scenario");
+  const auto fields = bounded_json::parse(answer.text, bounded_json::kOwnValuesMax).value();
+  if (fields.contains("error")) return fields.at("error").get<std::string>();
+  group.why = fields.at("why");
+  group.html = fields.at("html");
+  group.scenario = fields.at("scenario");
   return std::nullopt;
 }
 
@@ -79,10 +79,10 @@ void examine(FailureGroup& group, unsigned jobs, Clock::duration time) {
   options.percent_spent = [&] {
     return static_cast<unsigned>(std::min<std::int64_t>(1000, (Clock::now() - began) * 100 / time));
   };
-  if (!scenario.swarm && !examine_apart(group, [&] { return sim::examine(*text, seed, options); })) return;
-  // What can't be made smaller is shown as it is.
+  if (!scenario.swarm && !examine_in_child(group, [&] { return sim::examine(*text, seed, options); })) return;
+  // A failure that cannot be shrunk is shown unchanged.
   const auto as_it_is = [&] { return sim::examine_as_it_is(*text, seed, scenario.swarm); };
-  if (const auto wrong = examine_apart(group, as_it_is))
+  if (const auto wrong = examine_in_child(group, as_it_is))
     complain("the page shows no picture of " + scenario.name + ", seed " + std::to_string(seed) + ": " +
              *wrong);
 }
@@ -96,7 +96,7 @@ std::string seeds_text(const FailureGroup::Member& member) {
   return text + (more == 0 ? "" : " and " + std::to_string(more) + " more");
 }
 
-// For who has the page alone.
+// Embeds the scenario as a download link, for readers who have only the page.
 std::string saved_with_the_page(const std::string& text, const std::string& name) {
   constexpr std::size_t kMost = 200'000;
   if (text.size() > kMost) return "";

@@ -1,4 +1,4 @@
-// Failures of one cause together, the first of each examined.
+// Groups failures by cause and examines the first failure of each group.
 #pragma once
 
 #include <cstdint>
@@ -16,23 +16,23 @@ struct FailureGroup {
     const sim::Results* results;
     const sim::Cause* cause;
   };
-  std::vector<Member> members;  // a scenario each
-  std::uint64_t failures = 0;   // seeds of all of them
+  std::vector<Member> members;  // one per scenario
+  std::uint64_t failures = 0;   // failed seeds in all members
 
-  // Of the first one; empty: not examined.
-  std::string why;       // a sentence
-  std::string html;      // failure_html()
-  std::string scenario;  // the text of its file
+  // These describe the first failure, and are empty if it was not examined.
+  std::string why;       // one sentence
+  std::string html;      // from failure_html()
+  std::string scenario;  // the text of its scenario file
 };
 
-// The most frequent first. `all` lives as long as they do.
+// The most frequent cause comes first. `all` must outlive the result.
 std::vector<FailureGroup> group_failures(const std::vector<sim::Results>& all);
 
-// The first kExaminedMax, for about a minute in all. Leaves out whose scenario isn't there any more as it was
-// run.
+// Examines the first kExaminedMax groups, in about a minute in total. Skips a group whose scenario file has
+// changed or is gone.
 void examine(std::vector<FailureGroup>& groups, unsigned jobs);
 
-// An article each. `folder`: where the scenarios of examined ones lie, as failure_file() names them.
+// Returns one <article> per group. `folder` holds the examined scenarios, named by failure_file().
 std::string failures_html(const std::vector<FailureGroup>& groups, const std::string& folder);
 std::string failure_file(std::size_t group);
 

@@ -11,13 +11,13 @@ namespace raftsim {
 
 namespace {
 
-constexpr int kTaken[] = {SIGINT, SIGTERM, SIGHUP};
+constexpr int kCaught[] = {SIGINT, SIGTERM, SIGHUP};
 // timeout(1) sends its signal to the process, and then to the whole group.
 constexpr std::int64_t kSameMs = 100;
 
 volatile std::sig_atomic_t first_signal = 0;
 std::atomic<std::int64_t> first_ms = 0;
-struct sigaction former_actions[std::size(kTaken)];
+struct sigaction previous_actions[std::size(kCaught)];
 
 std::int64_t now_ms() {
   timespec now{};
@@ -32,7 +32,7 @@ void on_signal(int number) {
     first_signal = number;
   } else if (now_ms() - first_ms >= kSameMs) {
     ::signal(number, SIG_DFL);
-    ::raise(number);  // comes as soon as this function has returned
+    ::raise(number);  // delivered when this handler returns
   }
   errno = error;
 }
@@ -42,16 +42,16 @@ void on_signal(int number) {
 Interruption::Interruption() {
   first_signal = 0;
   struct sigaction action {};
-  action.sa_handler = &on_signal;  // without SA_RESTART: whoever waits is to look
+  action.sa_handler = &on_signal;  // no SA_RESTART, so that blocking calls return
   ::sigemptyset(&action.sa_mask);
-  for (std::size_t i = 0; i < std::size(kTaken); ++i) {
-    ::sigaction(kTaken[i], nullptr, &former_actions[i]);
-    if (former_actions[i].sa_handler != SIG_IGN) ::sigaction(kTaken[i], &action, nullptr);
+  for (std::size_t i = 0; i < std::size(kCaught); ++i) {
+    ::sigaction(kCaught[i], nullptr, &previous_actions[i]);
+    if (previous_actions[i].sa_handler != SIG_IGN) ::sigaction(kCaught[i], &action, nullptr);
   }
 }
 
 Interruption::~Interruption() {
-  for (std::size_t i = 0; i < std::size(kTaken); ++i) ::sigaction(kTaken[i], &former_actions[i], nullptr);
+  for (std::size_t i = 0; i < std::size(kCaught); ++i) ::sigaction(kCaught[i], &previous_actions[i], nullptr);
 }
 
 const volatile std::sig_atomic_t& interrupting_signal() {

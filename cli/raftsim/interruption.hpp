@@ -1,12 +1,12 @@
-// Ctrl-C, SIGTERM or SIGHUP once: a long verb stops, tells what it has found and writes what it was asked
-// for. Again: the process ends at once.
+// At the first Ctrl-C, SIGTERM or SIGHUP a long-running verb stops, reports its results and writes its output
+// files. A second signal ends the process at once.
 #pragma once
 
 #include <csignal>
 
 namespace raftsim {
 
-// Takes these signals as long as it exists, but for those that were ignored. One at a time.
+// Catches these signals for its lifetime, unless they were ignored. Only one instance may exist at a time.
 class Interruption {
  public:
   Interruption();
@@ -15,14 +15,14 @@ class Interruption {
   Interruption& operator=(const Interruption&) = delete;
 };
 
-// The signal that has come since the last Interruption was made; 0: none.
+// Returns the signal received since the last Interruption was created, or 0.
 const volatile std::sig_atomic_t& interrupting_signal();
 inline bool interrupted() {
   return interrupting_signal() != 0;
 }
 
-// At the end of main(): an interrupted process ends by that signal, so that a shell stops its loop, too.
-// Otherwise answers `code`.
+// main() calls this last. An interrupted process dies by its signal, so that a shell also stops its loop.
+// Otherwise this returns `code`.
 int end_process(int code);
 
 }  // namespace raftsim

@@ -1,4 +1,4 @@
-// A file that is written while something runs; where it can't be, the cause is known at its end.
+// A buffered file that is written during a run. A write error is remembered and reported at the end.
 #pragma once
 
 #include <ostream>
@@ -11,16 +11,17 @@ namespace raftsim {
 
 class OutputFile : private std::streambuf {
  public:
-  // Begins the file anew.
+  // Creates or truncates the file.
   explicit OutputFile(std::string path);
   ~OutputFile() override;
   OutputFile(const OutputFile&) = delete;
   OutputFile& operator=(const OutputFile&) = delete;
 
   const std::string& path() const { return path_; }
-  // Takes everything in silence once something could not be written.
+  // After an error the stream silently discards its input.
   std::ostream& stream() { return stream_; }
-  // Whether all until now is written: otherwise "PATH: can't be written: No space left on device".
+  // Fails if any write so far has failed, with a message such as "PATH: can't be written: No space left on
+  // device".
   base::Status flush();
 
  private:
@@ -29,7 +30,7 @@ class OutputFile : private std::streambuf {
 
   std::string path_;
   int fd_;
-  int error_ = 0;  // of the first call that failed
+  int error_ = 0;  // the errno of the first failed call
   char buffer_[65536];
   std::ostream stream_;
 };

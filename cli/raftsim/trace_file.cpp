@@ -29,7 +29,7 @@ Drawn choose(const std::vector<sim::Results>& all) {
 
 constexpr const char* kCutShort = "cut short";
 
-// kCutShort, or why the file can't be written; nothing: it is whole.
+// Returns "" on success, and otherwise kCutShort or the write error.
 std::string draw(const Drawn& drawn, OutputFile& file) {
   sim::RunOptions options;
   options.perfetto = &file.stream();
@@ -47,7 +47,7 @@ base::Result<std::string> draw_one(OutputFile& file, const std::vector<sim::Resu
     if (const auto written = file.flush(); !written.ok()) return written.failure();
     return file.path() + ": nothing is drawn: no seed has run";
   }
-  // Its process may die of what it draws.
+  // The run may crash, so it gets a child process.
   const auto answer = sim::each_in_a_process(1, 1, [&](std::size_t) { return draw(drawn, file); }).front();
   if (answer.died) return base::Error{file.path() + ": ends where its run died with " + *answer.died};
   const bool cut_short = answer.text == kCutShort;

@@ -1,4 +1,4 @@
-// `--trace`: one run as a picture for ui.perfetto.dev.
+// `--trace`: writes one run as a trace for ui.perfetto.dev.
 #pragma once
 
 #include <cstdint>
@@ -9,8 +9,8 @@
 
 namespace raftsim {
 
-// The first seed that failed, or else the first that was run, into `file`. Answers what was drawn, in a line.
-// Without a seed that has run the picture is empty.
+// Traces the first failed seed, or else the first seed that ran, into `file`. Returns one line that names it.
+// If no seed has run, the trace is empty.
 base::Result<std::string> draw_one(OutputFile& file, const std::vector<sim::Results>& all);
 
 }  // namespace raftsim

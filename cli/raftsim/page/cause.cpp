@@ -13,7 +13,7 @@ using sim::Time;
 
 namespace {
 
-// By the name of a check, or of an invariant behind `raft_invariants:` (sim/check/README.md).
+// The keys are names of checks, or of the invariants that follow `raft_invariants:` (sim/check/README.md).
 const std::map<std::string, const char*>& meanings() {
   static const std::map<std::string, const char*> kMeanings = {
       {"linearizable", "What clients were answered can't all be true of one lock service."},
@@ -66,7 +66,7 @@ const std::map<std::string, const char*>& meanings() {
   return kMeanings;
 }
 
-// What is broken stands before the first colon where one check looks for many things.
+// If one check covers many properties, the name of the violated one precedes the first colon.
 struct Broken {
   std::string kind;
   std::string detail;
@@ -78,7 +78,7 @@ Broken broken_by(const sim::Violation& violation) {
   return {name, violation.what.substr(colon + 2)};
 }
 
-// "session 12" as "client 3", who had it.
+// Replaces "session 12" by the name of its client, such as "client 3".
 std::string with_clients(const sim::Examined& run, std::string text) {
   constexpr std::string_view kSession = "session ";
   for (auto at = text.find(kSession); at != std::string::npos; at = text.find(kSession, at + 1)) {
@@ -116,7 +116,8 @@ std::string grants_in_conflict(const sim::Examined& run, const check::Operation&
          ").";
 }
 
-// Somebody entered a hold that another client has. Nothing: it is his own, or nobody's that is known.
+// Describes a re-acquisition of another client's hold. Returns nullopt if the hold is the client's own or its
+// holder is unknown.
 std::optional<std::string> entry_in_conflict(const sim::Examined& run, const check::Operation& entered) {
   const auto* granted = check::outcome<check::Granted>(entered);
   if (!granted || granted->entries() == 1) return std::nullopt;
@@ -134,7 +135,7 @@ std::optional<std::string> entry_in_conflict(const sim::Examined& run, const che
   return text + (under || shown ? "." : ", though it neither runs under " + holder + " nor shows its token.");
 }
 
-// Of a read that was answered with what had been replaced before it was asked. Nothing: it is something else.
+// Describes a read of a value that was replaced before the read began. Returns nullopt for other conflicts.
 std::optional<std::string> old_read_in_conflict(const sim::Examined& run, const check::Operation& read) {
   const auto* seen = check::outcome<check::StatusSeen>(read);
   if (!seen) return std::nullopt;
@@ -163,8 +164,8 @@ std::string cause_of_conflict(const sim::Examined& run) {
   if (const auto entry = entry_in_conflict(run, *last)) return *entry;
   if (const auto old = old_read_in_conflict(run, *last)) return *old;
   const auto others = core.size() - 1;
-  return client_name(run, last->client) + " asked for \"" + asked_text(*last) + "\" on " + last->key +
-         " and was answered \"" + answer_text(*last) + "\" at " + time_text(Time(*last->end)) +
+  return client_name(run, last->client) + " asked for \"" + request_text(*last) + "\" on " + last->key +
+         " and was answered \"" + reply_text(*last) + "\" at " + time_text(Time(*last->end)) +
          (others == 0 ? ". That can't be."
                       : ". That can't be, given the " + std::to_string(others) + " other answer" +
                             (others == 1 ? "" : "s") + " in red.");

@@ -1,4 +1,4 @@
-// Why a run failed, in a sentence for somebody who doesn't know the checks.
+// Explains why a run failed, in one sentence for a reader who does not know the checks.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 namespace raftsim {
 
 std::string cause_of(const sim::Examined& run);
-// The same, as far as the violation alone tells it.
+// This overload uses only the violation.
 std::string cause_of(const sim::Violation& violation);
 
 }  // namespace raftsim

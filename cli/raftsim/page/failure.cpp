@@ -42,8 +42,8 @@ std::string conflict(const sim::Examined& run) {
   std::string rows;
   for (const auto& operation : run.conflict->core) {
     rows += "<tr class=\"conflict\"><th scope=\"row\">" + markup(client_name(run, operation.client)) +
-            "</th><td>" + markup(asked_text(operation)) + "</td><td>" + time_text(Time(operation.start)) +
-            "</td><td>" + markup(answer_text(operation)) + "</td><td>" +
+            "</th><td>" + markup(request_text(operation)) + "</td><td>" + time_text(Time(operation.start)) +
+            "</td><td>" + markup(reply_text(operation)) + "</td><td>" +
             (operation.end ? time_text(Time(*operation.end)) : std::string("never")) + "</td></tr>\n";
   }
   return "<h4>What the clients saw of " + markup(run.conflict->key) +
@@ -52,9 +52,9 @@ std::string conflict(const sim::Examined& run) {
          rows + "</tbody></table></div>\n";
 }
 
-std::string lines(const std::vector<sim::ToldLine>& told) {
+std::string lines(const std::vector<sim::ToldLine>& trace_lines) {
   std::string text;
-  for (const auto& line : told) text += time_text(line.at) + "  " + line.text + "\n";
+  for (const auto& line : trace_lines) text += time_text(line.at) + "  " + line.text + "\n";
   return "<pre>" + markup(text.empty() ? "nothing more" : text) + "</pre>";
 }
 
@@ -66,8 +66,8 @@ std::string passing(const sim::Examined& run) {
   if (run.passing.empty()) return "";
   const auto& nearest = run.passing.front();
   std::string text = "<h4>What it takes to fail</h4>\n<p>The same run would pass</p>\n<ul>\n";
-  constexpr std::size_t kTold = 8;
-  for (std::size_t i = 0; i < std::min(run.passing.size(), kTold); ++i)
+  constexpr std::size_t kShownMax = 8;
+  for (std::size_t i = 0; i < std::min(run.passing.size(), kShownMax); ++i)
     text += "<li>" + markup(run.passing[i].change) + "</li>\n";
   text +=
       "</ul>\n<h4>The first difference to the nearest run that passes</h4>\n<p>"
@@ -91,7 +91,7 @@ std::string size_of(const sim::Examined& run) {
   return "<p class=\"key\">The smallest run found that fails so: " + text + ".</p>\n";
 }
 
-// What the check says beside its sentence.
+// Returns the detail lines of the violation.
 std::string remarks(const sim::Examined& run) {
   std::string text;
   for (const auto& line : run.violation.lines) text += line + "\n";

@@ -1,4 +1,4 @@
-// One cause of failures on the page: what went wrong and why, to see and to replay.
+// Renders one cause of failures for the HTML report.
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@
 
 namespace raftsim {
 
-// Without its heading; needs kRunStyle and kPageScript.
+// The result has no heading, and needs kRunStyle and kPageScript.
 std::string failure_html(const sim::Examined& run);
 
 }  // namespace raftsim

@@ -15,7 +15,7 @@ std::string client_name(const sim::Examined& run, std::uint64_t client) {
   return client >= 1 && client <= names.size() ? names[client - 1] : "client " + std::to_string(client);
 }
 
-std::string asked_text(const check::Operation& operation) {
+std::string request_text(const check::Operation& operation) {
   auto text = check::describe(operation.op);
   const auto word = text.find(' ');
   std::replace(text.begin(),
@@ -24,7 +24,7 @@ std::string asked_text(const check::Operation& operation) {
   return text;
 }
 
-std::string answer_text(const check::Operation& operation) {
+std::string reply_text(const check::Operation& operation) {
   return operation.ret ? check::describe(operation.ret) : "no answer";
 }
 

@@ -1,4 +1,4 @@
-// What machines and operations of a run are called on the page.
+// The names of a run's machines and operations in the HTML report.
 #pragma once
 
 #include <string>
@@ -7,15 +7,15 @@
 
 namespace raftsim {
 
-// Both as readers know them: "server 2", "client 6". The history counts a client anew after an answer that
-// never came.
+// Both return names such as "server 2" and "client 6". The history gives a client a new number after an
+// operation with an unknown outcome.
 std::string name_of(const sim::Examined& run, sim::Place place);
 std::string client_name(const sim::Examined& run, std::uint64_t client);
-// What was asked and answered: "acquire", "token 8".
-std::string asked_text(const check::Operation& operation);
-std::string answer_text(const check::Operation& operation);
+// These describe the request and the reply, such as "acquire" and "token 8".
+std::string request_text(const check::Operation& operation);
+std::string reply_text(const check::Operation& operation);
 
-// "leader, term 3"
+// Returns text such as "leader, term 3".
 std::string role_text(const sim::ServerState& state);
 
 }  // namespace raftsim

@@ -21,16 +21,16 @@ namespace {
 
 constexpr int kNamesWidth = 96;
 constexpr int kWidthMin = 760;
-constexpr int kRow = 22;  // of a bar with what is around it
+constexpr int kRow = 22;  // the height of a bar with its padding
 constexpr int kBar = 18;
-constexpr int kLane = 46;  // of a server: messages need room between them
+constexpr int kLane = 46;  // the height of a server's lane, with space for messages
 constexpr std::size_t kRolesMax = 60;
-constexpr int kMargin = 110;  // for what is said at the very end
+constexpr int kMargin = 110;  // space for labels at the right edge
 constexpr std::size_t kVotesNamed = 24;
 const std::string kCounts = "counts on it: token ";
 const std::string kOver = "still, but it is over";
 
-// Clients have other colours than terms.
+// Clients and terms use different colours.
 std::string term_colour(std::uint64_t term) {
   return " hue" + std::to_string(term % 3);
 }
@@ -53,7 +53,7 @@ std::string role_class(const sim::ServerState& state) {
   }
 }
 
-// Whether the sentence above the picture speaks of it.
+// Returns whether the sentence above the picture mentions this machine.
 bool is_named(const sim::Examined& run, Place place) {
   const auto name = name_of(run, place);
   auto what = cause_of(run);
@@ -75,7 +75,7 @@ class Drawing {
     axis_.lay(kWidthMin);
     draw_times();
     draw_faults();
-    // What is in question stands above.
+    // The lanes that the violation concerns come first.
     if (lock().empty()) draw_servers();
     for (const auto client : selection_.clients()) draw_client(client);
     draw_granted();
@@ -138,7 +138,7 @@ class Drawing {
     return {x, y, std::max(2, axis_.x(to) - x), height};
   }
 
-  // Whether it errs so much that it is worth a word.
+  // Labels the clock if its drift is large enough to matter, and returns whether it did.
   bool name_clock(int y, Place place) {
     const auto drift = run_.record.drift_ppm[place];
     if (std::abs(drift) < 10'000) return false;
@@ -159,7 +159,8 @@ class Drawing {
     y_ = 20;
   }
 
-  // The first that is free there; `ends`: where the last bar of each ends. Answers whether there is one.
+  // Places the bar in the first row that is free there. `ends` holds the end of each row's last bar. Returns
+  // false if no row is free.
   bool put_in_row(Box& place, std::vector<int>& ends, std::size_t rows_max = 1000) const {
     std::size_t row = 0;
     while (row < ends.size() && ends[row] > place.x) ++row;
@@ -188,8 +189,8 @@ class Drawing {
   }
 
   std::string label_of(const check::Operation& operation) const {
-    return (lock().empty() ? operation.key + " " : "") + asked_text(operation) + " → " +
-           answer_text(operation);
+    return (lock().empty() ? operation.key + " " : "") + request_text(operation) + " → " +
+           reply_text(operation);
   }
 
   void draw_client(Place client) {
@@ -204,18 +205,18 @@ class Drawing {
       (void)put_in_row(place, ends);
       const std::string kind = selection_.is_in_conflict(*operation) ? "asked conflict" : "asked";
       lanes_ += cli::svg::bar(place, kind + (operation->end ? "" : " open"), label_of(*operation),
-                              name_of(run_, client) + ", " + operation->key + ": " + asked_text(*operation) +
-                                  " at " + time_text(Time(operation->start)) +
-                                  "; answer: " + answer_text(*operation) +
+                              name_of(run_, client) + ", " + operation->key + ": " +
+                                  request_text(*operation) + " at " + time_text(Time(operation->start)) +
+                                  "; answer: " + reply_text(*operation) +
                                   (operation->end ? " at " + time_text(Time(*operation->end)) : ""));
     }
     y_ += static_cast<int>(ends.size()) * kRow;
     if (ends.empty() && !selection_.has_holds()) y_ += kRow;
-    if (selection_.has_holds()) draw_beliefs(client);
+    if (selection_.has_holds()) draw_local_leases(client);
     y_ += errs && ends.size() < 2 && !selection_.has_holds() ? 16 : 8;
   }
 
-  // When the servers ended the hold; nothing: they haven't.
+  // Returns when the servers ended the hold, or nullopt if they have not.
   std::optional<Time> ended(const sim::RecordedHold& believed) const {
     for (const auto& granted : run_.record.granted) {
       if (granted.token == believed.token && granted.name == believed.name) return granted.to;
@@ -223,19 +224,20 @@ class Drawing {
     return std::nullopt;
   }
 
-  void draw_beliefs(Place client) {
+  void draw_local_leases(Place client) {
     for (const auto& hold : run_.record.believed) {
       if (hold.client != client || !selection_.has(hold)) continue;
       const auto to = hold.to.value_or(axis_.to());
       const auto over = ended(hold);
       const auto token = "token " + std::to_string(hold.token);
-      const auto told = name_of(run_, client) + " counts on " + hold.name + " (" + token + ") from " +
-                        time_text(hold.from) + " to " + time_text(to);
-      lanes_ += cli::svg::bar(box(hold.from, over ? std::min(*over, to) : to, y_, kBar),
-                              "believes" + client_colour(client), kCounts + std::to_string(hold.token), told);
+      const auto title = name_of(run_, client) + " counts on " + hold.name + " (" + token + ") from " +
+                         time_text(hold.from) + " to " + time_text(to);
+      lanes_ +=
+          cli::svg::bar(box(hold.from, over ? std::min(*over, to) : to, y_, kBar),
+                        "believes" + client_colour(client), kCounts + std::to_string(hold.token), title);
       if (over && *over < to)
         lanes_ += cli::svg::bar(box(*over, to, y_, kBar), "wrong", kOver,
-                                told + "; the servers ended it at " + time_text(*over));
+                                title + "; the servers ended it at " + time_text(*over));
     }
     y_ += kRow;
   }
@@ -284,37 +286,37 @@ class Drawing {
 
   template <class LaneOf>
   void draw_message(const sim::RecordedMessage& message, LaneOf lane_of) {
-    // What was sent just before the end may be on its way.
+    // A message sent shortly before the end may still be in flight.
     constexpr auto kLongest = std::chrono::milliseconds(100);
     const bool down = message.to > message.from;
     const auto y1 = lane_of(message.from) + (down ? kBar : 0);
     const auto y2 = lane_of(message.to) + (down ? 0 : kBar);
     const auto x1 = axis_.x(message.sent);
     const bool lost = !message.arrived && message.sent + kLongest < axis_.to();
-    const auto told = message.kind + " of term " + std::to_string(message.term) +
-                      (message.entries > 0 ? " with " + std::to_string(message.entries) + " entries" : "") +
-                      " from " + name_of(run_, message.from) + " to " + name_of(run_, message.to) +
-                      ", sent at " + time_text(message.sent) +
-                      (message.arrived ? ", there at " + time_text(*message.arrived)
-                       : lost          ? ", lost"
-                                       : ", on its way");
-    // The message that a violation is about was said at its very moment.
+    const auto title = message.kind + " of term " + std::to_string(message.term) +
+                       (message.entries > 0 ? " with " + std::to_string(message.entries) + " entries" : "") +
+                       " from " + name_of(run_, message.from) + " to " + name_of(run_, message.to) +
+                       ", sent at " + time_text(message.sent) +
+                       (message.arrived ? ", there at " + time_text(*message.arrived)
+                        : lost          ? ", lost"
+                                        : ", on its way");
+    // The message that caused a violation was sent at the time of the violation.
     const bool wrong = !run_.conflict && !message.arrived && message.sent == run_.last;
     const std::string kind = wrong ? "message culprit" : weight(message) == 3 ? "message vote" : "message";
     name_vote(message, x1 + 3, down ? y1 + 11 : y1 - 4);
     if (message.arrived) {
       const auto x2 = std::max(x1 + 2, axis_.x(*message.arrived));
-      lanes_ += cli::svg::line(x1, y1, x2, y2, kind, told) +
+      lanes_ += cli::svg::line(x1, y1, x2, y2, kind, title) +
                 cli::svg::rect({x2 - 2, y2 - (down ? 4 : 0), 4, 4}, kind + " tip");
       return;
     }
     const auto half = y1 + (y2 - y1) / 3;
-    lanes_ += cli::svg::line(x1, y1, x1 + 8, half, kind, told);
+    lanes_ += cli::svg::line(x1, y1, x1 + 8, half, kind, title);
     if (wrong && weight(message) < 3) lanes_ += cli::svg::text(x1 + 10, half + 4, "said", message.kind);
     if (lost) lanes_ += cli::svg::text(x1 + 5, half + 4, "lost", "×");
   }
 
-  // Once for what one server says to several at the same time.
+  // A message that one server sends to several at the same time is labelled once.
   void name_vote(const sim::RecordedMessage& message, int x, int y) {
     static const std::map<std::string, std::string> kWords = {{"RequestVote", "vote for me"},
                                                               {"VoteGranted", "my vote"},

@@ -1,4 +1,4 @@
-// A run as a picture: time to the right, a lane for each client and server.
+// Draws a run as a timeline with one lane for each client and server.
 #pragma once
 
 #include <string>
@@ -9,8 +9,8 @@
 namespace raftsim {
 
 struct RunDrawing {
-  std::string names;  // of the lanes, an <svg> that stays where it is
-  std::string lanes;  // an <svg> as wide as it needs
+  std::string names;  // the lane labels: an <svg> that does not scroll
+  std::string lanes;  // an <svg> of any width
   TimeAxis axis;
 };
 RunDrawing draw_run(const sim::Examined& run);

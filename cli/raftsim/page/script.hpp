@@ -1,12 +1,12 @@
-// What moves on the page: the time of a run that its servers are shown at, and what was touched, in words.
-// Every text comes in as text (textContent), never as markup.
+// The script of the HTML report. It shows the servers' states at a chosen time and describes the selected
+// element. All text is inserted with textContent, never as markup.
 #pragma once
 
 namespace raftsim {
 
-// The data beside each run: servers [name]; axis [[µs, px]], rising; last: when it went wrong; states [{at,
-// server, role, up, term, vote, leader, committed, log [[first, last, term]], snapshot, disk_term, disk_vote,
-// disk_log, unsynced, clock_us}], by time. Times in µs.
+// The data of each run has these fields: servers [name]; axis [[µs, px]], ascending; last, the time of the
+// failure; states [{at, server, role, up, term, vote, leader, committed, log [[first, last, term]], snapshot,
+// disk_term, disk_vote, disk_log, unsynced, clock_us}], sorted by time. Times are in µs.
 constexpr const char* kPageScript = R"js('use strict';
 for (const run of document.querySelectorAll('.run')) {
   const data = JSON.parse(run.querySelector('script').textContent);

@@ -16,17 +16,17 @@ constexpr std::size_t kClientsMax = 8;
 constexpr std::size_t kOperationsMax = 60;
 constexpr std::size_t kMessagesMax = 70;
 constexpr std::size_t kMomentsMax = 40;
-// Where no name is in question each operation tells its own.
+// If the violation concerns no single name, each operation is labelled with its name and fewer fit.
 constexpr std::size_t kNamedMax = 14;
 
-// The number behind "client ".
+// Parses the number after "client ".
 std::optional<Place> place_of(const sim::Examined& run, const std::string& name) {
   constexpr std::string_view kClient = "client ";
   if (!name.starts_with(kClient)) return std::nullopt;
   return run.scenario.machines() + static_cast<Place>(std::stoul(name.substr(kClient.size()))) - 1;
 }
 
-// A long run is drawn from the last so many moments at which something changed.
+// For a long run, only the last kMomentsMax changes are drawn.
 Time begin_of(const sim::Examined& run) {
   std::vector<Time> moments;
   std::map<Place, std::string> roles;
@@ -71,7 +71,7 @@ bool Selection::has_holds() const {
   return std::ranges::any_of(run_.record.believed, shown) || std::ranges::any_of(run_.record.granted, shown);
 }
 
-// Those in question first, then whoever was busy last.
+// Prefers the clients involved in the violation, then the most recently active ones.
 void Selection::choose_clients() {
   std::vector<Place> order;
   const auto want = [&](std::optional<Place> client) {
@@ -104,7 +104,7 @@ void Selection::choose_operations() {
       others.push_back(&operation);
     }
   }
-  // Those nearest to the end of it say the most.
+  // The latest operations are the most relevant.
   std::ranges::stable_sort(others, std::greater(), [](const auto* one) { return one->start; });
   others.resize(std::min(others.size(), run_.name.empty() ? kNamedMax : kOperationsMax));
   operations_.insert(operations_.end(), others.begin(), others.end());
@@ -128,7 +128,7 @@ void Selection::choose_messages() {
   messages_.erase(messages_.begin(), messages_.end() - static_cast<std::ptrdiff_t>(kMessagesMax));
 }
 
-// What a server was, without what its role doesn't depend on.
+// Keeps only the states in which a server's role changes.
 void Selection::choose_roles() {
   std::map<Place, const sim::ServerState*> last;
   for (const auto& state : run_.record.states) {

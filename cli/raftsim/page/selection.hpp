@@ -1,4 +1,4 @@
-// What of a run its picture has room for.
+// Selects the parts of a run that fit into its picture.
 #pragma once
 
 #include <map>
@@ -15,18 +15,18 @@ class Selection {
   using Messages = std::vector<const sim::RecordedMessage*>;
   using Roles = std::map<sim::Place, std::vector<const sim::ServerState*>>;
 
-  // `run` lives as long as it does.
+  // `run` must outlive this object.
   explicit Selection(const sim::Examined& run);
 
   sim::Time from() const { return from_; }
   sim::Time to() const { return to_; }
   const std::vector<sim::Place>& clients() const { return clients_; }
-  const Operations& operations() const { return operations_; }  // by time
+  const Operations& operations() const { return operations_; }  // sorted by time
   const Messages& messages() const { return messages_; }
-  const Roles& roles() const { return roles_; }  // of each server by time, where it changes
-  // Of the name in question, at a time that is drawn.
+  const Roles& roles() const { return roles_; }  // each server's role changes, by time
+  // Returns whether the hold is on the violated name and within the drawn period.
   bool has(const sim::RecordedHold& hold) const;
-  // The name in question may be one that nobody takes: a record alone.
+  // The violated name may have only a record and no holds.
   bool has_holds() const;
 
   bool is_in_conflict(const check::Operation& operation) const;
@@ -47,7 +47,7 @@ class Selection {
   Roles roles_;
 };
 
-// How much a message says of why something went wrong: 3 for votes, 0 for heartbeats.
+// Returns the relevance of a message to a failure, from 3 for votes to 0 for heartbeats.
 int weight(const sim::RecordedMessage& message);
 
 }  // namespace raftsim

@@ -19,7 +19,7 @@ json entries_of(const std::vector<sim::ServerState::Entries>& log) {
   return all;
 }
 
-// Whoever has left is known by its number.
+// A server that has left the cluster is shown by its node id.
 json node_name(const sim::Examined& run, const std::optional<std::uint64_t>& node) {
   if (!node || *node == 0) return nullptr;
   const auto at = std::ranges::find(run.record.nodes, *node);
@@ -61,7 +61,7 @@ std::string state_data(const sim::Examined& run, const TimeAxis& axis) {
     data["states"].push_back(std::move(one));
   }
   auto text = data.dump(-1, ' ', true, json::error_handler_t::replace);
-  // Nothing in it ends the script, or begins a comment there.
+  // Escaping '<' prevents the text from closing the script or opening a comment.
   for (std::size_t at = 0; (at = text.find('<', at)) != std::string::npos;) text.replace(at, 1, "\\u003c");
   return text;
 }

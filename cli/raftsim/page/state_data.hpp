@@ -1,4 +1,4 @@
-// What each server was at each moment, for the page's script.
+// Serialises the state of each server over time for the report's script.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace raftsim {
 
-// JSON that may stand in a <script>; its fields are told in page/script.hpp.
+// Returns JSON that is safe inside a <script>. page/script.hpp describes the fields.
 std::string state_data(const sim::Examined& run, const TimeAxis& axis);
 
 }  // namespace raftsim

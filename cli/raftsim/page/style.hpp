@@ -1,4 +1,4 @@
-// How runs look, beside the page's own style (cli/common/page_style.hpp).
+// The CSS for runs, in addition to the common style (cli/common/page_style.hpp).
 #pragma once
 
 namespace raftsim {

@@ -7,7 +7,7 @@ namespace raftsim {
 
 namespace {
 
-// Ten times as long takes seven pixels more.
+// A period ten times as long gets seven more pixels.
 int gap(sim::Duration time) {
   int pixels = 4;
   for (auto us = time.count() / 1000; us >= 100; us /= 10) pixels += 7;
@@ -65,7 +65,7 @@ int TimeAxis::x(sim::Time time) const {
   const auto& before = *std::prev(next);
   const auto part = (at - before.first).count();
   const auto whole = (next->first - before.first).count();
-  // In thousandths: nanoseconds times pixels need not fit.
+  // The fraction is in thousandths, because nanoseconds times pixels could overflow.
   const auto thousandths = whole >= 1000 ? part / (whole / 1000) : part * 1000 / whole;
   return before.second +
          static_cast<int>((next->second - before.second) * std::min<std::int64_t>(thousandths, 1000) / 1000);

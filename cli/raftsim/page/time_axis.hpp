@@ -1,5 +1,5 @@
-// Where moments of a run stand in its picture: in their order, quiet stretches shortened, and as far apart as
-// what is written between them needs.
+// Maps the times of a run to x positions. The order is kept, idle periods are compressed, and events are
+// spaced widely enough for their labels.
 #pragma once
 
 #include <string>
@@ -10,25 +10,25 @@
 
 namespace raftsim {
 
-// As `raftsim replay` tells it: "4.019714s".
+// Formats a time as `raftsim replay` does: "4.019714s".
 std::string time_text(sim::Time time);
 
 class TimeAxis {
  public:
-  // What lies outside stands at the nearer end.
+  // Times outside the range are clamped to it.
   TimeAxis(sim::Time from, sim::Time to);
 
   void add(sim::Time moment);
-  // Both are moments of their own, at least so many pixels apart.
+  // Adds both times, at least `width` pixels apart.
   void add(sim::Time from, sim::Time to, int width);
-  // After the last moment. Wider where that is less than `width_min`.
+  // Computes the positions after the last add(). The axis is stretched to at least `width_min`.
   void lay(int width_min);
 
   int x(sim::Time time) const;
   int width() const { return places_.back().second; }
   sim::Time from() const { return from_; }
   sim::Time to() const { return to_; }
-  // By time; between two of them time runs evenly.
+  // The positions are sorted by time, and time is linear between two of them.
   const std::vector<std::pair<sim::Time, int>>& places() const { return places_; }
 
  private:

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# bench.sh: locks per second, latency and server CPU of a cluster of three on this machine, lockd and lockctl being in PATH.
-#   SECS=5 seconds a row, CLIENTS="1 16 64 256", PEERS=DIR the scripts that measure etcd the same way in the same run
-#   (default ../shared/bench; without them only lockd is measured), ONLY="etcd product" which of them.
-# Called with `rows` it prints one line RESULT {json} a row and nothing else.
+# bench.sh: measures locks per second, latency and server CPU of a local cluster of three. lockd and lockctl are in
+# PATH.
+#   SECS=5 seconds per row, CLIENTS="1 16 64 256", PEERS=DIR the scripts that measure etcd in the same way and run
+#   (default ../shared/bench; without them only lockd is measured), ONLY="etcd product" selects the systems.
+# With the argument `rows` it prints only one line RESULT {json} per row.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 PATH=$root/build/release:$PATH

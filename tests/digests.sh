@@ -15,8 +15,8 @@ mapfile -t scenarios < <(printf '%s\n' scenarios/*.json)
 digests_of() {
   local code=0 run
   run=$("build/$1/raftsim" run "$2" --seeds "$seeds" --output json 2>/dev/null) || code=$?
-  # So few seeds needn't meet what a scenario requires of all of its own, or fail where some must: inconclusive (2) and
-  # failed (1) runs have their digests too.
+  # A few seeds may miss a scenario's required coverage or its expected failure. Inconclusive (2) and failed (1) runs
+  # have digests too.
   case $code in
     0 | 1 | 2) ;;
     *) echo "digests: $1: $2 ended with $code" >&2; return 1 ;;

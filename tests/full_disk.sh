@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Three servers, each on a small disk of its own, and more records than fit: nobody ends, what grows is refused, what is
-# held goes on, and room brings everything back.
+# Runs three servers on small disks and writes more records than fit. No server may exit, growth must be refused,
+# existing holds must keep working, and service must resume once there is free space.
 #
-#   tests/full_disk.sh      lockd, lockctl and records_bench on PATH
+#   tests/full_disk.sh       lockd, lockctl and records_bench on PATH
 #
-# Exit status: 0 it is so, 1 it is not, 77 skipped, because this user may mount nothing.
+# Exit status: 0 passed, 1 failed, 77 skipped because this user may not mount.
 set -euo pipefail
 
 if [ "${1:-}" != inside ]; then
@@ -22,7 +22,7 @@ export LOCKD_ENDPOINTS=$members
 unset LOCKD_TOKEN LOCKD_SESSION
 servers=()
 for i in 1 2 3; do
-  # The second one is the fullest.
+  # The second server has the smallest disk.
   mount -t tmpfs -o size=$((i == 2 ? 120 : 160))m none /mnt/$i
   lockd --data /mnt/$i/data --listen 127.0.0.1:$((first + i)) --bootstrap "$members" 2>/mnt/$i.log &
   servers+=($!)

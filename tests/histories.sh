@@ -1,9 +1,9 @@
-# What shell tests read out of the histories of `lockctl bench --workload mixed`. To be sourced.
+# Functions that analyse the histories of `lockctl bench --workload mixed`. Shell tests source this file.
 
-# Nanoseconds of the clock that histories are in.
+# Prints the time in nanoseconds on the clock that histories use.
 uptime_ns() { local s; read -r s _ </proc/uptime; printf '%s0000000\n' "${s/./}"; }
 
-# The grants of a history, as START END TOKEN.
+# Prints the grants of a history as START END TOKEN.
 grants() {
   awk 'match($0, /"granted": true, "token": [0-9]+/) {
     token = substr($0, RSTART + 26, RLENGTH - 26)
@@ -12,8 +12,7 @@ grants() {
   }' "$1"
 }
 
-# HISTORY FROM SECONDS: the longest time without a grant, in milliseconds, that has begun in these seconds, or ended in
-# them.
+# HISTORY FROM SECONDS: prints the longest gap between grants, in milliseconds, that overlaps this period.
 longest_gap() {
   grants "$1" | sort -n -k 2,2 | awk -v from="$2" -v seconds="$3" '
     NR > 1 && $2 >= from && last <= from + seconds * 1e9 && $2 - last > gap { gap = $2 - last }
@@ -21,15 +20,15 @@ longest_gap() {
     END { printf "%.0f\n", gap / 1e6 }'
 }
 
-# Tokens over all trials, whatever the lock: none twice, and none that is not above every token whose grant had been
-# told before its own request was made.
+# Checks the tokens of all locks in all trials: none is granted twice, and each is above every token that was returned
+# before its own request was sent.
 token_faults() {
   cat "$@" | awk '{ printf "%s 1 %s %s\n%s 0 %s %s\n", $2, $3, NR, $1, $3, NR }' | sort -n -k 1,1 -k 2,2 | awk '
     $2 == 1 { if (seen[$3]++) print "token " $3 " was granted twice"; if ($3 > told) told = $3 }
     $2 == 0 && $3 <= told { print "token " $3 " was asked for after " told " had been granted" }'
 }
 
-# NAME REVISION VALUE of the last write of each name that was acknowledged, and ? where a later one may have happened.
+# Prints NAME REVISION VALUE of each name's last acknowledged write, and ? if a later write may have happened.
 last_writes() {
   awk '/"op": "status_set"/ {
     match($0, /"key": "[^"]*"/); key = substr($0, RSTART + 8, RLENGTH - 9)
@@ -45,8 +44,8 @@ last_writes() {
 
 median() { sort -n | awk '{ v[NR] = $1 } END { print (NR % 2) ? v[(NR + 1) / 2] : (v[NR / 2] + v[NR / 2 + 1]) / 2 }'; }
 
-# What last_writes told, held against the cluster of LOCKD_ENDPOINTS, or of `lockctl dev` here: a line for each record that
-# is not as it was last acknowledged, or as a later write of unknown outcome left it.
+# Compares the output of last_writes with the cluster of LOCKD_ENDPOINTS or `lockctl dev`. Prints a line for each record
+# that matches neither its last acknowledged write nor a later write with an unknown outcome.
 lost_writes() {
   local name revision value doubt found now
   while read -r name revision value doubt; do

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# SIGKILL of the leader under load, again and again: was anything lost that a client had been told?
+# Kills the leader repeatedly under load with SIGKILL, and checks that no acknowledged operation is lost.
 #
-#   tests/kill_leader.sh [TRIALS]      20 unless given; lockd, lockctl and raftsim on PATH
+#   tests/kill_leader.sh [TRIALS]      20 by default; lockd, lockctl and raftsim on PATH
 #
-# Exit status: 0 nothing lost, 1 something was, 2 a history that could not be decided.
+# Exit status: 0 nothing was lost, 1 something was lost, 2 a history was undecided.
 set -euo pipefail
 . "$(dirname "$(readlink -f "$0")")/histories.sh"
 

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# docs/security.md, played: three servers and two clients, each a machine of its own on a network that nobody else
-# reaches. The commands that `lockctl cert` prints are the ones that are run.
+# Runs the steps of docs/security.md with three servers and two clients, each in its own namespace on an isolated
+# network. The commands that `lockctl cert` prints are executed as printed.
 #
-#   tests/secure.sh      lockd and lockctl on PATH
+#   tests/secure.sh         lockd and lockctl on PATH
 #
-# Exit status: 0 all is as that page says, 1 something is not, 77 skipped, because this user may make no network.
+# Exit status: 0 everything matches the page, 1 something does not, 77 skipped because this user may not create
+# networks.
 set -euo pipefail
 
 for program in lockd lockctl ip unshare; do
@@ -12,7 +13,7 @@ for program in lockd lockctl ip unshare; do
 done
 
 if [ "${1:-}" != inside ]; then
-  # Whatever is started ends with the first process of these namespaces, and the network with it.
+  # All started processes and the network end with the first process of these namespaces.
   own=(unshare --net --mount --pid --fork --kill-child --mount-proc)
   [ "$(id -u)" = 0 ] || own+=(--user --map-root-user)
   "${own[@]}" ip link add probe type bridge 2>/dev/null ||
@@ -38,13 +39,13 @@ failed() {
   sed 's/^/        /' "$folder/out"
   failures=$((failures + 1))
 }
-# WHAT COMMAND…: the command must end well.
+# WHAT COMMAND…: the command must succeed.
 holds() {
   local what=$1
   shift
   if "$@" >"$folder/out" 2>&1; then say "ok      $what"; else failed "$what"; fi
 }
-# WHAT TEXT COMMAND…: it must fail, and say so.
+# WHAT TEXT COMMAND…: the command must fail and print TEXT.
 refused() {
   local what=$1 text=$2
   shift 2
@@ -53,7 +54,7 @@ refused() {
   fi
 }
 
-# A machine is a network namespace and a home.
+# A machine is a network namespace and a home folder.
 machine() {
   mkdir "$folder/$1"
   ip netns add "$1"
@@ -63,7 +64,7 @@ machine() {
   ip -n "$1" link set eth0 up
   ip -n "$1" link set lo up
 }
-# MACHINE COMMAND…, in the place of this shell.
+# MACHINE COMMAND…: replaces this shell with the command.
 enter() {
   local machine=$1
   shift
@@ -72,7 +73,7 @@ enter() {
 }
 on() { (enter "$@"); }
 
-# What the printed commands find in the place of the programs.
+# These functions replace the programs in the printed commands.
 ssh() { on "$@"; }
 scp() {
   local to=${!#}
@@ -114,7 +115,7 @@ restart_each() {
     all_follow || return 1
   done
 }
-# Whether every server, asked for its health, has (-v: has not) told this of its certificates within ten seconds.
+# Succeeds if, within ten seconds, every server's health report matches (-v: does not match) the certificate pattern.
 taken_over() {
   local i
   for ((i = 0; i < 50; ++i)); do
@@ -124,7 +125,7 @@ taken_over() {
   on $alice lockctl health --output json
   return 1
 }
-# The machines of the servers have a file each of that name, the clients one for all.
+# Servers keep ca.crt in their home folder, and clients in their configuration folder.
 copy_authorities() {
   local machine
   for machine in "${servers[@]}"; do put "$alice/ca.crt" "$machine/ca.crt"; done
@@ -135,12 +136,12 @@ copy_certificates() {
   for server in "${servers[@]}"; do put "$alice/$server.crt" "$server/$server.crt"; done
   put "$alice/ci.crt" "$ci/.config/lockd/client.crt"
 }
-# Whole or not at all: a command may read it at this moment.
+# The copy is atomic, because a command may be reading the file.
 put() {
   cp "$folder/$1" "$folder/$2.new"
   mv "$folder/$2.new" "$folder/$2"
 }
-# ci takes a lock, again and again, until worked() ends it.
+# ci takes a lock repeatedly until worked() stops it.
 work() {
   rm -f "$folder/enough"
   (

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# The packages in a Debian of their own, with its systemd at work: installed, upgraded under load, removed and
-# purged. Nothing outside that Debian is installed, configured or started.
+# Tests the packages in a Debian container with systemd: installation, upgrade under load, removal and purge. Nothing
+# outside the container is installed, configured or started.
 #
-#   tests/service.sh PACKAGES     the folder that ./dev package has written; ./dev service makes both
+#   tests/service.sh PACKAGES       the folder that ./dev package has written; ./dev service runs both
 #
-# Exit status: 0 all is as docs/operations.md says, 1 something is not, 77 skipped, because no Debian can run
-# here.
+# Exit status: 0 everything matches docs/operations.md, 1 something does not, 77 skipped because no Debian container can
+# run here.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 packages=$(readlink -f "${1:?the folder with the packages}")
@@ -20,7 +20,7 @@ mirror=$(apt-get indextargets --format '$(SITE)' 'Created-By: Packages' "Codenam
   head -n 1)
 [ -n "$mirror" ] || skip "no Debian archive is known to apt"
 
-# Made once: it takes a minute or two.
+# The root is built only once, because that takes a minute or two.
 root=$PWD/build/debian-$suite
 if [ ! -d "$root" ]; then
   rm -rf "$root.part"
@@ -38,26 +38,26 @@ end_container() {
 }
 trap end_container EXIT
 
-# The same package as a later version.
+# A copy of the package serves as a later version.
 mkdir "$folder/packages"
 cp "$packages"/* "$folder/packages"
 deb=$(cd "$packages" && echo lockd_*.deb)
 dpkg-deb -R "$packages/$deb" "$folder/later"
 sed -i 's/^Version: .*/&+later/' "$folder/later/DEBIAN/control"
 dpkg-deb --root-owner-group -b "$folder/later" "$folder/packages/later.deb" >/dev/null
-# The program of docs/library.md, built outside with what liblockd-dev installs.
+# The example of docs/library.md is built outside the container, with the files of liblockd-dev.
 for each in "$packages"/liblockd*.deb; do dpkg-deb -x "$each" "$folder/library"; done
 library=$(dirname "$(find "$folder/library" -name liblockd.so)")
 sed -n '/^```cpp$/,/^```$/{/^```/d;p}' docs/library.md | sed '/^}/q' >"$folder/deploy.cpp"
 g++ -std=c++20 -I "$folder/library/usr/include" "$folder/deploy.cpp" -L "$library" -llockd -o "$folder/packages/deploy"
-# Every command goes through this file. It is nowhere but in the container, so that none can reach the machine.
+# Every command goes through this script. It exists only in the container, so no command can run on the host.
 cat >"$folder/packages/run" <<'RUN'
 #!/bin/sh
 exec env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin TERM=dumb LOCKD_ENDPOINTS=127.0.0.1:7101 "$@"
 RUN
 chmod +x "$folder/packages/run"
 
-# What is written goes to memory, and with the container. Its network is its own loopback.
+# Writes go to memory and vanish with the container. Its only network is its own loopback.
 systemd-nspawn -q -D "$root" --volatile=overlay --register=no --keep-unit --private-network \
   --machine="lockd-$$" --bind="$folder/packages:/packages" --console=pipe --boot \
   </dev/null >"$folder/console" 2>&1 &
@@ -74,7 +74,7 @@ inside systemctl is-system-running --wait >/dev/null 2>&1 ||
 
 failures=0
 say() { printf '%s\n' "$*"; }
-# WHAT COMMAND…: the command must end well, inside.
+# WHAT COMMAND…: the command must succeed in the container.
 holds() {
   local what=$1 from=${EPOCHREALTIME/./}
   shift
@@ -86,9 +86,9 @@ holds() {
     failures=$((failures + 1))
   fi
 }
-# WHAT SCRIPT: the same of a script.
+# WHAT SCRIPT: the script must succeed in the container.
 is_so() { holds "$1" bash -ec "$2"; }
-# Until the script holds, for ten seconds.
+# Retries the script for up to ten seconds.
 until_so() {
   is_so "$1" "for ((i = 0; i < 100; ++i)); do if $2; then exit 0; fi; sleep 0.1; done
     systemctl status lockd --no-pager; exit 1"

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
-# What a command in a terminal does by itself, under `lockctl run`, under flock and under timeout --foreground.
-# A row for each arrangement; keys are typed into a tmux of its own. Exits with 1 where lockctl differs from
-# the command by itself.
+# Compares how a command behaves in a terminal alone, under `lockctl run`, under flock and under timeout --foreground.
+# Each row is one arrangement, and keys are typed into a private tmux. Exits with 1 if lockctl changes the behaviour.
 set -u
 for program in tmux flock timeout ssh-keygen lockctl; do
   command -v "$program" >/dev/null || { echo "$0: $program is not installed" >&2; exit 77; }
@@ -20,7 +19,7 @@ ssh-keygen -q -t ed25519 -N secret -f "$dir/key" </dev/null
 
 type_keys() { tmux -L "$socket" send-keys -t t "$@"; }
 type_line() { type_keys -l "$1"; type_keys Enter; }
-# Looks again and again, for ten seconds at most.
+# Polls for at most ten seconds.
 wait_until() {
   local try
   for ((try = 0; try < 200; try++)); do
@@ -39,7 +38,7 @@ end() { tmux -L "$socket" kill-server 2>/dev/null; }
 started() { wait_until test -s "$dir/pid"; }
 gone() { ! kill -0 "$(cat "$dir/pid")"; }
 stopped() { [ "$(ps -o stat= -p "$(cat "$dir/pid")" | cut -c1)" = T ]; }
-# The shell answers only when it has its terminal back.
+# The shell responds only after it has regained the terminal.
 code() {
   type_line 'echo $? >code'
   wait_until test -s "$dir/code" && cat "$dir/code" || echo 'no prompt'

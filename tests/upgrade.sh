@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Three servers of a released lockd under load, replaced one by one by the lockd on PATH: is anything lost that a client had
-# been told, and how long does nobody get a lock? Beside it the same with servers that start again as what they were.
+# Replaces three servers of a released lockd one by one, under load, with the lockd on PATH. Checks that no acknowledged
+# operation is lost, and measures the longest gap between grants. Plain restarts serve as the baseline.
 #
 #   tests/upgrade.sh RELEASED [TRIALS [GROUPS]]
 #
-# RELEASED: the older lockd, with its lockctl beside it. 5 trials of each kind; the names of the load are spread over GROUPS
-# groups (1). lockd, lockctl and raftsim are on PATH.
+# RELEASED is the older lockd, with its lockctl beside it. There are 5 trials of each kind, and the names of the load
+# are spread over GROUPS groups (1). lockd, lockctl and raftsim are on PATH.
 #
-# Exit status: 0 nothing lost, 1 something was, 2 a history that could not be decided.
+# Exit status: 0 nothing was lost, 1 something was lost, 2 a history was undecided.
 set -euo pipefail
 . "$(dirname "$(readlink -f "$0")")/histories.sh"
 
@@ -48,7 +48,7 @@ stop() {
   wait "${pids[$1]}" 2>/dev/null || :
   pids[$1]=0
 }
-# Whether every server answers and one leads.
+# Succeeds if every server replies as a leader or follower.
 is_whole() { [ "$(lockctl --output json health 2>/dev/null | grep -c '"reachable": *true.*"role": *"\(leader\|follower\)"')" = 3 ]; }
 until_whole() {
   local tries
@@ -61,7 +61,8 @@ until_whole() {
 }
 
 violations=0 undecided=0
-# NAME FROM TO SIGNAL LOCKCTL: the second server ends by that signal, the others by TERM. That lockctl makes the load.
+# NAME FROM TO SIGNAL LOCKCTL: the second server is stopped by SIGNAL and the others by TERM. LOCKCTL generates the
+# load.
 trial() {
   local name=$1 from=$2 to=$3 signal=$4 client=$5 place began code=0 judged lost per_name=()
   rm -rf "$folder"/server*

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# How long histories take to be judged. With PORCUPINE=FOLDER, a checkout of github.com/anishathalye/porcupine, and Go, the
-# same histories are judged by Porcupine, 60 s each at most.
+# Measures how long checking a history takes. With Go and PORCUPINE=FOLDER, a checkout of
+# github.com/anishathalye/porcupine, Porcupine checks the same histories, for at most 60 s each.
 #
 # usage: tests/bench/checker.sh [ROUNDS]
 set -euo pipefail

@@ -1,4 +1,4 @@
-# Local clusters with several groups, for benchmarks that source this. They end with the script.
+# Starts local clusters with several groups for the benchmarks that source this file. They end with the script.
 root=$(cd "$(dirname "$0")/../.." && pwd)
 PATH=${BIN:-$root/build/release}:$PATH
 folder=$(mktemp -d "${TMPDIR:-/tmp}/groups.XXXXXX")
@@ -22,7 +22,7 @@ up() {
 }
 down() { in_cluster "$1" -q dev down && rmdir "$folder/$1"; }
 
-# add_groups NAME COUNT REPLICAS: each is led by the one of its servers that leads the fewest.
+# add_groups NAME COUNT REPLICAS: gives each group to the one of its servers that leads the fewest groups.
 add_groups() {
   local group servers server best
   local -A led=()
@@ -37,7 +37,8 @@ add_groups() {
   done < <(in_cluster "$1" groups --output json | jq -r '"\(.group) \(.servers | join(" "))"')
 }
 
-# load NAME CLIENTS GROUPS: the result as JSON. The names of a load are there once it has begun, and are spread while it warms up.
+# load NAME CLIENTS GROUPS: prints the result as JSON. The names exist once the load has started, and are spread during
+# its warm-up.
 load() {
   local bench tries
   in_cluster "$1" --output result bench --clients "$2" --warmup 2s --secs "${SECS:-3}s" --workload uncontended >"$folder/result" &

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Two builds by turns: this tree's, and that of a COMMIT, or of a folder that holds lockd and lockctl.
+# Compares two builds in alternating runs: this tree's, and that of a COMMIT or of a folder with lockd and lockctl.
 #
-#   tests/bench/compare.sh COMMIT|DIR [ROUNDS]     five rounds of SECS=2 seconds each way; CLIENTS="1 16 64 256"
+#   tests/bench/compare.sh COMMIT|DIR [ROUNDS]     five rounds of SECS=2 seconds per build; CLIENTS="1 16 64 256"
 #
-# Medians of pairs of lock and unlock a second, and of what a pair costs the servers and the clients in processor time. Each
-# build's clients load its own three servers.
+# Prints the medians of lock-unlock pairs per second and of the CPU time per pair on servers and clients. Each build's
+# clients load its own three servers.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 other=${1:?a commit, or a folder with lockd and lockctl} rounds=${2:-5}

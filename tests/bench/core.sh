@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# core.sh: what one proposal costs through three rafts in one thread, without disk and encoding, until all three have committed it;
-# beside etcd's raft in the same shape, run by turns. The median of RUNS=5, in nanoseconds, and etcd's by ours.
-#   PEERS=DIR the folder with etcd/raftbench_test.go (default ../shared/bench); without it or without Go only ours is measured.
+# core.sh: measures one proposal through three Raft instances in one thread, without disk and encoding, until all three
+# have committed it. etcd's raft runs the same benchmark in alternation. Prints the median of RUNS=5 in nanoseconds, and
+# the ratio of etcd's time to ours.
+#   PEERS=DIR the folder with etcd/raftbench_test.go (default ../shared/bench); without it or Go only ours is measured.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 peer=${PEERS:-$root/../shared/bench}/etcd/raftbench_test.go

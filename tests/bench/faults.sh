@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
-# faults.sh: what the same faults cost lockd, and the systems beside it, in one run. Three servers on this machine with
-# RECORDS=1000000 records; seconds until the next lock, or until a server has caught up.
+# faults.sh: measures what the same faults cost lockd and other systems in one run. Three local servers hold
+# RECORDS=1000000 records. Prints the seconds until the next lock, or until a server has caught up.
 #
-#   OLD=DIR     a folder with another lockd and lockctl, measured as "before"
-#   etcd and etcdctl on PATH: measured as well
+#   OLD=DIR   a folder with another lockd and lockctl, measured as "before"
+#   etcd is measured as well if etcd and etcdctl are on PATH
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 PATH=$root/build/release:$PATH
 records=${RECORDS:-1000000}
 dir=$(mktemp -d -t lockd-faults.XXXXXX)
 declare -A pids
-# Ends what this script has started.
+# Kills servers that this script has started.
 stop() { # SERVER...
   for server in "$@"; do
     kill -9 "${pids[$server]}"
@@ -26,7 +26,7 @@ founders=$(address 1),$(address 2),$(address 3)
 export LOCKD_ENDPOINTS=$founders ETCDCTL_API=3 ETCDCTL_ENDPOINTS=$founders
 unset LOCKD_TOKEN LOCKD_SESSION
 
-# Each system: how a server starts, joins, takes a lock, and tells how far it is.
+# Each system defines how a server starts, joins, takes a lock and reports its progress.
 lockd_start() { # SERVER FLAG...
   "$bin/lockd" --data "$dir/$1" --listen "$(address "$1")" "${@:2}" 2>>"$dir/log" &
   pids[$1]=$!
@@ -50,7 +50,7 @@ etcd_start() { # SERVER FLAG...
 }
 etcd_found() { etcd_start "$1"; }
 etcd_join() {
-  # It refuses while a server is new to it.
+  # etcd refuses to add a member while one of its servers has only just connected.
   until_it etcdctl member add "s$1" --peer-urls "$(peer "$1")"
   joining=",s$1=$(peer "$1")"
   etcd_start "$1" --initial-cluster-state existing

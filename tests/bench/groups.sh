@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# What several groups gain on this machine: pairs of lock and unlock a second where names live in one group, by turns with
-# eight. Then the change from one to eight under load, with the longest that a client had to wait for a pair; and
-# what a command under two names takes: of one group, of two, and the same two again.
+# Measures the gain of several groups on this machine: lock-unlock pairs per second with one group and with eight, in
+# alternation. It then measures the change from one to eight groups under load, with the longest latency of a pair, and
+# the time of a command under two names: in one group, in two groups, and the same two again.
 #
-#   tests/bench/groups.sh [ROUNDS]     five rounds of SECS=3 seconds each way; CLIENTS="64 256"; PARTS="speed change names"
+#   tests/bench/groups.sh [ROUNDS]    five rounds of SECS=3 seconds each; CLIENTS="64 256"; PARTS="speed change names"
 set -euo pipefail
 . "$(dirname "$0")/clusters.sh"
 rounds=${1:-5}
@@ -46,7 +46,7 @@ change() {
   down changed
 }
 
-# timed FILE NAMES: notes the microseconds of one command under these names.
+# timed FILE NAMES: records the microseconds of one command under these names.
 timed() {
   local from=${EPOCHREALTIME/[.,]/}
   in_cluster two -q run "$2" -- true

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# What a large state costs: pairs of lock and unlock a second of three servers with a million records and 200,000 locks
-# that are held, by turns with three servers that have none.
+# Measures the cost of a large state: lock-unlock pairs per second of three servers with a million records and 200,000
+# held locks, in alternation with three empty servers.
 #
-#   tests/bench/growth.sh [ROUNDS]     five rounds of SECS=2 seconds each way; CLIENTS="64 256"; RECORDS, HOLDS
+#   tests/bench/growth.sh [ROUNDS]     five rounds of SECS=2 seconds each; CLIENTS="64 256"; RECORDS, HOLDS
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 rounds=${1:-5}

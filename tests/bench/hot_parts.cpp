@@ -1,4 +1,4 @@
-// What the parts cost that every lock goes through, by Google Benchmark. Its flags are taken, such as
+// Microbenchmarks of the hot path of a lock request. Google Benchmark's flags apply, such as
 // --benchmark_filter=apply.
 #include <benchmark/benchmark.h>
 #include <cstdlib>
@@ -23,14 +23,14 @@ lock::Command acquire(lock::SessionId session, std::uint64_t sequence, const std
   return lock::Sequenced{session, lock::Sequence(sequence), lock::Sequence(sequence - 1),
                          lock::Acquire{{{name}}, true, std::nullopt, {}}};
 }
-lock::Command give_back(lock::SessionId session, std::uint64_t sequence) {
+lock::Command release(lock::SessionId session, std::uint64_t sequence) {
   return lock::Sequenced{session, lock::Sequence(sequence), lock::Sequence(sequence - 1),
                          lock::Leave{lock::Sequence(sequence - 1)}};
 }
 
 class Locks {
  public:
-  // With so many that are held all the time.
+  // `held` other locks stay held throughout.
   explicit Locks(std::uint64_t held) : machine_({}, base::kLevelNewest) {
     lock::SessionId holder;
     for (std::uint64_t i = 0; i < held; ++i) {
@@ -40,16 +40,16 @@ class Locks {
     for (std::size_t i = 0; i < kBatch; ++i) clients_.push_back(open());
   }
 
-  // Each client takes its lock, then gives it back.
+  // Each client acquires its lock and then releases it.
   void turn() {
-    std::vector<lock::Command> taken, given;
+    std::vector<lock::Command> acquired, released;
     for (std::size_t i = 0; i < clients_.size(); ++i) {
-      taken.push_back(acquire(clients_[i], sequence_, "job/" + std::to_string(i)));
-      given.push_back(give_back(clients_[i], sequence_ + 1));
+      acquired.push_back(acquire(clients_[i], sequence_, "job/" + std::to_string(i)));
+      released.push_back(release(clients_[i], sequence_ + 1));
     }
     sequence_ += 2;
-    benchmark::DoNotOptimize(machine_.apply(stamp_, taken));
-    benchmark::DoNotOptimize(machine_.apply(stamp_, given));
+    benchmark::DoNotOptimize(machine_.apply(stamp_, acquired));
+    benchmark::DoNotOptimize(machine_.apply(stamp_, released));
   }
 
  private:
@@ -120,7 +120,7 @@ void checksum_a_page(benchmark::State& state) {
 }
 BENCHMARK(checksum_a_page);
 
-// The disk's own time is in the first column, the processor's in the second.
+// The first column includes the disk's time, and the second is CPU time.
 void sync_an_entry(benchmark::State& state) {
   auto folder = (std::filesystem::temp_directory_path() / "hot-parts.XXXXXX").string();
   CHECK(::mkdtemp(folder.data()) != nullptr);

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# http.sh: locks taken and given back a second by HTTP, and by the protocol of lockctl, by turns in one run: three servers on this
-# machine, each client with a connection and a lock of its own. Medians of ROUNDS=3, of SECS=4 each.
+# http.sh: measures lock-unlock pairs per second over HTTP and over lockctl's protocol, in alternation. Three servers
+# run locally, and each client has its own connection and lock. Prints medians of ROUNDS=3 rounds of SECS=4.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 PATH=$root/build/release:$PATH

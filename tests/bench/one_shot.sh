@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# One command under a lock, from the shell's point of view: wall time of each way, interleaved, in one run.
+# Measures the wall time of one locked command from a shell, for several tools interleaved in one run.
 #
-#   tests/bench/one_shot.sh [N]      60 times each unless given; lockd and lockctl of build/release
+#   tests/bench/one_shot.sh [N]     60 times each by default; uses lockd and lockctl of build/release
 #
-# What is not installed is left out. The redis row is a lock as a script has it: SET NX PX, the command, compare and
-# delete by EVAL. Every lock but flock's and redis' is durable on a majority of three before the command starts.
+# Tools that are not installed are skipped. The redis row is a typical scripted lock: SET NX PX, the command, and
+# compare-and-delete by EVAL. Every lock except those of flock and redis is durable on a majority of three before the
+# command starts.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 PATH=$root/build/release:$PATH

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# How fair a crowded pool is: 24 scripts that take any of four names and 8 that want the first of them by its name, each
-# for 100 ms, again and again. Beside it the same scripts with flock(1), which have to try one file after the other.
+# Measures the fairness of a contended pool: 24 scripts take any of four names and 8 request the first by name, each
+# repeatedly for 100 ms. The same scripts then run with flock(1), which has to try one file after the other.
 #
-# usage: tests/bench/pools.sh [SECONDS] with lockctl and lockd in PATH. A row a kind: waits in milliseconds.
+# usage: tests/bench/pools.sh [SECONDS]    lockctl and lockd are in PATH. Each row gives waits in milliseconds.
 set -euo pipefail
 seconds=${1:-30}
 work=$(mktemp -d)

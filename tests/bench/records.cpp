@@ -1,4 +1,4 @@
-// Writes records to a cluster, as many as a large one keeps, and takes locks that stay held for a day.
+// Fills a cluster with many records, and acquires locks that stay held for a day.
 //   records_bench ENDPOINT,… RECORDS [HOLDS]
 #include <algorithm>
 #include <boost/asio/executor_work_guard.hpp>
@@ -14,7 +14,7 @@
 namespace {
 
 constexpr std::size_t kClients = 64;
-constexpr std::size_t kAtOnce = 32;  // of a client: fewer than the answers that a session keeps
+constexpr std::size_t kAtOnce = 32;  // per client; fewer than the replies that a session keeps
 
 struct Progress {
   std::size_t records;

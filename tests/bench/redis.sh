@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Locks that clients of Redis take and give back a second, by `SET NX PX` and the usual script: three servers of
-# `lockd --redis`, by turns with one Redis that syncs its log before it answers. Medians.
+# Measures lock-unlock pairs per second of Redis clients that use `SET NX PX` and the usual script. Three servers of
+# `lockd --redis` alternate with one Redis that syncs its log before it replies. Prints medians.
 #
 #   tests/bench/redis.sh [ROUNDS]     three rounds; CLIENTS="1 16 64 256", SECONDS_EACH=4
 #
-# The last row: 64 clients who all want the same lock.
+# In the last row 64 clients contend for one lock.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 rounds=${1:-3}

@@ -1,7 +1,7 @@
-// How many locks clients of Redis take and give back a second, by `SET NX PX` and the usual script.
+// Measures lock-unlock pairs per second of Redis clients that use `SET NX PX` and the usual script.
 //   redis_pairs ADDRESS,… CLIENTS LOCKS SECONDS
-// A connection each. Where there are fewer locks than clients they contend: who is refused asks again after
-// 20 ms.
+// Each client has one connection. With fewer locks than clients they contend, and a refused client retries
+// after 20 ms.
 #include <boost/asio/connect.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
@@ -23,9 +23,10 @@ using namespace std::chrono_literals;
 constexpr const char* kRelease =
     "if redis.call('get',KEYS[1]) == ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end";
 
-std::string command(const std::vector<std::string>& words) {
-  std::string out = "*" + std::to_string(words.size()) + "\r\n";
-  for (const auto& word : words) out += "$" + std::to_string(word.size()) + "\r\n" + word + "\r\n";
+std::string command(const std::vector<std::string>& arguments) {
+  std::string out = "*" + std::to_string(arguments.size()) + "\r\n";
+  for (const auto& argument : arguments)
+    out += "$" + std::to_string(argument.size()) + "\r\n" + argument + "\r\n";
   return out;
 }
 
@@ -45,14 +46,14 @@ class Client {
     socket_.set_option(tcp::no_delay(true));
     const auto key = "lock:" + std::to_string(number % locks), me = std::to_string(number);
     take_ = command({"SET", key, me, "NX", "PX", "30000"});
-    give_ = command({"EVAL", kRelease, "1", key, me});
+    release_ = command({"EVAL", kRelease, "1", key, me});
   }
 
   void take() {
     if (Clock::now() >= until_) return;
-    ask(take_, [this](const std::string& answer) {
-      if (answer == "+OK") return give();
-      if (answer != "$-1") fail("a lock was answered " + answer);
+    send(take_, [this](const std::string& reply) {
+      if (reply == "+OK") return release();
+      if (reply != "$-1") fail("a lock was answered " + reply);
       pause_.expires_after(20ms);
       pause_.async_wait([this](const boost::system::error_code&) { take(); });
     });
@@ -60,16 +61,16 @@ class Client {
   std::size_t pairs() const { return pairs_; }
 
  private:
-  void give() {
-    ask(give_, [this](const std::string& answer) {
-      if (answer != ":1") fail("a release was answered " + answer);
+  void release() {
+    send(release_, [this](const std::string& reply) {
+      if (reply != ":1") fail("a release was answered " + reply);
       ++pairs_;
       take();
     });
   }
 
   template <class Then>
-  void ask(const std::string& what, Then then) {
+  void send(const std::string& what, Then then) {
     boost::asio::async_write(socket_, boost::asio::buffer(what),
                              [](const boost::system::error_code& error, std::size_t) {
                                if (error) fail(error.message());
@@ -77,33 +78,34 @@ class Client {
     boost::asio::async_read_until(socket_, boost::asio::dynamic_buffer(input_), "\r\n",
                                   [this, then](const boost::system::error_code& error, std::size_t bytes) {
                                     if (error) fail(error.message());
-                                    const auto answer = input_.substr(0, bytes - 2);
+                                    const auto reply = input_.substr(0, bytes - 2);
                                     input_.erase(0, bytes);
-                                    then(answer);
+                                    then(reply);
                                   });
   }
 
   tcp::socket socket_;
   boost::asio::steady_timer pause_;
   Clock::time_point until_;
-  std::string take_, give_, input_;
+  std::string take_, release_, input_;
   std::size_t pairs_ = 0;
 };
 
 }  // namespace
 
-int main(int count, char** words) {
+int main(int count, char** arguments) {
   if (count != 5) fail("redis_pairs ADDRESS,… CLIENTS LOCKS SECONDS");
   std::vector<std::string> addresses{""};
-  for (const char* c = words[1]; *c != '\0'; ++c) {
+  for (const char* c = arguments[1]; *c != '\0'; ++c) {
     if (*c == ',') {
       addresses.emplace_back();
     } else {
       addresses.back() += *c;
     }
   }
-  const auto clients = std::strtoul(words[2], nullptr, 10), locks = std::strtoul(words[3], nullptr, 10);
-  const auto seconds = std::strtod(words[4], nullptr);
+  const auto clients = std::strtoul(arguments[2], nullptr, 10),
+             locks = std::strtoul(arguments[3], nullptr, 10);
+  const auto seconds = std::strtod(arguments[4], nullptr);
   if (clients == 0 || locks == 0 || !(seconds > 0)) fail("clients, locks and seconds are more than 0");
   boost::asio::io_context io;
   const auto until =

@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
-# Pairs of lock and unlock a second by the number of servers, where each has a core of its own. That takes the simulator. What a
-# message costs its servers is measured first, on three real ones: processor time against what each has received, by least
-# squares of the relative error.
+# Simulates lock-unlock pairs per second by the number of servers, each with its own core. The cost of a message is
+# first measured on three real servers, by fitting CPU time to received traffic with least squares of the relative
+# error.
 #
-#   tests/bench/scale.sh [PICTURE.svg]     SERVERS="3 5 10 20 50 100", with ten clients for each
+#   tests/bench/scale.sh [PICTURE.svg]     SERVERS="3 5 10 20 50 100", with ten clients per server
 set -euo pipefail
 . "$(dirname "$0")/clusters.sh"
 picture=${1:-$root/build/scale.svg}
 
-# A line for each server: microseconds of processor time, requests of clients, messages of servers, their KiB.
+# Prints one line per server: CPU microseconds, client requests, peer messages and their KiB.
 counters() {
   in_cluster "$1" --output json dev status | jq -r '"\(.pid) \(.endpoint)"' | while read -r pid endpoint; do
     awk '{ ns += $1 } END { printf "%.0f ", ns / 1000 }' /proc/"$pid"/task/*/schedstat
@@ -40,7 +40,8 @@ read -r request message kib off < <(awk '
 printf 'a request costs %d ns, a message of a server %d ns, and each KiB of it %d ns; off by %d %% (root mean square)\n' \
   "$request" "$message" "$kib" "$off"
 
-# simulate SERVERS CLIENTS GROUPS: pairs a second, the median of three seeds. Leaders have spread when the clients begin.
+# simulate SERVERS CLIENTS GROUPS: prints pairs per second, the median of three seeds. The clients start after the
+# leaders have spread.
 simulate() {
   local seed groups=''
   [ "$3" = 1 ] || groups=", \"groups\": {\"spread\": $3, \"replicas\": 3}"

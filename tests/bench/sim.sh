@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# sim.sh: what a simulated world costs on one core: events a second (an event is one taken from the queue) and simulated
-# node-hours per CPU-second, for 3 and 5 servers, both stores, with every check and with none.
-#   sim.sh [SEEDS] [REPEATS]    medians of so many repeats (3), each over so many seeds (10)
+# sim.sh: measures the simulator on one core: events per second (taken from the queue) and simulated node-hours per
+# CPU-second, for 3 and 5 servers, both stores, and with all checks or none.
+#   sim.sh [SEEDS] [REPEATS]     medians of REPEATS (3) runs of SEEDS (10) seeds
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 seeds=${1:-10}

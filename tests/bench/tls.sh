@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# What certificates cost: two clusters of three, one plain and one with TLS and a client's certificate, by turns.
+# Measures the cost of TLS with two alternating clusters of three: one plain, one with TLS and a client certificate.
 #
-#   tests/bench/tls.sh [N [ROUNDS]]  60 single commands and 5 loads of SECS=4 seconds each way; CLIENTS="64 256"
+#   tests/bench/tls.sh [N [ROUNDS]]     60 single commands and 5 loads of SECS=4 seconds each; CLIENTS="64 256"
 #
-# lockd and lockctl of build/release, or of BIN=DIR. The load's figures are pairs of lock and unlock a second.
+# Uses lockd and lockctl of build/release, or of BIN=DIR. Loads are measured in lock-unlock pairs per second.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 PATH=${BIN:-$root/build/release}:$PATH
@@ -45,7 +45,7 @@ start_cluster plain
 start_cluster tls --cert 127.0.0.1.crt --key 127.0.0.1.key --ca ca.crt
 
 median() { sort -n "$1" | awk '{ v[NR] = $1 } END { print (NR % 2) ? v[(NR + 1) / 2] : (v[NR / 2] + v[NR / 2 + 1]) / 2 }'; }
-# WHAT UNIT DIVISOR: of files WHAT.plain and WHAT.tls
+# WHAT UNIT DIVISOR: prints one row from the files WHAT.plain and WHAT.tls.
 row() {
   awk -v what="$1" -v unit="$2" -v by="$3" -v plain="$(median "$1.plain")" -v tls="$(median "$1.tls")" \
     'BEGIN { printf "%-22s %9.2f %9.2f %-8s  %.2f, %+.2f\n", what, plain / by, tls / by, unit, tls / plain, (tls - plain) / by }'

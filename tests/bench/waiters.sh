@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# waiters.sh: CLIENTS=10000 clients of one process, a connection each, wait for one outcome in a cluster of three on this machine:
-# for a status by any server, for a once by the leader. Milliseconds from the sending of the outcome until the first, the middle
-# and the last client had it; the median of ROUNDS=5.
+# waiters.sh: CLIENTS=10000 clients of one process, each with a connection, wait for one outcome in a local cluster of
+# three: for a status on any server, and for a once on the leader. Prints the milliseconds from sending the outcome
+# until the first, the middle and the last client has it, as the median of ROUNDS=5.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 PATH=$root/build/release:$PATH

@@ -31,12 +31,12 @@ class CertifiedCluster : public testing::Test {
     issue("alice", {.name = "alice", .alternatives = "", .usage = "clientAuth"});
   }
 
-  testing_net::Wish with_both_usages(const std::string& name) const {
+  testing_net::CertificateSpec with_both_usages(const std::string& name) const {
     return {.name = name, .alternatives = "IP:" + host_, .usage = "serverAuth,clientAuth"};
   }
   std::string file(const std::string& name) const { return folder_ + "/" + name; }
-  void issue(const std::string& name, const testing_net::Wish& wish) {
-    testing_net::write_files(file(name), authority_.issue(wish), authority_.certificate());
+  void issue(const std::string& name, const testing_net::CertificateSpec& spec) {
+    testing_net::write_files(file(name), ca_.issue(spec), ca_.certificate());
   }
   Arguments flags_of(const std::string& name) const {
     return {"--cert", file(name + ".crt"), "--key", file(name + ".key"), "--ca", file(name + ".ca")};
@@ -76,7 +76,7 @@ class CertifiedCluster : public testing::Test {
 
   const std::string host_ = testing_net::own_loopback_address();
   const std::string folder_ = world::folder() + "/" + world::fresh_name();
-  const testing_net::Authority authority_{"authority"};
+  const testing_net::Authority ca_{"authority"};
   std::map<int, std::unique_ptr<lockd_test::Program>> servers_;
 };
 

@@ -1,4 +1,4 @@
-// One of three servers was bootstrapped alone by mistake: two clusters behind one list of endpoints.
+// One of three servers was bootstrapped alone by mistake, so one list of endpoints names two clusters.
 #include <filesystem>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -21,10 +21,10 @@ class TwoClusters : public testing::Test {
     return {"--data", data(server), "--listen", at(server), "--bootstrap", members};
   }
   static std::string data(int server) { return world::folder() + "/two-clusters-" + std::to_string(server); }
-  world::Outcome ctl(const std::string& endpoints, std::vector<std::string> words,
+  world::Outcome ctl(const std::string& endpoints, std::vector<std::string> arguments,
                      const world::Environment& environment = {}) {
-    words.insert(words.begin(), {world::lockctl(), "--endpoints", endpoints});
-    return world::Running(words, environment, world::folder()).wait();
+    arguments.insert(arguments.begin(), {world::lockctl(), "--endpoints", endpoints});
+    return world::Running(arguments, environment, world::folder()).wait();
   }
   ~TwoClusters() override {
     for (const int server : {1, 2, 3, 4}) std::filesystem::remove_all(data(server));
@@ -44,14 +44,14 @@ TEST_F(TwoClusters, AreShownApartAndNeverGrantOneLockTwice) {
   EXPECT_THAT(health.err, HasSubstr(at(1) + ", " + at(2) + " to "));
 
   int grants = 0;
-  // Each begins at a random endpoint: there is no note of a leader.
+  // No leader is cached, so each command starts at a random endpoint.
   for (int i = 0; i < 20; ++i) {
     const auto end = ctl(all_, {"acquire", "-n", "-t", "1h", "x"}, {{"XDG_CACHE_HOME", "/dev/null"}});
     grants += end.code == 0 ? 1 : 0;
     EXPECT_TRUE(end.code == 0 || end.code == 124) << end.code << end.err;
   }
   EXPECT_EQ(grants, 1);
-  // Neither names the other as a member.
+  // Neither server lists the other as a member.
   Program four{starting(4, at(4))};
   ASSERT_TRUE(four.says("leader of term")) << four.output();
   const auto none = ctl(at(3) + "," + at(4), {"acquire", "-n", "y"});

@@ -1,4 +1,4 @@
-// lockctl and lockd in a network of their own, whose name servers are this test's.
+// Tests lockctl and lockd in their own network namespace, with name servers that the test provides.
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
@@ -24,7 +24,7 @@ using namespace std::chrono_literals;
 using lockd_test::Program;
 
 constexpr int kNotAllowed = 77;
-// getaddrinfo(3) waits so long for a name server that says nothing; nothing here takes half of that.
+// getaddrinfo(3) waits 30 s for a silent name server. No test here may take half of that.
 const std::string kSlowOptions = "options timeout:30 attempts:1\n";
 constexpr auto kPrompt = 15s;
 
@@ -53,7 +53,7 @@ bool enter_own_network(const std::string& resolv_conf) {
          ::mount(file.c_str(), "/etc/resolv.conf", nullptr, MS_BIND, nullptr) == 0;
 }
 
-// Runs `test` in a child, so that this process stays where it is.
+// Runs `test` in a child, so that this process keeps its namespaces.
 void in_own_network(const std::string& resolv_conf, const std::function<void()>& test) {
   world::folder();
   const pid_t child = ::fork();
@@ -73,7 +73,7 @@ void in_own_network(const std::string& resolv_conf, const std::function<void()>&
   EXPECT_EQ(status, 0);
 }
 
-// 127.0.0.53 answers; 127.0.0.54 never does, nor does the former about slow.test.
+// 127.0.0.53 replies to everything except slow.test. 127.0.0.54 never replies.
 class Servers {
  public:
   Servers() : answering_(io_, "127.0.0.53", 53), silent_(io_, "127.0.0.54", 53) {
@@ -107,9 +107,9 @@ class Stopwatch {
   std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
 };
 
-world::Outcome run_lockctl(std::vector<std::string> words) {
-  words.insert(words.begin(), world::lockctl());
-  return world::Running(words, {}, world::folder()).wait();
+world::Outcome run_lockctl(std::vector<std::string> arguments) {
+  arguments.insert(arguments.begin(), world::lockctl());
+  return world::Running(arguments, {}, world::folder()).wait();
 }
 
 TEST(NamesOfServers, WithoutAnAnswerDoNotHoldLockctlUp) {

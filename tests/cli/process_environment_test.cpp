@@ -1,4 +1,4 @@
-// lockctl where a process inherits or lacks something: ignored signals, closed files, no /proc.
+// Tests lockctl in unusual process environments: ignored signals, closed descriptors and no /proc.
 #include <csignal>
 #include <filesystem>
 #include <fstream>
@@ -14,10 +14,10 @@ using namespace std::chrono_literals;
 using world::ctl;
 using world::eventually;
 
-// lockctl's words as a shell writes them.
-std::string shell_words(const std::vector<std::string>& words) {
+// Quotes lockctl's arguments for a shell.
+std::string shell_words(const std::vector<std::string>& arguments) {
   std::string line;
-  for (const auto& word : words) line += (line.empty() ? "'" : " '") + word + "'";
+  for (const auto& argument : arguments) line += (line.empty() ? "'" : " '") + argument + "'";
   return line;
 }
 
@@ -31,7 +31,7 @@ world::Outcome by_shell(const std::string& script) {
   return world::Running({"sh", "-c", script}, {}, world::folder()).wait();
 }
 
-TEST(Surroundings, AParentThatIgnoresItsChildren) {
+TEST(ProcessEnvironment, AParentThatIgnoresItsChildren) {
   const std::string ignored = "exec env --ignore-signal=CHLD ";
   EXPECT_EQ(by_shell(ignored + run_line("exit 4")).code, 4);
   const auto while_pid =
@@ -39,10 +39,10 @@ TEST(Surroundings, AParentThatIgnoresItsChildren) {
   EXPECT_EQ(by_shell(ignored + shell_words(while_pid)).code, 0);
 }
 
-TEST(Surroundings, AClosedStandardErrorIsNobodyElses) {
+TEST(ProcessEnvironment, AClosedStandardErrorIsNotReused) {
   const auto name = world::fresh_name();
   const auto token = world::acquired(name);
-  // What lockctl says while it waits must not reach its guard.
+  // The messages that lockctl prints while it waits must not reach its guard.
   const auto waits = world::ctl_words({"run", "-v", name, "--", "sh", "-c", "exit 4"});
   world::Running waiter({"sh", "-c", "exec " + shell_words(waits) + " 2>&-"}, {}, world::folder());
   ASSERT_TRUE(world::waits(name));
@@ -51,7 +51,7 @@ TEST(Surroundings, AClosedStandardErrorIsNobodyElses) {
   EXPECT_EQ(by_shell("exec " + run_line("test -e /proc/self/fd/2") + " 2>&-").code, 1);
 }
 
-TEST(Surroundings, AClosedStandardOutputIsNoFaultOfAJob) {
+TEST(ProcessEnvironment, AClosedStandardOutputIsNoFaultOfAJob) {
   const auto name = world::fresh_name();
   const auto once = shell_words(world::ctl_words({"once", name, "--", "echo", "done"}));
   const auto first = by_shell("exec " + once + " >&-");
@@ -59,7 +59,7 @@ TEST(Surroundings, AClosedStandardOutputIsNoFaultOfAJob) {
   EXPECT_EQ(by_shell("exec " + once).out, "done\n");
 }
 
-TEST(Surroundings, AReaderOfItsMessagesThatIsGoneChangesNothing) {
+TEST(ProcessEnvironment, AReaderOfItsMessagesThatIsGoneChangesNothing) {
   const auto leaves_something = run_line("setsid sleep 300 & exit 4");
   const auto end = world::Running({"bash", "-c", "exec 3> >(:); wait $!; exec " + leaves_something + " 2>&3"},
                                   {}, world::folder())
@@ -67,9 +67,9 @@ TEST(Surroundings, AReaderOfItsMessagesThatIsGoneChangesNothing) {
   EXPECT_EQ(end.code, 4);
 }
 
-class PassedOn : public ::testing::TestWithParam<int> {};
+class ForwardedSignal : public ::testing::TestWithParam<int> {};
 
-TEST_P(PassedOn, ReachesTheCommandAlone) {
+TEST_P(ForwardedSignal, ReachesTheCommandAlone) {
   const auto ready = world::folder() + "/passed." + std::to_string(GetParam());
   const auto number = std::to_string(GetParam());
   world::Running running({"sh", "-c",
@@ -81,11 +81,11 @@ TEST_P(PassedOn, ReachesTheCommandAlone) {
   EXPECT_EQ(running.wait().code, 5);
 }
 
-INSTANTIATE_TEST_SUITE_P(Signals, PassedOn,
+INSTANTIATE_TEST_SUITE_P(Signals, ForwardedSignal,
                          ::testing::Values(SIGHUP, SIGINT, SIGTERM, SIGALRM, SIGPWR, SIGRTMIN + 3),
                          [](const auto& signal) { return std::to_string(signal.param); });
 
-TEST(Surroundings, TermEndsAStoppedCommand) {
+TEST(ProcessEnvironment, TermEndsAStoppedCommand) {
   const auto file = world::folder() + "/stopped.pid";
   world::Running running({"sh", "-c", "exec " + run_line("echo $$ > " + file + "; kill -STOP $$; exit 3")},
                          {}, world::folder());
@@ -96,8 +96,8 @@ TEST(Surroundings, TermEndsAStoppedCommand) {
   EXPECT_EQ(running.wait().code, 128 + SIGTERM);
 }
 
-// `kill 0` reaches the command at once, and must not come back to it by way of lockctl.
-TEST(Surroundings, ACommandThatSignalsItsGroupIsSignalledOnce) {
+// `kill 0` reaches the command directly, and lockctl must not forward it a second time.
+TEST(ProcessEnvironment, ACommandThatSignalsItsGroupIsSignalledOnce) {
   const auto file = world::folder() + "/group.signals";
   const auto sent = world::folder() + "/group.sent";
   const auto script = "trap \"echo 1 >> " + file + "\" USR1; trap \"exit 6\" USR2; kill -USR1 0; echo 1 > " +
@@ -115,7 +115,7 @@ bool may_mount() {
   return ::geteuid() == 0 && by_shell("unshare -m true").code == 0;
 }
 
-TEST(Surroundings, WithoutProcRootStillEndsWhatIsLeftBehind) {
+TEST(ProcessEnvironment, WithoutProcRootStillEndsWhatIsLeftBehind) {
   if (!may_mount()) GTEST_SKIP() << "this user may not mount here";
   const auto file = world::folder() + "/no-proc.pid";
   const auto end = by_shell("unshare -m sh -c \"mount -t tmpfs none /proc && exec " +
@@ -125,7 +125,7 @@ TEST(Surroundings, WithoutProcRootStillEndsWhatIsLeftBehind) {
   EXPECT_TRUE(world::dead(world::pid_in(file)));
 }
 
-TEST(Surroundings, WithoutProcOthersAreToldWhatTheyRisk) {
+TEST(ProcessEnvironment, WithoutProcOtherUsersAreWarned) {
   if (!may_mount()) GTEST_SKIP() << "this user may not mount here";
   const auto as_nobody = [](const std::string& command) {
     return by_shell(
@@ -138,8 +138,8 @@ TEST(Surroundings, WithoutProcOthersAreToldWhatTheyRisk) {
   EXPECT_EQ(as_nobody(run_line("exit 4", {"--allow-leftovers"})).code, 4);
 }
 
-// A process in a frozen control group sleeps uninterruptibly, as one that waits for a dead server of files.
-TEST(Surroundings, WaitsInPeaceForWhatTheKernelDoesNotEnd) {
+// A process in a frozen cgroup sleeps uninterruptibly, like one that waits for a dead file server.
+TEST(ProcessEnvironment, WaitsIdlyForAnUninterruptibleProcess) {
   const std::filesystem::path group = "/sys/fs/cgroup/freezer/lockctl-test-" + std::to_string(::getpid());
   std::error_code none;
   if (!std::filesystem::create_directory(group, none)) GTEST_SKIP() << group << ": " << none.message();

@@ -8,7 +8,7 @@
 
 namespace lockd_test {
 
-// The data that a release wrote for tests/released, unpacked into a folder for this purpose.
+// Unpacks the data that a release wrote for tests/released into a folder named after `purpose`.
 std::filesystem::path recorded(const std::string& release, const std::string& purpose);
 
 // Returns the folder into which `./dev released VERSION` puts lockd, lockctl and raftsim. If one is missing,

@@ -1,4 +1,4 @@
-// What `lockctl status --output json` says of a name, for tests that look into it.
+// Helpers that parse the output of `lockctl status --output json`.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -10,7 +10,7 @@ namespace world {
 inline nlohmann::json status(const std::string& name) {
   return nlohmann::json::parse(ctl({"status", name, "--output", "json"}).out);
 }
-// Waits until so many requests wait for the name.
+// Waits until `count` requests wait for the name.
 inline bool waits(const std::string& name, int count = 1) {
   return eventually([&] { return status(name)["waiters"] == count; });
 }

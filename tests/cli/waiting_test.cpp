@@ -1,4 +1,4 @@
-// Who waits for a lock is told for whom: while it waits, and when it was in vain.
+// Tests that a waiting client reports what blocks it, during the wait and after a timeout.
 #include <csignal>
 #include <gtest/gtest.h>
 
@@ -10,7 +10,7 @@ using namespace std::chrono_literals;
 using world::ctl;
 using world::eventually;
 
-// Holds a lock for as long as it lives; its note has a terminal's command in it.
+// Holds a lock for its lifetime. Its note contains a terminal escape sequence.
 struct Holder {
   explicit Holder(const std::string& name, const std::string& note = "moving \x1b[2Jhouse")
       : running(world::ctl_words({"run", "--note", note, name, "--", "sleep", "300"}), {}, world::folder()) {
@@ -27,7 +27,7 @@ std::size_t count(const std::string& text, const std::string& what) {
   return times;
 }
 
-TEST(WaitingIsTold, WhoWasInTheWayWhenTheTimeIsOver) {
+TEST(WaitingReport, NamesTheBlockerAfterATimeout) {
   const auto name = world::fresh_name();
   const Holder holder(name);
   const std::vector<std::vector<std::string>> callers = {
@@ -39,24 +39,25 @@ TEST(WaitingIsTold, WhoWasInTheWayWhenTheTimeIsOver) {
       {"once", "-w", "200ms", name, "--", "true"},
       {"once", "-n", name, "--", "true"},
   };
-  for (const auto& words : callers) {
-    const auto end = ctl(words);
-    EXPECT_EQ(end.out, "") << words[0] << words[1];
+  for (const auto& arguments : callers) {
+    const auto end = ctl(arguments);
+    EXPECT_EQ(end.out, "") << arguments[0] << arguments[1];
     EXPECT_NE(end.err.find(" was not acquired"), std::string::npos) << end.err;
-    EXPECT_NE(end.err.find(": held for "), std::string::npos) << words[0] << words[1] << ": " << end.err;
-    EXPECT_NE(end.err.find(kNote), std::string::npos) << words[0] << words[1] << ": " << end.err;
+    EXPECT_NE(end.err.find(": held for "), std::string::npos)
+        << arguments[0] << arguments[1] << ": " << end.err;
+    EXPECT_NE(end.err.find(kNote), std::string::npos) << arguments[0] << arguments[1] << ": " << end.err;
   }
 }
 
-TEST(WaitingIsTold, NothingWithQ) {
+TEST(WaitingReport, IsSuppressedByQuiet) {
   const auto name = world::fresh_name();
   const Holder holder(name);
   EXPECT_EQ(ctl({"-q", "run", "-w", "5s", name, "--", "true"}).err, "");
   EXPECT_EQ(ctl({"-q", "run", "-n", name, "--", "true"}).err, "");
 }
 
-// Where lines stay: one after a few seconds, and one when something has changed.
-TEST(WaitingIsTold, RarelyWhereItIsKept) {
+// Without a terminal, one line is printed after a few seconds and another after a change.
+TEST(WaitingReport, IsRareWithoutATerminal) {
   const auto name = world::fresh_name();
   const Holder holder(name);
   world::Running next(world::ctl_words({"run", name, "--", "sleep", "300"}), {}, world::folder());
@@ -72,8 +73,7 @@ TEST(WaitingIsTold, RarelyWhereItIsKept) {
   EXPECT_EQ(last.out(), "");
 }
 
-// Of several names: which.
-TEST(WaitingIsTold, WhichOfSeveralNamesIsHeld) {
+TEST(WaitingReport, NamesTheHeldOneOfSeveralNames) {
   const auto free = world::fresh_name(), held = world::fresh_name();
   const Holder holder(held);
   const auto end = ctl({"run", "-w", "200ms", free + "," + held, "--", "true"});

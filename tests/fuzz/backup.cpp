@@ -1,5 +1,5 @@
-// A backup that is cut anywhere gives the parts that the whole one gives, and what is accepted is written to
-// the same bytes. The first byte says how it is cut.
+// A backup that is read in chunks must give the same parts as the whole, and accepted input must be written
+// back to the same bytes. The first byte sets the chunk size.
 #include "core/state/snapshot/backup.hpp"
 
 #include <algorithm>
@@ -10,14 +10,14 @@ namespace fuzz {
 namespace {
 
 struct Content {
-  std::string written;  // anew
+  std::string written;  // the parts, encoded again
   std::string error;
   bool operator==(const Content&) const = default;
 };
 
-std::string write_anew(wire::BackupWriter& writer, const wire::BackupReader::Part& part) {
+std::string encode_part(wire::BackupWriter& writer, const wire::BackupReader::Part& part) {
   if (const auto* head = base::get_if<wire::BackupHead>(&part)) return writer.begin(*head);
-  if (const auto* piece = base::get_if<base::Bytes>(&part)) return writer.piece(piece->view());
+  if (const auto* bytes = base::get_if<base::Bytes>(&part)) return writer.piece(bytes->view());
   return writer.end();
 }
 
@@ -32,7 +32,7 @@ Content read_backup(std::string_view file, std::size_t chunk) {
       const auto part = reader.next();
       if (!part.ok()) return {content.written, part.error()};
       if (!part.value()) break;
-      content.written += write_anew(writer, *part.value());
+      content.written += encode_part(writer, *part.value());
     }
   }
   if (const auto whole = reader.finish(); !whole) content.error = whole.error();

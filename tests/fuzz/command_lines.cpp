@@ -1,4 +1,4 @@
-// The command lines of lockd and lockctl, and lockd's configuration file. Nothing is carried out.
+// Fuzzes the command lines of lockd and lockctl, and lockd's configuration file. No command is executed.
 #include <cstdio>
 
 #include "cli/lockctl/args/command_line.hpp"

@@ -1,5 +1,5 @@
-// What follows a full fragment frame. The message that FrameReader returns begins with the fragment's
-// payload.
+// Fuzzes the bytes after a full fragment frame. The message that FrameReader returns begins with the
+// fragment's payload.
 #include "core/wire/frame.hpp"
 #include "tests/fuzz/targets.hpp"
 

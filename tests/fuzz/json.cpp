@@ -1,4 +1,4 @@
-// JSON, and what travels in it: transactions and base64.
+// Fuzzes JSON and the formats within it: transactions and base64.
 #include <nlohmann/json.hpp>
 
 #include "core/json/parse.hpp"

@@ -1,4 +1,4 @@
-// What is wrong with the files of a certificate is said in one line, and changed ones are taken over whole.
+// Tests that invalid credential files get a one-line error, and that changed files are reloaded together.
 #include <filesystem>
 #include <gtest/gtest.h>
 #include <openssl/ssl.h>
@@ -15,7 +15,7 @@ namespace {
 using namespace std::chrono_literals;
 using net::Credentials;
 
-const Wish kServer{.name = "lock1", .alternatives = "DNS:lock1.example", .usage = "serverAuth"};
+const CertificateSpec kServer{.name = "lock1", .alternatives = "DNS:lock1.example", .usage = "serverAuth"};
 
 class CredentialFiles : public testing::Test {
  protected:
@@ -23,14 +23,13 @@ class CredentialFiles : public testing::Test {
     const auto loaded = Credentials::load(files, role);
     return loaded ? "" : loaded.error();
   }
-  std::string problem(const Wish& wish) {
-    return problem(write_files(folder_ / "wish", authority_.issue(wish), authority_.certificate()));
+  std::string problem(const CertificateSpec& spec) {
+    return problem(write_files(folder_ / "wish", ca_.issue(spec), ca_.certificate()));
   }
 
   TemporaryFolder folder_;
-  Authority authority_{"authority"};
-  net::CredentialFiles good_ =
-      write_files(folder_ / "good", authority_.issue(kServer), authority_.certificate());
+  Authority ca_{"authority"};
+  net::CredentialFiles good_ = write_files(folder_ / "good", ca_.issue(kServer), ca_.certificate());
 };
 
 #define EXPECT_SAYS(text, part) EXPECT_NE((text).find(part), std::string::npos) << (text)
@@ -63,9 +62,9 @@ TEST_F(CredentialFiles, AreTakenAsWindowsSavesThem) {
 
 TEST_F(CredentialFiles, MayHaveKeysOfAnyUsualKind) {
   for (const auto* kind : {"P-521", "ED25519", "ED448", "RSA"}) {
-    auto wish = kServer;
-    wish.key = kind;
-    EXPECT_EQ(problem(wish), "") << kind;
+    auto spec = kServer;
+    spec.key = kind;
+    EXPECT_EQ(problem(spec), "") << kind;
   }
 }
 
@@ -79,32 +78,32 @@ TEST_F(CredentialFiles, AreNamedWhereTheyWantAPassphrase) {
 
 TEST_F(CredentialFiles, OfTwoCertificatesAreRefused) {
   auto files = good_;
-  files.key = write_files(folder_ / "other", authority_.issue(kServer), "").key;
+  files.key = write_files(folder_ / "other", ca_.issue(kServer), "").key;
   EXPECT_SAYS(problem(files), "it is the key of another certificate than");
 }
 
 TEST_F(CredentialFiles, AreRefusedOutOfTheirTime) {
-  auto wish = kServer;
-  wish.ends = -1min;
-  EXPECT_SAYS(problem(wish), "the certificate has expired");
-  wish = kServer;
-  wish.begins = 1h;
-  EXPECT_SAYS(problem(wish), "the certificate is not valid yet");
+  auto spec = kServer;
+  spec.ends = -1min;
+  EXPECT_SAYS(problem(spec), "the certificate has expired");
+  spec = kServer;
+  spec.begins = 1h;
+  EXPECT_SAYS(problem(spec), "the certificate is not valid yet");
 }
 
 TEST_F(CredentialFiles, OfAClientMakeNoServer) {
-  auto wish = kServer;
+  auto spec = kServer;
   for (const auto* usage : {"clientAuth", ""}) {
-    wish.usage = usage;
-    EXPECT_SAYS(problem(wish), "this certificate is not for servers");
+    spec.usage = usage;
+    EXPECT_SAYS(problem(spec), "this certificate is not for servers");
   }
 }
 
-TEST_F(CredentialFiles, NobodyVouchesForAreRefused) {
+TEST_F(CredentialFiles, WithoutATrustedCaAreRefused) {
   const Authority other("other");
   write_file(good_.authorities, other.certificate());
   EXPECT_SAYS(problem(good_), "vouches for it");
-  write_file(good_.authorities, other.certificate() + authority_.certificate());
+  write_file(good_.authorities, other.certificate() + ca_.certificate());
   EXPECT_EQ(problem(good_), "");
 }
 
@@ -115,7 +114,7 @@ TEST_F(CredentialFiles, WhoseKeyOthersCanReadAreWarnedOf) {
   EXPECT_SAYS(Credentials::load(good_, Credentials::Role::server).value()->warning(), "chmod 600");
 }
 
-// A zone is this machine's own word, and in no certificate.
+// A zone is local to one machine, so no certificate contains it.
 TEST_F(CredentialFiles, ExpectTheHostThatIsDialledWhateverItsZone) {
   const auto client = Credentials::load(good_, Credentials::Role::client).value();
   const auto expected = [&](const std::string& host) {
@@ -129,7 +128,7 @@ TEST_F(CredentialFiles, ExpectTheHostThatIsDialledWhateverItsZone) {
   EXPECT_EQ(expected("fe80::1%eth0"), expected("fe80::1"));
 }
 
-TEST_F(CredentialFiles, TellWhenTheyEnd) {
+TEST_F(CredentialFiles, ReportTheirExpiry) {
   const auto expiries = Credentials::load(good_, Credentials::Role::server).value()->expiries();
   ASSERT_EQ(expiries.size(), 2u);
   EXPECT_EQ(expiries[0].name, "lock1");
@@ -139,31 +138,31 @@ TEST_F(CredentialFiles, TellWhenTheyEnd) {
   EXPECT_TRUE(expiries[1].is_authority);
 }
 
-TEST_F(CredentialFiles, ThatChangeAreTakenOverOnceTheyBelongTogether) {
+TEST_F(CredentialFiles, AreReloadedOnceTheyMatch) {
   const auto source = net::CredentialSource::open(good_, Credentials::Role::server).value();
-  const auto former = source->current();
+  const auto previous = source->current();
   EXPECT_FALSE(source->refresh());
-  const auto next = authority_.issue(kServer);
+  const auto next = ca_.issue(kServer);
   write_file(good_.certificate, next.certificate);
   EXPECT_FALSE(source->refresh()) << "the key may be about to follow";
-  EXPECT_EQ(source->current(), former);
+  EXPECT_EQ(source->current(), previous);
   write_file(good_.key, next.key);
   const auto changed = source->refresh();
   ASSERT_TRUE(changed);
   EXPECT_TRUE(changed->ok());
-  EXPECT_NE(source->current(), former);
+  EXPECT_NE(source->current(), previous);
 }
 
-TEST_F(CredentialFiles, ThatStayWrongAreSaidOnceAndTheFormerOnesStay) {
+TEST_F(CredentialFiles, ThatStayInvalidAreReportedOnceAndNotLoaded) {
   const auto source = net::CredentialSource::open(good_, Credentials::Role::server).value();
-  const auto former = source->current();
+  const auto previous = source->current();
   write_file(good_.certificate, "half");
   EXPECT_FALSE(source->refresh());
   const auto wrong = source->refresh();
   ASSERT_TRUE(wrong);
   EXPECT_SAYS(wrong->error(), "holds no certificate");
   EXPECT_FALSE(source->refresh());
-  EXPECT_EQ(source->current(), former);
+  EXPECT_EQ(source->current(), previous);
 }
 
 }  // namespace

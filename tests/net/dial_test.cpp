@@ -18,16 +18,16 @@ using boost::asio::ip::tcp;
 using testing_net::NameServer;
 using namespace std::chrono_literals;
 
-// No test waits for one of these to pass.
-constexpr Dial::Patience kPatient{.lookup = testing_net::kPatience, .address = testing_net::kPatience};
+// No test waits for these timeouts to expire.
+constexpr Dial::Patience kLongTimeouts{.lookup = testing_net::kPatience, .address = testing_net::kPatience};
 
-// Addresses that no other test program has: 0, the name server's, to 2.
+// Returns one of three addresses that no other test program uses. Number 0 is the name server's.
 std::string own_address(unsigned number) {
   const auto address = boost::asio::ip::make_address_v4(testing_net::own_loopback_address()).to_uint();
   return boost::asio::ip::address_v4(address + (number << 22)).to_string();
 }
 
-// Takes connections in, up to a point.
+// Accepts connections up to the listen backlog.
 class Listener {
  public:
   explicit Listener(boost::asio::io_context& io, const std::string& address, std::uint16_t port = 0)
@@ -38,8 +38,7 @@ class Listener {
   tcp::acceptor acceptor_;
 };
 
-// An address from which no answer comes, not even a refusal: the kernel drops what a full queue has no room
-// for.
+// An address that neither accepts nor refuses, because the kernel drops connections when the backlog is full.
 class DeadAddress {
  public:
   DeadAddress(boost::asio::io_context& io, const std::string& address, std::uint16_t port) : acceptor_(io) {
@@ -71,7 +70,7 @@ class Names : public testing::Test {
     while (!condition() && std::chrono::steady_clock::now() < end) io.run_one_for(100ms);
     return condition();
   }
-  // What a lookup finds; nothing: it never ended.
+  // Returns the result of a lookup, or nullopt if it never finished.
   std::optional<NameLookup::Known> look_up(const std::string& name) {
     auto& lookup = NameLookup::of(io);
     const auto token = lookup.look_up(name, [] {});
@@ -84,10 +83,10 @@ class Names : public testing::Test {
     std::memcpy(address.data(), endpoint.data(), endpoint.size());
     return address.address().to_string();
   }
-  // Where a Dial arrives; else why not.
-  std::string dialled(const std::string& name, std::uint16_t port, Dial::Patience patience = kPatient) {
+  // Returns the address that a Dial connects to, or its error.
+  std::string dialled(const std::string& name, std::uint16_t port, Dial::Patience timeouts = kLongTimeouts) {
     std::string to;
-    Dial dial(io, {name, port}, patience, [&](const base::Result<Socket>& result) {
+    Dial dial(io, {name, port}, timeouts, [&](const base::Result<Socket>& result) {
       to = result ? address_of(result->remote_endpoint()) : result.error();
     });
     run_until([&] { return !to.empty(); });
@@ -112,12 +111,12 @@ TEST_F(Names, HaveAddressesOfBothFamilies) {
 
 TEST_F(Names, AreLookedUpInTheHostsFileFirst) {
   EXPECT_FALSE(found("localhost").empty());
-  EXPECT_EQ(server.asked("localhost"), 0u);
+  EXPECT_EQ(server.queries("localhost"), 0u);
 }
 
 TEST_F(Names, OfLocalhostAreLoopbackWithoutAHostsFile) {
   EXPECT_EQ(found("unheard-of.localhost"), addresses({"::1", "127.0.0.1"}));
-  EXPECT_EQ(server.asked("unheard-of.localhost"), 0u);
+  EXPECT_EQ(server.queries("unheard-of.localhost"), 0u);
 }
 
 TEST_F(Names, ThatDoNotExistSaySo) {
@@ -140,11 +139,11 @@ TEST_F(Names, WithoutAnAnswerDelayNoOther) {
   server.set("one.test", {"10.0.0.1"});
   auto& lookup = NameLookup::of(io);
   const auto slow = lookup.look_up("slow.test", [] {});
-  ASSERT_TRUE(run_until([&] { return server.asked("slow.test") > 0; }));
+  ASSERT_TRUE(run_until([&] { return server.queries("slow.test") > 0; }));
   EXPECT_EQ(found("one.test"), addresses({"10.0.0.1"}));
 }
 
-// resolv.conf(5). lock.b.test is another machine.
+// See resolv.conf(5). lock.b.test is a different machine.
 TEST_F(Names, AreSearchedForInOneDomainAfterTheOther) {
   use("nameserver " + own_address(0) + "\nsearch a.test b.test");
   server.set("lock.a.test", {"10.0.0.1"});
@@ -155,7 +154,7 @@ TEST_F(Names, AreSearchedForInOneDomainAfterTheOther) {
   EXPECT_EQ(found("only"), addresses({"10.0.0.3"}));
   EXPECT_EQ(found("whole.test"), addresses({"10.0.0.4"}));
   EXPECT_EQ(found("whole.test."), addresses({"10.0.0.4"}));
-  EXPECT_EQ(server.asked("whole.test.a.test"), 0u);
+  EXPECT_EQ(server.queries("whole.test.a.test"), 0u);
 }
 
 TEST_F(Names, AreTakenAsTheyAreWhereTheSearchListIsTheRoot) {
@@ -171,9 +170,9 @@ TEST_F(Names, MayBeForgottenAtAnyTime) {
   for (const std::string name : {"slow.test", "one.test"}) {
     std::shared_ptr<const NameLookup::Observer> token;
     token = lookup.look_up(name, [&] { token.reset(); });
-    ASSERT_TRUE(run_until([&] { return server.asked(name) > 0; }));
+    ASSERT_TRUE(run_until([&] { return server.queries(name) > 0; }));
   }
-  // The loop ends here with both under way.
+  // The event loop is destroyed here while both lookups are running.
 }
 
 TEST_F(Names, OfWhichOneAddressIsDeadAreConnectedToAtTheOther) {
@@ -226,11 +225,12 @@ TEST_F(Names, ThatMoveAreFollowed) {
   server.set("one.test", {own_address(1)});
   ASSERT_EQ(dialled("one.test", former.port()), own_address(1));
   server.set("one.test", {own_address(2)});
-  // A busy machine may take longer for the lookup than former addresses wait for present ones.
+  // On a busy machine the lookup may outlast the resolution delay, so the previous address may be used at
+  // first.
   EXPECT_TRUE(run_until([&] { return dialled("one.test", former.port()) == own_address(2); }));
 }
 
-TEST_F(Names, WithoutAnAnswerEndADialAndGoOn) {
+TEST_F(Names, WithoutAReplyEndADialButNotTheLookup) {
   server.silence("slow.test");
   const Dial::Patience none{.lookup = 0ms, .address = testing_net::kPatience};
   EXPECT_EQ(dialled("slow.test", 1, none), "its name can't be resolved: no name server has answered yet");
@@ -244,23 +244,23 @@ TEST_F(Names, MayEndTheirDialFromWithinOrBefore) {
   std::optional<Dial> within, before;
   bool is_over = false;
   const auto never = [](const auto&) { ADD_FAILURE() << "called back after its end"; };
-  before.emplace(io, Endpoint{"slow.test", living.port()}, kPatient, never);
-  before.emplace(io, Endpoint{"one.test", living.port()}, kPatient, never);
-  before.emplace(io, Endpoint{own_address(1), living.port()}, kPatient, never);
+  before.emplace(io, Endpoint{"slow.test", living.port()}, kLongTimeouts, never);
+  before.emplace(io, Endpoint{"one.test", living.port()}, kLongTimeouts, never);
+  before.emplace(io, Endpoint{own_address(1), living.port()}, kLongTimeouts, never);
   before.reset();
-  within.emplace(io, Endpoint{"one.test", living.port()}, kPatient, [&](const auto&) {
+  within.emplace(io, Endpoint{"one.test", living.port()}, kLongTimeouts, [&](const auto&) {
     within.reset();
     is_over = true;
   });
   EXPECT_TRUE(run_until([&] { return is_over; }));
 }
 
-TEST_F(Names, AreAlsoAskedOfTheSystem) {
+TEST_F(Names, AreAlsoResolvedByTheSystem) {
   std::optional<Addresses> answer;
   const SystemLookup lookup(io, "localhost", [&](const Addresses& found) { answer = found; });
   ASSERT_TRUE(run_until([&] { return answer.has_value(); }));
   EXPECT_FALSE(answer->empty());
-  // Its thread may go on without it, and without the loop.
+  // The lookup's thread may outlive both this object and the event loop.
   const SystemLookup forgotten(io, "localhost", [](const auto&) { ADD_FAILURE(); });
 }
 
@@ -282,8 +282,7 @@ TEST_F(Names, OfServersAreDialledWithADeadAddress) {
   EXPECT_TRUE(run_until([&] { return link.is_connected(); }));
 }
 
-// One endpoint has no answer, the other one a server that refuses: nothing that is asked ends before its
-// time.
+// One endpoint does not resolve and the other's server never replies, so the request keeps trying both.
 TEST_F(Names, WithoutAnAnswerLeaveClientsTheOtherEndpoints) {
   const Listener living(io, own_address(1));
   server.silence("slow.test");
@@ -293,7 +292,7 @@ TEST_F(Names, WithoutAnAnswerLeaveClientsTheOtherEndpoints) {
                       "one.test:" + std::to_string(living.port())};
   ClientDriver driver(io, config);
   driver.begin(lock::Query(lock::GetHealth{}), std::nullopt, [](const auto&) {});
-  EXPECT_TRUE(run_until([&] { return server.asked("one.test") > 0 && server.asked("slow.test") > 0; }));
+  EXPECT_TRUE(run_until([&] { return server.queries("one.test") > 0 && server.queries("slow.test") > 0; }));
 }
 
 }  // namespace

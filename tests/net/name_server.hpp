@@ -1,4 +1,4 @@
-// A DNS server that knows what a test tells it.
+// A DNS server whose records a test sets.
 #pragma once
 
 #include <array>
@@ -17,24 +17,24 @@ namespace testing_net {
 
 class NameServer {
  public:
-  // Port 0: any that is free.
+  // Port 0 selects any free port.
   NameServer(boost::asio::io_context& io, const std::string& address, std::uint16_t port = 0)
       : socket_(io, {boost::asio::ip::make_address(address), port}) {
     receive();
   }
 
   std::uint16_t port() const { return socket_.local_endpoint().port(); }
-  // Any other name doesn't exist.
+  // All other names get NXDOMAIN.
   void set(const std::string& name, const std::vector<std::string>& addresses) {
     names_[name].clear();
     for (const auto& address : addresses) names_[name].push_back(boost::asio::ip::make_address(address));
   }
-  // Questions about that name get no answer from now on.
+  // Queries for this name get no reply from now on.
   void silence(const std::string& name) { silent_.insert(name); }
-  // How often it was asked about a name.
-  std::size_t asked(const std::string& name) const {
-    const auto found = asked_.find(name);
-    return found == asked_.end() ? 0 : found->second;
+  // Returns the number of queries for a name.
+  std::size_t queries(const std::string& name) const {
+    const auto found = queries_.find(name);
+    return found == queries_.end() ? 0 : found->second;
   }
 
  private:
@@ -50,7 +50,7 @@ class NameServer {
                                });
   }
 
-  // RFC 1035 §4.1: a header, the question repeated, one record for each address.
+  // RFC 1035 §4.1: a reply has a header, the question and one record for each address.
   void answer(std::string_view question) {
     std::string name;
     std::size_t at = kHeader;
@@ -61,7 +61,7 @@ class NameServer {
     }
     const std::uint16_t type = static_cast<std::uint8_t>(question.at(at + 2));
     at += 5;
-    ++asked_[name];
+    ++queries_[name];
     if (silent_.contains(name)) return;
 
     std::string records;
@@ -71,7 +71,7 @@ class NameServer {
       for (const auto& address : known->second) {
         if (address.is_v6() != (type == kTypeAaaa)) continue;
         ++count;
-        // The name by its place, the class IN, a time to live of 1 s.
+        // The record has a pointer to the name, the class IN and a TTL of 1 s.
         records += std::string("\xc0\x0c", 2) + number(type) + number(1) + number(0) + number(1);
         const auto append = [&](const auto& bytes) {
           records +=
@@ -96,7 +96,7 @@ class NameServer {
   std::array<char, 1500> input_{};
   std::map<std::string, std::vector<boost::asio::ip::address>> names_;
   std::set<std::string> silent_;
-  std::map<std::string, std::size_t> asked_;
+  std::map<std::string, std::size_t> queries_;
 };
 
 }  // namespace testing_net

@@ -1,4 +1,4 @@
-// What a message keeps, and what it loses.
+// Tests which parts of a message are redacted.
 #include "net/tls/redact.hpp"
 
 #include <gtest/gtest.h>
@@ -10,9 +10,9 @@ namespace testing_net {
 namespace {
 
 TEST(Redact, HidesEveryLineOfAPrivateKeyAndKeepsTheSentence) {
-  const Authority authority("authority");
+  const Authority ca("authority");
   for (const auto* kind : {"P-256", "RSA"}) {
-    const auto key = authority.issue({.name = "ci", .alternatives = "", .usage = "", .key = kind}).key;
+    const auto key = ca.issue({.name = "ci", .alternatives = "", .usage = "", .key = kind}).key;
     EXPECT_EQ(net::redact("'" + key + "' is no host"),
               "'-----BEGIN PRIVATE KEY-----[hidden]\n-----END PRIVATE KEY-----\n' is no host");
   }

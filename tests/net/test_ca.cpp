@@ -15,8 +15,8 @@ pki::KeyHandle new_key(const std::string& kind) {
                                                : EVP_EC_gen(kind.c_str()));
 }
 
-pki::Period period_of(const Wish& wish) {
-  return {pki::wall_now() + wish.begins, pki::wall_now() + wish.ends};
+pki::Period period_of(const CertificateSpec& spec) {
+  return {pki::wall_now() + spec.begins, pki::wall_now() + spec.ends};
 }
 
 }  // namespace
@@ -32,14 +32,14 @@ std::string Authority::certificate() const {
   return pki::pem_of(*certificate_);
 }
 
-pki::Credentials Authority::issue(const Wish& wish) const {
+pki::Credentials Authority::issue(const CertificateSpec& spec) const {
   std::vector<pki::Extension> extensions;
-  if (!wish.alternatives.empty()) extensions.push_back({NID_subject_alt_name, wish.alternatives});
-  if (!wish.usage.empty()) extensions.push_back({NID_ext_key_usage, wish.usage});
-  const auto key = new_key(wish.key);
+  if (!spec.alternatives.empty()) extensions.push_back({NID_subject_alt_name, spec.alternatives});
+  if (!spec.usage.empty()) extensions.push_back({NID_ext_key_usage, spec.usage});
+  const auto key = new_key(spec.key);
   const auto certificate =
-      pki::issue(*key, wish.name, period_of(wish), extensions, {certificate_.get(), key_.get()});
-  for (const auto& [type, bytes, encoding, joins_previous] : wish.subject) {
+      pki::issue(*key, spec.name, period_of(spec), extensions, {certificate_.get(), key_.get()});
+  for (const auto& [type, bytes, encoding, joins_previous] : spec.subject) {
     CHECK(X509_NAME_add_entry_by_txt(X509_get_subject_name(certificate.get()), type.c_str(), encoding,
                                      reinterpret_cast<const unsigned char*>(bytes.data()),
                                      static_cast<int>(bytes.size()), -1, joins_previous ? -1 : 0) == 1);

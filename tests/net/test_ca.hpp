@@ -1,4 +1,4 @@
-// Makes certificates, right and wrong ones.
+// A CA for tests, which issues both valid and invalid certificates.
 #pragma once
 
 #include <chrono>
@@ -18,12 +18,12 @@ struct Attribute {
   bool joins_previous = false;  // in one multi-valued RDN
 };
 
-struct Wish {
+struct CertificateSpec {
   std::string name;           // the common name
-  std::string alternatives;   // as in openssl.cnf: DNS:lock1.example,IP:127.0.0.1; empty: none
-  std::string usage;          // serverAuth, clientAuth; empty: nothing is said
+  std::string alternatives;   // as in openssl.cnf: DNS:lock1.example,IP:127.0.0.1; may be empty
+  std::string usage;          // serverAuth, clientAuth; empty omits the extension
   std::string key = "P-256";  // a curve, ED25519, ED448 or RSA
-  std::chrono::seconds begins = std::chrono::hours(-1);  // from now
+  std::chrono::seconds begins = std::chrono::hours(-1);  // relative to now
   std::chrono::seconds ends = std::chrono::hours(24);
   std::vector<Attribute> subject = {};  // follows the common name
 };
@@ -32,7 +32,7 @@ class Authority {
  public:
   explicit Authority(const std::string& name);
 
-  pki::Credentials issue(const Wish& wish) const;
+  pki::Credentials issue(const CertificateSpec& spec) const;
   std::string certificate() const;
 
  private:
@@ -40,9 +40,9 @@ class Authority {
   pki::X509Handle certificate_;
 };
 
-// Whole, as an operator would replace it, and readable by its owner alone.
+// Replaces the file atomically, as an operator would. Only its owner can read it.
 void write_file(const std::string& path, const std::string& text);
-// PATH.crt, PATH.key and PATH.ca.
+// Writes PATH.crt, PATH.key and PATH.ca.
 net::CredentialFiles write_files(const std::string& path, const pki::Credentials& issued,
                                  const std::string& authorities);
 

@@ -1,4 +1,4 @@
-// Whoever is not a client is served between two slices, however many clients have something to say.
+// Tests that other work runs between two slices, however many clients are active.
 #include "net/os/time_slices.hpp"
 
 #include <gmock/gmock.h>
@@ -30,14 +30,14 @@ TEST(TimeSlices, LetOthersInAfterOneOfThem) {
   EXPECT_THAT(done, testing::ElementsAre("a", "b", "c", "d", "server", "e"));
 }
 
-// The kernel tells of a few sockets at a time, and the server's may be the last of thousands.
-TEST(TimeSlices, ServeACrowdOnceEverybodyHasBeenHeard) {
+// The kernel reports a few sockets at a time, and a peer's may be the last of thousands.
+TEST(TimeSlices, ServeABurstAfterReadingAllSockets) {
   boost::asio::io_context io;
   std::chrono::steady_clock::time_point now;
   TimeSlices slices(io, [&] { return now; });
   int served = 0;
   int served_before_the_server = 0;
-  const std::function<void(int)> tell_of_more = [&](int batches) {
+  const std::function<void(int)> report_more = [&](int batches) {
     if (batches == 0) return void(served_before_the_server = served);
     for (int i = 0; i < 100; ++i) {
       slices.run([&] {
@@ -45,9 +45,9 @@ TEST(TimeSlices, ServeACrowdOnceEverybodyHasBeenHeard) {
         ++served;
       });
     }
-    boost::asio::post(io, [&, batches] { tell_of_more(batches - 1); });
+    boost::asio::post(io, [&, batches] { report_more(batches - 1); });
   };
-  boost::asio::post(io, [&] { tell_of_more(50); });
+  boost::asio::post(io, [&] { report_more(50); });
   io.run();
   EXPECT_EQ(served_before_the_server, 5);
   EXPECT_EQ(served, 5000);

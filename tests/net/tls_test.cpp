@@ -1,4 +1,5 @@
-// Who is let in over TLS and over a Unix socket, as whom, and what the others are told.
+// Tests which connections are admitted over TLS and Unix sockets, with which identity, and the errors of the
+// others.
 #include <boost/asio/local/stream_protocol.hpp>
 #include <gtest/gtest.h>
 #include <pwd.h>
@@ -18,7 +19,7 @@ namespace {
 using namespace std::chrono_literals;
 using net::Credentials;
 
-net::Security speaking(const net::CredentialFiles& files, Credentials::Role role) {
+net::Security security_of(const net::CredentialFiles& files, Credentials::Role role) {
   auto source = net::CredentialSource::open(files, role);
   if (!source) throw std::runtime_error(source.error());
   return {.credentials = std::move(source).value()};
@@ -26,7 +27,7 @@ net::Security speaking(const net::CredentialFiles& files, Credentials::Role role
 
 constexpr std::uint64_t kIncarnation = 1234;
 
-// The door of one server alone: it notes who asks.
+// Only the listening part of a server. It records the identity of each request.
 class GuardedServer {
  public:
   GuardedServer(boost::asio::io_context& io, const net::Security& security, net::ServerLimits limits = {})
@@ -60,7 +61,7 @@ class GuardedServer {
 
   Lines lines;
   std::vector<lock::Identity> callers;
-  bool is_reached = false;  // the member that calls, where it is known
+  bool is_reached = false;  // whether the calling member is connected at its known address
 
  private:
   net::Log log_;
@@ -70,26 +71,26 @@ class GuardedServer {
 
 class Tls : public testing::Test {
  protected:
-  // One call of a client, and why it ended where it did.
+  // One client connection, and why it ended.
   struct Call {
     std::shared_ptr<net::ClientConnection> connection;
     bool connected = false;
     std::optional<std::string> ended;
   };
 
-  Tls() { server_wish_.alternatives = "IP:" + own_loopback_address(); }
+  Tls() { server_spec_.alternatives = "IP:" + own_loopback_address(); }
 
-  net::CredentialFiles files(const std::string& name, const Wish& wish) {
-    return write_files(folder_ / name, authority_.issue(wish), authority_.certificate());
+  net::CredentialFiles files(const std::string& name, const CertificateSpec& spec) {
+    return write_files(folder_ / name, ca_.issue(spec), ca_.certificate());
   }
-  net::Security server_security(const Wish& wish) {
-    return speaking(files("server", wish), Credentials::Role::server);
+  net::Security server_security(const CertificateSpec& spec) {
+    return security_of(files("server", spec), Credentials::Role::server);
   }
-  net::Security client_security(const Wish& wish) {
-    return speaking(files("client", wish), Credentials::Role::client);
+  net::Security client_security(const CertificateSpec& spec) {
+    return security_of(files("client", spec), Credentials::Role::client);
   }
-  net::Security nobody() {
-    return speaking({"", "", files("nobody", kAlice).authorities}, Credentials::Role::client);
+  net::Security anonymous() {
+    return security_of({"", "", files("nobody", kAlice).authorities}, Credentials::Role::client);
   }
 
   template <class So>
@@ -111,7 +112,7 @@ class Tls : public testing::Test {
     EXPECT_TRUE(run_until([&] { return call->connected || call->ended; }));
     return call;
   }
-  // Whom the server takes it for.
+  // Returns the identity that the server assigns to the client.
   lock::Identity caller(GuardedServer& server, const std::string& endpoint, const net::Security& security) {
     const auto made = call(endpoint, security);
     EXPECT_TRUE(made->connected) << made->ended.value_or("");
@@ -122,35 +123,35 @@ class Tls : public testing::Test {
     made->connection->close();
     return server.callers.at(0);
   }
-  // Why it isn't served, in its own log's words; also where it hears that only after its hello.
+  // Returns the client's own log message for the refusal, even if that comes after its hello.
   std::string refusal(const std::string& endpoint, const net::Security& security) {
     const auto made = call(endpoint, security);
     run_until([&] { return made->ended.has_value(); });
     return made->ended.value_or("it is served");
   }
 
-  const Wish kAlice{.name = "alice", .alternatives = {}, .usage = "clientAuth"};
-  Wish server_wish_{.name = "lock1", .alternatives = {}, .usage = "serverAuth"};
+  const CertificateSpec kAlice{.name = "alice", .alternatives = {}, .usage = "clientAuth"};
+  CertificateSpec server_spec_{.name = "lock1", .alternatives = {}, .usage = "serverAuth"};
   TemporaryFolder folder_;
-  Authority authority_{"authority"};
+  Authority ca_{"authority"};
   boost::asio::io_context io_;
   net::Turn turn_{io_};
 };
 
 TEST_F(Tls, ACallerIsKnownByItsCertificate) {
-  GuardedServer server(io_, server_security(server_wish_));
+  GuardedServer server(io_, server_security(server_spec_));
   const lock::Identity alice{"alice", "", false}, build{"ci@example.org", "", false}, self{"lock1", "", true};
   EXPECT_EQ(caller(server, server.at(), client_security(kAlice)), alice);
   EXPECT_EQ(
       caller(server, server.at(),
              client_security({.name = "", .alternatives = "email:ci@example.org", .usage = "clientAuth"})),
       build);
-  EXPECT_EQ(caller(server, server.at(), client_security(server_wish_)), self);
-  EXPECT_EQ(caller(server, server.at(), nobody()), lock::Identity{.is_stranger = true});
+  EXPECT_EQ(caller(server, server.at(), client_security(server_spec_)), self);
+  EXPECT_EQ(caller(server, server.at(), anonymous()), lock::Identity{.is_stranger = true});
 }
 
 TEST_F(Tls, WhatASocketTakesOnlyBitByBitArrivesWhole) {
-  GuardedServer server(io_, server_security(server_wish_));
+  GuardedServer server(io_, server_security(server_spec_));
   const auto made = call(server.at(), client_security(kAlice));
   ASSERT_TRUE(made->connected);
   const lock::Query large(lock::GetStatus{std::string(600'000, 'x')});
@@ -160,12 +161,12 @@ TEST_F(Tls, WhatASocketTakesOnlyBitByBitArrivesWhole) {
 }
 
 TEST_F(Tls, ACallerWithoutOneIsKnownByTheDigestOfItsAccessKey) {
-  GuardedServer server(io_, server_security(server_wish_));
-  auto security = nobody();
+  GuardedServer server(io_, server_security(server_spec_));
+  auto security = anonymous();
   security.access_key = "abc";
   const auto identity = caller(server, server.at(), security);
   EXPECT_EQ(identity.name, "");
-  // FIPS 180-2, appendix B.1.
+  // The digest is from FIPS 180-2, appendix B.1.
   EXPECT_EQ(identity.key, std::string("\xba\x78\x16\xbf\x8f\x01\xcf\xea\x41\x41\x40\xde\x5d\xae\x22\x23"
                                       "\xb0\x03\x61\xa3\x96\x17\x7a\x9c\xb4\x10\xff\x61\xf2\x00\x15\xad",
                                       32));
@@ -173,10 +174,10 @@ TEST_F(Tls, ACallerWithoutOneIsKnownByTheDigestOfItsAccessKey) {
 
 TEST_F(Tls, KeysMayBeOfAnyUsualKind) {
   for (const auto* kind : {"P-384", "P-521", "ED25519", "RSA"}) {
-    server_wish_.key = kind;
+    server_spec_.key = kind;
     auto alice = kAlice;
     alice.key = kind;
-    GuardedServer server(io_, server_security(server_wish_));
+    GuardedServer server(io_, server_security(server_spec_));
     EXPECT_EQ(caller(server, server.at(), client_security(alice)).name, "alice") << kind;
   }
 }
@@ -190,7 +191,7 @@ TEST_F(Tls, AnAccessKeyIsNeverShownPlainly) {
 }
 
 TEST_F(Tls, AtAUnixSocketTheCallersUserIsKnown) {
-  GuardedServer server(io_, server_security(server_wish_));
+  GuardedServer server(io_, server_security(server_spec_));
   const auto path = folder_ / "socket";
   {
     auto file = net::SocketFile::listen(io_, path).value();
@@ -202,9 +203,9 @@ TEST_F(Tls, AtAUnixSocketTheCallersUserIsKnown) {
   EXPECT_FALSE(std::filesystem::exists(path));
 }
 
-// It is open to every user, and a server's word is law.
-TEST_F(Tls, NobodyPassesForAServerAtAUnixSocket) {
-  GuardedServer server(io_, server_security(server_wish_));
+// The socket is open to every user, and a peer is fully trusted.
+TEST_F(Tls, NoPeerIsAcceptedAtAUnixSocket) {
+  GuardedServer server(io_, server_security(server_spec_));
   const auto path = folder_ / "socket";
   auto file = net::SocketFile::listen(io_, path).value();
   server.accept_at(file.take_acceptor());
@@ -229,60 +230,60 @@ TEST_F(Tls, AUnixSocketReplacesAStaleOneAndNothingElse) {
   EXPECT_NE(net::SocketFile::listen(io_, path).error().find("is there, and no socket"), std::string::npos);
 }
 
-TEST_F(Tls, AClientRefusesWhoCannotProveToBeTheServer) {
-  const auto says = [&](const Wish& wish, const std::string& why) {
-    // As somebody who has got such a certificate, not as lockd, which doesn't start with it.
-    GuardedServer impostor(io_, speaking(files("impostor", wish), Credentials::Role::client));
-    EXPECT_NE(refusal(impostor.at(), nobody()).find(why), std::string::npos)
-        << refusal(impostor.at(), nobody());
+TEST_F(Tls, AClientRefusesAnUnverifiedServer) {
+  const auto says = [&](const CertificateSpec& spec, const std::string& why) {
+    // The impostor loads the certificate as a client, because lockd would not start with it.
+    GuardedServer impostor(io_, security_of(files("impostor", spec), Credentials::Role::client));
+    EXPECT_NE(refusal(impostor.at(), anonymous()).find(why), std::string::npos)
+        << refusal(impostor.at(), anonymous());
   };
-  auto wish = server_wish_;
-  wish.alternatives = "IP:127.0.0.1,DNS:lock1.example";
-  says(wish, "its certificate is another host's");
-  wish = server_wish_;
-  wish.usage = "clientAuth";
-  says(wish, "its certificate is not for servers");
-  wish.usage = "";
-  says(wish, "its certificate is not for servers");
+  auto spec = server_spec_;
+  spec.alternatives = "IP:127.0.0.1,DNS:lock1.example";
+  says(spec, "its certificate is another host's");
+  spec = server_spec_;
+  spec.usage = "clientAuth";
+  says(spec, "its certificate is not for servers");
+  spec.usage = "";
+  says(spec, "its certificate is not for servers");
 }
 
-TEST_F(Tls, AnotherClustersAuthorityIsUnknownToEitherSide) {
-  GuardedServer server(io_, server_security(server_wish_));
+TEST_F(Tls, AnotherClustersCaIsUnknownToEitherSide) {
+  GuardedServer server(io_, server_security(server_spec_));
   const Authority other("other");
-  const auto stranger = speaking(write_files(folder_ / "stranger", other.issue(kAlice), other.certificate()),
-                                 Credentials::Role::client);
-  EXPECT_EQ(refusal(server.at(), stranger), "its certificate is by an unknown authority");
+  const auto foreign = security_of(
+      write_files(folder_ / "stranger", other.issue(kAlice), other.certificate()), Credentials::Role::client);
+  EXPECT_EQ(refusal(server.at(), foreign), "its certificate is by an unknown authority");
   EXPECT_TRUE(run_until([&] { return server.lines.count("it doesn't know the authority") == 1; }));
-  // It believes the server, and isn't believed.
-  const auto guest = speaking(write_files(folder_ / "guest", other.issue(kAlice), authority_.certificate()),
-                              Credentials::Role::client);
-  EXPECT_EQ(refusal(server.at(), guest),
+  // This client trusts the server, but the server does not trust it.
+  const auto untrusted = security_of(write_files(folder_ / "guest", other.issue(kAlice), ca_.certificate()),
+                                     Credentials::Role::client);
+  EXPECT_EQ(refusal(server.at(), untrusted),
             "the other side refuses this one's certificate: it doesn't know the authority");
   EXPECT_TRUE(
       run_until([&] { return server.lines.count("its certificate is by an unknown authority") == 1; }));
 }
 
-TEST_F(Tls, ANewAuthorityIsRolledInBesideTheOldOne) {
+TEST_F(Tls, ANewCaIsAddedBesideTheOldOne) {
   const Authority next("next");
-  const auto both = authority_.certificate() + next.certificate();
-  GuardedServer server(io_, speaking(write_files(folder_ / "server", authority_.issue(server_wish_), both),
-                                     Credentials::Role::server));
+  const auto both = ca_.certificate() + next.certificate();
+  GuardedServer server(io_, security_of(write_files(folder_ / "server", ca_.issue(server_spec_), both),
+                                        Credentials::Role::server));
   EXPECT_EQ(caller(server, server.at(), client_security(kAlice)).name, "alice");
   const auto by_next =
-      speaking(write_files(folder_ / "next",
-                           next.issue({.name = "bob", .alternatives = {}, .usage = "clientAuth"}), both),
-               Credentials::Role::client);
+      security_of(write_files(folder_ / "next",
+                              next.issue({.name = "bob", .alternatives = {}, .usage = "clientAuth"}), both),
+                  Credentials::Role::client);
   EXPECT_EQ(caller(server, server.at(), by_next).name, "bob");
 }
 
-TEST_F(Tls, WhoeverSpeaksNoTlsIsToldSoAndRefused) {
-  GuardedServer server(io_, server_security(server_wish_));
+TEST_F(Tls, APlaintextClientIsRefusedWithAReason) {
+  GuardedServer server(io_, server_security(server_spec_));
   EXPECT_NE(refusal(server.at(), {}).find("it speaks TLS alone"), std::string::npos);
   EXPECT_TRUE(run_until([&] { return server.lines.count("it speaks no TLS") == 1; }));
 }
 
 TEST_F(Tls, BesideItPlainCallersAreServedWhereTheOperatorSaysSo) {
-  auto security = server_security(server_wish_);
+  auto security = server_security(server_spec_);
   security.plain_too = true;
   GuardedServer server(io_, security);
   EXPECT_EQ(caller(server, server.at(), {}), lock::Identity{});
@@ -298,11 +299,11 @@ TEST_F(Tls, AServerWithoutItIsFoundOutAndSpokenWithPlainlyOnlyWhereThatIsAllowed
 }
 
 TEST_F(Tls, ChangedFilesCountForNewConnectionsAndCutNoOldOne) {
-  const auto security = server_security(server_wish_);
+  const auto security = server_security(server_spec_);
   GuardedServer server(io_, security);
   const auto old = call(server.at(), client_security(kAlice));
   const Authority next("next");
-  write_files(folder_ / "server", next.issue(server_wish_), next.certificate());
+  write_files(folder_ / "server", next.issue(server_spec_), next.certificate());
   ASSERT_TRUE(security.credentials->refresh()->ok());
   EXPECT_EQ(refusal(server.at(), client_security(kAlice)), "its certificate is by an unknown authority");
   (void)old->connection->send({.call = 1, .request = lock::Query(lock::GetHealth{})});
@@ -311,7 +312,7 @@ TEST_F(Tls, ChangedFilesCountForNewConnectionsAndCutNoOldOne) {
 }
 
 TEST_F(Tls, AConnectionEndsWithTheCertificateThatItWasAcceptedBy) {
-  GuardedServer server(io_, server_security(server_wish_));
+  GuardedServer server(io_, server_security(server_spec_));
   auto brief = kAlice;
   brief.ends = 2s;
   const auto made = call(server.at(), client_security(brief));
@@ -320,24 +321,24 @@ TEST_F(Tls, AConnectionEndsWithTheCertificateThatItWasAcceptedBy) {
   EXPECT_EQ(server.lines.count("the certificate that it was accepted by has expired"), 1u);
 }
 
-// As RFC 5280 §4.1.2.5 has it for what has no well-defined end.
+// RFC 5280 §4.1.2.5 uses that year for certificates without a defined expiry.
 TEST_F(Tls, ACertificateMayEndInTheYear9999) {
-  GuardedServer server(io_, server_security(server_wish_));
+  GuardedServer server(io_, server_security(server_spec_));
   auto lasting = kAlice;
   lasting.ends = std::chrono::years(9998 - 2030);
   EXPECT_EQ(caller(server, server.at(), client_security(lasting)).name, "alice");
 }
 
-// A server's hello by whoever has that certificate; `why`: part of the refusal, empty: it is let in.
+// Sends a peer's hello with the given certificate, and expects `line` in the server's log.
 class PeerHello : public Tls {
  protected:
-  void expect(const Wish& wish, const std::string& line, std::uint64_t incarnation = 0,
+  void expect(const CertificateSpec& spec, const std::string& line, std::uint64_t incarnation = 0,
               bool is_reached = false) {
-    GuardedServer server(io_, server_security(server_wish_));
+    GuardedServer server(io_, server_security(server_spec_));
     server.is_reached = is_reached;
     boost::asio::ip::tcp::socket socket(io_);
     socket.connect({boost::asio::ip::make_address(server.place.host), server.place.port});
-    const auto security = client_security(wish);
+    const auto security = client_security(spec);
     const auto connection = std::make_shared<net::Connection>(
         std::move(socket), net::TlsClient{security.credentials->current(), server.place.host}, turn_, 0);
     connection->start({.frame = [](const wire::Frame&) {}, .ready = {}, .closed = {}});
@@ -351,58 +352,58 @@ class PeerHello : public Tls {
 };
 
 TEST_F(PeerHello, IsTakenFromAServerAtTheAddressWhereTheClusterKnowsIt) {
-  expect(server_wish_, "server 2 calls from");
+  expect(server_spec_, "server 2 calls from");
 }
 
 TEST_F(PeerHello, IsRefusedFromAClientAndFromAnotherHost) {
-  auto wish = server_wish_;
-  wish.usage = "clientAuth";
-  expect(wish, "server 2: its certificate is not for servers");
-  wish = server_wish_;
-  wish.alternatives = "DNS:elsewhere";
-  expect(wish, "server 2: its certificate is not that of " + own_loopback_address());
+  auto spec = server_spec_;
+  spec.usage = "clientAuth";
+  expect(spec, "server 2: its certificate is not for servers");
+  spec = server_spec_;
+  spec.alternatives = "DNS:elsewhere";
+  expect(spec, "server 2: its certificate is not that of " + own_loopback_address());
 }
 
 TEST_F(PeerHello, IsTakenFromAServerThatHasMovedByItsIncarnationAndItsCertificateThere) {
-  auto wish = server_wish_;
-  wish.alternatives = "DNS:elsewhere";
-  expect(wish, "server 2 calls from", kIncarnation);
-  expect(wish, "server 2: its certificate is not that of " + own_loopback_address(), kIncarnation + 1);
-  expect(server_wish_, "server 2 calls from", kIncarnation);
+  auto spec = server_spec_;
+  spec.alternatives = "DNS:elsewhere";
+  expect(spec, "server 2 calls from", kIncarnation);
+  expect(spec, "server 2: its certificate is not that of " + own_loopback_address(), kIncarnation + 1);
+  expect(server_spec_, "server 2 calls from", kIncarnation);
 }
 
-// Of its folder: both would have the same votes to give.
+// A copy of the server's folder would be able to cast the same votes.
 TEST_F(PeerHello, IsRefusedFromACopyOfAServerThatIsWhereItIsKnown) {
-  auto wish = server_wish_;
-  wish.alternatives = "DNS:elsewhere";
-  expect(wish, "server 2: its certificate is not that of " + own_loopback_address(), kIncarnation, true);
+  auto spec = server_spec_;
+  spec.alternatives = "DNS:elsewhere";
+  expect(spec, "server 2: its certificate is not that of " + own_loopback_address(), kIncarnation, true);
 }
 
-TEST_F(Tls, HalfOpenHandshakesMakeRoomForWhoeverMeansIt) {
-  GuardedServer server(io_, server_security(server_wish_), {.strangers_max = 8});
+TEST_F(Tls, HalfOpenHandshakesAreEvictedForARealClient) {
+  GuardedServer server(io_, server_security(server_spec_), {.strangers_max = 8});
   std::vector<std::unique_ptr<RawClient>> silent;
   for (int i = 0; i < 100; ++i) {
     silent.push_back(std::make_unique<RawClient>(server.place));
     silent.back()->send("\x16\x03\x01");
   }
   EXPECT_EQ(caller(server, server.at(), client_security(kAlice)).name, "alice");
-  // One line for all that had to make room.
+  // All evicted connections share one log line.
   EXPECT_TRUE(run_until([&] { return server.lines.count("no hello yet") >= 1; }));
   EXPECT_EQ(server.lines.count("no hello yet"), 1u);
 }
 
-// Three servers that know each other by their certificates alone.
+// Three servers that authenticate each other only by their certificates.
 class TlsCluster : public Tls {
  protected:
-  Cluster::SecurityOf by_authority(bool plain_too = false) {
+  Cluster::SecurityOf signed_by_ca(bool plain_too = false) {
     return [this, plain_too](std::size_t server) {
       auto security =
-          speaking(files("server" + std::to_string(server), server_wish_), Credentials::Role::server);
+          security_of(files("server" + std::to_string(server), server_spec_), Credentials::Role::server);
       security.plain_too = plain_too;
       return security;
     };
   }
-  // A question that only a leader answers which a majority follows.
+  // Sends a query that only a leader with a majority can serve.
   bool serves(const Cluster& cluster, const net::Security& security) {
     client::Config config;
     config.endpoints = {cluster.addresses().begin(), cluster.addresses().begin() + 3};
@@ -415,23 +416,23 @@ class TlsCluster : public Tls {
   }
 };
 
-TEST_F(TlsCluster, ServesItsClientsAndNobodyPlainly) {
-  Cluster cluster(3, {}, by_authority());
+TEST_F(TlsCluster, ServesOnlyTlsClients) {
+  Cluster cluster(3, {}, signed_by_ca());
   EXPECT_TRUE(serves(cluster, client_security(kAlice)));
   EXPECT_EQ(refusal(cluster.addresses()[0], {}),
             "it speaks TLS alone: name the authority of its certificate");
 }
 
-// Each with a certificate for the place where it is then, and for no other.
+// Each server has a certificate only for its current address.
 TEST_F(TlsCluster, FindsAMajorityThatHasMovedAndTakesItsAddressesOver) {
-  auto wish = server_wish_;
+  auto spec = server_spec_;
   Cluster cluster(3, {}, [&](std::size_t server) {
-    return speaking(files("server" + std::to_string(server), wish), Credentials::Role::server);
+    return security_of(files("server" + std::to_string(server), spec), Credentials::Role::server);
   });
   ASSERT_TRUE(serves(cluster, client_security(kAlice)));
   ASSERT_TRUE(cluster.lines().wait_for("level 3", 3));
   const auto elsewhere = own_loopback_address(1);
-  wish.alternatives = "IP:" + elsewhere;
+  spec.alternatives = "IP:" + elsewhere;
   for (const std::size_t server : {1, 2}) cluster.move(server, {elsewhere, cluster.endpoint(server).port});
   for (const std::size_t server : {1, 2}) cluster.start(server);
   for (const std::string server : {"2", "3"}) {
@@ -448,9 +449,9 @@ TEST_F(TlsCluster, GetsItByARollingRestart) {
   for (const bool plain_too : {true, false}) {
     for (const std::size_t server : {0, 1, 2}) {
       cluster.stop(server);
-      security[server] = by_authority(plain_too)(server);
+      security[server] = signed_by_ca(plain_too)(server);
       cluster.start(server);
-      // One of the others is away: this one is needed, and speaks otherwise than the third.
+      // With one other server down, this one must talk to the third, whose TLS settings differ.
       const auto away = (server + 1) % 3;
       cluster.stop(away);
       auto client = client_security(kAlice);

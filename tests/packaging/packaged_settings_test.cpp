@@ -1,4 +1,4 @@
-// The file that the package puts at /etc/lockd/lockd.toml: every setting is in it, and lockd takes each line.
+// Tests the packaged /etc/lockd/lockd.toml: it lists every setting, and lockd accepts each line.
 #include <cstdio>
 #include <fstream>
 #include <gtest/gtest.h>
@@ -15,13 +15,13 @@ using Keys = std::set<std::string>;
 
 const Keys kOfANewCluster{"bootstrap", "id", "cluster"};
 const Keys kOfAJoin{"join", "join-within", "learner", "priority"};
-// What stands for them is an example, not what counts without them.
+// For these keys the file shows an example instead of the default.
 const Keys kExamples{"advertise", "id",     "join", "priority", "cert",       "key",
                      "ca",        "socket", "http", "redis",    "log-format", "loops"};
 
 struct Line {
   std::string text;
-  std::string key;  // empty: it is none of a setting
+  std::string key;  // empty if the line is not a setting
   bool is_set = false;
 };
 
@@ -37,7 +37,7 @@ std::vector<Line> packaged_lines() {
   return lines;
 }
 
-// With every line of a setting in force but those of `without`.
+// Returns the file with every setting enabled, except those in `without`.
 std::string all_in_force(const Keys& without) {
   std::ostringstream text;
   for (const auto& line : packaged_lines())
@@ -49,9 +49,9 @@ std::string all_in_force(const Keys& without) {
 lockd::Options read(const std::string& text) {
   const auto path = testing::TempDir() + "lockd-" + std::to_string(::getpid()) + ".toml";
   std::ofstream(path) << text;
-  std::vector<std::string> words{"lockd", "--config", path};
+  std::vector<std::string> arguments{"lockd", "--config", path};
   std::vector<char*> argv;
-  for (auto& word : words) argv.push_back(word.data());
+  for (auto& argument : arguments) argv.push_back(argument.data());
   auto options = lockd::parse_options(static_cast<int>(argv.size()), argv.data());
   std::remove(path.c_str());
   const auto* wrong = base::get_if<lockd::UsageError>(&options);

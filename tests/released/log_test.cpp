@@ -1,6 +1,6 @@
-// What entries do when they are applied never changes once it is released: servers of both versions work in
-// one cluster, and one that differed by a bit would hold another state. The files are what record_log wrote
-// with the sources of the release that their folder names.
+// The effect of an entry never changes once it is released: servers of two versions run in one cluster, and
+// any difference would make their states diverge. record_log wrote the files with the sources of the release
+// that their folder names.
 #include <fstream>
 #include <gtest/gtest.h>
 #include <set>
@@ -25,9 +25,9 @@ std::vector<LogEntry> read_log(const std::string& release, base::GroupId group) 
 
 struct Release {
   const char* name;
-  base::Level level;  // that it made newest
+  base::Level level;  // the newest level of the release
   std::uint64_t groups;
-  // How many kinds of each the release knows.
+  // The number of kinds of commands and operations that the release knows.
   std::size_t commands;
   std::size_t operations;
 };
@@ -60,7 +60,7 @@ TEST_P(ReleasedLog, GivesTheStateTheAnswersAndTheSnapshotsThatItGave) {
   }
 }
 
-TEST_P(ReleasedLog, GoesOnFromEachOfItsSnapshots) {
+TEST_P(ReleasedLog, ResumesFromEachOfItsSnapshots) {
   for (const auto& [group, log] : logs_) {
     SCOPED_TRACE(log_name(group));
     ASSERT_FALSE(log.empty());
@@ -80,7 +80,7 @@ TEST_P(ReleasedLog, GoesOnFromEachOfItsSnapshots) {
   }
 }
 
-// A log without one of them would not notice a change of what it does.
+// A log that lacks one kind could not reveal a change in its effect.
 TEST_P(ReleasedLog, HasEveryKindOfCommand) {
   std::set<std::size_t> commands;
   std::set<std::size_t> operations;

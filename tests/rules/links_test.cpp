@@ -1,4 +1,4 @@
-// Every link of every Markdown file leads to a file of this tree, and its #anchor to a heading there.
+// Checks that every link in a Markdown file names a file of this tree, and that its #anchor names a heading.
 #include <gtest/gtest.h>
 #include <map>
 #include <regex>
@@ -11,7 +11,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// From the root of the tree. What is built, and the folders of Git and of `lockctl dev`, are no part of it.
+// Returns paths relative to the root, without the folders of builds, Git and `lockctl dev`.
 std::set<std::string> markdown_files() {
   const fs::path root = LOCKD_SOURCE_DIR;
   const std::set<std::string> foreign = {".git", ".lockd-dev", "build"};
@@ -25,7 +25,7 @@ std::set<std::string> markdown_files() {
   return files;
 }
 
-// Lines outside of fenced blocks.
+// Returns the lines outside of fenced blocks.
 std::vector<std::string> prose_lines(const std::string& markdown) {
   std::vector<std::string> lines;
   std::istringstream text(markdown);
@@ -44,7 +44,7 @@ std::string without_code(const std::string& line) {
   return std::regex_replace(line, code, "");
 }
 
-// `[text](target)` and `[name]: target`. The text may begin on an earlier line.
+// Finds `[text](target)` and `[name]: target`. The text may begin on an earlier line.
 std::vector<std::string> link_targets(const std::string& markdown) {
   static const std::regex link(R"(\]\(\s*<?([^)\s>]+)|^\s*\[[^\]]+\]:\s+<?([^\s>]+))");
   std::vector<std::string> targets;
@@ -56,8 +56,7 @@ std::vector<std::string> link_targets(const std::string& markdown) {
   return targets;
 }
 
-// As GitHub makes them: lower case, a hyphen for each space, no other punctuation; the second of the same
-// gets -1.
+// Follows GitHub: lower case, a hyphen for each space and no other punctuation. A repeated heading gets -1.
 std::set<std::string> anchors_of(const std::string& markdown) {
   static const std::regex heading(R"(^#{1,6}\s+(.*?)\s*#*$)");
   static const std::regex link(R"(\[([^\]]*)\]\([^)]*\))");
@@ -80,7 +79,7 @@ std::set<std::string> anchors_of(const std::string& markdown) {
   return anchors;
 }
 
-// Nothing: it leads somewhere.
+// Returns "" if the link is valid.
 std::string fault_of(const std::string& page, const std::string& target) {
   static const std::regex elsewhere(R"(^[a-z][a-z0-9+.-]*:.*)");
   if (std::regex_match(target, elsewhere)) return "";

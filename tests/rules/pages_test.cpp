@@ -1,7 +1,7 @@
-// The console blocks of README.md and of the pages in docs/ are run: every command of a page in order, in one
-// shell, in a folder of the page's own. Each line of expected output must be a line of the command's output,
-// in the same order; `…` stands for anything, and numbers are set aside but for exit codes. Where none is
-// expected lockctl has nothing to say.
+// Runs the console blocks of README.md and docs/. The commands of a page run in order, in one shell and in
+// the page's own folder. The expected lines must appear in the command's output in the same order; `…`
+// matches anything, and numbers are ignored except for exit codes. If no output is expected, lockctl must
+// print no message.
 //
 // Every command must exit with 0, also within a list or a pipeline, unless the page shows its status:
 // `COMMAND; echo "exit code $?"`. A background job needs a `wait $!`, which yields its status.
@@ -47,7 +47,7 @@ std::string page_text(const std::string& page) {
   return read(fs::path(LOCKD_SOURCE_DIR) / page);
 }
 
-// README.md is among them in any case, so that its tour can't go unnoticed.
+// README.md is always included, so that its commands cannot be skipped unnoticed.
 std::vector<std::string> pages_with_commands() {
   std::vector<std::string> pages;
   for (const auto& file : fs::directory_iterator(fs::path(LOCKD_SOURCE_DIR) / "docs")) {
@@ -92,7 +92,7 @@ bool is_shown_as(const std::string& line, const std::string& expected) {
   return got.size() >= from + parts.back().size() && got.ends_with(parts.back());
 }
 
-// The first expected line that isn't there; nothing: all are.
+// Returns the first expected line that is missing, or nullopt.
 std::optional<std::string> missing_line(const Step& step, const std::string& output) {
   const auto lines = split(output, "\n");
   const auto complains = [](const std::string& one) { return one.starts_with("lockctl: "); };

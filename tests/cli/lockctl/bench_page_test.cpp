@@ -14,7 +14,7 @@ base::Instant at(base::Duration time) {
   return base::Instant{time};
 }
 
-TEST(BenchPage, ShowsWhoLedAndWhenNobodyDid) {
+TEST(BenchPage, ShowsTheLeadersAndPeriodsWithoutOne) {
   Course course;
   course.begin(at(10s), 10s);
   for (auto time = 0ms; time < 10s; time += 10ms) course.add(at(10s + time), 2ms);
@@ -25,9 +25,9 @@ TEST(BenchPage, ShowsWhoLedAndWhenNobodyDid) {
   EXPECT_THAT(page, HasSubstr("x &amp; y"));
   EXPECT_THAT(page, HasSubstr("127.0.0.1:1 leads, term 1"));
   EXPECT_THAT(page, HasSubstr("&lt;i&gt; leads, term 2"));
-  // A tenth of the width, in each of the two charts.
+  // The rectangle covers a tenth of the width in each of the two charts.
   EXPECT_THAT(page, HasSubstr("<rect class=\"nobody\" x=\"506\" y=\"20\" width=\"90\""));
-  EXPECT_THAT(page, HasSubstr(">100</text>"));  // rounds a second
+  EXPECT_THAT(page, HasSubstr(">100</text>"));  // rounds per second
   for (const auto* foreign : {"http://", "https://", "<script", "<link", "url("})
     EXPECT_THAT(page, Not(HasSubstr(foreign)));
 }

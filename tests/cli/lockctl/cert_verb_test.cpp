@@ -1,4 +1,4 @@
-// lockctl cert, in a folder of each test's own.
+// Tests lockctl cert. Each test has its own folder.
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
@@ -31,13 +31,13 @@ class Cert : public testing::Test {
                           place_.string())
         .wait();
   }
-  // What it printed; fails unless it ends well.
+  // Expects the command to succeed, and returns its output.
   std::string done(const std::string& command) const {
     const auto end = shell(command);
     EXPECT_EQ(end.code, 0) << command << ": " << end.err;
     return end.out;
   }
-  // The line of one that fails with this code.
+  // Expects the command to fail with `code`, and returns its error line.
   std::string refused(const std::string& command, int code = 125) const {
     const auto end = shell(command);
     EXPECT_EQ(end.code, code) << command << ": " << end.out;
@@ -60,8 +60,8 @@ class Cert : public testing::Test {
     std::ranges::sort(names);
     return names;
   }
-  // An authority that began so long ago.
-  void authority_of(pki::days ago, pki::days lifetime) const {
+  // Writes a CA that was created `ago` days ago.
+  void write_ca(pki::days ago, pki::days lifetime) const {
     const auto made = pki::make_authority(now() - ago, lifetime);
     write("ca.crt", made.certificate);
     write("ca.key", made.key);
@@ -82,7 +82,7 @@ TEST_F(Cert, MakesKeysThatOnlyTheirOwnerCanRead) {
     EXPECT_EQ(mode(certificate), 0644u) << certificate;
 }
 
-TEST_F(Cert, GivesEachServerItsOwnAndTellsWhatComesNext) {
+TEST_F(Cert, IssuesOnePerServerAndPrintsTheNextSteps) {
   done("lockctl cert ca");
   const auto next = done("lockctl cert server 10.0.0.1:7101,10.0.0.2:7102, fd00::1 10.0.0.1");
   EXPECT_THAT(next, HasSubstr("scp ca.crt 10.0.0.1.crt 10.0.0.1.key 10.0.0.1:\n"));
@@ -125,7 +125,7 @@ TEST_F(Cert, OverwritesNothingUnlessForced) {
 }
 
 TEST_F(Cert, RenewsAllWithoutTheirKeys) {
-  authority_of(pki::days(3), pki::days(1000));
+  write_ca(pki::days(3), pki::days(1000));
   done(
       "lockctl cert server a --days 2; lockctl cert client b --days 2; lockctl cert client me --install "
       "--days 2; rm a.key b.key");
@@ -137,7 +137,7 @@ TEST_F(Cert, RenewsAllWithoutTheirKeys) {
   EXPECT_EQ(done("lockctl cert show config/lockd/client.crt | wc -l"), "2\n");
 }
 
-TEST_F(Cert, ReplacesTheAuthorityInThreeSteps) {
+TEST_F(Cert, ReplacesTheCaInThreeSteps) {
   done("lockctl cert ca; lockctl cert server a; lockctl cert ca --replace");
   const auto trusted = [&] { return pki::describe({"ca.crt", text("ca.crt")}).value(); };
   const auto issuer = [&] { return pki::describe({"a.crt", text("a.crt")})->front().issuer; };
@@ -154,8 +154,8 @@ TEST_F(Cert, ReplacesTheAuthorityInThreeSteps) {
   done("lockctl cert show");
 }
 
-TEST_F(Cert, RenewsTheAuthorityWhenItIsOver) {
-  authority_of(pki::days(11), pki::days(10));
+TEST_F(Cert, RenewsAnExpiredCa) {
+  write_ca(pki::days(11), pki::days(10));
   EXPECT_THAT(refused("lockctl cert server a"),
               AllOf(HasSubstr("the authority of ca.crt ended on"), HasSubstr("`lockctl cert ca --renew`")));
   done("lockctl cert ca --renew; lockctl cert server a; lockctl cert show");
@@ -167,7 +167,7 @@ TEST_F(Cert, InstallsAClientWhereLockctlFindsIt) {
   EXPECT_EQ(text("config/lockd/ca.crt"), text("one/ca.crt"));
   EXPECT_THAT(refused("lockctl cert client alice --install --dir one"),
               HasSubstr("client.crt is there already"));
-  // Of the successor, too; but not of another cluster.
+  // A successor CA may be installed too, but not the CA of another cluster.
   done(
       "rm config/lockd/client.*; lockctl cert ca --replace --dir one; lockctl cert client bob --install "
       "--dir "
@@ -180,7 +180,7 @@ TEST_F(Cert, InstallsAClientWhereLockctlFindsIt) {
 }
 
 TEST_F(Cert, ShowsWhoseTheyAreAndWhatIsWrong) {
-  authority_of(pki::days(0), pki::days(3650));
+  write_ca(pki::days(0), pki::days(3650));
   done("lockctl cert server a b; lockctl cert client c --days 100");
   const auto json = nlohmann::json::parse(done("lockctl cert show a.crt --output json"));
   EXPECT_EQ(json["use"], "server");

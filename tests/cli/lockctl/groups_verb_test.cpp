@@ -1,4 +1,4 @@
-// Names in several groups of real servers, as operators make them and clients don't notice.
+// Tests several groups on real servers: operators change them, and clients do not notice.
 #include <algorithm>
 #include <filesystem>
 #include <gmock/gmock.h>
@@ -28,13 +28,13 @@ class LockctlGroups : public testing::Test {
     fs::remove_all(place_);
   }
 
-  world::Outcome run(std::vector<std::string> words, const world::Environment& environment = {}) const {
-    words.insert(words.begin(), world::lockctl());
-    return world::Running(std::move(words), environment, place_.string()).wait();
+  world::Outcome run(std::vector<std::string> arguments, const world::Environment& environment = {}) const {
+    arguments.insert(arguments.begin(), world::lockctl());
+    return world::Running(std::move(arguments), environment, place_.string()).wait();
   }
-  void does(const std::vector<std::string>& words) const {
-    const auto end = run(words);
-    EXPECT_EQ(end.code, 0) << words.front() << " " << words.at(1) << ": " << end.err;
+  void does(const std::vector<std::string>& arguments) const {
+    const auto end = run(arguments);
+    EXPECT_EQ(end.code, 0) << arguments.front() << " " << arguments.at(1) << ": " << end.err;
   }
   std::vector<json> groups() const {
     const auto end = run({"groups", "--output", "json"});
@@ -76,14 +76,14 @@ TEST_F(LockctlGroups, AreOneUntilNamesAreSpreadAndOneAgain) {
   does({"release", "b/x", "--token", token});
 }
 
-TEST_F(LockctlGroups, AreFoundByTheNextCommandWithoutADetour) {
+TEST_F(LockctlGroups, AreFoundByTheNextCommandWithoutForwarding) {
   const world::Environment user{{"XDG_CACHE_HOME", (place_ / "cache").string()}};
   const auto write = [&](const char* name) {
     EXPECT_EQ(run({"status", name, "--set", "ready"}, user).code, 0);
   };
   does({"groups", "set", "--manual"});
   does({"groups", "lead", "0", "1"});
-  // From now on this user begins at server 1.
+  // From now on this user's cache points to server 1.
   write("a");
   does({"groups", "add"});
   does({"groups", "move", "n/", "1"});
@@ -184,31 +184,32 @@ TEST_F(LockctlGroups, AreRecoveredFromTheFoldersThatHaveThem) {
   does({"groups", "place", "1", "2"});
   does({"dev", "down", "--keep"});
   const auto lockd = (fs::path(world::lockctl()).parent_path() / "lockd").string();
-  std::vector<std::string> words{lockd, "recover", "--data", ".lockd-dev/node1"};
+  std::vector<std::string> arguments{lockd, "recover", "--data", ".lockd-dev/node1"};
   EXPECT_THAT(
-      world::Running(words, {}, place_.string()).wait().out,
+      world::Running(arguments, {}, place_.string()).wait().out,
       testing::AllOf(HasSubstr("1 record"), HasSubstr("The names of group 1 are lost: it was on servers 2")));
-  words.insert(words.end(), {"--with", ".lockd-dev/node2"});
-  EXPECT_THAT(world::Running(words, {}, place_.string()).wait().out,
+  arguments.insert(arguments.end(), {"--with", ".lockd-dev/node2"});
+  EXPECT_THAT(world::Running(arguments, {}, place_.string()).wait().out,
               testing::AllOf(HasSubstr("2 records"), testing::Not(HasSubstr("The names of group"))));
 }
 
-TEST_F(LockctlGroups, AreToldWhatIsWrong) {
-  for (const auto& words : std::vector<std::vector<std::string>>{{"groups", "spread"},
-                                                                 {"groups", "spread", "0"},
-                                                                 {"groups", "spread", "many"},
-                                                                 {"groups", "move", "a"},
-                                                                 {"groups", "move", "a", "-1"},
-                                                                 {"groups", "add", "5000"},
-                                                                 {"groups", "merge", "1", "1"},
-                                                                 {"groups", "place", "1"},
-                                                                 {"groups", "split", "a\x01"},
-                                                                 {"groups", "place", "1", "2", "2"},
-                                                                 {"groups", "lead", "1", "0"},
-                                                                 {"groups", "set", "--manual", "--auto"},
-                                                                 {"groups", "set", "--replicas", "10"},
-                                                                 {"groups", "set", "--merge-after", "1ms"}}) {
-    const auto end = run(words);
+TEST_F(LockctlGroups, RejectInvalidArguments) {
+  for (const auto& arguments :
+       std::vector<std::vector<std::string>>{{"groups", "spread"},
+                                             {"groups", "spread", "0"},
+                                             {"groups", "spread", "many"},
+                                             {"groups", "move", "a"},
+                                             {"groups", "move", "a", "-1"},
+                                             {"groups", "add", "5000"},
+                                             {"groups", "merge", "1", "1"},
+                                             {"groups", "place", "1"},
+                                             {"groups", "split", "a\x01"},
+                                             {"groups", "place", "1", "2", "2"},
+                                             {"groups", "lead", "1", "0"},
+                                             {"groups", "set", "--manual", "--auto"},
+                                             {"groups", "set", "--replicas", "10"},
+                                             {"groups", "set", "--merge-after", "1ms"}}) {
+    const auto end = run(arguments);
     EXPECT_EQ(end.code, 2) << end.err;
     EXPECT_EQ(std::ranges::count(end.err, '\n'), 1) << end.err;
   }

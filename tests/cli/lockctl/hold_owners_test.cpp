@@ -1,4 +1,4 @@
-// Which commands of a script re-enter a hold of `acquire --while-pid`, in real shells.
+// Tests in real shells which commands of a script re-acquire a hold of `acquire --while-pid`.
 #include <algorithm>
 #include <fstream>
 #include <gtest/gtest.h>
@@ -17,16 +17,16 @@ namespace {
 std::string run_owner_script(const std::string& shell, std::string script) {
   const auto name = world::fresh_name();
   const auto files = world::folder() + "/owners" + name.substr(name.rfind('/') + 1);
-  const std::pair<std::string, std::string> words[] = {
+  const std::pair<std::string, std::string> macros[] = {
       {"ACQUIRE", "$L acquire -q -n --while-pid $P $N"},
       {"PROBE", "sh $F.probe"},
       {"PAUSE", "sh -c 'echo >$F.paused; cat $F.resumed >/dev/null'"},
       {"AWAIT", "cat $F.paused >/dev/null"},
       {"RESUME", "echo >$F.resumed"},
   };
-  for (const auto& [word, text] : words) {
-    for (auto at = script.find(word); at != std::string::npos; at = script.find(word))
-      script.replace(at, word.size(), text);
+  for (const auto& [macro, text] : macros) {
+    for (auto at = script.find(macro); at != std::string::npos; at = script.find(macro))
+      script.replace(at, macro.size(), text);
   }
   std::ofstream(files + ".probe") << "$L run -q -n $N -- true\n"
                                      "case $? in 0) echo in;; 124) echo waits;; *) echo failed;; esac\n";
@@ -150,11 +150,11 @@ bool finds_hold_of(const OwnerChain& chain) {
 
 TEST(HoldOwners, AProcessThatReusesAPidIsNeitherOwnerNorPredecessor) {
   const auto self = cli::find_process(::getpid()).value_or(cli::Process());
-  auto former = self;
-  --former.started;
+  auto previous = self;
+  --previous.started;
   EXPECT_TRUE(finds_hold_of({{self, true}}));
-  EXPECT_FALSE(finds_hold_of({{former, true}}));
-  EXPECT_TRUE(finds_hold_of({{former, false}, {self, true}}));
+  EXPECT_FALSE(finds_hold_of({{previous, true}}));
+  EXPECT_TRUE(finds_hold_of({{previous, false}, {self, true}}));
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Commands under commands: who enters whose hold, and whose part each gives back.
+// Tests nested commands: which holds they re-acquire, and which entries they release.
 #include <csignal>
 #include <fstream>
 #include <gtest/gtest.h>
@@ -11,7 +11,7 @@ namespace {
 using namespace std::chrono_literals;
 using world::ctl;
 
-// Of this test alone. A script finds lockctl as $L.
+// Returns a file name that only this test uses. Scripts find lockctl as $L.
 std::string log_file() {
   static int last = 0;
   return world::folder() + "/nested" + std::to_string(::getpid()) + "-" + std::to_string(++last);
@@ -25,7 +25,7 @@ world::Outcome sh(const std::string& script, const world::Environment& more = {}
 
 TEST(Nesting, SiblingsTakeTurnsAtWhatNoneAboveThemHolds) {
   const auto log = log_file(), name = world::fresh_name();
-  // The first sibling ends once the second one waits, or has begun too.
+  // The first sibling ends once the second one waits, or has started too.
   const world::Environment environment{
       {"NAME", name},
       {"LOG", log},
@@ -39,7 +39,7 @@ TEST(Nesting, SiblingsTakeTurnsAtWhatNoneAboveThemHolds) {
   EXPECT_EQ(world::read_file(log), "begins\nends\nbegins\nends\n");
 }
 
-TEST(Nesting, OutlivesOtherWordsForTheSameServers) {
+TEST(Nesting, SurvivesReorderedEndpoints) {
   const auto name = world::fresh_name();
   auto turned = world::endpoints();
   const auto comma = turned.find(',');
@@ -50,7 +50,7 @@ TEST(Nesting, OutlivesOtherWordsForTheSameServers) {
   EXPECT_EQ(end.out, "in\n");
 }
 
-TEST(Nesting, AScriptEntersWhatItKeepsForItself) {
+TEST(Nesting, AScriptReacquiresItsOwnHold) {
   const auto name = world::fresh_name();
   const std::string script =
       "token=$($L acquire --while-pid $$ " + name + "); $L run -w 5s " + name + " -- echo in";
@@ -59,8 +59,8 @@ TEST(Nesting, AScriptEntersWhatItKeepsForItself) {
       << "the keeper gives it back at once";
 }
 
-// A connection that nobody takes would stay, and be found by the next who looks.
-TEST(Nesting, WhoeverLooksForAKeeperLeavesNothingThere) {
+// A connection that is not accepted would remain, and the next command would find it.
+TEST(Nesting, LookingForALeaseRenewerLeavesNoConnection) {
   const auto name = world::fresh_name();
   const auto end =
       sh("token=$($L acquire --while-pid $$ " + name + "); for i in 1 2 3 4 5 6 7 8; do $L run -w 5s " +
@@ -68,7 +68,7 @@ TEST(Nesting, WhoeverLooksForAKeeperLeavesNothingThere) {
   EXPECT_EQ(end.out, "1\n") << end.err;
 }
 
-TEST(Nesting, ShowingTheTokenEntersADetachedHold) {
+TEST(Nesting, TheTokenReacquiresADetachedHold) {
   const auto name = world::fresh_name(), token = world::acquired(name);
   EXPECT_EQ(ctl({"run", "-n", name, "--", "true"}).code, 124);
   EXPECT_EQ(ctl({"run", "-n", "--token", token, name, "--", "true"}).code, 0);
@@ -76,7 +76,7 @@ TEST(Nesting, ShowingTheTokenEntersADetachedHold) {
   EXPECT_EQ(ctl({"check", name, "--token", token}).code, 0) << "what entered gave back its own part only";
 }
 
-TEST(Nesting, AKeeperGivesBackItsPartAndNoMore) {
+TEST(Nesting, ALeaseRenewerReleasesOnlyItsEntry) {
   const auto name = world::fresh_name(), entered = log_file(), finish = log_file();
   const auto script = "sh -c '" + world::lockctl() + " acquire --while-pid $$ -t 60s " + name +
                       "' && echo >" + entered + "; until [ -e " + finish + " ]; do sleep 0.01; done";
@@ -104,7 +104,7 @@ TEST(Nesting, ARunningHoldIsEndedByABreakAlone) {
   EXPECT_EQ(run.wait().code, 122);
 }
 
-TEST(Nesting, NobodyEntersAOnce) {
+TEST(Nesting, AOnceIsNotReentrant) {
   const auto name = world::fresh_name();
   const auto once = sh("$L once " + name + " -- $L once " + name + " -- true");
   EXPECT_EQ(once.code, 121) << once.err;
@@ -126,8 +126,8 @@ TEST(Nesting, AnInnerMaximumEndsTheInnerCommandAlone) {
   EXPECT_EQ(end.out, "inner 122\nouter 0\n") << end.err;
 }
 
-// A script that ends at once is told to end before its keeper has begun.
-TEST(Nesting, AKeeperGivesBackAlsoWhereItsScriptWasOverAtOnce) {
+// If a script exits at once, its lease renewer gets SIGTERM before it has started.
+TEST(Nesting, ALeaseRenewerReleasesEvenIfItsScriptExitsAtOnce) {
   const auto name = world::fresh_name();
   const std::string run =
       "$L -q run " + name + "/$i -- sh -c \"$L acquire --while-pid \\$\\$ " + name + "/$i >&2\" 2>&1";
@@ -136,9 +136,9 @@ TEST(Nesting, AKeeperGivesBackAlsoWhereItsScriptWasOverAtOnce) {
   EXPECT_TRUE(world::eventually(free, 10s)) << ctl({"ls", name + "/"}).out;
 }
 
-TEST(Nesting, AHelperThatGivesBackItsPartTwiceLeavesTheCallersAlone) {
+TEST(Nesting, AHelperThatReleasesTwiceLeavesTheCallersEntry) {
   const auto name = world::fresh_name(), token = world::acquired(name);
-  // The keeper holds this socket until it exits.
+  // The lease renewer holds this socket until it exits.
   const std::string find_keeper = "grep -o \"lockctl-keeps/.*/$$/.*/$LOCKD_TOKEN$\" /proc/net/unix";
   const auto helper =
       sh("$L acquire --while-pid $$ " + name + " >/dev/null && " + find_keeper + " && $L release " + name,
@@ -159,7 +159,7 @@ TEST(Nesting, ATokenOfAHoldThatIsOverIsNoWayIn) {
   EXPECT_NE(end.err.find("not held with token " + token), std::string::npos) << end.err;
 }
 
-TEST(Nesting, ScriptsThatKeepWhatTheOtherWaitsForAreTold) {
+TEST(Nesting, ADeadlockBetweenScriptsIsReported) {
   const auto a = world::fresh_name(), b = world::fresh_name();
   const auto script = [&](const std::string& mine, const std::string& other, const std::string& ready) {
     return "$L acquire --while-pid $$ " + mine + " >/dev/null || exit; until $L status " + b + ready +

@@ -1,4 +1,4 @@
-// lockctl run and acquire with --any, and the number that a command has under a semaphore.
+// Tests lockctl run and acquire with --any, and the slot of a command under a semaphore.
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
@@ -14,7 +14,7 @@ struct Pool {
   std::string all() const { return a + "," + b + "," + c; }
 };
 
-std::string told(std::vector<std::string> flags, const std::string& variable) {
+std::string variable_under(std::vector<std::string> flags, const std::string& variable) {
   flags.insert(flags.begin(), "run");
   flags.insert(flags.end(), {"--", "sh", "-c", "echo \"$" + variable + "\""});
   const auto end = ctl(std::move(flags));
@@ -22,13 +22,13 @@ std::string told(std::vector<std::string> flags, const std::string& variable) {
   return end.out;
 }
 
-TEST(AnyOf, TellsTheCommandWhichNameItGot) {
+TEST(AnyOf, PassesTheGrantedNameToTheCommand) {
   const Pool pool;
-  EXPECT_EQ(told({"--any", pool.all()}, "LOCKD_LOCK"), pool.a + "\n");
+  EXPECT_EQ(variable_under({"--any", pool.all()}, "LOCKD_LOCK"), pool.a + "\n");
   world::acquired(pool.a);
-  EXPECT_EQ(told({"--any", pool.all()}, "LOCKD_LOCK"), pool.b + "\n");
-  EXPECT_EQ(told({"--any", "2/" + pool.all()}, "LOCKD_LOCK"), pool.b + "," + pool.c + "\n");
-  EXPECT_EQ(told({"--ns", "team", "--any", pool.all()}, "LOCKD_LOCK"), pool.a + "\n");
+  EXPECT_EQ(variable_under({"--any", pool.all()}, "LOCKD_LOCK"), pool.b + "\n");
+  EXPECT_EQ(variable_under({"--any", "2/" + pool.all()}, "LOCKD_LOCK"), pool.b + "," + pool.c + "\n");
+  EXPECT_EQ(variable_under({"--ns", "team", "--any", pool.all()}, "LOCKD_LOCK"), pool.a + "\n");
 }
 
 TEST(AnyOf, IsNotHadWhereAllAreTaken) {
@@ -41,7 +41,7 @@ TEST(AnyOf, IsNotHadWhereAllAreTaken) {
       << end.err;
 }
 
-TEST(AnyOf, GivesEachWhoWaitsTheNextThatIsFree) {
+TEST(AnyOf, GrantsAWaiterTheNextFreeName) {
   const Pool pool;
   const auto token = world::acquired(pool.b);
   world::acquired(pool.a);
@@ -63,21 +63,21 @@ TEST(AnyOf, MeansAllNamesWithARecordWhereItIsAPattern) {
   EXPECT_NE(none.err.find("no name with a record matches"), std::string::npos) << none.err;
   for (const auto& name : {pool.a, pool.b}) EXPECT_EQ(ctl({"status", name, "--set", "ready"}).code, 0);
   EXPECT_EQ(ctl({"once", pool.c, "--", "true"}).code, 0);
-  EXPECT_EQ(told({"--any", pool.name + "-*"}, "LOCKD_LOCK"), pool.a + "\n");
-  EXPECT_EQ(told({"--any", "2/" + pool.name + "-*"}, "LOCKD_LOCK"), pool.a + "," + pool.b + "\n");
+  EXPECT_EQ(variable_under({"--any", pool.name + "-*"}, "LOCKD_LOCK"), pool.a + "\n");
+  EXPECT_EQ(variable_under({"--any", "2/" + pool.name + "-*"}, "LOCKD_LOCK"), pool.a + "," + pool.b + "\n");
   const auto three = ctl({"run", "--any", "3/" + pool.name + "-*", "--", "true"});
   EXPECT_NE(three.err.find("only 2 match"), std::string::npos) << three.err;
 }
 
-TEST(AnyOf, IsPrintedBehindTheTokenOfAnAcquire) {
+TEST(AnyOf, IsPrintedAfterTheTokenOfAnAcquire) {
   const Pool pool;
   const auto text = ctl({"acquire", "--any", pool.all()});
   EXPECT_EQ(text.out.substr(text.out.find(' ') + 1), pool.a + "\n") << text.err;
   const auto end = ctl({"--output", "json", "acquire", "--any", pool.all()});
-  const auto told_all = nlohmann::json::parse(end.out);
-  EXPECT_EQ(told_all.at("name"), pool.b);
-  EXPECT_EQ(told_all.at("names"), nlohmann::json::array({pool.b}));
-  const auto token = std::to_string(told_all.at("token").get<std::uint64_t>());
+  const auto result = nlohmann::json::parse(end.out);
+  EXPECT_EQ(result.at("name"), pool.b);
+  EXPECT_EQ(result.at("names"), nlohmann::json::array({pool.b}));
+  const auto token = std::to_string(result.at("token").get<std::uint64_t>());
   EXPECT_EQ(ctl({"release", pool.b, "--token", token}).code, 0);
 }
 
@@ -111,8 +111,8 @@ TEST(Slots, AreNumbersOfTheirOwnForCommandsSideBySide) {
   const std::string waits = "echo $LOCKD_SLOT; until [ -e " + gate + " ]; do sleep 0.05; done";
   world::Running one(holds(waits.c_str()), {}, world::folder());
   ASSERT_TRUE(world::eventually([&] { return !one.out().empty(); })) << one.err();
-  EXPECT_EQ(told({"-S", "2", name}, "LOCKD_SLOT"), "1\n");
-  // An inner lock without a number doesn't hand down that of the outer one.
+  EXPECT_EQ(variable_under({"-S", "2", name}, "LOCKD_SLOT"), "1\n");
+  // An inner lock without a slot does not pass on the slot of the outer one.
   EXPECT_EQ(
       ctl({"run", world::fresh_name(), "--", "sh", "-c", "echo \"[$LOCKD_SLOT]\""}, {{"LOCKD_SLOT", "1"}})
           .out,

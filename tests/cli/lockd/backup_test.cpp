@@ -1,4 +1,4 @@
-// lockctl backup of a cluster that works, lockd check, and lockd restore, as an operator does them.
+// Tests lockctl backup of a running cluster, lockd check and lockd restore, as an operator uses them.
 #include <csignal>
 #include <filesystem>
 #include <fstream>
@@ -15,7 +15,7 @@ namespace {
 
 namespace fs = std::filesystem;
 using testing::HasSubstr;
-using Words = std::vector<std::string>;
+using Arguments = std::vector<std::string>;
 
 class BackupAndRestore : public testing::Test {
  protected:
@@ -34,17 +34,17 @@ class BackupAndRestore : public testing::Test {
     const std::string path = "PATH=" LOCKD_BINARY_DIR ":$PATH; cd " + folder_.string() + "; ";
     return world::Running({"/bin/sh", "-c", path + line}, {}, folder_.string()).wait();
   }
-  world::Outcome ctl(int server, const std::string& words) {
-    return sh("exec lockctl --endpoints " + at(server) + " " + words);
+  world::Outcome ctl(int server, const std::string& arguments) {
+    return sh("exec lockctl --endpoints " + at(server) + " " + arguments);
   }
   std::uint64_t acquired(int server, const std::string& name) {
     const auto end = ctl(server, "acquire -w 30s -t 1h " + name);
     EXPECT_EQ(end.code, 0) << end.err;
     return end.code == 0 ? std::stoull(end.out) : 0;
   }
-  // Of a cluster of one, with a record and a lock that is held.
+  // Backs up a cluster of one server with a record and a held lock.
   std::uint64_t take() {
-    Program lockd(Words{"--data", in("old"), "--listen", at(1), "--bootstrap", at(1)});
+    Program lockd(Arguments{"--data", in("old"), "--listen", at(1), "--bootstrap", at(1)});
     EXPECT_TRUE(lockd.says("leader of term")) << lockd.output();
     const auto token = acquired(1, "held");
     EXPECT_EQ(ctl(1, "status report --set done --value 42").code, 0);
@@ -53,8 +53,8 @@ class BackupAndRestore : public testing::Test {
     EXPECT_THAT(taken.err, HasSubstr("one.backup holds everything up to entry"));
     return token;
   }
-  world::Outcome restore(const std::string& data, const std::string& words = "--grant-after now") {
-    return sh("lockd restore one.backup --data " + data + " --listen " + at(2) + " " + words);
+  world::Outcome restore(const std::string& data, const std::string& arguments = "--grant-after now") {
+    return sh("lockd restore one.backup --data " + data + " --listen " + at(2) + " " + arguments);
   }
 
   fs::path folder_;
@@ -70,7 +70,7 @@ TEST_F(BackupAndRestore, BringsBackWhatWasAcknowledged) {
   ASSERT_EQ(restored.code, 0) << restored.err;
   EXPECT_THAT(restored.out, HasSubstr("Locks are granted as soon as the server runs"));
 
-  Program alone(Words{"--data", in("new")});
+  Program alone(Arguments{"--data", in("new")});
   ASSERT_TRUE(alone.says("leader of term")) << alone.output();
   EXPECT_THAT(ctl(2, "status report").out, HasSubstr("42"));
   EXPECT_EQ(ctl(2, "acquire -n held").code, 124) << "its holder may still work";
@@ -83,7 +83,7 @@ TEST_F(BackupAndRestore, GivesNoTokenTwiceWhereOneBackupIsRestoredTwice) {
   std::vector<std::uint64_t> first;
   for (const std::string data : {"a", "b"}) {
     ASSERT_EQ(restore(data).code, 0);
-    Program alone(Words{"--data", in(data)});
+    Program alone(Arguments{"--data", in(data)});
     ASSERT_TRUE(alone.says("leader of term")) << alone.output();
     first.push_back(acquired(2, "free"));
     alone.signal(SIGTERM);
@@ -95,25 +95,25 @@ TEST_F(BackupAndRestore, GivesNoTokenTwiceWhereOneBackupIsRestoredTwice) {
 TEST_F(BackupAndRestore, MakesAClusterThatOthersJoinAndOldServersDont) {
   take();
   ASSERT_EQ(restore("new").code, 0);
-  Program alone(Words{"--data", in("new")});
+  Program alone(Arguments{"--data", in("new")});
   ASSERT_TRUE(alone.says("serving on")) << alone.output();
   const auto of_three = sh("lockctl --endpoints " + at(2) + "," + at(3) + ",127.0.0.1:1 status report");
   EXPECT_EQ(of_three.code, 0) << "it is what is left of a cluster: " << of_three.err;
-  Program joined(Words{"--data", in("more"), "--listen", at(3), "--join", at(2)});
+  Program joined(Arguments{"--data", in("more"), "--listen", at(3), "--join", at(2)});
   ASSERT_TRUE(joined.says("serving on")) << joined.output();
   EXPECT_TRUE(world::eventually([&] { return ctl(3, "status report").code == 0; }));
-  Program old(Words{"--data", in("old")});
+  Program old(Arguments{"--data", in("old")});
   ASSERT_TRUE(old.says("serving on")) << old.output();
   const auto mixed = sh("lockctl --endpoints " + at(1) + "," + at(2) + " health");
   EXPECT_EQ(mixed.code, 123) << mixed.out;
 }
 
-TEST_F(BackupAndRestore, GrantsNothingForTheLongestLeaseUnlessToldOtherwise) {
+TEST_F(BackupAndRestore, GrantsNothingForTheLongestLeaseByDefault) {
   take();
   const auto restored = restore("new", "");
   ASSERT_EQ(restored.code, 0) << restored.err;
   EXPECT_THAT(restored.out, HasSubstr("Nothing is granted for 1d once the server runs"));
-  Program alone(Words{"--data", in("new")});
+  Program alone(Arguments{"--data", in("new")});
   ASSERT_TRUE(alone.says("leader of term")) << alone.output();
   const auto refused = ctl(2, "acquire -n free");
   EXPECT_NE(refused.code, 0);
@@ -136,8 +136,8 @@ TEST_F(BackupAndRestore, RefusesADamagedFileAndAFolderInUse) {
   EXPECT_EQ(restore("new", "--grant-after soon").code, 64);
 }
 
-TEST_F(BackupAndRestore, ReplacesNoFileUnlessToldAndLeavesNoneThatIsNotWhole) {
-  Program lockd(Words{"--data", in("old"), "--listen", at(1), "--bootstrap", at(1)});
+TEST_F(BackupAndRestore, ReplacesNoFileByDefaultAndLeavesNoPartialOne) {
+  Program lockd(Arguments{"--data", in("old"), "--listen", at(1), "--bootstrap", at(1)});
   ASSERT_TRUE(lockd.says("leader of term")) << lockd.output();
   std::ofstream(in("precious")) << "mine";
   const auto refused = ctl(1, "backup precious");

@@ -1,4 +1,4 @@
-// Which account a certificate's subject names.
+// Tests which account a certificate's subject names.
 #include <gmock/gmock.h>
 
 #include "tests/cli/certified_cluster.hpp"

@@ -1,4 +1,4 @@
-// lockd's configuration file: TOML, and what else the first release took for it.
+// Tests lockd's configuration file: TOML, and the looser syntax that the first release accepted.
 #include <filesystem>
 #include <fstream>
 #include <gmock/gmock.h>
@@ -11,13 +11,13 @@ namespace {
 
 using testing::HasSubstr;
 
-base::Variant<lockd::Options, lockd::Answer, lockd::UsageError> read(const std::string& text,
-                                                                     std::vector<std::string> words = {}) {
+base::Variant<lockd::Options, lockd::Answer, lockd::UsageError> read(
+    const std::string& text, std::vector<std::string> arguments = {}) {
   const auto path = std::filesystem::path(world::folder()) / "one.toml";
   std::ofstream(path, std::ios::binary) << text;
-  words.insert(words.begin(), {"lockd", "--config", path.string()});
+  arguments.insert(arguments.begin(), {"lockd", "--config", path.string()});
   std::vector<char*> argv;
-  for (auto& word : words) argv.push_back(word.data());
+  for (auto& argument : arguments) argv.push_back(argument.data());
   return lockd::parse_options(static_cast<int>(argv.size()), argv.data());
 }
 
@@ -86,7 +86,7 @@ TEST(ConfigFile, MayBeSavedByWindows) {
   expect_one(in_utf16(with_line_ends("\r\n")));
 }
 
-// The first release made clusters for good with what was left of these.
+// The first release bootstrapped permanent clusters from the truncated remains of such lists.
 TEST(ConfigFile, HasNoListThatIsTorn) {
   const std::string begin = "data = d\nlisten = 127.0.0.1:7101\n";
   expect_wrong(begin + "bootstrap = [127.0.0.1:7101, 127.0.0.1:7102\n", "3", "no ] ends");
@@ -108,7 +108,7 @@ TEST(ConfigFile, MayBeWhatTheFirstReleaseTookForToml) {
       "127.0.0.1:7101");
 }
 
-// The name makes the cluster's id: by another one its servers would not start again.
+// The cluster id is derived from the name, so its servers would not restart with a changed one.
 TEST(ConfigFile, LeavesANameThatLooksLikeANumberAsItIsWritten) {
   for (const std::string name : {"1.10", "2024-01-01", "0x10", "1e3"}) {
     const auto options =

@@ -1,4 +1,4 @@
-// What an operator reads of a server: in which form, when nobody reads it, and after HUP.
+// Tests the server's log: its formats, a reader that stalls, and the report after SIGHUP.
 #include <csignal>
 #include <filesystem>
 #include <fstream>
@@ -30,7 +30,7 @@ class LockdLog : public testing::Test {
     more.insert(more.end(), {"--data", folder_, "--listen", at_, "--bootstrap", at_});
     return more;
   }
-  // One setting a line, beside those that a server needs.
+  // Writes the required settings, followed by `settings`, one per line.
   void write_file(const std::string& settings) const {
     std::ofstream(file_) << "data = \"" << folder_ << "\"\nlisten = \"" << at_ << "\"\nbootstrap = \"" << at_
                          << "\"\n"
@@ -61,12 +61,12 @@ TEST_F(LockdLog, HasNoOtherFormats) {
   EXPECT_THAT(lockd.output(), HasSubstr("--log-format: 'xml' is none of plain, text and json"));
 }
 
-// Its standard error is a pipe that is full before it begins, and that somebody could read.
-TEST_F(LockdLog, ThatNobodyReadsKeepsNobodyWaiting) {
+// The server's standard error is a pipe that is open for reading but already full.
+TEST_F(LockdLog, DoesNotBlockWithoutAReader) {
   const auto pipe = folder_ + ".log";
   std::string line = "mkfifo " + pipe + "; exec 3<>" + pipe + "; dd if=/dev/zero of=" + pipe +
                      " bs=4096 oflag=nonblock 2>/dev/null; exec " LOCKD_BINARY_DIR "/lockd";
-  for (const auto& word : alone({"-v"})) line += " " + word;
+  for (const auto& argument : alone({"-v"})) line += " " + argument;
   Program lockd({"-c", line + " 2>" + pipe}, {}, "/bin/sh");
   const auto run =
       world::Running({world::lockctl(), "--endpoints", at_, "--timeout", "15s", "run", "build", "--", "true"},
@@ -77,7 +77,7 @@ TEST_F(LockdLog, ThatNobodyReadsKeepsNobodyWaiting) {
   EXPECT_EQ(lockd.exit_code(), 0);
 }
 
-TEST_F(LockdLog, TellsWhatHupHasTakenOver) {
+TEST_F(LockdLog, ReportsWhatHupHasReloaded) {
   write_file("");
   Program lockd({"--config", file_});
   ASSERT_TRUE(lockd.says("leader of term"));
@@ -100,7 +100,7 @@ TEST_F(LockdLog, TellsWhatHupHasTakenOver) {
 
 TEST_F(LockdLog, SaysWhereTheLimitOfOpenFilesIsLow) {
   std::string line = "ulimit -n 500; exec " LOCKD_BINARY_DIR "/lockd";
-  for (const auto& word : alone({})) line += " " + word;
+  for (const auto& argument : alone({})) line += " " + argument;
   Program lockd({"-c", line}, {}, "/bin/sh");
   EXPECT_TRUE(lockd.says("this process may have 500 files open")) << lockd.output();
 }

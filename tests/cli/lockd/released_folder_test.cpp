@@ -1,4 +1,4 @@
-// Data directories and backups that a released lockd wrote are opened by this one, and show what they showed.
+// Data directories and backups of a released lockd must open with this version and show the same contents.
 #include <csignal>
 #include <filesystem>
 #include <gtest/gtest.h>
@@ -14,7 +14,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Times move with the moment of asking: only that there is one counts.
+// Times depend on when the query runs, so only their presence is compared.
 void forget_times(nlohmann::json& value) {
   if (value.is_object()) {
     for (const char* key : {"age_ms", "blocked_for_ms", "held_for_ms", "left_ms"}) {
@@ -60,7 +60,7 @@ class ReleasedFolder : public testing::TestWithParam<ReleasedData> {
     EXPECT_EQ(listing.code, 0) << listing.err;
     return rows_of(listing.out);
   }
-  // Runs a server on the directory, and `check` beside it.
+  // Runs `check` while a server runs on the directory.
   void serve(const std::string& directory, const std::function<void()>& check) const {
     Program lockd({"--data", directory, "--listen", address_});
     ASSERT_TRUE(lockd.says("leader of term")) << lockd.output();
@@ -104,7 +104,8 @@ TEST_P(ReleasedBackup, IsRestoredWhole) {
 
 INSTANTIATE_TEST_SUITE_P(Second, ReleasedBackup, kDataWithBackups, test_name_of);
 
-// 0.2.0 aborts on it at every start: a transaction wrote the first and the last key while the keys moved.
+// 0.2.0 aborts at every start on this data: a transaction wrote the first and the last key while the keys
+// moved.
 class TornMove : public ReleasedFolder {
  protected:
   void expect_all_keys() const {

@@ -1,4 +1,4 @@
-// Servers and clients of the releases beside those of today: in one cluster, and in either's place.
+// Tests released servers and clients together with the current ones, in every combination.
 #include <csignal>
 #include <filesystem>
 #include <gtest/gtest.h>
@@ -17,7 +17,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Three servers, each of which is replaced by another lockd as an operator does it.
+// Runs three servers and replaces them one by one, as an operator does.
 class Upgrade : public testing::Test {
  protected:
   virtual std::string release() const { return "0.1.0"; }
@@ -37,10 +37,10 @@ class Upgrade : public testing::Test {
   static std::string all() { return at(1) + "," + at(2) + "," + at(3); }
 
   Program& start(int server, const std::string& program, const std::vector<std::string>& more = {}) {
-    std::vector<std::string> words{
+    std::vector<std::string> arguments{
         "--data", (root_ / std::to_string(server)).string(), "--listen", at(server), "--bootstrap", all()};
-    words.insert(words.end(), more.begin(), more.end());
-    servers_[server] = std::make_unique<Program>(words, std::map<std::string, std::string>(), program);
+    arguments.insert(arguments.end(), more.begin(), more.end());
+    servers_[server] = std::make_unique<Program>(arguments, std::map<std::string, std::string>(), program);
     EXPECT_TRUE(servers_[server]->says("serving on")) << servers_[server]->output();
     return *servers_[server];
   }
@@ -52,32 +52,31 @@ class Upgrade : public testing::Test {
     EXPECT_EQ(servers_.at(server)->exit_code(), 0) << servers_.at(server)->output();
     start(server, program, more);
   }
-  // What server and client prove themselves by.
+  // Returns the TLS flags of a server.
   std::vector<std::string> certified(int server) {
     const auto name = "server" + std::to_string(server);
     return flags_of(name, {.name = name,
                            .alternatives = "IP:" + testing_net::own_loopback_address(),
                            .usage = "serverAuth,clientAuth"});
   }
-  std::vector<std::string> flags_of(const std::string& name, const testing_net::Wish& wish) {
-    const auto files =
-        testing_net::write_files((root_ / name).string(), authority_.issue(wish), authority_.certificate());
+  std::vector<std::string> flags_of(const std::string& name, const testing_net::CertificateSpec& spec) {
+    const auto files = testing_net::write_files((root_ / name).string(), ca_.issue(spec), ca_.certificate());
     return {"--cert", files.certificate, "--key", files.key, "--ca", files.authorities};
   }
   void replace_all(const std::string& program, const std::vector<std::string>& more = {}) {
     for (int server = 1; server <= 3; ++server) replace(server, program, more);
   }
 
-  world::Outcome ask(const std::string& lockctl, std::vector<std::string> words) const {
-    words.insert(words.begin(), {lockctl, "--endpoints", all()});
-    return world::Running(words, {}, root_.string()).wait();
+  world::Outcome ctl(const std::string& lockctl, std::vector<std::string> arguments) const {
+    arguments.insert(arguments.begin(), {lockctl, "--endpoints", all()});
+    return world::Running(arguments, {}, root_.string()).wait();
   }
-  world::Outcome ask(std::vector<std::string> words) const {
-    return ask(new_program("lockctl"), std::move(words));
+  world::Outcome ctl(std::vector<std::string> arguments) const {
+    return ctl(new_program("lockctl"), std::move(arguments));
   }
-  // Of the cluster, as its leader tells it.
+  // Returns the cluster's level as its leader reports it.
   std::uint64_t level() const {
-    const auto members = ask({"--output", "json", "members"});
+    const auto members = ctl({"--output", "json", "members"});
     const auto line = nlohmann::json::parse(members.out.substr(0, members.out.find('\n')), nullptr, false);
     return line.is_discarded() ? 0 : line.value("level", std::uint64_t{0});
   }
@@ -85,7 +84,7 @@ class Upgrade : public testing::Test {
     return world::eventually([&] { return level() == wanted; });
   }
 
-  testing_net::Authority authority_{"authority"};
+  testing_net::Authority ca_{"authority"};
   const fs::path root_ = world::folder() + "/upgrade-" + world::fresh_name();
   fs::path released_;
   std::map<int, std::unique_ptr<Program>> servers_;
@@ -93,15 +92,15 @@ class Upgrade : public testing::Test {
 
 TEST_F(Upgrade, OneServerAfterTheOtherKeepsWhatWasSaidAndRaisesTheLevelAtItsEnd) {
   start_all(old_program("lockd"));
-  ASSERT_EQ(ask(old_program("lockctl"), {"status", "build", "--set", "done"}).code, 0);
+  ASSERT_EQ(ctl(old_program("lockctl"), {"status", "build", "--set", "done"}).code, 0);
   replace(1, new_program("lockd"));
   replace(2, new_program("lockd"));
-  EXPECT_NE(ask({"status", "build"}).out.find("done"), std::string::npos);
+  EXPECT_NE(ctl({"status", "build"}).out.find("done"), std::string::npos);
   replace(3, new_program("lockd"));
   EXPECT_TRUE(reaches(3));
-  EXPECT_NE(ask(old_program("lockctl"), {"status", "build"}).out.find("done"), std::string::npos);
+  EXPECT_NE(ctl(old_program("lockctl"), {"status", "build"}).out.find("done"), std::string::npos);
 
-  // There is no way back from here, and that is said at once.
+  // A downgrade is now impossible, and the old server reports that at once.
   servers_.at(2)->signal(SIGTERM);
   EXPECT_EQ(servers_.at(2)->exit_code(), 0);
   Program back({"--data", (root_ / "2").string()}, {}, old_program("lockd"));
@@ -111,37 +110,37 @@ TEST_F(Upgrade, OneServerAfterTheOtherKeepsWhatWasSaidAndRaisesTheLevelAtItsEnd)
 
 TEST_F(Upgrade, HeldDownItCanBeTakenBack) {
   start_all(old_program("lockd"));
-  ASSERT_EQ(ask({"status", "build", "--set", "done"}).code, 0);
+  ASSERT_EQ(ctl({"status", "build", "--set", "done"}).code, 0);
   replace_all(new_program("lockd"), {"--hold-level"});
   ASSERT_TRUE(reaches(1));
-  const auto members = ask({"members"});
+  const auto members = ctl({"members"});
   EXPECT_NE(members.err.find("the cluster runs level 1 while server 1, 2, 3 run with --hold-level"),
             std::string::npos)
       << members.err;
   replace_all(old_program("lockd"));
-  EXPECT_NE(ask({"status", "build"}).out.find("done"), std::string::npos);
+  EXPECT_NE(ctl({"status", "build"}).out.find("done"), std::string::npos);
 
   replace_all(new_program("lockd"), {"--hold-level"});
   ASSERT_TRUE(reaches(1));
-  const auto raised = ask({"members", "raise-level", "--wait", "20s"});
+  const auto raised = ctl({"members", "raise-level", "--wait", "20s"});
   EXPECT_EQ(raised.code, 0) << raised.err;
   EXPECT_EQ(level(), 3u);
 }
 
 TEST_F(Upgrade, TlsComesByARollingRestart) {
   start_all(old_program("lockd"));
-  ASSERT_EQ(ask(old_program("lockctl"), {"status", "build", "--set", "done"}).code, 0);
+  ASSERT_EQ(ctl(old_program("lockctl"), {"status", "build", "--set", "done"}).code, 0);
   for (int server = 1; server <= 3; ++server) {
     auto flags = certified(server);
     flags.emplace_back("--insecure");
     replace(server, new_program("lockd"), flags);
-    EXPECT_EQ(ask(old_program("lockctl"), {"run", "a", "--", "true"}).code, 0) << server;
+    EXPECT_EQ(ctl(old_program("lockctl"), {"run", "a", "--", "true"}).code, 0) << server;
   }
   auto client = flags_of("alice", {.name = "alice", .alternatives = {}, .usage = "clientAuth"});
-  const auto as_alice = [&](const std::vector<std::string>& words) {
-    auto all_words = client;
-    all_words.insert(all_words.end(), words.begin(), words.end());
-    return ask(all_words);
+  const auto as_alice = [&](const std::vector<std::string>& arguments) {
+    auto all_arguments = client;
+    all_arguments.insert(all_arguments.end(), arguments.begin(), arguments.end());
+    return ctl(all_arguments);
   };
   for (int server = 1; server <= 3; ++server) {
     replace(server, new_program("lockd"), certified(server));
@@ -149,7 +148,7 @@ TEST_F(Upgrade, TlsComesByARollingRestart) {
   }
   EXPECT_NE(as_alice({"status", "build"}).out.find("done"), std::string::npos);
   EXPECT_NE(as_alice({"health"}).out.find("CERTIFICATE"), std::string::npos);
-  const auto plainly = ask({"--ca", "none", "--timeout", "1s", "status", "build"});
+  const auto plainly = ctl({"--ca", "none", "--timeout", "1s", "status", "build"});
   EXPECT_EQ(plainly.code, 124);
   EXPECT_NE(plainly.err.find("no server was reached"), std::string::npos) << plainly.err;
   EXPECT_NE(plainly.err.find("it speaks TLS alone"), std::string::npos) << plainly.err;
@@ -163,19 +162,19 @@ TEST_F(Upgrade, EitherLockctlWorksWithEitherServers) {
       replace_all(lockd);
     }
     for (const auto& lockctl : {old_program("lockctl"), new_program("lockctl")}) {
-      const auto ran = ask(lockctl, {"run", "a", "--", "echo", "under it"});
+      const auto ran = ctl(lockctl, {"run", "a", "--", "echo", "under it"});
       EXPECT_EQ(ran.code, 0) << lockd << " " << lockctl << ": " << ran.err;
       EXPECT_EQ(ran.out, "under it\n");
-      EXPECT_EQ(ask(lockctl, {"members"}).code, 0) << lockd << " " << lockctl;
-      EXPECT_EQ(ask(lockctl, {"health"}).code, 0) << lockd << " " << lockctl;
-      EXPECT_EQ(ask(lockctl, {"limits"}).code, 0) << lockd << " " << lockctl;
+      EXPECT_EQ(ctl(lockctl, {"members"}).code, 0) << lockd << " " << lockctl;
+      EXPECT_EQ(ctl(lockctl, {"health"}).code, 0) << lockd << " " << lockctl;
+      EXPECT_EQ(ctl(lockctl, {"limits"}).code, 0) << lockd << " " << lockctl;
     }
   }
 }
 
 TEST_F(Upgrade, WhatTheServersLackIsRefusedByName) {
   start_all(old_program("lockd"));
-  const auto refused = ask({"members", "raise-level"});
+  const auto refused = ctl({"members", "raise-level"});
   EXPECT_EQ(refused.code, 1);
   EXPECT_NE(refused.err.find("this needs level 2, and the servers know level 1 only: upgrade them first"),
             std::string::npos)
@@ -193,16 +192,16 @@ class UpgradeOfGroups : public Upgrade {
     ASSERT_TRUE(reaches(2));
     for (const auto& arguments : std::vector<std::vector<std::string>>{
              {"groups", "split", "m"}, {"kv", "put", "key", "value"}, {"acquire", "-t", "10m", "z"}})
-      ASSERT_EQ(ask(old_program("lockctl"), arguments).code, 0) << arguments.front();
+      ASSERT_EQ(ctl(old_program("lockctl"), arguments).code, 0) << arguments.front();
   }
 
   void expect_both_clients_to_work() const {
     for (const auto& lockctl : {old_program("lockctl"), new_program("lockctl")}) {
       SCOPED_TRACE(lockctl);
-      EXPECT_EQ(ask(lockctl, {"run", "a,y", "--", "true"}).code, 0);
-      EXPECT_EQ(ask(lockctl, {"run", "-n", "z", "--", "true"}).code, 124);
-      EXPECT_EQ(ask(lockctl, {"kv", "get", "key"}).out, "value");
-      const auto backup = ask(lockctl, {"backup", "--replace", "cluster.backup"});
+      EXPECT_EQ(ctl(lockctl, {"run", "a,y", "--", "true"}).code, 0);
+      EXPECT_EQ(ctl(lockctl, {"run", "-n", "z", "--", "true"}).code, 124);
+      EXPECT_EQ(ctl(lockctl, {"kv", "get", "key"}).out, "value");
+      const auto backup = ctl(lockctl, {"backup", "--replace", "cluster.backup"});
       EXPECT_EQ(backup.code, 0) << backup.err;
     }
   }
@@ -215,7 +214,7 @@ TEST_F(UpgradeOfGroups, ServesBothClientsAtEveryStepAndMovesKeysAtItsEnd) {
   }
   ASSERT_TRUE(reaches(3));
   EXPECT_TRUE(world::eventually([&] {
-    return ask(old_program("lockctl"), {"groups", "move", "kv:", "1"}).code == 0;
+    return ctl(old_program("lockctl"), {"groups", "move", "kv:", "1"}).code == 0;
   }));
   expect_both_clients_to_work();
 }
@@ -223,7 +222,7 @@ TEST_F(UpgradeOfGroups, ServesBothClientsAtEveryStepAndMovesKeysAtItsEnd) {
 TEST_F(UpgradeOfGroups, HeldDownMovesNoKeysAndCanBeTakenBack) {
   replace_all(new_program("lockd"), {"--hold-level"});
   expect_both_clients_to_work();
-  const auto refused = ask({"groups", "move", "kv:", "1"});
+  const auto refused = ctl({"groups", "move", "kv:", "1"});
   EXPECT_EQ(refused.code, 1);
   EXPECT_NE(refused.err.find("needs level 3"), std::string::npos) << refused.err;
   replace_all(old_program("lockd"));

@@ -1,4 +1,4 @@
-// Ctrl-C and SIGTERM while raftsim works: what it has found is told and written.
+// Tests that raftsim reports and writes its results after Ctrl-C or SIGTERM.
 #include "cli/raftsim/interruption.hpp"
 
 #include <chrono>
@@ -24,8 +24,9 @@ namespace {
 
 using testing::HasSubstr;
 
-// Clients whose clocks are far too slow for what is promised; more seeds than anybody waits for.
-constexpr const char* kPlanted = R"({"raftsim": 1, "name": "planted", "seeds": {"first": 1, "count": 100000},
+// The clients' clocks are far slower than the drift limit allows, and the seeds are too many to finish.
+constexpr const char* kFailingScenario =
+    R"({"raftsim": 1, "name": "planted", "seeds": {"first": 1, "count": 100000},
  "cluster": {"servers": 3, "clients": 5}, "clock": {"drift_ppm": 300000, "client_drift_ppm": -300000},
  "workload": [{"program": "locks", "keys": 2, "ttl": "1s", "hold": {"uniform": ["10ms", "2s"]}}],
  "timeline": [{"random": {"rate": "20/m"}, "do": "crash", "select": "one", "for": {"uniform": ["100ms", "2s"]}},
@@ -55,7 +56,7 @@ class Interrupted : public testing::Test {
   Interrupted() {
     folder_ = std::filesystem::temp_directory_path() / ("raftsim-interrupted-" + std::to_string(getpid()));
     std::filesystem::create_directories(folder_);
-    std::ofstream(folder_ / "planted.json") << kPlanted;
+    std::ofstream(folder_ / "planted.json") << kFailingScenario;
   }
   ~Interrupted() override { std::filesystem::remove_all(folder_); }
 
@@ -64,13 +65,13 @@ class Interrupted : public testing::Test {
     return {std::istreambuf_iterator<char>(file), {}};
   }
 
-  // Starts it in the folder, sends the signal once `ready`, and answers how it ended.
-  int run(const std::string& words, int signal, const std::function<bool(pid_t)>& ready) {
+  // Starts raftsim in the folder, sends the signal once `ready` holds, and returns the wait status.
+  int run(const std::string& arguments, int signal, const std::function<bool(pid_t)>& ready) {
     const pid_t pid = fork();
     if (pid == 0) {
       std::filesystem::current_path(folder_);
       std::signal(SIGINT, SIG_DFL);
-      const auto command = "exec >said 2>&1 " LOCKD_BINARY_DIR "/raftsim " + words;
+      const auto command = "exec >said 2>&1 " LOCKD_BINARY_DIR "/raftsim " + arguments;
       execl("/bin/sh", "sh", "-c", command.c_str(), nullptr);
       _exit(127);
     }
@@ -80,7 +81,7 @@ class Interrupted : public testing::Test {
     waitpid(pid, &status, 0);
     return status;
   }
-  // So many seeds are in the results.
+  // Returns a condition that holds once the results contain `count` seeds.
   std::function<bool(pid_t)> seeds(int count) const {
     return [this, count](pid_t) {
       std::istringstream lines(text("report/results.jsonl"));
@@ -93,7 +94,7 @@ class Interrupted : public testing::Test {
   std::filesystem::path folder_;
 };
 
-TEST_F(Interrupted, RunsTellAndWriteWhatTheyFound) {
+TEST_F(Interrupted, RunsReportAndWriteTheirResults) {
   const auto status =
       run("run planted.json --jobs 2 --report report --junit junit.xml --trace trace.json", SIGINT, seeds(8));
   ASSERT_TRUE(WIFSIGNALED(status));
@@ -111,7 +112,7 @@ TEST_F(Interrupted, RunsTellAndWriteWhatTheyFound) {
   EXPECT_TRUE(nlohmann::json::accept(text("trace.json")));
 }
 
-TEST_F(Interrupted, HuntsDoSoOnTerm) {
+TEST_F(Interrupted, BudgetedRunsDoSoOnTerm) {
   const auto status = run("run planted.json --budget 10m --report report", SIGTERM, seeds(4));
   ASSERT_TRUE(WIFSIGNALED(status));
   EXPECT_EQ(WTERMSIG(status), SIGTERM);
@@ -121,7 +122,7 @@ TEST_F(Interrupted, HuntsDoSoOnTerm) {
 
 // The scenario is enlarged, so that most of the shrinking is still ahead after its first step.
 TEST_F(Interrupted, ShrinksKeepTheSmallestRun) {
-  std::string larger = kPlanted;
+  std::string larger = kFailingScenario;
   for (const auto& [part, other] :
        {std::pair("\"clients\": 5", "\"clients\": 12"), std::pair("\"at\": \"20s\"", "\"at\": \"40s\""),
         std::pair("\"sim\": \"60s\"", "\"sim\": \"90s\"")})
@@ -142,8 +143,8 @@ TEST_F(Interrupted, ShrinksKeepTheSmallestRun) {
     pollfd readable{terminal, POLLIN, 0};
     return poll(&readable, 1, 0) == 1 && (readable.revents & POLLIN) != 0;
   };
-  const auto words = "shrink planted.json --budget 10m -o small.json --seed " + std::to_string(seed);
-  const auto status = run(words + " 2>" + ptsname(terminal), SIGINT, reports_progress);
+  const auto arguments = "shrink planted.json --budget 10m -o small.json --seed " + std::to_string(seed);
+  const auto status = run(arguments + " 2>" + ptsname(terminal), SIGINT, reports_progress);
   close(terminal);
   ASSERT_TRUE(WIFSIGNALED(status));
   EXPECT_THAT(text("said"), HasSubstr("interrupted: this is the smallest until then"));

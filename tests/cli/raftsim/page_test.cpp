@@ -1,4 +1,4 @@
-// The page of a run that is known to fail, as a browser has it once its script has run.
+// Tests the HTML report of a failing run, also in a browser after its script has run.
 #include <array>
 #include <cstdio>
 #include <filesystem>
@@ -20,7 +20,7 @@ using testing::HasSubstr;
 using testing::Not;
 using namespace std::chrono_literals;
 
-// A client whose clock goes slow counts on a lock that the servers have given to the next.
+// A client with a slow clock relies on a lock that the servers have granted to the next client.
 constexpr const char* kSlowClocks = R"({"raftsim": 1, "name": "slow-clocks",
  "about": "<script>document.title = 'broken'</script> & <b>more</b>",
  "schedule": {"plain": true}, "cluster": {"servers": 3, "clients": 2},
@@ -46,11 +46,11 @@ class PageOfAFailure : public testing::Test {
     folder() = std::filesystem::temp_directory_path() / ("raftsim-page-" + std::to_string(getpid()));
     std::filesystem::create_directories(folder());
     std::ofstream(folder() / "s.json") << kSlowClocks;
-    RunAsked asked;
-    asked.files = {folder() / "s.json"};
-    asked.jobs = 2;
-    asked.outlets.report = folder() / "report";
-    code() = run(asked);
+    RunAsked options;
+    options.files = {folder() / "s.json"};
+    options.jobs = 2;
+    options.outlets.report = folder() / "report";
+    code() = run(options);
     text() = ::check::read_text(folder() / "report/index.html", "a page").value();
   }
   static void TearDownTestSuite() { std::filesystem::remove_all(folder()); }
@@ -104,7 +104,7 @@ TEST_F(PageOfAFailure, ShowsTheServersInABrowser) {
                 (folder() / "report/index.html").string() + " 2>" + (folder() / "log").string());
   ASSERT_THAT(dom, HasSubstr("</html>")) << ::check::read_text(folder() / "log", "a log").value();
   EXPECT_THAT(dom, HasSubstr("<title>raftsim: violation</title>"));
-  // Written by the script, from the run's data.
+  // The script generates these from the run's data.
   EXPECT_THAT(dom, HasSubstr("<th scope=\"row\">server 1</th><td data-title=\"is\""));
   EXPECT_THAT(dom, HasSubstr("class=\"chip hue"));
   EXPECT_THAT(dom, HasSubstr("<div class=\"states\">"));

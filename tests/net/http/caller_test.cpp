@@ -41,7 +41,7 @@ class Callers : public testing::Test {
   }
 
   std::string file(const std::string& name) const { return (folder_ / name).string(); }
-  void write(const std::string& name, const testing_net::Wish& wish) {
+  void write(const std::string& name, const testing_net::CertificateSpec& wish) {
     testing_net::write_files(file(name), authority_.issue(wish), authority_.certificate());
   }
   std::string as(const std::string& name) const {

@@ -1,4 +1,4 @@
-// What an authority issues, judged by OpenSSL's own verification, with its strict checks of RFC 5280.
+// Checks issued certificates with OpenSSL's own verification, including its strict RFC 5280 checks.
 #include "net/pki/certificate_authority.hpp"
 
 #include <gmock/gmock.h>
@@ -20,8 +20,8 @@ const pki::Time kNow = std::chrono::sys_days(std::chrono::year(2030) / 6 / 1) + 
 
 struct Issuer {
   explicit Issuer(pki::Time now = kNow, days lifetime = days(3650))
-      : credentials(pki::make_authority(now, lifetime)), authority(open({}, now)) {}
-  // With those of another authority behind its own certificate.
+      : credentials(pki::make_authority(now, lifetime)), ca(open({}, now)) {}
+  // Opens the CA with the certificates of `others` after its own.
   pki::Authority open(const std::string& others, pki::Time now) const {
     return pki::Authority::open({"ca.crt", credentials.certificate + others}, {"ca.key", credentials.key},
                                 now)
@@ -30,7 +30,7 @@ struct Issuer {
   const std::string& certificate() const { return credentials.certificate; }
 
   pki::Credentials credentials;
-  pki::Authority authority;
+  pki::Authority ca;
 };
 
 std::string verdict_of(const Issuer& issuer, const std::string& certificate, int purpose,
@@ -47,7 +47,7 @@ int purpose_client() {
 
 TEST(Authority, IssuesServersForAnAddressWhateverItsZone) {
   const Issuer issuer;
-  const auto server = parsed(issuer.authority.issue_server({"fe80::1"}, days(365)).certificate);
+  const auto server = parsed(issuer.ca.issue_server({"fe80::1"}, days(365)).certificate);
   EXPECT_TRUE(pki::is_valid_for(*server, "fe80::1%eth0"));
   EXPECT_FALSE(pki::is_valid_for(*server, "fe80::2%eth0"));
 }
@@ -55,42 +55,42 @@ TEST(Authority, IssuesServersForAnAddressWhateverItsZone) {
 TEST(Authority, IssuesServersForTheirHostsAlone) {
   const Issuer issuer;
   const auto server =
-      issuer.authority.issue_server({"10.0.0.1", "fd00::1", "lock1.example", "*.lockd.example"}, days(365))
+      issuer.ca.issue_server({"10.0.0.1", "fd00::1", "lock1.example", "*.lockd.example"}, days(365))
           .certificate;
-  const auto judged = [&](const std::string& host, const std::string& address) {
+  const auto verdict_for = [&](const std::string& host, const std::string& address) {
     return verdict_of(issuer, server, purpose_server(), host, address);
   };
-  EXPECT_EQ(judged("", "10.0.0.1"), "ok");
-  EXPECT_EQ(judged("", "fd00::1"), "ok");
-  EXPECT_EQ(judged("lock1.example", ""), "ok");
-  EXPECT_EQ(judged("a.lockd.example", ""), "ok");
-  EXPECT_EQ(judged("", "10.0.0.2"), "IP address mismatch");
-  EXPECT_EQ(judged("", "127.0.0.1"), "IP address mismatch");
-  EXPECT_EQ(judged("localhost", ""), "hostname mismatch");
-  EXPECT_EQ(judged("a.b.lockd.example", ""), "hostname mismatch");
+  EXPECT_EQ(verdict_for("", "10.0.0.1"), "ok");
+  EXPECT_EQ(verdict_for("", "fd00::1"), "ok");
+  EXPECT_EQ(verdict_for("lock1.example", ""), "ok");
+  EXPECT_EQ(verdict_for("a.lockd.example", ""), "ok");
+  EXPECT_EQ(verdict_for("", "10.0.0.2"), "IP address mismatch");
+  EXPECT_EQ(verdict_for("", "127.0.0.1"), "IP address mismatch");
+  EXPECT_EQ(verdict_for("localhost", ""), "hostname mismatch");
+  EXPECT_EQ(verdict_for("a.b.lockd.example", ""), "hostname mismatch");
   // Servers dial each other.
   EXPECT_EQ(verdict_of(issuer, server, purpose_client()), "ok");
 }
 
 TEST(Authority, IssuesClientsThatAreNoServers) {
   const Issuer issuer;
-  const auto client = issuer.authority.issue_client("Zoë's laptop", days(365)).certificate;
+  const auto client = issuer.ca.issue_client("Zoë's laptop", days(365)).certificate;
   EXPECT_EQ(verdict_of(issuer, client, purpose_client()), "ok");
   EXPECT_NE(verdict_of(issuer, client, purpose_server()), "ok");
   EXPECT_EQ(pki::describe({"", client})->front().name, "Zoë's laptop");
 }
 
-TEST(DescriptionOfACertificate, TellsWhatLockdTakesItFor) {
+TEST(DescriptionOfACertificate, ShowsItsRole) {
   const Issuer issuer;
   const auto of = [](const std::string& pem) { return pki::describe({"", pem})->front(); };
-  const auto server = of(issuer.authority.issue_server({"a"}, days(1)).certificate);
+  const auto server = of(issuer.ca.issue_server({"a"}, days(1)).certificate);
   EXPECT_TRUE(server.for_servers && server.for_clients && !server.is_authority);
-  const auto client = of(issuer.authority.issue_client("a", days(1)).certificate);
+  const auto client = of(issuer.ca.issue_client("a", days(1)).certificate);
   EXPECT_TRUE(!client.for_servers && client.for_clients);
-  const auto authority = of(issuer.certificate());
-  EXPECT_TRUE(authority.is_authority && !authority.for_servers && !authority.for_clients);
-  // One that doesn't say is no server's.
-  const auto silent = parsed(issuer.authority.issue_server({"a"}, days(1)).certificate);
+  const auto ca = of(issuer.certificate());
+  EXPECT_TRUE(ca.is_authority && !ca.for_servers && !ca.for_clients);
+  // A certificate without extended key usage is not for servers.
+  const auto silent = parsed(issuer.ca.issue_server({"a"}, days(1)).certificate);
   X509_EXTENSION_free(
       X509_delete_ext(silent.get(), X509_get_ext_by_NID(silent.get(), NID_ext_key_usage, -1)));
   const auto key = pki::parse_key({"", issuer.credentials.key});
@@ -101,18 +101,18 @@ TEST(DescriptionOfACertificate, TellsWhatLockdTakesItFor) {
 
 TEST(Authority, LetsNothingThatItIssuesIssueAnything) {
   const Issuer issuer;
-  const auto server = issuer.authority.issue_server({"a"}, days(365));
+  const auto server = issuer.ca.issue_server({"a"}, days(365));
   const auto opened = pki::Authority::open({"a.crt", server.certificate}, {"a.key", server.key}, kNow);
   ASSERT_FALSE(opened);
   EXPECT_EQ(opened.error(), "a.crt is no authority's certificate: it may issue none");
-  // Nor may an authority below it.
+  // The path length forbids intermediate CAs too.
   EXPECT_EQ(X509_get_pathlen(parsed(issuer.certificate()).get()), 0);
 }
 
 TEST(Authority, MarksWhatMustBeUnderstoodAsCritical) {
   const Issuer issuer;
-  for (const auto& pem : {issuer.certificate(), issuer.authority.issue_server({"a"}, days(1)).certificate,
-                          issuer.authority.issue_client("a", days(1)).certificate}) {
+  for (const auto& pem : {issuer.certificate(), issuer.ca.issue_server({"a"}, days(1)).certificate,
+                          issuer.ca.issue_client("a", days(1)).certificate}) {
     const auto certificate = parsed(pem);
     for (const int nid : {NID_basic_constraints, NID_key_usage}) {
       const int at = X509_get_ext_by_NID(certificate.get(), nid, -1);
@@ -128,8 +128,8 @@ TEST(Authority, MarksWhatMustBeUnderstoodAsCritical) {
 
 TEST(Authority, GivesEveryCertificateAndKeyItsOwn) {
   const Issuer issuer;
-  const auto one = issuer.authority.issue_client("a", days(1));
-  const auto other = issuer.authority.issue_client("a", days(1));
+  const auto one = issuer.ca.issue_client("a", days(1));
+  const auto other = issuer.ca.issue_client("a", days(1));
   EXPECT_NE(one.key, other.key);
   const auto serial = [](const std::string& pem) { return pki::describe({"", pem})->front().serial; };
   EXPECT_EQ(serial(one.certificate).size(), 32u);
@@ -140,7 +140,7 @@ TEST(Authority, GivesEveryCertificateAndKeyItsOwn) {
 
 TEST(Authority, IsForgivingTowardsClocksThatAreBehind) {
   const Issuer issuer;
-  const auto client = issuer.authority.issue_client("a", days(365)).certificate;
+  const auto client = issuer.ca.issue_client("a", days(365)).certificate;
   const auto at = [&](pki::Time time) { return verdict_of(issuer, client, purpose_client(), "", "", time); };
   EXPECT_EQ(at(kNow - 59min), "ok");
   EXPECT_EQ(at(kNow - 61min), "certificate is not yet valid");
@@ -151,14 +151,14 @@ TEST(Authority, IsForgivingTowardsClocksThatAreBehind) {
 TEST(Authority, IssuesNothingThatOutlivesIt) {
   const Issuer issuer(kNow, days(100));
   const auto ends = [](const std::string& pem) { return pki::describe({"", pem})->front().period.not_after; };
-  EXPECT_EQ(ends(issuer.authority.issue_server({"a"}, days(99)).certificate), kNow + days(99));
-  EXPECT_EQ(ends(issuer.authority.issue_server({"a"}, days(365)).certificate), kNow + days(100));
-  EXPECT_EQ(issuer.authority.ends(), kNow + days(100));
+  EXPECT_EQ(ends(issuer.ca.issue_server({"a"}, days(99)).certificate), kNow + days(99));
+  EXPECT_EQ(ends(issuer.ca.issue_server({"a"}, days(365)).certificate), kNow + days(100));
+  EXPECT_EQ(issuer.ca.ends(), kNow + days(100));
 }
 
 TEST(Authority, SaysThatItIsOverOrHasNotBegun) {
   const Issuer issuer(kNow, days(10));
-  EXPECT_TRUE(issuer.authority.check_valid());
+  EXPECT_TRUE(issuer.ca.check_valid());
   EXPECT_EQ(issuer.open("", kNow + days(10)).check_valid().error(),
             "the authority of ca.crt ended on 2030-06-11");
   EXPECT_THAT(issuer.open("", kNow - days(1)).check_valid().error(),
@@ -167,7 +167,7 @@ TEST(Authority, SaysThatItIsOverOrHasNotBegun) {
 
 TEST(Authority, RenewsWithTheSameKeyNamesAndUses) {
   const Issuer issuer;
-  const auto old = issuer.authority.issue_server({"10.0.0.1", "lock1.example"}, days(30));
+  const auto old = issuer.ca.issue_server({"10.0.0.1", "lock1.example"}, days(30));
   const auto later = kNow + days(40);
   const auto renewed = issuer.open("", later).renew({"a.crt", old.certificate}, days(365));
   ASSERT_TRUE(renewed) << renewed.error();
@@ -178,12 +178,12 @@ TEST(Authority, RenewsWithTheSameKeyNamesAndUses) {
             pki::describe({"", old.certificate})->front().serial);
 }
 
-TEST(Authority, RenewsNothingOfStrangers) {
-  const Issuer issuer, stranger;
-  const auto client = stranger.authority.issue_client("a", days(1));
-  EXPECT_EQ(issuer.authority.renew({"a.crt", client.certificate}, days(1)).error(),
+TEST(Authority, RenewsNothingOfAnotherCa) {
+  const Issuer issuer, other_issuer;
+  const auto client = other_issuer.ca.issue_client("a", days(1));
+  EXPECT_EQ(issuer.ca.renew({"a.crt", client.certificate}, days(1)).error(),
             "a.crt was not issued by the authority of ca.crt");
-  EXPECT_FALSE(issuer.authority.renew({"ca.crt", issuer.certificate()}, days(1)));
+  EXPECT_FALSE(issuer.ca.renew({"ca.crt", issuer.certificate()}, days(1)));
 }
 
 TEST(Authority, KeepsWhatItHasIssuedValidWhenItIsRenewed) {
@@ -197,15 +197,15 @@ TEST(Authority, KeepsWhatItHasIssuedValidWhenItIsRenewed) {
   EXPECT_EQ(verdict(next, renewed, {purpose_server(), "a", "", later + days(2999)}), "ok");
 }
 
-TEST(Authority, TakesOverFromAnotherWithNobodyLockedOut) {
+TEST(Authority, ReplacesAnotherWithoutALockout) {
   const Issuer old, successor;
-  const auto server = old.authority.issue_server({"a"}, days(365)).certificate;
+  const auto server = old.ca.issue_server({"a"}, days(365)).certificate;
   const auto both = successor.certificate() + old.certificate();
-  const auto authority = successor.open(old.certificate(), kNow);
-  const auto renewed = authority.renew({"a.crt", server}, days(365)).value();
+  const auto ca = successor.open(old.certificate(), kNow);
+  const auto renewed = ca.renew({"a.crt", server}, days(365)).value();
   EXPECT_EQ(verdict(server, both, {purpose_server(), "a", "", kNow}), "ok");
   EXPECT_EQ(verdict(renewed, both, {purpose_server(), "a", "", kNow}), "ok");
-  EXPECT_EQ(authority.certificate(), successor.certificate());
+  EXPECT_EQ(ca.certificate(), successor.certificate());
   EXPECT_EQ(verdict_of(successor, renewed, purpose_server(), "a"), "ok");
   EXPECT_NE(verdict_of(successor, server, purpose_server(), "a"), "ok");
 }
@@ -213,7 +213,7 @@ TEST(Authority, TakesOverFromAnotherWithNobodyLockedOut) {
 TEST(Authority, TakesAHostTooLongForACommonName) {
   const Issuer issuer;
   const auto host = std::string(60, 'a') + ".lockd.example";
-  const auto server = issuer.authority.issue_server({host}, days(1)).certificate;
+  const auto server = issuer.ca.issue_server({host}, days(1)).certificate;
   EXPECT_EQ(verdict_of(issuer, server, purpose_server(), host), "ok");
 }
 
@@ -226,9 +226,9 @@ TEST(Authority, IssuesWithWhateverKeyItHas) {
     const bool has_digest = EVP_PKEY_get_id(key.get()) == EVP_PKEY_RSA;
     ASSERT_GT(X509_sign(certificate.get(), key.get(), has_digest ? EVP_sha256() : nullptr), 0);
     const auto both = pki::pem_of(*certificate) + pki::pem_of(*key);
-    const auto authority = pki::Authority::open({"ca.crt", both}, {"ca.key", both}, kNow);
-    ASSERT_TRUE(authority) << authority.error();
-    const auto client = authority->issue_client("a", days(1)).certificate;
+    const auto ca = pki::Authority::open({"ca.crt", both}, {"ca.key", both}, kNow);
+    ASSERT_TRUE(ca) << ca.error();
+    const auto client = ca->issue_client("a", days(1)).certificate;
     EXPECT_EQ(X509_verify(parsed(client).get(), key.get()), 1);
   }
 }

@@ -1,4 +1,4 @@
-// Files as people have them.
+// Tests PEM files in the forms in which users have them.
 #include "net/pki/pem.hpp"
 
 #include <cstdio>
@@ -17,7 +17,7 @@ namespace {
 
 using testing::HasSubstr;
 
-const pki::Credentials& authority() {
+const pki::Credentials& ca() {
   static const auto made = pki::make_authority(pki::Time(std::chrono::hours(24 * 20000)), pki::days(10));
   return made;
 }
@@ -37,7 +37,7 @@ std::string fault_of_key(const std::string& text) {
   return parsed ? "" : parsed.error();
 }
 
-// Written to a file, and read again.
+// Writes the text to a file and reads it back.
 pki::PemFile read_back(const std::string& text) {
   const auto path = std::filesystem::temp_directory_path() / ("pem-test-" + std::to_string(::getpid()));
   std::ofstream(path, std::ios::binary) << text;
@@ -47,7 +47,7 @@ pki::PemFile read_back(const std::string& text) {
 }
 
 TEST(Pem, IsReadAsWindowsSavesIt) {
-  for (const auto& pem : {authority().certificate, authority().key}) {
+  for (const auto& pem : {ca().certificate, ca().key}) {
     const auto crlf = replaced(pem, "\n", "\r\n");
     std::string utf16 = "\xFF\xFE";
     for (const char c : crlf) utf16 += {c, '\0'};
@@ -60,21 +60,21 @@ TEST(Pem, IsReadAsWindowsSavesIt) {
 }
 
 TEST(Pem, MayHaveOtherThingsBesides) {
-  const auto both = "issued for a\n" + authority().key + authority().certificate + authority().certificate;
+  const auto both = "issued for a\n" + ca().key + ca().certificate + ca().certificate;
   EXPECT_EQ(pki::parse_certificates({"a.crt", both})->size(), 2u);
-  EXPECT_EQ(fault_of_key(authority().certificate + authority().key), "");
+  EXPECT_EQ(fault_of_key(ca().certificate + ca().key), "");
 }
 
 TEST(Pem, SaysWhatIsWrongWithACertificate) {
   EXPECT_THAT(fault_of_certificate(""), HasSubstr("a.crt holds no certificate: PEM begins with"));
-  EXPECT_THAT(fault_of_certificate(authority().key), HasSubstr("a.crt holds a private key"));
-  const auto cut = authority().certificate.substr(0, 300);
+  EXPECT_THAT(fault_of_certificate(ca().key), HasSubstr("a.crt holds a private key"));
+  const auto cut = ca().certificate.substr(0, 300);
   EXPECT_THAT(fault_of_certificate(cut), HasSubstr("a.crt has a damaged certificate, its number 1"));
-  EXPECT_THAT(fault_of_certificate(authority().certificate + cut), HasSubstr("its number 2"));
+  EXPECT_THAT(fault_of_certificate(ca().certificate + cut), HasSubstr("its number 2"));
 }
 
 std::string encrypted(bool traditional) {
-  const auto key = pki::parse_key({"", authority().key});
+  const auto key = pki::parse_key({"", ca().key});
   const pki::BioHandle memory(BIO_new(BIO_s_mem()));
   auto* secret = reinterpret_cast<const unsigned char*>("tiger");
   const auto write = traditional ? PEM_write_bio_PrivateKey_traditional : PEM_write_bio_PrivateKey;
@@ -85,10 +85,10 @@ std::string encrypted(bool traditional) {
 TEST(Pem, SaysWhatIsWrongWithAKey) {
   EXPECT_THAT(fault_of_key(encrypted(false)), HasSubstr("a.key is encrypted"));
   EXPECT_THAT(fault_of_key(encrypted(true)), HasSubstr("a.key is encrypted"));
-  EXPECT_THAT(fault_of_key(authority().certificate), HasSubstr("a.key holds no private key"));
-  EXPECT_THAT(fault_of_key(authority().key.substr(0, 100)), HasSubstr("a.key has a damaged private key"));
+  EXPECT_THAT(fault_of_key(ca().certificate), HasSubstr("a.key holds no private key"));
+  EXPECT_THAT(fault_of_key(ca().key.substr(0, 100)), HasSubstr("a.key has a damaged private key"));
   const auto other = pki::make_authority(pki::Time(), pki::days(1));
-  const auto opened = pki::Authority::open({"ca.crt", authority().certificate}, {"ca.key", other.key}, {});
+  const auto opened = pki::Authority::open({"ca.crt", ca().certificate}, {"ca.key", other.key}, {});
   ASSERT_FALSE(opened);
   EXPECT_THAT(opened.error(), HasSubstr("ca.key does not belong to ca.crt"));
 }

@@ -1,4 +1,4 @@
-// OpenSSL's own judgement of a certificate.
+// Verifies a certificate with OpenSSL.
 #pragma once
 
 #include <openssl/pem.h>
@@ -18,11 +18,11 @@ inline pki::X509Handle parsed(const std::string& pem) {
 struct Expectation {
   int purpose = X509_PURPOSE_ANY;
   std::string host = {};     // a DNS name
-  std::string address = {};  // of IPv4 or IPv6
+  std::string address = {};  // an IPv4 or IPv6 address
   pki::Time at;
 };
 
-// `ok`, or why it is refused. `trusted`: one or several, in PEM.
+// Returns `ok` or the reason for the rejection. `trusted` holds one or more PEM certificates.
 inline std::string verdict(const std::string& certificate, const std::string& trusted,
                            const Expectation& expected) {
   using Store = std::unique_ptr<X509_STORE, pki::FreeWith<X509_STORE_free>>;

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# record_data.sh BIN ARCHIVE: lets the lockd and lockctl of a release, in the directory BIN, write the data that
+# record_data.sh BIN ARCHIVE: runs the lockd and lockctl of a release, in the directory BIN, to write the data that
 # tests/released/README.md lists, and packs it into ARCHIVE (.tar.xz). Every server is ended by SIGKILL.
 set -euo pipefail
 [ $# = 2 ] || { echo 'usage: record_data.sh BIN ARCHIVE' >&2; exit 64; }

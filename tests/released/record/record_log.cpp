@@ -1,6 +1,6 @@
-// record_log FOLDER SEED ENTRIES: what this version makes of random logs of three groups, with every kind of
-// command. Run it with the sources of a release that raises the level of the state machine; log_test.cpp
-// holds later ones to the files.
+// record_log FOLDER SEED ENTRIES: records random logs of three groups, with every kind of command, and their
+// results in this version. Run it with the sources of a release that raises the level of the state machine.
+// log_test.cpp checks later versions against the files.
 #include <cstdlib>
 #include <fstream>
 #include <iostream>
@@ -21,7 +21,8 @@ std::vector<lock::Setting> tight_settings(base::Random& random) {
   return lock::settings_of(limits);
 }
 
-// A cluster begins with the default bounds; tight ones let a short story meet them, wide ones let it go on.
+// A cluster starts with the default limits. A short scenario reaches tight ones, and continues under wide
+// ones.
 std::vector<lock::Setting> next_settings(base::Random& random) {
   if (random.below(3) == 0) return lock::settings_of(lock::Limits());
   return tight_settings(random);
@@ -49,7 +50,7 @@ lock::Once once_of(const std::string& name, lock::Millis keep) {
   return once;
 }
 
-// Each is refused for a value that is out of bounds.
+// Each operation is refused because a value exceeds a limit.
 std::vector<lock::Operation> refused_operations(const lock::Limits& limits) {
   const std::string long_text(limits.text_bytes + 1, 't');
   const std::string long_value(limits.value_bytes + 1, 'v');
@@ -78,7 +79,8 @@ std::vector<lock::Operation> refused_operations(const lock::Limits& limits) {
           lock::SetStatus{"a", "done", {}, "", {}, {}, lock::Millis(1)}};
 }
 
-// Requests of the features that stories don't have: keys, periods, accounts, quotas and groups.
+// Generates requests for the features that the random scenarios lack: keys, periods, accounts, quotas and
+// groups.
 class Features {
  public:
   Features(RecordedCluster& cluster, base::Random& random) : cluster_(cluster), random_(random) {}
@@ -291,7 +293,7 @@ void record(RecordedCluster& cluster, std::uint64_t seed, std::size_t entries) {
     if (round % 1'000 == 100) record_refusals(cluster, random);
     if (round == 300) features.move_many_keys();
     if (random.below(4) == 0) features.step();
-    // A story continues in one group for a while, so that its sessions meet.
+    // A scenario stays in one group for a while, so that its sessions interact.
     const GroupId group(round / 300 % kGroupsRecorded);
     if (round % 5 == 0) cluster.move({"a", "d"}, group);
     if (round % 30 == 0)

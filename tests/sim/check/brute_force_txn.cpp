@@ -5,10 +5,10 @@ namespace check::test {
 std::vector<Object> apply_txn(Object s, const Operation& o) {
   if (const auto* differs = as<ValueDiffers>(o))
     return s.keys[differs->key] != differs->value ? std::vector{s} : std::vector<Object>{};
-  const auto& asked = get<Txn>(o.op).ops;
+  const auto& requested = get<Txn>(o.op).ops;
   const auto* committed = as<Committed>(o);
-  for (std::size_t i = 0; i < asked.size(); ++i) {
-    const auto& [what, key, value] = asked[i];
+  for (std::size_t i = 0; i < requested.size(); ++i) {
+    const auto& [what, key, value] = requested[i];
     const auto seen = committed ? committed->ops[i].value : value;
     auto& its = s.keys[key];
     if (what == MicroOp::What::read && seen && its != *seen) return {};

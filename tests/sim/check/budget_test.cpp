@@ -1,4 +1,4 @@
-// What a caller gives to be spent on a verdict.
+// Tests the budget that a caller sets for a check.
 #include <gtest/gtest.h>
 
 #include "sim/check/linearizability.hpp"
@@ -13,7 +13,7 @@ Operation read(std::uint64_t client, const std::string& key, const std::string& 
   return {client, key, Read{}, 20, 30, ValueSeen{value}};
 }
 
-// Twelve values, each written twice at once: which of them was the last tells nothing.
+// Twelve values are each written twice concurrently, so the values do not determine the order.
 History hard() {
   History history;
   for (std::uint64_t i = 0; i < 24; ++i) history.push_back(write(i + 1, "k", std::to_string(i / 2)));
@@ -30,21 +30,21 @@ TEST(Budget, LeavesItOpenWhenItsTimeIsOver) {
   EXPECT_TRUE(base::holds_alternative<Undecided>(check(hard(), Model::register_nil, budget)));
 }
 
-TEST(Budget, MayJudgeKeysInAnyOrderAndTellsTheSame) {
+TEST(Budget, GivesTheSameVerdictForAnyOrderOfKeys) {
   History history;
   for (const auto* key : {"a", "b", "c"}) history.push_back(write(1, key, "1"));
   for (const auto* key : {"b", "c"}) history.push_back(read(2, key, "2"));
   Budget budget;
-  std::vector<std::size_t> judged;
+  std::vector<std::size_t> checked;
   budget.for_each_key = [&](std::size_t count, const std::function<bool(std::size_t)>& act) {
     for (auto i = count; i-- > 0;) {
-      if (act(i)) judged.push_back(i);
+      if (act(i)) checked.push_back(i);
     }
   };
   const auto verdict = check(history, Model::register_nil, budget);
   ASSERT_TRUE(base::holds_alternative<NotLinearizable>(verdict));
   EXPECT_EQ(base::get<NotLinearizable>(verdict).key, "b");
-  EXPECT_EQ(judged, (std::vector<std::size_t>{2, 1}));
+  EXPECT_EQ(checked, (std::vector<std::size_t>{2, 1}));
 }
 
 }  // namespace

@@ -25,7 +25,7 @@ MicroOp TxnSource::some_step() {
 
 void TxnSource::ask(Operation& o) {
   o.key = "";
-  MicroOps asked, seen;
+  MicroOps requested, seen;
   const auto before = values_;
   for (auto left = 1 + random_.below(4); left > 0; --left) {
     auto op = some_step();
@@ -35,13 +35,13 @@ void TxnSource::ask(Operation& o) {
       its = std::to_string(whole_number(its.value_or("0")).value() + whole_number(**op.value).value());
     seen.push_back({op.what, op.key, its});
     if (op.what == MicroOp::What::read && random_.below(3) == 0) op.value = its;
-    asked.push_back(std::move(op));
+    requested.push_back(std::move(op));
   }
-  o.op = Txn{asked};
+  o.op = Txn{requested};
   o.ret = Committed{seen};
   if (random_.below(8) != 0) return;
   values_ = before;
-  ValueDiffers differs{asked.front().key, some_value()};
+  ValueDiffers differs{requested.front().key, some_value()};
   if (differs.value == values_[differs.key]) differs.value = "another";
   o.ret = std::move(differs);
 }
@@ -52,12 +52,12 @@ void TxnSource::spoil(Operation& o) {
     return;
   }
   auto& ops = get_if<Committed>(&*o.ret)->ops;
-  auto& asked = get_if<Txn>(&o.op)->ops;
+  auto& requested = get_if<Txn>(&o.op)->ops;
   const auto at = random_.below(ops.size());
   if (ops[at].what == MicroOp::What::add) ops[at].value = std::to_string(random_.below(4));
   if (ops[at].what != MicroOp::What::read) return;
   ops[at].value = some_value();
-  if (asked[at].value) asked[at].value = ops[at].value;
+  if (requested[at].value) requested[at].value = ops[at].value;
 }
 
 }  // namespace check::test

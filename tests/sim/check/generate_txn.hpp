@@ -1,4 +1,4 @@
-// Transactions by chance, and what a correct store answers to them.
+// Generates random transactions and the replies of a correct store.
 #pragma once
 
 #include <map>
@@ -14,7 +14,7 @@ class TxnSource {
   explicit TxnSource(base::Random& random);
 
   void ask(Operation& o);
-  // Some answer of the right shape.
+  // Replaces the reply by a random one of the right shape.
   void spoil(Operation& o);
 
  private:
@@ -22,7 +22,7 @@ class TxnSource {
   Value some_value();
 
   base::Random& random_;
-  bool writes_once_ = false;  // each value; else few values, of which some are numbers
+  bool writes_once_ = false;  // if false, a few values repeat, some of them numbers
   std::uint64_t keys_ = 1;
   std::uint64_t written_ = 0;
   std::map<std::string, Value> values_;

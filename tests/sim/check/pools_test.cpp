@@ -1,4 +1,4 @@
-// What is judged of pools and slots: a history that keeps each rule, and one that breaks it.
+// Tests the checks of pools and slots with one valid and one invalid history for each rule.
 #include <gtest/gtest.h>
 
 #include "sim/check/linearizability.hpp"
@@ -36,7 +36,7 @@ TEST(Pools, PassOverNoNameThatWasFree) {
   EXPECT_EQ(why(check_pools({first, second})), "");
   EXPECT_EQ(why(check_pools({first, second, released(1, "a", 105, 1)})), "");
   EXPECT_NE(why(check_pools({first, released(1, "a", 50, 1), second})), "");
-  // Somebody else may have got it.
+  // Another client may have acquired it.
   const Operation unknown{3, "a", Acquire{}, 90, std::nullopt, std::nullopt};
   EXPECT_EQ(why(check_pools({first, released(1, "a", 50, 1), unknown, second})), "");
 }
@@ -57,7 +57,7 @@ TEST(Slots, BelongToOneAtATime) {
   EXPECT_EQ(why(check_slots({slot(1, 0, 1, 2)})), "client 1 has slot 2 of a, which has 2");
 }
 
-TEST(Slots, StayWithABrokenHolderUntilHeHasHeardOfIt) {
+TEST(Slots, StayWithABrokenHolderUntilItLearnsOfTheBreak) {
   const Operation broken{3, "a", Break{1, false}, 12, 15, Stood{true}};
   const Operation gone{1, "a", Expire{1}, 40, std::nullopt, std::nullopt};
   EXPECT_NE(why(check_slots({slot(1, 0, 1, 0), broken, slot(2, 20, 2, 0), gone})), "");

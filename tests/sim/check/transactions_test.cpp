@@ -1,4 +1,4 @@
-// The judge of transactions: what one order of them explains, and what none does.
+// Tests the transaction checker on serializable and non-serializable histories.
 #include "sim/check/transactions.hpp"
 
 #include <gtest/gtest.h>
@@ -16,7 +16,7 @@ MicroOp r(const char* key, Value value) {
 MicroOp w(const char* key, Value value) {
   return {MicroOp::What::write, key, value};
 }
-// In its outcome the sum.
+// In an outcome, `number` is the sum.
 MicroOp add(const char* key, const char* number) {
   return {MicroOp::What::add, key, Value(number)};
 }
@@ -54,7 +54,7 @@ TEST(Transactions, NeverLoseAnUpdate) {
 }
 
 TEST(Transactions, NeverSkew) {
-  // Each has read what the other writes.
+  // Each transaction has read what the other writes.
   EXPECT_FALSE(is_serializable(
       {txn(1, 0, 10, {r("b", nil), w("a", "7")}), txn(2, 5, 15, {r("a", nil), w("b", "8")})}));
 }
@@ -101,7 +101,7 @@ TEST(Transactions, AreRefusedOnlyWhereSomethingIsAnother) {
   EXPECT_TRUE(is_serializable({write, refused, txn(3, 5, 25, {w("a", "9")})}));
 }
 
-// Thousands of keys, of which each transaction has one in common with the one before it.
+// Builds a chain over thousands of keys, in which each transaction shares one key with the previous one.
 History chain(std::uint64_t count) {
   History history;
   for (std::uint64_t i = 0; i < count; ++i) {
@@ -123,8 +123,8 @@ TEST(Transactions, MayHaveThousandsOfKeysInCommon) {
   EXPECT_LE(found.core.size(), 3u) << found.drawing;
 }
 
-TEST(Transactions, WithoutACommonKeyAreJudgedApart) {
-  // Together they would have more configurations than that.
+TEST(Transactions, WithoutACommonKeyAreCheckedSeparately) {
+  // Checked together, they would exceed the budget below.
   History history;
   for (int i = 0; i < 200; ++i) {
     const auto key = "k" + std::to_string(i);
@@ -136,7 +136,7 @@ TEST(Transactions, WithoutACommonKeyAreJudgedApart) {
   EXPECT_TRUE(base::holds_alternative<Linearizable>(check_transactions(history, budget)));
 }
 
-TEST(Transactions, AreJudgedBesideWhateverElseIsInTheFile) {
+TEST(Transactions, AreCheckedBesideOtherOperations) {
   const Operation grant{1, "lock", Acquire{}, 0, 10, Granted{1}};
   const auto good = txn(1, 20, 30, {w("a", "7")});
   const auto bad = txn(1, 40, 50, {r("a", "8")});

@@ -18,7 +18,7 @@ raft::Recovered disk_with(std::uint64_t term, std::optional<NodeId> vote,
   return {{Term(term), vote}, {{}, {}, raft::bootstrap(3)}, std::move(entries), {}};
 }
 
-// Server 1 of three, with two entries of term 2 in memory, on a disk to be chosen.
+// Returns server 1 of three with two entries of term 2 in memory. Each test chooses its disk.
 raft::Raft sender() {
   raft::Config config;
   config.self = NodeId(1);
@@ -29,7 +29,7 @@ std::string missing_for(const raft::Message& message, const raft::Recovered& dis
   return missing_promise(message, NodeId(2), sender(), disk).value_or("");
 }
 
-TEST(Vouching, WantsTheVoteOnDiskBeforeItIsGranted) {
+TEST(PersistBeforeSend, WantsTheVoteOnDiskBeforeItIsGranted) {
   EXPECT_EQ(missing_for(raft::VoteGranted{Term(2)}, disk_with(2, NodeId(2))), "");
   EXPECT_EQ(missing_for(raft::VoteGranted{Term(2)}, disk_with(3, {})), "");
   EXPECT_EQ(missing_for(raft::VoteGranted{Term(2)}, disk_with(1, NodeId(2))),
@@ -38,12 +38,12 @@ TEST(Vouching, WantsTheVoteOnDiskBeforeItIsGranted) {
             "the vote for server 2 in term 2");
 }
 
-TEST(Vouching, WantsACandidatesVoteForItselfOnDisk) {
+TEST(PersistBeforeSend, WantsACandidatesVoteForItselfOnDisk) {
   EXPECT_EQ(missing_for(raft::RequestVote{Term(2), {}}, disk_with(2, NodeId(1))), "");
   EXPECT_NE(missing_for(raft::RequestVote{Term(2), {}}, disk_with(2, NodeId(2))), "");
 }
 
-TEST(Vouching, WantsAcknowledgedEntriesOnDiskAsTheyAreInTheLog) {
+TEST(PersistBeforeSend, WantsAcknowledgedEntriesOnDiskAsTheyAreInTheLog) {
   const raft::AppendAccepted accepted{Term(2), Index(2)};
   EXPECT_EQ(missing_for(accepted, disk_with(2, {}, {entry_of(1, 2), entry_of(2, 2)})), "");
   EXPECT_EQ(missing_for(accepted, disk_with(2, {}, {entry_of(1, 2)})), "the entry at index 2");
@@ -51,13 +51,13 @@ TEST(Vouching, WantsAcknowledgedEntriesOnDiskAsTheyAreInTheLog) {
             "the entry at index 2");
 }
 
-TEST(Vouching, LetsAHeartbeatBeAnsweredWithWhatIsDurable) {
+TEST(PersistBeforeSend, LetsAHeartbeatBeAnsweredWithWhatIsDurable) {
   const auto kept = disk_with(2, {}, {entry_of(1, 2)});
   EXPECT_EQ(missing_for(raft::HeartbeatReply{Term(2), raft::Round(1), Index(2), Index(1)}, kept), "");
   EXPECT_NE(missing_for(raft::HeartbeatReply{Term(2), raft::Round(1), Index(2), Index(2)}, kept), "");
 }
 
-TEST(Vouching, TakesASnapshotForWhatItStandsFor) {
+TEST(PersistBeforeSend, TakesASnapshotForWhatItStandsFor) {
   auto kept = disk_with(2, {});
   kept.snapshot.at = {Index(2), Term(2)};
   EXPECT_EQ(missing_for(raft::AppendAccepted{Term(2), Index(2)}, kept), "");
@@ -65,7 +65,7 @@ TEST(Vouching, TakesASnapshotForWhatItStandsFor) {
   EXPECT_EQ(missing_for(raft::AppendAccepted{Term(2), Index(2)}, kept), "the entry at index 2");
 }
 
-TEST(Vouching, WantsTheTermOfWhateverElseIsSent) {
+TEST(PersistBeforeSend, WantsTheTermOfWhateverElseIsSent) {
   const raft::SnapshotMeta meta{{Index(1), Term(1)}, {}, raft::bootstrap(3)};
   const std::vector<raft::Message> messages = {
       raft::InstallSnapshot{Term(2), meta, 0, true, {}}, raft::PieceAccepted{Term(2), meta.at, 1},
@@ -78,7 +78,7 @@ TEST(Vouching, WantsTheTermOfWhateverElseIsSent) {
   }
 }
 
-TEST(Vouching, WantsNothingForAPreVote) {
+TEST(PersistBeforeSend, WantsNothingForAPreVote) {
   EXPECT_EQ(missing_for(raft::PreVote{Term(9), {}}, {}), "");
   EXPECT_EQ(missing_for(raft::PreVoteGranted{Term(9)}, {}), "");
   EXPECT_NE(missing_for(raft::Heartbeat{Term(2), raft::Round(1), Index(0)}, {}), "");

@@ -1,4 +1,4 @@
-// What servers find on their disks, and what a judge says of them.
+// Builds the recovered state of servers, and names the checker's verdict.
 #pragma once
 
 #include <optional>

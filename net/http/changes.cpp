@@ -18,7 +18,7 @@ namespace {
 using nlohmann::json;
 
 // Proxies cut what is silent, mostly after a minute.
-constexpr std::chrono::seconds kSignOfLifeEvery{15};
+constexpr std::chrono::seconds kHeartbeatInterval{15};
 
 // An event whose `id` is empty leaves the reader at the one before: a message of the cluster is told whole,
 // or from its beginning again.
@@ -58,33 +58,33 @@ class EventStream : public std::enable_shared_from_this<EventStream> {
   void begin(lock::Watch watch) {
     const auto self = shared_from_this();
     exchange_->watch(
-        std::move(watch), [self](const lock::Reply& reply) { self->tell(reply); },
+        std::move(watch), [self](const lock::Reply& reply) { self->send_events(reply); },
         [self](const client::Finished& finished) { self->finish(finished); });
   }
 
  private:
   // Who may not watch gets his refusal as an answer of its own, so the stream begins with the first word.
-  void tell(const lock::Reply& reply) {
+  void send_events(const lock::Reply& reply) {
     if (!std::exchange(is_begun_, true)) exchange_->begin_stream("text/event-stream");
     exchange_->push(
         base::visit(base::Overload{[](const lock::Changes& changes) { return events_of(changes); },
                                    [](const lock::Reset& reset) { return events_of(reset); },
                                    [](const auto&) { return std::string(); }},
                     reply));
-    give_sign_of_life();
+    schedule_heartbeat();
   }
   void finish(const client::Finished& finished) {
     timer_.cancel();
-    if (is_begun_ && !exchange_->is_deserted()) {
+    if (is_begun_ && !exchange_->is_disconnected()) {
       const auto why = bounded_json::parse(problem_of(finished.outcome).body, bounded_json::kOwnValuesMax);
       exchange_->push(event_of("end", why.value(), ""));
     }
-    is_begun_ ? exchange_->end_stream() : exchange_->answer(problem_of(finished.outcome));
+    is_begun_ ? exchange_->end_stream() : exchange_->respond(problem_of(finished.outcome));
   }
-  void give_sign_of_life() {
-    timer_.start(kSignOfLifeEvery, [this] {
+  void schedule_heartbeat() {
+    timer_.start(kHeartbeatInterval, [this] {
       exchange_->push(":\n\n");
-      give_sign_of_life();
+      schedule_heartbeat();
     });
   }
 
@@ -104,7 +104,7 @@ void follow_changes(const ExchangePtr& exchange, const std::string&) {
       fields.refuse("Last-Event-ID is the id of an event that came from here");
     watch.since = index;
   }
-  if (!can_go_on(exchange, fields)) return;
+  if (!accept_request(exchange, fields)) return;
   std::make_shared<EventStream>(exchange, exchange->io())->begin(std::move(watch));
 }
 

@@ -14,10 +14,10 @@ constexpr std::size_t kReadBytes = 16u << 10;
 // Beside the request that is under way: who sends on and on waits in the kernel.
 constexpr std::size_t kUnreadBytesMax = 64u << 10;
 // The wall clock may be set, and the timer's stands still while the machine is suspended.
-constexpr std::chrono::minutes kCertificateLookEvery{10};
+constexpr std::chrono::minutes kCertificateCheckInterval{10};
 // For what the other end still sends when its answer has left: a socket that is closed before takes the
 // answer back.
-constexpr std::chrono::seconds kLastBytesWithin{2};
+constexpr std::chrono::seconds kLingerTime{2};
 
 }  // namespace
 
@@ -32,7 +32,7 @@ Connection::Connection(Socket socket, Protection protection, ConnectionLimits li
 
 void Connection::start(Handlers handlers) {
   handlers_ = std::move(handlers);
-  close_after(limits_.handshake_within, "no request in time");
+  close_after(limits_.handshake_timeout, "no request in time");
   if (!stream_.needs_handshake()) return read();
   stream_.shake_hands(
       [self = shared_from_this()](const std::optional<HandshakeFailure>& f) { self->on_handshake(f); });
@@ -41,17 +41,17 @@ void Connection::start(Handlers handlers) {
 void Connection::on_handshake(const std::optional<HandshakeFailure>& failure) {
   if (!is_open_) return;
   if (failure) return close(failure->why);
-  follow_certificate();
+  check_certificate_expiry();
   read();
 }
 
-void Connection::follow_certificate() {
+void Connection::check_certificate_expiry() {
   const auto ends = stream_.trusted_until();
   if (!ends || !is_open_) return;
   const auto left = *ends - pki::wall_now();
   if (left <= left.zero()) return close("the certificate that it was accepted by has expired");
-  expiry_.start(std::min<std::chrono::seconds>(left, kCertificateLookEvery),
-                [this] { follow_certificate(); });
+  expiry_.start(std::min<std::chrono::seconds>(left, kCertificateCheckInterval),
+                [this] { check_certificate_expiry(); });
 }
 
 // Also while a request is under way: that is how one learns that nobody waits for its answer any more.
@@ -68,16 +68,16 @@ void Connection::read() {
 void Connection::on_read(const boost::system::error_code& error, std::size_t bytes) {
   if (!is_open_) return;
   if (error) return close(stream_.explain(error));
-  if (ends_when_sent_) return read();
-  const bool begins = !is_asked_ && !reader_.has_begun();
+  if (closes_after_flush_) return read();
+  const bool begins = !has_request_ && !reader_.has_begun();
   reader_.feed(std::string_view(input_).substr(0, bytes));
-  if (begins) close_after(limits_.request_within, "its request didn't arrive in time");
-  hand_over();
+  if (begins) close_after(limits_.request_timeout, "its request didn't arrive in time");
+  dispatch();
   read();
 }
 
-void Connection::hand_over() {
-  if (!is_open_ || is_asked_ || ends_when_sent_) return;
+void Connection::dispatch() {
+  if (!is_open_ || has_request_ || closes_after_flush_) return;
   auto next = reader_.next();
   if (const auto* malformed = base::get_if<RequestReader::Malformed>(&next)) return refuse(*malformed);
   if (const auto* incomplete = base::get_if<RequestReader::Incomplete>(&next)) {
@@ -86,30 +86,30 @@ void Connection::hand_over() {
   }
   auto& request = base::get<Request>(next);
   deadline_.cancel();
-  is_asked_ = true;
+  has_request_ = true;
   is_head_ = request.method == "HEAD";
   keeps_alive_ = request.keeps_alive;
-  const auto hand_to = handlers_.request;
-  hand_to(std::move(request));
+  const auto handler = handlers_.request;
+  handler(std::move(request));
 }
 
 void Connection::refuse(const RequestReader::Malformed& malformed) {
-  is_asked_ = true;
+  has_request_ = true;
   keeps_alive_ = is_head_ = false;
-  answer({.status = malformed.status, .type = "text/plain; charset=utf-8", .body = malformed.why + "\n"});
+  respond({.status = malformed.status, .type = "text/plain; charset=utf-8", .body = malformed.why + "\n"});
 }
 
-void Connection::answer(const Response& response) {
-  if (!is_open_ || !is_asked_) return;
-  ends_when_sent_ = !keeps_alive_ && !response.is_stream;
+void Connection::respond(const Response& response) {
+  if (!is_open_ || !has_request_) return;
+  closes_after_flush_ = !keeps_alive_ && !response.is_stream;
   write(text_of(response, keeps_alive_, !is_head_));
   // A stream is over when its connection is.
-  if (response.is_stream || ends_when_sent_) return;
-  is_asked_ = false;
-  close_after(reader_.has_begun() ? limits_.request_within : limits_.idle_within, "idle");
+  if (response.is_stream || closes_after_flush_) return;
+  has_request_ = false;
+  close_after(reader_.has_begun() ? limits_.request_timeout : limits_.idle_timeout, "idle");
   // Behind whoever has called this.
   boost::asio::post(stream_.executor(), [self = shared_from_this()] {
-    self->hand_over();
+    self->dispatch();
     self->read();
   });
 }
@@ -122,7 +122,7 @@ void Connection::push(std::string_view text) {
 
 void Connection::end_stream() {
   if (!is_open_) return;
-  ends_when_sent_ = true;
+  closes_after_flush_ = true;
   if (writing_.empty()) on_written({});
 }
 
@@ -135,7 +135,7 @@ void Connection::write(std::string_view text) {
 void Connection::flush() {
   if (!writing_.empty() || queued_.empty()) return;
   std::swap(queued_, writing_);
-  write_deadline_.start(limits_.write_within, [this] { close("it does not read its answer"); });
+  write_deadline_.start(limits_.write_timeout, [this] { close("it does not read its answer"); });
   stream_.write(boost::asio::buffer(writing_),
                 [self = shared_from_this()](const boost::system::error_code& error, std::size_t) {
                   self->on_written(error);
@@ -148,15 +148,15 @@ void Connection::on_written(const boost::system::error_code& error) {
   if (!is_open_) return;
   if (error) return close(stream_.explain(error));
   if (!queued_.empty()) return flush();
-  if (!ends_when_sent_) return;
-  is_asked_ = false;
+  if (!closes_after_flush_) return;
+  has_request_ = false;
   stream_.end_output();
-  close_after(kLastBytesWithin, "answered");
+  close_after(kLingerTime, "answered");
 }
 
-void Connection::close_after(base::Duration patience, const char* why) {
-  deadline_.start(patience, [this, why] {
-    if (!is_asked_) close(why);
+void Connection::close_after(base::Duration timeout, const char* why) {
+  deadline_.start(timeout, [this, why] {
+    if (!has_request_) close(why);
   });
 }
 

@@ -21,13 +21,13 @@ constexpr Document kDocuments[] = {
     },
 };
 
-void tell_document(const ExchangePtr& exchange, const std::string&) {
+void serve_document(const ExchangePtr& exchange, const std::string&) {
   const auto document = std::ranges::find_if(
       kDocuments, [&](const Document& each) { return exchange->target().path == each.path; });
-  exchange->answer({.type = document->type, .body = document->text});
+  exchange->respond({.type = document->type, .body = document->text});
 }
 
-constexpr Route kDocumentRoutes[] = {{"GET", "/openapi.json", tell_document}};
+constexpr Route kDocumentRoutes[] = {{"GET", "/openapi.json", serve_document}};
 
 }  // namespace
 

@@ -9,7 +9,7 @@ namespace net::http {
 namespace {
 
 // Else it ends with its lease.
-constexpr std::chrono::seconds kCloseWithin{5};
+constexpr std::chrono::seconds kCloseTimeout{5};
 // Of a session that is opened for one request, and renewed for as long as that takes.
 constexpr lock::Millis kRequestSessionTtl{15'000};
 
@@ -28,7 +28,7 @@ Exchange::Exchange(boost::asio::io_context& io, const Admission& admission,
 
 void Exchange::resume(client::Resumed session) {
   config_.resumed = session;
-  leaves_session_ = true;
+  keeps_session_ = true;
 }
 
 ClientDriver& Exchange::client() {
@@ -36,38 +36,38 @@ ClientDriver& Exchange::client() {
   return *client_;
 }
 
-void Exchange::ask(client::Question question, base::Duration within, Then then) {
+void Exchange::call(client::Question request, base::Duration timeout, Then then) {
   const auto self = shared_from_this();
-  under_way_ = client().begin(
-      std::move(question), within,
+  pending_call_ = client().begin(
+      std::move(request), timeout,
       [self, then = std::move(then)](const client::Finished& finished) {
-        self->under_way_.reset();
+        self->pending_call_.reset();
         then(finished);
       },
       [self](const lock::Queued& queued) { self->queued_ = queued; });
-  if (is_deserted_) client_->give_up(*under_way_);
+  if (is_disconnected_) client_->give_up(*pending_call_);
 }
 
-void Exchange::take_back(lock::Operation operation, base::Duration within, Then then) {
-  client().begin(std::move(operation), within,
+void Exchange::undo(lock::Operation operation, base::Duration timeout, Then then) {
+  client().begin(std::move(operation), timeout,
                  [self = shared_from_this(), then = std::move(then)](const client::Finished& finished) {
                    then(finished);
                  });
 }
 
-void Exchange::watch(lock::Watch watch, ClientDriver::OnNoticed noticed, Then then) {
+void Exchange::watch(lock::Watch watch, ClientDriver::OnNoticed on_update, Then then) {
   const auto self = shared_from_this();
-  under_way_ = client().begin(
+  pending_call_ = client().begin(
       lock::Query(std::move(watch)), std::nullopt,
       [self, then = std::move(then)](const client::Finished& finished) {
-        self->under_way_.reset();
+        self->pending_call_.reset();
         then(finished);
       },
-      {}, lock::Consistency::linearizable, std::move(noticed));
+      {}, lock::Consistency::linearizable, std::move(on_update));
 }
 
 void Exchange::begin_stream(const std::string& type) {
-  connection_->answer({.type = type, .is_stream = true});
+  connection_->respond({.type = type, .is_stream = true});
 }
 
 void Exchange::end_stream() {
@@ -75,25 +75,25 @@ void Exchange::end_stream() {
   close_session();
 }
 
-void Exchange::answer(const Response& response) {
-  connection_->answer(response);
+void Exchange::respond(const Response& response) {
+  connection_->respond(response);
   close_session();
 }
 
 // A request that goes on in somebody's session may be asked again: then it finds what has become of it.
-void Exchange::hung_up() {
-  if (std::exchange(is_deserted_, true)) return;
+void Exchange::on_disconnect() {
+  if (std::exchange(is_disconnected_, true)) return;
   if (config_.resumed) return client_.reset();
-  if (under_way_) client_->give_up(*under_way_);
+  if (pending_call_) client_->give_up(*pending_call_);
 }
 
 void Exchange::close_session() {
   if (!client_) return;
   // The answer may be given from within the client's own callback.
   const auto self = shared_from_this();
-  if (leaves_session_ || !client_->session())
+  if (keeps_session_ || !client_->session())
     return boost::asio::post(io_, [self, client = std::move(client_)]() mutable { client.reset(); });
-  client_->begin(client::CloseSession{}, kCloseWithin, [self](const client::Finished&) {
+  client_->begin(client::CloseSession{}, kCloseTimeout, [self](const client::Finished&) {
     boost::asio::post(self->io_, [self] { self->client_.reset(); });
   });
 }

@@ -39,32 +39,32 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   // answer.
   void resume(client::Resumed session);
   // How long a session lives that is opened for this request.
-  void open_session_for(lock::Millis ttl) { config_.session_ttl = ttl; }
-  void keep_session() { leaves_session_ = true; }
+  void set_session_ttl(lock::Millis ttl) { config_.session_ttl = ttl; }
+  void keep_session() { keeps_session_ = true; }
   // As whose its holds are shown to people; the cluster takes the caller for who he is all the same.
-  void speak_for(const std::string& who) { config_.who = who + ", " + config_.who; }
+  void set_display_name(const std::string& who) { config_.who = who + ", " + config_.who; }
 
   // One question after the other. `then` may ask the next, or answer.
-  void ask(client::Question question, base::Duration within, Then then);
+  void call(client::Question request, base::Duration timeout, Then then);
   // The same for a caller who has gone: what he was given is taken back.
-  void take_back(lock::Operation operation, base::Duration within, Then then);
-  // Until it is given up, or refused. What is told meanwhile goes to `noticed`.
-  void watch(lock::Watch watch, ClientDriver::OnNoticed noticed, Then then);
+  void undo(lock::Operation operation, base::Duration timeout, Then then);
+  // Until it is given up, or refused. What is told meanwhile goes to `on_update`.
+  void watch(lock::Watch watch, ClientDriver::OnNoticed on_update, Then then);
   ClientDriver& client();
   boost::asio::io_context& io() { return io_; }
   // What the queue said last, of the question that is under way or was the last.
   const std::optional<lock::Queued>& queued() const { return queued_; }
 
   // Once, or never where the caller has gone.
-  void answer(const Response& response);
+  void respond(const Response& response);
   // In its place: an answer that goes on until its connection ends.
   void begin_stream(const std::string& type);
   void push(std::string_view text) { connection_->push(text); }
   void end_stream();
 
   // The caller has hung up: nobody will read an answer.
-  void hung_up();
-  bool is_deserted() const { return is_deserted_; }
+  void on_disconnect();
+  bool is_disconnected() const { return is_disconnected_; }
 
  private:
   void close_session();
@@ -76,10 +76,10 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   client::Config config_;
   Security security_;
   std::unique_ptr<ClientDriver> client_;
-  std::optional<client::CallId> under_way_;
+  std::optional<client::CallId> pending_call_;
   std::optional<lock::Queued> queued_;
-  bool leaves_session_ = false;
-  bool is_deserted_ = false;
+  bool keeps_session_ = false;
+  bool is_disconnected_ = false;
 };
 
 }  // namespace net::http

@@ -12,18 +12,18 @@ using nlohmann::json;
 
 // Parameters are texts; a text stands for a number where it is one.
 struct Fields::Impl {
-  json left = json::object();
-  std::string wrong;  // the first
+  json remaining = json::object();
+  std::string first_error;  // the first
 
   void refuse(const std::string& why) {
-    if (wrong.empty()) wrong = why;
+    if (first_error.empty()) first_error = why;
   }
   // Null: it isn't there.
   json take(const std::string& name) {
-    const auto found = left.find(name);
-    if (found == left.end()) return {};
+    const auto found = remaining.find(name);
+    if (found == remaining.end()) return {};
     json value = std::move(*found);
-    left.erase(found);
+    remaining.erase(found);
     return value;
   }
   std::optional<std::int64_t> integer(const std::string& name) {
@@ -43,7 +43,7 @@ struct Fields::Impl {
 };
 
 Fields::Fields(const Target& target, const std::string& body) : impl_(std::make_unique<Impl>()) {
-  for (const auto& [name, value] : target.query) impl_->left[name] = value;
+  for (const auto& [name, value] : target.query) impl_->remaining[name] = value;
   if (body.find_first_not_of(" \t\r\n") == std::string::npos) return;
   auto given = bounded_json::parse(body, bounded_json::kRequestValuesMax);
   if (!given || !given->is_object()) {
@@ -52,8 +52,8 @@ Fields::Fields(const Target& target, const std::string& body) : impl_(std::make_
     return;
   }
   for (auto& [name, value] : given->get_ref<json::object_t&>()) {
-    if (impl_->left.contains(name)) impl_->refuse("'" + name + "' is given twice");
-    impl_->left[name] = std::move(value);
+    if (impl_->remaining.contains(name)) impl_->refuse("'" + name + "' is given twice");
+    impl_->remaining[name] = std::move(value);
   }
 }
 
@@ -114,8 +114,9 @@ void Fields::refuse(const std::string& why) {
 }
 
 base::Status Fields::check() {
-  if (!impl_->wrong.empty()) return base::Error{impl_->wrong};
-  if (!impl_->left.empty()) return base::Error{"there is no field '" + impl_->left.begin().key() + "' here"};
+  if (!impl_->first_error.empty()) return base::Error{impl_->first_error};
+  if (!impl_->remaining.empty())
+    return base::Error{"there is no field '" + impl_->remaining.begin().key() + "' here"};
   return base::Done{};
 }
 

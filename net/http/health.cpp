@@ -13,62 +13,62 @@ namespace net::http {
 namespace {
 
 // Its own event loop answers, without a majority: where that takes so long something is wrong.
-constexpr std::chrono::seconds kAnswersWithin{2};
+constexpr std::chrono::seconds kHealthTimeout{2};
 
-void tell_metrics(const ExchangePtr& exchange, const std::string&) {
-  exchange->ask(lock::Admin(lock::GetMetrics{}), kAnswersWithin,
-                [exchange](const client::Finished& finished) {
-                  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-                  const auto* figures = reply ? base::get_if<lock::Metrics>(reply) : nullptr;
-                  if (!figures) return exchange->answer(problem_of(finished.outcome));
-                  exchange->answer({.type = "text/plain; version=0.0.4; charset=utf-8",
-                                    .body = prometheus(*figures, TimeUnits::seconds)});
-                });
+void serve_metrics(const ExchangePtr& exchange, const std::string&) {
+  exchange->call(lock::Admin(lock::GetMetrics{}), kHealthTimeout,
+                 [exchange](const client::Finished& finished) {
+                   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+                   const auto* metrics = reply ? base::get_if<lock::Metrics>(reply) : nullptr;
+                   if (!metrics) return exchange->respond(problem_of(finished.outcome));
+                   exchange->respond({.type = "text/plain; version=0.0.4; charset=utf-8",
+                                      .body = prometheus(*metrics, TimeUnits::seconds)});
+                 });
 }
 
-void answer_health(const ExchangePtr& exchange, bool needs_leader) {
-  exchange->ask(lock::Query(lock::GetHealth{}), kAnswersWithin,
-                [exchange, needs_leader](const client::Finished& finished) {
-                  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-                  const auto* health = reply ? base::get_if<lock::Health>(reply) : nullptr;
-                  if (!health) return exchange->answer(problem(503, "stuck", "this server doesn't answer"));
-                  auto body = json_of(*health);
-                  const bool is_ready = health->leader != 0;
-                  body["ready"] = is_ready;
-                  exchange->answer(answer_of(body, needs_leader && !is_ready ? 503 : 200));
-                });
+void respond_with_health(const ExchangePtr& exchange, bool needs_leader) {
+  exchange->call(lock::Query(lock::GetHealth{}), kHealthTimeout,
+                 [exchange, needs_leader](const client::Finished& finished) {
+                   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+                   const auto* health = reply ? base::get_if<lock::Health>(reply) : nullptr;
+                   if (!health) return exchange->respond(problem(503, "stuck", "this server doesn't answer"));
+                   auto body = json_of(*health);
+                   const bool is_ready = health->leader != 0;
+                   body["ready"] = is_ready;
+                   exchange->respond(json_response(body, needs_leader && !is_ready ? 503 : 200));
+                 });
 }
 
-void tell_health(const ExchangePtr& exchange, const std::string&) {
-  answer_health(exchange, false);
+void serve_health(const ExchangePtr& exchange, const std::string&) {
+  respond_with_health(exchange, false);
 }
 
-void tell_readiness(const ExchangePtr& exchange, const std::string&) {
-  answer_health(exchange, true);
+void serve_readiness(const ExchangePtr& exchange, const std::string&) {
+  respond_with_health(exchange, true);
 }
 
-void tell_members(const ExchangePtr& exchange, const std::string&) {
-  ask(exchange, lock::Admin(lock::GetMembers{}), kAnswerWithin,
-      [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-        const auto* members = base::get_if<lock::Members>(&reply);
-        if (!members) return std::nullopt;
-        auto all = nlohmann::json::array();
-        for (const auto& member : members->members) all.push_back(json_of(*members, member));
-        return answer_of({{"members", all}});
-      });
+void serve_members(const ExchangePtr& exchange, const std::string&) {
+  call_and_respond(exchange, lock::Admin(lock::GetMembers{}), kReplyTimeout,
+                   [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
+                     const auto* members = base::get_if<lock::Members>(&reply);
+                     if (!members) return std::nullopt;
+                     auto all = nlohmann::json::array();
+                     for (const auto& member : members->members) all.push_back(json_of(*members, member));
+                     return json_response({{"members", all}});
+                   });
 }
 
-constexpr Route kObservationRoutes[] = {
-    {"GET", "/metrics", tell_metrics},
-    {"GET", "/health", tell_health},
-    {"GET", "/ready", tell_readiness},
-    {"GET", "/v1/members", tell_members},
+constexpr Route kHealthRoutes[] = {
+    {"GET", "/metrics", serve_metrics},
+    {"GET", "/health", serve_health},
+    {"GET", "/ready", serve_readiness},
+    {"GET", "/v1/members", serve_members},
 };
 
 }  // namespace
 
-std::span<const Route> observation_routes() {
-  return kObservationRoutes;
+std::span<const Route> health_routes() {
+  return kHealthRoutes;
 }
 
 }  // namespace net::http

@@ -15,23 +15,23 @@ using nlohmann::json;
 
 std::optional<Response> committed(const lock::Reply& reply, const client::Finished&) {
   const auto* done = base::get_if<lock::Committed>(&reply);
-  return done ? std::optional(answer_of(json_of(*done))) : std::nullopt;
+  return done ? std::optional(json_response(json_of(*done))) : std::nullopt;
 }
 
 void transact(const ExchangePtr& exchange, lock::Transaction transaction) {
-  ask(exchange, lock::Operation(std::move(transaction)), kAnswerWithin, committed);
+  call_and_respond(exchange, lock::Operation(std::move(transaction)), kReplyTimeout, committed);
 }
 
 void read_key(const ExchangePtr& exchange, const std::string& key) {
   Fields fields(exchange->target(), exchange->request().body);
-  if (!can_go_on(exchange, fields)) return;
-  ask(exchange, lock::Query(lock::GetKeys{lock::only(key)}), kAnswerWithin,
-      [key](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-        const auto* found = base::get_if<lock::Keys>(&reply);
-        if (!found) return std::nullopt;
-        if (found->keys.empty()) return problem(404, "no_key", "there is no key " + key);
-        return answer_of(json_of(found->keys.front(), key));
-      });
+  if (!accept_request(exchange, fields)) return;
+  call_and_respond(exchange, lock::Query(lock::GetKeys{lock::only(key)}), kReplyTimeout,
+                   [key](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
+                     const auto* found = base::get_if<lock::Keys>(&reply);
+                     if (!found) return std::nullopt;
+                     if (found->keys.empty()) return problem(404, "no_key", "there is no key " + key);
+                     return json_response(json_of(found->keys.front(), key));
+                   });
 }
 
 // A page ends with `more`: the next one begins behind its last key, `after`.
@@ -40,15 +40,15 @@ void list_keys(const ExchangePtr& exchange, const std::string&) {
   auto range = lock::beginning_with(fields.text("prefix").value_or(""));
   if (const auto after = fields.text("after"); after && lock::contains(range, *after))
     range.first = *after + '\0';
-  if (!can_go_on(exchange, fields)) return;
-  ask(exchange, lock::Query(lock::GetKeys{range}), kAnswerWithin,
-      [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-        const auto* found = base::get_if<lock::Keys>(&reply);
-        if (!found) return std::nullopt;
-        auto keys = json::array();
-        for (const auto& view : found->keys) keys.push_back(json_of(view, view.key));
-        return answer_of({{"keys", keys}, {"more", found->more}});
-      });
+  if (!accept_request(exchange, fields)) return;
+  call_and_respond(exchange, lock::Query(lock::GetKeys{range}), kReplyTimeout,
+                   [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
+                     const auto* found = base::get_if<lock::Keys>(&reply);
+                     if (!found) return std::nullopt;
+                     auto keys = json::array();
+                     for (const auto& view : found->keys) keys.push_back(json_of(view, view.key));
+                     return json_response({{"keys", keys}, {"more", found->more}});
+                   });
 }
 
 void write_key(const ExchangePtr& exchange, const std::string& key) {
@@ -63,7 +63,7 @@ void write_key(const ExchangePtr& exchange, const std::string& key) {
   put.ttl = fields.duration("ttl");
   lock::Transaction transaction;
   if (const auto index = fields.number("if_index")) transaction.keys.push_back({key, lock::Revision(*index)});
-  if (!can_go_on(exchange, fields)) return;
+  if (!accept_request(exchange, fields)) return;
   transaction.writes.emplace_back(std::move(put));
   transact(exchange, std::move(transaction));
 }
@@ -72,7 +72,7 @@ void erase_key(const ExchangePtr& exchange, const std::string& key) {
   Fields fields(exchange->target(), exchange->request().body);
   lock::Transaction transaction;
   if (const auto index = fields.number("if_index")) transaction.keys.push_back({key, lock::Revision(*index)});
-  if (!can_go_on(exchange, fields)) return;
+  if (!accept_request(exchange, fields)) return;
   transaction.writes.emplace_back(lock::EraseKey{key});
   transact(exchange, std::move(transaction));
 }
@@ -81,7 +81,7 @@ void commit(const ExchangePtr& exchange, const std::string&) {
   Fields fields(exchange->target(), "");
   auto transaction = read_transaction(exchange->request().body, [](const std::string& key) { return key; });
   if (!transaction) fields.refuse("the transaction: " + transaction.error());
-  if (!can_go_on(exchange, fields)) return;
+  if (!accept_request(exchange, fields)) return;
   transact(exchange, std::move(transaction).value());
 }
 

@@ -18,71 +18,71 @@ constexpr lock::Millis kRunnersLease = std::chrono::seconds(60);
 constexpr int kKeptForPeriods = 2;
 
 // Periods are counted by UTC: a server's own zone says nothing about who asks.
-void take_period(Fields& fields, lock::Once& wanted) {
+void take_period(Fields& fields, lock::Once& request) {
   const auto every = fields.text("every");
   if (!every) return;
   const auto schedule = client::Schedule::parse(*every, {"UTC", [](client::WallSeconds) { return 0; }});
   if (!schedule) return fields.refuse("'every': " + schedule.error());
-  wanted.period = schedule->period_at(std::time(nullptr));
-  const lock::Millis length(wanted.period->ends - wanted.period->begins);
-  wanted.keep = std::min(kKeptForPeriods * length, lock::Limits{}.record_ttl_max);
+  request.period = schedule->period_at(std::time(nullptr));
+  const lock::Millis length(request.period->ends - request.period->begins);
+  request.keep = std::min(kKeptForPeriods * length, lock::Limits{}.record_ttl_max);
 }
 
 lock::Once once_of(Fields& fields, const std::string& name) {
-  lock::Once wanted;
-  wanted.name = name;
-  take_period(fields, wanted);
+  lock::Once request;
+  request.name = name;
+  take_period(fields, request);
   if (const auto keep = fields.duration("keep")) {
-    if (wanted.period) fields.refuse("'keep' doesn't go with 'every': the outcome is that of its period");
-    wanted.keep = *keep;
+    if (request.period) fields.refuse("'keep' doesn't go with 'every': the outcome is that of its period");
+    request.keep = *keep;
   }
   if (const auto retries = fields.number("retries"))
-    wanted.attempts = static_cast<std::uint32_t>(std::min<std::uint64_t>(*retries, 1'000'000)) + 1;
+    request.attempts = static_cast<std::uint32_t>(std::min<std::uint64_t>(*retries, 1'000'000)) + 1;
   const auto on_fail = fields.text("on_fail").value_or("replay");
   if (on_fail != "replay" && on_fail != "next") fields.refuse("'on_fail' is replay or next");
-  wanted.on_fail = on_fail == "next" ? lock::OnFail::next : lock::OnFail::replay;
-  wanted.input = fields.text("input").value_or("");
-  wanted.note = fields.text("note").value_or("");
-  return wanted;
+  request.on_fail = on_fail == "next" ? lock::OnFail::next : lock::OnFail::replay;
+  request.input = fields.text("input").value_or("");
+  request.note = fields.text("note").value_or("");
+  return request;
 }
 
 Response run_of(const ExchangePtr& exchange, const lock::Granted& granted) {
-  return answer_of({{"run", true},
-                    {"token", granted.token.value},
-                    {"attempt", granted.attempt},
-                    {"session", exchange->client().session().value_or(lock::SessionId()).value},
-                    {"left_ms", left_ms(exchange->client().session_deadline())}});
+  return json_response({{"run", true},
+                        {"token", granted.token.value},
+                        {"attempt", granted.attempt},
+                        {"session", exchange->client().session().value_or(lock::SessionId()).value},
+                        {"left_ms", left_ms(exchange->client().session_deadline())}});
 }
 
 Response outcome_of(const lock::OnceEnded& ended) {
-  return answer_of({{"run", false},
-                    {"state", ended.state},
-                    {"code", ended.code},
-                    {"output", std::string(ended.output.view())},
-                    {"cut", ended.cut},
-                    {"attempt", ended.attempt},
-                    {"runner", ended.runner},
-                    {"index", ended.revision.value}});
+  return json_response({{"run", false},
+                        {"state", ended.state},
+                        {"code", ended.code},
+                        {"output", std::string(ended.output.view())},
+                        {"cut", ended.cut},
+                        {"attempt", ended.attempt},
+                        {"runner", ended.runner},
+                        {"index", ended.revision.value}});
 }
 
-void ask_once(const ExchangePtr& exchange, const std::string& name) {
+void start_once(const ExchangePtr& exchange, const std::string& name) {
   Fields fields(exchange->target(), exchange->request().body);
-  auto wanted = once_of(fields, name);
-  exchange->open_session_for(fields.duration("lease").value_or(kRunnersLease));
+  auto request = once_of(fields, name);
+  exchange->set_session_ttl(fields.duration("lease").value_or(kRunnersLease));
   const auto wait = fields.duration("wait").value_or(lock::Millis(0));
   if (wait > kWaitMax) fields.refuse("'wait' is at most 1h: ask again");
-  if (!can_go_on(exchange, fields)) return;
-  wanted.wait = wait > lock::Millis(0);
-  const auto within = wanted.wait ? base::Duration(wait) : kAnswerWithin;
-  exchange->ask(lock::Operation(std::move(wanted)), within, [exchange](const client::Finished& finished) {
+  if (!accept_request(exchange, fields)) return;
+  request.wait = wait > lock::Millis(0);
+  const auto timeout = request.wait ? base::Duration(wait) : kReplyTimeout;
+  exchange->call(lock::Operation(std::move(request)), timeout, [exchange](const client::Finished& finished) {
     const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
     if (const auto* ended = reply ? base::get_if<lock::OnceEnded>(reply) : nullptr)
-      return exchange->answer(outcome_of(*ended));
+      return exchange->respond(outcome_of(*ended));
     const auto* granted = reply ? base::get_if<lock::Granted>(reply) : nullptr;
-    if (!granted) return exchange->answer(unless_acquired(exchange, finished));
+    if (!granted) return exchange->respond(unless_acquired(exchange, finished));
     // Of a run that nobody has heard of the end comes with its session, and the next caller gets it.
-    if (!exchange->is_deserted()) exchange->keep_session();
-    exchange->answer(run_of(exchange, *granted));
+    if (!exchange->is_disconnected()) exchange->keep_session();
+    exchange->respond(run_of(exchange, *granted));
   });
 }
 
@@ -94,17 +94,17 @@ void finish_once(const ExchangePtr& exchange, const std::string& name) {
   outcome.code = fields.integer("code").value_or(0);
   outcome.output = base::Bytes(fields.text("output").value_or(""));
   outcome.cut = fields.flag("cut");
-  if (!can_go_on(exchange, fields)) return;
-  ask(exchange, lock::Operation(std::move(outcome)), kAnswerWithin,
-      [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-        const auto* finished = base::get_if<lock::OnceFinished>(&reply);
-        if (!finished) return std::nullopt;
-        return answer_of({{"state", finished->state}, {"index", finished->revision.value}});
-      });
+  if (!accept_request(exchange, fields)) return;
+  call_and_respond(exchange, lock::Operation(std::move(outcome)), kReplyTimeout,
+                   [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
+                     const auto* finished = base::get_if<lock::OnceFinished>(&reply);
+                     if (!finished) return std::nullopt;
+                     return json_response({{"state", finished->state}, {"index", finished->revision.value}});
+                   });
 }
 
 constexpr Route kOnceRoutes[] = {
-    {"POST", "/v1/once/*", ask_once},
+    {"POST", "/v1/once/*", start_once},
     {"PUT", "/v1/once/*", finish_once},
 };
 

@@ -19,7 +19,7 @@ lock::Sequence sequence_of(std::string_view key) {
 
 namespace {
 
-std::string drawn_key() {
+std::string random_key() {
   std::random_device device;
   return std::to_string(device()) + "-" + std::to_string(device());
 }
@@ -37,9 +37,9 @@ std::optional<std::uint64_t> parse_number(const std::string& text) {
 
 }  // namespace
 
-bool can_go_on(const ExchangePtr& exchange, Fields& fields) {
+bool accept_request(const ExchangePtr& exchange, Fields& fields) {
   const auto refuse = [&](const std::string& why) {
-    exchange->answer(malformed(why));
+    exchange->respond(malformed(why));
     return false;
   };
   if (const auto status = fields.check(); !status) return refuse(status.error());
@@ -55,7 +55,8 @@ bool can_go_on(const ExchangePtr& exchange, Fields& fields) {
   if (!id) return refuse("the header Lockd-Session has the number that POST /v1/sessions has answered");
   const auto& request = exchange->request();
   // Else a key that is used for another request would be answered with what doesn't fit.
-  const auto whole = request.method + " " + exchange->target().path + " " + (key.empty() ? drawn_key() : key);
+  const auto whole =
+      request.method + " " + exchange->target().path + " " + (key.empty() ? random_key() : key);
   exchange->resume({lock::SessionId(*id), sequence_of(whole)});
   return true;
 }
@@ -75,13 +76,14 @@ Response unless_acquired(const ExchangePtr& exchange, const client::Finished& fi
   return problem_of(lock::Reply(lock::Held{holder, held_for}));
 }
 
-void ask(const ExchangePtr& exchange, client::Question question, base::Duration within, Answered answered) {
-  exchange->ask(std::move(question), within,
-                [exchange, answered = std::move(answered)](const client::Finished& finished) {
-                  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-                  auto response = reply ? answered(*reply, finished) : std::nullopt;
-                  exchange->answer(response ? *response : problem_of(finished.outcome));
-                });
+void call_and_respond(const ExchangePtr& exchange, client::Question request, base::Duration timeout,
+                      ResponseBuilder build_response) {
+  exchange->call(std::move(request), timeout,
+                 [exchange, build_response = std::move(build_response)](const client::Finished& finished) {
+                   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+                   auto response = reply ? build_response(*reply, finished) : std::nullopt;
+                   exchange->respond(response ? *response : problem_of(finished.outcome));
+                 });
 }
 
 json left_ms(const std::optional<base::Instant>& until) {

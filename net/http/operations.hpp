@@ -13,7 +13,7 @@
 namespace net::http {
 
 // For a majority to answer in.
-inline constexpr std::chrono::seconds kAnswerWithin{10};
+inline constexpr std::chrono::seconds kReplyTimeout{10};
 // For a lock or an outcome to be waited for.
 inline constexpr std::chrono::hours kWaitMax{1};
 
@@ -21,7 +21,7 @@ inline constexpr std::chrono::hours kWaitMax{1};
 //
 // Where it names a session (`Lockd-Session`) it goes into that one, under the number that its
 // `Idempotency-Key` stands for: whoever sends it again, to any server, gets the first answer.
-bool can_go_on(const ExchangePtr& exchange, Fields& fields);
+bool accept_request(const ExchangePtr& exchange, Fields& fields);
 
 // The number that a key stands for: always the same, and another one for any other key. Four are left free
 // behind it, for what takes the request back.
@@ -35,8 +35,9 @@ lock::Token token_of(Fields& fields);
 Response unless_acquired(const ExchangePtr& exchange, const client::Finished& finished);
 
 // Makes an answer of the reply that was hoped for; nothing: it is none, and is told as what it is.
-using Answered = std::function<std::optional<Response>(const lock::Reply&, const client::Finished&)>;
-void ask(const ExchangePtr& exchange, client::Question question, base::Duration within, Answered answered);
+using ResponseBuilder = std::function<std::optional<Response>(const lock::Reply&, const client::Finished&)>;
+void call_and_respond(const ExchangePtr& exchange, client::Question request, base::Duration timeout,
+                      ResponseBuilder build_response);
 
 // How long that can still be relied on from now; null: nobody knows.
 nlohmann::json left_ms(const std::optional<base::Instant>& until);

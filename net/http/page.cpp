@@ -29,16 +29,16 @@ std::string policy() {
          "; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 }
 
-void tell_page(const ExchangePtr& exchange, const std::string&) {
+void serve_page(const ExchangePtr& exchange, const std::string&) {
   static const std::string kPolicy = policy();
-  exchange->answer({.type = "text/html; charset=utf-8",
-                    .body = kPage,
-                    .headers = {{"Content-Security-Policy", kPolicy},
-                                {"Referrer-Policy", "no-referrer"},
-                                {"X-Frame-Options", "DENY"}}});
+  exchange->respond({.type = "text/html; charset=utf-8",
+                     .body = kPage,
+                     .headers = {{"Content-Security-Policy", kPolicy},
+                                 {"Referrer-Policy", "no-referrer"},
+                                 {"X-Frame-Options", "DENY"}}});
 }
 
-constexpr Route kPageRoutes[] = {{"GET", "/", tell_page}};
+constexpr Route kPageRoutes[] = {{"GET", "/", serve_page}};
 
 }  // namespace
 

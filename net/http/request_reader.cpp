@@ -85,7 +85,7 @@ std::optional<RequestReader::Malformed> RequestReader::parse() {
   return taken > 0 ? std::nullopt : std::optional(Malformed{400, "this is no HTTP request"});
 }
 
-std::optional<RequestReader::Malformed> RequestReader::judge_headers() const {
+std::optional<RequestReader::Malformed> RequestReader::check_headers() const {
   const auto count = std::distance(parser_->http.get().begin(), parser_->http.get().end());
   if (static_cast<std::size_t>(count) > limits_.headers)
     return Malformed{431, "the request has more than " + std::to_string(limits_.headers) + " headers"};
@@ -98,9 +98,9 @@ RequestReader::Next RequestReader::next() {
   auto& http = parser_->http;
   const bool begins = !http.is_header_done();
   if (begins) {
-    if (auto verdict = await_headers()) return std::move(*verdict);
+    if (auto result = await_headers()) return std::move(*result);
     if (auto refused = parse()) return std::move(*refused);
-    if (auto refused = judge_headers()) return std::move(*refused);
+    if (auto refused = check_headers()) return std::move(*refused);
   }
   while (!http.is_done() && !input_.empty()) {
     if (auto refused = parse()) return std::move(*refused);

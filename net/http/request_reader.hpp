@@ -47,7 +47,7 @@ class RequestReader {
   // Nothing: they are there.
   std::optional<Next> await_headers();
   std::optional<Malformed> parse();
-  std::optional<Malformed> judge_headers() const;
+  std::optional<Malformed> check_headers() const;
   Request take();
 
   RequestLimits limits_;

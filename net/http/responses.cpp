@@ -12,12 +12,12 @@ namespace net::http {
 
 using nlohmann::json;
 
-Response answer_of(const json& body, unsigned status) {
+Response json_response(const json& body, unsigned status) {
   return {.status = status, .type = "application/json", .body = json_line(body)};
 }
 
 Response problem(unsigned status, const std::string& code, const std::string& message) {
-  auto response = answer_of({{"code", code}, {"message", redact(message)}}, status);
+  auto response = json_response({{"code", code}, {"message", redact(message)}}, status);
   if (status == 401) response.headers.emplace_back("WWW-Authenticate", "Bearer");
   return response;
 }
@@ -45,7 +45,8 @@ Response cycle_of(const lock::Deadlock& deadlock) {
   auto cycle = json::array();
   for (const auto& [who, waits_for] : deadlock.cycle)
     cycle.push_back({{"who", who}, {"waits_for", waits_for}});
-  return answer_of({{"code", "deadlock"}, {"message", "it would wait for itself"}, {"cycle", cycle}}, 409);
+  return json_response({{"code", "deadlock"}, {"message", "it would wait for itself"}, {"cycle", cycle}},
+                       409);
 }
 
 Response unhoped(const lock::Reply& reply) {
@@ -54,11 +55,11 @@ Response unhoped(const lock::Reply& reply) {
           [](const lock::Refused& r) { return refusal(r); },
           [](const lock::Deadlock& r) { return cycle_of(r); },
           [](const lock::Held& r) {
-            return answer_of({{"code", "held"},
-                              {"message", "it is held by " + r.holder},
-                              {"holder", r.holder},
-                              {"held_for_ms", r.held_for.count()}},
-                             409);
+            return json_response({{"code", "held"},
+                                  {"message", "it is held by " + r.holder},
+                                  {"holder", r.holder},
+                                  {"held_for_ms", r.held_for.count()}},
+                                 409);
           },
           [](const lock::Cancelled&) { return problem(409, "given_up", "this request was given up"); },
           [](const lock::Superseded& r) {
@@ -71,7 +72,7 @@ Response unhoped(const lock::Reply& reply) {
             return problem(409, "stale_token", "this token does not hold the lock any more");
           },
           [](const lock::RevisionMismatch& r) {
-            return answer_of(
+            return json_response(
                 {{"code", "changed"}, {"message", "the record has another index"}, {"index", r.actual.value}},
                 412);
           },
@@ -80,7 +81,7 @@ Response unhoped(const lock::Reply& reply) {
                              {"message", "a key is not as the transaction says: nothing was written"},
                              {"index", r.actual.value}};
             add_bytes(conflict, "key", r.key);
-            return answer_of(conflict, 412);
+            return json_response(conflict, 412);
           },
           [](const lock::SessionExpired&) {
             return problem(410, "session_expired", "this session is over, or was never yours");

@@ -9,7 +9,7 @@
 
 namespace net::http {
 
-Response answer_of(const nlohmann::json& body, unsigned status = 200);
+Response json_response(const nlohmann::json& body, unsigned status = 200);
 
 // `code` is for programs and never changes; `message` is a sentence for people.
 Response problem(unsigned status, const std::string& code, const std::string& message);

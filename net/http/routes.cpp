@@ -21,8 +21,8 @@ std::optional<std::string> name_in(std::string_view path, std::string_view patte
 }  // namespace
 
 std::vector<std::span<const Route>> all_routes() {
-  return {observation_routes(), lock_routes(), record_routes(),    key_routes(),      session_routes(),
-          change_routes(),      once_routes(), terraform_routes(), document_routes(), page_routes()};
+  return {health_routes(), lock_routes(), record_routes(),    key_routes(),      session_routes(),
+          change_routes(), once_routes(), terraform_routes(), document_routes(), page_routes()};
 }
 
 void serve(const ExchangePtr& exchange) {
@@ -38,10 +38,10 @@ void serve(const ExchangePtr& exchange) {
       allowed += (allowed.empty() ? "" : ", ") + std::string(route.method);
     }
   }
-  if (allowed.empty()) return exchange->answer(problem(404, "no_such_path", "there is nothing at " + path));
+  if (allowed.empty()) return exchange->respond(problem(404, "no_such_path", "there is nothing at " + path));
   auto refusal = problem(405, "wrong_method", path + " is for " + allowed);
   refusal.headers.emplace_back("Allow", allowed);
-  exchange->answer(refusal);
+  exchange->respond(refusal);
 }
 
 }  // namespace net::http

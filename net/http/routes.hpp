@@ -21,7 +21,7 @@ struct Route {
 };
 
 // Those of each file.
-std::span<const Route> observation_routes();
+std::span<const Route> health_routes();
 std::span<const Route> lock_routes();
 std::span<const Route> record_routes();
 std::span<const Route> key_routes();

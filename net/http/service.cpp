@@ -40,7 +40,7 @@ struct Service::Impl {
     std::shared_ptr<Connection> connection;
     std::string remote;
     bool is_loopback = false;
-    bool is_surplus = false;  // is told that there is no room
+    bool is_over_limit = false;  // is told that there is no room
     std::weak_ptr<Exchange> exchange = {};
   };
   using Opened = std::list<Open>;
@@ -53,7 +53,7 @@ struct Service::Impl {
         refusals(io, its_log) {}
 
   void welcome(Socket socket);
-  bool make_room();
+  bool evict_idle();
   void serve(Open& open, Request request);
   void closed(Opened::iterator open, const std::string& why);
 
@@ -75,20 +75,20 @@ void Service::Impl::welcome(Socket socket) {
   const auto local = gone ? remote : socket.local_endpoint(gone);
   if (gone) return;
   set_no_delay(socket);
-  const bool has_room = opened.size() < limits.connections_max || make_room();
+  const bool has_capacity = opened.size() < limits.connections_max || evict_idle();
   // Whoever is to be told that there is no room takes some himself.
-  if (!has_room && opened.size() >= limits.connections_max + limits.connections_max / 8 + 8) return;
+  if (!has_capacity && opened.size() >= limits.connections_max + limits.connections_max / 8 + 8) return;
   const auto connection =
       std::make_shared<Connection>(std::move(socket), protection_of(security), limits.connection);
   const auto open = opened.insert(opened.end(), {.connection = connection,
                                                  .remote = address_of(remote).to_string(),
                                                  .is_loopback = address_of(local).is_loopback(),
-                                                 .is_surplus = !has_room});
+                                                 .is_over_limit = !has_capacity});
   connection->start({.request = [this, open](Request request) { serve(*open, std::move(request)); },
                      .closed = [this, open](const std::string& why) { closed(open, why); }});
 }
 
-bool Service::Impl::make_room() {
+bool Service::Impl::evict_idle() {
   const auto idle =
       std::find_if(opened.begin(), opened.end(), [](const Open& open) { return open.connection->is_idle(); });
   if (idle == opened.end()) return false;
@@ -99,21 +99,22 @@ bool Service::Impl::make_room() {
 void Service::Impl::serve(Open& open, Request request) {
   const auto& connection = open.connection;
   const auto& stream = connection->stream();
-  if (open.is_surplus)
-    return connection->answer(problem(503, "no_room", "this server has no room for another connection"));
+  if (open.is_over_limit)
+    return connection->respond(problem(503, "no_room", "this server has no room for another connection"));
   if (security.credentials && !security.plain_too && !stream.is_tls())
-    return connection->answer(problem(400, "plain_http", "this port speaks HTTPS alone: ask it by https://"));
+    return connection->respond(
+        problem(400, "plain_http", "this port speaks HTTPS alone: ask it by https://"));
   auto target = parse_target(request.target);
-  if (!target) return connection->answer(problem(400, "malformed", target.error()));
+  if (!target) return connection->respond(problem(400, "malformed", target.error()));
   const bool is_open_to_pages = open.is_loopback && !stream.is_tls();
   if (auto own = check_origin(request.header("origin"), request.header("host"), is_open_to_pages); !own)
-    return connection->answer(problem(403, "foreign_page", own.error()));
+    return connection->respond(problem(403, "foreign_page", own.error()));
   const auto key = access_key_of(request.header("authorization"));
-  if (!key) return connection->answer(problem(401, "unknown_caller", key.error()));
+  if (!key) return connection->respond(problem(401, "unknown_caller", key.error()));
   auto identity = identity_of(stream, key.value());
   if (!identity) {
     refusals.add(open.remote, identity.error());
-    return connection->answer(problem(403, "unknown_caller", identity.error()));
+    return connection->respond(problem(403, "unknown_caller", identity.error()));
   }
   const auto exchange =
       std::make_shared<Exchange>(io, admission, connection, std::move(request), std::move(target).value(),
@@ -128,7 +129,7 @@ void Service::Impl::closed(Opened::iterator open, const std::string& why) {
   log.detail("HTTP from " + open->remote + " closed: " + why);
   const auto exchange = open->exchange.lock();
   opened.erase(open);
-  if (exchange) exchange->hung_up();
+  if (exchange) exchange->on_disconnect();
 }
 
 base::Result<std::unique_ptr<Service>> Service::open(const Log& log, const Endpoint& endpoint,

@@ -13,21 +13,22 @@ using nlohmann::json;
 
 constexpr lock::Millis kSessionLease = std::chrono::seconds(60);
 
-json tell_left(const ExchangePtr& exchange) {
+json session_left_ms(const ExchangePtr& exchange) {
   return left_ms(exchange->client().session_deadline());
 }
 
 void open_session(const ExchangePtr& exchange, const std::string&) {
   Fields fields(exchange->target(), exchange->request().body);
-  exchange->open_session_for(fields.duration("lease").value_or(kSessionLease));
+  exchange->set_session_ttl(fields.duration("lease").value_or(kSessionLease));
   if (const auto status = fields.check(); !status)
-    return exchange->answer(problem(400, "malformed", status.error()));
+    return exchange->respond(problem(400, "malformed", status.error()));
   exchange->keep_session();
-  ask(exchange, client::RenewSession{}, kAnswerWithin,
+  call_and_respond(
+      exchange, client::RenewSession{}, kReplyTimeout,
       [exchange](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
         const auto* opened = base::get_if<lock::SessionOpened>(&reply);
         if (!opened) return std::nullopt;
-        return answer_of({{"session", opened->session.value}, {"left_ms", tell_left(exchange)}});
+        return json_response({{"session", opened->session.value}, {"left_ms", session_left_ms(exchange)}});
       });
 }
 
@@ -39,7 +40,7 @@ bool resume_session(const ExchangePtr& exchange, const std::string& name) {
   if (error != std::errc() || end != name.data() + name.size())
     fields.refuse("a session is named by the number that POST /v1/sessions has answered");
   if (const auto status = fields.check(); !status) {
-    exchange->answer(problem(400, "malformed", status.error()));
+    exchange->respond(problem(400, "malformed", status.error()));
     return false;
   }
   exchange->resume({lock::SessionId(number), lock::Sequence(1)});
@@ -48,23 +49,24 @@ bool resume_session(const ExchangePtr& exchange, const std::string& name) {
 
 void renew_session(const ExchangePtr& exchange, const std::string& name) {
   if (!resume_session(exchange, name)) return;
-  ask(exchange, client::RenewSession{}, kAnswerWithin,
-      [exchange](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-        const auto* kept = base::get_if<lock::KeptAlive>(&reply);
-        if (!kept) return std::nullopt;
-        auto lost = json::array();
-        for (const auto& [token, why] : kept->taken) lost.push_back({{"token", token.value}, {"why", why}});
-        return answer_of({{"left_ms", tell_left(exchange)}, {"lost", lost}});
-      });
+  call_and_respond(exchange, client::RenewSession{}, kReplyTimeout,
+                   [exchange](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
+                     const auto* kept = base::get_if<lock::KeptAlive>(&reply);
+                     if (!kept) return std::nullopt;
+                     auto lost = json::array();
+                     for (const auto& [token, why] : kept->taken)
+                       lost.push_back({{"token", token.value}, {"why", why}});
+                     return json_response({{"left_ms", session_left_ms(exchange)}, {"lost", lost}});
+                   });
 }
 
 void close_session(const ExchangePtr& exchange, const std::string& name) {
   if (!resume_session(exchange, name)) return;
-  ask(exchange, client::CloseSession{}, kAnswerWithin,
-      [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-        if (!base::holds_alternative<lock::SessionClosed>(reply)) return std::nullopt;
-        return answer_of(json::object());
-      });
+  call_and_respond(exchange, client::CloseSession{}, kReplyTimeout,
+                   [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
+                     if (!base::holds_alternative<lock::SessionClosed>(reply)) return std::nullopt;
+                     return json_response(json::object());
+                   });
 }
 
 constexpr Route kSessionRoutes[] = {

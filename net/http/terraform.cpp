@@ -17,7 +17,7 @@ using nlohmann::json;
 
 // It never renews a lock, and knows no end of one.
 constexpr lock::Millis kTerraformLease = std::chrono::hours(24);
-constexpr std::size_t kWordBytesMax = 100;
+constexpr std::size_t kInfoFieldBytesMax = 100;
 
 struct TerraformLock {
   std::string id;
@@ -39,15 +39,15 @@ base::Result<TerraformLock> terraform_lock_of(const std::string& body) {
   const auto parsed = bounded_json::parse(body, bounded_json::kRequestValuesMax);
   if (!parsed) return base::Error{"the body is no lock info of Terraform's: " + parsed.error()};
   const auto& info = parsed.value();
-  const auto word = [&](const char* name) {
+  const auto field = [&](const char* name) {
     const auto found = info.is_object() ? info.find(name) : info.end();
     return found != info.end() && found->is_string() ? found->get<std::string>() : std::string();
   };
-  TerraformLock lock{word("ID"), word("Operation"), word("Who")};
-  const auto is_word = [](const std::string& text) {
-    return text.size() <= kWordBytesMax && text.find(' ') == std::string::npos;
+  TerraformLock lock{field("ID"), field("Operation"), field("Who")};
+  const auto is_valid = [](const std::string& text) {
+    return text.size() <= kInfoFieldBytesMax && text.find(' ') == std::string::npos;
   };
-  if (lock.id.empty() || !is_word(lock.id) || !is_word(lock.operation))
+  if (lock.id.empty() || !is_valid(lock.id) || !is_valid(lock.operation))
     return base::Error{"the body is no lock info of Terraform's"};
   return lock;
 }
@@ -59,14 +59,14 @@ Response locked_by(const lock::NameView& view) {
   const auto id = id_in(holder.note);
   const auto begun =
       std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now() - holder.held_for);
-  return answer_of({{"ID", id.empty() ? "token " + std::to_string(holder.token.value) : id},
-                    {"Operation", ""},
-                    {"Info", holder.note},
-                    {"Who", holder.who},
-                    {"Version", ""},
-                    {"Created", base::in_utc(begun) + "Z"},
-                    {"Path", view.name}},
-                   423);
+  return json_response({{"ID", id.empty() ? "token " + std::to_string(holder.token.value) : id},
+                        {"Operation", ""},
+                        {"Info", holder.note},
+                        {"Who", holder.who},
+                        {"Version", ""},
+                        {"Created", base::in_utc(begun) + "Z"},
+                        {"Path", view.name}},
+                       423);
 }
 
 const lock::Holder* find_holder(const lock::NameView& view, const std::string& id) {
@@ -76,20 +76,20 @@ const lock::Holder* find_holder(const lock::NameView& view, const std::string& i
 }
 
 using OnView = std::function<void(const lock::NameView&)>;
-void look_at(const ExchangePtr& exchange, const std::string& name, OnView then) {
-  exchange->ask(lock::Query(lock::GetStatus{name}), kAnswerWithin,
-                [exchange, then = std::move(then)](const client::Finished& finished) {
-                  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-                  const auto* view = reply ? base::get_if<lock::NameView>(reply) : nullptr;
-                  view ? then(*view) : exchange->answer(problem_of(finished.outcome));
-                });
+void read_status(const ExchangePtr& exchange, const std::string& name, OnView then) {
+  exchange->call(lock::Query(lock::GetStatus{name}), kReplyTimeout,
+                 [exchange, then = std::move(then)](const client::Finished& finished) {
+                   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+                   const auto* view = reply ? base::get_if<lock::NameView>(reply) : nullptr;
+                   view ? then(*view) : exchange->respond(problem_of(finished.outcome));
+                 });
 }
 
 // False: it has been answered.
 bool take_terraform_lock(const ExchangePtr& exchange, TerraformLock& lock) {
   auto given = terraform_lock_of(exchange->request().body);
   if (!given) {
-    exchange->answer(problem(400, "malformed", given.error()));
+    exchange->respond(problem(400, "malformed", given.error()));
     return false;
   }
   lock = std::move(given).value();
@@ -98,54 +98,57 @@ bool take_terraform_lock(const ExchangePtr& exchange, TerraformLock& lock) {
 
 // Terraform sends a LOCK again whose answer was lost: then the holder's id is its own.
 void lock_state(const ExchangePtr& exchange, const std::string& name) {
-  TerraformLock wanted;
-  if (!take_terraform_lock(exchange, wanted)) return;
-  if (wanted.id.empty()) return exchange->answer(problem(400, "malformed", "the body lacks the lock's info"));
-  if (!wanted.who.empty() && wanted.who.size() <= kWordBytesMax) exchange->speak_for(wanted.who);
+  TerraformLock request;
+  if (!take_terraform_lock(exchange, request)) return;
+  if (request.id.empty())
+    return exchange->respond(problem(400, "malformed", "the body lacks the lock's info"));
+  if (!request.who.empty() && request.who.size() <= kInfoFieldBytesMax)
+    exchange->set_display_name(request.who);
   lock::Acquire acquire;
   acquire.locks = {{name}};
   acquire.wait = false;
   acquire.detached = kTerraformLease;
-  acquire.note = note_of(wanted);
-  exchange->ask(lock::Operation(std::move(acquire)), kAnswerWithin,
-                [exchange, name, id = wanted.id](const client::Finished& finished) {
-                  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-                  if (reply && base::holds_alternative<lock::Granted>(*reply))
-                    return exchange->answer(answer_of(json::object()));
-                  if (!reply || !base::holds_alternative<lock::Held>(*reply))
-                    return exchange->answer(problem_of(finished.outcome));
-                  look_at(exchange, name, [exchange, id](const lock::NameView& view) {
-                    exchange->answer(find_holder(view, id) ? answer_of(json::object()) : locked_by(view));
-                  });
-                });
+  acquire.note = note_of(request);
+  exchange->call(
+      lock::Operation(std::move(acquire)), kReplyTimeout,
+      [exchange, name, id = request.id](const client::Finished& finished) {
+        const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+        if (reply && base::holds_alternative<lock::Granted>(*reply))
+          return exchange->respond(json_response(json::object()));
+        if (!reply || !base::holds_alternative<lock::Held>(*reply))
+          return exchange->respond(problem_of(finished.outcome));
+        read_status(exchange, name, [exchange, id](const lock::NameView& view) {
+          exchange->respond(find_holder(view, id) ? json_response(json::object()) : locked_by(view));
+        });
+      });
 }
 
 // `terraform force-unlock` sends no info: it ends whatever lock of Terraform's there is, on the record.
 void unlock_state(const ExchangePtr& exchange, const std::string& name) {
   TerraformLock held;
   if (!take_terraform_lock(exchange, held)) return;
-  look_at(exchange, name, [exchange, name, id = held.id](const lock::NameView& view) {
+  read_status(exchange, name, [exchange, name, id = held.id](const lock::NameView& view) {
     const bool is_forced = id.empty();
     const auto* holder = is_forced && !view.holders.empty()
                              ? find_holder(view, id_in(view.holders.front().note))
                              : find_holder(view, id);
-    if (!holder) return exchange->answer(problem_of(lock::Reply(lock::NotHeld{})));
+    if (!holder) return exchange->respond(problem_of(lock::Reply(lock::NotHeld{})));
     const auto operation =
         is_forced ? lock::Operation(lock::Break{name, holder->token, "terraform force-unlock", true})
                   : lock::Operation(lock::Release{name, holder->token});
-    ask(exchange, operation, kAnswerWithin,
-        [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-          const bool is_over =
-              base::holds_alternative<lock::Released>(reply) || base::holds_alternative<lock::Broken>(reply);
-          return is_over ? std::optional(answer_of(json::object())) : std::nullopt;
-        });
+    call_and_respond(exchange, operation, kReplyTimeout,
+                     [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
+                       const bool is_over = base::holds_alternative<lock::Released>(reply) ||
+                                            base::holds_alternative<lock::Broken>(reply);
+                       return is_over ? std::optional(json_response(json::object())) : std::nullopt;
+                     });
   });
 }
 
 // A state would outgrow a record, and records end. Not 404, by which Terraform understands that there is none
 // yet.
 void refuse_state(const ExchangePtr& exchange, const std::string&) {
-  exchange->answer(
+  exchange->respond(
       problem(501, "only_locks",
               "this is for lock_address and unlock_address alone: let address name another server"));
 }

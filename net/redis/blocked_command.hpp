@@ -17,34 +17,34 @@
 
 namespace net::redis {
 
-class Waiting;
+class BlockedCommand;
 
 // Who waits at a server, by key. The first alone watches it.
-class WaitingLines {
+class BlockedQueues {
  public:
   // Whether he is the first.
-  bool enter(const std::string& key, Waiting* who);
+  bool enter(const std::string& key, BlockedCommand* command);
   // Who is the first now, where it was him before; nullptr: nobody has to be told.
-  Waiting* leave(const std::string& key, Waiting* who);
+  BlockedCommand* leave(const std::string& key, BlockedCommand* command);
 
  private:
-  std::map<std::string, std::deque<Waiting*>> lines_;
+  std::map<std::string, std::deque<BlockedCommand*>> queues_;
 };
 
-class Waiting : public std::enable_shared_from_this<Waiting> {
+class BlockedCommand : public std::enable_shared_from_this<BlockedCommand> {
  public:
-  struct Told {
-    std::function<void()> again;  // ended by found_nothing(), or by the destructor
-    std::function<void()> time_is_up;
+  struct Callbacks {
+    std::function<void()> retry;  // ended by found_nothing(), or by the destructor
+    std::function<void()> timed_out;
     std::function<void(const client::Outcome&)> refused;
   };
 
-  // `within`: nothing: for ever.
-  Waiting(boost::asio::io_context& io, ClientDriver& client, WaitingLines& lines,
-          std::optional<std::chrono::milliseconds> within, Told told);
-  ~Waiting();
-  Waiting(const Waiting&) = delete;
-  Waiting& operator=(const Waiting&) = delete;
+  // `timeout`: nothing: for ever.
+  BlockedCommand(boost::asio::io_context& io, ClientDriver& client, BlockedQueues& queues,
+                 std::optional<std::chrono::milliseconds> timeout, Callbacks callbacks);
+  ~BlockedCommand();
+  BlockedCommand(const BlockedCommand&) = delete;
+  BlockedCommand& operator=(const BlockedCommand&) = delete;
 
   void begin(const std::vector<std::string>& keys);
   void found_nothing();
@@ -52,19 +52,19 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
  private:
   void watch(const std::string& key);
   // There may be something.
-  void look();
+  void retry();
 
   boost::asio::io_context& io_;
   ClientDriver& client_;
-  WaitingLines& lines_;
-  Told told_;
-  std::optional<std::chrono::milliseconds> within_;
+  BlockedQueues& queues_;
+  Callbacks callbacks_;
+  std::optional<std::chrono::milliseconds> timeout_;
   Timer timer_;
   std::vector<std::string> keys_;
   std::vector<client::CallId> watches_;
   bool is_running_ = false;
   bool has_changed_ = false;  // since it was last run
-  bool is_time_up_ = false;
+  bool is_timed_out_ = false;
   std::optional<client::Outcome> refusal_;
 };
 

@@ -14,8 +14,8 @@ namespace {
 constexpr std::size_t kReadBytes = 16u << 10;
 // Who doesn't read his messages is cut off.
 constexpr std::size_t kUnsentBytesMax = 8u << 20;
-constexpr std::chrono::seconds kHandshakeWithin{10};
-constexpr std::chrono::seconds kWriteWithin{30};
+constexpr std::chrono::seconds kHandshakeTimeout{10};
+constexpr std::chrono::seconds kWriteTimeout{30};
 
 std::pair<std::string, std::string> host_and_port(const Socket::endpoint_type& endpoint) {
   boost::asio::ip::tcp::endpoint tcp;
@@ -26,37 +26,37 @@ std::pair<std::string, std::string> host_and_port(const Socket::endpoint_type& e
 }  // namespace
 
 Connection::Connection(Socket socket, Protection protection, Shared& shared, boost::asio::io_context& io,
-                       bool plainly)
+                       bool allows_plain)
     : stream_(std::move(socket), std::move(protection)),
       shared_(shared),
       io_(io),
-      plainly_(plainly),
+      allows_plain_(allows_plain),
       reader_(kCommandBytesMax),
       deadline_(stream_.executor()),
       input_(kReadBytes, '\0') {}
 
 void Connection::start(Closed closed) {
   closed_ = std::move(closed);
-  if (!stream_.needs_handshake()) return greet();
-  deadline_.start(kHandshakeWithin, [this] { close("no handshake in time"); });
+  if (!stream_.needs_handshake()) return open_session();
+  deadline_.start(kHandshakeTimeout, [this] { close("no handshake in time"); });
   stream_.shake_hands([self = shared_from_this()](const std::optional<HandshakeFailure>& failure) {
     if (!self->is_open_) return;
-    failure ? self->close(failure->why) : self->greet();
+    failure ? self->close(failure->why) : self->open_session();
   });
 }
 
-void Connection::greet() {
+void Connection::open_session() {
   deadline_.cancel();
-  boost::system::error_code gone;
-  const auto remote = stream_.socket().remote_endpoint(gone);
-  const auto local = gone ? remote : stream_.socket().local_endpoint(gone);
-  if (gone) return close("it has gone");
+  boost::system::error_code endpoint_error;
+  const auto remote = stream_.socket().remote_endpoint(endpoint_error);
+  const auto local = endpoint_error ? remote : stream_.socket().local_endpoint(endpoint_error);
+  if (endpoint_error) return close("it has gone");
   const auto [host, port] = host_and_port(local);
-  const auto [caller, callers_port] = host_and_port(remote);
-  from_ = caller + ":" + callers_port;
+  const auto [remote_host, remote_port] = host_and_port(remote);
+  remote_ = remote_host + ":" + remote_port;
   const std::weak_ptr<Connection> weak = weak_from_this();
-  conversation_ = std::make_shared<Conversation>(Conversation::Surroundings{
-      io_, shared_, from_, host, port,
+  session_ = std::make_shared<Session>(Session::Context{
+      io_, shared_, remote_, host, port,
       [weak](const std::string& key) -> base::Result<lock::Identity> {
         const auto self = weak.lock();
         if (!self) return base::Error{"it has gone"};
@@ -64,106 +64,107 @@ void Connection::greet() {
           return base::Error{"no password is needed here: access keys are taken over TLS alone"};
         return identity_of(self->stream_, key);
       },
-      [weak](const Answer& answer, int protocol) {
-        if (const auto self = weak.lock()) self->write(answer, protocol);
+      [weak](const Reply& reply, int protocol) {
+        if (const auto self = weak.lock()) self->write(reply, protocol);
       },
       [weak] {
         const auto self = weak.lock();
-        return self && !self->has_left_;
+        return self && !self->is_input_closed_;
       }});
-  std::string wrong;
-  if (!stream_.is_tls() && !plainly_) wrong = "this port speaks TLS alone";
-  if (const auto status = conversation_->begin(); !status) wrong = status.error();
-  if (!wrong.empty()) {
-    ends_when_sent_ = true;
-    return write({Failure{"NOAUTH " + wrong}}, 2);
+  std::string rejection;
+  if (!stream_.is_tls() && !allows_plain_) rejection = "this port speaks TLS alone";
+  if (const auto status = session_->begin(); !status) rejection = status.error();
+  if (!rejection.empty()) {
+    closes_after_flush_ = true;
+    return write({Failure{"NOAUTH " + rejection}}, 2);
   }
   read();
 }
 
 // Also while a command is under way: that is how one learns that nobody waits for its answer any more.
 void Connection::read() {
-  if (!is_open_ || has_left_ || is_reading_ || reader_.unread() > kCommandBytesMax) return;
+  if (!is_open_ || is_input_closed_ || is_reading_ || reader_.unread() > kCommandBytesMax) return;
   is_reading_ = true;
   stream_.read_some(boost::asio::buffer(input_),
                     [self = shared_from_this()](const boost::system::error_code& error, std::size_t bytes) {
                       self->is_reading_ = false;
                       if (!self->is_open_) return;
-                      if (error) return self->hear_end(self->stream_.explain(error));
+                      if (error) return self->on_end_of_input(self->stream_.explain(error));
                       self->reader_.feed(std::string_view(self->input_).substr(0, bytes));
-                      self->hand_over();
+                      self->dispatch();
                       self->read();
                     });
 }
 
-void Connection::hear_end(const std::string& why) {
+void Connection::on_end_of_input(const std::string& why) {
   if (!is_open_) return;
-  has_left_ = true;
+  is_input_closed_ = true;
   // For what may never come nobody waits any more.
-  if (!conversation_ || conversation_->is_waiting()) return close(why);
-  hand_over();
+  if (!session_ || session_->is_blocked()) return close(why);
+  dispatch();
 }
 
-void Connection::hand_over() {
+void Connection::dispatch() {
   // A command that is answered at once is followed by the next without a call within a call. Who doesn't read
   // his answers gets no more of them.
-  while (is_open_ && !is_asked_ && !ends_when_sent_ && queued_.size() + writing_.size() < kUnsentBytesMax) {
+  while (is_open_ && !has_command_ && !closes_after_flush_ &&
+         queued_.size() + writing_.size() < kUnsentBytesMax) {
     auto next = reader_.next();
     if (base::holds_alternative<CommandReader::Incomplete>(next)) {
-      ends_when_sent_ = has_left_;
+      closes_after_flush_ = is_input_closed_;
       break;
     }
     if (const auto* malformed = base::get_if<CommandReader::Malformed>(&next)) {
-      ends_when_sent_ = true;
+      closes_after_flush_ = true;
       return write(error(malformed->why), 2);
     }
-    is_asked_ = true;
+    has_command_ = true;
     // Whoever is cut off while he is heard has no conversation any more.
-    const auto conversation = conversation_;
-    const auto is_within = std::make_shared<bool>(true);
-    conversation->hear(std::move(base::get<Words>(next)), [self = shared_from_this(), is_within] {
-      self->is_asked_ = false;
-      if (*is_within) return;
+    const auto session = session_;
+    const auto is_synchronous = std::make_shared<bool>(true);
+    session->handle(std::move(base::get<Arguments>(next)), [self = shared_from_this(), is_synchronous] {
+      self->has_command_ = false;
+      if (*is_synchronous) return;
       // Behind the call of the client's driver from which this comes: the next command may put another in its
       // place.
       boost::asio::post(self->io_, [self] {
-        self->hand_over();
+        self->dispatch();
         self->read();
       });
     });
-    *is_within = false;
-    if (conversation->is_over()) ends_when_sent_ = true;
+    *is_synchronous = false;
+    if (session->is_over()) closes_after_flush_ = true;
   }
   flush();
 }
 
-void Connection::write(const Answer& answer, int protocol) {
-  if (!is_open_ || is_deaf_) return;
-  const bool is_told_unasked = base::holds_alternative<Push>(answer.value);
-  if (is_told_unasked && queued_.size() + writing_.size() > kUnsentBytesMax)
+void Connection::write(const Reply& reply, int protocol) {
+  if (!is_open_ || is_output_closed_) return;
+  const bool is_push = base::holds_alternative<Push>(reply.value);
+  if (is_push && queued_.size() + writing_.size() > kUnsentBytesMax)
     return close("it does not read its messages");
-  redis::write(answer, protocol, queued_);
+  redis::write(reply, protocol, queued_);
   flush();
 }
 
 void Connection::flush() {
   if (!is_open_ || !writing_.empty()) return;
   if (queued_.empty()) {
-    if (ends_when_sent_ && !is_asked_) close("it has said goodbye");
+    if (closes_after_flush_ && !has_command_) close("it has said goodbye");
     return;
   }
   std::swap(queued_, writing_);
-  deadline_.start(kWriteWithin, [this] { close("it does not read its answers"); });
+  deadline_.start(kWriteTimeout, [this] { close("it does not read its answers"); });
   stream_.write(boost::asio::buffer(writing_),
                 [self = shared_from_this()](const boost::system::error_code& error, std::size_t) {
                   self->writing_.clear();
                   self->deadline_.cancel();
                   if (error) {
-                    self->is_deaf_ = true;
+                    self->is_output_closed_ = true;
                     self->queued_.clear();
-                    return self->hear_end(self->stream_.explain(error));
+                    return self->on_end_of_input(self->stream_.explain(error));
                   }
-                  self->hand_over();
+                  self->dispatch();
                 });
 }
 
@@ -171,15 +172,15 @@ void Connection::close(const std::string& why) {
   if (!std::exchange(is_open_, false)) return;
   deadline_.cancel();
   stream_.close();
-  if (const auto conversation = std::exchange(conversation_, {})) conversation->end();
+  if (const auto session = std::exchange(session_, {})) session->end();
   boost::asio::post(stream_.executor(), [self = shared_from_this(), why] {
-    if (const auto closed = std::exchange(self->closed_, {})) closed(self->from_ + ": " + why);
+    if (const auto closed = std::exchange(self->closed_, {})) closed(self->remote_ + ": " + why);
   });
 }
 
 void Connection::abandon() {
   closed_ = {};
-  if (const auto conversation = std::exchange(conversation_, {})) conversation->abandon();
+  if (const auto session = std::exchange(session_, {})) session->abandon();
   close({});
 }
 

@@ -16,8 +16,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
  public:
   using Closed = std::function<void(const std::string& why)>;
 
-  // `plainly`: also with who speaks no TLS, where the server does.
-  Connection(Socket socket, Protection protection, Shared& shared, boost::asio::io_context& io, bool plainly);
+  // `allows_plain`: also with who speaks no TLS, where the server does.
+  Connection(Socket socket, Protection protection, Shared& shared, boost::asio::io_context& io,
+             bool allows_plain);
 
   // `closed`: once, unless abandoned.
   void start(Closed closed);
@@ -25,32 +26,32 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void abandon();
 
  private:
-  void greet();
+  void open_session();
   void read();
-  void hand_over();
-  void write(const Answer& answer, int protocol);
+  void dispatch();
+  void write(const Reply& reply, int protocol);
   void flush();
   // He says nothing more. What he has said is carried out.
-  void hear_end(const std::string& why);
+  void on_end_of_input(const std::string& why);
 
   Stream stream_;
   Shared& shared_;
   boost::asio::io_context& io_;
-  bool plainly_;
+  bool allows_plain_;
   CommandReader reader_;
-  std::shared_ptr<Conversation> conversation_;
+  std::shared_ptr<Session> session_;
   Closed closed_;
-  std::string from_;  // address and port
-  Timer deadline_;    // of the handshake, then of what is written
+  std::string remote_;  // address and port
+  Timer deadline_;      // of the handshake, then of what is written
   std::string input_;
   std::string queued_;
   std::string writing_;
   bool is_open_ = true;
   bool is_reading_ = false;
-  bool is_asked_ = false;  // a command waits for its answer
-  bool ends_when_sent_ = false;
-  bool has_left_ = false;
-  bool is_deaf_ = false;  // what is written gets nowhere
+  bool has_command_ = false;  // a command waits for its answer
+  bool closes_after_flush_ = false;
+  bool is_input_closed_ = false;
+  bool is_output_closed_ = false;  // what is written gets nowhere
 };
 
 }  // namespace net::redis

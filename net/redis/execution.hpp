@@ -18,33 +18,33 @@
 namespace net::redis {
 
 // For a majority to answer in.
-inline constexpr std::chrono::seconds kAnswerWithin{10};
+inline constexpr std::chrono::seconds kReplyTimeout{10};
 
 // What a client wrote last: mostly it is still so, and need not be read before the next write.
-class Memory {
+class WriteCache {
  public:
-  void remember(Workspace::Known known);
+  void remember(TransactionBuffer::Known known);
   void forget(const std::string& key) { keys_.erase(key); }
-  const Workspace::Known* find(const std::string& key) const;
+  const TransactionBuffer::Known* find(const std::string& key) const;
 
  private:
   static constexpr std::size_t kKeysMax = 16, kBytesMax = 1'024;  // of a value
-  std::map<std::string, Workspace::Known> keys_;
+  std::map<std::string, TransactionBuffer::Known> keys_;
 };
 
 class Execution : public std::enable_shared_from_this<Execution> {
  public:
-  struct Wanted {
+  struct Request {
     std::vector<std::string> keys = {};  // that it needs at least
-    std::string hopes_for_none = {};     // one of them, which is probably not there; empty: none
-    std::function<Answer(Workspace&, const Moment&)> run = {};
-    std::string beginning = {};  // of the names of all keys
+    std::string assumed_absent = {};     // one of them, which is probably not there; empty: none
+    std::function<Reply(TransactionBuffer&, const Timing&)> run = {};
+    std::string database_prefix = {};  // of the names of all keys
     // Of any database, by full names: keys that have to be as they were then, else the answer is NilArray.
     std::map<std::string, lock::Revision> watched = {};
   };
-  using Done = std::function<void(Answer)>;
+  using Done = std::function<void(Reply)>;
 
-  Execution(ClientDriver& client, Memory& memory, Turns& turns, Wanted wanted, Done done);
+  Execution(ClientDriver& client, WriteCache& cache, RetryQueues& retry_queues, Request request, Done done);
   void begin();
   // The client is gone: nobody is told any more, and its turn is another's.
   void abandon();
@@ -53,31 +53,31 @@ class Execution : public std::enable_shared_from_this<Execution> {
   void begin_attempt();
   void read(std::vector<std::string> keys);
   // The names of all keys that begin so, from `from` on.
-  void list(const std::string& prefix, const std::string& from, Workspace::Listing listing);
+  void list(const std::string& prefix, const std::string& from, TransactionBuffer::Listing listing);
   void run();
   // Runs again with the keys read that were only assumed. Returns false if there are none.
   bool read_assumed();
-  void commit(Answer answer);
-  void committed(const client::Finished& finished, Answer answer);
-  void try_again(const std::string& key);
-  void end(Answer answer);
-  void leave_line();
+  void commit(Reply result);
+  void committed(const client::Finished& finished, Reply result);
+  void retry_after_conflict(const std::string& key);
+  void end(Reply result);
+  void leave_queue();
 
   ClientDriver* client_;
-  Memory& memory_;
-  Turns& turns_;
-  Wanted wanted_;
+  WriteCache& cache_;
+  RetryQueues& retry_queues_;
+  Request request_;
   Done done_;
-  Workspace workspace_;
+  TransactionBuffer buffer_;
   std::size_t unread_ = 0;
-  std::optional<std::string> in_line_at_;
-  Moment moment_;
+  std::optional<std::string> queued_at_;
+  Timing timing_;
   std::chrono::nanoseconds cpu_used_{};  // by runs that had to start again
-  bool has_turn_ = false;
-  std::optional<Answer> failure_;
+  bool is_queue_head_ = false;
+  std::optional<Reply> failure_;
 };
 
 // The answer to what the cluster didn't carry out.
-Answer failure_of(const client::Outcome& outcome);
+Reply failure_of(const client::Outcome& outcome);
 
 }  // namespace net::redis

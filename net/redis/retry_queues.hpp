@@ -9,26 +9,26 @@
 
 namespace net::redis {
 
-class Turns {
+class RetryQueues {
  public:
-  using Begin = std::function<void()>;
+  using Retry = std::function<void()>;
 
   // Called at once, or when all before have left.
-  void enter(const std::string& key, Begin begin) {
-    auto& line = lines_[key];
-    line.push_back(std::move(begin));
-    if (line.size() == 1) Begin(line.front())();
+  void enter(const std::string& key, Retry retry) {
+    auto& queue = queues_[key];
+    queue.push_back(std::move(retry));
+    if (queue.size() == 1) Retry(queue.front())();
   }
   // By who has had his turn.
   void leave(const std::string& key) {
-    const auto line = lines_.find(key);
-    line->second.pop_front();
-    if (line->second.empty()) return void(lines_.erase(line));
-    Begin(line->second.front())();
+    const auto queue = queues_.find(key);
+    queue->second.pop_front();
+    if (queue->second.empty()) return void(queues_.erase(queue));
+    Retry(queue->second.front())();
   }
 
  private:
-  std::map<std::string, std::deque<Begin>> lines_;
+  std::map<std::string, std::deque<Retry>> queues_;
 };
 
 }  // namespace net::redis

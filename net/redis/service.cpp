@@ -68,8 +68,8 @@ Service::~Service() {
   impl_->thread.join();
   for (const auto& connection : std::exchange(impl_->opened, {})) connection->abandon();
   while (!impl_->shared.closing.empty()) {
-    const auto conversation = *impl_->shared.closing.begin();
-    conversation->abandon();
+    const auto session = *impl_->shared.closing.begin();
+    session->abandon();
   }
 }
 

@@ -35,22 +35,22 @@ class Scripts {
   std::size_t bytes_ = 0;
 };
 
-class Conversation;
+class Session;
 
 // What the clients of a server share.
 struct Shared {
   Admission admission;
-  Turns turns = {};
+  RetryQueues retry_queues = {};
   Scripts scripts = {};
-  WaitingLines waiting_lines = {};
-  std::size_t conversations = 0;
-  Audience audience = {};
-  std::set<std::shared_ptr<Conversation>> closing = {};
+  BlockedQueues blocked_queues = {};
+  std::size_t sessions = 0;
+  SubscriberCounts subscribers = {};
+  std::set<std::shared_ptr<Session>> closing = {};
 };
 
-class Conversation : public std::enable_shared_from_this<Conversation> {
+class Session : public std::enable_shared_from_this<Session> {
  public:
-  struct Surroundings {
+  struct Context {
     boost::asio::io_context& io;
     Shared& shared;
     std::string who;   // shown to people: where he calls from
@@ -58,97 +58,97 @@ class Conversation : public std::enable_shared_from_this<Conversation> {
     std::string port;
     // Who he is with that access key, or without any.
     std::function<base::Result<lock::Identity>(const std::string& key)> identify;
-    std::function<void(const Answer&, int protocol)> tell;
-    std::function<bool()> is_there;
+    std::function<void(const Reply&, int protocol)> tell;
+    std::function<bool()> is_connected;
   };
 
-  explicit Conversation(Surroundings surroundings);
-  ~Conversation();
-  Conversation(const Conversation&) = delete;
-  Conversation& operator=(const Conversation&) = delete;
+  explicit Session(Context context);
+  ~Session();
+  Session(const Session&) = delete;
+  Session& operator=(const Session&) = delete;
   // What is wrong with who has called; nothing: he may go on.
   base::Status begin();
 
   // One command after the other: the next one when `done` has been called.
-  void hear(Words words, std::function<void()> done);
+  void handle(Arguments args, std::function<void()> done);
   bool is_over() const { return is_over_; }
   // For something that may never come.
-  bool is_waiting() const { return waiting_ != nullptr; }
+  bool is_blocked() const { return blocked_ != nullptr; }
   // Once he has hung up: his session is closed, for as long as that takes Shared::closing keeps this object.
   void end();
   // At once, and nobody is called back any more.
   void abandon();
 
  private:
-  using Handler = void (Conversation::*)(const Words&);
+  using Handler = void (Session::*)(const Arguments&);
   static const std::map<std::string, Handler>& handlers();
 
-  void answer(const Answer& answer);
+  void answer(const Reply& answer);
   // With the next command.
   void go_on();
   base::Status become(const std::string& key);
   void open_driver();
   void set_name(const std::string& name);
   // What may stand in a MULTI: commands on data, scripts and messages.
-  bool can_run(const Words& words) const;
+  bool can_run(const Arguments& args) const;
   // In Redis' words; nothing: it may be run.
-  std::optional<Answer> mistake_in(const Words& words) const;
-  std::vector<std::string> keys_needed(const Words& words) const;
-  Answer run(Workspace& workspace, const Words& words, const Moment& moment);
-  Answer run_script(Workspace& workspace, const Words& words, const Moment& moment);
-  void execute(Execution::Wanted wanted, const std::function<void(const Answer&)>& then = {});
-  void queue(Words words);
-  void run_now(Words words);
+  std::optional<Reply> mistake_in(const Arguments& args) const;
+  std::vector<std::string> keys_needed(const Arguments& args) const;
+  Reply run(TransactionBuffer& buffer, const Arguments& args, const Timing& timing);
+  Reply run_script(TransactionBuffer& buffer, const Arguments& args, const Timing& timing);
+  void execute(Execution::Request wanted, const std::function<void(const Reply&)>& then = {});
+  void queue(Arguments args);
+  void run_now(Arguments args);
   // A command that waits; `timeout` in seconds, as it was said.
-  void run_waiting(const Words& words, const std::string& timeout);
+  void run_waiting(const Arguments& args, const std::string& timeout);
   // At first, and whenever there may be something for it.
-  void run_waiting(const Words& words, std::chrono::milliseconds within);
-  void ask(client::Question question, const std::function<Answer(const lock::Reply&)>& then);
+  void run_waiting(const Arguments& args, std::chrono::milliseconds within);
+  void ask(client::Question question, const std::function<Reply(const lock::Reply&)>& then);
 
   // Of the connection.
-  void hello(const Words& words);
-  void auth(const Words& words);
-  void quit(const Words& words);
-  void reset(const Words& words);
-  void select(const Words& words);
-  void client(const Words& words);
-  void command(const Words& words);
-  void config(const Words& words);
-  void info(const Words& words);
-  void role(const Words& words);
-  void wait(const Words& words);
-  void sentinel(const Words& words);
+  void hello(const Arguments& args);
+  void auth(const Arguments& args);
+  void quit(const Arguments& args);
+  void reset(const Arguments& args);
+  void select(const Arguments& args);
+  void client(const Arguments& args);
+  void command(const Arguments& args);
+  void config(const Arguments& args);
+  void info(const Arguments& args);
+  void role(const Arguments& args);
+  void wait(const Arguments& args);
+  void sentinel(const Arguments& args);
   // Of several commands.
-  void multi(const Words& words);
-  void exec(const Words& words);
-  void discard(const Words& words);
-  void watch(const Words& words);
-  void unwatch(const Words& words);
-  void script(const Words& words);
+  void multi(const Arguments& args);
+  void exec(const Arguments& args);
+  void discard(const Arguments& args);
+  void watch(const Arguments& args);
+  void unwatch(const Arguments& args);
+  void script(const Arguments& args);
   // Of messages.
-  void subscribe(const Words& words);
-  void subscribe_from(const std::shared_ptr<const Words>& command, std::size_t at);
-  void unsubscribe(const Words& words);
-  void pubsub(const Words& words);
+  void subscribe(const Arguments& args);
+  void subscribe_from(const std::shared_ptr<const Arguments>& command, std::size_t at);
+  void unsubscribe(const Arguments& args);
+  void pubsub(const Arguments& args);
   // Of all keys.
-  void flush(const Words& words);
+  void flush(const Arguments& args);
   void erase_all(const lock::KeyRange& range, const std::function<void()>& then);
   void erase(const lock::Keys& page, const lock::KeyRange& range, const std::function<void()>& then);
 
-  Surroundings surroundings_;
+  Context context_;
   std::unique_ptr<ClientDriver> driver_;
   std::unique_ptr<Subscriptions> subscriptions_;
   std::unique_ptr<ScriptEngine> engine_;
   std::shared_ptr<Execution> execution_;
-  std::shared_ptr<Waiting> waiting_;
-  Memory memory_;
+  std::shared_ptr<BlockedCommand> blocked_;
+  WriteCache cache_;
   std::function<void()> done_;
   std::string name_;
   lock::Identity identity_;
-  std::string key_;        // that he has shown
-  std::string beginning_;  // of the names of all keys, by the database that he has chosen
+  std::string key_;              // that he has shown
+  std::string database_prefix_;  // of the names of all keys, by the database that he has chosen
   std::map<std::string, lock::Revision> watched_;  // by full names
-  std::vector<Words> queued_;
+  std::vector<Arguments> queued_;
   std::size_t queued_bytes_ = 0;
   bool is_queueing_ = false;
   bool is_queue_broken_ = false;

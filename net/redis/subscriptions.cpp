@@ -11,23 +11,23 @@
 namespace net::redis {
 namespace {
 
-// Then come the database's number and kBehindDatabase.
-constexpr std::string_view kKeySpace = "__keyspace@", kKeyEvent = "__keyevent@", kBehindDatabase = "__:";
+// Then come the database's number and kAfterDatabase.
+constexpr std::string_view kKeySpace = "__keyspace@", kKeyEvent = "__keyevent@", kAfterDatabase = "__:";
 
 // What has to be watched for that: everything about one key, or all of them.
-std::string watched_for(const std::string& channel, bool is_pattern) {
+std::string watched_prefix(const std::string& channel, bool is_pattern) {
   const auto scope = std::string(lock::kKeyScope);
   if (channel.starts_with("__key")) {
-    const auto end = channel.find(kBehindDatabase);
+    const auto end = channel.find(kAfterDatabase);
     const bool is_one =
         !is_pattern && channel.starts_with(kKeySpace) && end != std::string::npos && !channel.ends_with('/');
     if (!is_one) return scope;
     const auto number =
         integer_of(std::string_view(channel).substr(kKeySpace.size(), end - kKeySpace.size()));
-    return scope + beginning_of_database(static_cast<int>(number.value_or(0))) +
-           channel.substr(end + kBehindDatabase.size());
+    return scope + prefix_of_database(static_cast<int>(number.value_or(0))) +
+           channel.substr(end + kAfterDatabase.size());
   }
-  return scope + std::string(kMessages) + (is_pattern ? "" : channel + "/");
+  return scope + std::string(kMessagePrefix) + (is_pattern ? "" : channel + "/");
 }
 
 const char* event_of(const lock::Change& change) {
@@ -36,109 +36,112 @@ const char* event_of(const lock::Change& change) {
 
 }  // namespace
 
-void Audience::remove(const std::string& channel, bool is_pattern) {
-  const auto at = listeners_.find({channel, is_pattern});
-  if (--at->second == 0) listeners_.erase(at);
+void SubscriberCounts::remove(const std::string& channel, bool is_pattern) {
+  const auto at = counts_.find({channel, is_pattern});
+  if (--at->second == 0) counts_.erase(at);
 }
 
-std::int64_t Audience::of(const std::string& channel) const {
+std::int64_t SubscriberCounts::of(const std::string& channel) const {
   std::int64_t count = 0;
-  for (const auto& [wanted, listeners] : listeners_) {
-    const auto& [name, is_pattern] = wanted;
-    if (is_pattern ? matches(name, channel) : name == channel) count += listeners;
+  for (const auto& [subscription, subscribers] : counts_) {
+    const auto& [name, is_pattern] = subscription;
+    if (is_pattern ? matches(name, channel) : name == channel) count += subscribers;
   }
   return count;
 }
 
-std::int64_t Audience::by_name(const std::string& channel) const {
-  const auto at = listeners_.find({channel, false});
-  return at == listeners_.end() ? 0 : at->second;
+std::int64_t SubscriberCounts::by_name(const std::string& channel) const {
+  const auto at = counts_.find({channel, false});
+  return at == counts_.end() ? 0 : at->second;
 }
 
-std::int64_t Audience::patterns() const {
-  return std::ranges::count_if(listeners_, [](const auto& one) { return one.first.second; });
+std::int64_t SubscriberCounts::patterns() const {
+  return std::ranges::count_if(counts_, [](const auto& one) { return one.first.second; });
 }
 
-std::vector<std::string> Audience::channels(const std::string& pattern) const {
+std::vector<std::string> SubscriberCounts::channels(const std::string& pattern) const {
   std::vector<std::string> found;
-  for (const auto& [wanted, listeners] : listeners_) {
-    if (!wanted.second && matches(pattern, wanted.first)) found.push_back(wanted.first);
+  for (const auto& [subscription, subscribers] : counts_) {
+    if (!subscription.second && matches(pattern, subscription.first)) found.push_back(subscription.first);
   }
   return found;
 }
 
 Subscriptions::~Subscriptions() {
-  for (const auto& [wanted, call] : standing_) audience_.remove(wanted.channel, wanted.is_pattern);
+  for (const auto& [subscription, call] : active_)
+    subscribers_.remove(subscription.channel, subscription.is_pattern);
 }
 
-void Subscriptions::add(const std::string& channel, bool pattern, const OnStanding& on_standing) {
-  const Wanted wanted{channel, pattern};
-  if (standing_.contains(wanted)) return on_standing(true);
-  audience_.add(channel, pattern);
-  const auto first = std::make_shared<OnStanding>(on_standing);
-  const auto stands = [first](bool yes) {
-    if (const auto told = std::exchange(*first, {})) told(yes);
+void Subscriptions::add(const std::string& channel, bool pattern, const OnActive& on_active) {
+  const Subscription subscription{channel, pattern};
+  if (active_.contains(subscription)) return on_active(true);
+  subscribers_.add(channel, pattern);
+  const auto first = std::make_shared<OnActive>(on_active);
+  const auto confirm = [first](bool is_active) {
+    if (const auto callback = std::exchange(*first, {})) callback(is_active);
   };
-  standing_[wanted] = client_.begin(
-      lock::Query(lock::Watch{watched_for(channel, pattern), {}}), std::nullopt,
-      [this, wanted, stands](const client::Finished& finished) {
-        const auto at = standing_.find(wanted);
+  active_[subscription] = client_.begin(
+      lock::Query(lock::Watch{watched_prefix(channel, pattern), {}}), std::nullopt,
+      [this, subscription, confirm](const client::Finished& finished) {
+        const auto at = active_.find(subscription);
         // Given up, and perhaps begun anew since.
-        if (at == standing_.end() || at->second != finished.call) return stands(false);
-        standing_.erase(at);
-        audience_.remove(wanted.channel, wanted.is_pattern);
+        if (at == active_.end() || at->second != finished.call) return confirm(false);
+        active_.erase(at);
+        subscribers_.remove(subscription.channel, subscription.is_pattern);
         const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
         const auto* refused = reply ? base::get_if<lock::Refused>(reply) : nullptr;
-        if (refused) tell_({Failure{"NOPERM " + refused->text()}});
-        stands(false);
+        if (refused) send_({Failure{"NOPERM " + refused->text()}});
+        confirm(false);
       },
       {}, lock::Consistency::linearizable,
-      [this, wanted, stands](const lock::Reply& reply) {
-        stands(true);
+      [this, subscription, confirm](const lock::Reply& reply) {
+        confirm(true);
         const auto* changes = base::get_if<lock::Changes>(&reply);
         if (!changes) return;
-        for (const auto& change : changes->changes) happened(wanted, change);
+        for (const auto& change : changes->changes) on_change(subscription, change);
       });
 }
 
 std::int64_t Subscriptions::remove(const std::string& channel, bool pattern) {
-  const auto node = standing_.extract(Wanted{channel, pattern});
+  const auto node = active_.extract(Subscription{channel, pattern});
   if (node) {
-    audience_.remove(channel, pattern);
+    subscribers_.remove(channel, pattern);
     client_.give_up(node.mapped());
   }
-  return static_cast<std::int64_t>(standing_.size());
+  return static_cast<std::int64_t>(active_.size());
 }
 
 std::vector<std::string> Subscriptions::all(bool patterns) const {
   std::vector<std::string> channels;
-  for (const auto& [wanted, call] : standing_) {
-    if (wanted.is_pattern == patterns) channels.push_back(wanted.channel);
+  for (const auto& [subscription, call] : active_) {
+    if (subscription.is_pattern == patterns) channels.push_back(subscription.channel);
   }
   return channels;
 }
 
-void Subscriptions::happened(const Wanted& wanted, const lock::Change& change) {
+void Subscriptions::on_change(const Subscription& subscription, const lock::Change& change) {
   const auto key = change.name.substr(lock::kKeyScope.size());
   if (const auto channel = channel_of(key)) {
-    if (change.what == "written") tell(wanted, *channel, change.detail);
+    if (change.what == "written") send(subscription, *channel, change.detail);
     return;
   }
-  const auto place = place_of(key);
-  const auto database = std::to_string(place.database) + std::string(kBehindDatabase);
-  tell(wanted, std::string(kKeySpace) + database + place.key, event_of(change));
-  tell(wanted, std::string(kKeyEvent) + database + event_of(change), place.key);
+  const auto place = split_database(key);
+  const auto database = std::to_string(place.database) + std::string(kAfterDatabase);
+  send(subscription, std::string(kKeySpace) + database + place.key, event_of(change));
+  send(subscription, std::string(kKeyEvent) + database + event_of(change), place.key);
 }
 
-void Subscriptions::tell(const Wanted& wanted, const std::string& channel, const std::string& message) {
-  if (wanted.is_pattern ? !matches(wanted.channel, channel) : wanted.channel != channel) return;
+void Subscriptions::send(const Subscription& subscription, const std::string& channel,
+                         const std::string& message) {
+  if (subscription.is_pattern ? !matches(subscription.channel, channel) : subscription.channel != channel)
+    return;
   Push push;
-  if (wanted.is_pattern) {
-    push.items = {{"pmessage"}, {wanted.channel}, {channel}, {message}};
+  if (subscription.is_pattern) {
+    push.items = {{"pmessage"}, {subscription.channel}, {channel}, {message}};
   } else {
     push.items = {{"message"}, {channel}, {message}};
   }
-  tell_({std::move(push)});
+  send_({std::move(push)});
 }
 
 }  // namespace net::redis

@@ -14,9 +14,9 @@
 namespace net::redis {
 
 // Who listens at this server: those of others it doesn't know.
-class Audience {
+class SubscriberCounts {
  public:
-  void add(const std::string& channel, bool is_pattern) { ++listeners_[{channel, is_pattern}]; }
+  void add(const std::string& channel, bool is_pattern) { ++counts_[{channel, is_pattern}]; }
   void remove(const std::string& channel, bool is_pattern);
   // Who hears what is said there.
   std::int64_t of(const std::string& channel) const;
@@ -26,42 +26,42 @@ class Audience {
   std::vector<std::string> channels(const std::string& pattern) const;
 
  private:
-  std::map<std::pair<std::string, bool>, std::int64_t> listeners_;
+  std::map<std::pair<std::string, bool>, std::int64_t> counts_;
 };
 
 class Subscriptions {
  public:
-  using Tell = std::function<void(const Answer&)>;
+  using Send = std::function<void(const Reply&)>;
 
-  Subscriptions(ClientDriver& client, Audience& audience, Tell tell)
-      : client_(client), audience_(audience), tell_(std::move(tell)) {}
+  Subscriptions(ClientDriver& client, SubscriberCounts& subscribers, Send send)
+      : client_(client), subscribers_(subscribers), send_(std::move(send)) {}
   ~Subscriptions();
   Subscriptions(const Subscriptions&) = delete;
   Subscriptions& operator=(const Subscriptions&) = delete;
 
   // Called once: whether everything that happens from now on is told. A refusal has been told before.
-  using OnStanding = std::function<void(bool stands)>;
+  using OnActive = std::function<void(bool is_active)>;
   // `pattern`: of channels, else one by its name.
-  void add(const std::string& channel, bool pattern, const OnStanding& on_standing);
+  void add(const std::string& channel, bool pattern, const OnActive& on_active);
   // How many are left.
   std::int64_t remove(const std::string& channel, bool pattern);
   std::vector<std::string> all(bool patterns) const;
-  bool empty() const { return standing_.empty(); }
-  std::int64_t size() const { return static_cast<std::int64_t>(standing_.size()); }
+  bool empty() const { return active_.empty(); }
+  std::int64_t size() const { return static_cast<std::int64_t>(active_.size()); }
 
  private:
-  struct Wanted {
+  struct Subscription {
     std::string channel;
     bool is_pattern = false;
-    auto operator<=>(const Wanted&) const = default;
+    auto operator<=>(const Subscription&) const = default;
   };
-  void happened(const Wanted& wanted, const lock::Change& change);
-  void tell(const Wanted& wanted, const std::string& channel, const std::string& message);
+  void on_change(const Subscription& subscription, const lock::Change& change);
+  void send(const Subscription& subscription, const std::string& channel, const std::string& message);
 
   ClientDriver& client_;
-  Audience& audience_;
-  Tell tell_;
-  std::map<Wanted, client::CallId> standing_;
+  SubscriberCounts& subscribers_;
+  Send send_;
+  std::map<Subscription, client::CallId> active_;
 };
 
 }  // namespace net::redis

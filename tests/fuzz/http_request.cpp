@@ -34,7 +34,7 @@ std::vector<Request> read_requests(std::string_view stream, std::size_t chunk) {
   return requests;
 }
 
-void judge(const Request& request) {
+void check_request(const Request& request) {
   CHECK(request.headers.size() <= kLimits.headers);
   CHECK(request.body.size() <= kLimits.body_bytes);
   const auto text = net::http::text_of({.type = request.header("accept"), .body = "x"}, true);
@@ -60,7 +60,7 @@ bool http_request(std::string_view bytes) {
   const auto stream = bytes.substr(1);
   const auto whole = read_requests(stream, stream.size() + 1);
   CHECK(read_requests(stream, chunk) == whole);
-  for (const auto& request : whole) judge(request);
+  for (const auto& request : whole) check_request(request);
   return !whole.empty();
 }
 

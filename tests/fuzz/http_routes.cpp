@@ -34,7 +34,7 @@ std::string response_to(LocalServer& server, const std::string& text) {
   std::vector<http::ExchangePtr> exchanges;
   const auto serve = [&](http::Request request) {
     const auto target = http::parse_target(request.target);
-    if (!target) return connection->answer({.status = 400, .type = "text/plain"});
+    if (!target) return connection->respond({.status = 400, .type = "text/plain"});
     exchanges.push_back(std::make_shared<http::Exchange>(server.io(), server.admission(), connection,
                                                          std::move(request), target.value(),
                                                          http::Caller{{}, "a"}));
@@ -46,7 +46,7 @@ std::string response_to(LocalServer& server, const std::string& text) {
   do server.settle();
   while (client.transfer(response));
   connection->abandon();
-  for (const auto& exchange : exchanges) exchange->hung_up();
+  for (const auto& exchange : exchanges) exchange->on_disconnect();
   server.settle();
   for (const auto& exchange : exchanges) exchange->abandon();
   server.settle();

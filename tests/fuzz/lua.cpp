@@ -7,7 +7,7 @@
 namespace fuzz {
 namespace {
 
-using net::redis::Answer;
+using net::redis::Reply;
 using net::redis::ScriptEngine;
 
 // Only instructions and memory limit a script here, so that the result does not depend on the machine's
@@ -15,19 +15,19 @@ using net::redis::ScriptEngine;
 constexpr net::redis::ScriptLimits kScriptLimits{.instructions = 100'000, .time = std::chrono::hours(1)};
 
 // Every key is absent.
-Answer run_script(ScriptEngine& engine, const std::string& source, const net::redis::Words& arguments) {
+Reply run_script(ScriptEngine& engine, const std::string& source, const net::redis::Arguments& arguments) {
   constexpr int kReadsMax = 20;
-  net::redis::Workspace keys;
+  net::redis::TransactionBuffer keys;
   for (int reads = 0; reads < kReadsMax; ++reads) {
     const auto before = keys.saved();
     try {
       return engine.run(source, {"k"}, arguments, keys, {});
     } catch (const net::redis::LimitExceeded& exceeded) {
       return exceeded.reply;
-    } catch (const net::redis::Workspace::Missing& missing) {
+    } catch (const net::redis::TransactionBuffer::Missing& missing) {
       keys.restore(before);
-      missing.is_prefix ? keys.put_in(missing.key, net::redis::Workspace::Listing{})
-                        : keys.put_in(missing.key, nullptr);
+      missing.is_prefix ? keys.load(missing.key, net::redis::TransactionBuffer::Listing{})
+                        : keys.load(missing.key, nullptr);
     }
   }
   return net::redis::error("too many keys");
@@ -35,11 +35,11 @@ Answer run_script(ScriptEngine& engine, const std::string& source, const net::re
 
 // The script raises an error if the library refuses the input, and otherwise returns whether its property
 // holds.
-bool check_library(const char* script, const net::redis::Words& arguments) {
+bool check_library(const char* script, const net::redis::Arguments& arguments) {
   static ScriptEngine engine(kScriptLimits);
-  const auto answer = run_script(engine, script, arguments);
-  if (answer.is_failure()) return false;
-  CHECK(answer == Answer{std::int64_t{1}});
+  const auto reply = run_script(engine, script, arguments);
+  if (reply.is_failure()) return false;
+  CHECK(reply == Reply{std::int64_t{1}});
   return true;
 }
 
@@ -85,10 +85,10 @@ bool lua_bit(std::string_view bytes) {
 // A script can change its engine, so each one gets its own.
 bool lua_script(std::string_view bytes) {
   ScriptEngine engine(kScriptLimits);
-  const auto answer = run_script(engine, std::string(bytes), {"7", "text"});
+  const auto reply = run_script(engine, std::string(bytes), {"7", "text"});
   std::string written;
-  net::redis::write(answer, 3, written);
-  return !answer.is_failure();
+  net::redis::write(reply, 3, written);
+  return !reply.is_failure();
 }
 
 Inputs script_samples() {

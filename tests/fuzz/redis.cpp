@@ -13,7 +13,7 @@ namespace {
 namespace redis = net::redis;
 
 struct RespCommands {
-  std::vector<redis::Words> commands;  // up to the first malformed one
+  std::vector<redis::Arguments> commands;  // up to the first malformed one
   bool is_malformed = false;
 };
 
@@ -24,16 +24,16 @@ RespCommands read_resp(std::string_view stream, std::size_t chunk) {
     reader.feed(stream.substr(0, chunk));
     stream.remove_prefix(std::min(chunk, stream.size()));
     auto next = reader.next();
-    for (; base::holds_alternative<redis::Words>(next); next = reader.next())
-      read.commands.push_back(base::get<redis::Words>(std::move(next)));
+    for (; base::holds_alternative<redis::Arguments>(next); next = reader.next())
+      read.commands.push_back(base::get<redis::Arguments>(std::move(next)));
     read.is_malformed = base::holds_alternative<redis::CommandReader::Malformed>(next);
   }
   return read;
 }
 
-std::string resp_of(const redis::Words& words) {
-  auto text = "*" + std::to_string(words.size()) + "\r\n";
-  for (const auto& word : words) text += "$" + std::to_string(word.size()) + "\r\n" + word + "\r\n";
+std::string resp_of(const redis::Arguments& args) {
+  auto text = "*" + std::to_string(args.size()) + "\r\n";
+  for (const auto& word : args) text += "$" + std::to_string(word.size()) + "\r\n" + word + "\r\n";
   return text;
 }
 
@@ -62,61 +62,62 @@ std::string resp_of_bytes(std::size_t bytes) {
 }
 
 // The keys s, h, l, e and z hold a string, a hash, a list, a set and a sorted set.
-const redis::Workspace& one_key_of_each_type() {
-  static const auto workspace = [] {
+const redis::TransactionBuffer& one_key_of_each_type() {
+  static const auto buffer = [] {
     const std::map<std::string, redis::Value> values = {{"s", "10"},
                                                         {"h", redis::Hash{{"a", "1"}, {"b", "x"}}},
                                                         {"l", redis::List{"a", "b", "a"}},
                                                         {"e", redis::Set{"a", "b"}},
                                                         {"z", redis::SortedSet{{"a", 1}, {"b", 2.5}}}};
-    redis::Workspace made;
+    redis::TransactionBuffer made;
     for (const auto& [key, value] : values) {
       lock::KeyView view;
       view.value = base::Bytes(redis::encode(value));
       view.revision = view.created = lock::Revision(1);
-      made.put_in(key, &view);
+      made.load(key, &view);
     }
     return made;
   }();
-  return workspace;
+  return buffer;
 }
 
 // Runs the command as Execution does. Every key that the workspace lacks is read as absent.
-redis::Answer run_command(const redis::Command& command, const redis::Words& words, redis::Workspace& keys) {
-  for (const auto& key : redis::keys_of(command, words))
-    if (!keys.has(key)) keys.put_in(key, nullptr);
+redis::Reply run_command(const redis::Command& command, const redis::Arguments& args,
+                         redis::TransactionBuffer& keys) {
+  for (const auto& key : redis::keys_of(command, args))
+    if (!keys.has(key)) keys.load(key, nullptr);
   for (;;) {
     auto before = keys.saved();
     try {
-      return command.run(keys, words, {.now_ms = 1'800'000'000'000});
+      return command.run(keys, args, {.now_ms = 1'800'000'000'000});
     } catch (const redis::LimitExceeded& exceeded) {
       keys.restore(std::move(before));
       return exceeded.reply;
-    } catch (const redis::Workspace::Missing& missing) {
+    } catch (const redis::TransactionBuffer::Missing& missing) {
       // A command that needs a key which keys_of() does not name would be run twice.
       CHECK(missing.is_prefix);
       keys.restore(std::move(before));
-      keys.put_in(missing.key, redis::Workspace::Listing{});
+      keys.load(missing.key, redis::TransactionBuffer::Listing{});
     }
   }
 }
 
 // The input is one command, with a blank between its arguments.
 bool redis_command(std::string_view bytes) {
-  const auto words = split(bytes, ' ');
-  const auto* command = redis::find_command(redis::capitals(words.front()));
-  if (!command || redis::misuse(*command, words) || words.size() > redis::kWordsMax) return false;
+  const auto args = split(bytes, ' ');
+  const auto* command = redis::find_command(redis::to_upper(args.front()));
+  if (!command || redis::check_arity(*command, args) || args.size() > redis::kArgumentsMax) return false;
   auto keys = one_key_of_each_type();
-  const auto answer = run_command(*command, words, keys);
+  const auto reply = run_command(*command, args, keys);
   std::string written;
-  for (const int protocol : {2, 3}) redis::write(answer, protocol, written);
-  if (answer.is_failure()) CHECK(!keys.has_changes());
+  for (const int protocol : {2, 3}) redis::write(reply, protocol, written);
+  if (reply.is_failure()) CHECK(!keys.has_changes());
   for (const auto& name : keys.names()) {
     const auto& value = keys.read(name).value;
     if (value) CHECK(redis::decode(redis::encode(*value)) == *value);
   }
   (void)keys.transaction();
-  return !answer.is_failure();
+  return !reply.is_failure();
 }
 
 // Returns the command with the first plain arguments that it accepts.
@@ -159,29 +160,29 @@ bool redis_session(std::string_view bytes) {
   LocalServer server;
   redis::Shared shared{.admission = server.admission()};
   bool is_accepted = true;
-  const auto session = std::make_shared<redis::Conversation>(
-      redis::Conversation::Surroundings{.io = server.io(),
-                                        .shared = shared,
-                                        .who = "a",
-                                        .host = "host",
-                                        .port = "1",
-                                        .identify = [](const std::string&) { return lock::Identity{}; },
-                                        .tell =
-                                            [&](const redis::Answer& answer, int protocol) {
-                                              std::string written;
-                                              redis::write(answer, protocol, written);
-                                              is_accepted &= !answer.is_failure();
-                                            },
-                                        .is_there = [] { return true; }});
+  const auto session = std::make_shared<redis::Session>(
+      redis::Session::Context{.io = server.io(),
+                              .shared = shared,
+                              .who = "a",
+                              .host = "host",
+                              .port = "1",
+                              .identify = [](const std::string&) { return lock::Identity{}; },
+                              .tell =
+                                  [&](const redis::Reply& reply, int protocol) {
+                                    std::string written;
+                                    redis::write(reply, protocol, written);
+                                    is_accepted &= !reply.is_failure();
+                                  },
+                              .is_connected = [] { return true; }});
   CHECK(session->begin().ok());
   bool is_done = true;
-  for (auto& words : read_resp(bytes, bytes.size()).commands) {
+  for (auto& args : read_resp(bytes, bytes.size()).commands) {
     is_done = false;
-    session->hear(std::move(words), [&] { is_done = true; });
+    session->handle(std::move(args), [&] { is_done = true; });
     if (!is_done) server.settle();
     if (!is_done || session->is_over()) break;
   }
-  CHECK(is_done || session->is_waiting());
+  CHECK(is_done || session->is_blocked());
   session->end();
   server.settle();
   session->abandon();
@@ -219,8 +220,8 @@ Inputs redis_value_samples() {
 bool redis_pattern(std::string_view bytes) {
   const auto lines = split(bytes, '\n');
   const auto &pattern = lines.front(), &text = lines.back();
-  if (redis::mistake_in_pattern(pattern) || !redis::matches(pattern, text)) return false;
-  CHECK(text.starts_with(redis::fixed_part(pattern)));
+  if (redis::check_pattern(pattern) || !redis::matches(pattern, text)) return false;
+  CHECK(text.starts_with(redis::literal_prefix(pattern)));
   CHECK(redis::matches("*" + pattern, "x" + text));
   return true;
 }
@@ -233,7 +234,7 @@ const Registration kRedisTargets({
      .limits = {{"command bytes", redis::kCommandBytesMax, resp_of_bytes},
                 {"inline bytes", redis::kCommandBytesMax,
                  [](std::size_t n) { return "\xFF" + padded("ECHO ", 'x', "\n", n); }},
-                {"arguments", redis::kWordsMax,
+                {"arguments", redis::kArgumentsMax,
                  [](std::size_t n) {
                    return "\xFF*" + std::to_string(n) + "\r\n" + repeat("$0\r\n\r\n", n);
                  }}}},

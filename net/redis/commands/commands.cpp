@@ -35,59 +35,59 @@ std::size_t command_count() {
   return all_commands().size();
 }
 
-std::string capitals(std::string text) {
+std::string to_upper(std::string text) {
   for (char& c : text) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c;
   return text;
 }
 
-std::optional<Answer> misuse(const Command& command, const Words& words) {
-  const auto count = static_cast<int>(words.size());
-  const bool fits = command.words < 0 ? count >= -command.words : count == command.words;
+std::optional<Reply> check_arity(const Command& command, const Arguments& args) {
+  const auto count = static_cast<int>(args.size());
+  const bool fits = command.arity < 0 ? count >= -command.arity : count == command.arity;
   if (fits) return std::nullopt;
   std::string name = command.name;
   for (char& c : name) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
   return error("wrong number of arguments for '" + name + "' command");
 }
 
-Answer unknown_command(const Words& words) {
+Reply unknown_command(const Arguments& args) {
   std::string with;
-  for (std::size_t i = 1; i < words.size() && with.size() < 128; ++i)
-    with += "'" + words[i].substr(0, 128) + "' ";
-  return error("unknown command '" + words.front().substr(0, 128) + "', with args beginning with: " + with);
+  for (std::size_t i = 1; i < args.size() && with.size() < 128; ++i)
+    with += "'" + args[i].substr(0, 128) + "' ";
+  return error("unknown command '" + args.front().substr(0, 128) + "', with args beginning with: " + with);
 }
 
-std::vector<std::string> keys_of(const Command& command, const Words& words) {
+std::vector<std::string> keys_of(const Command& command, const Arguments& args) {
   std::vector<std::string> keys;
-  if (command.key_count_at > 0) keys = counted_keys(words, command.key_count_at).value_or(Words());
+  if (command.key_count_at > 0) keys = counted_keys(args, command.key_count_at).value_or(Arguments());
   if (command.first_key == 0) return keys;
-  const auto size = static_cast<int>(words.size());
+  const auto size = static_cast<int>(args.size());
   const int last = command.last_key < 0 ? size + command.last_key : command.last_key;
   for (int i = command.first_key; i <= last && i < size; i += command.key_step)
-    keys.push_back(words[static_cast<std::size_t>(i)]);
+    keys.push_back(args[static_cast<std::size_t>(i)]);
   return keys;
 }
 
-std::optional<Words> counted_keys(const Words& words, int count_at) {
+std::optional<Arguments> counted_keys(const Arguments& args, int count_at) {
   const auto at = static_cast<std::size_t>(count_at);
-  const auto count = words.size() > at ? integer_of(words[at]) : std::nullopt;
-  if (!count || *count < 1 || static_cast<std::size_t>(*count) > words.size() - at - 1) return std::nullopt;
-  const auto first = words.begin() + count_at + 1;
-  return Words(first, first + *count);
+  const auto count = args.size() > at ? integer_of(args[at]) : std::nullopt;
+  if (!count || *count < 1 || static_cast<std::size_t>(*count) > args.size() - at - 1) return std::nullopt;
+  const auto first = args.begin() + count_at + 1;
+  return Arguments(first, first + *count);
 }
 
-Answer wrong_type() {
+Reply wrong_type() {
   return {Failure{"WRONGTYPE Operation against a key holding the wrong kind of value"}};
 }
 
-Answer not_an_integer() {
+Reply not_an_integer() {
   return error("value is not an integer or out of range");
 }
 
-Answer syntax_error() {
+Reply syntax_error() {
   return error("syntax error");
 }
 
-Answer invalid_expire_time(const std::string& command, std::int64_t time, bool in_seconds) {
+Reply invalid_expire_time(const std::string& command, std::int64_t time, bool in_seconds) {
   auto reply = error("invalid expire time in '" + command + "' command");
   // Redis refuses a time only if it overflows 64 bits of milliseconds.
   constexpr double kRedisMillisMax = 9.22e18;
@@ -96,26 +96,26 @@ Answer invalid_expire_time(const std::string& command, std::int64_t time, bool i
   return reply;
 }
 
-void AnswerBytes::add(std::size_t bytes) {
+void ReplySize::add(std::size_t bytes) {
   bytes_ += bytes;
-  if (bytes_ > kToldBytesMax)
-    throw LimitExceeded{{Failure{"OOM a reply has at most " + std::to_string(kToldBytesMax) + " bytes"}}};
+  if (bytes_ > kReplyBytesMax)
+    throw LimitExceeded{{Failure{"OOM a reply has at most " + std::to_string(kReplyBytesMax) + " bytes"}}};
 }
 
-std::optional<Answer> mistake_in_pattern(const std::string& pattern) {
+std::optional<Reply> check_pattern(const std::string& pattern) {
   if (pattern.size() <= lock::kKeyBytesMax) return std::nullopt;
   return error("a pattern has at most " + std::to_string(lock::kKeyBytesMax) + " bytes");
 }
 
-Answer scanned(const Words& words, std::size_t at, const std::vector<Scanned>& items) {
+Reply scanned(const Arguments& args, std::size_t at, const std::vector<Scanned>& items) {
   std::string pattern = "*";
-  if ((words.size() - at) % 2 != 1) return syntax_error();
-  for (std::size_t i = at + 1; i < words.size(); i += 2) {
-    const auto option = capitals(words[i]);
-    if (option == "MATCH") pattern = words[i + 1];
+  if ((args.size() - at) % 2 != 1) return syntax_error();
+  for (std::size_t i = at + 1; i < args.size(); i += 2) {
+    const auto option = to_upper(args[i]);
+    if (option == "MATCH") pattern = args[i + 1];
     if (option != "MATCH" && option != "COUNT") return syntax_error();
   }
-  if (auto mistake = mistake_in_pattern(pattern)) throw LimitExceeded{*mistake};
+  if (auto invalid = check_pattern(pattern)) throw LimitExceeded{*invalid};
   Array found;
   for (const auto& [name, value] : items) {
     if (!matches(pattern, name)) continue;

@@ -4,13 +4,13 @@
 
 namespace net::redis {
 
-std::string beginning_of_database(int number) {
-  return number == 0 ? std::string() : std::string(kOtherDatabases) + std::to_string(number) + "/";
+std::string prefix_of_database(int number) {
+  return number == 0 ? std::string() : std::string(kDatabasePrefix) + std::to_string(number) + "/";
 }
 
-KeyPlace place_of(std::string_view name) {
-  if (name.starts_with(kOtherDatabases)) {
-    const auto rest = name.substr(kOtherDatabases.size());
+DatabaseKey split_database(std::string_view name) {
+  if (name.starts_with(kDatabasePrefix)) {
+    const auto rest = name.substr(kDatabasePrefix.size());
     const auto slash = rest.find('/');
     const auto number = slash == std::string_view::npos ? std::nullopt : integer_of(rest.substr(0, slash));
     if (number && *number > 0 && *number < kDatabases)

@@ -8,15 +8,15 @@ namespace net::redis {
 
 inline constexpr int kDatabases = 16;
 // Then come the number and a slash.
-inline constexpr std::string_view kOtherDatabases = "__db__/";
+inline constexpr std::string_view kDatabasePrefix = "__db__/";
 
 // What the names of its keys begin with; of database 0 nothing.
-std::string beginning_of_database(int number);
+std::string prefix_of_database(int number);
 
-struct KeyPlace {
+struct DatabaseKey {
   int database = 0;
   std::string key;  // as clients of that database call it
 };
-KeyPlace place_of(std::string_view name);
+DatabaseKey split_database(std::string_view name);
 
 }  // namespace net::redis

@@ -6,30 +6,30 @@
 namespace net::redis {
 namespace {
 
-Answer key_erase(Workspace& keys, const Words& words, const Moment&) {
+Reply key_erase(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   std::int64_t erased = 0;
-  for (std::size_t i = 1; i < words.size(); ++i) {
-    if (!keys.read(words[i]).value) continue;
-    keys.erase(words[i]);
+  for (std::size_t i = 1; i < args.size(); ++i) {
+    if (!keys.read(args[i]).value) continue;
+    keys.erase(args[i]);
     ++erased;
   }
   return {erased};
 }
 
-Answer key_exists(Workspace& keys, const Words& words, const Moment&) {
-  std::int64_t there = 0;
-  for (std::size_t i = 1; i < words.size(); ++i) there += keys.read(words[i]).value ? 1 : 0;
-  return {there};
+Reply key_exists(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  std::int64_t count = 0;
+  for (std::size_t i = 1; i < args.size(); ++i) count += keys.read(args[i]).value ? 1 : 0;
+  return {count};
 }
 
-Answer key_type(Workspace& keys, const Words& words, const Moment&) {
-  const auto& value = keys.read(words[1]).value;
+Reply key_type(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto& value = keys.read(args[1]).value;
   return {Status{value ? type_of(*value) : "none"}};
 }
 
 // Whether the option lets the new end take the place of the old one; nothing: there is no such option.
-std::optional<bool> lets(const std::string& option, const std::optional<lock::Millis>& old,
-                         lock::Millis ttl) {
+std::optional<bool> allows_expiry(const std::string& option, const std::optional<lock::Millis>& old,
+                                  lock::Millis ttl) {
   if (option == "NX") return !old;
   if (option == "XX") return old.has_value();
   if (option == "GT") return old && ttl > *old;
@@ -37,86 +37,86 @@ std::optional<bool> lets(const std::string& option, const std::optional<lock::Mi
   return std::nullopt;
 }
 
-Answer key_expire(Workspace& keys, const Words& words, const Moment& moment) {
-  const auto name = capitals(words[0]);
-  const auto number = integer_of(words[2]);
+Reply key_expire(TransactionBuffer& keys, const Arguments& args, const Timing& timing) {
+  const auto name = to_upper(args[0]);
+  const auto number = integer_of(args[2]);
   if (!number) return not_an_integer();
   const bool in_seconds = !name.starts_with('P');
-  constexpr std::int64_t kMost = std::int64_t{1} << 52;
-  if (*number > kMost / 1000 || *number < -kMost / 1000)
-    return invalid_expire_time(words[0], *number, in_seconds);
+  constexpr std::int64_t kMillisMax = std::int64_t{1} << 52;
+  if (*number > kMillisMax / 1000 || *number < -kMillisMax / 1000)
+    return invalid_expire_time(args[0], *number, in_seconds);
   const auto ms = in_seconds ? *number * 1000 : *number;
-  const lock::Millis ttl(name.ends_with("AT") ? ms - moment.now_ms : ms);
-  if (!keys.read(words[1]).value) return {std::int64_t{0}};
-  for (std::size_t i = 3; i < words.size(); ++i) {
-    const auto allowed = lets(capitals(words[i]), keys.read_whole(words[1]).left, ttl);
-    if (!allowed) return error("Unsupported option " + words[i]);
+  const lock::Millis ttl(name.ends_with("AT") ? ms - timing.now_ms : ms);
+  if (!keys.read(args[1]).value) return {std::int64_t{0}};
+  for (std::size_t i = 3; i < args.size(); ++i) {
+    const auto allowed = allows_expiry(to_upper(args[i]), keys.read_with_metadata(args[1]).left, ttl);
+    if (!allowed) return error("Unsupported option " + args[i]);
     if (!*allowed) return {std::int64_t{0}};
   }
   if (ttl <= lock::Millis(0)) {
-    keys.erase(words[1]);
+    keys.erase(args[1]);
   } else {
-    keys.set(words[1], Value(*keys.read(words[1]).value), ttl);
+    keys.set(args[1], Value(*keys.read(args[1]).value), ttl);
   }
   return {std::int64_t{1}};
 }
 
-Answer key_left(Workspace& keys, const Words& words, const Moment& moment) {
-  const auto& key = keys.read_whole(words[1]);
+Reply key_ttl(TransactionBuffer& keys, const Arguments& args, const Timing& timing) {
+  const auto& key = keys.read_with_metadata(args[1]);
   if (!key.value) return {std::int64_t{-2}};
   if (!key.left) return {std::int64_t{-1}};
-  const auto name = capitals(words[0]);
-  const auto ms = key.left->count() + (name.ends_with("TIME") ? moment.now_ms : 0);
+  const auto name = to_upper(args[0]);
+  const auto ms = key.left->count() + (name.ends_with("TIME") ? timing.now_ms : 0);
   return {name.starts_with('P') ? ms : (ms + 500) / 1000};
 }
 
-Answer key_persist(Workspace& keys, const Words& words, const Moment&) {
-  const auto& key = keys.read_whole(words[1]);
+Reply key_persist(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto& key = keys.read_with_metadata(args[1]);
   if (!key.value || !key.left) return {std::int64_t{0}};
-  keys.set(words[1], Value(*key.value), {});
+  keys.set(args[1], Value(*key.value), {});
   return {std::int64_t{1}};
 }
 
-Answer key_rename(Workspace& keys, const Words& words, const Moment&) {
-  const auto& from = keys.read_whole(words[1]);
+Reply key_rename(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto& from = keys.read_with_metadata(args[1]);
   if (!from.value) return error("no such key");
-  const bool only_new = capitals(words[0]) == "RENAMENX";
-  if (only_new && keys.read(words[2]).value) return {std::int64_t{0}};
-  if (words[1] != words[2]) {
-    keys.read(words[2]);
+  const bool only_new = to_upper(args[0]) == "RENAMENX";
+  if (only_new && keys.read(args[2]).value) return {std::int64_t{0}};
+  if (args[1] != args[2]) {
+    keys.read(args[2]);
     const auto value = *from.value;
-    keys.set(words[2], value, from.left);
-    keys.erase(words[1]);
+    keys.set(args[2], value, from.left);
+    keys.erase(args[1]);
   }
-  return only_new ? Answer{std::int64_t{1}} : ok();
+  return only_new ? Reply{std::int64_t{1}} : ok();
 }
 
 // A number that rises each time the key is made anew: of a lock, its fencing token. With a value behind the
 // key only where that is what it has: else somebody else's token would be taken for one's own.
-Answer key_token(Workspace& keys, const Words& words, const Moment&) {
-  if (words.size() > 3) return syntax_error();
-  const auto& key = keys.read_whole(words[1]);
-  if (!key.value || (words.size() == 3 && *key.value != Value(words[2]))) return {Nil{}};
-  if (!key.created) return {TokenToCome{words[1]}};
+Reply key_token(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  if (args.size() > 3) return syntax_error();
+  const auto& key = keys.read_with_metadata(args[1]);
+  if (!key.value || (args.size() == 3 && *key.value != Value(args[2]))) return {Nil{}};
+  if (!key.created) return {PendingToken{args[1]}};
   return {static_cast<std::int64_t>(key.created.value)};
 }
 
-Answer key_copy(Workspace& keys, const Words& words, const Moment&) {
-  const bool replaces = words.size() == 4 && capitals(words[3]) == "REPLACE";
-  if (words.size() > 3 && !replaces) return syntax_error();
-  if (words[1] == words[2]) return error("source and destination objects are the same");
-  const auto& from = keys.read_whole(words[1]);
-  if (!from.value || (!replaces && keys.read(words[2]).value)) return {std::int64_t{0}};
-  keys.read(words[2]);
-  keys.set(words[2], Value(*from.value), from.left);
+Reply key_copy(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const bool replaces = args.size() == 4 && to_upper(args[3]) == "REPLACE";
+  if (args.size() > 3 && !replaces) return syntax_error();
+  if (args[1] == args[2]) return error("source and destination objects are the same");
+  const auto& from = keys.read_with_metadata(args[1]);
+  if (!from.value || (!replaces && keys.read(args[2]).value)) return {std::int64_t{0}};
+  keys.read(args[2]);
+  keys.set(args[2], Value(*from.value), from.left);
   return {std::int64_t{1}};
 }
 
 constexpr Command kExpiryCommands[] = {
     {"DEL", key_erase, -2, 1, -1},  {"UNLINK", key_erase, -2, 1, -1}, {"EXISTS", key_exists, -2, 1, -1},
     {"TYPE", key_type, 2},          {"EXPIRE", key_expire, -3},       {"PEXPIRE", key_expire, -3},
-    {"EXPIREAT", key_expire, -3},   {"PEXPIREAT", key_expire, -3},    {"TTL", key_left, 2},
-    {"PTTL", key_left, 2},          {"EXPIRETIME", key_left, 2},      {"PEXPIRETIME", key_left, 2},
+    {"EXPIREAT", key_expire, -3},   {"PEXPIREAT", key_expire, -3},    {"TTL", key_ttl, 2},
+    {"PTTL", key_ttl, 2},           {"EXPIRETIME", key_ttl, 2},       {"PEXPIRETIME", key_ttl, 2},
     {"PERSIST", key_persist, 2},    {"RENAME", key_rename, 3, 1, 2},  {"RENAMENX", key_rename, 3, 1, 2},
     {"LOCKD.TOKEN", key_token, -2}, {"TOUCH", key_exists, -2, 1, -1}, {"COPY", key_copy, -3, 1, 2},
 };

@@ -4,85 +4,85 @@
 namespace net::redis {
 namespace {
 
-Answer hash_get(Workspace& keys, const Words& words, const Moment&) {
-  const auto* hash = value_of<Hash>(keys, words[1]);
+Reply hash_get(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* hash = value_of<Hash>(keys, args[1]);
   if (!hash) return wrong_type();
-  const auto field = hash->find(words[2]);
-  return field == hash->end() ? Answer{Nil{}} : Answer{field->second};
+  const auto field = hash->find(args[2]);
+  return field == hash->end() ? Reply{Nil{}} : Reply{field->second};
 }
 
-Answer hash_get_several(Workspace& keys, const Words& words, const Moment&) {
-  const auto* hash = value_of<Hash>(keys, words[1]);
+Reply hash_get_several(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* hash = value_of<Hash>(keys, args[1]);
   if (!hash) return wrong_type();
   Array array;
-  AnswerBytes told;
-  for (std::size_t i = 2; i < words.size(); ++i) {
-    const auto field = hash->find(words[i]);
-    if (field != hash->end()) told.add(field->second.size());
-    array.items.push_back(field == hash->end() ? Answer{Nil{}} : Answer{field->second});
+  ReplySize reply_size;
+  for (std::size_t i = 2; i < args.size(); ++i) {
+    const auto field = hash->find(args[i]);
+    if (field != hash->end()) reply_size.add(field->second.size());
+    array.items.push_back(field == hash->end() ? Reply{Nil{}} : Reply{field->second});
   }
   return {std::move(array)};
 }
 
-Answer hash_set(Workspace& keys, const Words& words, const Moment&) {
-  const auto name = capitals(words[0]);
-  if (words.size() % 2 != 0)
+Reply hash_set(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto name = to_upper(args[0]);
+  if (args.size() % 2 != 0)
     return error(std::string("wrong number of arguments for '") + (name == "HMSET" ? "hmset" : "hset") +
                  "' command");
-  const auto* hash = value_of<Hash>(keys, words[1]);
+  const auto* hash = value_of<Hash>(keys, args[1]);
   if (!hash) return wrong_type();
   Hash changed = *hash;
-  for (std::size_t i = 2; i < words.size(); i += 2) changed[words[i]] = words[i + 1];
+  for (std::size_t i = 2; i < args.size(); i += 2) changed[args[i]] = args[i + 1];
   const auto added = static_cast<std::int64_t>(changed.size() - hash->size());
-  keys.change(words[1], std::move(changed));
-  return name == "HMSET" ? ok() : Answer{added};
+  keys.change(args[1], std::move(changed));
+  return name == "HMSET" ? ok() : Reply{added};
 }
 
-Answer hash_set_new(Workspace& keys, const Words& words, const Moment&) {
-  const auto* hash = value_of<Hash>(keys, words[1]);
+Reply hash_set_new(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* hash = value_of<Hash>(keys, args[1]);
   if (!hash) return wrong_type();
   Hash changed = *hash;
-  if (!changed.emplace(words[2], words[3]).second) return {std::int64_t{0}};
-  keys.change(words[1], std::move(changed));
+  if (!changed.emplace(args[2], args[3]).second) return {std::int64_t{0}};
+  keys.change(args[1], std::move(changed));
   return {std::int64_t{1}};
 }
 
-Answer hash_erase(Workspace& keys, const Words& words, const Moment&) {
-  const auto* hash = value_of<Hash>(keys, words[1]);
+Reply hash_erase(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* hash = value_of<Hash>(keys, args[1]);
   if (!hash) return wrong_type();
   Hash changed = *hash;
   std::int64_t erased = 0;
-  for (std::size_t i = 2; i < words.size(); ++i) erased += static_cast<std::int64_t>(changed.erase(words[i]));
-  if (erased > 0) keys.change(words[1], std::move(changed));
+  for (std::size_t i = 2; i < args.size(); ++i) erased += static_cast<std::int64_t>(changed.erase(args[i]));
+  if (erased > 0) keys.change(args[1], std::move(changed));
   return {erased};
 }
 
-Answer hash_exists(Workspace& keys, const Words& words, const Moment&) {
-  const auto* hash = value_of<Hash>(keys, words[1]);
-  return hash ? Answer{std::int64_t{hash->contains(words[2])}} : wrong_type();
+Reply hash_exists(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* hash = value_of<Hash>(keys, args[1]);
+  return hash ? Reply{std::int64_t{hash->contains(args[2])}} : wrong_type();
 }
 
-Answer hash_count(Workspace& keys, const Words& words, const Moment&) {
-  const auto by = integer_of(words[3]);
+Reply hash_increment(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto by = integer_of(args[3]);
   if (!by) return not_an_integer();
-  const auto* hash = value_of<Hash>(keys, words[1]);
+  const auto* hash = value_of<Hash>(keys, args[1]);
   if (!hash) return wrong_type();
   Hash changed = *hash;
-  const auto [field, is_new] = changed.try_emplace(words[2], "0");
+  const auto [field, is_new] = changed.try_emplace(args[2], "0");
   const auto before = integer_of(field->second);
   if (!before) return error("hash value is not an integer");
   std::int64_t sum = 0;
   if (__builtin_add_overflow(*before, *by, &sum)) return error("increment or decrement would overflow");
   field->second = std::to_string(sum);
-  keys.change(words[1], std::move(changed));
+  keys.change(args[1], std::move(changed));
   return {sum};
 }
 
-Answer hash_all(Workspace& keys, const Words& words, const Moment&) {
-  const auto* hash = value_of<Hash>(keys, words[1]);
+Reply hash_all(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* hash = value_of<Hash>(keys, args[1]);
   if (!hash) return wrong_type();
-  const auto name = capitals(words[0]);
-  std::vector<Answer> items;
+  const auto name = to_upper(args[0]);
+  std::vector<Reply> items;
   for (const auto& [field, text] : *hash) {
     if (name != "HVALS") items.push_back({field});
     if (name != "HKEYS") items.push_back({text});
@@ -91,37 +91,37 @@ Answer hash_all(Workspace& keys, const Words& words, const Moment&) {
   return {Array{std::move(items)}};
 }
 
-Answer hash_size(Workspace& keys, const Words& words, const Moment&) {
-  const auto* hash = value_of<Hash>(keys, words[1]);
-  return hash ? Answer{static_cast<std::int64_t>(hash->size())} : wrong_type();
+Reply hash_size(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* hash = value_of<Hash>(keys, args[1]);
+  return hash ? Reply{static_cast<std::int64_t>(hash->size())} : wrong_type();
 }
 
-Answer hash_add_up(Workspace& keys, const Words& words, const Moment&) {
-  const auto* hash = value_of<Hash>(keys, words[1]);
+Reply hash_increment_float(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* hash = value_of<Hash>(keys, args[1]);
   if (!hash) return wrong_type();
-  if (!number_of(words[3])) return error("value is not a valid float");
+  if (!number_of(args[3])) return error("value is not a valid float");
   Hash changed = *hash;
-  auto& text = changed.try_emplace(words[2], "0").first->second;
-  auto sum = sum_of(text, words[3]);
+  auto& text = changed.try_emplace(args[2], "0").first->second;
+  auto sum = sum_of(text, args[3]);
   if (!sum) return error("hash value is not a float");
   text = *sum;
-  keys.change(words[1], std::move(changed));
+  keys.change(args[1], std::move(changed));
   return {std::move(*sum)};
 }
 
-Answer hash_length(Workspace& keys, const Words& words, const Moment&) {
-  const auto* hash = value_of<Hash>(keys, words[1]);
+Reply hash_length(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* hash = value_of<Hash>(keys, args[1]);
   if (!hash) return wrong_type();
-  const auto field = hash->find(words[2]);
+  const auto field = hash->find(args[2]);
   return {field == hash->end() ? std::int64_t{0} : static_cast<std::int64_t>(field->second.size())};
 }
 
-Answer hash_scan(Workspace& keys, const Words& words, const Moment&) {
-  const auto* hash = value_of<Hash>(keys, words[1]);
+Reply hash_scan(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* hash = value_of<Hash>(keys, args[1]);
   if (!hash) return wrong_type();
   std::vector<Scanned> items;
-  for (const auto& [field, text] : *hash) items.push_back({field, Answer{text}});
-  return scanned(words, 2, items);
+  for (const auto& [field, text] : *hash) items.push_back({field, Reply{text}});
+  return scanned(args, 2, items);
 }
 
 constexpr Command kHashCommands[] = {
@@ -132,12 +132,12 @@ constexpr Command kHashCommands[] = {
     {"HSETNX", hash_set_new, 4},
     {"HDEL", hash_erase, -3},
     {"HEXISTS", hash_exists, 3},
-    {"HINCRBY", hash_count, 4},
+    {"HINCRBY", hash_increment, 4},
     {"HGETALL", hash_all, 2},
     {"HKEYS", hash_all, 2},
     {"HVALS", hash_all, 2},
     {"HLEN", hash_size, 2},
-    {"HINCRBYFLOAT", hash_add_up, 4},
+    {"HINCRBYFLOAT", hash_increment_float, 4},
     {"HSTRLEN", hash_length, 3},
     {"HSCAN", hash_scan, -3},
 };

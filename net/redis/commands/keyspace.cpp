@@ -7,40 +7,40 @@
 namespace net::redis {
 namespace {
 
-std::vector<std::string> names_like(Workspace& keys, const std::string& pattern) {
-  if (auto mistake = mistake_in_pattern(pattern)) throw LimitExceeded{*mistake};
-  auto names = keys.beginning_with(std::string(fixed_part(pattern)));
+std::vector<std::string> names_like(TransactionBuffer& keys, const std::string& pattern) {
+  if (auto invalid = check_pattern(pattern)) throw LimitExceeded{*invalid};
+  auto names = keys.keys_with_prefix(std::string(literal_prefix(pattern)));
   std::erase_if(names, [&](const std::string& name) { return !matches(pattern, name); });
   return names;
 }
 
-Answer keys_like(Workspace& keys, const Words& words, const Moment&) {
-  return texts(names_like(keys, words[1]));
+Reply keys_like(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  return texts(names_like(keys, args[1]));
 }
 
-Answer keys_scan(Workspace& keys, const Words& words, const Moment&) {
+Reply keys_scan(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   std::string pattern = "*";
-  for (std::size_t i = 2; i + 1 < words.size(); i += 2) {
-    if (capitals(words[i]) == "MATCH") pattern = words[i + 1];
+  for (std::size_t i = 2; i + 1 < args.size(); i += 2) {
+    if (to_upper(args[i]) == "MATCH") pattern = args[i + 1];
   }
   std::vector<Scanned> items;
   // Whoever asks for more has been told all.
-  if (words[1].empty() || words[1] == "0") {
+  if (args[1].empty() || args[1] == "0") {
     for (auto& name : names_like(keys, pattern)) items.push_back({std::move(name)});
   }
-  return scanned(words, 1, items);
+  return scanned(args, 1, items);
 }
 
-Answer keys_count(Workspace& keys, const Words&, const Moment&) {
-  return {static_cast<std::int64_t>(keys.beginning_with({}).size())};
+Reply keys_count(TransactionBuffer& keys, const Arguments&, const Timing&) {
+  return {static_cast<std::int64_t>(keys.keys_with_prefix({}).size())};
 }
 
-Answer time_now(Workspace&, const Words&, const Moment& moment) {
-  return texts({std::to_string(moment.now_ms / 1'000), std::to_string(moment.now_ms % 1'000 * 1'000)});
+Reply time_now(TransactionBuffer&, const Arguments&, const Timing& timing) {
+  return texts({std::to_string(timing.now_ms / 1'000), std::to_string(timing.now_ms % 1'000 * 1'000)});
 }
 
-Answer pong(Workspace&, const Words& words, const Moment&) {
-  return words.size() > 1 ? Answer{words[1]} : Answer{Status{"PONG"}};
+Reply pong(TransactionBuffer&, const Arguments& args, const Timing&) {
+  return args.size() > 1 ? Reply{args[1]} : Reply{Status{"PONG"}};
 }
 
 constexpr Command kKeyspaceCommands[] = {

@@ -7,79 +7,78 @@
 namespace net::redis {
 namespace {
 
-Answer members(const Set& set) {
-  std::vector<Answer> items;
+Reply members(const Set& set) {
+  std::vector<Reply> items;
   for (const auto& member : set) items.push_back({member});
   return {Members{std::move(items)}};
 }
 
-Answer set_change(Workspace& keys, const Words& words, const Moment&) {
-  const auto* set = value_of<Set>(keys, words[1]);
+Reply set_change(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* set = value_of<Set>(keys, args[1]);
   if (!set) return wrong_type();
-  const bool adds = capitals(words[0]) == "SADD";
+  const bool adds = to_upper(args[0]) == "SADD";
   Set changed = *set;
   std::int64_t count = 0;
-  for (std::size_t i = 2; i < words.size(); ++i)
-    count += adds ? std::int64_t{changed.insert(words[i]).second}
-                  : static_cast<std::int64_t>(changed.erase(words[i]));
-  if (count > 0) keys.change(words[1], std::move(changed));
+  for (std::size_t i = 2; i < args.size(); ++i)
+    count += adds ? std::int64_t{changed.insert(args[i]).second}
+                  : static_cast<std::int64_t>(changed.erase(args[i]));
+  if (count > 0) keys.change(args[1], std::move(changed));
   return {count};
 }
 
-Answer set_has(Workspace& keys, const Words& words, const Moment&) {
-  const auto* set = value_of<Set>(keys, words[1]);
-  return set ? Answer{std::int64_t{set->contains(words[2])}} : wrong_type();
+Reply set_has(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* set = value_of<Set>(keys, args[1]);
+  return set ? Reply{std::int64_t{set->contains(args[2])}} : wrong_type();
 }
 
-Answer set_all(Workspace& keys, const Words& words, const Moment&) {
-  const auto* set = value_of<Set>(keys, words[1]);
+Reply set_all(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* set = value_of<Set>(keys, args[1]);
   return set ? members(*set) : wrong_type();
 }
 
-Answer set_size(Workspace& keys, const Words& words, const Moment&) {
-  const auto* set = value_of<Set>(keys, words[1]);
-  return set ? Answer{static_cast<std::int64_t>(set->size())} : wrong_type();
+Reply set_size(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* set = value_of<Set>(keys, args[1]);
+  return set ? Reply{static_cast<std::int64_t>(set->size())} : wrong_type();
 }
 
-Answer set_has_several(Workspace& keys, const Words& words, const Moment&) {
-  const auto* set = value_of<Set>(keys, words[1]);
+Reply set_has_several(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* set = value_of<Set>(keys, args[1]);
   if (!set) return wrong_type();
   Array array;
-  for (std::size_t i = 2; i < words.size(); ++i)
-    array.items.push_back({std::int64_t{set->contains(words[i])}});
+  for (std::size_t i = 2; i < args.size(); ++i) array.items.push_back({std::int64_t{set->contains(args[i])}});
   return {std::move(array)};
 }
 
-Answer set_move(Workspace& keys, const Words& words, const Moment&) {
-  const auto *from = value_of<Set>(keys, words[1]), *to = value_of<Set>(keys, words[2]);
+Reply set_move(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto *from = value_of<Set>(keys, args[1]), *to = value_of<Set>(keys, args[2]);
   if (from && from->empty()) return {std::int64_t{0}};
   if (!from || !to) return wrong_type();
-  if (!from->contains(words[3])) return {std::int64_t{0}};
-  if (words[1] == words[2]) return {std::int64_t{1}};
+  if (!from->contains(args[3])) return {std::int64_t{0}};
+  if (args[1] == args[2]) return {std::int64_t{1}};
   Set less = *from, more = *to;
-  less.erase(words[3]);
-  more.insert(words[3]);
-  keys.change(words[1], std::move(less));
-  keys.change(words[2], std::move(more));
+  less.erase(args[3]);
+  more.insert(args[3]);
+  keys.change(args[1], std::move(less));
+  keys.change(args[2], std::move(more));
   return {std::int64_t{1}};
 }
 
 // SPOP takes them out, SRANDMEMBER doesn't; of a negative count that one may tell a member several times.
-Answer set_choose(Workspace& keys, const Words& words, const Moment& moment) {
-  if (words.size() > 3) return syntax_error();
-  const bool takes = capitals(words[0]) == "SPOP";
-  const auto count = words.size() > 2 ? integer_of(words[2]) : 1;
+Reply set_choose(TransactionBuffer& keys, const Arguments& args, const Timing& timing) {
+  if (args.size() > 3) return syntax_error();
+  const bool takes = to_upper(args[0]) == "SPOP";
+  const auto count = args.size() > 2 ? integer_of(args[2]) : 1;
   if (!count || (takes && *count < 0)) return error("value is out of range, must be positive");
-  const auto* set = value_of<Set>(keys, words[1]);
+  const auto* set = value_of<Set>(keys, args[1]);
   if (!set) return wrong_type();
   std::minstd_rand random(
-      static_cast<std::uint32_t>(moment.now_ms + static_cast<std::int64_t>(keys.changes())));
+      static_cast<std::uint32_t>(timing.now_ms + static_cast<std::int64_t>(keys.changes())));
   std::vector<std::string> all(set->begin(), set->end()), chosen;
   if (*count < 0 && !all.empty()) {
-    AnswerBytes told;
+    ReplySize reply_size;
     for (auto left = *count; left < 0; ++left) {
       chosen.push_back(all[random() % all.size()]);
-      told.add(chosen.back().size() + sizeof(std::string));
+      reply_size.add(chosen.back().size() + sizeof(std::string));
     }
   } else {
     std::ranges::shuffle(all, random);
@@ -89,20 +88,20 @@ Answer set_choose(Workspace& keys, const Words& words, const Moment& moment) {
   if (takes && !chosen.empty()) {
     Set changed = *set;
     for (const auto& member : chosen) changed.erase(member);
-    keys.change(words[1], std::move(changed));
+    keys.change(args[1], std::move(changed));
   }
-  if (words.size() > 2) return texts(chosen);
-  return chosen.empty() ? Answer{Nil{}} : Answer{chosen.front()};
+  if (args.size() > 2) return texts(chosen);
+  return chosen.empty() ? Reply{Nil{}} : Reply{chosen.front()};
 }
 
 // SUNION, SINTER, SDIFF, and the same with STORE behind the name and a key for the result before the others.
-Answer set_combine(Workspace& keys, const Words& words, const Moment&) {
-  const auto name = capitals(words[0]);
+Reply set_combine(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto name = to_upper(args[0]);
   const bool stores = name.ends_with("STORE");
   const std::size_t first = stores ? 2 : 1;
   Set result;
-  for (std::size_t i = first; i < words.size(); ++i) {
-    const auto* set = value_of<Set>(keys, words[i]);
+  for (std::size_t i = first; i < args.size(); ++i) {
+    const auto* set = value_of<Set>(keys, args[i]);
     if (!set) return wrong_type();
     if (i == first || name.starts_with("SUNION")) {
       result.insert(set->begin(), set->end());
@@ -113,17 +112,17 @@ Answer set_combine(Workspace& keys, const Words& words, const Moment&) {
   }
   if (!stores) return members(result);
   const auto size = static_cast<std::int64_t>(result.size());
-  keys.read(words[1]);
-  result.empty() ? keys.erase(words[1]) : keys.set(words[1], std::move(result), {});
+  keys.read(args[1]);
+  result.empty() ? keys.erase(args[1]) : keys.set(args[1], std::move(result), {});
   return {size};
 }
 
-Answer set_scan(Workspace& keys, const Words& words, const Moment&) {
-  const auto* set = value_of<Set>(keys, words[1]);
+Reply set_scan(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* set = value_of<Set>(keys, args[1]);
   if (!set) return wrong_type();
   std::vector<Scanned> items;
   for (const auto& member : *set) items.push_back({member});
-  return scanned(words, 2, items);
+  return scanned(args, 2, items);
 }
 
 constexpr Command kSetCommands[] = {

@@ -8,49 +8,49 @@
 namespace net::redis {
 namespace {
 
-struct Combining {
-  Words keys;
+struct CombineOptions {
+  Arguments keys;
   std::vector<double> weights;
   std::function<double(double, double)> aggregate = std::plus<>();
   bool with_scores = false;
 };
 
 // Infinities of either sign add up to 0, as in Redis.
-double weighed(double score, double weight) {
+double weighted(double score, double weight) {
   const double product = score * weight;
   return std::isnan(product) ? 0 : product;
 }
 
-base::Variant<Combining, Answer> combining_of(const Words& words, int count_at, bool stores) {
-  Combining combining;
-  const auto keys = counted_keys(words, count_at);
-  if (!keys) return error("at least 1 input key is needed for '" + words[0] + "' command");
-  combining.keys = *keys;
-  combining.weights.assign(keys->size(), 1);
-  for (std::size_t i = static_cast<std::size_t>(count_at) + keys->size() + 1; i < words.size(); ++i) {
-    const auto option = capitals(words[i]);
-    if (option == "WEIGHTS" && words.size() - i > keys->size()) {
-      for (auto& weight : combining.weights) {
-        const auto number = number_of(words[++i]);
+base::Variant<CombineOptions, Reply> combine_options(const Arguments& args, int count_at, bool stores) {
+  CombineOptions options;
+  const auto keys = counted_keys(args, count_at);
+  if (!keys) return error("at least 1 input key is needed for '" + args[0] + "' command");
+  options.keys = *keys;
+  options.weights.assign(keys->size(), 1);
+  for (std::size_t i = static_cast<std::size_t>(count_at) + keys->size() + 1; i < args.size(); ++i) {
+    const auto option = to_upper(args[i]);
+    if (option == "WEIGHTS" && args.size() - i > keys->size()) {
+      for (auto& weight : options.weights) {
+        const auto number = number_of(args[++i]);
         if (!number) return error("weight value is not a float");
         weight = *number;
       }
-    } else if (option == "AGGREGATE" && i + 1 < words.size()) {
-      const auto how = capitals(words[++i]);
-      if (how == "MIN") combining.aggregate = [](double a, double b) { return std::min(a, b); };
-      if (how == "MAX") combining.aggregate = [](double a, double b) { return std::max(a, b); };
+    } else if (option == "AGGREGATE" && i + 1 < args.size()) {
+      const auto how = to_upper(args[++i]);
+      if (how == "MIN") options.aggregate = [](double a, double b) { return std::min(a, b); };
+      if (how == "MAX") options.aggregate = [](double a, double b) { return std::max(a, b); };
       if (how != "SUM" && how != "MIN" && how != "MAX") return syntax_error();
     } else if (option == "WITHSCORES" && !stores) {
-      combining.with_scores = true;
+      options.with_scores = true;
     } else {
       return syntax_error();
     }
   }
-  return combining;
+  return options;
 }
 
 // Nothing: the key holds something else.
-std::optional<SortedSet> scores_of(Workspace& keys, const std::string& key) {
+std::optional<SortedSet> scores_of(TransactionBuffer& keys, const std::string& key) {
   const auto& value = keys.read(key).value;
   if (!value) return SortedSet();
   if (const auto* sorted = base::get_if<SortedSet>(&*value)) return *sorted;
@@ -61,21 +61,21 @@ std::optional<SortedSet> scores_of(Workspace& keys, const std::string& key) {
   return scores;
 }
 
-std::optional<SortedSet> combined(Workspace& keys, const Combining& combining, bool is_union) {
+std::optional<SortedSet> combined(TransactionBuffer& keys, const CombineOptions& options, bool is_union) {
   SortedSet result;
-  for (std::size_t i = 0; i < combining.keys.size(); ++i) {
-    const auto scores = scores_of(keys, combining.keys[i]);
+  for (std::size_t i = 0; i < options.keys.size(); ++i) {
+    const auto scores = scores_of(keys, options.keys[i]);
     if (!scores) return std::nullopt;
     if (!is_union && i > 0)
       std::erase_if(result, [&](const auto& one) { return !scores->contains(one.first); });
     for (const auto& [member, score] : *scores) {
-      const double its = weighed(score, combining.weights[i]);
+      const double weighted_score = weighted(score, options.weights[i]);
       const auto at = result.find(member);
       if (at != result.end()) {
-        const double both = combining.aggregate(at->second, its);
+        const double both = options.aggregate(at->second, weighted_score);
         at->second = std::isnan(both) ? 0 : both;
       } else if (is_union || i == 0) {
-        result[member] = its;
+        result[member] = weighted_score;
       }
     }
   }
@@ -83,26 +83,26 @@ std::optional<SortedSet> combined(Workspace& keys, const Combining& combining, b
 }
 
 // ZUNION, ZINTER, and the same with STORE behind the name and a key for the result.
-Answer sorted_combine(Workspace& keys, const Words& words, const Moment&) {
-  const auto name = capitals(words[0]);
+Reply sorted_combine(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto name = to_upper(args[0]);
   const bool stores = name.ends_with("STORE");
-  const auto read = combining_of(words, stores ? 2 : 1, stores);
-  if (const auto* wrong = base::get_if<Answer>(&read)) return *wrong;
-  const auto& combining = base::get<Combining>(read);
-  auto result = combined(keys, combining, name.starts_with("ZUNION"));
+  const auto read = combine_options(args, stores ? 2 : 1, stores);
+  if (const auto* invalid = base::get_if<Reply>(&read)) return *invalid;
+  const auto& options = base::get<CombineOptions>(read);
+  auto result = combined(keys, options, name.starts_with("ZUNION"));
   if (!result) return wrong_type();
-  if (!stores) return members_of(*result, combining.with_scores);
+  if (!stores) return members_of(*result, options.with_scores);
   const auto size = static_cast<std::int64_t>(result->size());
-  keys.read(words[1]);
-  size == 0 ? keys.erase(words[1]) : keys.set(words[1], std::move(*result), {});
+  keys.read(args[1]);
+  size == 0 ? keys.erase(args[1]) : keys.set(args[1], std::move(*result), {});
   return {size};
 }
 
 constexpr Command kCombinationCommands[] = {
-    {.name = "ZUNION", .run = sorted_combine, .words = -3, .first_key = 0, .key_count_at = 1},
-    {.name = "ZINTER", .run = sorted_combine, .words = -3, .first_key = 0, .key_count_at = 1},
-    {.name = "ZUNIONSTORE", .run = sorted_combine, .words = -4, .key_count_at = 2},
-    {.name = "ZINTERSTORE", .run = sorted_combine, .words = -4, .key_count_at = 2},
+    {.name = "ZUNION", .run = sorted_combine, .arity = -3, .first_key = 0, .key_count_at = 1},
+    {.name = "ZINTER", .run = sorted_combine, .arity = -3, .first_key = 0, .key_count_at = 1},
+    {.name = "ZUNIONSTORE", .run = sorted_combine, .arity = -4, .key_count_at = 2},
+    {.name = "ZINTERSTORE", .run = sorted_combine, .arity = -4, .key_count_at = 2},
 };
 
 }  // namespace

@@ -6,231 +6,234 @@
 namespace net::redis {
 namespace {
 
-std::optional<Answer> string_at(Workspace& keys, const std::string& key) {
+std::optional<Reply> string_at(TransactionBuffer& keys, const std::string& key) {
   const auto& value = keys.read(key).value;
-  if (!value) return Answer{Nil{}};
+  if (!value) return Reply{Nil{}};
   const auto* text = base::get_if<std::string>(&*value);
-  return text ? std::optional(Answer{*text}) : std::nullopt;
+  return text ? std::optional(Reply{*text}) : std::nullopt;
 }
 
-Answer text_get(Workspace& keys, const Words& words, const Moment&) {
-  return string_at(keys, words[1]).value_or(wrong_type());
+Reply text_get(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  return string_at(keys, args[1]).value_or(wrong_type());
 }
 
 // EX, PX, EXAT and PXAT with their number, as SET and GETEX take them.
-struct Ending {
+struct Expiry {
   std::optional<lock::Millis> ttl;
-  std::optional<Answer> wrong;
+  std::optional<Reply> invalid;
 };
-Ending ending_of(const std::string& option, const std::string& number, const Moment& moment,
-                 const std::string& command) {
+Expiry parse_expiry(const std::string& option, const std::string& number, const Timing& timing,
+                    const std::string& command) {
   const auto value = integer_of(number);
   if (!value) return {{}, not_an_integer()};
-  constexpr std::int64_t kMost = std::int64_t{1} << 52;
+  constexpr std::int64_t kMillisMax = std::int64_t{1} << 52;
   const bool in_seconds = option == "EX" || option == "EXAT";
   if (*value <= 0) return {{}, error("invalid expire time in '" + command + "' command")};
-  if (*value > kMost / (in_seconds ? 1000 : 1)) return {{}, invalid_expire_time(command, *value, in_seconds)};
+  if (*value > kMillisMax / (in_seconds ? 1000 : 1))
+    return {{}, invalid_expire_time(command, *value, in_seconds)};
   const auto ms = in_seconds ? *value * 1000 : *value;
-  const bool is_moment = option.ends_with("AT");
-  return {lock::Millis(std::max<std::int64_t>(is_moment ? ms - moment.now_ms : ms, 1)), {}};
+  const bool is_absolute = option.ends_with("AT");
+  return {lock::Millis(std::max<std::int64_t>(is_absolute ? ms - timing.now_ms : ms, 1)), {}};
 }
-bool is_ending(const std::string& option) {
+bool is_expiry_option(const std::string& option) {
   return option == "EX" || option == "PX" || option == "EXAT" || option == "PXAT";
 }
 
 struct SetOptions {
-  bool only_new = false, only_there = false, gets = false, keeps = false;
+  bool only_new = false, only_existing = false, gets = false, keeps = false;
   std::optional<lock::Millis> ttl;
-  std::optional<Answer> wrong;
+  std::optional<Reply> invalid;
 };
 
-SetOptions set_options(const Words& words, const Moment& moment) {
+SetOptions set_options(const Arguments& args, const Timing& timing) {
   SetOptions options;
-  std::string ended_by;
-  for (std::size_t i = 3; i < words.size() && !options.wrong; ++i) {
-    const auto option = capitals(words[i]);
+  std::string expiry_option;
+  for (std::size_t i = 3; i < args.size() && !options.invalid; ++i) {
+    const auto option = to_upper(args[i]);
     if (option == "NX") {
       options.only_new = true;
     } else if (option == "XX") {
-      options.only_there = true;
+      options.only_existing = true;
     } else if (option == "GET") {
       options.gets = true;
     } else if (option == "KEEPTTL") {
       options.keeps = true;
-    } else if (is_ending(option) && i + 1 < words.size() && (ended_by.empty() || ended_by == option)) {
-      auto ending = ending_of(option, words[++i], moment, "set");
-      options.ttl = ending.ttl;
-      options.wrong = std::move(ending.wrong);
-      ended_by = option;
+    } else if (is_expiry_option(option) && i + 1 < args.size() &&
+               (expiry_option.empty() || expiry_option == option)) {
+      auto expiry = parse_expiry(option, args[++i], timing, "set");
+      options.ttl = expiry.ttl;
+      options.invalid = std::move(expiry.invalid);
+      expiry_option = option;
     } else {
-      options.wrong = syntax_error();
+      options.invalid = syntax_error();
     }
   }
-  if (!options.wrong && ((options.only_new && options.only_there) || (options.keeps && !ended_by.empty())))
-    options.wrong = syntax_error();
+  if (!options.invalid &&
+      ((options.only_new && options.only_existing) || (options.keeps && !expiry_option.empty())))
+    options.invalid = syntax_error();
   return options;
 }
 
-Answer text_set(Workspace& keys, const Words& words, const Moment& moment) {
-  const auto options = set_options(words, moment);
-  if (options.wrong) return *options.wrong;
-  Answer before{Nil{}};
+Reply text_set(TransactionBuffer& keys, const Arguments& args, const Timing& timing) {
+  const auto options = set_options(args, timing);
+  if (options.invalid) return *options.invalid;
+  Reply before{Nil{}};
   if (options.gets) {
-    const auto text = string_at(keys, words[1]);
+    const auto text = string_at(keys, args[1]);
     if (!text) return wrong_type();
     before = *text;
   }
-  const bool is_there = keys.read(words[1]).value.has_value();
-  if (options.only_new ? is_there : options.only_there && !is_there)
-    return options.gets ? before : Answer{Nil{}};
+  const bool exists = keys.read(args[1]).value.has_value();
+  if (options.only_new ? exists : options.only_existing && !exists)
+    return options.gets ? before : Reply{Nil{}};
   if (options.keeps) {
-    keys.change(words[1], words[2]);
+    keys.change(args[1], args[2]);
   } else {
-    keys.set(words[1], words[2], options.ttl);
+    keys.set(args[1], args[2], options.ttl);
   }
   return options.gets ? before : ok();
 }
 
-Answer text_setnx(Workspace& keys, const Words& words, const Moment&) {
-  if (keys.read(words[1]).value) return {std::int64_t{0}};
-  keys.set(words[1], words[2], {});
+Reply text_setnx(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  if (keys.read(args[1]).value) return {std::int64_t{0}};
+  keys.set(args[1], args[2], {});
   return {std::int64_t{1}};
 }
 
-Answer text_setex(Workspace& keys, const Words& words, const Moment& moment) {
-  const auto name = capitals(words[0]);
-  const auto ending =
-      ending_of(name == "SETEX" ? "EX" : "PX", words[2], moment, name == "SETEX" ? "setex" : "psetex");
-  if (ending.wrong) return *ending.wrong;
-  keys.set(words[1], words[3], ending.ttl);
+Reply text_setex(TransactionBuffer& keys, const Arguments& args, const Timing& timing) {
+  const auto name = to_upper(args[0]);
+  const auto expiry =
+      parse_expiry(name == "SETEX" ? "EX" : "PX", args[2], timing, name == "SETEX" ? "setex" : "psetex");
+  if (expiry.invalid) return *expiry.invalid;
+  keys.set(args[1], args[3], expiry.ttl);
   return ok();
 }
 
-Answer text_getset(Workspace& keys, const Words& words, const Moment&) {
-  const auto before = string_at(keys, words[1]);
+Reply text_getset(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto before = string_at(keys, args[1]);
   if (!before) return wrong_type();
-  keys.set(words[1], words[2], {});
+  keys.set(args[1], args[2], {});
   return *before;
 }
 
-Answer text_getdel(Workspace& keys, const Words& words, const Moment&) {
-  const auto before = string_at(keys, words[1]);
+Reply text_getdel(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto before = string_at(keys, args[1]);
   if (!before) return wrong_type();
-  keys.erase(words[1]);
+  keys.erase(args[1]);
   return *before;
 }
 
-Answer text_getex(Workspace& keys, const Words& words, const Moment& moment) {
-  const auto text = string_at(keys, words[1]);
+Reply text_getex(TransactionBuffer& keys, const Arguments& args, const Timing& timing) {
+  const auto text = string_at(keys, args[1]);
   if (!text) return wrong_type();
-  const auto value = keys.read(words[1]).value;
-  if (words.size() == 2 || !value) return *text;
-  const auto option = capitals(words[2]);
-  if (option == "PERSIST" && words.size() == 3) {
-    keys.set(words[1], *value, {});
-  } else if (is_ending(option) && words.size() == 4) {
-    const auto ending = ending_of(option, words[3], moment, "getex");
-    if (ending.wrong) return *ending.wrong;
-    keys.set(words[1], *value, ending.ttl);
+  const auto value = keys.read(args[1]).value;
+  if (args.size() == 2 || !value) return *text;
+  const auto option = to_upper(args[2]);
+  if (option == "PERSIST" && args.size() == 3) {
+    keys.set(args[1], *value, {});
+  } else if (is_expiry_option(option) && args.size() == 4) {
+    const auto expiry = parse_expiry(option, args[3], timing, "getex");
+    if (expiry.invalid) return *expiry.invalid;
+    keys.set(args[1], *value, expiry.ttl);
   } else {
     return syntax_error();
   }
   return *text;
 }
 
-Answer text_mget(Workspace& keys, const Words& words, const Moment&) {
+Reply text_mget(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   Array array;
-  AnswerBytes told;
-  for (std::size_t i = 1; i < words.size(); ++i) {
-    array.items.push_back(string_at(keys, words[i]).value_or(Answer{Nil{}}));
-    told.add(bytes_in(array.items.back()));
+  ReplySize reply_size;
+  for (std::size_t i = 1; i < args.size(); ++i) {
+    array.items.push_back(string_at(keys, args[i]).value_or(Reply{Nil{}}));
+    reply_size.add(bytes_in(array.items.back()));
   }
   return {std::move(array)};
 }
 
-Answer text_mset(Workspace& keys, const Words& words, const Moment&) {
-  const bool only_new = capitals(words[0]) == "MSETNX";
-  if (words.size() % 2 == 0)
+Reply text_mset(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const bool only_new = to_upper(args[0]) == "MSETNX";
+  if (args.size() % 2 == 0)
     return error(std::string("wrong number of arguments for '") + (only_new ? "msetnx" : "mset") +
                  "' command");
-  bool any_there = false;
-  for (std::size_t i = 1; i < words.size(); i += 2)
-    any_there = keys.read(words[i]).value.has_value() || any_there;
-  if (only_new && any_there) return {std::int64_t{0}};
-  for (std::size_t i = 1; i < words.size(); i += 2) keys.set(words[i], words[i + 1], {});
-  return only_new ? Answer{std::int64_t{1}} : ok();
+  bool any_exists = false;
+  for (std::size_t i = 1; i < args.size(); i += 2)
+    any_exists = keys.read(args[i]).value.has_value() || any_exists;
+  if (only_new && any_exists) return {std::int64_t{0}};
+  for (std::size_t i = 1; i < args.size(); i += 2) keys.set(args[i], args[i + 1], {});
+  return only_new ? Reply{std::int64_t{1}} : ok();
 }
 
-Answer text_append(Workspace& keys, const Words& words, const Moment&) {
-  const auto* text = value_of<std::string>(keys, words[1]);
+Reply text_append(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* text = value_of<std::string>(keys, args[1]);
   if (!text) return wrong_type();
-  const std::string longer = *text + words[2];
-  keys.change(words[1], longer);
+  const std::string longer = *text + args[2];
+  keys.change(args[1], longer);
   return {static_cast<std::int64_t>(longer.size())};
 }
 
-Answer text_length(Workspace& keys, const Words& words, const Moment&) {
-  const auto* text = value_of<std::string>(keys, words[1]);
-  return text ? Answer{static_cast<std::int64_t>(text->size())} : wrong_type();
+Reply text_length(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* text = value_of<std::string>(keys, args[1]);
+  return text ? Reply{static_cast<std::int64_t>(text->size())} : wrong_type();
 }
 
-Answer text_count(Workspace& keys, const Words& words, const Moment&) {
-  const auto name = capitals(words[0]);
-  const bool by_one = words.size() == 2;
-  const auto number = by_one ? 1 : integer_of(words[2]);
+Reply text_increment(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto name = to_upper(args[0]);
+  const bool by_one = args.size() == 2;
+  const auto number = by_one ? 1 : integer_of(args[2]);
   if (!number) return not_an_integer();
   auto by = *number;
   if (name.starts_with("DECR") && __builtin_sub_overflow(std::int64_t{0}, by, &by))
     return error("decrement would overflow");
-  const auto& value = keys.read(words[1]).value;
-  const auto* text = value_of<std::string>(keys, words[1]);
+  const auto& value = keys.read(args[1]).value;
+  const auto* text = value_of<std::string>(keys, args[1]);
   if (!text) return wrong_type();
   const auto before = value ? integer_of(*text) : 0;
   if (!before) return not_an_integer();
   std::int64_t sum = 0;
   if (__builtin_add_overflow(*before, by, &sum)) return error("increment or decrement would overflow");
-  keys.change(words[1], std::to_string(sum));
+  keys.change(args[1], std::to_string(sum));
   return {sum};
 }
 
-Answer text_add_up(Workspace& keys, const Words& words, const Moment&) {
-  const auto& value = keys.read(words[1]).value;
-  const auto* text = value_of<std::string>(keys, words[1]);
+Reply text_increment_float(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto& value = keys.read(args[1]).value;
+  const auto* text = value_of<std::string>(keys, args[1]);
   if (!text) return wrong_type();
-  auto sum = sum_of(value ? *text : "0", words[2]);
+  auto sum = sum_of(value ? *text : "0", args[2]);
   if (!sum) return error("value is not a valid float");
-  keys.change(words[1], *sum);
+  keys.change(args[1], *sum);
   return {std::move(*sum)};
 }
 
-Answer text_range(Workspace& keys, const Words& words, const Moment&) {
-  const auto first = integer_of(words[2]), last = integer_of(words[3]);
+Reply text_range(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto first = integer_of(args[2]), last = integer_of(args[3]);
   if (!first || !last) return not_an_integer();
-  const auto* text = value_of<std::string>(keys, words[1]);
+  const auto* text = value_of<std::string>(keys, args[1]);
   if (!text) return wrong_type();
   const auto size = static_cast<std::int64_t>(text->size());
-  const auto place = [&](std::int64_t index) {
+  const auto resolve_index = [&](std::int64_t index) {
     return std::max<std::int64_t>(index < 0 ? index + size : index, 0);
   };
-  const auto from = place(*first), to = std::min(place(*last), size - 1);
+  const auto from = resolve_index(*first), to = std::min(resolve_index(*last), size - 1);
   if (from > to || (*last < 0 && *last < *first && *first < 0)) return {""};
   return {text->substr(static_cast<std::size_t>(from), static_cast<std::size_t>(to - from + 1))};
 }
 
-Answer text_replace(Workspace& keys, const Words& words, const Moment&) {
-  const auto from = integer_of(words[2]);
+Reply text_replace(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto from = integer_of(args[2]);
   if (!from) return not_an_integer();
   if (*from < 0) return error("offset is out of range");
-  const auto* text = value_of<std::string>(keys, words[1]);
+  const auto* text = value_of<std::string>(keys, args[1]);
   if (!text) return wrong_type();
-  if (words[3].empty()) return {static_cast<std::int64_t>(text->size())};
-  if (*from > std::int64_t{lock::kTransactionBytesMax}) throw LimitExceeded{too_much()};
+  if (args[3].empty()) return {static_cast<std::int64_t>(text->size())};
+  if (*from > std::int64_t{lock::kTransactionBytesMax}) throw LimitExceeded{transaction_too_large()};
   const auto at = static_cast<std::size_t>(*from);
   std::string changed = *text;
-  changed.resize(std::max(changed.size(), at + words[3].size()));
-  changed.replace(at, words[3].size(), words[3]);
+  changed.resize(std::max(changed.size(), at + args[3].size()));
+  changed.replace(at, args[3].size(), args[3]);
   const auto size = static_cast<std::int64_t>(changed.size());
-  keys.change(words[1], std::move(changed));
+  keys.change(args[1], std::move(changed));
   return {size};
 }
 
@@ -248,11 +251,11 @@ constexpr Command kStringCommands[] = {
     {"MSETNX", text_mset, -3, 1, -1, 2},
     {"APPEND", text_append, 3},
     {"STRLEN", text_length, 2},
-    {"INCR", text_count, 2},
-    {"DECR", text_count, 2},
-    {"INCRBY", text_count, 3},
-    {"DECRBY", text_count, 3},
-    {"INCRBYFLOAT", text_add_up, 3},
+    {"INCR", text_increment, 2},
+    {"DECR", text_increment, 2},
+    {"INCRBY", text_increment, 3},
+    {"DECRBY", text_increment, 3},
+    {"INCRBYFLOAT", text_increment_float, 3},
     {"GETRANGE", text_range, 4},
     {"SUBSTR", text_range, 4},
     {"SETRANGE", text_replace, 4},

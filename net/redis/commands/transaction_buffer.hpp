@@ -16,19 +16,19 @@
 namespace net::redis {
 
 // Of the answers that one command, a script or a MULTI gives.
-inline constexpr std::size_t kToldBytesMax = 8u << 20;
+inline constexpr std::size_t kReplyBytesMax = 8u << 20;
 
 // Thrown where a limit of lockd is reached that Redis does not have. It ends the whole command, script or
 // MULTI: the client receives `reply`, and nothing is written. An error that Redis has too is an ordinary
 // Answer.
 struct LimitExceeded {
-  Answer reply;
+  Reply reply;
 };
 
 // The reply to a request that does not fit into one transaction.
-Answer too_much();
+Reply transaction_too_large();
 
-class Workspace {
+class TransactionBuffer {
  public:
   // Thrown by whatever asks for what has not been read: read it, and begin anew.
   struct Missing {
@@ -43,20 +43,21 @@ class Workspace {
     lock::Revision revision = {};
     bool is_assumed = false;  // nobody has read it lately: the transaction shows whether it is so
     bool has_changed = false;
-    bool ends_as_before = true;
+    bool keeps_expiry = true;
   };
 
-  // `beginning`: of the names of all keys here; whoever uses the workspace leaves it out.
-  explicit Workspace(std::string beginning = {}) : beginning_(std::move(beginning)) {}
-  const std::string& beginning() const { return beginning_; }
+  // `database_prefix`: of the names of all keys here; whoever uses the workspace leaves it out.
+  explicit TransactionBuffer(std::string database_prefix = {})
+      : database_prefix_(std::move(database_prefix)) {}
+  const std::string& database_prefix() const { return database_prefix_; }
 
-  void put_in(const std::string& key, const lock::KeyView* view);
+  void load(const std::string& key, const lock::KeyView* view);
   // What keys there are that begin so.
   struct Listing {
     std::vector<std::string> names;  // in order, all that are there
     lock::Revision newest;
   };
-  void put_in(const std::string& prefix, Listing listing) { listings_[prefix] = std::move(listing); }
+  void load(const std::string& prefix, Listing listing) { listings_[prefix] = std::move(listing); }
   // As this client left it, or none where it hopes for none: `left` and `created` are not known.
   void assume(const std::string& key, std::optional<Value> value, lock::Revision revision);
   bool has(const std::string& key) const { return keys_.contains(key); }
@@ -69,9 +70,9 @@ class Workspace {
 
   const Key& read(const std::string& key);
   // In order, as they are to be; without messages and what other databases have.
-  std::vector<std::string> beginning_with(const std::string& prefix) const;
+  std::vector<std::string> keys_with_prefix(const std::string& prefix) const;
   // The same as read(), with how long it has left and since when it is there.
-  const Key& read_whole(const std::string& key);
+  const Key& read_with_metadata(const std::string& key);
   // Ends as before.
   void change(const std::string& key, Value value);
   // Nothing: it stays until it is erased.
@@ -100,7 +101,7 @@ class Workspace {
   // How often anything was to be changed.
   std::uint64_t changes() const { return changes_; }
   // Whether what was found out rests on what nobody has read, or on several reads at different moments.
-  bool has_to_be_confirmed() const;
+  bool needs_validation() const;
   lock::Transaction transaction() const;
   // What a client knows of its keys behind that transaction.
   struct Known {
@@ -118,7 +119,7 @@ class Workspace {
   Key& at(const std::string& key);
   static void check_size(const Value& value);
 
-  std::string beginning_;
+  std::string database_prefix_;
   std::map<std::string, Key> keys_;
   std::map<std::string, Listing> listings_;
   std::map<std::string, lock::Revision> expected_;  // by full names
@@ -128,7 +129,7 @@ class Workspace {
 
 // A message is a key that is gone at once: whoever watches it is told. The key begins with this and the
 // channel, with a slash and a number behind it.
-inline constexpr std::string_view kMessages = "__message__/";
+inline constexpr std::string_view kMessagePrefix = "__message__/";
 // Nothing: the key is no message.
 std::optional<std::string> channel_of(std::string_view key);
 

@@ -19,14 +19,14 @@ namespace {
 
 // What a script is run with; its address stands in the registry.
 struct Run {
-  Workspace* workspace = nullptr;
-  const Moment* moment = nullptr;
-  std::size_t answered = 0;  // values in the answer
-  std::size_t answered_bytes = 0;
+  TransactionBuffer* buffer = nullptr;
+  const Timing* timing = nullptr;
+  std::size_t reply_elements = 0;  // values in the answer
+  std::size_t reply_bytes = 0;
 };
 
-constexpr std::size_t kAnsweredMax = 100'000;
-constexpr int kAnswerDepthMax = 16;
+constexpr std::size_t kReplyElementsMax = 100'000;
+constexpr int kReplyDepthMax = 16;
 // Of one redis.call, whose arguments are copied out of Lua's memory however often they repeat a string.
 constexpr std::size_t kArgumentBytesMax = 8u << 20;
 
@@ -58,9 +58,9 @@ void push_field(lua_State* lua, const char* field, const std::string& text) {
 }
 
 // By the rules of https://redis.io/docs/interact/programmability/lua-api, version 2.
-void push(lua_State* lua, const Answer& answer) {
+void push(lua_State* lua, const Reply& reply) {
   luaL_checkstack(lua, 3, "an answer is nested too deep");
-  const auto push_items = [&](const std::vector<Answer>& items) {
+  const auto push_items = [&](const std::vector<Reply>& items) {
     lua_createtable(lua, static_cast<int>(items.size()), 0);
     for (std::size_t i = 0; i < items.size(); ++i) {
       push(lua, items[i]);
@@ -78,11 +78,11 @@ void push(lua_State* lua, const Answer& answer) {
                   [&](const Map& v) { push_items(v.items); },
                   [&](const Pairs& v) { push_items(v.items); },
                   [&](const Members& v) { push_items(v.items); },
-                  [&](const TokenToCome&) { lua_pushboolean(lua, 0); },
+                  [&](const PendingToken&) { lua_pushboolean(lua, 0); },
                   [&](const Double& v) { push_text(lua, text_of(v.value)); },
                   [&](const Push& v) { push_items(v.items); },
               },
-              answer.value);
+              reply.value);
 }
 
 std::string text_at(lua_State* lua, int at) {
@@ -92,7 +92,7 @@ std::string text_at(lua_State* lua, int at) {
 }
 
 // A number as Redis writes it: a time in microseconds keeps all its digits.
-std::string word_at(lua_State* lua, int at) {
+std::string argument_at(lua_State* lua, int at) {
   if (lua_type(lua, at) != LUA_TNUMBER) return text_at(lua, at);
   char text[32];
   return {text, static_cast<std::size_t>(std::snprintf(text, sizeof text, "%.17g", lua_tonumber(lua, at)))};
@@ -109,33 +109,34 @@ std::optional<std::string> field_at(lua_State* lua, int at, const char* field) {
 
 // Counts `text` as part of the script's reply.
 std::string counted(lua_State* lua, std::string text) {
-  auto& bytes = run_of(lua).answered_bytes;
+  auto& bytes = run_of(lua).reply_bytes;
   bytes += text.size();
-  if (bytes > kToldBytesMax)
-    stop_script(lua, "its reply is too large: the limit is " + std::to_string(kToldBytesMax) + " bytes");
+  if (bytes > kReplyBytesMax)
+    stop_script(lua, "its reply is too large: the limit is " + std::to_string(kReplyBytesMax) + " bytes");
   return text;
 }
 
 // Of what a script returns; `depth`: a table may hold itself.
-Answer answer_at(lua_State* lua, int at, int depth = 0) {
+Reply reply_at(lua_State* lua, int at, int depth = 0) {
   switch (lua_type(lua, at)) {
     case LUA_TSTRING:
       return {counted(lua, text_at(lua, at))};
     case LUA_TNUMBER: {
       const auto number = lua_tonumber(lua, at);
-      constexpr auto kMost = static_cast<lua_Number>(std::int64_t{1} << 62);
-      return {number > -kMost && number < kMost ? static_cast<std::int64_t>(number) : std::int64_t{0}};
+      constexpr auto kMagnitudeMax = static_cast<lua_Number>(std::int64_t{1} << 62);
+      return {number > -kMagnitudeMax && number < kMagnitudeMax ? static_cast<std::int64_t>(number)
+                                                                : std::int64_t{0}};
     }
     case LUA_TBOOLEAN:
-      return lua_toboolean(lua, at) ? Answer{std::int64_t{1}} : Answer{Nil{}};
+      return lua_toboolean(lua, at) ? Reply{std::int64_t{1}} : Reply{Nil{}};
     case LUA_TTABLE:
       break;
     default:
       return {Nil{}};
   }
-  if (depth > kAnswerDepthMax)
+  if (depth > kReplyDepthMax)
     stop_script(lua,
-                "its reply is nested too deep: the limit is " + std::to_string(kAnswerDepthMax) + " levels");
+                "its reply is nested too deep: the limit is " + std::to_string(kReplyDepthMax) + " levels");
   luaL_checkstack(lua, 3, "an answer is nested too deep");
   if (auto text = field_at(lua, at, "err")) return {Failure{counted(lua, *text)}};
   if (auto text = field_at(lua, at, "ok")) return {Status{counted(lua, *text)}};
@@ -143,49 +144,50 @@ Answer answer_at(lua_State* lua, int at, int depth = 0) {
   for (int i = 1;; ++i) {
     lua_rawgeti(lua, at, i);
     const bool is_end = lua_isnil(lua, -1);
-    if (!is_end) array.items.push_back(answer_at(lua, lua_gettop(lua), depth + 1));
-    if (++run_of(lua).answered > kAnsweredMax)
-      stop_script(lua, "its reply is too large: the limit is " + std::to_string(kAnsweredMax) + " elements");
+    if (!is_end) array.items.push_back(reply_at(lua, lua_gettop(lua), depth + 1));
+    if (++run_of(lua).reply_elements > kReplyElementsMax)
+      stop_script(lua,
+                  "its reply is too large: the limit is " + std::to_string(kReplyElementsMax) + " elements");
     lua_pop(lua, 1);
     if (is_end) return {std::move(array)};
   }
 }
 
-Answer carry_out(lua_State* lua, Run& run) {
-  Words words;
+Reply call_command(lua_State* lua, Run& run) {
+  Arguments args;
   std::size_t bytes = 0;
   for (int i = 1; i <= lua_gettop(lua); ++i) {
     if (!lua_isstring(lua, i)) return error("Lua redis lib command arguments must be strings or integers");
-    words.push_back(word_at(lua, i));
-    bytes += words.back().size();
+    args.push_back(argument_at(lua, i));
+    bytes += args.back().size();
     if (bytes > kArgumentBytesMax)
       stop_script(lua,
                   "a command is too large: the limit is " + std::to_string(kArgumentBytesMax) + " bytes");
   }
-  if (words.empty()) return error("Please specify at least one argument for this redis.call()");
-  const auto name = capitals(words.front());
-  const bool publishes = name == "PUBLISH" && words.size() == 3;
+  if (args.empty()) return error("Please specify at least one argument for this redis.call()");
+  const auto name = to_upper(args.front());
+  const bool publishes = name == "PUBLISH" && args.size() == 3;
   const auto* command = find_command(name);
   if (command && command->timeout_at != 0) return error("This Redis command is not allowed from script");
-  if (!command && !publishes) return error("Unknown Redis command called from script: " + words.front());
-  if (auto wrong = publishes ? std::nullopt : misuse(*command, words)) return *wrong;
+  if (!command && !publishes) return error("Unknown Redis command called from script: " + args.front());
+  if (auto invalid = publishes ? std::nullopt : check_arity(*command, args)) return *invalid;
   try {
-    if (publishes) return run.workspace->publish(words[1], words[2]), Answer{std::int64_t{0}};
-    auto answer = command->run(*run.workspace, words, *run.moment);
+    if (publishes) return run.buffer->publish(args[1], args[2]), Reply{std::int64_t{0}};
+    auto reply = command->run(*run.buffer, args, *run.timing);
     // No script can be told what comes of its own writes.
-    if (base::holds_alternative<TokenToCome>(answer.value))
+    if (base::holds_alternative<PendingToken>(reply.value))
       return error("a token is known once the script has ended: ask for LOCKD.TOKEN KEY VALUE then");
-    return answer;
+    return reply;
   } catch (...) {
-    // LimitExceeded or Workspace::Missing, which a pcall would otherwise swallow.
+    // LimitExceeded or TransactionBuffer::Missing, which a pcall would otherwise swallow.
     ScriptBudget::of(lua).stop(std::current_exception());
   }
 }
 
 int call_with(lua_State* lua, bool is_protected) {
-  const auto answer = carry_out(lua, run_of(lua));
-  push(lua, answer);
-  return answer.is_failure() && !is_protected ? lua_error(lua) : 1;
+  const auto reply = call_command(lua, run_of(lua));
+  push(lua, reply);
+  return reply.is_failure() && !is_protected ? lua_error(lua) : 1;
 }
 int call(lua_State* lua) {
   return call_with(lua, false);
@@ -207,10 +209,10 @@ int sha1hex(lua_State* lua) {
   push_text(lua, digest_of_script(text_at(lua, 1)));
   return 1;
 }
-int nothing(lua_State*) {
+int do_nothing(lua_State*) {
   return 0;
 }
-int yes(lua_State* lua) {
+int return_true(lua_State* lua) {
   lua_pushboolean(lua, 1);
   return 1;
 }
@@ -238,7 +240,7 @@ void open_libraries(lua_State* lua) {
     lua_pushnil(lua);
     lua_setglobal(lua, name);
   }
-  bound_libraries(lua);
+  guard_libraries(lua);
   open_cjson(lua);
   open_cmsgpack(lua);
   open_struct(lua);
@@ -249,10 +251,10 @@ void open_libraries(lua_State* lua) {
                                  {"status_reply", status_reply},
                                  {"error_reply", error_reply},
                                  {"sha1hex", sha1hex},
-                                 {"log", nothing},
-                                 {"setresp", nothing},
-                                 {"set_repl", nothing},
-                                 {"replicate_commands", yes},
+                                 {"log", do_nothing},
+                                 {"setresp", do_nothing},
+                                 {"set_repl", do_nothing},
+                                 {"replicate_commands", return_true},
                                  {nullptr, nullptr}};
   luaL_register(lua, "redis", kRedis);
   int level = 0;
@@ -277,11 +279,11 @@ void guard_globals(lua_State* lua) {
   lua_pop(lua, 1);
 }
 
-void set_words(lua_State* lua, const char* name, const Words& words) {
+void set_global_array(lua_State* lua, const char* name, const Arguments& args) {
   lua_pushstring(lua, name);
-  lua_createtable(lua, static_cast<int>(words.size()), 0);
-  for (std::size_t i = 0; i < words.size(); ++i) {
-    push_text(lua, words[i]);
+  lua_createtable(lua, static_cast<int>(args.size()), 0);
+  for (std::size_t i = 0; i < args.size(); ++i) {
+    push_text(lua, args[i]);
     lua_rawseti(lua, -2, static_cast<int>(i + 1));
   }
   lua_rawset(lua, LUA_GLOBALSINDEX);
@@ -309,14 +311,14 @@ struct ScriptEngine::Impl {
 
   // Returns the result of `work`, which uses `lua`, unless the budget stopped it: then throws the reason.
   template <class Work>
-  Answer within_budget(std::chrono::nanoseconds cpu_deadline, const Work& work) {
+  Reply within_budget(std::chrono::nanoseconds cpu_deadline, const Work& work) {
     // Many clients may be idle.
     constexpr std::size_t kKeptBytesMax = 1u << 20;
     begin();
     budget.begin_run(cpu_deadline);
-    Answer answer;
+    Reply reply;
     try {
-      answer = work();
+      reply = work();
       lua_settop(lua, 0);
     } catch (const Panic&) {
       // The budget refused an allocation outside a protected call.
@@ -325,7 +327,7 @@ struct ScriptEngine::Impl {
     const auto stop_reason = budget.end_run();
     if (budget.bytes_used() > kKeptBytesMax) end();
     if (stop_reason) std::rethrow_exception(stop_reason);
-    return answer;
+    return reply;
   }
 
   void end() {
@@ -351,7 +353,7 @@ struct ScriptEngine::Impl {
     return true;
   }
 
-  Answer compile_error() const { return error("Error compiling script (new function): " + text_at(lua, -1)); }
+  Reply compile_error() const { return error("Error compiling script (new function): " + text_at(lua, -1)); }
 
   void begin() {
     if (lua) return;
@@ -371,51 +373,51 @@ ScriptEngine::~ScriptEngine() = default;
 namespace {
 
 // Everything that may raise an error of Lua, called so that it is caught.
-struct Asked {
-  const Words& keys;
-  const Words& arguments;
+struct ScriptCall {
+  const Arguments& keys;
+  const Arguments& arguments;
   Run& run;
-  Answer answer = {};
+  Reply reply = {};
 };
 
 int run_loaded(lua_State* lua) {
-  auto& asked = *static_cast<Asked*>(lua_touserdata(lua, 2));
+  auto& script_call = *static_cast<ScriptCall*>(lua_touserdata(lua, 2));
   lua_pushlightuserdata(lua, &run_key);
-  lua_pushlightuserdata(lua, &asked.run);
+  lua_pushlightuserdata(lua, &script_call.run);
   lua_rawset(lua, LUA_REGISTRYINDEX);
   // As in Redis the same script makes the same choices: it may have to be run again.
   std::srand(0);
-  set_words(lua, "KEYS", asked.keys);
-  set_words(lua, "ARGV", asked.arguments);
+  set_global_array(lua, "KEYS", script_call.keys);
+  set_global_array(lua, "ARGV", script_call.arguments);
   lua_pushvalue(lua, 1);
   lua_call(lua, 0, 1);
-  asked.answer = answer_at(lua, lua_gettop(lua));
+  script_call.reply = reply_at(lua, lua_gettop(lua));
   return 0;
 }
 
 }  // namespace
 
-Answer ScriptEngine::run(const std::string& source, const Words& keys, const Words& arguments,
-                         Workspace& workspace, const Moment& moment) {
-  return impl_->within_budget(moment.cpu_deadline, [&]() -> Answer {
+Reply ScriptEngine::run(const std::string& source, const Arguments& keys, const Arguments& arguments,
+                        TransactionBuffer& buffer, const Timing& timing) {
+  return impl_->within_budget(timing.cpu_deadline, [&]() -> Reply {
     lua_State* lua = impl_->lua;
-    Run run{&workspace, &moment};
-    Asked asked{keys, arguments, run};
+    Run run{&buffer, &timing};
+    ScriptCall script_call{keys, arguments, run};
     lua_pushcfunction(lua, run_loaded);
     if (!impl_->load(source)) return impl_->compile_error();
-    lua_pushlightuserdata(lua, &asked);
-    if (lua_pcall(lua, 2, 0, 0) == 0) return std::move(asked.answer);
+    lua_pushlightuserdata(lua, &script_call);
+    if (lua_pcall(lua, 2, 0, 0) == 0) return std::move(script_call.reply);
     // redis.call raises what the command said; anything else is a text.
-    const auto told = lua_istable(lua, -1) ? field_at(lua, lua_gettop(lua), "err") : std::nullopt;
-    return told ? Answer{Failure{*told}} : error("Error running script: " + text_at(lua, -1));
+    const auto message = lua_istable(lua, -1) ? field_at(lua, lua_gettop(lua), "err") : std::nullopt;
+    return message ? Reply{Failure{*message}} : error("Error running script: " + text_at(lua, -1));
   });
 }
 
-std::optional<Answer> ScriptEngine::check(const std::string& source) {
+std::optional<Reply> ScriptEngine::check(const std::string& source) {
   try {
-    const auto answer = impl_->within_budget(
+    const auto reply = impl_->within_budget(
         std::chrono::nanoseconds::max(), [&] { return impl_->load(source) ? ok() : impl_->compile_error(); });
-    return answer.is_failure() ? std::optional(answer) : std::nullopt;
+    return reply.is_failure() ? std::optional(reply) : std::nullopt;
   } catch (const LimitExceeded& exceeded) {
     return exceeded.reply;
   }

@@ -20,13 +20,13 @@ class ScriptEngine {
   ScriptEngine(const ScriptEngine&) = delete;
   ScriptEngine& operator=(const ScriptEngine&) = delete;
 
-  // Throws Workspace::Missing if the script needs a key that has not been read, and LimitExceeded if lockd
-  // stops it. The caller then discards the changes in `workspace`. They stay after an error of the script
+  // Throws TransactionBuffer::Missing if the script needs a key that has not been read, and LimitExceeded if
+  // lockd stops it. The caller then discards the changes in `buffer`. They stay after an error of the script
   // itself.
-  Answer run(const std::string& source, const Words& keys, const Words& arguments, Workspace& workspace,
-             const Moment& moment);
+  Reply run(const std::string& source, const Arguments& keys, const Arguments& arguments,
+            TransactionBuffer& buffer, const Timing& timing);
   // What is wrong with it; nothing: it could be run.
-  std::optional<Answer> check(const std::string& source);
+  std::optional<Reply> check(const std::string& source);
 
  private:
   struct Impl;

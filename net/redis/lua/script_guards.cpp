@@ -41,7 +41,7 @@ MatchCost match_cost(std::string_view pattern, double positions) {
 }
 
 // Nothing interrupts a match, so its worst case is estimated first. Upvalue 2 is the name of the function.
-int match_in_bounds(lua_State* lua) {
+int guarded_match(lua_State* lua) {
   // A match recurses once for each item of the pattern.
   constexpr std::size_t kPatternBytesMax = 200;
   constexpr double kPathsMax = 2e7, kStepsMax = 4e8, kCopiesMax = 1e8;
@@ -68,7 +68,7 @@ int match_in_bounds(lua_State* lua) {
 }
 
 // Lua 5.1.5 computes the number of results in a way that its compiler may take for one that never overflows.
-int unpack_in_bounds(lua_State* lua) {
+int guarded_unpack(lua_State* lua) {
   luaL_checktype(lua, 1, LUA_TTABLE);
   const double first = luaL_optnumber(lua, 2, 1);
   const double last =
@@ -84,7 +84,7 @@ int unpack_in_bounds(lua_State* lua) {
 
 // table.insert and table.remove with a position shift all elements after it. The length of a sparse table can
 // be far larger than the number of its elements.
-int shift_in_bounds(lua_State* lua, bool has_position) {
+int guarded_shift(lua_State* lua, bool has_position) {
   constexpr std::int64_t kShiftedMax = 1 << 20;
   luaL_checktype(lua, 1, LUA_TTABLE);
   if (has_position && static_cast<std::int64_t>(lua_objlen(lua, 1)) - luaL_checkint(lua, 2) > kShiftedMax)
@@ -92,12 +92,12 @@ int shift_in_bounds(lua_State* lua, bool has_position) {
   return call_original(lua);
 }
 
-int insert_in_bounds(lua_State* lua) {
-  return shift_in_bounds(lua, lua_gettop(lua) == 3);
+int guarded_insert(lua_State* lua) {
+  return guarded_shift(lua, lua_gettop(lua) == 3);
 }
 
-int remove_in_bounds(lua_State* lua) {
-  return shift_in_bounds(lua, !lua_isnoneornil(lua, 2));
+int guarded_remove(lua_State* lua) {
+  return guarded_shift(lua, !lua_isnoneornil(lua, 2));
 }
 
 int is_less(lua_State* lua) {
@@ -106,7 +106,7 @@ int is_less(lua_State* lua) {
 }
 
 // Sorting is quadratic at worst. Calls of a comparison function give the budget the chance to stop it.
-int sort_in_bounds(lua_State* lua) {
+int guarded_sort(lua_State* lua) {
   luaL_checktype(lua, 1, LUA_TTABLE);
   if (lua_isnoneornil(lua, 2)) {
     lua_settop(lua, 1);
@@ -115,7 +115,7 @@ int sort_in_bounds(lua_State* lua) {
   return call_original(lua);
 }
 
-int repeat_in_bounds(lua_State* lua) {
+int guarded_repeat(lua_State* lua) {
   // Of an empty text Lua counts all the same.
   if (bytes_at(lua, 1).empty()) return lua_pushliteral(lua, ""), 1;
   return call_original(lua);
@@ -131,19 +131,19 @@ void wrap_function(lua_State* lua, const char* name, lua_CFunction wrapper) {
 
 }  // namespace
 
-void bound_libraries(lua_State* lua) {
+void guard_libraries(lua_State* lua) {
   lua_getglobal(lua, "string");
   for (const char* name : {"find", "match", "gmatch", "gfind", "gsub"})
-    wrap_function(lua, name, match_in_bounds);
-  wrap_function(lua, "rep", repeat_in_bounds);
+    wrap_function(lua, name, guarded_match);
+  wrap_function(lua, "rep", guarded_repeat);
   lua_pushnil(lua);
   lua_setfield(lua, -2, "dump");
   lua_getglobal(lua, "table");
-  wrap_function(lua, "insert", insert_in_bounds);
-  wrap_function(lua, "remove", remove_in_bounds);
-  wrap_function(lua, "sort", sort_in_bounds);
+  wrap_function(lua, "insert", guarded_insert);
+  wrap_function(lua, "remove", guarded_remove);
+  wrap_function(lua, "sort", guarded_sort);
   lua_pop(lua, 2);
-  lua_pushcfunction(lua, unpack_in_bounds);
+  lua_pushcfunction(lua, guarded_unpack);
   lua_setglobal(lua, "unpack");
 }
 

@@ -55,7 +55,7 @@ void write_table(lua_State* lua, std::string& out, int depth) {
   if (depth > kNestedMax) luaL_error(lua, "Cannot serialise, excessive depth (%d)", depth);
   luaL_checkstack(lua, 4, "a table is nested too deep");
   const auto keys = keys_of_table(lua);
-  if (keys.are_places && keys.count > 0) {
+  if (keys.are_indexes && keys.count > 0) {
     constexpr int kSparse = 10;
     if (keys.greatest > kSparse && keys.greatest > 2 * keys.count)
       luaL_error(lua, "Cannot serialise table: excessively sparse array");

@@ -11,6 +11,6 @@ void open_cmsgpack(lua_State* lua);
 void open_struct(lua_State* lua);
 void open_bit(lua_State* lua);
 // To be called once `string` and `table` are there.
-void bound_libraries(lua_State* lua);
+void guard_libraries(lua_State* lua);
 
 }  // namespace net::redis

@@ -36,8 +36,8 @@ void pack_integer(std::string& out, std::int64_t number) {
 }
 
 void pack_number(std::string& out, double number) {
-  constexpr double kMost = 9'223'372'036'854'775'808.0;
-  if (std::floor(number) == number && number >= -kMost && number < kMost)
+  constexpr double kMagnitudeMax = 9'223'372'036'854'775'808.0;
+  if (std::floor(number) == number && number >= -kMagnitudeMax && number < kMagnitudeMax)
     return pack_integer(out, static_cast<std::int64_t>(number));
   if (static_cast<double>(static_cast<float>(number)) == number) {
     out += '\xCA';
@@ -53,7 +53,7 @@ void pack_table(lua_State* lua, std::string& out, int depth) {
   luaL_checkstack(lua, 4, "a table is nested too deep");
   const auto keys = keys_of_table(lua);
   const auto count = static_cast<std::size_t>(keys.count);
-  const bool is_list = keys.are_places && keys.greatest == keys.count;
+  const bool is_list = keys.are_indexes && keys.greatest == keys.count;
   if (count < 16) {
     out += static_cast<char>((is_list ? 0x90 : 0x80) + keys.count);
   } else {

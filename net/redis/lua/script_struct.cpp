@@ -119,8 +119,8 @@ void append_text(lua_State* lua, std::string& out, const Format::Item& item, int
 }
 
 std::uint64_t integer_bits(double number) {
-  constexpr double kMost = 18'446'744'073'709'551'616.0;
-  if (!(number > -kMost / 2 && number < kMost)) return std::uint64_t{1} << 63;
+  constexpr double kMagnitudeMax = 18'446'744'073'709'551'616.0;
+  if (!(number > -kMagnitudeMax / 2 && number < kMagnitudeMax)) return std::uint64_t{1} << 63;
   return number < 0 ? static_cast<std::uint64_t>(static_cast<std::int64_t>(number))
                     : static_cast<std::uint64_t>(number);
 }
@@ -157,7 +157,7 @@ double number_from(const Format::Item& item, std::uint64_t bits) {
 }
 
 // The number before tells how long it is, and is no result.
-std::size_t size_told_before(lua_State* lua, int results) {
+std::size_t pop_previous_size(lua_State* lua, int results) {
   if (results == 0 || lua_type(lua, -1) != LUA_TNUMBER) luaL_error(lua, "format `c0' needs a previous size");
   const double size = lua_tonumber(lua, -1);
   if (!(size >= 0 && size <= INT_MAX)) luaL_error(lua, "data string too short");
@@ -174,7 +174,7 @@ int struct_unpack(lua_State* lua) {
   lua_settop(lua, 2);
   while (auto item = format.next(at)) {
     luaL_checkstack(lua, 2, "too many results");
-    if (item->option == 'c' && item->size == 0) item->size = size_told_before(lua, lua_gettop(lua) - 2);
+    if (item->option == 'c' && item->size == 0) item->size = pop_previous_size(lua, lua_gettop(lua) - 2);
     at += item->padding;
     if (at > data.size() || item->size > data.size() - at) luaL_error(lua, "data string too short");
     auto bytes = data.substr(at, item->size);

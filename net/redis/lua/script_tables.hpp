@@ -30,7 +30,7 @@ inline std::string_view bytes_at(lua_State* lua, int at) {
 // What a table's keys make it: a list where all are whole numbers from 1 on, with `greatest` the last of
 // them.
 struct Keys {
-  bool are_places = true;
+  bool are_indexes = true;
   int greatest = 0;
   int count = 0;
 };
@@ -43,10 +43,10 @@ inline Keys keys_of_table(lua_State* lua) {
   while (lua_next(lua, -2) != 0) {
     lua_pop(lua, 1);
     ++keys.count;
-    constexpr double kPlacesMax = 1e7;
+    constexpr double kIndexMax = 1e7;
     const double number = lua_type(lua, -1) == LUA_TNUMBER ? lua_tonumber(lua, -1) : 0;
-    if (number < 1 || number > kPlacesMax || std::floor(number) != number) {
-      keys.are_places = false;
+    if (number < 1 || number > kIndexMax || std::floor(number) != number) {
+      keys.are_indexes = false;
     } else if (static_cast<int>(number) > keys.greatest) {
       keys.greatest = static_cast<int>(number);
     }

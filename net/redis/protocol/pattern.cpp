@@ -30,13 +30,13 @@ bool is_in_set(std::string_view& pattern, char c) {
 
 // By what comes behind the last `*`: no pattern takes longer than its length times the text's.
 bool matches(std::string_view pattern, std::string_view text) {
-  std::string_view pattern_behind, text_behind;
+  std::string_view pattern_after_star, text_after_star;
   bool has_star = false;
   while (!text.empty() || !pattern.empty()) {
     if (pattern.starts_with('*')) {
       pattern.remove_prefix(1);
-      pattern_behind = pattern;
-      text_behind = text;
+      pattern_after_star = pattern;
+      text_after_star = text;
       has_star = true;
       continue;
     }
@@ -55,15 +55,15 @@ bool matches(std::string_view pattern, std::string_view text) {
       text.remove_prefix(1);
       continue;
     }
-    if (!has_star || text_behind.empty()) return false;
-    text_behind.remove_prefix(1);
-    text = text_behind;
-    pattern = pattern_behind;
+    if (!has_star || text_after_star.empty()) return false;
+    text_after_star.remove_prefix(1);
+    text = text_after_star;
+    pattern = pattern_after_star;
   }
   return true;
 }
 
-std::string_view fixed_part(std::string_view pattern) {
+std::string_view literal_prefix(std::string_view pattern) {
   return pattern.substr(0, pattern.find_first_of("*?[\\"));
 }
 

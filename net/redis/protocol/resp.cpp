@@ -19,21 +19,20 @@ void line_of(char kind, std::string_view text, std::string& out) {
   out += "\r\n";
 }
 
-void items_of(char kind, const std::vector<Answer>& items, std::size_t count, int protocol,
-              std::string& out) {
+void items_of(char kind, const std::vector<Reply>& items, std::size_t count, int protocol, std::string& out) {
   line_of(kind, std::to_string(count), out);
   for (const auto& item : items) write(item, protocol, out);
 }
 
 // Words of a typed line; "…" with \n, \r, \t, \\ and \", '…' as it is.
-std::optional<Words> split(std::string_view text) {
-  Words words;
+std::optional<Arguments> split(std::string_view text) {
+  Arguments args;
   for (std::size_t i = 0; i < text.size();) {
     if (text[i] == ' ' || text[i] == '\t') {
       ++i;
       continue;
     }
-    std::string word;
+    std::string argument;
     const char quote = text[i] == '"' || text[i] == '\'' ? text[i++] : '\0';
     for (;; ++i) {
       if (i == text.size()) {
@@ -43,15 +42,15 @@ std::optional<Words> split(std::string_view text) {
       if (quote == '\0' ? text[i] == ' ' || text[i] == '\t' : text[i] == quote) break;
       if (quote == '"' && text[i] == '\\' && i + 1 < text.size()) {
         const char c = text[++i];
-        word += c == 'n' ? '\n' : c == 'r' ? '\r' : c == 't' ? '\t' : c;
+        argument += c == 'n' ? '\n' : c == 'r' ? '\r' : c == 't' ? '\t' : c;
       } else {
-        word += text[i];
+        argument += text[i];
       }
     }
     if (quote != '\0') ++i;
-    words.push_back(std::move(word));
+    args.push_back(std::move(argument));
   }
-  return words;
+  return args;
 }
 
 CommandReader::Malformed too_long(std::size_t bytes_max) {
@@ -70,8 +69,8 @@ std::optional<double> number_of(std::string_view text) {
   if (text.starts_with('+') && !text.starts_with("+-")) text.remove_prefix(1);
   double value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  const bool is_one = error == std::errc() && end == text.data() + text.size() && !std::isnan(value);
-  return is_one ? std::optional(value) : std::nullopt;
+  const bool is_number = error == std::errc() && end == text.data() + text.size() && !std::isnan(value);
+  return is_number ? std::optional(value) : std::nullopt;
 }
 
 std::string text_of(double number) {
@@ -82,22 +81,22 @@ std::string text_of(double number) {
   return {text, std::to_chars(std::begin(text), std::end(text), number).ptr};
 }
 
-Answer ok() {
+Reply ok() {
   return {Status{"OK"}};
 }
 
-Answer error(const std::string& what) {
+Reply error(const std::string& what) {
   return {Failure{"ERR " + redact(what)}};
 }
 
-Answer texts(const std::vector<std::string>& items) {
+Reply texts(const std::vector<std::string>& items) {
   Array array;
   for (const auto& item : items) array.items.push_back({item});
   return {std::move(array)};
 }
 
-std::size_t bytes_in(const Answer& answer) {
-  const auto all = [](const std::vector<Answer>& items) {
+std::size_t bytes_in(const Reply& reply) {
+  const auto all = [](const std::vector<Reply>& items) {
     std::size_t bytes = 0;
     for (const auto& item : items) bytes += bytes_in(item);
     return bytes;
@@ -111,10 +110,10 @@ std::size_t bytes_in(const Answer& answer) {
                          [&](const Push& v) { return all(v.items); },
                          [](const auto&) { return std::size_t{8}; },
                      },
-                     answer.value);
+                     reply.value);
 }
 
-void write(const Answer& answer, int protocol, std::string& out) {
+void write(const Reply& reply, int protocol, std::string& out) {
   base::visit(
       base::Overload{
           [&](const Nil&) { out += protocol == 3 ? "_\r\n" : "$-1\r\n"; },
@@ -146,10 +145,10 @@ void write(const Answer& answer, int protocol, std::string& out) {
           [&](const Double& v) {
             protocol == 3 ? line_of(',', text_of(v.value), out) : write({text_of(v.value)}, protocol, out);
           },
-          [&](const TokenToCome&) { out += protocol == 3 ? "_\r\n" : "$-1\r\n"; },
+          [&](const PendingToken&) { out += protocol == 3 ? "_\r\n" : "$-1\r\n"; },
           [&](const Push& v) { items_of(protocol == 3 ? '>' : '*', v.items, v.items.size(), protocol, out); },
       },
-      answer.value);
+      reply.value);
 }
 
 void CommandReader::feed(std::string_view bytes) {
@@ -175,10 +174,10 @@ CommandReader::Next CommandReader::incomplete() const {
   return Incomplete{};
 }
 
-CommandReader::Next CommandReader::complete(Words words) {
+CommandReader::Next CommandReader::complete(Arguments args) {
   if (parsed_ - taken_ > bytes_max_) return too_long(bytes_max_);
   taken_ = parsed_;
-  return words;
+  return args;
 }
 
 std::optional<CommandReader::Next> CommandReader::take_argument() {
@@ -195,32 +194,32 @@ std::optional<CommandReader::Next> CommandReader::take_argument() {
     argument_bytes_ = static_cast<std::size_t>(*size);
   }
   if (input_.size() < parsed_ + *argument_bytes_ + 2) return incomplete();
-  words_.emplace_back(input_, parsed_, *argument_bytes_);
+  arguments_.emplace_back(input_, parsed_, *argument_bytes_);
   parsed_ += *argument_bytes_ + 2;
   argument_bytes_.reset();
   return std::nullopt;
 }
 
 CommandReader::Next CommandReader::next() {
-  if (words_missing_ == 0) {
+  if (arguments_missing_ == 0) {
     const auto line = take_line();
     if (!line) return incomplete();
     if (!line->starts_with('*')) {
-      auto words = split(*line);
-      if (!words) return Malformed{"Protocol error: unbalanced quotes in request"};
-      return complete(std::move(*words));
+      auto args = split(*line);
+      if (!args) return Malformed{"Protocol error: unbalanced quotes in request"};
+      return complete(std::move(*args));
     }
     const auto count = integer_of(line->substr(1));
-    if (!count || *count > static_cast<std::int64_t>(kWordsMax)) {
+    if (!count || *count > static_cast<std::int64_t>(kArgumentsMax)) {
       return Malformed{"Protocol error: invalid multibulk length: a command has at most " +
-                       std::to_string(kWordsMax) + " arguments"};
+                       std::to_string(kArgumentsMax) + " arguments"};
     }
-    words_missing_ = static_cast<std::size_t>(std::max<std::int64_t>(*count, 0));
+    arguments_missing_ = static_cast<std::size_t>(std::max<std::int64_t>(*count, 0));
   }
-  for (; words_missing_ > 0; --words_missing_) {
+  for (; arguments_missing_ > 0; --arguments_missing_) {
     if (auto result = take_argument()) return std::move(*result);
   }
-  return complete(std::exchange(words_, {}));
+  return complete(std::exchange(arguments_, {}));
 }
 
 }  // namespace net::redis

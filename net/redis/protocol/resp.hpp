@@ -11,7 +11,7 @@
 
 namespace net::redis {
 
-struct Answer;
+struct Reply;
 
 struct Nil {
   bool operator==(const Nil&) const = default;
@@ -28,17 +28,17 @@ struct Failure {
   bool operator==(const Failure&) const = default;
 };
 struct Array {
-  std::vector<Answer> items;
+  std::vector<Reply> items;
   bool operator==(const Array& other) const;
 };
 // Keys and values by turns; to who speaks version 2 a list.
 struct Map {
-  std::vector<Answer> items;
+  std::vector<Reply> items;
   bool operator==(const Map& other) const;
 };
 // The same, to who speaks version 3 as a list of pairs.
 struct Pairs {
-  std::vector<Answer> items;
+  std::vector<Reply> items;
   bool operator==(const Pairs& other) const;
 };
 // To who speaks version 2 a text.
@@ -48,24 +48,24 @@ struct Double {
 };
 // Of a set; to who speaks version 2 a list.
 struct Members {
-  std::vector<Answer> items;
+  std::vector<Reply> items;
   bool operator==(const Members& other) const;
 };
 // Of a key that the same transaction makes, its token: known once that has happened.
-struct TokenToCome {
+struct PendingToken {
   std::string key;
-  bool operator==(const TokenToCome&) const = default;
+  bool operator==(const PendingToken&) const = default;
 };
 // Told without having been asked.
 struct Push {
-  std::vector<Answer> items;
+  std::vector<Reply> items;
   bool operator==(const Push& other) const;
 };
-struct Answer {
+struct Reply {
   base::Variant<Nil, NilArray, Status, Failure, std::int64_t, std::string, Array, Map, Pairs, Members, Double,
-                TokenToCome, Push>
+                PendingToken, Push>
       value = Nil{};
-  bool operator==(const Answer& other) const { return value == other.value; }
+  bool operator==(const Reply& other) const { return value == other.value; }
 
   bool is_failure() const { return base::holds_alternative<Failure>(value); }
 };
@@ -86,9 +86,9 @@ inline bool Push::operator==(const Push& other) const {
   return items == other.items;
 }
 
-Answer ok();
-Answer error(const std::string& what);  // ERR what
-Answer texts(const std::vector<std::string>& items);
+Reply ok();
+Reply error(const std::string& what);  // ERR what
+Reply texts(const std::vector<std::string>& items);
 
 // Nothing: it is no whole number of 64 bits in decimal digits, with nothing around it.
 std::optional<std::int64_t> integer_of(std::string_view text);
@@ -98,10 +98,10 @@ std::optional<double> number_of(std::string_view text);
 std::string text_of(double number);
 
 // Of the texts in it.
-std::size_t bytes_in(const Answer& answer);
-void write(const Answer& answer, int protocol, std::string& out);
+std::size_t bytes_in(const Reply& reply);
+void write(const Reply& reply, int protocol, std::string& out);
 
-using Words = std::vector<std::string>;
+using Arguments = std::vector<std::string>;
 
 // Finds commands in what arrives: arrays of texts, or lines as people type them. Arrays do not nest.
 class CommandReader {
@@ -115,19 +115,19 @@ class CommandReader {
 
   void feed(std::string_view bytes);
   // After Malformed nothing more can be read. An empty line is a command without words.
-  base::Variant<Words, Incomplete, Malformed> next();
+  base::Variant<Arguments, Incomplete, Malformed> next();
   std::size_t unread() const { return input_.size() - taken_; }
 
  private:
-  using Next = base::Variant<Words, Incomplete, Malformed>;
+  using Next = base::Variant<Arguments, Incomplete, Malformed>;
 
   // Consumes a line and returns it without its end. Returns nullopt if the end has not arrived.
   std::optional<std::string_view> take_line();
-  // Reads the next argument into `words_`. Returns nullopt if it did, and otherwise the result of next().
+  // Reads the next argument into `arguments_`. Returns nullopt if it did, and otherwise the result of next().
   std::optional<Next> take_argument();
   // Both refuse a command that is over the limit, so the result does not depend on how the bytes arrive.
   Next incomplete() const;
-  Next complete(Words words);
+  Next complete(Arguments args);
 
   // The reader keeps its place in an incomplete command, so that it looks at each byte once.
   std::size_t bytes_max_;
@@ -135,8 +135,8 @@ class CommandReader {
   std::size_t taken_ = 0;     // bytes of input_ that belong to commands already returned
   std::size_t parsed_ = 0;    // bytes of input_ that are consumed
   std::size_t searched_ = 0;  // bytes after those that are known to hold no line end
-  Words words_;
-  std::size_t words_missing_ = 0;
+  Arguments arguments_;
+  std::size_t arguments_missing_ = 0;
   std::optional<std::size_t> argument_bytes_;  // of the next argument, once its length has arrived
 };
 

@@ -102,7 +102,7 @@ struct Pair {
     boost::asio::local::stream_protocol::socket own(io);
     boost::asio::local::connect_pair(own, other);
     connection = std::make_shared<net::http::Connection>(net::Socket(std::move(own)), net::Plain{}, limits);
-    connection->start({.request = [this](const net::http::Request&) { connection->answer({.body = "x"}); },
+    connection->start({.request = [this](const net::http::Request&) { connection->respond({.body = "x"}); },
                        .closed = [this](const std::string& what) { why = what; }});
   }
   ~Pair() { connection->abandon(); }
@@ -110,20 +110,20 @@ struct Pair {
 };
 
 TEST(HttpPatience, EndsWithoutARequest) {
-  Pair pair({.handshake_within = 5ms});
+  Pair pair({.handshake_timeout = 5ms});
   pair.io.run();
   EXPECT_EQ(pair.why, "no request in time");
 }
 
 TEST(HttpPatience, EndsWithHalfARequest) {
-  Pair pair({.request_within = 5ms});
+  Pair pair({.request_timeout = 5ms});
   pair.send("GET / HTTP/1.1\r\n");
   pair.io.run();
   EXPECT_EQ(pair.why, "its request didn't arrive in time");
 }
 
 TEST(HttpPatience, EndsWithAConnectionThatIsIdle) {
-  Pair pair({.idle_within = 5ms});
+  Pair pair({.idle_timeout = 5ms});
   pair.send("GET / HTTP/1.1\r\n\r\n");
   pair.io.run();
   EXPECT_EQ(pair.why, "idle");

@@ -9,48 +9,48 @@
 namespace net::redis {
 namespace {
 
-const Moment kMoment{1'000'000};
+const Timing kTiming{1'000'000};
 
 // Reads what is missing, as an Execution does, and writes what has changed.
 class Keys {
  public:
-  Answer operator()(const Words& words) {
-    const auto* command = find_command(capitals(words.front()));
-    if (!command) return unknown_command(words);
-    if (auto mistake = misuse(*command, words)) return *mistake;
-    return run([&](Workspace& workspace) { return command->run(workspace, words, kMoment); });
+  Reply operator()(const Arguments& args) {
+    const auto* command = find_command(to_upper(args.front()));
+    if (!command) return unknown_command(args);
+    if (auto invalid = check_arity(*command, args)) return *invalid;
+    return run([&](TransactionBuffer& buffer) { return command->run(buffer, args, kTiming); });
   }
-  Answer eval(const std::string& source, const Words& keys = {}, const Words& arguments = {}) {
+  Reply eval(const std::string& source, const Arguments& keys = {}, const Arguments& arguments = {}) {
     return run(
-        [&](Workspace& workspace) { return engine_.run(source, keys, arguments, workspace, kMoment); });
+        [&](TransactionBuffer& buffer) { return engine_.run(source, keys, arguments, buffer, kTiming); });
   }
   std::map<std::string, lock::KeyView> all;
 
  private:
   template <class Run>
-  Answer run(const Run& act) {
-    Workspace workspace;
+  Reply run(const Run& act) {
+    TransactionBuffer buffer;
     for (;;) {
-      const auto before = workspace.saved();
+      const auto before = buffer.saved();
       try {
-        auto answer = act(workspace);
-        write(workspace.transaction());
-        return answer;
+        auto reply = act(buffer);
+        write(buffer.transaction());
+        return reply;
       } catch (const LimitExceeded& exceeded) {
         return exceeded.reply;
-      } catch (const Workspace::Missing& missing) {
-        workspace.restore(before);
+      } catch (const TransactionBuffer::Missing& missing) {
+        buffer.restore(before);
         if (missing.is_prefix) {
-          workspace.put_in(missing.key, listing(missing.key));
+          buffer.load(missing.key, listing(missing.key));
           continue;
         }
         const auto at = all.find(missing.key);
-        workspace.put_in(missing.key, at == all.end() ? nullptr : &at->second);
+        buffer.load(missing.key, at == all.end() ? nullptr : &at->second);
       }
     }
   }
-  Workspace::Listing listing(const std::string& prefix) const {
-    Workspace::Listing found;
+  TransactionBuffer::Listing listing(const std::string& prefix) const {
+    TransactionBuffer::Listing found;
     for (const auto& [key, view] : all) {
       if (key.starts_with(prefix)) found.names.push_back(key);
     }
@@ -75,12 +75,12 @@ class Keys {
   std::uint64_t revision_ = 0;
 };
 
-const Answer kYes{std::int64_t{1}}, kNo{std::int64_t{0}}, kNone{Nil{}};
-Answer number(std::int64_t value) {
+const Reply kYes{std::int64_t{1}}, kNo{std::int64_t{0}}, kNone{Nil{}};
+Reply number(std::int64_t value) {
   return {value};
 }
-bool fails(const Answer& answer, const std::string& part) {
-  const auto* failure = base::get_if<Failure>(&answer.value);
+bool fails(const Reply& reply, const std::string& part) {
+  const auto* failure = base::get_if<Failure>(&reply.value);
   return failure && failure->text.find(part) != std::string::npos;
 }
 
@@ -104,20 +104,20 @@ TEST(RedisCommands, SetWithEveryOption) {
   Keys keys;
   EXPECT_EQ(keys({"SET", "a", "1", "XX"}), kNone);
   EXPECT_EQ(keys({"SET", "a", "1", "EX", "10"}), ok());
-  EXPECT_EQ(keys({"SET", "a", "2", "KEEPTTL", "GET"}), Answer{"1"});
+  EXPECT_EQ(keys({"SET", "a", "2", "KEEPTTL", "GET"}), Reply{"1"});
   EXPECT_EQ(keys({"TTL", "a"}), number(10));
   EXPECT_EQ(keys({"SET", "a", "3", "PXAT", "1003000"}), ok());
   EXPECT_EQ(keys({"PTTL", "a"}), number(3'000));
   EXPECT_EQ(keys({"SET", "a", "4"}), ok());
   EXPECT_EQ(keys({"TTL", "a"}), number(-1));
-  for (const auto& wrong :
-       {Words{"NX", "XX"}, Words{"EX"}, Words{"EX", "1", "PX", "1"}, Words{"KEEPTTL", "EX", "1"}}) {
-    Words words{"SET", "a", "5"};
-    words.insert(words.end(), wrong.begin(), wrong.end());
-    EXPECT_EQ(keys(words), syntax_error()) << wrong.front();
+  for (const auto& wrong : {Arguments{"NX", "XX"}, Arguments{"EX"}, Arguments{"EX", "1", "PX", "1"},
+                            Arguments{"KEEPTTL", "EX", "1"}}) {
+    Arguments args{"SET", "a", "5"};
+    args.insert(args.end(), wrong.begin(), wrong.end());
+    EXPECT_EQ(keys(args), syntax_error()) << wrong.front();
   }
   EXPECT_TRUE(fails(keys({"SET", "a", "5", "EX", "0"}), "invalid expire time in 'set' command"));
-  EXPECT_EQ(keys({"GET", "a"}), Answer{"4"});
+  EXPECT_EQ(keys({"GET", "a"}), Reply{"4"});
 }
 
 TEST(RedisCommands, CountAndRefuseWhatIsNoNumber) {
@@ -141,7 +141,7 @@ TEST(RedisCommands, KeepCollectionsUntilTheyAreEmpty) {
   EXPECT_EQ(keys({"LPOP", "l", "5"}), texts({"a", "b"}));
   EXPECT_EQ(keys({"EXISTS", "l"}), kNo);
   EXPECT_EQ(keys({"SADD", "s", "x", "x"}), kYes);
-  EXPECT_EQ(keys({"TYPE", "s"}), Answer{Status{"set"}});
+  EXPECT_EQ(keys({"TYPE", "s"}), Reply{Status{"set"}});
   EXPECT_EQ(keys({"SREM", "s", "x"}), kYes);
   EXPECT_EQ(keys({"HSET", "h", "f", "1", "g", "2"}), number(2));
   EXPECT_EQ(keys({"HDEL", "h", "f", "g", "i"}), number(2));
@@ -154,10 +154,10 @@ TEST(RedisCommands, RankByScoreAndThenByBytes) {
   EXPECT_EQ(keys({"ZADD", "z", "XX", "CH", "GT", "1", "a", "3", "b", "1", "new"}), kYes) << "b alone";
   EXPECT_EQ(keys({"ZRANGE", "z", "0", "-1"}), texts({"c", "a", "b"}));
   EXPECT_EQ(keys({"ZRANGE", "z", "+inf", "(1.5", "BYSCORE", "REV", "LIMIT", "1", "5"}), texts({"a"}));
-  EXPECT_EQ(keys({"ZRANGEBYSCORE", "z", "(1.5", "2", "WITHSCORES"}), (Answer{Pairs{{{"a"}, {Double{2}}}}}));
+  EXPECT_EQ(keys({"ZRANGEBYSCORE", "z", "(1.5", "2", "WITHSCORES"}), (Reply{Pairs{{{"a"}, {Double{2}}}}}));
   EXPECT_EQ(keys({"ZREVRANK", "z", "b"}), kNo);
-  EXPECT_EQ(keys({"ZINCRBY", "z", "-4", "b"}), Answer{Double{-1}});
-  EXPECT_EQ(keys({"ZPOPMIN", "z"}), (Answer{Array{{{"b"}, {Double{-1}}}}}));
+  EXPECT_EQ(keys({"ZINCRBY", "z", "-4", "b"}), Reply{Double{-1}});
+  EXPECT_EQ(keys({"ZPOPMIN", "z"}), (Reply{Array{{{"b"}, {Double{-1}}}}}));
   EXPECT_EQ(keys({"ZREMRANGEBYSCORE", "z", "-inf", "inf"}), number(2));
   EXPECT_TRUE(keys.all.empty());
   EXPECT_TRUE(fails(keys({"ZADD", "z", "nan", "a"}), "not a valid float"));
@@ -166,11 +166,11 @@ TEST(RedisCommands, RankByScoreAndThenByBytes) {
 TEST(RedisCommands, MoveFromOneListToAnother) {
   Keys keys;
   keys({"RPUSH", "from", "a", "b", "c"});
-  EXPECT_EQ(keys({"RPOPLPUSH", "from", "to"}), Answer{"c"});
-  EXPECT_EQ(keys({"LMOVE", "from", "from", "LEFT", "RIGHT"}), Answer{"a"});
+  EXPECT_EQ(keys({"RPOPLPUSH", "from", "to"}), Reply{"c"});
+  EXPECT_EQ(keys({"LMOVE", "from", "from", "LEFT", "RIGHT"}), Reply{"a"});
   EXPECT_EQ(keys({"LRANGE", "from", "0", "-1"}), texts({"b", "a"}));
   EXPECT_EQ(keys({"BLPOP", "none", "from", "0"}), texts({"from", "b"}));
-  EXPECT_EQ(keys({"BLPOP", "none", "0"}), Answer{NilArray{}});
+  EXPECT_EQ(keys({"BLPOP", "none", "0"}), Reply{NilArray{}});
 }
 
 TEST(RedisCommands, ListKeysAsTheyAreToBe) {
@@ -179,7 +179,7 @@ TEST(RedisCommands, ListKeysAsTheyAreToBe) {
   EXPECT_EQ(keys({"KEYS", "a:*"}), texts({"a:1", "a:2"}));
   EXPECT_EQ(keys({"DBSIZE"}), number(3));
   EXPECT_EQ(keys({"SCAN", "0", "MATCH", "*:1", "COUNT", "1"}),
-            (Answer{Array{{{"0"}, texts({"a:1", "b:1"})}}}));
+            (Reply{Array{{{"0"}, texts({"a:1", "b:1"})}}}));
   EXPECT_EQ(
       keys.eval("redis.call('del', 'a:1') redis.call('set', 'a:3', 'x') return redis.call('keys', 'a:*')"),
       texts({"a:2", "a:3"}));
@@ -197,9 +197,9 @@ TEST(RedisCommands, TellATextOnlySoOften) {
   Keys keys;
   keys({"HSET", "h", "f", std::string(50'000, 'x')});
   keys({"SADD", "s", std::string(50'000, 'x')});
-  Words words{"HMGET", "h"};
-  words.resize(1'000, "f");
-  EXPECT_TRUE(fails(keys(words), "a reply has at most"));
+  Arguments args{"HMGET", "h"};
+  args.resize(1'000, "f");
+  EXPECT_TRUE(fails(keys(args), "a reply has at most"));
   EXPECT_TRUE(fails(keys({"SRANDMEMBER", "s", "-1000"}), "a reply has at most"));
 }
 
@@ -213,11 +213,11 @@ TEST(RedisCommands, RefuseInRedisWords) {
 TEST(RedisScripts, AnswerAsRedisDoes) {
   Keys keys;
   EXPECT_EQ(keys.eval("return {1, 2.9, 'a', true, false}"),
-            (Answer{Array{{{std::int64_t{1}}, {std::int64_t{2}}, {"a"}, {std::int64_t{1}}, {Nil{}}}}}));
-  EXPECT_EQ(keys.eval("return redis.status_reply('FINE')"), Answer{Status{"FINE"}});
+            (Reply{Array{{{std::int64_t{1}}, {std::int64_t{2}}, {"a"}, {std::int64_t{1}}, {Nil{}}}}}));
+  EXPECT_EQ(keys.eval("return redis.status_reply('FINE')"), Reply{Status{"FINE"}});
   EXPECT_TRUE(fails(keys.eval("return redis.call('nothing')"), "Unknown Redis command called from script"));
   EXPECT_EQ(keys.eval("return redis.pcall('nothing')['err'] ~= nil"), kYes);
-  EXPECT_EQ(keys.eval("return redis.sha1hex('')"), Answer{"da39a3ee5e6b4b0d3255bfef95601890afd80709"});
+  EXPECT_EQ(keys.eval("return redis.sha1hex('')"), Reply{"da39a3ee5e6b4b0d3255bfef95601890afd80709"});
   EXPECT_TRUE(fails(keys.eval("forgotten = 1"), "Attempt to modify"));
   EXPECT_TRUE(fails(keys.eval("return os.time()"), "nonexistent global variable 'os'"));
   EXPECT_TRUE(fails(keys.eval("return ("), "Error compiling script"));
@@ -228,24 +228,24 @@ TEST(RedisScripts, ReadWhatTheyNeedAlsoBehindAPcall) {
   keys({"SET", "a", "b"});
   keys({"SET", "b", "7"});
   EXPECT_EQ(keys.eval("local ok, value = pcall(redis.call, 'get', redis.call('get', 'a')) return value"),
-            Answer{"7"});
+            Reply{"7"});
 }
 
 TEST(RedisScripts, WriteNothingOfARunThatHadToBeginAnew) {
   Keys keys;
   keys({"SET", "b", "1"});
-  EXPECT_EQ(keys.eval("redis.call('incr', KEYS[1]) return redis.call('get', 'b')", {"n"}), Answer{"1"});
-  EXPECT_EQ(keys({"GET", "n"}), Answer{"1"});
+  EXPECT_EQ(keys.eval("redis.call('incr', KEYS[1]) return redis.call('get', 'b')", {"n"}), Reply{"1"});
+  EXPECT_EQ(keys({"GET", "n"}), Reply{"1"});
 }
 
 // ./dev redis beside asks a Redis the same, and much more.
 TEST(RedisScripts, HaveTheLibrariesOfRedis) {
   Keys keys;
   EXPECT_EQ(keys.eval("return cjson.encode({1, {a = cjson.decode('[\"x/y\", null]')}})"),
-            Answer{R"([1,{"a":["x\/y",null]}])"});
+            Reply{R"([1,{"a":["x\/y",null]}])"});
   EXPECT_EQ(keys.eval("return cmsgpack.unpack(cmsgpack.pack({1, {b = -70000}}))[2].b"), number(-70'000));
   EXPECT_EQ(keys.eval("return {struct.unpack('>I2Lc0', struct.pack('>I2Lc0', 7, 4, 'four'))}"),
-            (Answer{Array{{number(7), {"four"}, number(15)}}}));
+            (Reply{Array{{number(7), {"four"}, number(15)}}}));
   EXPECT_EQ(keys.eval("return bit.band(0xff, bit.rshift(-1, 4), 12)"), number(12));
   EXPECT_TRUE(
       fails(keys.eval("local t = {} for i = 1, 60 do t = {t, t} end return cjson.encode(t)"), "too long"));
@@ -265,7 +265,7 @@ TEST(RedisScripts, EndWhatOneInstructionWouldTakeFor) {
     EXPECT_TRUE(keys.eval(source).is_failure()) << source;
     EXPECT_LT(std::chrono::steady_clock::now() - begun, std::chrono::seconds(2)) << source;
   }
-  EXPECT_EQ(keys.eval("return {unpack({1, 2, 3}, 2)}"), (Answer{Array{{number(2), number(3)}}}));
+  EXPECT_EQ(keys.eval("return {unpack({1, 2, 3}, 2)}"), (Reply{Array{{number(2), number(3)}}}));
   EXPECT_EQ(keys.eval("return #string.rep('', 1e9)"), kNo);
   EXPECT_EQ(keys.eval("redis.call('set', 'us', 1734567890123456) return redis.call('incr', 'us')"),
             number(1'734'567'890'123'457));
@@ -282,7 +282,7 @@ TEST(RedisScripts, EndWhereTheyTakeTooMuch) {
   EXPECT_TRUE(fails(keys.eval("return string.find(string.rep('a', 3e4), '.-.-.-b')"), "too long"));
   EXPECT_EQ(keys.eval("return {string.find('aXb', 'X'), string.gsub('a.b', '%.', '-'), string.find('a.b', "
                       "'.', 1, true)}"),
-            (Answer{Array{{{std::int64_t{2}}, {"a-b"}, {std::int64_t{2}}, {std::int64_t{2}}}}}));
+            (Reply{Array{{{std::int64_t{2}}, {"a-b"}, {std::int64_t{2}}, {std::int64_t{2}}}}}));
   EXPECT_TRUE(fails(keys.eval("return coroutine.create"), "nonexistent global variable 'coroutine'"));
   EXPECT_TRUE(fails(keys.eval("local t = {} for i = 1, 1000 do t[i] = t end return t"), "too "));
   EXPECT_TRUE(fails(keys.eval("for i = 1, 1000 do redis.call('publish', 'a', 'b') end"), "too much at once"));

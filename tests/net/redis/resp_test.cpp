@@ -11,27 +11,27 @@ namespace {
 TEST(Resp, FindsCommandsHoweverTheyArrive) {
   const std::string bytes = "*2\r\n$4\r\nECHO\r\n$3\r\na\r\n\r\nGET \"a\\n b\" 'c'\r\n";
   CommandReader reader(1'000);
-  std::vector<Words> found;
+  std::vector<Arguments> found;
   for (const char byte : bytes) {
     reader.feed({&byte, 1});
     auto next = reader.next();
     ASSERT_FALSE(base::holds_alternative<CommandReader::Malformed>(next));
-    if (auto* words = base::get_if<Words>(&next)) found.push_back(std::move(*words));
+    if (auto* args = base::get_if<Arguments>(&next)) found.push_back(std::move(*args));
   }
-  EXPECT_EQ(found, (std::vector<Words>{{"ECHO", "a\r\n"}, {"GET", "a\n b", "c"}}));
+  EXPECT_EQ(found, (std::vector<Arguments>{{"ECHO", "a\r\n"}, {"GET", "a\n b", "c"}}));
 }
 
 // Starting again at each byte would take most of an hour.
 TEST(Resp, KeepsItsPlaceInTheLargestCommand) {
-  const Words words(100'000, "a");
+  const Arguments args(100'000, "a");
   std::string bytes;
-  write(texts(words), 2, bytes);
+  write(texts(args), 2, bytes);
   CommandReader reader(1u << 20);
   for (const char byte : bytes) {
     ASSERT_TRUE(base::holds_alternative<CommandReader::Incomplete>(reader.next()));
     reader.feed({&byte, 1});
   }
-  EXPECT_EQ(base::get<Words>(reader.next()), words);
+  EXPECT_EQ(base::get<Arguments>(reader.next()), args);
   reader.feed("*100001\r\n");
   EXPECT_TRUE(base::get<CommandReader::Malformed>(reader.next()).why.ends_with("at most 100000 arguments"));
 }
@@ -41,8 +41,8 @@ TEST(Resp, RefusesACommandOverTheLimitThatArrivesAtOnce) {
     CommandReader fits(bytes.size()), too_small(bytes.size() - 1);
     fits.feed(bytes + bytes);
     too_small.feed(bytes);
-    EXPECT_TRUE(base::holds_alternative<Words>(fits.next()));
-    EXPECT_TRUE(base::holds_alternative<Words>(fits.next()));
+    EXPECT_TRUE(base::holds_alternative<Arguments>(fits.next()));
+    EXPECT_TRUE(base::holds_alternative<Arguments>(fits.next()));
     EXPECT_TRUE(base::holds_alternative<CommandReader::Malformed>(too_small.next())) << bytes;
   }
 }
@@ -60,10 +60,10 @@ TEST(Resp, RefusesWhatIsNoCommandInOneLine) {
 }
 
 TEST(Resp, SpeaksBothVersions) {
-  const Answer answer{Map{{{"a"}, {Array{{{Nil{}}, {std::int64_t{-1}}, {Status{"x\r\ny"}}}}}}}};
+  const Reply reply{Map{{{"a"}, {Array{{{Nil{}}, {std::int64_t{-1}}, {Status{"x\r\ny"}}}}}}}};
   std::string two, three;
-  write(answer, 2, two);
-  write(answer, 3, three);
+  write(reply, 2, two);
+  write(reply, 3, three);
   EXPECT_EQ(two, "*2\r\n$1\r\na\r\n*3\r\n$-1\r\n:-1\r\n+x  y\r\n");
   EXPECT_EQ(three, "%1\r\n$1\r\na\r\n*3\r\n_\r\n:-1\r\n+x  y\r\n");
 }

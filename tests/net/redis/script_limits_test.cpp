@@ -17,9 +17,9 @@ using testing::StartsWith;
 class RedisLimits : public testing::Test {
  protected:
   // Returns the first line of the reply.
-  std::string ask(const net::redis::Words& words) {
+  std::string ask(const net::redis::Arguments& args) {
     std::string command;
-    net::redis::write(net::redis::texts(words), 2, command);
+    net::redis::write(net::redis::texts(args), 2, command);
     wire_.send(command);
     return next_line();
   }
@@ -122,8 +122,8 @@ TEST_F(RedisLimits, LetCjsonReadAnyNumber) {
 }
 
 TEST_F(RedisLimits, DiscardAWholeMulti) {
-  for (const auto& last : {net::redis::Words{"EVAL", "while true do end", "0"},
-                           net::redis::Words{"PEXPIRE", key, "9000000000000"}}) {
+  for (const auto& last : {net::redis::Arguments{"EVAL", "while true do end", "0"},
+                           net::redis::Arguments{"PEXPIRE", key, "9000000000000"}}) {
     ask({"MULTI"});
     ask({"SET", key, "1"});
     ask(last);
@@ -150,13 +150,12 @@ void pause_thread(int) {
 
 TEST(RedisScriptTime, DoesNotPassWhileTheProcessIsPaused) {
   net::redis::ScriptEngine engine;
-  net::redis::Workspace workspace;
+  net::redis::TransactionBuffer buffer;
   const auto previous = std::signal(SIGVTALRM, pause_thread);
   // This timer counts processor time, nearly all of which the script uses.
   const itimerval once{.it_interval = {}, .it_value = {0, 5'000}};
   ASSERT_EQ(::setitimer(ITIMER_VIRTUAL, &once, nullptr), 0);
-  while (has_paused == 0)
-    EXPECT_FALSE(engine.run("for i = 1, 1e6 do end", {}, {}, workspace, {}).is_failure());
+  while (has_paused == 0) EXPECT_FALSE(engine.run("for i = 1, 1e6 do end", {}, {}, buffer, {}).is_failure());
   std::signal(SIGVTALRM, previous);
 }
 

@@ -256,7 +256,7 @@ TEST(RedisService, WatchesAKeyOfTheDatabaseThatWasChosenThen) {
 TEST(RedisService, CarriesOutWhatCameTogetherInOrder) {
   Client client(three().redis_port(0));
   EXPECT_EQ(client.ask("SET first 1\r\nRESET\r\nGET first\r\nDEL first\r\nGET first"), "+OK");
-  for (const auto* answer : {"+RESET", "1", ":1", "$-1"}) EXPECT_EQ(client.next(), answer);
+  for (const auto* reply : {"+RESET", "1", ":1", "$-1"}) EXPECT_EQ(client.next(), reply);
 }
 
 TEST(RedisService, HangsUpOnWhoSpeaksHttp) {

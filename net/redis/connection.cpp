@@ -56,7 +56,10 @@ void Connection::open_session() {
   remote_ = remote_host + ":" + remote_port;
   const std::weak_ptr<Connection> weak = weak_from_this();
   session_ = std::make_shared<Session>(Session::Context{
-      io_, shared_, remote_, host, port,
+      io_,
+      shared_,
+      remote_,
+      {host, port},
       [weak](const std::string& key) -> base::Result<lock::Identity> {
         const auto self = weak.lock();
         if (!self) return base::Error{"it has gone"};

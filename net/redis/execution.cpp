@@ -116,8 +116,7 @@ void Execution::read(std::vector<std::string> keys) {
     buffer_.load(key, nullptr);
     client_->begin(lock::Query(lock::GetKeys{lock::only(request_.database_prefix + key)}), kReplyTimeout,
                    [self = shared_from_this(), key](const client::Finished& finished) {
-                     const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-                     const auto* found = reply ? base::get_if<lock::Keys>(reply) : nullptr;
+                     const auto* found = reply_as<lock::Keys>(finished);
                      if (!found) self->failure_ = failure_of(finished.outcome);
                      if (found && !found->keys.empty()) self->buffer_.load(key, &found->keys.front());
                      if (--self->unread_ > 0 || !self->client_) return;
@@ -133,8 +132,7 @@ void Execution::list(const std::string& prefix, const std::string& from, Transac
                  [self = shared_from_this(), prefix,
                   listing = std::move(listing)](const client::Finished& finished) mutable {
                    if (!self->client_) return;
-                   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-                   const auto* page = reply ? base::get_if<lock::Keys>(reply) : nullptr;
+                   const auto* page = reply_as<lock::Keys>(finished);
                    if (!page) return self->end(failure_of(finished.outcome));
                    for (const auto& view : page->keys) {
                      listing.names.push_back(view.key.substr(self->request_.database_prefix.size()));
@@ -194,16 +192,15 @@ void Execution::commit(Reply result) {
 }
 
 void Execution::committed(const client::Finished& finished, Reply result) {
-  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-  if (const auto* conflict = reply ? base::get_if<lock::Conflict>(reply) : nullptr) {
+  if (const auto* conflict = reply_as<lock::Conflict>(finished)) {
     const auto watched = request_.watched.find(conflict->key);
     if (watched != request_.watched.end() && watched->second != conflict->actual) return end({NilArray{}});
     return retry_after_conflict(conflict->key);
   }
   // Nothing has come of it; the next one opens another session.
-  if (reply && base::holds_alternative<lock::SessionExpired>(*reply)) return commit(std::move(result));
+  if (reply_as<lock::SessionExpired>(finished)) return commit(std::move(result));
   for (const auto& key : buffer_.names()) cache_.forget(key);
-  const auto* committed = reply ? base::get_if<lock::Committed>(reply) : nullptr;
+  const auto* committed = reply_as<lock::Committed>(finished);
   if (!committed) return end(failure_of(finished.outcome));
   const auto known = buffer_.known_after(*committed);
   fill_in_tokens(result, known);

@@ -20,6 +20,13 @@ namespace net::redis {
 // For a majority to answer in.
 inline constexpr std::chrono::seconds kReplyTimeout{10};
 
+// Returns the cluster's reply if it has this type, and otherwise nullptr.
+template <class Type>
+const Type* reply_as(const client::Finished& finished) {
+  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+  return reply ? base::get_if<Type>(reply) : nullptr;
+}
+
 // What a client wrote last: mostly it is still so, and need not be read before the next write.
 class WriteCache {
  public:

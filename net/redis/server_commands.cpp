@@ -1,78 +1,22 @@
-// What clients ask about the server and themselves, most of it without their users' knowledge.
-#include <algorithm>
+#include "net/redis/server_commands.hpp"
 
+#include <algorithm>
+#include <map>
+
+#include "net/redis/commands/commands.hpp"
 #include "net/redis/commands/databases.hpp"
 #include "net/redis/protocol/pattern.hpp"
-#include "net/redis/session.hpp"
 
 namespace net::redis {
 namespace {
 
-// What clients look at before they use a command: everything that is there is as of that version.
+// Clients check the version before they use a command. Every supported command behaves as in this one.
 constexpr const char* kVersion = "7.0.0";
-
-Reply unknown_subcommand(const Arguments& args) {
-  const auto what = args.size() > 1 ? args[1] : "";
-  return error("unknown subcommand '" + what + "' of '" + args.front() + "'");
-}
 
 }  // namespace
 
-const std::map<std::string, Session::Handler>& Session::handlers() {
-  static const std::map<std::string, Handler> all = {
-      {"HELLO", &Session::hello},
-      {"AUTH", &Session::auth},
-      {"QUIT", &Session::quit},
-      {"RESET", &Session::reset},
-      {"SELECT", &Session::select},
-      {"CLIENT", &Session::client},
-      {"COMMAND", &Session::command},
-      {"CONFIG", &Session::config},
-      {"INFO", &Session::info},
-      {"ROLE", &Session::role},
-      {"WAIT", &Session::wait},
-      {"SENTINEL", &Session::sentinel},
-      {"MULTI", &Session::multi},
-      {"EXEC", &Session::exec},
-      {"DISCARD", &Session::discard},
-      {"WATCH", &Session::watch},
-      {"UNWATCH", &Session::unwatch},
-      {"SCRIPT", &Session::script},
-      {"SUBSCRIBE", &Session::subscribe},
-      {"PSUBSCRIBE", &Session::subscribe},
-      {"UNSUBSCRIBE", &Session::unsubscribe},
-      {"PUNSUBSCRIBE", &Session::unsubscribe},
-      {"PUBSUB", &Session::pubsub},
-      {"FLUSHDB", &Session::flush},
-      {"FLUSHALL", &Session::flush},
-  };
-  return all;
-}
-
-void Session::hello(const Arguments& args) {
-  int protocol = protocol_;
-  std::string key = key_, name = name_;
-  if (args.size() > 1) {
-    if (args[1] != "2" && args[1] != "3") return answer({Failure{"NOPROTO unsupported protocol version"}});
-    protocol = args[1] == "2" ? 2 : 3;
-  }
-  for (std::size_t i = 2; i < args.size(); ++i) {
-    const auto option = to_upper(args[i]);
-    if (option == "AUTH" && i + 2 < args.size()) {
-      key = args[i + 2];
-      i += 2;
-    } else if (option == "SETNAME" && i + 1 < args.size()) {
-      name = args[++i];
-    } else {
-      return answer(error("Syntax error in HELLO option '" + args[i] + "'"));
-    }
-  }
-  if (key != key_) {
-    if (const auto status = become(key); !status) return answer({Failure{"WRONGPASS " + status.error()}});
-  }
-  protocol_ = protocol;
-  set_name(name);
-  answer({Map{{{"server"},
+Reply hello_reply(int protocol) {
+  return {Map{{{"server"},
                {"redis"},
                {"version"},
                {kVersion},
@@ -85,79 +29,17 @@ void Session::hello(const Arguments& args) {
                {"role"},
                {"master"},
                {"modules"},
-               {Array{}}}}});
+               {Array{}}}}};
 }
 
-// The password is an access key. A name beside it says nothing: the key is somebody's.
-void Session::auth(const Arguments& args) {
-  if (args.size() != 2 && args.size() != 3)
-    return answer(error("wrong number of arguments for 'auth' command"));
-  const auto status = become(args.back());
-  answer(status ? ok() : Reply{Failure{"WRONGPASS " + status.error()}});
+Reply command_reply(const Arguments& args, std::size_t commands) {
+  const auto subcommand = subcommand_of(args);
+  if (subcommand == "DOCS") return {Map{}};
+  return subcommand == "COUNT" ? Reply{static_cast<std::int64_t>(commands)} : Reply{Array{}};
 }
 
-void Session::quit(const Arguments&) {
-  is_over_ = true;
-  answer(ok());
-}
-
-void Session::reset(const Arguments&) {
-  is_queueing_ = false;
-  watched_.clear();
-  protocol_ = 2;
-  is_answered_ = true;
-  database_prefix_.clear();
-  cache_ = {};
-  for (const bool patterns : {false, true}) {
-    for (const auto& channel : subscriptions_->all(patterns)) subscriptions_->remove(channel, patterns);
-  }
-  name_.clear();
-  const auto status = become({});
-  answer(status ? Reply{Status{"RESET"}} : Reply{Failure{"WRONGPASS " + status.error()}});
-}
-
-void Session::select(const Arguments& args) {
-  const auto number = args.size() == 2 ? integer_of(args[1]) : std::nullopt;
-  if (!number || *number < 0 || *number >= kDatabases)
-    return answer(error("DB index is out of range: there are 0 to " + std::to_string(kDatabases - 1)));
-  database_prefix_ = prefix_of_database(static_cast<int>(*number));
-  cache_ = {};
-  answer(ok());
-}
-
-// Shown to people with what he holds, unless his session has begun without it.
-void Session::set_name(const std::string& name) {
-  if (std::exchange(name_, name) != name && !driver_->session() && subscriptions_->empty()) open_driver();
-}
-
-void Session::client(const Arguments& args) {
-  const auto what = args.size() > 1 ? to_upper(args[1]) : "";
-  if (what == "SETNAME" && args.size() == 3) {
-    set_name(args[2]);
-    return answer(ok());
-  }
-  if (what == "REPLY" && args.size() == 3) {
-    const auto how = to_upper(args[2]);
-    if (how != "ON" && how != "OFF" && how != "SKIP") return answer(syntax_error());
-    if (how != "SKIP") is_answered_ = how == "ON";
-    unanswered_ = how == "SKIP" ? 2 : 0;
-    return answer(ok());
-  }
-  if (what == "GETNAME") return answer(name_.empty() ? Reply{Nil{}} : Reply{name_});
-  if (what == "ID") return answer({std::int64_t{1}});
-  if (what == "SETINFO" || what == "NO-EVICT" || what == "NO-TOUCH") return answer(ok());
-  answer(unknown_subcommand(args));
-}
-
-void Session::command(const Arguments& args) {
-  const auto what = args.size() > 1 ? to_upper(args[1]) : "";
-  if (what == "DOCS") return answer({Map{}});
-  answer(what == "COUNT" ? Reply{static_cast<std::int64_t>(handlers().size() + command_count())}
-                         : Reply{Array{}});
-}
-
-// As it is, in the words of Redis' own settings.
-void Session::config(const Arguments& args) {
+// The settings describe lockd's behaviour in Redis's terms.
+Reply config_reply(const Arguments& args) {
   static const std::map<std::string, std::string> kSettings = {{"appendfsync", "always"},
                                                                {"appendonly", "yes"},
                                                                {"databases", std::to_string(kDatabases)},
@@ -165,75 +47,61 @@ void Session::config(const Arguments& args) {
                                                                {"maxmemory-policy", "noeviction"},
                                                                {"notify-keyspace-events", "AKE"},
                                                                {"save", ""}};
-  const auto what = args.size() > 2 ? to_upper(args[1]) : "";
-  if (what == "SET" && args.size() == 4 && args[2] == "notify-keyspace-events") return answer(ok());
-  if (what != "GET") return answer(error("settings can't be changed here: `lockctl limits` does"));
+  const auto subcommand = args.size() > 2 ? subcommand_of(args) : "";
+  if (subcommand == "SET" && args.size() == 4 && args[2] == "notify-keyspace-events") return ok();
+  if (subcommand != "GET") return error("settings can't be changed here: `lockctl limits` does");
   Map found;
-  for (const auto& [name, value] : kSettings) {
-    const auto asks = [&, &its = name](const std::string& pattern) {
-      return !check_pattern(pattern) && matches(pattern, its);
+  for (const auto& setting : kSettings) {
+    const auto selects = [&](const std::string& pattern) {
+      return !check_pattern(pattern) && matches(pattern, setting.first);
     };
-    if (std::any_of(args.begin() + 2, args.end(), asks))
-      found.items.insert(found.items.end(), {Reply{name}, Reply{value}});
+    if (std::any_of(args.begin() + 2, args.end(), selects))
+      found.items.insert(found.items.end(), {Reply{setting.first}, Reply{setting.second}});
   }
-  answer({std::move(found)});
+  return {std::move(found)};
 }
 
-void Session::info(const Arguments&) {
-  answer({"# Server\r\nredis_version:" + std::string(kVersion) +
-          "\r\nredis_mode:standalone\r\narch_bits:64\r\nlockd_version:" LOCKD_VERSION "\r\n\r\n"
+Reply info_reply(std::size_t clients) {
+  return {"# Server\r\nredis_version:" + std::string(kVersion) +
+          "\r\nredis_mode:standalone\r\narch_bits:64\r\nlockd_version:" LOCKD_VERSION
+          "\r\n\r\n"
           "# Clients\r\nconnected_clients:" +
-          std::to_string(context_.shared.sessions) +
-          "\r\n\r\n# Memory\r\nmaxmemory:0\r\nmaxmemory_policy:noeviction\r\n\r\n# "
-          "Persistence\r\nloading:0\r\n\r\n# "
-          "Replication\r\nrole:master\r\nconnected_slaves:0\r\n\r\n"
-          "# Cluster\r\ncluster_enabled:0\r\n\r\n# Keyspace\r\n"});
+          std::to_string(clients) +
+          "\r\n\r\n# Memory\r\nmaxmemory:0\r\nmaxmemory_policy:noeviction\r\n\r\n"
+          "# Persistence\r\nloading:0\r\n\r\n"
+          "# Replication\r\nrole:master\r\nconnected_slaves:0\r\n\r\n"
+          "# Cluster\r\ncluster_enabled:0\r\n\r\n# Keyspace\r\n"};
 }
 
-void Session::role(const Arguments&) {
-  answer({Array{{{"master"}, {std::int64_t{0}}, {Array{}}}}});
+Reply role_reply() {
+  return {Array{{{"master"}, {std::int64_t{0}}, {Array{}}}}};
 }
 
-// Whatever was answered is on the disks of a majority: at least so many others have it.
-void Session::wait(const Arguments&) {
-  ask(lock::Query(lock::GetHealth{}), [](const lock::Reply& reply) {
-    const auto* health = base::get_if<lock::Health>(&reply);
-    return Reply{health ? static_cast<std::int64_t>(health->members.size() / 2) : std::int64_t{0}};
-  });
-}
-
-// Every server leads to the whole cluster: the one that answers is one that lives. The others are taken to
-// speak at the same port.
-void Session::sentinel(const Arguments& args) {
-  const auto what = args.size() > 1 ? to_upper(args[1]) : "";
-  const Arguments place{context_.host, context_.port};
-  if (what == "GET-MASTER-ADDR-BY-NAME") return answer(texts(place));
-  const auto described = [port = place[1]](const std::string& name, const std::string& host, const char* is) {
-    Map its;
-    for (const auto& text : Arguments{"name", name, "ip", host, "port", port, "runid", name, "flags", is,
-                                      "num-other-sentinels", "0", "num-slaves", "0", "quorum", "1"})
-      its.items.push_back({text});
-    return Reply{std::move(its)};
+// Every server reaches the whole cluster, and the one that replies is alive, so it names itself as the
+// master. The other servers are assumed to use the same port.
+Reply sentinel_reply(const Arguments& args, const ServerAddress& server,
+                     const std::vector<std::string>& members) {
+  const auto describe = [&](const std::string& name, const std::string& host, const char* flags) {
+    Map fields;
+    for (const auto& text : Arguments{"name", name, "ip", host, "port", server.port, "runid", name, "flags",
+                                      flags, "num-other-sentinels", "0", "num-slaves", "0", "quorum", "1"})
+      fields.items.push_back({text});
+    return Reply{std::move(fields)};
   };
-  // Some clients look there for the name that they were given: these two can be.
-  if (what == "MASTERS") {
-    return answer(
-        {Array{{described("lockd", place[0], "master"), described("mymaster", place[0], "master")}}});
+  const auto master = [&](const std::string& name) { return describe(name, server.host, "master"); };
+  const auto subcommand = subcommand_of(args);
+  if (subcommand == "GET-MASTER-ADDR-BY-NAME") return texts({server.host, server.port});
+  // Some clients search this list for their configured master, which must then have one of these names.
+  if (subcommand == "MASTERS") return {Array{{master("lockd"), master("mymaster")}}};
+  if (subcommand == "MASTER" && args.size() == 3) return master(args[2]);
+  if (subcommand == "SLAVES" || subcommand == "REPLICAS") return {Array{}};
+  if (subcommand != "SENTINELS") return unknown_subcommand(args);
+  Array others;
+  for (const auto& member : members) {
+    const auto host = member.substr(0, member.rfind(':'));
+    if (host != server.host) others.items.push_back(describe(member, host, "sentinel"));
   }
-  if (what == "MASTER" && args.size() == 3) return answer(described(args[2], place[0], "master"));
-  if (what == "SLAVES" || what == "REPLICAS") return answer({Array{}});
-  if (what == "SENTINELS") {
-    return ask(lock::Query(lock::GetHealth{}), [described, own = place[0]](const lock::Reply& reply) {
-      Array others;
-      const auto* health = base::get_if<lock::Health>(&reply);
-      for (const auto& member : health ? health->members : Arguments()) {
-        const auto host = member.substr(0, member.rfind(':'));
-        if (host != own) others.items.push_back(described(member, host, "sentinel"));
-      }
-      return Reply{std::move(others)};
-    });
-  }
-  answer(unknown_subcommand(args));
+  return {std::move(others)};
 }
 
 }  // namespace net::redis

@@ -2,65 +2,61 @@
 
 #include <algorithm>
 #include <boost/asio/post.hpp>
-#include <chrono>
 #include <cmath>
 #include <random>
 
 #include "net/redis/commands/databases.hpp"
-#include "net/redis/protocol/limits.hpp"
+#include "net/redis/flush.hpp"
 
 namespace net::redis {
 namespace {
 
 constexpr lock::Millis kSessionTtl{15'000};
 
-bool is_script(const std::string& name) {
-  return name == "EVAL" || name == "EVALSHA" || name == "EVAL_RO" || name == "EVALSHA_RO";
+bool sets_if_absent(const std::string& name, const Arguments& args) {
+  const auto is_nx = [](const std::string& argument) { return to_upper(argument) == "NX"; };
+  return name == "SETNX" || (name == "SET" && std::ranges::any_of(args, is_nx));
 }
 
-// The keys of a script stand behind their number.
-std::optional<std::size_t> key_count(const Arguments& args) {
-  const auto count = args.size() > 2 ? integer_of(args[2]) : std::nullopt;
-  if (!count || *count < 0 || static_cast<std::size_t>(*count) > args.size() - 3) return std::nullopt;
-  return static_cast<std::size_t>(*count);
-}
-
-// Of FLUSHALL: what was erased before stays so.
-Reply unfinished(const client::Outcome& outcome) {
-  auto failure = base::get<Failure>(failure_of(outcome).value);
-  if (failure.text.starts_with("CLUSTERDOWN"))
-    failure.text = "UNKNOWN no majority answered in time: some keys may be gone";
-  return {std::move(failure)};
+Reply wrong_password(const base::Status& status) {
+  return {Failure{"WRONGPASS " + status.error()}};
 }
 
 }  // namespace
 
-std::string Scripts::add(const std::string& source) {
-  auto digest = digest_of_script(source);
-  if (!sources_.emplace(digest, source).second) return digest;
-  order_.push_back(digest);
-  bytes_ += source.size();
-  while (bytes_ > kBytesMax && order_.size() > 1) {
-    const auto oldest = sources_.find(order_.front());
-    bytes_ -= oldest->second.size();
-    sources_.erase(oldest);
-    order_.pop_front();
-  }
-  return digest;
+const std::map<std::string, Session::Handler>& Session::handlers() {
+  static const std::map<std::string, Handler> all = {
+      {"HELLO", &Session::hello},
+      {"AUTH", &Session::auth},
+      {"QUIT", &Session::quit},
+      {"RESET", &Session::reset},
+      {"SELECT", &Session::select},
+      {"CLIENT", &Session::client},
+      {"COMMAND", &Session::command},
+      {"CONFIG", &Session::config},
+      {"INFO", &Session::info},
+      {"ROLE", &Session::role},
+      {"WAIT", &Session::wait},
+      {"SENTINEL", &Session::sentinel},
+      {"MULTI", &Session::multi},
+      {"EXEC", &Session::exec},
+      {"DISCARD", &Session::discard},
+      {"WATCH", &Session::watch},
+      {"UNWATCH", &Session::unwatch},
+      {"SCRIPT", &Session::script},
+      {"SUBSCRIBE", &Session::subscribe},
+      {"PSUBSCRIBE", &Session::subscribe},
+      {"UNSUBSCRIBE", &Session::unsubscribe},
+      {"PUNSUBSCRIBE", &Session::unsubscribe},
+      {"PUBSUB", &Session::pubsub},
+      {"FLUSHDB", &Session::flush},
+      {"FLUSHALL", &Session::flush},
+  };
+  return all;
 }
 
-const std::string* Scripts::find(const std::string& digest) const {
-  const auto at = sources_.find(digest);
-  return at == sources_.end() ? nullptr : &at->second;
-}
-
-void Scripts::clear() {
-  sources_.clear();
-  order_.clear();
-  bytes_ = 0;
-}
-
-Session::Session(Context context) : context_(std::move(context)) {
+Session::Session(Context context)
+    : context_(std::move(context)), interpreter_(context_.shared.scripts, context_.shared.subscribers) {
   ++context_.shared.sessions;
 }
 
@@ -68,16 +64,11 @@ Session::~Session() {
   --context_.shared.sessions;
 }
 
-base::Status Session::begin() {
-  return become(key_);
-}
-
-base::Status Session::become(const std::string& key) {
-  // He is who he was.
-  if (driver_ && key == key_) return base::Done{};
+base::Status Session::authenticate(const std::string& key) {
+  if (driver_ && key == access_key_) return base::Done{};
   auto identity = context_.identify(key);
   if (!identity) return identity.failure();
-  key_ = key;
+  access_key_ = key;
   identity_ = std::move(identity).value();
   open_driver();
   return base::Done{};
@@ -87,7 +78,7 @@ void Session::open_driver() {
   client::Config config;
   config.endpoints = {"this server"};
   config.session_ttl = kSessionTtl;
-  config.who = (name_.empty() ? "" : name_ + " at ") + context_.who + " by Redis";
+  config.who = (name_.empty() ? "" : name_ + " at ") + context_.remote + " by Redis";
   config.seed = std::random_device()();
   Security security;
   security.way_in = [&shared = context_.shared, identity = identity_] { return shared.admission(identity); };
@@ -95,7 +86,12 @@ void Session::open_driver() {
   cache_ = {};
   driver_ = std::make_unique<ClientDriver>(context_.io, std::move(config), std::move(security));
   subscriptions_ = std::make_unique<Subscriptions>(
-      *driver_, context_.shared.subscribers, [this](const Reply& told) { context_.tell(told, protocol_); });
+      *driver_, context_.shared.subscribers, [this](const Reply& reply) { context_.send(reply, protocol_); });
+}
+
+// The name is displayed with the client's holds, unless its cluster session was opened earlier.
+void Session::set_name(const std::string& name) {
+  if (std::exchange(name_, name) != name && !driver_->session() && subscriptions_->empty()) open_driver();
 }
 
 void Session::end() {
@@ -103,18 +99,16 @@ void Session::end() {
   blocked_.reset();
   done_ = {};
   if (!driver_) return;
-  // From within one of the driver's own calls it can't be destroyed.
+  // The driver cannot be destroyed inside one of its own callbacks.
   context_.shared.closing.insert(shared_from_this());
-  const auto free = [weak = weak_from_this()] {
-    const auto self = weak.lock();
-    if (!self) return;
-    boost::asio::post(self->context_.io, [weak] {
-      if (const auto its = weak.lock()) its->abandon();
+  const auto destroy_later = [&io = context_.io, weak = weak_from_this()] {
+    boost::asio::post(io, [weak] {
+      if (const auto self = weak.lock()) self->abandon();
     });
   };
-  if (!driver_->session()) return free();
+  if (!driver_->session()) return destroy_later();
   driver_->begin(client::CloseSession{}, std::chrono::seconds(5),
-                 [free](const client::Finished&) { free(); });
+                 [destroy_later](const client::Finished&) { destroy_later(); });
 }
 
 void Session::abandon() {
@@ -125,321 +119,293 @@ void Session::abandon() {
   context_.shared.closing.erase(shared_from_this());
 }
 
-void Session::answer(const Reply& answer) {
-  const bool is_heard = is_answered_ && unanswered_ == 0;
-  if (is_heard) context_.tell(answer, protocol_);
-  go_on();
+void Session::respond(const Reply& reply) {
+  if (are_replies_on_ && replies_to_skip_ == 0) context_.send(reply, protocol_);
+  finish_command();
 }
 
-void Session::go_on() {
-  if (unanswered_ > 0) --unanswered_;
+std::function<void(const Reply&)> Session::responder() {
+  return [weak = weak_from_this()](const Reply& reply) {
+    if (const auto self = weak.lock()) self->respond(reply);
+  };
+}
+
+void Session::finish_command() {
+  if (replies_to_skip_ > 0) --replies_to_skip_;
   if (const auto done = std::exchange(done_, {})) done();
-}
-
-bool Session::can_run(const Arguments& args) const {
-  const auto name = to_upper(args.front());
-  return find_command(name) || is_script(name) || name == "PUBLISH";
-}
-
-std::optional<Reply> Session::mistake_in(const Arguments& args) const {
-  const auto name = to_upper(args.front());
-  if (const auto* command = find_command(name)) return check_arity(*command, args);
-  if (name == "PUBLISH")
-    return args.size() == 3 ? std::nullopt
-                            : std::optional(error("wrong number of arguments for 'publish' command"));
-  if (args.size() < 3) return error("wrong number of arguments for 'eval' command");
-  if (!key_count(args)) return error("Number of keys can't be greater than number of args, or negative");
-  if (!name.starts_with("EVALSHA") || context_.shared.scripts.find(args[1])) return std::nullopt;
-  return Reply{Failure{"NOSCRIPT No matching script. Please use EVAL."}};
-}
-
-std::vector<std::string> Session::keys_needed(const Arguments& args) const {
-  const auto name = to_upper(args.front());
-  if (const auto* command = find_command(name)) return keys_of(*command, args);
-  if (!is_script(name)) return {};
-  const auto first = args.begin() + 3;
-  return {first, first + static_cast<std::ptrdiff_t>(key_count(args).value_or(0))};
-}
-
-Reply Session::run(TransactionBuffer& buffer, const Arguments& args, const Timing& timing) {
-  const auto name = to_upper(args.front());
-  if (const auto* command = find_command(name)) return command->run(buffer, args, timing);
-  if (is_script(name)) return run_script(buffer, args, timing);
-  buffer.publish(args[1], args[2]);
-  return {context_.shared.subscribers.of(args[1])};
-}
-
-Reply Session::run_script(TransactionBuffer& buffer, const Arguments& args, const Timing& timing) {
-  const bool by_digest = to_upper(args.front()).starts_with("EVALSHA");
-  const auto* source = by_digest ? context_.shared.scripts.find(args[1]) : &args[1];
-  if (!source) return {Failure{"NOSCRIPT No matching script. Please use EVAL."}};
-  if (!by_digest) context_.shared.scripts.add(*source);
-  if (!engine_) engine_ = std::make_unique<ScriptEngine>();
-  const auto keys = keys_needed(args);
-  const auto arguments = args.begin() + 3 + static_cast<std::ptrdiff_t>(keys.size());
-  const bool may_write = !to_upper(args.front()).ends_with("_RO");
-  const auto before = may_write ? TransactionBuffer::Saved() : buffer.saved();
-  auto answer = engine_->run(*source, keys, {arguments, args.end()}, buffer, timing);
-  if (may_write || buffer.changes() == before.changes) return answer;
-  buffer.restore(before);
-  return error("Write commands are not allowed from read-only scripts.");
-}
-
-void Session::execute(Execution::Request wanted, const std::function<void(const Reply&)>& then) {
-  const std::weak_ptr<Session> weak = weak_from_this();
-  execution_ = std::make_shared<Execution>(*driver_, cache_, context_.shared.retry_queues, std::move(wanted),
-                                           [weak, then](const Reply& answer) {
-                                             const auto self = weak.lock();
-                                             if (!self) return;
-                                             if (then) then(answer);
-                                             self->answer(answer);
-                                           });
-  execution_->begin();
-}
-
-void Session::run_waiting(const Arguments& args, const std::string& timeout) {
-  constexpr double kSecondsMax = 1e9;
-  const auto seconds = number_of(timeout);
-  if (!seconds || *seconds > kSecondsMax) return answer(error("timeout is not a float or out of range"));
-  if (*seconds < 0) return answer(error("timeout is negative"));
-  run_waiting(args, std::chrono::milliseconds(static_cast<std::int64_t>(std::ceil(*seconds * 1'000))));
-}
-
-void Session::run_waiting(const Arguments& args, std::chrono::milliseconds within) {
-  Execution::Request wanted{.keys = keys_needed(args), .database_prefix = database_prefix_};
-  wanted.run = [this, args](TransactionBuffer& buffer, const Timing& timing) {
-    return run(buffer, args, timing);
-  };
-  const auto ended = [weak = weak_from_this(), args, within](const Reply& told) {
-    const auto self = weak.lock();
-    if (!self) return;
-    const bool found_nothing =
-        base::holds_alternative<Nil>(told.value) || base::holds_alternative<NilArray>(told.value);
-    // It ends with this where its time is up.
-    const auto waiting = self->blocked_;
-    if (found_nothing && waiting) return waiting->found_nothing();
-    const auto end = [weak](const Reply& answer) {
-      const auto its = weak.lock();
-      if (!its) return;
-      its->blocked_.reset();
-      its->answer(answer);
-    };
-    if (!found_nothing || !self->context_.is_connected()) return end(told);
-    self->blocked_ = std::make_shared<BlockedCommand>(
-        self->context_.io, *self->driver_, self->context_.shared.blocked_queues,
-        within.count() == 0 ? std::nullopt : std::optional(within),
-        BlockedCommand::Callbacks{[weak, args, within] {
-                                    if (const auto its = weak.lock()) its->run_waiting(args, within);
-                                  },
-                                  [end, told] { end(told); },
-                                  [end](const client::Outcome& outcome) { end(failure_of(outcome)); }});
-    auto keys = self->keys_needed(args);
-    for (auto& key : keys) key = self->database_prefix_ + key;
-    self->blocked_->begin(keys);
-  };
-  execution_ =
-      std::make_shared<Execution>(*driver_, cache_, context_.shared.retry_queues, std::move(wanted), ended);
-  execution_->begin();
-}
-
-void Session::ask(client::Question question, const std::function<Reply(const lock::Reply&)>& then) {
-  driver_->begin(std::move(question), kReplyTimeout,
-                 [weak = weak_from_this(), then](const client::Finished& finished) {
-                   const auto self = weak.lock();
-                   if (!self) return;
-                   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-                   const bool is_refused = reply && base::holds_alternative<lock::Refused>(*reply);
-                   self->answer(reply && !is_refused ? then(*reply) : failure_of(finished.outcome));
-                 });
 }
 
 void Session::handle(Arguments args, std::function<void()> done) {
   done_ = std::move(done);
-  if (args.empty()) return go_on();
+  if (args.empty()) return finish_command();
   const auto name = to_upper(args.front());
-  // A page in a browser can send a request here, whose lines would be commands.
+  // A web page can send an HTTP request to this port, and its lines would run as commands.
   if (name == "POST" || name == "HOST:") {
     is_over_ = true;
-    return answer(error("this is no HTTP: the port of --http speaks that"));
+    return respond(error("this is no HTTP: the port of --http speaks that"));
   }
   const auto handler = handlers().find(name);
-  const bool ends_queue = name == "EXEC" || name == "DISCARD" || name == "MULTI" || name == "WATCH" ||
-                          name == "QUIT" || name == "RESET";
-  if (handler != handlers().end() && (!is_queueing_ || ends_queue)) return (this->*handler->second)(args);
-  if (!can_run(args)) {
-    is_queue_broken_ = is_queueing_;
-    return answer(handler == handlers().end() ? unknown_command(args)
-                                              : error("Command not allowed inside a transaction"));
+  const bool has_handler = handler != handlers().end();
+  const bool is_never_queued = name == "EXEC" || name == "DISCARD" || name == "MULTI" || name == "WATCH" ||
+                               name == "QUIT" || name == "RESET";
+  if (has_handler && (!multi_ || is_never_queued)) return (this->*handler->second)(args);
+  const auto invalid = has_handler                ? error("Command not allowed inside a transaction")
+                       : Interpreter::knows(name) ? interpreter_.check(args)
+                                                  : unknown_command(args);
+  if (invalid) {
+    if (multi_) multi_->abort();
+    return respond(*invalid);
   }
-  if (auto invalid = mistake_in(args)) {
-    is_queue_broken_ = is_queueing_;
-    return answer(*invalid);
-  }
-  is_queueing_ ? queue(std::move(args)) : run_now(std::move(args));
+  multi_ ? respond(multi_->add(std::move(args))) : run_now(std::move(args));
 }
 
-void Session::queue(Arguments args) {
-  for (const auto& word : args) queued_bytes_ += word.size();
-  if (queued_bytes_ > 2 * lock::kTransactionBytesMax || queued_.size() >= kQueuedMax) {
-    is_queue_broken_ = true;
-    return answer(transaction_too_large());
-  }
-  if (!is_queue_broken_) queued_.push_back(std::move(args));
-  answer({Status{"QUEUED"}});
+Execution::Request Session::request_for(Arguments args) {
+  Execution::Request request{.keys = Interpreter::keys_needed(args), .database_prefix = database_prefix_};
+  request.run = [this, args = std::move(args)](TransactionBuffer& buffer, const Timing& timing) {
+    return interpreter_.run(buffer, args, timing);
+  };
+  return request;
+}
+
+void Session::execute(Execution::Request request, Execution::Done done) {
+  execution_ = std::make_shared<Execution>(*driver_, cache_, context_.shared.retry_queues, std::move(request),
+                                           std::move(done));
+  execution_->begin();
 }
 
 void Session::run_now(Arguments args) {
   const auto name = to_upper(args.front());
   if (protocol_ == 2 && !subscriptions_->empty()) {
-    if (name == "PING") return answer({Array{{{"pong"}, {args.size() > 1 ? args[1] : ""}}}});
-    return answer(
+    if (name == "PING") return respond({Array{{{"pong"}, {args.size() > 1 ? args[1] : ""}}}});
+    return respond(
         error("Can't execute '" + args.front() +
               "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"));
   }
   if (const auto* command = find_command(name); command && command->timeout_at != 0) {
+    constexpr double kSecondsMax = 1e9;
     const auto at = command->timeout_at;
-    return run_waiting(args, at < 0 ? args.back() : args[static_cast<std::size_t>(at)]);
+    const auto seconds = number_of(at < 0 ? args.back() : args[static_cast<std::size_t>(at)]);
+    if (!seconds || *seconds > kSecondsMax) return respond(error("timeout is not a float or out of range"));
+    if (*seconds < 0) return respond(error("timeout is negative"));
+    return run_blocking(args,
+                        std::chrono::milliseconds(static_cast<std::int64_t>(std::ceil(*seconds * 1'000))));
   }
-  const bool takes_new =
-      name == "SETNX" || (name == "SET" && std::ranges::any_of(args, [](const std::string& word) {
-                            return to_upper(word) == "NX";
-                          }));
-  Execution::Request wanted{.keys = keys_needed(args),
-                            .assumed_absent = takes_new && finds_locks_free_ ? args[1] : "",
-                            .database_prefix = database_prefix_};
-  wanted.run = [this, args = std::move(args)](TransactionBuffer& buffer, const Timing& timing) {
-    return run(buffer, args, timing);
+  const bool takes_lock = sets_if_absent(name, args);
+  auto request = request_for(std::move(args));
+  if (!takes_lock) return execute(std::move(request), responder());
+  if (last_lock_was_free_) request.assumed_absent = request.keys.front();
+  execute(std::move(request), [weak = weak_from_this()](const Reply& reply) {
+    const auto self = weak.lock();
+    if (!self) return;
+    self->last_lock_was_free_ = reply != Reply{Nil{}} && reply != Reply{std::int64_t{0}};
+    self->respond(reply);
+  });
+}
+
+void Session::run_blocking(const Arguments& args, std::chrono::milliseconds timeout) {
+  execute(request_for(args), [weak = weak_from_this(), args, timeout](const Reply& reply) {
+    if (const auto self = weak.lock()) self->on_blocking_result(args, timeout, reply);
+  });
+}
+
+void Session::on_blocking_result(const Arguments& args, std::chrono::milliseconds timeout,
+                                 const Reply& reply) {
+  const bool found_nothing = reply == Reply{Nil{}} || reply == Reply{NilArray{}};
+  // The copy keeps the command alive if it times out during this call.
+  if (const auto blocked = blocked_; blocked && found_nothing) return blocked->found_nothing();
+  const auto weak = weak_from_this();
+  const auto unblock = [weak](const Reply& result) {
+    const auto self = weak.lock();
+    if (!self) return;
+    self->blocked_.reset();
+    self->respond(result);
   };
-  execute(std::move(wanted), takes_new ? [this](const Reply& answer) {
-    finds_locks_free_ = !base::holds_alternative<Nil>(answer.value) && answer != Reply{std::int64_t{0}};
-  } : std::function<void(const Reply&)>());
+  if (!found_nothing || !context_.is_connected()) return unblock(reply);
+  const auto retry = [weak, args, timeout] {
+    if (const auto self = weak.lock()) self->run_blocking(args, timeout);
+  };
+  blocked_ = std::make_shared<BlockedCommand>(
+      context_.io, *driver_, context_.shared.blocked_queues,
+      timeout.count() == 0 ? std::nullopt : std::optional(timeout),
+      BlockedCommand::Callbacks{retry, [unblock, reply] { unblock(reply); },
+                                [unblock](const client::Outcome& outcome) { unblock(failure_of(outcome)); }});
+  auto keys = Interpreter::keys_needed(args);
+  for (auto& key : keys) key.insert(0, database_prefix_);
+  blocked_->begin(keys);
+}
+
+void Session::respond_with_members(const std::function<Reply(const std::vector<std::string>&)>& build) {
+  driver_->begin(lock::Query(lock::GetHealth{}), kReplyTimeout,
+                 [done = responder(), build](const client::Finished& finished) {
+                   const auto* health = reply_as<lock::Health>(finished);
+                   done(health ? build(health->members) : failure_of(finished.outcome));
+                 });
+}
+
+void Session::hello(const Arguments& args) {
+  int protocol = protocol_;
+  std::string key = access_key_, name = name_;
+  if (args.size() > 1) {
+    if (args[1] != "2" && args[1] != "3") return respond({Failure{"NOPROTO unsupported protocol version"}});
+    protocol = args[1] == "2" ? 2 : 3;
+  }
+  for (std::size_t i = 2; i < args.size(); ++i) {
+    const auto option = to_upper(args[i]);
+    if (option == "AUTH" && i + 2 < args.size()) {
+      key = args[i + 2];
+      i += 2;
+    } else if (option == "SETNAME" && i + 1 < args.size()) {
+      name = args[++i];
+    } else {
+      return respond(error("Syntax error in HELLO option '" + args[i] + "'"));
+    }
+  }
+  if (const auto status = authenticate(key); !status) return respond(wrong_password(status));
+  protocol_ = protocol;
+  set_name(name);
+  respond(hello_reply(protocol));
+}
+
+// The password is an access key. It identifies the account, so a user name is ignored.
+void Session::auth(const Arguments& args) {
+  if (args.size() != 2 && args.size() != 3)
+    return respond(error("wrong number of arguments for 'auth' command"));
+  const auto status = authenticate(args.back());
+  respond(status ? ok() : wrong_password(status));
+}
+
+void Session::quit(const Arguments&) {
+  is_over_ = true;
+  respond(ok());
+}
+
+void Session::reset(const Arguments&) {
+  multi_.reset();
+  watched_.clear();
+  protocol_ = 2;
+  are_replies_on_ = true;
+  database_prefix_.clear();
+  cache_ = {};
+  subscriptions_->clear();
+  name_.clear();
+  const auto status = authenticate({});
+  respond(status ? Reply{Status{"RESET"}} : wrong_password(status));
+}
+
+void Session::select(const Arguments& args) {
+  const auto number = args.size() == 2 ? integer_of(args[1]) : std::nullopt;
+  if (!number || *number < 0 || *number >= kDatabases)
+    return respond(error("DB index is out of range: there are 0 to " + std::to_string(kDatabases - 1)));
+  database_prefix_ = prefix_of_database(static_cast<int>(*number));
+  cache_ = {};
+  respond(ok());
+}
+
+void Session::client(const Arguments& args) {
+  const auto subcommand = subcommand_of(args);
+  if (subcommand == "SETNAME" && args.size() == 3) {
+    set_name(args[2]);
+    return respond(ok());
+  }
+  if (subcommand == "REPLY" && args.size() == 3) {
+    const auto mode = to_upper(args[2]);
+    if (mode != "ON" && mode != "OFF" && mode != "SKIP") return respond(syntax_error());
+    if (mode != "SKIP") are_replies_on_ = mode == "ON";
+    replies_to_skip_ = mode == "SKIP" ? 2 : 0;
+    return respond(ok());
+  }
+  if (subcommand == "GETNAME") return respond(name_.empty() ? Reply{Nil{}} : Reply{name_});
+  if (subcommand == "ID") return respond({std::int64_t{1}});
+  if (subcommand == "SETINFO" || subcommand == "NO-EVICT" || subcommand == "NO-TOUCH") return respond(ok());
+  respond(unknown_subcommand(args));
+}
+
+// Every acknowledged write is on the disks of a majority, so at least this many other servers have it.
+void Session::wait(const Arguments&) {
+  respond_with_members(
+      [](const auto& members) { return Reply{static_cast<std::int64_t>(members.size() / 2)}; });
+}
+
+void Session::sentinel(const Arguments& args) {
+  if (subcommand_of(args) != "SENTINELS") return respond(sentinel_reply(args, context_.server, {}));
+  respond_with_members([args, server = context_.server](const auto& members) {
+    return sentinel_reply(args, server, members);
+  });
 }
 
 void Session::multi(const Arguments&) {
-  if (is_queueing_) return answer(error("MULTI calls can not be nested"));
-  is_queueing_ = true;
-  is_queue_broken_ = false;
-  queued_bytes_ = 0;
-  queued_.clear();
-  answer(ok());
+  if (multi_) return respond(error("MULTI calls can not be nested"));
+  multi_.emplace();
+  respond(ok());
 }
 
-void Session::discard(const Arguments&) {
-  if (!std::exchange(is_queueing_, false)) return answer(error("DISCARD without MULTI"));
-  watched_.clear();
-  answer(ok());
+void Session::discard(const Arguments& args) {
+  if (!std::exchange(multi_, {})) return respond(error("DISCARD without MULTI"));
+  unwatch(args);
 }
 
 void Session::exec(const Arguments&) {
-  if (!std::exchange(is_queueing_, false)) return answer(error("EXEC without MULTI"));
-  const auto watched = std::exchange(watched_, {});
-  if (is_queue_broken_)
-    return answer({Failure{"EXECABORT Transaction discarded because of previous errors."}});
-  Execution::Request wanted;
-  wanted.database_prefix = database_prefix_;
-  for (const auto& args : queued_) {
-    for (auto& key : keys_needed(args)) wanted.keys.push_back(std::move(key));
+  if (!multi_) return respond(error("EXEC without MULTI"));
+  auto commands = std::exchange(multi_, {}).value().take();
+  Execution::Request request{.database_prefix = database_prefix_, .watched = std::exchange(watched_, {})};
+  if (!commands) return respond({Failure{"EXECABORT Transaction discarded because of previous errors."}});
+  for (const auto& args : *commands) {
+    for (auto& key : Interpreter::keys_needed(args)) request.keys.push_back(std::move(key));
   }
-  wanted.watched = watched;
-  wanted.run = [this, commands = std::exchange(queued_, {})](TransactionBuffer& buffer,
-                                                             const Timing& timing) {
-    Array answers;
-    ReplySize bytes;
+  request.run = [this, commands = std::move(*commands)](TransactionBuffer& buffer, const Timing& timing) {
+    Array replies;
+    ReplySize size;
     for (const auto& args : commands) {
-      answers.items.push_back(run(buffer, args, timing));
-      bytes.add(bytes_in(answers.items.back()));
+      replies.items.push_back(interpreter_.run(buffer, args, timing));
+      size.add(bytes_in(replies.items.back()));
     }
-    return Reply{std::move(answers)};
+    return Reply{std::move(replies)};
   };
-  execute(std::move(wanted));
+  execute(std::move(request), responder());
 }
 
 void Session::watch(const Arguments& args) {
-  if (is_queueing_) return answer(error("WATCH inside MULTI is not allowed"));
-  if (args.size() < 2) return answer(error("wrong number of arguments for 'watch' command"));
-  if (args.size() > lock::kTransactionPartsMax) return answer(transaction_too_large());
+  if (multi_) return respond(error("WATCH inside MULTI is not allowed"));
+  if (args.size() < 2) return respond(error("wrong number of arguments for 'watch' command"));
+  if (args.size() > lock::kTransactionPartsMax) return respond(transaction_too_large());
   const auto unread = std::make_shared<std::size_t>(args.size() - 1);
-  const auto wrong = std::make_shared<std::optional<Reply>>();
+  const auto result = std::make_shared<Reply>(ok());
   for (std::size_t i = 1; i < args.size(); ++i) {
-    driver_->begin(lock::Query(lock::GetKeys{lock::only(database_prefix_ + args[i]), 0, true}), kReplyTimeout,
-                   [weak = weak_from_this(), key = database_prefix_ + args[i], unread,
-                    wrong](const client::Finished& finished) {
-                     const auto self = weak.lock();
-                     if (!self) return;
-                     const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-                     const auto* found = reply ? base::get_if<lock::Keys>(reply) : nullptr;
-                     if (!found) *wrong = failure_of(finished.outcome);
-                     if (found)
-                       self->watched_.emplace(
-                           key, found->keys.empty() ? lock::Revision() : found->keys.front().revision);
-                     if (--*unread == 0) self->answer(wrong->value_or(ok()));
-                   });
+    const auto key = database_prefix_ + args[i];
+    const auto on_read = [weak = weak_from_this(), key, unread, result](const client::Finished& finished) {
+      const auto self = weak.lock();
+      if (!self) return;
+      if (const auto* found = reply_as<lock::Keys>(finished)) {
+        self->watched_.emplace(key, found->keys.empty() ? lock::Revision() : found->keys.front().revision);
+      } else {
+        *result = failure_of(finished.outcome);
+      }
+      if (--*unread == 0) self->respond(*result);
+    };
+    driver_->begin(lock::Query(lock::GetKeys{lock::only(key), 0, true}), kReplyTimeout, on_read);
   }
 }
 
 void Session::unwatch(const Arguments&) {
   watched_.clear();
-  answer(ok());
+  respond(ok());
 }
 
-void Session::script(const Arguments& args) {
-  auto& scripts = context_.shared.scripts;
-  const auto what = args.size() > 1 ? to_upper(args[1]) : "";
-  if (what == "LOAD" && args.size() == 3) {
-    if (!engine_) engine_ = std::make_unique<ScriptEngine>();
-    if (const auto wrong = engine_->check(args[2])) return answer(*wrong);
-    return answer({scripts.add(args[2])});
-  }
-  if (what == "EXISTS") {
-    Array there;
-    for (std::size_t i = 2; i < args.size(); ++i)
-      there.items.push_back({std::int64_t{scripts.find(args[i]) != nullptr}});
-    return answer({std::move(there)});
-  }
-  if (what == "FLUSH") {
-    scripts.clear();
-    return answer(ok());
-  }
-  answer(error(
-      "unknown subcommand or wrong number of arguments for 'script': there are LOAD, EXISTS and FLUSH"));
+void Session::subscribe(const Arguments& args) {
+  subscriptions_->subscribe(
+      args, [this](const std::optional<Reply>& failure) { failure ? respond(*failure) : finish_command(); });
+}
+
+void Session::unsubscribe(const Arguments& args) {
+  subscriptions_->unsubscribe(args);
+  finish_command();
 }
 
 void Session::flush(const Arguments& args) {
-  const auto done = [this] { answer(ok()); };
-  if (to_upper(args[0]) == "FLUSHALL") return erase_all({}, done);
-  if (!database_prefix_.empty()) return erase_all(lock::beginning_with(database_prefix_), done);
-  const auto others = lock::beginning_with(std::string(kDatabasePrefix));
-  erase_all({{}, others.first}, [this, others, done] { erase_all({others.end, {}}, done); });
-}
-
-// As many as one transaction can, until there are none.
-void Session::erase_all(const lock::KeyRange& range, const std::function<void()>& then) {
-  driver_->begin(lock::Query(lock::GetKeys{range, lock::kTransactionPartsMax, true}), kReplyTimeout,
-                 [weak = weak_from_this(), range, then](const client::Finished& finished) {
-                   const auto self = weak.lock();
-                   if (!self) return;
-                   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-                   const auto* page = reply ? base::get_if<lock::Keys>(reply) : nullptr;
-                   if (!page) return self->answer(unfinished(finished.outcome));
-                   if (page->keys.empty()) return then();
-                   self->erase(*page, range, then);
-                 });
-}
-
-void Session::erase(const lock::Keys& page, const lock::KeyRange& range, const std::function<void()>& then) {
-  lock::Transaction transaction;
-  for (const auto& view : page.keys) transaction.writes.emplace_back(lock::EraseKey{view.key});
   cache_ = {};
-  driver_->begin(lock::Operation(std::move(transaction)), kReplyTimeout,
-                 [weak = weak_from_this(), range, then](const client::Finished& finished) {
-                   const auto self = weak.lock();
-                   if (!self) return;
-                   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-                   // Without a session nothing was done: the next one opens another.
-                   const bool goes_on = reply && (base::holds_alternative<lock::Committed>(*reply) ||
-                                                  base::holds_alternative<lock::SessionExpired>(*reply));
-                   goes_on ? self->erase_all(range, then) : self->answer(unfinished(finished.outcome));
-                 });
+  const bool erases_all = to_upper(args.front()) == "FLUSHALL";
+  erase_ranges(*driver_, erases_all ? std::vector{lock::KeyRange{}} : ranges_of_database(database_prefix_),
+               responder());
 }
 
 }  // namespace net::redis

@@ -1,11 +1,11 @@
-// What one client says and is answered, in order: who he is, his transactions, scripts and subscriptions.
+// One Redis client's session. It keeps the client's identity and options, and routes its commands in order.
 #pragma once
 
 #include <chrono>
-#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -13,35 +13,21 @@
 #include "net/client/client_driver.hpp"
 #include "net/redis/blocked_command.hpp"
 #include "net/redis/execution.hpp"
-#include "net/redis/lua/script.hpp"
-#include "net/redis/protocol/resp.hpp"
-#include "net/redis/retry_queues.hpp"
+#include "net/redis/interpreter.hpp"
+#include "net/redis/multi_queue.hpp"
+#include "net/redis/server_commands.hpp"
 #include "net/redis/subscriptions.hpp"
 #include "net/tls/security.hpp"
 
 namespace net::redis {
 
-// Scripts by their digests, for all clients of a server; the oldest go.
-class Scripts {
- public:
-  std::string add(const std::string& source);
-  const std::string* find(const std::string& digest) const;
-  void clear();
-
- private:
-  static constexpr std::size_t kBytesMax = 8u << 20;
-  std::map<std::string, std::string> sources_;
-  std::deque<std::string> order_;
-  std::size_t bytes_ = 0;
-};
-
 class Session;
 
-// What the clients of a server share.
+// The state that all Redis clients of a server share.
 struct Shared {
   Admission admission;
   RetryQueues retry_queues = {};
-  Scripts scripts = {};
+  ScriptCache scripts = {};
   BlockedQueues blocked_queues = {};
   std::size_t sessions = 0;
   SubscriberCounts subscribers = {};
@@ -53,12 +39,11 @@ class Session : public std::enable_shared_from_this<Session> {
   struct Context {
     boost::asio::io_context& io;
     Shared& shared;
-    std::string who;   // shown to people: where he calls from
-    std::string host;  // this server, as the client has reached it
-    std::string port;
-    // Who he is with that access key, or without any.
+    std::string remote;  // the client's address, for display
+    ServerAddress server;
+    // Returns the client's identity with this access key, which may be empty.
     std::function<base::Result<lock::Identity>(const std::string& key)> identify;
-    std::function<void(const Reply&, int protocol)> tell;
+    std::function<void(const Reply&, int protocol)> send;
     std::function<bool()> is_connected;
   };
 
@@ -66,95 +51,80 @@ class Session : public std::enable_shared_from_this<Session> {
   ~Session();
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;
-  // What is wrong with who has called; nothing: he may go on.
-  base::Status begin();
 
-  // One command after the other: the next one when `done` has been called.
+  // Fails if the client may not connect.
+  base::Status begin() { return authenticate({}); }
+  // The caller passes the next command only after `done` has been called.
   void handle(Arguments args, std::function<void()> done);
   bool is_over() const { return is_over_; }
-  // For something that may never come.
+  // Returns true while a command such as BLPOP waits, possibly for ever.
   bool is_blocked() const { return blocked_ != nullptr; }
-  // Once he has hung up: his session is closed, for as long as that takes Shared::closing keeps this object.
+  // Closes the cluster session after the client has disconnected. Shared::closing owns this object meanwhile.
   void end();
-  // At once, and nobody is called back any more.
+  // Stops at once. No callback runs afterwards.
   void abandon();
 
  private:
   using Handler = void (Session::*)(const Arguments&);
+  // Returns the commands that the Interpreter does not run.
   static const std::map<std::string, Handler>& handlers();
 
-  void answer(const Reply& answer);
-  // With the next command.
-  void go_on();
-  base::Status become(const std::string& key);
+  void respond(const Reply& reply);
+  // Returns a callback that responds if this session still exists.
+  std::function<void(const Reply&)> responder();
+  void finish_command();
+  base::Status authenticate(const std::string& key);
   void open_driver();
   void set_name(const std::string& name);
-  // What may stand in a MULTI: commands on data, scripts and messages.
-  bool can_run(const Arguments& args) const;
-  // In Redis' words; nothing: it may be run.
-  std::optional<Reply> mistake_in(const Arguments& args) const;
-  std::vector<std::string> keys_needed(const Arguments& args) const;
-  Reply run(TransactionBuffer& buffer, const Arguments& args, const Timing& timing);
-  Reply run_script(TransactionBuffer& buffer, const Arguments& args, const Timing& timing);
-  void execute(Execution::Request wanted, const std::function<void(const Reply&)>& then = {});
-  void queue(Arguments args);
-  void run_now(Arguments args);
-  // A command that waits; `timeout` in seconds, as it was said.
-  void run_waiting(const Arguments& args, const std::string& timeout);
-  // At first, and whenever there may be something for it.
-  void run_waiting(const Arguments& args, std::chrono::milliseconds within);
-  void ask(client::Question question, const std::function<Reply(const lock::Reply&)>& then);
 
-  // Of the connection.
+  Execution::Request request_for(Arguments args);
+  void execute(Execution::Request request, Execution::Done done);
+  void run_now(Arguments args);
+  // Runs at the start, and again whenever one of the command's keys may have changed.
+  void run_blocking(const Arguments& args, std::chrono::milliseconds timeout);
+  void on_blocking_result(const Arguments& args, std::chrono::milliseconds timeout, const Reply& reply);
+  void respond_with_members(const std::function<Reply(const std::vector<std::string>&)>& build);
+
   void hello(const Arguments& args);
   void auth(const Arguments& args);
   void quit(const Arguments& args);
   void reset(const Arguments& args);
   void select(const Arguments& args);
   void client(const Arguments& args);
-  void command(const Arguments& args);
-  void config(const Arguments& args);
-  void info(const Arguments& args);
-  void role(const Arguments& args);
+  void command(const Arguments& args) { respond(command_reply(args, handlers().size() + command_count())); }
+  void config(const Arguments& args) { respond(config_reply(args)); }
+  void info(const Arguments&) { respond(info_reply(context_.shared.sessions)); }
+  void role(const Arguments&) { respond(role_reply()); }
   void wait(const Arguments& args);
   void sentinel(const Arguments& args);
-  // Of several commands.
   void multi(const Arguments& args);
   void exec(const Arguments& args);
   void discard(const Arguments& args);
   void watch(const Arguments& args);
   void unwatch(const Arguments& args);
-  void script(const Arguments& args);
-  // Of messages.
+  void script(const Arguments& args) { respond(interpreter_.script(args)); }
   void subscribe(const Arguments& args);
-  void subscribe_from(const std::shared_ptr<const Arguments>& command, std::size_t at);
   void unsubscribe(const Arguments& args);
-  void pubsub(const Arguments& args);
-  // Of all keys.
+  void pubsub(const Arguments& args) { respond(pubsub_reply(args, context_.shared.subscribers)); }
   void flush(const Arguments& args);
-  void erase_all(const lock::KeyRange& range, const std::function<void()>& then);
-  void erase(const lock::Keys& page, const lock::KeyRange& range, const std::function<void()>& then);
 
   Context context_;
+  Interpreter interpreter_;
   std::unique_ptr<ClientDriver> driver_;
   std::unique_ptr<Subscriptions> subscriptions_;
-  std::unique_ptr<ScriptEngine> engine_;
   std::shared_ptr<Execution> execution_;
   std::shared_ptr<BlockedCommand> blocked_;
   WriteCache cache_;
   std::function<void()> done_;
   std::string name_;
   lock::Identity identity_;
-  std::string key_;              // that he has shown
-  std::string database_prefix_;  // of the names of all keys, by the database that he has chosen
-  std::map<std::string, lock::Revision> watched_;  // by full names
-  std::vector<Arguments> queued_;
-  std::size_t queued_bytes_ = 0;
-  bool is_queueing_ = false;
-  bool is_queue_broken_ = false;
-  bool finds_locks_free_ = true;
-  bool is_answered_ = true;
-  int unanswered_ = 0;  // so many commands from this one on, whatever else
+  std::string access_key_;
+  std::string database_prefix_;
+  std::map<std::string, lock::Revision> watched_;  // by full key name
+  std::optional<MultiQueue> multi_;
+  bool last_lock_was_free_ = true;  // the next SET NX then assumes that its key is absent
+  bool are_replies_on_ = true;
+  int replies_to_skip_ = 0;  // counts the current command too
   int protocol_ = 2;
   bool is_over_ = false;
 };

@@ -4,12 +4,14 @@
 #include <memory>
 #include <utility>
 
+#include "net/redis/commands/commands.hpp"
 #include "net/redis/commands/databases.hpp"
-#include "net/redis/commands/transaction_buffer.hpp"
 #include "net/redis/protocol/pattern.hpp"
 
 namespace net::redis {
 namespace {
+
+constexpr std::size_t kSubscriptionsMax = 1'000;  // of one client
 
 // Then come the database's number and kAfterDatabase.
 constexpr std::string_view kKeySpace = "__keyspace@", kKeyEvent = "__keyevent@", kAfterDatabase = "__:";
@@ -67,21 +69,76 @@ std::vector<std::string> SubscriberCounts::channels(const std::string& pattern) 
   return found;
 }
 
+Reply pubsub_reply(const Arguments& args, const SubscriberCounts& subscribers) {
+  const auto subcommand = subcommand_of(args);
+  if (subcommand == "NUMSUB") {
+    Map counts;
+    for (std::size_t i = 2; i < args.size(); ++i)
+      counts.items.insert(counts.items.end(), {Reply{args[i]}, Reply{subscribers.by_name(args[i])}});
+    return {std::move(counts)};
+  }
+  if (subcommand == "NUMPAT") return {subscribers.patterns()};
+  const auto pattern = args.size() > 2 ? args[2] : "*";
+  if (auto invalid = check_pattern(pattern)) return *invalid;
+  if (subcommand == "CHANNELS" && args.size() < 4) return texts(subscribers.channels(pattern));
+  return error(
+      "unknown subcommand or wrong number of arguments for 'pubsub': there are CHANNELS, NUMSUB and NUMPAT");
+}
+
 Subscriptions::~Subscriptions() {
   for (const auto& [subscription, call] : active_)
     subscribers_.remove(subscription.channel, subscription.is_pattern);
 }
 
-void Subscriptions::add(const std::string& channel, bool pattern, const OnActive& on_active) {
-  const Subscription subscription{channel, pattern};
+void Subscriptions::subscribe(const Arguments& args, const Done& done) {
+  if (args.size() < 2) return done(error("wrong number of arguments for 'subscribe' command"));
+  if (args.size() > kSubscriptionsMax) return done(error("that are too many subscriptions"));
+  subscribe_from(std::make_shared<const Arguments>(args), 1, done);
+}
+
+// Subscribes to one channel at a time, and confirms each when it is active.
+void Subscriptions::subscribe_from(const std::shared_ptr<const Arguments>& args, std::size_t at,
+                                   const Done& done) {
+  if (at == args->size()) return done(std::nullopt);
+  if (active_.size() >= kSubscriptionsMax) return done(error("that are too many subscriptions"));
+  if (const auto invalid = check_pattern((*args)[at])) return done(invalid);
+  const bool is_pattern = to_upper(args->front()) == "PSUBSCRIBE";
+  add({(*args)[at], is_pattern}, [this, args, at, is_pattern, done](bool is_active) {
+    if (is_active) send_({Push{{{is_pattern ? "psubscribe" : "subscribe"}, {(*args)[at]}, {size()}}}});
+    subscribe_from(args, at + 1, done);
+  });
+}
+
+void Subscriptions::unsubscribe(const Arguments& args) {
+  const bool is_pattern = to_upper(args.front()) == "PUNSUBSCRIBE";
+  Arguments channels(args.begin() + 1, args.end());
+  if (channels.empty()) {
+    for (const auto& [subscription, call] : active_) {
+      if (subscription.is_pattern == is_pattern) channels.push_back(subscription.channel);
+    }
+  }
+  const std::string kind = is_pattern ? "punsubscribe" : "unsubscribe";
+  for (const auto& channel : channels) {
+    remove({channel, is_pattern});
+    send_({Push{{{kind}, {channel}, {size()}}}});
+  }
+  if (channels.empty()) send_({Push{{{kind}, {Nil{}}, {std::int64_t{0}}}}});
+}
+
+void Subscriptions::clear() {
+  while (!active_.empty()) remove(Subscription(active_.begin()->first));
+}
+
+void Subscriptions::add(const Subscription& subscription, const OnActive& on_active) {
   if (active_.contains(subscription)) return on_active(true);
-  subscribers_.add(channel, pattern);
+  subscribers_.add(subscription.channel, subscription.is_pattern);
   const auto first = std::make_shared<OnActive>(on_active);
   const auto confirm = [first](bool is_active) {
     if (const auto callback = std::exchange(*first, {})) callback(is_active);
   };
   active_[subscription] = client_.begin(
-      lock::Query(lock::Watch{watched_prefix(channel, pattern), {}}), std::nullopt,
+      lock::Query(lock::Watch{watched_prefix(subscription.channel, subscription.is_pattern), {}}),
+      std::nullopt,
       [this, subscription, confirm](const client::Finished& finished) {
         const auto at = active_.find(subscription);
         // Given up, and perhaps begun anew since.
@@ -102,21 +159,11 @@ void Subscriptions::add(const std::string& channel, bool pattern, const OnActive
       });
 }
 
-std::int64_t Subscriptions::remove(const std::string& channel, bool pattern) {
-  const auto node = active_.extract(Subscription{channel, pattern});
-  if (node) {
-    subscribers_.remove(channel, pattern);
-    client_.give_up(node.mapped());
-  }
-  return static_cast<std::int64_t>(active_.size());
-}
-
-std::vector<std::string> Subscriptions::all(bool patterns) const {
-  std::vector<std::string> channels;
-  for (const auto& [subscription, call] : active_) {
-    if (subscription.is_pattern == patterns) channels.push_back(subscription.channel);
-  }
-  return channels;
+void Subscriptions::remove(const Subscription& subscription) {
+  const auto node = active_.extract(subscription);
+  if (!node) return;
+  subscribers_.remove(subscription.channel, subscription.is_pattern);
+  client_.give_up(node.mapped());
 }
 
 void Subscriptions::on_change(const Subscription& subscription, const lock::Change& change) {

@@ -3,6 +3,8 @@
 
 #include <functional>
 #include <map>
+#include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -29,6 +31,9 @@ class SubscriberCounts {
   std::map<std::pair<std::string, bool>, std::int64_t> counts_;
 };
 
+// Handles PUBSUB.
+Reply pubsub_reply(const Arguments& args, const SubscriberCounts& subscribers);
+
 class Subscriptions {
  public:
   using Send = std::function<void(const Reply&)>;
@@ -39,15 +44,14 @@ class Subscriptions {
   Subscriptions(const Subscriptions&) = delete;
   Subscriptions& operator=(const Subscriptions&) = delete;
 
-  // Called once: whether everything that happens from now on is told. A refusal has been told before.
-  using OnActive = std::function<void(bool is_active)>;
-  // `pattern`: of channels, else one by its name.
-  void add(const std::string& channel, bool pattern, const OnActive& on_active);
-  // How many are left.
-  std::int64_t remove(const std::string& channel, bool pattern);
-  std::vector<std::string> all(bool patterns) const;
+  // Handles SUBSCRIBE and PSUBSCRIBE. `done` receives the error that ended the command, if there is one.
+  using Done = std::function<void(const std::optional<Reply>& failure)>;
+  void subscribe(const Arguments& args, const Done& done);
+  // Handles UNSUBSCRIBE and PUNSUBSCRIBE.
+  void unsubscribe(const Arguments& args);
+  // Removes all subscriptions and sends nothing.
+  void clear();
   bool empty() const { return active_.empty(); }
-  std::int64_t size() const { return static_cast<std::int64_t>(active_.size()); }
 
  private:
   struct Subscription {
@@ -55,6 +59,13 @@ class Subscriptions {
     bool is_pattern = false;
     auto operator<=>(const Subscription&) const = default;
   };
+  // Is called once: with true when no later event can be missed, and with false after a refusal was sent.
+  using OnActive = std::function<void(bool is_active)>;
+
+  void subscribe_from(const std::shared_ptr<const Arguments>& args, std::size_t at, const Done& done);
+  void add(const Subscription& subscription, const OnActive& on_active);
+  void remove(const Subscription& subscription);
+  std::int64_t size() const { return static_cast<std::int64_t>(active_.size()); }
   void on_change(const Subscription& subscription, const lock::Change& change);
   void send(const Subscription& subscription, const std::string& channel, const std::string& message);
 

@@ -163,11 +163,10 @@ bool redis_session(std::string_view bytes) {
   const auto session = std::make_shared<redis::Session>(
       redis::Session::Context{.io = server.io(),
                               .shared = shared,
-                              .who = "a",
-                              .host = "host",
-                              .port = "1",
+                              .remote = "a",
+                              .server = {"host", "1"},
                               .identify = [](const std::string&) { return lock::Identity{}; },
-                              .tell =
+                              .send =
                                   [&](const redis::Reply& reply, int protocol) {
                                     std::string written;
                                     redis::write(reply, protocol, written);

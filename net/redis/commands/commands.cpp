@@ -56,6 +56,14 @@ Reply unknown_command(const Arguments& args) {
   return error("unknown command '" + args.front().substr(0, 128) + "', with args beginning with: " + with);
 }
 
+std::string subcommand_of(const Arguments& args) {
+  return args.size() > 1 ? to_upper(args[1]) : "";
+}
+
+Reply unknown_subcommand(const Arguments& args) {
+  return error("unknown subcommand '" + (args.size() > 1 ? args[1] : "") + "' of '" + args.front() + "'");
+}
+
 std::vector<std::string> keys_of(const Command& command, const Arguments& args) {
   std::vector<std::string> keys;
   if (command.key_count_at > 0) keys = counted_keys(args, command.key_count_at).value_or(Arguments());

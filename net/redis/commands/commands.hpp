@@ -51,6 +51,9 @@ std::string to_upper(std::string text);
 // In Redis' words; nothing: it may be run.
 std::optional<Reply> check_arity(const Command& command, const Arguments& args);
 Reply unknown_command(const Arguments& args);
+// Returns the second argument in upper case, or an empty string.
+std::string subcommand_of(const Arguments& args);
+Reply unknown_subcommand(const Arguments& args);
 std::vector<std::string> keys_of(const Command& command, const Arguments& args);
 // Nothing: their number is none, or larger than what stands behind it.
 std::optional<Arguments> counted_keys(const Arguments& args, int count_at);

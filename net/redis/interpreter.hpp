@@ -1,0 +1,39 @@
+// Runs what MULTI may queue on a transaction buffer: data commands, scripts and PUBLISH. It does no I/O.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "net/redis/lua/script.hpp"
+#include "net/redis/lua/script_cache.hpp"
+#include "net/redis/subscriptions.hpp"
+
+namespace net::redis {
+
+class Interpreter {
+ public:
+  Interpreter(ScriptCache& scripts, const SubscriberCounts& subscribers)
+      : scripts_(scripts), subscribers_(subscribers) {}
+
+  // `name` is in upper case.
+  static bool knows(const std::string& name);
+  // Returns Redis's error for a known command, or nullopt if the command may run.
+  std::optional<Reply> check(const Arguments& args) const;
+
+  // These two require a command that check() has accepted.
+  static std::vector<std::string> keys_needed(const Arguments& args);
+  Reply run(TransactionBuffer& buffer, const Arguments& args, const Timing& timing);
+
+  // Handles SCRIPT.
+  Reply script(const Arguments& args);
+
+ private:
+  Reply run_script(TransactionBuffer& buffer, const Arguments& args, const Timing& timing);
+
+  ScriptCache& scripts_;
+  const SubscriberCounts& subscribers_;
+  ScriptEngine engine_;
+};
+
+}  // namespace net::redis

@@ -151,6 +151,18 @@ find_package(RapidJSON REQUIRED)
 find_package(CLI11 2.1 REQUIRED)
 # Its headers only: the library that Debian has beside them would have to be on every server.
 find_package(tomlplusplus 3 REQUIRED)
+# lockd_archives(RESULT PACKAGE NAME...) finds the static libraries libNAME.a of a Debian package.
+function(lockd_archives result package)
+  set(archives "")
+  foreach(name ${ARGN})
+    find_library(ARCHIVE_${name} NAMES lib${name}.a)
+    if(NOT ARCHIVE_${name})
+      message(FATAL_ERROR "lib${name}.a is missing: install the package ${package}")
+    endif()
+    list(APPEND archives ${ARCHIVE_${name}})
+  endforeach()
+  set(${result} ${archives} PARENT_SCOPE)
+endfunction()
 
 lockd_library(core/json LINKS core_base nlohmann_json::nlohmann_json)
 lockd_library(core/raft LINKS core_base)
@@ -179,10 +191,7 @@ set_source_files_properties(${PROJECT_SOURCE_DIR}/net/http/documents.cpp ${PROJE
   PROPERTIES OBJECT_DEPENDS "${documents}")
 target_include_directories(net_http PRIVATE ${PROJECT_BINARY_DIR})
 # Compiled as C++, so that its errors unwind what called it. Linked statically, as jemalloc is.
-find_library(LUA_LIBRARY NAMES liblua5.1-c++.a)
-if(NOT LUA_LIBRARY)
-  message(FATAL_ERROR "Lua is missing: install the package liblua5.1-0-dev")
-endif()
+lockd_archives(LUA_LIBRARY liblua5.1-0-dev lua5.1-c++)
 lockd_library(net/redis WITH protocol commands lua LINKS net_server ${LUA_LIBRARY} ${CMAKE_DL_LIBS})
 lockd_library(sim/check WITH util history models search LINKS core_json)
 lockd_library(sim/invariants LINKS core_node)
@@ -238,13 +247,12 @@ lockd_program(lockd net_http net_redis net_process)
 # It spares a busy server an eighth of its processor time. Linked statically, so that a program that is copied to another
 # machine needs no package there for it.
 if(NOT LOCKD_SANITIZE AND NOT LOCKD_FUZZ)
-  find_library(JEMALLOC_LIBRARY NAMES libjemalloc_pic.a)
-  if(NOT JEMALLOC_LIBRARY)
-    message(FATAL_ERROR "jemalloc is missing: install the package libjemalloc-dev")
-  endif()
+  lockd_archives(JEMALLOC_LIBRARY libjemalloc-dev jemalloc_pic)
   target_link_libraries(lockd PRIVATE ${JEMALLOC_LIBRARY})
 endif()
-lockd_program(lockctl net_server core_history)
+# Abseil's time zones are cctz, which Debian ships by itself only as a shared library.
+lockd_archives(CCTZ_LIBRARY libabsl-dev absl_time_zone)
+lockd_program(lockctl net_server core_history ${CCTZ_LIBRARY})
 lockd_program(raftsim sim_explain sim_explore sim_real Threads::Threads)
 
 # Tests, and code that runs once per command or per simulated run, are optimised only lightly. GCC compiles with -Og as

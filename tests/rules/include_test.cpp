@@ -25,7 +25,7 @@ Prefixes with(Prefixes some, const Prefixes& more) {
 }
 
 const Prefixes kNode = {"core/api/", "core/raft/", "core/state/", "core/wire/", "core/node/"};
-const Prefixes kSockets = {"core/api/", "core/wire/", "net/os/", "net/dns/",
+const Prefixes kSockets = {"core/api/", "core/wire/", "net/os/",    "net/dns/",
                            "net/pki/",  "net/tls/",   "<boost/asio"};
 const Prefixes kNetwork =
     with(kSockets, {"core/", "net/transport/", "net/client/", "net/log/", "net/render/"});
@@ -105,7 +105,8 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"cli/lockctl/output/", below_lockctl({"args", "output", "<nlohmann/"})},
     {"cli/lockctl/process/", below_lockctl({"output", "process", "<boost/asio"})},
     {"cli/lockctl/cluster/", below_lockctl({"args", "output", "cluster", "<boost/asio", "<nlohmann/"})},
-    {"cli/lockctl/run/", below_lockctl({"args", "output", "process", "cluster", "run", "<boost/asio"})},
+    {"cli/lockctl/run/",
+     below_lockctl({"args", "output", "process", "cluster", "run", "<boost/asio", "<absl/time/"})},
     {"cli/lockctl/verbs/", below_lockctl({"args", "output", "process", "cluster", "verbs"})},
     {"cli/lockctl/kv/", below_lockctl({"args", "output", "cluster", "verbs", "kv", "<nlohmann/"})},
     {"cli/lockctl/groups/", below_lockctl({"args", "output", "cluster", "groups"})},

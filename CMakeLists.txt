@@ -179,7 +179,8 @@ lockd_library(net/render LINKS core_api core_json OpenSSL::Crypto)
 lockd_library(net/server WITH ../log ../peers LINKS net_client net_render core_host)
 # Apart, since every library that lockctl loads delays each of its commands.
 lockd_library(net/process LINKS net_server core_store)
-lockd_library(net/http LINKS net_server core_history)
+lockd_archives(URL_LIBRARY libboost-url1.81-dev boost_url)
+lockd_library(net/http LINKS net_server core_history ${URL_LIBRARY})
 # What HTTP serves as it was written.
 foreach(document openapi.json page.html)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS net/http/${document})

@@ -71,7 +71,7 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"net/peers/", kNetwork},
     {"net/server/", with(kNetwork, {"net/peers/"})},
     {"net/process/", with(kNetwork, {"net/peers/", "net/server/"})},
-    {"net/http/", with(kNetwork, {"net/server/", "<boost/beast", "<nlohmann/", "<openssl/"})},
+    {"net/http/", with(kNetwork, {"net/server/", "<boost/beast", "<boost/url/", "<nlohmann/", "<openssl/"})},
     {"net/redis/protocol/", {"net/tls/"}},
     {"net/redis/commands/", {"core/api/", "net/redis/protocol/"}},
     {"net/redis/lua/",

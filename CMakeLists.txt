@@ -193,7 +193,8 @@ set_source_files_properties(${PROJECT_SOURCE_DIR}/net/http/documents.cpp ${PROJE
 target_include_directories(net_http PRIVATE ${PROJECT_BINARY_DIR})
 # Compiled as C++, so that its errors unwind what called it. Linked statically, as jemalloc is.
 lockd_archives(LUA_LIBRARY liblua5.1-0-dev lua5.1-c++)
-lockd_library(net/redis WITH protocol commands lua LINKS net_server ${LUA_LIBRARY} ${CMAKE_DL_LIBS})
+lockd_archives(BITOP_LIBRARY lua-bitop-dev lua5.1-bitop)
+lockd_library(net/redis WITH protocol commands lua LINKS net_server ${BITOP_LIBRARY} ${LUA_LIBRARY} ${CMAKE_DL_LIBS})
 lockd_library(sim/check WITH util history models search LINKS core_json)
 lockd_library(sim/invariants LINKS core_node)
 set_target_properties(sim_check PROPERTIES UNITY_BUILD_BATCH_SIZE 30)

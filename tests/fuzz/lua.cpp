@@ -1,4 +1,4 @@
-// Scripts, and the Lua libraries that the project wrote: cjson, cmsgpack, struct and bit.
+// Scripts, and their libraries: cjson, cmsgpack, struct and bit.
 #include "net/redis/lua/script.hpp"
 #include "net/redis/lua/script_tables.hpp"
 #include "net/redis/protocol/limits.hpp"

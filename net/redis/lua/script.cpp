@@ -14,6 +14,10 @@
 #include "core/base/overload.hpp"
 #include "net/redis/lua/script_libraries.hpp"
 
+extern "C" {
+#include <lua5.1/lua-bitop.h>
+}
+
 namespace net::redis {
 namespace {
 
@@ -228,7 +232,8 @@ void open_libraries(lua_State* lua) {
   constexpr luaL_Reg kLibraries[] = {{"", luaopen_base},
                                      {LUA_TABLIBNAME, luaopen_table},
                                      {LUA_STRLIBNAME, luaopen_string},
-                                     {LUA_MATHLIBNAME, luaopen_math}};
+                                     {LUA_MATHLIBNAME, luaopen_math},
+                                     {"bit", luaopen_bit}};
   for (const auto& [name, open] : kLibraries) {
     lua_pushcfunction(lua, open);
     lua_pushstring(lua, name);
@@ -244,7 +249,6 @@ void open_libraries(lua_State* lua) {
   open_cjson(lua);
   open_cmsgpack(lua);
   open_struct(lua);
-  open_bit(lua);
   // The replicas get what a script writes, never the script: `set_repl` and its like have nothing to do.
   constexpr luaL_Reg kRedis[] = {{"call", call},
                                  {"pcall", pcall},

@@ -1,5 +1,6 @@
 // What of Lua's own functions may take long within one call, which nothing interrupts, or more than there is.
 #include <algorithm>
+#include <cmath>
 #include <cstdint>
 #include <lua5.1/lauxlib.h>
 #include <lua5.1/lua.h>
@@ -121,6 +122,24 @@ int guarded_repeat(lua_State* lua) {
   return call_original(lua);
 }
 
+// Debian's BitOp converts only numbers below 2^51 exactly, so each argument is first reduced modulo 2^32. Its
+// tohex writes outside its buffer for a width of -2^31.
+int guarded_bit(lua_State* lua) {
+  constexpr double kModulus = 4'294'967'296.0;
+  const bool is_tohex = bytes_at(lua, lua_upvalueindex(2)) == "tohex";
+  if (is_tohex && lua_isnil(lua, 2)) lua_settop(lua, 1);
+  for (int i = 1; i <= lua_gettop(lua); ++i) {
+    if (!lua_isnumber(lua, i)) continue;
+    double number = std::fmod(std::nearbyint(lua_tonumber(lua, i)), kModulus);
+    if (std::isnan(number)) number = 0;
+    if (is_tohex && i == 2 && std::fabs(number) == kModulus / 2) number = -8;
+    lua_pushnumber(lua, number);
+    lua_replace(lua, i);
+  }
+  // A direct call keeps the function's name and the script's line in an error message.
+  return lua_tocfunction(lua, lua_upvalueindex(1))(lua);
+}
+
 // Replaces the function `name` of the table on top of the stack.
 void wrap_function(lua_State* lua, const char* name, lua_CFunction wrapper) {
   lua_getfield(lua, -1, name);
@@ -142,7 +161,11 @@ void guard_libraries(lua_State* lua) {
   wrap_function(lua, "insert", guarded_insert);
   wrap_function(lua, "remove", guarded_remove);
   wrap_function(lua, "sort", guarded_sort);
-  lua_pop(lua, 2);
+  lua_getglobal(lua, "bit");
+  for (const char* name : {"tobit", "bnot", "band", "bor", "bxor", "lshift", "rshift", "arshift", "rol",
+                           "ror", "bswap", "tohex"})
+    wrap_function(lua, name, guarded_bit);
+  lua_pop(lua, 3);
   lua_pushcfunction(lua, guarded_unpack);
   lua_setglobal(lua, "unpack");
 }

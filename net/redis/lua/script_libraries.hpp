@@ -9,7 +9,6 @@ namespace net::redis {
 void open_cjson(lua_State* lua);
 void open_cmsgpack(lua_State* lua);
 void open_struct(lua_State* lua);
-void open_bit(lua_State* lua);
 // To be called once `string` and `table` are there.
 void guard_libraries(lua_State* lua);
 

@@ -254,6 +254,19 @@ TEST(RedisScripts, HaveTheLibrariesOfRedis) {
   EXPECT_TRUE(fails(keys.eval("return struct.unpack('c4294967296', 'x')"), "overflow"));
 }
 
+TEST(RedisScripts, PassAnyBytesThroughCjson) {
+  EXPECT_EQ(Keys().eval("return cjson.decode(cjson.encode(ARGV[1]))", {}, {"\xff\xc3"}), Reply{"\xff\xc3"});
+}
+
+TEST(RedisScripts, ConvertAnyNumberToBits) {
+  Keys keys;
+  EXPECT_EQ(keys.eval("return {bit.tobit(2^52 + 7), bit.bor(-2^51 - 7, '0'), bit.tobit(1 / 0)}"),
+            (Reply{Array{{number(7), number(-7), number(0)}}}));
+  EXPECT_EQ(keys.eval("return {bit.tohex(255, -2^31), bit.tohex(255, 2^31), bit.tohex(255, nil)}"),
+            texts({"000000FF", "000000FF", "000000ff"}));
+  EXPECT_TRUE(fails(keys.eval("return bit.band(1, {})"), "user_script:1: bad argument #2 to 'band'"));
+}
+
 TEST(RedisScripts, EndWhatOneInstructionWouldTakeFor) {
   Keys keys;
   for (const auto* source :

@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "core/base/utc.hpp"
-#include "core/base/utf8.hpp"
+#include "core/json/quote.hpp"
 
 namespace net {
 
@@ -45,24 +45,6 @@ std::string in_utc(std::chrono::system_clock::time_point at) {
   return base::in_utc(second) + rest;
 }
 
-// Names and addresses are untrusted bytes. Invalid UTF-8 becomes U+FFFD.
-std::string quoted(std::string_view text) {
-  std::string json = "\"";
-  while (!text.empty()) {
-    const auto [value, bytes] = base::first_code_point(text);
-    if (bytes == 0 || value < 0x20) {
-      char escaped[16];
-      std::snprintf(escaped, sizeof escaped, "\\u%04x", bytes == 0 ? 0xFFFDu : unsigned{value});
-      json += escaped;
-    } else {
-      if (value == '"' || value == '\\') json += '\\';
-      json += text.substr(0, bytes);
-    }
-    text.remove_prefix(bytes == 0 ? 1 : bytes);
-  }
-  return json + '"';
-}
-
 // JOURNAL_STREAM holds the device and inode of the journal's socket (systemd.exec(5)).
 bool is_journal(const struct stat& file) {
   const char* stream = std::getenv("JOURNAL_STREAM");
@@ -89,7 +71,7 @@ std::string format_line(LogFormat format, const LogLine& line, std::chrono::syst
       return in_utc(at) + " " + name_of(line.severity) + " " + plain();
     case LogFormat::json:
       return R"({"time":")" + in_utc(at) + R"(","level":")" + name_of(line.severity) + R"(","source":)" +
-             quoted(line.source) + R"(,"message":)" + quoted(line.text) + "}\n";
+             bounded_json::quote(line.source) + R"(,"message":)" + bounded_json::quote(line.text) + "}\n";
   }
   return plain();
 }

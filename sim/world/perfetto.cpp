@@ -8,14 +8,8 @@ namespace sim {
 
 namespace {
 
-std::string quoted(const std::string& text) {
-  return nlohmann::json(text).dump(-1, ' ', true, nlohmann::json::error_handler_t::replace);
-}
-
-// In microseconds, to the nanosecond.
-std::string micros(Time now) {
-  const auto below = std::to_string(now.count() % 1000);
-  return std::to_string(now.count() / 1000) + "." + std::string(3 - below.size(), '0') + below;
+nlohmann::json bar_fields(const std::string& kind, std::uint64_t id, const std::string& what) {
+  return {{"tid", 0}, {"cat", kind}, {"id", id}, {"name", what}};
 }
 
 }  // namespace
@@ -28,10 +22,13 @@ Perfetto::~Perfetto() {
   if (!closed_) out_ << "\n]}\n";
 }
 
-void Perfetto::event(char phase, Time now, std::uint32_t group, const std::string& rest, bool closes) {
+void Perfetto::event(char phase, Time now, std::uint32_t group, nlohmann::json fields, bool closes) {
   if (cut_short_ && !closes) return;
-  const auto text = std::string(first_ ? "\n" : ",\n") + "{\"ph\": \"" + phase +
-                    "\", \"pid\": " + std::to_string(group) + ", \"ts\": " + micros(now) + rest + "}";
+  fields["ph"] = std::string(1, phase);
+  fields["pid"] = group;
+  fields["ts"] = static_cast<double>(now.count()) / 1000;  // microseconds
+  const auto text =
+      (first_ ? "\n" : ",\n") + fields.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace);
   if (text.size() > bytes_left_ && !closes) {
     cut_short_ = true;
     return;
@@ -42,62 +39,52 @@ void Perfetto::event(char phase, Time now, std::uint32_t group, const std::strin
 }
 
 void Perfetto::name_group(std::uint32_t group, const std::string& name) {
-  event('M', Time(0), group,
-        ", \"tid\": 0, \"name\": \"process_name\", \"args\": {\"name\": " + quoted(name) + "}");
-  event('M', Time(0), group,
-        ", \"tid\": 0, \"name\": \"process_sort_index\", \"args\": {\"sort_index\": " +
-            std::to_string(group) + "}");
+  event('M', Time(0), group, {{"tid", 0}, {"name", "process_name"}, {"args", {{"name", name}}}});
+  event('M', Time(0), group, {{"tid", 0}, {"name", "process_sort_index"}, {"args", {{"sort_index", group}}}});
 }
 
 void Perfetto::name_row(std::uint32_t group, std::uint32_t row, const std::string& name) {
-  event('M', Time(0), group,
-        ", \"tid\": " + std::to_string(row) +
-            ", \"name\": \"thread_name\", \"args\": {\"name\": " + quoted(name) + "}");
+  event('M', Time(0), group, {{"tid", row}, {"name", "thread_name"}, {"args", {{"name", name}}}});
 }
 
 void Perfetto::show(Time now, std::uint32_t group, std::uint32_t row, const std::string& what) {
   auto& shown = shown_[{group, row}];
   if (shown == what) return;
-  const auto tid = ", \"tid\": " + std::to_string(row);
-  if (!shown.empty()) event('E', now, group, tid, true);
+  if (!shown.empty()) event('E', now, group, {{"tid", row}}, true);
   shown.clear();
   if (what.empty() || cut_short_) return;
-  event('B', now, group, tid + ", \"name\": " + quoted(what));
+  event('B', now, group, {{"tid", row}, {"name", what}});
   if (!cut_short_) shown = what;
 }
 
 void Perfetto::begin(Time now, std::uint32_t group, const char* kind, std::uint64_t id,
                      const std::string& what) {
-  const auto rest = std::string(", \"tid\": 0, \"cat\": \"") + kind + "\", \"id\": " + std::to_string(id) +
-                    ", \"name\": " + quoted(what);
-  event('b', now, group, rest);
-  if (!cut_short_) open_[{kind, id}] = {group, rest};
+  event('b', now, group, bar_fields(kind, id, what));
+  if (!cut_short_) open_[{kind, id}] = {group, what};
 }
 
 void Perfetto::end(Time now, std::uint32_t group, const char* kind, std::uint64_t id) {
   const auto node = open_.extract({kind, id});
-  if (node) event('e', now, group, node.mapped().second, true);
+  if (node) event('e', now, group, bar_fields(kind, id, node.mapped().second), true);
 }
 
 void Perfetto::mark(Time now, std::uint32_t group, std::uint32_t row, const std::string& what) {
   const char* scope = group == 0 ? "g" : "t";
-  event('i', now, group,
-        ", \"tid\": " + std::to_string(row) + ", \"s\": \"" + scope + "\", \"name\": " + quoted(what), true);
+  event('i', now, group, {{"tid", row}, {"s", scope}, {"name", what}}, true);
 }
 
 void Perfetto::level(Time now, std::uint32_t group, const char* name, std::uint64_t value) {
-  event('C', now, group,
-        std::string(", \"tid\": 0, \"name\": \"") + name +
-            "\", \"args\": {\"value\": " + std::to_string(value) + "}");
+  event('C', now, group, {{"tid", 0}, {"name", name}, {"args", {{"value", value}}}});
 }
 
 void Perfetto::close(Time now) {
   for (auto& [row, shown] : shown_) {
-    if (!shown.empty()) event('E', now, row.first, ", \"tid\": " + std::to_string(row.second), true);
+    if (!shown.empty()) event('E', now, row.first, {{"tid", row.second}}, true);
   }
-  for (const auto& [key, bar] : open_) event('e', now, bar.first, bar.second, true);
+  for (const auto& [key, open] : open_)
+    event('e', now, open.first, bar_fields(key.first, key.second, open.second), true);
   if (cut_short_)
-    event('i', now, 0, R"(, "tid": 0, "s": "g", "name": "the trace is cut short here: too large")", true);
+    event('i', now, 0, {{"tid", 0}, {"s", "g"}, {"name", "the trace is cut short here: too large"}}, true);
   out_ << "\n]}\n";
   closed_ = true;
 }

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <iosfwd>
 #include <map>
+#include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <utility>
 
@@ -35,8 +36,7 @@ class Perfetto {
   bool is_cut_short() const { return cut_short_; }
 
  private:
-  // The rest of an object, from behind its time.
-  void event(char phase, Time now, std::uint32_t group, const std::string& rest, bool closes = false);
+  void event(char phase, Time now, std::uint32_t group, nlohmann::json fields, bool closes = false);
 
   std::ostream& out_;
   std::uint64_t bytes_left_;

@@ -71,10 +71,10 @@ TEST(LogFormats, KeepJsonWhatItIsWhateverOthersSay) {
     const auto begin = whole.find(before) + before.size();
     return whole.substr(begin, whole.size() - begin - 2);
   };
-  EXPECT_EQ(message("a \"b\" \\ c\n\x01"), R"("a \"b\" \\ c\u000a\u0001")");
+  EXPECT_EQ(message("a \"b\" \\ c\n\x01"), R"("a \"b\" \\ c\n\u0001")");
   EXPECT_EQ(message("café €, \U0001F512"), "\"café €, \U0001F512\"");
-  EXPECT_EQ(message("caf\xe9"), R"("caf\ufffd")");
-  EXPECT_EQ(message("\xc0\xaf \xed\xa0\x80"), R"("\ufffd\ufffd \ufffd\ufffd\ufffd")");
+  EXPECT_EQ(message("caf\xe9"), "\"caf\uFFFD\"");
+  EXPECT_EQ(message("\xc0\xaf \xed\xa0\x80"), "\"\uFFFD\uFFFD \uFFFD\uFFFD\uFFFD\"");
 }
 
 TEST(LogFormats, SuitWhoeverReads) {

@@ -66,7 +66,7 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"net/tls/", {"core/api/", "net/dns/", "net/pki/", "<boost/asio", "<openssl/"}},
     {"net/transport/", with(kSockets, {"<openssl/"})},
     {"net/client/", with(kSockets, {"core/client/", "net/transport/"})},
-    {"net/log/", {"net/os/", "net/tls/", "<boost/asio"}},
+    {"net/log/", {"core/json/", "net/os/", "net/tls/", "<boost/asio"}},
     {"net/render/", {"core/api/", "core/json/", "<nlohmann/", "<openssl/"}},
     {"net/peers/", kNetwork},
     {"net/server/", with(kNetwork, {"net/peers/"})},

@@ -16,8 +16,8 @@ namespace {
 
 constexpr WallSeconds kMinute = 60, kHour = 60 * kMinute, kDay = 24 * kHour;
 // The 29th of February is a certain weekday every 28 years, or after 40 where a century has no leap day.
-constexpr std::int64_t kDaysAhead = 41 * 366;
-// How much sooner than its edge a period begins, at most.
+constexpr std::int64_t kSearchDays = 41 * 366;
+// A period begins at most this long before its scheduled time.
 constexpr WallSeconds kEarlyMax = 5 * kMinute;
 constexpr std::array kWeekdays = {"sunday",   "monday", "tuesday", "wednesday",
                                   "thursday", "friday", "saturday"};
@@ -38,7 +38,7 @@ std::string lower(std::string text) {
   return text;
 }
 
-// By its name, or the first three letters of it.
+// Matches a full name or its first three letters.
 template <class Names>
 std::optional<unsigned> index_in(const Names& names, const std::string& word) {
   for (std::size_t i = 0; i < names.size(); ++i) {
@@ -66,7 +66,7 @@ std::optional<unsigned> value_of(const std::string& word, const Span& span) {
   return value && *value >= span.least && *value <= span.greatest ? value : std::nullopt;
 }
 
-// One element of a list, such as 10-50/10. False: it is none.
+// Reads one element of a list, such as 10-50/10. Returns false if it is invalid.
 bool read_part(std::string part, const Span& span, std::vector<unsigned>& values) {
   unsigned step = 1;
   const auto slash = part.find('/');
@@ -97,7 +97,7 @@ std::optional<std::vector<unsigned>> read_field(const std::string& text, const S
   return values;
 }
 
-// The words that stand for five fields.
+// Expands a keyword such as "day" to five fields.
 std::string fields_of(const std::string& text) {
   if (text == "hour") return "0 * * * *";
   if (text == "day") return "0 0 * * *";
@@ -119,9 +119,9 @@ std::int64_t floor_of(std::int64_t value, std::int64_t unit) {
 }  // namespace
 
 base::Result<Schedule::Fields> Schedule::read_fields(const std::string& text) {
-  std::istringstream words(text);
+  std::istringstream stream(text);
   std::vector<std::string> parts;
-  for (std::string word; words >> word;) parts.push_back(word);
+  for (std::string word; stream >> word;) parts.push_back(word);
   if (parts.size() != kSpans.size())
     return base::Error{
         "'" + text +
@@ -150,18 +150,18 @@ base::Result<Schedule::Fields> Schedule::read_fields(const std::string& text) {
 
 base::Result<Schedule> Schedule::parse(const std::string& text, Zone zone) {
   Schedule schedule;
-  const auto words = lower(text);
-  if (const auto length = base::parse_duration(words, false); length.ok()) {
+  const auto lowered = lower(text);
+  if (const auto length = base::parse_duration(lowered, false); length.ok()) {
     schedule.length_ = std::chrono::duration_cast<std::chrono::seconds>(length.value()).count();
     if (schedule.length_ <= 0 || std::chrono::seconds(schedule.length_) != length.value())
       return base::Error{"'" + text + "': a period lasts whole seconds"};
     schedule.text_ = "every " + base::format_duration(length.value());
     return schedule;
   }
-  auto fields = read_fields(fields_of(words));
+  auto fields = read_fields(fields_of(lowered));
   if (!fields.ok()) return base::Error{fields.error()};
   schedule.fields_ = std::move(fields).value();
-  schedule.text_ = fields_of(words) + ", " + zone.name;
+  schedule.text_ = fields_of(lowered) + ", " + zone.name;
   schedule.zone_ = std::move(zone);
   if (!schedule.next(0)) return base::Error{"'" + text + "': that day never comes"};
   return schedule;
@@ -171,19 +171,18 @@ std::int64_t Schedule::day_of(WallSeconds time) const {
   return floor_of(time + zone_.offset(time), kDay);
 }
 
-// A time of the day that a change of the clocks leaves out is as much later; one that comes twice is the
-// first.
+// A local time in a DST gap moves later by the length of the gap. In an overlap the first occurrence counts.
 WallSeconds Schedule::instant(std::int64_t day, std::int64_t minutes) const {
-  const auto shown = day * kDay + minutes * kMinute;
-  const auto before = shown - zone_.offset(shown - kDay), after = shown - zone_.offset(shown + kDay);
+  const auto local = day * kDay + minutes * kMinute;
+  const auto before = local - zone_.offset(local - kDay), after = local - zone_.offset(local + kDay);
   for (const auto time : {std::min(before, after), std::max(before, after)}) {
-    if (time + zone_.offset(time) == shown) return time;
+    if (time + zone_.offset(time) == local) return time;
   }
   return before;
 }
 
-// As cron has it: where a day of the month and a weekday are named, either will do.
-bool Schedule::is_due_on(std::int64_t day) const {
+// If both a day of the month and a weekday are named, either one matches, as in cron.
+bool Schedule::matches_day(std::int64_t day) const {
   const std::chrono::sys_days date{std::chrono::days(day)};
   const std::chrono::year_month_day parts(date);
   const bool by_day = fields_.days.test(unsigned{parts.day()});
@@ -193,10 +192,10 @@ bool Schedule::is_due_on(std::int64_t day) const {
          (either ? by_day || by_weekday : by_day && by_weekday);
 }
 
-// Of a day since 1970, in their order.
+// Returns the scheduled times of a day since 1970, sorted.
 std::vector<WallSeconds> Schedule::edges_of(std::int64_t day) const {
   std::vector<WallSeconds> edges;
-  if (!is_due_on(day)) return edges;
+  if (!matches_day(day)) return edges;
   const auto add = [&](std::int64_t minutes, WallSeconds at) {
     if (fields_.minutes.test(static_cast<std::size_t>(minutes % 60)) &&
         fields_.hours.test(static_cast<std::size_t>(minutes / 60)))
@@ -217,10 +216,10 @@ std::vector<WallSeconds> Schedule::edges_of(std::int64_t day) const {
 std::optional<WallSeconds> Schedule::last(WallSeconds time) const {
   if (length_ > 0) return floor_of(time, length_) * length_;
   const auto today = day_of(time);
-  for (auto day = today; day > today - kDaysAhead; --day) {
+  for (auto day = today; day > today - kSearchDays; --day) {
     const auto edges = edges_of(day);
-    const auto behind = std::ranges::upper_bound(edges, time);
-    if (behind != edges.begin()) return *std::prev(behind);
+    const auto later = std::ranges::upper_bound(edges, time);
+    if (later != edges.begin()) return *std::prev(later);
   }
   return std::nullopt;
 }
@@ -228,10 +227,10 @@ std::optional<WallSeconds> Schedule::last(WallSeconds time) const {
 std::optional<WallSeconds> Schedule::next(WallSeconds time) const {
   if (length_ > 0) return (floor_of(time, length_) + 1) * length_;
   const auto today = day_of(time);
-  for (auto day = today; day < today + kDaysAhead; ++day) {
+  for (auto day = today; day < today + kSearchDays; ++day) {
     const auto edges = edges_of(day);
-    const auto behind = std::ranges::upper_bound(edges, time);
-    if (behind != edges.end()) return *behind;
+    const auto later = std::ranges::upper_bound(edges, time);
+    if (later != edges.end()) return *later;
   }
   return std::nullopt;
 }

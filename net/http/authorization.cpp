@@ -20,7 +20,7 @@ std::string_view trimmed(std::string_view text) {
   return text.substr(0, text.find_last_not_of(' ') + 1);
 }
 
-// Without its port; of an IPv6 address without the brackets.
+// Removes the port, and the brackets of an IPv6 address.
 std::string_view host_of(std::string_view authority) {
   if (authority.starts_with('['))
     return authority.substr(1, std::min(authority.find(']'), authority.size()) - 1);

@@ -1,4 +1,4 @@
-// What a request shows of who sends it.
+// The credentials and the origin of a request.
 #pragma once
 
 #include <string>
@@ -8,14 +8,13 @@
 
 namespace net::http {
 
-// The access key of an `Authorization` header: `Bearer KEY`, or for programs that know nothing else `Basic`,
-// where it is the password and the user's name counts for nothing. Empty: there is no header. The error:
-// there is one, and it shows no key; its sender isn't taken for somebody who has shown nothing.
+// Returns the access key in an `Authorization` header, or an empty string if there is no header. The header
+// is `Bearer KEY`, or `Basic` with the key as password and any user name. A header without a key is an error,
+// so that its sender is not treated as anonymous.
 base::Result<std::string> access_key_of(std::string_view authorization);
 
-// Whether a page that some browser shows may have sent the request without its user's knowing: it tells
-// another origin than the host that is asked, or has found its way to `is_loopback` by a name of its own (DNS
-// rebinding).
+// Fails if a web page may have sent the request without its user's knowledge: the origin differs from the
+// host, or the request reached a loopback port under a foreign name (DNS rebinding).
 base::Status check_origin(std::string_view origin, std::string_view host, bool is_loopback);
 
 }  // namespace net::http

@@ -1,5 +1,4 @@
-// What happens to names, as server-sent events
-// (https://html.spec.whatwg.org/multipage/server-sent-events.html).
+// Changes of names as server-sent events (https://html.spec.whatwg.org/multipage/server-sent-events.html).
 #include <charconv>
 #include <nlohmann/json.hpp>
 
@@ -17,11 +16,11 @@ namespace {
 
 using nlohmann::json;
 
-// Proxies cut what is silent, mostly after a minute.
+// Proxies close a silent connection, usually after a minute.
 constexpr std::chrono::seconds kHeartbeatInterval{15};
 
-// An event whose `id` is empty leaves the reader at the one before: a message of the cluster is told whole,
-// or from its beginning again.
+// An event without `id` leaves the client's position unchanged, so a reconnecting client receives a partly
+// delivered batch again from its start.
 std::string event_of(const char* kind, const json& data, const std::string& id) {
   std::string text;
   if (*kind) text += "event: " + std::string(kind) + "\n";
@@ -63,7 +62,7 @@ class EventStream : public std::enable_shared_from_this<EventStream> {
   }
 
  private:
-  // Who may not watch gets his refusal as an answer of its own, so the stream begins with the first word.
+  // The stream begins only with the first reply, so that a refusal can be an ordinary response.
   void send_events(const lock::Reply& reply) {
     if (!std::exchange(is_begun_, true)) exchange_->begin_stream("text/event-stream");
     exchange_->push(
@@ -96,7 +95,7 @@ class EventStream : public std::enable_shared_from_this<EventStream> {
 void follow_changes(const ExchangePtr& exchange, const std::string&) {
   Fields fields(exchange->target(), exchange->request().body);
   lock::Watch watch{fields.text("name").value_or(""), fields.number("since")};
-  // What a browser sends when it comes back.
+  // A browser sends this header when it reconnects.
   if (const auto& last = exchange->request().header("last-event-id"); !last.empty()) {
     std::uint64_t index = 0;
     const auto [end, error] = std::from_chars(last.data(), last.data() + last.size(), index);

@@ -11,12 +11,12 @@ namespace net::http {
 namespace {
 
 constexpr std::size_t kReadBytes = 16u << 10;
-// Beside the request that is under way: who sends on and on waits in the kernel.
+// This limits input beyond the current request. Further bytes wait in the kernel.
 constexpr std::size_t kUnreadBytesMax = 64u << 10;
-// The wall clock may be set, and the timer's stands still while the machine is suspended.
+// The wall clock may be set, and the timer's clock stops while the machine is suspended.
 constexpr std::chrono::minutes kCertificateCheckInterval{10};
-// For what the other end still sends when its answer has left: a socket that is closed before takes the
-// answer back.
+// The server keeps reading for this long after its last response, because closing a socket with unread input
+// can discard the response.
 constexpr std::chrono::seconds kLingerTime{2};
 
 }  // namespace
@@ -54,7 +54,7 @@ void Connection::check_certificate_expiry() {
                 [this] { check_certificate_expiry(); });
 }
 
-// Also while a request is under way: that is how one learns that nobody waits for its answer any more.
+// Reading continues during a request, so that a disconnect is noticed.
 void Connection::read() {
   if (!is_open_ || is_reading_ || reader_.unread() > kUnreadBytesMax) return;
   is_reading_ = true;
@@ -103,11 +103,11 @@ void Connection::respond(const Response& response) {
   if (!is_open_ || !has_request_) return;
   closes_after_flush_ = !keeps_alive_ && !response.is_stream;
   write(text_of(response, keeps_alive_, !is_head_));
-  // A stream is over when its connection is.
+  // A stream ends with its connection.
   if (response.is_stream || closes_after_flush_) return;
   has_request_ = false;
   close_after(reader_.has_begun() ? limits_.request_timeout : limits_.idle_timeout, "idle");
-  // Behind whoever has called this.
+  // The next request must not start inside the caller of this function.
   boost::asio::post(stream_.executor(), [self = shared_from_this()] {
     self->dispatch();
     self->read();

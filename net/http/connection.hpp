@@ -1,4 +1,4 @@
-// One connection that speaks HTTP/1.1, one request after the other.
+// One HTTP/1.1 connection. It handles one request at a time.
 #pragma once
 
 #include <functional>
@@ -15,36 +15,35 @@ namespace net::http {
 
 struct ConnectionLimits {
   RequestLimits request = {};
-  base::Duration handshake_timeout =
-      std::chrono::seconds(10);                               // and from there the first request's first byte
-  base::Duration request_timeout = std::chrono::seconds(30);  // from its first byte to its last
-  base::Duration idle_timeout = std::chrono::seconds(75);     // between two requests
-  base::Duration write_timeout = std::chrono::seconds(30);    // for the other end to take anything
-  std::size_t unsent_bytes_max = 1u << 20;                    // of a stream; one piece above it is still sent
+  base::Duration handshake_timeout = std::chrono::seconds(10);  // also covers the first byte of a request
+  base::Duration request_timeout = std::chrono::seconds(30);    // from its first byte to its last
+  base::Duration idle_timeout = std::chrono::seconds(75);       // between two requests
+  base::Duration write_timeout = std::chrono::seconds(30);      // for one write
+  std::size_t unsent_bytes_max = 1u << 20;                      // of a stream; one chunk may exceed it
 };
 
 class Connection : public std::enable_shared_from_this<Connection> {
  public:
   struct Handlers {
-    // The next one follows when this has been answered.
+    // Receives the next request only after the response to this one.
     std::function<void(Request)> request;
-    // Once, unless abandoned; also while a request waits for its answer.
+    // Is called once unless the connection is abandoned, even while a request awaits its response.
     std::function<void(const std::string& why)> closed;
   };
 
   Connection(Socket socket, Protection protection, ConnectionLimits limits);
 
   void start(Handlers handlers);
-  // Of the request that was handed over last, once. Dropped where the connection has ended.
+  // Responds to the current request, once. Does nothing if the connection is closed.
   void respond(const Response& response);
-  // More of an answer that is a stream. Who doesn't read it is cut off.
+  // Appends to a streamed response. Disconnects a client that does not read it.
   void push(std::string_view text);
-  // The connection goes with it.
+  // Closes the connection too.
   void end_stream();
   void close(const std::string& why);
   void abandon();
 
-  // Nothing is under way on it.
+  // Returns true if no request or response is in progress.
   bool is_idle() const { return !has_request_ && !reader_.has_begun() && writing_.empty(); }
   bool is_open() const { return is_open_; }
   const Stream& stream() const { return stream_; }
@@ -59,7 +58,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void write(std::string_view text);
   void flush();
   void on_written(const boost::system::error_code& error);
-  // Closes unless it is called again.
+  // Closes the connection after `timeout`. A later call replaces the timer.
   void close_after(base::Duration timeout, const char* why);
 
   Stream stream_;
@@ -71,11 +70,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::string writing_;
   Timer deadline_;
   Timer write_deadline_;
-  Timer expiry_;  // of the certificate that the other end has shown
+  Timer expiry_;  // of the client's certificate
   bool is_open_ = true;
   bool is_reading_ = false;
-  bool has_request_ = false;  // a request waits for its answer
-  bool is_head_ = false;      // whose body isn't wanted
+  bool has_request_ = false;  // a request awaits its response
+  bool is_head_ = false;      // its response has no body
   bool keeps_alive_ = true;
   bool closes_after_flush_ = false;
 };

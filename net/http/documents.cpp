@@ -1,4 +1,4 @@
-// What is served as it was written: each document is a file of this folder, compiled in.
+// Static documents. Each is a file of this folder that is compiled in.
 #include <algorithm>
 #include <iterator>
 

@@ -8,9 +8,9 @@ namespace net::http {
 
 namespace {
 
-// Else it ends with its lease.
+// A session that cannot be closed in this time ends with its lease.
 constexpr std::chrono::seconds kCloseTimeout{5};
-// Of a session that is opened for one request, and renewed for as long as that takes.
+// A session that is opened for one request has this lease, and is renewed until the request ends.
 constexpr lock::Millis kRequestSessionTtl{15'000};
 
 }  // namespace
@@ -18,7 +18,7 @@ constexpr lock::Millis kRequestSessionTtl{15'000};
 Exchange::Exchange(boost::asio::io_context& io, const Admission& admission,
                    std::shared_ptr<Connection> connection, Request request, Target target, Caller caller)
     : io_(io), connection_(std::move(connection)), request_(std::move(request)), target_(std::move(target)) {
-  // By the way in every name leads to this process.
+  // With an in-process connection, any endpoint name leads to this server.
   config_.endpoints = {"this server"};
   config_.session_ttl = kRequestSessionTtl;
   config_.who = std::move(caller.who);
@@ -80,7 +80,7 @@ void Exchange::respond(const Response& response) {
   close_session();
 }
 
-// A request that goes on in somebody's session may be asked again: then it finds what has become of it.
+// A request in the client's own session is not cancelled, because a retry must find its result.
 void Exchange::on_disconnect() {
   if (std::exchange(is_disconnected_, true)) return;
   if (config_.resumed) return client_.reset();
@@ -89,7 +89,7 @@ void Exchange::on_disconnect() {
 
 void Exchange::close_session() {
   if (!client_) return;
-  // The answer may be given from within the client's own callback.
+  // The driver cannot be destroyed here, because this may run inside its own callback.
   const auto self = shared_from_this();
   if (keeps_session_ || !client_->session())
     return boost::asio::post(io_, [self, client = std::move(client_)]() mutable { client.reset(); });

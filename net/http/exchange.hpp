@@ -1,4 +1,4 @@
-// One request on its way through the cluster, asked for by whoever has sent it.
+// One HTTP request, which calls the cluster with its sender's identity.
 #pragma once
 
 #include <functional>
@@ -13,14 +13,14 @@
 
 namespace net::http {
 
-// Whoever it is that asks, and how the cluster sees him.
+// The sender of a request, as the cluster sees it.
 struct Caller {
   lock::Identity identity;
-  std::string who;  // shown to people: where he calls from
+  std::string who;  // the client's address, for display
 };
 
 class Exchange;
-// Those that are there, also behind their answers.
+// All live exchanges, including those that have responded.
 using Exchanges = std::map<const Exchange*, std::weak_ptr<Exchange>>;
 
 class Exchange : public std::enable_shared_from_this<Exchange> {
@@ -29,40 +29,39 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
 
   Exchange(boost::asio::io_context& io, const Admission& admission, std::shared_ptr<Connection> connection,
            Request request, Target target, Caller caller);
-  // It has stopped, and nobody is called back any more: an exchange belongs to its own questions.
+  // Stops at once, and no callback runs afterwards. Pending calls own the exchange, so this releases it.
   void abandon() { client_.reset(); }
 
   const Request& request() const { return request_; }
   const Target& target() const { return target_; }
 
-  // Before the first question. The session is somebody's who goes on with it: it isn't closed behind the
-  // answer.
+  // Uses the client's own session, which stays open after the response. Requires that no call was made yet.
   void resume(client::Resumed session);
-  // How long a session lives that is opened for this request.
+  // Sets the lease of a session that is opened for this request.
   void set_session_ttl(lock::Millis ttl) { config_.session_ttl = ttl; }
   void keep_session() { keeps_session_ = true; }
-  // As whose its holds are shown to people; the cluster takes the caller for who he is all the same.
+  // Sets the name that is displayed with the holds. It does not change the caller's identity.
   void set_display_name(const std::string& who) { config_.who = who + ", " + config_.who; }
 
-  // One question after the other. `then` may ask the next, or answer.
+  // Makes one call at a time. `then` may make the next call, or respond.
   void call(client::Question request, base::Duration timeout, Then then);
-  // The same for a caller who has gone: what he was given is taken back.
+  // Like call(), but a disconnect does not cancel it. It undoes a grant to a client that has disconnected.
   void undo(lock::Operation operation, base::Duration timeout, Then then);
-  // Until it is given up, or refused. What is told meanwhile goes to `on_update`.
+  // Watches until the watch is cancelled or refused. `on_update` receives the replies meanwhile.
   void watch(lock::Watch watch, ClientDriver::OnNoticed on_update, Then then);
   ClientDriver& client();
   boost::asio::io_context& io() { return io_; }
-  // What the queue said last, of the question that is under way or was the last.
+  // Returns the last report from the wait queue.
   const std::optional<lock::Queued>& queued() const { return queued_; }
 
-  // Once, or never where the caller has gone.
+  // Is called once, or not at all if the client has disconnected.
   void respond(const Response& response);
-  // In its place: an answer that goes on until its connection ends.
+  // Replaces respond() for a response that lasts until the connection ends.
   void begin_stream(const std::string& type);
   void push(std::string_view text) { connection_->push(text); }
   void end_stream();
 
-  // The caller has hung up: nobody will read an answer.
+  // The client has disconnected, and will not read a response.
   void on_disconnect();
   bool is_disconnected() const { return is_disconnected_; }
 

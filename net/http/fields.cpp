@@ -10,15 +10,15 @@ namespace net::http {
 
 using nlohmann::json;
 
-// Parameters are texts; a text stands for a number where it is one.
+// Query parameters are strings, so a numeric string is accepted as a number.
 struct Fields::Impl {
   json remaining = json::object();
-  std::string first_error;  // the first
+  std::string first_error;
 
   void refuse(const std::string& why) {
     if (first_error.empty()) first_error = why;
   }
-  // Null: it isn't there.
+  // Returns null if the field is absent.
   json take(const std::string& name) {
     const auto found = remaining.find(name);
     if (found == remaining.end()) return {};

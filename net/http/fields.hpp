@@ -1,4 +1,4 @@
-// What a request says about what it wants: the fields of its JSON body, or else the parameters of its query.
+// The parameters of a request: the fields of its JSON body and of its query.
 #pragma once
 
 #include <cstdint>
@@ -12,8 +12,8 @@
 
 namespace net::http {
 
-// Each function takes one field. What is wrong with any of them is told by check(), together with names that
-// nobody has asked for: a mistyped field never counts for a missing one.
+// Each accessor consumes one field. check() reports the first invalid field, and any field that was not
+// consumed, so a misspelt field is never treated as absent.
 class Fields {
  public:
   Fields(const Target& target, const std::string& body);
@@ -23,7 +23,7 @@ class Fields {
 
   std::optional<std::string> text(const std::string& name);
   std::optional<std::vector<std::string>> texts(const std::string& name);
-  // As everywhere: "500ms", "15s", "2m", "24h".
+  // Accepts the usual durations, such as "500ms", "15s", "2m" and "24h".
   std::optional<lock::Millis> duration(const std::string& name);
   std::optional<std::int64_t> integer(const std::string& name);
   std::optional<std::uint64_t> number(const std::string& name);

@@ -1,5 +1,4 @@
-// How this server is, for Prometheus and for whoever restarts servers or sends them their clients; and how
-// the others are.
+// Routes for Prometheus, supervisors and load balancers, and the list of members.
 #include <nlohmann/json.hpp>
 
 #include "net/http/operations.hpp"
@@ -12,7 +11,7 @@ namespace net::http {
 
 namespace {
 
-// Its own event loop answers, without a majority: where that takes so long something is wrong.
+// The server's own event loop replies without a majority, so a longer delay means that it is stuck.
 constexpr std::chrono::seconds kHealthTimeout{2};
 
 void serve_metrics(const ExchangePtr& exchange, const std::string&) {

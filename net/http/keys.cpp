@@ -34,7 +34,7 @@ void read_key(const ExchangePtr& exchange, const std::string& key) {
                    });
 }
 
-// A page ends with `more`: the next one begins behind its last key, `after`.
+// If a page has `more`, the client requests the next one with its last key as `after`.
 void list_keys(const ExchangePtr& exchange, const std::string&) {
   Fields fields(exchange->target(), exchange->request().body);
   auto range = lock::beginning_with(fields.text("prefix").value_or(""));

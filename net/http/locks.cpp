@@ -1,4 +1,4 @@
-// Locks: taken with a lease of their own, which outlives the connection and the session.
+// Routes for locks. A hold has its own lease, which outlives the connection and the session.
 #include <nlohmann/json.hpp>
 
 #include "net/http/operations.hpp"
@@ -37,7 +37,7 @@ json grant_of(const lock::Granted& granted, const std::vector<std::string>& name
   return body;
 }
 
-// Nobody waited for the answer any more when it came: what it grants is given back before its session goes.
+// The client disconnected before the grant, so the lock is released before the session closes.
 void leave(const ExchangePtr& exchange, lock::Sequence acquire) {
   exchange->undo(lock::Leave{acquire}, kReplyTimeout,
                  [exchange](const client::Finished&) { exchange->respond({}); });
@@ -86,7 +86,7 @@ void renew_lock(const ExchangePtr& exchange, const std::string& name) {
                    });
 }
 
-// With a reason it is somebody else's hold that ends.
+// With a reason, the request breaks another client's hold.
 void release_lock(const ExchangePtr& exchange, const std::string& name) {
   Fields fields(exchange->target(), exchange->request().body);
   const auto token = token_of(fields);
@@ -105,7 +105,7 @@ void release_lock(const ExchangePtr& exchange, const std::string& name) {
                    });
 }
 
-// With a token: whether that hold stands.
+// With a token, the request checks whether that hold is still valid.
 void read_lock(const ExchangePtr& exchange, const std::string& name) {
   Fields fields(exchange->target(), exchange->request().body);
   const auto token = fields.number("token");

@@ -1,4 +1,4 @@
-// One HTTP request, and its answer, as values.
+// HTTP requests and responses as values.
 #pragma once
 
 #include <map>
@@ -9,15 +9,14 @@
 namespace net::http {
 
 struct Request {
-  std::string method;  // as it was sent: LOCK is one, too
-  std::string target;  // the path and what stands behind it, still encoded
-  std::map<std::string, std::string>
-      headers;  // by their names in lower case; what comes twice is joined by ", "
+  std::string method;                          // any method, such as LOCK
+  std::string target;                          // the path and the query, still encoded
+  std::map<std::string, std::string> headers;  // by lower-case name; repeats are joined by ", "
   std::string body;
   bool keeps_alive = true;
   bool operator==(const Request&) const = default;
 
-  // Empty: it has none.
+  // Returns an empty string if the header is absent.
   const std::string& header(const std::string& name) const;
 };
 
@@ -25,8 +24,8 @@ struct Response {
   unsigned status = 200;
   std::string type = "application/json";
   std::string body = {};
-  std::vector<std::pair<std::string, std::string>> headers = {};  // beside those that follow from the rest
-  // What comes behind the body, until the connection ends: its length isn't known.
+  std::vector<std::pair<std::string, std::string>> headers = {};  // in addition to the automatic ones
+  // A stream has no length. More data follows the body until the connection ends.
   bool is_stream = false;
 };
 

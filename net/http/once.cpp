@@ -1,5 +1,5 @@
-// A job once: the first who asks runs it, the others get its outcome. Who runs it lives as long as his
-// session.
+// Routes for jobs that run once. The first caller runs the job, and the others receive its outcome. The
+// runner counts as alive for as long as its session.
 #include <ctime>
 #include <nlohmann/json.hpp>
 
@@ -14,10 +14,10 @@ namespace {
 using nlohmann::json;
 
 constexpr lock::Millis kRunnersLease = std::chrono::seconds(60);
-// Of an outcome that is that of a period, so that it can be asked for when the next one has begun.
+// A period's outcome is kept this long, so that it can be read after the next period has begun.
 constexpr int kKeptForPeriods = 2;
 
-// Periods are counted by UTC: a server's own zone says nothing about who asks.
+// Periods use UTC, because the server's zone says nothing about the client's.
 void take_period(Fields& fields, lock::Once& request) {
   const auto every = fields.text("every");
   if (!every) return;
@@ -80,7 +80,7 @@ void start_once(const ExchangePtr& exchange, const std::string& name) {
       return exchange->respond(outcome_of(*ended));
     const auto* granted = reply ? base::get_if<lock::Granted>(reply) : nullptr;
     if (!granted) return exchange->respond(unless_acquired(exchange, finished));
-    // Of a run that nobody has heard of the end comes with its session, and the next caller gets it.
+    // If the client has disconnected, the run ends with the session, and the next caller gets it.
     if (!exchange->is_disconnected()) exchange->keep_session();
     exchange->respond(run_of(exchange, *granted));
   });

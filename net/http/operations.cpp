@@ -12,7 +12,7 @@ namespace net::http {
 using nlohmann::json;
 
 lock::Sequence sequence_of(std::string_view key) {
-  // Servers of any version have to make the same of it: a stream of base::Random never changes.
+  // Servers of every version must compute the same number, and a stream of base::Random never changes.
   const auto hash = base::Random(0, key).next();
   return lock::Sequence((hash >> 8 << 2) + 4);
 }
@@ -54,7 +54,7 @@ bool accept_request(const ExchangePtr& exchange, Fields& fields) {
   const auto id = parse_number(session);
   if (!id) return refuse("the header Lockd-Session has the number that POST /v1/sessions has answered");
   const auto& request = exchange->request();
-  // Else a key that is used for another request would be answered with what doesn't fit.
+  // The method and the path count, or a key that is reused for another request would get an unrelated reply.
   const auto whole =
       request.method + " " + exchange->target().path + " " + (key.empty() ? random_key() : key);
   exchange->resume({lock::SessionId(*id), sequence_of(whole)});

@@ -1,4 +1,4 @@
-// What the requests that change something have in common.
+// Helpers that the routes share.
 #pragma once
 
 #include <functional>
@@ -12,34 +12,34 @@
 
 namespace net::http {
 
-// For a majority to answer in.
+// A majority of the servers must reply within this time.
 inline constexpr std::chrono::seconds kReplyTimeout{10};
-// For a lock or an outcome to be waited for.
+// A request may wait this long for a lock or an outcome.
 inline constexpr std::chrono::hours kWaitMax{1};
 
-// Whether the request can go on; else it has been answered. To be asked when all fields have been taken.
+// Returns false after responding with an error. Call it when all fields have been consumed.
 //
-// Where it names a session (`Lockd-Session`) it goes into that one, under the number that its
-// `Idempotency-Key` stands for: whoever sends it again, to any server, gets the first answer.
+// A request with `Lockd-Session` runs in that session, with the sequence number of its `Idempotency-Key`, so
+// a retry at any server gets the first reply.
 bool accept_request(const ExchangePtr& exchange, Fields& fields);
 
-// The number that a key stands for: always the same, and another one for any other key. Four are left free
-// behind it, for what takes the request back.
+// Hashes an idempotency key to a stable sequence number. Results are four apart, which leaves numbers for the
+// commands that undo a request.
 lock::Sequence sequence_of(std::string_view key);
 
-// The hold that a request is about: as the lock was answered with it.
+// Consumes the field `token`, which names a hold.
 lock::Token token_of(Fields& fields);
 
-// Of a request that asked for a lock or a run and didn't get it: where its time was over in the queue, who
-// has it.
+// Returns the response to a request for a lock or a run that was not granted. It names the holder if the
+// request timed out in the wait queue.
 Response unless_acquired(const ExchangePtr& exchange, const client::Finished& finished);
 
-// Makes an answer of the reply that was hoped for; nothing: it is none, and is told as what it is.
+// Builds the response to a successful reply. Returns nullopt for any other reply, which becomes an error.
 using ResponseBuilder = std::function<std::optional<Response>(const lock::Reply&, const client::Finished&)>;
 void call_and_respond(const ExchangePtr& exchange, client::Question request, base::Duration timeout,
                       ResponseBuilder build_response);
 
-// How long that can still be relied on from now; null: nobody knows.
+// Returns the milliseconds left until the local lease deadline, or null if it is unknown.
 nlohmann::json left_ms(const std::optional<base::Instant>& until);
 
 }  // namespace net::http

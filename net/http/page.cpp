@@ -1,4 +1,4 @@
-// The page for people. Its browser runs and loads nothing but what stands in it.
+// The status page. Its policy lets a browser run and load only what the page itself contains.
 #include <openssl/evp.h>
 
 #include "net/http/routes.hpp"
@@ -11,7 +11,7 @@ constexpr const char* kPage =
 #include "net/http/page.html.inc"
     ;
 
-// What stands between the tags, as a source of a Content-Security-Policy (CSP 3 §2.3.1).
+// Returns the hash of the element's content as a Content-Security-Policy source (CSP 3 §2.3.1).
 std::string hash_of_element(std::string_view page, const std::string& tag) {
   const auto begin = page.find("<" + tag + ">") + tag.size() + 2;
   const auto text = page.substr(begin, page.find("</" + tag + ">", begin) - begin);

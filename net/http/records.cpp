@@ -1,4 +1,4 @@
-// Records: what is told of a name, and kept when nobody holds it.
+// Routes for records. A record is the status of a name, and outlives the holds on it.
 #include <nlohmann/json.hpp>
 
 #include "net/http/operations.hpp"
@@ -18,7 +18,7 @@ std::optional<Response> record_in(const lock::Reply& reply) {
   return json_response(net::json_of(*view->record));
 }
 
-// With `wait` it is answered when there is an outcome: done, failed or lost.
+// With `wait`, the response comes when the record has an outcome: done, failed or lost.
 void read_record(const ExchangePtr& exchange, const std::string& name) {
   Fields fields(exchange->target(), exchange->request().body);
   const auto wait = fields.duration("wait");

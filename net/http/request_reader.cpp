@@ -37,7 +37,7 @@ const std::string& Request::header(const std::string& name) const {
 
 struct RequestReader::Parser {
   explicit Parser(const RequestLimits& limits) {
-    http.eager(false);  // so that the headers are judged before anything of the body is read
+    http.eager(false);  // the headers are checked before any of the body is read
     http.header_limit(static_cast<std::uint32_t>(limits.header_bytes) + 4);
     http.body_limit(limits.body_bytes);
   }
@@ -54,14 +54,14 @@ bool RequestReader::has_begun() const {
 
 RequestReader::~RequestReader() = default;
 
-// The parser gets them whole: else its verdict would depend on how much has come at once.
+// The parser receives the headers whole. Otherwise its result would depend on how the bytes arrive.
 std::optional<RequestReader::Next> RequestReader::await_headers() {
-  // RFC 9112 §2.2: an empty line may stand behind the body before.
+  // An empty line may follow the previous body (RFC 9112 §2.2).
   std::size_t blank = 0;
   while (input_.compare(blank, 2, "\r\n") == 0) blank += 2;
   input_.erase(0, blank);
   if (input_ == "\r") return Incomplete{};
-  // Such as a client of the other port, which would wait for an answer as long as this side for a line's end.
+  // A client of the native protocol would wait for a reply while this reader waits for a line end.
   for (auto at = searched_; at < input_.size() && !has_request_line_; ++at) {
     has_request_line_ = input_[at] == '\r' || input_[at] == '\n';
     if (!has_request_line_ && static_cast<unsigned char>(input_[at]) < ' ')
@@ -89,7 +89,7 @@ std::optional<RequestReader::Malformed> RequestReader::check_headers() const {
   const auto count = std::distance(parser_->http.get().begin(), parser_->http.get().end());
   if (static_cast<std::size_t>(count) > limits_.headers)
     return Malformed{431, "the request has more than " + std::to_string(limits_.headers) + " headers"};
-  // Beast 1.81 ends the process over some that are cut in the wrong place.
+  // Beast 1.81 ends the process on some chunked bodies that are split at the wrong byte.
   if (parser_->http.chunked()) return Malformed{411, "send the length of the request's body, not its chunks"};
   return std::nullopt;
 }
@@ -128,7 +128,7 @@ std::string text_of(const Response& response, bool keeps_alive, bool has_body) {
   const auto reason = beast::obsolete_reason(beast::int_to_status(response.status));
   std::string text = "HTTP/1.1 " + std::to_string(response.status) + " " + std::string(reason) + "\r\n";
   const auto add = [&](std::string_view name, std::string_view value) {
-    // Nothing that others have written can begin another header, or the body.
+    // Untrusted text must not start another header or the body.
     if (value.find_first_of("\r\n") != std::string_view::npos) return;
     text.append(name).append(": ").append(value).append("\r\n");
   };

@@ -1,4 +1,4 @@
-// The bytes of HTTP/1.0 and 1.1: requests out of a stream, and answers into one.
+// Parses HTTP/1.0 and 1.1 requests, and serializes responses.
 #pragma once
 
 #include <cstddef>
@@ -20,8 +20,7 @@ struct RequestLimits {
 
 class RequestReader {
  public:
-  // The rest hasn't come yet. `wants_continue`, said once: the sender waits for a word before he sends the
-  // body.
+  // The request has not fully arrived. `wants_continue` is set once if the client awaits 100 Continue.
   struct Incomplete {
     bool wants_continue = false;
   };
@@ -37,14 +36,14 @@ class RequestReader {
 
   void feed(std::string_view bytes) { input_ += bytes; }
   Next next();
-  // Bytes of a request that next() has not handed over.
+  // Returns true if bytes have arrived of a request that next() has not returned.
   bool has_begun() const;
   std::size_t unread() const { return input_.size(); }
 
  private:
   struct Parser;
 
-  // Nothing: they are there.
+  // Returns nullopt when the headers are complete.
   std::optional<Next> await_headers();
   std::optional<Malformed> parse();
   std::optional<Malformed> check_headers() const;
@@ -57,7 +56,7 @@ class RequestReader {
   bool has_request_line_ = false;
 };
 
-// `has_body`: not for HEAD.
+// `has_body` is false for HEAD.
 std::string text_of(const Response& response, bool keeps_alive, bool has_body = true);
 inline constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
 

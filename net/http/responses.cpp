@@ -86,7 +86,7 @@ Response unhoped(const lock::Reply& reply) {
           [](const lock::SessionExpired&) {
             return problem(410, "session_expired", "this session is over, or was never yours");
           },
-          // No answer to what was asked, as a server of another version might give it.
+          // A server of another version might send a reply that does not fit the request.
           [](const auto&) { return problem(502, "unexpected", "the cluster has answered something else"); },
       },
       reply);

@@ -1,4 +1,4 @@
-// What the cluster says, in the words of HTTP.
+// Turns the cluster's replies into HTTP responses.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -14,7 +14,7 @@ Response json_response(const nlohmann::json& body, unsigned status = 200);
 // `code` is for programs and never changes; `message` is a sentence for people.
 Response problem(unsigned status, const std::string& code, const std::string& message);
 
-// Whatever isn't the answer that was hoped for. What nobody can know is 504 and `unknown`.
+// Returns the error response for an outcome other than success. An unknown outcome is 504 with `unknown`.
 Response problem_of(const client::Outcome& outcome);
 
 }  // namespace net::http

@@ -10,7 +10,7 @@ namespace net::http {
 
 namespace {
 
-// Nothing: the path is another one.
+// Returns nullopt if the path does not match.
 std::optional<std::string> name_in(std::string_view path, std::string_view pattern) {
   if (!pattern.ends_with('*')) return path == pattern ? std::optional<std::string>("") : std::nullopt;
   pattern.remove_suffix(1);

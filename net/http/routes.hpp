@@ -1,4 +1,4 @@
-// Which request is served by what.
+// Maps methods and paths to handlers.
 #pragma once
 
 #include <memory>
@@ -11,16 +11,16 @@
 namespace net::http {
 
 using ExchangePtr = std::shared_ptr<Exchange>;
-// `name`: what stands in the place of the path's `*`.
+// `name` is the text that matched the path's `*`.
 using Serve = void (*)(const ExchangePtr& exchange, const std::string& name);
 
 struct Route {
   const char* method;
-  const char* path;  // a `*` at its end stands for a name, which may have slashes
+  const char* path;  // a final `*` matches a name, which may contain slashes
   Serve serve;
 };
 
-// Those of each file.
+// Each source file defines its own routes.
 std::span<const Route> health_routes();
 std::span<const Route> lock_routes();
 std::span<const Route> record_routes();
@@ -34,7 +34,7 @@ std::span<const Route> page_routes();
 
 std::vector<std::span<const Route>> all_routes();
 
-// Finds the route and serves by it; answers itself where there is none. HEAD is served as GET.
+// Runs the matching handler, or responds with 404 or 405. HEAD is served as GET.
 void serve(const ExchangePtr& exchange);
 
 }  // namespace net::http

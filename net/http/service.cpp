@@ -20,8 +20,8 @@ namespace net::http {
 
 namespace {
 
-// Plain callers are let in as far as the handshake, and then told to speak TLS: most programs show an HTTP
-// answer, and none of them an alert of TLS.
+// Clients without TLS are accepted and then get an HTTP error, because most programs display a response and
+// none displays a TLS alert.
 Protection protection_of(const Security& security) {
   if (!security.credentials) return Plain{};
   return TlsServer{security.credentials->current(), true};
@@ -40,7 +40,7 @@ struct Service::Impl {
     std::shared_ptr<Connection> connection;
     std::string remote;
     bool is_loopback = false;
-    bool is_over_limit = false;  // is told that there is no room
+    bool is_over_limit = false;  // it gets only an error
     std::weak_ptr<Exchange> exchange = {};
   };
   using Opened = std::list<Open>;
@@ -76,7 +76,7 @@ void Service::Impl::welcome(Socket socket) {
   if (gone) return;
   set_no_delay(socket);
   const bool has_capacity = opened.size() < limits.connections_max || evict_idle();
-  // Whoever is to be told that there is no room takes some himself.
+  // Connections over the limit use resources too, so their number has a limit of its own.
   if (!has_capacity && opened.size() >= limits.connections_max + limits.connections_max / 8 + 8) return;
   const auto connection =
       std::make_shared<Connection>(std::move(socket), protection_of(security), limits.connection);

@@ -1,4 +1,4 @@
-// HTTP at a port of its own, on a thread of its own: the server's loop sees clients like any others.
+// Serves HTTP on its own port and thread. The server's event loop sees ordinary clients.
 #pragma once
 
 #include <memory>
@@ -13,15 +13,15 @@ namespace net::http {
 
 struct ServiceLimits {
   ConnectionLimits connection = {};
-  // Beyond them the one that has been idle for the longest makes room, else the new one is told so.
+  // At the limit the oldest idle connection is closed. If none is idle, the new connection gets an error.
   std::size_t connections_max = 1'000;
 };
 
 class Service {
  public:
-  // Listens where lockd's own port might: at loopback, or with credentials or plain_too anywhere. `security`
-  // is that of the server itself, and whoever is let in by it asks as himself, through `admission`. Both of
-  // them and the log outlive this object.
+  // Listens on loopback, or on any address with credentials or plain_too, like lockd's own port. `security`
+  // is the server's own. Each request reaches the server through `admission` with its sender's identity. Both
+  // of them and the log outlive this object.
   static base::Result<std::unique_ptr<Service>> open(const Log& log, const Endpoint& endpoint,
                                                      const Security& security, Admission admission,
                                                      ServiceLimits limits = {});

@@ -1,4 +1,5 @@
-// Sessions: within one a request that is sent again acts once, and what runs `once` lives as long as it.
+// Routes for sessions. In a session a repeated request is applied once, and a `once` run lasts as long as its
+// session.
 #include <charconv>
 #include <nlohmann/json.hpp>
 
@@ -32,7 +33,7 @@ void open_session(const ExchangePtr& exchange, const std::string&) {
       });
 }
 
-// False: it has been answered.
+// Returns false after responding with an error.
 bool resume_session(const ExchangePtr& exchange, const std::string& name) {
   std::uint64_t number = 0;
   const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), number);

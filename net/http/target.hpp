@@ -1,4 +1,4 @@
-// What a request asks for, as its first line names it.
+// The request target: the path and the query in a request's first line.
 #pragma once
 
 #include <map>
@@ -15,8 +15,8 @@ struct Target {
   bool operator==(const Target&) const = default;
 };
 
-// RFC 3986 §2.1, and `+` for a blank behind the `?`. The error: it is no path of this server, or names
-// something twice.
+// Decodes escapes (RFC 3986 §2.1), and `+` as a space in the query. Fails on a bad escape, a path that does
+// not begin with a slash, or a repeated parameter.
 base::Result<Target> parse_target(std::string_view text);
 
 }  // namespace net::http

@@ -1,6 +1,7 @@
-// The locks of Terraform's and OpenTofu's `http` backend: LOCK and UNLOCK with the lock's info in the body,
-// answered 423 with the holder's (https://developer.hashicorp.com/terraform/language/backend/http). What
-// Terraform knows its lock by is its own id, kept in the note of the hold.
+// Locks for the `http` backend of Terraform and OpenTofu. LOCK and UNLOCK carry the lock's info in the body,
+// and a conflict is 423 with the holder's info
+// (https://developer.hashicorp.com/terraform/language/backend/http). Terraform identifies a lock by its own
+// id, which the hold's note stores.
 #include <chrono>
 #include <nlohmann/json.hpp>
 
@@ -15,7 +16,7 @@ namespace {
 
 using nlohmann::json;
 
-// It never renews a lock, and knows no end of one.
+// Terraform never renews a lock, and does not expect one to expire.
 constexpr lock::Millis kTerraformLease = std::chrono::hours(24);
 constexpr std::size_t kInfoFieldBytesMax = 100;
 
@@ -33,7 +34,7 @@ std::string id_in(const std::string& note) {
   return note.starts_with("terraform ") ? note.substr(note.rfind(' ') + 1) : "";
 }
 
-// Empty: the body names none.
+// Returns empty info for an empty body.
 base::Result<TerraformLock> terraform_lock_of(const std::string& body) {
   if (body.empty()) return TerraformLock{};
   const auto parsed = bounded_json::parse(body, bounded_json::kRequestValuesMax);
@@ -52,7 +53,7 @@ base::Result<TerraformLock> terraform_lock_of(const std::string& body) {
   return lock;
 }
 
-// Whatever holds the name, as Terraform shows it.
+// Describes the holder of the name in Terraform's format.
 Response locked_by(const lock::NameView& view) {
   if (view.holders.empty()) return problem(409, "held", view.name + " was held a moment ago: try again");
   const auto& holder = view.holders.front();
@@ -85,7 +86,7 @@ void read_status(const ExchangePtr& exchange, const std::string& name, OnView th
                  });
 }
 
-// False: it has been answered.
+// Returns false after responding with an error.
 bool take_terraform_lock(const ExchangePtr& exchange, TerraformLock& lock) {
   auto given = terraform_lock_of(exchange->request().body);
   if (!given) {
@@ -96,7 +97,7 @@ bool take_terraform_lock(const ExchangePtr& exchange, TerraformLock& lock) {
   return true;
 }
 
-// Terraform sends a LOCK again whose answer was lost: then the holder's id is its own.
+// Terraform repeats a LOCK whose response was lost. It then finds its own id in the hold.
 void lock_state(const ExchangePtr& exchange, const std::string& name) {
   TerraformLock request;
   if (!take_terraform_lock(exchange, request)) return;
@@ -123,7 +124,8 @@ void lock_state(const ExchangePtr& exchange, const std::string& name) {
       });
 }
 
-// `terraform force-unlock` sends no info: it ends whatever lock of Terraform's there is, on the record.
+// `terraform force-unlock` sends no info. It breaks any Terraform lock on the name, and the break is
+// recorded.
 void unlock_state(const ExchangePtr& exchange, const std::string& name) {
   TerraformLock held;
   if (!take_terraform_lock(exchange, held)) return;
@@ -145,8 +147,8 @@ void unlock_state(const ExchangePtr& exchange, const std::string& name) {
   });
 }
 
-// A state would outgrow a record, and records end. Not 404, by which Terraform understands that there is none
-// yet.
+// A state would not fit into a record, and records expire. The status is not 404, which Terraform reads as
+// "no state yet".
 void refuse_state(const ExchangePtr& exchange, const std::string&) {
   exchange->respond(
       problem(501, "only_locks",

@@ -34,7 +34,7 @@ BlockedCommand::~BlockedCommand() {
   for (const auto& key : keys_) {
     BlockedCommand* next = queues_.leave(key, this);
     if (!next) continue;
-    // There may be more than this one has taken.
+    // This command may have left data for the next one.
     boost::asio::post(io_, [weak = next->weak_from_this(), key] {
       const auto successor = weak.lock();
       if (!successor) return;
@@ -64,7 +64,7 @@ void BlockedCommand::begin(const std::vector<std::string>& keys) {
 void BlockedCommand::watch(const std::string& key) {
   const std::weak_ptr<BlockedCommand> weak = weak_from_this();
   const auto on_change = [weak](const lock::Reply&) {
-    // Also once the watch stands: something may have come before.
+    // The first reply only confirms the watch, but data may have arrived before it.
     if (const auto self = weak.lock()) self->retry();
   };
   watches_.push_back(client_.begin(

@@ -1,5 +1,5 @@
-// While there is nothing for a command such as BLPOP: it is run again once one of its keys has been written,
-// until its time is up. Of those who wait for a key at one server the first is served first.
+// A command such as BLPOP that found no data. It runs again whenever one of its keys is written, until it
+// times out. The commands that wait for a key at one server are served in order.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -19,12 +19,12 @@ namespace net::redis {
 
 class BlockedCommand;
 
-// Who waits at a server, by key. The first alone watches it.
+// The blocked commands of a server, by key. Only the head of a queue watches its key.
 class BlockedQueues {
  public:
-  // Whether he is the first.
+  // Returns true if the command is the head of the queue.
   bool enter(const std::string& key, BlockedCommand* command);
-  // Who is the first now, where it was him before; nullptr: nobody has to be told.
+  // Returns the new head, or nullptr if the head is unchanged or the queue is empty.
   BlockedCommand* leave(const std::string& key, BlockedCommand* command);
 
  private:
@@ -34,12 +34,12 @@ class BlockedQueues {
 class BlockedCommand : public std::enable_shared_from_this<BlockedCommand> {
  public:
   struct Callbacks {
-    std::function<void()> retry;  // ended by found_nothing(), or by the destructor
+    std::function<void()> retry;  // found_nothing() or the destructor ends the retry
     std::function<void()> timed_out;
     std::function<void(const client::Outcome&)> refused;
   };
 
-  // `timeout`: nothing: for ever.
+  // Waits for ever if `timeout` is nullopt.
   BlockedCommand(boost::asio::io_context& io, ClientDriver& client, BlockedQueues& queues,
                  std::optional<std::chrono::milliseconds> timeout, Callbacks callbacks);
   ~BlockedCommand();
@@ -51,7 +51,7 @@ class BlockedCommand : public std::enable_shared_from_this<BlockedCommand> {
 
  private:
   void watch(const std::string& key);
-  // There may be something.
+  // Runs the command again, because it may find data now.
   void retry();
 
   boost::asio::io_context& io_;
@@ -63,7 +63,7 @@ class BlockedCommand : public std::enable_shared_from_this<BlockedCommand> {
   std::vector<std::string> keys_;
   std::vector<client::CallId> watches_;
   bool is_running_ = false;
-  bool has_changed_ = false;  // since it was last run
+  bool has_changed_ = false;  // since the last run began
   bool is_timed_out_ = false;
   std::optional<client::Outcome> refusal_;
 };

@@ -12,7 +12,7 @@ namespace net::redis {
 namespace {
 
 constexpr std::size_t kReadBytes = 16u << 10;
-// Who doesn't read his messages is cut off.
+// The server disconnects a subscriber that leaves this much unread.
 constexpr std::size_t kUnsentBytesMax = 8u << 20;
 constexpr std::chrono::seconds kHandshakeTimeout{10};
 constexpr std::chrono::seconds kWriteTimeout{30};
@@ -84,7 +84,7 @@ void Connection::open_session() {
   read();
 }
 
-// Also while a command is under way: that is how one learns that nobody waits for its answer any more.
+// Reading continues during a command, so that a disconnect is noticed.
 void Connection::read() {
   if (!is_open_ || is_input_closed_ || is_reading_ || reader_.unread() > kCommandBytesMax) return;
   is_reading_ = true;
@@ -102,14 +102,14 @@ void Connection::read() {
 void Connection::on_end_of_input(const std::string& why) {
   if (!is_open_) return;
   is_input_closed_ = true;
-  // For what may never come nobody waits any more.
+  // A blocked command may never finish, and no client waits for it now.
   if (!session_ || session_->is_blocked()) return close(why);
   dispatch();
 }
 
 void Connection::dispatch() {
-  // A command that is answered at once is followed by the next without a call within a call. Who doesn't read
-  // his answers gets no more of them.
+  // The loop avoids recursion when commands finish synchronously. It pauses while the client leaves too many
+  // replies unread.
   while (is_open_ && !has_command_ && !closes_after_flush_ &&
          queued_.size() + writing_.size() < kUnsentBytesMax) {
     auto next = reader_.next();
@@ -122,14 +122,13 @@ void Connection::dispatch() {
       return write(error(malformed->why), 2);
     }
     has_command_ = true;
-    // Whoever is cut off while he is heard has no conversation any more.
+    // The connection may close during the command, which resets session_.
     const auto session = session_;
     const auto is_synchronous = std::make_shared<bool>(true);
     session->handle(std::move(base::get<Arguments>(next)), [self = shared_from_this(), is_synchronous] {
       self->has_command_ = false;
       if (*is_synchronous) return;
-      // Behind the call of the client's driver from which this comes: the next command may put another in its
-      // place.
+      // The next command may replace the driver, so it must not run inside this callback of the driver.
       boost::asio::post(self->io_, [self] {
         self->dispatch();
         self->read();

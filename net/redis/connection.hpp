@@ -16,11 +16,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
  public:
   using Closed = std::function<void(const std::string& why)>;
 
-  // `allows_plain`: also with who speaks no TLS, where the server does.
+  // `allows_plain` accepts clients without TLS even if the server has a certificate.
   Connection(Socket socket, Protection protection, Shared& shared, boost::asio::io_context& io,
              bool allows_plain);
 
-  // `closed`: once, unless abandoned.
+  // Calls `closed` once, unless the connection is abandoned.
   void start(Closed closed);
   void close(const std::string& why);
   void abandon();
@@ -31,7 +31,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void dispatch();
   void write(const Reply& reply, int protocol);
   void flush();
-  // He says nothing more. What he has said is carried out.
+  // The client sends nothing more. Commands that have arrived still run.
   void on_end_of_input(const std::string& why);
 
   Stream stream_;
@@ -42,16 +42,16 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::shared_ptr<Session> session_;
   Closed closed_;
   std::string remote_;  // address and port
-  Timer deadline_;      // of the handshake, then of what is written
+  Timer deadline_;      // for the handshake, and then for each write
   std::string input_;
   std::string queued_;
   std::string writing_;
   bool is_open_ = true;
   bool is_reading_ = false;
-  bool has_command_ = false;  // a command waits for its answer
+  bool has_command_ = false;  // a command has not finished
   bool closes_after_flush_ = false;
   bool is_input_closed_ = false;
-  bool is_output_closed_ = false;  // what is written gets nowhere
+  bool is_output_closed_ = false;  // replies are discarded
 };
 
 }  // namespace net::redis

@@ -57,7 +57,7 @@ void fill_in_tokens(Reply& result, const std::vector<TransactionBuffer::Known>& 
   const auto* pending = base::get_if<PendingToken>(&result.value);
   if (!pending) return;
   const auto at = std::ranges::find(known, pending->key, &TransactionBuffer::Known::key);
-  // In a MULTI it may have been erased again.
+  // A MULTI may have erased the key again.
   result = at == known.end() ? Reply{Nil{}} : Reply{static_cast<std::int64_t>(at->revision.value)};
 }
 
@@ -97,7 +97,7 @@ void Execution::begin() {
 void Execution::abandon() {
   client_ = nullptr;
   done_ = {};
-  // Else it leaves when its turn comes.
+  // Otherwise it leaves when it reaches the head of the queue.
   if (is_queue_head_) leave_queue();
 }
 
@@ -146,7 +146,7 @@ void Execution::list(const std::string& prefix, const std::string& from, Transac
 }
 
 void Execution::run() {
-  // For all scripts of a command together, however often they start again to read a key.
+  // All scripts of a command share this limit, however often they restart to read a key.
   constexpr std::chrono::milliseconds kCpuTimeMax{500};
   const auto before = buffer_.saved();
   const auto begun = thread_cpu_time();
@@ -183,7 +183,7 @@ bool Execution::read_assumed() {
 
 void Execution::commit(Reply result) {
   auto transaction = buffer_.transaction();
-  // Its keys have been read: what is wrong with it is its size.
+  // Its keys have been read, so only its size can be invalid.
   if (const auto status = lock::check(transaction); !status) return end({Failure{"OOM " + status.error()}});
   client_->begin(lock::Operation(std::move(transaction)), kReplyTimeout,
                  [self = shared_from_this(), result = std::move(result)](const client::Finished& finished) {
@@ -197,7 +197,7 @@ void Execution::committed(const client::Finished& finished, Reply result) {
     if (watched != request_.watched.end() && watched->second != conflict->actual) return end({NilArray{}});
     return retry_after_conflict(conflict->key);
   }
-  // Nothing has come of it; the next one opens another session.
+  // Nothing was applied, and the next attempt opens a new session.
   if (reply_as<lock::SessionExpired>(finished)) return commit(std::move(result));
   for (const auto& key : buffer_.names()) cache_.forget(key);
   const auto* committed = reply_as<lock::Committed>(finished);
@@ -208,7 +208,7 @@ void Execution::committed(const client::Finished& finished, Reply result) {
   end(std::move(result));
 }
 
-// With everything read anew, and behind those who have met others at that key before.
+// Reads all keys again, after the commands that conflicted on this key earlier.
 void Execution::retry_after_conflict(const std::string& key) {
   auto keys = buffer_.names();
   for (const auto& name : keys) cache_.forget(name);

@@ -1,5 +1,5 @@
-// A command on its way: the keys that it needs are read, it is run on them, and what it changes is written as
-// one transaction; where somebody else was quicker, all over again.
+// One command in progress. It reads the keys that it needs, runs on them, and commits its changes as one
+// transaction. After a conflict it starts again.
 #pragma once
 
 #include <chrono>
@@ -17,7 +17,7 @@
 
 namespace net::redis {
 
-// For a majority to answer in.
+// A majority of the servers must reply within this time.
 inline constexpr std::chrono::seconds kReplyTimeout{10};
 
 // Returns the cluster's reply if it has this type, and otherwise nullptr.
@@ -27,7 +27,7 @@ const Type* reply_as(const client::Finished& finished) {
   return reply ? base::get_if<Type>(reply) : nullptr;
 }
 
-// What a client wrote last: mostly it is still so, and need not be read before the next write.
+// The values that a client wrote last. They are usually still current, so the next write need not read them.
 class WriteCache {
  public:
   void remember(TransactionBuffer::Known known);
@@ -42,24 +42,24 @@ class WriteCache {
 class Execution : public std::enable_shared_from_this<Execution> {
  public:
   struct Request {
-    std::vector<std::string> keys = {};  // that it needs at least
-    std::string assumed_absent = {};     // one of them, which is probably not there; empty: none
+    std::vector<std::string> keys = {};  // the command may need more
+    std::string assumed_absent = {};     // one of `keys` that probably does not exist, or empty
     std::function<Reply(TransactionBuffer&, const Timing&)> run = {};
-    std::string database_prefix = {};  // of the names of all keys
-    // Of any database, by full names: keys that have to be as they were then, else the answer is NilArray.
+    std::string database_prefix = {};
+    // Keys of any database by full name. If one has another revision now, the reply is NilArray.
     std::map<std::string, lock::Revision> watched = {};
   };
   using Done = std::function<void(Reply)>;
 
   Execution(ClientDriver& client, WriteCache& cache, RetryQueues& retry_queues, Request request, Done done);
   void begin();
-  // The client is gone: nobody is told any more, and its turn is another's.
+  // The client has disconnected. No callback runs, and the next command in the retry queue proceeds.
   void abandon();
 
  private:
   void begin_attempt();
   void read(std::vector<std::string> keys);
-  // The names of all keys that begin so, from `from` on.
+  // Lists the keys with this prefix, starting at `from`.
   void list(const std::string& prefix, const std::string& from, TransactionBuffer::Listing listing);
   void run();
   // Runs again with the keys read that were only assumed. Returns false if there are none.
@@ -84,7 +84,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
   std::optional<Reply> failure_;
 };
 
-// The answer to what the cluster didn't carry out.
+// Returns the error reply for a request that the cluster did not apply.
 Reply failure_of(const client::Outcome& outcome);
 
 }  // namespace net::redis

@@ -1,5 +1,4 @@
-// Those who have met others at a key go on one after the other: else of many who want one lock most would
-// always come too late.
+// A queue per key. Transactions that conflicted on a key retry in order, so that none starves.
 #pragma once
 
 #include <deque>
@@ -13,13 +12,13 @@ class RetryQueues {
  public:
   using Retry = std::function<void()>;
 
-  // Called at once, or when all before have left.
+  // Calls `retry` when all earlier entries have left, which may be at once.
   void enter(const std::string& key, Retry retry) {
     auto& queue = queues_[key];
     queue.push_back(std::move(retry));
     if (queue.size() == 1) Retry(queue.front())();
   }
-  // By who has had his turn.
+  // Only the head of the queue may leave.
   void leave(const std::string& key) {
     const auto queue = queues_.find(key);
     queue->second.pop_front();

@@ -1,5 +1,4 @@
-// Redis' protocol at a port of its own, on a thread of its own: the server's loop sees clients like any
-// others.
+// Serves the Redis protocol on its own port and thread. The server's event loop sees ordinary clients.
 #pragma once
 
 #include <memory>
@@ -13,7 +12,7 @@ namespace net::redis {
 
 class Service {
  public:
-  // As http::Service::open.
+  // The contract is that of http::Service::open.
   static base::Result<std::unique_ptr<Service>> open(const Log& log, const Endpoint& endpoint,
                                                      const Security& security, Admission admission,
                                                      std::size_t connections_max);

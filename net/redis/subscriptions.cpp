@@ -13,10 +13,10 @@ namespace {
 
 constexpr std::size_t kSubscriptionsMax = 1'000;  // of one client
 
-// Then come the database's number and kAfterDatabase.
+// The database number and kAfterDatabase follow these prefixes.
 constexpr std::string_view kKeySpace = "__keyspace@", kKeyEvent = "__keyevent@", kAfterDatabase = "__:";
 
-// What has to be watched for that: everything about one key, or all of them.
+// Returns what a subscription must watch: one key, one channel, or all of them.
 std::string watched_prefix(const std::string& channel, bool is_pattern) {
   const auto scope = std::string(lock::kKeyScope);
   if (channel.starts_with("__key")) {
@@ -141,7 +141,7 @@ void Subscriptions::add(const Subscription& subscription, const OnActive& on_act
       std::nullopt,
       [this, subscription, confirm](const client::Finished& finished) {
         const auto at = active_.find(subscription);
-        // Given up, and perhaps begun anew since.
+        // The subscription was removed, and may have been added again since.
         if (at == active_.end() || at->second != finished.call) return confirm(false);
         active_.erase(at);
         subscribers_.remove(subscription.channel, subscription.is_pattern);

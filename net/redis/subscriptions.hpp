@@ -1,4 +1,4 @@
-// Channels, and what happens to keys, told to who has subscribed.
+// Pub/sub: delivers messages and keyspace notifications to subscribers.
 #pragma once
 
 #include <functional>
@@ -15,16 +15,16 @@
 
 namespace net::redis {
 
-// Who listens at this server: those of others it doesn't know.
+// Counts the subscribers of this server. Those of other servers are unknown.
 class SubscriberCounts {
  public:
   void add(const std::string& channel, bool is_pattern) { ++counts_[{channel, is_pattern}]; }
   void remove(const std::string& channel, bool is_pattern);
-  // Who hears what is said there.
+  // Counts the subscribers that receive a message on this channel.
   std::int64_t of(const std::string& channel) const;
   std::int64_t by_name(const std::string& channel) const;
   std::int64_t patterns() const;
-  // Those that match, without those of patterns alone.
+  // Returns the matching channels that have a subscriber by name.
   std::vector<std::string> channels(const std::string& pattern) const;
 
  private:

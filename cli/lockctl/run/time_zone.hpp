@@ -8,9 +8,9 @@
 
 namespace lockctl {
 
-// Empty: this machine's, by its name.
+// An empty name means the machine's zone. That is UTC unless TZ or /etc/localtime names a zone file.
 base::Result<client::Zone> find_zone(std::string name);
-// Such as 2026-12-20T03:15:00+01:00.
+// Returns a time such as 2026-12-20T03:15:00+01:00.
 std::string iso_time(client::WallSeconds time, const client::Zone& zone);
 
 }  // namespace lockctl

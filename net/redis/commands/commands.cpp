@@ -133,7 +133,7 @@ Reply scanned(const Arguments& args, std::size_t at, const std::vector<Scanned>&
   return {Array{{{"0"}, {std::move(found)}}}};
 }
 
-// With the precision of Redis, so that 0.1 and 0.2 are 0.3.
+// Uses the precision of Redis, so that 0.1 plus 0.2 is 0.3.
 std::optional<std::string> sum_of(const std::string& number, const std::string& by) {
   if (!number_of(number) || !number_of(by)) return std::nullopt;
   const long double sum = std::strtold(number.c_str(), nullptr) + std::strtold(by.c_str(), nullptr);

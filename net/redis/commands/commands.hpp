@@ -1,4 +1,4 @@
-// The commands on data: pure functions of the keys that they name.
+// The data commands. Each is a pure function of the keys that it names.
 #pragma once
 
 #include <chrono>
@@ -11,7 +11,7 @@
 
 namespace net::redis {
 
-// When a command is run; a command that is run again gets a new one.
+// The clocks of one run of a command. A retry gets new values.
 struct Timing {
   std::int64_t now_ms = 0;  // since 1970
   // The thread_cpu_time() by which all scripts of the command have to end.
@@ -19,19 +19,19 @@ struct Timing {
 };
 
 struct Command {
-  const char* name;  // in capitals
+  const char* name;  // in upper case
   Reply (*run)(TransactionBuffer& keys, const Arguments& args, const Timing& timing);
-  // Words at least, itself included; negative: so many, or more.
+  // The number of arguments, including the name. A negative number is a minimum.
   int arity;
-  // Which words are keys: from the first to the last, which counts from the end where it is negative, by
-  // steps. 0: none.
+  // The positions of the keys. A negative `last_key` counts from the end, and a `first_key` of 0 means no
+  // keys.
   int first_key = 1;
   int last_key = 1;
   int key_step = 1;
-  // This word says how many keys stand behind it; 0: none does.
+  // The position of the argument that counts the keys after it, or 0.
   int key_count_at = 0;
-  // Where it answers that there is nothing, it is run again once one of its keys has been written. This word,
-  // from the end where it is negative, says for how many seconds; 0: it doesn't wait.
+  // The position of the timeout in seconds, from the end if negative, or 0 if the command does not block. A
+  // blocking command that replies nil runs again when one of its keys is written.
   int timeout_at = 0;
 };
 
@@ -44,40 +44,40 @@ std::span<const Command> sorted_set_commands();
 std::span<const Command> combination_commands();
 std::span<const Command> keyspace_commands();
 
-// `name` in capitals; nullptr: there is none.
+// `name` is in upper case. Returns nullptr for an unknown command.
 const Command* find_command(const std::string& name);
 std::size_t command_count();
 std::string to_upper(std::string text);
-// In Redis' words; nothing: it may be run.
+// Returns Redis's error, or nullopt if the number of arguments is right.
 std::optional<Reply> check_arity(const Command& command, const Arguments& args);
 Reply unknown_command(const Arguments& args);
 // Returns the second argument in upper case, or an empty string.
 std::string subcommand_of(const Arguments& args);
 Reply unknown_subcommand(const Arguments& args);
 std::vector<std::string> keys_of(const Command& command, const Arguments& args);
-// Nothing: their number is none, or larger than what stands behind it.
+// Returns nullopt if the count is not a positive integer or exceeds the remaining arguments.
 std::optional<Arguments> counted_keys(const Arguments& args, int count_at);
 
-// What the sources of the commands share.
+// The command sources share the rest of this file.
 Reply wrong_type();
 Reply not_an_integer();
 Reply syntax_error();
 // The reply to an expiry time that is out of range. Throws LimitExceeded if Redis would accept the time.
 Reply invalid_expire_time(const std::string& command, std::int64_t time, bool in_seconds);
-// In its order.
+// Returns the members in the order of their scores.
 Reply members_of(const SortedSet& set, bool with_scores);
-// A pattern has at most as many bytes as a key: what it takes to match grows with both.
+// A pattern may be as long as a key, because the cost of matching grows with both lengths.
 std::optional<Reply> check_pattern(const std::string& pattern);
-// What SCAN and its like answer: all that match at once, so that the cursor is 0. `at`: where in the words
-// the client's cursor stands. Items: what is matched, and what is told behind it.
+// The SCAN family returns all matches at once, so the cursor is always 0. `at` is the position of the
+// client's cursor. The pattern applies to `name`, and `value` follows it in the reply.
 struct Scanned {
   std::string name;
   std::optional<Reply> value = {};
 };
 Reply scanned(const Arguments& args, std::size_t at, const std::vector<Scanned>& items);
-// The sum of two numbers as Redis writes it; nothing: one of them is none.
+// Returns the sum as Redis formats it, or nullopt if an operand or the sum is not a finite number.
 std::optional<std::string> sum_of(const std::string& number, const std::string& by);
-// Of answers that tell a text as often as they are asked to.
+// Limits a reply that can repeat a string any number of times.
 class ReplySize {
  public:
   // Throws LimitExceeded past kReplyBytesMax.
@@ -86,7 +86,7 @@ class ReplySize {
  private:
   std::size_t bytes_ = 0;
 };
-// The key's value of one kind, empty where there is none; nullptr: it is of another kind.
+// Returns the key's value, an empty value if the key is absent, or nullptr if it has another type.
 template <class Kind>
 const Kind* value_of(TransactionBuffer& keys, const std::string& key) {
   static const Kind kNone{};

@@ -1,4 +1,4 @@
-// The numbered databases: one keyspace, in which the keys of all but the first begin with their number.
+// The numbered databases share one keyspace. Except in database 0, a key's prefix names its database.
 #pragma once
 
 #include <string>
@@ -7,15 +7,15 @@
 namespace net::redis {
 
 inline constexpr int kDatabases = 16;
-// Then come the number and a slash.
+// The number and a slash follow this prefix.
 inline constexpr std::string_view kDatabasePrefix = "__db__/";
 
-// What the names of its keys begin with; of database 0 nothing.
+// Returns an empty prefix for database 0.
 std::string prefix_of_database(int number);
 
 struct DatabaseKey {
   int database = 0;
-  std::string key;  // as clients of that database call it
+  std::string key;  // without the prefix
 };
 DatabaseKey split_database(std::string_view name);
 

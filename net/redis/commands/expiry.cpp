@@ -1,4 +1,4 @@
-// Commands on keys of any kind: whether they are there, and for how long.
+// Commands on keys of any type: existence and expiry.
 #include <algorithm>
 
 #include "net/redis/commands/commands.hpp"
@@ -27,7 +27,7 @@ Reply key_type(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   return {Status{value ? type_of(*value) : "none"}};
 }
 
-// Whether the option lets the new end take the place of the old one; nothing: there is no such option.
+// Returns whether the option allows the new expiry, or nullopt for an unknown option.
 std::optional<bool> allows_expiry(const std::string& option, const std::optional<lock::Millis>& old,
                                   lock::Millis ttl) {
   if (option == "NX") return !old;
@@ -91,8 +91,9 @@ Reply key_rename(TransactionBuffer& keys, const Arguments& args, const Timing&) 
   return only_new ? Reply{std::int64_t{1}} : ok();
 }
 
-// A number that rises each time the key is made anew: of a lock, its fencing token. With a value behind the
-// key only where that is what it has: else somebody else's token would be taken for one's own.
+// Returns a number that rises each time the key is created, which is a lock's fencing token. With a value as
+// argument the key must have that value, so that a client does not mistake another client's token for its
+// own.
 Reply key_token(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   if (args.size() > 3) return syntax_error();
   const auto& key = keys.read_with_metadata(args[1]);

@@ -1,4 +1,4 @@
-// Which keys there are, what time it is, and what is answered without any key.
+// Commands that list keys, and commands that need no key.
 #include <algorithm>
 
 #include "net/redis/commands/commands.hpp"
@@ -24,7 +24,7 @@ Reply keys_scan(TransactionBuffer& keys, const Arguments& args, const Timing&) {
     if (to_upper(args[i]) == "MATCH") pattern = args[i + 1];
   }
   std::vector<Scanned> items;
-  // Whoever asks for more has been told all.
+  // Cursor 0 has returned all keys, so any other cursor finds none.
   if (args[1].empty() || args[1] == "0") {
     for (auto& name : names_like(keys, pattern)) items.push_back({std::move(name)});
   }

@@ -41,7 +41,7 @@ Reply list_size(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   return list ? Reply{static_cast<std::int64_t>(list->size())} : wrong_type();
 }
 
-// From the end where it is negative.
+// A negative index counts from the end.
 std::int64_t resolve_index(std::int64_t index, std::int64_t size) {
   return index < 0 ? index + size : index;
 }
@@ -133,7 +133,7 @@ std::string take(List& list, bool from_left) {
   return item;
 }
 
-// From one end of a list to one of another, or of the same.
+// Moves an item between the ends of two lists, which may be the same list.
 Reply move_item(TransactionBuffer& keys, const Arguments& args, bool from_left, bool to_left) {
   const auto *from = value_of<List>(keys, args[1]), *to = value_of<List>(keys, args[2]);
   if (!from) return wrong_type();
@@ -162,7 +162,7 @@ Reply list_rotate(TransactionBuffer& keys, const Arguments& args, const Timing&)
   return move_item(keys, args, false, true);
 }
 
-// BLPOP, BRPOP: of the first key that has any.
+// BLPOP and BRPOP pop from the first non-empty list.
 Reply list_pop_blocking(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   for (std::size_t i = 1; i + 1 < args.size(); ++i) {
     const auto* list = value_of<List>(keys, args[i]);
@@ -176,7 +176,7 @@ Reply list_pop_blocking(TransactionBuffer& keys, const Arguments& args, const Ti
   return {NilArray{}};
 }
 
-// LMPOP, BLMPOP: several of the first key that has any.
+// LMPOP and BLMPOP pop several items from the first non-empty list.
 Reply list_pop_several(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const int count_at = to_upper(args[0]) == "LMPOP" ? 1 : 2;
   const auto names = counted_keys(args, count_at);

@@ -63,7 +63,7 @@ Reply set_move(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   return {std::int64_t{1}};
 }
 
-// SPOP takes them out, SRANDMEMBER doesn't; of a negative count that one may tell a member several times.
+// SPOP removes the members. SRANDMEMBER keeps them, and may repeat one if the count is negative.
 Reply set_choose(TransactionBuffer& keys, const Arguments& args, const Timing& timing) {
   if (args.size() > 3) return syntax_error();
   const bool takes = to_upper(args[0]) == "SPOP";
@@ -94,7 +94,7 @@ Reply set_choose(TransactionBuffer& keys, const Arguments& args, const Timing& t
   return chosen.empty() ? Reply{Nil{}} : Reply{chosen.front()};
 }
 
-// SUNION, SINTER, SDIFF, and the same with STORE behind the name and a key for the result before the others.
+// SUNION, SINTER and SDIFF. Their STORE variants take the destination as the first key.
 Reply set_combine(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const auto name = to_upper(args[0]);
   const bool stores = name.ends_with("STORE");

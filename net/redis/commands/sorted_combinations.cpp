@@ -1,4 +1,4 @@
-// Unions and intersections of sorted sets, and of sets, whose members count 1.
+// Unions and intersections of sorted sets. The members of a plain set have the score 1.
 #include <algorithm>
 #include <cmath>
 #include <functional>
@@ -15,7 +15,7 @@ struct CombineOptions {
   bool with_scores = false;
 };
 
-// Infinities of either sign add up to 0, as in Redis.
+// Infinity times 0 is 0, as in Redis.
 double weighted(double score, double weight) {
   const double product = score * weight;
   return std::isnan(product) ? 0 : product;
@@ -49,7 +49,7 @@ base::Variant<CombineOptions, Reply> combine_options(const Arguments& args, int 
   return options;
 }
 
-// Nothing: the key holds something else.
+// Returns nullopt if the key has another type.
 std::optional<SortedSet> scores_of(TransactionBuffer& keys, const std::string& key) {
   const auto& value = keys.read(key).value;
   if (!value) return SortedSet();
@@ -82,7 +82,7 @@ std::optional<SortedSet> combined(TransactionBuffer& keys, const CombineOptions&
   return result;
 }
 
-// ZUNION, ZINTER, and the same with STORE behind the name and a key for the result.
+// ZUNION and ZINTER. Their STORE variants take the destination as the first key.
 Reply sorted_combine(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   const auto name = to_upper(args[0]);
   const bool stores = name.ends_with("STORE");

@@ -8,7 +8,7 @@
 namespace net::redis {
 namespace {
 
-// By score, those of one score by their bytes.
+// Members are ordered by score, and then by their bytes.
 using Ranked = std::vector<std::pair<double, std::string>>;
 Ranked ranked(const SortedSet& set) {
   Ranked all;
@@ -17,7 +17,7 @@ Ranked ranked(const SortedSet& set) {
   return all;
 }
 
-// A bound of a range; one that begins with `(` is not itself in it.
+// An end of a range. One that begins with `(` is exclusive.
 template <class Value>
 struct Bound {
   Value value;
@@ -28,9 +28,9 @@ std::optional<Bound<double>> score_bound(std::string_view text) {
   const auto value = number_of(is_open ? text.substr(1) : text);
   return value ? std::optional(Bound<double>{*value, is_open}) : std::nullopt;
 }
-// `-` is before every text and `+` behind; all others begin with `[` or `(`.
+// `-` is before every string and `+` is after. All other bounds begin with `[` or `(`.
 struct TextBound {
-  int beyond = 0;  // -1: before all, 1: behind all
+  int beyond = 0;  // -1: before all, 1: after all
   Bound<std::string> text = {};
 };
 std::optional<TextBound> text_bound(std::string_view text) {
@@ -76,7 +76,7 @@ std::optional<Reply> keep_scores(Ranked& all, const std::string& min, const std:
 std::optional<Reply> keep_texts(Ranked& all, const std::string& min, const std::string& max) {
   const auto from = text_bound(min), to = text_bound(max);
   if (!from || !to) return error("min or max not valid string range item");
-  // Less than 0: the member is before the bound.
+  // The result is negative if the member is before the bound.
   const auto compared = [](const std::string& member, const TextBound& bound) {
     if (bound.beyond != 0) return -bound.beyond;
     return member.compare(bound.text.value);
@@ -88,7 +88,7 @@ std::optional<Reply> keep_texts(Ranked& all, const std::string& min, const std::
   return std::nullopt;
 }
 
-// What of the set is in the range, in its order. `first` is the greater bound where the order is reversed.
+// Keeps the members in the range, in its order. `first` is the greater bound if the order is reversed.
 std::optional<Reply> keep(Ranked& all, const Range& range, const std::string& first,
                           const std::string& last) {
   const bool by_rank = range.by == By::rank;
@@ -116,7 +116,7 @@ Reply reply_of(const Ranked& all, bool with_scores) {
   return with_scores ? Reply{Pairs{std::move(items)}} : Reply{Array{std::move(items)}};
 }
 
-// ZREVRANGEBYSCORE: the name says what stands behind ZRANGE as options.
+// A name such as ZREVRANGEBYSCORE implies options of ZRANGE.
 Range range_of(const std::string& name) {
   Range range;
   range.is_reversed = name.starts_with("ZREVRANGE");
@@ -193,7 +193,7 @@ Reply sorted_remove_range(TransactionBuffer& keys, const Arguments& args, const 
 struct AddOptions {
   bool only_new = false, only_existing = false, only_greater = false, only_less = false;
   bool counts_changes = false, increments = false;
-  std::size_t first = 2;  // of the scores and members
+  std::size_t first = 2;  // the position of the first score
 };
 
 AddOptions add_options(const Arguments& args) {
@@ -228,7 +228,7 @@ std::optional<Reply> check_add_options(const Arguments& args, const AddOptions& 
   return std::nullopt;
 }
 
-// The member's new score; nothing: it stays as it is.
+// Returns the member's new score, or nullopt if the member is left unchanged.
 std::optional<double> new_score(const AddOptions& options, const double* old, double score) {
   if (old ? options.only_new : options.only_existing) return std::nullopt;
   if (!old) return score;
@@ -326,7 +326,7 @@ Reply sorted_pop(TransactionBuffer& keys, const Arguments& args, const Timing&) 
   return args.size() > 2 ? reply : Reply{Array{base::get<Pairs>(reply.value).items}};
 }
 
-// BZPOPMIN, BZPOPMAX: of the first key that has any.
+// BZPOPMIN and BZPOPMAX pop from the first non-empty set.
 Reply sorted_pop_blocking(TransactionBuffer& keys, const Arguments& args, const Timing&) {
   for (std::size_t i = 1; i + 1 < args.size(); ++i) {
     const auto* set = value_of<SortedSet>(keys, args[i]);

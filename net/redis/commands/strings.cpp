@@ -1,4 +1,4 @@
-// Commands on texts and numbers.
+// Commands on strings and numbers.
 #include <algorithm>
 
 #include "net/redis/commands/commands.hpp"

@@ -148,7 +148,7 @@ std::optional<std::string> channel_of(std::string_view key) {
   return std::string(key.substr(0, key.rfind('/')));
 }
 
-// The last write has the revision that was told, and those before it the ones before.
+// The last write has the committed revision, and each earlier write has the revision before.
 std::vector<TransactionBuffer::Known> TransactionBuffer::known_after(const lock::Committed& committed) const {
   std::vector<Known> known;
   for (const auto& [name, key] : keys_) {

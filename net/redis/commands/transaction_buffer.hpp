@@ -1,5 +1,5 @@
-// The keys that a command, a script or a MULTI works on: as they were read, and as they are to be. What comes
-// of it becomes one transaction, which happens only where all that was read is still so.
+// The keys that a command, a script or a MULTI has read, with its changes. The buffer becomes one
+// transaction, which commits only if nothing that was read has changed.
 #pragma once
 
 #include <map>
@@ -15,12 +15,11 @@
 
 namespace net::redis {
 
-// Of the answers that one command, a script or a MULTI gives.
+// The limit on the reply of one command, script or MULTI.
 inline constexpr std::size_t kReplyBytesMax = 8u << 20;
 
-// Thrown where a limit of lockd is reached that Redis does not have. It ends the whole command, script or
-// MULTI: the client receives `reply`, and nothing is written. An error that Redis has too is an ordinary
-// Answer.
+// Thrown at a limit that lockd has and Redis does not. It ends the whole command, script or MULTI: the client
+// receives `reply`, and nothing is written. An error that Redis has too is an ordinary Reply.
 struct LimitExceeded {
   Reply reply;
 };
@@ -30,35 +29,35 @@ Reply transaction_too_large();
 
 class TransactionBuffer {
  public:
-  // Thrown by whatever asks for what has not been read: read it, and begin anew.
+  // Thrown on access to a key that has not been read. The caller reads it and runs the command again.
   struct Missing {
     std::string key;
-    bool is_prefix = false;  // of all keys that begin so the names are needed
+    bool is_prefix = false;  // the names of all keys with this prefix are needed
   };
   struct Key {
-    std::optional<Value> value;  // nothing: there is none
+    std::optional<Value> value;  // nullopt if the key is absent
     std::optional<lock::Millis> left = {};
     lock::Revision created = {};
-    // From here on for this class alone.
+    // Only the buffer uses the remaining members.
     lock::Revision revision = {};
-    bool is_assumed = false;  // nobody has read it lately: the transaction shows whether it is so
+    bool is_assumed = false;  // it was not read, so the transaction must validate it
     bool has_changed = false;
     bool keeps_expiry = true;
   };
 
-  // `database_prefix`: of the names of all keys here; whoever uses the workspace leaves it out.
+  // Callers name keys without `database_prefix`.
   explicit TransactionBuffer(std::string database_prefix = {})
       : database_prefix_(std::move(database_prefix)) {}
   const std::string& database_prefix() const { return database_prefix_; }
 
   void load(const std::string& key, const lock::KeyView* view);
-  // What keys there are that begin so.
+  // The keys that have some prefix.
   struct Listing {
-    std::vector<std::string> names;  // in order, all that are there
+    std::vector<std::string> names;  // complete and sorted
     lock::Revision newest;
   };
   void load(const std::string& prefix, Listing listing) { listings_[prefix] = std::move(listing); }
-  // As this client left it, or none where it hopes for none: `left` and `created` are not known.
+  // Assumes what this client wrote last, or that the key is absent. `left` and `created` are unknown.
   void assume(const std::string& key, std::optional<Value> value, lock::Revision revision);
   bool has(const std::string& key) const { return keys_.contains(key); }
   void forget(const std::string& key) { keys_.erase(key); }
@@ -69,20 +68,20 @@ class TransactionBuffer {
   }
 
   const Key& read(const std::string& key);
-  // In order, as they are to be; without messages and what other databases have.
+  // Returns sorted names that reflect the changes, without messages and keys of other databases.
   std::vector<std::string> keys_with_prefix(const std::string& prefix) const;
-  // The same as read(), with how long it has left and since when it is there.
+  // Like read(), but `left` and `created` are valid.
   const Key& read_with_metadata(const std::string& key);
-  // Ends as before.
+  // Keeps the key's expiry.
   void change(const std::string& key, Value value);
-  // Nothing: it stays until it is erased.
+  // The key does not expire if `ttl` is nullopt.
   void set(const std::string& key, Value value, std::optional<lock::Millis> ttl);
   void erase(const std::string& key);
 
-  // To whoever has subscribed to the channel, once the transaction has happened.
+  // Subscribers receive the message when the transaction commits.
   void publish(const std::string& channel, const std::string& message);
 
-  // How it was before changes were made.
+  // A state to which the buffer can be rolled back.
   struct Saved {
     std::map<std::string, Key> keys;
     std::vector<std::pair<std::string, std::string>> messages;
@@ -94,25 +93,25 @@ class TransactionBuffer {
     messages_ = std::move(saved.messages);
     changes_ = saved.changes;
   }
-  // The transaction happens only where that key, in whichever database, has the revision still.
+  // The transaction commits only if this key, of any database, still has the revision.
   void expect(const std::string& full_name, lock::Revision revision) { expected_[full_name] = revision; }
 
   bool has_changes() const;
-  // How often anything was to be changed.
+  // Counts the attempted writes.
   std::uint64_t changes() const { return changes_; }
-  // Whether what was found out rests on what nobody has read, or on several reads at different moments.
+  // Returns true if the result depends on an assumption, or on several reads at different times.
   bool needs_validation() const;
   lock::Transaction transaction() const;
-  // What a client knows of its keys behind that transaction.
+  // A key's state after the commit.
   struct Known {
     std::string key;
     Value value;
     lock::Revision revision;
   };
   std::vector<Known> known_after(const lock::Committed& committed) const;
-  // Those that nobody has read lately.
+  // Returns the keys that were assumed and not read.
   std::vector<std::string> assumed() const;
-  // Every key that was asked for, in order.
+  // Returns all keys in the buffer, sorted.
   std::vector<std::string> names() const;
 
  private:
@@ -127,10 +126,10 @@ class TransactionBuffer {
   std::uint64_t changes_ = 0;
 };
 
-// A message is a key that is gone at once: whoever watches it is told. The key begins with this and the
-// channel, with a slash and a number behind it.
+// A message is a key that expires at once, and subscribers watch it. The key consists of this prefix, the
+// channel, a slash and a number.
 inline constexpr std::string_view kMessagePrefix = "__message__/";
-// Nothing: the key is no message.
+// Returns nullopt if the key is not a message.
 std::optional<std::string> channel_of(std::string_view key);
 
 }  // namespace net::redis

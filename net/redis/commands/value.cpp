@@ -19,7 +19,7 @@ std::string encode_items(std::string_view kind, const Items& items) {
   return out;
 }
 
-// Nothing: it is of another kind, or no such thing.
+// Returns false if the bytes have another type or are malformed.
 template <class Take>
 bool decode_items(std::string_view kind, std::string_view bytes, const Take& take) {
   if (!bytes.starts_with(kind)) return false;

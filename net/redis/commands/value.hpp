@@ -1,5 +1,5 @@
-// What a key holds for a client of Redis. A text is its own bytes, so that `lockctl kv` reads and writes the
-// same; the other kinds begin with a zero and their name.
+// The value of a key as Redis clients see it. A string is stored as its own bytes, so `lockctl kv` reads and
+// writes the same value. The other types begin with a zero byte and their name.
 #pragma once
 
 #include <deque>
@@ -20,9 +20,9 @@ using Value = base::Variant<std::string, Hash, List, Set, SortedSet>;
 
 std::string encode(const Value& value);
 Value decode(std::string_view bytes);
-// string, hash, list, set, zset
+// Returns string, hash, list, set or zset.
 const char* type_of(const Value& value);
-// Whether a collection has nothing: then there is no key.
+// Returns true for an empty collection, whose key is erased.
 bool is_empty(const Value& value);
 
 }  // namespace net::redis

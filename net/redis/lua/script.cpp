@@ -21,20 +21,21 @@ extern "C" {
 namespace net::redis {
 namespace {
 
-// What a script is run with; its address stands in the registry.
+// The context of a running script. The registry holds its address.
 struct Run {
   TransactionBuffer* buffer = nullptr;
   const Timing* timing = nullptr;
-  std::size_t reply_elements = 0;  // values in the answer
+  std::size_t reply_elements = 0;
   std::size_t reply_bytes = 0;
 };
 
 constexpr std::size_t kReplyElementsMax = 100'000;
 constexpr int kReplyDepthMax = 16;
-// Of one redis.call, whose arguments are copied out of Lua's memory however often they repeat a string.
+// The limit for one redis.call. Its arguments are copied out of Lua's memory, however often they repeat a
+// string.
 constexpr std::size_t kArgumentBytesMax = 8u << 20;
 
-char run_key;  // its address is the name
+char run_key;  // its address is the registry key
 
 Run& run_of(lua_State* lua) {
   lua_pushlightuserdata(lua, &run_key);
@@ -44,7 +45,7 @@ Run& run_of(lua_State* lua) {
   return *run;
 }
 
-// Where Lua has nobody to tell of an error it would end the process.
+// Lua would end the process on an error outside a protected call.
 struct Panic {};
 int panic(lua_State*) {
   throw Panic{};
@@ -61,7 +62,7 @@ void push_field(lua_State* lua, const char* field, const std::string& text) {
   lua_setfield(lua, -2, field);
 }
 
-// By the rules of https://redis.io/docs/interact/programmability/lua-api, version 2.
+// Converts as https://redis.io/docs/interact/programmability/lua-api describes for RESP2.
 void push(lua_State* lua, const Reply& reply) {
   luaL_checkstack(lua, 3, "an answer is nested too deep");
   const auto push_items = [&](const std::vector<Reply>& items) {
@@ -95,7 +96,7 @@ std::string text_at(lua_State* lua, int at) {
   return text ? std::string(text, size) : std::string();
 }
 
-// A number as Redis writes it: a time in microseconds keeps all its digits.
+// Formats a number as Redis does, so that a time in microseconds keeps all its digits.
 std::string argument_at(lua_State* lua, int at) {
   if (lua_type(lua, at) != LUA_TNUMBER) return text_at(lua, at);
   char text[32];
@@ -120,7 +121,7 @@ std::string counted(lua_State* lua, std::string text) {
   return text;
 }
 
-// Of what a script returns; `depth`: a table may hold itself.
+// Converts a script's result. `depth` is limited because a table may contain itself.
 Reply reply_at(lua_State* lua, int at, int depth = 0) {
   switch (lua_type(lua, at)) {
     case LUA_TSTRING:
@@ -178,7 +179,7 @@ Reply call_command(lua_State* lua, Run& run) {
   try {
     if (publishes) return run.buffer->publish(args[1], args[2]), Reply{std::int64_t{0}};
     auto reply = command->run(*run.buffer, args, *run.timing);
-    // No script can be told what comes of its own writes.
+    // A script cannot see a result that exists only after its commit.
     if (base::holds_alternative<PendingToken>(reply.value))
       return error("a token is known once the script has ended: ask for LOCKD.TOKEN KEY VALUE then");
     return reply;
@@ -239,7 +240,7 @@ void open_libraries(lua_State* lua) {
     lua_pushstring(lua, name);
     lua_call(lua, 1, 0);
   }
-  // What leads to files, to the machine's memory, or to code that nobody has checked.
+  // These give access to files, to the machine's memory, or to unchecked code.
   for (const char* name : {"dofile", "loadfile", "load", "loadstring", "print", "collectgarbage", "newproxy",
                            "module", "require", "gcinfo", "coroutine"}) {
     lua_pushnil(lua);
@@ -249,7 +250,7 @@ void open_libraries(lua_State* lua) {
   open_cjson(lua);
   open_cmsgpack(lua);
   open_struct(lua);
-  // The replicas get what a script writes, never the script: `set_repl` and its like have nothing to do.
+  // Replicas receive a script's writes, never the script, so `set_repl` and similar functions do nothing.
   constexpr luaL_Reg kRedis[] = {{"call", call},
                                  {"pcall", pcall},
                                  {"status_reply", status_reply},
@@ -269,7 +270,7 @@ void open_libraries(lua_State* lua) {
   lua_pop(lua, 1);
 }
 
-// As Redis does: a forgotten `local` is a mistake.
+// A forgotten `local` is an error, as in Redis.
 void guard_globals(lua_State* lua) {
   lua_pushvalue(lua, LUA_GLOBALSINDEX);
   lua_newtable(lua);
@@ -338,15 +339,15 @@ struct ScriptEngine::Impl {
     if (lua) lua_close(std::exchange(lua, nullptr));
   }
 
-  // The compiled script, on the stack; what is wrong with it: there as a text.
+  // Pushes the compiled script, or pushes an error message and returns false.
   bool load(std::string source) {
-    // What is behind "#!" says how Redis is to treat the script, and not what it does.
+    // A "#!" line holds flags for Redis, not code.
     if (source.starts_with("#!")) source.erase(0, std::min(source.find('\n'), source.size()));
     const auto digest = digest_of_script(source);
     lua_getfield(lua, LUA_REGISTRYINDEX, digest.c_str());
     if (lua_isfunction(lua, -1)) return true;
     lua_pop(lua, 1);
-    // A text never begins as what was compiled elsewhere.
+    // Only precompiled bytecode begins with this byte.
     if (source.starts_with('\x1b')) {
       lua_pushstring(lua, "it is compiled already");
       return false;
@@ -376,7 +377,7 @@ ScriptEngine::~ScriptEngine() = default;
 
 namespace {
 
-// Everything that may raise an error of Lua, called so that it is caught.
+// The arguments of run_loaded(), which does everything that may raise a Lua error inside a protected call.
 struct ScriptCall {
   const Arguments& keys;
   const Arguments& arguments;
@@ -389,7 +390,7 @@ int run_loaded(lua_State* lua) {
   lua_pushlightuserdata(lua, &run_key);
   lua_pushlightuserdata(lua, &script_call.run);
   lua_rawset(lua, LUA_REGISTRYINDEX);
-  // As in Redis the same script makes the same choices: it may have to be run again.
+  // A script may be run again, so it draws the same random numbers each time, as in Redis.
   std::srand(0);
   set_global_array(lua, "KEYS", script_call.keys);
   set_global_array(lua, "ARGV", script_call.arguments);
@@ -411,7 +412,7 @@ Reply ScriptEngine::run(const std::string& source, const Arguments& keys, const 
     if (!impl_->load(source)) return impl_->compile_error();
     lua_pushlightuserdata(lua, &script_call);
     if (lua_pcall(lua, 2, 0, 0) == 0) return std::move(script_call.reply);
-    // redis.call raises what the command said; anything else is a text.
+    // redis.call raises the command's error as a table. Any other error is a string.
     const auto message = lua_istable(lua, -1) ? field_at(lua, lua_gettop(lua), "err") : std::nullopt;
     return message ? Reply{Failure{*message}} : error("Error running script: " + text_at(lua, -1));
   });

@@ -1,4 +1,4 @@
-// Lua 5.1, as EVAL runs it: without a way to the machine it runs on, and with bounds on what it takes.
+// Lua 5.1 for EVAL. A script has no access to the machine, and its resources are limited.
 #pragma once
 
 #include <memory>
@@ -9,10 +9,10 @@
 
 namespace net::redis {
 
-// SHA-1 in hexadecimal digits: what EVALSHA calls a script by.
+// Returns the hexadecimal SHA-1 by which EVALSHA names a script.
 std::string digest_of_script(const std::string& source);
 
-// What the scripts of one client have in common, such as what they were compiled to.
+// The Lua state of one client, which caches its compiled scripts.
 class ScriptEngine {
  public:
   explicit ScriptEngine(ScriptLimits limits = {});
@@ -25,7 +25,7 @@ class ScriptEngine {
   // itself.
   Reply run(const std::string& source, const Arguments& keys, const Arguments& arguments,
             TransactionBuffer& buffer, const Timing& timing);
-  // What is wrong with it; nothing: it could be run.
+  // Returns the compile error, or nullopt if the script compiles.
   std::optional<Reply> check(const std::string& source);
 
  private:

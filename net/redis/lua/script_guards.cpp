@@ -1,4 +1,4 @@
-// What of Lua's own functions may take long within one call, which nothing interrupts, or more than there is.
+// Wrappers for library functions that could run uninterrupted for a long time, or exceed a limit.
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
@@ -12,7 +12,7 @@
 namespace net::redis {
 namespace {
 
-// Of the function that this one stands for, with the same arguments.
+// Calls the wrapped function with the same arguments.
 int call_original(lua_State* lua) {
   lua_pushvalue(lua, lua_upvalueindex(1));
   lua_insert(lua, 1);
@@ -68,14 +68,14 @@ int guarded_match(lua_State* lua) {
   return call_original(lua);
 }
 
-// Lua 5.1.5 computes the number of results in a way that its compiler may take for one that never overflows.
+// Lua 5.1.5 computes the number of results with an overflow check that its compiler may remove.
 int guarded_unpack(lua_State* lua) {
   luaL_checktype(lua, 1, LUA_TTABLE);
   const double first = luaL_optnumber(lua, 2, 1);
   const double last =
       lua_isnoneornil(lua, 3) ? static_cast<double>(lua_objlen(lua, 1)) : luaL_checknumber(lua, 3);
   if (first > last) return 0;
-  // Lua's own limit, and so an error of the script.
+  // This is Lua's own limit, so it is an ordinary error of the script.
   if (!(last - first < LUAI_MAXCSTACK) || !lua_checkstack(lua, static_cast<int>(last - first) + 2))
     return luaL_error(lua, "too many results to unpack");
   if (first <= -1e9 || last >= 1e9) stop_script(lua, "an index of unpack is too large: the limit is 10^9");
@@ -117,7 +117,7 @@ int guarded_sort(lua_State* lua) {
 }
 
 int guarded_repeat(lua_State* lua) {
-  // Of an empty text Lua counts all the same.
+  // Lua would loop the full count even for an empty string.
   if (bytes_at(lua, 1).empty()) return lua_pushliteral(lua, ""), 1;
   return call_original(lua);
 }

@@ -1,5 +1,5 @@
-// cjson: what https://www.kyne.com.au/~mark/software/lua-cjson-manual.html says of version 2.1, without its
-// settings.
+// cjson 2.1 (https://www.kyne.com.au/~mark/software/lua-cjson-manual.html), without its settings.
+// net/redis/README.md explains why neither lua-cjson nor nlohmann_json is used.
 #include <cstdio>
 #include <cstdlib>
 #include <lua5.1/lauxlib.h>
@@ -42,7 +42,7 @@ void write_number(std::string& out, double number) {
 void write_key(lua_State* lua, std::string& out) {
   if (lua_type(lua, -2) != LUA_TNUMBER && lua_type(lua, -2) != LUA_TSTRING)
     luaL_error(lua, "Cannot serialise table: table key must be a number or string");
-  // A number that became a text in its place would confuse lua_next.
+  // The key is copied, because converting a number to a string in place would confuse lua_next.
   lua_pushvalue(lua, -2);
   write_text(out, bytes_at(lua, -1));
   lua_pop(lua, 1);
@@ -80,7 +80,7 @@ void write_table(lua_State* lua, std::string& out, int depth) {
   out += '}';
 }
 
-// The value on top of the stack, which stays there.
+// Encodes the value on top of the stack, and leaves it there.
 void write_json(lua_State* lua, std::string& out, int depth) {
   check_written(lua, out.size());
   switch (lua_type(lua, -1)) {
@@ -112,7 +112,7 @@ int json_encode(lua_State* lua) {
   return 1;
 }
 
-// Leaves what it reads on top of the stack; of what is not yet whole all that holds it lies below.
+// Leaves the decoded value on top of the stack. Meanwhile the stack holds the open containers.
 class JsonTables : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, JsonTables> {
  public:
   explicit JsonTables(lua_State* lua) : lua_(lua) {}
@@ -166,7 +166,7 @@ class JsonTables : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, JsonTa
   }
 
   lua_State* lua_;
-  std::vector<int> open_;  // of each list the last place, of each object kObject
+  std::vector<int> open_;  // the last index of each open array, or kObject
 };
 
 int json_decode(lua_State* lua) {

@@ -1,15 +1,15 @@
-// What scripts find beside Lua's own libraries, as in Redis 7: cjson, cmsgpack, struct and bit.
+// The libraries of Redis 7 that the project implements: cjson, cmsgpack and struct.
 #pragma once
 
 struct lua_State;
 
 namespace net::redis {
 
-// Each sets the global variable of that name.
+// Each function sets the global variable of its library.
 void open_cjson(lua_State* lua);
 void open_cmsgpack(lua_State* lua);
 void open_struct(lua_State* lua);
-// To be called once `string` and `table` are there.
+// Requires that `string`, `table` and `bit` are open.
 void guard_libraries(lua_State* lua);
 
 }  // namespace net::redis

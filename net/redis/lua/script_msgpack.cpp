@@ -1,4 +1,4 @@
-// cmsgpack: tables and texts as MessagePack (https://github.com/msgpack/msgpack/blob/master/spec.md).
+// cmsgpack: Lua values as MessagePack (https://github.com/msgpack/msgpack/blob/master/spec.md).
 #include <array>
 #include <bit>
 #include <cstdint>
@@ -9,13 +9,14 @@
 namespace net::redis {
 namespace {
 
-constexpr int kPackedNestedMax = 16;  // what is deeper is nil, as in Redis
+constexpr int kPackedNestedMax = 16;  // deeper tables become nil, as in Redis
 
 void put_number(std::string& out, std::uint64_t number, int bytes) {
   for (int i = bytes - 1; i >= 0; --i) out += static_cast<char>(number >> (8 * i));
 }
 
-// `kinds`: the first bytes of a head whose number has one, two or four bytes; 0: there is none with one.
+// `kinds` are the type bytes for a length of one, two and four bytes. The first is 0 if that form does not
+// exist.
 void put_head(std::string& out, std::size_t number, std::array<int, 3> kinds) {
   const int i = number < 256 && kinds[0] != 0 ? 0 : number < 65'536 ? 1 : 2;
   out += static_cast<char>(kinds[static_cast<std::size_t>(i)]);
@@ -77,7 +78,7 @@ void pack_table(lua_State* lua, std::string& out, int depth) {
   }
 }
 
-// The value on top of the stack, which stays there.
+// Encodes the value on top of the stack, and leaves it there.
 void pack(lua_State* lua, std::string& out, int depth) {
   check_written(lua, out.size());
   switch (lua_type(lua, -1)) {
@@ -124,7 +125,7 @@ class Unpacker {
 
   std::size_t left() const { return input_.size(); }
 
-  // Onto the stack.
+  // Pushes the next value.
   void value(int depth = 0) {
     ScriptBudget::of(lua_).check();
     if (depth > kNestedMax)
@@ -217,7 +218,7 @@ class Unpacker {
   std::string_view input_;
 };
 
-// All that the text holds, each as a result of its own.
+// Returns each value in the string as a separate result.
 int msgpack_unpack(lua_State* lua) {
   Unpacker unpacker(lua, bytes_at(lua, 1));
   lua_settop(lua, 1);

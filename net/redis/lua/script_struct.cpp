@@ -1,4 +1,4 @@
-// struct: numbers and texts as bytes, by a format as of http://www.inf.puc-rio.br/~roberto/struct.
+// struct: packs numbers and strings by a format (http://www.inf.puc-rio.br/~roberto/struct).
 #include <algorithm>
 #include <bit>
 #include <climits>
@@ -21,7 +21,7 @@ class Format {
 
   Format(lua_State* lua, std::string_view text) : lua_(lua), rest_(text) {}
 
-  // The next thing that takes bytes, which stands behind `before` others.
+  // Returns the next item that occupies bytes. `before` is its offset, without padding.
   std::optional<Item> next(std::size_t before) {
     while (!rest_.empty()) {
       const char option = rest_.front();
@@ -156,7 +156,7 @@ double number_from(const Format::Item& item, std::uint64_t bits) {
   return static_cast<double>(static_cast<std::int64_t>(bits << unused) >> unused);
 }
 
-// The number before tells how long it is, and is no result.
+// The previous number is the length of this string, and is not a result.
 std::size_t pop_previous_size(lua_State* lua, int results) {
   if (results == 0 || lua_type(lua, -1) != LUA_TNUMBER) luaL_error(lua, "format `c0' needs a previous size");
   const double size = lua_tonumber(lua, -1);

@@ -1,4 +1,4 @@
-// Lua's tables as lists and as maps, for those who write them into a text.
+// Helpers for the libraries that encode Lua tables as arrays and maps.
 #pragma once
 
 #include <cmath>
@@ -11,7 +11,7 @@
 
 namespace net::redis {
 
-// A table may hold itself, or one that it holds in many places: the text ends here.
+// A table may contain itself, or the same table many times, so encoding needs limits.
 inline constexpr std::size_t kWrittenMax = 4u << 20;
 inline constexpr int kNestedMax = 1'000;
 
@@ -27,15 +27,14 @@ inline std::string_view bytes_at(lua_State* lua, int at) {
   return {text, size};
 }
 
-// What a table's keys make it: a list where all are whole numbers from 1 on, with `greatest` the last of
-// them.
+// A table is an array if all its keys are positive integers. `greatest` is the largest such key.
 struct Keys {
   bool are_indexes = true;
   int greatest = 0;
   int count = 0;
 };
 
-// Of the table on top of the stack.
+// Inspects the table on top of the stack.
 inline Keys keys_of_table(lua_State* lua) {
   ScriptBudget::of(lua).check();
   Keys keys;

@@ -5,7 +5,7 @@
 
 namespace net::redis {
 
-// Of one command, as it arrives.
+// These two apply to one command as it arrives.
 inline constexpr std::size_t kCommandBytesMax = 1u << 20;
 inline constexpr std::size_t kArgumentsMax = 100'000;
 // Commands between MULTI and EXEC.

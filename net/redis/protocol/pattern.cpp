@@ -5,7 +5,7 @@
 namespace net::redis {
 namespace {
 
-// Whether `c` is in the set at the front of `pattern`, which is taken off.
+// Removes the set at the front of `pattern`, and returns whether it contains `c`.
 bool is_in_set(std::string_view& pattern, char c) {
   pattern.remove_prefix(1);
   const bool is_inverted = pattern.starts_with('^');
@@ -28,7 +28,7 @@ bool is_in_set(std::string_view& pattern, char c) {
 
 }  // namespace
 
-// By what comes behind the last `*`: no pattern takes longer than its length times the text's.
+// Backtracks only to the last `*`, so the time is at most the product of the two lengths.
 bool matches(std::string_view pattern, std::string_view text) {
   std::string_view pattern_after_star, text_after_star;
   bool has_star = false;

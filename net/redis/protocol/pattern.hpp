@@ -5,9 +5,9 @@
 
 namespace net::redis {
 
-// `*`, `?`, `[a-z]`, `[^a]` and `\` before what is meant as it is.
+// Supports `*`, `?`, `[a-z]`, `[^a]`, and `\` to escape the next character.
 bool matches(std::string_view pattern, std::string_view text);
-// What every text begins with that matches.
+// Returns the prefix that every matching text has.
 std::string_view literal_prefix(std::string_view pattern);
 
 }  // namespace net::redis

@@ -14,7 +14,7 @@ namespace {
 
 void line_of(char kind, std::string_view text, std::string& out) {
   out += kind;
-  // A line has no end within.
+  // A line must not contain a line end.
   for (const char c : text) out += c == '\r' || c == '\n' ? ' ' : c;
   out += "\r\n";
 }
@@ -24,7 +24,7 @@ void items_of(char kind, const std::vector<Reply>& items, std::size_t count, int
   for (const auto& item : items) write(item, protocol, out);
 }
 
-// Words of a typed line; "…" with \n, \r, \t, \\ and \", '…' as it is.
+// Splits an inline command. Double quotes allow backslash escapes, and single quotes are literal.
 std::optional<Arguments> split(std::string_view text) {
   Arguments args;
   for (std::size_t i = 0; i < text.size();) {

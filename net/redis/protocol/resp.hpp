@@ -24,39 +24,39 @@ struct Status {
   bool operator==(const Status&) const = default;
 };
 struct Failure {
-  std::string text;  // begins with a word for programs, such as ERR or WRONGTYPE
+  std::string text;  // begins with an error code, such as ERR or WRONGTYPE
   bool operator==(const Failure&) const = default;
 };
 struct Array {
   std::vector<Reply> items;
   bool operator==(const Array& other) const;
 };
-// Keys and values by turns; to who speaks version 2 a list.
+// Keys and values alternate. RESP2 encodes them as a flat array.
 struct Map {
   std::vector<Reply> items;
   bool operator==(const Map& other) const;
 };
-// The same, to who speaks version 3 as a list of pairs.
+// Like Map, but RESP3 encodes an array of pairs.
 struct Pairs {
   std::vector<Reply> items;
   bool operator==(const Pairs& other) const;
 };
-// To who speaks version 2 a text.
+// RESP2 encodes it as a string.
 struct Double {
   double value = 0;
   bool operator==(const Double&) const = default;
 };
-// Of a set; to who speaks version 2 a list.
+// The members of a set. RESP2 encodes them as an array.
 struct Members {
   std::vector<Reply> items;
   bool operator==(const Members& other) const;
 };
-// Of a key that the same transaction makes, its token: known once that has happened.
+// The token of a key that this transaction creates. It is filled in after the commit.
 struct PendingToken {
   std::string key;
   bool operator==(const PendingToken&) const = default;
 };
-// Told without having been asked.
+// A message that the client did not request.
 struct Push {
   std::vector<Reply> items;
   bool operator==(const Push& other) const;
@@ -90,20 +90,20 @@ Reply ok();
 Reply error(const std::string& what);  // ERR what
 Reply texts(const std::vector<std::string>& items);
 
-// Nothing: it is no whole number of 64 bits in decimal digits, with nothing around it.
+// Returns nullopt unless the whole text is a decimal 64-bit integer.
 std::optional<std::int64_t> integer_of(std::string_view text);
-// Nothing: it is no number, or none that can be compared. `inf` is one.
+// Returns nullopt if the text is not a number or is NaN. `inf` is a number.
 std::optional<double> number_of(std::string_view text);
-// The shortest that number_of() reads as the same.
+// Returns the shortest text that number_of() reads as the same number.
 std::string text_of(double number);
 
-// Of the texts in it.
+// Returns the total size of the reply's strings.
 std::size_t bytes_in(const Reply& reply);
 void write(const Reply& reply, int protocol, std::string& out);
 
 using Arguments = std::vector<std::string>;
 
-// Finds commands in what arrives: arrays of texts, or lines as people type them. Arrays do not nest.
+// Parses commands: arrays of strings, or inline commands. Arrays do not nest.
 class CommandReader {
  public:
   struct Incomplete {};
@@ -114,7 +114,7 @@ class CommandReader {
   explicit CommandReader(std::size_t bytes_max) : bytes_max_(bytes_max) {}
 
   void feed(std::string_view bytes);
-  // After Malformed nothing more can be read. An empty line is a command without words.
+  // Nothing can be read after Malformed. An empty line is a command without arguments.
   base::Variant<Arguments, Incomplete, Malformed> next();
   std::size_t unread() const { return input_.size() - taken_; }
 

@@ -31,8 +31,8 @@ std::vector<WallSeconds> edges_between(const Schedule& schedule, WallSeconds fro
   return edges;
 }
 
-// Whatever hour it is that is left out, or comes twice.
-TEST(Schedule, IsDueOnceADayInEveryHour) {
+// This includes the hours that DST skips or repeats.
+TEST(Schedule, FiresOnceADayWhateverTheHour) {
   for (int hour = 0; hour < 24; ++hour) {
     const auto edges = edges_between(schedule("30 " + std::to_string(hour) + " * * *"), kNewYear - kHour,
                                      kNewYear + 365 * kDay - kHour);
@@ -40,12 +40,12 @@ TEST(Schedule, IsDueOnceADayInEveryHour) {
   }
 }
 
-TEST(Schedule, IsDueLaterWhereItsTimeIsLeftOut) {
+TEST(Schedule, FiresLaterInAGapAndOnceInAnOverlap) {
   EXPECT_EQ(schedule("30 2 * * *").next(kForward - kHour), kForward + kHour / 2) << "3:30";
   EXPECT_EQ(schedule("30 2 * * *").next(kBack - 2 * kHour), kBack - kHour / 2) << "the first 2:30";
 }
 
-TEST(Schedule, IsDueByElapsedTimeWithoutANamedHour) {
+TEST(Schedule, FiresByElapsedTimeWithoutANamedHour) {
   EXPECT_EQ(edges_between(schedule("0 * * * *"), kBack - 3 * kHour, kBack + 3 * kHour).size(), 6u);
   EXPECT_EQ(edges_between(schedule("*/20 * * * *"), kForward - kHour, kForward + kHour).size(), 6u);
 }
@@ -77,7 +77,7 @@ TEST(Schedule, SaysWhatIsWrong) {
   EXPECT_NE(error("0 0 * * */0").find("is no weekday"), std::string::npos);
 }
 
-// Cron calls at the edge, and clocks differ.
+// Cron starts callers at the scheduled time, and their clocks differ.
 TEST(Schedule, LetsAPeriodBeginALittleBeforeItsEdge) {
   const auto daily = schedule("0 3 * * *");
   const auto edge = *daily.next(kNewYear);

@@ -18,10 +18,10 @@ using nlohmann::json;
 
 namespace {
 
-constexpr std::chrono::seconds kPatience{30};
-// Chromium reads and writes these two. The pipes are first moved above them, since one may lie there itself.
+constexpr std::chrono::seconds kTimeout{30};
+// Chromium uses these two descriptors. The pipes are first moved above them, because a pipe may occupy one.
 constexpr int kCommands = 3;
-constexpr int kAnswers = 4;
+constexpr int kReplies = 4;
 constexpr int kElsewhere = 100;
 
 }  // namespace
@@ -35,40 +35,40 @@ Browser::Browser(const std::string& url) {
   std::string pattern = (std::filesystem::temp_directory_path() / "lockd-chromium-XXXXXX").string();
   EXPECT_NE(::mkdtemp(pattern.data()), nullptr);
   folder_ = pattern;
-  std::vector<std::string> words = {program(),
-                                    "--headless",
-                                    "--no-sandbox",
-                                    "--disable-gpu",
-                                    "--disable-dev-shm-usage",
-                                    "--disable-quic",
-                                    "--disable-background-networking",
-                                    "--disable-component-update",
-                                    "--disable-sync",
-                                    "--no-first-run",
-                                    "--remote-debugging-pipe",
-                                    "--user-data-dir=" + folder_.string()};
+  std::vector<std::string> command_line = {program(),
+                                           "--headless",
+                                           "--no-sandbox",
+                                           "--disable-gpu",
+                                           "--disable-dev-shm-usage",
+                                           "--disable-quic",
+                                           "--disable-background-networking",
+                                           "--disable-component-update",
+                                           "--disable-sync",
+                                           "--no-first-run",
+                                           "--remote-debugging-pipe",
+                                           "--user-data-dir=" + folder_.string()};
   std::vector<char*> arguments;
-  for (auto& word : words) arguments.push_back(word.data());
+  for (auto& argument : command_line) arguments.push_back(argument.data());
   arguments.push_back(nullptr);
-  int commands[2], answers[2];
+  int commands[2], replies[2];
   EXPECT_EQ(::pipe2(commands, O_CLOEXEC), 0);
-  EXPECT_EQ(::pipe2(answers, O_CLOEXEC), 0);
+  EXPECT_EQ(::pipe2(replies, O_CLOEXEC), 0);
   pid_ = ::fork();
   if (pid_ == 0) {
     ::setpgid(0, 0);
     const int from = ::fcntl(commands[0], F_DUPFD_CLOEXEC, kElsewhere);
-    const int to = ::fcntl(answers[1], F_DUPFD_CLOEXEC, kElsewhere);
-    const int nothing = ::open("/dev/null", O_WRONLY | O_CLOEXEC);
-    ::dup2(nothing, STDERR_FILENO);
+    const int to = ::fcntl(replies[1], F_DUPFD_CLOEXEC, kElsewhere);
+    const int null_fd = ::open("/dev/null", O_WRONLY | O_CLOEXEC);
+    ::dup2(null_fd, STDERR_FILENO);
     ::dup2(from, kCommands);
-    ::dup2(to, kAnswers);
+    ::dup2(to, kReplies);
     ::execv(arguments[0], arguments.data());
     ::_exit(127);
   }
   ::close(commands[0]);
-  ::close(answers[1]);
+  ::close(replies[1]);
   commands_ = commands[1];
-  answers_ = answers[0];
+  replies_ = replies[0];
   const auto page = call("Target.createTarget", {{"url", url}}).value("targetId", "");
   session_ = call("Target.attachToTarget", {{"targetId", page}, {"flatten", true}}).value("sessionId", "");
   EXPECT_NE(session_, "");
@@ -78,7 +78,7 @@ Browser::~Browser() {
   ::kill(-pid_, SIGKILL);
   ::waitpid(pid_, nullptr, 0);
   ::close(commands_);
-  ::close(answers_);
+  ::close(replies_);
   std::error_code still_written;
   std::filesystem::remove_all(folder_, still_written);
 }
@@ -86,10 +86,10 @@ Browser::~Browser() {
 std::string Browser::read_message() {
   std::size_t end = 0;
   while ((end = input_.find('\0')) == std::string::npos) {
-    pollfd ready{.fd = answers_, .events = POLLIN, .revents = 0};
+    pollfd ready{.fd = replies_, .events = POLLIN, .revents = 0};
     char bytes[16384];
-    const bool has_come = ::poll(&ready, 1, static_cast<int>(kPatience.count()) * 1000) > 0;
-    const auto got = has_come ? ::read(answers_, bytes, sizeof bytes) : 0;
+    const bool has_come = ::poll(&ready, 1, static_cast<int>(kTimeout.count()) * 1000) > 0;
+    const auto got = has_come ? ::read(replies_, bytes, sizeof bytes) : 0;
     if (got <= 0) return {};
     input_.append(bytes, static_cast<std::size_t>(got));
   }
@@ -109,8 +109,8 @@ json Browser::call(const std::string& method, const json& parameters) {
       ADD_FAILURE() << "Chromium doesn't answer " << method;
       return json::object();
     }
-    const auto answer = json::parse(message);
-    if (answer.value("id", 0) == calls_) return answer.value("result", json::object());
+    const auto reply = json::parse(message);
+    if (reply.value("id", 0) == calls_) return reply.value("result", json::object());
   }
 }
 
@@ -119,8 +119,8 @@ json Browser::evaluate(const std::string& expression) {
   return call("Runtime.evaluate", parameters).value("/result/value"_json_pointer, json());
 }
 
-bool Browser::comes_true(const std::string& expression) {
-  const auto end = std::chrono::steady_clock::now() + kPatience;
+bool Browser::becomes_true(const std::string& expression) {
+  const auto end = std::chrono::steady_clock::now() + kTimeout;
   while (std::chrono::steady_clock::now() < end) {
     if (evaluate(expression) == true) return true;
     std::this_thread::sleep_for(std::chrono::milliseconds(10));

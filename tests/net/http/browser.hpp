@@ -1,4 +1,4 @@
-// Chromium without a window, told what to do by its DevTools protocol over a pair of pipes.
+// Headless Chromium, driven by its DevTools protocol over a pair of pipes.
 #pragma once
 
 #include <filesystem>
@@ -10,7 +10,7 @@ namespace http_test {
 
 class Browser {
  public:
-  // Empty: none is installed.
+  // Returns an empty string if Chromium is not installed.
   static std::string program();
 
   explicit Browser(const std::string& url);
@@ -18,10 +18,10 @@ class Browser {
   Browser(const Browser&) = delete;
   Browser& operator=(const Browser&) = delete;
 
-  // The value of a JavaScript expression in the page; null where it throws.
+  // Returns the value of a JavaScript expression in the page, or null if it throws.
   nlohmann::json evaluate(const std::string& expression);
-  // Whether that becomes true in time.
-  bool comes_true(const std::string& expression);
+  // Returns whether the expression becomes true before a timeout.
+  bool becomes_true(const std::string& expression);
 
  private:
   nlohmann::json call(const std::string& method, const nlohmann::json& parameters);
@@ -30,7 +30,7 @@ class Browser {
   std::filesystem::path folder_;
   pid_t pid_ = -1;
   int commands_ = -1;
-  int answers_ = -1;
+  int replies_ = -1;
   std::string input_;
   std::string session_;
   int calls_ = 0;

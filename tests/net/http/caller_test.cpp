@@ -1,4 +1,4 @@
-// Who asks by HTTP is judged by the cluster, as himself: by his certificate or his access key, at any server.
+// The cluster authorizes an HTTP client by its certificate or access key, at every server.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -31,7 +31,7 @@ class Callers : public testing::Test {
                      std::vector<std::string>{"--cert", file("server.crt"), "--key", file("server.key"),
                                               "--ca", file("server.ca")});
     for (int i = 0; i < 3; ++i) {
-      while (ask(i, "-o /dev/null -w '%{http_code}'", "/ready") != "200") {
+      while (call(i, "-o /dev/null -w '%{http_code}'", "/ready") != "200") {
       }
     }
   }
@@ -47,14 +47,14 @@ class Callers : public testing::Test {
   std::string as(const std::string& name) const {
     return "--cert " + file(name + ".crt") + " --key " + file(name + ".key");
   }
-  std::string ask(int at, const std::string& flags, const std::string& path) const {
+  std::string call(int at, const std::string& flags, const std::string& path) const {
     return run("curl -s --cacert " + file("server.ca") + " " + flags + " https://" +
                testing_net::own_loopback_address() + ":" + std::to_string(servers_->http_port(at)) + path);
   }
   nlohmann::json take(int at, const std::string& flags, const std::string& name) const {
-    return nlohmann::json::parse(ask(at, "-X POST " + flags, "/v1/locks/" + name), nullptr, false);
+    return nlohmann::json::parse(call(at, "-X POST " + flags, "/v1/locks/" + name), nullptr, false);
   }
-  // As alice, who may do so as long as there is no rule.
+  // Runs as alice, which is allowed while there is no rule.
   void change(const std::vector<lock::PolicyChange>& changes) const {
     boost::asio::io_context io(1);
     client::Config config;
@@ -78,7 +78,7 @@ class Callers : public testing::Test {
   std::optional<Servers> servers_;
 };
 
-TEST_F(Callers, AreJudgedAsThemselvesAtEveryServer) {
+TEST_F(Callers, AreAuthorizedByTheirOwnIdentityAtEveryServer) {
   change({lock::Allow{"alice", "*", {lock::Right::administer}},
           lock::Allow{"ci", "deploy/*", {lock::Right::lock}},
           lock::AddKey{"ci", net::digest_of_access_key(kKey), {}, "tests"}});
@@ -86,7 +86,7 @@ TEST_F(Callers, AreJudgedAsThemselvesAtEveryServer) {
   for (int at = 0; at < 3; ++at) {
     const auto name = std::to_string(at);
     EXPECT_TRUE(take(at, as("alice"), "a" + name).contains("token")) << at;
-    EXPECT_EQ(nlohmann::json::parse(ask(at, as("alice"), "/v1/locks/a" + name))["holder"]["account"],
+    EXPECT_EQ(nlohmann::json::parse(call(at, as("alice"), "/v1/locks/a" + name))["holder"]["account"],
               "alice");
     EXPECT_EQ(take(at, as("bob"), "b" + name).value("code", ""), "forbidden") << at;
     EXPECT_EQ(take(at, "", "c" + name).value("code", ""), "unknown_caller") << at;
@@ -95,33 +95,35 @@ TEST_F(Callers, AreJudgedAsThemselvesAtEveryServer) {
     EXPECT_EQ(take(at, by_key, "d" + name).value("code", ""), "forbidden") << at;
     EXPECT_EQ(take(at, "-H 'Authorization: Bearer guessed'", "deploy/x").value("code", ""), "unknown_caller");
     EXPECT_EQ(take(at, "-H 'Authorization: Digest x'", "deploy/x").value("code", ""), "unknown_caller");
-    EXPECT_EQ(ask(at, "-o /dev/null -w '%{http_code}'", "/metrics"), "401");
-    EXPECT_EQ(ask(at, "-o /dev/null -w '%{http_code}'", "/health"), "200");
+    EXPECT_EQ(call(at, "-o /dev/null -w '%{http_code}'", "/metrics"), "401");
+    EXPECT_EQ(call(at, "-o /dev/null -w '%{http_code}'", "/health"), "200");
   }
 }
 
-TEST_F(Callers, WhoSpeakPlainlyAreToldToSpeakTls) {
-  const auto answer = servers_->ask("GET", "/health");
-  EXPECT_EQ(answer.status, 400u);
-  EXPECT_EQ(answer.code(), "plain_http");
-  EXPECT_THAT(answer.body, HasSubstr("https://"));
+TEST_F(Callers, WithoutTlsGetAnErrorThatNamesHttps) {
+  const auto response = servers_->call("GET", "/health");
+  EXPECT_EQ(response.status, 400u);
+  EXPECT_EQ(response.code(), "plain_http");
+  EXPECT_THAT(response.body, HasSubstr("https://"));
 }
 
-TEST(PlainCallers, WhoShowTheirKeyAreRefused) {
-  const auto answer = server().ask("GET", "/metrics", "", {{"Authorization", "Bearer " + kKey}});
-  EXPECT_EQ(answer.status, 403u);
-  EXPECT_THAT(answer.body, HasSubstr("where others may have read it"));
+TEST(PlainCallers, ThatSendAnAccessKeyAreRefused) {
+  const auto response = server().call("GET", "/metrics", "", {{"Authorization", "Bearer " + kKey}});
+  EXPECT_EQ(response.status, 403u);
+  EXPECT_THAT(response.body, HasSubstr("where others may have read it"));
 }
 
-TEST(PagesOfBrowsers, AskForNothingUnlessTheyComeFromHere) {
+TEST(WebPages, AreRefusedUnlessTheyHaveTheSameOrigin) {
   const auto here = testing_net::own_loopback_address() + ":" + std::to_string(server().http_port());
-  const auto ask = [&](const Headers& headers) { return server().ask("GET", "/health", "", headers).status; };
-  EXPECT_EQ(ask({{"Host", here}, {"Origin", "http://" + here}}), 200u);
-  EXPECT_EQ(ask({{"Host", here}, {"Origin", "http://elsewhere.example"}}), 403u);
-  EXPECT_EQ(ask({{"Host", here}, {"Origin", "null"}}), 403u);
-  // A name that somebody has made lead to this machine.
-  EXPECT_EQ(ask({{"Host", "elsewhere.example:7201"}, {"Origin", "http://elsewhere.example:7201"}}), 403u);
-  EXPECT_EQ(ask({{"Host", "localhost:7201"}}), 200u);
+  const auto call = [&](const Headers& headers) {
+    return server().call("GET", "/health", "", headers).status;
+  };
+  EXPECT_EQ(call({{"Host", here}, {"Origin", "http://" + here}}), 200u);
+  EXPECT_EQ(call({{"Host", here}, {"Origin", "http://elsewhere.example"}}), 403u);
+  EXPECT_EQ(call({{"Host", here}, {"Origin", "null"}}), 403u);
+  // A foreign name resolves to this machine (DNS rebinding).
+  EXPECT_EQ(call({{"Host", "elsewhere.example:7201"}, {"Origin", "http://elsewhere.example:7201"}}), 403u);
+  EXPECT_EQ(call({{"Host", "localhost:7201"}}), 200u);
 }
 
 }  // namespace

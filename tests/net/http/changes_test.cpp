@@ -15,7 +15,7 @@ struct Event {
   nlohmann::json data;
 };
 
-// Of a stream of events, without its signs of life.
+// Reads a stream of events and skips its heartbeats.
 class Events {
  public:
   explicit Events(const std::string& target, const Headers& headers = {}, const Servers& servers = server(),
@@ -53,7 +53,7 @@ class Events {
 
 TEST(HttpChanges, BeginWithTheNamesAsTheyAre) {
   const auto name = fresh_name();
-  server().ask("POST", "/v1/locks/" + name, R"({"note": "two\nlines"})");
+  server().call("POST", "/v1/locks/" + name, R"({"note": "two\nlines"})");
   Events events("/v1/changes?name=" + name);
   EXPECT_THAT(events.head(), HasSubstr("Content-Type: text/event-stream\r\n"));
   const auto reset = events.next();
@@ -62,27 +62,27 @@ TEST(HttpChanges, BeginWithTheNamesAsTheyAre) {
   EXPECT_FALSE(events.last_id().empty());
 }
 
-TEST(HttpChanges, GoOnBehindTheLastEventAtAnyServer) {
+TEST(HttpChanges, ResumeAfterTheLastEventAtAnyServer) {
   Servers three(3);
   const auto leader = three.leader(), other = (leader + 1) % 3;
-  three.ask("POST", "/v1/locks/a", "", {}, leader);
+  three.call("POST", "/v1/locks/a", "", {}, leader);
   std::string id;
   {
     Events events("/v1/changes?name=a", {}, three, leader);
     EXPECT_EQ(events.next().kind, "reset");
-    three.ask("PUT", "/v1/records/a", R"({"state": "running"})", {}, leader);
+    three.call("PUT", "/v1/records/a", R"({"state": "running"})", {}, leader);
     EXPECT_EQ(events.next().data["detail"], "running");
     id = events.last_id();
   }
-  three.ask("PUT", "/v1/records/a", R"({"state": "done"})", {}, leader);
+  three.call("PUT", "/v1/records/a", R"({"state": "done"})", {}, leader);
   Events events("/v1/changes?name=a", {{"Last-Event-ID", id}}, three, other);
   const auto next = events.next();
   EXPECT_EQ(next.kind, "");
   EXPECT_EQ(next.data["detail"], "done");
 }
 
-TEST(HttpChanges, KnowNoIdOfOthers) {
-  EXPECT_EQ(server().ask("GET", "/v1/changes", "", {{"Last-Event-ID", "x"}}).code(), "malformed");
+TEST(HttpChanges, RefuseAForeignEventId) {
+  EXPECT_EQ(server().call("GET", "/v1/changes", "", {{"Last-Event-ID", "x"}}).code(), "malformed");
 }
 
 }  // namespace

@@ -15,9 +15,9 @@ namespace http_test {
 
 namespace {
 
-constexpr int kPatienceMs = 20'000;
+constexpr int kTimeoutMs = 20'000;
 
-// Of twenty for each cluster.
+// Each cluster gets twenty ports.
 int next_port() {
   static int last = 7081;
   return last += 20;
@@ -54,7 +54,7 @@ void Wire::send(const std::string& bytes) const {
 
 bool Wire::read_more() {
   pollfd ready{.fd = fd_, .events = POLLIN, .revents = 0};
-  if (::poll(&ready, 1, kPatienceMs) <= 0) {
+  if (::poll(&ready, 1, kTimeoutMs) <= 0) {
     ADD_FAILURE() << "nothing came behind: " << input_;
     return false;
   }
@@ -79,21 +79,21 @@ std::string Wire::read_until(const std::string& text) {
   return take(at == std::string::npos ? input_.size() : at + text.size());
 }
 
-Answer Wire::answer(bool has_body) {
-  Answer answer;
+Response Wire::response(bool has_body) {
+  Response response;
   const auto head = read_until("\r\n\r\n");
-  if (!head.starts_with("HTTP/1.1 ")) return answer;
-  answer.status = static_cast<unsigned>(std::stoi(head.substr(9, 3)));
+  if (!head.starts_with("HTTP/1.1 ")) return response;
+  response.status = static_cast<unsigned>(std::stoi(head.substr(9, 3)));
   for (std::size_t at = head.find("\r\n") + 2; at + 2 < head.size();) {
     const auto end = head.find("\r\n", at);
     const auto line = head.substr(at, end - at);
     at = end + 2;
     if (const auto colon = line.find(": "); colon != std::string::npos)
-      answer.headers[lower(line.substr(0, colon))] = line.substr(colon + 2);
+      response.headers[lower(line.substr(0, colon))] = line.substr(colon + 2);
   }
-  const auto length = answer.headers.find("content-length");
-  if (has_body && length != answer.headers.end()) answer.body = take(std::stoul(length->second));
-  return answer;
+  const auto length = response.headers.find("content-length");
+  if (has_body && length != response.headers.end()) response.body = take(std::stoul(length->second));
+  return response;
 }
 
 std::string run(const std::string& command) {
@@ -142,23 +142,23 @@ std::string Servers::endpoints() const {
 
 void Servers::start(int server) {
   const auto at = testing_net::own_loopback_address() + ":";
-  std::vector<std::string> words = {"--data",      (folder_ / std::to_string(server)).string(),
-                                    "--listen",    at + std::to_string(port(server)),
-                                    "--http",      at + std::to_string(http_port(server)),
-                                    "--bootstrap", endpoints(),
-                                    "--redis",     at + std::to_string(redis_port(server))};
-  words.insert(words.end(), flags_.begin(), flags_.end());
+  std::vector<std::string> args = {"--data",      (folder_ / std::to_string(server)).string(),
+                                   "--listen",    at + std::to_string(port(server)),
+                                   "--http",      at + std::to_string(http_port(server)),
+                                   "--bootstrap", endpoints(),
+                                   "--redis",     at + std::to_string(redis_port(server))};
+  args.insert(args.end(), flags_.begin(), flags_.end());
   auto& program = programs_.at(static_cast<std::size_t>(server));
-  program = std::make_unique<lockd_test::Program>(std::move(words));
+  program = std::make_unique<lockd_test::Program>(std::move(args));
   EXPECT_TRUE(program->says("serving on")) << program->output();
 }
 
 int Servers::leader() {
-  const auto end = std::chrono::steady_clock::now() + std::chrono::milliseconds(kPatienceMs);
+  const auto end = std::chrono::steady_clock::now() + std::chrono::milliseconds(kTimeoutMs);
   while (std::chrono::steady_clock::now() < end) {
     for (int i = 0; i < count_; ++i) {
       if (!programs_.at(static_cast<std::size_t>(i))) continue;
-      if (ask("GET", "/ready", "", {}, i).json().value("role", "") == "leader") return i;
+      if (call("GET", "/ready", "", {}, i).json().value("role", "") == "leader") return i;
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(5));
   }
@@ -166,11 +166,11 @@ int Servers::leader() {
   return 0;
 }
 
-Answer Servers::ask(const std::string& method, const std::string& target, const std::string& body,
-                    const Headers& headers, int server) const {
+Response Servers::call(const std::string& method, const std::string& target, const std::string& body,
+                       const Headers& headers, int server) const {
   Wire wire(http_port(server));
   wire.send(request(method, target, body, headers));
-  return wire.answer(method != "HEAD");
+  return wire.response(method != "HEAD");
 }
 
 Servers& server() {

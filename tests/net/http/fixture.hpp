@@ -1,4 +1,4 @@
-// A cluster whose servers speak HTTP, and somebody who asks them without a library of ours.
+// A cluster that serves HTTP, and a client that uses none of the project's libraries.
 #pragma once
 
 #include <filesystem>
@@ -16,9 +16,9 @@ namespace http_test {
 
 using Headers = std::map<std::string, std::string>;
 
-struct Answer {
-  unsigned status = 0;  // 0: there was none
-  Headers headers;      // by their names in lower case
+struct Response {
+  unsigned status = 0;  // 0 if no response arrived
+  Headers headers;      // by lower-case name
   std::string body;
 
   nlohmann::json json() const { return nlohmann::json::parse(body, nullptr, false); }
@@ -34,10 +34,10 @@ class Wire {
   Wire& operator=(const Wire&) = delete;
 
   void send(const std::string& bytes) const;
-  // Until it has `text`, or the other end has closed; what has come since the last one.
+  // Returns the unread input up to and including `text`, or all of it if the server closes first.
   std::string read_until(const std::string& text);
-  // The next whole answer; of a HEAD without its body.
-  Answer answer(bool has_body = true);
+  // Reads the next response. That of a HEAD request has no body.
+  Response response(bool has_body = true);
   std::string rest() { return read_until(std::string(1, '\0')); }
 
  private:
@@ -50,7 +50,7 @@ class Wire {
 
 class Servers {
  public:
-  // Of them `started`. Without flags of their own it waits until they have a leader.
+  // Starts `started` of `count` servers. Waits for a leader if all are started and there are no flags.
   explicit Servers(int count = 1, int started = 9, std::vector<std::string> flags = {});
   ~Servers();
 
@@ -60,11 +60,11 @@ class Servers {
   lockd_test::Program& program(int server = 0) { return *programs_.at(static_cast<std::size_t>(server)); }
   void kill(int server) { programs_.at(static_cast<std::size_t>(server)).reset(); }
   void start(int server);
-  // The server that leads, once one does.
+  // Waits for a leader and returns its index.
   int leader();
 
-  Answer ask(const std::string& method, const std::string& target, const std::string& body = "",
-             const Headers& headers = {}, int server = 0) const;
+  Response call(const std::string& method, const std::string& target, const std::string& body = "",
+                const Headers& headers = {}, int server = 0) const;
 
  private:
   int port(int server) const { return first_port_ + server; }
@@ -78,15 +78,15 @@ class Servers {
 
 std::string lower(std::string text);
 
-// What a command of the shell prints.
+// Returns the output of a shell command.
 std::string run(const std::string& command);
 
 std::string request(const std::string& method, const std::string& target, const std::string& body = "",
                     const Headers& headers = {});
 
-// One server for all tests of this program that need no more.
+// Returns the server that all single-server tests of this program share.
 Servers& server();
-// A name that no other test uses.
+// Returns a name that no other test uses.
 std::string fresh_name();
 
 }  // namespace http_test

@@ -1,4 +1,4 @@
-// What Prometheus, load balancers and supervisors ask.
+// The routes for Prometheus, load balancers and supervisors.
 #include <fstream>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -12,24 +12,24 @@ using testing::HasSubstr;
 using testing::Not;
 
 TEST(Metrics, AreInBaseUnitsAndBesideTheirLimits) {
-  const auto answer = server().ask("GET", "/metrics");
-  EXPECT_EQ(answer.status, 200u);
-  EXPECT_EQ(answer.headers.at("content-type"), "text/plain; version=0.0.4; charset=utf-8");
-  EXPECT_THAT(answer.body, HasSubstr("# TYPE lockd_disk_sync_seconds histogram\n"));
-  EXPECT_THAT(answer.body, HasSubstr("lockd_disk_sync_seconds_bucket{le=\"0.000001023\"} "));
-  EXPECT_THAT(answer.body, Not(HasSubstr("nanoseconds")));
+  const auto response = server().call("GET", "/metrics");
+  EXPECT_EQ(response.status, 200u);
+  EXPECT_EQ(response.headers.at("content-type"), "text/plain; version=0.0.4; charset=utf-8");
+  EXPECT_THAT(response.body, HasSubstr("# TYPE lockd_disk_sync_seconds histogram\n"));
+  EXPECT_THAT(response.body, HasSubstr("lockd_disk_sync_seconds_bucket{le=\"0.000001023\"} "));
+  EXPECT_THAT(response.body, Not(HasSubstr("nanoseconds")));
   for (const char* bounded : {"sessions", "locks", "waiters", "records"}) {
-    EXPECT_THAT(answer.body, HasSubstr("\nlockd_" + std::string(bounded) + " "));
-    EXPECT_THAT(answer.body, HasSubstr("\nlockd_" + std::string(bounded) + "_limit "));
+    EXPECT_THAT(response.body, HasSubstr("\nlockd_" + std::string(bounded) + " "));
+    EXPECT_THAT(response.body, HasSubstr("\nlockd_" + std::string(bounded) + "_limit "));
   }
-  EXPECT_THAT(answer.body, HasSubstr("\nlockd_raft_leads 1\n"));
-  EXPECT_THAT(answer.body, HasSubstr("\nlockd_disk_free_bytes "));
+  EXPECT_THAT(response.body, HasSubstr("\nlockd_raft_leads 1\n"));
+  EXPECT_THAT(response.body, HasSubstr("\nlockd_disk_free_bytes "));
 }
 
 TEST(Metrics, HaveNothingThatPromtoolWouldComplainOf) {
   if (run("command -v promtool").empty()) GTEST_SKIP() << "no promtool here";
   const auto file = std::filesystem::temp_directory_path() / ("lockd-metrics-" + std::to_string(::getpid()));
-  const auto metrics = server().ask("GET", "/metrics").body;
+  const auto metrics = server().call("GET", "/metrics").body;
   ASSERT_THAT(metrics, HasSubstr("# TYPE "));
   std::ofstream(file) << metrics;
   EXPECT_EQ(run("promtool check metrics <" + file.string() + " 2>&1; echo $?"), "0\n");
@@ -38,37 +38,37 @@ TEST(Metrics, HaveNothingThatPromtoolWouldComplainOf) {
 
 TEST(Readiness, NeedsALeaderAndHealthDoesNot) {
   Servers three(3, 1);
-  const auto healthy = three.ask("GET", "/health");
+  const auto healthy = three.call("GET", "/health");
   EXPECT_EQ(healthy.status, 200u);
   EXPECT_FALSE(healthy.json()["ready"]);
-  EXPECT_EQ(three.ask("GET", "/ready").status, 503u);
-  // Its own figures are told all the same.
-  EXPECT_THAT(three.ask("GET", "/metrics").body, HasSubstr("\nlockd_raft_leads 0\n"));
+  EXPECT_EQ(three.call("GET", "/ready").status, 503u);
+  // The server reports its own metrics even without a leader.
+  EXPECT_THAT(three.call("GET", "/metrics").body, HasSubstr("\nlockd_raft_leads 0\n"));
   three.start(1);
   three.leader();
-  const auto ready = three.ask("GET", "/ready", "", {}, three.leader());
+  const auto ready = three.call("GET", "/ready", "", {}, three.leader());
   EXPECT_EQ(ready.status, 200u);
   EXPECT_TRUE(ready.json()["ready"]);
   EXPECT_EQ(ready.json()["members"].size(), 3u);
 }
 
-TEST(Requests, ForNothingOrByAWrongMethodAreToldSo) {
-  const auto nothing = server().ask("GET", "/nothing");
-  EXPECT_EQ(nothing.status, 404u);
-  EXPECT_EQ(nothing.code(), "no_such_path");
-  const auto wrong = server().ask("POST", "/metrics");
-  EXPECT_EQ(wrong.status, 405u);
-  EXPECT_EQ(wrong.headers.at("allow"), "GET");
+TEST(Requests, ForAnUnknownPathOrMethodGetAnError) {
+  const auto missing = server().call("GET", "/nothing");
+  EXPECT_EQ(missing.status, 404u);
+  EXPECT_EQ(missing.code(), "no_such_path");
+  const auto invalid = server().call("POST", "/metrics");
+  EXPECT_EQ(invalid.status, 405u);
+  EXPECT_EQ(invalid.headers.at("allow"), "GET");
 }
 
-TEST(Requests, OfHeadGetTheHeadersAlone) {
+TEST(Requests, WithHeadGetOnlyTheHeaders) {
   Wire wire(server().http_port());
   wire.send(request("HEAD", "/health"));
-  const auto head = wire.answer(false);
+  const auto head = wire.response(false);
   EXPECT_EQ(head.status, 200u);
   EXPECT_GT(std::stoi(head.headers.at("content-length")), 0);
   wire.send(request("GET", "/health"));
-  EXPECT_EQ(wire.answer().status, 200u);
+  EXPECT_EQ(wire.response().status, 200u);
 }
 
 }  // namespace

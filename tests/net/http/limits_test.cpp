@@ -1,4 +1,4 @@
-// What a connection may bring, and how long it may take.
+// The size limits and timeouts of a connection.
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/local/connect_pair.hpp>
 #include <boost/asio/local/stream_protocol.hpp>
@@ -14,14 +14,14 @@ namespace {
 using namespace std::chrono_literals;
 using testing::HasSubstr;
 
-TEST(HttpLimits, AreToldBeforeTheConnectionEnds) {
+TEST(HttpLimits, AreReportedBeforeTheConnectionCloses) {
   const auto expect = [](const std::string& bytes, unsigned status, const std::string& why) {
     Wire wire(server().http_port());
     wire.send(bytes);
-    auto answer = wire.answer();
-    EXPECT_EQ(answer.status, status) << why;
-    EXPECT_THAT(answer.body, HasSubstr(why));
-    EXPECT_EQ(answer.headers["connection"], "close");
+    auto response = wire.response();
+    EXPECT_EQ(response.status, status) << why;
+    EXPECT_THAT(response.body, HasSubstr(why));
+    EXPECT_EQ(response.headers["connection"], "close");
     EXPECT_EQ(wire.rest(), "");
   };
   expect(request("GET", "/health", "", {{"A", std::string(40'000, 'a')}}), 431, "32768 bytes");
@@ -32,18 +32,18 @@ TEST(HttpLimits, AreToldBeforeTheConnectionEnds) {
   expect(request("PUT", "/v1/records/a", "", {{"Transfer-Encoding", "chunked"}}) + "1\r\na\r\n", 411,
          "length");
   expect("\x16\x03\x01 nothing of HTTP\r\n\r\n", 400, "no HTTP request");
-  // A client of the other port waits for an answer, and sends no end of a line.
+  // A client of the native protocol waits for a reply and sends no line end.
   expect("LKD\x01\x02", 400, "no HTTP request");
 }
 
 void expect_refused_json(const std::string& value, const std::string& limit) {
   for (const auto& [method, path] : {std::pair("POST", "/v1/locks/a"), std::pair("LOCK", "/v1/terraform/a"),
                                      std::pair("POST", "/v1/transactions")}) {
-    const auto answer = server().ask(method, path, R"({"then": )" + value + "}");
-    ASSERT_EQ(answer.status, 400u) << path;
-    EXPECT_THAT(answer.body, HasSubstr(limit)) << path;
+    const auto response = server().call(method, path, R"({"then": )" + value + "}");
+    ASSERT_EQ(response.status, 400u) << path;
+    EXPECT_THAT(response.body, HasSubstr(limit)) << path;
   }
-  EXPECT_EQ(server().ask("GET", "/health").status, 200u);
+  EXPECT_EQ(server().call("GET", "/health").status, 200u);
 }
 
 TEST(HttpLimits, RefuseDeepJson) {
@@ -57,10 +57,10 @@ TEST(HttpLimits, RefuseJsonWithTooManyValues) {
 }
 
 TEST(HttpLimits, RefuseARequestThatFitsIntoNoFrame) {
-  const auto answer =
-      server().ask("POST", "/v1/locks/a", R"({"note": ")" + std::string(900'000, 'a') + "\"}");
-  EXPECT_EQ(answer.status, 422u);
-  EXPECT_THAT(answer.body, HasSubstr("655360 bytes"));
+  const auto response =
+      server().call("POST", "/v1/locks/a", R"({"note": ")" + std::string(900'000, 'a') + "\"}");
+  EXPECT_EQ(response.status, 422u);
+  EXPECT_THAT(response.body, HasSubstr("655360 bytes"));
 }
 
 TEST(HttpLimits, LetRequestsArriveByteByByte) {
@@ -75,23 +75,23 @@ TEST(HttpLimits, LetRequestsArriveByteByByte) {
   EXPECT_THAT(targets, testing::ElementsAre("/a", "/b"));
 }
 
-TEST(HttpLimits, LetABodyComeThatWaitsForAWord) {
+TEST(HttpLimits, SendContinueToAClientThatExpectsIt) {
   Wire wire(server().http_port());
   const auto text = request("POST", "/v1/sessions", R"({"lease": "10s"})", {{"Expect", "100-continue"}});
   const auto body = text.find("\r\n\r\n") + 4;
   wire.send(text.substr(0, body));
   EXPECT_EQ(wire.read_until("\r\n\r\n"), "HTTP/1.1 100 Continue\r\n\r\n");
   wire.send(text.substr(body));
-  EXPECT_EQ(wire.answer().status, 200u);
+  EXPECT_EQ(wire.response().status, 200u);
 }
 
-TEST(HttpLimits, LetRequestsComeBeforeTheirTurn) {
+TEST(HttpLimits, AllowPipelinedRequests) {
   Wire wire(server().http_port());
   wire.send(request("GET", "/health") + request("GET", "/nothing") + request("GET", "/ready"));
-  for (const unsigned status : {200u, 404u, 200u}) EXPECT_EQ(wire.answer().status, status);
+  for (const unsigned status : {200u, 404u, 200u}) EXPECT_EQ(wire.response().status, status);
 }
 
-// One end of a pair, and what is said of its end.
+// A connection over a socket pair, and the reason why it closed.
 struct Pair {
   boost::asio::io_context io{1};
   boost::asio::local::stream_protocol::socket other{io};
@@ -109,20 +109,20 @@ struct Pair {
   void send(const std::string& text) { boost::asio::write(other, boost::asio::buffer(text)); }
 };
 
-TEST(HttpPatience, EndsWithoutARequest) {
+TEST(HttpTimeouts, CloseAConnectionWithoutARequest) {
   Pair pair({.handshake_timeout = 5ms});
   pair.io.run();
   EXPECT_EQ(pair.why, "no request in time");
 }
 
-TEST(HttpPatience, EndsWithHalfARequest) {
+TEST(HttpTimeouts, CloseAConnectionWithHalfARequest) {
   Pair pair({.request_timeout = 5ms});
   pair.send("GET / HTTP/1.1\r\n");
   pair.io.run();
   EXPECT_EQ(pair.why, "its request didn't arrive in time");
 }
 
-TEST(HttpPatience, EndsWithAConnectionThatIsIdle) {
+TEST(HttpTimeouts, CloseAnIdleConnection) {
   Pair pair({.idle_timeout = 5ms});
   pair.send("GET / HTTP/1.1\r\n\r\n");
   pair.io.run();

@@ -1,4 +1,4 @@
-// Locks, records and sessions, as curl takes them.
+// Locks, records and sessions, as a client such as curl uses them.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <thread>
@@ -13,205 +13,206 @@ using testing::HasSubstr;
 std::string lock_path(const std::string& name) {
   return "/v1/locks/" + name;
 }
-std::string held_as(const std::string& name, const Answer& granted) {
+std::string held_as(const std::string& name, const Response& granted) {
   return lock_path(name) + "?token=" + std::to_string(granted.json()["token"].get<std::uint64_t>());
 }
 
-// In a session of its own.
+// Returns headers with an idempotency key in a new session.
 Headers keyed(const std::string& key, const Servers& servers = server(), int at = 0) {
-  const auto session = servers.ask("POST", "/v1/sessions", "", {}, at).json()["session"].get<std::uint64_t>();
+  const auto session =
+      servers.call("POST", "/v1/sessions", "", {}, at).json()["session"].get<std::uint64_t>();
   return {{"Lockd-Session", std::to_string(session)}, {"Idempotency-Key", key}};
 }
 
-TEST(HttpLocks, OutliveTheConnectionAndAreGivenBackByTheirToken) {
+TEST(HttpLocks, OutliveTheConnectionAndAreReleasedByTheirToken) {
   const auto name = fresh_name();
-  const auto granted = server().ask("POST", lock_path(name), R"({"lease": "30s", "note": "moving house"})");
+  const auto granted = server().call("POST", lock_path(name), R"({"lease": "30s", "note": "moving house"})");
   ASSERT_EQ(granted.status, 200u) << granted.body;
   EXPECT_EQ(granted.json()["names"], nlohmann::json::array({name}));
   EXPECT_GT(granted.json()["left_ms"], 20'000);
   EXPECT_LE(granted.json()["left_ms"], 30'000);
 
-  const auto view = server().ask("GET", lock_path(name)).json();
+  const auto view = server().call("GET", lock_path(name)).json();
   EXPECT_EQ(view["holder"]["token"], granted.json()["token"]);
   EXPECT_EQ(view["holder"]["note"], "moving house");
-  EXPECT_EQ(server().ask("GET", held_as(name, granted)).status, 200u);
+  EXPECT_EQ(server().call("GET", held_as(name, granted)).status, 200u);
 
-  const auto renewed = server().ask("PUT", held_as(name, granted), R"({"lease": "10m"})");
+  const auto renewed = server().call("PUT", held_as(name, granted), R"({"lease": "10m"})");
   EXPECT_GT(renewed.json()["left_ms"], 500'000) << renewed.body;
-  EXPECT_EQ(server().ask("DELETE", held_as(name, granted)).status, 200u);
-  const auto again = server().ask("DELETE", held_as(name, granted));
+  EXPECT_EQ(server().call("DELETE", held_as(name, granted)).status, 200u);
+  const auto again = server().call("DELETE", held_as(name, granted));
   EXPECT_EQ(again.status, 404u);
   EXPECT_EQ(again.code(), "not_held");
 }
 
 TEST(HttpLocks, ThatAreHeldAreRefusedWithTheirHolder) {
   const auto name = fresh_name();
-  server().ask("POST", lock_path(name));
-  const auto refused = server().ask("POST", lock_path(name));
+  server().call("POST", lock_path(name));
+  const auto refused = server().call("POST", lock_path(name));
   EXPECT_EQ(refused.status, 409u);
   EXPECT_EQ(refused.code(), "held");
   EXPECT_THAT(refused.json()["holder"], HasSubstr("by HTTP"));
-  const auto waited = server().ask("POST", lock_path(name), R"({"wait": "300ms"})");
+  const auto waited = server().call("POST", lock_path(name), R"({"wait": "300ms"})");
   EXPECT_EQ(waited.code(), "held") << waited.body;
-  EXPECT_EQ(server().ask("GET", lock_path(name)).json()["waiters"], 0);
+  EXPECT_EQ(server().call("GET", lock_path(name)).json()["waiters"], 0);
 }
 
 TEST(HttpLocks, AreWaitedFor) {
   const auto name = fresh_name();
-  const auto first = server().ask("POST", lock_path(name));
+  const auto first = server().call("POST", lock_path(name));
   Wire waiting(server().http_port());
   waiting.send(request("POST", lock_path(name), R"({"wait": "1m"})"));
-  while (server().ask("GET", lock_path(name)).json()["waiters"] != 1) std::this_thread::yield();
-  server().ask("DELETE", held_as(name, first));
-  const auto second = waiting.answer();
+  while (server().call("GET", lock_path(name)).json()["waiters"] != 1) std::this_thread::yield();
+  server().call("DELETE", held_as(name, first));
+  const auto second = waiting.response();
   ASSERT_EQ(second.status, 200u) << second.body;
   EXPECT_GT(second.json()["token"], first.json()["token"]);
   EXPECT_GT(second.json()["left_ms"], 50'000);
 }
 
-TEST(HttpLocks, AreNotGivenToWhoeverHasHungUp) {
+TEST(HttpLocks, AreNotGrantedToADisconnectedClient) {
   const auto name = fresh_name();
-  const auto first = server().ask("POST", lock_path(name));
+  const auto first = server().call("POST", lock_path(name));
   {
     Wire waiting(server().http_port());
     waiting.send(request("POST", lock_path(name), R"({"wait": "1m"})"));
-    while (server().ask("GET", lock_path(name)).json()["waiters"] != 1) std::this_thread::yield();
+    while (server().call("GET", lock_path(name)).json()["waiters"] != 1) std::this_thread::yield();
   }
-  while (server().ask("GET", lock_path(name)).json()["waiters"] != 0) std::this_thread::yield();
-  server().ask("DELETE", held_as(name, first));
-  EXPECT_EQ(server().ask("POST", lock_path(name)).status, 200u);
+  while (server().call("GET", lock_path(name)).json()["waiters"] != 0) std::this_thread::yield();
+  server().call("DELETE", held_as(name, first));
+  EXPECT_EQ(server().call("POST", lock_path(name)).status, 200u);
 }
 
 TEST(HttpLocks, AreTakenTogetherOrAnyOfThem) {
   const auto one = fresh_name(), two = fresh_name();
   const auto names = R"([")" + one + R"(", ")" + two + R"("])";
-  const auto any = server().ask("POST", "/v1/locks", R"({"any": 1, "names": )" + names + "}");
+  const auto any = server().call("POST", "/v1/locks", R"({"any": 1, "names": )" + names + "}");
   EXPECT_EQ(any.json()["names"], nlohmann::json::array({one})) << any.body;
-  EXPECT_EQ(server().ask("POST", "/v1/locks", R"({"names": )" + names + "}").code(), "held");
-  const auto other = server().ask("POST", "/v1/locks", R"({"any": 1, "names": )" + names + "}");
+  EXPECT_EQ(server().call("POST", "/v1/locks", R"({"names": )" + names + "}").code(), "held");
+  const auto other = server().call("POST", "/v1/locks", R"({"any": 1, "names": )" + names + "}");
   EXPECT_EQ(other.json()["names"], nlohmann::json::array({two})) << other.body;
 }
 
 TEST(HttpLocks, AreShared) {
   const auto name = fresh_name();
-  EXPECT_EQ(server().ask("POST", lock_path(name), R"({"mode": "shared"})").status, 200u);
-  EXPECT_EQ(server().ask("POST", lock_path(name), R"({"mode": "shared"})").status, 200u);
-  EXPECT_EQ(server().ask("POST", lock_path(name)).status, 409u);
+  EXPECT_EQ(server().call("POST", lock_path(name), R"({"mode": "shared"})").status, 200u);
+  EXPECT_EQ(server().call("POST", lock_path(name), R"({"mode": "shared"})").status, 200u);
+  EXPECT_EQ(server().call("POST", lock_path(name)).status, 409u);
   const auto counted = fresh_name();
-  EXPECT_EQ(server().ask("POST", lock_path(counted), R"({"limit": 2})").json()["slots"][counted], 0);
-  EXPECT_EQ(server().ask("POST", lock_path(counted), R"({"limit": 2})").json()["slots"][counted], 1);
+  EXPECT_EQ(server().call("POST", lock_path(counted), R"({"limit": 2})").json()["slots"][counted], 0);
+  EXPECT_EQ(server().call("POST", lock_path(counted), R"({"limit": 2})").json()["slots"][counted], 1);
 }
 
 TEST(HttpLocks, AreBrokenWithAReason) {
   const auto name = fresh_name();
-  const auto granted = server().ask("POST", lock_path(name));
-  EXPECT_EQ(server().ask("DELETE", held_as(name, granted) + "&now=true").status, 400u);
-  const auto broken = server().ask("DELETE", held_as(name, granted) + "&now=true&reason=its+host+was+sold");
+  const auto granted = server().call("POST", lock_path(name));
+  EXPECT_EQ(server().call("DELETE", held_as(name, granted) + "&now=true").status, 400u);
+  const auto broken = server().call("DELETE", held_as(name, granted) + "&now=true&reason=its+host+was+sold");
   EXPECT_EQ(broken.status, 200u) << broken.body;
-  EXPECT_EQ(server().ask("POST", lock_path(name)).status, 200u);
+  EXPECT_EQ(server().call("POST", lock_path(name)).status, 200u);
 }
 
-TEST(HttpRequests, ThatMakeNoSenseAreToldWhy) {
+TEST(HttpRequests, ThatAreInvalidGetTheReason) {
   const auto name = fresh_name();
   const auto expect = [&](const std::string& body, const std::string& what) {
-    const auto answer = server().ask("POST", lock_path(name), body);
-    EXPECT_EQ(answer.status, 400u) << body;
-    EXPECT_THAT(answer.json().value("message", ""), HasSubstr(what)) << body;
+    const auto response = server().call("POST", lock_path(name), body);
+    EXPECT_EQ(response.status, 400u) << body;
+    EXPECT_THAT(response.json().value("message", ""), HasSubstr(what)) << body;
   };
   expect("lease=60s", "no JSON object");
   expect(R"({"leese": "60s"})", "no field 'leese'");
   expect(R"({"lease": 60})", "'lease' is a text");
   expect(R"({"wait": "2h"})", "at most 1h");
   expect(R"({"mode": "mine"})", "exclusive or shared");
-  EXPECT_EQ(server().ask("POST", "/v1/locks/a%20b").code(), "invalid");
-  EXPECT_EQ(server().ask("GET", "/v1/locks/%zz").code(), "malformed");
-  EXPECT_EQ(server().ask("POST", lock_path(name), "", {{"Idempotency-Key", "a"}}).status, 400u);
-  EXPECT_EQ(server().ask("GET", lock_path(name)).json()["holder_count"], 0);
+  EXPECT_EQ(server().call("POST", "/v1/locks/a%20b").code(), "invalid");
+  EXPECT_EQ(server().call("GET", "/v1/locks/%zz").code(), "malformed");
+  EXPECT_EQ(server().call("POST", lock_path(name), "", {{"Idempotency-Key", "a"}}).status, 400u);
+  EXPECT_EQ(server().call("GET", lock_path(name)).json()["holder_count"], 0);
 }
 
-TEST(HttpRecords, AreWrittenUnderATokenThatStands) {
+TEST(HttpRecords, AreWrittenOnlyWithAValidToken) {
   const auto name = fresh_name(), record = "/v1/records/" + name;
-  EXPECT_EQ(server().ask("GET", record).code(), "no_record");
-  const auto granted = server().ask("POST", lock_path(name));
+  EXPECT_EQ(server().call("GET", record).code(), "no_record");
+  const auto granted = server().call("POST", lock_path(name));
   const auto token = "?token=" + std::to_string(granted.json()["token"].get<std::uint64_t>());
   const auto text = nlohmann::json{{"state", "done"}, {"code", 0}, {"value", "<b>\"\n\u009b"}};
-  const auto written = server().ask("PUT", record + token, text.dump());
+  const auto written = server().call("PUT", record + token, text.dump());
   ASSERT_EQ(written.status, 200u) << written.body;
-  const auto read = server().ask("GET", record);
+  const auto read = server().call("GET", record);
   EXPECT_EQ(read.json()["value"], text["value"]);
   EXPECT_EQ(read.json()["index"], written.json()["index"]);
-  const auto changed = server().ask("PUT", record + "?if_index=0", R"({"state": "done"})");
+  const auto changed = server().call("PUT", record + "?if_index=0", R"({"state": "done"})");
   EXPECT_EQ(changed.status, 412u);
   EXPECT_EQ(changed.json()["index"], written.json()["index"]);
-  server().ask("DELETE", held_as(name, granted));
-  const auto stale = server().ask("PUT", record + token, text.dump());
+  server().call("DELETE", held_as(name, granted));
+  const auto stale = server().call("PUT", record + token, text.dump());
   EXPECT_EQ(stale.status, 409u);
   EXPECT_EQ(stale.code(), "stale_token");
-  EXPECT_TRUE(server().ask("DELETE", record).json()["existed"]);
+  EXPECT_TRUE(server().call("DELETE", record).json()["existed"]);
 }
 
 TEST(HttpRecords, AreWaitedFor) {
   const auto name = fresh_name(), record = "/v1/records/" + name;
-  server().ask("PUT", record, R"({"state": "running"})");
-  EXPECT_EQ(server().ask("GET", record + "?wait=100ms").status, 408u);
+  server().call("PUT", record, R"({"state": "running"})");
+  EXPECT_EQ(server().call("GET", record + "?wait=100ms").status, 408u);
   Wire waiting(server().http_port());
   waiting.send(request("GET", record + "?wait=1m"));
-  server().ask("PUT", record, R"({"state": "failed", "code": 3})");
-  EXPECT_EQ(waiting.answer().json()["code"], 3);
+  server().call("PUT", record, R"({"state": "failed", "code": 3})");
+  EXPECT_EQ(waiting.response().json()["code"], 3);
 }
 
-// The first answer is lost with its connection, and with the server that would have given it.
+// The first response is lost together with its server.
 TEST(HttpKeys, MakeARequestActOnceThroughWhicheverServer) {
   Servers three(3);
   const auto leader = three.leader(), other = (leader + 1) % 3;
   const auto key = keyed("take it", three, leader);
-  const auto first = three.ask("POST", lock_path("a"), R"({"lease": "50s"})", key, leader);
+  const auto first = three.call("POST", lock_path("a"), R"({"lease": "50s"})", key, leader);
   ASSERT_EQ(first.status, 200u) << first.body;
   three.kill(leader);
-  const auto again = three.ask("POST", lock_path("a"), R"({"lease": "50s"})", key, other);
+  const auto again = three.call("POST", lock_path("a"), R"({"lease": "50s"})", key, other);
   ASSERT_EQ(again.status, 200u) << again.body;
   EXPECT_EQ(again.json()["token"], first.json()["token"]);
   EXPECT_EQ(again.json()["entries"], 1);
-  // What is left is that of the first grant.
+  // The remaining lease is that of the first grant.
   EXPECT_LE(again.json()["left_ms"], first.json()["left_ms"]);
   auto second_key = key;
   second_key["Idempotency-Key"] = "give it back";
   for (int i = 0; i < 2; ++i)
-    EXPECT_EQ(three.ask("DELETE", held_as("a", first), "", second_key, other).status, 200u) << i;
-  EXPECT_EQ(three.ask("GET", lock_path("a"), "", {}, other).json()["holder_count"], 0);
+    EXPECT_EQ(three.call("DELETE", held_as("a", first), "", second_key, other).status, 200u) << i;
+  EXPECT_EQ(three.call("GET", lock_path("a"), "", {}, other).json()["holder_count"], 0);
 }
 
 TEST(HttpKeys, LetARequestBeWaitedForAgainAfterItsConnectionIsLost) {
   const auto name = fresh_name();
-  const auto first = server().ask("POST", lock_path(name));
+  const auto first = server().call("POST", lock_path(name));
   const auto key = keyed("wait");
   {
     Wire waiting(server().http_port());
     waiting.send(request("POST", lock_path(name), R"({"wait": "1m"})", key));
-    while (server().ask("GET", lock_path(name)).json()["waiters"] != 1) std::this_thread::yield();
+    while (server().call("GET", lock_path(name)).json()["waiters"] != 1) std::this_thread::yield();
   }
   Wire waiting(server().http_port());
   waiting.send(request("POST", lock_path(name), R"({"wait": "1m"})", key));
-  server().ask("DELETE", held_as(name, first));
-  EXPECT_EQ(waiting.answer().status, 200u);
-  EXPECT_EQ(server().ask("GET", lock_path(name)).json()["waiters"], 0);
+  server().call("DELETE", held_as(name, first));
+  EXPECT_EQ(waiting.response().status, 200u);
+  EXPECT_EQ(server().call("GET", lock_path(name)).json()["waiters"], 0);
 }
 
 TEST(HttpKeys, CountForOneMethodAndPath) {
   const auto key = keyed("one for all");
-  const auto first = server().ask("POST", lock_path(fresh_name()), "", key);
-  const auto second = server().ask("POST", lock_path(fresh_name()), "", key);
+  const auto first = server().call("POST", lock_path(fresh_name()), "", key);
+  const auto second = server().call("POST", lock_path(fresh_name()), "", key);
   EXPECT_LT(first.json()["token"], second.json()["token"]) << second.body;
-  EXPECT_EQ(server().ask("DELETE", "/v1/records/" + fresh_name(), "", key).json()["existed"], false);
+  EXPECT_EQ(server().call("DELETE", "/v1/records/" + fresh_name(), "", key).json()["existed"], false);
 }
 
 TEST(HttpSessions, AreRenewedAndClosedAndThenOver) {
-  const auto opened = server().ask("POST", "/v1/sessions", R"({"lease": "20s"})");
+  const auto opened = server().call("POST", "/v1/sessions", R"({"lease": "20s"})");
   ASSERT_EQ(opened.status, 200u) << opened.body;
   const auto path = "/v1/sessions/" + std::to_string(opened.json()["session"].get<std::uint64_t>());
-  EXPECT_GT(server().ask("PUT", path).json()["left_ms"], 10'000);
-  EXPECT_EQ(server().ask("DELETE", path).status, 200u);
-  const auto over = server().ask("PUT", path);
+  EXPECT_GT(server().call("PUT", path).json()["left_ms"], 10'000);
+  EXPECT_EQ(server().call("DELETE", path).status, 200u);
+  const auto over = server().call("PUT", path);
   EXPECT_EQ(over.status, 410u);
   EXPECT_EQ(over.code(), "session_expired");
 }
@@ -219,33 +220,32 @@ TEST(HttpSessions, AreRenewedAndClosedAndThenOver) {
 TEST(HttpSessions, ThatAreFullSaySo) {
   auto key = keyed("");
   const auto name = fresh_name();
-  Answer last;
+  Response last;
   for (int i = 0; i <= 64; ++i) {
     key["Idempotency-Key"] = std::to_string(i);
-    last = server().ask("DELETE", "/v1/records/" + name, "", key);
+    last = server().call("DELETE", "/v1/records/" + name, "", key);
   }
   EXPECT_EQ(last.status, 409u);
   EXPECT_EQ(last.code(), "session_full");
-  // What was answered can still be asked again.
+  // An earlier request can still be repeated.
   key["Idempotency-Key"] = "0";
-  EXPECT_EQ(server().ask("DELETE", "/v1/records/" + name, "", key).status, 200u);
+  EXPECT_EQ(server().call("DELETE", "/v1/records/" + name, "", key).status, 200u);
 }
 
-// Two of three servers are gone. Who waits in the queue may have been granted the lock; what only asks has no
-// effect.
-TEST(HttpOutcomes, ThatNobodyCanKnowAreToldAsThat) {
+// Two of three servers are down. A waiter may have been granted the lock, but a read has no effect.
+TEST(HttpOutcomes, ThatAreUnknownAreReportedAsUnknown) {
   Servers three(3);
   const auto leader = three.leader();
-  three.ask("POST", lock_path("a"), "", {}, leader);
+  three.call("POST", lock_path("a"), "", {}, leader);
   Wire waiting(three.http_port(leader));
   waiting.send(request("POST", lock_path("a"), R"({"wait": "3s"})"));
-  while (three.ask("GET", lock_path("a"), "", {}, leader).json()["waiters"] != 1) std::this_thread::yield();
+  while (three.call("GET", lock_path("a"), "", {}, leader).json()["waiters"] != 1) std::this_thread::yield();
   three.kill((leader + 1) % 3);
   three.kill((leader + 2) % 3);
-  const auto unknown = waiting.answer();
+  const auto unknown = waiting.response();
   EXPECT_EQ(unknown.status, 504u) << unknown.body;
   EXPECT_EQ(unknown.code(), "unknown");
-  EXPECT_EQ(three.ask("GET", lock_path("a"), "", {}, leader).code(), "unavailable");
+  EXPECT_EQ(three.call("GET", lock_path("a"), "", {}, leader).code(), "unavailable");
 }
 
 }  // namespace

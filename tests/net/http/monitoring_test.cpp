@@ -1,4 +1,4 @@
-// The alert rules and the dashboard speak of figures that are told, and each alert of a page that helps.
+// The alert rules and the dashboard use metrics that exist, and each alert has a runbook section.
 #include <fstream>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -27,15 +27,15 @@ std::set<std::string> all_in(const std::string& text, const std::string& pattern
   return all;
 }
 
-TEST(Monitoring, SpeaksOfFiguresThatAreTold) {
-  const auto told = server().ask("GET", "/metrics").body;
+TEST(Monitoring, UsesOnlyMetricsThatExist) {
+  const auto reported = server().call("GET", "/metrics").body;
   const auto named = all_in(source("monitoring/alerts.yml") + source("monitoring/dashboard.json"),
                             R"((lockd_[a-z_]+?)(?:_bucket)?\b)");
   EXPECT_GT(named.size(), 15u);
   for (const auto& name : named) {
-    // Without certificates there is none that ends.
+    // A server without certificates has no expiry metric.
     if (name.find("_expiry_") != std::string::npos) continue;
-    EXPECT_THAT(told, HasSubstr("# TYPE " + name + " "));
+    EXPECT_THAT(reported, HasSubstr("# TYPE " + name + " "));
   }
 }
 

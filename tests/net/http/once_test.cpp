@@ -9,26 +9,26 @@ namespace {
 
 using testing::HasSubstr;
 
-std::string session_of(const Answer& run) {
+std::string session_of(const Response& run) {
   return "/v1/sessions/" + std::to_string(run.json()["session"].get<std::uint64_t>());
 }
-std::string token_of(const Answer& run) {
+std::string token_of(const Response& run) {
   return "?token=" + std::to_string(run.json()["token"].get<std::uint64_t>());
 }
 
 TEST(HttpOnce, GivesTheRunToTheFirstAndItsOutcomeToTheOthers) {
   const auto path = "/v1/once/" + fresh_name();
-  const auto run = server().ask("POST", path, R"({"lease": "20s"})");
+  const auto run = server().call("POST", path, R"({"lease": "20s"})");
   ASSERT_EQ(run.status, 200u) << run.body;
   EXPECT_TRUE(run.json()["run"]);
   EXPECT_EQ(run.json()["attempt"], 1);
-  EXPECT_EQ(server().ask("PUT", session_of(run)).status, 200u);
-  EXPECT_EQ(server().ask("POST", path).code(), "held");
+  EXPECT_EQ(server().call("PUT", session_of(run)).status, 200u);
+  EXPECT_EQ(server().call("POST", path).code(), "held");
   Wire waiting(server().http_port());
   waiting.send(request("POST", path, R"({"wait": "1m"})"));
-  const auto told = server().ask("PUT", path + token_of(run), R"({"code": 3, "output": "42 rows"})");
-  EXPECT_EQ(told.json()["state"], "failed") << told.body;
-  for (const auto& outcome : {waiting.answer(), server().ask("POST", path)}) {
+  const auto reported = server().call("PUT", path + token_of(run), R"({"code": 3, "output": "42 rows"})");
+  EXPECT_EQ(reported.json()["state"], "failed") << reported.body;
+  for (const auto& outcome : {waiting.response(), server().call("POST", path)}) {
     EXPECT_FALSE(outcome.json()["run"]) << outcome.body;
     EXPECT_EQ(outcome.json()["code"], 3);
     EXPECT_EQ(outcome.json()["output"], "42 rows");
@@ -37,22 +37,22 @@ TEST(HttpOnce, GivesTheRunToTheFirstAndItsOutcomeToTheOthers) {
 
 TEST(HttpOnce, GoesToTheNextWhenTheRunnersSessionIsOver) {
   const auto path = "/v1/once/" + fresh_name();
-  const auto first = server().ask("POST", path);
+  const auto first = server().call("POST", path);
   Wire waiting(server().http_port());
   waiting.send(request("POST", path, R"({"wait": "1m"})"));
-  server().ask("DELETE", session_of(first));
-  EXPECT_EQ(waiting.answer().json()["attempt"], 2);
-  const auto late = server().ask("PUT", path + token_of(first), "");
+  server().call("DELETE", session_of(first));
+  EXPECT_EQ(waiting.response().json()["attempt"], 2);
+  const auto late = server().call("PUT", path + token_of(first), "");
   EXPECT_EQ(late.code(), "stale_token") << late.body;
 }
 
 TEST(HttpOnce, RunsOnceAPeriodOfUtc) {
   const auto path = "/v1/once/" + fresh_name();
-  const auto run = server().ask("POST", path, R"({"every": "year"})");
+  const auto run = server().call("POST", path, R"({"every": "year"})");
   ASSERT_EQ(run.status, 200u) << run.body;
-  server().ask("PUT", path + token_of(run), "");
-  EXPECT_FALSE(server().ask("POST", path, R"({"every": "year"})").json()["run"]);
-  EXPECT_EQ(server().ask("POST", path, R"({"every": "now and then"})").status, 400u);
+  server().call("PUT", path + token_of(run), "");
+  EXPECT_FALSE(server().call("POST", path, R"({"every": "year"})").json()["run"]);
+  EXPECT_EQ(server().call("POST", path, R"({"every": "now and then"})").status, 400u);
 }
 
 const std::string kInfo =
@@ -60,26 +60,26 @@ const std::string kInfo =
     R"( "Created": "2026-12-23T20:00:00Z", "Path": ""})";
 const std::string kOther = R"({"ID": "33-44", "Operation": "OperationTypePlan", "Who": "bob@ci"})";
 
-TEST(Terraform, IsToldWhoHoldsTheLock) {
+TEST(Terraform, ReceivesTheHolderOfTheLock) {
   const auto path = "/v1/terraform/" + fresh_name();
-  EXPECT_EQ(server().ask("LOCK", path, kInfo).status, 200u);
-  // Sent again, since the answer was lost.
-  EXPECT_EQ(server().ask("LOCK", path, kInfo).status, 200u);
-  const auto locked = server().ask("LOCK", path, kOther);
+  EXPECT_EQ(server().call("LOCK", path, kInfo).status, 200u);
+  // Terraform repeats the request because the response was lost.
+  EXPECT_EQ(server().call("LOCK", path, kInfo).status, 200u);
+  const auto locked = server().call("LOCK", path, kOther);
   EXPECT_EQ(locked.status, 423u);
   EXPECT_EQ(locked.json()["ID"], "11-22");
   EXPECT_THAT(locked.json()["Who"], HasSubstr("ann@laptop"));
-  EXPECT_EQ(server().ask("UNLOCK", path, kOther).status, 404u);
-  EXPECT_EQ(server().ask("UNLOCK", path, kInfo).status, 200u);
-  EXPECT_EQ(server().ask("LOCK", path, kOther).status, 200u);
-  EXPECT_EQ(server().ask("UNLOCK", path).status, 200u);  // by force-unlock
-  EXPECT_EQ(server().ask("LOCK", path, kInfo).status, 200u);
+  EXPECT_EQ(server().call("UNLOCK", path, kOther).status, 404u);
+  EXPECT_EQ(server().call("UNLOCK", path, kInfo).status, 200u);
+  EXPECT_EQ(server().call("LOCK", path, kOther).status, 200u);
+  EXPECT_EQ(server().call("UNLOCK", path).status, 200u);  // by force-unlock
+  EXPECT_EQ(server().call("LOCK", path, kInfo).status, 200u);
 }
 
 TEST(Terraform, FindsNoStateHereAndDoesNotTakeThatForANewOne) {
-  const auto answer = server().ask("GET", "/v1/terraform/" + fresh_name());
-  EXPECT_EQ(answer.status, 501u);
-  EXPECT_THAT(answer.body, HasSubstr("lock_address"));
+  const auto response = server().call("GET", "/v1/terraform/" + fresh_name());
+  EXPECT_EQ(response.status, 501u);
+  EXPECT_THAT(response.body, HasSubstr("lock_address"));
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// The document at /openapi.json says what is served, and each answer is as it says.
+// /openapi.json lists every route, and each response matches its schema.
 #include <algorithm>
 #include <gtest/gtest.h>
 #include <set>
@@ -13,14 +13,14 @@ using nlohmann::json;
 
 class Document {
  public:
-  Document() : all_(server().ask("GET", "/openapi.json").json()) {}
+  Document() : all_(server().call("GET", "/openapi.json").json()) {}
 
   const json& paths() const { return all_.at("paths"); }
   const json& at(const json& node) const {
     const auto ref = node.find("$ref");
     return ref == node.end() ? node : at(all_.at(json::json_pointer(ref->get<std::string>().substr(1))));
   }
-  // The first thing about the value that the schema doesn't allow; empty: there is none.
+  // Returns the first violation of the schema, or an empty string.
   std::string fault(const json& node, const json& value, const std::string& place = "") const {
     const auto& schema = at(node);
     if (schema.contains("oneOf")) {
@@ -38,7 +38,7 @@ class Document {
     }
     if (value.is_object() && schema.contains("properties")) return fault_within(schema, value, place);
     for (std::size_t i = 0; value.is_array() && i < value.size(); ++i) {
-      if (auto wrong = fault(schema.at("items"), value[i], place + "[]"); !wrong.empty()) return wrong;
+      if (auto invalid = fault(schema.at("items"), value[i], place + "[]"); !invalid.empty()) return invalid;
     }
     return "";
   }
@@ -55,7 +55,7 @@ class Document {
         if (schema.value("additionalProperties", true)) continue;
         return place + " has '" + name + "', of which nothing is said";
       }
-      if (auto wrong = fault(*property, part, place + "." + name); !wrong.empty()) return wrong;
+      if (auto invalid = fault(*property, part, place + "." + name); !invalid.empty()) return invalid;
     }
     return "";
   }
@@ -79,7 +79,7 @@ TEST(OpenApi, NamesWhatIsServedAndNothingElse) {
   for (const auto& routes : net::http::all_routes()) {
     for (const auto& route : routes) {
       const std::string path = route.path;
-      // OpenAPI has no words for LOCK and UNLOCK.
+      // OpenAPI cannot describe LOCK and UNLOCK.
       if (!path.starts_with("/v1/terraform/"))
         served.insert(lower(route.method) + " " + path_of(document, path));
     }
@@ -90,18 +90,19 @@ TEST(OpenApi, NamesWhatIsServedAndNothingElse) {
   EXPECT_EQ(served, described);
 }
 
-class Answers : public testing::Test {
+class Responses : public testing::Test {
  protected:
   json expect(unsigned status, const std::string& method, const std::string& path, const std::string& target,
               const std::string& body = "", const Headers& headers = {}) {
-    const auto answer = server().ask(method, target, body, headers);
-    EXPECT_EQ(answer.status, status) << method << " " << target << ": " << answer.body;
+    const auto response = server().call(method, target, body, headers);
+    EXPECT_EQ(response.status, status) << method << " " << target << ": " << response.body;
     const auto& responses = document_.paths().at(path).at(lower(method)).at("responses");
     const auto code = std::to_string(status);
-    const auto& response = document_.at(responses.at(responses.contains(code) ? code : "default"));
-    const auto& schema = response.at("content").at("application/json").at("schema");
-    EXPECT_EQ(document_.fault(schema, answer.json()), "") << method << " " << target << ": " << answer.body;
-    return answer.json();
+    const auto& described = document_.at(responses.at(responses.contains(code) ? code : "default"));
+    const auto& schema = described.at("content").at("application/json").at("schema");
+    EXPECT_EQ(document_.fault(schema, response.json()), "")
+        << method << " " << target << ": " << response.body;
+    return response.json();
   }
   static std::string token(const json& held) {
     return "?token=" + std::to_string(held["token"].get<std::uint64_t>());
@@ -110,7 +111,7 @@ class Answers : public testing::Test {
   Document document_;
 };
 
-TEST_F(Answers, AreAsTheDocumentSays) {
+TEST_F(Responses, MatchTheOpenApiDocument) {
   const auto lock = fresh_name(), job = fresh_name();
   const std::string locks = "/v1/locks/", records = "/v1/records/", once = "/v1/once/";
   expect(200, "GET", "/health", "/health");
@@ -142,10 +143,10 @@ TEST_F(Answers, AreAsTheDocumentSays) {
       R"({"if": [{"key": ")" + lock + R"(", "is": "1"}], "then": [{"add": ")" + lock + R"("}]})";
   EXPECT_EQ(expect(200, "POST", "/v1/transactions", "/v1/transactions", swap)["sums"], json({2}));
   expect(412, "POST", "/v1/transactions", "/v1/transactions", swap);
-  for (const auto* wrong : {R"({"then": [{"putt": "a"}]})", R"({"then": [{"add": "a", "by": 1e999}]})",
-                            R"({"then": [{"rm": "a"}], "then": [{"rm": "b"}]})", R"({"then": [)",
-                            R"({"then": [{"put": "a", "value": "", "ttl": "36500.5d"}]})"})
-    expect(400, "POST", "/v1/transactions", "/v1/transactions", wrong);
+  for (const auto* invalid : {R"({"then": [{"putt": "a"}]})", R"({"then": [{"add": "a", "by": 1e999}]})",
+                              R"({"then": [{"rm": "a"}], "then": [{"rm": "b"}]})", R"({"then": [)",
+                              R"({"then": [{"put": "a", "value": "", "ttl": "36500.5d"}]})"})
+    expect(400, "POST", "/v1/transactions", "/v1/transactions", invalid);
   expect(200, "DELETE", keys + "{key}", key);
   expect(404, "GET", keys + "{key}", key);
   const auto opened = expect(200, "POST", "/v1/sessions", "/v1/sessions");

@@ -1,4 +1,4 @@
-// The page for people, as Chromium has it.
+// The status page in Chromium.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <thread>
@@ -13,7 +13,7 @@ using testing::HasSubstr;
 using testing::Not;
 
 TEST(Page, LoadsNothingAndRunsNothingButItsOwn) {
-  const auto page = server().ask("GET", "/");
+  const auto page = server().call("GET", "/");
   EXPECT_EQ(page.status, 200u);
   EXPECT_EQ(page.headers.at("content-type"), "text/html; charset=utf-8");
   EXPECT_EQ(page.headers.at("x-content-type-options"), "nosniff");
@@ -31,23 +31,23 @@ TEST(Page, ShowsWhoHoldsAndWhoWaitsAndBreaksAHold) {
   const Servers servers;
   const std::string name = "<img/onerror>";
   const std::string path = "/v1/locks/%3Cimg%2Fonerror%3E";
-  const auto held = servers.ask("POST", path, R"({"lease": "10m", "note": "<img src=x onerror=alert(1)>"})");
+  const auto held = servers.call("POST", path, R"({"lease": "10m", "note": "<img src=x onerror=alert(1)>"})");
   ASSERT_EQ(held.status, 200u) << held.body;
-  ASSERT_EQ(servers.ask("POST", "/v1/locks/garden", R"({"lease": "10m"})").status, 200u);
-  Answer next;
-  std::jthread waiter([&] { next = servers.ask("POST", path, R"({"wait": "1m", "note": "the next"})"); });
+  ASSERT_EQ(servers.call("POST", "/v1/locks/garden", R"({"lease": "10m"})").status, 200u);
+  Response next;
+  std::jthread waiter([&] { next = servers.call("POST", path, R"({"wait": "1m", "note": "the next"})"); });
 
   Browser browser("http://" + testing_net::own_loopback_address() + ":" +
                   std::to_string(servers.http_port()) + "/");
   const std::string first = "document.querySelector('#locks > li')";
-  EXPECT_TRUE(browser.comes_true(first + "?.textContent.includes('1 waits for ')"));
-  EXPECT_TRUE(browser.comes_true(first + "?.textContent.includes(': the next')"));
+  EXPECT_TRUE(browser.becomes_true(first + "?.textContent.includes('1 waits for ')"));
+  EXPECT_TRUE(browser.becomes_true(first + "?.textContent.includes(': the next')"));
   EXPECT_EQ(browser.evaluate(first + ".querySelector('.name').textContent"), name);
   EXPECT_THAT(browser.evaluate(first + ".textContent").get<std::string>(),
               HasSubstr("<img src=x onerror=alert(1)>"));
   EXPECT_EQ(browser.evaluate("document.querySelectorAll('img').length"), 0);
-  EXPECT_TRUE(browser.comes_true("document.querySelector('#state').textContent == 'The server answers'"));
-  EXPECT_TRUE(browser.comes_true("document.querySelectorAll('#events > li').length >= 2"));
+  EXPECT_TRUE(browser.becomes_true("document.querySelector('#state').textContent == 'The server answers'"));
+  EXPECT_TRUE(browser.becomes_true("document.querySelectorAll('#events > li').length >= 2"));
 
   const auto search = [&](const std::string& text) {
     browser.evaluate("document.querySelector('#search').value = '" + text + "'");
@@ -69,9 +69,9 @@ TEST(Page, ShowsWhoHoldsAndWhoWaitsAndBreaksAHold) {
   browser.evaluate("document.querySelector('#break-dialog .act').click()");
   waiter.join();
   EXPECT_EQ(next.status, 200u) << next.body;
-  EXPECT_TRUE(browser.comes_true("!document.querySelector('#break-dialog').open"));
-  EXPECT_TRUE(browser.comes_true(first + ".textContent.includes('the next')"));
-  EXPECT_TRUE(browser.comes_true("document.querySelector('#events').textContent.includes('broken')"));
+  EXPECT_TRUE(browser.becomes_true("!document.querySelector('#break-dialog').open"));
+  EXPECT_TRUE(browser.becomes_true(first + ".textContent.includes('the next')"));
+  EXPECT_TRUE(browser.becomes_true("document.querySelector('#events').textContent.includes('broken')"));
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Commands and scripts on keys in memory: what they answer, and what they would write.
+// The replies and writes of commands and scripts, on keys in memory.
 #include "net/redis/commands/commands.hpp"
 
 #include <gtest/gtest.h>
@@ -11,7 +11,7 @@ namespace {
 
 const Timing kTiming{1'000'000};
 
-// Reads what is missing, as an Execution does, and writes what has changed.
+// Reads missing keys as an Execution does, and applies the changes.
 class Keys {
  public:
   Reply operator()(const Arguments& args) {
@@ -84,7 +84,7 @@ bool fails(const Reply& reply, const std::string& part) {
   return failure && failure->text.find(part) != std::string::npos;
 }
 
-TEST(RedisCommands, TakeALockAndGiveBackOnlyTheirOwn) {
+TEST(RedisCommands, AcquireALockAndReleaseOnlyTheirOwn) {
   Keys keys;
   const std::string release =
       "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end";
@@ -173,7 +173,7 @@ TEST(RedisCommands, MoveFromOneListToAnother) {
   EXPECT_EQ(keys({"BLPOP", "none", "0"}), Reply{NilArray{}});
 }
 
-TEST(RedisCommands, ListKeysAsTheyAreToBe) {
+TEST(RedisCommands, ListKeysWithPendingChanges) {
   Keys keys;
   for (const auto* key : {"a:1", "a:2", "b:1", "__message__/news/0"}) keys({"SET", key, "x"});
   EXPECT_EQ(keys({"KEYS", "a:*"}), texts({"a:1", "a:2"}));
@@ -185,7 +185,7 @@ TEST(RedisCommands, ListKeysAsTheyAreToBe) {
       texts({"a:2", "a:3"}));
 }
 
-TEST(RedisCommands, AreTextsForLockctlToo) {
+TEST(RedisCommands, StoreStringsAsLockctlReadsThem) {
   for (const std::string text : {"plain", ""}) EXPECT_EQ(encode(text), text);
   const std::string odd("\0list\0zz", 8);
   EXPECT_EQ(decode(encode(odd)), Value(odd)) << "what looks like a list";
@@ -193,7 +193,7 @@ TEST(RedisCommands, AreTextsForLockctlToo) {
   EXPECT_EQ(decode(encode(SortedSet{{"a", 0.1}})), Value(SortedSet{{"a", 0.1}}));
 }
 
-TEST(RedisCommands, TellATextOnlySoOften) {
+TEST(RedisCommands, LimitAReplyThatRepeatsAString) {
   Keys keys;
   keys({"HSET", "h", "f", std::string(50'000, 'x')});
   keys({"SADD", "s", std::string(50'000, 'x')});
@@ -203,14 +203,14 @@ TEST(RedisCommands, TellATextOnlySoOften) {
   EXPECT_TRUE(fails(keys({"SRANDMEMBER", "s", "-1000"}), "a reply has at most"));
 }
 
-TEST(RedisCommands, RefuseInRedisWords) {
+TEST(RedisCommands, RefuseWithTheMessagesOfRedis) {
   Keys keys;
   EXPECT_TRUE(fails(keys({"BITOP", "z", "1", "a"}),
                     "unknown command 'BITOP', with args beginning with: 'z' '1' 'a'"));
   EXPECT_TRUE(fails(keys({"GET"}), "wrong number of arguments for 'get' command"));
 }
 
-TEST(RedisScripts, AnswerAsRedisDoes) {
+TEST(RedisScripts, ReplyAsRedisDoes) {
   Keys keys;
   EXPECT_EQ(keys.eval("return {1, 2.9, 'a', true, false}"),
             (Reply{Array{{{std::int64_t{1}}, {std::int64_t{2}}, {"a"}, {std::int64_t{1}}, {Nil{}}}}}));
@@ -223,7 +223,7 @@ TEST(RedisScripts, AnswerAsRedisDoes) {
   EXPECT_TRUE(fails(keys.eval("return ("), "Error compiling script"));
 }
 
-TEST(RedisScripts, ReadWhatTheyNeedAlsoBehindAPcall) {
+TEST(RedisScripts, ReadMissingKeysEvenInsidePcall) {
   Keys keys;
   keys({"SET", "a", "b"});
   keys({"SET", "b", "7"});
@@ -231,14 +231,14 @@ TEST(RedisScripts, ReadWhatTheyNeedAlsoBehindAPcall) {
             Reply{"7"});
 }
 
-TEST(RedisScripts, WriteNothingOfARunThatHadToBeginAnew) {
+TEST(RedisScripts, DiscardTheWritesOfARestartedRun) {
   Keys keys;
   keys({"SET", "b", "1"});
   EXPECT_EQ(keys.eval("redis.call('incr', KEYS[1]) return redis.call('get', 'b')", {"n"}), Reply{"1"});
   EXPECT_EQ(keys({"GET", "n"}), Reply{"1"});
 }
 
-// ./dev redis beside asks a Redis the same, and much more.
+// `./dev redis beside` compares these and many more with a real Redis.
 TEST(RedisScripts, HaveTheLibrariesOfRedis) {
   Keys keys;
   EXPECT_EQ(keys.eval("return cjson.encode({1, {a = cjson.decode('[\"x/y\", null]')}})"),
@@ -267,7 +267,7 @@ TEST(RedisScripts, ConvertAnyNumberToBits) {
   EXPECT_TRUE(fails(keys.eval("return bit.band(1, {})"), "user_script:1: bad argument #2 to 'band'"));
 }
 
-TEST(RedisScripts, EndWhatOneInstructionWouldTakeFor) {
+TEST(RedisScripts, StopASingleSlowInstruction) {
   Keys keys;
   for (const auto* source :
        {"return unpack({1}, -2^31, 0)", "return unpack({}, 0, 2147483647)", "return unpack({}, 1, 1e300)",
@@ -284,7 +284,7 @@ TEST(RedisScripts, EndWhatOneInstructionWouldTakeFor) {
             number(1'734'567'890'123'457));
 }
 
-TEST(RedisScripts, EndWhereTheyTakeTooMuch) {
+TEST(RedisScripts, StopAtTheirLimits) {
   Keys keys;
   EXPECT_TRUE(fails(keys.eval("while true do end"), "takes too long"));
   EXPECT_TRUE(

@@ -1,4 +1,4 @@
-// The protocol: what is read, however it comes in pieces, and what is written in both versions.
+// Parsing RESP however it is split, and writing both versions.
 #include "net/redis/protocol/resp.hpp"
 
 #include <gtest/gtest.h>

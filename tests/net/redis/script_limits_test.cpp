@@ -17,7 +17,7 @@ using testing::StartsWith;
 class RedisLimits : public testing::Test {
  protected:
   // Returns the first line of the reply.
-  std::string ask(const net::redis::Arguments& args) {
+  std::string call(const net::redis::Arguments& args) {
     std::string command;
     net::redis::write(net::redis::texts(args), 2, command);
     wire_.send(command);
@@ -28,9 +28,9 @@ class RedisLimits : public testing::Test {
     return line.substr(0, line.find('\r'));
   }
   std::string write_then(const std::string& source) {
-    return ask({"EVAL", "redis.call('set', KEYS[1], 1) " + source, "1", key});
+    return call({"EVAL", "redis.call('set', KEYS[1], 1) " + source, "1", key});
   }
-  bool was_written() { return ask({"DEL", key}) != ":0"; }
+  bool was_written() { return call({"DEL", key}) != ":0"; }
 
   const std::string key = http_test::fresh_name();
 
@@ -124,19 +124,19 @@ TEST_F(RedisLimits, LetCjsonReadAnyNumber) {
 TEST_F(RedisLimits, DiscardAWholeMulti) {
   for (const auto& last : {net::redis::Arguments{"EVAL", "while true do end", "0"},
                            net::redis::Arguments{"PEXPIRE", key, "9000000000000"}}) {
-    ask({"MULTI"});
-    ask({"SET", key, "1"});
-    ask(last);
-    ASSERT_THAT(ask({"EXEC"}), StartsWith("-ERR"));
+    call({"MULTI"});
+    call({"SET", key, "1"});
+    call(last);
+    ASSERT_THAT(call({"EXEC"}), StartsWith("-ERR"));
     EXPECT_FALSE(was_written());
   }
 }
 
-TEST_F(RedisLimits, DoNotStrikeBecauseOfAnOutdatedValue) {
-  ask({"SET", key, "old"});
-  ASSERT_EQ(http_test::server().ask("PUT", "/v1/keys/" + key, R"({"value": "new"})").status, 200u);
+TEST_F(RedisLimits, AreNotReachedBecauseOfAnOutdatedValue) {
+  call({"SET", key, "old"});
+  ASSERT_EQ(http_test::server().call("PUT", "/v1/keys/" + key, R"({"value": "new"})").status, 200u);
   EXPECT_EQ(
-      ask({"EVAL", "if redis.call('get', KEYS[1]) == 'old' then while true do end end return 1", "1", key}),
+      call({"EVAL", "if redis.call('get', KEYS[1]) == 'old' then while true do end end return 1", "1", key}),
       ":1");
 }
 

@@ -1,4 +1,4 @@
-// Real servers, asked as clients of Redis ask.
+// Real servers with Redis clients.
 #include <gtest/gtest.h>
 #include <thread>
 
@@ -17,8 +17,8 @@ class Client {
  public:
   explicit Client(int port) : wire_(port) {}
 
-  // A line of typed words, and the first line that is answered, of a text its bytes.
-  std::string ask(const std::string& line) {
+  // Sends an inline command. Returns the reply's first line, or the bytes of a bulk string.
+  std::string call(const std::string& line) {
     send(line);
     return next();
   }
@@ -41,121 +41,121 @@ Servers& three() {
   return servers;
 }
 
-TEST(RedisService, HasOneLockWhicheverServerIsAsked) {
+TEST(RedisService, HasTheSameLockAtEveryServer) {
   Client first(three().redis_port(0)), second(three().redis_port(1));
-  EXPECT_EQ(first.ask("SET lock me NX PX 60000"), "+OK");
-  EXPECT_EQ(second.ask("SET lock you NX PX 60000"), "$-1");
+  EXPECT_EQ(first.call("SET lock me NX PX 60000"), "+OK");
+  EXPECT_EQ(second.call("SET lock you NX PX 60000"), "$-1");
   const auto release = std::string("EVAL \"") + kRelease + "\" 1 lock ";
-  EXPECT_EQ(second.ask(release + "you"), ":0");
-  EXPECT_EQ(first.ask(release + "me"), ":1");
-  EXPECT_EQ(second.ask("SET lock you NX PX 60000"), "+OK");
-  EXPECT_EQ(first.ask(release + "me"), ":0") << "what it remembers is another's now";
-  EXPECT_EQ(second.ask("DEL lock"), ":1");
+  EXPECT_EQ(second.call(release + "you"), ":0");
+  EXPECT_EQ(first.call(release + "me"), ":1");
+  EXPECT_EQ(second.call("SET lock you NX PX 60000"), "+OK");
+  EXPECT_EQ(first.call(release + "me"), ":0") << "what it remembers is another's now";
+  EXPECT_EQ(second.call("DEL lock"), ":1");
 }
 
-TEST(RedisService, TellsATokenToWhoHasTheLockAlone) {
+TEST(RedisService, ReturnsATokenOnlyToTheHolder) {
   Client first(three().redis_port(0)), second(three().redis_port(1));
   const auto take = [](Client& client, const std::string& who) {
     for (const auto& line :
          {std::string("MULTI"), "SET fenced " + who + " NX PX 60000", "LOCKD.TOKEN fenced " + who})
-      client.ask(line);
-    EXPECT_EQ(client.ask("EXEC"), "*2");
+      client.call(line);
+    EXPECT_EQ(client.call("EXEC"), "*2");
     const auto taken = client.next();
     return taken + " " + client.next();
   };
   const auto token = take(first, "me");
   EXPECT_TRUE(token.starts_with("+OK :")) << token;
-  EXPECT_EQ(first.ask("LOCKD.TOKEN fenced me"), token.substr(4));
+  EXPECT_EQ(first.call("LOCKD.TOKEN fenced me"), token.substr(4));
   EXPECT_EQ(take(second, "you"), "$-1 $-1");
-  // One change, and no new key: what is told is what is told later.
+  // This is one change and creates no key, so the token equals the one that a later read returns.
   for (const auto* line : {"MULTI", "DEL fenced", "SET fenced you", "LOCKD.TOKEN fenced you"})
-    first.ask(line);
-  EXPECT_EQ(first.ask("EXEC"), "*3");
+    first.call(line);
+  EXPECT_EQ(first.call("EXEC"), "*3");
   for (const auto* part : {":1", "+OK"}) EXPECT_EQ(first.next(), part);
-  const auto told = first.next();
-  EXPECT_EQ(told, first.ask("LOCKD.TOKEN fenced you"));
-  EXPECT_EQ(second.ask("DEL fenced"), ":1");
+  const auto reported = first.next();
+  EXPECT_EQ(reported, first.call("LOCKD.TOKEN fenced you"));
+  EXPECT_EQ(second.call("DEL fenced"), ":1");
 }
 
-TEST(RedisService, CarriesOutAMultiUnlessAWatchedKeyHasChanged) {
+TEST(RedisService, RunsAMultiUnlessAWatchedKeyHasChanged) {
   Client client(three().redis_port(0)), other(three().redis_port(2));
-  client.ask("SET watched 1");
-  EXPECT_EQ(client.ask("WATCH watched"), "+OK");
-  EXPECT_EQ(other.ask("INCR watched"), ":2");
-  EXPECT_EQ(client.ask("MULTI"), "+OK");
-  EXPECT_EQ(client.ask("INCR watched"), "+QUEUED");
-  EXPECT_EQ(client.ask("EXEC"), "*-1");
-  EXPECT_EQ(client.ask("MULTI"), "+OK");
-  EXPECT_EQ(client.ask("INCR watched"), "+QUEUED");
-  EXPECT_EQ(client.ask("GET watched"), "+QUEUED");
-  EXPECT_EQ(client.ask("EXEC"), "*2");
+  client.call("SET watched 1");
+  EXPECT_EQ(client.call("WATCH watched"), "+OK");
+  EXPECT_EQ(other.call("INCR watched"), ":2");
+  EXPECT_EQ(client.call("MULTI"), "+OK");
+  EXPECT_EQ(client.call("INCR watched"), "+QUEUED");
+  EXPECT_EQ(client.call("EXEC"), "*-1");
+  EXPECT_EQ(client.call("MULTI"), "+OK");
+  EXPECT_EQ(client.call("INCR watched"), "+QUEUED");
+  EXPECT_EQ(client.call("GET watched"), "+QUEUED");
+  EXPECT_EQ(client.call("EXEC"), "*2");
   EXPECT_EQ(client.next(), ":3");
   EXPECT_EQ(client.next(), "3");
-  EXPECT_EQ(client.ask("MULTI"), "+OK");
-  EXPECT_TRUE(client.ask("NOTHING").starts_with("-ERR unknown command"));
-  EXPECT_EQ(client.ask("PING"), "+QUEUED");
-  EXPECT_TRUE(client.ask("EXEC").starts_with("-EXECABORT"));
+  EXPECT_EQ(client.call("MULTI"), "+OK");
+  EXPECT_TRUE(client.call("NOTHING").starts_with("-ERR unknown command"));
+  EXPECT_EQ(client.call("PING"), "+QUEUED");
+  EXPECT_TRUE(client.call("EXEC").starts_with("-EXECABORT"));
 }
 
-TEST(RedisService, TellsMessagesAndKeysToWhoHasSubscribedElsewhere) {
-  Client listener(three().redis_port(1)), speaker(three().redis_port(0));
+TEST(RedisService, NotifiesSubscribersAtOtherServers) {
+  Client subscriber(three().redis_port(1)), publisher(three().redis_port(0));
   const auto read = [&](int lines) {
     std::string all;
-    for (int i = 0; i < lines; ++i) all += listener.next() + " ";
+    for (int i = 0; i < lines; ++i) all += subscriber.next() + " ";
     return all;
   };
-  listener.ask("SUBSCRIBE news __keyspace@0__:told");
+  subscriber.call("SUBSCRIBE news __keyspace@0__:told");
   EXPECT_EQ(read(7), "subscribe news :1 *3 subscribe __keyspace@0__:told :2 ");
-  // The watch stands once this server has heard of it.
-  speaker.ask("SET told 1");
+  // The watch is active once this server has applied it.
+  publisher.call("SET told 1");
   EXPECT_EQ(read(4), "*3 message __keyspace@0__:told set ");
-  speaker.ask("PUBLISH news \"it is out\"");
+  publisher.call("PUBLISH news \"it is out\"");
   EXPECT_EQ(read(4), "*3 message news it is out ");
 }
 
 TEST(RedisService, KeepsNumberedDatabasesApart) {
-  Client first(three().redis_port(0)), second(three().redis_port(1)), listener(three().redis_port(2));
-  EXPECT_EQ(second.ask("SELECT 1"), "+OK");
-  listener.ask("SUBSCRIBE __keyspace@1__:a");
-  for (int i = 0; i < 3; ++i) listener.next();
-  EXPECT_EQ(first.ask("SET a zero"), "+OK");
-  EXPECT_EQ(second.ask("SET a one"), "+OK");
-  for (const auto* part : {"*3", "message", "__keyspace@1__:a", "set"}) EXPECT_EQ(listener.next(), part);
-  EXPECT_EQ(first.ask("GET a"), "zero");
-  EXPECT_EQ(first.ask("KEYS a*"), "*1");
+  Client first(three().redis_port(0)), second(three().redis_port(1)), subscriber(three().redis_port(2));
+  EXPECT_EQ(second.call("SELECT 1"), "+OK");
+  subscriber.call("SUBSCRIBE __keyspace@1__:a");
+  for (int i = 0; i < 3; ++i) subscriber.next();
+  EXPECT_EQ(first.call("SET a zero"), "+OK");
+  EXPECT_EQ(second.call("SET a one"), "+OK");
+  for (const auto* part : {"*3", "message", "__keyspace@1__:a", "set"}) EXPECT_EQ(subscriber.next(), part);
+  EXPECT_EQ(first.call("GET a"), "zero");
+  EXPECT_EQ(first.call("KEYS a*"), "*1");
   EXPECT_EQ(first.next(), "a");
-  for (const auto* line : {"WATCH a", "MULTI", "APPEND a !"}) second.ask(line);
-  EXPECT_EQ(second.ask("EXEC"), "*1");
+  for (const auto* line : {"WATCH a", "MULTI", "APPEND a !"}) second.call(line);
+  EXPECT_EQ(second.call("EXEC"), "*1");
   EXPECT_EQ(second.next(), ":4");
-  EXPECT_EQ(first.ask("FLUSHDB"), "+OK");
-  EXPECT_EQ(first.ask("DBSIZE"), ":0");
-  EXPECT_EQ(second.ask("GET a"), "one!");
-  EXPECT_EQ(second.ask("FLUSHALL"), "+OK");
-  EXPECT_EQ(second.ask("DBSIZE"), ":0");
+  EXPECT_EQ(first.call("FLUSHDB"), "+OK");
+  EXPECT_EQ(first.call("DBSIZE"), ":0");
+  EXPECT_EQ(second.call("GET a"), "one!");
+  EXPECT_EQ(second.call("FLUSHALL"), "+OK");
+  EXPECT_EQ(second.call("DBSIZE"), ":0");
 }
 
-TEST(RedisService, IsSilentWhereItIsToBe) {
+TEST(RedisService, OmitsRepliesOnRequest) {
   Client client(three().redis_port(0));
   client.send("CLIENT REPLY SKIP");
   client.send("SET quiet 1");
-  EXPECT_EQ(client.ask("GET quiet"), "1");
+  EXPECT_EQ(client.call("GET quiet"), "1");
   client.send("CLIENT REPLY OFF");
   client.send("DEL quiet");
-  EXPECT_EQ(client.ask("CLIENT REPLY ON"), "+OK");
-  EXPECT_EQ(client.ask("EXISTS quiet"), ":0");
+  EXPECT_EQ(client.call("CLIENT REPLY ON"), "+OK");
+  EXPECT_EQ(client.call("EXISTS quiet"), ":0");
 }
 
 TEST(RedisService, WaitsForAnItemUntilItComesOrTheTimeIsUp) {
   Client waiting(three().redis_port(1)), other(three().redis_port(0));
-  EXPECT_EQ(waiting.ask("BLPOP queue 0.05"), "*-1");
+  EXPECT_EQ(waiting.call("BLPOP queue 0.05"), "*-1");
   waiting.send("BLPOP empty queue 0");
-  other.ask("SET elsewhere 1");
-  EXPECT_EQ(other.ask("RPUSH queue a b"), ":2");
+  other.call("SET elsewhere 1");
+  EXPECT_EQ(other.call("RPUSH queue a b"), ":2");
   for (const auto* part : {"*2", "queue", "a"}) EXPECT_EQ(waiting.next(), part);
-  EXPECT_EQ(waiting.ask("BRPOPLPUSH queue done 0"), "b") << "without waiting";
-  EXPECT_TRUE(waiting.ask("BLPOP queue -1").starts_with("-ERR timeout is negative"));
-  EXPECT_EQ(waiting.ask("EVAL \"return redis.call('blpop', 'done', 0)\" 0").substr(0, 4), "-ERR");
-  EXPECT_EQ(other.ask("DEL done elsewhere"), ":2");
+  EXPECT_EQ(waiting.call("BRPOPLPUSH queue done 0"), "b") << "without waiting";
+  EXPECT_TRUE(waiting.call("BLPOP queue -1").starts_with("-ERR timeout is negative"));
+  EXPECT_EQ(waiting.call("EVAL \"return redis.call('blpop', 'done', 0)\" 0").substr(0, 4), "-ERR");
+  EXPECT_EQ(other.call("DEL done elsewhere"), ":2");
 }
 
 TEST(RedisService, TakesNothingForAClientThatHasLeft) {
@@ -165,54 +165,54 @@ TEST(RedisService, TakesNothingForAClientThatHasLeft) {
     gone.send("BLPOP left 0");
     gone.send("PING");
   }
-  EXPECT_EQ(other.ask("EXISTS left"), ":0");
-  EXPECT_EQ(other.ask("RPUSH left a"), ":1");
-  EXPECT_EQ(other.ask("BLPOP left 0.2"), "*2");
+  EXPECT_EQ(other.call("EXISTS left"), ":0");
+  EXPECT_EQ(other.call("RPUSH left a"), ":1");
+  EXPECT_EQ(other.call("BLPOP left 0.2"), "*2");
 }
 
-TEST(RedisService, AnswersWhatClientsAskByThemselves) {
+TEST(RedisService, RepliesToTheHandshakesOfClientLibraries) {
   Client client(three().redis_port(0));
-  EXPECT_EQ(client.ask("PING"), "+PONG");
-  EXPECT_EQ(client.ask("HELLO 3"), "%7");
-  EXPECT_TRUE(client.ask("HELLO 4").starts_with("server")) << "the rest of the first answer";
-  EXPECT_EQ(Client(three().redis_port(0)).ask("CLIENT SETNAME x"), "+OK");
-  EXPECT_EQ(Client(three().redis_port(0)).ask("SELECT 16").substr(0, 4), "-ERR");
-  EXPECT_EQ(Client(three().redis_port(0)).ask("WAIT 1 0"), ":1");
-  // Of what a client calls for ever a hundred years are left.
-  EXPECT_EQ(Client(three().redis_port(0)).ask("SET far x PXAT 4503599627370495"), "+OK");
-  EXPECT_TRUE(Client(three().redis_port(0)).ask("PTTL far").starts_with(":3153"));
+  EXPECT_EQ(client.call("PING"), "+PONG");
+  EXPECT_EQ(client.call("HELLO 3"), "%7");
+  EXPECT_TRUE(client.call("HELLO 4").starts_with("server")) << "the rest of the first answer";
+  EXPECT_EQ(Client(three().redis_port(0)).call("CLIENT SETNAME x"), "+OK");
+  EXPECT_EQ(Client(three().redis_port(0)).call("SELECT 16").substr(0, 4), "-ERR");
+  EXPECT_EQ(Client(three().redis_port(0)).call("WAIT 1 0"), ":1");
+  // An expiry that stands for "never" is capped at a hundred years.
+  EXPECT_EQ(Client(three().redis_port(0)).call("SET far x PXAT 4503599627370495"), "+OK");
+  EXPECT_TRUE(Client(three().redis_port(0)).call("PTTL far").starts_with(":3153"));
 }
 
 TEST(RedisService, RefusesWhatNoTransactionCarries) {
   Client client(three().redis_port(0));
   const std::string large(900'000, 'x');
-  EXPECT_TRUE(client.ask("SET big " + large).starts_with("-OOM ")) << "more than any value";
-  client.ask("MULTI");
-  for (int i = 0; i < 12; ++i) client.ask("SET big" + std::to_string(i) + " " + large);
-  EXPECT_TRUE(client.ask("EXEC").starts_with("-EXECABORT"));
-  EXPECT_EQ(client.ask("RPUSH long " + std::string(300'000, 'x')), ":1");
-  EXPECT_TRUE(client.ask("RPUSH long " + std::string(300'000, 'x')).starts_with("-OOM a value has at most"));
-  EXPECT_EQ(client.ask("DEL long"), ":1");
+  EXPECT_TRUE(client.call("SET big " + large).starts_with("-OOM ")) << "more than any value";
+  client.call("MULTI");
+  for (int i = 0; i < 12; ++i) client.call("SET big" + std::to_string(i) + " " + large);
+  EXPECT_TRUE(client.call("EXEC").starts_with("-EXECABORT"));
+  EXPECT_EQ(client.call("RPUSH long " + std::string(300'000, 'x')), ":1");
+  EXPECT_TRUE(client.call("RPUSH long " + std::string(300'000, 'x')).starts_with("-OOM a value has at most"));
+  EXPECT_EQ(client.call("DEL long"), ":1");
   std::string keys;
   for (int i = 0; i < 300; ++i) keys += " k" + std::to_string(i);
-  EXPECT_TRUE(client.ask("DEL" + keys).starts_with("-OOM that is too much at once"));
+  EXPECT_TRUE(client.call("DEL" + keys).starts_with("-OOM that is too much at once"));
   EXPECT_TRUE(
-      client.ask("SET " + std::string(2'000, 'k') + " v").starts_with("-ERR a key has at most 1024 bytes"));
-  EXPECT_EQ(client.ask("PING"), "+PONG");
+      client.call("SET " + std::string(2'000, 'k') + " v").starts_with("-ERR a key has at most 1024 bytes"));
+  EXPECT_EQ(client.call("PING"), "+PONG");
 }
 
-TEST(RedisService, WaitsForWhoReadsHisAnswersLate) {
+TEST(RedisService, WaitsForAClientThatReadsSlowly) {
   Client late(three().redis_port(0));
   const std::string text(500'000, 'x');
   std::thread sending([&] {
     for (int i = 0; i < 60; ++i) late.send("ECHO " + text);
   });
-  EXPECT_EQ(Client(three().redis_port(0)).ask("PING"), "+PONG") << "the server goes on";
+  EXPECT_EQ(Client(three().redis_port(0)).call("PING"), "+PONG") << "the server goes on";
   for (int i = 0; i < 60; ++i) ASSERT_EQ(late.next().size(), text.size());
   sending.join();
 }
 
-TEST(RedisService, CarriesOutWhatAClientHasSaidBeforeItLeft) {
+TEST(RedisService, RunsTheCommandsThatArrivedBeforeADisconnect) {
   Client other(three().redis_port(0));
   {
     Client gone(three().redis_port(0));
@@ -221,64 +221,64 @@ TEST(RedisService, CarriesOutWhatAClientHasSaidBeforeItLeft) {
     for (int i = 1; i < 50; ++i) commands += "\r\nINCR said";
     gone.send(commands);
   }
-  while (other.ask("GET said") != "50") ASSERT_TRUE(other.ask("PING") == "+PONG");
-  EXPECT_EQ(other.ask("DEL said"), ":1");
+  while (other.call("GET said") != "50") ASSERT_TRUE(other.call("PING") == "+PONG");
+  EXPECT_EQ(other.call("DEL said"), ":1");
 }
 
-// A line without a name would never be left.
+// A retry queue for an empty key name must be left like any other.
 TEST(RedisService, CountsAllKeysAndWritesWhileOthersDo) {
   Client counting(three().redis_port(0)), writing(three().redis_port(1));
   for (int i = 0; i < 30; ++i) {
-    for (const auto* line : {"MULTI", "DBSIZE", "SET counted 1"}) counting.ask(line);
+    for (const auto* line : {"MULTI", "DBSIZE", "SET counted 1"}) counting.call(line);
     writing.send("SET meanwhile 1");
-    ASSERT_EQ(counting.ask("EXEC"), "*2");
+    ASSERT_EQ(counting.call("EXEC"), "*2");
     counting.next();
     counting.next();
     ASSERT_EQ(writing.next(), "+OK");
   }
-  EXPECT_EQ(writing.ask("DEL counted meanwhile"), ":2");
+  EXPECT_EQ(writing.call("DEL counted meanwhile"), ":2");
 }
 
 TEST(RedisService, WatchesAKeyOfTheDatabaseThatWasChosenThen) {
   Client client(three().redis_port(0)), other(three().redis_port(1));
-  for (const auto* line : {"WATCH a", "SELECT 1", "MULTI", "SET b 1"}) client.ask(line);
-  other.ask("SET a 1");
-  EXPECT_EQ(client.ask("EXEC"), "*-1");
-  for (const auto* line : {"SELECT 0", "WATCH a", "SELECT 1"}) client.ask(line);
-  other.ask("SELECT 1");
-  other.ask("SET a 1");
-  for (const auto* line : {"MULTI", "SET b 1"}) client.ask(line);
-  EXPECT_EQ(client.ask("EXEC"), "*1");
+  for (const auto* line : {"WATCH a", "SELECT 1", "MULTI", "SET b 1"}) client.call(line);
+  other.call("SET a 1");
+  EXPECT_EQ(client.call("EXEC"), "*-1");
+  for (const auto* line : {"SELECT 0", "WATCH a", "SELECT 1"}) client.call(line);
+  other.call("SELECT 1");
+  other.call("SET a 1");
+  for (const auto* line : {"MULTI", "SET b 1"}) client.call(line);
+  EXPECT_EQ(client.call("EXEC"), "*1");
   EXPECT_EQ(client.next(), "+OK");
-  EXPECT_EQ(client.ask("FLUSHALL"), "+OK");
+  EXPECT_EQ(client.call("FLUSHALL"), "+OK");
 }
 
-TEST(RedisService, CarriesOutWhatCameTogetherInOrder) {
+TEST(RedisService, RunsPipelinedCommandsInOrder) {
   Client client(three().redis_port(0));
-  EXPECT_EQ(client.ask("SET first 1\r\nRESET\r\nGET first\r\nDEL first\r\nGET first"), "+OK");
+  EXPECT_EQ(client.call("SET first 1\r\nRESET\r\nGET first\r\nDEL first\r\nGET first"), "+OK");
   for (const auto* reply : {"+RESET", "1", ":1", "$-1"}) EXPECT_EQ(client.next(), reply);
 }
 
-TEST(RedisService, HangsUpOnWhoSpeaksHttp) {
+TEST(RedisService, DisconnectsAnHttpClient) {
   Wire wire(three().redis_port(0));
   wire.send("POST / HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\nSET stolen 1\r\n");
   EXPECT_EQ(wire.rest(), "-ERR this is no HTTP: the port of --http speaks that\r\n");
-  EXPECT_EQ(Client(three().redis_port(0)).ask("EXISTS stolen"), ":0");
+  EXPECT_EQ(Client(three().redis_port(0)).call("EXISTS stolen"), ":0");
 }
 
-TEST(RedisService, KeepsWhatItHasAnsweredWhenTheLeaderDies) {
+TEST(RedisService, KeepsAcknowledgedWritesWhenTheLeaderDies) {
   Servers servers(3);
   const auto leader = servers.leader();
   const auto other = (leader + 1) % 3;
   Client client(servers.redis_port(other));
-  EXPECT_EQ(client.ask("SET lock me NX PX 60000"), "+OK");
-  const auto token = client.ask("LOCKD.TOKEN lock");
+  EXPECT_EQ(client.call("SET lock me NX PX 60000"), "+OK");
+  const auto token = client.call("LOCKD.TOKEN lock");
   servers.kill(leader);
-  EXPECT_EQ(client.ask("SET lock you NX PX 60000"), "$-1");
-  EXPECT_EQ(client.ask("GET lock"), "me");
-  EXPECT_EQ(client.ask("DEL lock"), ":1");
-  EXPECT_EQ(client.ask("SET lock you NX PX 60000"), "+OK");
-  EXPECT_GT(std::stoul(client.ask("LOCKD.TOKEN lock").substr(1)), std::stoul(token.substr(1)));
+  EXPECT_EQ(client.call("SET lock you NX PX 60000"), "$-1");
+  EXPECT_EQ(client.call("GET lock"), "me");
+  EXPECT_EQ(client.call("DEL lock"), ":1");
+  EXPECT_EQ(client.call("SET lock you NX PX 60000"), "+OK");
+  EXPECT_GT(std::stoul(client.call("LOCKD.TOKEN lock").substr(1)), std::stoul(token.substr(1)));
 }
 
 }  // namespace

@@ -53,8 +53,8 @@ base::Result<std::string> access_key_of(std::string_view authorization) {
 base::Status check_origin(std::string_view origin, std::string_view host, bool is_loopback) {
   if (!origin.empty()) {
     const auto scheme = origin.find("://");
-    const auto its_host = scheme == std::string_view::npos ? origin : origin.substr(scheme + 3);
-    if (!equals_ignoring_case(its_host, host))
+    const auto origin_host = scheme == std::string_view::npos ? origin : origin.substr(scheme + 3);
+    if (!equals_ignoring_case(origin_host, host))
       return base::Error{"a page of " + std::string(origin) + " may not ask this server"};
   }
   if (is_loopback && !host.empty() && !is_name_of_loopback(host_of(host)))

@@ -8,10 +8,9 @@ namespace {
 
 // Earlier transactions may have committed, so the reply to a timeout must not claim that nothing was done.
 Reply unfinished(const client::Outcome& outcome) {
-  auto failure = base::get<Failure>(failure_of(outcome).value);
-  if (failure.text.starts_with("CLUSTERDOWN"))
-    failure.text = "UNKNOWN no majority answered in time: some keys may be gone";
-  return {std::move(failure)};
+  const auto* timed_out = base::get_if<client::TimedOut>(&outcome);
+  if (!timed_out || timed_out->why) return failure_of(outcome);
+  return {Failure{"UNKNOWN no majority answered in time: some keys may be gone"}};
 }
 
 void erase_page(ClientDriver& driver, const lock::Keys& page, const std::vector<lock::KeyRange>& ranges,

@@ -110,11 +110,11 @@ TEST(RedisCommands, SetWithEveryOption) {
   EXPECT_EQ(keys({"PTTL", "a"}), number(3'000));
   EXPECT_EQ(keys({"SET", "a", "4"}), ok());
   EXPECT_EQ(keys({"TTL", "a"}), number(-1));
-  for (const auto& wrong : {Arguments{"NX", "XX"}, Arguments{"EX"}, Arguments{"EX", "1", "PX", "1"},
+  for (const auto& invalid : {Arguments{"NX", "XX"}, Arguments{"EX"}, Arguments{"EX", "1", "PX", "1"},
                             Arguments{"KEEPTTL", "EX", "1"}}) {
     Arguments args{"SET", "a", "5"};
-    args.insert(args.end(), wrong.begin(), wrong.end());
-    EXPECT_EQ(keys(args), syntax_error()) << wrong.front();
+    args.insert(args.end(), invalid.begin(), invalid.end());
+    EXPECT_EQ(keys(args), syntax_error()) << invalid.front();
   }
   EXPECT_TRUE(fails(keys({"SET", "a", "5", "EX", "0"}), "invalid expire time in 'set' command"));
   EXPECT_EQ(keys({"GET", "a"}), Reply{"4"});

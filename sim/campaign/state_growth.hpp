@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/world/abstract_states.hpp"
+#include "sim/world/record/abstract_states.hpp"
 
 namespace sim {
 

@@ -4,7 +4,7 @@
 
 #include "sim/check/history/history_file.hpp"
 #include "sim/explain/conflict.hpp"
-#include "sim/world/judge_clients.hpp"
+#include "sim/world/checks/history_checks.hpp"
 
 namespace sim {
 

@@ -10,7 +10,7 @@
 #include "sim/explain/fault_bands.hpp"
 #include "sim/explain/passing_runs.hpp"
 #include "sim/shrink/shrink.hpp"
-#include "sim/world/run_record.hpp"
+#include "sim/world/record/run_record.hpp"
 
 namespace sim {
 

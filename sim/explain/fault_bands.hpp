@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/world/faults.hpp"
+#include "sim/world/faults/faults.hpp"
 
 namespace sim {
 

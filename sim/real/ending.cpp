@@ -2,7 +2,7 @@
 #include <utility>
 
 #include "sim/real/world.hpp"
-#include "sim/world/liveness.hpp"
+#include "sim/world/checks/liveness.hpp"
 
 namespace real {
 

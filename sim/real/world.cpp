@@ -6,7 +6,7 @@
 
 #include "core/base/check.hpp"
 #include "net/os/clock.hpp"
-#include "sim/world/judge_clients.hpp"
+#include "sim/world/checks/history_checks.hpp"
 
 namespace real {
 

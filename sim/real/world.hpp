@@ -14,10 +14,10 @@
 #include "sim/real/network.hpp"
 #include "sim/real/server_log.hpp"
 #include "sim/real/servers.hpp"
-#include "sim/world/clients.hpp"
-#include "sim/world/convergence.hpp"
-#include "sim/world/faults.hpp"
-#include "sim/world/pauses.hpp"
+#include "sim/world/cluster/clients.hpp"
+#include "sim/world/checks/convergence.hpp"
+#include "sim/world/faults/faults.hpp"
+#include "sim/world/cluster/pauses.hpp"
 #include "sim/world/world.hpp"
 
 namespace boost::asio {

@@ -4,8 +4,8 @@
 
 #include "core/base/duration.hpp"
 #include "sim/scenario/action_names.hpp"
-#include "sim/world/liveness.hpp"
-#include "sim/world/obligations.hpp"
+#include "sim/world/checks/liveness.hpp"
+#include "sim/world/checks/obligations.hpp"
 #include "sim/world/world.hpp"
 
 namespace sim {

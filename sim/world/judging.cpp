@@ -6,9 +6,9 @@
 #include "sim/invariants/configurations.hpp"
 #include "sim/invariants/lines.hpp"
 #include "sim/invariants/persist_before_send.hpp"
-#include "sim/world/describe.hpp"
-#include "sim/world/judge_clients.hpp"
-#include "sim/world/obligations.hpp"
+#include "sim/world/record/describe.hpp"
+#include "sim/world/checks/history_checks.hpp"
+#include "sim/world/checks/obligations.hpp"
 #include "sim/world/world.hpp"
 
 namespace sim {

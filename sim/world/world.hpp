@@ -27,20 +27,20 @@
 #include "sim/machine/processor.hpp"
 #include "sim/machine/server.hpp"
 #include "sim/scenario/scenario.hpp"
-#include "sim/world/abstract_states.hpp"
-#include "sim/world/access_watch.hpp"
-#include "sim/world/clients.hpp"
-#include "sim/world/convergence.hpp"
-#include "sim/world/faults.hpp"
-#include "sim/world/group_checks.hpp"
-#include "sim/world/membership.hpp"
-#include "sim/world/pauses.hpp"
-#include "sim/world/progress.hpp"
-#include "sim/world/run_picture.hpp"
-#include "sim/world/run_recorder.hpp"
-#include "sim/world/strays.hpp"
-#include "sim/world/token_history.hpp"
-#include "sim/world/world_view.hpp"
+#include "sim/world/record/abstract_states.hpp"
+#include "sim/world/checks/access_checker.hpp"
+#include "sim/world/cluster/clients.hpp"
+#include "sim/world/checks/convergence.hpp"
+#include "sim/world/faults/faults.hpp"
+#include "sim/world/checks/group_checks.hpp"
+#include "sim/world/cluster/membership.hpp"
+#include "sim/world/cluster/pauses.hpp"
+#include "sim/world/checks/progress.hpp"
+#include "sim/world/record/run_picture.hpp"
+#include "sim/world/record/run_recorder.hpp"
+#include "sim/world/cluster/strays.hpp"
+#include "sim/world/checks/token_history.hpp"
+#include "sim/world/record/world_view.hpp"
 
 namespace sim {
 
@@ -78,7 +78,7 @@ struct SeenEvent {
 
 struct RunOptions {
   std::ostream* trace = nullptr;
-  std::ostream* perfetto = nullptr;  // as a picture (sim/world/perfetto.hpp)
+  std::ostream* perfetto = nullptr;  // as a picture (sim/world/record/perfetto.hpp)
   bool trace_messages = false;
   std::optional<Time> until;                 // what comes later is not played
   std::vector<SeenEvent>* events = nullptr;  // appended

@@ -1,4 +1,4 @@
-#include "sim/world/abstract_states.hpp"
+#include "sim/world/record/abstract_states.hpp"
 
 #include <algorithm>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "sim/world/faults.hpp"
+#include "sim/world/faults/faults.hpp"
 
 #include <gtest/gtest.h>
 #include <set>

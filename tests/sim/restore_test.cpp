@@ -1,7 +1,7 @@
 // Clusters that follow one another, and clusters that stand side by side.
 #include <gtest/gtest.h>
 
-#include "sim/world/token_history.hpp"
+#include "sim/world/checks/token_history.hpp"
 #include "sim/world/world.hpp"
 
 namespace sim {

@@ -1,4 +1,4 @@
-#include "sim/world/clients.hpp"
+#include "sim/world/cluster/clients.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -6,7 +6,7 @@
 #include "core/base/check.hpp"
 #include "sim/scenario/drawn_clock.hpp"
 #include "sim/workloads/programs.hpp"
-#include "sim/world/faults.hpp"
+#include "sim/world/faults/faults.hpp"
 
 namespace sim {
 

@@ -1,4 +1,4 @@
-#include "sim/world/liveness.hpp"
+#include "sim/world/checks/liveness.hpp"
 
 #include <algorithm>
 #include <cstdint>

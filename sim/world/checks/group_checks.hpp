@@ -12,7 +12,7 @@
 #include "sim/engine/violation.hpp"
 #include "sim/invariants/raft_invariants.hpp"
 #include "sim/invariants/raft_rules.hpp"
-#include "sim/world/servers.hpp"
+#include "sim/world/cluster/servers.hpp"
 
 namespace sim {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "sim/engine/event_queue.hpp"
-#include "sim/world/abstract_states.hpp"
+#include "sim/world/record/abstract_states.hpp"
 
 namespace sim {
 

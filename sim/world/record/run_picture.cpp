@@ -1,4 +1,4 @@
-#include "sim/world/run_picture.hpp"
+#include "sim/world/record/run_picture.hpp"
 
 #include "core/base/overload.hpp"
 #include "core/client/fit.hpp"

@@ -9,8 +9,8 @@
 
 #include "core/raft/configuration.hpp"
 #include "core/raft/types.hpp"
-#include "sim/world/pauses.hpp"
-#include "sim/world/servers.hpp"
+#include "sim/world/cluster/pauses.hpp"
+#include "sim/world/cluster/servers.hpp"
 
 namespace sim {
 

@@ -1,4 +1,4 @@
-#include "sim/world/run_recorder.hpp"
+#include "sim/world/record/run_recorder.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "sim/world/describe.hpp"
+#include "sim/world/record/describe.hpp"
 
 #include <algorithm>
 #include <map>

@@ -1,4 +1,4 @@
-#include "sim/world/faults.hpp"
+#include "sim/world/faults/faults.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "core/base/overload.hpp"
-#include "sim/world/faults.hpp"
+#include "sim/world/faults/faults.hpp"
 
 namespace sim {
 

@@ -1,4 +1,4 @@
-#include "sim/world/membership.hpp"
+#include "sim/world/cluster/membership.hpp"
 
 #include <algorithm>
 

@@ -6,10 +6,10 @@
 
 #include "sim/client/crowd.hpp"
 #include "sim/machine/network.hpp"
-#include "sim/world/abstract_states.hpp"
-#include "sim/world/membership.hpp"
-#include "sim/world/pauses.hpp"
-#include "sim/world/servers.hpp"
+#include "sim/world/record/abstract_states.hpp"
+#include "sim/world/cluster/membership.hpp"
+#include "sim/world/cluster/pauses.hpp"
+#include "sim/world/cluster/servers.hpp"
 
 namespace sim {
 

@@ -1,4 +1,4 @@
-#include "sim/world/judge_clients.hpp"
+#include "sim/world/checks/history_checks.hpp"
 
 #include <algorithm>
 #include <set>

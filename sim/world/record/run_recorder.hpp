@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "core/raft/message.hpp"
-#include "sim/world/run_record.hpp"
-#include "sim/world/world_view.hpp"
+#include "sim/world/record/run_record.hpp"
+#include "sim/world/record/world_view.hpp"
 
 namespace sim {
 

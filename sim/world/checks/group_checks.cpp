@@ -1,4 +1,4 @@
-#include "sim/world/group_checks.hpp"
+#include "sim/world/checks/group_checks.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "sim/world/access_watch.hpp"
+#include "sim/world/checks/access_checker.hpp"
 
 #include <algorithm>
 

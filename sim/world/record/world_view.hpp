@@ -4,12 +4,12 @@
 
 #include "sim/client/history_recorder.hpp"
 #include "sim/scenario/scenario.hpp"
-#include "sim/world/clients.hpp"
-#include "sim/world/faults.hpp"
-#include "sim/world/membership.hpp"
-#include "sim/world/pauses.hpp"
-#include "sim/world/servers.hpp"
-#include "sim/world/state_watch.hpp"
+#include "sim/world/cluster/clients.hpp"
+#include "sim/world/faults/faults.hpp"
+#include "sim/world/cluster/membership.hpp"
+#include "sim/world/cluster/pauses.hpp"
+#include "sim/world/cluster/servers.hpp"
+#include "sim/world/record/state_watch.hpp"
 
 namespace sim {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/world/world_view.hpp"
+#include "sim/world/record/world_view.hpp"
 
 namespace sim {
 

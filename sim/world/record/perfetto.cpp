@@ -1,4 +1,4 @@
-#include "sim/world/perfetto.hpp"
+#include "sim/world/record/perfetto.hpp"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>

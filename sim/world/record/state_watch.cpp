@@ -1,4 +1,4 @@
-#include "sim/world/state_watch.hpp"
+#include "sim/world/record/state_watch.hpp"
 
 #include <algorithm>
 #include <cstdlib>

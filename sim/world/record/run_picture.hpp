@@ -9,8 +9,8 @@
 
 #include "sim/client/history_recorder.hpp"
 #include "sim/engine/violation.hpp"
-#include "sim/world/perfetto.hpp"
-#include "sim/world/world_view.hpp"
+#include "sim/world/record/perfetto.hpp"
+#include "sim/world/record/world_view.hpp"
 
 namespace sim {
 

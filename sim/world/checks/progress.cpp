@@ -1,4 +1,4 @@
-#include "sim/world/progress.hpp"
+#include "sim/world/checks/progress.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "sim/world/convergence.hpp"
+#include "sim/world/checks/convergence.hpp"
 
 #include <algorithm>
 #include <utility>

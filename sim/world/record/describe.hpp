@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "sim/world/world_view.hpp"
+#include "sim/world/record/world_view.hpp"
 
 namespace sim {
 

@@ -1,10 +1,10 @@
-#include "sim/world/obligations.hpp"
+#include "sim/world/checks/obligations.hpp"
 
 #include <algorithm>
 
 #include "core/base/duration.hpp"
 #include "sim/invariants/configurations.hpp"
-#include "sim/world/group_checks.hpp"
+#include "sim/world/checks/group_checks.hpp"
 
 namespace sim {
 

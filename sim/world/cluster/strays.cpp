@@ -1,4 +1,4 @@
-#include "sim/world/strays.hpp"
+#include "sim/world/cluster/strays.hpp"
 
 #include <algorithm>
 

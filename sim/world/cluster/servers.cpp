@@ -1,4 +1,4 @@
-#include "sim/world/servers.hpp"
+#include "sim/world/cluster/servers.hpp"
 
 #include <algorithm>
 

@@ -55,7 +55,8 @@ std::optional<Failure> refusal_by(Files& files, const std::string& folder, const
   return Failure{Fault::disk, "the disk failed to keep a write to " + folder +
                                   (why.empty() ? "" : " (" + why + ")") +
                                   ": restart the machine, or remove " + mark_path(folder) +
-                                  " if you know that the disk is sound"};
+                                  " if you know that the disk is sound",
+                 Cause::sync_mark};
 }
 
 }  // namespace
@@ -69,7 +70,8 @@ std::string wal_path(const std::string& folder) {
 
 Failure disk_failure(const std::string& what, const std::string& path, int error) {
   return {Fault::disk, std::string(means_full(error) ? "disk full: " : "") + "cannot " + what + " " + path +
-                           ": " + std::strerror(error)};
+                           ": " + std::strerror(error),
+          means_full(error) ? Cause::no_space : Cause::other};
 }
 
 Failure damage_failure(const std::string& path, const std::string& what) {

@@ -72,7 +72,8 @@ Failure failure_of(Files& files, const SqliteError& error, const std::string& fo
     const int refusal = error.system_error();
     return {Fault::disk,
             "disk full: " + path + " can't grow" +
-                (refusal == 0 || refusal == ENOSPC ? "" : std::string(": ") + std::strerror(refusal))};
+                (refusal == 0 || refusal == ENOSPC ? "" : std::string(": ") + std::strerror(refusal)),
+            Cause::no_space};
   }
   switch (error.primary_code()) {
     case SQLITE_BUSY:

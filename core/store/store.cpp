@@ -41,7 +41,8 @@ std::optional<Failure> lack_of_room(const Options& options, const std::string& f
   const auto free = options.files->free_bytes(folder), needed = options.reserve_bytes + bytes;
   if (free >= needed) return std::nullopt;
   return Failure{Fault::full, "disk full: " + folder + " has " + std::to_string(free) + " bytes free, " +
-                                  std::to_string(needed) + " needed"};
+                                  std::to_string(needed) + " needed",
+                 Cause::no_space};
 }
 
 std::string address_in(const raft::Recovered& found, const Identity& identity) {

@@ -45,9 +45,15 @@ enum class Fault {
   busy,      // another process has it open: 74
   full,      // of a write: there is no room for it, and it was not begun: 74
 };
+enum class Cause {
+  other,
+  no_space,   // The disk is full.
+  sync_mark,  // An earlier sync failed, and the machine has not been restarted since.
+};
 struct Failure {
   Fault fault;
   std::string message;
+  Cause cause = Cause::other;
 };
 
 struct Options {

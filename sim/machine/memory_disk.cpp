@@ -8,8 +8,8 @@ namespace sim {
 
 namespace {
 
-store::Failure failure(const char* what) {
-  return {store::Fault::disk, what};
+store::Failure failure(const char* what, store::Cause cause = store::Cause::other) {
+  return {store::Fault::disk, what, cause};
 }
 
 }  // namespace
@@ -93,7 +93,7 @@ std::uint64_t MemoryDisk::room() {
 
 std::optional<store::Failure> MemoryDisk::commit(const std::vector<raft::Write>& writes) {
   const auto& faults = made_.faults;
-  if (is_full(writes)) return store::Failure{store::Fault::full, "disk full"};
+  if (is_full(writes)) return store::Failure{store::Fault::full, "disk full", store::Cause::no_space};
   const bool unwritten =
       strikes(FaultSite::write_error, faults.write_error, troubles_.fail_writes > 0, "writes_failed");
   const bool unsynced =
@@ -108,7 +108,8 @@ std::optional<store::Failure> MemoryDisk::commit(const std::vector<raft::Write>&
 }
 
 base::Variant<Recovered, store::Failure> MemoryDisk::open() {
-  if (has_mark_) return failure("the disk failed to keep a write: restart the machine");
+  if (has_mark_)
+    return failure("the disk failed to keep a write: restart the machine", store::Cause::sync_mark);
   if (strikes(FaultSite::read_error, made_.faults.read_error, troubles_.fail_reads > 0, "reads_failed"))
     return failure("a read failed");
   if (is_rotten_) return store::Failure{store::Fault::damaged, "what was kept can't be read"};

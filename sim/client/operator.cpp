@@ -321,7 +321,7 @@ class Operator : public Program {
 
   Task configure(Agent& agent) {
     const auto bound = any_bound(agent.random());
-    site_.tell("the operator sets " + bound.name + " to " + std::to_string(bound.value));
+    site_.log("the operator sets " + bound.name + " to " + std::to_string(bound.value));
     lock::Configure request;
     request.settings.push_back(bound);
     lock::Reply reply;

@@ -1,4 +1,4 @@
-// What an operator is to do to a cluster while a story runs, and the machines it walks about.
+// The orders that the operator executes during a scenario, and its access to the machines.
 #pragma once
 
 #include <cstdint>
@@ -17,65 +17,70 @@ namespace sim {
 
 struct Order {
   enum class Kind {
-    add,        // a server on a machine where none lives
-    remove,     // one server, while `least` voters are left
-    replace,    // add one, and when it votes remove another
-    shuffle,    // some out, others in, as one change
-    rejoin,     // a server whose disk was lost leaves, and comes back under another id
-    transfer,   // leadership
-    snapshot,   // of one server's state
-    backup,     // of the cluster's
-    priority,   // of one server, by chance
-    rolling,    // a server, or all one after the other, stop and start again
-    raise,      // the cluster's level, also where servers hold it down
-    configure,  // one bound of the cluster's, by chance
-    move,       // some names to another Raft group, by chance
-    place,      // one replica of a group on another server, by chance
-    arrange,    // how groups are steered, and the clients' names spread over `groups`
-    list,       // all names
+    add,        // adds a server on a vacant machine
+    remove,     // removes a server if `least` voters remain
+    replace,    // adds a server, and removes another once the new one votes
+    shuffle,    // adds and removes several servers in one change
+    rejoin,     // removes a server that lost its disk, and adds it under a new id
+    transfer,   // transfers leadership
+    snapshot,   // takes a snapshot on one server
+    backup,     // takes a backup of the cluster
+    priority,   // gives one server a random priority
+    rolling,    // restarts one server, or all of them in turn
+    raise,      // raises the cluster's level, even if servers hold it
+    configure,  // changes a random limit of the cluster
+    move,       // moves random names to another Raft group
+    place,      // moves a random replica to another server
+    arrange,    // sets the placement policy, and spreads the clients' names over `groups`
+    list,       // lists all names
   };
   Kind kind = Kind::add;
-  std::optional<Place> target;  // nothing: any
+  std::optional<Place> target;  // nullopt: any server
   std::uint32_t least = 3;
-  std::uint32_t groups = 3;                       // move: as many as there are to be at last
-  Duration down{std::chrono::milliseconds(300)};  // rolling: for how long each
-  std::optional<InstalledProgram> program = {};   // rolling: they start again with this one
+  std::uint32_t groups = 3;                       // move: the final number of groups
+  Duration down{std::chrono::milliseconds(300)};  // rolling: the downtime of each
+  std::optional<InstalledProgram> program = {};   // rolling: the program to install
   lock::SetPlacementPolicy steer = {};            // arrange
 };
 using Orders = std::deque<Order>;
 
-// Beside what it can ask the cluster.
+// A rejoin goes to the front. Other orders are dropped if the operator has fallen behind.
+void enqueue(Orders& orders, const Order& order);
+// Orders, before anything else, the newest program for a server that is too old for its cluster.
+void order_upgrade(Orders& orders, Place place);
+
+// What the operator can do on the machines, in addition to sending requests.
 class Site {
  public:
   virtual ~Site() = default;
-  // Machines on which no server lives, nor one that is still a member.
+  // Returns the machines that have no server and are not reserved for a member that lost its disk.
   virtual std::vector<Place> vacant() const = 0;
   virtual std::vector<Place> inhabited() const = 0;
-  // Who lives there, or lived there when the disk was lost; 0: nobody.
+  // Returns the server on that machine, or the member that lost its disk there, or 0.
   virtual base::NodeId resident(Place place) const = 0;
   virtual bool was_wiped(Place place) const = 0;
   virtual std::optional<Place> leader() const = 0;
-  // The newest that is committed.
+  // Returns the newest committed configuration.
   virtual const raft::Configuration& membership() const = 0;
-  // A server starts there with an empty disk, under the number that was given to this incarnation.
+  // Starts a server with an empty disk, under the id that the cluster gave to this incarnation.
   virtual void move_in(Place place, base::NodeId id, std::uint64_t incarnation) = 0;
   virtual void stop(Place place) = 0;
   virtual void restart(Place place) = 0;
-  // Of a server that is down.
+  // Requires a server that is down.
   virtual void install(Place place, const InstalledProgram& program) = 0;
-  // The newest level that the lockd on that machine knows.
+  // Returns the newest level that the lockd on that machine knows.
   virtual base::Level program_at(Place place) const = 0;
-  // A backup of what is committed by now at least, and the whole file.
+  // The operator calls these when it requests a backup, and when it has the whole file.
   virtual void begin_backup() = 0;
   virtual void end_backup(std::string file) = 0;
-  // Names that are held or waited for, in their order.
+  // Returns the names that are held or waited for, sorted.
   virtual std::vector<std::string> names() const = 0;
-  // That the clients' programs take.
+  // Returns the names that the clients' programs acquire.
   virtual std::vector<std::string> names_of_programs() const = 0;
-  // A listing of all names is asked for now, and has been told.
+  // The operator calls these when it requests a listing of all names, and when it has the reply.
   virtual void begin_listing() {}
   virtual void end_listing(const lock::Listing&) {}
-  virtual void tell(const std::string& text) = 0;
+  virtual void log(const std::string& text) = 0;
 };
 
 }  // namespace sim

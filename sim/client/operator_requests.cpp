@@ -16,7 +16,7 @@ Task ask_cluster(Agent& agent, Site& site, client::Question question, lock::Repl
   const auto* known = base::get_if<lock::Reply>(&agent.finished(call)->outcome);
   if (known != nullptr) reply = *known;
   if (const auto* refused = base::get_if<lock::Refused>(&reply))
-    site.tell("the operator is refused: " + refused->text());
+    site.log("the operator is refused: " + refused->text());
 }
 
 // A coroutine keeps copies of what it is given.

@@ -11,7 +11,7 @@ std::optional<check::NotLinearizable> conflict_of(const Checks& checks, const st
   auto seen = check::parse_json(history, "history");
   if (!seen.ok()) return std::nullopt;
   auto& operations = seen.value();
-  std::erase_if(operations, [&](const check::Operation& one) { return !is_judged(checks, one.key); });
+  std::erase_if(operations, [&](const check::Operation& one) { return !is_checked(checks, one.key); });
   const auto is_it = [&](const std::optional<check::NotLinearizable>& found) {
     return found && found->why == violation.what;
   };

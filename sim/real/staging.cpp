@@ -31,7 +31,7 @@ void World::crash(Place place) {
 }
 
 void World::restart(Place place) {
-  if (is_up(place) || pauses_.is_buried(place) || (place < machines() && !servers_.id(place))) return;
+  if (is_up(place) || pauses_.is_dead(place) || (place < machines() && !servers_.id(place))) return;
   tell("restart of " + sim::Faults::name_of(place, machines()));
   if (place >= machines()) return clients_.at(place).start();
   servers_.start(place);

@@ -110,7 +110,7 @@ void World::handle(Event event) {
 void World::dispatch(Event& event) {
   if (event.actor != sim::kNobody) {
     CHECK(event.actor >= machines());
-    return clients_.take(event);
+    return clients_.deliver(event);
   }
   switch (event.kind) {
     case EventKind::resend:
@@ -138,11 +138,11 @@ void World::violate(sim::Violation violation) {
 void World::judge() {
   if (!violation_ && !inconclusive_) judge_end();
   if (!violation_) {
-    auto judgement = sim::judge_clients(scenario_.checks, history_);
+    auto judgement = sim::check_client_history(scenario_.checks, history_);
     if (judgement.stale_reads != 0) sim::count(coverage_, "stale_reads", judgement.stale_reads);
     if (!judgement.violation)
       judgement.violation =
-          sim::judge_transactions(surroundings_.transactions, history_, judgement.inconclusive);
+          sim::check_transaction_history(surroundings_.transactions, history_, judgement.inconclusive);
     violation_ = std::move(judgement.violation);
     if (!inconclusive_) inconclusive_ = std::move(judgement.inconclusive);
   }

@@ -102,7 +102,7 @@ class World : sim::Stage, sim::Site {
   void resume(Place place) override;
   void jump(Place place, sim::Duration by) override;
   void jump_wall(Place place, sim::Duration by) override;
-  void bury(Place place) override { pauses_.bury(place); }
+  void bury(Place place) override { pauses_.set_dead(place); }
   void overload(sim::Duration interval) override { clients_.crowd().begin(interval); }
   void overload_ends() override { clients_.crowd().end(); }
   // Disks are the machine's own: what a story says of them is told to be left out (unsupported.hpp).
@@ -115,6 +115,7 @@ class World : sim::Stage, sim::Site {
   void begin_backup() override {}
   void end_backup(std::string) override {}
   std::size_t operations_in_flight() const override { return history_.open(); }
+  void log(const std::string& text) override { tell(text); }
   void tell(const std::string& text) override { trace_.line(queue_.now(), text); }
 
   sim::Scenario scenario_;

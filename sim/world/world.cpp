@@ -1,313 +1,309 @@
 #include "sim/world/world.hpp"
 
-#include <algorithm>
 #include <exception>
+#include <memory>
 #include <utility>
 
 #include "core/base/check.hpp"
-#include "sim/machine/sqlite_vfs.hpp"
-#include "sim/scenario/drawn_clock.hpp"
+#include "core/base/duration.hpp"
+#include "sim/engine/digest.hpp"
+#include "sim/engine/fault_overlaps.hpp"
+#include "sim/scenario/action_names.hpp"
 #include "sim/scenario/swarm.hpp"
+#include "sim/world/checks/final_checks.hpp"
+#include "sim/world/checks/liveness_checks.hpp"
+#include "sim/world/fault_injector.hpp"
+#include "sim/world/record/describe.hpp"
+#include "sim/world/record/run_picture.hpp"
+#include "sim/world/simulated_site.hpp"
 
 namespace sim {
 
 namespace {
 
-raft::Configuration first_configuration(const Scenario& scenario) {
-  std::vector<std::string> addresses;
-  for (Place place = 0; place < scenario.servers; ++place) addresses.push_back(to_string(Address{place}));
-  auto configuration = raft::bootstrap(scenario.servers, addresses);
-  for (std::size_t i = 0; i < scenario.priorities.size(); ++i)
-    configuration.members[i].priority = scenario.priorities[i];
-  // As if they had joined once the level had risen.
-  for (std::size_t i = lock::kVotersMax; i < scenario.servers; ++i) {
-    configuration.members[i].suffrage = raft::Suffrage::learner;
-    configuration.level = base::kLevelNewest;
-  }
-  return configuration;
-}
-
-node::Config config_of(const Scenario& scenario) {
-  node::Config config;
-  config.raft.tuning = scenario.tuning;
-  config.cluster = base::ClusterId(1);
-  config.snapshots = scenario.snapshots;
-  config.newest_level = scenario.program.newest;
-  config.holds_level = scenario.program.holds_level;
-  return config;
-}
-
-bool may_strike_servers(const Selection& selection, std::uint32_t machines) {
-  if (selection.selector == Selector::places)
-    return std::ranges::any_of(selection.places, [&](Place place) { return place < machines; });
-  return selection.selector != Selector::client && selection.selector != Selector::event_client &&
-         selection.selector != Selector::holder;
-}
-
-// Whether servers' clocks keep the bound that leases rest on.
-bool clocks_keep_their_bound(const Scenario& scenario) {
-  const std::int64_t bound = scenario.tuning.clock_drift_ppm;
-  const bool jump = std::any_of(scenario.timeline.begin(), scenario.timeline.end(), [&](const Step& step) {
-    const auto* jumps = base::get_if<ClockJump>(&step.action);
-    return jumps && jumps->monotonic && may_strike_servers(step.select, scenario.machines());
-  });
-  const auto keeps = [&](const Distribution& drift_ppm) {
-    return drift_ppm.least() >= -bound && drift_ppm.greatest() <= bound;
-  };
-  const bool own =
-      std::all_of(scenario.own_clocks.begin(), scenario.own_clocks.end(), [&](const auto& clock) {
-        return clock.first >= scenario.machines() || !clock.second.drift_ppm ||
-               keeps(*clock.second.drift_ppm);
-      });
-  return !jump && own && keeps(scenario.drift_ppm);
-}
-
-// A statement of the core about itself that was false, or an exception that it let through.
 Violation violation_of(const std::exception& thrown) {
   const bool check = dynamic_cast<const base::CheckFailed*>(&thrown) != nullptr;
   return {"core_check", (check ? "" : "an exception left the core: ") + std::string(thrown.what()), {}};
 }
 
-}  // namespace
+// Appends the entries of a schedule that refer to draws that the run never made.
+void add_unused_entries(const Schedule& schedule, const Recording& recording, std::vector<std::string>& out) {
+  const auto& streams = recording.streams;
+  for (const auto& [name, overrides] : schedule.draws) {
+    const auto stream = streams.find(name);
+    const auto drawn = stream == streams.end() ? 0 : stream->second.draws.size();
+    if (!overrides.empty() && overrides.back().first >= drawn)
+      out.push_back("schedule.draws." + name + " (" + std::to_string(drawn) + " were drawn)");
+  }
+  for (std::size_t i = 0; i < schedule.flips.size(); ++i) {
+    const auto& flip = schedule.flips[i];
+    const auto stream = streams.find(flip.stream);
+    const auto chances =
+        stream == streams.end() ? 0 : stream->second.sites[static_cast<std::size_t>(flip.site)];
+    if (flip.k > chances)
+      out.push_back("schedule.flips[" + std::to_string(i) + "] (there were " + std::to_string(chances) +
+                    " chances)");
+  }
+}
 
-World::World(const Scenario& scenario, std::uint64_t seed, RunOptions options)
-    : scenario_(scenario),
-      seed_(seed),
+// The event loop of one run. It connects the modules; each of them uses only those declared before it.
+class World {
+ public:
+  World(const Scenario& scenario, std::uint64_t seed, const RunOptions& options);
+
+  RunResult run();
+
+ private:
+  void start();
+  bool has_next_event();
+  void step();
+  void add_to_digest(const Event& event);
+  void handle(Event event);
+  void deliver(Event& event);
+  void handle_global(const Event& event);
+  bool is_complete() const { return !run_.status.failed() && !stopped_early_ && !run_.status.inconclusive(); }
+  void finish(RunResult& result);
+  void fill_in(RunResult& result);
+
+  std::uint64_t seed_;
+  RunOptions options_;
+  Recording own_recording_;
+  Recording* recording_;  // null unless the caller wants it or a schedule is compared with it
+  RunContext run_;
+  Deployment deployment_;
+  SafetyChecks checks_;
+  StateWatch states_;
+  ServerMonitor monitor_;
+  SimulatedCluster cluster_;
+  DisasterRecovery recovery_;
+  SimulatedSite site_;
+  FaultInjector injector_;
+  Faults faults_;
+  LivenessChecks liveness_;
+  Digest digest_;
+  bool over_ = false;
+  bool stopped_early_ = false;  // by RunOptions::until
+
+  // These only observe the run.
+  WorldView view_;
+  Overlaps overlaps_;
+  std::unique_ptr<RunPicture> picture_;
+  std::unique_ptr<RunRecorder> recorder_;
+};
+
+bool overrides_draws(const Scenario& scenario) {
+  return scenario.schedule && !(scenario.schedule->draws.empty() && scenario.schedule->flips.empty());
+}
+
+World::World(const Scenario& scenario, std::uint64_t seed, const RunOptions& options)
+    : seed_(seed),
       options_(options),
-      tape_(scenario.schedule.value_or(Schedule{seed, {}, {}}), recording()),
-      trace_(options.trace),
-      network_(queue_, coverage_, scenario.network, places(), scenario.machines(), tape_, scenario.links),
-      history_(queue_, trace_),
-      store_(coverage_),
-      surroundings_{queue_, network_, history_, coverage_, store_, scenario.machines(), {}, {}},
-      disk_faults_(scenario.disk),
-      clients_(scenario_, surroundings_),
-      strays_(
-          queue_, network_, coverage_, [this](Place caller) { return clients_.identity_of(caller); },
-          config_of(scenario)),
-      pauses_(places()),
-      membership_(servers_, pauses_, scenario.machines()),
-      faults_(scenario_.timeline, queue_, network_, coverage_, *this, tape_.stream("faults")),
-      rules_(clocks_keep_their_bound(scenario)),
-      other_groups_(clocks_keep_their_bound(scenario), scenario.loops == 1),
-      snapshots_seen_(scenario.machines()),
-      programs_(scenario.machines(), scenario.program.newest),
-      random_(tape_.stream("membership")),
-      repairs_drawn_(tape_.stream("repairs")),
-      convergence_(scenario_, clients_.agents(), surroundings_, surviving()),
-      progress_(scenario.longest_trip(), scenario.tuning.election_max),
-      watch_({servers_, membership_, pauses_, network_, clients_.crowd(), scenario.tuning.clock_drift_ppm},
-             scenario.machines()),
-      view_{scenario_, queue_,   servers_, clients_, surroundings_, membership_,
-            pauses_,   network_, history_, faults_,  watch_} {
-  if (scenario.has_accounts()) access_.emplace();
-  if (scenario.store == StoreKind::sqlite) seed_sqlite(tape_.stream("sqlite").next());
-  draw_sizes(scenario_.workload, tape_.stream("sizes"));
-  surroundings_.has_strays = scenario.has_strays();
-  if (surroundings_.has_strays) strays_.draw_from(tape_.stream("strays"));
-  surroundings_.is_stopped = [this](Place place) { return pauses_.is_stopped(place); };
-  for (Place place = 0; place < machines(); ++place) build_server(place);
-  clients_.build(tape_, orders_, *this);
-}
-
-World::~World() = default;
-
-Recording* World::recording() {
-  const auto& schedule = scenario_.schedule;
-  const bool own = schedule && !options_.recording && !(schedule->draws.empty() && schedule->flips.empty());
-  return own ? &drawn_ : options_.recording;
-}
-
-void World::build_server(Place place) {
-  const auto number = std::to_string(place + 1);
-  const auto clock = draw_clock(scenario_, place, scenario_.drift_ppm, tape_.stream("clock s" + number));
-  auto config = config_of(scenario_);
-  config.raft.seed = tape_.stream("elections " + number).next();
-  processors_.emplace_back(queue_, coverage_, scenario_.cpu, tape_.stream("cpu " + number));
-  disks_drawn_.push_back(&tape_.stream("disk " + number));
-  servers_.add(std::make_unique<Server>(
-      place, std::move(config), queue_, network_, static_cast<Onlooker&>(*this),
-      [this](Place caller) {
-        return caller < machines() ? lock::Identity{.is_server = true} : clients_.identity_of(caller);
-      },
-      Clock(queue_, clock.offset, clock.drift_ppm),
-      make_disk(scenario_.store, {place, queue_, coverage_, disk_faults_, *disks_drawn_.back(),
-                                  [this, place] { return may_rot(place); },
-                                  [this, place] {
-                                    happened(place, {"page_rotten", place, {}, "", "", ""});
-                                  }}),
-      tape_.stream("timer " + number)));
-  servers_.at(place).use_loops(scenario_.loops);
-}
-
-void World::start() {
-  membership_.configuration = first_configuration(scenario_);
-  // Learners that ask whether they were removed would pass for candidates among servers with empty logs.
-  std::vector<raft::Write> beginning;
-  if (scenario_.servers > lock::kVotersMax) {
-    auto& write = beginning.emplace_back();
-    write.entries.push_back({{raft::Index(1), raft::Term(1)}, {}, membership_.configuration});
-    write.hard_state = raft::HardState{raft::Term(1), std::nullopt};
-  }
-  for (Place place = 0; place < scenario_.servers; ++place) {
-    membership_.residents.insert(host::NodeId(place + 1));
-    servers_.at(place).move_in(host::NodeId(place + 1), membership_.configuration, beginning);
-    start_server(servers_.at(place));
-  }
-  if (scenario_.arrangement) orders_.push_back(*scenario_.arrangement);
-  clients_.start();
-  faults_.record(options_.deeds);
-  faults_.start();
-  queue_.push(scenario_.timeline_ends(), {.kind = EventKind::phase});
+      recording_(!options.recording && overrides_draws(scenario) ? &own_recording_ : options.recording),
+      run_(scenario, seed, recording_, options.trace),
+      deployment_(run_),
+      checks_(run_, deployment_),
+      states_({deployment_.servers, deployment_.membership, deployment_.pauses, deployment_.network,
+               deployment_.clients.crowd(), scenario.tuning.clock_drift_ppm},
+              scenario.machines()),
+      monitor_(run_, deployment_, checks_, states_, options.trace_messages),
+      cluster_(run_, deployment_, checks_.raft, monitor_),
+      recovery_(run_, deployment_, checks_, cluster_),
+      site_(run_, deployment_, cluster_, recovery_, checks_.locks),
+      injector_(run_, deployment_, cluster_, recovery_, monitor_),
+      faults_(run_.scenario.timeline, run_.queue, deployment_.network, run_.coverage, injector_,
+              run_.streams.stream("faults")),
+      liveness_(run_, deployment_, faults_,
+                [this] {
+                  deployment_.disk_faults.calm();
+                  faults_.finish();
+                }),
+      view_{run_.scenario, run_.queue, deployment_, faults_, states_} {
+  run_.subscriber = [this](const Happening& event) { faults_.happened(event); };
+  draw_sizes(run_.scenario.workload, run_.streams.stream("sizes"));
+  deployment_.clients.build(run_.streams, deployment_.orders, site_);
 }
 
 RunResult World::run() {
   try {
     start();
-    if (options_.record) recorder_ = std::make_unique<RunRecorder>(*options_.record, view_);
-    if (options_.perfetto) picture_ = std::make_unique<RunPicture>(*options_.perfetto, view_);
-    while (go_on()) {
-      auto event = queue_.pop();
-      const auto kind = event.kind;
-      const auto actor = actor_ = event.actor;
-      account(event);
-      const auto going_on = met();
-      handle(std::move(event));
-      overlaps_.look(coverage_, going_on);
-      const bool of_the_world = actor == kNobody
-                                    ? kind != EventKind::resend && kind != EventKind::store_request
-                                    : actor >= machines() + clients();
-      if (of_the_world) watch_.look_at_all();
-      look_at_progress();
-      if (picture_) picture_->draw(of_the_world ? kNobody : actor);
-      if (recorder_) recorder_->look();
-    }
+    while (has_next_event()) step();
   } catch (const std::exception& thrown) {
-    violate(violation_of(thrown));
+    run_.status.fail(violation_of(thrown));
   }
-  RunResult outcome;
-  actor_ = kNobody;
+  RunResult result;
+  run_.status.set_actor(kNobody);
   try {
-    judge(outcome);
+    finish(result);
   } catch (const std::exception& thrown) {
-    violate(violation_of(thrown));
-    tell_outcome(outcome);
+    run_.status.fail(violation_of(thrown));
   }
-  if (picture_) outcome.picture_cut_short = picture_->end(violation_, violated_);
-  if (recorder_) recorder_->end();
-  return outcome;
+  fill_in(result);
+  if (picture_) result.picture_cut_short = picture_->finish(result.violation, run_.status.location());
+  if (recorder_) recorder_->finish();
+  return result;
 }
 
-bool World::go_on() {
-  if (over_ || violation_ || queue_.empty()) return false;
-  if (options_.until && queue_.next() > *options_.until) {
-    cut_short_ = true;
-    return false;
+void World::start() {
+  cluster_.bootstrap();
+  if (run_.scenario.arrangement) deployment_.orders.push_back(*run_.scenario.arrangement);
+  deployment_.clients.start();
+  faults_.record(options_.deeds);
+  faults_.start();
+  run_.queue.push(run_.scenario.timeline_ends(), {.kind = EventKind::phase});
+  if (options_.record) {
+    recorder_ = std::make_unique<RunRecorder>(*options_.record, view_);
+    monitor_.record_messages(*recorder_);
   }
-  if (queue_.popped() >= scenario_.events_limit) {
-    inconclusive_ = "the limit of " + std::to_string(scenario_.events_limit) + " events was reached";
-    return false;
-  }
-  return true;
+  if (options_.perfetto) picture_ = std::make_unique<RunPicture>(*options_.perfetto, view_);
 }
 
-// What a fault would meet now.
-std::uint32_t World::met() const {
-  return watch_.met() | (history_.open() > 0 ? meeting::operations : 0u) |
-         (faults_.any_in_force() ? meeting::fault : 0u);
+bool World::has_next_event() {
+  if (over_ || run_.status.failed() || run_.queue.empty()) return false;
+  stopped_early_ = options_.until && run_.queue.next() > *options_.until;
+  if (stopped_early_) return false;
+  const auto limit = run_.scenario.events_limit;
+  if (run_.queue.popped() < limit) return true;
+  run_.status.set_inconclusive("the limit of " + std::to_string(limit) + " events was reached");
+  return false;
 }
 
-void World::account(const Event& event) {
-  digest_.add(static_cast<std::uint64_t>(queue_.now().count()));
+void World::step() {
+  auto event = run_.queue.pop();
+  const auto actor = event.actor;
+  // An event of the timeline or of the operator may change any machine.
+  const bool is_global = actor == kNobody
+                             ? event.kind != EventKind::resend && event.kind != EventKind::store_request
+                             : !deployment_.clients.is_server_or_workload(actor);
+  // A fault that this event injects overlaps with these activities.
+  const auto activities = states_.met() | (deployment_.history.open() > 0 ? meeting::operations : 0u) |
+                          (faults_.any_in_force() ? meeting::fault : 0u);
+  run_.status.set_actor(actor);
+  add_to_digest(event);
+  handle(std::move(event));
+  overlaps_.look(run_.coverage, activities);
+  if (is_global) states_.look_at_all();
+  liveness_.check_progress();
+  if (picture_) picture_->draw(is_global ? kNobody : actor);
+  if (recorder_) recorder_->after_event();
+}
+
+void World::add_to_digest(const Event& event) {
+  const auto now = run_.queue.now();
+  digest_.add(static_cast<std::uint64_t>(now.count()));
   digest_.add(std::uint64_t{event.actor} << 32 | static_cast<std::uint64_t>(event.kind) << 24 |
               (event.detail & 0xFFFFFF));
   digest_.add(event.id);
   if (!event.bytes.empty()) digest_.add(event.bytes);
-  if (options_.events) {
-    options_.events->push_back(
-        {queue_.now(), event.kind, event.actor, event.detail, event.id, digest_.value()});
-  }
+  if (options_.events)
+    options_.events->push_back({now, event.kind, event.actor, event.detail, event.id, digest_.value()});
 }
 
 void World::handle(Event event) {
-  if (!event.arrived && !network_.arrives(event)) return;
+  if (!event.arrived && !deployment_.network.arrives(event)) return;
   event.arrived = true;
-  if (event.actor != kNobody && pauses_.is_paused(event.actor)) return pauses_.hold_back(std::move(event));
-  dispatch(event);
-  if (store_.violation() && scenario_.checks.fence_monotonic_at_store) {
-    violate(*store_.violation());
+  if (event.actor == kNobody) {
+    handle_global(event);
+  } else if (deployment_.pauses.is_paused(event.actor)) {
+    return deployment_.pauses.hold_back(std::move(event));
+  } else {
+    deliver(event);
+  }
+  const auto& violation = deployment_.store.violation();
+  if (violation && run_.scenario.checks.fence_monotonic_at_store) run_.status.fail(*violation);
+}
+
+void World::deliver(Event& event) {
+  constexpr auto kDowntime = std::chrono::milliseconds(300);
+  const auto place = event.actor;
+  if (deployment_.strays.occupies(place)) {
+    deployment_.strays.deliver(event);
+  } else if (deployment_.is_server(place)) {
+    if (cluster_.deliver(event)) faults_.crash_for(place, kDowntime);
+  } else if (event.kind == EventKind::segment && !deployment_.is_up(place)) {
+    deployment_.network.refuse(event.id, place);
+  } else {
+    deployment_.clients.deliver(event);
   }
 }
 
-void World::dispatch(Event& event) {
-  if (event.actor != kNobody) {
-    if (strays_.has_been_at(event.actor)) return strays_.take(event);
-    if (event.actor < machines()) return dispatch_server(servers_.at(event.actor), event);
-    if (event.kind == EventKind::segment && !clients_.at(event.actor).is_up())
-      return network_.refuse(event.id, event.actor);
-    return clients_.take(event);
-  }
+void World::handle_global(const Event& event) {
   switch (event.kind) {
     case EventKind::resend:
-      return network_.resend(event.id, event.detail);
+      return deployment_.network.resend(event.id, event.detail);
     case EventKind::store_request:
-      return clients_.at(event.detail).on_store_request(event.id);
+      return deployment_.clients.at(event.detail).on_store_request(event.id);
     case EventKind::timeline:
       return faults_.on_timeline(event.id | std::uint64_t{event.detail} << 32);
     case EventKind::fault_ends:
       return faults_.on_fault_end(event.id);
     case EventKind::retire:
-      return retire(event);
+      return cluster_.retire(event);
     case EventKind::start_again:
-      return start_again(event.detail);
+      return cluster_.repair(event.detail);
     case EventKind::phase:
-      over_ = convergence_.on_phase();
+      over_ = liveness_.on_phase();
       return;
-    default:  // all others have an actor
+    default:  // All other events have an actor.
       CHECK(false);
   }
 }
 
-void World::dispatch_server(Server& server, Event& event) {
-  if (event.kind == EventKind::segment && !server.is_up()) return network_.refuse(event.id, server.place());
-  if (!server.is_up() || (event.epoch != 0 && event.epoch != server.epoch())) return;
-  auto& processor = processors_[server.place()];
-  const bool costs = event.kind == EventKind::peer_frame || event.kind == EventKind::segment;
-  if (costs && processor.is_slow()) return processor.take(std::move(event), server.epoch());
-  if (event.kind == EventKind::server_turn) event = processor.done();
-  if (event.kind == EventKind::peer_frame) return server.on_peer_frame(event);
-  if (event.kind == EventKind::segment) return server.on_segment(event.id, event.bytes);
-  if (event.kind == EventKind::reset) return server.on_reset(event.id);
-  if (event.kind == EventKind::disk_done) return disk_done(server);
-  if (event.kind == EventKind::loop_done) return server.on_loop_done(event.detail);
-  if (event.kind == EventKind::server_run) {
-    server.on_run();
-    return observe(server);
+void World::finish(RunResult& result) {
+  const auto& scenario = run_.scenario;
+  if (is_complete()) {
+    liveness_.check_convergence();
+    check_workload(run_, deployment_);
+    checks_.raft.check_final_states();
   }
-  CHECK(event.kind == EventKind::server_wake);
-  if (server.on_wake()) observe(server);
+  for (const auto& server : deployment_.servers) {
+    if (server->is_up()) monitor_.collect_counters(*server);
+  }
+  if (!run_.status.failed())
+    result.unjudged = check_observations(run_, deployment_, checks_.locks, picture_ != nullptr);
+  if (checks_.access) checks_.access->count_into(run_.coverage);
+  overlaps_.tell(run_.coverage);
+  if (options_.state) result.state = describe(view_);
+  if (is_complete()) {
+    for (const auto step : faults_.idle())
+      result.idle.push_back(scenario.timeline[step].path + " (" + verb_of(scenario.timeline[step].action) +
+                            ")");
+    if (overrides_draws(scenario)) add_unused_entries(*scenario.schedule, *recording_, result.idle);
+    for (auto& line : checks_without_input(scenario.checks, deployment_.store))
+      result.unjudged.push_back(std::move(line));
+  }
+  if (stopped_early_ && !run_.status.failed()) {
+    run_.status.set_inconclusive(
+        "stopped at " + base::format_duration(*options_.until) +
+        ", before its end: nothing was wrong until then, and what comes later is not known");
+  }
 }
 
-// At either side of the moment at which a server hears that its writes are safe a sweep may crash it.
-void World::disk_done(Server& server) {
-  constexpr auto kDown = std::chrono::milliseconds(300);
-  auto& draws = *disks_drawn_[server.place()];
-  if (draws.chance(0, FaultSite::crash_before)) return faults_.crash_for(server.place(), kDown);
-  if (const auto failure = server.on_disk_done()) return disk_failed(server, *failure);
-  look_at_snapshot(server);
-  if (draws.chance(0, FaultSite::crash_after)) faults_.crash_for(server.place(), kDown);
+void World::fill_in(RunResult& result) {
+  result.history = deployment_.history.text();
+  result.transactions = std::move(deployment_.surroundings.transactions);
+  result.seed = seed_;
+  result.violation = run_.status.violation();
+  result.inconclusive = run_.status.inconclusive();
+  digest_.add(result.history);
+  result.digest = digest_.value();
+  result.events = run_.queue.popped();
+  result.simulated = run_.queue.now();
+  result.operations = run_.coverage.contains("ops_done") ? run_.coverage.at("ops_done") : 0;
+  result.coverage = run_.coverage;
+  result.states = states_.states().all();
 }
+
+}  // namespace
 
 RunResult run_seed(const Scenario& scenario, std::uint64_t seed, RunOptions options) {
   try {
-    World world(swarmed(scenario, seed), seed, options);
-    return world.run();
+    return World(swarmed(scenario, seed), seed, options).run();
   } catch (const std::exception& thrown) {
-    // Before the run or behind it: of this seed nothing else is known.
-    RunResult outcome;
-    outcome.seed = seed;
-    outcome.violation = violation_of(thrown);
-    return outcome;
+    // The exception came before or after the event loop, so nothing else is known about this seed.
+    RunResult result;
+    result.seed = seed;
+    result.violation = violation_of(thrown);
+    return result;
   }
 }
 

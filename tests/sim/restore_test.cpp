@@ -26,13 +26,13 @@ std::uint64_t count_of(const RunResult& run, const std::string& counter) {
 
 TEST(TokenHistory, LetsNoClusterGiveOutWhatAnotherHas) {
   TokenHistory tokens;
-  EXPECT_TRUE(tokens.told(lock::Token(4)));
-  EXPECT_TRUE(tokens.told(lock::Token(7)));
-  tokens.refounded(lock::Token(5));
-  EXPECT_TRUE(tokens.told(lock::Token(4)));  // from the log, once more
-  EXPECT_FALSE(tokens.told(lock::Token(6)));
-  EXPECT_FALSE(tokens.told(lock::Token(7)));
-  EXPECT_TRUE(tokens.told(lock::Token(8)));
+  EXPECT_TRUE(tokens.accept(lock::Token(4)));
+  EXPECT_TRUE(tokens.accept(lock::Token(7)));
+  tokens.on_new_cluster(lock::Token(5));
+  EXPECT_TRUE(tokens.accept(lock::Token(4)));  // from the log, once more
+  EXPECT_FALSE(tokens.accept(lock::Token(6)));
+  EXPECT_FALSE(tokens.accept(lock::Token(7)));
+  EXPECT_TRUE(tokens.accept(lock::Token(8)));
 }
 
 TEST(Restore, MakesAnotherClusterOfTheNewestBackup) {

@@ -1,4 +1,4 @@
-// Holds everything that servers do for clients against the accounts of those who ask.
+// Checks everything that servers do for clients against the permissions of the clients' accounts.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/raft/types.hpp"
+#include "core/node/node.hpp"
 #include "core/state/machine.hpp"
 #include "core/wire/frame.hpp"
 #include "core/wire/peer/codec.hpp"
@@ -20,53 +20,50 @@
 
 namespace sim {
 
-// Sees the log as it is committed, and carries it out a second time, command by command. What rests on a
-// server's state alone is judged by the rules as that server knew them.
-class AccessWatch {
+// Replays the committed log on a state machine of its own, one command at a time. A reply that depends only
+// on a server's state is checked against the rules that this server knew.
+class AccessChecker {
  public:
-  // In the order of the log, from its first entry on.
-  void committed(const raft::Entry& entry);
-  void asked(Place server, ConnectionNumber from, const wire::Frame& frame, const lock::Identity& by);
-  void answered(Place server, ConnectionNumber to, const std::string& frame);
-  // After each step of a server, when all is committed here that it has applied.
-  void stepped(Place server, raft::Index applied);
+  // Requires the entries in log order, beginning with the first.
+  void on_commit(const raft::Entry& entry);
+  void on_request(Place server, ConnectionNumber from, const wire::Frame& frame, const lock::Identity& by);
+  void on_reply(Place server, ConnectionNumber to, const std::string& frame);
+  // Requires that on_commit() has seen all that the node has applied. Returns the first error so far.
+  std::optional<std::string> after_step(Place server, const node::Node& node);
 
-  // The first wrong answer; one sentence.
-  const std::optional<std::string>& wrong() const { return wrong_; }
   void count_into(Coverage& coverage) const;
-  raft::Index applied() const { return raft::Index(moments_.size()); }
-  std::uint64_t digest() const { return machine_.digest(); }
 
  private:
-  // After an entry.
-  struct Moment {
+  struct RulesAtIndex {
     lock::LogTime stamp;
     std::shared_ptr<const check::PermissionRules> rules;
   };
   struct Call {
     lock::Identity by;
     lock::Request request;
-    raft::Index asked_at;  // what the server had applied then
+    raft::Index applied_before;  // by the server, when the request arrived
     bool pass_on;
   };
-  struct Told {
+  struct SentReply {
     Call call;
     lock::Reply reply;
   };
 
-  void carry_out(lock::LogTime stamp, const lock::Command* command);
-  void judge(const Told& told, raft::Index before, raft::Index now);
-  void complain(std::string what);
+  raft::Index applied() const { return raft::Index(rules_.size()); }
+  void apply(lock::LogTime stamp, const lock::Command* command);
+  void check_reply(const SentReply& sent, raft::Index before, raft::Index now);
+  void fail(std::string what);
 
   check::Permissions permissions_;
   lock::Machine machine_{{}, base::kLevelFirst};
-  std::vector<Moment> moments_;  // from index 1
-  // Commands as they were asked for, in the name of who asked.
+  std::vector<RulesAtIndex> rules_;  // after each entry, from index 1
+  // The commands that clients have sent, each signed with its sender.
   std::set<std::string> submitted_;
   std::map<std::pair<ConnectionNumber, std::uint64_t>, Call> calls_;
-  std::map<Place, raft::Index> applied_;     // by each server, as of its last step
-  std::map<Place, std::vector<Told>> told_;  // in its present step
-  std::optional<std::string> wrong_;
+  std::map<Place, raft::Index> applied_;             // by each server, as of its last step
+  std::map<Place, std::vector<SentReply>> replies_;  // that each server has sent in its current step
+  raft::Index compared_;                             // when machine_ was last compared with a server
+  std::optional<std::string> error_;
 };
 
 }  // namespace sim

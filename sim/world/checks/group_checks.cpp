@@ -32,11 +32,11 @@ std::optional<Violation> GroupChecks::sent(const Server& from, std::string_view 
   const auto& [group, sender, receiver, bytes] = inner.value();
   const auto message = wire::decode_message(bytes, level);
   CHECK(message.ok());
-  Rules& its = rules_of(group);
-  if (const auto found = its.invariants.sent(sender, receiver, message.value()))
+  Rules& checks = rules_of(group);
+  if (const auto found = checks.invariants.sent(sender, receiver, message.value()))
     return in_group(group, found);
-  if (knows_inputs_) its.rules.sent(sender, receiver, message.value());
-  // The disk may still have the replica that was here before.
+  if (sees_inputs_) checks.rules.sent(sender, receiver, message.value());
+  // The disk may still hold an earlier replica of this group.
   static const raft::Recovered nothing;
   const auto& kept = from.disk().kept(group);
   const auto missing = check::missing_promise(message.value(), receiver, from.replica(group)->node().raft(),
@@ -47,18 +47,18 @@ std::optional<Violation> GroupChecks::sent(const Server& from, std::string_view 
                                                       " without having on its disk " + *missing}});
 }
 
-// What is dropped there is dropped here.
+// Frames that the server drops are ignored here too.
 void GroupChecks::received(const Server& at, const wire::Frame& frame) {
   const auto inner = wire::out_of_group(frame.payload);
-  if (!knows_inputs_ || !inner.ok()) return;
+  if (!sees_inputs_ || !inner.ok()) return;
   const auto* replica = at.replica(inner->group);
   const auto message = wire::decode_message(inner->message, frame.level);
   if (replica == nullptr || replica->id() != inner->to || !message.ok()) return;
-  // It is seen as it has begun, before its first step.
-  if (!rules_of(inner->group).begun.contains({replica->id(), at.epoch()})) (void)stepped(at, inner->group);
-  Rules& its = rules_of(inner->group);
-  its.rules.received(replica->node().raft(), inner->from, message.value(), at.clock().now(),
-                     its.invariants.committed());
+  // The rules must see a replica's initial state before its first step.
+  if (!rules_of(inner->group).started.contains({replica->id(), at.epoch()})) (void)stepped(at, inner->group);
+  Rules& checks = rules_of(inner->group);
+  checks.rules.received(replica->node().raft(), inner->from, message.value(), at.clock().now(),
+                        checks.invariants.committed());
 }
 
 std::optional<Violation> GroupChecks::stepped(const Server& server, host::GroupId group) {
@@ -66,19 +66,19 @@ std::optional<Violation> GroupChecks::stepped(const Server& server, host::GroupI
   if (replica == nullptr) return std::nullopt;
   const auto& node = replica->node();
   const auto& raft = node.raft();
-  Rules& its = rules_of(group);
-  // Its founders have made it of the same beginning.
-  if (!its.invariants.committed() && raft.log().snapshot().at.index)
-    its.invariants.begin_behind(raft.log().snapshot());
-  // Also one that the server had before it fell, and not on its disk yet.
-  const bool is_new = its.begun.insert({replica->id(), server.epoch()}).second;
-  if (is_new && knows_inputs_) its.rules.started(raft);
-  auto found =
-      is_new ? its.invariants.restarted(replica->id(), node) : its.invariants.observe(replica->id(), node);
-  if (!found && knows_inputs_) found = its.rules.observe(raft);
-  if (raft.commit() > its.committed && raft.log().configuration_index() <= raft.commit()) {
-    its.committed = raft.commit();
-    if (its.members != raft.configuration()) its.members = raft.configuration();
+  Rules& checks = rules_of(group);
+  // All founding replicas start from the same snapshot.
+  if (!checks.invariants.committed() && raft.log().snapshot().at.index)
+    checks.invariants.begin_behind(raft.log().snapshot());
+  // A replica also counts as new if the server had it before a crash but had not yet written it to disk.
+  const bool is_new = checks.started.insert({replica->id(), server.epoch()}).second;
+  if (is_new && sees_inputs_) checks.rules.started(raft);
+  auto found = is_new ? checks.invariants.restarted(replica->id(), node)
+                      : checks.invariants.observe(replica->id(), node);
+  if (!found && sees_inputs_) found = checks.rules.observe(raft);
+  if (raft.commit() > checks.committed && raft.log().configuration_index() <= raft.commit()) {
+    checks.committed = raft.commit();
+    if (checks.members != raft.configuration()) checks.members = raft.configuration();
   }
   return in_group(group, found);
 }
@@ -108,7 +108,7 @@ std::vector<std::string> owed_by_groups(const Servers& servers, const raft::Conf
   const auto& map = nodes.begin()->second->machine().map();
   std::vector<std::string> lines;
   const auto is_up = [&](host::NodeId id) {
-    const auto place = servers.home_of(id);
+    const auto place = servers.place_of(id);
     return place && servers.at(*place).is_up();
   };
   for (const auto& [group, replicas] : map.groups) {

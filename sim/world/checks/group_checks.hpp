@@ -1,5 +1,5 @@
-// What holds of the Raft groups behind the first: the rules of Raft for each, and what they owe one another
-// when a run ends.
+// Checks the Raft groups other than the first: the rules of Raft for each, and their consistency at the end
+// of a run.
 #pragma once
 
 #include <map>
@@ -18,38 +18,39 @@ namespace sim {
 
 class GroupChecks {
  public:
-  // `knows_inputs`: what a server has received is taken in by the next step that is seen. Not where groups
-  // step on several loops.
-  GroupChecks(bool leases_hold, bool knows_inputs) : leases_hold_(leases_hold), knows_inputs_(knows_inputs) {}
+  // `sees_inputs` means that the next observed step of a server processes all that it has received. That is
+  // false if groups run on several loops.
+  GroupChecks(bool leases_hold, bool sees_inputs) : leases_hold_(leases_hold), sees_inputs_(sees_inputs) {}
 
-  // `payload`: of a frame of a group.
+  // `payload` is that of a group frame.
   std::optional<Violation> sent(const Server& from, std::string_view payload, base::Level level);
   void received(const Server& at, const wire::Frame& frame);
   std::optional<Violation> stepped(const Server& server, host::GroupId group);
   std::optional<Violation> erased(const Server& server, host::GroupId group, host::NodeId replica);
-  // Another cluster begins.
+  // Forgets all groups when a new cluster begins.
   void clear() { groups_.clear(); }
 
  private:
   struct Rules {
     check::RaftInvariants invariants;
     check::RaftRules rules;
-    std::set<std::pair<host::NodeId, std::uint32_t>> begun = {};  // replicas, by the run of their server
+    std::set<std::pair<host::NodeId, std::uint32_t>> started = {};  // replica and server epoch
     raft::Index committed = {};
-    raft::Configuration members = {};  // as of there
+    raft::Configuration members = {};  // at `committed`
   };
   Rules& rules_of(host::GroupId group);
 
   bool leases_hold_;
-  bool knows_inputs_;
+  bool sees_inputs_;
   std::map<host::GroupId, Rules> groups_;
 };
 
-// Of each group the replica that has applied the most, among the servers that are up.
+// Returns, for each group, the running replica that has applied the most.
 std::map<host::GroupId, const node::Node*> newest_nodes(const Servers& servers);
 
-// Once no fault is left, a line each: every group is where the map wants it and nowhere else, all letters
-// have arrived, every name lives in one group, and the directory knows which. `members`: of the cluster.
+// Once all faults have ended, every group must be exactly where the map places it, all inter-group messages
+// must be delivered, and every name must be in the one group that the directory lists. Returns a line for
+// each exception. `members` are those of the cluster.
 std::vector<std::string> owed_by_groups(const Servers& servers, const raft::Configuration& members);
 
 }  // namespace sim

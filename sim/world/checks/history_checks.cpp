@@ -13,7 +13,7 @@ namespace sim {
 
 namespace {
 
-// `*` is any run of characters.
+// `*` matches any sequence of characters.
 bool glob(std::string_view pattern, std::string_view text) {
   if (pattern.empty()) return text.empty();
   if (pattern[0] != '*')
@@ -24,8 +24,8 @@ bool glob(std::string_view pattern, std::string_view text) {
   return false;
 }
 
-// Of a history that can be ordered every beginning can.
-void cut_off(check::History& history, Time until) {
+// Reduces a history to its prefix before `until`. Every prefix of a linearizable history is linearizable.
+void truncate_history(check::History& history, Time until) {
   std::erase_if(history, [&](const check::Operation& operation) { return operation.start >= until.count(); });
   for (auto& operation : history) {
     if (operation.end && *operation.end >= until.count()) {
@@ -36,9 +36,9 @@ void cut_off(check::History& history, Time until) {
   }
 }
 
-// What `check` says of numbers in a history, in the names and times of a trace: after an unknown outcome a
-// client goes on under another number.
-std::string as_told(std::string line, const History& seen) {
+// Rewrites a line of the checker with the client names and times that a trace uses. They differ because a
+// client continues under a new number after an unknown outcome.
+std::string in_trace_terms(std::string line, const History& seen) {
   constexpr std::string_view kClient = "client ", kAt = "\" at ";
   const auto number_at = [&](std::size_t from) {
     const auto end = line.find_first_not_of("0123456789", from);
@@ -49,11 +49,11 @@ std::string as_told(std::string line, const History& seen) {
     if (number.empty() || number.size() > 9 || std::stoul(number) - 1 >= seen.names().size()) continue;
     const auto length = kClient.size() + number.size();
     auto name = seen.name_of(std::stoul(number));
-    // Rows of a drawing stay below each other.
+    // The rows of a drawing must stay aligned.
     if (line.compare(at + length, 2, "  ") == 0 && name.size() < length) name.resize(length, ' ');
     line.replace(at, length, name);
   }
-  // Seconds have a point; what has none is in nanoseconds, as the history has it.
+  // A time in seconds has a decimal point. Any other time is in nanoseconds, as in the history.
   for (auto at = line.find(kAt); at != line.npos; at = line.find(kAt, at + 1)) {
     const auto begin = at + kAt.size();
     const auto moment = number_at(begin);
@@ -64,36 +64,37 @@ std::string as_told(std::string line, const History& seen) {
   return line;
 }
 
-void judge_order(const Checks& checks, const History& seen, check::History history, Judgement& judgement) {
-  std::set<std::string> met;
+void check_linearizability(const Checks& checks, const History& seen, check::History history,
+                           HistoryResult& result) {
+  std::set<std::string> matched;
   std::erase_if(history, [&](const check::Operation& operation) {
-    bool judged = false;
+    bool checked = false;
     for (const auto& pattern : checks.linearizable) {
       if (!glob(pattern, operation.key)) continue;
-      judged = true;
-      // Of what nobody takes or writes a reader can only say that there is nothing.
-      if (!holds_alternative<check::StatusGet>(operation.op)) met.insert(pattern);
+      checked = true;
+      // Reads alone prove nothing about a name that no client acquires or writes.
+      if (!holds_alternative<check::StatusGet>(operation.op)) matched.insert(pattern);
     }
-    return !judged;
+    return !checked;
   });
   for (const auto& pattern : checks.linearizable) {
-    if (!met.contains(pattern))
-      judgement.unjudged.push_back("linearizable: no client took or wrote a name that matches \"" + pattern +
-                                   "\"");
+    if (!matched.contains(pattern))
+      result.without_input.push_back("linearizable: no client took or wrote a name that matches \"" +
+                                     pattern + "\"");
   }
   auto report = check::check_history(history, check::Model::lock, {}, token_order(checks));
   CHECK(report.ok());
-  for (auto& line : report->lines) line = as_told(std::move(line), seen);
+  for (auto& line : report->lines) line = in_trace_terms(std::move(line), seen);
   const auto first = report->lines.empty() ? std::nullopt : std::optional(report->lines.front());
   if (report->answer == check::Answer::violation)
-    judgement.violation = Violation{"linearizable", first.value_or(report->check), report->lines};
+    result.violation = Violation{"linearizable", first.value_or(report->check), report->lines};
   if (report->answer == check::Answer::undecided)
-    judgement.inconclusive = first.value_or("the history could not be judged");
+    result.inconclusive = first.value_or("the history could not be judged");
 }
 
 }  // namespace
 
-bool is_judged(const Checks& checks, const std::string& name) {
+bool is_checked(const Checks& checks, const std::string& name) {
   return std::ranges::any_of(checks.linearizable,
                              [&](const std::string& pattern) { return glob(pattern, name); });
 }
@@ -102,55 +103,55 @@ check::TokenOrder token_order(const Checks& checks) {
   return checks.names_move ? check::TokenOrder::of_each_name : check::TokenOrder::of_cluster;
 }
 
-Judgement judge_clients(const Checks& checks, const History& seen, std::optional<Time> until) {
-  Judgement judgement;
-  if (!checks.stale_reads && checks.linearizable.empty()) return judgement;
+HistoryResult check_client_history(const Checks& checks, const History& seen, std::optional<Time> until) {
+  HistoryResult result;
+  if (!checks.stale_reads && checks.linearizable.empty()) return result;
   auto history = check::parse_json(seen.text(), "history");
   CHECK(history.ok());
-  if (until) cut_off(history.value(), *until);
+  if (until) truncate_history(history.value(), *until);
   if (checks.stale_reads) {
     auto reads = check::parse_json(seen.stale_text(), "stale reads");
     CHECK(reads.ok());
     if (until) {
-      cut_off(reads.value(), *until);
+      truncate_history(reads.value(), *until);
       std::erase_if(reads.value(), [](const check::Operation& read) { return !read.ret; });
     }
-    judgement.stale_reads = reads->size();
-    if (reads->empty()) judgement.unjudged.push_back("stale_reads: no client read so");
+    result.stale_reads = reads->size();
+    if (reads->empty()) result.without_input.push_back("stale_reads: no client read so");
     if (const auto found = check::judge_stale_reads(history.value(), reads.value()))
-      judgement.violation = Violation{"stale_reads", as_told(*found, seen), {}};
+      result.violation = Violation{"stale_reads", in_trace_terms(*found, seen), {}};
   }
-  if (!judgement.violation && !checks.linearizable.empty())
-    judge_order(checks, seen, std::move(history).value(), judgement);
-  return judgement;
+  if (!result.violation && !checks.linearizable.empty())
+    check_linearizability(checks, seen, std::move(history).value(), result);
+  return result;
 }
 
-std::optional<Violation> judge_transactions(const check::History& transactions, const History& history,
-                                            std::optional<std::string>& inconclusive) {
+std::optional<Violation> check_transaction_history(const check::History& transactions, const History& history,
+                                                   std::optional<std::string>& inconclusive) {
   if (transactions.empty()) return std::nullopt;
   auto report = check::check_history(transactions, check::Model::txn);
   CHECK(report.ok());
-  for (auto& line : report->lines) line = as_told(std::move(line), history);
+  for (auto& line : report->lines) line = in_trace_terms(std::move(line), history);
   if (report->answer == check::Answer::undecided) inconclusive = report->lines.front();
   if (report->answer != check::Answer::violation) return std::nullopt;
   return Violation{report->check, report->lines.front(), report->lines};
 }
 
-Answered first_contradiction(const Checks& checks, const History& seen, std::optional<Time> until) {
+ReplyTime first_contradiction(const Checks& checks, const History& seen, std::optional<Time> until) {
   auto history = check::parse_json(seen.text() + seen.stale_text(), "history");
   CHECK(history.ok());
-  std::vector<Answered> answers;
+  std::vector<ReplyTime> replies;
   for (const auto& operation : history.value()) {
     if (operation.end && !(until && *operation.end >= until->count()))
-      answers.push_back({Time(*operation.end), operation.client});
+      replies.push_back({Time(*operation.end), operation.client});
   }
-  CHECK(!answers.empty());
-  std::ranges::stable_sort(answers, {}, &Answered::at);
-  // What can be explained can be at every earlier time.
-  const auto explained = [&](const Answered& answer) {
-    return !judge_clients(checks, seen, answer.at + Time(1)).violation;
+  CHECK(!replies.empty());
+  std::ranges::stable_sort(replies, {}, &ReplyTime::at);
+  // If a prefix passes, so does every shorter one, which allows a binary search.
+  const auto passes = [&](const ReplyTime& answer) {
+    return !check_client_history(checks, seen, answer.at + Time(1)).violation;
   };
-  const auto first = std::partition_point(answers.begin(), answers.end() - 1, explained);
+  const auto first = std::partition_point(replies.begin(), replies.end() - 1, passes);
   return *first;
 }
 

@@ -1,4 +1,4 @@
-// What the clients of a run saw, judged: the same for a simulated run and for a real one.
+// Checks the history that the clients of a simulated or real run have recorded.
 #pragma once
 
 #include <cstdint>
@@ -13,33 +13,34 @@
 
 namespace sim {
 
-struct Judgement {
+struct HistoryResult {
   std::optional<Violation> violation;
-  std::optional<std::string> inconclusive;  // why nothing can be said
-  std::uint64_t stale_reads = 0;            // that were judged
-  std::vector<std::string> unjudged;        // checks for which there was nothing to judge
+  std::optional<std::string> inconclusive;  // why the history could not be checked
+  std::uint64_t stale_reads = 0;            // how many were checked
+  std::vector<std::string> without_input;   // the checks that had nothing to check
 };
 
-// Whether the order of what was seen of that name is to be judged.
-bool is_judged(const Checks& checks, const std::string& name);
+// Returns whether the scenario checks the linearizability of this name.
+bool is_checked(const Checks& checks, const std::string& name);
 
-// What tokens tell of the order of grants.
+// Returns what the order of tokens says about the order of grants.
 check::TokenOrder token_order(const Checks& checks);
 
-// Stale reads first, where they are to be judged, then `linearizable`. `until`: only what clients had seen
-// before; what was answered later is open, and what was asked later left out.
-Judgement judge_clients(const Checks& checks, const History& history, std::optional<Time> until = {});
+// Checks stale reads and then linearizability, if the scenario asks for them. With `until`, later requests
+// are left out, and requests with later replies count as open.
+HistoryResult check_client_history(const Checks& checks, const History& history,
+                                   std::optional<Time> until = {});
 
-// As one order of all transactions on keys; nothing: there is one, or `inconclusive` says why nobody knows.
-std::optional<Violation> judge_transactions(const check::History& transactions, const History& history,
-                                            std::optional<std::string>& inconclusive);
+// Checks that all transactions on keys have a single order. Sets `inconclusive` if the checker cannot decide.
+std::optional<Violation> check_transaction_history(const check::History& transactions, const History& history,
+                                                   std::optional<std::string>& inconclusive);
 
-// Of a history in which judge_clients() finds a violation: the first answer that no beginning without it
-// explains.
-struct Answered {
+// Requires a history in which check_client_history() finds a violation. Returns the reply that ends its
+// shortest failing prefix.
+struct ReplyTime {
   Time at{0};
-  std::uint64_t client = 0;  // by its number in the history
+  std::uint64_t client = 0;  // its number in the history
 };
-Answered first_contradiction(const Checks& checks, const History& history, std::optional<Time> until = {});
+ReplyTime first_contradiction(const Checks& checks, const History& history, std::optional<Time> until = {});
 
 }  // namespace sim

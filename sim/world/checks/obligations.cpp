@@ -8,18 +8,10 @@
 
 namespace sim {
 
-bool WorldView::reaches(Place place, const std::vector<Place>& core) const {
-  const auto& server = servers.at(place);
-  if (core.empty() || !server.id() || !server.is_up() || pauses.is_stopped(place)) return false;
-  return std::ranges::all_of(core, [&](Place other) {
-    return other == place || (network.carries(place, other) && network.carries(other, place));
-  });
-}
-
 namespace {
 
-// What a request for news of a record waits for.
-bool is_news(const lock::RecordState& record, const lock::WaitStatus& wait) {
+// Returns whether the record has the change that a blocking query waits for.
+bool ends_wait(const lock::RecordState& record, const lock::WaitStatus& wait) {
   const bool has_ended = record.state == "done" || record.state == "failed" || record.state == "lost";
   return has_ended || (wait.after && record.revision > *wait.after);
 }
@@ -30,15 +22,15 @@ std::vector<std::string> owed_to(const Agent& agent, const lock::Machine& machin
   std::vector<std::string> all;
   for (const auto& [since, wait] : agent.waits_for_news()) {
     const auto record = machine.records().find(wait.name);
-    if (record != machine.records().end() && is_news(record->second, wait))
+    if (record != machine.records().end() && ends_wait(record->second, wait))
       all.push_back("has asked for news of " + wait.name + " at " + told(since) +
                     ", and not been told that the record is another one");
   }
   const auto session = agent.session();
-  const auto its = session ? machine.sessions().find(*session) : machine.sessions().end();
-  if (its == machine.sessions().end()) return all;
+  const auto state = session ? machine.sessions().find(*session) : machine.sessions().end();
+  if (state == machine.sessions().end()) return all;
   std::map<lock::Token, std::uint64_t> entries;
-  for (const auto& [acquire, token] : its->second.entries) ++entries[token];
+  for (const auto& [acquire, token] : state->second.entries) ++entries[token];
   for (const auto& [token, count] : entries) {
     if (count > agent.entries_of(token))
       all.push_back("has the hold with token " + std::to_string(token.value) + " and doesn't know of it");
@@ -46,22 +38,22 @@ std::vector<std::string> owed_to(const Agent& agent, const lock::Machine& machin
   return all;
 }
 
-std::vector<std::string> owed_between_servers(const WorldView& world, const std::vector<Place>& core,
+std::vector<std::string> owed_between_servers(const Deployment& deployment, const std::vector<Place>& core,
                                               raft::Index to_reach) {
   std::vector<std::string> lines;
-  if (!core.empty() && check::is_joint(world.membership.configuration))
+  if (!core.empty() && check::is_joint(deployment.membership.configuration()))
     lines.push_back("a change of the members is not done: [" +
-                    check::describe(world.membership.configuration) + "]");
-  for (const auto& server : world.servers) {
+                    check::describe(deployment.membership.configuration()) + "]");
+  for (const auto& server : deployment.servers) {
     const auto place = server->place();
-    if (!world.reaches(place, core)) continue;
+    if (!deployment.reaches(place, core)) continue;
     const auto& node = server->node();
-    const auto name = Faults::name_of(place, world.machines());
-    if (world.membership.configuration.find(server->id())) {
+    const auto name = server_name(place);
+    if (deployment.membership.is_member(server->id())) {
       if (node.applied() < to_reach)
         lines.push_back(name + " has applied " + std::to_string(node.applied().value) + " of " +
                         std::to_string(to_reach.value));
-    } else if (world.membership.may_learn_that_it_left(*server)) {
+    } else if (deployment.membership.may_learn_that_it_left(*server)) {
       lines.push_back(name + " was removed and has not learnt it");
     }
     if (const auto owed = node.answers_owed())
@@ -72,34 +64,35 @@ std::vector<std::string> owed_between_servers(const WorldView& world, const std:
 
 namespace {
 
-std::vector<std::string> leftovers_in(const WorldView& world, const lock::Machine& machine) {
+std::vector<std::string> leftovers_in(const Scenario& scenario, const Deployment& deployment,
+                                      const lock::Machine& machine) {
   const auto is_kept = [&](lock::SessionId id) {
-    return std::ranges::any_of(world.surroundings.open_sessions, [&](const auto& open) {
-      return open.second == id && !world.clients.at(open.first).done();
+    return std::ranges::any_of(deployment.surroundings.open_sessions, [&](const auto& open) {
+      return open.second == id && !deployment.clients.at(open.first).done();
     });
   };
-  const auto within = world.scenario.checks.converge_within.value_or(Duration(0));
+  const auto within = scenario.checks.converge_within.value_or(Duration(0));
   std::vector<std::string> lines;
   bool kept = false;
   for (const auto& [id, session] : machine.sessions()) {
-    // One that may well outlast the run says nothing.
-    const bool may_stand = is_kept(id) || session.ttl > within / 2;
-    kept |= may_stand;
-    if (!may_stand)
+    // A session whose TTL may outlast the run proves nothing.
+    const bool may_remain = is_kept(id) || session.ttl > within / 2;
+    kept |= may_remain;
+    if (!may_remain)
       lines.push_back("session " + std::to_string(id.value) + " stands, and its client is gone");
   }
   if (kept) return lines;
   for (const auto& [token, hold] : machine.holds()) {
     const bool detached = std::ranges::all_of(hold.entries, &lock::HoldEntry::detached);
-    if (!detached || world.scenario.longest_lease() <= within / 2)
+    if (!detached || scenario.longest_lease() <= within / 2)
       lines.push_back("the hold with token " + std::to_string(token.value) + " stands, and nobody has it");
   }
   for (const auto& [token, block] : machine.blocks()) {
-    if (world.scenario.longest_lease() <= within / 2)
+    if (scenario.longest_lease() <= within / 2)
       lines.push_back(block.names.front() + " is kept blocked by the hold with token " +
                       std::to_string(token.value));
   }
-  for (const auto& [name, written] : world.surroundings.written) {
+  for (const auto& [name, written] : deployment.surroundings.written) {
     const auto record = machine.records().find(name);
     if (record == machine.records().end() || record->second.revision != written.revision) continue;
     if (written.ttl > within / 2) continue;
@@ -111,9 +104,9 @@ std::vector<std::string> leftovers_in(const WorldView& world, const lock::Machin
 
 }  // namespace
 
-std::vector<std::string> leftovers(const WorldView& world) {
-  for (const auto& [group, node] : newest_nodes(world.servers)) {
-    auto lines = leftovers_in(world, node->machine());
+std::vector<std::string> leftovers(const Scenario& scenario, const Deployment& deployment) {
+  for (const auto& [group, node] : newest_nodes(deployment.servers)) {
+    auto lines = leftovers_in(scenario, deployment, node->machine());
     if (!lines.empty()) return lines;
   }
   return {};

@@ -1,24 +1,24 @@
-// What servers owe each other and their clients, and have no reason to owe for long once no fault holds it
-// up. A line each.
+// Finds work that servers owe to clients or to each other. Without faults it must be done soon. Each function
+// returns one line for each item.
 #pragma once
 
 #include <string>
 #include <vector>
 
-#include "sim/world/record/world_view.hpp"
+#include "sim/world/cluster/deployment.hpp"
 
 namespace sim {
 
-// What that client is owed, by this state.
+// Returns what this state has for the client, and the client has not received.
 std::vector<std::string> owed_to(const Agent& agent, const lock::Machine& machine);
 
-// Between servers that reach the core: who has not applied `to_reach`, owes answers, or was removed and has
-// not learnt it. Without a core nothing can be asked.
-std::vector<std::string> owed_between_servers(const WorldView& world, const std::vector<Place>& core,
+// Of the servers that reach the core, finds those that have not applied `to_reach`, owe replies, or have not
+// learned of their removal. Without a core, nothing is required.
+std::vector<std::string> owed_between_servers(const Deployment& deployment, const std::vector<Place>& core,
                                               raft::Index to_reach);
 
-// What is over and stands still in the newest state: sessions that nobody keeps alive, their holds, names
-// that are kept blocked, records past their time. Whoever has not come to his end may have what he has.
-std::vector<std::string> leftovers(const WorldView& world);
+// Finds what should have expired in the newest state: sessions that no client renews, their holds, blocked
+// names, and old records. A client that has not finished may keep what it has.
+std::vector<std::string> leftovers(const Scenario& scenario, const Deployment& deployment);
 
 }  // namespace sim

@@ -6,10 +6,10 @@ namespace sim {
 
 namespace {
 
-// Between two looks it may have been right.
-constexpr unsigned kLooksAtLeast = 8;
+// A condition may have been false between two checks, so it must be seen several times.
+constexpr unsigned kObservationsMin = 8;
 
-Violation complaint(const Agent& agent, const std::string& what) {
+Violation stalled(const Agent& agent, const std::string& what) {
   return {"progress", agent.name() + " " + what + "; it reaches a majority that works undisturbed", {}};
 }
 
@@ -19,37 +19,37 @@ std::string ms_since(Time since, Time now) {
 
 }  // namespace
 
-Violation Progress::unanswered(const Agent& agent, const Agent::Unanswered& asked, Time now) {
-  return complaint(agent, "has had no answer for " + ms_since(asked.since, now) + ", and waits for one to " +
-                              asked.what + ", which depends on no other client");
+Violation Progress::unanswered(const Agent& agent, const Agent::Unanswered& request, Time now) {
+  return stalled(agent, "has had no answer for " + ms_since(request.since, now) + ", and waits for one to " +
+                            request.what + ", which depends on no other client");
 }
 
-std::optional<Violation> Progress::follow(const Agent& agent, const std::vector<std::string>& wrongs,
-                                          Time now) {
-  std::map<std::string, Wrong> still;
-  auto& known = lasting_[agent.place()];
-  for (const auto& what : wrongs) {
+std::optional<Violation> Progress::check_owed(const Agent& agent, const std::vector<std::string>& owed,
+                                              Time now) {
+  std::map<std::string, Debt> still;
+  auto& known = debts_[agent.place()];
+  for (const auto& what : owed) {
     const auto at = known.find(what);
-    auto& wrong = still[what];
-    wrong = at == known.end() ? Wrong{now} : at->second;
-    if (++wrong.looks >= kLooksAtLeast && now - wrong.since >= patience_)
-      return complaint(agent, what + " for " + ms_since(wrong.since, now));
+    auto& debt = still[what];
+    debt = at == known.end() ? Debt{now} : at->second;
+    if (++debt.observations >= kObservationsMin && now - debt.since >= timeout_)
+      return stalled(agent, what + " for " + ms_since(debt.since, now));
   }
   known = std::move(still);
   return std::nullopt;
 }
 
-std::optional<Violation> Progress::follow_log(Time now, raft::Index committed,
-                                              const std::map<std::string, raft::Index>& applied) {
-  if (peace_.core.empty()) return std::nullopt;
+std::optional<Violation> Progress::check_servers(Time now, raft::Index committed,
+                                                 const std::map<std::string, raft::Index>& applied) {
+  if (period_.core.empty()) return std::nullopt;
   if (!mark_) mark_ = Mark{now, committed};
-  const auto behind =
+  const auto lagging =
       std::ranges::find_if(applied, [&](const auto& server) { return server.second < mark_->committed; });
-  if (behind == applied.end()) {
+  if (lagging == applied.end()) {
     mark_ = Mark{now, committed};
-  } else if (now - mark_->since >= patience_) {
+  } else if (now - mark_->since >= timeout_) {
     return Violation{"progress",
-                     behind->first + " has applied " + std::to_string(behind->second.value) + " of the " +
+                     lagging->first + " has applied " + std::to_string(lagging->second.value) + " of the " +
                          std::to_string(mark_->committed.value) + " entries that were committed " +
                          ms_since(mark_->since, now) + " ago; it reaches a majority that works undisturbed",
                      {}};

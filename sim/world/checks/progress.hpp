@@ -1,4 +1,4 @@
-// Progress in the midst of a run: whoever reaches a cluster that works is soon given what he is owed.
+// Checks progress during a run: a client or server that reaches a working majority must be served soon.
 #pragma once
 
 #include <algorithm>
@@ -15,72 +15,74 @@
 
 namespace sim {
 
-// Equal as long as nothing has happened that may hold up an answer.
-struct Peace {
-  std::vector<Place> core;     // that can elect a leader and commit: liveness.hpp
-  std::uint64_t troubles = 0;  // faults that have begun or ended, servers that have stopped or started
-  bool operator==(const Peace&) const = default;
+// Two values are equal if nothing that may delay a reply has happened between them.
+struct StablePeriod {
+  std::vector<Place> core;        // the servers that can elect a leader and commit (liveness.hpp)
+  std::uint64_t disruptions = 0;  // counts the starts and ends of faults and of servers
+  bool operator==(const StablePeriod&) const = default;
 };
 
 class Progress {
  public:
   using Agents = std::vector<std::unique_ptr<Agent>>;
 
-  // `trip`: the longest that a message, or a write to a disk, may take of itself; `election`: a voter's
-  // patience.
+  // `trip` is the longest time that a message or a disk write takes without faults. `election` is the
+  // election timeout.
   Progress(Duration trip, Duration election)
-      : patience_(std::max<Duration>(std::chrono::seconds(8), 10 * election) + 20 * trip) {}
+      : timeout_(std::max<Duration>(std::chrono::seconds(8), 10 * election) + 20 * trip) {}
 
-  // Whether it is time for the next look: a look costs, and answers take a while.
+  // Checks are expensive and replies take time, so they run only at intervals.
   bool is_due(Time now) const { return now >= next_; }
-  // Without a core there is no peace. `reaches`: whether that client hears the whole core, and is heard.
-  // `wrongs`: what is not as it should be with that client, a sentence each; it may be so for a moment, but
-  // no longer.
-  template <class Reaches, class Wrongs>
-  std::optional<Violation> look(Time now, Peace peace, const Agents& agents, Reaches reaches, Wrongs wrongs) {
-    next_ = now + kLook;
-    if (peace.core.empty() || peace != peace_) {
-      peace_ = std::move(peace);
+  // Nothing is required without a core. `reaches(place)` returns whether a client has links in both
+  // directions to the whole core. `owed(agent)` describes what the client should have received; each item may
+  // last only briefly.
+  template <class Reaches, class Owed>
+  std::optional<Violation> check_clients(Time now, StablePeriod period, const Agents& agents, Reaches reaches,
+                                         Owed owed) {
+    next_ = now + kInterval;
+    if (period.core.empty() || period != period_) {
+      period_ = std::move(period);
       since_ = now;
-      lasting_.clear();
+      debts_.clear();
       mark_.reset();
     }
-    if (peace_.core.empty()) return std::nullopt;
+    if (period_.core.empty()) return std::nullopt;
     for (const auto& agent : agents) {
       if (!reaches(agent->place())) continue;
-      const auto asked = agent->unanswered();
-      if (asked && now - std::max(since_, asked->since) >= patience_) return unanswered(*agent, *asked, now);
-      // While an answer is on its way nobody knows what he will make of it.
+      const auto request = agent->unanswered();
+      if (request && now - std::max(since_, request->since) >= timeout_)
+        return unanswered(*agent, *request, now);
+      // While a reply is in flight, the client's view is about to change.
       if (agent->is_asking()) continue;
-      if (auto found = follow(*agent, wrongs(*agent), now)) return found;
+      if (auto found = check_owed(*agent, owed(*agent), now)) return found;
     }
     return std::nullopt;
   }
 
-  // After a look. `applied`: by each member that reaches the core.
-  std::optional<Violation> follow_log(Time now, raft::Index committed,
-                                      const std::map<std::string, raft::Index>& applied);
+  // Call it after check_clients(). `applied` has the index of each member that reaches the core.
+  std::optional<Violation> check_servers(Time now, raft::Index committed,
+                                         const std::map<std::string, raft::Index>& applied);
 
  private:
-  static constexpr Duration kLook = std::chrono::milliseconds(250);
-  struct Wrong {
+  static constexpr Duration kInterval = std::chrono::milliseconds(250);
+  struct Debt {
     Time since;
-    unsigned looks = 0;
+    unsigned observations = 0;
   };
-  // What was committed at one time, and is to be applied by all.
+  // All servers must soon apply what was committed at this time.
   struct Mark {
     Time since;
     raft::Index committed;
   };
 
-  static Violation unanswered(const Agent& agent, const Agent::Unanswered& asked, Time now);
-  std::optional<Violation> follow(const Agent& agent, const std::vector<std::string>& wrongs, Time now);
+  static Violation unanswered(const Agent& agent, const Agent::Unanswered& request, Time now);
+  std::optional<Violation> check_owed(const Agent& agent, const std::vector<std::string>& owed, Time now);
 
-  Duration patience_;
-  Peace peace_;
+  Duration timeout_;
+  StablePeriod period_;
   Time since_{0};
   Time next_{0};
-  std::map<Place, std::map<std::string, Wrong>> lasting_;
+  std::map<Place, std::map<std::string, Debt>> debts_;
   std::optional<Mark> mark_;
 };
 

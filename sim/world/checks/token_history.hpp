@@ -1,5 +1,4 @@
-// Fencing tokens over clusters that follow one another: whoever is granted a lock has a higher one than
-// anybody before.
+// Checks fencing tokens across successive clusters: each grant has a higher token than all earlier ones.
 #pragma once
 
 #include <algorithm>
@@ -10,21 +9,20 @@ namespace sim {
 
 class TokenHistory {
  public:
-  // Another cluster goes on from a log, or a backup, with tokens up to `last`.
-  void refounded(lock::Token last) {
+  // A new cluster continues from a log or a backup that has tokens up to `last`.
+  void on_new_cluster(lock::Token last) {
     in_log_ = last;
     before_ = newest_;
   }
-  // A server tells of a grant; of one in the log it goes on from it may tell again. Answers whether the token
-  // may be the grant's.
-  bool told(lock::Token token) {
+  // Returns whether a grant may have this token. A server may report a grant of the inherited log again.
+  bool accept(lock::Token token) {
     newest_ = std::max(newest_, token);
     return token <= in_log_ || token > before_;
   }
 
  private:
   lock::Token newest_;
-  lock::Token before_;  // of all former clusters the newest
+  lock::Token before_;  // the newest of all former clusters
   lock::Token in_log_;
 };
 

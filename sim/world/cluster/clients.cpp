@@ -10,29 +10,29 @@
 
 namespace sim {
 
-void Clients::build(RandomStreams& tape, Orders& orders, Site& site) {
+void Clients::build(RandomStreams& streams, Orders& orders, Site& site) {
   const auto machines = scenario_.machines();
   auto& queue = surroundings_.queue;
   for (std::uint32_t number = 1; number <= scenario_.clients; ++number) {
     const auto place = machines + number - 1;
-    const auto& its = scenario_.workload_of(number);
+    const auto& workload = scenario_.workload_of(number);
     const auto drawn = draw_clock(scenario_, place, scenario_.client_drift_ppm,
-                                  tape.stream("clock c" + std::to_string(number)));
-    auto& draws = tape.stream("client " + std::to_string(number));
-    Agent::Made made{place, Faults::name_of(place, machines), draws.next(), draws, its.ttl_ns};
-    if (its.under) made.under = machines + *its.under - 1;
-    made.account = its.account;
-    made.shows_key = its.shows_key;
+                                  streams.stream("clock c" + std::to_string(number)));
+    auto& draws = streams.stream("client " + std::to_string(number));
+    Agent::Made made{place, Faults::name_of(place, machines), draws.next(), draws, workload.ttl_ns};
+    if (workload.under) made.under = machines + *workload.under - 1;
+    made.account = workload.account;
+    made.shows_key = workload.shows_key;
     auto& accounts = surroundings_.accounts;
-    if (!its.account.empty() && std::ranges::count(accounts, its.account) == 0)
-      accounts.push_back(its.account);
+    if (!workload.account.empty() && std::ranges::count(accounts, workload.account) == 0)
+      accounts.push_back(workload.account);
     agents_.push_back(std::make_unique<Agent>(std::move(made), surroundings_,
                                               Clock(queue, drawn.offset, drawn.drift_ppm),
-                                              make_program(its.tuning, number)));
+                                              make_program(workload.tuning, number)));
   }
-  // No partition stands between the operator and a server.
+  // Partitions never separate the operator from a server.
   if (scenario_.has_operator()) {
-    auto& draws = tape.stream("operator");
+    auto& draws = streams.stream("operator");
     Agent::Made made{machines + scenario_.clients, "operator", draws.next(), draws};
     if (scenario_.has_accounts()) made.account = lock::kLocalRoot;
     agents_.push_back(std::make_unique<Agent>(std::move(made), surroundings_, Clock(queue, Duration(0), 0),
@@ -40,7 +40,7 @@ void Clients::build(RandomStreams& tape, Orders& orders, Site& site) {
   }
   const bool floods = std::ranges::any_of(
       scenario_.timeline, [](const Step& step) { return base::holds_alternative<Flood>(step.action); });
-  if (floods) crowd_.build(tape, machines + scenario_.clients + 1);
+  if (floods) crowd_.build(streams, machines + scenario_.clients + 1);
 }
 
 Agent& Clients::at(Place place) const {
@@ -59,7 +59,7 @@ void Clients::start() {
   for (auto& agent : agents_) agent->start();
 }
 
-void Clients::take(const Event& event) {
+void Clients::deliver(const Event& event) {
   auto& agent = at(event.actor);
   if (!agent.is_up() || (event.epoch != 0 && event.epoch != agent.epoch())) return;
   if (event.kind == EventKind::segment) return agent.on_segment(event.id, event.bytes);

@@ -1,5 +1,4 @@
-// The clients of a run, whether its servers are simulated or real: those of the workload, an operator, and
-// the crowd of an overload.
+// The clients of a simulated or real run: the workload, the operator, and the crowd that causes an overload.
 #pragma once
 
 #include <memory>
@@ -18,32 +17,32 @@ class Clients {
  public:
   using Agents = std::vector<std::unique_ptr<Agent>>;
 
-  // Who has a place: servers, clients, the operator, the crowd.
+  // Returns the number of machines. Their order is servers, workload clients, the operator, the crowd.
   static std::uint32_t places_of(const Scenario& scenario) {
     return scenario.machines() + scenario.clients + 1 + kCrowd;
   }
 
-  // What they are given lives as long as they do.
+  // The arguments must outlive this object.
   Clients(const Scenario& scenario, Surroundings& surroundings)
       : scenario_(scenario), surroundings_(surroundings), crowd_(surroundings) {}
-  // Once. An operator and a crowd only where there is something to do for them.
-  void build(RandomStreams& tape, Orders& orders, Site& site);
+  // Creates the clients. The operator and the crowd are created only if the scenario needs them.
+  void build(RandomStreams& streams, Orders& orders, Site& site);
 
-  // Without the crowd.
+  // Returns all clients except the crowd.
   const Agents& agents() const { return agents_; }
   Agent& at(Place place) const;
-  // As a server sees whoever calls from there.
+  // Returns the identity that a server sees on a connection from that machine.
   lock::Identity identity_of(Place place) const { return at(place).identity(); }
-  bool is_of_workload(Place place) const { return place < scenario_.machines() + scenario_.clients; }
-  // Who believes to hold that lock.
+  bool is_server_or_workload(Place place) const { return place < scenario_.machines() + scenario_.clients; }
+  // Returns a client that considers itself a holder of the lock.
   std::optional<Place> holder(const std::string& lock) const;
   Crowd& crowd() { return crowd_; }
   const Crowd& crowd() const { return crowd_; }
 
-  // All but the crowd.
+  // Starts all clients except the crowd.
   void start();
-  // An event for one of them; of a process that has ended it means nothing.
-  void take(const Event& event);
+  // Delivers an event to its client. An event for a process that has ended is dropped.
+  void deliver(const Event& event);
 
  private:
   const Scenario& scenario_;

@@ -9,7 +9,7 @@ namespace sim {
 
 namespace {
 
-// Of two logs that of the higher last term is the newer one, then the longer (Raft §5.4.1).
+// The log with the higher last term is newer; with equal terms, the longer one is (Raft §5.4.1).
 bool is_newer(const raft::Recovered& a, const raft::Recovered& b) {
   const auto end = [](const raft::Recovered& log) {
     return log.entries.empty() ? log.snapshot.at : log.entries.back().at;
@@ -20,9 +20,37 @@ bool is_newer(const raft::Recovered& a, const raft::Recovered& b) {
 
 }  // namespace
 
+raft::Configuration Membership::commit_configuration(const raft::Configuration& configuration) {
+  for (const auto& member : configuration_.members) {
+    if (!configuration.find(member.id)) wiped_.erase(address_in(member.address).place);
+  }
+  return std::exchange(configuration_, configuration);
+}
+
+void Membership::lose_disk(const Server& server, bool reserve) {
+  lost_disks_[server.id()] = server.disk().kept();
+  if (reserve) wiped_[server.place()] = server.id();
+}
+
+void Membership::replace_cluster(Time now, const node::Remains& remains) {
+  if (!recovered_at_) recovered_at_ = now;
+  committed_ = remains.last.index;
+  configuration_ = remains.members;
+  used_ids_ = {remains.self};
+  unreadable_.clear();
+  wiped_.clear();
+  lost_disks_.clear();
+}
+
+const raft::Recovered* Membership::disk_of(host::NodeId id) const {
+  if (const auto place = servers_.place_of(id)) return &servers_.at(*place).disk().kept();
+  const auto lost = lost_disks_.find(id);
+  return lost == lost_disks_.end() ? nullptr : &lost->second;
+}
+
 std::vector<Place> Membership::places_of(bool learners) const {
   std::vector<Place> places;
-  for (const auto& member : configuration.members) {
+  for (const auto& member : configuration_.members) {
     const auto place = address_in(member.address).place;
     const bool learns = member.suffrage == raft::Suffrage::learner;
     if (learns == learners && servers_.at(place).id() == member.id) places.push_back(place);
@@ -42,68 +70,66 @@ std::vector<Place> Membership::inhabited() const {
 std::vector<Place> Membership::vacant() const {
   std::vector<Place> places;
   for (const auto& server : servers_) {
-    if (!server->id() && !wiped.contains(server->place())) places.push_back(server->place());
+    if (!server->id() && !wiped_.contains(server->place())) places.push_back(server->place());
   }
   return places;
 }
 
 host::NodeId Membership::resident(Place place) const {
-  const auto lost = wiped.find(place);
-  return lost == wiped.end() ? servers_.at(place).id() : lost->second;
+  const auto lost = wiped_.find(place);
+  return lost == wiped_.end() ? servers_.at(place).id() : lost->second;
 }
 
 bool Membership::may_rot(Place place) const {
-  if (check::is_joint(configuration)) return false;
+  if (check::is_joint(configuration_)) return false;
   std::size_t voting = 0, bad = 0;
   bool votes = false;
-  for (const auto& member : configuration.members) {
+  for (const auto& member : configuration_.members) {
     if (member.suffrage != raft::Suffrage::voter) continue;
     const auto at = address_in(member.address).place;
     ++voting;
     votes |= at == place && servers_.at(at).id() == member.id;
-    if (at == place || wiped.contains(at) || servers_.at(at).disk().is_rotten()) ++bad;
+    if (at == place || wiped_.contains(at) || servers_.at(at).disk().is_rotten()) ++bad;
   }
-  return votes && bad <= (voting - 1) / 2 && groups_outlive(place);
+  return votes && bad <= (voting - 1) / 2 && groups_survive(place);
 }
 
-// Their members lag behind those of the first, and may be fewer.
-bool Membership::groups_outlive(Place place) const {
+// The members of the other groups lag behind those of the first, and may be fewer.
+bool Membership::groups_survive(Place place) const {
   const auto is_other_bad = [&](const auto& server) {
-    return server->place() != place && (wiped.contains(server->place()) || server->disk().is_rotten());
+    return server->place() != place && (wiped_.contains(server->place()) || server->disk().is_rotten());
   };
   for (const auto& server : servers_) {
     if (!server->is_up()) continue;
     const auto& groups = server->node().machine().map().groups;
     if (!groups.empty() && std::ranges::any_of(servers_, is_other_bad)) return false;
-    const auto is_frail = [](const auto& group) {
+    const auto is_fragile = [](const auto& group) {
       return !group.second.is_placed || group.second.wanted.size() < 3;
     };
-    if (std::ranges::any_of(groups, is_frail)) return false;
+    if (std::ranges::any_of(groups, is_fragile)) return false;
   }
   return true;
 }
 
 bool Membership::can_decide() const {
   const auto is_left = [&](host::NodeId id) {
-    const auto lives = [&](const auto& server) { return server->id() == id; };
-    return !unreadable.contains(id) && std::ranges::any_of(servers_, lives);
+    const auto has_id = [&](const auto& server) { return server->id() == id; };
+    return !unreadable_.contains(id) && std::ranges::any_of(servers_, has_id);
   };
-  const auto is_readable = [&](const Server& server) {
-    return server.id() && !unreadable.contains(server.id());
-  };
-  return check::has_quorum(configuration, is_left) && can_elect(is_readable);
+  return check::has_quorum(configuration_, is_left) &&
+         can_elect([&](const Server& server) { return is_readable(server); });
 }
 
-// A server may be lost in the very moment in which a change of the members begins that needs it: then nobody
-// who has the change in his log is elected any more, nor anybody else by his vote.
-bool Membership::can_elect(const std::function<bool(const Server&)>& is_there) const {
-  const auto is_left = [&](const auto& server) { return is_there(*server); };
+// A server may be lost just when a membership change that needs it begins. Then no server with the change in
+// its log can be elected, and no other candidate gets the vote of such a server.
+bool Membership::can_elect(const std::function<bool(const Server&)>& is_available) const {
+  const auto is_left = [&](const auto& server) { return is_available(*server); };
   const auto last = [](const auto& server) { return server->node().raft().log().last(); };
   for (const auto& server : servers_) {
     if (is_left(server) && !server->is_up()) return true;
   }
   return std::ranges::any_of(servers_, [&](const auto& candidate) {
-    return is_left(candidate) && check::has_quorum(in_logs[candidate->place()], [&](host::NodeId id) {
+    return is_left(candidate) && check::has_quorum(in_logs_[candidate->place()], [&](host::NodeId id) {
              return std::ranges::any_of(servers_, [&](const auto& voter) {
                return voter->id() == id && is_left(voter) && check::reaches(last(candidate), last(voter));
              });
@@ -113,7 +139,7 @@ bool Membership::can_elect(const std::function<bool(const Server&)>& is_there) c
 
 bool Membership::can_decide_alone(const std::vector<Place>& core) const {
   return !core.empty() && std::ranges::all_of(core, [&](Place place) {
-    return check::has_quorum(in_logs[place], [&](raft::NodeId id) {
+    return check::has_quorum(in_logs_[place], [&](raft::NodeId id) {
       return std::ranges::any_of(core, [&](Place other) { return servers_.at(other).id() == id; });
     });
   });
@@ -124,16 +150,16 @@ bool Membership::may_learn_that_it_left(const Server& server) const {
   const auto& known = server.node().raft().configuration();
   return std::ranges::any_of(servers_, [&](const auto& other) {
     const auto id = other->id();
-    return id && other->is_up() && known.find(id) && known.is_voter(id) && configuration.find(id);
+    return id && other->is_up() && known.find(id) && known.is_voter(id) && configuration_.find(id);
   });
 }
 
 Server* Membership::newest_readable() const {
   Server* newest = nullptr;
   for (const auto& server : servers_) {
-    if (!server->id() || unreadable.contains(server->id()) || !configuration.find(server->id())) continue;
-    if (pauses_.is_buried(server->place())) continue;
-    // One that has joined and has been sent nothing knows of no cluster.
+    if (!is_readable(*server) || !is_member(server->id())) continue;
+    if (pauses_.is_dead(server->place())) continue;
+    // A server that has joined but has received nothing knows of no cluster.
     const auto& kept = server->disk().kept();
     if (kept.entries.empty() && kept.snapshot.configuration.members.empty()) continue;
     if (!newest || is_newer(server->disk().kept(), newest->disk().kept())) newest = server.get();
@@ -141,15 +167,15 @@ Server* Membership::newest_readable() const {
   return newest;
 }
 
-// One at a time, of a cluster that is whole: more than its minority lost for ever no cluster outlives.
+// Only one server at a time is wiped, and only in a healthy cluster: none survives the loss of a majority.
 bool Membership::may_be_wiped(Place place) const {
   const bool rotten = std::any_of(servers_.begin(), servers_.end(),
                                   [](const auto& other) { return other->disk().is_rotten(); });
-  // One that is joint may need the server that would be lost, and be in the log of one that can still win.
+  // A joint configuration may need this server, and may be in the log of a server that can still be elected.
   const bool is_changing = std::ranges::any_of(
-      servers_, [&](const auto& other) { return other->id() && check::is_joint(in_logs[other->place()]); });
-  return wiped.empty() && !rotten && !is_changing && voters().size() >= 3 && groups_outlive(place) &&
-         configuration.find(servers_.at(place).id()) != nullptr;
+      servers_, [&](const auto& other) { return other->id() && check::is_joint(in_logs_[other->place()]); });
+  return wiped_.empty() && !rotten && !is_changing && voters().size() >= 3 && groups_survive(place) &&
+         configuration_.find(servers_.at(place).id()) != nullptr;
 }
 
 }  // namespace sim

@@ -1,4 +1,4 @@
-// Which machines of a run stand still, what has come for them meanwhile, and which never start again.
+// Tracks which machines are paused, the events that wait for them, and the machines that never restart.
 #pragma once
 
 #include <cstddef>
@@ -15,9 +15,9 @@ class Pauses {
  public:
   explicit Pauses(std::uint32_t places) : pauses_(places), held_back_(places) {}
 
-  // Several pauses may lie on a place.
+  // Pauses of one machine may overlap.
   void begin(Place place) { ++pauses_[place]; }
-  // Nothing while another pause lies on it; then what has come for it meanwhile, in its order.
+  // Returns the events that were held back, in order, or nullopt while another pause is active.
   std::optional<std::vector<Event>> end(Place place) {
     if (pauses_[place] == 0 || --pauses_[place] > 0) return std::nullopt;
     return std::exchange(held_back_[place], {});
@@ -26,24 +26,23 @@ class Pauses {
 
   void hold_back(Event event) { held_back_[event.actor].push_back(std::move(event)); }
   std::size_t held_back(Place place) const { return held_back_[place].size(); }
-  // The process there has ended: what has arrived from outside stays with its machine.
+  // Drops the events of a process that has ended. Input from the network stays with its machine.
   void forget_timers(Place place) {
     std::erase_if(held_back_[place], [](const Event& event) {
       return event.kind != EventKind::segment && event.kind != EventKind::peer_frame;
     });
   }
 
-  // Nobody starts there again, unless another server moves in.
-  void bury(Place place) { buried_.insert(place); }
-  void unbury(Place place) { buried_.erase(place); }
-  bool is_buried(Place place) const { return buried_.contains(place); }
-  // For now, or for ever.
-  bool is_stopped(Place place) const { return is_paused(place) || is_buried(place); }
+  // A dead machine does not restart until a new server joins on it.
+  void set_dead(Place place) { dead_.insert(place); }
+  void revive(Place place) { dead_.erase(place); }
+  bool is_dead(Place place) const { return dead_.contains(place); }
+  bool is_stopped(Place place) const { return is_paused(place) || is_dead(place); }
 
  private:
-  std::vector<std::uint32_t> pauses_;          // by place: how many lie on it
+  std::vector<std::uint32_t> pauses_;          // by place: how many are active
   std::vector<std::vector<Event>> held_back_;  // by place
-  std::set<Place> buried_;
+  std::set<Place> dead_;
 };
 
 }  // namespace sim

@@ -14,9 +14,9 @@ std::optional<Place> Servers::leader() const {
   return best;
 }
 
-std::optional<Place> Servers::home_of(host::NodeId id) const {
-  const auto home = std::ranges::find(all_, id, [](const auto& server) { return server->id(); });
-  return home == all_.end() ? std::nullopt : std::optional((*home)->place());
+std::optional<Place> Servers::place_of(host::NodeId id) const {
+  const auto found = std::ranges::find(all_, id, [](const auto& server) { return server->id(); });
+  return found == all_.end() ? std::nullopt : std::optional((*found)->place());
 }
 
 }  // namespace sim

@@ -1,4 +1,4 @@
-// The servers of a simulated world by their places, and who of them leads.
+// The server machines of a simulated run, by place.
 #pragma once
 
 #include <memory>
@@ -11,17 +11,16 @@ namespace sim {
 
 class Servers {
  public:
-  // Each at the next place.
+  // The server gets the next place.
   void add(std::unique_ptr<Server> server) { all_.push_back(std::move(server)); }
 
   auto begin() const { return all_.begin(); }
   auto end() const { return all_.end(); }
   Server& at(Place place) const { return *all_[place]; }
 
-  // Of those that lead, the one in the newest term.
+  // Returns the leader with the highest term.
   std::optional<Place> leader() const;
-  // Where that server lives, if anywhere.
-  std::optional<Place> home_of(host::NodeId id) const;
+  std::optional<Place> place_of(host::NodeId id) const;
 
  private:
   std::vector<std::unique_ptr<Server>> all_;

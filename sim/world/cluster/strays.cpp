@@ -7,11 +7,11 @@
 namespace sim {
 
 namespace {
-// Theirs have numbers above all that forced recoveries and restores reach.
+// This is above all cluster ids that forced recoveries and restores reach.
 constexpr std::uint64_t kFirstCluster = 10'000;
 }  // namespace
 
-void Strays::begin(Place place) {
+void Strays::start(Place place) {
   auto& server = all_[place];
   if (!server) {
     auto config = config_;
@@ -28,7 +28,7 @@ void Strays::begin(Place place) {
   CHECK(!server->start());
 }
 
-void Strays::end(Place place) {
+void Strays::stop(Place place) {
   if (is_up(place)) all_.at(place)->end(Disk::End::killed);
 }
 
@@ -41,7 +41,7 @@ bool Strays::any_up() const {
   return std::ranges::any_of(all_, [](const auto& stray) { return stray.second->is_up(); });
 }
 
-void Strays::take(const Event& event) {
+void Strays::deliver(const Event& event) {
   auto& server = *all_.at(event.actor);
   if (event.kind == EventKind::segment && !server.is_up()) return network_.refuse(event.id, event.actor);
   if (!server.is_up() || (event.epoch != 0 && event.epoch != server.epoch())) return;

@@ -1,5 +1,5 @@
-// Servers that somebody has bootstrapped alone by mistake: each is a cluster of its own, which grants every
-// lock that it is asked for, and the clients' endpoints name it beside the servers of theirs.
+// Stray servers were bootstrapped alone by mistake. Each is a cluster of its own that grants every lock, and
+// the clients' endpoints list it beside the servers of the real cluster.
 #pragma once
 
 #include <map>
@@ -21,20 +21,20 @@ class Strays : Onlooker {
         coverage_(coverage),
         identify_(std::move(identify)),
         config_(config) {}
-  // Once, before the first begins.
+  // Call it before the first start().
   void draw_from(RandomStream& random) { random_ = &random; }
 
-  // Where no other server lives.
-  void begin(Place place);
-  void end(Place place);
-  // Whether one lives there, or did.
-  bool has_been_at(Place place) const { return all_.contains(place); }
+  // Requires a machine without another server.
+  void start(Place place);
+  void stop(Place place);
+  // Returns whether the machine has a stray server, running or not.
+  bool occupies(Place place) const { return all_.contains(place); }
   bool is_up(Place place) const;
   bool any_up() const;
-  // By chance.
-  Place any_of(const std::vector<Place>& places) { return places[random_->below(places.size())]; }
-  // An event for the machine of one.
-  void take(const Event& event);
+  // Returns one of the places at random.
+  Place choose(const std::vector<Place>& places) { return places[random_->below(places.size())]; }
+  // Requires an event for a machine that a stray server occupies.
+  void deliver(const Event& event);
 
  private:
   void noted(Place, host::GroupId, const node::Note& note) override;

@@ -125,9 +125,9 @@ std::string describe_queue(const WorldView& world) {
     if (event.kind == EventKind::reset) ++on_their_way["a reset" + to];
   });
   for (Place place = 0; place < world.machines() + world.scenario.clients; ++place) {
-    if (world.pauses.held_back(place) > 0)
+    if (world.deployment.pauses.held_back(place) > 0)
       on_their_way["held back, as it is paused, for " + Faults::name_of(place, world.machines())] =
-          world.pauses.held_back(place);
+          world.deployment.pauses.held_back(place);
   }
   std::string text;
   for (const auto& [what, times] : on_their_way)
@@ -140,25 +140,27 @@ std::string describe_queue(const WorldView& world) {
 
 std::string describe(const WorldView& world) {
   const auto up = [&](Place place) {
-    return !world.is_up(place) ? "down" : world.pauses.is_paused(place) ? "paused" : "up";
+    const auto& deployment = world.deployment;
+    return !deployment.is_up(place) ? "down" : deployment.pauses.is_paused(place) ? "paused" : "up";
   };
   std::string text = "at " + base::format_duration(world.queue.now()) + "\nservers\n";
   std::vector<Row> rows{
       {"", "id", "", "role", "term", "vote", "leader", "commit", "applied", "log", "snapshot", "members"}};
-  for (const auto& server : world.servers) rows.push_back(server_row(*server, up(server->place())));
+  for (const auto& server : world.deployment.servers)
+    rows.push_back(server_row(*server, up(server->place())));
   text += table(rows);
   rows = {{"", "group", "role", "term", "leader", "commit", "applied", "locks", "letters", "members"}};
-  for (const auto& server : world.servers) {
+  for (const auto& server : world.deployment.servers) {
     if (!server->is_up() || server->replicas().size() < 2) continue;
     for (const auto& [group, replica] : server->replicas()) rows.push_back(group_row(*server, group));
   }
   if (rows.size() > 1) text += "groups\n" + table(rows);
   text += "disks, and clocks\n";
   rows = {{"", "term", "vote", "log", "snapshot", "unsynced", "sends held", "clock", "off by"}};
-  for (const auto& server : world.servers) rows.push_back(disk_row(*server, world.queue.now()));
+  for (const auto& server : world.deployment.servers) rows.push_back(disk_row(*server, world.queue.now()));
   text += table(rows) + "clients\n";
   rows = {{"", "", "session", "does", "believes to hold"}};
-  for (const auto& agent : world.clients.agents()) {
+  for (const auto& agent : world.deployment.clients.agents()) {
     const bool operates = agent->place() == world.machines() + world.scenario.clients;
     const auto name = operates ? "operator" : std::to_string(agent->place() - world.machines() + 1);
     rows.push_back({name, up(agent->place()), maybe(agent->session()), agent->doing(), agent->holding()});

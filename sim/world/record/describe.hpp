@@ -1,4 +1,4 @@
-// Where a world stands, told to people.
+// Describes the current state of a run as text.
 #pragma once
 
 #include <string>

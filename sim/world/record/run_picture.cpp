@@ -7,17 +7,17 @@ namespace sim {
 
 namespace {
 
-// Rows of a server; a client has the first and the last of them.
+// These are the rows of a server. A client has only the first and the last.
 enum PictureRow : std::uint32_t { kRoleRow, kPhaseRow, kTroubleRow, kWriteRow, kHoldRow };
 
-std::string words(const std::string& name, std::string_view from, std::string_view to) {
+std::string text_between(const std::string& name, std::string_view from, std::string_view to) {
   const auto begin = name.find(from);
   if (begin == std::string::npos) return "";
   const auto start = begin + from.size();
   return name.substr(start, to.empty() ? std::string::npos : name.find(to, start) - start);
 }
 
-std::string told(const client::Question& question) {
+std::string label_of(const client::Question& question) {
   return base::visit(base::Overload{[](const lock::Operation& operation) {
                                       std::string text = lock::name_of(operation);
                                       for (const auto& name : client::names_of(operation)) text += " " + name;
@@ -30,7 +30,7 @@ std::string told(const client::Question& question) {
                      question);
 }
 
-// 0 is the world's.
+// Group 0 shows the faults and the commit index.
 std::uint32_t group_of(Place place) {
   return place + 1;
 }
@@ -47,9 +47,9 @@ RunPicture::RunPicture(std::ostream& out, const WorldView& world) : picture_(out
     picture_.name_row(group, kTroubleRow, "touched by");
     picture_.name_row(group, kWriteRow, "writes");
   }
-  for (const auto& agent : world_.clients.agents()) {
+  for (const auto& agent : world_.deployment.clients.agents()) {
     const auto group = group_of(agent->place());
-    const bool client = world_.clients.is_of_workload(agent->place());
+    const bool client = world_.deployment.clients.is_server_or_workload(agent->place());
     picture_.name_group(group, client ? Faults::name_of(agent->place(), world_.machines()) : "operator");
     picture_.name_row(group, kRoleRow, "process");
     picture_.name_row(group, kHoldRow, "holds");
@@ -71,14 +71,14 @@ void RunPicture::draw_server(const Server& server) {
   const auto name = name_of(
       pack(part_of(state), phases_of(state), touches_of(state) & ~std::uint32_t{touch::lossy_network}));
   show(kRoleRow, std::string(name_of(part_of(state))) + ", term " + std::to_string(raft.term().value));
-  show(kPhaseRow, words(name, ": ", "; "));
-  show(kTroubleRow, words(name, "; ", ""));
+  show(kPhaseRow, text_between(name, ": ", "; "));
+  show(kTroubleRow, text_between(name, "; ", ""));
   show(kWriteRow, raft.writes_under_way() > 0 ? "to the disk" : "");
 }
 
 void RunPicture::draw_client(const Agent& agent) {
   const auto group = group_of(agent.place());
-  const bool stopped = world_.pauses.is_paused(agent.place());
+  const bool stopped = world_.deployment.pauses.is_paused(agent.place());
   picture_.show(world_.queue.now(), group, kRoleRow, !agent.is_up() ? "down" : stopped ? "paused" : "");
   std::string held;
   for (const auto& name : agent.held()) held += (held.empty() ? "" : ", ") + name;
@@ -87,7 +87,7 @@ void RunPicture::draw_client(const Agent& agent) {
 
 void RunPicture::draw_operations() {
   const auto now = world_.queue.now();
-  const auto& open = world_.history.open_operations();
+  const auto& open = world_.deployment.history.open_operations();
   std::erase_if(operations_, [&](const auto& drawn) {
     if (open.contains(drawn.first)) return false;
     picture_.end(now, drawn.second, "operation", drawn.first);
@@ -96,10 +96,10 @@ void RunPicture::draw_operations() {
   for (auto at = open.upper_bound(last_operation_); at != open.end(); ++at) {
     const auto& [number, recorded] = *at;
     last_operation_ = number;
-    for (const auto& agent : world_.clients.agents()) {
-      if (agent->name() != world_.history.name_of(recorded.client)) continue;
+    for (const auto& agent : world_.deployment.clients.agents()) {
+      if (agent->name() != world_.deployment.history.name_of(recorded.client)) continue;
       const auto group = group_of(agent->place());
-      picture_.begin(now, group, "operation", number, told(recorded.question));
+      picture_.begin(now, group, "operation", number, label_of(recorded.question));
       operations_[number] = group;
     }
   }
@@ -108,8 +108,8 @@ void RunPicture::draw_operations() {
 void RunPicture::draw_faults() {
   const auto now = world_.queue.now();
   const auto in_force = world_.faults.in_force();
-  for (const auto& [number, told] : in_force) {
-    if (faults_.insert(number).second) picture_.begin(now, 0, "fault", number, told);
+  for (const auto& [number, label] : in_force) {
+    if (faults_.insert(number).second) picture_.begin(now, 0, "fault", number, label);
   }
   std::erase_if(faults_, [&](std::uint64_t number) {
     if (in_force.contains(number)) return false;
@@ -121,24 +121,24 @@ void RunPicture::draw_faults() {
 void RunPicture::draw(Place actor) {
   if (actor == kNobody) {
     draw_faults();
-    for (const auto& server : world_.servers) draw_server(*server);
-    for (const auto& agent : world_.clients.agents()) draw_client(*agent);
+    for (const auto& server : world_.deployment.servers) draw_server(*server);
+    for (const auto& agent : world_.deployment.clients.agents()) draw_client(*agent);
   } else if (actor < world_.machines()) {
-    draw_server(world_.servers.at(actor));
+    draw_server(world_.deployment.servers.at(actor));
   } else {
-    draw_client(world_.clients.at(actor));
+    draw_client(world_.deployment.clients.at(actor));
   }
   draw_operations();
-  if (committed_ == world_.membership.committed) return;
-  committed_ = world_.membership.committed;
+  if (committed_ == world_.deployment.membership.committed()) return;
+  committed_ = world_.deployment.membership.committed();
   picture_.level(world_.queue.now(), 0, "committed", committed_.value);
 }
 
-bool RunPicture::end(const std::optional<Violation>& violation, const Scene& scene) {
+bool RunPicture::finish(const std::optional<Violation>& violation, Location location) {
   if (violation) {
     const auto what = "violates " + violation->check + ": " + violation->what;
-    picture_.mark(scene.at, 0, 0, what);
-    if (scene.place != kNobody) picture_.mark(scene.at, group_of(scene.place), kRoleRow, what);
+    picture_.mark(location.at, 0, 0, what);
+    if (location.place != kNobody) picture_.mark(location.at, group_of(location.place), kRoleRow, what);
   }
   picture_.close(world_.queue.now());
   return picture_.is_cut_short();

@@ -1,4 +1,4 @@
-// A run as a picture: rows for each server and client, bars for operations and faults.
+// Draws a run as a Perfetto trace, with rows for each server and client, and bars for operations and faults.
 #pragma once
 
 #include <iosfwd>
@@ -14,20 +14,14 @@
 
 namespace sim {
 
-// When and at whose place.
-struct Scene {
-  Time at{0};
-  Place place = kNobody;
-};
-
 class RunPicture {
  public:
   RunPicture(std::ostream& out, const WorldView& world);
 
-  // After an event of this actor; of nobody: what the world itself did may have changed anything.
+  // Redraws `actor` after its event. With kNobody it redraws everything.
   void draw(Place actor);
-  // `scene`: where the violation happened. Answers whether it is cut short.
-  bool end(const std::optional<Violation>& violation, const Scene& scene);
+  // Marks the violation and closes the trace. Returns whether the trace was truncated.
+  bool finish(const std::optional<Violation>& violation, Location location);
 
  private:
   void draw_server(const Server& server);
@@ -37,7 +31,7 @@ class RunPicture {
 
   Perfetto picture_;
   const WorldView& world_;
-  std::map<OperationNumber, std::uint32_t> operations_;  // under way, and in which group
+  std::map<OperationNumber, std::uint32_t> operations_;  // the group of each open operation
   OperationNumber last_operation_ = 0;
   std::set<std::uint64_t> faults_;
   raft::Index committed_;

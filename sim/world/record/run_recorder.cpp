@@ -9,10 +9,10 @@ namespace sim {
 
 namespace {
 
-// Beyond so many the oldest half goes.
+// At these limits, the older half is dropped.
 constexpr std::size_t kStatesMax = 20'000;
 constexpr std::size_t kMessagesMax = 50'000;
-// Of a log: its newest entries are looked at, and told as stretches of one term.
+// Only this many of a log's newest entries are recorded, as ranges of one term each.
 constexpr std::size_t kEntriesSeen = 400;
 
 template <class TermOf>
@@ -58,8 +58,8 @@ void read_node(const Server& server, ServerState& state) {
                          [&](raft::Index index) { return raft.log().at(index).at.term.value; });
 }
 
-// Whether the later one is worth a place of its own. What is committed and applied follows the log.
-bool is_news(const ServerState& a, const ServerState& b) {
+// Returns whether two states differ enough to record both. The applied index alone does not count.
+bool differs(const ServerState& a, const ServerState& b) {
   constexpr auto kJump = std::chrono::milliseconds(50);
   const auto moved = a.clock_ahead - b.clock_ahead;
   return a.lives != b.lives || a.paused != b.paused || a.part != b.part || a.term != b.term ||
@@ -77,30 +77,32 @@ void forget_oldest(std::vector<One>& all, std::size_t most) {
 
 RunRecorder::RunRecorder(RunRecord& record, const WorldView& world)
     : record_(record), world_(world), last_(world.machines()) {
-  for (const auto& server : world.servers) record_.drift_ppm.push_back(server->clock().drift_ppm());
-  for (const auto& agent : world.clients.agents()) record_.drift_ppm.push_back(agent->clock().drift_ppm());
-  look();
+  for (const auto& server : world.deployment.servers)
+    record_.drift_ppm.push_back(server->clock().drift_ppm());
+  for (const auto& agent : world.deployment.clients.agents())
+    record_.drift_ppm.push_back(agent->clock().drift_ppm());
+  after_event();
 }
 
 bool RunRecorder::is_wanted() const {
   return world_.queue.now() >= record_.from && world_.queue.now() <= record_.until;
 }
 
-void RunRecorder::look() {
-  look_at_beliefs();
-  look_at_grants();
+void RunRecorder::after_event() {
+  record_client_holds();
+  record_server_holds();
   if (!is_wanted()) return;
-  for (const auto& server : world_.servers) look_at(*server);
+  for (const auto& server : world_.deployment.servers) record_state(*server);
 }
 
-void RunRecorder::look_at(const Server& server) {
+void RunRecorder::record_state(const Server& server) {
   ServerState state;
   const auto now = world_.queue.now();
   state.at = now;
   state.server = server.place();
   state.lives = static_cast<bool>(server.id());
   if (state.lives) {
-    state.paused = world_.pauses.is_paused(server.place());
+    state.paused = world_.deployment.pauses.is_paused(server.place());
     read_disk(server, state);
     if (server.is_up()) {
       state.part = part_of(world_.watch.state_of(server));
@@ -110,13 +112,14 @@ void RunRecorder::look_at(const Server& server) {
   const auto& clock = server.clock();
   state.clock_ahead = clock.at(now).since_origin - clock.at(Time(0)).since_origin - now;
   auto& last = last_[server.place()];
-  if (last && !is_news(*last, state)) return;
+  if (last && !differs(*last, state)) return;
   last = state;
   record_.states.push_back(std::move(state));
   forget_oldest(record_.states, kStatesMax);
 }
 
-void RunRecorder::follow(std::vector<RecordedHold>& all, OpenHolds& open, const std::vector<HoldKey>& now) {
+void RunRecorder::update_holds(std::vector<RecordedHold>& all, OpenHolds& open,
+                               const std::vector<HoldKey>& now) {
   const auto time = world_.queue.now();
   std::erase_if(open, [&](const auto& one) {
     if (std::ranges::find(now, one.first) != now.end()) return false;
@@ -130,19 +133,19 @@ void RunRecorder::follow(std::vector<RecordedHold>& all, OpenHolds& open, const 
   }
 }
 
-void RunRecorder::look_at_beliefs() {
+void RunRecorder::record_client_holds() {
   std::vector<HoldKey> now;
-  for (const auto& agent : world_.clients.agents()) {
+  for (const auto& agent : world_.deployment.clients.agents()) {
     if (!agent->is_up()) continue;
     for (auto& [name, token] : agent->relies_on()) now.emplace_back(agent->place(), name, token.value);
   }
-  follow(record_.believed, believed_, now);
+  update_holds(record_.believed, client_holds_, now);
 }
 
-// As the server has it that has applied most.
-void RunRecorder::look_at_grants() {
+// Uses the state of the server that has applied the most.
+void RunRecorder::record_server_holds() {
   const Server* newest = nullptr;
-  for (const auto& server : world_.servers) {
+  for (const auto& server : world_.deployment.servers) {
     if (server->is_up() && server->node().applied() > applied_ &&
         (!newest || server->node().applied() > newest->node().applied()))
       newest = server.get();
@@ -151,11 +154,11 @@ void RunRecorder::look_at_grants() {
   applied_ = newest->node().applied();
   std::vector<HoldKey> now;
   for (const auto& [token, hold] : newest->node().machine().holds()) {
-    const auto client = world_.surroundings.sessions.find(hold.acquirer);
-    const auto place = client == world_.surroundings.sessions.end() ? kNobody : client->second;
+    const auto client = world_.deployment.surroundings.sessions.find(hold.acquirer);
+    const auto place = client == world_.deployment.surroundings.sessions.end() ? kNobody : client->second;
     for (const auto& lock : hold.locks) now.emplace_back(place, lock.name, token.value);
   }
-  follow(record_.granted, granted_, now);
+  update_holds(record_.granted, server_holds_, now);
 }
 
 void RunRecorder::sent(Place from, std::optional<Place> to, const raft::Message& message,
@@ -163,12 +166,12 @@ void RunRecorder::sent(Place from, std::optional<Place> to, const raft::Message&
   if (!to || !is_wanted()) return;
   if (record_.messages.size() > kMessagesMax) {
     forget_oldest(record_.messages, kMessagesMax);
-    on_their_way_.clear();
+    in_flight_.clear();
   }
   const auto* append = base::get_if<raft::Append>(&message);
   Digest digest;
   digest.add(payload);
-  on_their_way_[{from, *to, digest.value()}].push_back(record_.messages.size());
+  in_flight_[{from, *to, digest.value()}].push_back(record_.messages.size());
   record_.messages.push_back({world_.queue.now(), std::nullopt, from, *to, raft::name_of(message),
                               raft::term_of(message).value, append ? append->entries.size() : 0});
 }
@@ -177,18 +180,19 @@ void RunRecorder::received(Place at, std::optional<Place> from, std::string_view
   if (!from) return;
   Digest digest;
   digest.add(payload);
-  const auto sent = on_their_way_.find({*from, at, digest.value()});
-  if (sent == on_their_way_.end()) return;
+  const auto sent = in_flight_.find({*from, at, digest.value()});
+  if (sent == in_flight_.end()) return;
   record_.messages[sent->second.front()].arrived = world_.queue.now();
   sent->second.erase(sent->second.begin());
-  if (sent->second.empty()) on_their_way_.erase(sent);
+  if (sent->second.empty()) in_flight_.erase(sent);
 }
 
-void RunRecorder::end() {
+void RunRecorder::finish() {
   record_.end = world_.queue.now();
-  for (const auto& server : world_.servers) record_.nodes.push_back(server->id().value);
-  record_.client_names = world_.history.names();
-  for (const auto& [session, client] : world_.surroundings.sessions) record_.sessions[session.value] = client;
+  for (const auto& server : world_.deployment.servers) record_.nodes.push_back(server->id().value);
+  record_.client_names = world_.deployment.history.names();
+  for (const auto& [session, client] : world_.deployment.surroundings.sessions)
+    record_.sessions[session.value] = client;
 }
 
 }  // namespace sim

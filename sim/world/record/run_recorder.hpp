@@ -1,4 +1,4 @@
-// Writes a RunRecord while a world runs. It only looks: no run depends on it.
+// Writes a RunRecord during a run. It never influences the run.
 #pragma once
 
 #include <cstdint>
@@ -15,32 +15,31 @@ namespace sim {
 
 class RunRecorder {
  public:
-  // Both live as long as it does.
+  // The arguments must outlive this object.
   RunRecorder(RunRecord& record, const WorldView& world);
 
-  // After each event.
-  void look();
-  // `payload`: as it travels, which tells messages between the same two apart.
+  void after_event();
+  // The encoded `payload` distinguishes messages between the same two servers.
   void sent(Place from, std::optional<Place> to, const raft::Message& message, std::string_view payload);
   void received(Place at, std::optional<Place> from, std::string_view payload);
-  void end();
+  void finish();
 
  private:
   using HoldKey = std::tuple<Place, std::string, std::uint64_t>;  // client, name, token
-  using OpenHolds = std::map<HoldKey, std::size_t>;               // where in the record
+  using OpenHolds = std::map<HoldKey, std::size_t>;               // the position in the record
 
   bool is_wanted() const;
-  void look_at(const Server& server);
-  void look_at_beliefs();
-  void look_at_grants();
-  void follow(std::vector<RecordedHold>& all, OpenHolds& open, const std::vector<HoldKey>& now);
+  void record_state(const Server& server);
+  void record_client_holds();
+  void record_server_holds();
+  void update_holds(std::vector<RecordedHold>& all, OpenHolds& open, const std::vector<HoldKey>& now);
 
   RunRecord& record_;
   const WorldView& world_;
   std::vector<std::optional<ServerState>> last_;  // by place
-  std::map<std::tuple<Place, Place, std::uint64_t>, std::vector<std::size_t>> on_their_way_;
-  OpenHolds believed_;
-  OpenHolds granted_;
+  std::map<std::tuple<Place, Place, std::uint64_t>, std::vector<std::size_t>> in_flight_;
+  OpenHolds client_holds_;
+  OpenHolds server_holds_;
   raft::Index applied_;
 };
 

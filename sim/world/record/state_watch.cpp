@@ -61,7 +61,7 @@ std::uint32_t StateWatch::phases_of(const Server& server) const {
     if (!follower->reads.empty()) phases |= phase::reading;
   }
   if (raft.configuration().is_joint()) phases |= phase::joint;
-  if (raft.log().last_index() < watched_.membership.committed) phases |= phase::behind;
+  if (raft.log().last_index() < watched_.membership.committed()) phases |= phase::behind;
   if (raft.commit() < committed_at_start_[server.place()]) phases |= phase::recovering;
   return phases;
 }
@@ -115,7 +115,7 @@ void StateWatch::look(const Server& server) {
   const auto place = server.place();
   const bool up = server.is_up();
   if (std::exchange(epochs_[place], server.epoch()) != server.epoch())
-    committed_at_start_[place] = watched_.membership.committed;
+    committed_at_start_[place] = watched_.membership.committed();
   const auto state =
       pack(up ? part_of(server.node().raft()) : Part::down, up ? phases_of(server) : 0, touches_[place]);
   if (state == last_[place]) return;

@@ -1,4 +1,5 @@
-// Which abstract states the servers of a run were in, and what faults met. No run depends on it.
+// Records the abstract states of the servers, and the activities that faults overlap with. It never
+// influences the run.
 #pragma once
 
 #include <cstdint>
@@ -6,16 +7,16 @@
 
 #include "sim/client/crowd.hpp"
 #include "sim/machine/network.hpp"
-#include "sim/world/record/abstract_states.hpp"
 #include "sim/world/cluster/membership.hpp"
 #include "sim/world/cluster/pauses.hpp"
 #include "sim/world/cluster/servers.hpp"
+#include "sim/world/record/abstract_states.hpp"
 
 namespace sim {
 
 class StateWatch {
  public:
-  // What it watches. Clocks that drift by at most `drift_bound_ppm` keep the bound that leases trust.
+  // Leases are safe if clocks drift by at most `drift_bound_ppm`.
   struct Watched {
     const Servers& servers;
     const Membership& membership;
@@ -26,15 +27,15 @@ class StateWatch {
   };
   StateWatch(Watched watched, std::uint32_t machines);
 
-  // After a step of that server.
+  // Call it after a step of that server.
   void look(const Server& server);
-  // After something that the world has done.
+  // Call it after an event that may have changed any server.
   void look_at_all();
 
-  // What is going on among servers: bits of `meeting`.
+  // Returns the servers' current activities, as bits of `meeting`.
   std::uint32_t met() const { return met_; }
   const States& states() const { return states_; }
-  // Of one that is up.
+  // Requires a server that is up.
   State state_of(const Server& server) const;
 
  private:
@@ -46,8 +47,8 @@ class StateWatch {
   std::vector<State> last_;                      // by place
   std::vector<std::uint32_t> touches_;           // likewise
   std::vector<std::uint32_t> epochs_;            // likewise
-  std::vector<raft::Index> committed_at_start_;  // of that epoch, likewise
-  std::uint64_t seen_ = 0;                       // of epochs and links, when touches were taken
+  std::vector<raft::Index> committed_at_start_;  // at the start of that epoch, by place
+  std::uint64_t seen_ = 0;                       // changes of epochs and links when touches_ was computed
   std::uint32_t met_ = 0;
 };
 

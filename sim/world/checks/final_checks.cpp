@@ -1,0 +1,77 @@
+#include "sim/world/checks/final_checks.hpp"
+
+#include <utility>
+
+#include "sim/world/checks/convergence.hpp"
+#include "sim/world/checks/history_checks.hpp"
+
+namespace sim {
+
+namespace {
+
+Location locate_contradiction(const Checks& checks, const Deployment& deployment) {
+  const auto reply = first_contradiction(checks, deployment.history, deployment.membership.recovered_at());
+  Location location{reply.at};
+  for (const auto& agent : deployment.clients.agents()) {
+    if (agent->name() == deployment.history.name_of(reply.client)) location.place = agent->place();
+  }
+  return location;
+}
+
+}  // namespace
+
+void check_workload(RunContext& run, const Deployment& deployment) {
+  if (run.status.failed()) return;
+  auto found = judge_availability(run.scenario, deployment.surroundings.availability);
+  if (run.scenario.checks.each_once && !deployment.membership.recovered_at()) {
+    if (!found) found = deployment.store.check_each_once();
+    if (!found) found = deployment.store.violation();
+  }
+  // These violations concern the whole run, so they have no location.
+  if (found) run.status.fail(std::move(*found), {});
+}
+
+std::vector<std::string> check_observations(RunContext& run, Deployment& deployment, const LockChecks& locks,
+                                            bool locate) {
+  // A client that is still paused has not yet recorded that its leases have expired.
+  for (const auto& agent : deployment.clients.agents()) {
+    if (agent->is_up()) agent->check_belief();
+  }
+  const auto& checks = run.scenario.checks;
+  const auto& watchers = deployment.surroundings.watchers;
+  // A forced recovery may lose acknowledged writes, so the history is checked only up to it.
+  const auto recovered_at = deployment.membership.recovered_at();
+  auto result = check_client_history(checks, deployment.history, recovered_at);
+  if (result.stale_reads != 0) run.count("stale_reads", result.stale_reads);
+  if (const auto changes = watchers.changes()) run.count("changes_watched", changes);
+  if (result.violation && locate) {
+    run.status.fail(std::move(*result.violation), locate_contradiction(checks, deployment));
+  } else if (result.violation) {
+    run.status.fail(std::move(*result.violation));
+  } else if (const auto& lost = locks.lost_hold()) {
+    run.status.fail(lost->violation, lost->location);
+  } else if (!recovered_at) {
+    const auto missed = watchers.missed();
+    auto found = missed ? Violation{"core_check", *missed}
+                        : check_transaction_history(deployment.surroundings.transactions, deployment.history,
+                                                    result.inconclusive);
+    if (found) run.status.fail(std::move(*found));
+  }
+  if (result.inconclusive) run.status.set_inconclusive(std::move(*result.inconclusive));
+  return std::move(result.without_input);
+}
+
+std::vector<std::string> checks_without_input(const Checks& checks, const ObjectStore& store) {
+  const bool any = checks.raft_invariants || checks.stale_reads || !checks.linearizable.empty() ||
+                   checks.fence_monotonic_at_store || checks.each_once || checks.converge_within ||
+                   checks.availability_min_ppm;
+  if (!any) return {"\"checks\" names none"};
+  if (store.objects() > 0) return {};
+  std::vector<std::string> lines;
+  const std::string why = " judges uploads, and there was none (programs upload and upload_once)";
+  if (checks.each_once) lines.push_back("each_once" + why);
+  if (checks.fence_monotonic_at_store) lines.push_back("fence_monotonic_at_store" + why);
+  return lines;
+}
+
+}  // namespace sim

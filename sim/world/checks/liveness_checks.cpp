@@ -1,0 +1,133 @@
+#include "sim/world/checks/liveness_checks.hpp"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "core/base/duration.hpp"
+#include "sim/world/checks/group_checks.hpp"
+#include "sim/world/checks/liveness.hpp"
+#include "sim/world/checks/obligations.hpp"
+
+namespace sim {
+
+namespace {
+
+// The replacement of a server that lost its disk does not count.
+bool removes_members(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.timeline, [](const Step& step) {
+    const auto* order = base::get_if<Order>(&step.action);
+    return order && (order->kind == Order::Kind::remove || order->kind == Order::Kind::replace ||
+                     order->kind == Order::Kind::shuffle);
+  });
+}
+
+}  // namespace
+
+LivenessChecks::LivenessChecks(RunContext& run, Deployment& deployment, const Faults& faults,
+                               std::function<void()> heal)
+    : run_(run),
+      deployment_(deployment),
+      faults_(faults),
+      convergence_(run.scenario, deployment.clients.agents(), deployment.surroundings,
+                   {.core = [this] { return core(); },
+                    .carries = [this](Place from, Place to) { return deployment_.network.carries(from, to); },
+                    .is_stopped = deployment.surroundings.is_stopped,
+                    .faults_go_on = [this] { return faults_.go_on(); },
+                    .unsettled = [this] { return unfinished_work(); },
+                    .tell = [this](const std::string& text) { run_.log(text); },
+                    .heal = std::move(heal),
+                    .can_decide = [this] { return deployment_.membership.can_decide(); }}),
+      progress_(run.scenario.longest_trip(), run.scenario.tuning.election_max) {}
+
+std::vector<Place> LivenessChecks::core() const {
+  const auto& servers = deployment_.servers;
+  const auto& members = deployment_.membership.configuration();
+  Health health;
+  health.place = [&](raft::NodeId id) { return address_in(members.find(id)->address).place; };
+  health.works = [&](Place place) {
+    return servers.at(place).is_up() && !deployment_.pauses.is_stopped(place);
+  };
+  health.hears = [&](Place from, Place to) {
+    return deployment_.network.carries(from, to) && servers.at(from).finds(servers.at(to));
+  };
+  auto core = connected_core(members, health);
+  const auto is_in_core = [&](const Server& server) { return std::ranges::count(core, server.place()) > 0; };
+  if (faults_.go_on() && !deployment_.membership.can_elect(is_in_core)) core.clear();
+  return core;
+}
+
+StablePeriod LivenessChecks::stable_period() const {
+  StablePeriod period{core(), faults_.changes()};
+  if (deployment_.clients.crowd().is_here() || faults_.slows_disks() || deployment_.strays.any_up() ||
+      !deployment_.membership.can_decide_alone(period.core))
+    period.core.clear();
+  // A fault that leaves the first group its majority may take that of a group with fewer replicas.
+  const auto& arrangement = run_.scenario.arrangement;
+  if (arrangement && arrangement->steer.replicas && faults_.any_in_force()) period.core.clear();
+  for (const auto& server : deployment_.servers) period.disruptions += server->epoch();
+  return period;
+}
+
+void LivenessChecks::check_progress() {
+  const auto now = run_.queue.now();
+  const auto& membership = deployment_.membership;
+  if (!progress_.is_due(now) || !run_.scenario.checks.converge_within || membership.recovered_at() ||
+      run_.status.failed())
+    return;
+  const auto period = stable_period();
+  const node::Node* newest = nullptr;
+  for (const auto place : period.core) {
+    const auto& node = deployment_.servers.at(place).node();
+    if (!newest || node.applied() >= newest->applied()) newest = &node;
+  }
+  std::map<std::string, raft::Index> applied;
+  for (const auto& server : deployment_.servers) {
+    if (!deployment_.reaches(server->place(), period.core) || !membership.is_member(server->id())) continue;
+    // A snapshot transfer can take long on a lossy network, while the state moves on. The convergence check
+    // verifies that it ends.
+    if (server->node().raft().receives_snapshot()) continue;
+    applied[server_name(server->place())] = server->node().applied();
+  }
+  auto found = progress_.check_clients(
+      now, period, deployment_.clients.agents(),
+      [&](Place client) { return deployment_.reaches(client, period.core); },
+      [&](const Agent& agent) { return owed_to(agent, newest->machine()); });
+  if (!found) found = progress_.check_servers(now, membership.committed(), applied);
+  if (found) run_.status.fail(std::move(*found));
+}
+
+std::vector<std::string> LivenessChecks::unfinished_work() {
+  const auto& membership = deployment_.membership;
+  if (!final_index_) final_index_ = membership.committed();
+  const auto core = this->core();
+  auto lines = owed_between_servers(deployment_, core, *final_index_);
+  // After a forced recovery, clients have lost their holds, and excluded servers never learn of it.
+  if (core.empty() || !lines.empty() || !convergence_.has_begun() || membership.recovered_at()) return lines;
+  if (!faults_.go_on()) lines = owed_by_groups(deployment_.servers, membership.configuration());
+  return lines.empty() ? leftovers(run_.scenario, deployment_) : lines;
+}
+
+void LivenessChecks::check_convergence() {
+  const auto within = run_.scenario.checks.converge_within;
+  if (!deployment_.membership.can_decide() && within && !convergence_.all_done()) return check_safe_stop();
+  auto found = convergence_.judge();
+  if (!found) return;
+  const auto longest_wait = run_.scenario.longest_wait();
+  if (longest_wait < *within || std::ranges::all_of(deployment_.clients.agents(), &Agent::done))
+    return run_.status.fail(std::move(*found));
+  run_.status.set_inconclusive("clients may keep a lock for " + base::format_duration(longest_wait) +
+                               ", so not all need come to an end within " + base::format_duration(*within));
+}
+
+// No majority has readable disks. That is a violation only if the scenario promises to keep one.
+void LivenessChecks::check_safe_stop() {
+  run_.count("safe_stops");
+  if (!run_.scenario.disk.recoverable) return;
+  const std::string what = "no majority can be read any more, in spite of \"budget\": \"recoverable\"";
+  if (!removes_members(run_.scenario)) return run_.status.fail({"converge_within", what});
+  // Corruption stays within its budget, but the operator may remove the members that are readable.
+  run_.status.set_inconclusive(what + ": members left while others had rotten disks");
+}
+
+}  // namespace sim

@@ -1,0 +1,44 @@
+// Checks that a simulated cluster makes progress during a run and converges at its end.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/world/checks/convergence.hpp"
+#include "sim/world/checks/progress.hpp"
+#include "sim/world/cluster/deployment.hpp"
+
+namespace sim {
+
+// Reports violations to the run's status.
+class LivenessChecks {
+ public:
+  // `heal` ends all faults that are not permanent.
+  LivenessChecks(RunContext& run, Deployment& deployment, const Faults& faults, std::function<void()> heal);
+
+  // Runs after every event; most calls return at once.
+  void check_progress();
+  // Handles EventKind::phase. Returns whether the run is over.
+  bool on_phase() { return convergence_.on_phase(); }
+  // Runs when the run is over.
+  void check_convergence();
+
+ private:
+  // Returns the servers that Raft guarantees to make progress (connected_core), if there are any.
+  std::vector<Place> core() const;
+  StablePeriod stable_period() const;
+  // Describes the work that the servers have not finished, one line each.
+  std::vector<std::string> unfinished_work();
+  void check_safe_stop();
+
+  RunContext& run_;
+  const Deployment& deployment_;
+  const Faults& faults_;
+  Convergence convergence_;
+  Progress progress_;
+  std::optional<raft::Index> final_index_;  // what was committed when the clients had finished
+};
+
+}  // namespace sim

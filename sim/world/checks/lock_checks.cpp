@@ -1,0 +1,83 @@
+#include "sim/world/checks/lock_checks.hpp"
+
+#include <algorithm>
+
+#include "sim/invariants/lines.hpp"
+#include "sim/world/checks/history_checks.hpp"
+
+namespace sim {
+
+template <class Visit>
+void LockChecks::for_each_hold(Visit visit) const {
+  for (const auto& agent : deployment_.clients.agents()) {
+    if (!agent->is_up()) continue;
+    for (const auto& [name, token] : agent->relies_on()) {
+      if (is_checked(run_.scenario.checks, name)) visit(*agent, name, token);
+    }
+  }
+}
+
+LockChecks::Holds LockChecks::relied_on() const {
+  Holds holds;
+  for_each_hold(
+      [&](const Agent&, const std::string& name, lock::Token token) { holds.emplace(name, token); });
+  return holds;
+}
+
+void LockChecks::check_state(host::GroupId group, const node::Node& node) {
+  auto& checked = checked_through_[group];
+  if (node.applied() <= checked) return;
+  checked = node.applied();
+  if (const auto waits = check::waits_in_vain(node.machine())) {
+    return run_.status.fail({"core_check", "waits_in_vain: " + *waits + " (state after index " +
+                                               std::to_string(checked.value) + ")"});
+  }
+  if (!lost_hold_ && !deployment_.membership.recovered_at()) find_lost_hold(node.machine());
+}
+
+void LockChecks::find_lost_hold(const lock::Machine& machine) {
+  for_each_hold([&](const Agent& agent, const std::string& name, lock::Token token) {
+    if (machine.elsewhere(name) || machine.holds().contains(token)) return;
+    if (lost_hold_ && lost_hold_->location.place != agent.place()) return;
+    const auto now = run_.queue.now();
+    lost_hold_ = {
+        {"linearizable", name + ": at " + told(now) + " " + agent.name() + " counts on its hold with token " +
+                             std::to_string(token.value) + ", which the servers have ended"},
+        {now, agent.place()}};
+  });
+}
+
+void LockChecks::check_token(const lock::LockGranted& grant) {
+  if (tokens_.accept(grant.token)) return;
+  run_.status.fail({"core_check", "token_twice: a server grants " + grant.name + " with token " +
+                                      std::to_string(grant.token.value) +
+                                      ", and a former cluster has given out newer ones"});
+}
+
+void LockChecks::check_grant(const lock::Machine& machine, const lock::LockGranted& grant) {
+  if (!deployment_.membership.recovered_at()) return;
+  for_each_hold([&](const Agent& agent, const std::string& name, lock::Token token) {
+    if (name != grant.name || token >= grant.token || machine.holds().contains(token)) return;
+    run_.status.fail({"core_check", "granted_too_soon: a server grants " + name + " with token " +
+                                        std::to_string(grant.token.value) + ", while " + agent.name() +
+                                        " counts on its hold with token " + std::to_string(token.value)});
+  });
+}
+
+void LockChecks::check_listing(const lock::Listing& listing) {
+  if (deployment_.membership.recovered_at() || listing.more) return;
+  for (const auto& hold : relied_on()) {
+    const bool is_listed = std::ranges::count(listing.names, hold.first, &lock::NameView::name) == 1;
+    if (is_listed || !held_at_listing_.contains(hold)) continue;
+    run_.status.fail({"core_check", "missing_in_listing: " + hold.first +
+                                        " was held all the while, with token " +
+                                        std::to_string(hold.second.value)});
+  }
+}
+
+void LockChecks::on_new_cluster(lock::Token last) {
+  tokens_.on_new_cluster(last);
+  checked_through_.clear();
+}
+
+}  // namespace sim

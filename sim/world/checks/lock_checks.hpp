@@ -1,0 +1,56 @@
+// Compares the locks in the servers' state with the holds that clients rely on.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "sim/world/checks/token_history.hpp"
+#include "sim/world/cluster/deployment.hpp"
+
+namespace sim {
+
+// Reports violations to the run's status, except for lost_hold().
+class LockChecks {
+ public:
+  LockChecks(RunContext& run, const Deployment& deployment) : run_(run), deployment_(deployment) {}
+
+  // Checks the wait queues and holds of a group, once for each state. RaftChecks compares the replicas.
+  void check_state(host::GroupId group, const node::Node& node);
+  // Checks that no former cluster has issued a newer token. Every replica reports each grant.
+  void check_token(const lock::LockGranted& grant);
+  // Checks that a recovered cluster does not grant a lock that a client still holds from the former one.
+  void check_grant(const lock::Machine& machine, const lock::LockGranted& grant);
+  // A listing must contain every lock that was held from its request until its reply.
+  void begin_listing() { held_at_listing_ = relied_on(); }
+  void check_listing(const lock::Listing& listing);
+  // A new cluster continues from a log or a backup that has tokens up to `last`.
+  void on_new_cluster(lock::Token last);
+
+  struct LostHold {
+    Violation violation;
+    Location location;
+  };
+  // Returns the first hold that the servers ended while its client relied on it. It is reported only if the
+  // history shows no violation, because a history explains more.
+  const std::optional<LostHold>& lost_hold() const { return lost_hold_; }
+
+ private:
+  using Holds = std::set<std::pair<std::string, lock::Token>>;
+  // Calls visit(agent, name, token) for each hold of a checked name that a running client relies on.
+  template <class Visit>
+  void for_each_hold(Visit visit) const;
+  Holds relied_on() const;
+  void find_lost_hold(const lock::Machine& machine);
+
+  RunContext& run_;
+  const Deployment& deployment_;
+  std::map<host::GroupId, raft::Index> checked_through_;
+  TokenHistory tokens_;
+  Holds held_at_listing_;
+  std::optional<LostHold> lost_hold_;
+};
+
+}  // namespace sim

@@ -1,0 +1,24 @@
+// The checks that must hold after every step of a run, whatever faults are active.
+#pragma once
+
+#include <optional>
+
+#include "sim/world/checks/access_checker.hpp"
+#include "sim/world/checks/lock_checks.hpp"
+#include "sim/world/checks/raft_checks.hpp"
+
+namespace sim {
+
+struct SafetyChecks {
+  SafetyChecks(RunContext& run, const Deployment& deployment)
+      : raft(run, deployment), locks(run, deployment) {
+    if (run.scenario.has_accounts()) access.emplace();
+  }
+
+  RaftChecks raft;
+  LockChecks locks;
+  // Exists if clients have accounts, and only while a single log explains the whole state.
+  std::optional<AccessChecker> access;
+};
+
+}  // namespace sim

@@ -1,0 +1,149 @@
+#include "sim/world/disaster_recovery.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/check.hpp"
+#include "core/recovery/restore.hpp"
+
+namespace sim {
+
+namespace {
+
+base::Result<node::Backup> read_backup(const std::string& file) {
+  node::BackupBuilder builder;
+  if (const auto read = builder.feed(file); !read) return read.failure();
+  return builder.finish();
+}
+
+}  // namespace
+
+// Returns what `--yes --grant-after` writes, with the longest lease of the scenario as the grace period.
+raft::Write DisasterRecovery::recovery_write(const node::Remains& remains, std::string note) const {
+  // This is the wall-clock time at which every run begins.
+  constexpr std::chrono::hours kSince2020(24 * 365 * 7);
+  auto longest = run_.scenario.longest_lease();
+  for (const auto& workload : run_.scenario.workload)
+    longest = std::max(longest, Duration(workload.ttl_ns.greatest()));
+  const auto epoch = node::epoch_at(remains.highest, kSince2020 + run_.queue.now());
+  CHECK(epoch.ok());
+  return node::refounding(remains, epoch.value(), std::chrono::duration_cast<lock::Millis>(longest),
+                          std::move(note));
+}
+
+void DisasterRecovery::stop_all() {
+  for (const auto& server : deployment_.servers) cluster_.stop(server->place(), Disk::End::power_lost);
+}
+
+std::optional<node::Remains> DisasterRecovery::recover_disk(Server& survivor) {
+  auto& disk = survivor.disk();
+  cluster_.stop(survivor.place(), Disk::End::killed);
+  auto opened = disk.recover(survivor.epoch());
+  if (const auto& error = disk.flaw()) run_.status.fail({"store_recovered", *error});
+  auto* logs = base::get_if<Recovered>(&opened);
+  if (!logs) return std::nullopt;
+  // The other readable disks may have newer logs of some groups.
+  for (const auto& other : deployment_.servers) {
+    if (other.get() == &survivor || !deployment_.membership.is_readable(*other)) continue;
+    for (auto& [group, log] : other->disk().all_kept()) node::take_newer(*logs, group, std::move(log));
+  }
+  const auto remains =
+      node::look_at(survivor.id(), deployment_.network.address_of(survivor.place()), std::move(*logs));
+  if (!remains.ok()) {
+    run_.status.fail({"core_check", "lockd recover: " + remains.error()});
+    return std::nullopt;
+  }
+  stop_all();
+  checks_.raft.continue_from(disk.kept());
+  const base::ClusterId cluster(survivor.config().cluster.value + 1);
+  const auto failure = disk.refound(cluster, recovery_write(remains.value(), "recovered"));
+  CHECK(!failure);
+  if (remains->united) checks_.raft.begin_with(disk.kept().snapshot);
+  disk.end(Disk::End::killed);
+  return remains.value();
+}
+
+void DisasterRecovery::begin_cluster(const Server& first, const node::Remains& remains) {
+  checks_.locks.on_new_cluster(remains.token);
+  checks_.access.reset();
+  backup_must_cover_ = raft::Index(0);
+  deployment_.store.stop_believing_records();
+  const base::ClusterId cluster(first.config().cluster.value + 1);
+  for (const auto& server : deployment_.servers) {
+    server->belong_to(cluster);
+    if (server.get() != &first && server->id()) server->move_out();
+  }
+  deployment_.membership.replace_cluster(run_.queue.now(), remains);
+  cluster_.cancel_repairs();
+  deployment_.orders.clear();
+  for (std::uint32_t added = 1; added < run_.scenario.servers; ++added)
+    enqueue(deployment_.orders, {.kind = Order::Kind::add, .target = std::nullopt});
+}
+
+bool DisasterRecovery::recover() {
+  const auto& membership = deployment_.membership;
+  auto* survivor = membership.can_decide() ? nullptr : membership.newest_readable();
+  if (!survivor) return false;
+  const auto remains = recover_disk(*survivor);
+  if (!remains) {
+    cluster_.schedule_repair(survivor->place());
+    return false;
+  }
+  run_.log(server_name(survivor->place()) + " goes on alone, as another cluster");
+  run_.count("recoveries");
+  begin_cluster(*survivor, *remains);
+  cluster_.start(*survivor);
+  return true;
+}
+
+void DisasterRecovery::end_backup(std::string file) {
+  const auto fail = [&](const std::string& what) { run_.status.fail({"core_check", what}); };
+  const auto backup = read_backup(file);
+  if (!backup.ok()) return fail("backup_unreadable: " + backup.error());
+  // Its last chunk was in flight when the cluster was replaced.
+  if (backup->head.source.cluster != deployment_.servers.at(0).config().cluster.value) return;
+  const raft::Index index(backup->head.source.index);
+  const auto entry = std::to_string(index.value);
+  run_.log("a backup holds everything up to entry " + entry);
+  if (index < backup_must_cover_) {
+    return fail("backup_incomplete: a backup ends with entry " + entry + "; when it was asked for, entry " +
+                std::to_string(backup_must_cover_.value) + " was committed");
+  }
+  // A backup that was merged from several groups has a state that no server ever had.
+  if (backup->machine.placement() == nullptr && checks_.raft.contradicts(index, backup->machine.digest())) {
+    return fail("backup_state: a backup that ends with entry " + entry +
+                " holds another state than the servers had there");
+  }
+  backup_ = std::move(file);
+  backup_was_restored_ = false;
+}
+
+bool DisasterRecovery::restore() {
+  auto places = deployment_.membership.inhabited();
+  std::erase_if(places, [this](Place place) { return deployment_.pauses.is_dead(place); });
+  if (backup_.empty() || places.empty()) return false;
+  const auto backup = read_backup(backup_);
+  CHECK(backup.ok());
+  auto& server = deployment_.servers.at(places[run_.streams.stream("membership").below(places.size())]);
+  run_.log(server_name(server.place()) + " begins with the backup, as another cluster");
+  run_.count("restores");
+  if (std::exchange(backup_was_restored_, true)) run_.count("restores_again");
+  const auto remains = node::remains_of(backup.value(), deployment_.network.address_of(server.place()));
+  stop_all();
+  raft::Recovered log;
+  log.snapshot = {remains.last, remains.stamp, remains.members};
+  if (backup->machine.placement() != nullptr) {
+    checks_.raft.begin_with(log.snapshot);
+  } else {
+    checks_.raft.continue_from(log);
+  }
+  begin_cluster(server, remains);
+  server.move_in(node::kFirstServer, remains.members,
+                 node::writes_of(backup.value(), remains, recovery_write(remains, "restored")));
+  checks_.raft.on_new_disk(server.place());
+  checks_.raft.check_snapshot(server);
+  cluster_.start(server);
+  return true;
+}
+
+}  // namespace sim

@@ -1,0 +1,43 @@
+// Replaces the cluster as a person would with `lockd recover` or `lockd restore`, and checks backups.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "core/recovery/recovery.hpp"
+#include "sim/world/checks/safety_checks.hpp"
+#include "sim/world/simulated_cluster.hpp"
+
+namespace sim {
+
+class DisasterRecovery {
+ public:
+  DisasterRecovery(RunContext& run, Deployment& deployment, SafetyChecks& checks, SimulatedCluster& cluster)
+      : run_(run), deployment_(deployment), checks_(checks), cluster_(cluster) {}
+
+  // Starts a new cluster from the newest readable disk. Returns false if a majority or no such disk is left.
+  bool recover();
+  // Starts a new cluster from the newest backup, on a machine of the old one. Returns false if it cannot.
+  bool restore();
+  // The backup `file` must contain everything that was committed when begin_backup() was called.
+  void begin_backup() { backup_must_cover_ = deployment_.membership.committed(); }
+  void end_backup(std::string file);
+
+ private:
+  raft::Write recovery_write(const node::Remains& remains, std::string note) const;
+  // Stops all servers and rewrites the survivor's disk. Returns nullopt if that disk cannot be read.
+  std::optional<node::Remains> recover_disk(Server& survivor);
+  void stop_all();
+  // Makes `first` the only server of a new cluster. The operator adds the others again, with empty disks.
+  void begin_cluster(const Server& first, const node::Remains& remains);
+
+  RunContext& run_;
+  Deployment& deployment_;
+  SafetyChecks& checks_;
+  SimulatedCluster& cluster_;
+  std::string backup_;  // the newest file
+  bool backup_was_restored_ = false;
+  raft::Index backup_must_cover_;
+};
+
+}  // namespace sim

@@ -1,0 +1,82 @@
+#include "sim/world/fault_injector.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace sim {
+
+namespace {
+
+bool is_timer(const Event& event) {
+  return event.kind == EventKind::server_wake || event.kind == EventKind::client_wake ||
+         event.kind == EventKind::client_alarm || event.kind == EventKind::client_belief;
+}
+
+}  // namespace
+
+void FaultInjector::crash(Place place) {
+  if (deployment_.is_server(place)) return cluster_.stop(place, Disk::End::power_lost);
+  if (!is_up(place)) return;
+  deployment_.pauses.forget_timers(place);
+  run_.count("client_crashes");
+  deployment_.clients.at(place).crash();
+}
+
+void FaultInjector::kill(Place place) {
+  if (!deployment_.is_server(place)) return crash(place);
+  if (is_up(place)) run_.count("process_kills");
+  cluster_.stop(place, Disk::End::killed);
+}
+
+void FaultInjector::restart(Place place) {
+  if (deployment_.is_server(place)) return cluster_.restart(place);
+  if (is_up(place) || deployment_.pauses.is_dead(place)) return;
+  run_.log("restart of " + Faults::name_of(place, machines()));
+  deployment_.clients.at(place).start();
+}
+
+void FaultInjector::give_another_address(Place place) {
+  if (!deployment_.is_server(place) || is_up(place)) return;
+  deployment_.network.give_another_address(place);
+  run_.log(server_name(place) + " is at " + deployment_.network.address_of(place) + " from now on");
+}
+
+std::optional<Place> FaultInjector::bootstrap_alone() {
+  auto& strays = deployment_.strays;
+  auto places = deployment_.membership.vacant();
+  std::erase_if(places, [&](Place place) { return strays.is_up(place); });
+  if (places.empty()) return std::nullopt;
+  const auto place = strays.choose(places);
+  run_.log(server_name(place) + " is a cluster of its own");
+  strays.start(place);
+  return place;
+}
+
+void FaultInjector::resume(Place place) {
+  auto events = deployment_.pauses.end(place);
+  if (!events) return;
+  run_.log("end of the pause of " + Faults::name_of(place, machines()));
+  // A process may see its timers in their original order, or after all input that has arrived.
+  if (run_.streams.stream("pauses").below(2) != 0) {
+    std::stable_partition(events->begin(), events->end(),
+                          [](const Event& event) { return !is_timer(event); });
+  }
+  for (auto& event : *events) run_.queue.push(run_.queue.now(), std::move(event));
+  if (jumped_while_paused_.erase(place) > 0) notify_clock_jump(place);
+}
+
+void FaultInjector::jump(Place place, Duration by) {
+  auto& clock = deployment_.is_server(place) ? deployment_.servers.at(place).clock()
+                                             : deployment_.clients.at(place).clock();
+  clock.jump(by);
+  if (!deployment_.pauses.is_paused(place)) return notify_clock_jump(place);
+  jumped_while_paused_.insert(place);
+}
+
+void FaultInjector::notify_clock_jump(Place place) {
+  if (!is_up(place)) return;
+  if (deployment_.is_server(place)) return deployment_.servers.at(place).on_clock_jump();
+  deployment_.clients.at(place).on_clock_jump();
+}
+
+}  // namespace sim

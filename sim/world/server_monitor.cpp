@@ -1,0 +1,271 @@
+#include "sim/world/server_monitor.hpp"
+
+#include <utility>
+
+#include "core/api/end_reason.hpp"
+#include "core/base/check.hpp"
+#include "core/base/overload.hpp"
+#include "core/wire/peer/codec.hpp"
+#include "core/wire/peer/relay.hpp"
+#include "sim/invariants/configurations.hpp"
+
+namespace sim {
+
+using base::Overload;
+
+namespace {
+
+// Returns the name by which a `when` trigger knows an outgoing message, or null.
+const char* trigger_name(const raft::Message& message) {
+  if (base::holds_alternative<raft::VoteGranted>(message)) return "vote_granted";
+  if (base::holds_alternative<raft::AppendRejected>(message)) return "append_rejected";
+  if (base::holds_alternative<raft::InstallSnapshot>(message)) return "piece_sent";
+  if (base::holds_alternative<raft::TimeoutNow>(message)) return "heir_called";
+  return nullptr;
+}
+
+// Returns what distinguishes an event from the others of its kind.
+auto identity_of(const lock::Event& event) {
+  using Identity = std::tuple<std::uint64_t, std::uint64_t, std::string>;
+  return base::visit(
+      Overload{
+          [](const lock::LockGranted& e) { return Identity(e.token.value, 0, ""); },
+          [](const lock::HoldEnded& e) { return Identity(e.token.value, 0, ""); },
+          [](const lock::HoldDowngraded& e) { return Identity(e.token.value, 0, e.name); },
+          [](const lock::RequestSuperseded& e) { return Identity(e.session.value, 0, e.name + " " + e.by); },
+          [](const lock::StatusChanged& e) { return Identity(e.revision.value, 0, e.state + " " + e.name); },
+          [](const lock::StaleTokenRefused& e) { return Identity(e.token.value, e.session.value, e.name); },
+          [](const lock::SessionEnded& e) { return Identity(e.session.value, 0, ""); },
+          [](const lock::KeyWritten& e) { return Identity(e.revision.value, 0, ""); },
+          [](const lock::KeyErased& e) { return Identity(e.revision.value, 0, ""); }},
+      event);
+}
+
+// Describes a lock event in the terms of a `when` trigger.
+Happening to_trigger_event(Place server, const lock::Event& event, const Surroundings& clients) {
+  const auto make = [&](const char* name, lock::SessionId session, const std::string& lock,
+                        const std::string& state = "", const std::string& reason = "") {
+    const auto owner = clients.sessions.find(session);
+    const auto client = owner == clients.sessions.end() ? std::nullopt : std::optional(owner->second);
+    return Happening{name, server, client, lock, state, reason};
+  };
+  return base::visit(
+      Overload{
+          [&](const lock::LockGranted& e) { return make("lock_granted", e.session, e.name); },
+          [&](const lock::HoldEnded& e) {
+            return make("hold_ended", e.session, e.name, "", lock::text_of(e.reason).name);
+          },
+          [&](const lock::HoldDowngraded& e) { return make("hold_downgraded", e.session, e.name); },
+          [&](const lock::RequestSuperseded& e) { return make("request_superseded", e.session, e.name); },
+          [&](const lock::StatusChanged& e) { return make("status_persisted", e.session, e.name, e.state); },
+          [&](const lock::StaleTokenRefused& e) { return make("stale_token_refused", e.session, e.name); },
+          [&](const lock::KeyWritten& e) { return make("key_written", e.session, e.name); },
+          [&](const lock::KeyErased& e) {
+            const bool erased = e.reason == lock::KeyErased::Reason::erased;
+            return make(erased ? "key_erased" : "key_expired", e.session, e.name);
+          },
+          [&](const lock::SessionEnded& e) {
+            return make("session_ended", e.session, "", "", e.expired ? "expired" : "closed");
+          }},
+      event);
+}
+
+}  // namespace
+
+ServerMonitor::ServerMonitor(RunContext& run, Deployment& deployment, SafetyChecks& checks,
+                             StateWatch& states, bool traces_messages)
+    : run_(run),
+      deployment_(deployment),
+      checks_(checks),
+      states_(states),
+      commits_(run, deployment.membership, checks),
+      traces_messages_(traces_messages && run.trace.on()) {}
+
+void ServerMonitor::after_step(Server& server) {
+  auto& status = run_.status;
+  states_.look(server);
+  checks_.raft.check_invariants(server);
+  if (!status.failed()) commits_.follow(server);
+  if (!status.failed() && checks_.access) {
+    if (auto error = checks_.access->after_step(server.place(), server.node()))
+      status.fail({"access", std::move(*error)});
+  }
+  const auto stepped = server.take_stepped();
+  for (const auto group : stepped) {
+    const auto* replica = server.replica(group);
+    if (replica != nullptr && !status.failed()) checks_.locks.check_state(group, replica->node());
+  }
+  checks_.raft.check_rules(server, stepped);
+}
+
+void ServerMonitor::collect_counters(const Server& server) {
+  const auto& counters = server.node().raft().counters();
+  const auto add = [&](const char* name, std::uint64_t value) {
+    if (value != 0) run_.count(name, value);
+  };
+  add("pieces_resent", counters.pieces_sent_again);
+  add("reads_via_followers", counters.reads_forwarded - server.node().counters().clock_readings);
+  add("lease_reads", counters.reads_by_lease);
+}
+
+void ServerMonitor::erased(Place server, host::GroupId group, host::NodeId replica) {
+  run_.count("replicas_erased");
+  run_.log(server_name(server) + " erases its replica of group " + std::to_string(group.value));
+  checks_.raft.on_erase(deployment_.servers.at(server), group, replica);
+}
+
+void ServerMonitor::decided(Place server, const host::Decision& decision) {
+  const char* counter = base::visit(
+      Overload{[](const lock::PlaceReplicas&) { return "replicas_moved"; },
+               [](const lock::ReplicasPlaced&) { return ""; }, [](const lock::AddGroup&) { return ""; },
+               [](const lock::TransferLeadership&) { return "leaders_spread"; },
+               [](const lock::ChangeMembers&) { return "votes_replaced"; },
+               [&](const lock::MoveNames& move) -> const char* {
+                 if (move.names == lock::key_scope()) return "key_moves_finished";
+                 return move.names.first.empty() && decision.group ? "groups_merged" : "groups_split";
+               }},
+      decision.action);
+  if (*counter == '\0') return;
+  run_.count(counter);
+  run_.log(server_name(server) + "  " + counter + ", group " + std::to_string(decision.group.value) + " (" +
+           decision.why + ")");
+}
+
+void ServerMonitor::sent(Place from, host::NodeId to, const std::string& frame) {
+  const auto& server = deployment_.servers.at(from);
+  const auto type = wire::type_of_frame(frame);
+  const auto payload = std::string_view(frame).substr(wire::kHeaderBytes);
+  // A fragmented message is checked when it is received.
+  if (type == wire::FrameType::report || type == wire::FrameType::fragment) return;
+  if (type == wire::FrameType::group) return checks_.raft.on_group_send(server, frame);
+  if (type == wire::FrameType::alive) return run_.count("shared_heartbeats");
+  // A forwarded request is checked through its reply, in the client's history.
+  if (type == wire::FrameType::relay) {
+    const auto relay = wire::decode_relay(payload);
+    CHECK(relay.ok());
+    if (base::holds_alternative<wire::RelayedRequest>(relay->what)) run_.count("requests_passed_on");
+    return;
+  }
+  const auto message = wire::decode_message(payload, wire::level_of_frame(frame));
+  CHECK(message.ok());
+  if (recorder_) recorder_->sent(from, deployment_.servers.place_of(to), message.value(), payload);
+  if (traces_messages_) {
+    run_.log(server_name(from) + " -> number " + std::to_string(to.value) + "  " +
+             raft::name_of(message.value()));
+  }
+  if (const auto* event = trigger_name(message.value()))
+    run_.publish(from, {event, from, {}, "", "", "", deployment_.servers.place_of(to)});
+  checks_.raft.on_send(server, to, message.value());
+}
+
+void ServerMonitor::received(Place at, host::NodeId from, const wire::Frame& frame) {
+  if (recorder_ && frame.type == wire::FrameType::peer)
+    recorder_->received(at, deployment_.servers.place_of(from), frame.payload);
+  checks_.raft.on_receive(deployment_.servers.at(at), from, frame);
+}
+
+void ServerMonitor::asked(Place at, ConnectionNumber from, const wire::Frame& frame,
+                          const lock::Identity& by) {
+  if (checks_.access) checks_.access->on_request(at, from, frame, by);
+}
+
+void ServerMonitor::answered(Place at, ConnectionNumber to, const std::string& frame) {
+  if (checks_.access) checks_.access->on_reply(at, to, frame);
+}
+
+void ServerMonitor::noted(Place server, host::GroupId group, const node::Note& note) {
+  if (group) return on_other_group_note(server, group, note);
+  on_first_group_note(deployment_.servers.at(server), note);
+}
+
+void ServerMonitor::on_first_group_note(const Server& server, const node::Note& note) {
+  const auto place = server.place();
+  auto& raised = deployment_.surroundings.raised;
+  if (!raised && server.node().machine().level() > base::kLevelFirst) raised = run_.queue.now();
+  const auto publish = [&](const char* counter, const char* event) {
+    run_.count(counter);
+    run_.publish(place, event, place);
+  };
+  base::visit(
+      Overload{
+          [&](const node::BecameLeader&) { on_elected(server); },
+          [&](const node::SteppedDown&) { publish("stepped_down", "stepped_down"); },
+          [&](const node::Reconfigured& n) { on_reconfigured(server, n.configuration); },
+          [&](const node::Removed&) { run_.publish(place, "removed", place); },
+          [&](const node::SnapshotSaved&) { publish("snapshots_saved", "snapshot_saved"); },
+          [&](const node::SnapshotInstalled&) { publish("snapshots_installed", "snapshot_installed"); },
+          [&](const node::DisksFull& n) {
+            if (!n.members.empty()) run_.count("growth_refused");
+          },
+          [&](const node::LevelChanged& n) { checks_.raft.check_level(server, n.level); },
+          [&](const node::PeerTooOld& n) {
+            run_.count("programs_too_old");
+            if (const auto peer = deployment_.servers.place_of(n.peer))
+              order_upgrade(deployment_.orders, *peer);
+          },
+          [](const node::MessageTooLarge&) {},
+          // A delayed message causes this note too. Real connections have no such messages.
+          [](const node::PeerForgot&) {},
+          [&](const node::Halted& n) {
+            run_.status.fail({"raft_invariants", "unknown_entry: " + server_name(place) +
+                                                     " was given entry " + std::to_string(n.at.value) +
+                                                     ", which its program doesn't know: " + n.why});
+          },
+          [&](const node::SnapshotRefused& n) {
+            run_.status.fail({"raft_invariants", "snapshot_refused: " + server_name(place) +
+                                                     " can't read what its leader sent: " + n.why});
+          },
+          [&](const node::DiskStalled&) { run_.count("disks_stalled"); },
+          [](const node::DiskResumed&) {},
+          [&](const lock::Event& event) { on_lock_event(place, {}, event); },
+      },
+      note);
+}
+
+// Of the other groups, only failures and the events that concern clients matter.
+void ServerMonitor::on_other_group_note(Place server, host::GroupId group, const node::Note& note) {
+  const auto fail = [&](const char* invariant, const std::string& why) {
+    run_.status.fail({"raft_invariants", invariant + (": " + server_name(server)) + ", group " +
+                                             std::to_string(group.value) + ": " + why});
+  };
+  base::visit(
+      Overload{[&](const lock::Event& event) { on_lock_event(server, group, event); },
+               [&](const node::BecameLeader&) { run_.count("elections_in_groups"); },
+               [&](const node::Halted& n) { fail("unknown_entry", n.why); },
+               [&](const node::SnapshotRefused& n) { fail("snapshot_refused", n.why); }, [](const auto&) {}},
+      note);
+}
+
+void ServerMonitor::on_lock_event(Place server, host::GroupId group, const lock::Event& event) {
+  const auto* grant = base::get_if<lock::LockGranted>(&event);
+  if (grant) checks_.locks.check_token(*grant);
+  if (!seen_events_.insert(std::tuple_cat(std::tuple(event.index()), identity_of(event))).second) return;
+  if (grant)
+    checks_.locks.check_grant(deployment_.servers.at(server).replica(group)->node().machine(), *grant);
+  const auto trigger = to_trigger_event(server, event, deployment_.surroundings);
+  run_.count(trigger.event);
+  run_.publish(server, trigger);
+  if (trigger.reason != "session_expired" && trigger.reason != "lease_expired") return;
+  run_.count("lease_ended_while_held");
+  run_.publish(server, {"lease_ended", server, trigger.client, trigger.lock, "", trigger.reason});
+}
+
+void ServerMonitor::on_elected(const Server& server) {
+  if (leader_) run_.count("leader_changes");
+  run_.count("elections");
+  if (leader_ != server.place()) old_leader_ = leader_;
+  leader_ = server.place();
+  run_.publish(server.place(), "leader_elected", server.place());
+  if (check::is_joint(server.node().raft().configuration())) run_.count("elections_in_joint");
+}
+
+void ServerMonitor::on_reconfigured(const Server& server, const raft::Configuration& configuration) {
+  const auto place = server.place();
+  deployment_.membership.set_logged(place, configuration);
+  if (run_.trace.on()) run_.log(server_name(place) + " goes by [" + check::describe(configuration) + "]");
+  if (!server.node().raft().is_leader()) return;
+  run_.publish(place, "config_appended", place);
+  if (check::is_joint(configuration)) run_.publish(place, "joint", place);
+}
+
+}  // namespace sim

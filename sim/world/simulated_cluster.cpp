@@ -1,0 +1,277 @@
+#include "sim/world/simulated_cluster.hpp"
+
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "core/base/check.hpp"
+#include "sim/machine/sqlite_vfs.hpp"
+#include "sim/scenario/drawn_clock.hpp"
+
+namespace sim {
+
+namespace {
+
+raft::Configuration first_configuration(const Scenario& scenario) {
+  std::vector<std::string> addresses;
+  for (Place place = 0; place < scenario.servers; ++place) addresses.push_back(to_string(Address{place}));
+  auto configuration = raft::bootstrap(scenario.servers, addresses);
+  for (std::size_t i = 0; i < scenario.priorities.size(); ++i)
+    configuration.members[i].priority = scenario.priorities[i];
+  // Servers beyond the limit of voters are learners, as if they had joined after the level was raised.
+  for (std::size_t i = lock::kVotersMax; i < scenario.servers; ++i) {
+    configuration.members[i].suffrage = raft::Suffrage::learner;
+    configuration.level = base::kLevelNewest;
+  }
+  return configuration;
+}
+
+}  // namespace
+
+SimulatedCluster::SimulatedCluster(RunContext& run, Deployment& deployment, RaftChecks& checks,
+                                   ServerMonitor& monitor)
+    : run_(run),
+      deployment_(deployment),
+      checks_(checks),
+      monitor_(monitor),
+      repair_delays_(run.streams.stream("repairs")) {
+  if (run.scenario.store == StoreKind::sqlite) seed_sqlite(run.streams.stream("sqlite").next());
+  for (Place place = 0; place < run.scenario.machines(); ++place) add_machine(place);
+}
+
+void SimulatedCluster::add_machine(Place place) {
+  const auto& scenario = run_.scenario;
+  const auto stream = [&](const char* name) -> RandomStream& {
+    return run_.streams.stream(name + std::to_string(place + 1));
+  };
+  const auto clock = draw_clock(scenario, place, scenario.drift_ppm, stream("clock s"));
+  auto config = node_config(scenario);
+  config.raft.seed = stream("elections ").next();
+  processors_.emplace_back(run_.queue, run_.coverage, scenario.cpu, stream("cpu "));
+  disk_streams_.push_back(&stream("disk "));
+  auto disk = make_disk(scenario.store, {place, run_.queue, run_.coverage, deployment_.disk_faults,
+                                         *disk_streams_.back(), [this, place] { return may_corrupt(place); },
+                                         [this, place] { run_.publish(place, "page_rotten", place); }});
+  const auto identify = [this](Place caller) {
+    return deployment_.is_server(caller) ? lock::Identity{.is_server = true}
+                                         : deployment_.clients.identity_of(caller);
+  };
+  deployment_.servers.add(std::make_unique<Server>(
+      place, std::move(config), run_.queue, deployment_.network, monitor_, identify,
+      Clock(run_.queue, clock.offset, clock.drift_ppm), std::move(disk), stream("timer ")));
+  deployment_.servers.at(place).use_loops(scenario.loops);
+}
+
+void SimulatedCluster::bootstrap() {
+  const auto configuration = first_configuration(run_.scenario);
+  deployment_.membership.commit_configuration(configuration);
+  // If all logs were empty, a learner that asks whether it was removed would look like a candidate.
+  std::vector<raft::Write> initial_log;
+  if (run_.scenario.servers > lock::kVotersMax) {
+    auto& write = initial_log.emplace_back();
+    write.entries.push_back({{raft::Index(1), raft::Term(1)}, {}, configuration});
+    write.hard_state = raft::HardState{raft::Term(1), std::nullopt};
+  }
+  for (Place place = 0; place < run_.scenario.servers; ++place) {
+    auto& server = deployment_.servers.at(place);
+    deployment_.membership.claim_id(host::NodeId(place + 1));
+    server.move_in(host::NodeId(place + 1), configuration, initial_log);
+    start(server);
+  }
+}
+
+bool SimulatedCluster::deliver(Event& event) {
+  auto& server = deployment_.servers.at(event.actor);
+  if (event.kind == EventKind::segment && !server.is_up()) deployment_.network.refuse(event.id, event.actor);
+  if (!server.is_up() || (event.epoch != 0 && event.epoch != server.epoch())) return false;
+  auto& processor = processors_[event.actor];
+  if ((event.kind == EventKind::peer_frame || event.kind == EventKind::segment) && processor.is_slow()) {
+    processor.take(std::move(event), server.epoch());
+    return false;
+  }
+  if (event.kind == EventKind::server_turn) event = processor.done();
+  if (event.kind == EventKind::disk_done) return finish_sync(server);
+  if (event.kind == EventKind::peer_frame) {
+    server.on_peer_frame(event);
+  } else if (event.kind == EventKind::segment) {
+    server.on_segment(event.id, event.bytes);
+  } else if (event.kind == EventKind::reset) {
+    server.on_reset(event.id);
+  } else if (event.kind == EventKind::loop_done) {
+    server.on_loop_done(event.detail);
+  } else if (event.kind == EventKind::server_run) {
+    server.on_run();
+    monitor_.after_step(server);
+  } else {
+    CHECK(event.kind == EventKind::server_wake);
+    if (server.on_wake()) monitor_.after_step(server);
+  }
+  return false;
+}
+
+bool SimulatedCluster::finish_sync(Server& server) {
+  auto& random = *disk_streams_[server.place()];
+  if (random.chance(0, FaultSite::crash_before)) return true;
+  if (const auto failure = server.on_disk_done()) {
+    on_write_failure(server, *failure);
+    return false;
+  }
+  checks_.check_snapshot(server);
+  return random.chance(0, FaultSite::crash_after);
+}
+
+void SimulatedCluster::start(Server& server) {
+  const auto failure = server.start();
+  if (const auto& error = server.disk().flaw())
+    run_.status.fail({"store_recovered", server_name(server.place()) + ": " + *error});
+  if (failure) return on_start_failure(server, *failure);
+  repairs_.erase(server.place());
+  if (checks_.on_start(server)) monitor_.after_step(server);
+}
+
+void SimulatedCluster::restart(Place place) {
+  auto& server = deployment_.servers.at(place);
+  if (server.is_up() || deployment_.pauses.is_dead(place) || !deployment_.membership.is_readable(server))
+    return;
+  run_.log("restart of " + server_name(place));
+  start(server);
+}
+
+void SimulatedCluster::stop(Place place, Disk::End how) {
+  auto& server = deployment_.servers.at(place);
+  if (!server.is_up()) return;
+  deployment_.pauses.forget_timers(place);
+  run_.count("server_crashes");
+  // The promises that the server has made since its last step must be checked too.
+  monitor_.after_step(server);
+  processors_[place].clear();
+  monitor_.collect_counters(server);
+  server.end(how);
+  checks_.check_snapshot(server);
+}
+
+void SimulatedCluster::join(Place place, host::NodeId id) {
+  auto& server = deployment_.servers.at(place);
+  if (server.id()) return;
+  const auto number = std::to_string(id.value);
+  run_.log(server_name(place) + " joins as number " + number);
+  if (!deployment_.membership.claim_id(id)) {
+    return run_.status.fail({"raft_invariants", "id_reused: a server joins under the number " + number +
+                                                    ", which another has had"});
+  }
+  server.move_in(id, {});
+  checks_.on_new_disk(place);
+  deployment_.pauses.revive(place);
+  start(server);
+}
+
+void SimulatedCluster::retire(const Event& event) {
+  const Place place = event.detail;
+  const host::NodeId id(event.id);
+  auto& server = deployment_.servers.at(place);
+  auto& membership = deployment_.membership;
+  // A later cluster may have a server with the same id on this machine.
+  if (server.config().cluster.value != event.epoch || server.id() != id || membership.is_member(id)) return;
+  // Every second server keeps running until it has learned of its removal.
+  if (id.value % 2 == 0 && !membership.recovered_at() && membership.may_learn_that_it_left(server))
+    return run_.queue.push(run_.queue.now() + std::chrono::seconds(1), event);
+  run_.log(server_name(place) + " is no member any more, and stops");
+  run_.count("servers_retired");
+  stop(place, Disk::End::power_lost);
+  membership.forget_unreadable(id);
+  server.move_out();
+}
+
+void SimulatedCluster::install(Place place, const InstalledProgram& program) {
+  auto& server = deployment_.servers.at(place);
+  if (server.is_up()) return;
+  run_.log(server_name(place) + " gets a program that knows level " + std::to_string(program.newest.value));
+  server.install(program);
+  checks_.on_install(place, program);
+}
+
+bool SimulatedCluster::wipe(Place place) {
+  if (!deployment_.membership.may_be_wiped(place)) return false;
+  auto& server = deployment_.servers.at(place);
+  run_.count("wipes");
+  stop(place, Disk::End::power_lost);
+  deployment_.membership.lose_disk(server, true);
+  server.move_out();
+  return true;
+}
+
+bool SimulatedCluster::may_corrupt(Place place) const {
+  return !run_.scenario.disk.recoverable || deployment_.membership.may_rot(place);
+}
+
+bool SimulatedCluster::corrupt_disk(Place place) {
+  auto& server = deployment_.servers.at(place);
+  if (!server.id() || !may_corrupt(place)) return false;
+  server.disk().rot();
+  return true;
+}
+
+void SimulatedCluster::on_start_failure(Server& server, const store::Failure& failure) {
+  run_.log(server_name(server.place()) + " doesn't start: " + failure.message);
+  if (failure.fault == store::Fault::disk) {
+    run_.count("starts_failed");
+    if (failure.cause == store::Cause::sync_mark) run_.count("mark_refused");
+    return schedule_repair(server.place());
+  }
+  if (server.config().newest_level < base::kLevelNewest && failure.fault == store::Fault::identity) {
+    run_.count("programs_too_old");
+    return order_upgrade(deployment_.orders, server.place());
+  }
+  // The server has stopped safely, and its disk is never read again.
+  run_.count("rot_refused");
+  deployment_.membership.set_unreadable(server.id());
+  if (run_.scenario.disk.recoverable) replace_disk(server);
+}
+
+// The operator installs an empty disk. A member then joins again under a new id.
+void SimulatedCluster::replace_disk(Server& server) {
+  const bool is_member = deployment_.membership.is_member(server.id());
+  deployment_.membership.lose_disk(server, is_member);
+  server.move_out();
+  if (!is_member) return;
+  run_.count("disks_replaced");
+  enqueue(deployment_.orders, {.kind = Order::Kind::rejoin, .target = server.place()});
+}
+
+void SimulatedCluster::on_write_failure(Server& server, const store::Failure& failure) {
+  run_.log(server_name(server.place()) + " stops: " + failure.message);
+  run_.count("disk_failures");
+  // The disk filled up during a write that was expected to fit.
+  if (failure.cause == store::Cause::no_space) run_.count("disks_full");
+  stop(server.place(), server.disk().has_power() ? Disk::End::failed : Disk::End::power_lost);
+  schedule_repair(server.place());
+}
+
+void SimulatedCluster::schedule_repair(Place place) {
+  // A supervisor makes the first attempt; a person makes the later ones.
+  constexpr std::int64_t kSupervisorNs = 300'000'000, kPersonNs = 1'500'000'000;
+  auto& repair = repairs_[place];
+  if (std::exchange(repair.pending, true)) return;
+  const auto within = ++repair.attempts == 1 ? kSupervisorNs : kPersonNs;
+  const auto delay = Duration(repair_delays_.between(within / 3, within));
+  run_.queue.push(run_.queue.now() + delay, {.kind = EventKind::start_again, .detail = place});
+}
+
+// The first attempt restarts the process. The second also reboots the machine. The third also removes the
+// mark of a failed sync, which is safe after a reboot.
+void SimulatedCluster::repair(Place place) {
+  auto& server = deployment_.servers.at(place);
+  const auto repair = repairs_.find(place);
+  if (repair == repairs_.end()) return;
+  repair->second.pending = false;
+  if (server.is_up() || !deployment_.membership.is_readable(server)) return (void)repairs_.erase(repair);
+  const auto attempts = repair->second.attempts;
+  if (attempts > 1 || !server.disk().has_power()) {
+    run_.count("power_cycles");
+    server.disk().power_cycle();
+  }
+  if (attempts > 2) server.disk().remove_mark();
+  restart(place);
+}
+
+}  // namespace sim

@@ -1,0 +1,21 @@
+#include "sim/world/simulated_site.hpp"
+
+#include <set>
+
+namespace sim {
+
+std::vector<Place> SimulatedSite::vacant() const {
+  auto places = deployment_.membership.vacant();
+  std::erase_if(places, [this](Place place) { return deployment_.strays.occupies(place); });
+  return places;
+}
+
+std::vector<std::string> SimulatedSite::names() const {
+  std::set<std::string> names;
+  for (const auto& [group, node] : newest_nodes(deployment_.servers)) {
+    for (const auto& [name, lock] : node->machine().locks()) names.insert(name);
+  }
+  return {names.begin(), names.end()};
+}
+
+}  // namespace sim

@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::size_t kSeedsKept = 12;
 
-// "client 12's acquire returned" as "client #'s acquire returned".
+// Turns "client 12's acquire returned" into "client #'s acquire returned".
 std::string without_numbers(const std::string& text) {
   std::string shape;
   for (const char c : text) {
@@ -21,17 +21,17 @@ std::string without_numbers(const std::string& text) {
   return shape;
 }
 
-// Of "lock/0: client 2's acquire shared returned "token 10 entry 2" at 5, which …": "acquire token 10 entry
-// 2". Neither which name it was counts, nor what it was asked with.
-std::string asked_and_answered(const std::string& what) {
+// Turns `lock/0: client 2's acquire shared returned "token 10 entry 2" at 5, which …` into
+// "acquire token 10 entry 2". Neither the name nor the arguments distinguish causes.
+std::string request_and_reply(const std::string& what) {
   constexpr std::string_view kReturned = "returned \"";
-  const auto asked = what.find("'s ");
-  const auto answered = what.find(kReturned);
-  if (asked == std::string::npos || answered == std::string::npos || answered < asked)
+  const auto request_at = what.find("'s ");
+  const auto reply_at = what.find(kReturned);
+  if (request_at == std::string::npos || reply_at == std::string::npos || reply_at < request_at)
     return what.substr(what.find(": ") == std::string::npos ? 0 : what.find(": ") + 2);
-  const auto answer = what.substr(answered + kReturned.size());
-  return what.substr(asked + 3, what.find(' ', asked + 3) - asked - 3) + " " +
-         answer.substr(0, answer.find_first_of("=\""));
+  const auto reply = what.substr(reply_at + kReturned.size());
+  return what.substr(request_at + 3, what.find(' ', request_at + 3) - request_at - 3) + " " +
+         reply.substr(0, reply.find_first_of("=\""));
 }
 
 }  // namespace
@@ -39,7 +39,7 @@ std::string asked_and_answered(const std::string& what) {
 std::string cause_key(const Violation& violation) {
   auto what = violation.what;
   if (violation.check == "raft_invariants") return violation.check + ": " + what.substr(0, what.find(':'));
-  if (violation.check == "linearizable") what = asked_and_answered(what);
+  if (violation.check == "linearizable") what = request_and_reply(what);
   return violation.check + ": " + without_numbers(what);
 }
 

@@ -1,4 +1,4 @@
-// Failures that have one cause, as far as their violations tell.
+// Groups failures that seem to have the same cause, judging by their violations.
 #pragma once
 
 #include <cstdint>
@@ -10,12 +10,12 @@
 
 namespace sim {
 
-// The same for failures by one check whose words differ by numbers and names only.
+// Violations of one check have the same key if their texts differ only in numbers and names.
 std::string cause_key(const Violation& violation);
 
 struct Cause {
   Violation violation;               // of the first seed
-  std::vector<std::uint64_t> seeds;  // rising; the first few
+  std::vector<std::uint64_t> seeds;  // the lowest few, ascending
   std::uint64_t failures = 0;
 
   void add(std::uint64_t seed, const Violation& of_seed);

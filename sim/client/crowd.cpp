@@ -6,29 +6,28 @@ namespace sim {
 
 namespace {
 
-constexpr auto kReadPatience = std::chrono::seconds(2);
-// Questions come in bursts so far apart.
+constexpr auto kReadTimeout = std::chrono::seconds(2);
+// Requests are sent in bursts at this interval.
 constexpr auto kBurst = std::chrono::milliseconds(5);
 
-// Asks without waiting for answers, as long as it is up. Every question is a linearizable read that is given
-// up after a while.
-class OneOfMany : public Program {
+// Sends linearizable reads with a timeout, without waiting for the replies, until it is stopped.
+class LoadGenerator : public Program {
  public:
-  OneOfMany(const Duration& interval, Coverage& coverage) : interval_(interval), coverage_(coverage) {}
+  LoadGenerator(const Duration& interval, Coverage& coverage) : interval_(interval), coverage_(coverage) {}
 
   Task run(Agent& agent) override {
-    auto due = agent.world_now();
+    auto next = agent.world_now();
     std::vector<client::CallId> open;
     for (;;) {
       std::erase_if(open, [&](client::CallId call) { return agent.finished(call) != nullptr; });
-      for (; due <= agent.world_now(); due += interval_ * std::int64_t{kCrowd}) {
+      for (; next <= agent.world_now(); next += interval_ * std::int64_t{kCrowd}) {
         if (open.size() >= kCrowdOpenMax) {
           count(coverage_, "overload_requests_held_back");
           continue;
         }
         count(coverage_, "overload_requests");
         const auto name = "crowd/" + std::to_string(agent.random().below(100));
-        open.push_back(agent.begin(lock::Query(lock::GetStatus{name}), kReadPatience));
+        open.push_back(agent.begin(lock::Query(lock::GetStatus{name}), kReadTimeout));
       }
       co_await agent.sleep(kBurst);
     }
@@ -48,14 +47,14 @@ Crowd::Crowd(const Surroundings& shared)
       surroundings_{shared.queue, shared.network, history_, coverage_, shared.store, shared.servers, {}, {}} {
 }
 
-void Crowd::build(RandomStreams& tape, Place first) {
+void Crowd::build(RandomStreams& streams, Place first) {
   for (Place i = 0; i < kCrowd; ++i) {
     const auto name = "crowd " + std::to_string(i + 1);
-    auto& draws = tape.stream(name);
+    auto& draws = streams.stream(name);
     Agent::Made made{first + i, name, draws.next(), draws};
     agents_.push_back(std::make_unique<Agent>(std::move(made), surroundings_,
                                               Clock(surroundings_.queue, Duration(0), 0),
-                                              std::make_unique<OneOfMany>(interval_, counted_)));
+                                              std::make_unique<LoadGenerator>(interval_, counted_)));
   }
 }
 

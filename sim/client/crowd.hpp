@@ -1,5 +1,5 @@
-// Clients that come with an overload and ask more than servers can answer, then go again. What they see is
-// nobody's history.
+// The extra clients of an overload, which send more requests than the servers can handle. Their operations
+// are not part of the history.
 #pragma once
 
 #include <cstdint>
@@ -11,23 +11,23 @@
 
 namespace sim {
 
-// So many clients make up a crowd, each with so many questions open at most.
+// These are the number of clients, and the limit on each one's open requests.
 constexpr std::uint32_t kCrowd = 4;
 constexpr std::size_t kCrowdOpenMax = 128;
 
 class Crowd {
  public:
-  // `shared` is what other clients share; its coverage counts the crowd's requests as well.
+  // `shared` belongs to the other clients. Its coverage also counts the crowd's requests.
   explicit Crowd(const Surroundings& shared);
 
-  // Once, before the first overload. `first`: the place of the first of them.
-  void build(RandomStreams& tape, Place first);
+  // Call it once, before the first overload. The clients get the places from `first` on.
+  void build(RandomStreams& streams, Place first);
   const std::vector<std::unique_ptr<Agent>>& agents() const { return agents_; }
 
-  // Requests come `interval` apart on average, all together, until as many overloads have ended.
+  // The whole crowd sends a request every `interval` on average, until each begin() has had its end().
   void begin(Duration interval);
   void end();
-  bool is_here() const { return overloads_ > 0; }
+  bool is_active() const { return overloads_ > 0; }
 
  private:
   Coverage& counted_;

@@ -25,14 +25,14 @@ Task GroupOperator::carry_out(Agent& agent, const Order& order, Time until) {
   return move_names(agent, order, until);
 }
 
-// Any that are in a row, one of them or all; to the newest group while there are too few.
+// Moves a random range of names. The target is a new group while there are too few groups.
 Task GroupOperator::move_names(Agent& agent, const Order& order, Time until) {
   lock::Reply reply;
   lock::MoveNames move;
   move.to = base::GroupId(agent.random().below(last_ + 1));
   if (last_ + 1 < order.groups) {
     const client::Question add = lock::Admin(lock::AddGroup{});
-    co_await insist(agent, site_, add, until, reply);
+    co_await retry_request(agent, site_, add, until, reply);
     const auto* added = base::get_if<lock::GroupAdded>(&reply);
     if (added == nullptr) co_return;
     move.to = added->group;
@@ -45,17 +45,17 @@ Task GroupOperator::move_names(Agent& agent, const Order& order, Time until) {
   site_.log("the operator moves names from '" + move.names.first + "' to before '" + move.names.end +
             "' to group " + std::to_string(move.to.value));
   const client::Question request = lock::Admin(std::move(move));
-  co_await ask_cluster(agent, site_, request, reply);
+  co_await send_request(agent, site_, request, reply);
   if (base::holds_alternative<lock::NamesMoved>(reply)) count(coverage_, "names_moved");
-  // Another cluster may have begun, with one.
+  // A new cluster, with a single group, may have begun.
   if (base::holds_alternative<lock::Refused>(reply)) last_ = 0;
 }
 
-// Also of a group that is still on its way, and also to a server that is down.
+// The group may still be moving, and the target server may be down.
 Task GroupOperator::move_replica(Agent& agent) {
   lock::Reply reply;
-  const client::Question look = lock::Query(lock::GetGroups{});
-  co_await ask_cluster(agent, site_, look, reply);
+  const client::Question get_groups = lock::Query(lock::GetGroups{});
+  co_await send_request(agent, site_, get_groups, reply);
   const auto* now = base::get_if<lock::Groups>(&reply);
   if (now == nullptr || now->groups.size() < 2) co_return;
   const auto& view = now->groups[1 + agent.random().below(now->groups.size() - 1)];
@@ -67,40 +67,40 @@ Task GroupOperator::move_replica(Agent& agent) {
   site_.log("the operator puts group " + std::to_string(view.id.value) + " on " +
             lock::list_of(place.servers));
   const client::Question request = lock::Admin(lock::ChangeMap{std::move(place)});
-  co_await ask_cluster(agent, site_, request, reply);
+  co_await send_request(agent, site_, request, reply);
   if (base::holds_alternative<lock::MapChanged>(reply)) count(coverage_, "replicas_moved");
 }
 
-Task GroupOperator::persist(Agent& agent, const client::Question& question, lock::Reply& reply) {
+Task GroupOperator::retry_until_done(Agent& agent, const client::Question& request, lock::Reply& reply) {
   do {
-    co_await insist(agent, site_, question, agent.world_now() + std::chrono::seconds(1), reply);
-  } while (is_in_vain(reply) && !agent.winding_down());
+    co_await retry_request(agent, site_, request, agent.world_now() + std::chrono::seconds(1), reply);
+  } while (has_failed(reply) && !agent.winding_down());
 }
 
-// As lockctl groups set, and spread. The cluster is left to itself only when that is done.
+// Acts like `lockctl groups set` and `spread`. Automatic placement starts only afterwards.
 Task GroupOperator::arrange(Agent& agent, const Order& order) {
   lock::Reply reply;
-  const client::Question by_hand = lock::Admin(
+  const client::Question manual = lock::Admin(
       lock::ChangeMap{lock::SetPlacementPolicy{.is_manual = true, .replicas = order.steer.replicas}});
   auto steer = order.steer;
   steer.is_manual = steer.is_manual.value_or(false);
-  const client::Question at_last = lock::Admin(lock::ChangeMap{steer});
-  co_await persist(agent, by_hand, reply);
+  const client::Question final_policy = lock::Admin(lock::ChangeMap{steer});
+  co_await retry_until_done(agent, manual, reply);
   auto names = site_.names_of_programs();
   auto begins = lock::split_points(names, order.groups, 0);
   begins.insert(begins.begin(), "");
   const std::uint64_t first = order.steer.replicas && order.groups > 1 ? 1 : 0;
-  const client::Question look = lock::Query(lock::GetGroups{});
-  // A request whose answer is lost may have added them.
+  const client::Question get_groups = lock::Query(lock::GetGroups{});
+  // A request whose reply was lost may have added the groups.
   while (last_ + 1 < first + order.groups && !agent.winding_down()) {
     const client::Question add =
         lock::Admin(lock::AddGroup{.count = static_cast<std::uint32_t>(first + order.groups - 1 - last_)});
-    co_await ask_cluster(agent, site_, add, reply);
+    co_await send_request(agent, site_, add, reply);
     if (const auto* added = base::get_if<lock::GroupAdded>(&reply)) {
       last_ = added->group.value;
       continue;
     }
-    co_await persist(agent, look, reply);
+    co_await retry_until_done(agent, get_groups, reply);
     if (const auto* now = base::get_if<lock::Groups>(&reply)) last_ = now->groups.back().id.value;
   }
   std::vector<lock::MoveNames> moves;
@@ -108,7 +108,7 @@ Task GroupOperator::arrange(Agent& agent, const Order& order) {
     moves.push_back(
         {{begins[part], part + 1 < begins.size() ? begins[part + 1] : ""}, base::GroupId(first + part)});
   co_await move_all(agent, moves);
-  co_await persist(agent, at_last, reply);
+  co_await retry_until_done(agent, final_policy, reply);
   site_.log("the operator has arranged the groups");
 }
 
@@ -130,9 +130,9 @@ Task GroupOperator::move_all(Agent& agent, std::vector<lock::MoveNames>& moves) 
 
 Task GroupOperator::list(Agent& agent) {
   lock::Reply reply;
-  const client::Question question = lock::Query(lock::List{});
+  const client::Question request = lock::Query(lock::List{});
   site_.begin_listing();
-  co_await ask_cluster(agent, site_, question, reply);
+  co_await send_request(agent, site_, request, reply);
   const auto* listing = base::get_if<lock::Listing>(&reply);
   if (listing == nullptr) co_return;
   count(coverage_, "listings");

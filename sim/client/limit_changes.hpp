@@ -1,4 +1,4 @@
-// The bounds of a cluster that an operator moves while a story runs.
+// The limits of the cluster that the operator changes during a run.
 #pragma once
 
 #include "core/api/limits.hpp"
@@ -6,7 +6,7 @@
 
 namespace sim {
 
-// As tight as clients can just work with, or as it was.
-lock::Setting any_bound(RandomStream& random);
+// Returns a limit with either its default or the tightest value that clients can work with.
+lock::Setting random_limit(RandomStream& random);
 
 }  // namespace sim

@@ -116,11 +116,11 @@ class Operator : public Program {
     return id ? std::optional(id) : std::nullopt;
   }
 
-  Task insist(Agent& agent, lock::Admin request, lock::Reply& reply) {
-    return sim::insist(agent, site_, std::move(request), until_, reply);
+  Task retry_request(Agent& agent, lock::Admin request, lock::Reply& reply) {
+    return sim::retry_request(agent, site_, std::move(request), until_, reply);
   }
   Task ask(Agent& agent, lock::Admin request, lock::Reply& reply) {
-    return ask_cluster(agent, site_, std::move(request), reply);
+    return send_request(agent, site_, std::move(request), reply);
   }
 
   // The server starts as soon as its id is known, with an empty disk.
@@ -134,7 +134,7 @@ class Operator : public Program {
     request.promote = promote;
     request.newest = site_.program_at(*place);
     lock::Reply reply;
-    co_await insist(agent, request, reply);
+    co_await retry_request(agent, request, reply);
     const auto* added = base::get_if<lock::MemberAdded>(&reply);
     if (!added) co_return;
     id = added->id;
@@ -148,7 +148,7 @@ class Operator : public Program {
 
   Task change(Agent& agent, lock::ChangeMembers request, bool& done) {
     lock::Reply reply;
-    co_await insist(agent, request, reply);
+    co_await retry_request(agent, request, reply);
     done = base::holds_alternative<lock::MembersChanged>(reply);
     if (done) count(coverage_, "reconfigurations");
   }
@@ -316,11 +316,11 @@ class Operator : public Program {
 
   Task raise(Agent& agent) {
     lock::Reply reply;
-    co_await insist(agent, lock::RaiseLevel{}, reply);
+    co_await retry_request(agent, lock::RaiseLevel{}, reply);
   }
 
   Task configure(Agent& agent) {
-    const auto bound = any_bound(agent.random());
+    const auto bound = random_limit(agent.random());
     site_.log("the operator sets " + bound.name + " to " + std::to_string(bound.value));
     lock::Configure request;
     request.settings.push_back(bound);

@@ -4,14 +4,14 @@
 
 namespace sim {
 
-bool is_in_vain(const lock::Reply& reply) {
+bool has_failed(const lock::Reply& reply) {
   return base::holds_alternative<lock::Refused>(reply) ||
          base::holds_alternative<lock::LeadershipLost>(reply);
 }
 
-Task ask_cluster(Agent& agent, Site& site, client::Question question, lock::Reply& reply) {
+Task send_request(Agent& agent, Site& site, client::Question request, lock::Reply& reply) {
   reply = lock::LeadershipLost{};
-  const auto call = agent.begin(std::move(question), std::chrono::seconds(3));
+  const auto call = agent.begin(std::move(request), std::chrono::seconds(3));
   co_await agent.answer(call);
   const auto* known = base::get_if<lock::Reply>(&agent.finished(call)->outcome);
   if (known != nullptr) reply = *known;
@@ -19,12 +19,12 @@ Task ask_cluster(Agent& agent, Site& site, client::Question question, lock::Repl
     site.log("the operator is refused: " + refused->text());
 }
 
-// A coroutine keeps copies of what it is given.
+// A coroutine must own its arguments.
 // NOLINTNEXTLINE(performance-unnecessary-value-param)
-Task insist(Agent& agent, Site& site, client::Question question, Time until, lock::Reply& reply) {
+Task retry_request(Agent& agent, Site& site, client::Question request, Time until, lock::Reply& reply) {
   for (;;) {
-    co_await ask_cluster(agent, site, question, reply);
-    if (!is_in_vain(reply) || agent.world_now() >= until) co_return;
+    co_await send_request(agent, site, request, reply);
+    if (!has_failed(reply) || agent.world_now() >= until) co_return;
     co_await agent.sleep(std::chrono::milliseconds(100));
   }
 }

@@ -1,4 +1,4 @@
-// How the operator asks the cluster for something.
+// Sends the operator's requests to the cluster.
 #pragma once
 
 #include "sim/client/agent.hpp"
@@ -6,10 +6,10 @@
 
 namespace sim {
 
-bool is_in_vain(const lock::Reply& reply);
-// `reply` is lock::LeadershipLost where none has come in time.
-Task ask_cluster(Agent& agent, Site& site, client::Question question, lock::Reply& reply);
-// Until it is carried out or the time is over; `reply` says which.
-Task insist(Agent& agent, Site& site, client::Question question, Time until, lock::Reply& reply);
+bool has_failed(const lock::Reply& reply);
+// Sets `reply` to lock::LeadershipLost if none arrives in time.
+Task send_request(Agent& agent, Site& site, client::Question request, lock::Reply& reply);
+// Retries until the request succeeds or `until` has passed. `reply` is the last one.
+Task retry_request(Agent& agent, Site& site, client::Question request, Time until, lock::Reply& reply);
 
 }  // namespace sim

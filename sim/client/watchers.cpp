@@ -20,12 +20,12 @@ Watchers::Number Watchers::begin(const std::string& name, std::optional<std::uin
   return watch;
 }
 
-void Watchers::open(Number watch, std::uint64_t behind) {
-  open_[watch][lock::group_at(behind)] = spells_.size();
-  spells_.push_back({watch, behind, behind, {}});
+void Watchers::open(Number watch, std::uint64_t after) {
+  open_[watch][lock::group_at(after)] = ranges_.size();
+  ranges_.push_back({watch, after, after, {}});
 }
 
-void Watchers::told(Number watch, const lock::Reply& reply) {
+void Watchers::received(Number watch, const lock::Reply& reply) {
   if (const auto* reset = base::get_if<lock::Reset>(&reply)) {
     open_.erase(watch);
     if (reset->positions.empty()) open(watch, reset->through);
@@ -35,30 +35,30 @@ void Watchers::told(Number watch, const lock::Reply& reply) {
   const auto* changes = base::get_if<lock::Changes>(&reply);
   if (!changes || !open_.contains(watch)) return;
   const auto through = changes->positions.empty() ? changes->through : changes->positions.begin()->second;
-  const auto its = open_.at(watch).find(lock::group_at(through));
-  if (its == open_.at(watch).end()) {
-    flaw_ =
-        flaw_.value_or("a watch goes on at " + std::to_string(through) + ", in a log where it hasn't begun");
+  const auto current = open_.at(watch).find(lock::group_at(through));
+  if (current == open_.at(watch).end()) {
+    error_ =
+        error_.value_or("a watch goes on at " + std::to_string(through) + ", in a log where it hasn't begun");
     return;
   }
-  auto& spell = spells_[its->second];
-  spell.through = through;
+  auto& range = ranges_[current->second];
+  range.through = through;
   for (const auto& change : changes->changes) {
     const auto text = describe(change);
     all_[change.index].emplace(text, change.name);
-    spell.told.insert(std::to_string(change.index) + " " + text);
+    range.received.insert(std::to_string(change.index) + " " + text);
   }
 }
 
 std::optional<std::string> Watchers::missed() const {
-  if (flaw_) return flaw_;
-  for (const auto& spell : spells_) {
-    const auto& watched = watched_[spell.watch];
-    for (auto at = all_.upper_bound(spell.behind); at != all_.end() && at->first <= spell.through; ++at) {
+  if (error_) return error_;
+  for (const auto& range : ranges_) {
+    const auto& watched = watched_[range.watch];
+    for (auto at = all_.upper_bound(range.after); at != all_.end() && at->first <= range.through; ++at) {
       for (const auto& [text, name] : at->second) {
         if (!watched.empty() && name != watched) continue;
-        if (spell.told.contains(std::to_string(at->first) + " " + text)) continue;
-        return "a watch is told what happened up to index " + std::to_string(spell.through) +
+        if (range.received.contains(std::to_string(at->first) + " " + text)) continue;
+        return "a watch is told what happened up to index " + std::to_string(range.through) +
                ", and not of index " + std::to_string(at->first) + ": " + text + "; another was";
       }
     }

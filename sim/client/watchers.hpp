@@ -1,4 +1,4 @@
-// Whether whoever watches names is told every change of them: what one is told, no other may miss.
+// Checks that watches miss no change: what one watch receives, every other watch of that name must receive.
 #pragma once
 
 #include <cstdint>
@@ -16,30 +16,30 @@ class Watchers {
  public:
   using Number = std::size_t;
 
-  // Of one name, or of all where it is empty. `since`: a `through` that this client was told before.
+  // An empty name watches all names. `since` is a `through` that the client has received earlier.
   Number begin(const std::string& name, std::optional<std::uint64_t> since);
-  void told(Number watch, const lock::Reply& reply);
-  // The first change that one of them was kept from; one sentence.
+  void received(Number watch, const lock::Reply& reply);
+  // Describes the first change that a watch missed.
   std::optional<std::string> missed() const;
   std::size_t changes() const { return all_.size(); }
 
  private:
-  // Without a gap: whatever happened in one group behind `behind` and up to `through` was told.
-  struct Spell {
+  // A watch must have received every change of one group in the positions (after, through].
+  struct Range {
     Number watch;
-    std::uint64_t behind;
+    std::uint64_t after;
     std::uint64_t through;
-    std::set<std::string> told;
+    std::set<std::string> received;
   };
 
-  void open(Number watch, std::uint64_t behind);
+  void open(Number watch, std::uint64_t after);
 
   std::vector<std::string> watched_;  // by number
-  std::vector<Spell> spells_;
-  std::map<Number, std::map<base::GroupId, std::size_t>> open_;  // the newest of each, by their places
-  // By the position of the log entry: each change in words, and its name.
+  std::vector<Range> ranges_;
+  std::map<Number, std::map<base::GroupId, std::size_t>> open_;  // the newest range of each watch and group
+  // The description and the name of each change, by log position.
   std::map<std::uint64_t, std::map<std::string, std::string>> all_;
-  std::optional<std::string> flaw_;
+  std::optional<std::string> error_;
 };
 
 }  // namespace sim

@@ -15,7 +15,7 @@ Clock::Clock(const Queue& world, Duration offset, std::int64_t drift_ppm)
   CHECK(rate_ > 0);
 }
 
-// Whole millions apart from the rest, so that nothing overflows and nothing is lost: floor(t * rate / 10^6).
+// Computes floor(t * rate / 10^6). Whole millions are handled separately, to avoid overflow and rounding.
 Instant Clock::at(Time time, const Stretch& stretch) const {
   const auto t = time.count();
   CHECK(t >= 0);
@@ -30,7 +30,7 @@ Instant Clock::at(Time time) const {
 
 Time Clock::when(Instant local) const {
   auto stretch = stretches_.rbegin();
-  // Shown before a jump already, or at the jump.
+  // The clock may have reached this value before a jump, or by the jump.
   while (stretch->from > Time(0) && at(stretch->from, *stretch) >= local) {
     const auto before = std::next(stretch);
     if (at(stretch->from, *before) < local) return stretch->from;

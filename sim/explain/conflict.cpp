@@ -16,9 +16,9 @@ std::optional<check::NotLinearizable> conflict_of(const Checks& checks, const st
     return found && found->why == violation.what;
   };
   if (auto found = check::check_tokens(operations, token_order(checks)); is_it(found)) return found;
-  for (const auto look :
+  for (const auto find :
        {check::check_queues, check::check_superseded, check::check_pools, check::check_slots}) {
-    if (auto found = look(operations); is_it(found)) return found;
+    if (auto found = find(operations); is_it(found)) return found;
   }
   const auto verdict = check::check(operations, check::Model::lock);
   const auto* found = base::get_if<check::NotLinearizable>(&verdict);

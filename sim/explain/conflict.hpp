@@ -1,4 +1,4 @@
-// The operations that can't all have happened as clients saw them.
+// Finds the operations that cannot all have happened as the clients saw them.
 #pragma once
 
 #include <optional>
@@ -10,8 +10,8 @@
 
 namespace sim {
 
-// Of a run that violates `linearizable`; `history` is its RunResult::history. Nothing: no answer shows what
-// is wrong, or not in the whole history (after a forced recovery only its beginning is judged).
+// `history` is the RunResult::history of a run that violates `linearizable`. Returns nullopt if no reply
+// shows the violation, or if the whole history does not: after a forced recovery only a prefix is checked.
 std::optional<check::NotLinearizable> conflict_of(const Checks& checks, const std::string& history,
                                                   const Violation& violation);
 

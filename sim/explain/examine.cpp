@@ -10,15 +10,15 @@ namespace sim {
 
 namespace {
 
-// Up to so long a run is recorded from its beginning.
+// A run up to this length is recorded from its beginning.
 constexpr auto kShort = std::chrono::seconds(20);
-// Otherwise so much before what went wrong, and in any case so much behind it.
+// A longer run is recorded from kBefore before the failure. Every record ends kAfter after it.
 constexpr auto kBefore = std::chrono::seconds(3);
-constexpr auto kBehind = std::chrono::milliseconds(200);
-// A run of more events is not tried again and again.
+constexpr auto kAfter = std::chrono::milliseconds(200);
+// A run with more events is too expensive to compare with its variants.
 constexpr std::uint64_t kEventsCompared = 300'000;
 
-// The violation names it: "lock/0: at 3685ms client 2 counts on its hold with token 2, which …".
+// Finds the hold that the violation names: "lock/0: at 3685ms client 2 counts on its hold with token 2, …".
 std::optional<RecordedHold> outlived_by(const RunRecord& record, const Violation& violation) {
   for (const auto& held : record.believed) {
     if (violation.what.starts_with(held.name + ": at ") &&
@@ -46,8 +46,8 @@ void find_focus(Examined& examined) {
   }
 }
 
-// That the violation speaks of, the longest one.
-std::string name_in_question(const Examined& examined, const check::History& history) {
+// Returns the longest lock name that the violation mentions.
+std::string affected_name(const Examined& examined, const check::History& history) {
   if (examined.conflict) return examined.conflict->key;
   if (examined.outlived) return examined.outlived->name;
   std::string name;
@@ -59,8 +59,8 @@ std::string name_in_question(const Examined& examined, const check::History& his
   return name;
 }
 
-// Once to learn when it went wrong, and once to record what was around it.
-base::Status play(Examined& examined) {
+// Runs the scenario twice: to find the time of the failure, and to record the events around it.
+base::Status run_and_record(Examined& examined) {
   const auto seed = examined.scenario.seeds.front();
   std::vector<Deed> deeds;
   RunOptions options;
@@ -78,12 +78,12 @@ base::Status play(Examined& examined) {
   const auto from = end <= kShort ? Time(0) : std::max(Time(0), examined.first - kBefore);
   examined.record = RunRecord();
   examined.record.from = from;
-  examined.record.until = std::min(end, examined.last + kBehind);
+  examined.record.until = std::min(end, examined.last + kAfter);
   options.deeds = nullptr;
   (void)run_seed(examined.scenario, seed, options);
   const auto history = check::parse_json(outcome.history, "history");
   if (!history.ok()) return base::Done{};
-  examined.name = name_in_question(examined, history.value());
+  examined.name = affected_name(examined, history.value());
   for (const auto& operation : history.value()) {
     const bool overlaps = Time(operation.start) <= examined.record.until &&
                           (!operation.end || Time(*operation.end) >= examined.record.from);
@@ -98,7 +98,7 @@ base::Status play(Examined& examined) {
 base::Result<Examined> examine(const std::string& text, std::uint64_t seed, const ShrinkOptions& options) {
   Examined examined;
   auto story = story_of(text, seed);
-  // The last third of the time belongs to the comparison.
+  // The last third of the budget is reserved for the comparison.
   auto shrinking = options;
   shrinking.percent_spent = [&] { return options.percent_spent() * 3 / 2; };
   if (auto shrunk = shrink(text, seed, "shrunk", shrinking); shrunk.ok()) {
@@ -109,7 +109,7 @@ base::Result<Examined> examine(const std::string& text, std::uint64_t seed, cons
   auto scenario = parse_scenario(examined.text, "shrunk.json");
   if (!scenario.ok()) return scenario.failure();
   examined.scenario = std::move(scenario).value();
-  if (const auto played = play(examined); !played.ok()) return played.failure();
+  if (const auto recorded = run_and_record(examined); !recorded.ok()) return recorded.failure();
   const auto small = !examined.shrunk || examined.shrunk->after.events <= kEventsCompared;
   if (small)
     examined.passing = passing_runs(story, options.jobs, [&] { return options.percent_spent() < 100; });
@@ -124,7 +124,7 @@ base::Result<Examined> examine_as_it_is(const std::string& text, std::uint64_t s
   examined.scenario = std::move(scenario).value();
   examined.scenario.swarm = swarm;
   if (!examined.scenario.schedule) examined.scenario.seeds = {seed};
-  if (const auto played = play(examined); !played.ok()) return played.failure();
+  if (const auto recorded = run_and_record(examined); !recorded.ok()) return recorded.failure();
   return examined;
 }
 

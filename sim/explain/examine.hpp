@@ -1,5 +1,5 @@
-// A failing run examined for people: made small where there is time, played again and recorded, and held
-// against runs that pass.
+// Prepares the explanation of a failing run: shrinks it if there is time, records it, and compares it with
+// runs that pass.
 #pragma once
 
 #include <optional>
@@ -15,28 +15,28 @@
 namespace sim {
 
 struct Examined {
-  Scenario scenario;  // as it was played
-  std::string text;   // of its file: `raftsim replay` of it fails so
+  Scenario scenario;  // as it was run
+  std::string text;   // a file with which `raftsim replay` shows the same failure
   Violation violation;
-  std::optional<Shrunk> shrunk;  // nothing: the run is the one that failed first
+  std::optional<Shrunk> shrunk;  // nullopt if this is the original run
   RunRecord record;
   std::vector<FaultBand> faults;
-  std::string name;  // of the lock in question, where it is one
-  // What clients did on it, or on all names; and which of it can't all be true.
+  std::string name;  // of the affected lock, if there is one
+  // The clients' operations on that lock, or on all names, and those of them that contradict each other.
   check::History operations;
   std::optional<check::NotLinearizable> conflict;
-  // Where no answer shows it: what a client counts on, though the servers have ended it.
+  // If no reply shows the violation, this is the hold that a client relied on after the servers ended it.
   std::optional<RecordedHold> outlived;
-  // When it went wrong, as far as that is known: what is recorded lies around it.
+  // The time of the failure, as far as it is known. The record covers the time around it.
   Time first{0};
   Time last{0};
   std::vector<PassingRun> passing;
 };
 
-// `text`: of a sound scenario; `seed` counts where it has no schedule. An error where the run doesn't fail.
-// Runs in this process: whoever calls it is ready for its death.
+// `text` must be a valid scenario; `seed` applies if it has no schedule. Returns an error if the run passes.
+// The run happens in this process and may crash it.
 base::Result<Examined> examine(const std::string& text, std::uint64_t seed, const ShrinkOptions& options);
-// The run as it is; `swarm`: the seed played a part of its scenario.
+// Examines the run without shrinking it. `swarm` means that the seed selected a part of the scenario.
 base::Result<Examined> examine_as_it_is(const std::string& text, std::uint64_t seed, bool swarm);
 
 }  // namespace sim

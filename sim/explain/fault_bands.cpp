@@ -22,14 +22,14 @@ bool lasts(const Action& action) {
 
 }  // namespace
 
-std::vector<FaultBand> fault_bands(const Scenario& scenario, const std::vector<Deed>& deeds) {
+std::vector<FaultBand> fault_bands(const Scenario& scenario, const std::vector<Deed>& applied) {
   std::vector<FaultBand> bands;
-  for (const auto& deed : deeds) {
-    if (deed.step >= scenario.timeline.size()) continue;
-    const auto& action = scenario.timeline[deed.step].action;
-    FaultBand band{deed.step, verb_of(action), deed.at, deed.ended, deed.targets};
-    for (std::size_t i = 0; i < deed.targets.size(); ++i)
-      band.what += (i == 0 ? " " : ", ") + Faults::name_of(deed.targets[i], scenario.machines());
+  for (const auto& fault : applied) {
+    if (fault.step >= scenario.timeline.size()) continue;
+    const auto& action = scenario.timeline[fault.step].action;
+    FaultBand band{fault.step, verb_of(action), fault.at, fault.ended, fault.targets};
+    for (std::size_t i = 0; i < fault.targets.size(); ++i)
+      band.what += (i == 0 ? " " : ", ") + Faults::name_of(fault.targets[i], scenario.machines());
     if (!band.to && lasts(action)) band.to = scenario.timeline_ends();
     bands.push_back(std::move(band));
   }

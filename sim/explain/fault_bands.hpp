@@ -1,4 +1,4 @@
-// What a timeline did, with names and times.
+// Lists the faults that a timeline injected, with names and times.
 #pragma once
 
 #include <optional>
@@ -11,9 +11,9 @@ namespace sim {
 
 struct FaultBand {
   std::uint64_t step = 0;  // of the timeline
-  std::string what;        // as `raftsim replay` tells it: "isolate server 4"
+  std::string what;        // as `raftsim replay` prints it: "isolate server 4"
   Time from{0};
-  std::optional<Time> to;  // nothing: it was over at once
+  std::optional<Time> to;  // nullopt for a fault without a duration
   std::vector<Place> targets;
 };
 

@@ -22,7 +22,7 @@ std::string place_in(const std::string& name) {
   return (name[0] == 'c' ? "client " : "server ") + number;
 }
 
-// What a stream of draws decides (sim/README.md, "Determinism").
+// Describes what a random stream decides (sim/README.md, "Determinism").
 std::string decided_by(const std::string& stream) {
   const auto space = stream.find(' ');
   const auto kind = stream.substr(0, space);
@@ -53,9 +53,9 @@ void add_steps(const Story& story, std::vector<Variant>& variants) {
   }
 }
 
-// What it means to go without a field, where its name doesn't tell everybody.
-std::string plain_words(const std::string& field) {
-  static const std::map<std::string, std::string> kWords = {
+// Describes the absence of a field whose name is not self-explanatory.
+std::string describe_absence(const std::string& field) {
+  static const std::map<std::string, std::string> kDescriptions = {
       {"clock.client_drift_ppm", "if the clocks of clients ran right"},
       {"clock.drift_ppm", "if the clocks of servers ran right"},
       {"network.loss", "if no message were lost"},
@@ -63,11 +63,11 @@ std::string plain_words(const std::string& field) {
       {"network.reorder", "if messages came in their order"},
       {"network.corrupt", "if no message were damaged"},
   };
-  const auto at = kWords.find(field);
-  return at == kWords.end() ? "" : at->second;
+  const auto at = kDescriptions.find(field);
+  return at == kDescriptions.end() ? "" : at->second;
 }
 
-// Paths of what `other` lacks or says otherwise.
+// Describes the fields that `other` lacks or sets differently.
 std::string changes(const ordered_json& doc, const ordered_json& other) {
   std::string text;
   const auto before = doc.flatten();
@@ -77,9 +77,9 @@ std::string changes(const ordered_json& doc, const ordered_json& other) {
     if (at != now.end() && *at == value) continue;
     auto name = path.substr(1);
     std::ranges::replace(name, '/', '.');
-    const auto words = at == now.end() ? plain_words(name) : "";
+    const auto description = at == now.end() ? describe_absence(name) : "";
     text += text.empty() ? "" : ", and ";
-    text += words.empty() ? "without " + name + " " + value.dump() : words;
+    text += description.empty() ? "without " + name + " " + value.dump() : description;
     if (at != now.end()) text += " (but " + at->dump() + ")";
   }
   return text;
@@ -87,7 +87,7 @@ std::string changes(const ordered_json& doc, const ordered_json& other) {
 
 void add_worlds(const Story& story, std::vector<Variant>& variants) {
   for (auto& other : simpler_worlds(story)) {
-    // Without the work or the judge there is nothing to fail.
+    // Without its workload or its checks, a run cannot fail.
     if (other.doc["checks"] != story.doc["checks"] || other.doc["workload"] != story.doc["workload"])
       continue;
     const auto what = changes(story.doc, other.doc);
@@ -107,13 +107,13 @@ void add_draws(const Story& story, std::vector<Variant>& variants) {
   }
 }
 
-// As `raftsim replay` tells it.
-std::vector<ToldLine> told(const Scenario& scenario) {
+// Returns the lines that `raftsim replay` prints.
+std::vector<TraceLine> trace_of(const Scenario& scenario) {
   std::ostringstream out;
   RunOptions options;
   options.trace = &out;
   (void)run_seed(scenario, scenario.seeds.front(), options);
-  std::vector<ToldLine> lines;
+  std::vector<TraceLine> lines;
   std::istringstream in(out.str());
   for (std::string line; std::getline(in, line);) {
     const auto end = line.find("s  ");
@@ -125,16 +125,16 @@ std::vector<ToldLine> told(const Scenario& scenario) {
   return lines;
 }
 
-constexpr std::size_t kLinesTold = 8;
+constexpr std::size_t kLinesShown = 8;
 
-PassingRun compare(std::string change, const std::vector<ToldLine>& failing,
-                   const std::vector<ToldLine>& passing) {
+PassingRun compare(std::string change, const std::vector<TraceLine>& failing,
+                   const std::vector<TraceLine>& passing) {
   const auto [here, there] = std::ranges::mismatch(failing, passing);
   PassingRun run{std::move(change), Time::max(), {}, {}};
-  if (here != failing.end()) run.parts = std::min(run.parts, here->at);
-  if (there != passing.end()) run.parts = std::min(run.parts, there->at);
-  const auto few = [](auto from, const std::vector<ToldLine>& all) {
-    return std::vector<ToldLine>(from, from + std::min<std::ptrdiff_t>(all.end() - from, kLinesTold));
+  if (here != failing.end()) run.diverges = std::min(run.diverges, here->at);
+  if (there != passing.end()) run.diverges = std::min(run.diverges, there->at);
+  const auto few = [](auto from, const std::vector<TraceLine>& all) {
+    return std::vector<TraceLine>(from, from + std::min<std::ptrdiff_t>(all.end() - from, kLinesShown));
   };
   run.failing = few(here, failing);
   run.passing = few(there, passing);
@@ -144,16 +144,16 @@ PassingRun compare(std::string change, const std::vector<ToldLine>& failing,
 }  // namespace
 
 std::vector<PassingRun> passing_runs(const Story& failing, unsigned jobs,
-                                     const std::function<bool()>& go_on) {
+                                     const std::function<bool()>& may_continue) {
   std::vector<Variant> variants;
   add_steps(failing, variants);
   add_worlds(failing, variants);
   add_draws(failing, variants);
   const auto scenario = scenario_of(failing);
   if (!scenario.ok()) return {};
-  const auto story = told(scenario.value());
+  const auto story = trace_of(scenario.value());
   std::vector<PassingRun> passing;
-  for (std::size_t from = 0; from < variants.size() && go_on(); from += jobs) {
+  for (std::size_t from = 0; from < variants.size() && may_continue(); from += jobs) {
     std::vector<Scenario> scenarios;
     std::vector<std::size_t> numbers;
     for (auto i = from; i < std::min(variants.size(), from + jobs); ++i) {
@@ -165,10 +165,10 @@ std::vector<PassingRun> passing_runs(const Story& failing, unsigned jobs,
     const auto tried = try_each(scenarios, jobs);
     for (std::size_t i = 0; i < tried.size(); ++i) {
       if (!tried[i].violation && !tried[i].inconclusive)
-        passing.push_back(compare(variants[numbers[i]].change, story, told(scenarios[i])));
+        passing.push_back(compare(variants[numbers[i]].change, story, trace_of(scenarios[i])));
     }
   }
-  std::ranges::stable_sort(passing, std::greater(), &PassingRun::parts);
+  std::ranges::stable_sort(passing, std::greater(), &PassingRun::diverges);
   return passing;
 }
 

@@ -1,4 +1,4 @@
-// What a failing run needs to fail: runs that differ in one thing and pass.
+// Finds what a failure depends on, from runs that differ in one respect and pass.
 #pragma once
 
 #include <functional>
@@ -9,20 +9,21 @@
 
 namespace sim {
 
-struct ToldLine {
+struct TraceLine {
   Time at{0};
   std::string text;
-  bool operator==(const ToldLine&) const = default;
+  bool operator==(const TraceLine&) const = default;
 };
 
 struct PassingRun {
-  std::string change;             // what is otherwise in it, for people
-  Time parts{0};                  // from then on it tells something else
-  std::vector<ToldLine> failing;  // what each tells from there, the first few
-  std::vector<ToldLine> passing;
+  std::string change;              // describes the difference
+  Time diverges{0};                // when its trace first differs
+  std::vector<TraceLine> failing;  // the first few lines of each trace from then on
+  std::vector<TraceLine> passing;
 };
 
-// The run that parts last from the failing one comes first. `jobs` >= 1.
-std::vector<PassingRun> passing_runs(const Story& failing, unsigned jobs, const std::function<bool()>& go_on);
+// Returns the runs, the one that diverges last first. `jobs` must be at least 1.
+std::vector<PassingRun> passing_runs(const Story& failing, unsigned jobs,
+                                     const std::function<bool()>& may_continue);
 
 }  // namespace sim

@@ -1,4 +1,4 @@
-// Which lockd a simulated server runs.
+// Describes the version of lockd that a simulated server runs.
 #pragma once
 
 #include "core/base/level.hpp"
@@ -6,7 +6,7 @@
 namespace sim {
 
 struct InstalledProgram {
-  base::Level newest = base::kLevelNewest;  // that it knows: of the first level is 83c91c0
+  base::Level newest = base::kLevelNewest;  // the newest level that it knows; 0.1.0 knows the first
   bool holds_level = false;                 // --hold-level
 };
 

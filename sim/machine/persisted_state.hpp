@@ -1,4 +1,4 @@
-// What writes make of a server's disk: the log and the snapshot of each of its groups.
+// The durable contents of a server's disk: the log and the snapshot of each of its groups.
 #pragma once
 
 #include <map>
@@ -14,14 +14,14 @@ class PersistedLog {
   PersistedLog() = default;
   explicit PersistedLog(raft::Recovered found);
 
-  // Its fields in the order that raft::Write promises. CHECKs that it fits what is there.
+  // Applies the fields in the order that raft::Write specifies. A write that does not fit fails a CHECK.
   void carry_out(const raft::Write& write);
   const raft::Recovered& all() const { return all_; }
   raft::Recovered take() && { return std::move(all_); }
   base::Level level() const { return raft::level_of(all_.snapshot, all_.entries); }
-  // Of entries and pieces.
+  // Returns the size of the entries and snapshot chunks.
   std::uint64_t bytes() const { return bytes_; }
-  // Of a snapshot that isn't complete.
+  // Drops the chunks of an incomplete snapshot.
   void drop_staged();
 
  private:
@@ -31,7 +31,7 @@ class PersistedLog {
   raft::Index next_index() const { return raft::Index(first_.value + all_.entries.size()); }
 
   raft::Recovered all_;
-  raft::Index first_{1};  // where the log begins, with or without an entry there
+  raft::Index first_{1};  // the first index of the log, even if it is empty
   std::vector<base::Bytes> staged_;
   std::uint64_t bytes_ = 0;
 };
@@ -43,12 +43,12 @@ class PersistedState {
   PersistedState() = default;
   explicit PersistedState(Recovered found);
 
-  // A group that isn't there begins with it.
+  // The first write to a group creates it.
   void carry_out(const raft::Write& write);
-  void forget_others();  // all groups but the first
+  void forget_others();  // drops all groups but the first
   const raft::Recovered& of(base::GroupId group) const;
   Recovered all() const;
-  // That of the first group, which the store is marked with.
+  // Returns the level of the first group, which is the level of the store.
   base::Level level() const { return logs_.at(base::GroupId(0)).level(); }
   std::uint64_t bytes() const;
   void drop_staged();
@@ -57,7 +57,7 @@ class PersistedState {
   std::map<base::GroupId, PersistedLog> logs_{{base::GroupId(0), {}}};
 };
 
-// About what it takes on a disk.
+// Returns the approximate size on disk.
 std::uint64_t bytes_of(const raft::Entry& entry);
 
 bool is_same(const raft::Recovered& a, const raft::Recovered& b);

@@ -17,14 +17,14 @@ Processor::Processor(Queue& queue, Coverage& coverage, ProcessorCosts costs, Ran
 void Processor::take(Event event, std::uint32_t epoch) {
   CHECK(is_slow());
   epoch_ = epoch;
-  auto& line = event.kind == EventKind::peer_frame ? from_servers_ : from_clients_;
-  line.push_back(std::move(event));
-  if (at_) return count(coverage_, "messages_queued");
+  auto& waiting = event.kind == EventKind::peer_frame ? from_servers_ : from_clients_;
+  waiting.push_back(std::move(event));
+  if (current_) return count(coverage_, "messages_queued");
   begin();
 }
 
-// One of the two is not empty.
-std::deque<Event>& Processor::next_line() {
+// Requires a message in at least one of the queues.
+std::deque<Event>& Processor::next_queue() {
   for (;;) {
     if (servers_left_ > 0) return --servers_left_, from_servers_;
     if (!slice_ends_) {
@@ -39,21 +39,21 @@ std::deque<Event>& Processor::next_line() {
 
 void Processor::begin() {
   if (from_servers_.empty() && from_clients_.empty()) return;
-  auto& line = next_line();
-  at_ = std::move(line.front());
-  line.pop_front();
-  const bool is_of_peer = at_->kind == EventKind::peer_frame;
+  auto& waiting = next_queue();
+  current_ = std::move(waiting.front());
+  waiting.pop_front();
+  const bool is_of_peer = current_->kind == EventKind::peer_frame;
   const auto& each_ns = is_of_peer && costs_.peer_message_ns ? costs_.peer_message_ns : costs_.message_ns;
-  const auto bytes = is_of_peer ? static_cast<std::int64_t>(at_->bytes.size()) : 0;
+  const auto bytes = is_of_peer ? static_cast<std::int64_t>(current_->bytes.size()) : 0;
   queue_.push(
       queue_.now() + Duration(each_ns ? each_ns->sample(random_) : 0) + costs_.peer_kib * bytes / 1'024,
-      {.kind = EventKind::server_turn, .actor = at_->actor, .epoch = epoch_});
+      {.kind = EventKind::server_turn, .actor = current_->actor, .epoch = epoch_});
 }
 
 Event Processor::done() {
-  CHECK(at_);
-  auto event = std::move(*at_);
-  at_.reset();
+  CHECK(current_);
+  auto event = std::move(*current_);
+  current_.reset();
   begin();
   return event;
 }
@@ -63,7 +63,7 @@ void Processor::clear() {
   from_clients_.clear();
   servers_left_ = clients_left_ = 0;
   slice_ends_.reset();
-  at_.reset();
+  current_.reset();
 }
 
 }  // namespace sim

@@ -1,6 +1,6 @@
-// A server's processor where messages cost it time: what arrives meanwhile waits. As in lockd
-// (net/os/time_slices.hpp) all that servers have sent takes turns with a slice of time for clients, so that
-// neither starves.
+// Models the CPU time that messages cost a server. Messages that arrive meanwhile are queued. As in lockd
+// (net/os/time_slices.hpp), all queued peer messages alternate with a time slice for clients, so that neither
+// starves.
 #pragma once
 
 #include <deque>
@@ -15,8 +15,8 @@ namespace sim {
 
 struct ProcessorCosts {
   std::optional<Distribution> message_ns;
-  std::optional<Distribution> peer_message_ns;  // in its place, of one from a server
-  Duration peer_kib{0};                         // beside that: entries are written and applied
+  std::optional<Distribution> peer_message_ns;  // replaces message_ns for a peer's message
+  Duration peer_kib{0};                         // is added per KiB, for writing and applying entries
 
   bool takes_time() const { return message_ns || peer_message_ns || peer_kib > Duration(0); }
 };
@@ -25,18 +25,19 @@ class Processor {
  public:
   Processor(Queue& queue, Coverage& coverage, ProcessorCosts costs, RandomStream& random);
 
-  // Else nothing may be taken up.
+  // take() requires a slow processor.
   bool is_slow() const { return costs_.takes_time(); }
-  // A peer_frame or segment; done with at an EventKind::server_turn of the same actor and `epoch`.
+  // Queues a peer_frame or segment. An EventKind::server_turn with the same actor and `epoch` ends its
+  // processing.
   void take(Event event, std::uint32_t epoch);
-  // EventKind::server_turn has come: the message that is to be handled.
+  // Handles EventKind::server_turn. Returns the message that the server must now receive.
   Event done();
-  // A crash: whatever waits is lost.
+  // Drops all queued messages, after a crash.
   void clear();
 
  private:
   void begin();
-  std::deque<Event>& next_line();
+  std::deque<Event>& next_queue();
 
   Queue& queue_;
   Coverage& coverage_;
@@ -44,11 +45,11 @@ class Processor {
   RandomStream& random_;
   std::deque<Event> from_servers_;
   std::deque<Event> from_clients_;
-  // Of this round.
+  // These count the messages that remain in this round.
   std::size_t servers_left_ = 0;
   std::size_t clients_left_ = 0;
-  std::optional<Time> slice_ends_;  // nothing: it is the servers' turn
-  std::optional<Event> at_;         // it works at this one
+  std::optional<Time> slice_ends_;  // nullopt while peer messages are processed
+  std::optional<Event> current_;    // the message that is being processed
   std::uint32_t epoch_ = 0;
 };
 

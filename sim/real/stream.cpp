@@ -21,7 +21,7 @@ tcp::endpoint loopback(std::uint16_t port) {
 
 }  // namespace
 
-// Outlives its stream while an operation is under way, and then tells nobody.
+// A socket outlives its stream while an operation is pending, but then calls no handler.
 class Stream::Socket : public std::enable_shared_from_this<Socket> {
  public:
   Socket(boost::asio::io_context& io, Handlers handlers) : socket_(io), handlers_(std::move(handlers)) {}
@@ -64,7 +64,7 @@ class Stream::Socket : public std::enable_shared_from_this<Socket> {
                               if (!self->is_over_) self->read();
                             });
   }
-  // What is wrong with it is told to whoever reads.
+  // A write error is reported by the next read.
   void flush() {
     if (!sending_.empty() || unsent_.empty()) return;
     sending_.swap(unsent_);
@@ -106,9 +106,9 @@ void Stream::write(std::string_view bytes) {
   socket_->write(bytes);
 }
 
-class Listener::Door : public std::enable_shared_from_this<Door> {
+class Listener::Acceptor : public std::enable_shared_from_this<Acceptor> {
  public:
-  Door(boost::asio::io_context& io, std::function<void(Stream::Accepted)> accepted)
+  Acceptor(boost::asio::io_context& io, std::function<void(Stream::Accepted)> accepted)
       : acceptor_(io, loopback(0)), accepted_(std::move(accepted)) {}
 
   std::uint16_t port() const { return acceptor_.local_endpoint().port(); }
@@ -130,12 +130,12 @@ class Listener::Door : public std::enable_shared_from_this<Door> {
 };
 
 Listener::Listener(boost::asio::io_context& io, std::function<void(Stream::Accepted)> accepted)
-    : door_(std::make_shared<Door>(io, std::move(accepted))), port_(door_->port()) {
-  door_->accept();
+    : acceptor_(std::make_shared<Acceptor>(io, std::move(accepted))), port_(acceptor_->port()) {
+  acceptor_->accept();
 }
 
 Listener::~Listener() {
-  door_->close();
+  acceptor_->close();
 }
 
 std::uint16_t free_port() {

@@ -55,8 +55,8 @@ class Listener {
   std::uint16_t port() const { return port_; }
 
  private:
-  class Door;
-  std::shared_ptr<Door> door_;
+  class Acceptor;
+  std::shared_ptr<Acceptor> acceptor_;
   std::uint16_t port_ = 0;
 };
 

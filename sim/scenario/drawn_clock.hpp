@@ -1,4 +1,4 @@
-// The clock of one machine as a scenario describes it: its own, or one like all others.
+// Draws the clock of one machine from the scenario's distributions.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@ struct DrawnClock {
   Duration offset;
   std::int64_t drift_ppm;
 };
-// `drift_ppm`: that of machines without a clock of their own.
+// `drift_ppm` applies if the scenario has no clock settings for this machine.
 DrawnClock draw_clock(const Scenario& scenario, Place place, const Distribution& drift_ppm,
                       RandomStream& random);
 

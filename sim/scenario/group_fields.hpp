@@ -1,4 +1,4 @@
-// `cluster.groups` of a scenario file.
+// Reads `cluster.groups` of a scenario file.
 #pragma once
 
 #include "sim/client/operator_orders.hpp"

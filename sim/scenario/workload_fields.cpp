@@ -9,7 +9,7 @@ namespace sim {
 
 namespace {
 
-void read_who(const Field& field, const Scenario& scenario, Workload& workload) {
+void read_clients(const Field& field, const Scenario& scenario, Workload& workload) {
   if (field.is_string() && field.text() != "all")
     return field.fail("expected \"all\" or a list of clients such as [1, 2], not " + field.shown());
   if (field.is_string()) return;
@@ -25,7 +25,7 @@ std::optional<lock::Consistency> read_consistency(const Field& field) {
   return name == "mixed" ? std::nullopt : std::optional(lock::Consistency::linearizable);
 }
 
-// What is not named does not happen.
+// An operation that the mix does not name never happens.
 Mix read_mix(const Field& field, const std::string& program) {
   const auto usual = usual_mix(program);
   if (usual.empty()) return usual;
@@ -50,7 +50,7 @@ void read_tempo(const Field& field, ProgramTuning& tuning) {
   if (rate) tuning.pace = Pace(rate->interval());
 }
 
-// What each program goes by, beside what says who runs it and in which sessions.
+// Returns the keys that a program reads, except those that select its clients and sessions.
 std::vector<std::string> keys_of(const std::string& program) {
   static const std::map<std::string, std::vector<std::string>> kKeys = {
       {"administrator", {"keys"}},
@@ -80,7 +80,7 @@ std::vector<std::string> keys_of(const std::string& program) {
   return keys;
 }
 
-// What its names begin with, unless it takes those of another.
+// Returns the prefix of a program's names, which applies unless it uses those of another program.
 std::string own_names(const std::string& program) {
   if (program == "locks" || program == "pairs") return "lock";
   if (program == "reader") return "register";
@@ -88,7 +88,7 @@ std::string own_names(const std::string& program) {
   return program == "meddle" ? "reenter" : program;
 }
 
-// What would change nothing would make its reader believe that it does.
+// A key without an effect is refused, because it would mislead the scenario's reader.
 void refuse_ignored(const Field& field, const std::string& program) {
   const auto known = keys_of(program);
   for (const char* key : {"objects", "keys", "of", "reads", "hold", "lease", "max_hold", "lock_delay",
@@ -102,7 +102,7 @@ void refuse_ignored(const Field& field, const std::string& program) {
   }
 }
 
-// Bounds of what the servers grant.
+// The limits are those of what servers grant.
 Distribution read_lease(const Field& field, lock::Millis greatest) {
   const auto lease = field.durations();
   const lock::Limits limits;
@@ -111,7 +111,7 @@ Distribution read_lease(const Field& field, lock::Millis greatest) {
   return lease;
 }
 
-void read_bounds(const Field& field, ProgramTuning& tuning) {
+void read_limits(const Field& field, ProgramTuning& tuning) {
   const lock::Limits limits;
   const auto lease = field.find("lease");
   const auto max_hold = field.find("max_hold");
@@ -124,7 +124,7 @@ void read_bounds(const Field& field, ProgramTuning& tuning) {
     delay->fail("expected at most 1h");
 }
 
-// Whoever runs under another has a session as long as one round.
+// A client that runs under another has a session for one round at a time.
 void read_session(const Field& field, const Scenario& scenario, Workload& workload) {
   const auto session = field.find("session");
   const auto under = field.find("under");
@@ -136,11 +136,11 @@ void read_session(const Field& field, const Scenario& scenario, Workload& worklo
   workload.tuning.session_a_round = under || lasts == "round";
   if (!under) return;
   if (session && lasts != "round") return session->fail("who runs under another has a session a round");
-  // The servers count entries of a hold, the judge those of a name.
+  // The servers count the entries of a hold, but the checker counts those of a name.
   if (workload.tuning.program == "multi" || workload.tuning.program == "pools")
     return under->fail("what is entered in the hold of another can't be judged where it has several names");
-  // Who gives up waiting may have entered what another of his kin holds, and not know it: the history would
-  // show a grant of his own.
+  // A client that stops waiting may have re-acquired the hold of a related session without knowing it. The
+  // history would then show a grant of its own.
   if (workload.tuning.program == "locks" || workload.tuning.program == "detached")
     return under->fail("the program '" + workload.tuning.program +
                        "' gives up waiting; expected reenter, modes, once, register or status");
@@ -171,11 +171,11 @@ Workload read_workload(const Field& field, const Scenario& scenario) {
   field.only({"clients", "program", "objects",    "keys",       "of",       "reads",       "ttl",
               "hold",    "lease",   "max_hold",   "lock_delay", "schedule", "clock_error", "session",
               "under",   "account", "access_key", "pause",      "rate",     "mix",         "begin"});
-  if (const auto f = field.find("clients")) read_who(*f, scenario, workload);
+  if (const auto f = field.find("clients")) read_clients(*f, scenario, workload);
   if (const auto f = field.need("program")) tuning.program = f->name("program", program_names());
   const auto& names = program_names();
   if (std::ranges::find(names, tuning.program) != names.end()) refuse_ignored(field, tuning.program);
-  // Long enough that whoever was stopped meets his successor at work.
+  // This is long enough that a paused client resumes while its successor is working.
   if (tuning.program == "upload") tuning.hold_ns = Distribution::uniform(500'000'000, 3'000'000'000);
   if (const auto f = field.find("objects")) workload.objects = f->integers(1, 10'000);
   if (const auto f = field.find("keys")) workload.keys = f->integers(1, 10'000);
@@ -200,7 +200,7 @@ Workload read_workload(const Field& field, const Scenario& scenario) {
   if (const auto f = field.find("mix")) tuning.mix = read_mix(*f, tuning.program);
   if (const auto f = field.find("begin")) tuning.begin = f->duration();
   read_tempo(field, tuning);
-  read_bounds(field, tuning);
+  read_limits(field, tuning);
   read_session(field, scenario, workload);
   read_account(field, workload);
   if (const auto f = field.find("ttl")) {

@@ -1,4 +1,4 @@
-// What one seed of a swarm plays, written down.
+// Writes down the variant of a scenario that one seed of a swarm runs.
 #pragma once
 
 #include <cstdint>
@@ -8,8 +8,8 @@
 
 namespace sim {
 
-// `doc` is the text of `scenario`. Steps, rates and clocks that this seed leaves out go; its tuning is
-// written out. `require` stays.
-void write_played(nlohmann::ordered_json& doc, const Scenario& scenario, std::uint64_t seed);
+// `doc` is the text of `scenario`. The steps, rates and clocks that the seed leaves out are removed, and its
+// tuning is written out. `require` is kept.
+void write_swarm_variant(nlohmann::ordered_json& doc, const Scenario& scenario, std::uint64_t seed);
 
 }  // namespace sim

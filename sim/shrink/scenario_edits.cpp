@@ -23,7 +23,7 @@ Story story_of(const std::string& text, std::uint64_t seed, bool swarm) {
   if (scenario.ok()) {
     scenario->swarm = swarm && !scenario->schedule;
     const bool plays_a_part = scenario->swarm || scenario->swarm_tuning || scenario->steps_a_seed;
-    if (plays_a_part) write_played(story.doc, scenario.value(), story.schedule.seed.value_or(0));
+    if (plays_a_part) write_swarm_variant(story.doc, scenario.value(), story.schedule.seed.value_or(0));
     story.doc["cluster"]["servers"] = scenario->servers;
     story.doc["cluster"]["clients"] = scenario->clients;
   }

@@ -1,4 +1,4 @@
-// Changes rules, groups, access keys and quotas while the others work.
+// This client changes rules, groups, access keys and quotas while the others work.
 #include <algorithm>
 
 #include "sim/workloads/rounds.hpp"
@@ -14,7 +14,7 @@ class Administrator : public Rounds {
  private:
   Task round(Agent& agent) override {
     lock::ChangePolicy request;
-    // Asked for again until it is known to be done.
+    // The first changes are retried until they are confirmed.
     if (!has_begun_) request.changes = first_changes(agent);
     while (has_begun_ && (request.changes.empty() || agent.random().chance(300'000)))
       request.changes.push_back(any_change(agent));
@@ -36,7 +36,7 @@ class Administrator : public Rounds {
     return patterns[agent.random().below(std::size(patterns))];
   }
 
-  // Everybody may work under one name, and every other account, as one of a group, under all of them.
+  // Each account gets one name. Every second account also gets all names, through a group.
   std::vector<lock::PolicyChange> first_changes(Agent& agent) const {
     std::vector<lock::PolicyChange> changes = {
         lock::Allow{agent.account(), "*", {lock::Right::administer}},
@@ -79,12 +79,12 @@ class Administrator : public Rounds {
     }
   }
 
-  // Nobody else gets to administer all.
+  // No other account may administer all names.
   lock::Allow any_rule(Agent& agent) const {
     auto& random = agent.random();
-    auto whom = agent.world().accounts;
-    whom.insert(whom.end(), {"@staff", "*"});
-    lock::Allow allow{any(agent, whom), any_pattern(agent), {}};
+    auto subjects = agent.world().accounts;
+    subjects.insert(subjects.end(), {"@staff", "*"});
+    lock::Allow allow{any(agent, subjects), any_pattern(agent), {}};
     allow.rights.add(static_cast<lock::Right>(1 + random.below(4)));
     if (random.chance(300'000)) allow.rights.add(lock::Right::lock);
     if (allow.names != "*" && random.chance(100'000)) allow.rights.add(lock::Right::administer);

@@ -1,6 +1,6 @@
-// Tries everything that isn't his: sessions, parents and tokens of others, also such as will be given out
-// next, access keys that were revoked, names and changes that he has no right to. He writes another's account
-// into his requests, too.
+// This client tries to use what it has no right to: other clients' sessions, parents and tokens (including
+// future ones), revoked access keys, forbidden names and admin requests. It also forges the account in its
+// requests.
 #include <algorithm>
 
 #include "core/base/overload.hpp"
@@ -21,16 +21,16 @@ class Intruder : public Rounds {
     agent.show_key(agent.random().chance(300'000) ? any_key(agent) : "");
     const auto what = agent.random().below(4);
     if (what > 1) co_return co_await use_a_session(agent);
-    say(agent, what == 0 ? about_a_session(agent) : any_order(agent));
-    co_await hear(agent);
+    send_forged(agent, what == 0 ? about_a_session(agent) : any_order(agent));
+    co_await await_replies(agent);
   }
 
-  // Until whoever leads may have answered.
-  static Task hear(Agent& agent) {
+  // Waits long enough for the leader to reply.
+  static Task await_replies(Agent& agent) {
     co_await agent.sleep(Duration(agent.random().between(10'000'000, 60'000'000)));
     agent.hang_up();
   }
-  static void say(Agent& agent, lock::Request request) {
+  static void send_forged(Agent& agent, lock::Request request) {
     auto* command = base::get_if<lock::Command>(&request);
     const auto& accounts = agent.world().accounts;
     if (command && !accounts.empty()) {
@@ -43,8 +43,9 @@ class Intruder : public Rounds {
   static std::string any_key(Agent& agent) {
     const auto& keys = agent.world().access_keys;
     if (keys.empty()) return std::string(32, 'x');
-    const auto& its = std::next(keys.begin(), static_cast<std::ptrdiff_t>(agent.random().below(keys.size())));
-    return its->second[agent.random().below(its->second.size())];
+    const auto& account =
+        std::next(keys.begin(), static_cast<std::ptrdiff_t>(agent.random().below(keys.size())));
+    return account->second[agent.random().below(account->second.size())];
   }
 
   static lock::SessionId any_session(Agent& agent) {
@@ -60,7 +61,7 @@ class Intruder : public Rounds {
     for (const auto& [name, token] : agent.world().last_tokens) last = std::max(last, token.value);
     return last;
   }
-  // The last of the name, or one of the next.
+  // Returns the name's last token, or one that will be issued soon.
   static lock::Token any_token(Agent& agent, const std::string& name) {
     const auto& known = agent.world().last_tokens;
     if (known.contains(name) && agent.random().chance(800'000)) return known.at(name);
@@ -118,18 +119,19 @@ class Intruder : public Rounds {
     return lock::Admin(lock::ChangePolicy{{lock::Allow{agent.account(), names, {lock::Right::lock}}}});
   }
 
-  // One of his own that runs under others' sessions and tokens, as far as he is let.
+  // Opens its own session under other clients' sessions and tokens, if the servers allow it, and uses it.
   Task use_a_session(Agent& agent) {
-    say(agent, any_opening(agent));
-    co_await hear(agent);
+    send_forged(agent, any_opening(agent));
+    co_await await_replies(agent);
     const auto session = opened(agent);
     const auto requests = 1 + agent.random().below(6);
     for (std::uint64_t sequence = 1; session && sequence <= requests; ++sequence) {
-      say(agent, lock::Command(lock::Sequenced{session, lock::Sequence(sequence), {}, any_operation(agent)}));
-      co_await hear(agent);
+      send_forged(
+          agent, lock::Command(lock::Sequenced{session, lock::Sequence(sequence), {}, any_operation(agent)}));
+      co_await await_replies(agent);
     }
-    if (session) say(agent, lock::Command(lock::CloseSession{session}));
-    co_await hear(agent);
+    if (session) send_forged(agent, lock::Command(lock::CloseSession{session}));
+    co_await await_replies(agent);
   }
 
   static lock::SessionId opened(Agent& agent) {
@@ -143,7 +145,7 @@ class Intruder : public Rounds {
     lock::OpenSession open{kSessionTtl, agent.name()};
     if (agent.random().chance(150'000)) open.parent = any_session(agent);
     if (agent.random().chance(150'000)) open.ancestors = {any_session(agent)};
-    // Not yet given out: nobody can say whose they will be.
+    // These tokens have not been issued yet, so their owners are unknown.
     for (auto ahead = agent.random().below(20); ahead > 0; --ahead)
       open.shown.push_back(lock::Token(last_token(agent) + 1 + ahead));
     if (agent.random().chance(150'000)) open.shown.push_back(any_token(agent, any_name(agent)));

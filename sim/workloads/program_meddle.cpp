@@ -1,5 +1,5 @@
-// Gives back and weakens what others hold, by the tokens that a status tells: most of it must be refused. Now
-// and then it breaks one, as it may.
+// This client releases and downgrades other clients' holds, with the tokens from a status query. Most of that
+// must be refused. Sometimes it breaks a hold, which is allowed.
 #include "sim/workloads/rounds.hpp"
 
 namespace sim {
@@ -14,9 +14,9 @@ class Meddle : public Rounds {
   Task round(Agent& agent) override {
     const auto name = tuning().name_of(agent.random().below(tuning().keys));
     if (agent.random().chance(100'000)) co_return co_await break_somebody(agent, name);
-    const auto look = agent.begin(lock::Query(lock::GetStatus{name}), std::chrono::seconds(2));
-    co_await agent.answer(look);
-    const auto view = agent.reply<lock::NameView>(look);
+    const auto status = agent.begin(lock::Query(lock::GetStatus{name}), std::chrono::seconds(2));
+    co_await agent.answer(status);
+    const auto view = agent.reply<lock::NameView>(status);
     if (!view || view->holders.empty()) co_return;
     const auto token = view->holders.front().token;
     lock::Operation operation = lock::Release{name, token};

@@ -1,11 +1,11 @@
-// Takes a lock of its own and gives it back, without a pause: the load of `lockctl bench`.
+// This client acquires and releases its own lock without a pause, like `lockctl bench`.
 #include "sim/workloads/programs.hpp"
 
 namespace sim {
 
 namespace {
 
-// Until clients have sessions, and have found the leaders of their names.
+// Clients need this time to open sessions and to find the leaders for their names.
 constexpr Duration kPairsWarmUp = std::chrono::milliseconds(200);
 
 class Pairs : public Program {

@@ -1,4 +1,4 @@
-// Takes whichever names of a pool are free, or one of them by its name; and sometimes some more while it
+// This client acquires any free names of a pool, or one specific name. Sometimes it acquires more while it
 // holds them.
 #include <algorithm>
 
@@ -13,7 +13,7 @@ class Pools : public Rounds {
   explicit Pools(const ProgramTuning& tuning) : Rounds(tuning) {}
 
  private:
-  // Now and then the second is only read, and the third has two permits.
+  // Of every three names, the second is sometimes shared, and the third has two permits.
   lock::Wanted wanted(Agent& agent, std::uint64_t key) const {
     lock::Mode mode = lock::Exclusive{};
     if (key % 3 == 1 && agent.random().chance(500'000)) mode = lock::Shared{};
@@ -45,20 +45,20 @@ class Pools : public Rounds {
     if (!granted) co_return;
     co_await keep(agent, granted->token);
     if (agent.random().chance(400'000)) co_await some_more(agent);
-    co_await give_back(agent, call);
+    co_await release(agent, call);
   }
 
-  // Waits for ever: in a circle nobody would come out of it.
+  // This request has no timeout, so an undetected deadlock would block it forever.
   Task some_more(Agent& agent) {
     const auto call = agent.begin(lock::Operation(some(agent)));
     co_await agent.answer(call);
     const auto granted = agent.reply<lock::Granted>(call);
     if (!granted) co_return;
     co_await keep(agent, granted->token);
-    co_await give_back(agent, call);
+    co_await release(agent, call);
   }
 
-  Task give_back(Agent& agent, client::CallId call) {
+  Task release(Agent& agent, client::CallId call) {
     const auto left = agent.leave(call);
     co_await agent.answer(left);
   }

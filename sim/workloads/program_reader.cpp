@@ -1,4 +1,4 @@
-// Only reads, so it stays with whatever server it has met: most often one that follows.
+// This client only reads, so it stays with the server that it has reached, which is usually a follower.
 #include <algorithm>
 #include <map>
 
@@ -17,7 +17,7 @@ class Reader : public Program {
       const auto name = tuning_.name_of(agent.random().below(tuning_.keys));
       const auto& what = pick(tuning_.mix, agent.random());
       if (what == "watch" || what == "watch_one") {
-        // Now and then from the beginning.
+        // Some watches start from the beginning.
         const auto since = agent.random().chance(200'000) ? std::nullopt : agent.told_through();
         const auto within = Duration(agent.random().between(100'000'000, 3'000'000'000));
         const auto watch = agent.begin(lock::Query(lock::Watch{what == "watch" ? "" : name, since}), within);

@@ -1,5 +1,5 @@
-// A job of a schedule: its callers come at the edge of each period by wall clocks of their own, as cron calls
-// on ten machines, and want one run for all of them.
+// A scheduled job. Its clients call at the start of each period by their own wall clocks, like cron on ten
+// machines, and the job must run only once per period.
 #include <algorithm>
 
 #include "core/schedule/schedule.hpp"
@@ -9,11 +9,10 @@ namespace sim {
 
 namespace {
 
-constexpr client::WallSeconds kNewYear = 1'767'225'600;  // 2026: the world begins
+constexpr client::WallSeconds kNewYear = 1'767'225'600;  // 2026-01-01, when every run begins
 constexpr client::WallSeconds kDay = 24 * 3600;
 
-// Central Europe's in 2026: clocks go forward on the 29th of March and back on the 25th of October, at 1:00
-// UTC.
+// Returns the offset of Central Europe in 2026. Summer time lasts from 29 March to 25 October, 1:00 UTC.
 std::int64_t offset_at(client::WallSeconds time) {
   const bool summer = time >= kNewYear + 87 * kDay + 3600 && time < kNewYear + 297 * kDay + 3600;
   return summer ? 7200 : 3600;
@@ -31,16 +30,16 @@ class Scheduled : public Program {
     while (!agent.winding_down()) {
       const auto wall = wall_ns(agent);
       const auto edge = std::chrono::seconds(*schedule_.next(wall / kSecond));
-      // Cron looks at its crontab once a minute, and then starts one job after the other.
+      // Cron reads its crontab once a minute, and then starts the jobs one after another.
       const auto late = Duration(tuning_.pace.next(agent));
-      const auto due = agent.world_now() + Duration(edge) - Duration(wall) + late;
-      // The end of the story is not to be slept through.
-      while (agent.world_now() < due && !agent.winding_down()) {
-        const auto rest = std::min<Duration>(due - agent.world_now(), std::chrono::hours(1));
-        co_await agent.sleep(rest);
+      const auto start = agent.world_now() + Duration(edge) - Duration(wall) + late;
+      // The client wakes every hour, so that it notices the end of the run.
+      while (agent.world_now() < start && !agent.winding_down()) {
+        const auto remaining = std::min<Duration>(start - agent.world_now(), std::chrono::hours(1));
+        co_await agent.sleep(remaining);
       }
       if (agent.winding_down()) break;
-      co_await ask(agent);
+      co_await run_job(agent);
     }
   }
 
@@ -51,7 +50,7 @@ class Scheduled : public Program {
     return kNewYear * kSecond + (agent.world_now() + *error_).count();
   }
 
-  Task ask(Agent& agent) {
+  Task run_job(Agent& agent) {
     const auto now = wall_ns(agent) / kSecond;
     lock::Once once;
     once.name = "scheduled/0";
@@ -70,8 +69,8 @@ class Scheduled : public Program {
           base::Bytes(std::to_string(number_) + "/" + std::to_string(once.period->begins)), false};
       const auto finished = agent.begin(lock::Operation(finish));
       co_await agent.answer(finished);
-      const auto told = agent.reply<lock::OnceFinished>(finished);
-      if (told && told->state == "done") agent.note("periods_run");
+      const auto reply = agent.reply<lock::OnceFinished>(finished);
+      if (reply && reply->state == "done") agent.note("periods_run");
     } else if (granted) {
       const auto left = agent.leave(call);
       co_await agent.answer(left);

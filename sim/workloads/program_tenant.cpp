@@ -1,12 +1,12 @@
-// Works under names that an administrator allows it now and then: takes them, writes and runs jobs there, and
-// looks around.
+// This client works on names that an administrator sometimes grants to it. It locks them, writes records,
+// runs jobs and sends queries.
 #include "sim/workloads/rounds.hpp"
 
 namespace sim {
 
 namespace {
 
-constexpr auto kAnswerWithin = std::chrono::seconds(2);
+constexpr auto kTimeout = std::chrono::seconds(2);
 
 class Tenant : public Rounds {
  public:
@@ -18,13 +18,13 @@ class Tenant : public Rounds {
     if (what < 5) co_return co_await take(agent);
     if (what < 7) co_return co_await write(agent);
     if (what < 8) co_return co_await run_once(agent);
-    if (what < 9) co_return co_await look(agent);
+    if (what < 9) co_return co_await inspect(agent);
     co_await watch(agent);
   }
 
   std::string any_name(Agent& agent) const { return tuning().name_of(agent.random().below(tuning().keys)); }
 
-  // All of them, or any one.
+  // Acquires all of the chosen names, or any one of them.
   Task take(Agent& agent) {
     lock::Acquire acquire;
     const auto count = 1 + agent.random().below(std::min(tuning().keys, 3u));
@@ -43,7 +43,7 @@ class Tenant : public Rounds {
     if (!granted) co_return;
     co_await keep(agent, granted->token);
     const auto name = granted->names.empty() ? acquire.locks.front().name : granted->names.front();
-    const auto release = agent.begin(lock::Operation(lock::Release{name, granted->token}), kAnswerWithin);
+    const auto release = agent.begin(lock::Operation(lock::Release{name, granted->token}), kTimeout);
     co_await agent.answer(release);
   }
 
@@ -58,7 +58,7 @@ class Tenant : public Rounds {
       set.ttl = std::chrono::seconds(2);
       operation = std::move(set);
     }
-    const auto call = agent.begin(operation, kAnswerWithin);
+    const auto call = agent.begin(operation, kTimeout);
     co_await agent.answer(call);
   }
 
@@ -66,7 +66,7 @@ class Tenant : public Rounds {
     lock::Once once;
     once.name = any_name(agent) + "/job";
     once.keep = std::chrono::milliseconds(500);
-    const auto call = agent.begin(lock::Operation(once), kAnswerWithin);
+    const auto call = agent.begin(lock::Operation(once), kTimeout);
     co_await agent.answer(call);
     const auto granted = agent.reply<lock::Granted>(call);
     if (!granted) co_return;
@@ -75,11 +75,11 @@ class Tenant : public Rounds {
     finish.name = once.name;
     finish.token = granted->token;
     finish.output = base::Bytes(std::string(agent.random().below(60), 'x'));
-    const auto finished = agent.begin(lock::Operation(finish), kAnswerWithin);
+    const auto finished = agent.begin(lock::Operation(finish), kTimeout);
     co_await agent.answer(finished);
   }
 
-  Task look(Agent& agent) {
+  Task inspect(Agent& agent) {
     const auto name = any_name(agent);
     const lock::Query queries[] = {lock::GetStatus{name},
                                    lock::List{},
@@ -90,11 +90,11 @@ class Tenant : public Rounds {
                                    lock::GetSettings{},
                                    lock::CheckHold{name, agent.world().last_tokens[name]}};
     const auto& query = queries[agent.random().below(std::size(queries))];
-    const auto call = agent.begin(query, kAnswerWithin, consistency_of(tuning(), agent.random()));
+    const auto call = agent.begin(query, kTimeout, consistency_of(tuning(), agent.random()));
     co_await agent.answer(call);
   }
 
-  // At every server, for a moment.
+  // Watches on every server for a short time.
   Task watch(Agent& agent) {
     const std::string names[] = {any_name(agent), any_name(agent) + "/", tuning().of + "/", ""};
     agent.shout(lock::Query(lock::Watch{names[agent.random().below(std::size(names))], {}}));

@@ -1,4 +1,4 @@
-// Reads some keys at once, and writes others where what it read is still so. One of the keys is a counter.
+// This client reads several keys at once, and writes some if what it read is unchanged. One key is a counter.
 #include <map>
 
 #include "sim/workloads/rounds.hpp"
@@ -11,7 +11,7 @@ constexpr const char* kPrefix = "transactions/";
 
 using What = check::MicroOp::What;
 
-// 0: there is no such key.
+// The value 0 stands for a missing key.
 check::Value value_text(std::uint64_t value) {
   return value == 0 ? check::Value() : check::Value(std::to_string(value));
 }
@@ -21,7 +21,7 @@ class Transactions : public Rounds {
   Transactions(const ProgramTuning& tuning, std::uint32_t number) : Rounds(tuning), number_(number) {}
 
  private:
-  // The last of them is the counter.
+  // The counter is one further key, with the number keys().
   std::size_t keys() const { return tuning().keys; }
   static std::string name_of(std::size_t key) { return kPrefix + std::to_string(key); }
 
@@ -30,13 +30,13 @@ class Transactions : public Rounds {
   }
 
   Task round(Agent& agent) override {
-    auto look = begun(agent);
+    auto snapshot = begun(agent);
     const auto range = lock::beginning_with(kPrefix);
     const auto reading = agent.begin(lock::Query(lock::GetKeys{range}), std::chrono::seconds(5));
     co_await agent.answer(reading);
     const auto found = agent.reply<lock::Keys>(reading);
     if (!found) co_return;
-    look.end = agent.world_now().count();
+    snapshot.end = agent.world_now().count();
     std::vector<std::uint64_t> values(keys() + 1);
     std::vector<lock::Revision> revisions(keys() + 1);
     for (const auto& view : found->keys) {
@@ -47,14 +47,14 @@ class Transactions : public Rounds {
     check::MicroOps reads;
     for (std::size_t key = 0; key < values.size(); ++key)
       reads.push_back({What::read, name_of(key), value_text(values[key])});
-    look.op = check::Txn{reads};
-    look.ret = check::Committed{std::move(reads)};
-    agent.world().transactions.push_back(std::move(look));
+    snapshot.op = check::Txn{reads};
+    snapshot.ret = check::Committed{std::move(reads)};
+    agent.world().transactions.push_back(std::move(snapshot));
     if (agent.random().chance(250'000)) co_return;
     co_await write(agent, std::move(values), std::move(revisions));
   }
 
-  // What was read of a key is named by its revision, by its value, or as part of the whole range.
+  // Adds the condition that a key is unchanged, by its revision or by its value.
   void name_read(Agent& agent, std::size_t key, std::uint64_t value, lock::Revision revision,
                  lock::Transaction& transaction) {
     if (value != 0 && agent.random().chance(300'000)) {
@@ -89,7 +89,7 @@ class Transactions : public Rounds {
         ops.push_back({What::write, name_of(key), check::Value()});
         continue;
       }
-      const auto value = std::uint64_t{number_} << 32 | ++written_;  // nobody else writes it
+      const auto value = std::uint64_t{number_} << 32 | ++written_;  // unique to this write
       lock::PutKey put;
       put.key = name_of(key);
       put.value = base::Bytes(std::to_string(value));
@@ -100,7 +100,7 @@ class Transactions : public Rounds {
       transaction.writes.emplace_back(lock::AddToKey{name_of(keys()), 1});
       ops.push_back({What::add, name_of(keys()), check::Value("1")});
     }
-    // Until there is an answer it may have happened.
+    // Until a reply arrives, the outcome is unknown.
     auto& log = agent.world().transactions;
     const auto place = log.size();
     seen.op = check::Txn{std::move(ops)};
@@ -128,7 +128,7 @@ class Transactions : public Rounds {
         seen.ret = check::ValueDiffers{name_of(key), value_text(values[key])};
     }
     if (seen.ret) return;
-    // Nothing has happened, and why says nothing.
+    // The transaction had no effect, and the reason reveals nothing about the keys.
     seen.op = check::Txn();
     seen.ret = check::Committed();
   }

@@ -9,7 +9,7 @@ namespace sim {
 
 namespace {
 
-// Is there, and asks for nothing.
+// This client sends no requests.
 struct Idle : Program {
   Task run(Agent&) override { co_return; }
 };

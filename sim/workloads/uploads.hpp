@@ -1,4 +1,4 @@
-// What programs have in common that upload every object of the store which nobody else has uploaded.
+// The base of the programs that upload every object that no other client has uploaded.
 #pragma once
 
 #include <algorithm>
@@ -16,7 +16,7 @@ class Uploads : public Program {
     for (std::uint32_t i = 0; i < tuning.objects; ++i) wanted_.push_back("object/" + std::to_string(i));
   }
 
-  // Over a crash he knows what is done, which was written beside the files.
+  // The list of finished objects survives a crash, as if it were stored beside the files.
   Task run(Agent& agent) override {
     forget_records();
     while (!wanted_.empty()) {
@@ -36,8 +36,8 @@ class Uploads : public Program {
   }
 
  protected:
-  // Between the first byte and the last nobody looks at the lease: what comes too late is the store's to
-  // refuse.
+  // The client does not check its lease between the first byte and the last. The store must refuse a late
+  // write.
   Task upload(Agent& agent, std::string name, lock::Token token, Time read_at, bool& stored) {
     Agent::Until begun;
     begun.request = agent.ask_store({Agent::UploadStep::begin, name, token, read_at});
@@ -53,7 +53,7 @@ class Uploads : public Program {
   }
 
  private:
-  // `done`: somebody has uploaded it.
+  // Sets `done` if any client has uploaded the object.
   virtual Task attempt(Agent& agent, std::string name, bool& done) = 0;
   virtual void forget_records() {}
 

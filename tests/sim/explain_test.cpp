@@ -7,8 +7,8 @@
 namespace sim {
 namespace {
 
-// The clocks of clients go slow by a third, beyond every bound: one that is cut off counts on its lock after
-// the servers have given it to the next.
+// The clients' clocks are a third too slow, far beyond the limit. A partitioned client relies on its lock
+// after the servers have granted it to the next.
 constexpr const char* kSlowClocks = R"({"raftsim": 1, "name": "slow-clocks",
  "schedule": {"plain": true}, "cluster": {"servers": 3, "clients": 2},
  "network": {"latency": "1ms"}, "disk": {"latency": "1ms"}, "clock": {"client_drift_ppm": -300000},
@@ -37,7 +37,7 @@ TEST(RunRecord, DoesNotChangeTheRun) {
   for (const auto& message : record.messages) EXPECT_GE(message.arrived.value_or(message.sent), message.sent);
 }
 
-TEST(RunRecord, HasStatesAndMessagesOfTheTimeThatWasAskedFor) {
+TEST(RunRecord, HasTheStatesAndMessagesOfTheRequestedTime) {
   RunRecord record;
   record.from = std::chrono::seconds(2);
   record.until = std::chrono::seconds(3);
@@ -50,7 +50,7 @@ TEST(RunRecord, HasStatesAndMessagesOfTheTimeThatWasAskedFor) {
   EXPECT_LE(record.messages.back().sent, record.until);
 }
 
-TEST(Examine, TellsWhatTheClientCountsOnAndTheServersHaveEnded) {
+TEST(Examine, ReportsAHoldThatTheClientReliesOnAndTheServersHaveEnded) {
   const auto run = examine(kSlowClocks, 0, without_time());
   ASSERT_TRUE(run.ok()) << run.error();
   EXPECT_EQ(run->violation.check, "linearizable");
@@ -72,7 +72,7 @@ TEST(PassingRuns, NameWhatTheFailureNeeds) {
   for (const auto& run : runs) changes += run.change + "\n";
   EXPECT_NE(changes.find("without \"isolate client "), std::string::npos) << changes;
   EXPECT_NE(changes.find("clocks of clients ran right"), std::string::npos) << changes;
-  for (std::size_t i = 1; i < runs.size(); ++i) EXPECT_LE(runs[i].parts, runs[i - 1].parts);
+  for (std::size_t i = 1; i < runs.size(); ++i) EXPECT_LE(runs[i].diverges, runs[i - 1].diverges);
   EXPECT_NE(runs.front().failing, runs.front().passing);
 }
 

@@ -1,4 +1,4 @@
-// Scenarios, histories and results that are too deep or too large.
+// Tests scenarios, histories and results that are too deep or too large.
 #include <gtest/gtest.h>
 
 #include "sim/campaign/results.hpp"

@@ -1,4 +1,4 @@
-// What is judged while a run goes on: answers that don't come, and holds that only their clients know of.
+// Tests the checks during a run: replies that never come, and holds that only their clients know of.
 #include <gtest/gtest.h>
 
 #include "sim/world/world.hpp"
@@ -12,8 +12,8 @@ RunResult play(const std::string& rest) {
   return run_seed(scenario.value(), 1);
 }
 
-// No fault is in force, but an answer takes longer than servers wait for one before they stand for election.
-RunResult play_with_latency(const std::string& latency, const std::string& faults = "") {
+// No fault is active, but the latency exceeds the election timeout.
+RunResult run_with_latency(const std::string& latency, const std::string& faults = "") {
   return play(
       R"("cluster": {"servers": 3, "clients": 2}, "network": {"latency": ")" + latency +
       R"("}, "workload": [{"program": "register"}], "timeline": [)" + faults +
@@ -21,21 +21,21 @@ RunResult play_with_latency(const std::string& latency, const std::string& fault
 }
 
 TEST(Progress, IsDemandedLongBeforeTheEnd) {
-  const auto outcome = play_with_latency("400ms");
+  const auto outcome = run_with_latency("400ms");
   ASSERT_TRUE(outcome.violation);
   EXPECT_EQ(outcome.violation->check, "progress") << outcome.violation->what;
   EXPECT_LT(outcome.simulated, std::chrono::seconds(20));
-  EXPECT_FALSE(play_with_latency("1ms").violation);
+  EXPECT_FALSE(run_with_latency("1ms").violation);
 }
 
 TEST(Progress, IsNotDemandedWhereSomethingHappensAllTheTime) {
   const auto outcome =
-      play_with_latency("400ms", R"({"every": "3s", "do": "reset_connections", "select": "client:1"}, )");
+      run_with_latency("400ms", R"({"every": "3s", "do": "reset_connections", "select": "client:1"}, )");
   EXPECT_FALSE(outcome.violation) << outcome.violation->what;
 }
 
-// Alone on its name: no other client's answer could show that the hold had ended.
-TEST(Holds, OfClientsStandOnTheServersToo) {
+// The client is alone on its name, so no other client's reply can show that the hold has ended.
+TEST(Holds, OfClientsMustExistOnTheServers) {
   const auto outcome = play(R"("cluster": {"servers": 3, "clients": 1},
     "clock": {"drift_ppm": 300000, "client_drift_ppm": -300000},
     "workload": [{"program": "locks", "keys": 1, "ttl": "1s", "hold": "3s"}], "timeline": [
@@ -47,7 +47,7 @@ TEST(Holds, OfClientsStandOnTheServersToo) {
       << outcome.violation->what;
 }
 
-// Clients work on when the last fault is over, so what it has left behind meets them.
+// Clients keep working after the last fault, so they meet any damage that it has left.
 TEST(Calm, KeepsClientsAtWork) {
   const auto played = [](const std::string& calm) {
     return play(R"("cluster": {"servers": 3, "clients": 2}, "workload": [{"program": "locks"}],
@@ -61,7 +61,7 @@ TEST(Calm, KeepsClientsAtWork) {
   EXPECT_GT(with.operations, 4 * without.operations);
 }
 
-TEST(Operator, MovesBoundsUnderClients) {
+TEST(Operator, ChangesLimitsWhileClientsWork) {
   const auto outcome = play(R"("cluster": {"servers": 3, "clients": 2}, "workload": [{"program": "locks"}],
     "timeline": [{"every": "200ms", "do": "configure"}, {"at": "3s", "do": "heal"}],
     "checks": [{"linearizable": "*"}, {"converge_within": "10s"}])");

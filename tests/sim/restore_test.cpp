@@ -1,4 +1,4 @@
-// Clusters that follow one another, and clusters that stand side by side.
+// Tests clusters that replace one another, and clusters that exist side by side.
 #include <gtest/gtest.h>
 
 #include "sim/world/checks/token_history.hpp"
@@ -7,7 +7,7 @@
 namespace sim {
 namespace {
 
-RunResult play_timeline(const std::string& timeline, const std::string& joiners = "0") {
+RunResult run_timeline(const std::string& timeline, const std::string& joiners = "0") {
   const auto scenario = parse_scenario(
       R"({"raftsim": 1, "name": "x", "cluster": {"servers": 3, "clients": 3, "joiners": )" + joiners +
           R"(, "tuning": {"piece_bytes": 512}},
@@ -24,19 +24,19 @@ std::uint64_t count_of(const RunResult& run, const std::string& counter) {
   return at == run.coverage.end() ? 0 : at->second;
 }
 
-TEST(TokenHistory, LetsNoClusterGiveOutWhatAnotherHas) {
+TEST(TokenHistory, RefusesATokenThatAFormerClusterMayHaveIssued) {
   TokenHistory tokens;
   EXPECT_TRUE(tokens.accept(lock::Token(4)));
   EXPECT_TRUE(tokens.accept(lock::Token(7)));
   tokens.on_new_cluster(lock::Token(5));
-  EXPECT_TRUE(tokens.accept(lock::Token(4)));  // from the log, once more
+  EXPECT_TRUE(tokens.accept(lock::Token(4)));  // replayed from the log
   EXPECT_FALSE(tokens.accept(lock::Token(6)));
   EXPECT_FALSE(tokens.accept(lock::Token(7)));
   EXPECT_TRUE(tokens.accept(lock::Token(8)));
 }
 
 TEST(Restore, MakesAnotherClusterOfTheNewestBackup) {
-  const auto run = play_timeline(
+  const auto run = run_timeline(
       R"({"at": "3s", "do": "backup"}, {"at": "4s", "do": "restore"}, {"at": "6s", "do": "restore"})");
   EXPECT_FALSE(run.violation) << run.violation->what;
   EXPECT_EQ(count_of(run, "backups"), 1u);
@@ -46,14 +46,14 @@ TEST(Restore, MakesAnotherClusterOfTheNewestBackup) {
 }
 
 TEST(Restore, NeedsABackup) {
-  const auto run = play_timeline(R"({"at": "3s", "do": "restore"})");
+  const auto run = run_timeline(R"({"at": "3s", "do": "restore"})");
   EXPECT_FALSE(run.violation);
   EXPECT_EQ(count_of(run, "restores"), 0u);
   EXPECT_EQ(run.idle.size(), 1u);
 }
 
 TEST(Bootstrap, OfAServerAloneGetsNoClients) {
-  const auto run = play_timeline(
+  const auto run = run_timeline(
       R"({"at": "2s", "do": "bootstrap", "for": "4s"},
          {"every": "200ms", "do": "crash", "select": "client:any", "for": "10ms"})",
       "1");

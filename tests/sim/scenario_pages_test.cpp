@@ -1,5 +1,4 @@
-// The pages beside the scenarios have every property of the schema, in its words, and every standing
-// scenario.
+// The pages in scenarios/ must list every property of the schema with its description, and every scenario.
 #include <filesystem>
 #include <fstream>
 #include <functional>
@@ -19,16 +18,16 @@ std::string page(const std::string& name) {
   return {std::istreambuf_iterator<char>(file), {}};
 }
 
-// A property's key, and what describes it.
-using See = std::function<void(const std::string& key, const std::string& description)>;
+// Receives a property's key and its description.
+using Visit = std::function<void(const std::string& key, const std::string& description)>;
 
-void each_property(const nlohmann::json& node, const See& see) {
+void each_property(const nlohmann::json& node, const Visit& visit) {
   if (!node.is_structured()) return;
   if (node.is_object() && node.contains("properties")) {
     for (const auto& [key, property] : node["properties"].items())
-      see(key, property.value("description", std::string()));
+      visit(key, property.value("description", std::string()));
   }
-  for (const auto& inner : node) each_property(inner, see);
+  for (const auto& inner : node) each_property(inner, visit);
 }
 
 // Rows look like: | `key` | its values | description |

@@ -1,4 +1,4 @@
-// Scenarios for tests: the standing ones by name, and texts with only what a test is about.
+// Provides scenarios for tests: those of the repository by name, and minimal texts.
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@ namespace sim {
 inline Scenario standing(const std::string& name) {
   return read_scenario(std::string(LOCKD_SOURCE_DIR) + "/scenarios/" + name + ".json").value();
 }
-// The text of a scenario that is complete but for `more`, which begins with a comma.
+// Returns a complete scenario with `more` appended, which must begin with a comma.
 inline std::string scenario_with(const std::string& more) {
   return R"({"raftsim": 1, "name": "x", "workload": [{"program": "locks"}], "checks": [])" + more + "}";
 }

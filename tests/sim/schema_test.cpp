@@ -1,6 +1,6 @@
-// The schema that editors go by and the reader that decides: the same keys, values and bounds at the same
-// places. The schema's examples make scenarios; what the reader knows is in its answers to values that can't
-// be right.
+// The schema, which editors use, and the scenario reader must agree on keys, values and limits. The test
+// builds scenarios from the schema's examples, and learns what the reader accepts from its errors for invalid
+// values.
 #include <algorithm>
 #include <gtest/gtest.h>
 #include <list>
@@ -20,14 +20,14 @@ using Json = nlohmann::json;
 using Pointer = Json::json_pointer;
 using Names = std::set<std::string>;
 
-// So short that no name is near: the reader lists all that it knows.
+// No name is similar to this one, so the reader's error lists all names that it knows.
 const std::string kUnknown = "@";
 constexpr std::int64_t kBelowAll = -1'000'000'000'000'000'000;
 
-// What may stand at one place, such as timeline[].select. A key of the user's own is *.
+// What is allowed at one path, such as timeline[].select. A user-defined key is written as *.
 struct Grammar {
   Names keys;   // of an object
-  Names names;  // of which a text is one
+  Names names;  // the allowed strings
   std::optional<std::int64_t> least, greatest;
   std::vector<Json> examples;
 };
@@ -65,11 +65,11 @@ void read_schema(const Json& schema, const Json& node, const std::string& place,
   read_schema(schema, schema.at(Pointer(definition)), place, grammars);
 }
 
-// Where a value stands in a scenario, or could.
+// A position in a scenario where a value is, or could be.
 struct Slot {
   const Json* scenario;
   Pointer at;
-  std::string path;  // as the reader tells it
+  std::string path;  // as the reader reports it
 };
 
 Json with(const Slot& slot, const Json& value) {
@@ -78,8 +78,8 @@ Json with(const Slot& slot, const Json& value) {
   return scenario;
 }
 
-// What the reader says of this value there: "" where it takes the scenario, nothing where it stops elsewhere.
-std::optional<std::string> said_of(const Json& value, const Slot& slot) {
+// Returns the reader's error for this value: "" if it accepts the scenario, nullopt if it fails elsewhere.
+std::optional<std::string> error_for(const Json& value, const Slot& slot) {
   const auto error = scenario_error(with(slot, value).dump());
   if (error == "none") return "";
   const auto path = error.find(": ") + 2;
@@ -87,26 +87,27 @@ std::optional<std::string> said_of(const Json& value, const Slot& slot) {
   return error.substr(path + slot.path.size() + 2);
 }
 
-// Where values can be tried: in one scenario, and in what becomes of it with each example of the schema.
+// The positions where values can be tried: in one scenario, and in its variants with each example of the
+// schema.
 class Slots {
  public:
   Slots(const Grammars& grammars, const std::string& scenario) : grammars_(grammars) {
     scenarios_.push_back(Json::parse(scenario));
     add({&scenarios_.back(), Pointer(), ""}, "");
-    // Outer places come first, and make the inner ones.
+    // Outer paths come first, and create the inner ones.
     for (const auto& [place, grammar] : grammars) {
       for (const auto& example : grammar.examples) show(example, place);
     }
   }
   const std::vector<Slot>& of(const std::string& place) { return slots_[place]; }
   bool takes(const Json& value, const std::string& place) {
-    return std::ranges::any_of(of(place), [&](const Slot& slot) { return said_of(value, slot) == ""; });
+    return std::ranges::any_of(of(place), [&](const Slot& slot) { return error_for(value, slot) == ""; });
   }
 
  private:
   void show(const Json& example, const std::string& place) {
     const auto& slots = of(place);
-    const auto slot = std::ranges::find_if(slots, [&](const Slot& s) { return said_of(example, s) == ""; });
+    const auto slot = std::ranges::find_if(slots, [&](const Slot& s) { return error_for(example, s) == ""; });
     if (slot == slots.end() || !example.is_structured()) return;
     scenarios_.push_back(with(*slot, example));
     add({&scenarios_.back(), slot->at, slot->path}, place);
@@ -135,19 +136,19 @@ class Slots {
   std::map<std::string, std::vector<Slot>> slots_;
 };
 
-// "…; known: a, b", but no forms such as server:N.
-Names listed(const std::optional<std::string>& said) {
+// Parses "…; known: a, b", without forms such as server:N.
+Names listed(const std::optional<std::string>& message) {
   Names names;
-  const auto list = said.value_or("").find("; known: ");
+  const auto list = message.value_or("").find("; known: ");
   if (list == std::string::npos) return names;
-  std::istringstream rest(said->substr(list + 9));
+  std::istringstream rest(message->substr(list + 9));
   for (std::string name; std::getline(rest >> std::ws, name, ',');) {
     if (std::ranges::none_of(name, [](char c) { return c >= 'A' && c <= 'Z'; })) names.insert(name);
   }
   return names;
 }
 
-// What the reader knows of one place.
+// What the reader accepts at one path.
 struct Known {
   bool is_there = false;
   Names keys;
@@ -155,10 +156,10 @@ struct Known {
   std::optional<std::int64_t> least, greatest;
 };
 
-// "expected a whole number from 1 to 9, …"
-void read_bounds(const std::string& said, Known& known) {
-  const auto at = said.find(" from ");
-  std::istringstream bounds(at == std::string::npos ? "" : said.substr(at + 6));
+// Parses "expected a whole number from 1 to 9, …".
+void read_limits(const std::string& message, Known& known) {
+  const auto at = message.find(" from ");
+  std::istringstream bounds(at == std::string::npos ? "" : message.substr(at + 6));
   std::int64_t least = 0, greatest = 0;
   std::string to;
   if (bounds >> least >> to >> greatest) known.least = least, known.greatest = greatest;
@@ -167,15 +168,16 @@ void read_bounds(const std::string& said, Known& known) {
 Known ask(const std::vector<Slot>& slots) {
   Known known;
   for (const auto& slot : slots) {
-    const auto said = said_of(kUnknown, slot);
-    const bool is_unknown = !said || said->starts_with("unknown key") || said->starts_with("unknown counter");
+    const auto message = error_for(kUnknown, slot);
+    const bool is_unknown =
+        !message || message->starts_with("unknown key") || message->starts_with("unknown counter");
     if (is_unknown && !slot.path.empty()) continue;
     known.is_there = true;
-    known.names.merge(listed(said));
+    known.names.merge(listed(message));
     const Slot key{slot.scenario, slot.at / kUnknown, inside(slot.path, kUnknown)};
     const bool may_have_keys = !slot.scenario->contains(slot.at) || slot.scenario->at(slot.at).is_object();
-    if (may_have_keys) known.keys.merge(listed(said_of(0, key)));
-    if (!known.least) read_bounds(said_of(kBelowAll, slot).value_or(""), known);
+    if (may_have_keys) known.keys.merge(listed(error_for(0, key)));
+    if (!known.least) read_limits(error_for(kBelowAll, slot).value_or(""), known);
   }
   return known;
 }
@@ -195,7 +197,7 @@ TEST(Schema, SaysWhatTheReaderTakes) {
     const auto known = ask(slots.of(place));
     EXPECT_TRUE(known.is_there) << "the reader knows no " << place;
     EXPECT_EQ(without(known.keys, grammar.keys), "") << "keys of " << place << " that the schema lacks";
-    // Of checks the reader lists names that stand alone and keys that take a value.
+    // For checks, the reader lists both plain names and keys that take a value.
     auto names = grammar.names;
     names.insert(grammar.keys.begin(), grammar.keys.end());
     EXPECT_EQ(without(known.names, names), "") << "values of " << place << " that the schema lacks";
@@ -211,7 +213,7 @@ TEST(Schema, SaysWhatTheReaderTakes) {
 
 // Editors show the first description that they find for a key's value: that of a definition or an alternative
 // comes before the key's own, and a definition's keys replace those that stand beside `$ref`.
-void look_as_an_editor(const Json& node, const std::string& at, bool is_key) {
+void check_descriptions(const Json& node, const std::string& at, bool is_key) {
   if (!node.is_structured()) return;
   if (node.is_object()) {
     EXPECT_TRUE(is_key || !node.contains("description")) << at << " hides the description of a key";
@@ -220,32 +222,32 @@ void look_as_an_editor(const Json& node, const std::string& at, bool is_key) {
   for (const auto& [name, inner] : node.items()) {
     const bool holds_keys = node.is_object() && (name == "properties" || name == "patternProperties");
     if (!holds_keys) {
-      look_as_an_editor(inner, at + "/" + name, false);
+      check_descriptions(inner, at + "/" + name, false);
       continue;
     }
-    for (const auto& [key, property] : inner.items()) look_as_an_editor(property, at + "/" + key, true);
+    for (const auto& [key, property] : inner.items()) check_descriptions(property, at + "/" + key, true);
   }
 }
 
 TEST(Schema, ShowsTheDescriptionOfEveryKey) {
-  look_as_an_editor(Json::parse(scenario_schema()), "", false);
+  check_descriptions(Json::parse(scenario_schema()), "", false);
 }
 
-void find_doubles(const sim::Json& node) {
+void find_duplicates(const sim::Json& node) {
   if (const auto* array = base::get_if<sim::Json::Array>(&node.value)) {
-    for (const auto& element : *array) find_doubles(element);
+    for (const auto& element : *array) find_duplicates(element);
   }
   const auto* object = base::get_if<sim::Json::Object>(&node.value);
   if (!object) return;
   Names seen;
   for (const auto& member : *object) {
     EXPECT_TRUE(seen.insert(member.key).second) << member.key << " stands twice in one object";
-    find_doubles(member.value);
+    find_duplicates(member.value);
   }
 }
 
 TEST(Schema, NamesNoKeyTwice) {
-  find_doubles(parse_json_tree(scenario_schema(), "schema").value());
+  find_duplicates(parse_json_tree(scenario_schema(), "schema").value());
 }
 
 TEST(Schema, MayBeNamedByTheScenario) {

@@ -1,4 +1,5 @@
-// How a violation is told and drawn: by the names of a scenario's clients, at its moment.
+// A violation must be reported and drawn with the names of the scenario's clients, at the time when it
+// happened.
 #include <algorithm>
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
@@ -10,15 +11,15 @@
 namespace sim::told_violation {
 namespace {
 
-// Clients whose clocks are far too slow for what is promised, and who lose answers.
-const char* const kPlanted = R"({"raftsim": 1, "name": "planted", "cluster": {"servers": 3, "clients": 6},
+// The clients' clocks are far slower than allowed, and replies get lost.
+const char* const kSlowClients = R"({"raftsim": 1, "name": "planted", "cluster": {"servers": 3, "clients": 6},
  "clock": {"drift_ppm": 300000, "client_drift_ppm": -300000},
  "workload": [{"program": "locks", "keys": 2, "ttl": "1s", "hold": {"uniform": ["10ms", "2s"]}}],
  "timeline": [{"random": {"rate": "20/m"}, "do": "crash", "select": "one", "for": {"uniform": ["100ms", "2s"]}},
    {"random": {"rate": "20/m"}, "do": "pause", "select": "client:any", "for": "3s"}, {"at": "20s", "do": "heal"}],
  "checks": ["raft_invariants", {"linearizable": "*"}, {"converge_within": "15s"}], "limits": {"sim": "60s"}})";
 
-// Seeds in which an answer contradicts others.
+// Returns the seeds in which a reply contradicts others.
 std::vector<std::uint64_t> failing(const Scenario& scenario) {
   std::vector<std::uint64_t> seeds;
   for (std::uint64_t seed = 1; seed < 60 && seeds.size() < 8; ++seed) {
@@ -30,7 +31,7 @@ std::vector<std::uint64_t> failing(const Scenario& scenario) {
 }
 
 TEST(Violation, SpeaksOfTheClientsOfTheScenario) {
-  const auto scenario = parse_scenario(kPlanted, "planted").value();
+  const auto scenario = parse_scenario(kSlowClients, "planted").value();
   const auto seeds = failing(scenario);
   ASSERT_FALSE(seeds.empty());
   for (const auto seed : seeds) {
@@ -48,7 +49,7 @@ TEST(Violation, SpeaksOfTheClientsOfTheScenario) {
 }
 
 TEST(Violation, IsMarkedWhereItHappened) {
-  const auto scenario = parse_scenario(kPlanted, "planted").value();
+  const auto scenario = parse_scenario(kSlowClients, "planted").value();
   const auto seeds = failing(scenario);
   ASSERT_FALSE(seeds.empty());
   std::ostringstream drawing;

@@ -52,7 +52,7 @@ std::string conflict(const sim::Examined& run) {
          rows + "</tbody></table></div>\n";
 }
 
-std::string lines(const std::vector<sim::ToldLine>& trace_lines) {
+std::string lines(const std::vector<sim::TraceLine>& trace_lines) {
   std::string text;
   for (const auto& line : trace_lines) text += time_text(line.at) + "  " + line.text + "\n";
   return "<pre>" + markup(text.empty() ? "nothing more" : text) + "</pre>";
@@ -72,7 +72,7 @@ std::string passing(const sim::Examined& run) {
   text +=
       "</ul>\n<h4>The first difference to the nearest run that passes</h4>\n<p>"
       "With the first of these changes everything is the same until " +
-      time_text(nearest.parts) + ".</p>\n<div class=\"two\"><div>this run" + lines(nearest.failing) +
+      time_text(nearest.diverges) + ".</p>\n<div class=\"two\"><div>this run" + lines(nearest.failing) +
       "</div><div>the run that passes" + lines(nearest.passing) + "</div></div>\n";
   return text;
 }

@@ -104,7 +104,7 @@ void StateWatch::follow_touches(bool anew) {
     if (troubles.slow > 0) touches |= touch::disk_slow;
     if (troubles.fail_reads + troubles.fail_writes + troubles.fail_syncs + troubles.full > 0)
       touches |= touch::disk_failing;
-    if (watched_.crowd.is_here()) touches |= touch::overload;
+    if (watched_.crowd.is_active()) touches |= touch::overload;
     touches_[place] = touches;
   }
 }

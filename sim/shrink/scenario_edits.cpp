@@ -5,7 +5,7 @@
 #include "core/json/parse.hpp"
 #include "sim/scenario/pretty_json.hpp"
 #include "sim/scenario/schedule_fields.hpp"
-#include "sim/shrink/played_text.hpp"
+#include "sim/shrink/swarm_variant.hpp"
 #include "sim/shrink/story_text.hpp"
 
 namespace sim {

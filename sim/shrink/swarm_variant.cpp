@@ -1,4 +1,4 @@
-#include "sim/shrink/played_text.hpp"
+#include "sim/shrink/swarm_variant.hpp"
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "cli/common/held.hpp"
 
-#include <charconv>
+#include "core/base/parse_integer.hpp"
 
 namespace cli {
 
@@ -52,9 +52,8 @@ std::string name_held(std::string_view held, std::uint64_t token) {
 
 base::Result<std::uint64_t> parse_token(std::string_view text) {
   constexpr std::uint64_t kEnd = std::uint64_t{1} << 53;
-  std::uint64_t token = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), token);
-  if (error != std::errc() || end != text.data() + text.size() || token == 0 || token >= kEnd) {
+  const auto token = base::parse_integer<std::uint64_t>(text).value_or(0);
+  if (token == 0 || token >= kEnd) {
     return base::Error{"'" + std::string(text) +
                        "' is not a token: give the number that `lockctl acquire` printed"};
   }

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "cli/common/procfs.hpp"
+#include "core/base/parse_integer.hpp"
 
 namespace cli {
 namespace {
@@ -43,10 +44,7 @@ std::vector<pid_t> numbers_in(const std::string& path) {
   const std::unique_ptr<DIR, int (*)(DIR*)> folder(fd < 0 ? nullptr : ::fdopendir(fd), &::closedir);
   if (!folder) return numbers;
   while (const dirent* entry = ::readdir(folder.get())) {
-    const std::string_view name = entry->d_name;
-    pid_t number = 0;
-    const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), number);
-    if (error == std::errc() && end == name.data() + name.size()) numbers.push_back(number);
+    if (const auto number = base::parse_integer<pid_t>(entry->d_name)) numbers.push_back(*number);
   }
   return numbers;
 }

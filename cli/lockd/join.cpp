@@ -1,10 +1,10 @@
 #include "cli/lockd/join.hpp"
 
-#include <charconv>
 #include <random>
 #include <utility>
 
 #include "core/base/overload.hpp"
+#include "core/base/parse_integer.hpp"
 #include "core/store/folder.hpp"
 #include "net/peers/join.hpp"
 #include "net/process/run_server.hpp"
@@ -19,11 +19,9 @@ constexpr base::Duration kCheckFor = std::chrono::seconds(1);
 constexpr const char* kIncarnationName = "incarnation";
 
 base::Result<std::uint64_t> parse_incarnation(const std::string& path, const std::string& text) {
-  std::uint64_t incarnation = 0;
-  const auto* end = text.data() + text.size();
-  const auto [rest, error] = std::from_chars(text.data(), end, incarnation);
-  if (error != std::errc() || incarnation == 0 || std::string_view(rest, end) != "\n")
-    return base::Error{path + " is damaged: give an empty folder"};
+  const auto digits = text.ends_with('\n') ? text.substr(0, text.size() - 1) : "";
+  const auto incarnation = base::parse_integer<std::uint64_t>(digits).value_or(0);
+  if (incarnation == 0) return base::Error{path + " is damaged: give an empty folder"};
   return incarnation;
 }
 

@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <cstdio>
 #include <string>
@@ -8,6 +7,7 @@
 #include "cli/raftsim/interruption.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/duration.hpp"
+#include "core/base/parse_integer.hpp"
 #include "sim/campaign/report.hpp"
 #include "sim/explore/search.hpp"
 #include "sim/explore/story.hpp"
@@ -69,9 +69,9 @@ int verdict(explore::World& world, const explore::Report& report) {
 bool set_duplicates(explore::Bounds& bounds, const std::string& text) {
   bounds.any_duplicates = text == "any";
   if (bounds.any_duplicates) return true;
-  const char* end = text.data() + text.size();
-  const auto [at, error] = std::from_chars(text.data(), end, bounds.duplicates);
-  return error == std::errc() && at == end && bounds.duplicates < 256;
+  const auto count = base::parse_integer<std::uint8_t>(text);
+  if (count) bounds.duplicates = *count;
+  return count.has_value();
 }
 
 }  // namespace

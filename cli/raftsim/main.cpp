@@ -1,6 +1,5 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <charconv>
 #include <exception>
 #include <iostream>
 
@@ -8,6 +7,7 @@
 #include "cli/common/nearest.hpp"
 #include "cli/raftsim/interruption.hpp"
 #include "cli/raftsim/verbs.hpp"
+#include "core/base/parse_integer.hpp"
 
 namespace raftsim {
 
@@ -16,10 +16,8 @@ namespace {
 CLI::Validator within(std::int64_t least, std::int64_t greatest) {
   const auto range = std::to_string(least) + " to " + std::to_string(greatest);
   const auto check = [=](const std::string& text) {
-    std::int64_t value = 0;
-    const auto end = text.data() + text.size();
-    const auto [at, error] = std::from_chars(text.data(), end, value);
-    const bool fits = error == std::errc() && at == end && value >= least && value <= greatest;
+    const auto value = base::parse_integer<std::int64_t>(text);
+    const bool fits = value && *value >= least && *value <= greatest;
     return fits ? std::string() : "expected a whole number from " + range + ", not '" + text + "'";
   };
   return CLI::Validator(check, range);

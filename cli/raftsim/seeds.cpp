@@ -1,7 +1,8 @@
 #include "cli/raftsim/seeds.hpp"
 
-#include <charconv>
 #include <string>
+
+#include "core/base/parse_integer.hpp"
 
 namespace raftsim {
 
@@ -11,18 +12,13 @@ constexpr std::uint64_t kSeedsMax = 100'000'000;
 constexpr std::uint64_t kSeedMax = std::uint64_t{1} << 53;  // as in a scenario
 constexpr std::uint64_t kShardsMax = 1'000'000;
 
-std::optional<std::uint64_t> number(std::string_view text) {
-  std::uint64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  return error == std::errc() && end == text.data() + text.size() ? std::optional(value) : std::nullopt;
-}
-
 }  // namespace
 
 std::optional<std::vector<std::uint64_t>> parse_seeds(std::string_view text) {
   const auto dots = text.find("..");
-  const auto first = number(text.substr(0, dots));
-  const auto last = dots == std::string_view::npos ? first : number(text.substr(dots + 2));
+  const auto first = base::parse_integer<std::uint64_t>(text.substr(0, dots));
+  const auto last =
+      dots == std::string_view::npos ? first : base::parse_integer<std::uint64_t>(text.substr(dots + 2));
   if (!first || !last || *last < *first || *last > kSeedMax || *last - *first >= kSeedsMax)
     return std::nullopt;
   std::vector<std::uint64_t> seeds;
@@ -33,8 +29,8 @@ std::optional<std::vector<std::uint64_t>> parse_seeds(std::string_view text) {
 std::optional<Shard> parse_shard(std::string_view text) {
   const auto slash = text.find('/');
   if (slash == std::string_view::npos) return std::nullopt;
-  const auto i = number(text.substr(0, slash));
-  const auto n = number(text.substr(slash + 1));
+  const auto i = base::parse_integer<std::uint64_t>(text.substr(0, slash));
+  const auto n = base::parse_integer<std::uint64_t>(text.substr(slash + 1));
   if (!i || !n || *i < 1 || *i > *n || *n > kShardsMax) return std::nullopt;
   return Shard{*i, *n};
 }

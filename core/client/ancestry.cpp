@@ -2,6 +2,8 @@
 
 #include <charconv>
 
+#include "core/base/parse_integer.hpp"
+
 namespace client {
 namespace {
 
@@ -10,13 +12,6 @@ std::string_view take_until(std::string_view& text, char end) {
   const auto part = text.substr(0, at);
   text = at == std::string_view::npos ? std::string_view() : text.substr(at + 1);
   return part;
-}
-
-// 0: that is no number.
-std::uint64_t number(std::string_view text, int base) {
-  std::uint64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value, base);
-  return error == std::errc() && end == text.data() + text.size() ? value : 0;
 }
 
 std::string in_hex(base::ClusterId cluster) {
@@ -30,12 +25,12 @@ AncestryMap parse_ancestry(std::string_view text) {
   AncestryMap ancestries;
   while (!text.empty()) {
     auto entry = take_until(text, ' ');
-    const base::ClusterId cluster(number(take_until(entry, '='), 16));
+    const base::ClusterId cluster(base::parse_integer<std::uint64_t>(take_until(entry, '='), 16).value_or(0));
     if (!cluster) continue;
     while (!entry.empty()) {
       const auto one = take_until(entry, ',');
       const bool is_token = one.starts_with('t');
-      const auto value = number(one.substr(is_token ? 1 : 0), 10);
+      const auto value = base::parse_integer<std::uint64_t>(one.substr(is_token ? 1 : 0)).value_or(0);
       if (value == 0) continue;
       if (is_token) {
         ancestries[cluster].tokens.emplace_back(value);

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <chrono>
 #include <sstream>
 #include <string_view>
@@ -10,6 +9,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/duration.hpp"
+#include "core/base/parse_integer.hpp"
 
 namespace client {
 namespace {
@@ -48,13 +48,6 @@ std::optional<unsigned> index_in(const Names& names, const std::string& word) {
   return std::nullopt;
 }
 
-std::optional<unsigned> number_of(const std::string& word) {
-  unsigned value = 0;
-  const auto* end = word.data() + word.size();
-  const auto read = std::from_chars(word.data(), end, value);
-  return read.ec == std::errc() && read.ptr == end ? std::optional(value) : std::nullopt;
-}
-
 std::optional<unsigned> value_of(const std::string& word, const Span& span) {
   if (span.greatest == 12) {
     if (const auto month = index_in(kMonths, word)) return *month + 1;
@@ -62,7 +55,7 @@ std::optional<unsigned> value_of(const std::string& word, const Span& span) {
   if (span.greatest == 7) {
     if (const auto day = index_in(kWeekdays, word)) return day;
   }
-  const auto value = number_of(word);
+  const auto value = base::parse_integer<unsigned>(word);
   return value && *value >= span.least && *value <= span.greatest ? value : std::nullopt;
 }
 
@@ -71,7 +64,7 @@ bool read_part(std::string part, const Span& span, std::vector<unsigned>& values
   unsigned step = 1;
   const auto slash = part.find('/');
   if (slash != std::string::npos) {
-    step = number_of(part.substr(slash + 1)).value_or(0);
+    step = base::parse_integer<unsigned>(part.substr(slash + 1)).value_or(0);
     part.resize(slash);
   }
   const auto dash = part.find('-');

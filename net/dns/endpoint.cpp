@@ -2,9 +2,10 @@
 
 #include <algorithm>
 #include <boost/asio/ip/address.hpp>
-#include <charconv>
 #include <optional>
 #include <sys/un.h>
+
+#include "core/base/parse_integer.hpp"
 
 namespace net {
 
@@ -13,11 +14,8 @@ namespace {
 constexpr std::size_t kNameBytesMax = 253;  // RFC 1035 §2.3.4, without the length octets
 
 std::optional<std::uint16_t> parse_port(std::string_view text) {
-  unsigned port = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
-  if (error != std::errc() || end != text.data() + text.size() || port == 0 || port > 65535)
-    return std::nullopt;
-  return static_cast<std::uint16_t>(port);
+  const auto port = base::parse_integer<std::uint16_t>(text);
+  return port == 0 ? std::nullopt : port;
 }
 
 // Whatever the case; `words` are in lower case.

@@ -1,12 +1,12 @@
 #include "sim/scenario/json_fields.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <functional>
 #include <map>
 
 #include "core/base/duration.hpp"
 #include "core/base/edit_distance.hpp"
+#include "core/base/parse_integer.hpp"
 
 namespace sim {
 
@@ -14,12 +14,6 @@ namespace {
 
 // Of a key in a path, which every value below it copies, and of a word that is compared with each known name.
 constexpr std::size_t kShownKeyBytesMax = 100;
-
-std::optional<std::int64_t> integer_of(std::string_view text) {
-  std::int64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  return error == std::errc() && end == text.data() + text.size() ? std::optional(value) : std::nullopt;
-}
 
 // "0.002" is 2000, without a detour through fractions that have no exact form.
 std::optional<std::uint32_t> millionths(std::string_view text) {
@@ -29,8 +23,8 @@ std::optional<std::uint32_t> millionths(std::string_view text) {
   std::string digits(point == std::string_view::npos ? std::string_view() : text.substr(point + 1));
   if (digits.size() > 6 || (point != std::string_view::npos && digits.empty())) return std::nullopt;
   digits.append(6 - digits.size(), '0');
-  const auto w = integer_of(whole);
-  const auto f = integer_of(digits);
+  const auto w = base::parse_integer<std::int64_t>(whole);
+  const auto f = base::parse_integer<std::int64_t>(digits);
   if (!w || !f || *w < 0 || *f < 0 || *w * 1'000'000 + *f > 1'000'000) return std::nullopt;
   return static_cast<std::uint32_t>(*w * 1'000'000 + *f);
 }
@@ -132,7 +126,7 @@ std::string Field::text() const {
 
 std::int64_t Field::integer(std::int64_t least, std::int64_t greatest) const {
   const auto* number = base::get_if<Json::Number>(&json_->value);
-  const auto value = number ? integer_of(number->text) : std::nullopt;
+  const auto value = number ? base::parse_integer<std::int64_t>(number->text) : std::nullopt;
   if (value && *value >= least && *value <= greatest) return *value;
   const auto range = std::to_string(least) + " to " + std::to_string(greatest);
   fail("expected a whole number from " + range + ", not " + shown());
@@ -161,7 +155,7 @@ void Field::only_true() const {
 Duration Field::interval() const {
   const auto written = is_string() ? text() : "";
   const auto slash = written.find('/');
-  const auto times = integer_of(std::string_view(written).substr(0, slash));
+  const auto times = base::parse_integer<std::int64_t>(std::string_view(written).substr(0, slash));
   auto unit = slash == std::string::npos ? std::string() : written.substr(slash + 1);
   // 20/m is 20 in 1m.
   if (!unit.empty() && (unit[0] < '0' || unit[0] > '9')) unit.insert(0, 1, '1');

@@ -1,6 +1,6 @@
 #include "sim/scenario/node_selectors.hpp"
 
-#include <charconv>
+#include "core/base/parse_integer.hpp"
 
 namespace sim {
 
@@ -18,10 +18,8 @@ std::optional<std::uint32_t> read_number(const Field& field, const std::string& 
                                          std::uint32_t greatest) {
   const auto digits = std::string_view(text).substr(prefix.size());
   if (digits == "any") return std::nullopt;
-  std::uint32_t number = 0;
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), number);
-  if (error == std::errc() && end == digits.data() + digits.size() && number >= 1 && number <= greatest)
-    return number;
+  const auto number = base::parse_integer<std::uint32_t>(digits).value_or(0);
+  if (number >= 1 && number <= greatest) return number;
   field.fail("expected " + std::string(prefix) + "1 to " + std::string(prefix) + std::to_string(greatest) +
              ", not '" + text + "'");
   return 1;

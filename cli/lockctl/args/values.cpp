@@ -4,6 +4,7 @@
 
 #include "cli/common/nearest.hpp"
 #include "core/base/duration.hpp"
+#include "core/base/parse_integer.hpp"
 
 namespace lockctl {
 
@@ -24,9 +25,8 @@ std::string read_one_of(const std::string& flag, const std::string& text,
 }
 
 base::NodeId read_server_id(const std::string& text) {
-  std::uint64_t id = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), id);
-  if (error != std::errc() || end != text.data() + text.size() || id == 0)
+  const auto id = base::parse_integer<std::uint64_t>(text).value_or(0);
+  if (id == 0)
     throw UsageError("'" + text + "' is not the id of a server: `lockctl members` lists them");
   return base::NodeId(id);
 }

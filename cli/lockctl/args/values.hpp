@@ -1,13 +1,13 @@
 // One value of the command line read, or refused with the flag it belongs to.
 #pragma once
 
-#include <charconv>
 #include <optional>
 #include <stdexcept>
 #include <string>
 #include <vector>
 
 #include "core/base/id.hpp"
+#include "core/base/parse_integer.hpp"
 #include "core/base/time.hpp"
 
 namespace lockctl {
@@ -28,11 +28,9 @@ base::NodeId read_server_id(const std::string& text);
 
 template <class T>
 T read_number(const std::string& flag, const std::string& text) {
-  T value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size())
-    throw UsageError(flag + ": '" + text + "' is not a number");
-  return value;
+  const auto value = base::parse_integer<T>(text);
+  if (!value) throw UsageError(flag + ": '" + text + "' is not a number");
+  return *value;
 }
 template <class T>
 T read_number(const std::string& flag, const std::string& text, T least, T most) {

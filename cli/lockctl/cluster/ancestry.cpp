@@ -1,12 +1,12 @@
 #include "cli/lockctl/cluster/ancestry.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include "cli/common/environment.hpp"
 #include "cli/common/held.hpp"
 #include "cli/common/join.hpp"
 #include "cli/lockctl/cluster/announced_holds.hpp"
+#include "core/base/parse_integer.hpp"
 
 namespace lockctl {
 namespace {
@@ -15,10 +15,9 @@ namespace {
 // elsewhere its number is another's.
 std::vector<lock::SessionId> untold_parent(const std::vector<std::string>& endpoints,
                                            const client::AncestryMap& ancestries) {
-  const auto text = cli::environment("LOCKD_SESSION");
-  lock::SessionId parent;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), parent.value);
-  if (error != std::errc() || end != text.data() + text.size()) return {};
+  const auto number = base::parse_integer<std::uint64_t>(cli::environment("LOCKD_SESSION"));
+  if (!number) return {};
+  const lock::SessionId parent(*number);
   const bool is_told = std::ranges::any_of(ancestries, [&](const auto& entry) {
     return std::ranges::find(entry.second.sessions, parent) != entry.second.sessions.end();
   });

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <arpa/inet.h>
 #include <cerrno>
-#include <charconv>
 #include <csignal>
 #include <cstdlib>
 #include <cstring>
@@ -21,6 +20,7 @@
 #include "cli/common/join.hpp"
 #include "cli/common/process.hpp"
 #include "cli/common/spawn.hpp"
+#include "core/base/parse_integer.hpp"
 
 namespace lockctl {
 namespace {
@@ -176,11 +176,8 @@ std::string last_log_line(const DevCluster& cluster, const DevServer& server) {
 }
 
 std::optional<int> parse_signal(const std::string& text) {
-  int number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error == std::errc() && end == text.data() + text.size()) {
-    return number >= 1 && number < NSIG ? std::optional(number) : std::nullopt;
-  }
+  if (const auto number = base::parse_integer<int>(text))
+    return *number >= 1 && *number < NSIG ? number : std::nullopt;
   const auto name = text.starts_with("SIG") ? text.substr(3) : text;
   for (int signal = 1; signal < NSIG; ++signal) {
     const char* known = ::sigabbrev_np(signal);

@@ -1,21 +1,14 @@
 // The keys: transactions, reads, and what ends by itself.
-#include <charconv>
 #include <utility>
 
 #include "core/base/check.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/overload.hpp"
+#include "core/base/parse_integer.hpp"
 #include "core/state/machine.hpp"
 
 namespace lock {
 namespace {
-
-std::optional<std::int64_t> whole_number(std::string_view text) {
-  std::int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (text.empty() || error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
-}
 
 AuditWhat audited(KeyErased::Reason reason) {
   switch (reason) {
@@ -104,7 +97,7 @@ std::optional<Refused> Machine::plan_write(const KeyWrite& write, std::vector<Pl
   KeyState state = old == nullptr ? KeyState() : *old;
   ++state.writes;
   if (const auto* add = base::get_if<AddToKey>(&write)) {
-    const auto before = old == nullptr ? 0 : whole_number(old->value.view());
+    const auto before = old == nullptr ? 0 : base::parse_integer<std::int64_t>(old->value.view());
     std::int64_t sum = 0;
     if (!before || __builtin_add_overflow(*before, add->by, &sum)) {
       return refusal(before ? Code::sum_out_of_range : Code::not_an_integer);

@@ -1,7 +1,8 @@
 #include "sim/check/history/micro_ops.hpp"
 
 #include <algorithm>
-#include <charconv>
+
+#include "core/base/parse_integer.hpp"
 
 namespace check {
 
@@ -49,10 +50,7 @@ bool is_outcome(const MicroOps& requested, const MicroOps& seen) {
 }
 
 std::optional<std::int64_t> whole_number(std::string_view text) {
-  std::int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (text.empty() || error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
+  return base::parse_integer<std::int64_t>(text);
 }
 
 std::string describe(const MicroOps& ops) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/base/bytes.hpp"
+#include "core/base/fnv1a.hpp"
 #include "core/base/random.hpp"
 
 namespace lockd {
@@ -17,9 +18,7 @@ namespace {
 // FNV-1a (Fowler, Noll, Vo), and one round of mixing since texts that differ in their last letter only differ
 // little in it.
 std::uint64_t hash(std::string_view text) {
-  std::uint64_t h = 0xcbf29ce484222325u;
-  for (const char c : text) h = (h ^ static_cast<unsigned char>(c)) * 0x100000001b3u;
-  return base::Random(h).next();
+  return base::Random(base::fnv1a<std::uint64_t>(text)).next();
 }
 
 // One that was killed a moment ago may still be on its way out.

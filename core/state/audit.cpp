@@ -1,16 +1,15 @@
 #include "core/state/audit.hpp"
 
 #include "core/base/check.hpp"
+#include "core/base/fnv1a.hpp"
 
 namespace lock {
 namespace {
 
 constexpr std::size_t kBuckets = 1024;
 
-// FNV-1a (Fowler, Noll, Vo), 32 bits.
 std::size_t bucket_of(const std::string& name) {
-  std::uint32_t hash = 0x811C9DC5u;
-  for (const char c : name) hash = (hash ^ static_cast<std::uint8_t>(c)) * 0x01000193u;
+  const auto hash = base::fnv1a<std::uint32_t>(name);
   return (hash ^ hash >> 16) % kBuckets;
 }
 

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/fnv1a.hpp"
 #include "sim/invariants/broken.hpp"
 #include "sim/invariants/configurations.hpp"
 
@@ -11,10 +12,8 @@ namespace {
 
 // FNV-1a, over the pieces as one.
 std::uint64_t digest_of(const std::vector<base::Bytes>& pieces) {
-  std::uint64_t digest = 0xCBF29CE484222325u;
-  for (const auto& piece : pieces) {
-    for (const char c : piece.view()) digest = (digest ^ static_cast<unsigned char>(c)) * 0x100000001B3u;
-  }
+  auto digest = base::kFnvOffsetBasis<std::uint64_t>;
+  for (const auto& piece : pieces) digest = base::fnv1a(piece.view(), digest);
   return digest;
 }
 

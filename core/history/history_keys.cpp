@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "core/base/hex.hpp"
 #include "core/base/utf8.hpp"
 #include "core/history/json_object.hpp"
 
@@ -22,14 +23,7 @@ bool is_text(std::string_view bytes) {
 
 // A JSON text. Of bytes that are none it is U+0000 and their digits: different bytes have different texts.
 std::string quoted(std::string_view bytes) {
-  if (is_text(bytes)) return JsonObject::quoted(bytes);
-  constexpr char kHex[] = "0123456789abcdef";
-  std::string text(1, '\0');
-  for (const unsigned char byte : bytes) {
-    text += kHex[byte >> 4];
-    text += kHex[byte & 15];
-  }
-  return JsonObject::quoted(text);
+  return is_text(bytes) ? JsonObject::quoted(bytes) : JsonObject::quoted('\0' + base::hex_bytes(bytes));
 }
 
 // What a transaction is asked to do, and what it has found and done, step by step.

@@ -4,6 +4,8 @@
 #include <cerrno>
 #include <cstring>
 
+#include "core/base/hex.hpp"
+
 namespace store {
 namespace {
 
@@ -12,9 +14,7 @@ constexpr const char* kIdentityName = "identity";
 constexpr const char* kNoStoreYet = "no store was here yet";
 
 std::string identity_text(const Identity& identity) {
-  std::string cluster(16, '0');
-  for (std::size_t i = 0; i < 16; ++i)
-    cluster[i] = "0123456789abcdef"[identity.cluster.value >> (60 - 4 * i) & 15];
+  const auto cluster = base::hex(identity.cluster.value);
   return "cluster " + cluster + "\nserver " + std::to_string(identity.node.value) + "\naddress " +
          identity.address +
          "\n\nWhile this file is here without lockd.db, no new store is made in this folder: with lockd.db "

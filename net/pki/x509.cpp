@@ -6,6 +6,7 @@
 #include <openssl/x509v3.h>
 #include <optional>
 
+#include "core/base/hex.hpp"
 #include "net/pki/handles.hpp"
 #include "net/pki/names.hpp"
 #include "net/pki/pem.hpp"
@@ -113,10 +114,7 @@ std::vector<std::string> hosts_of(const X509& certificate) {
 }
 
 std::string hex_of(const unsigned char* bytes, std::size_t size) {
-  std::string text;
-  for (std::size_t i = 0; i < size; ++i)
-    text += {"0123456789abcdef"[bytes[i] >> 4], "0123456789abcdef"[bytes[i] & 15]};
-  return text;
+  return base::hex_bytes({reinterpret_cast<const char*>(bytes), size});
 }
 
 Period period_of(const X509& certificate) {

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "core/base/check.hpp"
+#include "core/base/hex.hpp"
 #include "core/json/parse.hpp"
 #include "sim/campaign/outcome_line.hpp"
 
@@ -19,13 +20,6 @@ constexpr int kVersion = 1;
 // Of one file. A short line can stand for millions of seeds.
 constexpr std::uint64_t kSeedsMax = 100'000'000;
 constexpr std::size_t kScenariosMax = 10'000;
-
-std::string hex(std::uint64_t value) {
-  static constexpr char kDigits[] = "0123456789abcdef";
-  std::string text(16, '0');
-  for (auto at = text.rbegin(); at != text.rend(); ++at, value >>= 4) *at = kDigits[value & 0xF];
-  return text;
-}
 
 ordered_json ranges_of(const std::vector<std::uint64_t>& seeds) {
   auto ranges = ordered_json::array();
@@ -131,8 +125,8 @@ std::vector<State> Results::add(const RunResult& outcome) {
   if (!is_new) {
     // A process that died or was stopped has none.
     if (at->second != 0 && outcome.digest != 0 && at->second != outcome.digest)
-      not_deterministic = "seed " + std::to_string(outcome.seed) + " came to the digests " + hex(at->second) +
-                          " and " + hex(outcome.digest);
+      not_deterministic = "seed " + std::to_string(outcome.seed) + " came to the digests " +
+                          base::hex(at->second) + " and " + base::hex(outcome.digest);
     if (at->second != 0 && outcome.digest == 0 && outcome.violation)
       not_deterministic = "seed " + std::to_string(outcome.seed) +
                           " ended once, and once more it didn't: " + outcome.violation->what;
@@ -171,7 +165,7 @@ void ResultsFile::scenario(const Scenario& scenario) {
   ordered_json line{{"scenario", scenario.name},
                     {"file", scenario.file},
                     {"about", scenario.about},
-                    {"text", hex(scenario.text_digest)},
+                    {"text", base::hex(scenario.text_digest)},
                     {"seeds", ranges_of(seeds)},
                     {"machines", scenario.machines()},
                     {"swarm", scenario.swarm},

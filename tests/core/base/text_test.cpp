@@ -1,5 +1,6 @@
 #include <gtest/gtest.h>
 
+#include "core/base/hex.hpp"
 #include "core/base/utc.hpp"
 #include "core/base/utf8.hpp"
 
@@ -13,6 +14,11 @@ TEST(Utf8, HasOneFormForEachCharacter) {
   for (const std::string_view wrong :
        {"\x80", "\xC3", "\xC0\xAF", "\xE0\x80\xAF", "\xED\xA0\x80", "\xF4\x90\x80\x80"})
     EXPECT_EQ(first_code_point(wrong).bytes, 0u);
+}
+
+TEST(Hex, KeepsLeadingZeros) {
+  EXPECT_EQ(hex(0xAB), "00000000000000ab");
+  EXPECT_EQ(hex_bytes("\x01\xfe"), "01fe");
 }
 
 TEST(Utc, IsWrittenAsInRfc3339) {

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <unistd.h>
 
+#include "net/os/find_program.hpp"
 #include "sim/real/process.hpp"
 #include "sim/real/process_clock.hpp"
 
@@ -15,22 +16,11 @@ namespace real {
 namespace fs = std::filesystem;
 
 base::Result<std::string> find_lockd(const std::string& asked) {
-  const auto runs = [](const fs::path& path) { return ::access(path.c_str(), X_OK) == 0; };
   if (!asked.empty()) {
-    if (runs(asked) && !fs::is_directory(asked)) return fs::absolute(asked).string();
+    if (::access(asked.c_str(), X_OK) == 0 && !fs::is_directory(asked)) return fs::absolute(asked).string();
     return base::Error{"--lockd " + asked + ": there is no such program"};
   }
-  std::error_code error;
-  const auto self = fs::read_symlink("/proc/self/exe", error);
-  if (!error && runs(self.parent_path() / "lockd")) return (self.parent_path() / "lockd").string();
-  const char* path = std::getenv("PATH");
-  std::string_view rest = path ? path : "";
-  while (!rest.empty()) {
-    const auto colon = rest.find(':');
-    const auto candidate = fs::path(rest.substr(0, colon)) / "lockd";
-    if (runs(candidate)) return candidate.string();
-    rest = colon == std::string_view::npos ? std::string_view() : rest.substr(colon + 1);
-  }
+  if (const auto found = net::find_program("lockd")) return *found;
   return base::Error{"lockd is neither beside raftsim nor on PATH: name it with --lockd"};
 }
 

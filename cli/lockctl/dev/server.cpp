@@ -21,6 +21,7 @@
 #include "cli/common/process.hpp"
 #include "cli/common/spawn.hpp"
 #include "core/base/parse_integer.hpp"
+#include "net/os/find_program.hpp"
 
 namespace lockctl {
 namespace {
@@ -106,18 +107,7 @@ base::Result<std::vector<DevServer>::iterator> find_server(DevCluster& cluster, 
 }
 
 base::Result<std::string> find_lockd() {
-  std::error_code error;
-  const auto self = fs::read_symlink("/proc/self/exe", error);
-  if (!error && ::access((self.parent_path() / "lockd").c_str(), X_OK) == 0)
-    return (self.parent_path() / "lockd").string();
-  const char* path = std::getenv("PATH");
-  std::string_view rest = path ? path : "";
-  while (!rest.empty()) {
-    const auto colon = rest.find(':');
-    const auto candidate = fs::path(rest.substr(0, colon)) / "lockd";
-    if (::access(candidate.c_str(), X_OK) == 0) return candidate.string();
-    rest = colon == std::string_view::npos ? std::string_view() : rest.substr(colon + 1);
-  }
+  if (const auto found = net::find_program("lockd")) return *found;
   return base::Error{"lockd is neither beside lockctl nor on PATH: put it there"};
 }
 

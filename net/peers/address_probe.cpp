@@ -9,31 +9,29 @@ namespace net {
 
 namespace {
 
-constexpr base::Duration kKnocksEvery = std::chrono::seconds(1);
-constexpr Dial::Patience kDialPatience{.lookup = kKnocksEvery, .address = kKnocksEvery};
+constexpr base::Duration kProbeInterval = std::chrono::seconds(1);
+constexpr Dial::Patience kProbeTimeouts{.lookup = kProbeInterval, .address = kProbeInterval};
 
 }  // namespace
 
-AddressProbe::AddressProbe(boost::asio::io_context& io, Endpoint place, base::Duration within,
-                           std::function<void()> vacant)
+AddressProbe::AddressProbe(boost::asio::io_context& io, Endpoint address, base::Duration vacant_for,
+                           std::function<void()> moved)
     : io_(io),
-      place_(std::move(place)),
-      within_(within),
-      vacant_(std::move(vacant)),
-      silent_since_(now()),
-      again_(io) {
-  knock();
+      address_(std::move(address)),
+      detector_(vacant_for),
+      moved_(std::move(moved)),
+      next_probe_(io) {
+  probe();
 }
 
-void AddressProbe::knock() {
-  dial_.emplace(io_, place_, kDialPatience, [this](const base::Result<Socket>& answered) {
+void AddressProbe::probe() {
+  dial_.emplace(io_, address_, kProbeTimeouts, [this](const base::Result<Socket>& connected) {
     dial_.reset();
-    if (answered) silent_since_ = now();
-    again_.start(kKnocksEvery, [this] { knock(); });
-    if (now() - silent_since_ < within_) return;
-    silent_since_ = now();
-    const auto vacant = vacant_;
-    vacant();
+    next_probe_.start(kProbeInterval, [this] { probe(); });
+    if (connected) return detector_.on_occupied();
+    if (!detector_.on_vacant(now())) return;
+    const auto moved = moved_;
+    moved();
   });
 }
 

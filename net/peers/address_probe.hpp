@@ -1,4 +1,4 @@
-// Tells that nobody has listened at a place for a while.
+// Dials the listed address of a member that was found elsewhere, to learn whether the address is vacant.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "core/base/time.hpp"
+#include "core/peers/move_detector.hpp"
 #include "net/dns/endpoint.hpp"
 #include "net/os/timer.hpp"
 #include "net/transport/dial.hpp"
@@ -14,21 +15,20 @@ namespace net {
 
 class AddressProbe {
  public:
-  // `vacant` is called each time that nobody has listened there for so long, never from within. It may
-  // destroy this object.
-  AddressProbe(boost::asio::io_context& io, Endpoint place, base::Duration within,
-               std::function<void()> vacant);
+  // Calls `moved` each time that no server has listened at `address` for `vacant_for`, but never from the
+  // constructor. The callback may destroy this object.
+  AddressProbe(boost::asio::io_context& io, Endpoint address, base::Duration vacant_for,
+               std::function<void()> moved);
 
  private:
-  void knock();
+  void probe();
 
   boost::asio::io_context& io_;
-  Endpoint place_;
-  base::Duration within_;
-  std::function<void()> vacant_;
-  base::Instant silent_since_;
+  Endpoint address_;
+  peers::MoveDetector detector_;
+  std::function<void()> moved_;
   std::optional<Dial> dial_;
-  Timer again_;
+  Timer next_probe_;
 };
 
 }  // namespace net

@@ -81,7 +81,7 @@ bool PeerLink::is_admitted() const {
 void PeerLink::probe_version() {
   if (inquiry_ || !is_admitted()) return;
   inquiry_.emplace(io_, turn_, is_plain_ ? Security{} : config_.security,
-                   VersionProbe::Whom{config_.hello.cluster, config_.peer, to_string(place())},
+                   VersionProbe::Target{config_.hello.cluster, config_.peer, to_string(place())},
                    config_.announced);
 }
 

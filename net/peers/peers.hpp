@@ -30,9 +30,7 @@ class Peers final : public host::Peers {
     // so long. To a server that joins, all members are guests at first.
     std::size_t guests_max = 256;
     base::Duration guests_kept = std::chrono::seconds(5);
-    // A member that is found elsewhere has moved when nobody has listened at its address for so long: a
-    // machine that starts anew is back by then.
-    base::Duration vacant_for = std::chrono::seconds(10);
+    base::Duration vacant_for = peers::kVacantFor;
   };
 
   // What another server's program is, while it is connected to; see host::Host::peer_announced.

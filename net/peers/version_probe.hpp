@@ -1,5 +1,5 @@
-// Asks a server what its program is, through the door of clients: to its peers 83c91c0 says nothing, and it
-// closes on whoever asks there.
+// Requests a peer's version through its client port. Version 0.1.0 sends nothing on a peer connection and
+// closes one that carries a request.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -8,6 +8,7 @@
 #include <string>
 
 #include "core/node/node.hpp"
+#include "core/peers/version_check.hpp"
 #include "net/client/client_connection.hpp"
 #include "net/os/lifeline.hpp"
 #include "net/os/timer.hpp"
@@ -18,31 +19,33 @@ namespace net {
 
 class VersionProbe {
  public:
-  struct Whom {
+  struct Target {
     base::ClusterId cluster;
     base::NodeId node;
     std::string endpoint;
   };
-  // Once; until then it is asked again and again, also where another server answers.
-  using Answered = std::function<void(const node::Announcement&)>;
+  // The probe calls this once. Until then it retries, even if a different server replies.
+  using OnVersion = std::function<void(const node::Announcement&)>;
 
-  VersionProbe(boost::asio::io_context& io, Turn& turn, Security security, Whom whom, Answered answered);
+  VersionProbe(boost::asio::io_context& io, Turn& turn, Security security, Target target,
+               OnVersion on_version);
   ~VersionProbe();
 
  private:
-  void ask();
+  void connect();
   void on_hello(const wire::ServerHello& hello);
   void on_reply(const lock::Reply& reply);
-  void answer(const node::Announcement& announcement);
+  void finish(const wire::ServerHello& hello);
 
   boost::asio::io_context& io_;
   Turn& turn_;
   Security security_;
-  Whom whom_;
-  Answered answered_;
+  peers::VersionCheck check_;
+  std::string endpoint_;
+  OnVersion on_version_;
   std::shared_ptr<ClientConnection> connection_;
-  base::Duration patience_;
-  Timer again_;
+  base::Duration timeout_;
+  Timer retry_;
   Lifeline lifeline_;
 };
 

@@ -7,6 +7,7 @@
 
 #include "core/base/overload.hpp"
 #include "core/client/fit.hpp"
+#include "core/peers/move_detector.hpp"
 #include "net/render/metric_rows.hpp"
 #include "net/transport/caller.hpp"
 #include "net/transport/unix_socket.hpp"
@@ -145,8 +146,8 @@ void Server::on_peer_hello(Caller& caller, host::ConnectionId id, const wire::Fr
   const auto member = handlers_.member(hello.from);
   const auto& stream = caller.connection->stream();
   const auto known_at = member ? member->address : hello.address;
-  const bool has_proved = member && member->incarnation != 0 && stream.is_tls() &&
-                          member->incarnation == hello.incarnation;
+  const bool has_proved =
+      stream.is_tls() && peers::proves_identity(member ? &*member : nullptr, hello.incarnation);
   const Peer peer{hello.from, certificate_identity_of(stream)};
   auto proved = check_server(stream, known_at);
   if (proved && has_proved && admission_ && peer.certificate) admission_->proved(peer.id, *peer.certificate);

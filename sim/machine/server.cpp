@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/peers/version_check.hpp"
 
 namespace sim {
 
@@ -17,8 +18,6 @@ constexpr std::int64_t kStepOnLoopMax = 2'000'000;
 // Who was refused asks again as soon as the real transport has connected anew, who hears nothing later.
 constexpr Duration kInquireAfter = std::chrono::milliseconds(50);
 constexpr Duration kAnswerWithin = std::chrono::seconds(1);
-// As net::Peers::Limits::vacant_for.
-constexpr Duration kVacantFor = std::chrono::seconds(10);
 
 bool is_first(base::Level level) {
   return level == base::kLevelFirst;
@@ -126,13 +125,11 @@ void Server::on_peer_frame(const Event& event) {
 void Server::look_where(host::NodeId peer, Place calls_from) {
   auto& way = ways_[peer];
   way.answered = network_.now_at(calls_from);
-  if (!way.listed || way.listed == way.answered) return way.away_since.reset();
+  if (!way.listed || way.listed == way.answered) return way.move_detector.on_occupied();
+  // Simulated frames carry no incarnation: a simulated server always has the one that is listed for it.
   const auto* member = node().raft().configuration().find(peer);
-  if (member == nullptr || member->incarnation == 0) return;
-  if (!way.away_since) way.away_since = queue_.now();
-  if (queue_.now() - *way.away_since < kVacantFor) return;
-  way.away_since.reset();
-  host_->member_moved(peer, to_string(way.answered));
+  if (!peers::proves_identity(member, member ? member->incarnation : 0)) return;
+  if (way.move_detector.on_vacant(Instant{queue_.now()})) host_->member_moved(peer, to_string(way.answered));
 }
 
 bool Server::finds(const Server& other) const {
@@ -280,7 +277,9 @@ std::optional<wire::ServerHello> server_hello_in(const std::string& frame) {
 void Server::on_hello(ConnectionNumber connection, const std::string& bytes) {
   const auto hello = server_hello_in(bytes);
   const auto peer = inquired_.at(connection);
-  if (!hello || (hello->node && hello->node != peer)) {
+  // Unlike net::VersionProbe, this one accepts an anonymous hello without requesting the server's health.
+  const peers::VersionCheck check(config_.cluster, peer);
+  if (!hello || check.sender_of(*hello) == peers::VersionCheck::Sender::other) {
     network_.close(connection, place_);
     return end_inquiry(connection);
   }

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "core/host/host.hpp"
+#include "core/peers/move_detector.hpp"
 #include "core/wire/frame.hpp"
 #include "sim/engine/machine_clock.hpp"
 #include "sim/machine/disk.hpp"
@@ -168,7 +169,7 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
   struct Way {
     std::optional<Address> listed;
     Address answered;
-    std::optional<Time> away_since = {};
+    peers::MoveDetector move_detector = peers::MoveDetector();
   };
   std::map<host::NodeId, Way> ways_;  // of whom it was told, or has heard from
 };

@@ -46,6 +46,7 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"core/state/types/", {"core/api/"}},
     {"core/wire/", {"core/api/"}},
     {"core/wire/peer/", {"core/api/", "core/raft/", "core/wire/"}},
+    {"core/peers/", {"core/raft/", "core/wire/"}},
     {"core/store/", {"core/raft/", "core/wire/", "<sqlite3.h>"}},
     {"core/state/data/", {"core/api/", "core/state/"}},
     {"core/state/auth/", {"core/api/", "core/state/"}},
@@ -239,7 +240,8 @@ TEST(Includes, KeepTheOperatingSystemOutOfThePureFolders) {
   for (const auto& source : sources_below({"core", "sim"})) {
     // The store meets the disk; the simulator's workers are processes, and sim/real is not simulated.
     if (starts_with_any(source.path,
-                        {"core/store/", "sim/real/", "sim/campaign/workers", "sim/campaign/child_processes"}))
+                        {"core/peers/", {"core/raft/", "core/wire/"}},
+    {"core/store/", "sim/real/", "sim/campaign/workers", "sim/campaign/child_processes"}))
       continue;
     for (const auto& line : source.lines) {
       std::smatch match;

@@ -256,7 +256,7 @@ class Agent {
   void resume();
   void hear(ConnectionNumber connection, const std::string& bytes);
 
-  // agent_census.cpp
+  // agent_cluster_check.cpp
   void greeted(const client::Connect& wanted, const wire::ServerHello& hello);
   void on_affiliation(ConnectionNumber connection, const std::string& bytes);
   void told_cluster(ConnectionNumber connection, base::ClusterId cluster);

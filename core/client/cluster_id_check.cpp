@@ -6,7 +6,7 @@
 
 namespace client {
 
-std::optional<std::string> describe_mismatch(const std::vector<Affiliation>& servers) {
+std::optional<std::string> describe_mismatch(const std::vector<EndpointCluster>& servers) {
   std::map<base::ClusterId, std::string> clusters;
   for (const auto& [endpoint, cluster] : servers) {
     if (!cluster) continue;
@@ -25,55 +25,66 @@ std::optional<std::string> describe_mismatch(const std::vector<Affiliation>& ser
          "empty folder, by lockd --join";
 }
 
-ClusterIdCheck::ClusterIdCheck(const std::vector<std::string>& endpoints, const Reached& reached,
-                               base::ClusterId former)
-    : cluster_(reached.cluster), former_(former), is_lone_(reached.is_lone) {
-  const bool is_former = former == reached.cluster;
+// Two kinds of server are exempt. Version 0.1.0 does not report its cluster, and the client itself checks the
+// cluster of a direct connection.
+ClusterIdCheck::ClusterIdCheck(const std::vector<std::string>& endpoints, const Connect& connect,
+                               const Hello& hello, base::ClusterId previous)
+    : connected_{connect.link, hello.cluster, hello.is_full},
+      previous_(previous),
+      is_lone_(hello.is_lone),
+      is_exempt_(!hello.cluster || connect.is_shortcut) {
+  const bool is_previous = previous == hello.cluster;
   for (const auto& endpoint : endpoints) {
-    const bool is_member = !former && std::ranges::find(reached.members, endpoint) != reached.members.end();
+    const bool is_member = !previous && std::ranges::find(hello.members, endpoint) != hello.members.end();
     auto& cluster = clusters_[endpoint];
-    if (is_former || is_member || endpoint == reached.endpoint) cluster = cluster_;
+    if (is_previous || is_member || endpoint == connect.endpoint) cluster = hello.cluster;
   }
 }
 
-std::vector<std::string> ClusterIdCheck::unasked() const {
+std::vector<std::string> ClusterIdCheck::pending() const {
   std::vector<std::string> endpoints;
-  if (verdict() != Verdict::open) return endpoints;
+  if (verdict() != Verdict::pending) return endpoints;
   for (const auto& [endpoint, cluster] : clusters_) {
     if (!cluster) endpoints.push_back(endpoint);
   }
   return endpoints;
 }
 
-void ClusterIdCheck::add(const Affiliation& answer) {
-  const auto known = clusters_.find(answer.endpoint);
-  if (known != clusters_.end()) known->second = answer.cluster;
+void ClusterIdCheck::add(const EndpointCluster& reply) {
+  const auto known = clusters_.find(reply.endpoint);
+  if (known != clusters_.end()) known->second = reply.cluster;
+}
+
+void ClusterIdCheck::time_out() {
+  for (auto& [endpoint, cluster] : clusters_) cluster = cluster.value_or(base::ClusterId());
 }
 
 ClusterIdCheck::Verdict ClusterIdCheck::verdict() const {
+  if (is_exempt_) return Verdict::accepted;
   std::map<base::ClusterId, std::size_t> sizes;
   std::size_t unknown = 0;
   for (const auto& [endpoint, cluster] : clusters_) {
     if (!cluster) ++unknown;
     if (cluster && *cluster) ++sizes[*cluster];
   }
-  if (former_ != cluster_ && sizes.contains(former_)) return Verdict::elsewhere;
+  if (previous_ != connected_.cluster && sizes.contains(previous_)) return Verdict::other_cluster;
   for (const auto& [cluster, size] : sizes) {
-    if (2 * size > clusters_.size()) return cluster == cluster_ ? Verdict::one_cluster : Verdict::elsewhere;
+    if (2 * size > clusters_.size())
+      return cluster == connected_.cluster ? Verdict::accepted : Verdict::other_cluster;
   }
-  // A mixture is told once everybody has had the time to say where he belongs.
-  if (unknown > 0) return Verdict::open;
-  if (sizes.size() > 1) return Verdict::mixture;
-  if (!is_lone_) return Verdict::one_cluster;
-  return former_ ? Verdict::elsewhere : Verdict::mixture;
+  // A mismatch is reported only after every endpoint has replied or timed out.
+  if (unknown > 0) return Verdict::pending;
+  if (sizes.size() > 1) return Verdict::mismatch;
+  if (!is_lone_) return Verdict::accepted;
+  return previous_ ? Verdict::other_cluster : Verdict::mismatch;
 }
 
-std::string ClusterIdCheck::why() const {
-  std::vector<Affiliation> servers;
+std::string ClusterIdCheck::mismatch_message() const {
+  std::vector<EndpointCluster> servers;
   for (const auto& [endpoint, cluster] : clusters_)
     servers.push_back({endpoint, cluster.value_or(base::ClusterId())});
-  if (auto mixture = describe_mismatch(servers)) return *mixture;
-  const auto reached = std::ranges::find(servers, cluster_, &Affiliation::cluster);
+  if (auto mismatch = describe_mismatch(servers)) return *mismatch;
+  const auto reached = std::ranges::find(servers, connected_.cluster, &EndpointCluster::cluster);
   return "of the endpoints only " + reached->endpoint +
          " answers, and its cluster has never had another server. Are the others down? Give its endpoint "
          "alone where it is the only one; where it was bootstrapped by mistake, stop it, empty its folder "

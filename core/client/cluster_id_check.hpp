@@ -1,13 +1,12 @@
-// Which cluster do a client's endpoints mean? Where some of them are another's, such as a server that was
-// bootstrapped alone by mistake, both grant the same locks.
+// Decides which cluster a client's endpoints refer to. If some of them belong to another cluster, such as a
+// server that was bootstrapped alone by mistake, both clusters would grant the same locks.
 //
-// A cluster is the one that is meant where more than half of the endpoints belong to it: no other has as
-// many. Whichever server is reached first, the same is meant. The server that was reached tells its members.
-// So a list of them costs nothing; of one that has other names for them, or that is out of date, the
-// endpoints have to be asked.
+// The intended cluster is the one that has more than half of the endpoints, so the result does not depend on
+// which server is reached first. That server's hello lists its members, and endpoints in the list need no
+// probe. The others, which are aliases or out of date, must be probed.
 //
-// One server that answers alone may be what is left of a cluster, or one that was bootstrapped by mistake
-// while the cluster is out of reach. The latter has never had another member.
+// A server that is the only one to reply may be the survivor of a cluster, or it may have been bootstrapped
+// by mistake while the real cluster is unreachable. In the second case it has never had another member.
 #pragma once
 
 #include <map>
@@ -16,46 +15,60 @@
 #include <vector>
 
 #include "core/base/id.hpp"
+#include "core/client/types.hpp"
 
 namespace client {
 
-struct Affiliation {
+struct EndpointCluster {
   std::string endpoint;
-  base::ClusterId cluster;  // 0: it has told none
-  bool operator==(const Affiliation&) const = default;
+  base::ClusterId cluster;  // 0 if the endpoint reported none
+  bool operator==(const EndpointCluster&) const = default;
 };
 
-// One line: the clusters, their endpoints, and what to do. Nothing where there is one cluster at most.
-std::optional<std::string> describe_mismatch(const std::vector<Affiliation>& servers);
+// Returns one line that lists the clusters with their endpoints and says what to do, or nullopt if there is
+// at most one cluster.
+std::optional<std::string> describe_mismatch(const std::vector<EndpointCluster>& servers);
 
+// A driver creates one for each hello that it receives. It probes the pending endpoints until there is a
+// verdict, and passes connected() to the client only if the server is accepted.
 class ClusterIdCheck {
  public:
-  // What the server that was reached has told.
-  struct Reached {
-    std::string endpoint;
+  // These are the fields of the hello of the server that was reached.
+  struct Hello {
     base::ClusterId cluster;
     std::vector<std::string> members;
-    bool is_lone = false;  // has never had another member
+    bool is_lone = false;  // The cluster has never had another member.
+    bool is_full = false;
   };
-  // `former`: the cluster that the client has spoken to before; 0: none. As long as any endpoint belongs to
-  // it, no other takes its place.
-  ClusterIdCheck(const std::vector<std::string>& endpoints, const Reached& reached, base::ClusterId former);
+  // `previous` is the cluster that the client has used before, or 0. No other cluster replaces it while any
+  // endpoint belongs to it.
+  ClusterIdCheck(const std::vector<std::string>& endpoints, const Connect& connect, const Hello& hello,
+                 base::ClusterId previous);
 
-  // Those that have to tell their cluster; none where it is decided.
-  std::vector<std::string> unasked() const;
-  void add(const Affiliation& answer);
+  const Connected& connected() const { return connected_; }
 
-  // `elsewhere`: another cluster is meant than that of the server that was reached. `mixture`: none is.
-  enum class Verdict { open, one_cluster, elsewhere, mixture };
+  // Returns the endpoints to probe. There are none once there is a verdict.
+  std::vector<std::string> pending() const;
+  void add(const EndpointCluster& reply);
+  // Treats every pending endpoint as part of no cluster. After that there is a verdict.
+  void time_out();
+
+  enum class Verdict {
+    pending,
+    accepted,
+    other_cluster,  // The endpoints refer to a cluster other than this server's.
+    mismatch,       // The endpoints refer to no single cluster.
+  };
   Verdict verdict() const;
-  // Of a mixture.
-  std::string why() const;
+  // Requires the verdict `mismatch`.
+  std::string mismatch_message() const;
 
  private:
-  base::ClusterId cluster_;
-  base::ClusterId former_;
+  Connected connected_;
+  base::ClusterId previous_;
   bool is_lone_;
-  std::map<std::string, std::optional<base::ClusterId>> clusters_;  // by endpoint; nothing: not known yet
+  bool is_exempt_;
+  std::map<std::string, std::optional<base::ClusterId>> clusters_;  // by endpoint; nullopt while pending
 };
 
 }  // namespace client

@@ -84,7 +84,8 @@ struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
   void carry_out(client::Effects effects, Leaves sends = Leaves::at_once);
   void connect(const client::Connect& wish);
   void greeted(const client::Connect& wanted, const wire::ServerHello& hello);
-  void follow_doubt();
+  void conclude(const client::ClusterIdCheck& check);
+  void end_poll(client::LinkId link);
   void lose(client::LinkId link);
   void call_back(const client::Effects& effects);
   void tell_of(const client::Effects& effects);
@@ -107,13 +108,7 @@ struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
   client::CallId last_call;
   OnLost lost;
   OnMismatch mixture;
-  // A server has greeted, and whether its cluster is the one that is meant isn't known yet.
-  struct Doubt {
-    client::Connected reached;
-    client::ClusterIdCheck census;
-    std::unique_ptr<ClusterPoll> poll;
-  };
-  std::optional<Doubt> doubt;
+  std::unique_ptr<ClusterPoll> poll;  // while a cluster-id check is pending
   bool stopped = false;
 };
 
@@ -137,7 +132,7 @@ client::CallId ClientDriver::Impl::begin(client::Question question, std::optiona
 void ClientDriver::Impl::stop() {
   stopped = true;
   timer.cancel();
-  doubt.reset();
+  poll.reset();
   for (const auto& [link, connection] : connections) connection->close();
   connections.clear();
   // The callback that is running may be one of these.
@@ -167,7 +162,7 @@ void ClientDriver::Impl::carry_out(client::Effects effects, Leaves sends) {
   for (const auto& close : effects.closes) {
     const auto connection = connections.extract(close.link);
     if (connection) connection.mapped()->close();
-    if (doubt && doubt->reached.link == close.link) doubt.reset();
+    end_poll(close.link);
   }
   for (const auto& wanted : effects.connects) connect(wanted);
   wake_at(effects.wake_at);
@@ -210,40 +205,36 @@ void ClientDriver::Impl::connect(const client::Connect& wanted) {
   connection->open(wanted.endpoint);
 }
 
-// 83c91c0 doesn't tell its cluster: it is taken as it comes.
 void ClientDriver::Impl::greeted(const client::Connect& wanted, const wire::ServerHello& hello) {
-  const client::Connected reached{wanted.link, hello.cluster, hello.is_full};
-  if (!hello.cluster || wanted.is_shortcut) return input(reached);
-  client::ClusterIdCheck census(endpoints, {wanted.endpoint, hello.cluster, hello.members, hello.is_lone},
-                        client.cluster());
-  const auto unasked = census.unasked();
-  doubt.emplace(Doubt{reached, std::move(census), nullptr});
-  if (unasked.empty()) return follow_doubt();
-  doubt->poll = std::make_unique<ClusterPoll>(io, turn, security, unasked, patience,
-                                              [this](const std::vector<client::Affiliation>& answers) {
-                                                for (const auto& answer : answers) doubt->census.add(answer);
-                                                follow_doubt();
-                                              });
+  client::ClusterIdCheck check(
+      endpoints, wanted, {hello.cluster, hello.members, hello.is_lone, hello.is_full}, client.cluster());
+  if (check.verdict() != client::ClusterIdCheck::Verdict::pending) return conclude(check);
+  poll = std::make_unique<ClusterPoll>(io, turn, security, std::move(check), patience,
+                                       [this](const client::ClusterIdCheck& decided) { conclude(decided); });
 }
 
-void ClientDriver::Impl::follow_doubt() {
-  const auto verdict = doubt->census.verdict();
-  if (verdict == client::ClusterIdCheck::Verdict::open) return;
+void ClientDriver::Impl::conclude(const client::ClusterIdCheck& check) {
   const auto self = shared_from_this();
-  const auto settled = std::exchange(doubt, std::nullopt);
-  if (verdict == client::ClusterIdCheck::Verdict::one_cluster) return input(settled->reached);
-  if (verdict == client::ClusterIdCheck::Verdict::mixture && mixture && !client.session()) {
-    boost::asio::post(io, [self, tell = mixture, why = settled->census.why()] {
+  const auto verdict = check.verdict();
+  const auto link = check.connected().link;
+  end_poll(link);
+  if (verdict == client::ClusterIdCheck::Verdict::accepted) return input(check.connected());
+  if (verdict == client::ClusterIdCheck::Verdict::mismatch && mixture && !client.session()) {
+    boost::asio::post(io, [self, tell = mixture, why = check.mismatch_message()] {
       if (!self->stopped) tell(why);
     });
   }
-  connections.at(settled->reached.link)->close();
-  lose(settled->reached.link);
+  connections.at(link)->close();
+  lose(link);
+}
+
+void ClientDriver::Impl::end_poll(client::LinkId link) {
+  if (poll && poll->link() == link) poll.reset();
 }
 
 void ClientDriver::Impl::lose(client::LinkId link) {
   connections.erase(link);
-  if (doubt && doubt->reached.link == link) doubt.reset();
+  end_poll(link);
   input(client::Disconnected{link});
 }
 

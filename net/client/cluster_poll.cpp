@@ -5,49 +5,48 @@
 namespace net {
 
 ClusterPoll::ClusterPoll(boost::asio::io_context& io, Turn& turn, const Security& security,
-                         const std::vector<std::string>& endpoints, base::Duration within, Answered answered)
-    : answered_(std::move(answered)), time_out_(io) {
-  for (const auto& endpoint : endpoints) {
-    auto& connection = asked_[endpoint];
+                         client::ClusterIdCheck check, base::Duration timeout, OnVerdict on_verdict)
+    : check_(std::move(check)), on_verdict_(std::move(on_verdict)), timeout_(io) {
+  for (const auto& endpoint : check_.pending()) {
+    auto& connection = probes_[endpoint];
     connection = std::make_shared<ClientConnection>(
-        io, turn, security, within,
+        io, turn, security, timeout,
         ClientConnection::Handlers{
             .connected = lifeline_.guard([this, endpoint](const wire::ServerHello& hello) {
-              if (hello.cluster) return answer(endpoint, hello.cluster);
-              // 83c91c0 doesn't say who it is.
-              (void)asked_.at(endpoint)->send({.call = 1, .request = lock::Query(lock::GetHealth{})});
+              if (hello.cluster) return add(endpoint, hello.cluster);
+              // Version 0.1.0 reports its cluster only in its health.
+              (void)probes_.at(endpoint)->send({.call = 1, .request = lock::Query(lock::GetHealth{})});
             }),
             .reply = lifeline_.guard([this, endpoint](const wire::ServerReply& reply) {
               const auto* health = base::get_if<lock::Health>(&reply.reply);
-              answer(endpoint, base::ClusterId(health ? health->cluster : 0));
+              add(endpoint, base::ClusterId(health ? health->cluster : 0));
             }),
-            .gone = lifeline_.guard([this, endpoint](const std::string&) { answer(endpoint, {}); }),
+            .gone = lifeline_.guard([this, endpoint](const std::string&) { add(endpoint, {}); }),
         });
     connection->open(endpoint);
   }
-  time_out_.start(within, [this] { end(); });
+  timeout_.start(timeout, [this] {
+    check_.time_out();
+    finish_if_decided();
+  });
 }
 
 ClusterPoll::~ClusterPoll() {
-  for (const auto& [endpoint, connection] : asked_) connection->close();
+  for (const auto& [endpoint, connection] : probes_) connection->close();
 }
 
-void ClusterPoll::answer(const std::string& endpoint, base::ClusterId cluster) {
-  const auto asked = asked_.extract(endpoint);
-  if (!asked) return;
-  asked.mapped()->close();
-  const auto answered = answered_;
-  answered({{asked.key(), cluster}});
+void ClusterPoll::add(const std::string& endpoint, base::ClusterId cluster) {
+  const auto probe = probes_.extract(endpoint);
+  if (!probe) return;
+  probe.mapped()->close();
+  check_.add({probe.key(), cluster});
+  finish_if_decided();
 }
 
-void ClusterPoll::end() {
-  std::vector<client::Affiliation> silent;
-  for (const auto& [endpoint, connection] : std::exchange(asked_, {})) {
-    connection->close();
-    silent.push_back({endpoint, {}});
-  }
-  const auto answered = answered_;
-  if (!silent.empty()) answered(silent);
+// The callback receives a copy of the check, which outlives the poll.
+void ClusterPoll::finish_if_decided() {
+  if (check_.verdict() == client::ClusterIdCheck::Verdict::pending) return;
+  if (const auto on_verdict = std::exchange(on_verdict_, {})) on_verdict(client::ClusterIdCheck(check_));
 }
 
 }  // namespace net

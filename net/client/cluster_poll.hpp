@@ -1,4 +1,4 @@
-// Asks servers, all at once, to which cluster each belongs.
+// Probes the pending endpoints of a cluster-id check in parallel, until the check has a verdict.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -6,7 +6,6 @@
 #include <map>
 #include <memory>
 #include <string>
-#include <vector>
 
 #include "core/client/cluster_id_check.hpp"
 #include "net/client/client_connection.hpp"
@@ -19,22 +18,24 @@ namespace net {
 
 class ClusterPoll {
  public:
-  // Each endpoint once: as its answer comes, or with cluster 0 where it can't be reached, or hasn't answered
-  // in time. May destroy the poll.
-  using Answered = std::function<void(const std::vector<client::Affiliation>&)>;
+  // The poll calls this once, and never from its constructor. The callback may destroy the poll.
+  using OnVerdict = std::function<void(const client::ClusterIdCheck&)>;
 
-  // Never calls back from within.
-  ClusterPoll(boost::asio::io_context& io, Turn& turn, const Security& security,
-              const std::vector<std::string>& endpoints, base::Duration within, Answered answered);
+  ClusterPoll(boost::asio::io_context& io, Turn& turn, const Security& security, client::ClusterIdCheck check,
+              base::Duration timeout, OnVerdict on_verdict);
   ~ClusterPoll();
 
- private:
-  void answer(const std::string& endpoint, base::ClusterId cluster);
-  void end();
+  // Returns the link whose server is being checked.
+  client::LinkId link() const { return check_.connected().link; }
 
-  Answered answered_;
-  std::map<std::string, std::shared_ptr<ClientConnection>> asked_;
-  Timer time_out_;
+ private:
+  void add(const std::string& endpoint, base::ClusterId cluster);
+  void finish_if_decided();
+
+  client::ClusterIdCheck check_;
+  OnVerdict on_verdict_;
+  std::map<std::string, std::shared_ptr<ClientConnection>> probes_;
+  Timer timeout_;
   Lifeline lifeline_;
 };
 

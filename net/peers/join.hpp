@@ -20,7 +20,7 @@ struct NoAnswer {};
 struct JoinRefused {
   std::string why;
 };
-// Nobody was asked (client/census.hpp).
+// Nobody was asked (core/client/cluster_id_check.hpp).
 struct JoinMixture {
   std::string why;
 };

@@ -92,7 +92,7 @@ void Agent::tell_who_asks() {
 void Agent::turn_to(std::optional<Place> server) {
   CHECK(asked_.empty() && !client_->session());
   for (const auto& [connection, link] : links_) world_.network.close(connection, place());
-  if (doubt_) end_doubt();
+  if (poll_) end_poll(poll_->check.connected().link);
   links_.clear();
   connections_.clear();
   wake_wish_.reset();
@@ -130,7 +130,7 @@ void Agent::crash() {
   answers_.clear();
   shouts_.clear();
   heard_.clear();
-  doubt_.reset();
+  poll_.reset();
   world_.network.close_all(place());
 }
 

@@ -258,10 +258,10 @@ class Agent {
 
   // agent_cluster_check.cpp
   void greeted(const client::Connect& wanted, const wire::ServerHello& hello);
-  void on_affiliation(ConnectionNumber connection, const std::string& bytes);
-  void told_cluster(ConnectionNumber connection, base::ClusterId cluster);
-  void follow_doubt();
-  void end_doubt();
+  void on_probe_reply(ConnectionNumber connection, const std::string& bytes);
+  void end_probe(ConnectionNumber connection, base::ClusterId cluster);
+  void conclude(const client::ClusterIdCheck& check);
+  void end_poll(client::LinkId link);
 
   Made made_;
   Surroundings& world_;
@@ -277,12 +277,11 @@ class Agent {
   std::map<client::LinkId, ConnectionNumber> connections_;
   std::vector<std::string> endpoints_;
   // Whether the server that was reached belongs to the cluster that the endpoints mean.
-  struct Doubt {
-    client::Connected reached;
-    client::ClusterIdCheck census;
-    std::map<ConnectionNumber, std::string> asked;  // the other endpoints
+  struct ClusterPoll {
+    client::ClusterIdCheck check;
+    std::map<ConnectionNumber, std::string> probes;  // the other endpoints
   };
-  std::optional<Doubt> doubt_;
+  std::optional<ClusterPoll> poll_;
   std::string key_;  // shown instead of a certificate
   std::map<ConnectionNumber, wire::FrameReader> shouts_;
   std::vector<lock::Reply> heard_;

@@ -1,5 +1,4 @@
-// Which cluster the endpoints of an agent mean: asked as net/client/client_driver.cpp does it, before the
-// server that was reached is asked for anything.
+// Runs an agent's cluster-id check over the simulated network, as net::ClusterPoll does over TCP.
 #include <utility>
 
 #include "core/wire/codec.hpp"
@@ -9,67 +8,64 @@
 namespace sim {
 
 namespace {
-// Less than the client protocol waits for a connection.
-constexpr Duration kAffiliationWithin = std::chrono::milliseconds(500);
+
+using CheckVerdict = client::ClusterIdCheck::Verdict;
+
+// This must not exceed the client protocol's connect timeout.
+constexpr Duration kClusterPollTimeout = std::chrono::milliseconds(500);
+
 }  // namespace
 
 void Agent::greeted(const client::Connect& wanted, const wire::ServerHello& hello) {
-  const auto link = wanted.link;
-  const client::Connected reached{link, hello.cluster, hello.is_full};
-  if (!world_.has_strays || wanted.is_shortcut) return step(reached);
-  client::ClusterIdCheck census(endpoints_, {wanted.endpoint, hello.cluster, hello.members, hello.is_lone},
-                                client_->cluster());
-  const auto unasked = census.unasked();
-  doubt_.emplace(Doubt{reached, std::move(census), {}});
-  for (const auto& other : unasked) {
-    const auto connection = world_.network.connect(place(), world_.network.place_at(other));
-    doubt_->asked[connection] = other;
+  if (!world_.has_strays) return step(client::Connected{wanted.link, hello.cluster, hello.is_full});
+  const client::ClusterIdCheck check(
+      endpoints_, wanted, {hello.cluster, hello.members, hello.is_lone, hello.is_full}, client_->cluster());
+  if (check.verdict() != CheckVerdict::pending) return conclude(check);
+  poll_.emplace(ClusterPoll{check, {}});
+  for (const auto& endpoint : check.pending()) {
+    const auto connection = world_.network.connect(place(), world_.network.place_at(endpoint));
+    poll_->probes[connection] = endpoint;
     world_.network.send(connection, place(), wire::encode_frame(wire::FrameType::client_hello, {}));
   }
-  if (!unasked.empty()) {
-    world_.queue.push(world_now() + kAffiliationWithin,
-                      {.kind = EventKind::client_wake, .actor = place(), .epoch = epoch_, .id = link.value});
-  }
-  follow_doubt();
+  world_.queue.push(
+      world_now() + kClusterPollTimeout,
+      {.kind = EventKind::client_wake, .actor = place(), .epoch = epoch_, .id = wanted.link.value});
 }
 
-void Agent::on_affiliation(ConnectionNumber connection, const std::string& bytes) {
+void Agent::on_probe_reply(ConnectionNumber connection, const std::string& bytes) {
   const auto hello = server_hello_in(bytes);
   world_.network.close(connection, place());
-  told_cluster(connection, hello ? hello->cluster : base::ClusterId());
+  end_probe(connection, hello ? hello->cluster : base::ClusterId());
 }
 
-void Agent::told_cluster(ConnectionNumber connection, base::ClusterId cluster) {
-  doubt_->census.add({doubt_->asked.extract(connection).mapped(), cluster});
-  follow_doubt();
+void Agent::end_probe(ConnectionNumber connection, base::ClusterId cluster) {
+  poll_->check.add({poll_->probes.extract(connection).mapped(), cluster});
+  if (poll_->check.verdict() != CheckVerdict::pending) conclude(client::ClusterIdCheck(poll_->check));
 }
 
-// Who has said nothing until now belongs to nobody.
 void Agent::on_silence(client::LinkId link) {
-  if (!doubt_ || doubt_->reached.link != link) return;
-  for (const auto& [connection, endpoint] : std::exchange(doubt_->asked, {})) {
-    world_.network.close(connection, place());
-    doubt_->census.add({endpoint, {}});
-  }
-  follow_doubt();
+  if (!poll_ || poll_->check.connected().link != link) return;
+  auto check = poll_->check;
+  check.time_out();
+  conclude(check);
 }
 
-void Agent::follow_doubt() {
-  const auto verdict = doubt_->census.verdict();
-  if (verdict == client::ClusterIdCheck::Verdict::open) return;
-  const auto reached = doubt_->reached;
-  end_doubt();
-  if (verdict == client::ClusterIdCheck::Verdict::one_cluster) return step(reached);
-  note(verdict == client::ClusterIdCheck::Verdict::mixture ? "mixtures_refused" : "strays_refused");
-  const auto connection = connections_.extract(reached.link).mapped();
+// This ends the poll, so `check` must not be the poll's own.
+void Agent::conclude(const client::ClusterIdCheck& check) {
+  const auto link = check.connected().link;
+  end_poll(link);
+  if (check.verdict() == CheckVerdict::accepted) return step(check.connected());
+  note(check.verdict() == CheckVerdict::mismatch ? "mixtures_refused" : "strays_refused");
+  const auto connection = connections_.extract(link).mapped();
   links_.erase(connection);
   world_.network.close(connection, place());
-  step(client::Disconnected{reached.link});
+  step(client::Disconnected{link});
 }
 
-void Agent::end_doubt() {
-  for (const auto& [connection, endpoint] : doubt_->asked) world_.network.close(connection, place());
-  doubt_.reset();
+void Agent::end_poll(client::LinkId link) {
+  if (!poll_ || poll_->check.connected().link != link) return;
+  for (const auto& [connection, endpoint] : poll_->probes) world_.network.close(connection, place());
+  poll_.reset();
 }
 
 }  // namespace sim

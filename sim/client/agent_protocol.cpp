@@ -59,7 +59,7 @@ void Agent::carry_out(client::Effects effects) {
     if (!node) continue;
     links_.erase(node.mapped());
     world_.network.close(node.mapped(), place());
-    if (doubt_ && doubt_->reached.link == close.link) end_doubt();
+    end_poll(close.link);
   }
   for (const auto& connect : effects.connects) {
     const auto connection = world_.network.connect(place(), world_.network.place_at(connect.endpoint));
@@ -362,7 +362,7 @@ void Agent::on_clock_jump() {
 
 void Agent::on_segment(ConnectionNumber connection, const std::string& bytes) {
   if (shouts_.contains(connection)) return hear(connection, bytes);
-  if (doubt_ && doubt_->asked.contains(connection)) return on_affiliation(connection, bytes);
+  if (poll_ && poll_->probes.contains(connection)) return on_probe_reply(connection, bytes);
   if (!links_.contains(connection)) return world_.network.refuse(connection, place());
   links_.at(connection).reader.feed(bytes);
   for (;;) {
@@ -392,11 +392,11 @@ void Agent::on_segment(ConnectionNumber connection, const std::string& bytes) {
 void Agent::on_reset(ConnectionNumber connection) {
   world_.network.on_reset(connection, place());
   shouts_.erase(connection);
-  if (doubt_ && doubt_->asked.contains(connection)) return told_cluster(connection, {});
+  if (poll_ && poll_->probes.contains(connection)) return end_probe(connection, {});
   const auto link = links_.extract(connection);
   if (!link) return;
   connections_.erase(link.mapped().wanted.link);
-  if (doubt_ && doubt_->reached.link == link.mapped().wanted.link) end_doubt();
+  end_poll(link.mapped().wanted.link);
   step(client::Disconnected{link.mapped().wanted.link});
 }
 

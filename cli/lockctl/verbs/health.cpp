@@ -65,7 +65,7 @@ std::vector<std::string> row_of(const ServerHealth& server) {
 }
 
 std::optional<std::string> find_mixture(const std::vector<ServerHealth>& servers) {
-  std::vector<client::Affiliation> affiliations;
+  std::vector<client::EndpointCluster> affiliations;
   for (const auto& server : servers)
     affiliations.push_back({server.endpoint, base::ClusterId(server.health ? server.health->cluster : 0)});
   return client::describe_mismatch(affiliations);

@@ -1,4 +1,4 @@
-// Which cluster a client's endpoints mean, and how many of them it has to ask for that.
+// Tests which cluster a client's endpoints refer to, and how many of them the client must probe.
 #include "core/client/cluster_id_check.hpp"
 
 #include <gmock/gmock.h>
@@ -15,78 +15,93 @@ using Verdict = ClusterIdCheck::Verdict;
 const base::ClusterId kOne(1), kOther(2), kNone;
 const std::vector<std::string> kEndpoints = {"a:1", "b:1", "c:1"};
 
-TEST(ClusterIdCheck, AsksNobodyWhereMostEndpointsAreMembers) {
-  const ClusterIdCheck all(kEndpoints, {"a:1", kOne, {"a:1", "b:1", "c:1"}}, kNone);
-  EXPECT_EQ(all.verdict(), Verdict::one_cluster);
-  EXPECT_THAT(all.unasked(), IsEmpty());
-  const ClusterIdCheck after_a_replacement(kEndpoints, {"a:1", kOne, {"a:1", "b:1", "d:1"}}, kNone);
-  EXPECT_EQ(after_a_replacement.verdict(), Verdict::one_cluster);
-  EXPECT_EQ(ClusterIdCheck({"a:1"}, {"a:1", kOne, {}}, kNone).verdict(), Verdict::one_cluster);
+Connect connect_to(const char* endpoint) {
+  return {LinkId(1), endpoint};
 }
 
-TEST(ClusterIdCheck, LeavesTheServerThatWasBootstrappedAlone) {
-  ClusterIdCheck census(kEndpoints, {"c:1", kOther, {"c:1"}}, kNone);
-  EXPECT_THAT(census.unasked(), ElementsAre("a:1", "b:1"));
-  census.add({"b:1", kOne});
-  EXPECT_EQ(census.verdict(), Verdict::open);
-  census.add({"a:1", kOne});
-  EXPECT_EQ(census.verdict(), Verdict::elsewhere);
+TEST(ClusterIdCheck, AcceptsADirectConnectionAndAServerWithoutAClusterIdUnchecked) {
+  const ClusterIdCheck direct(kEndpoints, {LinkId(4), "d:1", true}, {kOther, {}, false, true}, kOne);
+  EXPECT_EQ(direct.verdict(), Verdict::accepted);
+  EXPECT_EQ(direct.connected().link, LinkId(4));
+  EXPECT_EQ(direct.connected().cluster, kOther);
+  EXPECT_TRUE(direct.connected().is_full);
+  EXPECT_EQ(ClusterIdCheck(kEndpoints, connect_to("a:1"), {kNone, {}}, kOne).verdict(), Verdict::accepted);
 }
 
-TEST(ClusterIdCheck, TellsWhoBelongsWhereOnceNoClusterIsMeant) {
-  ClusterIdCheck census(kEndpoints, {"c:1", kOther, {"c:1"}}, kNone);
-  census.add({"b:1", kOne});
-  census.add({"a:1", kNone});
-  ASSERT_EQ(census.verdict(), Verdict::mixture);
-  EXPECT_THAT(census.why(), HasSubstr("2 clusters: b:1 to 0000000000000001; c:1 to 0000000000000002"));
+TEST(ClusterIdCheck, ProbesNoEndpointIfMostAreMembers) {
+  const ClusterIdCheck all(kEndpoints, connect_to("a:1"), {kOne, {"a:1", "b:1", "c:1"}}, kNone);
+  EXPECT_EQ(all.verdict(), Verdict::accepted);
+  EXPECT_THAT(all.pending(), IsEmpty());
+  const ClusterIdCheck after_a_replacement(kEndpoints, connect_to("a:1"), {kOne, {"a:1", "b:1", "d:1"}},
+                                           kNone);
+  EXPECT_EQ(after_a_replacement.verdict(), Verdict::accepted);
+  EXPECT_EQ(ClusterIdCheck({"a:1"}, connect_to("a:1"), {kOne, {}}, kNone).verdict(), Verdict::accepted);
 }
 
-TEST(ClusterIdCheck, TakesServersByOtherNamesOnceMostHaveToldTheirCluster) {
-  ClusterIdCheck census(kEndpoints, {"a:1", kOne, {"10.0.0.1:1", "10.0.0.2:1", "10.0.0.3:1"}}, kNone);
-  EXPECT_THAT(census.unasked(), ElementsAre("b:1", "c:1"));
-  census.add({"c:1", kOne});
-  EXPECT_EQ(census.verdict(), Verdict::one_cluster);
+TEST(ClusterIdCheck, RejectsAServerThatWasBootstrappedAlone) {
+  ClusterIdCheck check(kEndpoints, connect_to("c:1"), {kOther, {"c:1"}}, kNone);
+  EXPECT_THAT(check.pending(), ElementsAre("a:1", "b:1"));
+  check.add({"b:1", kOne});
+  EXPECT_EQ(check.verdict(), Verdict::pending);
+  check.add({"a:1", kOne});
+  EXPECT_EQ(check.verdict(), Verdict::other_cluster);
 }
 
-TEST(ClusterIdCheck, TakesTheOnlyOneThatAnswersWhereTheOthersAreGone) {
-  ClusterIdCheck census(kEndpoints, {"a:1", kOne, {"a:1"}}, kNone);
-  census.add({"b:1", kNone});
-  EXPECT_EQ(census.verdict(), Verdict::open);
-  census.add({"c:1", kNone});
-  EXPECT_EQ(census.verdict(), Verdict::one_cluster);
+TEST(ClusterIdCheck, ListsTheClustersOfAMismatch) {
+  ClusterIdCheck check(kEndpoints, connect_to("c:1"), {kOther, {"c:1"}}, kNone);
+  check.add({"b:1", kOne});
+  check.add({"a:1", kNone});
+  ASSERT_EQ(check.verdict(), Verdict::mismatch);
+  EXPECT_THAT(check.mismatch_message(),
+              HasSubstr("2 clusters: b:1 to 0000000000000001; c:1 to 0000000000000002"));
 }
 
-// It was bootstrapped by mistake, perhaps, and the cluster that is meant is out of reach.
-TEST(ClusterIdCheck, DoesNotTakeTheOnlyOneThatAnswersWhereItHasAlwaysBeenAlone) {
-  const auto after_silence = [](base::ClusterId former) {
-    ClusterIdCheck census(kEndpoints, {"a:1", kOne, {"a:1"}, true}, former);
-    census.add({"b:1", kNone});
-    census.add({"c:1", kNone});
-    return census;
+TEST(ClusterIdCheck, AcceptsAliasesOnceMostHaveReportedTheirCluster) {
+  ClusterIdCheck check(kEndpoints, connect_to("a:1"), {kOne, {"10.0.0.1:1", "10.0.0.2:1", "10.0.0.3:1"}},
+                       kNone);
+  EXPECT_THAT(check.pending(), ElementsAre("b:1", "c:1"));
+  check.add({"c:1", kOne});
+  EXPECT_EQ(check.verdict(), Verdict::accepted);
+}
+
+TEST(ClusterIdCheck, AcceptsTheSurvivorOfACluster) {
+  ClusterIdCheck check(kEndpoints, connect_to("a:1"), {kOne, {"a:1"}}, kNone);
+  check.add({"b:1", kNone});
+  EXPECT_EQ(check.verdict(), Verdict::pending);
+  check.add({"c:1", kNone});
+  EXPECT_EQ(check.verdict(), Verdict::accepted);
+}
+
+// The server may have been bootstrapped by mistake while the intended cluster is unreachable.
+TEST(ClusterIdCheck, RejectsTheOnlyServerThatRepliesIfItHasAlwaysBeenAlone) {
+  const auto after_timeout = [](base::ClusterId previous) {
+    ClusterIdCheck check(kEndpoints, connect_to("a:1"), {kOne, {"a:1"}, true}, previous);
+    check.time_out();
+    return check;
   };
-  const auto census = after_silence(kNone);
-  EXPECT_EQ(census.verdict(), Verdict::mixture);
-  EXPECT_THAT(census.why(), HasSubstr("only a:1 answers, and its cluster has never had another"));
-  EXPECT_EQ(after_silence(kOther).verdict(), Verdict::elsewhere);
-  ClusterIdCheck of_two_names({"a:1", "localhost:1"}, {"a:1", kOne, {"a:1"}, true}, kNone);
+  const auto check = after_timeout(kNone);
+  EXPECT_EQ(check.verdict(), Verdict::mismatch);
+  EXPECT_THAT(check.mismatch_message(), HasSubstr("only a:1 answers, and its cluster has never had another"));
+  EXPECT_EQ(after_timeout(kOther).verdict(), Verdict::other_cluster);
+  ClusterIdCheck of_two_names({"a:1", "localhost:1"}, connect_to("a:1"), {kOne, {"a:1"}, true}, kNone);
   of_two_names.add({"localhost:1", kOne});
-  EXPECT_EQ(of_two_names.verdict(), Verdict::one_cluster);
+  EXPECT_EQ(of_two_names.verdict(), Verdict::accepted);
 }
 
-TEST(ClusterIdCheck, LetsNoClusterTakeThePlaceOfTheFormerWhileThatAnswers) {
-  const ClusterIdCheck::Reached another{"c:1", kOther, kEndpoints};
-  EXPECT_EQ(ClusterIdCheck(kEndpoints, another, kOther).verdict(), Verdict::one_cluster);
-  ClusterIdCheck census(kEndpoints, another, kOne);
-  EXPECT_THAT(census.unasked(), ElementsAre("a:1", "b:1"));
-  census.add({"a:1", kNone});
-  census.add({"b:1", kOne});
-  EXPECT_EQ(census.verdict(), Verdict::elsewhere);
-  ClusterIdCheck after_a_recovery(kEndpoints, another, kOne);
+TEST(ClusterIdCheck, KeepsThePreviousClusterWhileItReplies) {
+  const ClusterIdCheck::Hello another{kOther, kEndpoints};
+  EXPECT_EQ(ClusterIdCheck(kEndpoints, connect_to("c:1"), another, kOther).verdict(), Verdict::accepted);
+  ClusterIdCheck check(kEndpoints, connect_to("c:1"), another, kOne);
+  EXPECT_THAT(check.pending(), ElementsAre("a:1", "b:1"));
+  check.add({"a:1", kNone});
+  check.add({"b:1", kOne});
+  EXPECT_EQ(check.verdict(), Verdict::other_cluster);
+  ClusterIdCheck after_a_recovery(kEndpoints, connect_to("c:1"), another, kOne);
   after_a_recovery.add({"a:1", kOther});
-  EXPECT_EQ(after_a_recovery.verdict(), Verdict::one_cluster);
+  EXPECT_EQ(after_a_recovery.verdict(), Verdict::accepted);
 }
 
-TEST(ClusterIdCheck, TellsOfNoMixtureWhereThereIsOneClusterAtMost) {
+TEST(ClusterIdCheck, ReportsNoMismatchForAtMostOneCluster) {
   EXPECT_FALSE(describe_mismatch({{"a:1", kOne}, {"b:1", kNone}, {"c:1", kOne}}));
   EXPECT_FALSE(describe_mismatch({}));
 }

@@ -8,7 +8,7 @@
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/duration.hpp"
 #include "sim/campaign/rerun.hpp"
-#include "sim/check/history/history_file.hpp"
+#include "sim/client/transaction_history.hpp"
 
 namespace raftsim {
 
@@ -70,7 +70,7 @@ int replay(const ReplayAsked& asked) {
   quiet.until = options.until;
   quiet.events = &again;
   (void)sim::run_seed(scenario.value(), seed, quiet);
-  if (history) history->stream() << outcome.history << check::to_json(outcome.transactions);
+  if (history) history->stream() << outcome.history << sim::transaction_lines(outcome.transactions);
   const bool unknown = outcome.inconclusive || !outcome.unjudged.empty();
   const char* verdict = outcome.violation ? "violation" : unknown ? "inconclusive" : "pass";
   std::printf("seed %" PRIu64 ": %s, digest %016" PRIx64 ", %s events, %s operations, %s simulated\n",

@@ -12,7 +12,7 @@
 #include "cli/raftsim/print.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/duration.hpp"
-#include "sim/check/history/history_file.hpp"
+#include "sim/client/transaction_history.hpp"
 #include "sim/real/lockd_program.hpp"
 #include "sim/real/unsupported.hpp"
 #include "sim/real/world.hpp"
@@ -160,7 +160,7 @@ int run_one(const sim::Scenario& scenario, std::uint64_t seed, const RunAsked& a
   const bool failed = judged.outcome.violation && judged.verdict != sim::Verdict::pass;
   if (failed || (judged.outcome.inconclusive && !interrupted())) {
     std::ofstream(folder.path() + "/history.jsonl")
-        << judged.outcome.history << check::to_json(judged.outcome.transactions);
+        << judged.outcome.history << sim::transaction_lines(judged.outcome.transactions);
     folder.keep();
     complain("the servers' folders and logs, and the history, are kept in " + folder.path());
   }

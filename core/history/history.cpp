@@ -30,6 +30,7 @@ std::string line(const Recorded& recorded, const Described& d, std::optional<std
     if (level) object.number("level", level->value);
   }
   object.number("start", recorded.start_ns);
+  if (recorded.queued_ns && d.op == "acquire") object.number("queued", *recorded.queued_ns);
   if (end) {
     object.number("end", *end);
   } else {

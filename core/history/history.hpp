@@ -85,6 +85,7 @@ struct Recorded {
   std::optional<lock::Reply> reply;    // with end_ns
   std::optional<Grant> left = {};      // of a Leave: what it gives back; without it there is no line
   std::optional<Asker> asker = {};
+  std::optional<std::int64_t> queued_ns = {};  // An Acquire was certainly in the wait queue from then on.
 };
 
 // Whether it may have been carried out, now or later: without an end, or an Acquire or Once bound to a

@@ -1,4 +1,4 @@
-// What a client saw of keys, as lines of a history: operation `txn` of history.hpp.
+// Records a client's requests for keys as `txn` lines of a history (history.hpp).
 #pragma once
 
 #include <string>
@@ -8,9 +8,9 @@
 
 namespace client {
 
-// Of a Transaction or a GetKeys, without their newlines; none of anything else, nor of what constrains no
-// history. What only a revision tells is left out. For each key that may go by itself a line follows that
-// erases it, from when on it may be gone, or never.
+// Returns the lines of a Transaction or a GetKeys, without newlines. Other requests have none, and neither do
+// those that constrain no history. A condition on a revision alone is omitted. Each key that may expire gets
+// a further line, which erases it at an unknown time after its earliest expiry, or never.
 std::vector<std::string> transaction_lines(const Recorded& recorded);
 
 }  // namespace client

@@ -38,7 +38,6 @@ bool History::finish(OperationNumber number, const client::Finished& finished, T
   auto recorded = node.mapped();
   const bool stale = stale_.erase(number) != 0;
   const auto stood = queued_.extract(number);
-  const auto queued = stood ? std::optional(stood.mapped()) : std::nullopt;
   if (finished.undone) {
     finish_undone(std::move(recorded), finished, unwanted);
     return true;
@@ -48,7 +47,8 @@ bool History::finish(OperationNumber number, const client::Finished& finished, T
                           recorded.end_ns = now.count();
                           recorded.reply = reply;
                           if (!stale) {
-                            add(recorded, queued);
+                            if (stood) recorded.queued_ns = stood.mapped().count();
+                            add(recorded);
                           } else if (const auto line = client::history_line(recorded)) {
                             stale_lines_ += *line + "\n";
                             tell(*line, " (stale)");
@@ -107,13 +107,8 @@ std::string History::text() const {
   return text;
 }
 
-void History::add(const client::Recorded& recorded, std::optional<Time> queued) {
-  for (auto line : client::history_lines(recorded, line_count_ + 1)) {
-    const auto* operation = base::get_if<lock::Operation>(&recorded.question);
-    if (queued && operation && base::holds_alternative<lock::Acquire>(*operation))
-      line.insert(line.find(", \"end\": "), ", \"queued\": " + std::to_string(queued->count()));
-    add(line);
-  }
+void History::add(const client::Recorded& recorded) {
+  for (const auto& line : client::history_lines(recorded, line_count_ + 1)) add(line);
 }
 
 void History::add(const std::string& line) {

@@ -54,7 +54,7 @@ class History {
   const std::string& stale_text() const { return stale_lines_; }
 
  private:
-  void add(const client::Recorded& recorded, std::optional<Time> queued = {});
+  void add(const client::Recorded& recorded);
   void add(const std::string& line);
   void finish_undone(client::Recorded recorded, const client::Finished& finished, Unwanted unwanted);
   void tell(const std::string& line, const char* remark);

@@ -21,7 +21,7 @@ set_target_properties(redis_pairs PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_
 
 add_executable(checker_bench EXCLUDE_FROM_ALL checker.cpp)
 target_include_directories(checker_bench PRIVATE ${PROJECT_SOURCE_DIR})
-target_link_libraries(checker_bench PRIVATE sim_check)
+target_link_libraries(checker_bench PRIVATE history_writer)
 set_target_properties(checker_bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR} UNITY_BUILD OFF)
 
 find_package(benchmark QUIET)

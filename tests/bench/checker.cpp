@@ -17,6 +17,7 @@
 #include "core/base/random.hpp"
 #include "sim/check/check_file.hpp"
 #include "sim/check/history/history_file.hpp"
+#include "tests/sim/check/writer/history_write.hpp"
 
 namespace {
 

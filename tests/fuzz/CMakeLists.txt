@@ -17,7 +17,7 @@ fuzz_library(fuzz_service
     image.cpp json.cpp local_server.cpp lua.cpp node.cpp raft.cpp redis.cpp store.cpp values.cpp wire_samples.cpp
   LINKS cli_lockd cli_lockctl)
 # What raftsim parses.
-fuzz_library(fuzz_simulator SOURCES sim.cpp sim_outputs.cpp LINKS cli_raftsim)
+fuzz_library(fuzz_simulator SOURCES sim.cpp sim_outputs.cpp LINKS cli_raftsim history_writer)
 
 # Each program is one test of ctest: under a sanitizer, starting it once for each target would cost more than the cases.
 function(fuzz_tests name targets)
@@ -30,7 +30,7 @@ fuzz_tests(fuzz fuzz_service)
 fuzz_tests(fuzz_sim fuzz_simulator)
 
 add_executable(fuzz_seeds EXCLUDE_FROM_ALL seeds.cpp ../core/state/story.cpp)
-target_link_libraries(fuzz_seeds PRIVATE core_store core_node sim_check rapidcheck)
+target_link_libraries(fuzz_seeds PRIVATE core_store core_node history_writer rapidcheck)
 
 if(LOCKD_FUZZ)
   add_executable(fuzzer EXCLUDE_FROM_ALL fuzz_main.cpp)

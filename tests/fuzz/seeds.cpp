@@ -12,6 +12,7 @@
 #include "sim/check/history/history_file.hpp"
 #include "tests/core/state/story.hpp"
 #include "tests/core/wire/generators.hpp"
+#include "tests/sim/check/writer/history_write.hpp"
 
 namespace fuzz {
 namespace {

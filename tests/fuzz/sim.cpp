@@ -7,6 +7,7 @@
 #include "sim/check/history/history_file.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "tests/fuzz/targets.hpp"
+#include "tests/sim/check/writer/history_write.hpp"
 
 namespace fuzz {
 namespace {

@@ -38,9 +38,4 @@ std::optional<Model> model_in_binary(std::string_view bytes);
 
 base::Result<History> read_history(const std::string& path, Format format);
 
-// One line without its newline, as parse_json reads it.
-std::string to_json(const Operation& operation);
-// Of all, each with its newline.
-std::string to_json(const History& history);
-
 }  // namespace check

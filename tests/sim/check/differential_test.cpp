@@ -7,6 +7,7 @@
 #include "generate.hpp"
 #include "sim/check/history/history_file.hpp"
 #include "sim/check/search/judge.hpp"
+#include "tests/sim/check/writer/history_write.hpp"
 
 namespace check {
 namespace {

@@ -6,6 +6,7 @@
 #include "core/base/bytes.hpp"
 #include "generate.hpp"
 #include "sim/check/check_file.hpp"
+#include "tests/sim/check/writer/history_write.hpp"
 
 namespace check {
 namespace {

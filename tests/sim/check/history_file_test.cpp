@@ -2,6 +2,7 @@
 
 #include "generate.hpp"
 #include "sim/check/check_file.hpp"
+#include "tests/sim/check/writer/history_write.hpp"
 
 namespace check {
 namespace {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/check/history/history_file.hpp"
+#include "tests/sim/check/writer/history_write.hpp"
 
 namespace check {
 namespace {

@@ -1,7 +1,8 @@
+#include "tests/sim/check/writer/history_write.hpp"
+
 #include <nlohmann/json.hpp>
 
 #include "core/base/overload.hpp"
-#include "sim/check/history/history_file.hpp"
 
 namespace check {
 

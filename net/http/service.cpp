@@ -1,20 +1,16 @@
 #include "net/http/service.hpp"
 
-#include <boost/asio/io_context.hpp>
 #include <list>
 #include <map>
-#include <thread>
 #include <utility>
 
 #include "net/http/authorization.hpp"
 #include "net/http/responses.hpp"
 #include "net/http/routes.hpp"
-#include "net/log/end_on_bug.hpp"
 #include "net/log/refusal_log.hpp"
-#include "net/server/listener.hpp"
+#include "net/server/service_thread.hpp"
 #include "net/transport/caller.hpp"
 #include "net/transport/connection.hpp"
-#include "net/transport/listen.hpp"
 
 namespace net::http {
 
@@ -50,23 +46,21 @@ struct Service::Impl {
         security(std::move(its_security)),
         admission(std::move(its_admission)),
         limits(its_limits),
-        refusals(io, its_log) {}
+        refusals(thread.io(), its_log) {}
 
   void welcome(Socket socket);
   bool evict_idle();
   void serve(Open& open, Request request);
   void closed(Opened::iterator open, const std::string& why);
 
-  boost::asio::io_context io{1};
+  ServiceThread thread;
   const Log& log;
   Security security;
   Admission admission;
   ServiceLimits limits;
   RefusalLog refusals;
-  std::unique_ptr<Listener> door;
   Opened opened;  // the oldest first
   Exchanges exchanges;
-  std::thread thread;
 };
 
 void Service::Impl::welcome(Socket socket) {
@@ -116,9 +110,9 @@ void Service::Impl::serve(Open& open, Request request) {
     refusals.add(open.remote, identity.error());
     return connection->respond(problem(403, "unknown_caller", identity.error()));
   }
-  const auto exchange =
-      std::make_shared<Exchange>(io, admission, connection, std::move(request), std::move(target).value(),
-                                 Caller{std::move(identity).value(), open.remote + " by HTTP"});
+  const auto exchange = std::make_shared<Exchange>(
+      thread.io(), admission, connection, std::move(request), std::move(target).value(),
+      Caller{std::move(identity).value(), open.remote + " by HTTP"});
   open.exchange = exchange;
   std::erase_if(exchanges, [](const auto& each) { return each.second.expired(); });
   exchanges.emplace(exchange.get(), exchange);
@@ -136,21 +130,17 @@ base::Result<std::unique_ptr<Service>> Service::open(const Log& log, const Endpo
                                                      const Security& security, Admission admission,
                                                      ServiceLimits limits) {
   auto impl = std::make_unique<Impl>(log, security, std::move(admission), limits);
-  auto acceptor = listen(impl->io, endpoint, security.credentials || security.plain_too);
-  if (!acceptor) return acceptor.failure();
-  auto* its = impl.get();
-  impl->door = std::make_unique<Listener>(impl->io, log, std::move(acceptor).value(),
-                                          [its](Socket socket) { its->welcome(std::move(socket)); });
-  log.event("serving HTTP on " + to_string(endpoint));
-  impl->thread = std::thread([its] { end_on_bug([its] { its->io.run(); }); });
+  const auto started =
+      impl->thread.start(log, "HTTP", endpoint, security,
+                         [service = impl.get()](Socket socket) { service->welcome(std::move(socket)); });
+  if (!started) return started.failure();
   return std::unique_ptr<Service>(new Service(std::move(impl)));
 }
 
 Service::Service(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 
 Service::~Service() {
-  impl_->io.stop();
-  impl_->thread.join();
+  impl_->thread.stop();
   for (auto& open : impl_->opened) open.connection->abandon();
   for (const auto& [key, weak] : impl_->exchanges) {
     if (const auto exchange = weak.lock()) exchange->abandon();

@@ -1,15 +1,11 @@
 #include "net/redis/service.hpp"
 
-#include <boost/asio/io_context.hpp>
 #include <set>
-#include <thread>
 #include <utility>
 
-#include "net/log/end_on_bug.hpp"
 #include "net/redis/connection.hpp"
-#include "net/server/listener.hpp"
+#include "net/server/service_thread.hpp"
 #include "net/transport/connection.hpp"
-#include "net/transport/listen.hpp"
 
 namespace net::redis {
 
@@ -29,7 +25,7 @@ struct Service::Impl {
     if (security.credentials) protection = TlsServer{security.credentials->current(), security.plain_too};
     const bool plainly = !security.credentials || security.plain_too;
     const auto connection =
-        std::make_shared<Connection>(std::move(socket), std::move(protection), shared, io, plainly);
+        std::make_shared<Connection>(std::move(socket), std::move(protection), shared, thread.io(), plainly);
     opened.insert(connection);
     connection->start([this, raw = std::weak_ptr(connection)](const std::string& why) {
       log.detail("a client of Redis has left: " + why);
@@ -37,35 +33,29 @@ struct Service::Impl {
     });
   }
 
-  boost::asio::io_context io{1};
+  ServiceThread thread;
   const Log& log;
   Security security;
   std::size_t connections_max;
   Shared shared;
-  std::unique_ptr<Listener> door;
   std::set<std::shared_ptr<Connection>> opened;
-  std::thread thread;
 };
 
 base::Result<std::unique_ptr<Service>> Service::open(const Log& log, const Endpoint& endpoint,
                                                      const Security& security, Admission admission,
                                                      std::size_t connections_max) {
   auto impl = std::make_unique<Impl>(log, security, std::move(admission), connections_max);
-  auto acceptor = listen(impl->io, endpoint, security.credentials || security.plain_too);
-  if (!acceptor) return acceptor.failure();
-  auto* its = impl.get();
-  impl->door = std::make_unique<Listener>(impl->io, log, std::move(acceptor).value(),
-                                          [its](Socket socket) { its->welcome(std::move(socket)); });
-  log.event("serving clients of Redis on " + to_string(endpoint));
-  impl->thread = std::thread([its] { end_on_bug([its] { its->io.run(); }); });
+  const auto started =
+      impl->thread.start(log, "clients of Redis", endpoint, security,
+                         [service = impl.get()](Socket socket) { service->welcome(std::move(socket)); });
+  if (!started) return started.failure();
   return std::unique_ptr<Service>(new Service(std::move(impl)));
 }
 
 Service::Service(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 
 Service::~Service() {
-  impl_->io.stop();
-  impl_->thread.join();
+  impl_->thread.stop();
   for (const auto& connection : std::exchange(impl_->opened, {})) connection->abandon();
   while (!impl_->shared.closing.empty()) {
     const auto session = *impl_->shared.closing.begin();

@@ -15,8 +15,8 @@ constexpr base::Duration kFailureToldEvery = std::chrono::seconds(10);
 
 }  // namespace
 
-Listener::Listener(boost::asio::io_context& io, const Log& log, Acceptor acceptor, OnCaller on_caller)
-    : log_(log), acceptor_(std::move(acceptor)), on_caller_(std::move(on_caller)), pause_(io) {
+Listener::Listener(boost::asio::io_context& io, const Log& log, Acceptor acceptor, OnAccept on_accept)
+    : log_(log), acceptor_(std::move(acceptor)), on_accept_(std::move(on_accept)), pause_(io) {
   accept();
 }
 
@@ -31,7 +31,7 @@ void Listener::accept() {
     if (!acceptor_.is_open()) return;
     if (error == boost::asio::error::connection_aborted) return accept();
     if (error) return pause(error.message());
-    on_caller_(std::move(socket));
+    on_accept_(std::move(socket));
     accept();
   }));
 }

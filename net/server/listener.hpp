@@ -17,10 +17,10 @@ namespace net {
 
 class Listener {
  public:
-  using OnCaller = std::function<void(Socket)>;
+  using OnAccept = std::function<void(Socket)>;
 
   // `acceptor` listens.
-  Listener(boost::asio::io_context& io, const Log& log, Acceptor acceptor, OnCaller on_caller);
+  Listener(boost::asio::io_context& io, const Log& log, Acceptor acceptor, OnAccept on_accept);
 
   void close();
 
@@ -30,7 +30,7 @@ class Listener {
 
   const Log& log_;
   Acceptor acceptor_;
-  OnCaller on_caller_;
+  OnAccept on_accept_;
   Timer pause_;
   std::optional<base::Instant> told_at_;  // that it can't accept
   Lifeline lifeline_;

@@ -1,4 +1,4 @@
-// How far two words are apart, for "did you mean".
+// Measures the distance between two words, for "did you mean" suggestions.
 #pragma once
 
 #include <cstddef>
@@ -6,8 +6,8 @@
 
 namespace base {
 
-// The least number of edits that make `b` of `a`: a byte inserted, deleted or replaced, or two neighbours
-// swapped, none of them edited again (optimal string alignment). Takes time and memory for |a| · |b|.
+// Returns the fewest edits that turn `a` into `b`. An edit inserts, deletes or replaces a byte, or swaps two
+// adjacent bytes that are not edited again (optimal string alignment). Time and memory are O(|a| · |b|).
 std::size_t edit_distance(std::string_view a, std::string_view b);
 
 }  // namespace base

@@ -1,4 +1,4 @@
-// Levels number what the servers of a cluster have to agree on.
+// A level is the version of everything that the servers of a cluster must agree on.
 #pragma once
 
 #include "core/base/id.hpp"
@@ -6,16 +6,16 @@
 namespace base {
 
 struct LevelKind;
-// What a log entry does when it is applied, which commands, fields and messages there are, and the default
-// bounds. A program knows every level up to its newest. A cluster runs at one, which is replicated state
-// (raft::Configuration::level) and rises once every member knows the next.
+// A level defines the effect of each log entry, the commands, fields and messages, and the default limits. A
+// program supports every level up to its newest. A cluster runs at one level, which is replicated state
+// (raft::Configuration::level) and rises once every member supports the next.
 using Level = Id<LevelKind>;
 
-// 83c91c0. A released level never changes, to the byte of its snapshots.
+// Version 0.1.0 (83c91c0) has this level. A released level never changes, nor does a byte of its snapshots.
 inline constexpr Level kLevelFirst{1};
-// c2c429b.
+// Version 0.2.0 (c2c429b) has this level.
 inline constexpr Level kLevelSecond{2};
-// Of the next release: what is new shares it until then.
+// The next release has this level. All new features share it until then.
 inline constexpr Level kLevelThird{3};
 inline constexpr Level kLevelNewest = kLevelThird;
 

@@ -1,4 +1,4 @@
-// Numbers of which many stand close to each other, such as those that a counter has given out: a bit each.
+// A set for dense numbers, such as those that a counter has issued. It stores one bit for each.
 #pragma once
 
 #include <cstdint>
@@ -13,14 +13,14 @@ class NumberSet {
     const auto word = words_.find(number / kBits);
     return word != words_.end() && (word->second & bit_of(number)) != 0;
   }
-  // Whether it is new.
+  // Returns false if the number was already in the set.
   bool insert(std::uint64_t number) {
     auto word = words_.try_emplace(number / kBits, 0).first;
     if ((word->second & bit_of(number)) != 0) return false;
     words_.edit(word) |= bit_of(number);
     return true;
   }
-  // As CowMap::shed.
+  // See CowMap::shed.
   bool shed(std::size_t& budget) { return words_.shed(budget); }
 
  private:

@@ -1,4 +1,4 @@
-// How people and programs are shown a moment: RFC 3339, in UTC.
+// Formats a time as RFC 3339, in UTC.
 #pragma once
 
 #include <chrono>
@@ -6,7 +6,7 @@
 
 namespace base {
 
-// 2026-01-31T09:26:53, without the Z.
+// Returns a text such as 2026-01-31T09:26:53, without the Z.
 std::string in_utc(std::chrono::sys_seconds time);
 
 }  // namespace base

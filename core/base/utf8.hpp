@@ -1,4 +1,4 @@
-// Characters of UTF-8, in bytes that may be anything.
+// Decodes UTF-8 from arbitrary bytes.
 #pragma once
 
 #include <cstddef>
@@ -9,14 +9,14 @@ namespace base {
 
 struct CodePoint {
   std::uint32_t value = 0;
-  std::size_t bytes = 0;  // 0: not UTF-8
+  std::size_t bytes = 0;  // 0 if the bytes are not UTF-8
 };
 
-// At the front of `text`, which isn't empty. RFC 3629: the shortest form only, no surrogates, at most
-// U+10FFFF.
+// Decodes the start of `text`, which must not be empty. As in RFC 3629, it accepts only the shortest form, no
+// surrogates, and nothing above U+10FFFF.
 CodePoint first_code_point(std::string_view text);
 
-// C0, DEL and C1.
+// The control characters are C0, DEL and C1.
 constexpr bool is_control(std::uint32_t point) {
   return point < 0x20 || (point >= 0x7F && point <= 0x9F);
 }

@@ -28,9 +28,9 @@ AncestryMap parse_ancestry(std::string_view text) {
     const base::ClusterId cluster(base::parse_integer<std::uint64_t>(take_until(entry, '='), 16).value_or(0));
     if (!cluster) continue;
     while (!entry.empty()) {
-      const auto one = take_until(entry, ',');
-      const bool is_token = one.starts_with('t');
-      const auto value = base::parse_integer<std::uint64_t>(one.substr(is_token ? 1 : 0)).value_or(0);
+      const auto item = take_until(entry, ',');
+      const bool is_token = item.starts_with('t');
+      const auto value = base::parse_integer<std::uint64_t>(item.substr(is_token ? 1 : 0)).value_or(0);
       if (value == 0) continue;
       if (is_token) {
         ancestries[cluster].tokens.emplace_back(value);

@@ -1,6 +1,6 @@
-// What a process runs under, as LOCKD_SESSIONS tells it to commands: of each cluster, by its id,
-// `9f03a1=12,15 77e2=3,t41`, sessions the outermost first, and tokens of detached holds. Clusters are told
-// apart by their id and not by the way their servers are written.
+// Encodes the sessions and holds that a process runs under, as LOCKD_SESSIONS passes them to commands. In
+// `9f03a1=12,15 77e2=3,t41`, each cluster id is followed by its sessions, outermost first, and by the tokens
+// of detached holds. The id identifies a cluster because its endpoints can be written in several ways.
 #pragma once
 
 #include <map>
@@ -13,7 +13,7 @@ namespace client {
 
 using AncestryMap = std::map<base::ClusterId, Ancestry>;
 
-// What can't be read is left out.
+// Skips the entries that it cannot parse.
 AncestryMap parse_ancestry(std::string_view text);
 std::string to_text(const AncestryMap& ancestries);
 

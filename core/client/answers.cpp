@@ -24,10 +24,10 @@ bool Client::answer(Turn& turn, const Sent& sent, const lock::Reply& reply) {
           [&](const ForOpening& f) { return answer_opening(turn, f, reply); },
           [&](const ForKeepAlive& f) { return answer_keep_alive(turn, f, reply); },
           [&](const ForProbe&) {
-            if (probe_ && !sent.shortcut) probe_->awaited.reset();
+            if (probe_ && !sent.direct) probe_->awaited.reset();
             return base::holds_alternative<lock::Health>(reply);
           },
-          [&](const ForSequence& f) { return answer_sequence(turn, f.sequence, sent.shortcut, reply); },
+          [&](const ForSequence& f) { return answer_sequence(turn, f.sequence, sent.direct, reply); },
           [&](const ForCall& f) { return answer_call(turn, f.call, reply); },
       },
       sent.purpose);
@@ -70,12 +70,12 @@ constexpr std::size_t kGrantsKnown = 1'000;
 
 }  // namespace
 
-bool Client::answer_sequence(Turn& turn, lock::Sequence sequence, LinkId shortcut, const lock::Reply& reply) {
+bool Client::answer_sequence(Turn& turn, lock::Sequence sequence, LinkId direct, const lock::Reply& reply) {
   auto* numbered = window_.find(sequence);
   if (!numbered) return true;
   if (!fits(numbered->operation, reply)) return false;
   if (const auto* queued = base::get_if<lock::Queued>(&reply)) {
-    numbered->asked = asked_now(turn.now, false, shortcut);
+    numbered->asked = asked_now(turn.now, false, direct);
     if (numbered->call) turn.effects.progress.push_back(Progress{*numbered->call, *queued});
     return true;
   }

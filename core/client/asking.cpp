@@ -40,11 +40,11 @@ void Client::send(Turn& turn, Purpose purpose, lock::Request request) {
   send_over({}, turn, purpose, std::move(request));
 }
 
-void Client::send_over(LinkId shortcut, Turn& turn, Purpose purpose, lock::Request request,
+void Client::send_over(LinkId direct, Turn& turn, Purpose purpose, lock::Request request,
                        lock::Consistency consistency) {
-  inflight_.emplace(++last_wire_call_, Sent{purpose, shortcut});
-  if (shortcut) shortcuts_.sent(turn.now, shortcut, last_wire_call_);
-  turn.effects.sends.push_back(Send{shortcut ? shortcut : link_.id(), last_wire_call_, std::move(request),
+  inflight_.emplace(++last_wire_call_, Sent{purpose, direct});
+  if (direct) direct_.sent(turn.now, direct, last_wire_call_);
+  turn.effects.sends.push_back(Send{direct ? direct : link_.id(), last_wire_call_, std::move(request),
                                     consistency, link_.passes_on()});
 }
 
@@ -70,8 +70,8 @@ bool Client::due(const std::optional<Asked>& asked, Instant now) const {
 // asking is one more to answer.
 constexpr Duration kStandingAskedAgain = std::chrono::hours(1);
 
-Asked Client::asked_now(Instant now, bool final_due, LinkId shortcut) const {
-  return Asked{now, now + (final_due ? 2 * config_.reply_timeout : kStandingAskedAgain), final_due, shortcut};
+Asked Client::asked_now(Instant now, bool final_due, LinkId direct) const {
+  return Asked{now, now + (final_due ? 2 * config_.reply_timeout : kStandingAskedAgain), final_due, direct};
 }
 
 void Client::ask_session(Turn& turn) {
@@ -124,13 +124,13 @@ void Client::ask_operations(Turn& turn) {
   const auto acknowledged = acknowledges_ ? window_.acknowledged() : lock::Sequence();
   for (auto& [sequence, numbered] : window_.unanswered()) {
     if (!due(numbered.asked, turn.now)) continue;
-    const LinkId shortcut = shortcut_for(sequence, numbered.operation);
+    const LinkId direct = direct_link_for(sequence, numbered.operation);
     // What was put off stands nowhere: its answer is due as if it were asked for the first time.
     const bool final_due = !numbered.asked || numbered.asked->final_due || numbered.in_doubt == 0;
-    numbered.asked = asked_now(turn.now, final_due, shortcut);
+    numbered.asked = asked_now(turn.now, final_due, direct);
     if (!numbered.first_sent) numbered.first_sent = turn.now;
     ++numbered.in_doubt;
-    send_over(shortcut, turn, ForSequence{sequence},
+    send_over(direct, turn, ForSequence{sequence},
               lock::Command(lock::Sequenced{*session_.id(), sequence, acknowledged, numbered.operation}));
   }
 }
@@ -154,8 +154,8 @@ void Client::ask_queries(Turn& turn) {
     if (!query || !due(call.asked, turn.now)) continue;
     // A watch is told at once where it stands.
     call.asked = asked_now(turn.now, !base::holds_alternative<lock::WaitStatus>(*query),
-                           shortcut_for(*query, call.consistency));
-    send_over(call.asked->shortcut, turn, ForCall{id}, *query, call.consistency);
+                           direct_link_for(*query, call.consistency));
+    send_over(call.asked->direct, turn, ForCall{id}, *query, call.consistency);
   }
 }
 
@@ -193,7 +193,7 @@ void Client::probe(Turn& turn) {
 
 // Nothing that was asked will be answered any more.
 void Client::link_lost(Turn& turn) {
-  shortcuts_.close_all(turn.effects);
+  direct_.close_all(turn.effects);
   ranges_.forget(link_.endpoint());
   inflight_.clear();
   probe_.reset();

@@ -28,7 +28,7 @@ Client::Client(Config config)
       link_(config_),
       patience_(std::min(config_.first_reply_timeout, config_.reply_timeout)),
       session_(config_),
-      shortcuts_(config_.connect_timeout, session_.period()),
+      direct_(config_.connect_timeout, session_.period()),
       window_(config_.resumed ? config_.resumed->first.previous() : lock::Sequence()),
       acknowledges_(!config_.resumed) {
   for (const auto& location : std::exchange(config_.locations, {})) ranges_.note(location);
@@ -63,7 +63,7 @@ Effects Client::step(Instant now, const Input& input) {
              input);
   run_deadlines(turn);
   run_link(turn);
-  run_shortcuts(turn);
+  run_direct(turn);
   if (link_.up()) ask(turn);
   turn.effects.wake_at = wake_at();
   return std::move(turn.effects);
@@ -103,7 +103,7 @@ void Client::begin(Turn& turn, const Begin& begin) {
 // After a forced recovery, or at an address that has another user now, is another cluster. It knows nothing
 // of the session, whatever numbers it gives out, and its log is another.
 void Client::connected(Turn& turn, const Connected& connected) {
-  if (shortcuts_.has(connected.link)) return shortcut_connected(turn, connected);
+  if (direct_.has(connected.link)) return direct_connected(turn, connected);
   if (!link_.is(connected.link)) return;
   link_.connected(turn.now, connected.is_full);
   if (!connected.cluster) return;
@@ -119,7 +119,7 @@ void Client::connected(Turn& turn, const Connected& connected) {
 }
 
 void Client::disconnected(Turn& turn, LinkId link) {
-  if (shortcuts_.has(link)) return lose_shortcut(turn, link);
+  if (direct_.has(link)) return lose_direct(turn, link);
   if (!link_.is(link)) return;
   link_.lost(turn.now);
   link_lost(turn);
@@ -127,14 +127,14 @@ void Client::disconnected(Turn& turn, LinkId link) {
 
 void Client::received(Turn& turn, const Received& received) {
   const auto& reply = received.reply;
-  const bool is_shortcut = shortcuts_.has(received.link);
-  if (!is_shortcut && !link_.up(received.link)) return;
+  const bool is_direct = direct_.has(received.link);
+  if (!is_direct && !link_.up(received.link)) return;
   const auto heard = [&](bool useful) {
-    is_shortcut ? shortcuts_.answered(turn.now, received.link, received.call, !lock::is_interim(reply))
+    is_direct ? direct_.answered(turn.now, received.link, received.call, !lock::is_interim(reply))
                 : link_.answered(turn.now, useful);
   };
   const auto leave = [&](const std::string& leader) {
-    if (is_shortcut) return lose_shortcut(turn, received.link);
+    if (is_direct) return lose_direct(turn, received.link);
     link_.leave(turn.now, leader, turn.effects);
     link_lost(turn);
   };
@@ -165,7 +165,7 @@ void Client::received(Turn& turn, const Received& received) {
 // One server may have been left behind by an upgrade; where all say so, the cluster can't be asked this. What
 // an earlier link has carried may still happen: that waits for its time.
 void Client::unsayable(Turn& turn, const Unsayable& unsayable) {
-  if (shortcuts_.has(unsayable.link)) return lose_shortcut(turn, unsayable.link);
+  if (direct_.has(unsayable.link)) return lose_direct(turn, unsayable.link);
   if (!link_.up(unsayable.link)) return;
   const auto found = inflight_.extract(unsayable.call);
   if (!found) return;
@@ -243,7 +243,7 @@ std::optional<Instant> Client::silence_ends() const {
     earliest(least, std::max(link_.heard(), sent) + timeout);
   };
   const auto asked = [&](const std::optional<Asked>& a) {
-    if (a && a->final_due && !a->shortcut) awaiting(a->sent, patience_);
+    if (a && a->final_due && !a->direct) awaiting(a->sent, patience_);
   };
   for (const auto& [sequence, numbered] : window_.unanswered()) asked(numbered.asked);
   for (const auto& [id, call] : calls_) asked(call.asked);
@@ -271,7 +271,7 @@ std::optional<Instant> Client::wake_at() const {
   if (session_.open() && !(session_.is_unmeasured() && closing())) earliest(least, session_.keep_alive().due);
   if (probe_) earliest(least, probe_->due);
   earliest(least, silence_ends());
-  earliest(least, shortcuts_.wake_at(patience_));
+  earliest(least, direct_.wake_at(patience_));
   return least;
 }
 

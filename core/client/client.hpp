@@ -97,7 +97,7 @@ class Client {
   using Purpose = base::Variant<ForOpening, ForKeepAlive, ForProbe, ForSequence, ForCall>;
   struct Sent {
     Purpose purpose;
-    LinkId shortcut;  // 0: the first link
+    LinkId direct;  // 0: the first link
   };
 
   // client.cpp: inputs and timers.
@@ -126,11 +126,11 @@ class Client {
   void number_operations();
   bool is_taken_back(const Call& call) const;
   void send(Turn& turn, Purpose purpose, lock::Request request);
-  // `shortcut`: 0 for the first link.
-  void send_over(LinkId shortcut, Turn& turn, Purpose purpose, lock::Request request,
+  // `direct`: 0 for the first link.
+  void send_over(LinkId direct, Turn& turn, Purpose purpose, lock::Request request,
                  lock::Consistency consistency = lock::Consistency::linearizable);
   bool due(const std::optional<Asked>& asked, Instant now) const;
-  Asked asked_now(Instant now, bool final_due, LinkId shortcut = {}) const;
+  Asked asked_now(Instant now, bool final_due, LinkId direct = {}) const;
   bool needs_probe() const;
   void link_lost(Turn& turn);
 
@@ -138,18 +138,18 @@ class Client {
   void note_location(Turn& turn, const lock::Location& location);
   void prefer_server_of(const Question& question);
   // 0: the first link. Every unanswered operation before that one has been asked.
-  LinkId shortcut_for(lock::Sequence sequence, const lock::Operation& operation) const;
-  LinkId shortcut_for(const lock::Query& query, lock::Consistency consistency) const;
-  void shortcut_connected(Turn& turn, const Connected& connected);
-  void lose_shortcut(Turn& turn, LinkId link);
-  void forget_asked_over(LinkId shortcut);
-  void run_shortcuts(Turn& turn);
+  LinkId direct_link_for(lock::Sequence sequence, const lock::Operation& operation) const;
+  LinkId direct_link_for(const lock::Query& query, lock::Consistency consistency) const;
+  void direct_connected(Turn& turn, const Connected& connected);
+  void lose_direct(Turn& turn, LinkId link);
+  void forget_asked_over(LinkId direct);
+  void run_direct(Turn& turn);
 
   // answers.cpp: what comes in. False: that can't be an answer to what was asked.
   bool answer(Turn& turn, const Sent& sent, const lock::Reply& reply);
   bool answer_opening(Turn& turn, const ForOpening& asked, const lock::Reply& reply);
   bool answer_keep_alive(Turn& turn, const ForKeepAlive& asked, const lock::Reply& reply);
-  bool answer_sequence(Turn& turn, lock::Sequence sequence, LinkId shortcut, const lock::Reply& reply);
+  bool answer_sequence(Turn& turn, lock::Sequence sequence, LinkId direct, const lock::Reply& reply);
   bool answer_call(Turn& turn, CallId id, const lock::Reply& reply);
   bool answer_watch(Turn& turn, CallId id, Call& call, const lock::Reply& reply);
   void not_proposed(const Purpose& purpose);
@@ -177,7 +177,7 @@ class Client {
   Duration patience_;  // with a server that owes an answer
   Session session_;
   RangeCache ranges_;
-  DirectConnections shortcuts_;
+  DirectConnections direct_;
   Window window_;
   bool acknowledges_ = true;  // not in a session that it has resumed
   std::map<CallId, Call> calls_;

@@ -32,7 +32,7 @@ ClusterIdCheck::ClusterIdCheck(const std::vector<std::string>& endpoints, const 
     : connected_{connect.link, hello.cluster, hello.is_full},
       previous_(previous),
       is_lone_(hello.is_lone),
-      is_exempt_(!hello.cluster || connect.is_shortcut) {
+      is_exempt_(!hello.cluster || connect.is_direct) {
   const bool is_previous = previous == hello.cluster;
   for (const auto& endpoint : endpoints) {
     const bool is_member = !previous && std::ranges::find(hello.members, endpoint) != hello.members.end();

@@ -5,21 +5,22 @@
 namespace client {
 namespace {
 
-constexpr std::uint32_t kDetoursMax = 4;
-constexpr std::size_t kShortcutsMax = 32;
-// Detours that lie further apart aren't counted together, and a link that is unused for so long is closed.
+constexpr std::uint32_t kForwardedMax = 4;
+constexpr std::size_t kDirectConnectionsMax = 32;
+// Forwarded requests further apart than this are not counted together. A link that is idle this long is
+// closed.
 constexpr Duration kIdleMax = std::chrono::seconds(10);
-// Doubled with every link in a row that has brought no answer.
+// The backoff doubles with each consecutive link that received no reply.
 constexpr Duration kPauseMin = std::chrono::milliseconds(200), kPauseMax = std::chrono::minutes(1);
 
 }  // namespace
 
 bool DirectConnections::is_worth_opening(Instant now, const std::string& server) {
-  Server& its = servers_[server];
-  if (now - its.last_detour > kIdleMax) its.detours = 0;
-  its.last_detour = now;
-  if (its.link || now < its.paused_until || open_.size() >= kShortcutsMax) return false;
-  return ++its.detours >= kDetoursMax;
+  Server& state = servers_[server];
+  if (now - state.last_forwarded > kIdleMax) state.forwarded = 0;
+  state.last_forwarded = now;
+  if (state.link || now < state.paused_until || open_.size() >= kDirectConnectionsMax) return false;
+  return ++state.forwarded >= kForwardedMax;
 }
 
 void DirectConnections::open(Instant now, const std::string& server, LinkId link, Effects& effects) {
@@ -29,16 +30,16 @@ void DirectConnections::open(Instant now, const std::string& server, LinkId link
 }
 
 void DirectConnections::connected(Instant now, LinkId link) {
-  DirectConnection& shortcut = open_.at(link);
-  shortcut.is_up = true;
-  shortcut.heard = now;
+  DirectConnection& connection = open_.at(link);
+  connection.is_up = true;
+  connection.last_received = now;
 }
 
 std::string DirectConnections::give_up(Instant now, LinkId link, Effects& effects) {
   auto server = open_.at(link).server;
-  Server& its = servers_.at(server);
-  its.pause = std::clamp(2 * its.pause, kPauseMin, kPauseMax);
-  its.paused_until = now + its.pause;
+  Server& state = servers_.at(server);
+  state.pause = std::clamp(2 * state.pause, kPauseMin, kPauseMax);
+  state.paused_until = now + state.pause;
   close(link, effects);
   return server;
 }
@@ -48,9 +49,9 @@ void DirectConnections::close_all(Effects& effects) {
 }
 
 void DirectConnections::close(LinkId link, Effects& effects) {
-  Server& its = servers_.at(open_.extract(link).mapped().server);
-  its.link = {};
-  its.detours = 0;
+  Server& state = servers_.at(open_.extract(link).mapped().server);
+  state.link = {};
+  state.forwarded = 0;
   effects.closes.push_back(Close{link});
 }
 
@@ -61,46 +62,47 @@ LinkId DirectConnections::to(std::string_view server) const {
 }
 
 void DirectConnections::sent(Instant now, LinkId link, std::uint64_t call) {
-  open_.at(link).due.emplace(call, now);
+  open_.at(link).awaited.emplace(call, now);
 }
 
 void DirectConnections::answered(Instant now, LinkId link, std::uint64_t call, bool is_final) {
-  DirectConnection& shortcut = open_.at(link);
-  shortcut.heard = now;
-  servers_.at(shortcut.server).pause = {};
-  shortcut.due.erase(call);
+  DirectConnection& connection = open_.at(link);
+  connection.last_received = now;
+  servers_.at(connection.server).pause = {};
+  connection.awaited.erase(call);
   if (is_final) {
-    shortcut.standing.erase(call);
+    connection.queued.erase(call);
   } else {
-    shortcut.standing.insert(call);
+    connection.queued.insert(call);
   }
 }
 
 // Calls are numbered in the order in which they are sent.
-Instant DirectConnections::deadline_of(const DirectConnection& shortcut, Duration patience) const {
-  if (!shortcut.is_up) return shortcut.heard + connect_timeout_;
-  if (!shortcut.due.empty()) return std::max(shortcut.heard, shortcut.due.begin()->second) + patience;
-  return shortcut.heard + (shortcut.standing.empty() ? kIdleMax : probe_after_);
+Instant DirectConnections::deadline_of(const DirectConnection& connection, Duration reply_timeout) const {
+  if (!connection.is_up) return connection.last_received + connect_timeout_;
+  if (!connection.awaited.empty())
+    return std::max(connection.last_received, connection.awaited.begin()->second) + reply_timeout;
+  return connection.last_received + (connection.queued.empty() ? kIdleMax : probe_after_);
 }
 
-DirectConnections::Overdue DirectConnections::overdue(Instant now, Duration patience) const {
+DirectConnections::Overdue DirectConnections::overdue(Instant now, Duration reply_timeout) const {
   Overdue overdue;
-  for (const auto& [link, shortcut] : open_) {
-    if (now < deadline_of(shortcut, patience)) continue;
-    auto& kind = !shortcut.is_up             ? overdue.unconnected
-                 : !shortcut.due.empty()     ? overdue.silent
-                 : shortcut.standing.empty() ? overdue.unused
-                                             : overdue.unprobed;
+  for (const auto& [link, connection] : open_) {
+    if (now < deadline_of(connection, reply_timeout)) continue;
+    auto& kind = !connection.is_up             ? overdue.unconnected
+                 : !connection.awaited.empty() ? overdue.silent
+                 : connection.queued.empty()   ? overdue.unused
+                                               : overdue.unprobed;
     kind.push_back(link);
   }
   return overdue;
 }
 
-std::optional<Instant> DirectConnections::wake_at(Duration patience) const {
-  std::optional<Instant> least;
-  for (const auto& [link, shortcut] : open_)
-    least = std::min(least.value_or(base::kNever), deadline_of(shortcut, patience));
-  return least;
+std::optional<Instant> DirectConnections::wake_at(Duration reply_timeout) const {
+  std::optional<Instant> earliest;
+  for (const auto& [link, connection] : open_)
+    earliest = std::min(earliest.value_or(base::kNever), deadline_of(connection, reply_timeout));
+  return earliest;
 }
 
 }  // namespace client

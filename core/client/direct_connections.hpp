@@ -1,5 +1,5 @@
-// Further links of a client, to servers that lead groups whose names it keeps asking for. Nothing rests on
-// one: what it leaves unanswered is asked again over the client's first link.
+// Manages a client's direct connections to the leaders of the groups that it uses often. Nothing depends on
+// them: a request that gets no reply on one is sent again over the client's first link.
 #pragma once
 
 #include <cstdint>
@@ -16,24 +16,24 @@ namespace client {
 
 class DirectConnections {
  public:
-  // `probe_after`: how long a link may be silent while its requests wait in queues.
+  // `probe_after` is how long a link may be silent while its requests are in wait queues.
   DirectConnections(Duration connect_timeout, Duration probe_after)
       : connect_timeout_(connect_timeout), probe_after_(probe_after) {}
 
-  // A request has been passed on to that server. Whether it is time for a link there: a connection costs as
-  // much as some detours.
+  // Records that a request was forwarded to `server`, and returns whether to open a link there. A connection
+  // costs as much as a few forwarded requests.
   bool is_worth_opening(Instant now, const std::string& server);
   void open(Instant now, const std::string& server, LinkId link, Effects& effects);
   void connected(Instant now, LinkId link);
   void close(LinkId link, Effects& effects);
-  // Closes a link that has failed, and answers its server. No new link goes there for a while.
+  // Closes a link that has failed, and returns its server. No new link to that server is opened for a while.
   std::string give_up(Instant now, LinkId link, Effects& effects);
   void close_all(Effects& effects);
 
   bool empty() const { return open_.empty(); }
-  // Connected or not.
+  // Includes the links that are still connecting.
   bool has(LinkId link) const { return open_.contains(link); }
-  // One that is connected; 0: none.
+  // Returns the connected link to `server`, or 0.
   LinkId to(std::string_view server) const;
 
   void sent(Instant now, LinkId link, std::uint64_t call);
@@ -41,30 +41,30 @@ class DirectConnections {
 
   struct Overdue {
     std::vector<LinkId> unconnected;
-    std::vector<LinkId> silent;  // for longer than `patience`, with an answer due
+    std::vector<LinkId> silent;  // a reply is overdue by `reply_timeout`
     std::vector<LinkId> unprobed;
     std::vector<LinkId> unused;
   };
-  Overdue overdue(Instant now, Duration patience) const;
-  std::optional<Instant> wake_at(Duration patience) const;
+  Overdue overdue(Instant now, Duration reply_timeout) const;
+  std::optional<Instant> wake_at(Duration reply_timeout) const;
 
  private:
   struct Server {
-    std::uint32_t detours = 0;
-    Instant last_detour;
-    Duration pause{0};  // after its last link
+    std::uint32_t forwarded = 0;
+    Instant last_forwarded;
+    Duration pause{0};  // the backoff after its last link
     Instant paused_until;
     LinkId link;
   };
   struct DirectConnection {
     std::string server;
-    Instant heard;  // or begun
+    Instant last_received;  // or when the link was opened
     bool is_up = false;
-    std::map<std::uint64_t, Instant> due = {};  // calls without any answer, and when they were sent
-    std::set<std::uint64_t> standing = {};      // that wait in a queue
+    std::map<std::uint64_t, Instant> awaited = {};  // the send times of calls without any reply
+    std::set<std::uint64_t> queued = {};            // the calls that are in a wait queue
   };
 
-  Instant deadline_of(const DirectConnection& shortcut, Duration patience) const;
+  Instant deadline_of(const DirectConnection& connection, Duration reply_timeout) const;
 
   Duration connect_timeout_;
   Duration probe_after_;

@@ -5,7 +5,7 @@
 namespace client {
 namespace {
 
-// Beyond them it begins anew: what is in use is told again at once.
+// A full cache is cleared. Servers soon report the ranges that are in use again.
 constexpr std::size_t kRangesMax = 4'096;
 
 }  // namespace

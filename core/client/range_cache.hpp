@@ -1,5 +1,5 @@
-// A client's copy of the map: as much of it as servers have told, where a request took a detour. A wrong
-// entry costs a detour and nothing else.
+// Caches the parts of the group map that servers have reported with forwarded requests. A wrong entry costs
+// only another forwarded request.
 #pragma once
 
 #include <map>
@@ -18,9 +18,9 @@ class RangeCache {
   void forget(const std::string& server);
 
   bool empty() const { return by_first_.empty(); }
-  // Empty: it isn't known.
+  // Returns an empty text if the server is unknown.
   std::string_view server_of(std::string_view name) const;
-  // In the order of their names.
+  // Returns the entries sorted by name.
   std::vector<lock::Location> locations() const;
 
  private:

@@ -1,4 +1,4 @@
-// Where names live in several groups: over which link a request goes.
+// Chooses the link for a request in a cluster with several groups.
 #include <algorithm>
 #include <iterator>
 
@@ -10,11 +10,11 @@ namespace client {
 void Client::note_location(Turn& turn, const lock::Location& location) {
   if (config_.endpoints.size() == 1) return;
   ranges_.note(location);
-  if (location.server != link_.endpoint() && shortcuts_.is_worth_opening(turn.now, location.server))
-    shortcuts_.open(turn.now, location.server, link_.new_id(), turn.effects);
+  if (location.server != link_.endpoint() && direct_.is_worth_opening(turn.now, location.server))
+    direct_.open(turn.now, location.server, link_.new_id(), turn.effects);
 }
 
-// A command that asks once has no use for a second link: its first goes to the right server.
+// A command that sends one request needs no second link, so its first link goes to the right server.
 void Client::prefer_server_of(const Question& question) {
   if (ranges_.empty() || calls_.size() > 1) return;
   std::string name;
@@ -24,52 +24,53 @@ void Client::prefer_server_of(const Question& question) {
 }
 
 // Operations on one name keep their order: each takes the link of the last unanswered one before it.
-LinkId Client::shortcut_for(lock::Sequence sequence, const lock::Operation& operation) const {
-  if (shortcuts_.empty()) return {};
+LinkId Client::direct_link_for(lock::Sequence sequence, const lock::Operation& operation) const {
+  if (direct_.empty()) return {};
   const auto names = lock::names_in(operation);
   const auto& unanswered = window_.unanswered();
   for (auto at = std::make_reverse_iterator(unanswered.find(sequence)); at != unanswered.rend(); ++at) {
-    const auto its = lock::names_in(at->second.operation);
-    if (std::ranges::find_first_of(its, names) != its.end()) return at->second.asked->shortcut;
+    const auto earlier_names = lock::names_in(at->second.operation);
+    if (std::ranges::find_first_of(earlier_names, names) != earlier_names.end())
+      return at->second.asked->direct;
   }
-  return names.empty() ? LinkId() : shortcuts_.to(ranges_.server_of(names.front()));
+  return names.empty() ? LinkId() : direct_.to(ranges_.server_of(names.front()));
 }
 
-// A query that stands is kept on the first link, whose silence is noticed soonest. A stale one is there to
-// keep work from leaders.
-LinkId Client::shortcut_for(const lock::Query& query, lock::Consistency consistency) const {
-  if (shortcuts_.empty() || lock::stands(query) || consistency == lock::Consistency::stale) return {};
-  return shortcuts_.to(ranges_.server_of(lock::name_in(query)));
+// A blocking query stays on the first link, where silence is noticed soonest. A stale read stays there
+// because its purpose is to spare the leaders.
+LinkId Client::direct_link_for(const lock::Query& query, lock::Consistency consistency) const {
+  if (direct_.empty() || lock::stands(query) || consistency == lock::Consistency::stale) return {};
+  return direct_.to(ranges_.server_of(lock::name_in(query)));
 }
 
-// A server of another cluster knows nothing of the session, and a full one would hang up.
-void Client::shortcut_connected(Turn& turn, const Connected& connected) {
-  if (connected.cluster != cluster_ || connected.is_full) return lose_shortcut(turn, connected.link);
-  shortcuts_.connected(turn.now, connected.link);
+// A server of another cluster does not know the session, and a full server would close the connection.
+void Client::direct_connected(Turn& turn, const Connected& connected) {
+  if (connected.cluster != cluster_ || connected.is_full) return lose_direct(turn, connected.link);
+  direct_.connected(turn.now, connected.link);
 }
 
-void Client::lose_shortcut(Turn& turn, LinkId link) {
-  ranges_.forget(shortcuts_.give_up(turn.now, link, turn.effects));
+void Client::lose_direct(Turn& turn, LinkId link) {
+  ranges_.forget(direct_.give_up(turn.now, link, turn.effects));
   forget_asked_over(link);
 }
 
-void Client::forget_asked_over(LinkId shortcut) {
-  std::erase_if(inflight_, [&](const auto& sent) { return sent.second.shortcut == shortcut; });
+void Client::forget_asked_over(LinkId direct) {
+  std::erase_if(inflight_, [&](const auto& sent) { return sent.second.direct == direct; });
   const auto forget = [&](std::optional<Asked>& asked) {
-    if (asked && asked->shortcut == shortcut) asked.reset();
+    if (asked && asked->direct == direct) asked.reset();
   };
   for (auto& [sequence, numbered] : window_.unanswered()) forget(numbered.asked);
   for (auto& [id, call] : calls_) forget(call.asked);
 }
 
-void Client::run_shortcuts(Turn& turn) {
-  if (shortcuts_.empty()) return;
-  const auto [unconnected, silent, unprobed, unused] = shortcuts_.overdue(turn.now, patience_);
+void Client::run_direct(Turn& turn) {
+  if (direct_.empty()) return;
+  const auto [unconnected, silent, unprobed, unused] = direct_.overdue(turn.now, patience_);
   if (!silent.empty()) patience_ = std::min(2 * patience_, config_.reply_timeout);
-  for (const LinkId link : unconnected) lose_shortcut(turn, link);
-  for (const LinkId link : silent) lose_shortcut(turn, link);
+  for (const LinkId link : unconnected) lose_direct(turn, link);
+  for (const LinkId link : silent) lose_direct(turn, link);
   for (const LinkId link : unused) {
-    shortcuts_.close(link, turn.effects);
+    direct_.close(link, turn.effects);
     forget_asked_over(link);
   }
   for (const LinkId link : unprobed) send_over(link, turn, ForProbe{}, lock::Query(lock::GetHealth{}));

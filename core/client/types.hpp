@@ -135,7 +135,7 @@ using Outcome = base::Variant<lock::Reply, TimedOut, Unknown>;
 struct Connect {
   LinkId link;
   std::string endpoint;
-  bool is_shortcut = false;  // the client knows its cluster, and sees to it that the server is of that one
+  bool is_direct = false;  // the client knows its cluster, and sees to it that the server is of that one
 };
 struct Close {
   LinkId link;

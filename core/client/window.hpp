@@ -14,7 +14,7 @@ struct Asked {
   Instant sent;
   Instant again;          // ask once more then
   bool final_due = true;  // else it may take for ever: in the queue of a lock, or waiting for a status
-  LinkId shortcut = {};   // 0: the first link
+  LinkId direct = {};   // 0: the first link
 };
 
 struct Numbered {

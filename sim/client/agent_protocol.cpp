@@ -64,7 +64,7 @@ void Agent::carry_out(client::Effects effects) {
   for (const auto& connect : effects.connects) {
     const auto connection = world_.network.connect(place(), world_.network.place_at(connect.endpoint));
     links_.emplace(connection, Link{connect, wire::FrameReader()});
-    if (connect.is_shortcut) count(world_.coverage, "shortcuts");
+    if (connect.is_direct) count(world_.coverage, "shortcuts");
     connections_[connect.link] = connection;
     world_.network.send(connection, place(), wire::encode_frame(wire::FrameType::client_hello, {}));
   }

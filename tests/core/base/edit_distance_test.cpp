@@ -17,7 +17,7 @@ TEST(EditDistance, CountsWhatIsInsertedDeletedAndReplaced) {
 
 TEST(EditDistance, CountsTwoSwappedNeighboursAsOne) {
   EXPECT_EQ(edit_distance("relaese", "release"), 1u);
-  // Without a third edit between them.
+  // Swapped bytes are not edited again.
   EXPECT_EQ(edit_distance("ca", "abc"), 3u);
 }
 

@@ -1,4 +1,4 @@
-// A client whose names live in groups that other servers lead.
+// Tests a client whose names belong to groups that other servers lead.
 #include <functional>
 
 #include "tests/core/client/script.hpp"
@@ -6,12 +6,12 @@
 namespace client {
 namespace {
 
-// Its first link is to a:1. Names from "m" on are led by b:1.
+// The client's first link is to a:1, and b:1 leads the names from "m" on.
 struct ClientDirectConnection : testing::Test {
   static Config led_by_a() {
-    auto its = config();
-    its.leader = "a:1";
-    return its;
+    auto settings = config();
+    settings.leader = "a:1";
+    return settings;
   }
 
   ClientDirectConnection() {
@@ -20,22 +20,21 @@ struct ClientDirectConnection : testing::Test {
     first = s.link;
   }
 
-  // Over which link it goes.
+  // Returns the link that carries the operation.
   LinkId send(lock::Operation operation) {
     s.operate(std::move(operation));
     return s.sent.back().link;
   }
-  LinkId ask_and_answer(const std::string& name, std::optional<lock::Location> location = {}) {
+  LinkId round_trip(const std::string& name, std::optional<lock::Location> location = {}) {
     const LinkId link = send(set_status(name));
     s.step(Received{link, s.sent.back().call, lock::StatusSet{}, std::move(location)});
     return link;
   }
-  void take_detours(int count) {
-    for (int i = 0; i < count; ++i)
-      EXPECT_EQ(ask_and_answer("n", lock::Location{{"m", ""}, "b:1", 1}), first);
+  void send_forwarded(int count) {
+    for (int i = 0; i < count; ++i) EXPECT_EQ(round_trip("n", lock::Location{{"m", ""}, "b:1", 1}), first);
   }
   LinkId open() {
-    take_detours(4);
+    send_forwarded(4);
     s.connected();
     return s.link;
   }
@@ -48,15 +47,15 @@ struct ClientDirectConnection : testing::Test {
   LinkId first;
 };
 
-TEST_F(ClientDirectConnection, IsOpenedAfterSomeDetoursAndCarriesTheNamesOfItsServer) {
-  take_detours(3);
+TEST_F(ClientDirectConnection, IsOpenedAfterSomeForwardedRequestsAndCarriesTheNamesOfItsServer) {
+  send_forwarded(3);
   EXPECT_EQ(s.connects, 1u);
-  take_detours(1);
+  send_forwarded(1);
   EXPECT_EQ(s.endpoint, "b:1");
-  EXPECT_EQ(ask_and_answer("n"), first) << "nothing waits for a connection";
+  EXPECT_EQ(round_trip("n"), first) << "nothing waits for a connection";
   s.connected();
-  EXPECT_EQ(ask_and_answer("z"), s.link);
-  EXPECT_EQ(ask_and_answer("b"), first);
+  EXPECT_EQ(round_trip("z"), s.link);
+  EXPECT_EQ(round_trip("b"), first);
   s.ask(lock::GetStatus{"n"});
   EXPECT_EQ(s.sent.back().link, s.link);
   s.ask(lock::Watch{"n", {}});
@@ -66,7 +65,7 @@ TEST_F(ClientDirectConnection, IsOpenedAfterSomeDetoursAndCarriesTheNamesOfItsSe
 }
 
 TEST_F(ClientDirectConnection, LetsNoRequestOvertakeAnotherOfTheSameName) {
-  take_detours(4);
+  send_forwarded(4);
   EXPECT_EQ(send(set_status("n")), first);
   s.connected();
   EXPECT_EQ(send(set_status("n")), first);
@@ -75,9 +74,9 @@ TEST_F(ClientDirectConnection, LetsNoRequestOvertakeAnotherOfTheSameName) {
 }
 
 TEST_F(ClientDirectConnection, IsLeftWhereItsServerCorrectsTheMap) {
-  const auto shortcut = open();
-  EXPECT_EQ(ask_and_answer("n", lock::Location{{"m", ""}, "a:1", 2}), shortcut);
-  EXPECT_EQ(ask_and_answer("n"), first);
+  const auto direct = open();
+  EXPECT_EQ(round_trip("n", lock::Location{{"m", ""}, "a:1", 2}), direct);
+  EXPECT_EQ(round_trip("n"), first);
 }
 
 TEST_F(ClientDirectConnection, ThatFailsLeavesItsRequestsToTheFirstLink) {
@@ -87,8 +86,8 @@ TEST_F(ClientDirectConnection, ThatFailsLeavesItsRequestsToTheFirstLink) {
       [&](const Send& sent) { s.reply(&sent, lock::LeadershipLost{}); },
       [&](const Send&) { s.pass(config().reply_timeout); }};
   for (const auto& fail : failures) {
-    const auto shortcut = open();
-    ASSERT_EQ(send(set_status("n")), shortcut);
+    const auto direct = open();
+    ASSERT_EQ(send(set_status("n")), direct);
     const auto lost = s.sent.back();
     fail(lost);
     const auto again = s.sent.back();
@@ -104,7 +103,7 @@ TEST_F(ClientDirectConnection, ThatFailsLeavesItsRequestsToTheFirstLink) {
 TEST_F(ClientDirectConnection, ThatCannotBeConnectedIsTriedMoreAndMoreRarely) {
   for (int i = 0; i < 300; ++i) {
     const auto connects = s.connects;
-    take_detours(1);
+    send_forwarded(1);
     if (s.connects > connects) s.disconnected();
     s.pass(10ms);
   }
@@ -112,39 +111,39 @@ TEST_F(ClientDirectConnection, ThatCannotBeConnectedIsTriedMoreAndMoreRarely) {
 }
 
 TEST_F(ClientDirectConnection, IsProbedWhileARequestWaitsThere) {
-  const auto shortcut = open();
+  const auto direct = open();
   send(acquire("n"));
   s.reply(&s.sent.back(), lock::Queued{});
   pass_and_renew(5s);
   ASSERT_TRUE(s.newest_query<lock::GetHealth>());
-  EXPECT_EQ(s.newest_query<lock::GetHealth>()->link, shortcut);
+  EXPECT_EQ(s.newest_query<lock::GetHealth>()->link, direct);
   s.pass(config().reply_timeout);
   EXPECT_EQ(s.newest_operation<lock::Acquire>()->link, first);
 }
 
-TEST_F(ClientDirectConnection, IsClosedWhenNobodyUsesIt) {
-  const auto shortcut = open();
+TEST_F(ClientDirectConnection, IsClosedWhenIdle) {
+  const auto direct = open();
   pass_and_renew(5s);
   s.pass(5s);
   ASSERT_EQ(s.last.closes.size(), 1u);
-  EXPECT_EQ(s.last.closes[0].link, shortcut);
+  EXPECT_EQ(s.last.closes[0].link, direct);
 }
 
 TEST_F(ClientDirectConnection, ToAnotherClusterOrAFullServerIsNotUsed) {
   for (const bool is_full : {false, true}) {
-    take_detours(4);
+    send_forwarded(4);
     s.step(Connected{s.link, base::ClusterId(is_full ? 0 : 9), is_full});
     EXPECT_EQ(s.last.closes.size(), 1u);
-    EXPECT_EQ(ask_and_answer("n"), first);
+    EXPECT_EQ(round_trip("n"), first);
     s.pass(1s);
   }
 }
 
 TEST(ClientWithAMap, BeginsAtTheServerOfItsFirstName) {
-  auto its = ClientDirectConnection::led_by_a();
-  its.locations = {{{"m", ""}, "c:1"}};
+  auto settings = ClientDirectConnection::led_by_a();
+  settings.locations = {{{"m", ""}, "c:1"}};
   for (const auto& [name, server] : {std::pair("n", "c:1"), std::pair("b", "a:1")}) {
-    Script s(its);
+    Script s(settings);
     s.operate(acquire(name));
     EXPECT_EQ(s.endpoint, server);
     s.disconnected();
@@ -152,10 +151,10 @@ TEST(ClientWithAMap, BeginsAtTheServerOfItsFirstName) {
   }
 }
 
-TEST(ClientWithOneEndpoint, OpensNoShortcut) {
-  auto its = config();
-  its.endpoints = {"a:1"};
-  Script s(its);
+TEST(ClientWithOneEndpoint, OpensNoDirectConnection) {
+  auto settings = config();
+  settings.endpoints = {"a:1"};
+  Script s(settings);
   for (int i = 0; i < 10; ++i) {
     sent_operation(s, set_status("n"));
     s.step(Received{s.link, s.sent.back().call, lock::StatusSet{}, lock::Location{{"m", ""}, "b:1", 1}});
@@ -163,7 +162,7 @@ TEST(ClientWithOneEndpoint, OpensNoShortcut) {
   EXPECT_EQ(s.connects, 1u);
 }
 
-TEST(ClientWatchOfSeveralGroups, GoesOnFromWhereItWasInEach) {
+TEST(ClientWatchOfSeveralGroups, ResumesAtItsPositionInEach) {
   const base::GroupId one(1), two(2);
   Script s;
   s.ask(lock::Watch{"", {}});

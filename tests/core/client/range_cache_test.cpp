@@ -5,7 +5,7 @@
 namespace client {
 namespace {
 
-TEST(RangeCache, KnowsTheNamesThatItWasTold) {
+TEST(RangeCache, KnowsTheRangesThatWereReported) {
   RangeCache cache;
   cache.note({{"c", "f"}, "b:1", 1});
   cache.note({{"m", ""}, "c:1", 1});
@@ -30,7 +30,7 @@ TEST(RangeCache, IsNotCorrectedByAnEarlierMap) {
   EXPECT_EQ(cache.server_of("d"), "b:1");
 }
 
-TEST(RangeCache, TakesNoRangeThatEndsBeforeItBegins) {
+TEST(RangeCache, IgnoresARangeThatEndsBeforeItBegins) {
   RangeCache cache;
   cache.note({{"c", "f"}, "b:1", 1});
   cache.note({{"x", "a"}, "c:1", 2});

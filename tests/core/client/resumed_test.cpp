@@ -1,4 +1,4 @@
-// Sessions that outlive their clients, and requests that another client asks again.
+// Tests sessions that outlive their clients, and requests that another client retries.
 #include "tests/core/client/script.hpp"
 
 namespace client {
@@ -12,12 +12,12 @@ Config resumed_at(std::uint64_t sequence) {
   return c;
 }
 
-// The renewal that measures the session's leases, sent at log time 5000.
+// Replies at log time 5000 to the renewal that measures the session's leases.
 void renewed(Script& s) {
   s.reply(s.newest<lock::KeepAlive>(), lock::KeptAlive{lease(5000, 20'000)});
 }
 
-TEST(ResumedSession, IsRenewedAtOnceAndThenAskedUnderTheGivenNumber) {
+TEST(ResumedSession, IsRenewedAtOnceAndThenUsesTheGivenSequenceNumber) {
   Script s(resumed_at(70));
   s.operate(acquire());
   s.connected();
@@ -32,7 +32,7 @@ TEST(ResumedSession, IsRenewedAtOnceAndThenAskedUnderTheGivenNumber) {
   EXPECT_EQ(s.client.session(), kSession);
 }
 
-TEST(ResumedSession, IsToldOfNothingThatCouldNotBeAskedAgain) {
+TEST(ResumedSession, AcknowledgesNothingSoThatRequestsCanBeRetried) {
   Script s(resumed_at(70));
   s.operate(set_status());
   s.connected();
@@ -44,8 +44,8 @@ TEST(ResumedSession, IsToldOfNothingThatCouldNotBeAskedAgain) {
   EXPECT_EQ(second.acknowledged, lock::Sequence());
 }
 
-// The grant is that of an earlier client, at log time 1000: of its 60 s four are over.
-TEST(ResumedSession, MeasuresAnAnswerThatIsToldAgainByTheLogClock) {
+// An earlier client received the grant at log time 1000, so 4 s of its 60 s have passed.
+TEST(ResumedSession, MeasuresARepeatedReplyByTheLogClock) {
   Script s(resumed_at(70));
   const auto call = s.operate(acquire_detached());
   s.connected();
@@ -76,7 +76,7 @@ TEST(ResumedSession, IsRenewedInTimeWhateverItsLength) {
   EXPECT_LE(*s.last.wake_at, sent + 1s);
 }
 
-// Whoever asks again under that number is told of the same grant.
+// A retry with that sequence number receives the same grant.
 TEST(ResumedSession, KeepsAGrantThatCameAsItsTimeRanOut) {
   Script s(resumed_at(70));
   const auto call = s.operate(acquire_detached(), 1s);
@@ -98,7 +98,7 @@ TEST(ResumedSession, DoesNotSayThatNothingWasDoneByAnEarlierClient) {
   EXPECT_TRUE(s.ended<Unknown>(call));
 }
 
-TEST(ResumedSession, IsClosedByNothingButTheClosing) {
+TEST(ResumedSession, IsClosedOnlyByCloseSession) {
   Script s(resumed_at(1));
   s.begin(CloseSession{});
   s.connected();
@@ -115,7 +115,7 @@ TEST(ResumedSession, AsksForNoImmediateWakeUpWhileItIsClosed) {
   EXPECT_GT(*s.last.wake_at, s.now);
 }
 
-TEST(RenewSession, OpensOneWhereThereIsNone) {
+TEST(RenewSession, OpensASessionIfThereIsNone) {
   Script s;
   const auto call = s.begin(RenewSession{});
   s.connected();
@@ -124,7 +124,7 @@ TEST(RenewSession, OpensOneWhereThereIsNone) {
   EXPECT_EQ(s.client.session(), lock::SessionId(5));
 }
 
-TEST(RenewSession, ExtendsOneThatIsThere) {
+TEST(RenewSession, ExtendsAnExistingSession) {
   Script s(resumed_at(1));
   const auto call = s.begin(RenewSession{});
   s.connected();
@@ -132,7 +132,7 @@ TEST(RenewSession, ExtendsOneThatIsThere) {
   EXPECT_TRUE(s.replied<lock::KeptAlive>(call));
 }
 
-TEST(RenewSession, TellsWhereItIsOver) {
+TEST(RenewSession, ReportsAnExpiredSession) {
   Script s(resumed_at(1));
   const auto call = s.begin(RenewSession{});
   s.connected();

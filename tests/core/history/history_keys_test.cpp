@@ -11,18 +11,18 @@ using testing::IsEmpty;
 
 constexpr std::int64_t kCalled = 1'000'000'000;
 
-std::vector<std::string> told(Question question, lock::Reply reply) {
+std::vector<std::string> lines_for(Question question, lock::Reply reply) {
   return transaction_lines(Recorded{3, std::move(question), kCalled, kCalled + 5, std::move(reply)});
 }
-std::vector<std::string> told_unknown(Question question) {
+std::vector<std::string> unknown_lines_for(Question question) {
   return transaction_lines(Recorded{3, std::move(question), kCalled, std::nullopt, std::nullopt});
 }
-std::string line_of(const std::string& asked, const std::string& ret) {
-  return R"({"client": 3, "op": "txn", "args": {"txn": [)" + asked +
+std::string line_of(const std::string& steps, const std::string& ret) {
+  return R"({"client": 3, "op": "txn", "args": {"txn": [)" + steps +
          R"(]}, "start": 1000000000, "end": 1000000005, "ret": )" + ret + "}";
 }
-std::string open_line_of(const std::string& asked, std::int64_t start = kCalled) {
-  return R"({"client": 3, "op": "txn", "args": {"txn": [)" + asked + R"(]}, "start": )" +
+std::string open_line_of(const std::string& steps, std::int64_t start = kCalled) {
+  return R"({"client": 3, "op": "txn", "args": {"txn": [)" + steps + R"(]}, "start": )" +
          std::to_string(start) + R"(, "end": null})";
 }
 
@@ -37,62 +37,62 @@ lock::Committed committed_with(std::uint64_t erased = 0, std::vector<std::int64_
   return {lock::Revision(9), erased, std::move(sums)};
 }
 
-TEST(HistoryOfKeys, TellsWhatATransactionDemandedAndDid) {
+TEST(HistoryOfKeys, RecordsTheConditionsAndWritesOfATransaction) {
   lock::Transaction transaction;
   transaction.values = {{"owner", base::Bytes("alice")}, {"there", {}}};
   transaction.keys = {{"new", {}}, {"old", lock::Revision(7)}};
   transaction.writes = {put_key("owner", "bob"), lock::AddToKey{"moves", 2}, lock::EraseKey{"color"}};
   const std::string begin = R"(["r", "new", null], ["r", "owner", "alice"], ["w", "owner", "bob"], )";
   const std::string end = R"(, ["w", "color", null])";
-  EXPECT_THAT(told(lock::Operation(transaction), committed_with(1, {5})),
+  EXPECT_THAT(lines_for(lock::Operation(transaction), committed_with(1, {5})),
               ElementsAre(line_of(begin + R"(["add", "moves", 2])" + end,
                                   R"({"txn": [)" + begin + R"(["add", "moves", 5])" + end + "]}")));
-  EXPECT_THAT(told_unknown(lock::Operation(transaction)),
+  EXPECT_THAT(unknown_lines_for(lock::Operation(transaction)),
               ElementsAre(open_line_of(begin + R"(["add", "moves", 2])" + end)));
 }
 
-TEST(HistoryOfKeys, TellsThatNothingWasThereToErase) {
+TEST(HistoryOfKeys, RecordsThatAnErasedKeyDidNotExist) {
   lock::Transaction transaction;
   transaction.writes = {lock::EraseKey{"a"}};
-  EXPECT_THAT(told(lock::Operation(transaction), committed_with()),
+  EXPECT_THAT(lines_for(lock::Operation(transaction), committed_with()),
               ElementsAre(line_of(R"(["r", "a"], ["w", "a", null])",
                                   R"({"txn": [["r", "a", null], ["w", "a", null]]})")));
 }
 
-TEST(HistoryOfKeys, TellsOfAConflictOnlyWhichValueWasNotThere) {
+TEST(HistoryOfKeys, RecordsAConflictOnlyIfAValueDiffered) {
   lock::Transaction transaction;
   transaction.values = {{"a", base::Bytes("7")}};
   transaction.keys = {{"b", {}}, {"c", lock::Revision(7)}};
   transaction.writes = {lock::AddToKey{"n", 1}};
   const lock::Operation operation = transaction;
-  const std::string asked = R"(["r", "b", null], ["r", "a", "7"], ["add", "n", 1])";
+  const std::string steps = R"(["r", "b", null], ["r", "a", "7"], ["add", "n", 1])";
   const lock::Revision other(8);
-  EXPECT_THAT(told(operation, lock::Conflict{"a", other}),
-              ElementsAre(line_of(asked, R"({"differs": ["a", "7"]})")));
-  EXPECT_THAT(told(operation, lock::Conflict{"b", other}),
-              ElementsAre(line_of(asked, R"({"differs": ["b", null]})")));
-  EXPECT_THAT(told(operation, lock::Conflict{"c", other}), IsEmpty()) << "only its revision was named";
-  EXPECT_THAT(told(operation, lock::from_released_text("no number")), IsEmpty());
+  EXPECT_THAT(lines_for(operation, lock::Conflict{"a", other}),
+              ElementsAre(line_of(steps, R"({"differs": ["a", "7"]})")));
+  EXPECT_THAT(lines_for(operation, lock::Conflict{"b", other}),
+              ElementsAre(line_of(steps, R"({"differs": ["b", null]})")));
+  EXPECT_THAT(lines_for(operation, lock::Conflict{"c", other}), IsEmpty()) << "only its revision was named";
+  EXPECT_THAT(lines_for(operation, lock::from_released_text("no number")), IsEmpty());
   transaction.ranges = {{lock::beginning_with("a"), 1, lock::Revision(3)}};
-  EXPECT_THAT(told(lock::Operation(transaction), lock::Conflict{"a", other}), IsEmpty())
+  EXPECT_THAT(lines_for(lock::Operation(transaction), lock::Conflict{"a", other}), IsEmpty())
       << "perhaps another key of that range";
 }
 
-TEST(HistoryOfKeys, TellsFromWhenOnAKeyMayBeGone) {
+TEST(HistoryOfKeys, RecordsTheEarliestExpiryOfAKey) {
   lock::Transaction transaction;
   auto bound = put_key("b", "2", lock::Millis(10'000));
   bound.session = lock::SessionId(4);
   transaction.writes = {put_key("a", "1", lock::Millis(10'000)), bound, put_key("c", "3")};
-  const auto lines = told(lock::Operation(transaction), committed_with());
+  const auto lines = lines_for(lock::Operation(transaction), committed_with());
   ASSERT_EQ(lines.size(), 3u);
   // The clock that ends it may run fast by one part in a thousand.
   EXPECT_EQ(lines[1], open_line_of(R"(["w", "a", null])", kCalled + 9'990'000'000));
   EXPECT_EQ(lines[2], open_line_of(R"(["w", "b", null])")) << "its session may end at any time";
-  EXPECT_EQ(told_unknown(lock::Operation(transaction)).size(), 3u);
-  EXPECT_THAT(told(lock::Operation(transaction), lock::from_released_text("no")), IsEmpty());
+  EXPECT_EQ(unknown_lines_for(lock::Operation(transaction)).size(), 3u);
+  EXPECT_THAT(lines_for(lock::Operation(transaction), lock::from_released_text("no")), IsEmpty());
 }
 
-TEST(HistoryOfKeys, TellsWhatAReaderFound) {
+TEST(HistoryOfKeys, RecordsWhatAReaderFound) {
   const auto view = [](const char* key, const char* value) {
     lock::KeyView its;
     its.key = key;
@@ -102,13 +102,14 @@ TEST(HistoryOfKeys, TellsWhatAReaderFound) {
   const lock::Keys found{{view("a", "1"), view("b", "")}, false};
   const auto range = lock::beginning_with("");
   EXPECT_THAT(
-      told(lock::Query(lock::GetKeys{range}), found),
+      lines_for(lock::Query(lock::GetKeys{range}), found),
       ElementsAre(line_of(R"(["r", "a"], ["r", "b"])", R"({"txn": [["r", "a", "1"], ["r", "b", ""]]})")));
-  EXPECT_THAT(told(lock::Query(lock::GetKeys{range, 0, true}), found), IsEmpty()) << "without values";
-  EXPECT_THAT(told(lock::Query(lock::GetKeys{range}), lock::Keys()), IsEmpty()) << "of no key in particular";
-  EXPECT_THAT(told(lock::Query(lock::GetKeys{lock::only("a")}), lock::Keys()),
+  EXPECT_THAT(lines_for(lock::Query(lock::GetKeys{range, 0, true}), found), IsEmpty()) << "without values";
+  EXPECT_THAT(lines_for(lock::Query(lock::GetKeys{range}), lock::Keys()), IsEmpty())
+      << "of no key in particular";
+  EXPECT_THAT(lines_for(lock::Query(lock::GetKeys{lock::only("a")}), lock::Keys()),
               ElementsAre(line_of(R"(["r", "a"])", R"({"txn": [["r", "a", null]]})")));
-  EXPECT_THAT(told_unknown(lock::Query(lock::GetKeys{range})), IsEmpty());
+  EXPECT_THAT(unknown_lines_for(lock::Query(lock::GetKeys{range})), IsEmpty());
 }
 
 TEST(HistoryOfKeys, WritesDifferentBytesAsDifferentTexts) {
@@ -116,13 +117,13 @@ TEST(HistoryOfKeys, WritesDifferentBytesAsDifferentTexts) {
   const std::string bytes("\0ff", 3);
   transaction.writes = {put_key("\xff", "\xc3\xa9"), lock::PutKey{"b", base::Bytes(bytes), {}, {}}};
   EXPECT_THAT(
-      told_unknown(lock::Operation(transaction)),
+      unknown_lines_for(lock::Operation(transaction)),
       ElementsAre(open_line_of("[\"w\", \"\\u0000ff\", \"\xc3\xa9\"], [\"w\", \"b\", \"\\u0000006666\"]")));
 }
 
-TEST(HistoryOfKeys, IsSilentAboutAllElse) {
-  EXPECT_THAT(told_unknown(lock::Operation(lock::Release{"a", lock::Token(1)})), IsEmpty());
-  EXPECT_THAT(told(CloseSession{}, lock::SessionClosed{}), IsEmpty());
+TEST(HistoryOfKeys, HasNoLinesForOtherRequests) {
+  EXPECT_THAT(unknown_lines_for(lock::Operation(lock::Release{"a", lock::Token(1)})), IsEmpty());
+  EXPECT_THAT(lines_for(CloseSession{}, lock::SessionClosed{}), IsEmpty());
 }
 
 }  // namespace

@@ -107,7 +107,7 @@ struct Services {
   std::unique_ptr<net::redis::Service> redis;
 };
 
-net::Beside services_beside(const lockd::Options& options, const net::Security& security) {
+net::StartServices extra_services(const lockd::Options& options, const net::Security& security) {
   if (!options.http && !options.redis) return {};
   return [http = options.http, redis = options.redis, security](
              const net::Log& log, const net::Admission& admission,
@@ -150,7 +150,7 @@ std::optional<Failed> serve(const net::Log& start, const lockd::Options& options
                                   .holds_level = options.holds_level,
                                   .data = options.data,
                                   .reload = lockd::Reload(read, options, log, security.credentials),
-                                  .beside = services_beside(options, security),
+                                  .services = extra_services(options, security),
                                   .loops = options.loops};
   for (const auto& each : {place, options.http, options.redis}) {
     const auto allowed =
@@ -176,7 +176,7 @@ std::optional<Failed> serve_if_possible(const net::Log& log, const lockd::Option
 }
 
 int serve(const lockd::Options& options, const lockd::Reload::Read& read) {
-  net::hold_hang_ups();
+  net::block_reload_signal();
   net::prepare_for_crashes();
   auto& standard_error = net::LogWriter::standard_error();
   if (options.log_format) standard_error.use(*options.log_format);

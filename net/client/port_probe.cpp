@@ -15,52 +15,52 @@ namespace net {
 
 namespace {
 
-class Knock {
+class PortProbe {
  public:
-  Knock(boost::asio::io_context& io, Turn& turn, const Security& security, const Endpoint& endpoint,
-        base::Duration within, Knocked& found, std::function<void()> done)
-      : turn_(turn), found_(found), done_(std::move(done)) {
-    dial_.emplace(io, endpoint, Dial::Patience{.lookup = within, .address = within},
-                  [this, protection = towards(endpoint, security)](base::Result<Socket> result) {
-                    if (result) return greet(std::move(result).value(), protection);
-                    found_.problem = result.error();
+  PortProbe(boost::asio::io_context& io, Turn& turn, const Security& security, const Endpoint& endpoint,
+            base::Duration timeout, PortProbeResult& result, std::function<void()> done)
+      : turn_(turn), result_(result), done_(std::move(done)) {
+    dial_.emplace(io, endpoint, Dial::Patience{.lookup = timeout, .address = timeout},
+                  [this, protection = towards(endpoint, security)](base::Result<Socket> socket) {
+                    if (socket) return send_hello(std::move(socket).value(), protection);
+                    result_.problem = socket.error();
                     done_();
                   });
   }
-  ~Knock() {
+  ~PortProbe() {
     if (connection_) connection_->abandon();
   }
 
  private:
-  // Whoever says nothing listens all the same.
-  void greet(Socket socket, const Protection& protection) {
-    found_.problem.clear();
+  // A server that sends nothing still counts as listening.
+  void send_hello(Socket socket, const Protection& protection) {
+    result_.problem.clear();
     connection_ = std::make_shared<Connection>(std::move(socket), protection, turn_, wire::kPayloadBytesMax);
     connection_->start({
         .frame =
             [this](const wire::Frame& frame) {
               const auto hello = wire::decode_server_hello(frame.payload);
-              found_.is_full = hello && hello->is_full;
-              answered();
+              result_.is_full = hello && hello->is_full;
+              finish();
             },
         .ready = {},
         .closed =
             [this](Connection::Ended ended, const std::string& why) {
-              // A certificate of this end is refused only after the handshake.
-              if (ended != Connection::Ended::by_them || why != kClosedByThem) found_.problem = why;
-              answered();
+              // The server refuses this client's certificate only after the handshake.
+              if (ended != Connection::Ended::by_them || why != kClosedByThem) result_.problem = why;
+              finish();
             },
     });
     connection_->send(wire::encode_frame(wire::FrameType::client_hello, {}));
   }
 
-  // Once: who has answered may hang up then.
-  void answered() {
+  // Only the first call counts, because the server may close the connection after its reply.
+  void finish() {
     if (const auto done = std::exchange(done_, {})) done();
   }
 
   Turn& turn_;
-  Knocked& found_;
+  PortProbeResult& result_;
   std::function<void()> done_;
   std::optional<Dial> dial_;
   std::shared_ptr<Connection> connection_;
@@ -68,27 +68,27 @@ class Knock {
 
 }  // namespace
 
-std::vector<Knocked> knock(const std::vector<std::string>& endpoints, const Security& security,
-                           base::Duration within) {
-  std::vector<Knocked> found(endpoints.size(), {"no answer"});
+std::vector<PortProbeResult> probe_ports(const std::vector<std::string>& endpoints, const Security& security,
+                                         base::Duration timeout) {
+  std::vector<PortProbeResult> results(endpoints.size(), {"no answer"});
   boost::asio::io_context io(1);
   Turn turn(io);
-  std::list<Knock> knocks;
-  auto left = endpoints.size();
+  std::list<PortProbe> probes;
+  auto pending = endpoints.size();
   const auto done = [&] {
-    if (--left == 0) io.stop();
+    if (--pending == 0) io.stop();
   };
   for (std::size_t i = 0; i < endpoints.size(); ++i) {
     const auto endpoint = parse_client_endpoint(endpoints[i]);
     if (endpoint) {
-      knocks.emplace_back(io, turn, security, endpoint.value(), within, found[i], done);
+      probes.emplace_back(io, turn, security, endpoint.value(), timeout, results[i], done);
     } else {
-      found[i].problem = endpoint.error();
+      results[i].problem = endpoint.error();
       done();
     }
   }
-  if (left > 0) io.run_for(within);
-  return found;
+  if (pending > 0) io.run_for(timeout);
+  return results;
 }
 
 }  // namespace net

@@ -1,4 +1,4 @@
-// Whether anybody listens somewhere, on the calling thread.
+// Checks whether servers listen at some endpoints. It blocks the calling thread.
 #pragma once
 
 #include <string>
@@ -9,13 +9,13 @@
 
 namespace net {
 
-struct Knocked {
-  std::string problem;   // why nobody there could be spoken with, in a few words; empty: somebody listens
-  bool is_full = false;  // of clients
+struct PortProbeResult {
+  std::string problem;   // a short reason why the probe failed; empty if a server listens
+  bool is_full = false;  // the server has reached its limit of clients
 };
 
-// At all of them at once, as a client does; of each in their order.
-std::vector<Knocked> knock(const std::vector<std::string>& endpoints, const Security& security,
-                           base::Duration within);
+// Connects to all endpoints in parallel, as a client does. The results are in the order of the endpoints.
+std::vector<PortProbeResult> probe_ports(const std::vector<std::string>& endpoints, const Security& security,
+                                         base::Duration timeout);
 
 }  // namespace net

@@ -20,7 +20,7 @@ namespace net {
 // A certificate that the rules restrict therefore must not become one.
 class PeerAdmission {
  public:
-  // What this server knows at one moment. The references are valid until the node's next step.
+  // This is what the server knows at one moment. The references are valid until the node's next step.
   struct State {
     const lock::Policy& policy;
     const raft::Configuration& configuration;
@@ -30,12 +30,12 @@ class PeerAdmission {
   // `recovered` is the log that the server starts with.
   PeerAdmission(base::NodeId self, const raft::Recovered& recovered, std::function<State()> state);
 
-  // Whether it is a server certificate whose name no access rule or group uses as an account.
+  // Returns whether this is a server certificate whose name no access rule or group uses as an account.
   bool is_server(const lock::Identity& certificate) const;
   // Records that a caller with this certificate knows the member's incarnation, which only members know.
   void proved(base::NodeId member, const lock::Identity& certificate);
-  // Whether messages may be exchanged with that peer now. The caller has checked the certificate's usage and
-  // host (check_server). The result changes with the rules and the membership.
+  // Checks whether messages may be exchanged with that peer now. The caller has checked the certificate's
+  // usage and host (check_server). The result changes with the rules and the membership.
   base::Status check(base::NodeId peer, const lock::Identity& certificate) const;
 
  private:

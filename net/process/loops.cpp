@@ -15,13 +15,13 @@ Loops::~Loops() {
   for (auto& loop : loops_) loop.join();
 }
 
-// A server that has one group never gets here, and has no thread for nothing.
+// Threads start on demand, so a server with one group has none.
 void Loops::run(std::size_t loop, std::function<void()> work, std::function<void()> done) {
   while (loops_.size() <= loop) loops_.emplace_back(1);
-  const std::function<void()> told = lifeline_.guard(std::move(done));
-  boost::asio::post(loops_[loop], [&io = io_, work = std::move(work), told] {
+  const std::function<void()> guarded_done = lifeline_.guard(std::move(done));
+  boost::asio::post(loops_[loop], [&io = io_, work = std::move(work), guarded_done] {
     end_on_bug(work);
-    boost::asio::post(io, told);
+    boost::asio::post(io, guarded_done);
   });
 }
 

@@ -1,4 +1,4 @@
-// Event loops beside the server's own, a thread each, on which its groups make their steps.
+// Runs the steps of a server's groups on additional event loops, each with its own thread.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -13,9 +13,9 @@ namespace net {
 
 class Loops final : public host::Loops {
  public:
-  // `io`: the server's own.
+  // `io` is the server's main loop.
   Loops(boost::asio::io_context& io, std::size_t count, std::size_t work_min);
-  // A step under way ends; those that wait are dropped.
+  // A running step finishes, and waiting steps are dropped.
   ~Loops() override;
 
   std::size_t count() const override { return count_; }

@@ -31,29 +31,29 @@ std::uint64_t random_seed() {
 std::string serving_line(const store::Identity& identity, const std::string& known_as,
                          const ServeOptions& options) {
   const auto& security = options.security;
-  const auto how = !security.credentials ? "" : security.plain_too ? " by TLS and plainly" : " by TLS";
-  auto places = options.listen ? to_string(*options.listen) + how : "";
-  if (!options.socket.empty()) places += (places.empty() ? "" : " and ") + options.socket;
-  return "serving on " + places + ", cluster " + base::hex(identity.cluster.value) + ", known as " +
+  const auto transport = !security.credentials ? "" : security.plain_too ? " by TLS and plainly" : " by TLS";
+  auto addresses = options.listen ? to_string(*options.listen) + transport : "";
+  if (!options.socket.empty()) addresses += (addresses.empty() ? "" : " and ") + options.socket;
+  return "serving on " + addresses + ", cluster " + base::hex(identity.cluster.value) + ", known as " +
          known_as + ", data in " + options.data;
 }
 
-// A cluster's operator should know of it; a machine's usual limit allows more.
+// A lower limit of clients is logged. The usual limit of open files allows more.
 constexpr std::size_t kFewClients = 10'000;
 
-// Whoever asked for the removal hears the answer, and the others what this server still had to say.
-constexpr base::Duration kAnswersOn = std::chrono::milliseconds(500);
+// This lets the client that requested the removal get its reply, and the peers get the last messages.
+constexpr base::Duration kLingerAfterRemoval = std::chrono::milliseconds(500);
 
-// From the first signal, or the removal, to the end.
-class Ending {
+// Controls the time from the first signal, or from the removal, to the exit.
+class Shutdown {
  public:
-  Ending(boost::asio::io_context& io, const Log& log, End& end, ServiceManager& service_manager)
+  Shutdown(boost::asio::io_context& io, const Log& log, End& end, ServiceManager& service_manager)
       : io_(io),
         log_(log),
         end_(end),
         service_manager_(service_manager),
         signals_(io, SIGINT, SIGTERM),
-        answers_on_(io) {}
+        linger_(io) {}
 
   void watch(ServerProcess& server) {
     server_ = &server;
@@ -63,16 +63,16 @@ class Ending {
     end_ = failure;
     io_.stop();
   }
-  // From within the server, which goes on for a moment.
+  // The server calls this, and keeps running for a moment.
   void removed() {
-    answers_on_.start(kAnswersOn, [this] {
+    linger_.start(kLingerAfterRemoval, [this] {
       end_ = Removed{};
       stop();
     });
   }
 
  private:
-  // The second one doesn't wait for a successor.
+  // A second signal stops the server without waiting for a new leader.
   void await_signal() {
     signals_.async_wait(lifeline_.guard([this](const boost::system::error_code& cancelled, int) {
       if (cancelled) return;
@@ -95,7 +95,7 @@ class Ending {
   End& end_;
   ServiceManager& service_manager_;
   boost::asio::signal_set signals_;
-  Timer answers_on_;
+  Timer linger_;
   ServerProcess* server_ = nullptr;
   bool signalled_ = false;
   Lifeline lifeline_;
@@ -119,9 +119,9 @@ base::Status check_listen(const Endpoint& endpoint, bool everywhere) {
 
 End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeOptions& options) {
   const auto open_files = raise_limit_of_open_files();
-  const auto connections = options.beside ? connections_beside(open_files) : 0;
+  const auto connections = options.services ? service_connections_max(open_files) : 0;
   const auto limits = limits_for(open_files - std::min(open_files, 3 * connections));
-  // A log that nobody reads any more is no reason to end. A file beyond RLIMIT_FSIZE is one that is told.
+  // A log without a reader must not end the server. A write beyond RLIMIT_FSIZE is reported as an error.
   std::signal(SIGPIPE, SIG_IGN);
   std::signal(SIGXFSZ, SIG_IGN);
   const auto identity = store->identity();
@@ -155,7 +155,7 @@ End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeO
   End end = Stopped{};
   end_on_bug([&] {
     ServiceManager service_manager(io);
-    Ending ending(io, log, end, service_manager);
+    Shutdown shutdown(io, log, end, service_manager);
     ServerProcess server(io, log, std::move(store), std::move(first),
                          {.tuning = options.tuning,
                           .snapshots = options.snapshots,
@@ -166,18 +166,18 @@ End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeO
                           .security = options.security,
                           .reached_at = reached_at,
                           .loops = options.loops},
-                         {.failed = [&](const store::Failure& failure) { ending.failed(failure); },
-                          .removed = [&] { ending.removed(); }});
+                         {.failed = [&](const store::Failure& failure) { shutdown.failed(failure); },
+                          .removed = [&] { shutdown.removed(); }});
     for (auto& [group, recovered] : groups) server.add(group, std::move(recovered));
     for (auto& acceptor : acceptors) server.accept_at(std::move(acceptor));
-    std::shared_ptr<void> beside;
-    if (options.beside) {
-      auto begun = options.beside(log, server.admission(), connections);
-      if (!begun) return void(end = CannotListen{begun.error()});
-      beside = std::move(begun).value();
+    std::shared_ptr<void> services;
+    if (options.services) {
+      auto started = options.services(log, server.admission(), connections);
+      if (!started) return void(end = CannotListen{started.error()});
+      services = std::move(started).value();
     }
-    ending.watch(server);
-    const HangUps hang_ups(io, options.reload);
+    shutdown.watch(server);
+    const ReloadSignal reload_signal(io, options.reload);
     log.event(serving_line(identity, known_as, options));
     service_manager.ready();
     if (reached_at != known_as) {

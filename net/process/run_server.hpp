@@ -1,5 +1,4 @@
-// A server from its start to its end, on the calling thread: what the program lockd is around its command
-// line.
+// Runs a server from start to exit on the calling thread. This is lockd without its command line.
 #pragma once
 
 #include <cstddef>
@@ -17,40 +16,41 @@
 
 namespace net {
 
-// Begins what serves beside the server, on a thread of its own and with at most so many connections, and asks
-// it through the admission. It ends with what is answered. The error: it can't listen.
-using Beside =
+// Starts the services that run next to the server, such as HTTP, on their own threads and with at most
+// `connections` connections. They reach the server through the Admission, and stop when the returned object
+// is destroyed. An error means that one of them cannot listen.
+using StartServices =
     std::function<base::Result<std::shared_ptr<void>>(const Log&, Admission, std::size_t connections)>;
 
 struct ServeOptions {
-  std::optional<Endpoint> listen;  // nothing: no port, only the socket
-  Endpoint reached_at;             // by other servers, as far as they don't know it elsewhere
-  std::string socket = {};         // the path of a Unix socket to serve clients at, too; empty: none
-  Security security = {};          // without any, only a loopback address is allowed
+  std::optional<Endpoint> listen;  // nullopt if only the socket is served
+  Endpoint reached_at;             // used by servers that know no other address
+  std::string socket = {};         // the path of a Unix socket for clients, or empty
+  Security security = {};          // if empty, only a loopback address is allowed
   raft::Tuning tuning;
   node::SnapshotPolicy snapshots;
   bool holds_level = false;           // see node::Config
   std::string data;                   // where the store is, for the log
-  std::function<void()> reload = {};  // at each HUP, on the event loop
-  Beside beside = {};
+  std::function<void()> reload = {};  // called on the event loop for each SIGHUP
+  StartServices services = {};
   std::size_t loops = 1;  // see ServerProcess::Config
 };
 
-// TERM or INT came, and everything begun has been finished.
+// SIGTERM or SIGINT arrived, and all work in progress has finished.
 struct Stopped {};
-// The cluster has let this server go: nothing is left for it to do.
+// The cluster has removed this server.
 struct Removed {};
-// The port can't be listened on; nothing has been served.
+// The server cannot listen on the port, and has served nothing.
 struct CannotListen {
   std::string message;
 };
 using End = base::Variant<Stopped, Removed, CannotListen, store::Failure>;
 
-// Refuses any but a loopback address unless `everywhere`: without certificates nothing on the wire is
-// encrypted or authenticated. A host that resolves to nothing is left to whoever listens.
+// Refuses every address but loopback unless `everywhere` is set, because without certificates nothing on the
+// wire is encrypted or authenticated. A host that does not resolve passes here and fails in listen().
 base::Status check_allowed(const Endpoint& endpoint, bool everywhere);
 
-// Whether run_server could listen there now: to be asked before anything is made that would have to be
+// Checks that run_server could listen there now. Call it before creating anything that would have to be
 // undone.
 base::Status check_listen(const Endpoint& endpoint, bool everywhere);
 

@@ -36,10 +36,10 @@ ServerProcess::ServerProcess(boost::asio::io_context& io, const Log& log, std::u
       handlers_(std::move(handlers)),
       turn_(io),
       wakeups_(io, [this] { run(); }),
-      patience_(2 * config.tuning.election_max),
+      transfer_timeout_(2 * config.tuning.election_max),
       retirement_(io) {
   const auto identity = store->identity();
-  const auto its_config = node_config(identity, config);
+  const auto host_config = node_config(identity, config);
   const auto reached_at = config.reached_at.empty() ? store->address() : config.reached_at;
   if (config.security.credentials) {
     credentials_ = std::make_unique<CredentialWatch>(io, log, config.security.credentials);
@@ -62,8 +62,10 @@ ServerProcess::ServerProcess(boost::asio::io_context& io, const Log& log, std::u
       Server::Handlers{
           .member = [this](host::NodeId peer) { return peers_->member(peer); },
           .is_reached = [this](host::NodeId peer) { return peers_->is_reached(peer); },
-          .hello = [this,
-                    its_config] { return host::hello_of(its_config, host_->node().raft().configuration()); },
+          .hello =
+              [this, host_config] {
+                return host::hello_of(host_config, host_->node().raft().configuration());
+              },
           .peer_called = [this](host::NodeId peer, const std::string& address,
                                 bool has_proved) { return peers_->called(peer, address, has_proved); },
           .peer_gone = [this](host::NodeId peer) { peers_->gone(peer); },
@@ -93,7 +95,7 @@ ServerProcess::ServerProcess(boost::asio::io_context& io, const Log& log, std::u
               },
       });
   if (config.loops > 1) loops_ = std::make_unique<Loops>(io, config.loops - 1, config.work_min);
-  host_ = std::make_unique<host::Host>(its_config, std::move(recovered),
+  host_ = std::make_unique<host::Host>(host_config, std::move(recovered),
                                        host::Ports{.clock = clock_,
                                                    .wakeups = wakeups_,
                                                    .peers = *peers_,
@@ -141,31 +143,31 @@ void ServerProcess::retire(std::function<void()> ready) {
   }
   if (led_.empty()) return retired({});
   log_.event("handing leadership over");
-  retirement_.start(patience_, [this] { retired("leadership wasn't taken over in time"); });
+  retirement_.start(transfer_timeout_, [this] { retired("leadership wasn't taken over in time"); });
   host_->hand_over();
 }
 
-// Until its clients can be told who leads now.
+// Retirement lasts until clients can be redirected to the new leaders.
 void ServerProcess::follow_retirement() {
-  std::string how;
+  std::string message;
   for (const auto group : led_) {
     const auto* replica = host_->replica(group);
     if (replica == nullptr) continue;
     const auto& standing = replica->standing();
     if (standing.leads) {
       if (standing.hands_over || replica->is_stepping() || replica->has_inputs()) return;
-      how = "leadership wasn't taken over";
+      message = "leadership wasn't taken over";
     } else {
       if (!standing.leader) return;
-      if (how.empty()) how = "server " + std::to_string(standing.leader->value) + " leads now";
+      if (message.empty()) message = "server " + std::to_string(standing.leader->value) + " leads now";
     }
   }
-  retired(how);
+  retired(message);
 }
 
-void ServerProcess::retired(const std::string& how) {
+void ServerProcess::retired(const std::string& message) {
   retirement_.cancel();
-  if (!how.empty()) log_.event(how);
+  if (!message.empty()) log_.event(message);
   if (const auto ready = std::exchange(ready_, {})) ready();
 }
 
@@ -182,12 +184,12 @@ void ServerProcess::stop() {
 void ServerProcess::noted(host::GroupId group, const node::Note& note) {
   if (group && base::holds_alternative<node::Removed>(note)) return;
   if (base::holds_alternative<node::Removed>(note)) {
-    // Not from within the host, which is at work.
+    // The host is running now, so the handler must not stop the server at once.
     if (const auto removed = std::exchange(handlers_.removed, {})) removed();
     return;
   }
   if (const auto* event = base::get_if<lock::Event>(&note)) {
-    // A busy server has thousands a second: no line is made for nobody.
+    // A busy server has thousands of events a second, so a line is formatted only if it is logged.
     if (log_.detailed()) log_.detail(to_line(*event));
     return;
   }

@@ -96,7 +96,7 @@ class ServerProcess final : private host::Observer {
   std::unique_ptr<host::Host> host_;
   std::unique_ptr<Loops> loops_;  // null: it has one. They end before the host, whose groups they step
 
-  base::Duration patience_;      // for a hand-over
+  base::Duration transfer_timeout_;  // of leadership
   std::function<void()> ready_;  // while retiring
   std::set<host::GroupId> led_;  // when that began
   Timer retirement_;

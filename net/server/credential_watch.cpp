@@ -9,12 +9,12 @@ namespace net {
 
 namespace {
 
-constexpr std::chrono::seconds kLookEvery{1};
+constexpr std::chrono::seconds kRefreshInterval{1};
 
-std::chrono::seconds left(const Expiry& expiry) {
-  // Of those that outlive a century, as some authorities do, that is all that is told.
-  constexpr std::chrono::seconds kLeftMax = std::chrono::hours(24 * 36'500);
-  return std::clamp(expiry.ends - pki::wall_now(), std::chrono::seconds(0), kLeftMax);
+std::chrono::seconds time_left(const Expiry& expiry) {
+  // The reported time is capped at a century, which some CA certificates exceed.
+  constexpr std::chrono::seconds kTimeLeftMax = std::chrono::hours(24 * 36'500);
+  return std::clamp(expiry.ends - pki::wall_now(), std::chrono::seconds(0), kTimeLeftMax);
 }
 
 }  // namespace
@@ -22,51 +22,51 @@ std::chrono::seconds left(const Expiry& expiry) {
 CredentialWatch::CredentialWatch(boost::asio::io_context& io, const Log& log,
                                  std::shared_ptr<CredentialSource> source)
     : log_(log), source_(std::move(source)), timer_(io) {
-  tell_warning();
-  look_later();
+  log_warning();
+  schedule_refresh();
 }
 
-void CredentialWatch::tell_warning() const {
+void CredentialWatch::log_warning() const {
   const auto current = source_->current();
   if (const auto& warning = current->warning(); !warning.empty()) log_.error(warning);
 }
 
-void CredentialWatch::look_later() {
-  timer_.start(kLookEvery, [this] {
-    look();
-    look_later();
+void CredentialWatch::schedule_refresh() {
+  timer_.start(kRefreshInterval, [this] {
+    refresh();
+    schedule_refresh();
   });
 }
 
-void CredentialWatch::look() {
+void CredentialWatch::refresh() {
   const auto changed = source_->refresh();
   if (!changed) return;
   if (!*changed) return log_.error("the former certificate stays in use: " + changed->error());
   log_.event("new certificates are in use for new connections");
-  tell_warning();
+  log_warning();
 }
 
 std::vector<lock::CertificateExpiry> CredentialWatch::expiries() const {
   std::vector<lock::CertificateExpiry> all;
   const auto current = source_->current();
   for (const auto& expiry : current->expiries())
-    all.push_back({expiry.is_authority, expiry.name, left(expiry)});
+    all.push_back({expiry.is_authority, expiry.name, time_left(expiry)});
   return all;
 }
 
 std::vector<lock::Metric> CredentialWatch::metrics() const {
-  std::optional<std::uint64_t> certificate, authority;
+  std::optional<std::uint64_t> certificate, ca;
   const auto current = source_->current();
   for (const auto& expiry : current->expiries()) {
-    auto& soonest = expiry.is_authority ? authority : certificate;
-    const auto seconds = static_cast<std::uint64_t>(left(expiry).count());
+    auto& soonest = expiry.is_authority ? ca : certificate;
+    const auto seconds = static_cast<std::uint64_t>(time_left(expiry).count());
     soonest = std::min(soonest.value_or(seconds), seconds);
   }
   return {
       gauge("lockd_certificate_expiry_seconds", "Until this server's certificate ends",
             certificate.value_or(0)),
       gauge("lockd_authority_expiry_seconds", "Until the first of the authorities ends that it trusts",
-            authority.value_or(0)),
+            ca.value_or(0)),
   };
 }
 

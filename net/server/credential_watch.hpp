@@ -1,4 +1,4 @@
-// Takes changed credentials over while a server runs, and tells its operator when they end.
+// Reloads changed credentials while a server runs, and reports when they expire.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -21,9 +21,9 @@ class CredentialWatch {
   std::vector<lock::Metric> metrics() const;
 
  private:
-  void look_later();
-  void look();
-  void tell_warning() const;
+  void schedule_refresh();
+  void refresh();
+  void log_warning() const;
 
   const Log& log_;
   std::shared_ptr<CredentialSource> source_;

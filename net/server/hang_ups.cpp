@@ -7,7 +7,7 @@ namespace net {
 
 namespace {
 
-void mask_hang_ups(int how) {
+void mask_sighup(int how) {
   sigset_t signals;
   ::sigemptyset(&signals);
   ::sigaddset(&signals, SIGHUP);
@@ -16,17 +16,17 @@ void mask_hang_ups(int how) {
 
 }  // namespace
 
-void hold_hang_ups() {
-  mask_hang_ups(SIG_BLOCK);
+void block_reload_signal() {
+  mask_sighup(SIG_BLOCK);
 }
 
-HangUps::HangUps(boost::asio::io_context& io, std::function<void()> reload)
+ReloadSignal::ReloadSignal(boost::asio::io_context& io, std::function<void()> reload)
     : signals_(io, SIGHUP), reload_(std::move(reload)) {
   await();
-  mask_hang_ups(SIG_UNBLOCK);
+  mask_sighup(SIG_UNBLOCK);
 }
 
-void HangUps::await() {
+void ReloadSignal::await() {
   signals_.async_wait(lifeline_.guard([this](const boost::system::error_code& cancelled, int) {
     if (cancelled) return;
     if (reload_) reload_();

@@ -1,4 +1,4 @@
-// HUP asks a server to read its settings again, and never ends it.
+// SIGHUP makes a server reload its settings, and never ends it.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -9,17 +9,17 @@
 
 namespace net {
 
-// One that comes before there is a server waits for it. Before any thread is begun.
-void hold_hang_ups();
+// Blocks SIGHUP, so that an early signal waits for the server. Call it before any thread starts.
+void block_reload_signal();
 
-class HangUps {
+class ReloadSignal {
  public:
-  // `reload` is called for each on the event loop, and may be empty. From the end of this object on they are
-  // held again.
-  HangUps(boost::asio::io_context& io, std::function<void()> reload);
-  ~HangUps() { hold_hang_ups(); }
-  HangUps(const HangUps&) = delete;
-  HangUps& operator=(const HangUps&) = delete;
+  // `reload` is called on the event loop for each signal, and may be empty. The destructor blocks the signal
+  // again.
+  ReloadSignal(boost::asio::io_context& io, std::function<void()> reload);
+  ~ReloadSignal() { block_reload_signal(); }
+  ReloadSignal(const ReloadSignal&) = delete;
+  ReloadSignal& operator=(const ReloadSignal&) = delete;
 
  private:
   void await();

@@ -8,10 +8,10 @@ namespace net {
 
 namespace {
 
-// After accept failed for want of descriptors or memory.
+// The listener pauses this long when accept fails for lack of descriptors or memory.
 constexpr base::Duration kAcceptPause = std::chrono::milliseconds(100);
-// Where one connection has to end for the next, accepting fails and succeeds in turn.
-constexpr base::Duration kFailureToldEvery = std::chrono::seconds(10);
+// At the limit of descriptors, accept fails and succeeds in turn, so the log is rate-limited.
+constexpr base::Duration kFailureLogInterval = std::chrono::seconds(10);
 
 }  // namespace
 
@@ -37,9 +37,9 @@ void Listener::accept() {
 }
 
 void Listener::pause(const std::string& why) {
-  if (!told_at_ || now() - *told_at_ >= kFailureToldEvery) {
+  if (!logged_at_ || now() - *logged_at_ >= kFailureLogInterval) {
     log_.error("can't accept connections for now: " + why);
-    told_at_ = now();
+    logged_at_ = now();
   }
   pause_.start(kAcceptPause, [this] { accept(); });
 }

@@ -1,4 +1,4 @@
-// Accepts connections at one place, for as long as it is open.
+// Accepts connections on one port or Unix socket until it is closed.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -19,7 +19,7 @@ class Listener {
  public:
   using OnAccept = std::function<void(Socket)>;
 
-  // `acceptor` listens.
+  // `acceptor` must already be listening.
   Listener(boost::asio::io_context& io, const Log& log, Acceptor acceptor, OnAccept on_accept);
 
   void close();
@@ -32,7 +32,7 @@ class Listener {
   Acceptor acceptor_;
   OnAccept on_accept_;
   Timer pause_;
-  std::optional<base::Instant> told_at_;  // that it can't accept
+  std::optional<base::Instant> logged_at_;  // when a failure was last logged
   Lifeline lifeline_;
 };
 

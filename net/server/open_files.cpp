@@ -8,12 +8,12 @@ namespace net {
 
 namespace {
 
-// The store, the log, certificates while they are read, name lookups, the loop's own.
-constexpr std::size_t kOwn = 24;
+// These are for the store, the log, certificates being read, name lookups and the event loop.
+constexpr std::size_t kReservedFiles = 24;
 
-// Each other server calls and is called, and a new connection may stand beside the one that it replaces.
-// There is always room for eight of them, and for all that a cluster can have where files are plenty.
-std::size_t of_peers(std::size_t open_files) {
+// Each peer has an incoming and an outgoing connection, and a third while one is replaced. The reserve covers
+// at least 8 peers, and the largest cluster if files are plentiful.
+std::size_t peer_files(std::size_t open_files) {
   return std::clamp<std::size_t>(open_files / 64, 3 * 8, 3 * 255);
 }
 
@@ -27,13 +27,13 @@ std::size_t raise_limit_of_open_files() {
   return limit.rlim_cur;
 }
 
-std::size_t connections_beside(std::size_t open_files) {
+std::size_t service_connections_max(std::size_t open_files) {
   return std::clamp<std::size_t>(open_files / 16, 8, 1'000);
 }
 
 ServerLimits limits_for(std::size_t open_files) {
   ServerLimits limits;
-  const auto free = open_files - std::min(open_files, kOwn + of_peers(open_files));
+  const auto free = open_files - std::min(open_files, kReservedFiles + peer_files(open_files));
   limits.strangers_max = std::clamp<std::size_t>(free / 4, 2, limits.strangers_max);
   limits.visitors_max = std::clamp<std::size_t>(free / 4, 2, limits.visitors_max);
   const auto taken = std::min(free, limits.strangers_max + limits.visitors_max);

@@ -1,5 +1,5 @@
-// The files that this process may have open, of which every connection is one. Clients get what is left of
-// them: where they had all, the servers couldn't reach each other, nor an operator a server.
+// Divides the limit of open files, of which every connection uses one. Clients get only the remainder: if
+// they could use all, neither peers nor operators could reach the server.
 #pragma once
 
 #include <cstddef>
@@ -11,10 +11,10 @@ namespace net {
 // Raises the soft limit to the hard one: the usual 1,024 is for programs that use select(2).
 std::size_t raise_limit_of_open_files();
 
-// Of what serves beside the server, such as HTTP: each takes up to three files.
-std::size_t connections_beside(std::size_t open_files);
+// Returns the limit of connections for services such as HTTP. Each connection uses up to three files.
+std::size_t service_connections_max(std::size_t open_files);
 
-// The most that `open_files` leave room for, and no more than by default.
+// Returns the highest limits that fit in `open_files`, but no more than the defaults.
 ServerLimits limits_for(std::size_t open_files);
 
 }  // namespace net

@@ -1,4 +1,4 @@
-// What systemd, or whoever else has started this server as a service, is told of it (sd_notify(3)).
+// Reports the server's state to systemd or another service manager (sd_notify(3)).
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -12,19 +12,19 @@ namespace net {
 
 class ServiceManager {
  public:
-  // By NOTIFY_SOCKET and WATCHDOG_USEC. Without them nobody is told anything.
+  // Reads NOTIFY_SOCKET and WATCHDOG_USEC. Without them it reports nothing.
   explicit ServiceManager(boost::asio::io_context& io);
 
-  // It serves; and from now on, as often as is wanted, that its event loop runs.
+  // Reports that the server is ready, and starts to feed the watchdog from the event loop.
   void ready();
   void stopping();
 
  private:
   void feed_watchdog();
-  void tell(std::string_view state);
+  void notify(std::string_view state);
 
   std::string socket_;
-  base::Duration watchdog_;  // 0: there is none
+  base::Duration watchdog_;  // 0 if there is no watchdog
   Timer timer_;
 };
 

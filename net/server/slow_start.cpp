@@ -19,22 +19,22 @@ std::string mebibytes_in(const std::string& folder) {
 
 }  // namespace
 
-SlowStart::SlowStart(const Log& log, std::string folder, base::Duration patience)
-    : log_(log), folder_(std::move(folder)), thread_([this, patience] { watch(patience); }) {}
+SlowStart::SlowStart(const Log& log, std::string folder, base::Duration delay)
+    : log_(log), folder_(std::move(folder)), thread_([this, delay] { watch(delay); }) {}
 
 SlowStart::~SlowStart() {
   {
     const std::lock_guard lock(mutex_);
-    is_over_ = true;
+    is_done_ = true;
   }
   ended_.notify_one();
   thread_.join();
 }
 
-void SlowStart::watch(base::Duration patience) {
+void SlowStart::watch(base::Duration delay) {
   std::unique_lock lock(mutex_);
-  auto elapsed = patience;
-  for (auto left = patience; !ended_.wait_for(lock, left, [this] { return is_over_; }); elapsed *= 2) {
+  auto elapsed = delay;
+  for (auto left = delay; !ended_.wait_for(lock, left, [this] { return is_done_; }); elapsed *= 2) {
     log_.event("still reading the store in " + folder_ + ", " + mebibytes_in(folder_) + ", after " +
                base::format_duration(elapsed) + ": nobody is served yet");
     left = elapsed;

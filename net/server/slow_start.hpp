@@ -1,4 +1,4 @@
-// Tells whoever waits for a server that it is still reading its store.
+// Logs that a server is still reading its store.
 #pragma once
 
 #include <condition_variable>
@@ -13,20 +13,21 @@ namespace net {
 
 class SlowStart {
  public:
-  // A line after so long, and whenever it has taken twice as long as at the last one. `log` outlives it.
-  SlowStart(const Log& log, std::string folder, base::Duration patience = std::chrono::seconds(5));
+  // Logs a line after `delay`, and again each time that the elapsed time has doubled. `log` must outlive this
+  // object.
+  SlowStart(const Log& log, std::string folder, base::Duration delay = std::chrono::seconds(5));
   ~SlowStart();
   SlowStart(const SlowStart&) = delete;
   SlowStart& operator=(const SlowStart&) = delete;
 
  private:
-  void watch(base::Duration patience);
+  void watch(base::Duration delay);
 
   const Log& log_;
   std::string folder_;
   std::mutex mutex_;
   std::condition_variable ended_;
-  bool is_over_ = false;
+  bool is_done_ = false;
   std::thread thread_;
 };
 

@@ -1,4 +1,4 @@
-// Connections that can't be accepted for want of descriptors.
+// Tests a listener that runs out of descriptors.
 #include "net/server/listener.hpp"
 
 #include <algorithm>
@@ -12,33 +12,33 @@
 namespace net {
 namespace {
 
-// Leaves this process one descriptor, for as long as it is there.
+// Leaves this process one free descriptor while the object exists.
 class OneDescriptorLeft {
  public:
   OneDescriptorLeft() {
-    ::getrlimit(RLIMIT_NOFILE, &former_);
+    ::getrlimit(RLIMIT_NOFILE, &previous_);
     const int lowest = ::dup(STDIN_FILENO);
     ::close(lowest);
-    auto limit = former_;
+    auto limit = previous_;
     limit.rlim_cur = static_cast<rlim_t>(lowest) + 1;
     ::setrlimit(RLIMIT_NOFILE, &limit);
   }
-  ~OneDescriptorLeft() { ::setrlimit(RLIMIT_NOFILE, &former_); }
+  ~OneDescriptorLeft() { ::setrlimit(RLIMIT_NOFILE, &previous_); }
 
  private:
-  rlimit former_{};
+  rlimit previous_{};
 };
 
-TEST(Doors, SayOnceThatTheyCannotAcceptThoughNowAndThenTheyCan) {
-  constexpr std::size_t kCallers = 4;
+TEST(Listeners, LogIntermittentAcceptFailuresOnce) {
+  constexpr std::size_t kClients = 4;
   testing_net::Lines lines;
   const Log log("lockd", Verbosity::events, lines.sink());
   boost::asio::io_context io;
-  const Endpoint place{testing_net::own_loopback_address(), 7101};
-  auto acceptor = listen(io, place, false).value();
-  std::vector<std::unique_ptr<testing_net::RawClient>> callers;
-  for (std::size_t i = 0; i < kCallers; ++i)
-    callers.push_back(std::make_unique<testing_net::RawClient>(place));
+  const Endpoint endpoint{testing_net::own_loopback_address(), 7101};
+  auto acceptor = listen(io, endpoint, false).value();
+  std::vector<std::unique_ptr<testing_net::RawClient>> clients;
+  for (std::size_t i = 0; i < kClients; ++i)
+    clients.push_back(std::make_unique<testing_net::RawClient>(endpoint));
   const OneDescriptorLeft scarce;
   std::size_t accepted = 0;
   std::vector<Socket> held;
@@ -47,13 +47,13 @@ TEST(Doors, SayOnceThatTheyCannotAcceptThoughNowAndThenTheyCan) {
     held.push_back(std::move(socket));
   });
   const auto end = std::chrono::steady_clock::now() + testing_net::kPatience;
-  while (accepted < kCallers && std::chrono::steady_clock::now() < end) {
+  while (accepted < kClients && std::chrono::steady_clock::now() < end) {
     io.run_one_for(std::chrono::milliseconds(50));
-    // The next one has failed by now.
+    // The next accept has failed by now.
     io.poll();
     held.clear();
   }
-  EXPECT_EQ(accepted, kCallers);
+  EXPECT_EQ(accepted, kClients);
   EXPECT_EQ(lines.count("can't accept connections for now: Too many open files"), 1u);
 }
 

@@ -1,4 +1,4 @@
-// Groups that step on threads of their own, while the server's loop moves and reads their names.
+// Tests groups that step on their own threads while the server's loop moves and reads their names.
 #include <atomic>
 #include <gtest/gtest.h>
 #include <thread>
@@ -35,7 +35,7 @@ class GroupsOnLoops : public testing::Test {
 };
 
 TEST_F(GroupsOnLoops, GrantRisingTokensWhileTheirNamesMove) {
-  // The level is raised once the leader has heard all.
+  // The level rises once the leader knows the version of every member.
   ASSERT_TRUE(cluster_.lines().wait_for("level 3"));
   answer<lock::GroupAdded>(lock::Admin(lock::AddGroup{.count = 4}));
   const std::vector<std::string> names = {"a", "b", "c", "d"};

@@ -10,7 +10,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// In the place of systemd.
+// This fixture plays the part of systemd.
 class ServiceManagerTest : public testing::Test {
  protected:
   void SetUp() override {
@@ -26,8 +26,8 @@ class ServiceManagerTest : public testing::Test {
     ::close(socket_);
     ::unlink(path_.c_str());
   }
-  // Empty: nothing was said yet.
-  std::string heard() {
+  // Returns an empty text if no notification has arrived.
+  std::string received() {
     char text[64];
     const auto size = ::recv(socket_, text, sizeof text, MSG_DONTWAIT);
     return {text, static_cast<std::size_t>(std::max<ssize_t>(size, 0))};
@@ -38,25 +38,25 @@ class ServiceManagerTest : public testing::Test {
   boost::asio::io_context io_;
 };
 
-TEST_F(ServiceManagerTest, HearsOfTheServerWhileItsEventLoopRuns) {
+TEST_F(ServiceManagerTest, IsNotifiedWhileTheEventLoopRuns) {
   net::ServiceManager manager(io_);
-  EXPECT_EQ(heard(), "");
+  EXPECT_EQ(received(), "");
   manager.ready();
-  EXPECT_EQ(heard(), "READY=1");
-  EXPECT_EQ(heard(), "WATCHDOG=1");
-  EXPECT_EQ(heard(), "");
+  EXPECT_EQ(received(), "READY=1");
+  EXPECT_EQ(received(), "WATCHDOG=1");
+  EXPECT_EQ(received(), "");
   io_.run_one();
-  EXPECT_EQ(heard(), "WATCHDOG=1");
+  EXPECT_EQ(received(), "WATCHDOG=1");
   manager.stopping();
-  EXPECT_EQ(heard(), "STOPPING=1");
+  EXPECT_EQ(received(), "STOPPING=1");
 }
 
 TEST_F(ServiceManagerTest, KeepsNoWatchdogThatIsForAnotherProcess) {
   ::setenv("WATCHDOG_PID", "1", 1);
   net::ServiceManager manager(io_);
   manager.ready();
-  EXPECT_EQ(heard(), "READY=1");
-  EXPECT_EQ(heard(), "");
+  EXPECT_EQ(received(), "READY=1");
+  EXPECT_EQ(received(), "");
 }
 
 }  // namespace

@@ -198,7 +198,7 @@ TEST_F(Strangers, BeyondTheNumberOfClientsAreAnsweredInPassingOnly) {
 }
 
 TEST_F(Strangers, AreToldThatAServerIsFull) {
-  const auto knock = [&] { return net::knock({net::to_string(cluster_.endpoint(0))}, {}, 5s).front(); };
+  const auto knock = [&] { return net::probe_ports({net::to_string(cluster_.endpoint(0))}, {}, 5s).front(); };
   EXPECT_FALSE(knock().is_full);
   RawClient second(cluster_.endpoint(0));
   second.say_hello();

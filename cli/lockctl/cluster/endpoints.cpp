@@ -52,7 +52,7 @@ base::Result<std::vector<std::string>> find_endpoints(const Global& global) {
 }
 
 std::string why_not_reached(const std::vector<std::string>& endpoints, base::Duration tried_for) {
-  const auto probes = net::knock(endpoints, security(), kProbeTimeout);
+  const auto probes = net::probe_ports(endpoints, security(), kProbeTimeout);
   std::vector<std::string> tried;
   bool any_listens = false;
   for (std::size_t i = 0; i < endpoints.size(); ++i) {

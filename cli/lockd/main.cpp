@@ -21,7 +21,7 @@
 #include "net/pki/names.hpp"
 #include "net/process/run_server.hpp"
 #include "net/redis/service.hpp"
-#include "net/server/hang_ups.hpp"
+#include "net/server/reload_signal.hpp"
 #include "net/server/slow_start.hpp"
 #include "net/tls/credential_source.hpp"
 #include "net/tls/redact.hpp"

@@ -1,4 +1,4 @@
-#include "net/server/hang_ups.hpp"
+#include "net/server/reload_signal.hpp"
 
 #include <csignal>
 #include <utility>

@@ -10,14 +10,15 @@
 namespace sim {
 
 namespace {
-// A timer that is late is late by much.
+// A late timer is late by a long time.
 constexpr std::int64_t kLateMin = 500'000'000;
 constexpr std::int64_t kLateMax = 5'000'000'000;
-// Long enough for messages and writes to come in meanwhile.
+// A step takes long enough for messages and writes to arrive meanwhile.
 constexpr std::int64_t kStepOnLoopMax = 2'000'000;
-// Who was refused asks again as soon as the real transport has connected anew, who hears nothing later.
-constexpr Duration kInquireAfter = std::chrono::milliseconds(50);
-constexpr Duration kAnswerWithin = std::chrono::seconds(1);
+// A refused probe is retried as soon as the real transport would reconnect. A probe without a reply is
+// retried after the timeout.
+constexpr Duration kProbeRetryDelay = std::chrono::milliseconds(50);
+constexpr Duration kProbeTimeout = std::chrono::seconds(1);
 
 bool is_first(base::Level level) {
   return level == base::kLevelFirst;
@@ -61,7 +62,7 @@ std::optional<store::Failure> Server::start() {
   ++epoch_;
   run_soon_ = false;
   armed_.reset();
-  room_ = std::numeric_limits<std::uint64_t>::max();
+  free_bytes_ = std::numeric_limits<std::uint64_t>::max();
   auto recovered = disk_->recover(epoch_, config_.newest_level);
   if (auto* failure = base::get_if<store::Failure>(&recovered)) return std::move(*failure);
   auto config = config_;
@@ -86,78 +87,79 @@ void Server::end(Disk::End how) {
   stepped_.clear();
   for (auto& loop : loops_) loop.clear();
   ++epoch_;
-  callers_.clear();
-  ways_.clear();
-  inquiries_.clear();
-  inquired_.clear();
+  clients_.clear();
+  routes_.clear();
+  probes_.clear();
+  probed_peers_.clear();
   network_.close_all(place_);
   disk_->end(how);
 }
 
-wire::ServerHello Server::greeting() const {
+wire::ServerHello Server::own_hello() const {
   return host::hello_of(config_, node().raft().configuration());
 }
 
-// By which a peer calls it: another cluster may have a server of the same number.
-std::uint32_t Server::name_of(host::NodeId id) const {
+// Peers address a server by this number. It includes the cluster, because another cluster may have a server
+// with the same id.
+std::uint32_t Server::peer_number(host::NodeId id) const {
   CHECK(id.value < 1u << 16);
   return static_cast<std::uint32_t>((config_.cluster.value - 1) << 16 | id.value);
 }
 
 void Server::on_peer_frame(const Event& event) {
   const host::NodeId from(event.detail);
-  // Whoever is called by another's name hangs up.
-  if (event.id >> 32 != name_of(id())) return;
-  if (event.connection != 0 && !callers_.contains(event.connection))
+  // A server ignores a frame that is addressed to another server.
+  if (event.id >> 32 != peer_number(id())) return;
+  if (event.connection != 0 && !clients_.contains(event.connection))
     return network_.refuse(event.connection, place_);
-  // A frame that does not read whole is dropped: the real transport calls again.
+  // A damaged frame is dropped, as the real transport would reconnect.
   wire::FrameReader reader(wire::kMessageBytesMax, config_.newest_level);
   reader.feed(event.bytes);
   const auto frame = reader.next();
   if (!frame.ok() || !frame.value()) return;
-  look_where(from, static_cast<Place>(event.id));
+  track_address(from, static_cast<Place>(event.id));
   onlooker_.received(place_, from, *frame.value());
   (void)host_->peer_frame(from, *frame.value()).ok();
 }
 
-// Who calls has said where it is answered. Nobody listens where it was before: after a while the cluster is
-// told.
-void Server::look_where(host::NodeId peer, Place calls_from) {
-  auto& way = ways_[peer];
-  way.answered = network_.now_at(calls_from);
-  if (!way.listed || way.listed == way.answered) return way.move_detector.on_occupied();
+// A peer's frame carries its current address. If that is not the listed one, the listed one is vacant.
+void Server::track_address(host::NodeId peer, Place source) {
+  auto& route = routes_[peer];
+  route.current = network_.now_at(source);
+  if (!route.listed || route.listed == route.current) return route.move_detector.on_occupied();
   // Simulated frames carry no incarnation: a simulated server always has the one that is listed for it.
   const auto* member = node().raft().configuration().find(peer);
   if (!peers::proves_identity(member, member ? member->incarnation : 0)) return;
-  if (way.move_detector.on_vacant(Instant{queue_.now()})) host_->member_moved(peer, to_string(way.answered));
+  if (route.move_detector.on_vacant(Instant{queue_.now()}))
+    host_->member_moved(peer, to_string(route.current));
 }
 
 bool Server::finds(const Server& other) const {
-  const auto way = ways_.find(other.id());
-  return way == ways_.end() || way->second.answered == network_.now_at(other.place());
+  const auto route = routes_.find(other.id());
+  return route == routes_.end() || route->second.current == network_.now_at(other.place());
 }
 
 void Server::on_segment(ConnectionNumber connection, const std::string& bytes) {
   if (!network_.is_open(connection, place_)) return network_.refuse(connection, place_);
-  if (inquired_.contains(connection)) return on_hello(connection, bytes);
+  if (probed_peers_.contains(connection)) return on_hello(connection, bytes);
   const wire::FrameReader reader(wire::kMessageBytesMax, config_.newest_level);
-  callers_.try_emplace(connection, Caller{reader}).first->second.reader.feed(bytes);
+  clients_.try_emplace(connection, ClientConnection{reader}).first->second.reader.feed(bytes);
   for (;;) {
-    const auto caller = callers_.find(connection);
-    if (caller == callers_.end()) return;
-    const auto frame = caller->second.reader.next();
+    const auto client = clients_.find(connection);
+    if (client == clients_.end()) return;
+    const auto frame = client->second.reader.next();
     if (!frame.ok()) return drop(connection);
     if (!frame.value()) return;
     const bool hello = frame.value()->type == wire::FrameType::client_hello;
-    if (hello == caller->second.greeted) return drop(connection);
+    if (hello == client->second.has_sent_hello) return drop(connection);
     if (hello) {
-      caller->second.greeted = true;
-      caller->second.identity = identify_(network_.client_of(connection));
-      // 83c91c0 says nothing.
-      const auto says = is_first(config_.newest_level) ? "" : wire::encode(greeting());
-      network_.send(connection, place_, wire::encode_frame(wire::FrameType::server_hello, says));
+      client->second.has_sent_hello = true;
+      client->second.identity = identify_(network_.client_of(connection));
+      // Version 0.1.0 sends an empty hello.
+      const auto payload = is_first(config_.newest_level) ? "" : wire::encode(own_hello());
+      network_.send(connection, place_, wire::encode_frame(wire::FrameType::server_hello, payload));
     } else {
-      const auto& identity = caller->second.identity;
+      const auto& identity = client->second.identity;
       onlooker_.asked(place_, connection, *frame.value(), identity);
       host_->client_frame(host::ConnectionId(connection), *frame.value(), identity);
     }
@@ -166,24 +168,24 @@ void Server::on_segment(ConnectionNumber connection, const std::string& bytes) {
 
 void Server::on_reset(ConnectionNumber connection) {
   network_.on_reset(connection, place_);
-  if (inquired_.contains(connection)) return end_inquiry(connection);
-  if (callers_.erase(connection) != 0) host_->client_gone(host::ConnectionId(connection));
+  if (probed_peers_.contains(connection)) return end_probe(connection);
+  if (clients_.erase(connection) != 0) host_->client_gone(host::ConnectionId(connection));
 }
 
 void Server::drop(ConnectionNumber connection) {
   network_.close(connection, place_);
-  if (callers_.erase(connection) != 0) host_->client_gone(host::ConnectionId(connection));
+  if (clients_.erase(connection) != 0) host_->client_gone(host::ConnectionId(connection));
 }
 
 bool Server::on_wake() {
-  // Another has been asked for since: this one comes for nothing.
+  // A later wake-up has replaced this one.
   if (armed_ && *armed_ > queue_.now()) return false;
   armed_.reset();
   if (clock_.now() < wake_at_) {
     arm();
     return false;
   }
-  // A host that wakes at one moment for ever would keep a real processor busy, and stops simulated time.
+  // A host that wakes forever at one instant would keep a real processor busy, and stops simulated time.
   constexpr std::uint64_t kWakesAtOneMomentMax = 100'000;
   wakes_at_one_moment_ = std::exchange(woken_, queue_.now()) == queue_.now() ? wakes_at_one_moment_ + 1 : 1;
   CHECK(wakes_at_one_moment_ < kWakesAtOneMomentMax);
@@ -215,14 +217,14 @@ void Server::on_loop_done(std::size_t loop) {
 std::optional<store::Failure> Server::on_disk_done() {
   auto done = disk_->done();
   if (done.durable) host_->durable(*done.durable);
-  if (!done.failure) tell_room();
+  if (!done.failure) report_free_space();
   return std::move(done.failure);
 }
 
-// Nothing is told of a disk without a bound.
-void Server::tell_room() {
-  const auto room = disk_->room();
-  if (room != std::exchange(room_, room)) host_->disk_room(room);
+// Nothing is reported for a disk without a limit.
+void Server::report_free_space() {
+  const auto bytes = disk_->room();
+  if (bytes != std::exchange(free_bytes_, bytes)) host_->disk_room(bytes);
 }
 
 void Server::on_clock_jump() {
@@ -241,27 +243,27 @@ void Server::at(Instant when) {
 }
 
 void Server::arm() {
-  auto due = std::max(clock_.when(wake_at_), queue_.now());
-  if (armed_ && *armed_ <= due) return;
-  // Only where a sweep asks for it.
-  if (timers_.chance(0, FaultSite::late_timer)) due += Duration(timers_.between(kLateMin, kLateMax));
-  armed_ = due;
-  queue_.push(due, {.kind = EventKind::server_wake, .actor = place_, .epoch = epoch_});
+  auto deadline = std::max(clock_.when(wake_at_), queue_.now());
+  if (armed_ && *armed_ <= deadline) return;
+  // This happens only if a sweep injects the fault.
+  if (timers_.chance(0, FaultSite::late_timer)) deadline += Duration(timers_.between(kLateMin, kLateMax));
+  armed_ = deadline;
+  queue_.push(deadline, {.kind = EventKind::server_wake, .actor = place_, .epoch = epoch_});
 }
 
-ConnectionNumber Server::inquire(host::NodeId peer, Place at) {
+ConnectionNumber Server::probe_version(host::NodeId peer, Place at) {
   if (is_first(config_.newest_level)) return 0;
-  auto& inquiry = inquiries_[peer];
-  if (inquiry.answered) return inquiry.connection;
-  if (queue_.now() < inquiry.again) return 0;
-  if (inquiry.connection != 0) {
-    network_.close(inquiry.connection, place_);
-    inquired_.erase(inquiry.connection);
+  auto& probe = probes_[peer];
+  if (probe.has_replied) return probe.connection;
+  if (queue_.now() < probe.retry_at) return 0;
+  if (probe.connection != 0) {
+    network_.close(probe.connection, place_);
+    probed_peers_.erase(probe.connection);
   }
-  inquiry.again = queue_.now() + kAnswerWithin;
-  inquiry.connection = network_.connect(place_, at);
-  inquired_[inquiry.connection] = peer;
-  network_.send(inquiry.connection, place_, wire::encode_frame(wire::FrameType::client_hello, {}));
+  probe.retry_at = queue_.now() + kProbeTimeout;
+  probe.connection = network_.connect(place_, at);
+  probed_peers_[probe.connection] = peer;
+  network_.send(probe.connection, place_, wire::encode_frame(wire::FrameType::client_hello, {}));
   return 0;
 }
 
@@ -276,42 +278,42 @@ std::optional<wire::ServerHello> server_hello_in(const std::string& frame) {
 
 void Server::on_hello(ConnectionNumber connection, const std::string& bytes) {
   const auto hello = server_hello_in(bytes);
-  const auto peer = inquired_.at(connection);
+  const auto peer = probed_peers_.at(connection);
   // Unlike net::VersionProbe, this one accepts an anonymous hello without requesting the server's health.
   const peers::VersionCheck check(config_.cluster, peer);
   if (!hello || check.sender_of(*hello) == peers::VersionCheck::Sender::other) {
     network_.close(connection, place_);
-    return end_inquiry(connection);
+    return end_probe(connection);
   }
-  inquiries_[peer].answered = true;
+  probes_[peer].has_replied = true;
   host_->peer_announced(peer, node::Announcement{hello->newest, hello->holds_level, "simulated"});
 }
 
-void Server::end_inquiry(ConnectionNumber connection) {
-  const auto peer = inquired_.extract(connection).mapped();
-  const bool answered = inquiries_[peer].answered;
-  inquiries_[peer] = {.again = queue_.now() + (answered ? Duration(0) : kInquireAfter)};
-  if (answered) host_->peer_announced(peer, std::nullopt);
+void Server::end_probe(ConnectionNumber connection) {
+  const auto peer = probed_peers_.extract(connection).mapped();
+  const bool has_replied = probes_[peer].has_replied;
+  probes_[peer] = {.retry_at = queue_.now() + (has_replied ? Duration(0) : kProbeRetryDelay)};
+  if (has_replied) host_->peer_announced(peer, std::nullopt);
 }
 
 void Server::send(host::NodeId to, std::string frame) {
   onlooker_.sent(place_, to, frame);
-  const auto way = ways_.find(to);
-  if (way == ways_.end()) return;
-  const auto& [place, moves] = way->second.answered;
+  const auto route = routes_.find(to);
+  if (route == routes_.end()) return;
+  const auto& [place, moves] = route->second.current;
   if (network_.now_at(place).moves != moves) return;
-  const auto connection = inquire(to, place);
-  network_.send_datagram(place_, place, std::move(frame), static_cast<std::uint32_t>(id().value), name_of(to),
-                         connection);
+  const auto connection = probe_version(to, place);
+  network_.send_datagram(place_, place, std::move(frame), static_cast<std::uint32_t>(id().value),
+                         peer_number(to), connection);
 }
 
-// Who is no member any more is still answered: its removal is told to it.
+// A removed member keeps its route, so that it can learn of its removal.
 void Server::members(const raft::Configuration& configuration) {
   for (const auto& member : configuration.members) {
-    auto& way = ways_[member.id];
+    auto& route = routes_[member.id];
     const auto listed = address_in(member.address);
-    if (way.listed == listed) continue;
-    way = {listed, listed};
+    if (route.listed == listed) continue;
+    route = {listed, listed};
   }
 }
 
@@ -321,7 +323,7 @@ void Server::send(host::ConnectionId to, std::string frame) {
 }
 
 void Server::close(host::ConnectionId connection, const std::string&) {
-  // The host is told of its end in a turn of its own, as a socket does it.
+  // The host learns of the close in a separate event, as with a real socket.
   network_.close(connection.value, place_);
   queue_.push(
       queue_.now(),

@@ -1,5 +1,4 @@
-// One simulated server: the host of lockd behind simulated ports, on a machine that crashes, stops and starts
-// again.
+// Simulates one server: lockd's host with simulated ports, on a machine that crashes, stops and restarts.
 #pragma once
 
 #include <deque>
@@ -22,29 +21,29 @@
 
 namespace sim {
 
-// Sees what servers do.
+// Observes the servers.
 class Onlooker {
  public:
   virtual ~Onlooker() = default;
   virtual void noted(Place server, host::GroupId group, const node::Note& note) = 0;
-  // As host::Observer has them.
+  // See host::Observer.
   virtual void erased(Place, host::GroupId, host::NodeId) {}
   virtual void decided(Place, const host::Decision&) {}
   virtual void sent(Place from, host::NodeId to, const std::string& frame) = 0;
-  // Before the step that takes it in.
+  // The server calls this before the step that processes the frame.
   virtual void received(Place at, host::NodeId from, const wire::Frame& frame) = 0;
-  // A client asks, and is answered.
+  // These report a client's request and the server's reply.
   virtual void asked(Place at, ConnectionNumber from, const wire::Frame& frame, const lock::Identity& by) = 0;
   virtual void answered(Place at, ConnectionNumber to, const std::string& frame) = 0;
 };
 
-// Whom a server has at the other end of a connection, as a certificate or an access key would tell it.
+// Returns the identity of a client, as its certificate or access key would.
 using Identify = std::function<lock::Identity(Place client)>;
 
-// A machine, and the server that lives on it, if any: one that has joined under an id of its own.
+// A machine and the server that is installed on it, if any. Each server that joins has a new id.
 class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::Loops {
  public:
-  // `config` is without the id.
+  // `config` has no server id.
   Server(Place place, node::Config config, Queue& queue, Network& network, Onlooker& onlooker,
          Identify identify, Clock clock, std::unique_ptr<Disk> disk, RandomStream& timers);
   Server(const Server&) = delete;
@@ -53,51 +52,52 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
   Place place() const { return place_; }
   Clock& clock() { return clock_; }
   const Clock& clock() const { return clock_; }
-  // 0: nobody lives here.
+  // Returns 0 if the machine has no server.
   host::NodeId id() const { return config_.raft.self; }
   bool is_up() const { return host_.has_value(); }
   std::uint32_t epoch() const { return epoch_; }
-  // Only while it is up.
+  // The server must be up.
   const node::Node& node() const { return host_->node(); }
-  // Their nodes may always be read: a step on another loop is made in one moment, when that is done.
+  // Their nodes can be read at any time, because a step on another loop runs atomically when it completes.
   const host::LocalGroups::Replicas& replicas() const { return host_->replicas(); }
   const host::Replica* replica(host::GroupId group) const { return host_->replica(group); }
-  // Groups that have made a step since this was last asked.
+  // Returns the groups that have stepped since the last call.
   std::vector<host::GroupId> take_stepped() { return std::exchange(stepped_, {}); }
-  // Its own among them, from its next start on.
+  // `loops` includes the main loop, and applies from the next start.
   void use_loops(std::size_t loops) { loops_.resize(loops - 1); }
   const node::Config& config() const { return config_; }
-  // Of another cluster from its next start on. Not while it is up.
+  // Sets the cluster id for the next start. The server must be down.
   void belong_to(base::ClusterId cluster) { config_.cluster = cluster; }
-  // From its next start on. Not while it is up.
+  // Sets the program for the next start. The server must be down.
   void install(const InstalledProgram& program);
   const Disk& disk() const { return *disk_; }
   Disk& disk() { return *disk_; }
 
-  // A server moves in, under an id and with a new disk, which begins with `writes`. `initial`: what its
-  // cluster is bootstrapped with, or no members where it joins one. Not while one is up.
+  // Creates a server with a new disk, which begins with `writes`. `initial` is the configuration that
+  // bootstraps its cluster, and has no members if the server joins one. The machine must be down.
   void move_in(host::NodeId id, const raft::Configuration& initial,
                const std::vector<raft::Write>& writes = {});
-  // Whoever lives here is gone, and what was on the disk. Not while it is up.
+  // Removes the server and erases its disk. The server must be down.
   void move_out();
-  // Why it must not start, if so, as lockd would say it.
+  // Returns the failure that would keep lockd from starting, if any.
   std::optional<store::Failure> start();
   void end(Disk::End how);
 
-  // Whether it would send to where that one is now: not until it has been told, or called, after a move.
+  // Returns whether this server would send to the other's current address. After a move it does so only once
+  // the configuration has changed or the other has connected.
   bool finds(const Server& other) const;
 
-  // Events of the queue. Only while it is up.
+  // These handle the events of the queue. The server must be up.
   void on_peer_frame(const Event& event);
   void on_segment(ConnectionNumber connection, const std::string& bytes);
   void on_reset(ConnectionNumber connection);
-  // Whether the node has made a step.
+  // Returns whether the node has stepped.
   bool on_wake();
   void on_run();
   void on_loop_done(std::size_t loop);
-  // Why it must end.
+  // Returns the failure that must stop the server, if any.
   std::optional<store::Failure> on_disk_done();
-  // Its clock has jumped: what is due now?
+  // Recomputes the timer after a jump of the clock.
   void on_clock_jump();
 
  private:
@@ -114,21 +114,21 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
   }
   void decided(const host::Decision& decision) override { onlooker_.decided(place_, decision); }
   std::size_t count() const override { return loops_.size(); }
-  // So low that a group steps now here, now there.
+  // This is so low that a group alternates between loops.
   std::size_t work_min() const override { return 2; }
   void run(std::size_t loop, std::function<void()> work, std::function<void()> done) override;
 
-  wire::ServerHello greeting() const;
-  std::uint32_t name_of(host::NodeId id) const;
+  wire::ServerHello own_hello() const;
+  std::uint32_t peer_number(host::NodeId id) const;
   void drop(ConnectionNumber connection);
   void arm();
-  void tell_room();
-  // Asks a peer what its program is, as net/inquiry does, and keeps the connection: what is sent to the peer
-  // from then on goes with it.
-  ConnectionNumber inquire(host::NodeId peer, Place at);
-  void look_where(host::NodeId peer, Place calls_from);
+  void report_free_space();
+  // Probes a peer's version, as net::VersionProbe does, and keeps the connection to stand for the peer link.
+  // Returns that connection, or 0 until the peer has replied.
+  ConnectionNumber probe_version(host::NodeId peer, Place at);
+  void track_address(host::NodeId peer, Place source);
   void on_hello(ConnectionNumber connection, const std::string& bytes);
-  void end_inquiry(ConnectionNumber connection);
+  void end_probe(ConnectionNumber connection);
 
   Place place_;
   node::Config config_;
@@ -138,43 +138,43 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
   Identify identify_;
   Clock clock_;
   std::unique_ptr<Disk> disk_;
-  RandomStream& timers_;  // how late they fire
+  RandomStream& timers_;  // draws how late timers fire
   std::uint32_t epoch_ = 0;
   std::optional<host::Host> host_;
   bool run_soon_ = false;
   std::vector<host::GroupId> stepped_;
-  // What each of its further loops is to do, and to say then.
+  // Each additional loop has a queue of work, with a completion callback for each item.
   std::vector<std::deque<std::pair<std::function<void()>, std::function<void()>>>> loops_;
   Instant wake_at_;
-  // When the earliest wake-up in the queue is due: a later wish needs no second one.
+  // This is the time of the earliest wake-up in the queue. A later deadline needs no second event.
   std::optional<Time> armed_;
-  Time woken_{0};  // last
+  Time woken_{0};  // the time of the last wake-up
   std::uint64_t wakes_at_one_moment_ = 0;
-  std::uint64_t room_ = 0;  // on the disk, as last told
-  struct Caller {
+  std::uint64_t free_bytes_ = 0;  // on the disk, as last reported to the host
+  struct ClientConnection {
     wire::FrameReader reader;
-    bool greeted = false;
+    bool has_sent_hello = false;
     lock::Identity identity = {};
   };
-  std::map<ConnectionNumber, Caller> callers_;
+  std::map<ConnectionNumber, ClientConnection> clients_;
   struct VersionProbe {
-    ConnectionNumber connection = 0;  // 0: there is none
-    bool answered = false;
-    Time again{0};
+    ConnectionNumber connection = 0;  // 0 if there is none
+    bool has_replied = false;
+    Time retry_at{0};
   };
-  std::map<host::NodeId, VersionProbe> inquiries_;
-  std::map<ConnectionNumber, host::NodeId> inquired_;  // by the connection of each
-  // As net/peers/peers.hpp has it: where a server is listed, where it is answered, and since when it calls
-  // from elsewhere.
-  struct Way {
+  std::map<host::NodeId, VersionProbe> probes_;
+  std::map<ConnectionNumber, host::NodeId> probed_peers_;  // the peer that each connection probes
+  // As in net::Peers, a peer's messages go to the address that it connects from, which may differ from the
+  // one in the configuration.
+  struct PeerRoute {
     std::optional<Address> listed;
-    Address answered;
+    Address current;
     peers::MoveDetector move_detector = peers::MoveDetector();
   };
-  std::map<host::NodeId, Way> ways_;  // of whom it was told, or has heard from
+  std::map<host::NodeId, PeerRoute> routes_;  // of members, and of peers that have connected
 };
 
-// What a server says of itself to whoever connects; nothing: that frame is no such hello.
+// Decodes the hello that a server sends to a client. Returns nullopt for any other frame.
 std::optional<wire::ServerHello> server_hello_in(const std::string& frame);
 
 }  // namespace sim

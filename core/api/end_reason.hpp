@@ -1,5 +1,5 @@
-// The words for why a hold ended. What ends one is decided in due.cpp (time), holds.cpp (release, break) and
-// sessions.cpp.
+// The texts that describe why a hold ended. The state machine decides the reason: expiry, a release, a break
+// or the end of a session.
 #pragma once
 
 #include <optional>
@@ -10,15 +10,15 @@
 namespace lock {
 
 struct EndReasonText {
-  const char* name;    // to programs
-  const char* logged;  // in a server's log, behind the hold
-  const char* change;  // Change::what, to watchers
+  const char* name;    // for programs
+  const char* logged;  // follows the hold in a server's log
+  const char* change;  // Change::what, for watchers
   const char* detail;  // Change::detail
 };
 
 EndReasonText text_of(EndReason reason);
 
-// The reason that a server's log tells by these words; nothing: none.
+// Returns the reason whose `logged` text this is, or nullopt.
 std::optional<EndReason> end_reason_logged_as(std::string_view text);
 
 }  // namespace lock

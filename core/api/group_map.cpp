@@ -41,7 +41,7 @@ Checked<> check(const PlacementPolicy& placement_policy) {
   if (placement_policy.replicas > kVotersMax) return refusal(Code::too_many_replicas, kVotersMax);
   if (placement_policy.groups_max == 0 || placement_policy.groups_max >= kGroups)
     return refusal(Code::bad_group_limit, kGroups - 1);
-  // Two groups that were merged would be split again.
+  // Otherwise two groups would be split again right after their merge.
   if (std::uint64_t{placement_policy.merge_below} * 4 > placement_policy.split_above ||
       placement_policy.split_above == 0) {
     return refusal(Code::bad_merge_threshold, placement_policy.merge_below, placement_policy.split_above);
@@ -94,18 +94,18 @@ std::vector<Directory::Range> Directory::ranges() const {
 }
 
 void Directory::note(const KeyRange& names, Arrival arrival) {
-  const auto cut = [&](const std::string& at) {
+  const auto split_at = [&](const std::string& at) {
     const auto [piece, is_new] = pieces_.emplace(at, std::prev(pieces_.upper_bound(at))->second);
     if (is_new) bytes_ += piece_bytes(at);
     return piece;
   };
-  const auto end = names.end.empty() ? pieces_.end() : cut(names.end);
-  auto piece = cut(names.first);
+  const auto end = names.end.empty() ? pieces_.end() : split_at(names.end);
+  auto piece = split_at(names.first);
   for (auto at = piece; at != end; ++at) {
     if (at->second.moves < arrival.moves) at->second = arrival;
   }
-  const auto behind = end == pieces_.end() ? end : std::next(end);
-  while (piece != behind) {
+  const auto after_end = end == pieces_.end() ? end : std::next(end);
+  while (piece != after_end) {
     const bool is_as_before = piece != pieces_.begin() && std::prev(piece)->second == piece->second;
     if (is_as_before) bytes_ -= piece_bytes(piece->first);
     piece = is_as_before ? pieces_.erase(piece) : std::next(piece);

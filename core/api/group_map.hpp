@@ -1,5 +1,5 @@
-// The map of a cluster: on which servers each Raft group is, which group has which names, and how far the
-// cluster may change that by itself. Part of the first group's state, so every server has it.
+// The map of a cluster: the servers of each Raft group, the names of each group, and the policy by which the
+// cluster changes both. It is part of the first group's state, so every server has it.
 #pragma once
 
 #include <cstdint>
@@ -22,63 +22,63 @@ namespace lock {
 
 using base::NodeId;
 
-// A replica is a group's member on one server, and has a number of its own. A server that has left a group
-// has forgotten its log and its votes there, so it comes back as another member. The lower bits name the
-// server. In the first group a member's number is that of its server.
+// A replica is a group's member on one server and has its own id. A server that leaves a group forgets its
+// log and votes there, so it returns as a different member. The lower bits of the id are the server's. In the
+// first group a member's id equals its server's.
 inline constexpr std::uint64_t kServerNumbers = std::uint64_t{1} << 16;
 constexpr NodeId server_of(GroupId group, NodeId replica) {
   return group ? NodeId(replica.value % kServerNumbers) : replica;
 }
-// Who votes in one group, at most.
+// The largest number of voters in one group.
 inline constexpr std::size_t kVotersMax = 9;
 
-// From it every founder makes the same first state, whenever it learns of the group.
+// Every founder derives the same initial state from this, whenever it learns of the group.
 struct Founding {
   std::vector<NodeId> founders;
   LogTime stamp;
   base::Level level = base::kLevelFirst;
-  std::optional<LogTime> rests_until;  // after a forced recovery
+  std::optional<LogTime> rests_until;  // the end of the grace period after a forced recovery
   bool operator==(const Founding&) const = default;
   FIELDS(founders, stamp, level, rests_until);
 };
 
-// Of a group but the first.
+// The replicas of any group but the first.
 struct Replicas {
-  std::vector<NodeId> wanted;   // rising
-  std::vector<NodeId> leaving;  // their servers keep them until the group is known to do without
-  NodeId last_id;               // the highest that was given out
-  std::uint64_t version = 0;    // of the map when `wanted` was changed
+  std::vector<NodeId> wanted;   // ascending
+  std::vector<NodeId> leaving;  // their servers keep them until the group has removed them
+  NodeId last_id;               // the highest id assigned so far
+  std::uint64_t version = 0;    // the map's version when `wanted` last changed
   bool is_placed = true;        // the group's members are the wanted ones
   Founding founding;
   bool operator==(const Replicas&) const = default;
   FIELDS(wanted, leaving, last_id, version, is_placed, founding);
 
-  // Wanted or leaving; 0: none.
+  // Returns the wanted or leaving replica on that server, or 0.
   NodeId on(NodeId server) const;
-  // Of those that are wanted, rising.
+  // Returns the servers of the wanted replicas in ascending order.
   std::vector<NodeId> servers() const;
 };
 
-// How far a cluster arranges its groups by itself.
+// Controls how a cluster places, splits and merges its groups automatically.
 struct PlacementPolicy {
   bool is_manual = false;
-  std::uint32_t replicas = 0;          // servers of each group; 0: all that vote in the first
-  std::uint32_t groups_max = 1;        // that have names; 1: nothing is split or merged
-  std::uint32_t split_above = 10'000;  // requests a second
+  std::uint32_t replicas = 0;          // servers per group; 0: all voters of the first group
+  std::uint32_t groups_max = 1;        // groups that own names; 1: nothing is split or merged
+  std::uint32_t split_above = 10'000;  // requests per second
   std::uint32_t merge_below = 100;
   Millis split_after{10'000};
   Millis merge_after{600'000};
-  Millis replace_after{300'000};  // of a server's silence
+  Millis replace_after{300'000};  // how long a server may be silent
   bool operator==(const PlacementPolicy&) const = default;
   FIELDS(is_manual, replicas, groups_max, split_above, merge_below, split_after, merge_after, replace_after);
 };
 PlacementPolicy changed_policy(const PlacementPolicy& now, const SetPlacementPolicy& change);
-// In one line, why it can't be.
+// Refuses an invalid policy.
 Checked<> check(const PlacementPolicy& placement_policy);
 
-// Where names were last said to have arrived. Groups say so by letters, which overtake one another: of two
-// arrivals of a name the later has the higher count of moves. A group that has handed a name on knows where
-// to, so a directory that lags behind costs a detour and nothing else.
+// Records which group last reported importing each name. The reports are inter-group messages and can
+// overtake one another, so of two imports of a name the later one has the higher count of moves. A group that
+// exported a name knows its destination, so a stale directory costs only a forwarded request.
 class Directory {
  public:
   struct Arrival {
@@ -87,7 +87,7 @@ class Directory {
     bool operator==(const Arrival&) const = default;
     FIELDS(group, moves);
   };
-  // As Places::Pieces.
+  // The layout is that of Places::Pieces.
   using Pieces = std::map<std::string, Arrival, std::less<>>;
   struct Range {
     KeyRange names;
@@ -99,14 +99,14 @@ class Directory {
   explicit Directory(Pieces pieces);
 
   GroupId at(std::string_view name) const;
-  // The piece in which it lies.
+  // Returns the piece that contains the name.
   Range range_at(std::string_view name) const;
   std::set<GroupId> groups_of(const KeyRange& names) const;
   Arrival last_arrival_in(const KeyRange& names) const;
-  // In their order; neighbours are of different groups.
+  // Returns the ranges in order. Adjacent ranges belong to different groups.
   std::vector<Range> ranges() const;
   void note(const KeyRange& names, Arrival arrival);
-  // An upper bound of its encoded size.
+  // Returns an upper bound of the encoded size.
   std::uint64_t bytes() const { return bytes_; }
 
   const Pieces& pieces() const { return pieces_; }
@@ -133,18 +133,18 @@ struct GroupMap {
   FIELDS(version, replicas_version, groups, directory, placement_policy);
 };
 
-// A piece of the map as clients keep it: where requests for these names are answered without a detour.
+// The part of the map that a client caches: the server that serves these names without forwarding.
 struct Location {
   KeyRange names;
   std::string server;         // its address
-  std::uint64_t version = 0;  // of the map
+  std::uint64_t version = 0;  // the map's version
   bool operator==(const Location&) const = default;
   FIELDS(names, server, version);
 };
 
-// How many replicas are wanted on each of these servers.
+// Returns how many replicas are wanted on each of these servers.
 std::map<NodeId, std::size_t> count_replicas(const GroupMap& map, const std::vector<NodeId>& servers);
-// "1, 2, 5"
+// Returns a text such as "1, 2, 5".
 std::string list_of(const std::vector<NodeId>& servers);
 
 }  // namespace lock

@@ -1,4 +1,4 @@
-// Who asks.
+// The identity of a caller.
 #pragma once
 
 #include <string>
@@ -7,16 +7,18 @@
 
 namespace lock {
 
-// As the server has made sure of it that took the request in; never as the client says.
+// The server that accepted the request fills this in. What the client claims is never used.
 struct Identity {
-  // Of its certificate; of its user on the server's machine with `unix:` in front. Empty: nobody has vouched.
+  // The name in the client's certificate, or `unix:` and its user on the server's machine. It is empty if the
+  // client is not authenticated by either.
   std::string name = {};
-  // The SHA-256 of the access key that it showed, 32 bytes; empty: none. The cluster knows whose that is.
+  // The SHA-256 (32 bytes) of the access key that the client presented, or empty. The cluster maps it to an
+  // account.
   std::string key = {};
-  // Its certificate is that of a server of this cluster, which may ask for a place in it.
+  // The certificate belongs to a server of this cluster, which may request membership.
   bool is_server = false;
-  // It could have shown a certificate or an access key, and has shown neither: it is served only where rules
-  // say what everybody may do.
+  // The client could have presented a certificate or an access key and presented neither. It is served only
+  // if rules state what everybody may do.
   bool is_stranger = false;
 
   bool operator==(const Identity&) const = default;

@@ -1,8 +1,8 @@
-// What the machine of a Raft group knows of the other groups of its cluster. A machine that is alone knows
-// nothing of any.
+// What the state machine of a Raft group knows about the other groups of its cluster. The state machine of a
+// one-group cluster has none of this.
 //
-// What groups have to tell each other they write: a letter is part of the state of its sender until its
-// receiver has it, and is taken in once, in the order in which they were written.
+// Groups communicate by inter-group messages. A message stays in its sender's state until the receiver has
+// it. The receiver applies each message once, in the order of sending.
 #pragma once
 
 #include <cstdint>
@@ -20,15 +20,17 @@ namespace lock {
 
 struct GroupMessage;
 
-// The most that a cluster has.
+// The largest number of groups in a cluster.
 inline constexpr std::uint64_t kGroups = 1'024;
 static_assert(kNoGroup.value >= kGroups);
 
-// Below this the first group numbers its sessions, as it did alone; behind it each of the others has so many.
+// The first group numbers its sessions below kSessionsOfFirst, as in a one-group cluster. Above that, each
+// other group has kSessionsOfOther numbers.
 inline constexpr std::uint64_t kSessionsOfFirst = std::uint64_t{1} << 52;
 inline constexpr std::uint64_t kSessionsOfOther = std::uint64_t{1} << 42;
 
-// The group that has opened a session keeps it alive, and says when it is over. To all others it is a guest.
+// Returns the owning group, which opened the session, keeps it alive and reports its end. In every other
+// group the session is a remote session.
 constexpr GroupId home_of(SessionId id) {
   if (id.value < kSessionsOfFirst) return GroupId(0);
   return GroupId((id.value - kSessionsOfFirst) / kSessionsOfOther + 1);
@@ -36,18 +38,18 @@ constexpr GroupId home_of(SessionId id) {
 constexpr SessionId before_first_session_of(GroupId group) {
   return group ? SessionId(kSessionsOfFirst + (group.value - 1) * kSessionsOfOther) : SessionId(0);
 }
-// Stands in a request for a session that is over. It has no home to ask, so any group refuses it.
+// Replaces an ended session in a request. It has no owning group, so any group refuses it.
 inline constexpr SessionId kSessionOfNoGroup = before_first_session_of(GroupId(kGroups));
 
-// To one other group.
+// The unacknowledged messages to one other group.
 struct Outbox {
-  std::uint64_t last = 0;                                    // the number of the newest
-  std::vector<std::shared_ptr<const GroupMessage>> waiting;  // up to it
+  std::uint64_t last = 0;                                    // the number of the newest message
+  std::vector<std::shared_ptr<const GroupMessage>> waiting;  // ends with number `last`
   bool operator==(const Outbox&) const = default;
   FIELDS(last, waiting);
 };
 
-// A letter that was written.
+// Identifies a message that was put into an outbox.
 struct SentMessage {
   GroupId to;
   std::uint64_t number = 0;
@@ -56,17 +58,17 @@ struct SentMessage {
 
 struct Placement {
   GroupId self;
-  GroupId last;   // that was made; only the first group knows of all
-  Places places;  // where a name is, or was when it left: that group knows more
-  std::map<GroupId, std::uint64_t> received = {};  // the last letter of each
+  GroupId last;   // the newest group; only the first group knows of all
+  Places places;  // a name's group, or the group to which it was exported, which knows more
+  std::map<GroupId, std::uint64_t> received = {};  // the number of each sender's last message
   std::map<GroupId, Outbox> outboxes = {};
-  // Groups up to this one, but the first, are no more: the cluster goes on from what one server had of them
-  // (uniting.hpp). Their numbers aren't given again, since they are in those of sessions.
+  // The groups up to this one, except the first, no longer exist: the cluster resumed from one server's
+  // replicas of them and merged those. Their numbers are not reused, because session ids contain them.
   GroupId gone = {};
-  // Above that of every group from which names have come here, and one more with each that leave.
+  // This count exceeds that of every group from which names were imported, and rises with each export.
   std::uint64_t moves = 0;
-  bool knows_rules = false;  // of a group but the first: before that it takes no names
-  GroupMap map = {};         // of the first group
+  bool knows_rules = false;  // any group but the first imports no names until this is set
+  GroupMap map = {};         // kept by the first group only
   // All groups were added at level 3 or later (numbering.hpp). Otherwise each gives out one number in
   // kGroups.
   bool has_dense_lanes = false;
@@ -77,7 +79,7 @@ struct Placement {
   FIELDS(self, last, places, received, outboxes, gone, moves, knows_rules, map,
          IGNORABLE_SINCE(3, has_dense_lanes, has_torn_keys));
 
-  // The first group has taken over the sessions of those that are gone.
+  // The first group owns the sessions of the groups up to `gone`.
   GroupId home(SessionId id) const { return home_of(id) > gone ? home_of(id) : GroupId(0); }
 };
 

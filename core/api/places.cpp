@@ -17,7 +17,7 @@ void Places::set(const KeyRange& names, GroupId group) {
   join_at(names.first);
 }
 
-// With the piece before, where both are of one group.
+// Merges the piece with its predecessor if both belong to one group.
 void Places::join_at(const std::string& first) {
   const auto piece = pieces_.find(first);
   if (piece != pieces_.begin() && std::prev(piece)->second == piece->second) pieces_.erase(piece);
@@ -46,10 +46,10 @@ std::optional<std::string> Places::first_not_at(GroupId group, const KeyRange& n
 
 std::vector<KeyRange> Places::all_at(GroupId group, KeyRange names) const {
   std::vector<KeyRange> all;
-  while (const auto row = first_at(group, names)) {
-    all.push_back(*row);
-    if (row->end == names.end) break;
-    names.first = row->end;
+  while (const auto run = first_at(group, names)) {
+    all.push_back(*run);
+    if (run->end == names.end) break;
+    names.first = run->end;
   }
   return all;
 }
@@ -77,11 +77,11 @@ bool is_partition(const KeyRange& wanted, std::vector<KeyRange> ranges) {
          KeyRange{ranges.front().first, ranges.back().end} == wanted;
 }
 
-// A range that begins or ends with the first name behind another says that one.
+// A bound that is the immediate successor of a name is described by that name.
 std::string text_of(const KeyRange& names) {
   if (names == only(names.first)) return names.first;
-  const auto bound = [](const std::string& name, const char* exact, const char* behind) {
-    return name.ends_with('\0') ? behind + name.substr(0, name.size() - 1) : exact + name;
+  const auto bound = [](const std::string& name, const char* inclusive, const char* exclusive) {
+    return name.ends_with('\0') ? exclusive + name.substr(0, name.size() - 1) : inclusive + name;
   };
   const auto end = bound(names.end, "before ", "through ");
   if (names.first.empty()) return names.end.empty() ? "all" : end;

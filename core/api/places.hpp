@@ -1,4 +1,4 @@
-// Which Raft group has which names: every name belongs to one.
+// Assigns every name to exactly one Raft group.
 #pragma once
 
 #include <map>
@@ -16,23 +16,24 @@ namespace lock {
 
 using base::GroupId;
 
-// Names and, as scoped() writes them, keys; in the order of their bytes.
+// Holds names, and keys in the form that scoped() gives them, in byte order.
 class Places {
  public:
   using Pieces = std::map<std::string, GroupId, std::less<>>;
 
-  // All names are there.
+  // Assigns all names to one group.
   explicit Places(GroupId all = {}) : pieces_{{"", all}} {}
-  // Each piece goes on to the next, the last to the end. The first begins with the empty name.
+  // Each piece extends to the next one, and the last is unbounded. The first begins with the empty name.
   explicit Places(Pieces pieces) : pieces_(std::move(pieces)) {}
 
   GroupId at(std::string_view name) const;
   void set(const KeyRange& names, GroupId group);
-  // Of these names the first in a row that are there; nothing: none is.
+  // Returns the first contiguous part of `names` that the group owns, or nullopt if it owns none.
   std::optional<KeyRange> first_at(GroupId group, const KeyRange& names) const;
-  // The first of these names that another group has, or nullopt. An empty range counts as its first name.
+  // Returns the first of `names` that another group owns, or nullopt. An empty range counts as its first
+  // name.
   std::optional<std::string> first_not_at(GroupId group, const KeyRange& names) const;
-  // Of these names all that are there, in their order.
+  // Returns all parts of `names` that the group owns, in order.
   std::vector<KeyRange> all_at(GroupId group, KeyRange names) const;
   std::set<GroupId> groups_of(const KeyRange& names) const;
 
@@ -46,11 +47,11 @@ class Places {
   Pieces pieces_;
 };
 
-// Of `wanted` what none of `ranges` has, in its order.
+// Returns the parts of `wanted` that none of `ranges` contains, in order.
 std::vector<KeyRange> gaps(const KeyRange& wanted, const std::vector<KeyRange>& ranges);
-// Whether every name of `wanted` is in exactly one of `ranges`, which lie within it.
+// Returns whether `ranges` lie within `wanted` and contain each of its names exactly once.
 bool is_partition(const KeyRange& wanted, std::vector<KeyRange> ranges);
-// For people: "all", "from a before b".
+// Returns a text for people, such as "all" or "from a before b".
 std::string text_of(const KeyRange& names);
 
 }  // namespace lock

@@ -30,7 +30,7 @@ Checked<> check_rule(const std::string& who, const std::string& names, Rights ri
   return base::Done{};
 }
 
-bool is_over(const AccessKey& key, LogTime now) {
+bool is_expired(const AccessKey& key, LogTime now) {
   return key.ends && *key.ends <= now;
 }
 
@@ -39,7 +39,7 @@ bool administers_all(const std::map<std::string, Rights>& names) {
   return all != names.end() && all->second.has(Right::administer);
 }
 
-bool somebody_administers(const Policy::State& state) {
+bool has_administrator(const Policy::State& state) {
   return std::ranges::any_of(state.rules, [&](const auto& rule) {
     const auto& [who, names] = rule;
     return administers_all(names) && (!is_group(who) || state.groups.contains(who.substr(1)));
@@ -117,22 +117,22 @@ const char* Policy::flaw_of(const State& state, LogTime stamp) {
   if (rules > kRulesMax || members > kMembersMax || state.keys.size() > kKeysMax ||
       state.quotas.size() > kQuotasMax)
     return "its policy is larger than it may be";
-  return rules > 0 && !somebody_administers(state) ? "nobody administers it" : nullptr;
+  return rules > 0 && !has_administrator(state) ? "nobody administers it" : nullptr;
 }
 
 std::optional<std::string> Policy::account_of(const Identity& identity, LogTime now) const {
   if (identity.key.empty()) return check_account(identity.name) ? identity.name : std::string();
   const auto key = state_.keys.find(identity.key);
-  if (key == state_.keys.end() || is_over(key->second, now)) return std::nullopt;
+  if (key == state_.keys.end() || is_expired(key->second, now)) return std::nullopt;
   return key->second.account;
 }
 
-template <class See>
-bool Policy::any_rule_of(std::string_view account, See see) const {
+template <class Predicate>
+bool Policy::any_rule_of(std::string_view account, Predicate predicate) const {
   const auto look = [&](const std::string& who) {
     const auto rules = state_.rules.find(who);
     return rules != state_.rules.end() && std::ranges::any_of(rules->second, [&](const auto& rule) {
-             return see(rules->first, rule.first, rule.second);
+             return predicate(rules->first, rule.first, rule.second);
            });
   };
   if (look(std::string(kEverybody))) return true;
@@ -169,8 +169,8 @@ std::vector<std::string> Policy::seen_by(std::string_view account) const {
     patterns.push_back(pattern);
     return false;
   });
-  // By what the names begin with, the widest of equals first: what covers a pattern stands before it, and
-  // nothing between the two that it doesn't cover.
+  // The order is by prefix, and the widest pattern comes first among equals. So a pattern precedes those that
+  // it covers, and it also covers everything in between.
   const auto begins = [](std::string_view pattern) {
     return pattern.ends_with('*') ? std::pair(pattern.substr(0, pattern.size() - 1), 0)
                                   : std::pair(pattern, 1);
@@ -227,12 +227,12 @@ std::size_t Policy::member_count() const {
 
 Checked<> Policy::change(const std::vector<PolicyChange>& changes, LogTime now) {
   for (const PolicyChange& change : changes) {
-    const auto status = base::visit([&](const auto& one) { return carry_out(one, now); }, change);
+    const auto status = base::visit([&](const auto& one) { return apply(one, now); }, change);
     if (!status) return status;
   }
   index_groups();
   index_keys();
-  if (is_open() || somebody_administers(state_)) return base::Done{};
+  if (is_open() || has_administrator(state_)) return base::Done{};
   return refusal(Code::no_administrator_left);
 }
 
@@ -242,7 +242,7 @@ bool Policy::has_other_rights_than(const Policy& former) const {
          !std::ranges::all_of(former.state_.keys, is_kept);
 }
 
-Checked<> Policy::carry_out(const Allow& change, LogTime) {
+Checked<> Policy::apply(const Allow& change, LogTime) {
   if (auto status = check_rule(change.who, change.names, change.rights); !status) return status;
   const auto rules = state_.rules.find(change.who);
   const bool is_new = rules == state_.rules.end() || !rules->second.contains(change.names);
@@ -253,7 +253,7 @@ Checked<> Policy::carry_out(const Allow& change, LogTime) {
   return base::Done{};
 }
 
-Checked<> Policy::carry_out(const Disallow& change, LogTime) {
+Checked<> Policy::apply(const Disallow& change, LogTime) {
   if (auto status = check_rule(change.who, change.names, change.rights); !status) return status;
   const auto rules = state_.rules.find(change.who);
   if (rules == state_.rules.end()) return base::Done{};
@@ -265,7 +265,7 @@ Checked<> Policy::carry_out(const Disallow& change, LogTime) {
   return base::Done{};
 }
 
-Checked<> Policy::carry_out(const JoinGroup& change, LogTime) {
+Checked<> Policy::apply(const JoinGroup& change, LogTime) {
   for (const auto* name : {&change.group, &change.account}) {
     if (auto status = check_account(*name); !status) return status;
   }
@@ -278,7 +278,7 @@ Checked<> Policy::carry_out(const JoinGroup& change, LogTime) {
   return base::Done{};
 }
 
-Checked<> Policy::carry_out(const LeaveGroup& change, LogTime) {
+Checked<> Policy::apply(const LeaveGroup& change, LogTime) {
   for (const auto* name : {&change.group, &change.account}) {
     if (auto status = check_account(*name); !status) return status;
   }
@@ -289,7 +289,7 @@ Checked<> Policy::carry_out(const LeaveGroup& change, LogTime) {
   return base::Done{};
 }
 
-Checked<> Policy::carry_out(const AddKey& change, LogTime now) {
+Checked<> Policy::apply(const AddKey& change, LogTime now) {
   if (auto status = check_account(change.account); !status) return status;
   if (change.account.starts_with(kLocalUser)) return refusal(Code::access_key_for_local_user, change.account);
   if (change.digest.size() != kDigestBytes) return refusal(Code::bad_access_key_digest);
@@ -300,8 +300,9 @@ Checked<> Policy::carry_out(const AddKey& change, LogTime now) {
     if (known->second.account == change.account) return base::Done{};
     return refusal(Code::access_key_in_use);
   }
-  std::erase_if(state_.keys,
-                [&](const auto& key) { return state_.keys.size() >= kKeysMax && is_over(key.second, now); });
+  std::erase_if(state_.keys, [&](const auto& key) {
+    return state_.keys.size() >= kKeysMax && is_expired(key.second, now);
+  });
   if (state_.keys.size() >= kKeysMax) return refusal(Code::too_many_access_keys, kKeysMax);
   AccessKey key{++state_.last_key, change.account, change.note, now, {}};
   if (change.lasts) key.ends = now + *change.lasts;
@@ -309,14 +310,14 @@ Checked<> Policy::carry_out(const AddKey& change, LogTime now) {
   return base::Done{};
 }
 
-Checked<> Policy::carry_out(const RevokeKey& change, LogTime) {
+Checked<> Policy::apply(const RevokeKey& change, LogTime) {
   if (change.number == 0 || change.number > state_.last_key)
     return refusal(Code::no_such_access_key, change.number);
   std::erase_if(state_.keys, [&](const auto& key) { return key.second.number == change.number; });
   return base::Done{};
 }
 
-Checked<> Policy::carry_out(const SetQuota& change, LogTime) {
+Checked<> Policy::apply(const SetQuota& change, LogTime) {
   if (auto status = check_pattern(change.names); !status) return status;
   if (change.quota == Quota()) {
     state_.quotas.erase(change.names);

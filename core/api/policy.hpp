@@ -1,4 +1,4 @@
-// Who may do what with which names, and how much of it: rules, groups, access keys and quotas, replicated.
+// The replicated access policy: rules, groups of accounts, access keys and quotas.
 #pragma once
 
 #include <cstdint>
@@ -17,20 +17,20 @@
 
 namespace lock {
 
-// A caller as rules name him: of a certificate, an access key or a user of the machine. 1 to 128 bytes of
-// printable text, which doesn't begin with `@` or `*`.
+// An account is the name by which rules refer to a caller. It comes from a certificate, an access key or a
+// local user, has 1 to 128 bytes of printable text, and does not begin with `@` or `*`.
 Checked<> check_account(std::string_view account);
-// May do everything, whatever the rules say: he has the server's disk.
+// This account may do everything regardless of the rules, because it can access the server's disk anyway.
 inline constexpr std::string_view kLocalRoot = "unix:root";
-// What the accounts of users of a server's machine begin with.
+// The prefix of the accounts of local users on a server's machine.
 inline constexpr std::string_view kLocalUser = "unix:";
-// In the place of an account, everybody, also who has shown nothing.
+// In place of an account, this matches every client, including unauthenticated ones.
 inline constexpr std::string_view kEverybody = "*";
 
 // An access key as the cluster keeps it.
 struct AccessKey {
   std::uint64_t number = 0;
-  std::string account;  // of whoever shows it
+  std::string account;  // given to the client that presents the key
   std::string note;
   LogTime made;
   std::optional<LogTime> ends;
@@ -38,15 +38,15 @@ struct AccessKey {
   FIELDS(number, account, note, made, ends);
 };
 
-// At most so much under a pattern; nothing: no bound. A lower bound ends nothing that is there.
+// Limits on the names under a pattern; nullopt means unlimited. Lowering a limit ends nothing that exists.
 struct Quota {
-  // Names that are held; also those that somebody waits for or that a hold keeps closed after its end, since
-  // the next to hold them asks no more.
+  // Counts held names, and also names that have a waiter or are blocked after a hold's end, because the quota
+  // is not checked again when they are granted.
   std::optional<std::uint64_t> locks = {};
-  std::optional<std::uint64_t> waiters = {};  // places in the lines of names
+  std::optional<std::uint64_t> waiters = {};  // entries in wait queues
   std::optional<std::uint64_t> records = {};
   std::optional<std::uint64_t> bytes = {};     // names and values of records
-  std::optional<std::uint64_t> requests = {};  // a second, at each server
+  std::optional<std::uint64_t> requests = {};  // per second, at each server
   bool operator==(const Quota&) const = default;
   FIELDS(locks, waiters, records, bytes, requests);
 };
@@ -59,7 +59,7 @@ struct Usage {
   FIELDS(locks, waiters, records, bytes);
 };
 
-// To an account, to all of a `@group`, or to everybody.
+// Grants rights to an account, to the members of a `@group`, or to everybody.
 struct Allow {
   std::string who;
   std::string names;
@@ -68,7 +68,7 @@ struct Allow {
   static constexpr base::Tag kTag{1, "allow"};
   FIELDS(who, names, rights);
 };
-// What an Allow of the very same names gave.
+// Revokes rights that an Allow with exactly the same pattern granted.
 struct Disallow {
   std::string who;
   std::string names;
@@ -93,7 +93,7 @@ struct LeaveGroup {
 };
 struct AddKey {
   std::string account;
-  std::string digest;  // SHA-256 of the key, which no server ever keeps
+  std::string digest;  // SHA-256 of the key; no server stores the key itself
   std::optional<Millis> lasts;
   std::string note;
   bool operator==(const AddKey&) const = default;
@@ -108,22 +108,22 @@ struct RevokeKey {
 };
 struct SetQuota {
   std::string names;
-  Quota quota;  // without a bound: none from now on
+  Quota quota;  // a quota without any limit removes the quota
   bool operator==(const SetQuota&) const = default;
   static constexpr base::Tag kTag{7, "set_quota"};
   FIELDS(names, quota);
 };
 using PolicyChange = base::Variant<Allow, Disallow, JoinGroup, LeaveGroup, AddKey, RevokeKey, SetQuota>;
-// As it is written into the audit trail.
+// Returns the text for the audit trail.
 std::string describe(const PolicyChange& change);
 
-// Plain values; a machine shares one with its copies and puts another in its place.
+// A policy is a plain value. A state machine shares it with its copies and replaces it to change it.
 class Policy {
  public:
-  // The fields of its image.
+  // The part that a snapshot stores.
   struct State {
     std::map<std::string, std::map<std::string, Rights>> rules;  // by who, then by names
-    std::map<std::string, std::vector<std::string>> groups;      // accounts rising, at least one
+    std::map<std::string, std::vector<std::string>> groups;      // sorted accounts, at least one
     std::map<std::string, AccessKey> keys;                       // by digest
     std::map<std::string, Quota> quotas;                         // by names
     std::uint64_t last_key = 0;
@@ -131,55 +131,55 @@ class Policy {
     FIELDS(rules, groups, keys, quotas, last_key);
   };
   static constexpr std::size_t kRulesMax = 4'000;     // pairs of who and names
-  static constexpr std::size_t kNamesMax = 500;       // of one account or group
-  static constexpr std::size_t kMembersMax = 10'000;  // of all groups together
+  static constexpr std::size_t kNamesMax = 500;       // patterns per account or group
+  static constexpr std::size_t kMembersMax = 10'000;  // in all groups together
   static constexpr std::size_t kKeysMax = 4'000;
   static constexpr std::size_t kQuotasMax = 256;
 
   Policy() = default;
-  // Of a stranger's state: what is wrong with it, in a few words, or nothing.
+  // Validates untrusted state. Returns a short description of the error, or null.
   static const char* flaw_of(const State& state, LogTime stamp);
-  // Without a flaw.
+  // Requires a valid state.
   explicit Policy(State state);
 
   const State& state() const { return state_; }
-  // Without a rule everything is allowed to everybody.
+  // Without any rule, every client may do everything.
   bool is_open() const { return state_.rules.empty(); }
 
-  // Nothing: the access key that was shown is none, or is over.
+  // Returns nullopt if the presented access key is unknown or has expired.
   std::optional<std::string> account_of(const Identity& identity, LogTime now) const;
-  // Whether an access key is over since then.
+  // Returns whether an access key expired after `since` and no later than `now`.
   bool has_key_ended(LogTime since, LogTime now) const;
-  // When the next access key expires after `now`.
+  // Returns when the next access key expires after `now`.
   std::optional<LogTime> next_key_end(LogTime now) const;
-  // `names`: a name or a pattern, all of which has to be covered by one rule.
+  // `names` is a name or a pattern, and a single rule must cover all of it.
   bool allows(std::string_view account, Right right, std::string_view names) const;
   bool allows_anything(std::string_view account) const;
-  // The rule that allows it; nothing: none does. Not for a policy without rules.
+  // Returns the rule that allows it, or nullopt. Requires a policy that has rules.
   std::optional<Allow> rule_for(std::string_view account, Right right, std::string_view names) const;
-  // What the account may see: patterns by what they begin with, none of which covers another.
+  // Returns the patterns that the account may see, sorted by prefix. None of them covers another.
   std::vector<std::string> seen_by(std::string_view account) const;
   std::vector<std::string> groups_of(std::string_view account) const;
 
-  // All of them. Refuses, in one line, what is out of bounds or leaves nobody who administers the cluster: of
-  // no use then. A retry finds done what was done.
+  // Applies all changes. It refuses a change that exceeds a limit or leaves the cluster without an
+  // administrator, and the policy must then be discarded. Repeating a change has no further effect.
   Checked<> change(const std::vector<PolicyChange>& changes, LogTime now);
-  // Whether somebody may do something there that he may not do here, or the other way round. Keys that have
-  // come let nobody do more than before.
+  // Returns whether any caller's rights differ between the two policies. A new access key does not count,
+  // because it adds no rights.
   bool has_other_rights_than(const Policy& former) const;
 
  private:
-  Checked<> carry_out(const Allow& change, LogTime now);
-  Checked<> carry_out(const Disallow& change, LogTime now);
-  Checked<> carry_out(const JoinGroup& change, LogTime now);
-  Checked<> carry_out(const LeaveGroup& change, LogTime now);
-  Checked<> carry_out(const AddKey& change, LogTime now);
-  Checked<> carry_out(const RevokeKey& change, LogTime now);
-  Checked<> carry_out(const SetQuota& change, LogTime now);
+  Checked<> apply(const Allow& change, LogTime now);
+  Checked<> apply(const Disallow& change, LogTime now);
+  Checked<> apply(const JoinGroup& change, LogTime now);
+  Checked<> apply(const LeaveGroup& change, LogTime now);
+  Checked<> apply(const AddKey& change, LogTime now);
+  Checked<> apply(const RevokeKey& change, LogTime now);
+  Checked<> apply(const SetQuota& change, LogTime now);
 
-  // Rules of the account itself, of its groups and of everybody, until one says stop (true).
-  template <class See>
-  bool any_rule_of(std::string_view account, See see) const;
+  // Returns whether the predicate holds for any rule of the account, of its groups or of everybody.
+  template <class Predicate>
+  bool any_rule_of(std::string_view account, Predicate predicate) const;
   void index_groups();
   void index_keys();
   std::size_t rule_count() const;
@@ -187,7 +187,7 @@ class Policy {
 
   State state_;
   std::map<std::string, std::vector<std::string>, std::less<>> groups_of_;  // by account
-  std::vector<LogTime> key_ends_;                                           // rising
+  std::vector<LogTime> key_ends_;                                           // ascending
 };
 
 }  // namespace lock

@@ -1,4 +1,4 @@
-// How far a watch or an audit trail has been told, where each of several groups counts for itself.
+// The progress of a watch or an audit trail over several groups, each of which has its own numbering.
 #pragma once
 
 #include <cstdint>
@@ -10,8 +10,8 @@ namespace lock {
 
 using Positions = std::map<base::GroupId, std::uint64_t>;
 
-// A watch's position is a log index with the group's number above it, so that `--since` tells whose log is
-// meant. That of the first group is its index. All stay below 2^53, which JSON carries.
+// A watch's position is a log index with the group's number in the upper bits, so that `--since` identifies
+// the log. In the first group it equals the index. Every position is below 2^53, which JSON preserves.
 inline constexpr int kIndexBits = 42;
 inline constexpr base::GroupId kNoGroup{1'024};
 constexpr std::uint64_t position_in(base::GroupId group, std::uint64_t index) {
@@ -24,8 +24,8 @@ constexpr std::uint64_t index_at(std::uint64_t position) {
   return position & ((std::uint64_t{1} << kIndexBits) - 1);
 }
 
-// The one number that stands for a watch's positions and rises with each. Of several it is a position in a
-// group that can't exist.
+// Returns one number that represents a watch's positions and rises with each of them. For several positions
+// it is a position in a group that cannot exist.
 inline std::uint64_t position_of(const Positions& positions) {
   if (positions.size() == 1) return positions.begin()->second;
   std::uint64_t sum = position_in(kNoGroup, 0);

@@ -11,8 +11,8 @@ namespace {
 
 constexpr std::array<const char*, kRightMax> kRightNames = {"see", "lock", "write", "break", "administer"};
 
-// Of a pattern that ends in `*`, what the names begin with.
-std::string_view beginning_of(std::string_view pattern) {
+// Requires a pattern that ends in `*`.
+std::string_view prefix_of(std::string_view pattern) {
   return pattern.substr(0, pattern.size() - 1);
 }
 
@@ -38,7 +38,7 @@ std::string to_string(Rights rights) {
   return text;
 }
 
-// Keys may be any bytes; a pattern has to be typed and read.
+// A key may contain any bytes, but a pattern must be printable, because people type and read it.
 Checked<> check_key_pattern(std::string_view pattern) {
   constexpr std::size_t kBytesMax = 256;
   for (auto rest = pattern; !rest.empty() && pattern.size() <= kBytesMax;) {
@@ -53,22 +53,22 @@ Checked<> check_key_pattern(std::string_view pattern) {
 Checked<> check_pattern(std::string_view pattern) {
   if (is_scoped(pattern)) return check_key_pattern(pattern.substr(kKeyScope.size()));
   if (!pattern.ends_with('*')) return check_name(pattern);
-  auto beginning = beginning_of(pattern);
-  if (beginning.empty()) return base::Done{};
-  if (beginning.back() == '/') beginning.remove_suffix(1);
-  return check_name(beginning);
+  auto prefix = prefix_of(pattern);
+  if (prefix.empty()) return base::Done{};
+  if (prefix.back() == '/') prefix.remove_suffix(1);
+  return check_name(prefix);
 }
 
-// No pattern of names covers a key, but `*`.
+// The only name pattern that covers a key is `*`.
 bool covers(std::string_view pattern, std::string_view name) {
   if (pattern != "*" && is_scoped(pattern) != is_scoped(name)) return false;
-  return pattern.ends_with('*') ? name.starts_with(beginning_of(pattern)) : name == pattern;
+  return pattern.ends_with('*') ? name.starts_with(prefix_of(pattern)) : name == pattern;
 }
 
 bool covers_all(std::string_view pattern, std::string_view other) {
   if (!other.ends_with('*')) return covers(pattern, other);
   if (pattern != "*" && is_scoped(pattern) != is_scoped(other)) return false;
-  return pattern.ends_with('*') && beginning_of(other).starts_with(beginning_of(pattern));
+  return pattern.ends_with('*') && prefix_of(other).starts_with(prefix_of(pattern));
 }
 
 }  // namespace lock

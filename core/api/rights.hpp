@@ -1,4 +1,4 @@
-// What may be allowed, and for which names.
+// Access rights, and the name patterns to which they apply.
 #pragma once
 
 #include <cstdint>
@@ -11,15 +11,15 @@
 
 namespace lock {
 
-// Whoever has any of them for a name sees it. Who administers names may do everything with them, and give
-// rights on them away; who administers all of them administers the cluster.
+// Any right on a name includes seeing it. An administrator of names may do everything with them and may grant
+// rights on them. An administrator of all names administers the cluster.
 enum class Right : std::uint8_t { see = 1, lock = 2, write = 3, break_holds = 4, administer = 5 };
 inline constexpr std::uint8_t kRightMax = 5;
-// see, lock, write, break, administer
+// The names are see, lock, write, break and administer.
 const char* name_of(Right right);
 std::optional<Right> right_of(std::string_view word);
 
-// A set of them.
+// A set of rights.
 class Rights {
  public:
   constexpr Rights() = default;
@@ -34,7 +34,7 @@ class Rights {
   constexpr bool has(Right right) const { return (bits_ & bit_of(right)) != 0; }
   constexpr bool empty() const { return bits_ == 0; }
   constexpr std::uint8_t bits() const { return bits_; }
-  // With what follows from them.
+  // Unlike has(), this includes implied rights.
   constexpr bool allow(Right right) const {
     return has(Right::administer) || has(right) || (right == Right::see && !empty());
   }
@@ -46,13 +46,13 @@ class Rights {
   }
   std::uint8_t bits_ = 0;
 };
-// "lock, write"
+// Returns a text such as "lock, write".
 std::string to_string(Rights rights);
 
-// A name, or with a `*` behind it every name that begins so; `*`: every name.
+// A pattern is a name, or a prefix followed by `*`. A lone `*` matches every name.
 Checked<> check_pattern(std::string_view pattern);
 bool covers(std::string_view pattern, std::string_view name);
-// Every name that the other covers, too.
+// Returns whether `pattern` covers every name that `other` covers.
 bool covers_all(std::string_view pattern, std::string_view other);
 
 }  // namespace lock

@@ -12,14 +12,14 @@ std::string_view segment_of(std::string_view name) {
   return slash == std::string_view::npos ? name : name.substr(0, slash + 1);
 }
 
-// `slack`: by how many names a cut may miss its even place.
-std::vector<std::string> cuts_within(const std::vector<std::string>& names, std::size_t parts,
-                                     std::size_t slack) {
+// A split point may be up to `slack` names away from the even split.
+std::vector<std::string> split_points_within(const std::vector<std::string>& names, std::size_t parts,
+                                             std::size_t slack) {
   std::vector<std::string> found;
   std::size_t last = 0;
   for (std::size_t part = 1; part < parts; ++part) {
     const std::size_t even = names.size() * part / parts;
-    const auto cut = [&](std::size_t at) -> std::optional<std::string> {
+    const auto split_at = [&](std::size_t at) -> std::optional<std::string> {
       if (at <= last || at >= names.size()) return std::nullopt;
       const auto segment = segment_of(names[at]);
       return segment == segment_of(names[at - 1]) ? std::nullopt : std::optional(std::string(segment));
@@ -28,18 +28,18 @@ std::vector<std::string> cuts_within(const std::vector<std::string>& names, std:
     std::size_t at = even;
     for (std::size_t away = 0; away <= slack && !first; ++away) {
       at = even + away;
-      first = cut(at);
+      first = split_at(at);
       if (first || away > even) continue;
       at = even - away;
-      first = cut(at);
+      first = split_at(at);
     }
     if (!first && even < names.size()) {
-      // Before or behind all copies of that name, whichever is nearer.
+      // The split goes before or after all copies of that name, whichever is nearer.
       const auto before =
           static_cast<std::size_t>(std::ranges::lower_bound(names, names[even]) - names.begin());
-      const auto behind =
+      const auto after =
           static_cast<std::size_t>(std::ranges::upper_bound(names, names[even]) - names.begin());
-      at = before > last && (even - before <= behind - even || behind == names.size()) ? before : behind;
+      at = before > last && (even - before <= after - even || after == names.size()) ? before : after;
       if (at > last && at < names.size() && even > last) first = names[at];
     }
     if (!first) continue;
@@ -53,13 +53,14 @@ std::vector<std::string> cuts_within(const std::vector<std::string>& names, std:
 
 std::vector<std::string> split_points(const std::vector<std::string>& names, std::size_t parts,
                                       std::size_t leeway_percent) {
-  auto found = cuts_within(names, parts, (names.size() * leeway_percent + parts * 100 - 1) / (parts * 100));
+  auto found =
+      split_points_within(names, parts, (names.size() * leeway_percent + parts * 100 - 1) / (parts * 100));
   if (found.size() + 1 == parts) return found;
-  auto even = cuts_within(names, parts, 0);
+  auto even = split_points_within(names, parts, 0);
   return even.size() > found.size() ? even : found;
 }
 
-// The keys stay together: a transaction is about any of them.
+// All keys stay in one group, because a transaction may use any of them.
 Checked<> check_movable(const KeyRange& names) {
   if (!names.end.empty() && names.end <= names.first) return refusal(Code::bad_range);
   const auto is_among_keys = [](const std::string& end) { return is_scoped(end) && end != kKeyScope; };

@@ -1,4 +1,4 @@
-// Where names are cut into ranges for several groups.
+// Chooses the split points that divide names into ranges for several groups.
 #pragma once
 
 #include <cstddef>
@@ -10,13 +10,13 @@
 
 namespace lock {
 
-// The first name of each part but the first; fewer where there are too few names. `names` are in their order,
-// and one that counts for more is there more often. Names with the same first segment stay together where a
-// part grows or shrinks by no more than `leeway_percent` for it.
+// Returns the first name of each part but the first, or fewer if there are too few names. `names` is sorted,
+// and a name is repeated to give it more weight. Names with the same first segment stay together if that
+// changes a part's size by at most `leeway_percent`.
 std::vector<std::string> split_points(const std::vector<std::string>& names, std::size_t parts,
                                       std::size_t leeway_percent);
 
-// In one line, why these names can't go to a group by themselves.
+// Refuses a range that cannot move to a group on its own.
 Checked<> check_movable(const KeyRange& names);
 
 }  // namespace lock

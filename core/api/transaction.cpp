@@ -17,7 +17,7 @@ KeyRange only(const std::string& key) {
   return {key, key + '\0'};
 }
 
-// Behind the last of them comes the prefix with its last byte raised; a byte that can't be raised falls away.
+// The range ends at the prefix with its last byte incremented. Trailing 0xFF bytes are dropped first.
 KeyRange beginning_with(std::string prefix) {
   std::string end = prefix;
   while (!end.empty() && end.back() == '\xFF') end.pop_back();
@@ -64,7 +64,7 @@ Checked<> check(const KeyRange& range) {
 
 namespace {
 
-// The most that a record's value may be allowed to have (limits.cpp).
+// The highest possible setting of the limit on a record's value (limits.cpp).
 constexpr std::size_t kValueBytesMax = 508 * 1024;
 
 Checked<> check_key(const std::string& key) {

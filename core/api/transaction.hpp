@@ -1,7 +1,7 @@
-// A store of keys, beside the names of locks and records: what is asked of it and answered.
+// Requests and replies of the key-value store, whose keys are separate from the names of locks and records.
 //
-// A transaction is optimistic: beside what he writes its caller names what he has read, or what is to be
-// there. It happens wholly, and only where all of that is so.
+// Transactions are optimistic. The caller lists its writes, and also what it has read or expects to find. If
+// all those conditions hold, all writes are applied atomically; otherwise none is.
 #pragma once
 
 #include <cstdint>
@@ -18,22 +18,22 @@
 
 namespace lock {
 
-// Keys and values are any bytes.
+// Keys and values may contain any bytes.
 inline constexpr std::size_t kKeyBytesMax = 1'024;
-// Of one transaction: reads and writes; the bytes of all its keys and values.
+// These limit one transaction: its reads and writes, and the bytes of all its keys and values.
 inline constexpr std::size_t kTransactionPartsMax = 256;
 inline constexpr std::size_t kTransactionBytesMax = 510 * 1'024;
-// Longer is for ever: then there is no time.
+// A key that is to live longer than this has no ttl.
 inline constexpr Millis kKeyTtlMax = std::chrono::hours(24 * 36'500);
-// Of the ranges that one transaction has read.
+// This limits the keys in all ranges that one transaction has read.
 inline constexpr std::uint64_t kKeysReadMax = 10'000;
 
-// In rules, quotas, watches and the audit trail a key stands behind this: no name has a colon.
+// Rules, quotas, watches and the audit trail put this prefix before a key. No name contains a colon.
 inline constexpr std::string_view kKeyScope = "kv:";
 std::string scoped(std::string_view key);
 bool is_scoped(std::string_view name);
 
-// From `first` on and before `end`; an empty `end`: all that follow.
+// The half-open range from `first` to `end`. An empty `end` means that it has no upper bound.
 struct KeyRange {
   std::string first;
   std::string end;
@@ -42,37 +42,37 @@ struct KeyRange {
 };
 KeyRange only(const std::string& key);
 KeyRange beginning_with(std::string prefix);
-// The names that these keys have behind kKeyScope.
+// Returns the range with kKeyScope before both bounds.
 KeyRange scoped(const KeyRange& keys);
 KeyRange key_scope();
 bool contains(const KeyRange& range, std::string_view key);
 bool overlap(const KeyRange& one, const KeyRange& other);
-// Neither end is longer than the first key behind the longest one. To be asked before anything else is made
-// of a range that came from a client.
+// Refuses a bound that is longer than the successor of the longest key. A range from a client must pass this
+// check before any other use.
 Checked<> check(const KeyRange& range);
-// The narrowest pattern of rights that covers the range.
+// Returns the narrowest pattern of rights that covers the range.
 std::string pattern_of(const KeyRange& range);
 
-// What a watch of that name is about: a key, or with a slash at its end those below it.
+// Returns what a watch of that name covers: one key, or the keys below it if the name ends in a slash.
 KeyRange watched_keys(std::string_view name);
 
 struct KeyRead {
   std::string key;
-  Revision revision;  // 0: there was none
+  Revision revision;  // 0: the key did not exist
   bool operator==(const KeyRead&) const = default;
   FIELDS(key, revision);
 };
 struct KeyIs {
   std::string key;
-  std::optional<base::Bytes> value;  // nothing: any
+  std::optional<base::Bytes> value;  // nullopt: any value
   bool operator==(const KeyIs&) const = default;
   FIELDS(key, value);
 };
-// Where nothing has changed there are as many keys as before, and none that was written later.
+// The range is unchanged if it has as many keys as before and none of them has a later revision.
 struct RangeRead {
   KeyRange range;
   std::uint64_t keys = 0;
-  Revision newest;  // of them; 0: there was none
+  Revision newest;  // the highest revision in the range; 0: it was empty
   bool operator==(const RangeRead&) const = default;
   FIELDS(range, keys, newest);
 };
@@ -80,9 +80,9 @@ struct RangeRead {
 struct PutKey {
   std::string key;
   base::Bytes value;
-  std::optional<Millis> ttl;  // nothing: until somebody erases it
-  SessionId session;          // the key goes with it; 0: with none
-  bool keeps_end = false;     // it ends as the value before would have; `ttl` and `session` are for a new key
+  std::optional<Millis> ttl;  // nullopt: the key stays until it is erased
+  SessionId session;          // the key is erased when this session ends; 0: no session
+  bool keeps_end = false;     // an existing key keeps its expiry; `ttl` and `session` are for a new key
   bool operator==(const PutKey&) const = default;
   static constexpr base::Tag kTag{1, "put_key"};
   FIELDS(key, value, ttl, session, keeps_end);
@@ -93,7 +93,7 @@ struct EraseKey {
   static constexpr base::Tag kTag{2, "erase_key"};
   FIELDS(key);
 };
-// To a whole number in decimal digits; where there is no key, to 0. It ends as before.
+// Adds to a decimal integer. A missing key counts as 0. The key keeps its expiry.
 struct AddToKey {
   std::string key;
   std::int64_t by = 1;
@@ -104,7 +104,7 @@ struct AddToKey {
 using KeyWrite = base::Variant<PutKey, EraseKey, AddToKey>;
 const std::string& key_of(const KeyWrite& write);
 
-// Answered Committed, Conflict or Refused.
+// A conditional, atomic write of several keys.
 struct Transaction {
   std::vector<KeyRead> keys;
   std::vector<RangeRead> ranges;
@@ -114,29 +114,29 @@ struct Transaction {
   static constexpr base::Tag kTag{12, "transaction", base::kLevelSecond};
   FIELDS(keys, ranges, writes, values);
 };
-// Its bounds, but that of a single value.
+// Checks the transaction's limits, except the configurable limit on a single value.
 Checked<> check(const Transaction& transaction);
 struct Committed {
   Revision revision;               // of the last key that was written; 0: none was
-  std::uint64_t erased = 0;        // keys that were there
-  std::vector<std::int64_t> sums;  // of each AddToKey, in their order
+  std::uint64_t erased = 0;        // keys that existed
+  std::vector<std::int64_t> sums;  // the result of each AddToKey, in order
   bool operator==(const Committed&) const = default;
   static constexpr base::Tag kTag{45, "committed", base::kLevelSecond};
   FIELDS(revision, erased, sums);
 };
-// Something is not, or no longer, as the transaction says.
+// A condition of the transaction does not hold.
 struct Conflict {
-  std::string key;  // of a range its first
-  Revision actual;  // of a range that of its newest key; 0: there is none
+  std::string key;  // for a range, its first key
+  Revision actual;  // for a range, the revision of its newest key; 0: there is no key
   bool operator==(const Conflict&) const = default;
   static constexpr base::Tag kTag{46, "conflict", base::kLevelSecond};
   FIELDS(key, actual);
 };
 
-// In the order of their bytes. Answered Keys.
+// Reads keys in byte order.
 struct GetKeys {
   KeyRange range;
-  std::uint32_t limit = 0;  // at most so many; 0: as many as an answer carries
+  std::uint32_t limit = 0;  // 0: as many as fit into a reply
   bool without_values = false;
   bool operator==(const GetKeys&) const = default;
   static constexpr base::Tag kTag{11, "get_keys", base::kLevelSecond};
@@ -146,8 +146,8 @@ struct KeyView {
   std::string key;
   base::Bytes value;
   Revision revision;         // of its last write
-  Revision created;          // of the first since it was last absent: a fencing token of whoever made the key
-  std::uint64_t writes = 0;  // since then
+  Revision created;          // of the write that created the key, which can serve as a fencing token
+  std::uint64_t writes = 0;  // since the key was created
   std::optional<Millis> left;
   SessionId session;
   bool operator==(const KeyView&) const = default;

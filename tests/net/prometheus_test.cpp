@@ -77,8 +77,8 @@ TEST(Prometheus, KeepsAHelpOnItsLine) {
   EXPECT_NE(text_of({{metric}}).find("# HELP x a\\\\b\\nc\n"), std::string::npos);
 }
 
-// Prometheus wants base units; whoever reads the names of version 0.1.0 finds them where both are told.
-TEST(Prometheus, TellsNanosecondsInSeconds) {
+// Prometheus expects base units. With TimeUnits::both, the metric names of version 0.1.0 are exported too.
+TEST(Prometheus, ReportsNanosecondsInSeconds) {
   auto metric = row("sync_nanoseconds{disk=\"1\"}", lock::MetricKind::histogram, 1'500'000'000);
   metric.buckets = {0, 1};
   const std::string in_seconds =

@@ -1,4 +1,4 @@
-// What Raft groups of one cluster write to each other (placement.hpp).
+// The messages between the Raft groups of one cluster (core/api/placement.hpp).
 #pragma once
 
 #include <map>
@@ -14,10 +14,10 @@
 
 namespace lock {
 
-// All there is of some names, and the sessions that have to do with them. Times are by the sender's clock.
+// The whole state of some names, with the sessions involved in them. Times are by the sender's clock.
 struct ExportedState {
   LogTime stamp;
-  // The last that the sender has given out: of these names none was higher.
+  // The sender's latest token and revision. None of these names has had a higher one.
   Token token;
   Revision revision;
   std::map<SessionId, Session> sessions;
@@ -25,19 +25,20 @@ struct ExportedState {
   std::map<Token, Block> blocks;
   std::map<std::string, RecordState> records;
   std::map<std::string, KeyState> keys;
-  std::uint64_t audit = 0;  // the sender's last audit number: the receiver goes on above it
+  std::uint64_t audit = 0;  // the sender's last audit number; the receiver continues above it
   FIELDS(stamp, token, revision, sessions, holds, blocks, records, keys, audit);
 };
 
-// These names are the receiver's from now on. None: a session comes that is about to ask for something there.
+// The receiver owns these names from now on. Without names, the message registers a session that is about to
+// send a request to the receiver.
 struct RangeExported {
   std::vector<KeyRange> names;
   ExportedState part;
-  std::uint64_t moves = 0;  // the sender's count
+  std::uint64_t moves = 0;  // the sender's Placement::moves
   static constexpr base::Tag kTag{1, "range_exported"};
   FIELDS(names, part, moves);
 };
-// To the first group, for its directory.
+// Reports an import to the first group, for its directory.
 struct RangeImported {
   std::vector<KeyRange> names;
   GroupId at;
@@ -45,26 +46,26 @@ struct RangeImported {
   static constexpr base::Tag kTag{5, "range_imported"};
   FIELDS(names, at, moves);
 };
-// A session that has come there is over.
+// A session that is registered with the receiver has ended.
 struct RemoteSessionEnded {
   SessionId session;
   bool expired = false;
   static constexpr base::Tag kTag{2, "remote_session_ended"};
   FIELDS(session, expired);
 };
-// To the home of a session, which has gone on from the sender to that group.
+// Reports to a session's owning group that the sender has exported the session to group `to`.
 struct RemoteSessionMoved {
   SessionId session;
   GroupId to;
   static constexpr base::Tag kTag{3, "remote_session_moved"};
   FIELDS(session, to);
 };
-// The bounds and the rules of the cluster, as the first group has them.
+// Carries the cluster's limits and access policy from the first group.
 struct RulesChanged {
-  LogTime stamp;  // by which the access keys end
+  LogTime stamp;  // the clock to which the expiry of access keys refers
   std::vector<Setting> settings;
   Policy::State policy;
-  GroupId last;  // that was made
+  GroupId last;  // the newest group
   static constexpr base::Tag kTag{4, "rules_changed"};
   FIELDS(stamp, settings, policy, last);
 };

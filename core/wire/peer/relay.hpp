@@ -1,5 +1,5 @@
-// What servers say to each other about the requests of clients that one of them has passed on to another.
-// Any of it may be lost, or come twice or late.
+// The messages with which one server forwards client requests to another. Any of them may be lost, duplicated
+// or delayed.
 #pragma once
 
 #include <cstdint>
@@ -18,8 +18,8 @@
 namespace wire {
 
 struct RelayedRequest {
-  std::uint64_t number = 0;  // each is higher than all before it
-  lock::Identity by;         // who asks, as the server has made sure of it that passes it on
+  std::uint64_t number = 0;  // higher than that of every earlier request
+  lock::Identity by;         // the caller, as authenticated by the forwarding server
   std::string request;       // an encoded ClientRequest, at the level of the frame
   base::GroupId group = {};
   bool operator==(const RelayedRequest&) const = default;
@@ -29,20 +29,20 @@ struct RelayedRequest {
 struct RelayedReply {
   std::uint64_t number = 0;
   std::string reply;         // an encoded ServerReply
-  std::uint64_t before = 0;  // how many answers to it were sent before
+  std::uint64_t before = 0;  // how many replies to the request were sent earlier
   bool operator==(const RelayedReply&) const = default;
   static constexpr base::Tag kTag{2, "relayed_reply"};
   FIELDS(number, reply, before);
 };
-// All that is still waited for. What else was asked up to `last` is abandoned.
+// Lists the requests that still await a reply. Every other request up to `last` is abandoned.
 struct RelayPoll {
   std::uint64_t last = 0;
-  std::map<std::uint64_t, std::uint64_t> open;  // by number, how many answers have come
+  std::map<std::uint64_t, std::uint64_t> open;  // how many replies have arrived, by request number
   bool operator==(const RelayPoll&) const = default;
   static constexpr base::Tag kTag{3, "relay_poll"};
   FIELDS(last, open);
 };
-// Of a poll: what will not be answered any more, or was never heard of.
+// The reply to a poll. It lists the requests that are unknown or will get no further reply.
 struct RelayLost {
   std::vector<std::uint64_t> numbers;
   bool operator==(const RelayLost&) const = default;
@@ -51,14 +51,14 @@ struct RelayLost {
 };
 
 struct RelayMessage {
-  // Of the server that passes on: its numbers begin anew when it starts.
+  // Identifies the forwarding server's run, because its request numbers restart with the server.
   std::uint64_t run = 0;
   base::Variant<RelayedRequest, RelayedReply, RelayPoll, RelayLost> what;
   bool operator==(const RelayMessage&) const = default;
   FIELDS(run, what);
 };
 
-// The level that relays came with: whoever doesn't know it is passed nothing on.
+// The level that introduced forwarding. No request is forwarded to a server that does not know it.
 constexpr base::Level kRelaysSince(2);
 
 std::string encode(const RelayMessage& m);

@@ -1,5 +1,5 @@
-// What a server tells the leader of the first group once a second, of the groups that it leads itself. It may
-// be lost: the next one says it again.
+// Once a second, a server reports on the groups that it leads to the leader of the first group. A report may
+// be lost, because the next one repeats its content.
 #pragma once
 
 #include <cstdint>
@@ -18,14 +18,14 @@ namespace wire {
 struct GroupReport {
   base::GroupId group;
   std::uint64_t placed = 0;  // the lock::Replicas::version whose members it has committed; 0: none
-  std::uint64_t rate = 0;    // requests a second
+  std::uint64_t rate = 0;    // requests per second
   std::uint64_t names = 0;   // locks, records and keys
-  std::string cut = {};      // from this name on comes about half of the rate; empty: there is no such name
+  std::string cut = {};      // about half of the requests go to names from here on; empty: no such name
   bool operator==(const GroupReport&) const = default;
   FIELDS(group, placed, rate, names, cut);
 };
 
-// Who has been waiting for whom for a while.
+// The wait-for edges between sessions that have been waiting for some time.
 struct Waits {
   struct Wait {
     lock::SessionId from;
@@ -34,7 +34,7 @@ struct Waits {
     bool operator==(const Wait&) const = default;
     FIELDS(from, on, name);
   };
-  // What a session runs under.
+  // The sessions and detached holds under which a session runs.
   struct Party {
     std::vector<lock::SessionId> above;
     std::vector<lock::Token> shown;
@@ -43,7 +43,7 @@ struct Waits {
   };
   std::vector<Wait> waits;
   std::map<lock::SessionId, Party> parties;
-  std::map<lock::Token, lock::SessionId> owners;  // of the holds that are waited for
+  std::map<lock::Token, lock::SessionId> owners;  // of the holds that block a waiter
   bool operator==(const Waits&) const = default;
 };
 

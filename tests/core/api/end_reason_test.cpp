@@ -5,7 +5,7 @@
 namespace lock {
 namespace {
 
-TEST(EndReason, IsReadBackFromTheWordsOfALog) {
+TEST(EndReason, IsReadBackFromItsLogText) {
   for (const auto reason : {EndReason::released, EndReason::session_closed, EndReason::session_expired,
                             EndReason::lease_expired, EndReason::over_max, EndReason::broken}) {
     EXPECT_EQ(end_reason_logged_as(text_of(reason).logged), reason);

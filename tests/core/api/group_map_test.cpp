@@ -102,7 +102,7 @@ TEST_F(MapOfGroups, HasNewGroupsOnTheServersWithTheFewest) {
               HasSubstr("room for 923 more"));
 }
 
-TEST_F(MapOfGroups, GivesAServerThatComesBackAnotherNumber) {
+TEST_F(MapOfGroups, GivesAReturningServerANewReplicaId) {
   place({1, 2, 4});
   EXPECT_THAT(replicas().leaving, ElementsAre(NodeId(3)));
   EXPECT_THAT(base::get<Refused>(place({1, 2, 3})).text(), HasSubstr("still leaving server 3"));
@@ -114,7 +114,7 @@ TEST_F(MapOfGroups, GivesAServerThatComesBackAnotherNumber) {
             "group 1 goes from servers 1, 2, 4 to 1, 2, 3: a test");
 }
 
-TEST_F(MapOfGroups, KeepsWhoLeavesUntilTheNewestPlacementIsDone) {
+TEST_F(MapOfGroups, KeepsALeavingReplicaUntilTheNewestPlacementIsDone) {
   place({1, 2, 4});
   const auto former = replicas().version;
   place({1, 2, 5});
@@ -130,7 +130,7 @@ TEST_F(MapOfGroups, RefusesToMergeWhatItWouldSplitAgain) {
   EXPECT_THAT(base::get<Refused>(reply).text(), HasSubstr("at most a quarter"));
 }
 
-TEST(ANewGroup, TakesNoNamesBeforeItHasTheRules) {
+TEST(ANewGroup, ImportsNoNamesBeforeItHasTheRules) {
   Machine first;
   Machine one = add_group(first), two = add_group(first);
   answer_of(first, MoveNames{{}, GroupId(1)});
@@ -142,7 +142,7 @@ TEST(ANewGroup, TakesNoNamesBeforeItHasTheRules) {
   EXPECT_EQ(answer_of(two, names), Reply(MessagesReceived{1}));
 }
 
-// It has taken "a" and given it back, and keeps "b".
+// The session has acquired and released "a", and still holds "b".
 TEST(ASession, IsRenewedOnlyWhereItHasSomething) {
   Machine first;
   Machine one = add_group(first), two = add_group(first);
@@ -169,8 +169,8 @@ TEST(ASession, IsRenewedOnlyWhereItHasSomething) {
   EXPECT_THAT(renewed_in(), ElementsAre(GroupId(1), GroupId(2)));
 }
 
-// A renewal goes from group to group, and may have passed the one that the name goes to.
-TEST(ASession, HearsOfABreakWhereItHappenedAlsoWhenTheNameHasLeft) {
+// A renewal visits the groups in turn, and may already have passed the group to which the name moves.
+TEST(ASession, LearnsOfABreakFromItsGroupEvenAfterTheNameHasMoved) {
   Machine first;
   add_group(first);
   const auto open = [&] {

@@ -46,7 +46,7 @@ RC_GTEST_PROP(Backup, IsReadAsItWasWrittenHoweverItIsCut, (const std::vector<std
   RC_ASSERT(content->pieces == pieces);
 }
 
-TEST(Backup, IsRefusedWhereAnyBitHasTurned) {
+TEST(Backup, IsRefusedIfAnyBitIsFlipped) {
   const auto file = file_of({"sessions", "records"});
   for (std::size_t bit = 0; bit < 8 * file.size(); ++bit) {
     auto rotten = file;
@@ -55,15 +55,15 @@ TEST(Backup, IsRefusedWhereAnyBitHasTurned) {
   }
 }
 
-TEST(Backup, IsRefusedWhereItIsCutShortOrGoesOn) {
+TEST(Backup, IsRefusedIfTruncatedOrExtended) {
   const auto file = file_of({"sessions", "records"});
   for (std::size_t length = 0; length < file.size(); ++length)
     EXPECT_FALSE(read(file.substr(0, length), file.size()).ok()) << length;
   EXPECT_EQ(read(file + "x", file.size() + 1).error(), "there are bytes behind its end");
 }
 
-// Each block's checksum is sound; that of the next one says what stood before it.
-TEST(Backup, IsRefusedWhereAPieceIsMissingOrInAnothersPlace) {
+// Each block is intact, but the next block's checksum also covers its predecessor.
+TEST(Backup, IsRefusedIfAChunkIsMissingOrOutOfOrder) {
   BackupWriter writer;
   const auto begin = writer.begin(kHead), first = writer.piece("1"), second = writer.piece("2"),
              end = writer.end();

@@ -1,4 +1,4 @@
-// Keys in a machine's image, and beside a plain map.
+// Compares the keys of a state machine with those of its snapshot and with a plain map.
 #include <map>
 #include <rapidcheck/gtest.h>
 #include <set>
@@ -13,11 +13,11 @@ PutKey put(const std::string& key, const std::string& value) {
   return {key, base::Bytes(value), {}, {}, false};
 }
 
-// A second machine, made of the first one's image, and a plain map say the same after any story.
+// After any scenario, a state machine restored from a snapshot agrees with a plain map.
 struct Written {
   std::string value;
   std::uint64_t revision;
-  std::uint64_t until;  // 0: for ever
+  std::uint64_t until;  // 0: no expiry
 };
 
 RC_GTEST_PROP(Keys, AreAsAPlainMapHasThem, ()) {

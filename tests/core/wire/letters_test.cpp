@@ -1,4 +1,4 @@
-// What a group hands over to another is the same behind the log as before it, and so is an image of either.
+// Encoding in the log preserves an exported range, and a snapshot preserves both groups.
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 

@@ -1,4 +1,4 @@
-// What is said at an earlier level is what programs of that level say themselves.
+// The encoding at an earlier level equals what programs of that level produce.
 #include <gtest/gtest.h>
 
 #include "core/wire/peer/codec.hpp"
@@ -33,12 +33,12 @@ TEST(Levels, AConfigurationOfALaterOneCannotBeReadEarlier) {
   EXPECT_FALSE(decode_message(bytes, kFirst).ok());
 }
 
-TEST(Levels, ARequestTellsWhichOneItNeeds) {
+TEST(Levels, ARequestDeterminesTheLevelThatItNeeds) {
   EXPECT_EQ(level_needed(lock::Admin(lock::GetMembers{})), kFirst);
   EXPECT_EQ(level_needed(lock::Command(lock::KeepAlive{lock::SessionId(1)})), kFirst);
   EXPECT_EQ(level_needed(lock::Admin(lock::RaiseLevel{})), kSecond);
   EXPECT_EQ(level_needed(lock::Query(lock::GetBackup{})), kSecond);
-  // Who doesn't know the field lets the server join all the same.
+  // A leader that does not know the field still lets the server join.
   EXPECT_EQ(level_needed(lock::Admin(lock::AddMember{.address = "a:1", .newest = kSecond})), kFirst);
 }
 
@@ -51,8 +51,8 @@ TEST(Levels, WhatAnOlderProgramDoesNotKnowIsLeftOut) {
   EXPECT_EQ(decode_reply(encode(reply, kFirst), kFirst).value(), (ServerReply{1, lock::Members{}}));
 }
 
-// A cluster of the first level goes on serving who has a name.
-TEST(Levels, WhoAsksIsLeftOutAtTheFirst) {
+// A cluster at the first level continues to serve authenticated clients.
+TEST(Levels, TheCallerIsLeftOutAtTheFirst) {
   const lock::Command named(lock::KeepAlive{lock::SessionId(1), {"alice", {}}});
   const lock::Command nameless(lock::KeepAlive{lock::SessionId(1)});
   EXPECT_EQ(level_needed(named), kFirst);
@@ -65,8 +65,8 @@ TEST(Levels, ARequestOfALaterOneIsUnknown) {
   EXPECT_FALSE(decode_request(encode(request), kFirst).ok());
 }
 
-// What a later version says behind it is for those who know it.
-TEST(Levels, AServersHelloMaySayMoreOrNothing) {
+// A reader ignores the fields that a later version appends.
+TEST(Levels, AServersHelloMayBeLongerOrEmpty) {
   const ServerHello hello{
       base::ClusterId(7), base::NodeId(3), base::Level(9), true, true, "1.0", {"a:1"}, true};
   EXPECT_EQ(decode_server_hello(encode(hello) + "more").value(), hello);
@@ -74,7 +74,7 @@ TEST(Levels, AServersHelloMaySayMoreOrNothing) {
   EXPECT_FALSE(decode_server_hello("x").ok());
 }
 
-TEST(Levels, AServerMayShowAnotherItsIncarnation) {
+TEST(Levels, AServerMaySendAPeerItsIncarnation) {
   PeerHello hello{base::ClusterId(7), base::NodeId(3), base::NodeId(1), "a:1"};
   const auto short_one = encode(hello);
   EXPECT_EQ(decode_peer_hello(short_one).value(), hello);
@@ -87,7 +87,7 @@ TEST(Levels, AServerMayShowAnotherItsIncarnation) {
   EXPECT_FALSE(decode_peer_hello(short_one.substr(1)).ok());
 }
 
-TEST(Levels, AClientsHelloMaySayMoreOrNothing) {
+TEST(Levels, AClientsHelloMayBeLongerOrEmpty) {
   const ClientHello hello{"a key"};
   EXPECT_EQ(decode_client_hello(encode(hello) + "more").value(), hello);
   EXPECT_EQ(decode_client_hello("").value(), ClientHello{});

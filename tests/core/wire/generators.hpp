@@ -146,7 +146,7 @@ class Filler {
   void fill(lock::MoveNames& v) { (*this)(v.names, v.to, v.by); }
   void fill(lock::RegisterSession& v) { (*this)(v.session, v.to); }
   void fill(lock::AcknowledgeMessages& v) { (*this)(v.to, v.through); }
-  // Letters are compared by what becomes of them (tests/core/wire/letters_test.cpp).
+  // Letters are compared by what becomes of them (tests/core/wire/group_message_test.cpp).
   void fill(lock::ReceiveMessages& v) { (*this)(v.from, v.first); }
   void fill(lock::GroupAdded& v) { fill(v.group); }
   void fill(lock::NamesMoved& v) { (*this)(v.all, v.elsewhere); }

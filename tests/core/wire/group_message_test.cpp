@@ -25,7 +25,7 @@ Machine behind_its_image(const Machine& machine) {
   return std::move(read).value();
 }
 
-RC_GTEST_PROP(Letters, SayTheSameBehindTheLog, ()) {
+RC_GTEST_PROP(GroupMessages, SurviveTheLogUnchanged, ()) {
   auto told = *steps();
   std::erase_if(told, [](const Step& step) { return step.what == 31; });
   Story story;

@@ -20,7 +20,7 @@ struct Written {
   std::uint64_t until;  // 0: no expiry
 };
 
-RC_GTEST_PROP(Keys, AreAsAPlainMapHasThem, ()) {
+RC_GTEST_PROP(Keys, AgreeWithAPlainMap, ()) {
   World world;
   std::vector<SessionId> sessions{world.open(Millis(600'000))};
   std::map<std::string, Written> model;

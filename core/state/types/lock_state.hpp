@@ -119,6 +119,20 @@ struct OnceTerms {
   bool operator==(const OnceTerms&) const = default;
   FIELDS(keep, attempts, on_fail, input, SINCE(2, period));
 };
+// An Acquire or a Once, and once it waits its place in the queues of all its names.
+struct Waiting {
+  std::vector<Wanted> locks;  // by name; of a pool in the order in which they were asked for
+  WaitQueue::Place place;
+  std::optional<Millis> detached;
+  std::string note;
+  std::optional<Millis> max_hold;
+  Millis lock_delay{0};
+  bool newest = false;
+  bool once = false;
+  std::optional<OnceTerms> terms = {};  // of a once, unless it came at the first level
+  std::uint32_t any = 0;                // of a pool: how many of them; 0: all
+  FIELDS(locks, place, detached, note, max_hold, lock_delay, newest, once, SINCE(2, terms, any));
+};
 struct LateState {
   Token token;
   std::int64_t code = 0;

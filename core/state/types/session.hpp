@@ -29,21 +29,6 @@ using Outcome = base::Variant<Granted, Held, Released, Renewed, NotHeld, Cancell
                               RevisionMismatch, StaleToken, StaleSequence, Refused, Superseded, Deadlock,
                               Downgraded, Broken, OnceOutcome, OnceFinished, Committed, Conflict>;
 
-// An Acquire or a Once, and once it waits its place in the queues of all its names.
-struct Waiting {
-  std::vector<Wanted> locks;  // by name; of a pool in the order in which they were asked for
-  WaitQueue::Place place;
-  std::optional<Millis> detached;
-  std::string note;
-  std::optional<Millis> max_hold;
-  Millis lock_delay{0};
-  bool newest = false;
-  bool once = false;
-  std::optional<OnceTerms> terms = {};  // of a once, unless it came at the first level
-  std::uint32_t any = 0;                // of a pool: how many of them; 0: all
-  FIELDS(locks, place, detached, note, max_hold, lock_delay, newest, once, SINCE(2, terms, any));
-};
-
 // A hold that was taken from its session, for each entry that was.
 struct TakenEntry {
   Token token;

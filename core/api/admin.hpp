@@ -25,6 +25,7 @@ struct AddMember {
   std::uint8_t priority = 1;
   base::Level newest = base::kLevelFirst;  // that the server knows which joins
   bool operator==(const AddMember&) const = default;
+  using Replies = OneOf<struct MemberAdded>;
   static constexpr base::Tag kTag{1, "add_member"};
   FIELDS(address, incarnation, promote, priority, IGNORABLE_SINCE(2, newest));
 };
@@ -51,6 +52,7 @@ struct ChangeMembers {
   std::vector<SetAddress> addresses = {};  // of members that have moved
   std::vector<base::NodeId> demote = {};   // voters that become learners
   bool operator==(const ChangeMembers&) const = default;
+  using Replies = OneOf<struct MembersChanged>;
   static constexpr base::Tag kTag{2, "change_members"};
   FIELDS(promote, remove, priorities, IGNORABLE_SINCE(2, patience), SINCE(2, addresses, demote));
 };
@@ -59,22 +61,26 @@ struct TransferLeadership {
   base::NodeId to;  // 0: whoever is furthest
   base::GroupId group = {};
   bool operator==(const TransferLeadership&) const = default;
+  using Replies = OneOf<struct Transferred>;
   static constexpr base::Tag kTag{3, "transfer_leadership"};
   FIELDS(to, SINCE(2, group));
 };
 // Of the asked server's own state, at once: answered SnapshotTaken when it is on its disk.
 struct TakeSnapshot {
   bool operator==(const TakeSnapshot&) const = default;
+  using Replies = OneOf<struct SnapshotTaken>;
   static constexpr base::Tag kTag{4, "take_snapshot"};
 };
 // Answered by the leader: Members.
 struct GetMembers {
   bool operator==(const GetMembers&) const = default;
+  using Replies = OneOf<struct Members>;
   static constexpr base::Tag kTag{5, "get_members"};
 };
 // Answered by any server about itself, at once: Metrics.
 struct GetMetrics {
   bool operator==(const GetMetrics&) const = default;
+  using Replies = OneOf<struct Metrics>;
   static constexpr base::Tag kTag{6, "get_metrics"};
 };
 // Moves bounds, all of them or none, in the log: a server that is asked proposes it as a command. A retry
@@ -83,6 +89,7 @@ struct Configure {
   std::vector<Setting> settings;
   Identity by = {};  // as that of every command
   bool operator==(const Configure&) const = default;
+  using Replies = OneOf<struct Settings>;
   // A type that is both a Command and an Admin request needs a number that is free in both variants.
   static constexpr base::Tag kTag{7, "configure"};
   FIELDS(settings, IGNORABLE_SINCE(2, by));
@@ -93,6 +100,7 @@ struct ChangePolicy {
   std::vector<PolicyChange> changes;
   Identity by = {};
   bool operator==(const ChangePolicy&) const = default;
+  using Replies = OneOf<struct PolicyChanged>;
   static constexpr base::Tag kTag{9, "change_policy", base::kLevelSecond};
   FIELDS(changes, by);
 };
@@ -100,6 +108,7 @@ struct ChangePolicy {
 // LevelRaised, also where it stands there already, or Refused with who doesn't know a newer one.
 struct RaiseLevel {
   bool operator==(const RaiseLevel&) const = default;
+  using Replies = OneOf<struct LevelRaised>;
   static constexpr base::Tag kTag{8, "raise_level", base::kLevelSecond};
 };
 // More Raft groups, which have no names yet: in the log of the first, as Configure. Answered GroupAdded once
@@ -110,6 +119,7 @@ struct AddGroup {
   std::vector<base::NodeId> servers = {};  // to choose from, rising: the leader says which
   std::string why = {};                    // for the audit trail
   bool operator==(const AddGroup&) const = default;
+  using Replies = OneOf<struct GroupAdded>;
   static constexpr base::Tag kTag{11, "add_group", base::kLevelSecond};
   FIELDS(by, count, servers, why);
 };
@@ -120,6 +130,7 @@ struct MoveNames {
   base::GroupId to;
   Identity by = {};
   bool operator==(const MoveNames&) const = default;
+  using Replies = OneOf<struct NamesMoved>;
   static constexpr base::Tag kTag{12, "move_names", base::kLevelSecond};
   FIELDS(names, to, by);
 };
@@ -170,6 +181,7 @@ struct ChangeMap {
   std::string why = {};  // for the audit trail
   Identity by = {};
   bool operator==(const ChangeMap&) const = default;
+  using Replies = OneOf<struct MapChanged>;
   static constexpr base::Tag kTag{16, "change_map", base::kLevelSecond};
   FIELDS(change, why, by);
 };

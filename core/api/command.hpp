@@ -115,6 +115,8 @@ struct Acquire {
   Queueing queueing = Fifo{};
   std::uint32_t any = 0;  // less than there are names; 0: all of them
   bool operator==(const Acquire&) const = default;
+  using Replies = OneOf<struct Granted, struct Queued, struct Held, struct Cancelled, struct Superseded,
+                        struct Deadlock>;
   static constexpr base::Tag kTag{1, "acquire"};
   FIELDS(locks, wait, detached, note, max_hold, lock_delay, queueing, SINCE(2, any));
 };
@@ -134,6 +136,7 @@ struct Release {
   Token token;
   std::optional<DetachedEntry> entry = {};  // that very one; NotHeld where it was given back
   bool operator==(const Release&) const = default;
+  using Replies = OneOf<struct Released, struct NotHeld>;
   static constexpr base::Tag kTag{2, "release"};
   FIELDS(name, token, SINCE(2, entry));
 };
@@ -143,6 +146,7 @@ struct Leave {
   Sequence acquire;
   std::string name = {};  // as that of a Cancel
   bool operator==(const Leave&) const = default;
+  using Replies = OneOf<struct Released, struct NotHeld>;
   static constexpr base::Tag kTag{7, "leave"};
   FIELDS(acquire, IGNORABLE_SINCE(2, name));
 };
@@ -152,6 +156,7 @@ struct Downgrade {
   std::string name;
   Token token;
   bool operator==(const Downgrade&) const = default;
+  using Replies = OneOf<struct Downgraded, struct NotHeld>;
   static constexpr base::Tag kTag{8, "downgrade"};
   FIELDS(name, token);
 };
@@ -164,6 +169,7 @@ struct Break {
   std::string reason;  // not empty
   bool now = false;
   bool operator==(const Break&) const = default;
+  using Replies = OneOf<struct Broken, struct NotHeld>;
   static constexpr base::Tag kTag{9, "break"};
   FIELDS(name, token, reason, now);
 };
@@ -173,6 +179,7 @@ struct Renew {
   Token token;
   Millis ttl;
   bool operator==(const Renew&) const = default;
+  using Replies = OneOf<struct Renewed, struct NotHeld>;
   static constexpr base::Tag kTag{3, "renew"};
   FIELDS(name, token, ttl);
 };
@@ -182,6 +189,8 @@ struct Cancel {
   Sequence acquire;
   std::string name = {};  // one that it asked for; empty: its client doesn't say, as 83c91c0's
   bool operator==(const Cancel&) const = default;
+  using Replies = OneOf<struct Cancelled, struct Granted, struct Held, struct Superseded,
+                        struct Deadlock, struct OnceEnded>;
   static constexpr base::Tag kTag{4, "cancel"};
   FIELDS(acquire, IGNORABLE_SINCE(2, name));
 };
@@ -194,6 +203,7 @@ struct SetStatus {
   std::optional<Revision> if_revision;  // refused unless the record has it; 0: unless there is no record
   Millis ttl{24 * 3600 * 1000};
   bool operator==(const SetStatus&) const = default;
+  using Replies = OneOf<struct StatusSet, struct RevisionMismatch, struct StaleToken>;
   static constexpr base::Tag kTag{5, "set_status"};
   FIELDS(name, state, code, value, token, if_revision, ttl);
 };
@@ -201,6 +211,7 @@ struct ClearStatus {
   std::string name;
   std::optional<Revision> if_revision;
   bool operator==(const ClearStatus&) const = default;
+  using Replies = OneOf<struct StatusCleared, struct RevisionMismatch>;
   static constexpr base::Tag kTag{6, "clear_status"};
   FIELDS(name, if_revision);
 };
@@ -230,6 +241,8 @@ struct Once {
   // An outcome counts whose run began at most so long ago; 0: any that is kept.
   Millis fresh{0};
   bool operator==(const Once&) const = default;
+  using Replies = OneOf<struct Granted, struct Queued, struct Held, struct Cancelled, struct Superseded,
+                        struct Deadlock, struct OnceEnded>;
   static constexpr base::Tag kTag{10, "once"};
   FIELDS(name, keep, attempts, on_fail, input, wait, note, SINCE(2, period), IGNORABLE_SINCE(2, fresh));
 };
@@ -242,6 +255,7 @@ struct FinishOnce {
   base::Bytes output;
   bool cut = false;  // the output is not whole
   bool operator==(const FinishOnce&) const = default;
+  using Replies = OneOf<struct OnceFinished, struct StaleToken>;
   static constexpr base::Tag kTag{11, "finish_once"};
   FIELDS(name, token, code, output, cut);
 };
@@ -337,6 +351,7 @@ struct GetStatus {
   // place there.
   SessionId waiter = {};
   bool operator==(const GetStatus&) const = default;
+  using Replies = OneOf<struct NameView>;
   static constexpr base::Tag kTag{1, "get_status"};
   FIELDS(name, IGNORABLE_SINCE(2, waiter));
 };
@@ -346,6 +361,7 @@ struct WaitStatus {
   std::string name;
   std::optional<Revision> after;
   bool operator==(const WaitStatus&) const = default;
+  using Replies = OneOf<struct NameView>;
   static constexpr base::Tag kTag{2, "wait_status"};
   FIELDS(name, after);
 };
@@ -354,6 +370,7 @@ struct List {
   std::string prefix;
   std::string after;  // continue behind this name
   bool operator==(const List&) const = default;
+  using Replies = OneOf<struct Listing>;
   static constexpr base::Tag kTag{3, "list"};
   FIELDS(prefix, after);
 };
@@ -361,12 +378,14 @@ struct CheckHold {
   std::string name;
   Token token;
   bool operator==(const CheckHold&) const = default;
+  using Replies = OneOf<struct HoldStands, struct NotHeld>;
   static constexpr base::Tag kTag{4, "check_hold"};
   FIELDS(name, token);
 };
 // Answered by any server about itself, at once.
 struct GetHealth {
   bool operator==(const GetHealth&) const = default;
+  using Replies = OneOf<struct Health>;
   static constexpr base::Tag kTag{5, "get_health"};
 };
 // What happened to a name, newest first: AuditTrail.
@@ -377,12 +396,14 @@ struct GetAudit {
   std::optional<std::uint64_t> after = {};
   Positions positions = {};  // in place of `after`, for the groups that it has: as AuditTrail has told them
   bool operator==(const GetAudit&) const = default;
+  using Replies = OneOf<struct AuditTrail>;
   static constexpr base::Tag kTag{6, "get_audit"};
   FIELDS(name, before, SINCE(2, after), IGNORABLE_SINCE(2, positions));
 };
 // Answered Settings.
 struct GetSettings {
   bool operator==(const GetSettings&) const = default;
+  using Replies = OneOf<struct Settings>;
   static constexpr base::Tag kTag{7, "get_settings"};
 };
 // Stands until it is given up. What happens to the names is told as it is applied: Changes, any number of
@@ -393,12 +414,14 @@ struct Watch {
   std::optional<std::uint64_t> since;  // a `through` that was told before
   Positions positions = {};            // in its place, where Reset and Changes have told them
   bool operator==(const Watch&) const = default;
+  using Replies = OneOf<struct Changes, struct Reset>;
   static constexpr base::Tag kTag{8, "watch"};
   FIELDS(name, since, IGNORABLE_SINCE(2, positions));
 };
 // Who asks, and what the rules say; of others only to whoever administers the cluster. Answered PolicyView.
 struct GetPolicy {
   bool operator==(const GetPolicy&) const = default;
+  using Replies = OneOf<struct PolicyView>;
   static constexpr base::Tag kTag{9, "get_policy", base::kLevelSecond};
 };
 // The whole state, a piece at a time: BackupPiece. The first question freezes it, and the asked server keeps
@@ -408,12 +431,14 @@ struct GetBackup {
   std::string cursor;       // the `next` of the piece before
   base::GroupId group = {};
   bool operator==(const GetBackup&) const = default;
+  using Replies = OneOf<struct BackupPiece>;
   static constexpr base::Tag kTag{10, "get_backup", base::kLevelSecond};
   FIELDS(index, cursor, group);
 };
 // The Raft groups of the cluster, as the asked server sees them: Groups.
 struct GetGroups {
   bool operator==(const GetGroups&) const = default;
+  using Replies = OneOf<struct Groups>;
   static constexpr base::Tag kTag{12, "get_groups", base::kLevelSecond};
 };
 // Which name a request of a session was about: servers ask it for a client that doesn't say, as 83c91c0's.
@@ -422,6 +447,7 @@ struct FindRequest {
   SessionId session;
   Sequence sequence;
   bool operator==(const FindRequest&) const = default;
+  using Replies = OneOf<struct RequestFound>;
   static constexpr base::Tag kTag{13, "find_request", base::kLevelSecond};
   FIELDS(session, sequence);
 };

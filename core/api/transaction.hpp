@@ -111,6 +111,7 @@ struct Transaction {
   std::vector<KeyWrite> writes;  // each key once
   std::vector<KeyIs> values = {};
   bool operator==(const Transaction&) const = default;
+  using Replies = OneOf<struct Committed, struct Conflict>;
   static constexpr base::Tag kTag{12, "transaction", base::kLevelSecond};
   FIELDS(keys, ranges, writes, values);
 };
@@ -139,6 +140,7 @@ struct GetKeys {
   std::uint32_t limit = 0;  // 0: as many as fit into a reply
   bool without_values = false;
   bool operator==(const GetKeys&) const = default;
+  using Replies = OneOf<struct Keys>;
   static constexpr base::Tag kTag{11, "get_keys", base::kLevelSecond};
   FIELDS(range, limit, without_values);
 };

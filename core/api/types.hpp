@@ -33,6 +33,10 @@ struct RevisionKind;
 // write.
 using Revision = base::Id<RevisionKind>;
 
+// A request's `Replies`: those that can answer it, apart from the ones that answer any request of its kind.
+template <class... Replies>
+struct OneOf {};
+
 // How a name is held. Several share one that is held shared; a counted one (a semaphore) has at most `limit`
 // holders, the same number for everybody who uses it; nothing else goes together.
 struct Exclusive {

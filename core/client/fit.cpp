@@ -1,86 +1,31 @@
 #include "core/client/fit.hpp"
 
-#include "core/base/overload.hpp"
-
 namespace client {
-
-using base::Overload;
 
 namespace {
 
-template <class... Alternatives>
-bool is_one_of(const lock::Reply& reply) {
-  return (base::holds_alternative<Alternatives>(reply) || ...);
+template <class... Replies>
+bool is_one_of(const lock::Reply& reply, lock::OneOf<Replies...> = {}) {
+  return (base::holds_alternative<Replies>(reply) || ...);
+}
+
+bool is_reply_to(const auto& request, const lock::Reply& reply) {
+  const auto is_listed = [&]<class T>(const T&) { return is_one_of(reply, typename T::Replies{}); };
+  return is_one_of<lock::Refused>(reply) || base::visit(is_listed, request);
 }
 
 }  // namespace
 
-bool fits(const lock::Operation& operation, const lock::Reply& r) {
-  using namespace lock;
-  if (is_one_of<SessionExpired, Refused, StaleSequence>(r)) return true;
-  return base::visit(
-      Overload{
-          [&](const Acquire&) {
-            return is_one_of<Granted, Queued, Held, Cancelled, Superseded, Deadlock>(r);
-          },
-          [&](const Release&) { return is_one_of<Released, NotHeld>(r); },
-          [&](const Renew&) { return is_one_of<Renewed, NotHeld>(r); },
-          [&](const Cancel&) {
-            return is_one_of<Cancelled, Granted, Held, Superseded, Deadlock, OnceEnded>(r);
-          },
-          [&](const SetStatus&) { return is_one_of<StatusSet, RevisionMismatch, StaleToken>(r); },
-          [&](const ClearStatus&) { return is_one_of<StatusCleared, RevisionMismatch>(r); },
-          [&](const Leave&) { return is_one_of<Released, NotHeld>(r); },
-          [&](const Downgrade&) { return is_one_of<Downgraded, NotHeld>(r); },
-          [&](const Break&) { return is_one_of<Broken, NotHeld>(r); },
-          [&](const Once&) {
-            return is_one_of<Granted, Queued, Held, Cancelled, Superseded, Deadlock, OnceEnded>(r);
-          },
-          [&](const FinishOnce&) { return is_one_of<OnceFinished, StaleToken>(r); },
-          [&](const Transaction&) { return is_one_of<Committed, Conflict>(r); },
-      },
-      operation);
+bool fits(const lock::Operation& operation, const lock::Reply& reply) {
+  return is_one_of<lock::SessionExpired, lock::StaleSequence>(reply) || is_reply_to(operation, reply);
 }
 
-bool fits(const lock::Query& query, const lock::Reply& r) {
-  using namespace lock;
-  if (is_one_of<Refused>(r)) return true;
-  return base::visit(Overload{
-                        [&](const GetStatus&) { return is_one_of<NameView>(r); },
-                        [&](const WaitStatus&) { return is_one_of<NameView>(r); },
-                        [&](const List&) { return is_one_of<Listing>(r); },
-                        [&](const CheckHold&) { return is_one_of<HoldStands, NotHeld>(r); },
-                        [&](const GetHealth&) { return is_one_of<Health>(r); },
-                        [&](const GetAudit&) { return is_one_of<AuditTrail>(r); },
-                        [&](const GetSettings&) { return is_one_of<Settings>(r); },
-                        [&](const Watch&) { return is_one_of<Changes, Reset>(r); },
-                        [&](const GetPolicy&) { return is_one_of<PolicyView>(r); },
-                        [&](const GetBackup&) { return is_one_of<BackupPiece>(r); },
-                        [&](const GetKeys&) { return is_one_of<Keys>(r); },
-                        [&](const GetGroups&) { return is_one_of<Groups>(r); },
-                        [&](const FindRequest&) { return is_one_of<RequestFound>(r); },
-                    },
-                    query);
+bool fits(const lock::Query& query, const lock::Reply& reply) {
+  return is_reply_to(query, reply);
 }
 
-bool fits(const lock::Admin& request, const lock::Reply& r) {
-  using namespace lock;
-  if (is_one_of<Refused>(r)) return true;
-  return base::visit(Overload{
-                        [&](const AddMember&) { return is_one_of<MemberAdded>(r); },
-                        [&](const ChangeMembers&) { return is_one_of<MembersChanged>(r); },
-                        [&](const TransferLeadership&) { return is_one_of<Transferred>(r); },
-                        [&](const TakeSnapshot&) { return is_one_of<SnapshotTaken>(r); },
-                        [&](const GetMembers&) { return is_one_of<Members>(r); },
-                        [&](const GetMetrics&) { return is_one_of<Metrics>(r); },
-                        [&](const Configure&) { return is_one_of<Settings>(r); },
-                        [&](const RaiseLevel&) { return is_one_of<LevelRaised>(r); },
-                        [&](const ChangePolicy&) { return is_one_of<PolicyChanged>(r); },
-                        [&](const AddGroup&) { return is_one_of<GroupAdded>(r); },
-                        [&](const MoveNames&) { return is_one_of<NamesMoved>(r); },
-                        [&](const ChangeMap&) { return is_one_of<MapChanged>(r); },
-                    },
-                    request);
+bool fits(const lock::Admin& request, const lock::Reply& reply) {
+  return is_reply_to(request, reply);
 }
 
 std::vector<std::string> names_of(const lock::Operation& operation) {
@@ -99,21 +44,8 @@ std::vector<std::string> names_granted(const lock::Operation& operation,
 }
 
 bool only_asks(const lock::Admin& request) {
-  return base::visit(Overload{
-                        [](const lock::AddMember&) { return false; },
-                        [](const lock::ChangeMembers&) { return false; },
-                        [](const lock::TransferLeadership&) { return false; },
-                        [](const lock::TakeSnapshot&) { return false; },
-                        [](const lock::GetMembers&) { return true; },
-                        [](const lock::GetMetrics&) { return true; },
-                        [](const lock::Configure&) { return false; },
-                        [](const lock::RaiseLevel&) { return false; },
-                        [](const lock::ChangePolicy&) { return false; },
-                        [](const lock::AddGroup&) { return false; },
-                        [](const lock::MoveNames&) { return false; },
-                        [](const lock::ChangeMap&) { return false; },
-                    },
-                    request);
+  return base::holds_alternative<lock::GetMembers>(request) ||
+         base::holds_alternative<lock::GetMetrics>(request);
 }
 
 }  // namespace client

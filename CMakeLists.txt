@@ -175,7 +175,7 @@ set_source_files_properties(core/state/tables.cpp PROPERTIES SKIP_UNITY_BUILD_IN
 lockd_library(core/node WITH ../recovery LINKS core_state)
 lockd_library(core/history WITH ../schedule LINKS core_client)
 lockd_library(core/store LINKS core_wire_peer SQLite::SQLite3)
-lockd_library(core/host WITH ports replicas routing placement LINKS core_node)
+lockd_library(core/host WITH replicas calls routing placement LINKS core_node)
 lockd_library(net/render LINKS core_api core_json OpenSSL::Crypto)
 lockd_library(net/server WITH ../log ../peers LINKS net_client net_render core_host core_peers)
 # Apart, since every library that lockctl loads delays each of its commands.

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/host/ports/answers.hpp"
+#include "core/host/calls/reply_encoding.hpp"
 #include "core/wire/peer/codec.hpp"
 
 namespace host {

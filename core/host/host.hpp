@@ -14,7 +14,7 @@
 #include "core/host/placement/driver.hpp"
 #include "core/host/ports/ports.hpp"
 #include "core/host/replicas/local_groups.hpp"
-#include "core/host/routing/dispatcher.hpp"
+#include "core/host/calls/dispatcher.hpp"
 
 namespace host {
 

@@ -5,7 +5,7 @@
 
 #include "core/base/overload.hpp"
 #include "core/host/replicas/deadlocks.hpp"
-#include "core/host/routing/moving.hpp"
+#include "core/host/routing/range_move.hpp"
 
 namespace host {
 namespace {

@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "core/host/placement/planner.hpp"
-#include "core/host/routing/dispatcher.hpp"
+#include "core/host/calls/dispatcher.hpp"
 
 namespace host {
 

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/host/ports/metric_sums.hpp"
+#include "core/host/replicas/metric_sums.hpp"
 #include "core/host/ports/ports.hpp"
 #include "core/host/replicas/liveness.hpp"
 #include "core/host/replicas/replica.hpp"

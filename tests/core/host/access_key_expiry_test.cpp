@@ -1,5 +1,5 @@
 // An access key that has expired stays expired, in every group and under every leader.
-#include "tests/core/host/group_elsewhere.hpp"
+#include "tests/core/host/remote_group.hpp"
 
 namespace host {
 namespace {

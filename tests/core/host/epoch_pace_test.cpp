@@ -1,6 +1,6 @@
 // After a restore no counter outruns the epoch of the next restore, however fast clients write.
 #include "core/recovery/recovery.hpp"
-#include "tests/core/host/group_elsewhere.hpp"
+#include "tests/core/host/remote_group.hpp"
 
 namespace host {
 namespace {

@@ -1,5 +1,5 @@
 // Requests for keys while the keys are split between two groups.
-#include "tests/core/host/group_elsewhere.hpp"
+#include "tests/core/host/remote_group.hpp"
 
 namespace host {
 namespace {

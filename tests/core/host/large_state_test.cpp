@@ -1,6 +1,6 @@
 // Moves and maps that are larger than a frame.
 #include "core/state/types/group_message.hpp"
-#include "tests/core/host/group_elsewhere.hpp"
+#include "tests/core/host/remote_group.hpp"
 
 namespace host {
 namespace {

@@ -1,9 +1,9 @@
 // Requests that reach a server which doesn't have their group.
 #include <gmock/gmock.h>
 
-#include "core/host/ports/answers.hpp"
+#include "core/host/calls/reply_encoding.hpp"
 #include "core/wire/peer/codec.hpp"
-#include "tests/core/host/group_elsewhere.hpp"
+#include "tests/core/host/remote_group.hpp"
 
 namespace host {
 namespace {

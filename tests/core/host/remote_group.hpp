@@ -3,7 +3,7 @@
 
 #include <gmock/gmock.h>
 
-#include "tests/core/host/relay_world.hpp"
+#include "tests/core/host/test_cluster.hpp"
 
 namespace host {
 

@@ -1,4 +1,4 @@
-#include "core/host/ports/metric_sums.hpp"
+#include "core/host/replicas/metric_sums.hpp"
 
 #include <algorithm>
 #include <string_view>

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "core/host/replicas/local_groups.hpp"
-#include "core/host/routing/relays.hpp"
-#include "core/host/routing/routes.hpp"
+#include "core/host/calls/relays.hpp"
+#include "core/host/calls/routes.hpp"
 #include "core/wire/codec.hpp"
 #include "core/wire/peer/relay.hpp"
 

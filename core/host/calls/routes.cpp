@@ -1,4 +1,4 @@
-#include "core/host/routing/routes.hpp"
+#include "core/host/calls/routes.hpp"
 
 #include <algorithm>
 

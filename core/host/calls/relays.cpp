@@ -1,4 +1,4 @@
-#include "core/host/routing/relays.hpp"
+#include "core/host/calls/relays.hpp"
 
 namespace host {
 

@@ -3,7 +3,7 @@
 
 #include <set>
 
-#include "core/host/routing/dispatcher.hpp"
+#include "core/host/calls/dispatcher.hpp"
 
 namespace host {
 

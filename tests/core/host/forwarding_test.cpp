@@ -1,5 +1,5 @@
 // Requests of clients that reach one server only, and not the leader.
-#include "tests/core/host/relay_world.hpp"
+#include "tests/core/host/test_cluster.hpp"
 
 namespace host {
 namespace {

@@ -1,9 +1,9 @@
-#include "core/host/routing/dispatcher.hpp"
+#include "core/host/calls/dispatcher.hpp"
 
 #include <algorithm>
 #include <utility>
 
-#include "core/host/ports/answers.hpp"
+#include "core/host/calls/reply_encoding.hpp"
 
 namespace host {
 namespace {

@@ -7,7 +7,7 @@
 #include <limits>
 #include <utility>
 
-#include "core/host/routing/dispatcher.hpp"
+#include "core/host/calls/dispatcher.hpp"
 
 namespace host {
 namespace {

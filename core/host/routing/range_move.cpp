@@ -1,4 +1,4 @@
-#include "core/host/routing/moving.hpp"
+#include "core/host/routing/range_move.hpp"
 
 #include <utility>
 

@@ -1,4 +1,4 @@
-#include "core/host/ports/answers.hpp"
+#include "core/host/calls/reply_encoding.hpp"
 
 #include "core/wire/frame.hpp"
 

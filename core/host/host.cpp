@@ -1,9 +1,11 @@
 #include "core/host/host.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
-#include "core/host/calls/reply_encoding.hpp"
+#include "core/base/overload.hpp"
+#include "core/host/routing/router.hpp"
 #include "core/wire/peer/codec.hpp"
 
 namespace host {
@@ -11,12 +13,6 @@ namespace host {
 namespace {
 
 constexpr lock::Millis kMovePatience{5'000};
-
-lock::Reply in_words_of_the_first_level(const lock::Reply& reply) {
-  // To ask elsewhere is to wait.
-  if (base::holds_alternative<lock::Busy>(reply)) return lock::NotLeader{};
-  return refusal(lock::Code::client_too_old);
-}
 
 }  // namespace
 
@@ -31,11 +27,14 @@ wire::ServerHello hello_of(const node::Config& config, const raft::Configuration
 Host::Host(node::Config config, node::Recovered recovered, Ports ports)
     : ports_(ports),
       groups_(std::move(config), std::move(recovered), ports, *this),
-      dispatcher_(groups_, ports),
+      forwarding_client_(groups_, ports),
+      dispatcher_(groups_, forwarding_client_, ports.wakeups),
+      forwarding_server_(groups_, dispatcher_, ports),
+      calls_(groups_, dispatcher_, ports, std::bind_front(&Host::on_direct_reply, this)),
       driver_(groups_, dispatcher_, ports) {}
 
 base::Status Host::peer_frame(NodeId from, const wire::Frame& frame) {
-  dispatcher_.heard(from);
+  forwarding_client_.on_activity(from);
   auto status = groups_.peer_frame(from, frame);
   switch (frame.type) {
     case wire::FrameType::peer:
@@ -43,7 +42,7 @@ base::Status Host::peer_frame(NodeId from, const wire::Frame& frame) {
     case wire::FrameType::alive:
       return status;
     case wire::FrameType::relay:
-      return dispatcher_.relay_frame(from, frame);
+      return relay_frame(from, frame);
     case wire::FrameType::report:
       return driver_.report_frame(from, frame);
     case wire::FrameType::peer_hello:
@@ -57,52 +56,65 @@ base::Status Host::peer_frame(NodeId from, const wire::Frame& frame) {
   return base::Error{"a server sent a frame that only clients send"};
 }
 
+base::Status Host::relay_frame(NodeId from, const wire::Frame& frame) {
+  if (frame.level < wire::kRelaysSince) return base::Error{"a relay at a level that has none"};
+  const auto message = wire::decode_relay(frame.payload);
+  if (!message.ok()) return message.failure();
+  // Only a member is trusted with a client's identity.
+  if (node().raft().configuration().find(from) == nullptr) return base::Done{};
+  const auto run = message->run;
+  return base::visit(
+      base::Overload{
+          [&](const wire::RelayedRequest& m) {
+            return forwarding_server_.receive(from, run, m, frame.level);
+          },
+          [&](const wire::RelayPoll& m) { return forwarding_server_.receive(from, run, m); },
+          [&](const wire::RelayedReply& m) { return forwarding_client_.receive(from, run, m, frame.level); },
+          [&](const wire::RelayLost& m) { return forwarding_client_.receive(from, run, m); }},
+      message->what);
+}
+
 void Host::client_frame(ConnectionId from, const wire::Frame& frame, const lock::Identity& by) {
   if (frame.type != wire::FrameType::request) return ports_.clients.close(from, "a frame that is no request");
   auto decoded = wire::decode_request(frame.payload, frame.level);
   if (!decoded.ok()) return ports_.clients.close(from, decoded.error());
-  const auto asked = std::make_shared<const wire::ClientRequest>(std::move(decoded).value());
-  const auto* query = base::get_if<lock::Query>(&asked->request);
-  const auto since = query && lock::stands(*query) ? std::nullopt : std::optional(ports_.clock.now());
-  if (!calls_[from].try_emplace(asked->call, Call{++last_serial_, frame.level, since, by, asked}).second)
-    return ports_.clients.close(from, "call " + std::to_string(asked->call) + " is still under way");
-  if (const auto* watch = base::get_if<lock::Watch>(query))
-    call_of({from, asked->call}).told_through = watch->since.value_or(0);
-  route({from, asked->call});
+  const auto number = decoded->call;
+  const auto call = calls_.open(from, frame.level, by, std::move(decoded).value());
+  if (!call) return ports_.clients.close(from, "call " + std::to_string(number) + " is still under way");
+  const auto& request = call->request.request;
+  // Metrics describe this server, whatever groups there are.
+  const bool is_local = base::get_if<lock::GetMetrics>(base::get_if<lock::Admin>(&request)) != nullptr;
+  if (!is_local && needs_router(groups_, request)) return attach_router(*call).start();
+  calls_.submit(*call, GroupId(0), call->request, call->request.pass_on);
 }
 
-Host::Then Host::while_open(const CallId& id, Then then) {
-  return [this, id, serial = call_of(id).serial, then = std::move(then)](lock::Reply reply) {
-    const auto calls = calls_.find(id.first);
-    if (calls == calls_.end()) return;
-    const auto call = calls->second.find(id.second);
-    if (call != calls->second.end() && call->second.serial == serial) then(std::move(reply));
+void Host::on_direct_reply(Call& call, const ReplySource& source, lock::Reply reply) {
+  if (auto* first = base::get_if<lock::Metrics>(&reply))
+    return reply_with_metrics(call, std::move(first->metrics));
+  // A second group may have been added while the request was outstanding.
+  if (needs_router(groups_, reply)) return attach_router(call).on_reply(source, std::move(reply));
+  calls_.reply(call, std::move(reply));
+}
+
+Router& Host::attach_router(Call& call) {
+  ++routed_calls_;
+  call.handler = std::make_unique<Router>(groups_, dispatcher_, calls_, call);
+  return static_cast<Router&>(*call.handler);
+}
+
+// The first group has checked the caller's right to see metrics.
+void Host::reply_with_metrics(Call& call, MetricRows first) {
+  const auto add_own_rows = [this, &call](lock::Reply reply) {
+    auto& rows = base::get<lock::Metrics>(reply).metrics;
+    rows.push_back(calls_.latency());
+    for (auto& row : ports_.observer.metrics()) rows.push_back(std::move(row));
+    calls_.reply(call, std::move(reply));
   };
-}
-
-void Host::ask(const CallId& id, GroupId group, Dispatcher::Question question, bool pass_on) {
-  Call& call = call_of(id);
-  const auto answer = [this, id, group](node::Ticket ticket, NodeId server, lock::Reply reply) {
-    Call& answered = call_of(id);
-    if (!lock::is_interim(reply)) std::erase(answered.tickets, ticket);
-    answered.detour = server == groups_.self() ? std::nullopt : std::optional(std::pair(group, server));
-    take_answer(id, group, std::move(reply));
-  };
-  call.tickets.push_back(dispatcher_.ask(group, std::move(question), call.by, pass_on, answer));
-}
-
-void Host::client_gone(ConnectionId connection) {
-  const auto calls = calls_.extract(connection);
-  if (!calls) return;
-  for (auto& [number, call] : calls.mapped()) forget_tickets(call);
-}
-
-void Host::forget_tickets(Call& call) {
-  for (const auto ticket : std::exchange(call.tickets, {})) dispatcher_.forget(ticket);
+  groups_.count(std::move(first), CallTable::while_open(call, add_own_rows));
 }
 
 void Host::peer_announced(NodeId peer, std::optional<node::Announcement> announcement) {
-  announcement ? dispatcher_.heard(peer) : dispatcher_.lose_touch(peer);
+  announcement ? forwarding_client_.on_activity(peer) : forwarding_client_.on_disconnect(peer);
   groups_.peer_announced(peer, std::move(announcement));
 }
 
@@ -110,100 +122,40 @@ void Host::member_moved(NodeId member, const std::string& address) {
   lock::ChangeMembers change;
   change.addresses.push_back({member, address});
   change.patience = kMovePatience;
-  dispatcher_.ask(GroupId(0), lock::Admin(std::move(change)), this_server(), [](const lock::Reply&) {});
+  dispatcher_.request(GroupId(0), lock::Admin(std::move(change)), server_identity(),
+                      [](const lock::Reply&) {});
 }
 
 void Host::hand_over() {
   for (const auto& [group, replica] : replicas()) {
     if (replica->standing().leads)
-      dispatcher_.ask(group, lock::Admin(lock::TransferLeadership{}), this_server(),
-                      [](const lock::Reply&) {});
+      dispatcher_.request(group, lock::Admin(lock::TransferLeadership{}), server_identity(),
+                          [](const lock::Reply&) {});
   }
 }
 
 void Host::run() {
   const auto now = ports_.clock.now();
   groups_.run(now);
-  dispatcher_.run(now);
+  dispatcher_.run();
+  forwarding_client_.run(now);
+  forwarding_server_.run(now);
   driver_.run(now);
-  ports_.wakeups.at(std::min({groups_.wake_at(), dispatcher_.wake_at(), driver_.wake_at()}));
+  ports_.wakeups.at(std::min(
+      {groups_.wake_at(), forwarding_client_.wake_at(), forwarding_server_.wake_at(), driver_.wake_at()}));
 }
 
 void Host::answered(GroupId group, node::Ticket ticket, lock::Reply reply) {
-  dispatcher_.answered(group, ticket, std::move(reply));
+  dispatcher_.on_reply(group, ticket, std::move(reply));
 }
 
 void Host::post(GroupId from, node::Mail mail) {
-  dispatcher_.ask(mail.to, lock::Command(std::move(mail.messages)), this_server(),
-                  [this, from, to = mail.to](const lock::Reply& reply) {
-                    const auto* taken = base::get_if<lock::MessagesReceived>(&reply);
-                    const auto through = taken ? std::optional(taken->through) : std::nullopt;
-                    groups_.tell(from, node::MessagesDelivered{to, through});
-                  });
-}
-
-void Host::take_answer(const CallId& id, GroupId group, lock::Reply reply) {
-  Call& call = call_of(id);
-  if (call.gathering) return gather(id, group, std::move(reply));
-  // This server has heard of other groups only on the way to that answer.
-  if (has_several() && is_for_all(call.asked->request) && !base::holds_alternative<lock::Changes>(reply))
-    return ask_without_position(id);
-  if (auto* first = base::get_if<lock::Metrics>(&reply)) return tell_metrics(id, std::move(first->metrics));
-  if (const auto* elsewhere = base::get_if<lock::Elsewhere>(&reply)) return go_on(id, group, *elsewhere);
-  // Of this group it is true that nothing has happened. Another one, which was asked before, may have handed
-  // the request over as one that waits.
-  const bool is_nothing =
-      base::holds_alternative<lock::NotLeader>(reply) || base::holds_alternative<lock::Busy>(reply);
-  if (is_nothing && call.asked_in_vain > 0) return answer(id, lock::LeadershipLost{});
-  if (translate_end(id, group, reply) || renew_guest(id, reply)) return;
-  answer(id, std::move(reply));
-}
-
-void Host::answer(const CallId& id, lock::Reply reply) {
-  const bool is_final = !lock::is_interim(reply);
-  auto& calls = calls_.at(id.first);
-  Call& call = calls.at(id.second);
-  measure(call, is_final);
-  const auto level = call.level;
-  auto location = location_for(call, reply);
-  if (level == base::kLevelFirst) raise_through(call, reply);
-  if (is_final) {
-    forget_tickets(call);
-    calls.erase(id.second);
-  }
-  answer_client(id.first, level, {id.second, std::move(reply), std::move(location)});
-}
-
-// Who is told that he waits takes as long as others hold the lock.
-void Host::measure(Call& call, bool is_final) {
-  if (call.since && is_final)
-    answer_ns_.add(static_cast<std::uint64_t>((ports_.clock.now() - *call.since).count()));
-  call.since.reset();
-}
-
-// The first group has checked the caller's right to see metrics.
-void Host::tell_metrics(const CallId& id, MetricRows first) {
-  groups_.count(
-      std::move(first), while_open(id, [this, id](lock::Reply reply) {
-        auto& rows = base::get<lock::Metrics>(reply).metrics;
-        rows.push_back({"lockd_answer_nanoseconds",
-                        "From a client's request to its answer, unless it has to wait for a lock or a change",
-                        lock::MetricKind::histogram,
-                        answer_ns_.sum(),
-                        {answer_ns_.buckets().begin(), answer_ns_.buckets().end()}});
-        for (auto& row : ports_.observer.metrics()) rows.push_back(std::move(row));
-        answer(id, std::move(reply));
-      }));
-}
-
-void Host::answer_client(ConnectionId connection, base::Level level, wire::ServerReply answer) {
-  auto& reply = answer.reply;
-  if (auto* health = base::get_if<lock::Health>(&reply))
-    health->certificates = ports_.observer.certificates();
-  if (level < groups_.config().newest_level && wire::level_needed(reply) > level)
-    reply = in_words_of_the_first_level(reply);
-  ports_.clients.send(connection,
-                      wire::encode_frame(wire::FrameType::reply, encode_answer(answer, level), level));
+  dispatcher_.request(mail.to, lock::Command(std::move(mail.messages)), server_identity(),
+                      [this, from, to = mail.to](const lock::Reply& reply) {
+                        const auto* taken = base::get_if<lock::MessagesReceived>(&reply);
+                        const auto through = taken ? std::optional(taken->through) : std::nullopt;
+                        groups_.tell(from, node::MessagesDelivered{to, through});
+                      });
 }
 
 }  // namespace host

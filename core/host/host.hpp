@@ -2,27 +2,22 @@
 // become calls on ports, and bytes become inputs. lockd and every simulated server run this code.
 #pragma once
 
-#include <functional>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
-#include <vector>
 
-#include "core/base/histogram.hpp"
+#include "core/host/calls/call_table.hpp"
+#include "core/host/calls/forwarding_server.hpp"
 #include "core/host/placement/driver.hpp"
 #include "core/host/ports/ports.hpp"
 #include "core/host/replicas/local_groups.hpp"
-#include "core/host/calls/dispatcher.hpp"
 
 namespace host {
 
 // What a server says of itself and of its cluster to whoever connects.
 wire::ServerHello hello_of(const node::Config& config, const raft::Configuration& cluster);
 
-// Whether it may be about names of several groups.
-bool is_for_all(const lock::Request& request);
+class Router;
 
 class Host final : private LocalGroups::Listener {
  public:
@@ -39,7 +34,7 @@ class Host final : private LocalGroups::Listener {
   base::Status peer_frame(NodeId from, const wire::Frame& frame);
   // `by`: who has that connection.
   void client_frame(ConnectionId from, const wire::Frame& frame, const lock::Identity& by = {});
-  void client_gone(ConnectionId connection);
+  void client_gone(ConnectionId connection) { calls_.on_disconnect(connection); }
   // What a peer's program says of itself, on the connection that carries messages to it; nothing: that has
   // ended. Before what is sent on another connection.
   void peer_announced(NodeId peer, std::optional<node::Announcement> announcement);
@@ -63,104 +58,27 @@ class Host final : private LocalGroups::Listener {
   const LocalGroups::Replicas& replicas() const { return groups_.replicas(); }
   // Null: it has none on this server.
   const Replica* replica(GroupId group) const { return groups_.find(group); }
+  // Returns how many calls have needed a Router. It stays 0 in a cluster of one group.
+  std::uint64_t routed_calls() const { return routed_calls_; }
 
  private:
-  // A question that several groups answer, each for its names.
-  struct Gathering {
-    std::size_t groups = 0;  // that the map had when it was asked
-    std::set<GroupId> awaited;
-    std::vector<lock::Reply> replies;
-    std::vector<GroupId> repliers;  // of each
-    // Of a watch.
-    lock::Positions through;                                // as last told
-    bool resumes = false;                                   // from where it was before, without a Reset
-    std::vector<std::pair<GroupId, lock::Changes>> untold;  // before all have begun
-  };
-  // Of a session that other groups know, too: what is told rests on all of them.
-  struct Renewal {
-    lock::KeptAlive kept;
-    std::set<GroupId> asked;
-    std::size_t awaited = 0;
-  };
-  // A client's request, until its last answer.
-  struct Call {
-    std::uint64_t serial;  // a client may use the number of a call again
-    base::Level level;     // of the question, and so of its answers
-    // Of a question that is answered as soon as it can be.
-    std::optional<Instant> since;
-    lock::Identity by;
-    Dispatcher::Question asked;
-    std::uint32_t asked_in_vain = 0;
-    std::optional<std::pair<GroupId, NodeId>> detour = {};  // that its last answer took
-    std::uint64_t told_through = 0;  // of a watch: its `since`, and then what raise_through() has told
-    std::vector<node::Ticket> tickets = {};
-    std::unique_ptr<Gathering> gathering = {};
-    std::unique_ptr<Renewal> renewal = {};
-  };
-  using CallId = std::pair<ConnectionId, std::uint64_t>;
-  using Then = Dispatcher::Then;
-
   void answered(GroupId group, node::Ticket ticket, lock::Reply reply) override;
   void post(GroupId from, node::Mail mail) override;
-  void erased(GroupId group) override { dispatcher_.erased(group); }
+  void erased(GroupId group) override { dispatcher_.on_erased(group); }
 
-  Call& call_of(const CallId& id) { return calls_.at(id.first).at(id.second); }
-  // It is dropped where the call is over by then.
-  Then while_open(const CallId& id, Then then);
-  void ask(const CallId& id, GroupId group, Dispatcher::Question question, bool pass_on = true);
-  void ask(const CallId& id, GroupId group) { ask(id, group, call_of(id).asked); }
-  void take_answer(const CallId& id, GroupId group, lock::Reply reply);
-  void forget_tickets(Call& call);
-  void answer(const CallId& id, lock::Reply reply);
-  void measure(Call& call, bool is_final);
-  void answer_client(ConnectionId connection, base::Level level, wire::ServerReply answer);
-  void tell_metrics(const CallId& id, MetricRows first);
-
-  // routing.cpp: which group is asked.
-  bool has_several() const { return !groups_.map().groups.empty() || replicas().size() > 1; }
-  void route(const CallId& id, bool has_caught_up = false);
-  GroupId group_for(const lock::Request& request) const;
-  GroupId group_of(const std::string& name) const { return groups_.map().directory.at(name); }
-  GroupId home_of(lock::SessionId session) const;
-  bool is_unheard_of(const lock::Request& request) const;
-  std::optional<lock::Location> location_for(const Call& call, const lock::Reply& reply) const;
-  bool steers(const CallId& id);
-  bool lacks_name(const CallId& id);
-  void find_request(const CallId& id, lock::FindRequest query, std::vector<GroupId> groups, std::size_t next,
-                    bool is_in_transit);
-  void name_request(const CallId& id, const std::string& name);
-  void go_on(const CallId& id, GroupId asked, const lock::Elsewhere& elsewhere);
-  void bring_together(const CallId& id, GroupId asked, const lock::Elsewhere& elsewhere);
-
-  // guests.cpp: sessions in other groups than their home.
-  void introduce(const CallId& id, GroupId group);
-  void introduce(const CallId& id, GroupId group, std::vector<lock::SessionId> sessions);
-  bool translate_end(const CallId& id, GroupId group, const lock::Reply& reply);
-  void read_clock(const CallId& id, GroupId group, const lock::Command& renewal,
-                  std::function<void(lock::LogTime)> then);
-  bool renew_guest(const CallId& id, const lock::Reply& reply);
-  void renew_in(const CallId& id, const std::vector<GroupId>& groups);
-  void guest_renewed(const CallId& id, const lock::Reply& reply);
-
-  // gathering.cpp: what is about names of all groups.
-  void ask_all(const CallId& id);
-  void ask_for(const CallId& id, const std::vector<lock::KeyRange>& names);
-  void gather(const CallId& id, GroupId group, lock::Reply reply);
-  void tell_changes(const CallId& id);
-  void conclude(const CallId& id);
-  void ask_all_again(const CallId& id);
-  void ask_without_position(const CallId& id);
-  bool knows_positions(const Call& call) const;
-  void raise_through(Call& call, lock::Reply& reply) const;
+  base::Status relay_frame(NodeId from, const wire::Frame& frame);
+  void on_direct_reply(Call& call, const ReplySource& source, lock::Reply reply);
+  Router& attach_router(Call& call);
+  void reply_with_metrics(Call& call, MetricRows first);
 
   Ports ports_;
   LocalGroups groups_;
+  ForwardingClient forwarding_client_;
   Dispatcher dispatcher_;
+  ForwardingServer forwarding_server_;
+  CallTable calls_;
   Driver driver_;
-
-  std::map<ConnectionId, std::map<std::uint64_t, Call>> calls_;
-  std::uint64_t last_serial_ = 0;
-  base::Histogram answer_ns_;
+  std::uint64_t routed_calls_ = 0;
 };
 
 }  // namespace host

@@ -4,12 +4,18 @@
 
 namespace host {
 
-std::string encode_answer(const wire::ServerReply& answer, base::Level level) {
-  // A relay says a few numbers beside it.
+std::string encode_reply(const wire::ServerReply& reply, base::Level level) {
+  // A relay message adds a few numbers to the reply.
   constexpr std::size_t kRelayBytes = 1'024;
-  auto bytes = wire::encode(answer, level);
+  auto bytes = wire::encode(reply, level);
   if (bytes.size() + kRelayBytes <= wire::message_bytes_max(level)) return bytes;
-  return wire::encode(wire::ServerReply{answer.call, refusal(lock::Code::reply_too_large)}, level);
+  return wire::encode(wire::ServerReply{reply.call, refusal(lock::Code::reply_too_large)}, level);
+}
+
+void send_relay(Peers& peers, NodeId to, base::Level level, const wire::RelayMessage& message) {
+  const auto payload = wire::encode(message);
+  if (payload.size() <= wire::message_bytes_max(level))
+    peers.send(to, wire::encode_frame(wire::FrameType::relay, payload, level));
 }
 
 }  // namespace host

@@ -1,4 +1,4 @@
-// Which server is asked for a group that has no replica here.
+// Chooses the server that receives the requests for a group without a replica on this server.
 #pragma once
 
 #include <map>
@@ -12,30 +12,29 @@ namespace host {
 
 class Routes {
  public:
-  // Its leader as far as is known, else one of `servers` after the other; none that has fallen silent while
-  // there is a choice. `servers` are not empty.
+  // Returns the known leader, or else each of `servers` in turn. It avoids unresponsive servers while there
+  // is a choice. `servers` must not be empty.
   base::NodeId choose(base::Instant now, base::GroupId group, const std::vector<base::NodeId>& servers);
-  // Nothing: it is not known.
+  // Returns nullopt if the leader is unknown.
   std::optional<base::NodeId> leader(base::GroupId group) const;
-  void led_by(base::GroupId group, base::NodeId server) { guesses_[group] = {server, true}; }
-  // That server knows no leader of it, or has not answered.
-  void pass_over(base::GroupId group, base::NodeId server);
+  void set_leader(base::GroupId group, base::NodeId server) { guesses_[group] = {server, true}; }
+  // Records that the server knows no leader of the group or has not replied.
+  void skip(base::GroupId group, base::NodeId server);
 
-  void asked(base::Instant now, base::NodeId server) { owes_since_.try_emplace(server, now); }
-  void heard(base::NodeId server) { owes_since_.erase(server); }
-  // The connection to it has ended.
-  void lost(base::Instant now, base::NodeId server);
+  void on_request(base::Instant now, base::NodeId server) { waiting_since_.try_emplace(server, now); }
+  void on_activity(base::NodeId server) { waiting_since_.erase(server); }
+  void on_disconnect(base::Instant now, base::NodeId server);
 
  private:
-  bool is_silent(base::Instant now, base::NodeId server);
+  bool is_unresponsive(base::Instant now, base::NodeId server);
 
   struct Guess {
     base::NodeId server;
-    bool leads = false;
-    bool is_passed_over = false;
+    bool is_leader = false;
+    bool is_skipped = false;
   };
   std::map<base::GroupId, Guess> guesses_;
-  std::map<base::NodeId, base::Instant> owes_since_;
+  std::map<base::NodeId, base::Instant> waiting_since_;
 };
 
 }  // namespace host

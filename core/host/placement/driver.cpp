@@ -17,17 +17,6 @@ constexpr base::Duration kWaitsCountFor = std::chrono::seconds(2);
 
 }  // namespace
 
-lock::Announce announcement_of(const lock::MoveNames& move, std::optional<GroupId> from) {
-  const auto names = move.names == lock::KeyRange() ? "all names" : "names " + lock::text_of(move.names);
-  return {move.to, names + (from ? " of group " + std::to_string(from->value) : "") + " go to group " +
-                       std::to_string(move.to.value)};
-}
-
-lock::Announce announcement_of(const lock::TransferLeadership& transfer) {
-  return {transfer.group, (transfer.to ? "server " + std::to_string(transfer.to.value) : "another server") +
-                              " is to lead group " + std::to_string(transfer.group.value)};
-}
-
 Driver::Driver(LocalGroups& groups, Dispatcher& dispatcher, Ports ports)
     : groups_(groups), dispatcher_(dispatcher), ports_(ports) {}
 
@@ -77,7 +66,7 @@ void Driver::report(Instant now) {
   const auto leader = groups_.first().raft().leader();
   if (!leader || report.groups.empty()) return;
   if (leader == groups_.self()) return take(now, *leader, std::move(report));
-  const auto level = std::max(groups_.level_of(*leader), wire::kRelaysSince);
+  const auto level = groups_.relay_level_of(*leader);
   auto payload = wire::encode(report);
   // The rows of the groups always fit.
   if (payload.size() > wire::message_bytes_max(level)) payload = wire::encode(wire::Report{report.groups});
@@ -107,7 +96,7 @@ void Driver::take(Instant now, NodeId from, wire::Report report) {
 }
 
 void Driver::carry_out(const Decision& decision) {
-  const Dispatcher::Then done = [this, decision, office = std::weak_ptr(office_)](const lock::Reply& reply) {
+  const Then done = [this, decision, office = std::weak_ptr(office_)](const lock::Reply& reply) {
     const auto now = ports_.clock.now();
     if (const auto still = office.lock()) still->planner.done(now, decision);
     const bool has_failed = base::holds_alternative<lock::Refused>(reply) ||
@@ -117,9 +106,9 @@ void Driver::carry_out(const Decision& decision) {
     // There is room for the next.
     if (base::holds_alternative<lock::MapChanged>(reply)) hurry(now);
   };
-  const auto change_map = [&](lock::MapChange change, Dispatcher::Then then) {
-    dispatcher_.ask(GroupId(0), lock::Admin(lock::ChangeMap{std::move(change), decision.why}), this_server(),
-                    std::move(then));
+  const auto change_map = [&](lock::MapChange change, Then then) {
+    dispatcher_.request(GroupId(0), lock::Admin(lock::ChangeMap{std::move(change), decision.why}),
+                        server_identity(), std::move(then));
   };
   // Nothing is done that the audit trail doesn't have.
   const auto announced = [&](lock::Announce announcement, const std::function<void()>& action) {
@@ -128,15 +117,15 @@ void Driver::carry_out(const Decision& decision) {
     });
   };
   const auto ask = [this, done, group = decision.group](const lock::Admin& request) {
-    return [this, done, group, request] { dispatcher_.ask(group, request, this_server(), done); };
+    return [this, done, group, request] { dispatcher_.request(group, request, server_identity(), done); };
   };
   base::visit(
       base::Overload{
           [&](const lock::PlaceReplicas& place) { change_map(place, done); },
           [&](const lock::ReplicasPlaced& placed) { change_map(placed, done); },
           [&](const lock::AddGroup&) {
-            dispatcher_.ask(GroupId(0), lock::Admin(lock::AddGroup{.why = decision.why}), this_server(),
-                            done);
+            dispatcher_.request(GroupId(0), lock::Admin(lock::AddGroup{.why = decision.why}),
+                                server_identity(), done);
           },
           [&](const lock::TransferLeadership& transfer) {
             announced(announcement_of(transfer), ask(transfer));
@@ -148,8 +137,8 @@ void Driver::carry_out(const Decision& decision) {
           },
           [&](const lock::MoveNames& move) {
             announced(announcement_of(move, decision.group), [this, done, move, from = decision.group] {
-              move_names(dispatcher_, {move.names, move.to, this_server()}, {from}, Reach::these_groups,
-                         done);
+              move_names(dispatcher_, {move.names, move.to, server_identity()}, {from},
+                         MoveSources::listed_only, done);
             });
           },
       },
@@ -168,8 +157,8 @@ void Driver::break_circles(Instant now) {
   const GroupId together = directory.at(names.front());
   for (const auto& name : names) {
     if (directory.at(name) == together) continue;
-    move_names(dispatcher_, {lock::only(name), together, this_server()}, {directory.at(name)},
-               Reach::wherever_they_are, [](const lock::Reply&) {});
+    move_names(dispatcher_, {lock::only(name), together, server_identity()}, {directory.at(name)},
+               MoveSources::follow_exports, [](const lock::Reply&) {});
   }
 }
 

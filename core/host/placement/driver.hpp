@@ -5,14 +5,10 @@
 #include <map>
 #include <memory>
 
-#include "core/host/placement/planner.hpp"
 #include "core/host/calls/dispatcher.hpp"
+#include "core/host/placement/planner.hpp"
 
 namespace host {
-
-// For the audit trail. `from` is nothing where the names come from wherever they are.
-lock::Announce announcement_of(const lock::MoveNames& move, std::optional<GroupId> from);
-lock::Announce announcement_of(const lock::TransferLeadership& transfer);
 
 class Driver {
  public:

@@ -23,6 +23,27 @@ Replica* LocalGroups::find(GroupId group) const {
   return at == replicas_.end() ? nullptr : at->second.get();
 }
 
+const Replica* LocalGroups::find_usable(GroupId group) const {
+  const Replica* replica = find(group);
+  if (replica == nullptr || !group || replica->standing().leads) return replica;
+  const bool is_wanted =
+      !replica->wanted || std::ranges::count(replica->wanted->members, replica->id(), &raft::Member::id) != 0;
+  return replica->standing().is_member && is_wanted ? replica : nullptr;
+}
+
+std::vector<NodeId> LocalGroups::other_servers_of(GroupId group) const {
+  const auto at = map().groups.find(group);
+  if (at == map().groups.end()) return {};
+  auto servers = at->second.servers();
+  for (const NodeId id : at->second.leaving) servers.push_back(lock::server_of(group, id));
+  std::erase(servers, self());
+  return servers;
+}
+
+base::Level LocalGroups::relay_level_of(NodeId server) const {
+  return std::max(level_of(server), wire::kRelaysSince);
+}
+
 base::Level LocalGroups::level_of(NodeId server) const {
   const auto at = announced_.find(server);
   return at == announced_.end() ? base::Level() : std::min(at->second.newest, config_.newest_level);

@@ -12,9 +12,9 @@
 #include <utility>
 #include <vector>
 
-#include "core/host/replicas/metric_sums.hpp"
 #include "core/host/ports/ports.hpp"
 #include "core/host/replicas/liveness.hpp"
+#include "core/host/replicas/metric_sums.hpp"
 #include "core/host/replicas/replica.hpp"
 #include "core/wire/frame.hpp"
 
@@ -57,8 +57,17 @@ class LocalGroups {
   const lock::GroupMap& map() const { return first().machine().map(); }
   const Replicas& replicas() const { return replicas_; }
   Replica* find(GroupId group) const;
+  // Returns null also for a replica that awaits its group's state or is being removed: it may never learn of
+  // a leader.
+  const Replica* find_usable(GroupId group) const;
+  // These go by what this server has learned so far.
+  bool knows(GroupId group) const { return find(group) != nullptr || map().groups.contains(group); }
+  bool has_several() const { return !map().groups.empty() || replicas_.size() > 1; }
+  std::vector<NodeId> other_servers_of(GroupId group) const;
   // That both servers know; 0: it isn't connected to.
   base::Level level_of(NodeId server) const;
+  // Returns at least the level that introduced relays and reports, which any server that uses them knows.
+  base::Level relay_level_of(NodeId server) const;
   // Empty: it is no member.
   std::string address_of(NodeId server) const;
   // Whether a group that is led here has come to be where the map wants it, since this was last asked.

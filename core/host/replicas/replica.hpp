@@ -59,6 +59,8 @@ class Replica {
 
   NodeId id() const { return id_; }
   const Standing& standing() const { return standing_; }
+  // Returns nullopt if this replica leads or knows no leader.
+  std::optional<NodeId> remote_leader() const { return standing_.leads ? std::nullopt : standing_.leader; }
   // The other members of its group, as of its last step.
   const std::vector<NodeId>& peers() const { return peers_; }
   // Not while it is stepping.

@@ -5,40 +5,51 @@
 namespace host {
 namespace {
 
-struct Moving {
+struct RangeMove {
   Dispatcher& dispatcher;
   lock::MoveNames move;
-  Reach reach;
-  Dispatcher::Then then;
+  MoveSources sources;
+  Then then;
   std::set<GroupId> known;
-  std::vector<GroupId> open;  // the last is being asked
+  std::vector<GroupId> remaining;  // The last group is exporting.
 };
 
-void go_on_moving(const std::shared_ptr<Moving>& moving) {
-  if (moving->open.empty()) return moving->then(lock::NamesMoved{});
-  const auto moved_some = [moving](lock::Reply reply) {
+void continue_move(const std::shared_ptr<RangeMove>& state) {
+  if (state->remaining.empty()) return state->then(lock::NamesMoved{});
+  const auto on_step = [state](lock::Reply reply) {
     const auto* moved = base::get_if<lock::NamesMoved>(&reply);
     if (moved == nullptr)
-      return moving->then(base::holds_alternative<lock::Refused>(reply) ? std::move(reply)
-                                                                        : lock::LeadershipLost{});
+      return state->then(base::holds_alternative<lock::Refused>(reply) ? std::move(reply)
+                                                                       : lock::LeadershipLost{});
     if (moved->all) {
-      moving->open.pop_back();
+      state->remaining.pop_back();
       for (const GroupId group : moved->elsewhere) {
-        if (moving->reach == Reach::wherever_they_are && moving->known.insert(group).second)
-          moving->open.push_back(group);
+        if (state->sources == MoveSources::follow_exports && state->known.insert(group).second)
+          state->remaining.push_back(group);
       }
     }
-    go_on_moving(moving);
+    continue_move(state);
   };
-  moving->dispatcher.ask(moving->open.back(), lock::Command(moving->move), moving->move.by, moved_some);
+  state->dispatcher.request(state->remaining.back(), lock::Command(state->move), state->move.by, on_step);
 }
 
 }  // namespace
 
-void move_names(Dispatcher& dispatcher, lock::MoveNames move, const std::set<GroupId>& from, Reach reach,
-                Dispatcher::Then then) {
-  go_on_moving(std::make_shared<Moving>(
-      Moving{dispatcher, std::move(move), reach, std::move(then), from, {from.rbegin(), from.rend()}}));
+void move_names(Dispatcher& dispatcher, lock::MoveNames move, const std::set<GroupId>& from,
+                MoveSources sources, Then then) {
+  continue_move(std::make_shared<RangeMove>(
+      RangeMove{dispatcher, std::move(move), sources, std::move(then), from, {from.rbegin(), from.rend()}}));
+}
+
+lock::Announce announcement_of(const lock::MoveNames& move, std::optional<GroupId> from) {
+  const auto names = move.names == lock::KeyRange() ? "all names" : "names " + lock::text_of(move.names);
+  return {move.to, names + (from ? " of group " + std::to_string(from->value) : "") + " go to group " +
+                       std::to_string(move.to.value)};
+}
+
+lock::Announce announcement_of(const lock::TransferLeadership& transfer) {
+  return {transfer.group, (transfer.to ? "server " + std::to_string(transfer.to.value) : "another server") +
+                              " is to lead group " + std::to_string(transfer.group.value)};
 }
 
 }  // namespace host

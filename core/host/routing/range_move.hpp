@@ -1,18 +1,23 @@
-// Names go to a group from all that have some of them.
+// Moves a range of names to one group from all groups that own a part of it.
 #pragma once
 
+#include <optional>
 #include <set>
 
 #include "core/host/calls/dispatcher.hpp"
 
 namespace host {
 
-// Whether groups are asked, too, that the first ones have handed some of the names on to.
-enum class Reach : std::uint8_t { these_groups, wherever_they_are };
+// With follow_exports, the move also covers groups to which a source has exported some of the names.
+enum class MoveSources : std::uint8_t { listed_only, follow_exports };
 
-// `then` is told lock::NamesMoved, or what has stopped it; some names may have moved by then. `from` is not
-// empty.
-void move_names(Dispatcher& dispatcher, lock::MoveNames move, const std::set<GroupId>& from, Reach reach,
-                Dispatcher::Then then);
+// `then` receives lock::NamesMoved, or the failure that stopped the move; some names may have moved by then.
+// `from` must not be empty.
+void move_names(Dispatcher& dispatcher, lock::MoveNames move, const std::set<GroupId>& from,
+                MoveSources sources, Then then);
+
+// These return the audit entry that precedes an operation. `from` is nullopt for a move from any group.
+lock::Announce announcement_of(const lock::MoveNames& move, std::optional<GroupId> from);
+lock::Announce announcement_of(const lock::TransferLeadership& transfer);
 
 }  // namespace host

@@ -1,124 +1,110 @@
-// Sessions in other groups than their home: what a group needs to know before it is asked, and what a client
-// is told of leases that several clocks count.
+#include "core/host/routing/remote_sessions.hpp"
+
 #include <algorithm>
 #include <utility>
 
-#include "core/host/host.hpp"
-
 namespace host {
 
-// The home of the caller's session tells that group of it, and so does that of each session with which a key
-// is to go.
-void Host::introduce(const CallId& id, GroupId group) {
-  const auto& request = base::get<lock::Sequenced>(base::get<lock::Command>(call_of(id).asked->request));
-  auto sessions = lock::sessions_in(request.operation);
-  std::erase_if(sessions, [&](lock::SessionId session) {
-    return session == request.session || session >= lock::kSessionOfNoGroup;
+void RemoteSessions::register_and_submit(GroupId group) {
+  const auto& command = *sequenced_in(call_.request());
+  unregistered_ = lock::sessions_in(command.operation);
+  std::erase_if(unregistered_, [&](lock::SessionId session) {
+    return session == command.session || session >= lock::kSessionOfNoGroup;
   });
-  sessions.push_back(request.session);
-  std::erase_if(sessions, [&](lock::SessionId session) { return lock::home_of(session) == group; });
-  introduce(id, group, std::move(sessions));
+  unregistered_.push_back(command.session);
+  std::erase_if(unregistered_, [&](lock::SessionId session) { return lock::home_of(session) == group; });
+  register_next(group);
 }
 
-// The last first.
-void Host::introduce(const CallId& id, GroupId group, std::vector<lock::SessionId> sessions) {
-  if (sessions.empty()) return ask(id, group);
-  const auto session = sessions.back();
-  sessions.pop_back();
-  const auto then = [this, id, group, session, rest = std::move(sessions)](lock::Reply reply) mutable {
-    if (base::holds_alternative<lock::SessionRegistered>(reply)) return introduce(id, group, std::move(rest));
-    if (!base::holds_alternative<lock::SessionExpired>(reply)) return answer(id, lock::LeadershipLost{});
-    Call& call = call_of(id);
-    auto changed = *call.asked;
-    auto& request = base::get<lock::Sequenced>(base::get<lock::Command>(changed.request));
-    if (session == request.session) return answer(id, std::move(reply));
-    // The refusal has to come from the group's log: another copy of the request may be carried out there.
-    for (auto& write : base::get<lock::Transaction>(request.operation).writes) {
+// The owning group of each session registers it with `group`.
+void RemoteSessions::register_next(GroupId group) {
+  if (unregistered_.empty()) return call_.submit(group);
+  const auto session = unregistered_.back();
+  unregistered_.pop_back();
+  const auto then = [this, group, session](lock::Reply reply) {
+    if (base::holds_alternative<lock::SessionRegistered>(reply)) return register_next(group);
+    if (!base::holds_alternative<lock::SessionExpired>(reply)) return call_.reply(lock::LeadershipLost{});
+    auto& command = base::get<lock::Sequenced>(base::get<lock::Command>(call_.request()));
+    if (session == command.session) return call_.reply(std::move(reply));
+    // The refusal has to come from the group's log, because another copy of the request may be applied there.
+    for (auto& write : base::get<lock::Transaction>(command.operation).writes) {
       auto* put = base::get_if<lock::PutKey>(&write);
       if (put != nullptr && put->session == session) put->session = lock::kSessionOfNoGroup;
     }
-    call.asked = std::make_shared<const wire::ClientRequest>(std::move(changed));
-    introduce(id, group, std::move(rest));
+    register_next(group);
   };
-  dispatcher_.ask(home_of(session), lock::Command(lock::RegisterSession{session, group}), this_server(),
-                  while_open(id, then));
+  call_.side_request(call_.owner_of(session), lock::Command(lock::RegisterSession{session, group}),
+                     server_identity(), then);
 }
 
-// A client measures when a hold ends by the clock of its session's home, and other groups have clocks of
-// their own. Both are read, the home's first: what is left after that is never told to be more. Whether the
-// answer waits for it.
-bool Host::translate_end(const CallId& id, GroupId group, const lock::Reply& reply) {
-  const auto* command =
-      base::get_if<lock::Sequenced>(base::get_if<lock::Command>(&call_of(id).asked->request));
-  if (command == nullptr || home_of(command->session) == group) return false;
+void RemoteSessions::reply(GroupId group, lock::Reply reply) {
+  if (needs_conversion(group, reply)) return convert_lease(group, std::move(reply));
+  const auto* kept = base::get_if<lock::KeptAlive>(&reply);
+  if (kept == nullptr || kept->visited.empty()) return call_.reply(std::move(reply));
+  // A group that ends a session's holds relies on the client to learn of that from its next renewal, before
+  // the locks are granted again. So a renewal must reach every group in which the session is registered.
+  renewal_ = *kept;
+  renewed_in_ = {call_.owner_of(session_in(call_.request()))};
+  renew_in(kept->visited);
+}
+
+// A client measures the end of a hold by the clock of its session's owning group.
+bool RemoteSessions::needs_conversion(GroupId group, const lock::Reply& reply) const {
+  const auto* command = sequenced_in(call_.request());
+  if (command == nullptr || call_.owner_of(command->session) == group) return false;
   const auto* acquire = base::get_if<lock::Acquire>(&command->operation);
   const auto* granted = base::get_if<lock::Granted>(&reply);
-  const bool ends = granted != nullptr && (granted->ends_by || (acquire != nullptr && acquire->detached));
-  if (!ends && !base::holds_alternative<lock::Renewed>(reply)) return false;
-  const lock::Command look = lock::KeepAlive{command->session};
-  read_clock(id, home_of(command->session), look, [this, id, group, look, reply](lock::LogTime home) {
-    read_clock(id, group, look, [this, id, home, its = reply](lock::LogTime there) mutable {
-      const auto translated = [&](lock::LogTime end) { return home + lock::time_between(there, end); };
-      auto* grant = base::get_if<lock::Granted>(&its);
-      auto& lease = grant != nullptr ? grant->lease : base::get<lock::Renewed>(its).lease;
-      lease = {home, translated(lease.end)};
-      if (grant != nullptr && grant->ends_by) grant->ends_by = translated(*grant->ends_by);
-      answer(id, std::move(its));
+  if (granted == nullptr) return base::holds_alternative<lock::Renewed>(reply);
+  return granted->ends_by || (acquire != nullptr && acquire->detached);
+}
+
+// The owning group's clock is read first, so the remaining time is never overstated.
+void RemoteSessions::convert_lease(GroupId group, lock::Reply reply) {
+  const GroupId owner = call_.owner_of(session_in(call_.request()));
+  read_clock(owner, [this, group, reply = std::move(reply)](lock::LogTime owner_now) {
+    read_clock(group, [this, owner_now, converted = reply](lock::LogTime group_now) mutable {
+      const auto convert = [&](lock::LogTime end) { return owner_now + lock::time_between(group_now, end); };
+      auto* grant = base::get_if<lock::Granted>(&converted);
+      auto& lease = grant != nullptr ? grant->lease : base::get<lock::Renewed>(converted).lease;
+      lease = {owner_now, convert(lease.end)};
+      if (grant != nullptr && grant->ends_by) grant->ends_by = convert(*grant->ends_by);
+      call_.reply(std::move(converted));
     });
   });
-  return true;
 }
 
-// As the answer to a renewal tells it. Where none comes the client is told what is known: it asks again.
-void Host::read_clock(const CallId& id, GroupId group, const lock::Command& renewal,
-                      std::function<void(lock::LogTime)> then) {
-  dispatcher_.ask(group, renewal, call_of(id).by,
-                  while_open(id, [this, id, then = std::move(then)](const lock::Reply& reply) {
-                    if (const auto* kept = base::get_if<lock::KeptAlive>(&reply))
-                      return then(kept->lease.stamp);
-                    // What is to be told has happened, even if the session is over by now.
-                    answer(id, lock::LeadershipLost{});
-                  }));
+// The reply to a renewal carries the group's time.
+void RemoteSessions::read_clock(GroupId group, std::function<void(lock::LogTime)> then) {
+  const lock::Command renewal = lock::KeepAlive{session_in(call_.request())};
+  call_.side_request(group, renewal, call_.by(), [this, then = std::move(then)](const lock::Reply& reply) {
+    if (const auto* kept = base::get_if<lock::KeptAlive>(&reply)) return then(kept->lease.stamp);
+    // The request was applied, even if the session has ended since. The client retries to get the result.
+    call_.reply(lock::LeadershipLost{});
+  });
 }
 
-// Wherever the session has gone on to. A group that ends its holds there counts on its client to hear of it
-// before they are given to others: with the next renewal, which therefore has to reach that group first.
-// Whether the answer waits for it.
-bool Host::renew_guest(const CallId& id, const lock::Reply& reply) {
-  const auto* kept = base::get_if<lock::KeptAlive>(&reply);
-  if (kept == nullptr || kept->visited.empty()) return false;
-  Call& call = call_of(id);
-  const auto session = base::get<lock::KeepAlive>(base::get<lock::Command>(call.asked->request)).session;
-  call.renewal = std::make_unique<Renewal>(Renewal{*kept, {home_of(session)}});
-  renew_in(id, kept->visited);
-  return true;
-}
-
-void Host::renew_in(const CallId& id, const std::vector<GroupId>& groups) {
-  Call& call = call_of(id);
-  auto renewal = base::get<lock::KeepAlive>(base::get<lock::Command>(call.asked->request));
-  renewal.acknowledged = std::max(renewal.acknowledged, call.renewal->kept.acknowledged);
+void RemoteSessions::renew_in(const std::vector<GroupId>& groups) {
+  auto renewal = base::get<lock::KeepAlive>(base::get<lock::Command>(call_.request()));
+  renewal.acknowledged = std::max(renewal.acknowledged, renewal_.acknowledged);
   for (const GroupId group : groups) {
-    if (!call.renewal->asked.insert(group).second) continue;
-    ++call.renewal->awaited;
-    dispatcher_.ask(group, lock::Command(renewal), call.by,
-                    while_open(id, [this, id](const lock::Reply& its) { guest_renewed(id, its); }));
+    if (!renewed_in_.insert(group).second) continue;
+    ++pending_renewals_;
+    call_.side_request(group, lock::Command(renewal), call_.by(),
+                       [this](const lock::Reply& reply) { on_renewed(reply); });
   }
 }
 
-void Host::guest_renewed(const CallId& id, const lock::Reply& reply) {
-  Renewal& renewal = *call_of(id).renewal;
-  if (const auto* its = base::get_if<lock::KeptAlive>(&reply)) {
-    auto& kept = renewal.kept;
-    const auto left = lock::time_between(its->lease.stamp, its->lease.end);
-    kept.lease.end = std::min(kept.lease.end, kept.lease.stamp + left);
-    kept.taken.insert(kept.taken.end(), its->taken.begin(), its->taken.end());
-    renew_in(id, its->visited);
+void RemoteSessions::on_renewed(const lock::Reply& reply) {
+  if (const auto* kept = base::get_if<lock::KeptAlive>(&reply)) {
+    const auto left = lock::time_between(kept->lease.stamp, kept->lease.end);
+    renewal_.lease.end = std::min(renewal_.lease.end, renewal_.lease.stamp + left);
+    renewal_.taken.insert(renewal_.taken.end(), kept->taken.begin(), kept->taken.end());
+    renew_in(kept->visited);
   } else if (!base::holds_alternative<lock::SessionExpired>(reply)) {
-    // Of holds there nothing is known.
-    return answer(id, lock::LeadershipLost{});
+    // The state of the session's holds in that group is unknown.
+    return call_.reply(lock::LeadershipLost{});
   }
-  if (--renewal.awaited == 0) answer(id, lock::Reply(std::move(renewal.kept)));
+  if (--pending_renewals_ == 0) call_.reply(std::move(renewal_));
 }
 
 }  // namespace host

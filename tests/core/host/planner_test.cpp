@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "core/base/overload.hpp"
-#include "core/host/placement/driver.hpp"
 #include "core/host/replicas/load.hpp"
+#include "core/host/routing/range_move.hpp"
 
 namespace host {
 namespace {

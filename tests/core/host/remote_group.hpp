@@ -67,7 +67,7 @@ struct GroupElsewhere : testing::Test {
   void propose(GroupId group, const lock::Command& command) {
     const base::Level level(2);
     const wire::ClientRequest request{0, lock::Consistency::linearizable, command};
-    const wire::RelayedRequest relayed{++calls, this_server(), wire::encode(request, level), group};
+    const wire::RelayedRequest relayed{++calls, server_identity(), wire::encode(request, level), group};
     const wire::Frame frame{wire::FrameType::relay, wire::encode(wire::RelayMessage{99, relayed}), level};
     ASSERT_TRUE(world.at(1).host->peer_frame(NodeId(4), frame).ok());
     world.run(50ms);

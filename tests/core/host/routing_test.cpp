@@ -94,6 +94,21 @@ TEST_F(GroupElsewhere, IsNotMissedByWhoeverWatchedAllNamesBeforeItWasThere) {
   EXPECT_THAT(seen(4, watch), testing::ElementsAre("reset", "reset", "n"));
 }
 
+// The port may report the end of a connection from within the send.
+TEST_F(GroupElsewhere, EndsAWatchWhoseConnectionClosesDuringAReply) {
+  add_group();
+  const lock::Watch resumed = going_on("");
+  take("a");
+  take("n");
+  for (const auto& watch : {lock::Watch{"", {}}, resumed}) {
+    const auto call = begin(1, lock::Query(watch));
+    world.at(1).disconnects_on_reply = ConnectionId(100 + call);
+    world.run(1s);
+    EXPECT_EQ(told(1, call).size(), 1u);
+    EXPECT_EQ(world.at(1).host->node().answers_owed(), 0u);
+  }
+}
+
 TEST_F(GroupElsewhere, HasItsNamesListedThoughTheyAreOnTheirWay) {
   add_group();
   answer(1, asks(open_near(1, "a"), 1, lock_of("a")));
@@ -300,7 +315,7 @@ TEST_F(GroupElsewhere, TellsAWatchNoMoreAtOnceThanOneGroupWould) {
 TEST(AnAnswer, ThatFitsNoFrameOfAnOlderClientBecomesARefusal) {
   lock::Listing listing;
   listing.covers.assign(20'000, {std::string(256, 'a'), std::string(256, 'b')});
-  const auto told = wire::decode_reply(encode_answer({7, listing}, base::kLevelSecond)).value();
+  const auto told = wire::decode_reply(encode_reply({7, listing}, base::kLevelSecond)).value();
   EXPECT_EQ(told.call, 7u);
   EXPECT_TRUE(base::holds_alternative<lock::Refused>(told.reply));
 }

@@ -27,6 +27,7 @@ struct RelayServer : Clock, Wakeups, Peers, Clients, Disk, Observer {
     reader.feed(frame);
     const auto whole = reader.next().value().value();
     replies.emplace_back(to, wire::decode_reply(whole.payload, whole.level).value());
+    if (to == disconnects_on_reply) host->client_gone(to);
   }
   void close(ConnectionId, const std::string& why) override { ADD_FAILURE() << why; }
   void members(const raft::Configuration&) override {}
@@ -49,6 +50,7 @@ struct RelayServer : Clock, Wakeups, Peers, Clients, Disk, Observer {
   Instant wish;
   std::vector<raft::WriteId> writes;
   std::vector<std::pair<ConnectionId, wire::ServerReply>> replies;
+  ConnectionId disconnects_on_reply;  // This connection ends during the next send to it.
   std::optional<Host> host;
 };
 

@@ -1,0 +1,89 @@
+#include "core/host/calls/call_table.hpp"
+
+#include <utility>
+
+#include "core/host/calls/reply_encoding.hpp"
+
+namespace host {
+namespace {
+
+// Replaces a reply that the client's level cannot express.
+lock::Reply downgrade(const lock::Reply& reply) {
+  // A client of level 1 backs off before it tries another server.
+  if (base::holds_alternative<lock::Busy>(reply)) return lock::NotLeader{};
+  return refusal(lock::Code::client_too_old);
+}
+
+}  // namespace
+
+std::shared_ptr<Call> CallTable::open(ConnectionId connection, base::Level level, const lock::Identity& by,
+                                      wire::ClientRequest request) {
+  auto& call = calls_[connection][request.call];
+  if (call) return nullptr;
+  call = std::make_shared<Call>();
+  call->connection = connection;
+  call->level = level;
+  call->by = by;
+  call->request = std::move(request);
+  const auto* query = base::get_if<lock::Query>(&call->request.request);
+  if (query == nullptr || !lock::stands(*query)) call->timed_since = ports_.clock.now();
+  return call;
+}
+
+void CallTable::on_disconnect(ConnectionId connection) {
+  const auto calls = calls_.extract(connection);
+  if (!calls) return;
+  for (const auto& [number, call] : calls.mapped()) {
+    call->is_open = false;
+    cancel_requests(*call);
+  }
+}
+
+void CallTable::submit(Call& call, GroupId group, wire::ClientRequest request, bool may_forward) {
+  // Two pointers fit into a std::function without an allocation.
+  const auto on_reply = [this, &call](const ReplySource& source, lock::Reply reply) {
+    const auto keep_alive = call.shared_from_this();
+    if (!lock::is_interim(reply)) std::erase(call.tickets, source.ticket);
+    if (call.handler) return call.handler->on_reply(source, std::move(reply));
+    on_direct_reply_(call, source, std::move(reply));
+  };
+  call.tickets.push_back(dispatcher_.submit({group, std::move(request), call.by, on_reply}, may_forward));
+}
+
+void CallTable::cancel_requests(Call& call) {
+  for (const auto ticket : std::exchange(call.tickets, {})) dispatcher_.cancel(ticket);
+}
+
+Then CallTable::while_open(Call& call, Then then) {
+  return [weak = call.weak_from_this(), then = std::move(then)](lock::Reply reply) {
+    if (const auto alive = weak.lock(); alive && alive->is_open) then(std::move(reply));
+  };
+}
+
+void CallTable::reply(Call& call, lock::Reply reply, std::optional<lock::Location> location) {
+  if (!call.is_open) return;
+  // A queued acquire is not timed: it takes as long as other clients hold the lock.
+  const auto since = std::exchange(call.timed_since, std::nullopt);
+  if (!lock::is_interim(reply)) {
+    if (since) latency_ns_.add(static_cast<std::uint64_t>((ports_.clock.now() - *since).count()));
+    call.is_open = false;
+    cancel_requests(call);
+    calls_.at(call.connection).erase(call.request.call);
+  }
+  if (auto* health = base::get_if<lock::Health>(&reply))
+    health->certificates = ports_.observer.certificates();
+  if (call.level < groups_.config().newest_level && wire::level_needed(reply) > call.level)
+    reply = downgrade(reply);
+  const auto payload = encode_reply({call.request.call, std::move(reply), std::move(location)}, call.level);
+  ports_.clients.send(call.connection, wire::encode_frame(wire::FrameType::reply, payload, call.level));
+}
+
+lock::Metric CallTable::latency() const {
+  return {"lockd_answer_nanoseconds",
+          "From a client's request to its answer, unless it has to wait for a lock or a change",
+          lock::MetricKind::histogram,
+          latency_ns_.sum(),
+          {latency_ns_.buckets().begin(), latency_ns_.buckets().end()}};
+}
+
+}  // namespace host

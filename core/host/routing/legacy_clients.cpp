@@ -1,0 +1,74 @@
+#include "core/host/routing/legacy_clients.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace host {
+namespace {
+
+// Returns the acquire to which the command refers without a name, or 0.
+lock::Sequence unnamed_acquire(const lock::Sequenced& command) {
+  return base::visit(
+      [](const auto& operation) {
+        if constexpr (requires { operation.acquire; })
+          return operation.name.empty() ? operation.acquire : lock::Sequence();
+        else
+          return lock::Sequence();
+      },
+      command.operation);
+}
+
+void submit_named(RoutedCall& call, const std::string& name) {
+  auto& command = base::get<lock::Sequenced>(base::get<lock::Command>(call.request()));
+  base::visit(
+      [&](auto& operation) {
+        if constexpr (requires { operation.acquire; }) operation.name = name;
+      },
+      command.operation);
+  call.submit(name.empty() ? call.owner_of(command.session) : call.owner_of(name));
+}
+
+// Queries the groups that know the session one after another.
+struct NameSearch {
+  lock::FindRequest query;
+  std::vector<GroupId> groups;
+  std::size_t next = 0;
+  bool is_in_transit = false;
+};
+
+void continue_search(RoutedCall& call, NameSearch search) {
+  if (search.next == search.groups.size())
+    return search.is_in_transit ? call.reply(lock::NotLeader{}) : call.submit(search.groups.front());
+  const GroupId group = search.groups[search.next++];
+  call.side_request(group, lock::Query(search.query), server_identity(),
+                    [&call, search](const lock::Reply& reply) mutable {
+                      const auto* found = base::get_if<lock::RequestFound>(&reply);
+                      if (found == nullptr) return call.reply(lock::NotLeader{});
+                      if (!found->name.empty()) return submit_named(call, found->name);
+                      for (const GroupId other : found->visited) {
+                        if (std::ranges::count(search.groups, other) == 0) search.groups.push_back(other);
+                      }
+                      search.is_in_transit |= found->is_in_transit;
+                      continue_search(call, std::move(search));
+                    });
+}
+
+}  // namespace
+
+bool lacks_lock_name(const lock::Request& request) {
+  const auto* command = sequenced_in(request);
+  return command != nullptr && unnamed_acquire(*command);
+}
+
+void submit_with_lock_name(RoutedCall& call) {
+  const auto& command = *sequenced_in(call.request());
+  const auto acquire = unnamed_acquire(command);
+  for (const auto& [number, other] : call.calls_of_connection()) {
+    const auto* candidate = sequenced_in(other->request.request);
+    if (candidate != nullptr && candidate->session == command.session && candidate->sequence == acquire)
+      return submit_named(call, lock::name_in(other->request.request));
+  }
+  continue_search(call, {{command.session, acquire}, {call.owner_of(command.session)}});
+}
+
+}  // namespace host

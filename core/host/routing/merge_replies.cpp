@@ -1,0 +1,112 @@
+#include "core/host/routing/merge_replies.hpp"
+
+#include <algorithm>
+
+namespace host {
+namespace {
+
+// These equal the limits of one group in lock::Limits.
+constexpr std::size_t kListedMax = 1'000;
+constexpr std::size_t kListedBytesMax = 1u << 20;
+
+std::size_t size_of(const lock::NameView& view) {
+  return view.name.size() + (view.record ? view.record->value.size() : 0);
+}
+
+std::size_t size_of(const lock::AuditEntry& entry) {
+  return entry.name.size() + entry.who.size() + entry.why.size() + entry.by.size();
+}
+
+// Keeps the elements before the first that is past the end or over a limit. Returns true if it drops any.
+template <class Element, class IsPastEnd>
+bool truncate(std::vector<Element>& elements, const IsPastEnd& is_past_end) {
+  std::size_t count = 0, bytes = 0;
+  for (const auto& element : elements) {
+    bytes += size_of(element);
+    if (is_past_end(element) || count >= kListedMax || (count > 0 && bytes > kListedBytesMax)) break;
+    ++count;
+  }
+  const bool is_truncated = count < elements.size();
+  elements.resize(count);
+  return is_truncated;
+}
+
+template <class Names>
+Names merge_names(const GroupReplies& replies) {
+  Names all;
+  std::optional<std::string> end;
+  for (const auto& [group, reply] : replies) {
+    const auto& part = base::get<Names>(reply);
+    all.names.insert(all.names.end(), part.names.begin(), part.names.end());
+    if (part.more && (!end || part.names.back().name < *end)) end = part.names.back().name;
+  }
+  std::ranges::stable_sort(all.names, {}, &lock::NameView::name);
+  // A moving name may be listed by the group that it left and by the group that it reached.
+  const auto is_same = [](const auto& one, const auto& other) { return one.name == other.name; };
+  all.names.erase(std::unique(all.names.begin(), all.names.end(), is_same), all.names.end());
+  all.more = truncate(all.names, [&](const auto& view) { return end && view.name > *end; }) || end;
+  return all;
+}
+
+}  // namespace
+
+lock::Listing merge_listings(const GroupReplies& replies) {
+  return merge_names<lock::Listing>(replies);
+}
+
+lock::Reset merge_resets(const GroupReplies& replies) {
+  return merge_names<lock::Reset>(replies);
+}
+
+lock::AuditTrail merge_audit_trails(const GroupReplies& replies, bool oldest_first) {
+  lock::AuditTrail all;
+  const auto precedes = [&](std::uint64_t a, std::uint64_t b) { return oldest_first ? a < b : a > b; };
+  std::optional<std::uint64_t> end;
+  for (const auto& [group, reply] : replies) {
+    const auto& part = base::get<lock::AuditTrail>(reply);
+    all.entries.insert(all.entries.end(), part.entries.begin(), part.entries.end());
+    if (part.more && (!end || precedes(part.entries.back().number, *end))) end = part.entries.back().number;
+  }
+  std::ranges::sort(all.entries, precedes, &lock::AuditEntry::number);
+  all.more =
+      truncate(all.entries, [&](const auto& entry) { return end && precedes(*end, entry.number); }) || end;
+  if (!oldest_first || all.entries.empty()) return all;
+  for (const auto& [group, reply] : replies) {
+    for (const auto& entry : base::get<lock::AuditTrail>(reply).entries) {
+      if (entry.number <= all.entries.back().number) all.positions[group] = entry.number;
+    }
+  }
+  return all;
+}
+
+lock::Groups merge_group_views(const GroupReplies& replies) {
+  lock::Groups all;
+  std::vector<lock::GroupView> views;
+  for (const auto& [group, reply] : replies) {
+    const auto& part = base::get<lock::Groups>(reply);
+    if (!part.groups.at(0).id) all = part;
+    views.push_back(part.groups.at(0));
+  }
+  std::ranges::sort(views, {}, &lock::GroupView::id);
+  all.groups = std::move(views);
+  return all;
+}
+
+lock::PolicyView merge_policies(const GroupReplies& replies) {
+  lock::PolicyView policy;
+  for (const auto& [group, reply] : replies) {
+    if (!group) policy = base::get<lock::PolicyView>(reply);
+  }
+  for (const auto& [group, reply] : replies) {
+    for (const auto& [names, quota] : base::get<lock::PolicyView>(reply).quotas) {
+      const auto at = policy.quotas.find(names);
+      if (at == policy.quotas.end()) continue;
+      auto& most = at->second.usage;
+      most = {std::max(most.locks, quota.usage.locks), std::max(most.waiters, quota.usage.waiters),
+              std::max(most.records, quota.usage.records), std::max(most.bytes, quota.usage.bytes)};
+    }
+  }
+  return policy;
+}
+
+}  // namespace host

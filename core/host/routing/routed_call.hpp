@@ -1,0 +1,56 @@
+// What all stages of a routed call share: the request, the retry budget, and the way to groups and client.
+#pragma once
+
+#include <optional>
+
+#include "core/host/calls/call_table.hpp"
+#include "core/host/calls/routing_check.hpp"
+
+namespace host {
+
+class RoutedCall {
+ public:
+  RoutedCall(const LocalGroups& groups, Dispatcher& dispatcher, CallTable& calls, Call& call);
+
+  // A stage may rewrite the request before it submits it.
+  lock::Request& request() const { return call_.request.request; }
+  const wire::ClientRequest& message() const { return call_.request; }
+  const lock::Identity& by() const { return call_.by; }
+  const CallTable::Calls& calls_of_connection() const { return calls_.calls_of(call_.connection); }
+
+  const LocalGroups& groups() const { return groups_; }
+  GroupId owner_of(const std::string& name) const { return groups_.map().directory.at(name); }
+  // Returns the first group if the session's group no longer exists or never did.
+  GroupId owner_of(lock::SessionId session) const;
+
+  // The replies go to the call's handler.
+  void submit(GroupId group, bool may_forward = true) { calls_.submit(call_, group, message(), may_forward); }
+  void submit(GroupId group, wire::ClientRequest part) { calls_.submit(call_, group, std::move(part), true); }
+  void cancel_requests() { calls_.cancel_requests(call_); }
+  // These do auxiliary work, which continues when the call ends; `then` is dropped in that case.
+  void side_request(GroupId group, lock::Request request, const lock::Identity& by, Then then);
+  void move(lock::MoveNames move, const std::set<GroupId>& from, Then then);
+
+  // Counts a retry. If none is left, it ends the call with LeadershipLost and returns false.
+  bool retry();
+  std::uint32_t retries() const { return retries_; }
+  void reset_retries() { retries_ = 0; }
+
+  // Records which server replied, so that the client can be pointed to it.
+  void set_source(const ReplySource& source) { source_ = source; }
+  void reply(lock::Reply reply);
+
+ private:
+  std::optional<lock::Location> location_for(const lock::Reply& reply) const;
+  void renumber_for_legacy_watch(lock::Reply& reply);
+
+  const LocalGroups& groups_;
+  Dispatcher& dispatcher_;
+  CallTable& calls_;
+  Call& call_;
+  std::uint32_t retries_ = 0;
+  std::optional<ReplySource> source_;
+  std::uint64_t legacy_position_ = 0;  // It is a watch's `since`, and then the last position sent.
+};
+
+}  // namespace host

@@ -1,0 +1,33 @@
+// Takes one call to the group that owns its names or its session, and follows them if they move. It exists
+// only for a call that needs it (calls/routing_check.hpp).
+#pragma once
+
+#include <optional>
+
+#include "core/host/routing/remote_sessions.hpp"
+#include "core/host/routing/scatter_gather.hpp"
+
+namespace host {
+
+class Router final : public CallHandler {
+ public:
+  Router(const LocalGroups& groups, Dispatcher& dispatcher, CallTable& calls, Call& call)
+      : call_(groups, dispatcher, calls, call), sessions_(call_) {}
+
+  // Submits the request. A router that takes over a direct call begins with on_reply() instead.
+  void start();
+  void on_reply(const ReplySource& source, lock::Reply reply) override;
+
+ private:
+  void route();
+  GroupId choose_group() const;
+  void run_group_operation();
+  void follow_redirect(GroupId from, const lock::Elsewhere& elsewhere);
+  void colocate(GroupId group, const lock::Elsewhere& elsewhere);
+
+  RoutedCall call_;
+  RemoteSessions sessions_;
+  std::optional<ScatterGather> scatter_gather_;
+};
+
+}  // namespace host

@@ -41,14 +41,15 @@ struct Service::Impl {
   };
   using Opened = std::list<Open>;
 
-  Impl(const Log& its_log, Security its_security, Admission its_admission, ServiceLimits its_limits)
-      : log(its_log),
-        security(std::move(its_security)),
-        admission(std::move(its_admission)),
-        limits(its_limits),
-        refusals(thread.io(), its_log) {}
+  Impl(const Log& server_log, Security server_security, Admission server_admission,
+       ServiceLimits service_limits)
+      : log(server_log),
+        security(std::move(server_security)),
+        admission(std::move(server_admission)),
+        limits(service_limits),
+        refusals(thread.io(), server_log) {}
 
-  void welcome(Socket socket);
+  void accept(Socket socket);
   bool evict_idle();
   void serve(Open& open, Request request);
   void closed(Opened::iterator open, const std::string& why);
@@ -63,11 +64,11 @@ struct Service::Impl {
   Exchanges exchanges;
 };
 
-void Service::Impl::welcome(Socket socket) {
-  boost::system::error_code gone;
-  const auto remote = socket.remote_endpoint(gone);
-  const auto local = gone ? remote : socket.local_endpoint(gone);
-  if (gone) return;
+void Service::Impl::accept(Socket socket) {
+  boost::system::error_code endpoint_error;
+  const auto remote = socket.remote_endpoint(endpoint_error);
+  const auto local = endpoint_error ? remote : socket.local_endpoint(endpoint_error);
+  if (endpoint_error) return;
   set_no_delay(socket);
   const bool has_capacity = opened.size() < limits.connections_max || evict_idle();
   // Connections over the limit use resources too, so their number has a limit of its own.
@@ -132,7 +133,7 @@ base::Result<std::unique_ptr<Service>> Service::open(const Log& log, const Endpo
   auto impl = std::make_unique<Impl>(log, security, std::move(admission), limits);
   const auto started =
       impl->thread.start(log, "HTTP", endpoint, security,
-                         [service = impl.get()](Socket socket) { service->welcome(std::move(socket)); });
+                         [service = impl.get()](Socket socket) { service->accept(std::move(socket)); });
   if (!started) return started.failure();
   return std::unique_ptr<Service>(new Service(std::move(impl)));
 }

@@ -10,22 +10,22 @@
 namespace net::redis {
 
 struct Service::Impl {
-  Impl(const Log& its_log, Security its_security, Admission admission, std::size_t most)
-      : log(its_log),
-        security(std::move(its_security)),
-        connections_max(most),
+  Impl(const Log& server_log, Security server_security, Admission admission, std::size_t limit)
+      : log(server_log),
+        security(std::move(server_security)),
+        connections_max(limit),
         shared{std::move(admission)} {}
 
-  void welcome(Socket socket) {
-    // Who is cut off comes back, perhaps to another server.
+  void accept(Socket socket) {
+    // A rejected client reconnects, perhaps to another server.
     if (opened.size() >= connections_max)
       return log.event("a client of Redis was turned away: there are " + std::to_string(opened.size()));
     set_no_delay(socket);
     Protection protection = Plain{};
     if (security.credentials) protection = TlsServer{security.credentials->current(), security.plain_too};
-    const bool plainly = !security.credentials || security.plain_too;
-    const auto connection =
-        std::make_shared<Connection>(std::move(socket), std::move(protection), shared, thread.io(), plainly);
+    const bool allows_plain = !security.credentials || security.plain_too;
+    const auto connection = std::make_shared<Connection>(std::move(socket), std::move(protection), shared,
+                                                         thread.io(), allows_plain);
     opened.insert(connection);
     connection->start([this, raw = std::weak_ptr(connection)](const std::string& why) {
       log.detail("a client of Redis has left: " + why);
@@ -47,7 +47,7 @@ base::Result<std::unique_ptr<Service>> Service::open(const Log& log, const Endpo
   auto impl = std::make_unique<Impl>(log, security, std::move(admission), connections_max);
   const auto started =
       impl->thread.start(log, "clients of Redis", endpoint, security,
-                         [service = impl.get()](Socket socket) { service->welcome(std::move(socket)); });
+                         [service = impl.get()](Socket socket) { service->accept(std::move(socket)); });
   if (!started) return started.failure();
   return std::unique_ptr<Service>(new Service(std::move(impl)));
 }

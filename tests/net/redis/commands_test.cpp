@@ -111,7 +111,7 @@ TEST(RedisCommands, SetWithEveryOption) {
   EXPECT_EQ(keys({"SET", "a", "4"}), ok());
   EXPECT_EQ(keys({"TTL", "a"}), number(-1));
   for (const auto& invalid : {Arguments{"NX", "XX"}, Arguments{"EX"}, Arguments{"EX", "1", "PX", "1"},
-                            Arguments{"KEEPTTL", "EX", "1"}}) {
+                              Arguments{"KEEPTTL", "EX", "1"}}) {
     Arguments args{"SET", "a", "5"};
     args.insert(args.end(), invalid.begin(), invalid.end());
     EXPECT_EQ(keys(args), syntax_error()) << invalid.front();

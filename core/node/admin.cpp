@@ -7,7 +7,7 @@
 #include "core/base/check.hpp"
 #include "core/base/overload.hpp"
 #include "core/node/node.hpp"
-#include "core/node/raft_refusal.hpp"
+#include "core/node/admin/raft_refusal.hpp"
 
 namespace node {
 namespace {

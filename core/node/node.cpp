@@ -5,7 +5,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/overload.hpp"
-#include "core/node/proposal_guard.hpp"
+#include "core/node/writes/proposal_guard.hpp"
 #include "core/wire/codec.hpp"
 #include "core/wire/frame.hpp"
 

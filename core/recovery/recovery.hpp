@@ -10,7 +10,7 @@
 
 #include "core/api/types.hpp"
 #include "core/base/result.hpp"
-#include "core/node/epoch.hpp"
+#include "core/node/writes/epoch.hpp"
 #include "core/raft/types.hpp"
 #include "core/state/machine.hpp"
 

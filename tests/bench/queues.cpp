@@ -4,7 +4,7 @@
 #include <functional>
 #include <vector>
 
-#include "core/node/watch.hpp"
+#include "core/node/reads/watch.hpp"
 #include "core/state/machine.hpp"
 #include "tests/bench/core_bench.hpp"
 

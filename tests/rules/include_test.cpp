@@ -24,6 +24,7 @@ Prefixes with(Prefixes some, const Prefixes& more) {
   return some;
 }
 
+const Prefixes kNodeModule = {"core/api/", "core/raft/", "core/state/", "core/wire/", "core/node/step/"};
 const Prefixes kNode = {"core/api/", "core/raft/", "core/state/", "core/wire/", "core/node/"};
 const Prefixes kSockets = {"core/api/", "core/wire/", "net/os/",    "net/dns/",
                            "net/pki/",  "net/tls/",   "<boost/asio"};
@@ -54,6 +55,10 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"core/state/shards/", {"core/api/", "core/state/"}},
     {"core/state/", {"core/api/"}},
     {"core/state/snapshot/", {"core/api/", "core/state/", "core/wire/"}},
+    {"core/node/step/", kNodeModule},
+    {"core/node/reads/", with(kNodeModule, {"core/node/disk/"})},
+    {"core/node/writes/", with(kNodeModule, {"core/node/reads/"})},
+    {"core/node/admin/", with(kNodeModule, {"core/node/disk/", "core/node/writes/"})},
     {"core/node/", {"core/api/", "core/raft/", "core/state/", "core/wire/"}},
     {"core/recovery/", {"core/api/", "core/raft/", "core/state/", "core/wire/", "core/node/"}},
     {"core/host/ports/", kNode},

@@ -4,7 +4,7 @@
 #include <functional>
 
 #include "core/api/identity.hpp"
-#include "core/node/ticket.hpp"
+#include "core/node/step/ticket.hpp"
 #include "core/wire/codec.hpp"
 
 namespace host {

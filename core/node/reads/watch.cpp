@@ -1,4 +1,4 @@
-#include "core/node/watch.hpp"
+#include "core/node/reads/watch.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "core/node/raft_refusal.hpp"
+#include "core/node/admin/raft_refusal.hpp"
 
 namespace node {
 

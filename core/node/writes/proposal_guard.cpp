@@ -1,4 +1,4 @@
-#include "core/node/proposal_guard.hpp"
+#include "core/node/writes/proposal_guard.hpp"
 
 #include <algorithm>
 

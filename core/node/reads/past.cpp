@@ -1,4 +1,4 @@
-#include "core/node/past.hpp"
+#include "core/node/reads/past.hpp"
 
 #include <algorithm>
 

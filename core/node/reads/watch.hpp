@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "core/api/command.hpp"
-#include "core/node/past.hpp"
-#include "core/node/ticket.hpp"
+#include "core/node/reads/past.hpp"
+#include "core/node/step/ticket.hpp"
 
 namespace node {
 

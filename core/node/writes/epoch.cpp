@@ -1,4 +1,4 @@
-#include "core/node/epoch.hpp"
+#include "core/node/writes/epoch.hpp"
 
 #include <algorithm>
 

@@ -7,13 +7,13 @@
 
 namespace node {
 
-raft::Write beginning(const lock::Machine& machine, raft::SnapshotMeta at, std::size_t piece_bytes) {
+raft::Write beginning(const lock::Machine& machine, raft::SnapshotMeta at, std::size_t chunk_bytes) {
   raft::Write write;
-  const lock::Image image(machine);
+  const lock::Image snapshot(machine);
   for (std::string cursor;;) {
-    auto piece = image.piece(cursor, piece_bytes);
-    write.parts.push_back({write.parts.size(), base::Bytes(std::move(piece.bytes)), {}});
-    cursor = std::move(piece.next);
+    auto chunk = snapshot.piece(cursor, chunk_bytes);
+    write.parts.push_back({write.parts.size(), base::Bytes(std::move(chunk.bytes)), {}});
+    cursor = std::move(chunk.next);
     if (cursor.empty()) break;
   }
   write.compact_to = at.at.index;

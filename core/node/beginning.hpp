@@ -2,12 +2,13 @@
 
 #include <cstddef>
 
-#include "core/node/node.hpp"
+#include "core/node/step/types.hpp"
+#include "core/state/machine.hpp"
 
 namespace node {
 
-// With which a log begins that has a state, and no entry before it: `at` is what the state stands for.
+// Returns the write that starts a log with a snapshot of `machine`, which is the state as of `at`.
 raft::Write beginning(const lock::Machine& machine, raft::SnapshotMeta at,
-                      std::size_t piece_bytes = SnapshotPolicy().piece_bytes);
+                      std::size_t chunk_bytes = SnapshotPolicy().piece_bytes);
 
 }  // namespace node

@@ -1,7 +1,7 @@
 // The one place from which an exporter reads: every figure with its name, kind and meaning.
-#include <utility>
+#include "core/node/metrics.hpp"
 
-#include "core/node/node.hpp"
+#include <utility>
 
 namespace node {
 namespace {
@@ -102,7 +102,7 @@ void watching(Rows& rows, const Watches& watches, const Counters& n) {
   rows.gauge("watch_bytes_kept", watches.past().bytes(), "Their bytes");
   rows.count("watch_messages_total", n.watch_messages, "Messages to watches");
   rows.count("watch_resets_total", n.watch_resets, "Of these, those that say a gap and tell the names anew");
-  rows.count("status_waits_answered_total", n.waits_answered, "Waits for a status that its change has ended");
+  rows.count("status_waits_answered_total", n.waits_ended, "Waits for a status that its change has ended");
 }
 
 // Each beside its bound, which lockctl limits moves.
@@ -125,40 +125,37 @@ void state(Rows& rows, const lock::Machine& machine) {
 
 }  // namespace
 
-std::size_t Node::answers_owed() const {
-  std::size_t owed = gone_.size() + withheld_.size();
-  for (const auto& [index, proposal] : proposals_) owed += proposal.tickets.size();
-  for (const auto& [id, readings] : reads_) owed += readings.size();
-  for (const auto& [index, readings] : confirmed_) owed += readings.size();
-  return owed;
-}
-
-std::vector<lock::Metric> Node::metrics() const {
+std::vector<lock::Metric> metrics_of(const Context& context, const Proposals& proposals,
+                                     const BlockingQueries& blocking, const DiskMonitor& monitor,
+                                     std::size_t replies_owed) {
+  const auto& raft = context.raft();
+  const auto& counters = context.counters();
   Rows rows;
-  elections(rows, raft_);
-  replication(rows, raft_);
-  disk(rows, raft_);
-  snapshots(rows, raft_, counters_);
-  reads(rows, raft_, counters_);
-  rows.gauge("level", machine_.level().value, "The cluster's, as this server has applied it");
-  rows.gauge("applied_index", applied_.value, "The last entry applied");
-  state(rows, machine_);
-  if (room_ != std::numeric_limits<std::uint64_t>::max())
-    rows.gauge("disk_free_bytes", room_, "By how much the store can still grow");
-  rows.gauge("disk_is_full", disk_is_full_ ? 1 : 0, "1 while that is too little for a larger state");
-  rows.gauge("proposals_waiting", proposals_.size(), "Entries whose clients wait");
-  rows.gauge("answers_owed", answers_owed(), "Requests whose answers are under way");
-  rows.gauge("acquires_waiting", queued_.size(), "Acquires in a queue whose clients wait here");
-  rows.gauge("requests_standing", standing_.size(), "Requests that stand until something changes");
-  watching(rows, watches_, counters_);
-  rows.count("entries_applied_total", counters_.entries_applied, "Entries applied");
-  rows.count("commands_applied_total", counters_.commands_applied, "Commands applied");
-  rows.count("apply_backlogs_total", counters_.steps_that_left_a_backlog, "Steps that left some to apply");
-  rows.count("answers_total", counters_.answers, "Answers given to clients");
-  rows.count("requests_put_off_total", counters_.put_off, "Requests over a quota that were put off");
-  rows.count("redirections_total", counters_.redirections, "Clients sent elsewhere");
-  rows.histogram("batch_commands", counters_.batch_commands, "Commands in an entry");
-  rows.histogram("step_inputs", counters_.step_inputs, "Inputs of a step");
+  elections(rows, raft);
+  replication(rows, raft);
+  disk(rows, raft);
+  snapshots(rows, raft, counters);
+  reads(rows, raft, counters);
+  rows.gauge("level", context.machine().level().value, "The cluster's, as this server has applied it");
+  rows.gauge("applied_index", context.applied().value, "The last entry applied");
+  state(rows, context.machine());
+  if (monitor.free_bytes())
+    rows.gauge("disk_free_bytes", *monitor.free_bytes(), "By how much the store can still grow");
+  rows.gauge("disk_is_full", monitor.is_full() ? 1 : 0, "1 while that is too little for a larger state");
+  rows.gauge("proposals_waiting", proposals.entries(), "Entries whose clients wait");
+  rows.gauge("answers_owed", replies_owed, "Requests whose answers are under way");
+  rows.gauge("acquires_waiting", proposals.queued_acquires(), "Acquires in a queue whose clients wait here");
+  rows.gauge("requests_standing", proposals.queued_tickets() + blocking.size(),
+             "Requests that stand until something changes");
+  watching(rows, blocking.watches(), counters);
+  rows.count("entries_applied_total", counters.entries_applied, "Entries applied");
+  rows.count("commands_applied_total", counters.commands_applied, "Commands applied");
+  rows.count("apply_backlogs_total", counters.steps_that_left_a_backlog, "Steps that left some to apply");
+  rows.count("answers_total", counters.replies, "Answers given to clients");
+  rows.count("requests_put_off_total", counters.rate_limited, "Requests over a quota that were put off");
+  rows.count("redirections_total", counters.redirections, "Clients sent elsewhere");
+  rows.histogram("batch_commands", counters.batch_commands, "Commands in an entry");
+  rows.histogram("step_inputs", counters.step_inputs, "Inputs of a step");
   return rows.take();
 }
 

@@ -1,6 +1,7 @@
 // What a group costs that has nothing to do: most groups of a server that carries many are idle.
 #include <cstdio>
 #include <malloc.h>
+#include <memory>
 #include <optional>
 #include <utility>
 
@@ -13,13 +14,6 @@ namespace {
 
 constexpr std::uint64_t kServers = 3, kGroups = 10'000, kSeconds = 20;
 
-struct Server {
-  node::Node node;
-  std::vector<node::Input> inputs;
-  base::Instant wake_at;
-  bool stepped = false;
-};
-
 node::Node make(std::uint64_t id, std::uint64_t seed) {
   node::Config config;
   config.raft.self = base::NodeId(id);
@@ -31,16 +25,25 @@ node::Node make(std::uint64_t id, std::uint64_t seed) {
   return {config, node::recovered(recovered, {}).value(), {}};
 }
 
+struct Server {
+  Server(std::uint64_t id, std::uint64_t seed) : node(make(id, seed)) {}
+
+  node::Node node;
+  std::vector<node::Input> inputs;
+  base::Instant wake_at;
+  bool stepped = false;
+};
+
 class Group {
  public:
   explicit Group(std::uint64_t seed) {
-    for (std::uint64_t id = 1; id <= kServers; ++id) servers_.push_back({make(id, seed), {}, {}});
+    for (std::uint64_t id = 1; id <= kServers; ++id) servers_.push_back(std::make_unique<Server>(id, seed));
   }
 
   // Everyone who is woken, has something to read, or has a write that is done.
   void run(base::Instant now) {
     for (bool again = true; std::exchange(again, false);) {
-      for (std::uint64_t id = 1; id <= kServers; ++id) again |= turn(servers_[id - 1], base::NodeId(id), now);
+      for (std::uint64_t id = 1; id <= kServers; ++id) again |= turn(*servers_[id - 1], base::NodeId(id), now);
     }
   }
   std::uint64_t steps() const { return steps_; }
@@ -55,11 +58,11 @@ class Group {
     server.wake_at = effects.wake_at;
     if (effects.write) server.inputs.push_back(node::Durable{effects.write->id});
     for (auto& send : effects.sends)
-      servers_[send.to.value - 1].inputs.push_back(node::Received{id, std::move(send.message)});
+      servers_[send.to.value - 1]->inputs.push_back(node::Received{id, std::move(send.message)});
     return true;
   }
 
-  std::vector<Server> servers_;
+  std::vector<std::unique_ptr<Server>> servers_;
   std::uint64_t steps_ = 0;
 };
 

@@ -56,6 +56,7 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"core/state/", {"core/api/"}},
     {"core/state/snapshot/", {"core/api/", "core/state/", "core/wire/"}},
     {"core/node/step/", kNodeModule},
+    {"core/node/disk/", kNodeModule},
     {"core/node/reads/", with(kNodeModule, {"core/node/disk/"})},
     {"core/node/writes/", with(kNodeModule, {"core/node/reads/"})},
     {"core/node/admin/", with(kNodeModule, {"core/node/disk/", "core/node/writes/"})},

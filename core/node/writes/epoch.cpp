@@ -5,20 +5,21 @@
 namespace node {
 namespace {
 
-// More than a cluster can have given out after the end of this log.
+// A cluster cannot have issued this many tokens after the end of this log.
 constexpr std::uint64_t kTokensPerEpoch = std::uint64_t{1} << 40;
 constexpr std::uint64_t kNanosPerToken = 512;
-// 104 days ahead of the epoch of 0.2.0, whose counters could outrun theirs.
+// The epoch is 104 days ahead of the epoch of 0.2.0, whose counters could outrun theirs.
 constexpr std::uint64_t kEpochLead = std::uint64_t{1} << 44;
 
 // The epoch has been above this since 2024.
 constexpr std::uint64_t kPacedFrom = std::uint64_t{1} << 48;
-// 3 % slower than the epoch, for a leader whose clock runs fast.
+// The pace is 3 % slower than the epoch, for a leader whose clock runs fast.
 constexpr base::Duration kPacePerNumber = std::chrono::nanoseconds(528);
-// Enough for the largest transaction in the widest lane.
+// This is enough for the largest transaction in the widest lane.
 constexpr base::Duration kCreditMax = std::chrono::milliseconds(300);
 
-// The most tokens or revisions that it can use. A Once also writes its record when its run starts and ends.
+// Returns the most tokens or revisions that the operation can use. A Once also writes its record when its run
+// starts and ends.
 std::uint64_t numbers_taken_by(const lock::Operation& operation) {
   if (const auto* transaction = base::get_if<lock::Transaction>(&operation))
     return std::min(transaction->writes.size(), lock::kTransactionPartsMax);

@@ -1,5 +1,6 @@
-// Where tokens and revisions continue after a restore or a forced recovery. Two restores of one backup know
-// nothing of each other, so the epoch is taken from the wall clock, and no counter may rise faster than it.
+// The epoch is where tokens and revisions continue after a restore or a forced recovery. Two restores of one
+// backup know nothing of each other, so the epoch is taken from the wall clock, and no counter may rise
+// faster than it.
 #pragma once
 
 #include <chrono>
@@ -12,9 +13,9 @@
 
 namespace node {
 
-// Every token that this cluster gives out is below: those of the lost end of its log as well.
+// Returns a token above all that this cluster has issued, including those in the lost end of its log.
 lock::Token next_epoch(lock::Token token);
-// An epoch above `highest`, the highest token or revision that is known. It rises by 1.95 million a second.
+// Returns an epoch above `highest`, the highest known token or revision. It rises by 1.95 million a second.
 // Returns an error if no tokens are left, which a correct clock says in 2092.
 base::Result<lock::Token> epoch_at(lock::Token highest, std::chrono::nanoseconds since_2020);
 

@@ -19,8 +19,8 @@ const lock::Transaction* transaction_in(const lock::Command& command) {
 }  // namespace
 
 std::optional<lock::Refused> refuse_oversized(const lock::Machine& applied, const lock::MoveNames& move) {
-  const auto letter = applied.preview(move);
-  const std::size_t bytes = letter ? wire::encoded_size(letter) : 0;
+  const auto message = applied.preview(move);
+  const std::size_t bytes = message ? wire::encoded_size(message) : 0;
   if (bytes <= kMoveBytesMax) return std::nullopt;
   return refusal(lock::Code::move_too_large, bytes >> 10, kMoveBytesMax >> 10);
 }

@@ -1,5 +1,5 @@
-// What a leader checks before it proposes a command, because the state machine can't: a move that is too
-// large to send, a message that is in the log already, and what level 2 would apply wrongly.
+// A leader rejects these commands before it proposes them, because the state machine cannot: a move that is
+// too large to send, a message that is in the log already, and what level 2 would apply wrongly.
 #pragma once
 
 #include <optional>

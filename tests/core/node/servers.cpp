@@ -37,14 +37,7 @@ void Servers::add(std::uint64_t id, node::Recovered found) {
   const auto now = servers_.empty() ? base::Instant() : servers_.begin()->second.now;
   auto config = config_of(id, snapshots_);
   if (configure_) configure_(config);
-  servers_.emplace(base::NodeId(id), Server{.node = Node(std::move(config), std::move(found), now),
-                                            .now = now,
-                                            .wake_at = now,
-                                            .inputs = {},
-                                            .responses = {},
-                                            .notes = {},
-                                            .staged = {},
-                                            .snapshots = {}});
+  servers_.try_emplace(base::NodeId(id), std::move(config), std::move(found), now);
 }
 
 Ticket Servers::submit(std::uint64_t id, lock::Request request, lock::Consistency consistency,

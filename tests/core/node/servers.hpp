@@ -16,6 +16,9 @@ using node::Node;
 using node::Ticket;
 
 struct Server {
+  Server(node::Config config, node::Recovered found, base::Instant start)
+      : node(std::move(config), std::move(found), start), now(start), wake_at(start) {}
+
   Node node;
   base::Instant now;
   base::Instant wake_at;

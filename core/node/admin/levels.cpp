@@ -1,0 +1,72 @@
+#include "core/node/admin/levels.hpp"
+
+#include <algorithm>
+
+namespace node {
+
+void Levels::on_announced(const Announced& announced) {
+  auto& raft = context_.raft();
+  const auto& [peer, announcement] = announced;
+  if (!announcement) {
+    announcements_.erase(peer);
+    raft.lose_touch(context_.now(), peer);
+    return raft.set_known_level(peer, std::nullopt);
+  }
+  announcements_[peer] = *announcement;
+  raft.set_known_level(peer, announcement->newest);
+  const auto needed = raft.configuration().level;
+  if (announcement->newest < needed && raft.configuration().find(peer))
+    context_.note(PeerTooOld{peer, announcement->version, announcement->newest, needed});
+}
+
+// A raise and a change of the members never overlap.
+void Levels::raise_if_possible(base::Level first_group_level) {
+  auto& raft = context_.raft();
+  const auto level = raft.configuration().level;
+  if (level >= context_.config().newest_level || !context_.has_stable_members() || !raft.takes_proposals())
+    return;
+  if (!context_.config().group && !held_by().empty()) return;
+  const auto wanted = context_.config().group ? first_group_level : common_level();
+  if (wanted > level) (void)raft.raise(context_.now(), wanted);
+}
+
+const Announcement* Levels::announcement_of(NodeId peer) const {
+  const auto found = announcements_.find(peer);
+  return found == announcements_.end() ? nullptr : &found->second;
+}
+
+base::Level Levels::common_level() const {
+  auto common = context_.config().newest_level;
+  for (const auto& member : context_.raft().configuration().members) {
+    if (member.id == context_.raft().self()) continue;
+    const auto* peer = announcement_of(member.id);
+    common = std::min(common, peer ? peer->newest : base::Level());
+  }
+  return common;
+}
+
+std::vector<NodeId> Levels::held_by() const {
+  std::vector<NodeId> ids;
+  for (const auto& member : context_.raft().configuration().members) {
+    const auto* peer = announcement_of(member.id);
+    if (member.id == context_.raft().self() ? context_.config().holds_level : peer && peer->holds_level)
+      ids.push_back(member.id);
+  }
+  return ids;
+}
+
+std::string Levels::describe_blockers() const {
+  const auto& configuration = context_.raft().configuration();
+  std::string text;
+  if (configuration.level >= context_.config().newest_level) return text;
+  for (const auto& member : configuration.members) {
+    const auto* peer = announcement_of(member.id);
+    if (member.id == context_.raft().self() || (peer && peer->newest > configuration.level)) continue;
+    text += (text.empty() ? "server " : "; server ") + std::to_string(member.id.value);
+    if (peer && !peer->version.empty()) text += " (lockd " + peer->version + ")";
+    text += peer ? " knows no higher one" : " is not reached";
+  }
+  return text;
+}
+
+}  // namespace node

@@ -1,0 +1,93 @@
+#include "core/node/admission.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/overload.hpp"
+
+namespace node {
+namespace {
+
+// After a quiet second, the requests of one second may arrive at once.
+constexpr base::Duration kBurst = std::chrono::seconds(1);
+
+using NameList = std::vector<std::string>;
+
+// An operation that releases, renews or reports is never limited.
+NameList charged_names(const lock::Operation& operation) {
+  NameList names;
+  base::visit(base::Overload{[&](const lock::Acquire& o) {
+                               for (const auto& wanted : o.locks) names.push_back(wanted.name);
+                             },
+                             [&](const lock::Once& o) { names = {o.name}; },
+                             [&](const lock::SetStatus& o) { names = {o.name}; },
+                             [&](const lock::ClearStatus& o) { names = {o.name}; },
+                             [&](const lock::Transaction& o) {
+                               for (const auto& write : o.writes)
+                                 names.push_back(lock::scoped(lock::key_of(write)));
+                             },
+                             [](const auto&) {}},
+              operation);
+  return names;
+}
+
+NameList charged_names(const lock::Query& query) {
+  return base::visit(
+      base::Overload{[](const lock::List& q) { return NameList{q.prefix}; },
+                     [](const lock::GetHealth&) { return NameList(); },
+                     [](const lock::GetSettings&) { return NameList(); },
+                     [](const lock::GetPolicy&) { return NameList(); },
+                     [](const lock::GetGroups&) { return NameList(); },
+                     [](const lock::FindRequest&) { return NameList(); },
+                     [](const lock::GetBackup&) { return NameList(); },
+                     [](const lock::GetKeys& q) { return NameList{lock::scoped(q.range.first)}; },
+                     [](const auto& q) { return NameList{q.name}; }},
+      query);
+}
+
+}  // namespace
+
+std::optional<lock::Reply> Admission::admit(const Submitted& submitted) {
+  const auto& machine = context_.machine();
+  const auto* command = base::get_if<lock::Command>(&submitted.request);
+  // This uses the committed stamp, because the next leader's clock may lag. An earlier copy of a refused
+  // request may have opened a session, which then expires unused.
+  if (command && base::holds_alternative<lock::OpenSession>(*command) && context_.is_current())
+    return machine.refuse_any(submitted.by, machine.stamp());
+  if (machine.policy().state().quotas.empty()) return std::nullopt;
+  NameList names;
+  if (const auto* query = base::get_if<lock::Query>(&submitted.request)) names = charged_names(*query);
+  const auto* sequenced = command ? base::get_if<lock::Sequenced>(command) : nullptr;
+  if (sequenced && context_.raft().is_leader()) names = charged_names(sequenced->operation);
+  // A request that will be refused uses no quota.
+  std::erase_if(names, [&](const std::string& name) {
+    return machine.refuse(submitted.by, lock::Right::see, name, context_.read_time()).has_value();
+  });
+  auto busy = charge(names);
+  if (busy) ++context_.counters().rate_limited;
+  return busy;
+}
+
+// Charges either all quotas that cover one of the names, or none of them.
+std::optional<lock::Busy> Admission::charge(const NameList& names) {
+  const auto now = context_.now();
+  const auto& quotas = context_.machine().policy().state().quotas;
+  std::vector<std::pair<const std::string*, Instant>> charges;
+  for (const auto& [pattern, quota] : quotas) {
+    const auto is_covered = [&, &by = pattern](const std::string& name) { return lock::covers(by, name); };
+    if (!quota.requests || std::ranges::none_of(names, is_covered)) continue;
+    const auto why = refusal(lock::Code::quota_requests, pattern, *quota.requests);
+    if (*quota.requests == 0) return lock::Busy{std::chrono::milliseconds(1000), why};
+    const auto interval =
+        kBurst / static_cast<std::int64_t>(std::min<std::uint64_t>(*quota.requests, 1'000'000'000));
+    const auto last = arrival_times_.find(pattern);
+    const auto next = std::max(last == arrival_times_.end() ? now : last->second, now) + interval;
+    if (next - now > kBurst) return lock::Busy{std::chrono::ceil<lock::Millis>(next - now - kBurst), why};
+    charges.emplace_back(&pattern, next);
+  }
+  for (const auto& [pattern, next] : charges) arrival_times_[*pattern] = next;
+  std::erase_if(arrival_times_, [&](const auto& each) { return !quotas.contains(each.first); });
+  return std::nullopt;
+}
+
+}  // namespace node

@@ -1,0 +1,28 @@
+// Rejects requests on arrival, before they cost a log entry or a read. It enforces the quotas of requests per
+// second, which each server counts for itself, and keeps clients without any right out of the log.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "core/node/step/context.hpp"
+
+namespace node {
+
+class Admission {
+ public:
+  explicit Admission(Context& context) : context_(context) {}
+
+  // Returns the reply if the request is rejected. Otherwise it charges the request to its quotas.
+  std::optional<lock::Reply> admit(const Submitted& submitted);
+
+ private:
+  std::optional<lock::Busy> charge(const std::vector<std::string>& names);
+
+  Context& context_;
+  // Each quota has the theoretical arrival time of the generic cell rate algorithm.
+  std::map<std::string, Instant> arrival_times_;
+};
+
+}  // namespace node

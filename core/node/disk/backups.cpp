@@ -1,0 +1,65 @@
+#include "core/node/disk/backups.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace node {
+namespace {
+
+// Each backup keeps a second copy of whatever changes while it is read.
+constexpr std::size_t kBackupsMax = 4;
+// A client requests the next chunk at once, so this is enough on any network.
+constexpr base::Duration kBackupTimeout = std::chrono::minutes(1);
+// The lockctl of 0.2.0 reads what it stores, and a backup needs nothing that level 3 adds to the state.
+constexpr base::Level kBackupLevelMax = base::kLevelSecond;
+
+}  // namespace
+
+lock::Reply Backups::read(const lock::GetBackup& query) {
+  const auto& log = context_.raft().log();
+  const auto& machine = context_.machine();
+  const auto applied = context_.applied();
+  const auto index = query.index == 0 ? applied.value : query.index;
+  if (query.index == 0 && (applied < log.snapshot().at.index || !applied)) return context_.redirection();
+  if (!backups_.contains(index)) {
+    if (query.index != 0) return refusal(lock::Code::no_such_backup, index);
+    if (backups_.size() >= kBackupsMax && !evict_one())
+      return refusal(lock::Code::too_many_backups, kBackupsMax);
+    backups_.emplace(index, Frozen{log.meta_at(applied), lock::Image(machine, kBackupLevelMax), {}});
+  }
+  auto& backup = backups_.at(index);
+  backup.last_read = context_.now();
+  auto chunk = backup.state.piece(query.cursor, context_.config().snapshots.piece_bytes);
+  if (chunk.bytes.empty()) return refusal(lock::Code::bad_backup_position);
+  // A finished backup stays until its slot is needed, because the last reply may be lost. With several groups
+  // a client may also drop a backup after its first chunk, because names have moved.
+  backup.is_evictable = chunk.next.empty() || (query.cursor.empty() && machine.placement() != nullptr);
+  lock::BackupSource source{
+      context_.config().cluster.value, index, backup.meta.at.term.value, {}, LOCKD_VERSION};
+  for (const auto& member : backup.meta.configuration.members) source.members.push_back(member.address);
+  lock::BackupPiece reply{std::move(source), base::Bytes(std::move(chunk.bytes)), std::move(chunk.next)};
+  if (const auto& frozen = backup.state.machine(); query.cursor.empty() && frozen.placement() != nullptr) {
+    reply.covers = frozen.names_here({});
+    for (const auto& [group, replicas] : frozen.map().groups) reply.others.push_back(group);
+  }
+  return reply;
+}
+
+bool Backups::evict_one() {
+  const auto victim =
+      std::ranges::find_if(backups_, [](const auto& each) { return each.second.is_evictable; });
+  if (victim == backups_.end()) return false;
+  context_.discard(victim->second.state.machine());
+  backups_.erase(victim);
+  return true;
+}
+
+void Backups::expire() {
+  std::erase_if(backups_, [&](const auto& each) {
+    if (context_.now() - each.second.last_read < kBackupTimeout) return false;
+    context_.discard(each.second.state.machine());
+    return true;
+  });
+}
+
+}  // namespace node

@@ -1,0 +1,177 @@
+#include "core/node/reads/blocking_queries.hpp"
+
+#include <utility>
+
+#include "core/node/reads/queries.hpp"
+
+namespace node {
+namespace {
+
+// Returns the index in this group's log after which the watch resumes, or nullopt if it needs a Reset.
+std::optional<std::uint64_t> resume_index(const lock::Watch& watch, const lock::Machine& machine) {
+  const auto own = watch.positions.find(machine.group());
+  const auto position = own != watch.positions.end() ? own->second : watch.since;
+  if (!position || lock::group_at(*position) != machine.group()) return std::nullopt;
+  if (own == watch.positions.end() && machine.placement() != nullptr) {
+    // A single position says nothing about the names of other groups.
+    const auto names = lock::watched_names(watch.name);
+    if (machine.names_here(names) != std::vector{names}) return std::nullopt;
+  }
+  return lock::index_at(*position);
+}
+
+lock::Changes with_positions(base::GroupId group, lock::Changes changes) {
+  if (!group) return changes;
+  changes.through = lock::position_in(group, changes.through);
+  for (auto& change : changes.changes) change.index = lock::position_in(group, change.index);
+  return changes;
+}
+
+}  // namespace
+
+BlockingQueries::BlockingQueries(Context& context) : context_(context) {
+  watches_.begin(context.applied().value);
+}
+
+void BlockingQueries::add(Ticket ticket, const lock::Identity& by, const lock::WaitStatus& wait) {
+  if (context_.is_halted()) return context_.redirect(ticket);
+  // A wait for an invalid name would never end.
+  if (const auto valid = lock::check_name(wait.name); !valid)
+    return context_.respond(ticket, valid.failure());
+  if (context_.machine().wait_is_over(wait))
+    return context_.respond(ticket, status_of(context_, by, {wait.name}));
+  if (context_.take_abandoned(ticket)) return;
+  queries_.emplace(ticket, Blocked{by, wait});
+  waits_[wait.name].insert(ticket);
+}
+
+void BlockingQueries::add(Ticket ticket, const lock::Identity& by, const lock::Watch& watch,
+                          bool is_confirmed) {
+  if (context_.is_halted()) return context_.redirect(ticket);
+  if (const auto valid = Watches::check(watch); !valid) return context_.respond(ticket, valid.failure());
+  if (context_.take_abandoned(ticket)) return;
+  auto missed = watches_.stand(ticket, {watch.name, resume_index(watch, context_.machine())}, is_confirmed);
+  queries_.emplace(ticket, Blocked{by, lock::Watch{watch.name, {}}});
+  ++context_.counters().watch_messages;
+  if (missed) return context_.respond(ticket, with_positions(context_.config().group, std::move(*missed)));
+  ++context_.counters().watch_resets;
+  context_.respond(ticket, reset_of(watch.name, by));
+}
+
+bool BlockingQueries::remove(Ticket ticket) {
+  const auto found = queries_.extract(ticket);
+  if (!found) return false;
+  if (const auto* wait = base::get_if<lock::WaitStatus>(&found.mapped().query)) {
+    const auto waits = waits_.find(wait->name);
+    waits->second.erase(ticket);
+    if (waits->second.empty()) waits_.erase(waits);
+  } else {
+    watches_.leave(ticket, base::get<lock::Watch>(found.mapped().query).name);
+  }
+  return true;
+}
+
+void BlockingQueries::record(const lock::Applied& applied) {
+  watches_.happened(context_.applied().value, applied.events);
+  for (const auto& names : applied.left) watches_.moved(names);
+  for (const auto& names : applied.came) watches_.moved(names);
+}
+
+void BlockingQueries::notify_watches() {
+  // Consecutive watches of one name and one client identity share a Reset.
+  std::optional<lock::Reset> reset;
+  std::pair<std::string, lock::Identity> reset_key;
+  for (auto& message : watches_.tell()) {
+    ++context_.counters().watch_messages;
+    if (message.changes) {
+      context_.respond(message.ticket, with_positions(context_.config().group, std::move(*message.changes)));
+      continue;
+    }
+    ++context_.counters().watch_resets;
+    const auto& by = queries_.at(message.ticket).by;
+    if (!reset || reset_key != std::pair(message.name, by)) {
+      reset = reset_of(message.name, by);
+      reset_key = {message.name, by};
+    }
+    context_.respond(message.ticket, *reset);
+  }
+}
+
+lock::Reset BlockingQueries::reset_of(const std::string& name, const lock::Identity& by) const {
+  const auto through = lock::position_in(context_.config().group, context_.applied().value);
+  if (lock::is_scoped(name)) {
+    auto found = context_.machine().keys({lock::watched_keys(name)}, context_.read_time());
+    return {through, {}, found.more, std::move(found.keys)};
+  }
+  if (!name.empty() && name.back() != '/') return {through, {status_of(context_, by, {name})}, false};
+  auto listing = listing_of(context_, by, name, "");
+  lock::Reset reset{through, std::move(listing.names), listing.more};
+  reset.covers = std::move(listing.covers);
+  return reset;
+}
+
+void BlockingQueries::on_status_changed(const std::string& name) {
+  const auto waits = waits_.find(name);
+  if (waits == waits_.end()) return;
+  // Consecutive waits of one client identity share a view, and with it the record's value.
+  std::optional<std::pair<lock::Identity, lock::NameView>> last;
+  std::erase_if(waits->second, [&](Ticket ticket) {
+    const auto& [by, query] = queries_.at(ticket);
+    if (!context_.machine().wait_is_over(base::get<lock::WaitStatus>(query))) return false;
+    if (!last || last->first != by) last = {by, status_of(context_, by, {name})};
+    queries_.erase(ticket);
+    ++context_.counters().waits_ended;
+    context_.respond(ticket, last->second);
+    return true;
+  });
+  if (waits->second.empty()) waits_.erase(waits);
+}
+
+void BlockingQueries::end_if(const auto& reply_to) {
+  for (auto next = queries_.begin(); next != queries_.end();) {
+    const Ticket ticket = next->first;
+    auto reply = reply_to(next->second);
+    ++next;
+    if (!reply) continue;
+    remove(ticket);
+    context_.respond(ticket, std::move(*reply));
+  }
+}
+
+void BlockingQueries::on_rights_changed() {
+  end_if([&](const Blocked& blocked) { return check_query(context_, blocked.by, blocked.query); });
+}
+
+void BlockingQueries::on_names_exported() {
+  end_if([&](const Blocked& blocked) { return find_unowned(context_.machine(), blocked.query); });
+}
+
+// A snapshot shows only the resulting state, so anything may have changed.
+void BlockingQueries::on_snapshot_installed() {
+  on_rights_changed();
+  on_names_exported();
+  std::vector<std::string> names;
+  for (const auto& [name, tickets] : waits_) names.push_back(name);
+  for (const auto& name : names) on_status_changed(name);
+  // The leader may still have the events that the watches have missed.
+  redirect_watches();
+  watches_.begin(context_.applied().value);
+}
+
+void BlockingQueries::redirect_waits() {
+  for (const auto& [name, tickets] : std::exchange(waits_, {})) {
+    for (const Ticket ticket : tickets) {
+      queries_.erase(ticket);
+      context_.redirect(ticket);
+    }
+  }
+}
+
+void BlockingQueries::redirect_watches() {
+  for (const Ticket ticket : watches_.bounce()) {
+    queries_.erase(ticket);
+    context_.redirect(ticket);
+  }
+}
+
+}  // namespace node

@@ -1,0 +1,70 @@
+#include "core/node/step/context.hpp"
+
+#include <algorithm>
+
+namespace node {
+namespace {
+
+constexpr std::size_t kElementsFreedPerStep = 4096;
+
+}  // namespace
+
+Context::Context(Config config, raft::Recovered log, lock::Machine machine, Instant now)
+    : config_(std::move(config)),
+      raft_(config_.raft, std::move(log), now),
+      machine_(std::move(machine)),
+      applied_(raft_.log().snapshot().at.index) {}
+
+void Context::begin_step(Instant now) {
+  now_ = now;
+  raft_.observe(now);
+}
+
+base::LogTime Context::read_time() const {
+  if (raft_.is_leader()) return raft_.log_time();
+  // A leader of 0.1.0 does not report its clock. This estimate errs by the time that an entry takes to
+  // arrive.
+  const auto since = std::chrono::floor<std::chrono::milliseconds>(now_ - last_stamp_seen_);
+  const auto estimate = last_stamp_ + std::max(since, std::chrono::milliseconds(0));
+  return std::max(machine_.stamp(), raft_.log_time_at_most(now_).value_or(estimate));
+}
+
+void Context::respond(Ticket ticket, lock::Reply reply) {
+  if (!ticket || take_abandoned(ticket)) return;
+  ++counters_.replies;
+  effects_.responses.push_back({ticket, std::move(reply)});
+}
+
+lock::NotLeader Context::redirection() {
+  ++counters_.redirections;
+  const auto leader = raft_.is_in_touch(now_) ? raft_.leader() : std::nullopt;
+  const auto* member = leader ? raft_.configuration().find(*leader) : nullptr;
+  return {member && *leader != raft_.self() ? member->address : std::string()};
+}
+
+lock::Applied Context::apply(const raft::Entry& entry, const std::vector<lock::Command>& commands) {
+  applied_ = entry.at.index;
+  ++counters_.entries_applied;
+  counters_.commands_applied += commands.size();
+  return machine_.apply(entry.stamp, commands);
+}
+
+void Context::finish_applying() {
+  if (std::exchange(last_stamp_, machine_.stamp()) != machine_.stamp()) last_stamp_seen_ = now_;
+}
+
+void Context::install(raft::Index at, lock::Machine machine) {
+  discard(std::exchange(machine_, std::move(machine)));
+  applied_ = at;
+}
+
+void Context::halt() {
+  is_halted_ = true;
+  raft_.abstain();
+}
+
+void Context::free_discarded() {
+  if (!discarded_.empty() && discarded_.back().shed(kElementsFreedPerStep)) discarded_.pop_back();
+}
+
+}  // namespace node

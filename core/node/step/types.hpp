@@ -1,0 +1,203 @@
+// The configuration of a node, and the inputs and effects of its step.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/api/command.hpp"
+#include "core/api/event.hpp"
+#include "core/api/identity.hpp"
+#include "core/api/limits.hpp"
+#include "core/api/reply.hpp"
+#include "core/base/variant.hpp"
+#include "core/node/step/ticket.hpp"
+#include "core/raft/raft.hpp"
+
+namespace node {
+
+using base::Instant;
+using base::NodeId;
+
+// Says when a server takes a snapshot of its state, so that it can compact its log.
+struct SnapshotPolicy {
+  // A snapshot is taken once this many entries, or bytes of entries, were applied since the last one.
+  std::uint64_t entries = 100'000;
+  std::uint64_t bytes = 32u << 20;
+  // If the last snapshot is larger than this, both thresholds grow in proportion. Otherwise a busy cluster
+  // would write a million records every few seconds. A start takes about as long for such a log as for such a
+  // snapshot.
+  std::uint64_t light_bytes = 64u << 20;
+  // Compaction keeps the lesser of these amounts of the log, for slow followers.
+  std::uint64_t keep_entries = 10'000;
+  std::uint64_t keep_bytes = 8u << 20;
+  std::size_t piece_bytes = 128u << 10;  // The size of a snapshot chunk.
+  // The disk needs this much beside a whole snapshot, for the log until then and for the store's overhead.
+  std::uint64_t spare_bytes = 32u << 20;
+};
+
+struct Config {
+  raft::Config raft;
+  base::ClusterId cluster;
+  // The highest level that this program supports. A simulated older release has a lower one.
+  base::Level newest_level = base::kLevelNewest;
+  // While this server is a member, only an operator raises the cluster's level.
+  bool holds_level = false;
+  // In every group but the first, `raft.self` is a replica number, and Raft is quiescent while it is idle.
+  base::GroupId group;
+  lock::Limits limits;
+  SnapshotPolicy snapshots;
+};
+
+// What a peer reports about its program.
+struct Announcement {
+  base::Level newest = base::kLevelFirst;
+  bool holds_level = false;
+  std::string version;
+  bool operator==(const Announcement&) const = default;
+};
+
+struct Received {
+  NodeId from;
+  raft::Message message;
+};
+struct Submitted {
+  Ticket ticket;
+  lock::Request request;
+  lock::Consistency consistency = lock::Consistency::linearizable;
+  lock::Identity by = {};
+};
+// The client no longer waits for this ticket.
+struct Abandoned {
+  Ticket ticket;
+};
+// An announcement is valid while the outgoing connection to the peer lives. Nullopt reports its end.
+struct Announced {
+  NodeId peer;
+  std::optional<Announcement> announcement;
+};
+// The leader of a quiescent group has stopped replying, although its connection may still be open.
+struct Silent {
+  NodeId peer;
+};
+// The store's files can still grow by this much.
+struct DiskRoom {
+  std::uint64_t bytes;
+};
+struct TimerFired {};
+struct Durable {
+  raft::WriteId write;
+};
+// The group `to` has applied the messages up to `through`, which is nullopt if the request failed.
+struct MessagesDelivered {
+  base::GroupId to;
+  std::optional<std::uint64_t> through;
+};
+// The members that the group map assigns to a group other than the first.
+struct WantedMembers {
+  std::vector<raft::Member> members;  // They are sorted by id.
+  NodeId last_id;
+  std::uint64_t version = 0;  // See lock::Replicas.
+  base::Level level = {};     // The first group has committed this level, and the others follow it.
+  bool operator==(const WantedMembers&) const = default;
+};
+using Input = base::Variant<Received, Submitted, Abandoned, Announced, Silent, DiskRoom, TimerFired, Durable,
+                            MessagesDelivered, WantedMembers>;
+
+struct Response {
+  Ticket ticket;
+  lock::Reply reply;
+};
+
+// The following notes serve logs, metrics and the simulator's triggers.
+struct BecameLeader {
+  raft::Term term;
+};
+struct SteppedDown {
+  raft::Term term;  // The server led in this term.
+};
+// A configuration has taken effect, committed or not.
+struct Reconfigured {
+  raft::Configuration configuration;
+};
+// The log has another level from now on, committed or not.
+struct LevelChanged {
+  base::Level level;
+};
+// The removal of this server is committed.
+struct Removed {};
+// A member's program does not support the cluster's level. It receives no entries until it is upgraded.
+struct PeerTooOld {
+  NodeId peer;
+  std::string version;
+  base::Level knows;
+  base::Level needed;
+};
+// A log entry or a snapshot chunk is larger than that server's program reads, and is not sent.
+struct MessageTooLarge {
+  NodeId server;
+  std::uint64_t bytes = 0;
+  std::uint64_t bytes_max = 0;
+};
+// A member has lost entries that it had acknowledged to this leader.
+struct PeerForgot {
+  NodeId peer;
+};
+// This program cannot decode a committed entry. It applies nothing and serves no query until it is upgraded.
+struct Halted {
+  raft::Index at;
+  std::string why;
+};
+struct SnapshotSaved {
+  raft::SnapshotMeta meta;
+  std::uint64_t bytes = 0;
+};
+struct SnapshotInstalled {
+  raft::SnapshotMeta meta;
+};
+// The leader sent a snapshot that cannot be read.
+struct SnapshotRefused {
+  std::string why;
+};
+// These members have no disk space for a larger state. An empty list means that all have space again.
+struct DisksFull {
+  std::vector<NodeId> members;
+};
+// One write has taken longer than Tuning::write_max. A leader transfers leadership if a peer replies.
+struct DiskStalled {
+  base::Duration since;
+  bool leads = false;
+};
+// The stalled write has finished.
+struct DiskResumed {};
+using Note = base::Variant<DisksFull, BecameLeader, SteppedDown, Reconfigured, LevelChanged, Removed,
+                           PeerTooOld, MessageTooLarge, PeerForgot, Halted, SnapshotSaved, SnapshotInstalled,
+                           SnapshotRefused, DiskStalled, DiskResumed, lock::Event>;
+
+// The host sends these messages to the leader of `to`, and reports the result with MessagesDelivered.
+struct Mail {
+  base::GroupId to;
+  lock::ReceiveMessages messages;
+};
+
+struct Effects {
+  std::optional<raft::Write> write;
+  std::vector<raft::Send> sends;
+  std::vector<Response> responses;
+  std::vector<Note> notes;
+  std::vector<Mail> mail;
+  // The members are reported in the first step and after every change.
+  std::optional<raft::Configuration> members;
+  Instant wake_at;  // The node needs a step with TimerFired by then.
+};
+
+// A member on which replicas of the other groups may be placed.
+struct Candidate {
+  NodeId server;
+  base::Duration silent_for{0};
+  bool operator==(const Candidate&) const = default;
+};
+
+}  // namespace node

@@ -1,0 +1,256 @@
+#include "core/node/writes/proposals.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include "core/node/writes/proposal_guard.hpp"
+#include "core/wire/codec.hpp"
+#include "core/wire/frame.hpp"
+
+namespace node {
+namespace {
+
+// A larger batch is split over several entries, so that each fits an AppendEntries.
+constexpr std::size_t kEntryBytesMax = 512 * 1024;
+static_assert(kEntryBytesMax < wire::kClientPayloadBytesMax);
+constexpr std::size_t kGroupMessageBytesMax = wire::kMessageBytesMax - kEntryBytesMax;
+// While anything can expire, the log clock is written at least this often. An election then delays an expiry
+// by at most the outage plus this interval.
+constexpr std::chrono::milliseconds kTickInterval{60'000};
+
+template <class T>
+bool is_a(const lock::Command& command) {
+  return base::holds_alternative<T>(command);
+}
+
+// Removes the second half of `list` and returns it.
+template <class T>
+std::vector<T> split_off(std::vector<T>& list) {
+  const auto middle = list.begin() + std::ssize(list) / 2;
+  std::vector<T> second(std::make_move_iterator(middle), std::make_move_iterator(list.end()));
+  list.erase(middle, list.end());
+  return second;
+}
+
+}  // namespace
+
+void Proposals::add(Ticket ticket, const lock::Identity& by, lock::Command command) {
+  lock::sign(command, by);
+  batch_.has_shard_commands |= is_a<lock::MoveNames>(command) || is_a<lock::ReceiveMessages>(command);
+  batch_.commands.push_back(std::move(command));
+  batch_.tickets.push_back(ticket);
+}
+
+void Proposals::propose() {
+  auto& raft = context_.raft();
+  if (!raft.is_leader()) {
+    for (const Ticket ticket : std::exchange(batch_, {}).tickets) context_.redirect(ticket);
+    return;
+  }
+  // The batch waits for the end of a leadership transfer.
+  if (!raft.takes_proposals()) return;
+  if (!must_wait()) append_batch();
+  const auto tick = next_tick();
+  if (tick && raft.log_time() >= *tick) raft.propose(context_.now(), raft::Noop{});
+}
+
+// A simulated 0.2.0, whose newest level is 2, has no guard.
+bool Proposals::guards_level_2() const {
+  return context_.raft().configuration().level == base::kLevelSecond &&
+         context_.config().newest_level > base::kLevelSecond;
+}
+
+bool Proposals::must_wait() const {
+  const auto& raft = context_.raft();
+  const auto& log = raft.log();
+  const auto applied = context_.applied();
+  // Commands accumulate while an entry is on its way to a majority and to the local disk. They then cost one
+  // entry, and one write on every server.
+  if (raft.writes_under_way() > 0 && raft.commit() < log.last_index()) return true;
+  // In the remaining cases admit() needs a state that is not applied yet.
+  if (applied >= log.last_index()) return false;
+  const auto has = [&](auto predicate) { return std::ranges::any_of(batch_.commands, predicate); };
+  // An earlier leader may have moved keys.
+  if (guards_level_2() && log.term_at(applied) != raft.term() && has(is_transaction)) return true;
+  if (!batch_.has_shard_commands) return false;
+  // A move is previewed on the state that it will meet.
+  if (has(is_a<lock::MoveNames>)) return true;
+  // Messages of other groups may be copies of a large entry.
+  for (auto at = applied.next(); at <= log.last_index(); at = at.next()) {
+    const auto* command = base::get_if<raft::Command>(&log.at(at).payload);
+    if (command != nullptr && command->bytes.size() > kEntryBytesMax) return true;
+  }
+  return false;
+}
+
+// One move is proposed at a time, ahead of the other commands, so that it meets the state of its preview.
+void Proposals::append_batch() {
+  auto [commands, tickets, has_shard_commands] = std::exchange(batch_, {});
+  const bool is_sharded = has_shard_commands || context_.machine().placement() != nullptr;
+  std::size_t kept = 0;
+  for (std::size_t i = 0; i < commands.size(); ++i) {
+    const bool is_move = has_shard_commands && is_a<lock::MoveNames>(commands[i]);
+    if (is_move && kept > 0 && is_a<lock::MoveNames>(commands[0])) {
+      batch_.commands.push_back(std::move(commands[i]));
+      batch_.tickets.push_back(tickets[i]);
+      batch_.has_shard_commands = true;
+    } else if (admit(tickets[i], commands[i], is_sharded)) {
+      const auto keep = [&](auto& list) {
+        if (kept != i) list[kept] = std::move(list[i]);
+        const auto at = list.begin() + static_cast<std::ptrdiff_t>(kept);
+        if (is_move) std::rotate(list.begin(), at, at + 1);
+      };
+      keep(commands);
+      keep(tickets);
+      ++kept;
+    }
+  }
+  commands.resize(kept);
+  tickets.resize(kept);
+  if (kept > 0) append(std::move(commands), std::move(tickets));
+  if (!barrier_) barrier_ = context_.raft().log().last_index();
+}
+
+bool Proposals::admit(Ticket ticket, const lock::Command& command, bool is_sharded) {
+  const auto level = context_.raft().configuration().level;
+  if (const auto needed = level < context_.config().newest_level ? wire::level_needed(command) : level;
+      needed > level) {
+    // The refusal is final for the client, so a read confirms it. A deposed leader may not know that the
+    // level has risen and that a first copy of the command was applied.
+    reads_.add(lock::Consistency::linearizable, {ticket, {}, needed});
+    return false;
+  }
+  if (!is_sharded) return true;
+  const auto& machine = context_.machine();
+  auto reply = guards_level_2() ? guard_level_2(machine, command) : std::nullopt;
+  if (const auto* request = base::get_if<lock::Sequenced>(&command); request != nullptr && !reply)
+    reply = pacer_.admit(context_.now(), machine, *request);
+  if (const auto* move = base::get_if<lock::MoveNames>(&command); move != nullptr && !reply)
+    reply = refuse_oversized(machine, *move);
+  if (const auto* messages = base::get_if<lock::ReceiveMessages>(&command))
+    reply = reply_to_repeat(machine, *messages);
+  if (!reply) return true;
+  context_.respond(ticket, std::move(*reply));
+  return false;
+}
+
+void Proposals::append(std::vector<lock::Command> commands, std::vector<Ticket> tickets) {
+  std::string encoded = wire::encode(commands, context_.raft().configuration().level);
+  if (encoded.size() > kEntryBytesMax && commands.size() > 1) {
+    auto later_commands = split_off(commands);
+    auto later_tickets = split_off(tickets);
+    append(std::move(commands), std::move(tickets));
+    return append(std::move(later_commands), std::move(later_tickets));
+  }
+  const std::size_t bytes_max =
+      is_a<lock::ReceiveMessages>(commands[0]) ? kGroupMessageBytesMax : kEntryBytesMax;
+  // Every server refuses such a command, so its retries get the same reply and it is never applied.
+  if (encoded.size() > bytes_max)
+    return context_.respond(tickets[0], refusal(lock::Code::request_too_large, bytes_max));
+  context_.counters().batch_commands.add(commands.size());
+  const auto at = context_.raft().propose(context_.now(), raft::Command{base::Bytes(std::move(encoded))});
+  appended_[at.index] = {at.term, std::move(tickets)};
+}
+
+// Returns the stamp at which the log clock has to be written, or nullopt if no entry is needed.
+std::optional<base::LogTime> Proposals::next_tick() const {
+  if (!context_.is_current() || !context_.raft().takes_proposals()) return std::nullopt;
+  const auto expiry = context_.machine().next_deadline();
+  if (!expiry) return std::nullopt;
+  const auto stamped = context_.raft().log().last_stamp();
+  const auto interval = stamped + kTickInterval;
+  // An expiry up to `stamped` needs no tick, because an entry that triggers it is already in the log.
+  return *expiry > stamped && *expiry < interval ? *expiry : interval;
+}
+
+Instant Proposals::deadline() const {
+  const auto tick = next_tick();
+  if (!tick) return base::kNever;
+  const auto log_time = context_.raft().log_time();
+  return context_.now() + (*tick > log_time ? *tick - log_time : lock::Millis(0));
+}
+
+bool Proposals::is_before_barrier() const {
+  return !barrier_ || context_.applied() < std::max(*barrier_, context_.raft().commit());
+}
+
+void Proposals::on_applied(raft::Position at, const std::vector<lock::Command>& commands,
+                           std::vector<lock::Answer>& answers) {
+  const auto proposal = appended_.extract(at.index);
+  const bool ours = proposal && proposal.mapped().term == at.term;
+  for (auto& answer : answers) {
+    if (!answer.command) respond_to_queued({answer.session, answer.sequence}, answer.reply);
+    if (!answer.command || !ours) continue;
+    const Ticket ticket = proposal.mapped().tickets.at(*answer.command);
+    if (lock::is_interim(answer.reply)) {
+      if (context_.take_abandoned(ticket)) continue;
+      const auto& command = base::get<lock::Sequenced>(commands.at(*answer.command));
+      const RequestId request(command.session, command.sequence);
+      queued_[request].push_back(ticket);
+      request_of_[ticket] = request;
+    }
+    if (answer.posted.empty()) {
+      context_.respond(ticket, std::move(answer.reply));
+    } else {
+      outbox_.respond_after_delivery(ticket, answer);
+    }
+  }
+  if (!proposal || ours) return;
+  // Another leader's entry replaced the proposal and was committed, all within one step.
+  for (const Ticket ticket : proposal.mapped().tickets) context_.respond(ticket, lock::LeadershipLost{});
+}
+
+void Proposals::respond_to_queued(RequestId request, const lock::Reply& reply) {
+  const auto queued = queued_.extract(request);
+  if (!queued) return;
+  for (const Ticket ticket : queued.mapped()) {
+    request_of_.erase(ticket);
+    context_.respond(ticket, reply);
+  }
+}
+
+void Proposals::on_session_ended(lock::SessionId session) {
+  auto next = queued_.lower_bound({session, lock::Sequence(0)});
+  while (next != queued_.end() && next->first.first == session)
+    respond_to_queued((next++)->first, lock::SessionExpired{});
+}
+
+void Proposals::on_names_exported(const lock::KeyRange& names) {
+  const auto& machine = context_.machine();
+  const lock::Elsewhere elsewhere{*machine.elsewhere(names.first), names.first};
+  for (auto next = queued_.begin(); next != queued_.end();) {
+    const RequestId request = (next++)->first;
+    const auto session = machine.sessions().find(request.first);
+    if (session == machine.sessions().end() || !session->second.waiting.contains(request.second))
+      respond_to_queued(request, elsewhere);
+  }
+}
+
+void Proposals::on_elected() {
+  barrier_ = raft::Index(0);
+  pacer_.restart(context_.now());
+}
+
+void Proposals::on_stepped_down() {
+  for (const auto& [index, proposal] : std::exchange(appended_, {})) {
+    for (const Ticket ticket : proposal.tickets) context_.respond(ticket, lock::LeadershipLost{});
+  }
+  while (!queued_.empty()) respond_to_queued(queued_.begin()->first, lock::LeadershipLost{});
+}
+
+bool Proposals::remove(Ticket ticket) {
+  const auto request = request_of_.extract(ticket);
+  if (!request) return false;
+  const auto queued = queued_.find(request.mapped());
+  std::erase(queued->second, ticket);
+  if (queued->second.empty()) queued_.erase(queued);
+  return true;
+}
+
+std::size_t Proposals::replies_owed() const {
+  std::size_t owed = 0;
+  for (const auto& [index, proposal] : appended_) owed += proposal.tickets.size();
+  return owed;
+}
+
+}  // namespace node

@@ -1,0 +1,87 @@
+// Takes each command from its arrival to its last reply: it batches commands into log entries and matches the
+// state machine's results to their tickets. A command that was never appended is redirected. One that was
+// appended gets LeadershipLost if the leader steps down, because it may still be applied.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "core/node/reads/reads.hpp"
+#include "core/node/step/context.hpp"
+#include "core/node/writes/epoch.hpp"
+#include "core/node/writes/shard_outbox.hpp"
+
+namespace node {
+
+class Proposals {
+ public:
+  Proposals(Context& context, Reads& reads, ShardOutbox& outbox)
+      : context_(context), reads_(reads), outbox_(outbox) {}
+
+  // Signs the command with `by` and adds it to the batch.
+  void add(Ticket ticket, const lock::Identity& by, lock::Command command);
+  // Appends the batch unless it has to wait, and an empty entry if something expires. A follower redirects
+  // it.
+  void propose();
+  // Returns the time at which propose() has to advance the log clock, or base::kNever.
+  Instant deadline() const;
+  // is_before_barrier() is true from this call until the current batch and all committed entries are applied.
+  void set_barrier() { barrier_.reset(); }
+  bool is_before_barrier() const;
+
+  // Replies to the commands of the entry at `at`, and to the queued acquires that it has ended.
+  void on_applied(raft::Position at, const std::vector<lock::Command>& commands,
+                  std::vector<lock::Answer>& answers);
+  void on_session_ended(lock::SessionId session);
+  // Redirects the queued acquires that have moved to another group with `names`.
+  void on_names_exported(const lock::KeyRange& names);
+  void on_names_imported() { pacer_.restart(context_.now()); }
+  void on_elected();
+  void on_stepped_down();
+  // Forgets the ticket of a queued acquire. Returns false if the ticket is not one.
+  bool remove(Ticket ticket);
+
+  bool is_idle() const { return appended_.empty() && batch_.commands.empty(); }
+  std::size_t replies_owed() const;
+  std::size_t entries() const { return appended_.size(); }
+  std::size_t queued_acquires() const { return queued_.size(); }
+  std::size_t queued_tickets() const { return request_of_.size(); }
+
+ private:
+  // `tickets[i]` receives the reply to `commands[i]`.
+  struct Batch {
+    std::vector<lock::Command> commands;
+    std::vector<Ticket> tickets;
+    bool has_shard_commands = false;  // A MoveNames or a ReceiveMessages is among the commands.
+  };
+  struct Appended {
+    raft::Term term;
+    std::vector<Ticket> tickets;
+  };
+  using RequestId = std::pair<lock::SessionId, lock::Sequence>;
+
+  bool must_wait() const;
+  bool guards_level_2() const;
+  void append_batch();
+  // Returns false if the command must not be appended. It then gets its reply now, or after a read.
+  bool admit(Ticket ticket, const lock::Command& command, bool is_sharded);
+  void append(std::vector<lock::Command> commands, std::vector<Ticket> tickets);
+  std::optional<base::LogTime> next_tick() const;
+  void respond_to_queued(RequestId request, const lock::Reply& reply);
+
+  Context& context_;
+  Reads& reads_;
+  ShardOutbox& outbox_;
+  CounterPacer pacer_;
+  Batch batch_;
+  std::optional<raft::Index> barrier_ = raft::Index(0);  // It is nullopt until the batch is appended.
+  std::map<raft::Index, Appended> appended_;
+  // These acquires are in a wait queue. A client may repeat one on any connection, and each copy gets a
+  // reply.
+  std::map<RequestId, std::vector<Ticket>> queued_;
+  std::map<Ticket, RequestId> request_of_;
+};
+
+}  // namespace node

@@ -1,0 +1,210 @@
+// Each test runs one module on the Context of a lone leader, without a Node.
+#include <gtest/gtest.h>
+
+#include "core/node/admin/admin_queue.hpp"
+#include "core/node/admission.hpp"
+#include "core/node/disk/disk_monitor.hpp"
+#include "core/wire/codec.hpp"
+#include "tests/core/node/servers.hpp"
+
+namespace node_test {
+namespace {
+
+class NodeModule : public testing::Test {
+ protected:
+  static node::Context lone_server() {
+    node::Config config;
+    config.raft.self = base::NodeId(1);
+    raft::Recovered log;
+    log.snapshot.configuration = raft::bootstrap(1, {"host1:1"});
+    log.snapshot.configuration.level = base::kLevelNewest;
+    return {config, log, lock::Machine(), {}};
+  }
+
+  NodeModule() {
+    context.begin_step(context.raft().deadline());
+    context.raft().tick(context.now());
+    commit();
+  }
+
+  // Makes all writes durable and applies the committed entries.
+  void commit() {
+    auto& raft = context.raft();
+    for (bool has_written = true; has_written;) {
+      const auto output = raft.flush(context.now());
+      reads.on_flush(output);
+      has_written = output.write.has_value();
+      if (has_written) raft.durable(context.now(), output.write->id);
+    }
+    while (context.applied() < raft.commit()) {
+      const auto& entry = raft.log().at(context.applied().next());
+      std::vector<lock::Command> commands;
+      if (const auto* command = base::get_if<raft::Command>(&entry.payload))
+        commands = wire::decode_commands(command->bytes.view(), base::kLevelNewest).value();
+      auto applied = context.apply(entry, commands);
+      proposals.on_applied(entry.at, commands, applied.answers);
+    }
+  }
+
+  // Returns true if the ticket has exactly one reply, and that is a T.
+  template <class T>
+  bool got(std::uint64_t ticket) {
+    const auto& all = context.effects().responses;
+    return std::ranges::count(all, Ticket(ticket), &node::Response::ticket) == 1 &&
+           is<T>(std::ranges::find(all, Ticket(ticket), &node::Response::ticket)->reply);
+  }
+  std::size_t replies() { return context.effects().responses.size(); }
+  template <class T>
+  std::size_t notes() {
+    std::size_t count = 0;
+    for (const auto& note : context.effects().notes) count += base::holds_alternative<T>(note) ? 1 : 0;
+    return count;
+  }
+  static lock::Command open_session() { return lock::OpenSession{lock::Millis(10'000), "test"}; }
+
+  node::Context context = lone_server();
+  node::Backups backups{context};
+  node::BlockingQueries blocking{context};
+  node::Reads reads{context, blocking, backups};
+  node::ShardOutbox outbox{context};
+  node::Proposals proposals{context, reads, outbox};
+};
+
+TEST_F(NodeModule, ContextDropsTheReplyToAnAbandonedTicketAndForgetsIt) {
+  context.abandon(Ticket(1));
+  context.redirect(Ticket(1));
+  EXPECT_EQ(replies(), 0u);
+  EXPECT_EQ(context.abandoned(), 0u);
+}
+
+TEST_F(NodeModule, ProposalsPutABatchIntoOneEntryAndReplyWhenItIsApplied) {
+  proposals.add(Ticket(1), {}, open_session());
+  proposals.add(Ticket(2), {}, open_session());
+  proposals.propose();
+  EXPECT_EQ(proposals.entries(), 1u);
+  EXPECT_EQ(replies(), 0u);
+  commit();
+  EXPECT_TRUE(got<lock::SessionOpened>(1) && got<lock::SessionOpened>(2));
+  EXPECT_TRUE(proposals.is_idle());
+}
+
+TEST_F(NodeModule, ProposalsReportAnAppendedCommandAsUnknownAfterSteppingDown) {
+  proposals.add(Ticket(1), {}, open_session());
+  proposals.propose();
+  proposals.on_stepped_down();
+  EXPECT_TRUE(got<lock::LeadershipLost>(1));
+  EXPECT_EQ(proposals.replies_owed(), 0u);
+}
+
+TEST_F(NodeModule, ReadsServeAStaleQueryAtOnceAndALinearizableOneWhenConfirmed) {
+  reads.add(lock::Consistency::stale, {Ticket(1), {}, lock::Query(lock::GetStatus{"a"})});
+  reads.add(lock::Consistency::linearizable, {Ticket(2), {}, lock::Query(lock::GetStatus{"a"})});
+  reads.start();
+  EXPECT_TRUE(got<lock::NameView>(1));
+  EXPECT_EQ(reads.replies_owed(), 1u);
+  commit();
+  EXPECT_TRUE(got<lock::NameView>(2));
+}
+
+TEST_F(NodeModule, BlockingQueriesRedirectOnlyTheWatchesThatWereNotRemoved) {
+  blocking.add(Ticket(1), {}, lock::Watch{"a", {}}, true);
+  blocking.add(Ticket(2), {}, lock::Watch{"a", {}}, true);
+  EXPECT_TRUE(got<lock::Reset>(1) && got<lock::Reset>(2));
+  context.effects() = {};
+  EXPECT_TRUE(blocking.remove(Ticket(1)));
+  EXPECT_FALSE(blocking.remove(Ticket(1)));
+  blocking.redirect_watches();
+  EXPECT_TRUE(got<lock::NotLeader>(2));
+  EXPECT_EQ(replies(), 1u);
+  EXPECT_EQ(blocking.size(), 0u);
+}
+
+TEST_F(NodeModule, ShardOutboxAcknowledgesEachDeliveryOnce) {
+  const base::GroupId other(1);
+  EXPECT_FALSE(outbox.on_delivered({other, 3}));
+  outbox.on_written({other});
+  EXPECT_EQ(outbox.on_delivered({other, 3}), (lock::AcknowledgeMessages{other, 3}));
+  EXPECT_FALSE(outbox.on_delivered({other, 3}));
+  EXPECT_EQ(outbox.deadline(), base::kNever);
+  EXPECT_FALSE(outbox.on_delivered({other, std::nullopt}));
+  EXPECT_EQ(outbox.deadline(), context.now() + 50ms);
+}
+
+TEST_F(NodeModule, SnapshotterCompletesASnapshotOnlyWhenItsLastWriteIsDurable) {
+  node::Snapshotter snapshotter(context);
+  snapshotter.save_chunk(false, std::nullopt);
+  EXPECT_FALSE(snapshotter.is_saving());
+  snapshotter.save_chunk(true, std::nullopt);
+  const auto output = context.raft().flush(context.now());
+  snapshotter.on_flush(output);
+  EXPECT_FALSE(snapshotter.on_durable(output.write->id.previous()));
+  EXPECT_TRUE(snapshotter.on_durable(output.write->id));
+  EXPECT_EQ(notes<node::SnapshotSaved>(), 1u);
+}
+
+TEST_F(NodeModule, BackupsExpireAMinuteAfterTheirLastRead) {
+  EXPECT_TRUE(is<lock::BackupPiece>(backups.read({})));
+  context.begin_step(context.now() + 59s);
+  backups.expire();
+  EXPECT_FALSE(backups.empty());
+  context.begin_step(context.now() + 1s);
+  backups.expire();
+  EXPECT_TRUE(backups.empty());
+}
+
+TEST_F(NodeModule, DiskMonitorNeedsAnExtraQuarterToCallAFullDiskFree) {
+  node::DiskMonitor monitor(context);
+  for (const auto& [free_bytes, is_full] : {std::pair(100u, false), {99, true}, {124, true}, {125, false}}) {
+    monitor.set_free_bytes(free_bytes);
+    monitor.check_space(100);
+    EXPECT_EQ(monitor.is_full(), is_full) << free_bytes;
+  }
+}
+
+TEST_F(NodeModule, LevelsForgetAnAnnouncementWithItsConnection) {
+  node::Levels levels(context);
+  const base::NodeId peer(2);
+  levels.on_announced({peer, node::Announcement{base::kLevelSecond, true, "0.2.0"}});
+  EXPECT_NE(levels.announcement_of(peer), nullptr);
+  EXPECT_TRUE(levels.held_by().empty()) << "the peer is not a member";
+  levels.on_announced({peer, std::nullopt});
+  EXPECT_EQ(levels.announcement_of(peer), nullptr);
+}
+
+TEST_F(NodeModule, MembershipReportsAConfigurationOnce) {
+  node::Membership membership(context);
+  membership.report_changes();
+  membership.report_changes();
+  EXPECT_EQ(notes<node::Reconfigured>(), 1u);
+}
+
+TEST_F(NodeModule, AdminQueueRefusesTheRequestOverItsLimit) {
+  const node::Levels levels(context);
+  const node::Membership membership(context);
+  const node::Snapshotter snapshotter(context);
+  node::AdminQueue admin(context, proposals, levels, membership, snapshotter);
+  for (std::uint64_t ticket = 1; ticket <= 257; ++ticket) admin.add(Ticket(ticket), {}, lock::TakeSnapshot{});
+  admin.serve({});
+  EXPECT_TRUE(got<lock::Refused>(257));
+  EXPECT_TRUE(admin.wants_snapshot());
+  admin.on_snapshot_saved();
+  admin.serve({});
+  EXPECT_TRUE(got<lock::SnapshotTaken>(256));
+  EXPECT_TRUE(admin.empty());
+}
+
+TEST_F(NodeModule, AdmissionRejectsTheQueryOverAQuota) {
+  proposals.add(Ticket(1), {}, lock::ChangePolicy{{lock::SetQuota{"a", {.requests = 1}}}});
+  proposals.propose();
+  commit();
+  node::Admission admission(context);
+  const auto status = [](const char* name) {
+    return node::Submitted{Ticket(2), lock::Query(lock::GetStatus{name})};
+  };
+  EXPECT_FALSE(admission.admit(status("a")));
+  EXPECT_TRUE(is<lock::Busy>(admission.admit(status("a")).value()));
+  EXPECT_FALSE(admission.admit(status("b")));
+}
+
+}  // namespace
+}  // namespace node_test

@@ -4,7 +4,7 @@ set(CMAKE_UNITY_BUILD ON)
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
 set_source_files_properties(
   cli/lockctl/acquire.cpp cli/lockctl/bench_history.cpp cli/lockctl/cluster.cpp cli/lockctl/dev.cpp
-  cli/lockctl/dev_members.cpp cli/lockd/options.cpp core/node/past.cpp core/raft/leader.cpp net/os/asio.cpp
-  sim/check/history/history_json.cpp sim/check/model_lock_steps.cpp sim/crowd.cpp sim/describing.cpp sim/scenario.cpp
+  cli/lockctl/dev_members.cpp cli/lockd/options.cpp core/node/past.cpp core/raft/leader.cpp net/asio.cpp
+  sim/check/history_json.cpp sim/check/model_lock_steps.cpp sim/crowd.cpp sim/describing.cpp sim/scenario.cpp
   sim/states.cpp
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

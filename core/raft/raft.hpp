@@ -229,7 +229,7 @@ class Raft {
   // Whether it has said that it doesn't: who hasn't said anything yet soon will.
   bool is_too_old(NodeId peer) const;
 
-  // rest.cpp
+  // quiescence.cpp
   bool has_the_whole_log(const Follower& follower) const;
   void follow_rest(Instant now);
   bool asks_to_rest(Instant now, const Leader& leader) const;

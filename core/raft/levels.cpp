@@ -1,4 +1,4 @@
-// The level of the log, and who can read it.
+// Raft raises the level of the log, and tracks which peers can read it.
 #include <utility>
 
 #include "core/base/check.hpp"
@@ -9,7 +9,7 @@ namespace raft {
 base::Level level_of(const SnapshotMeta& snapshot, const std::vector<Entry>& entries) {
   for (auto entry = entries.rbegin(); entry != entries.rend() && entry->at.index > snapshot.at.index;
        ++entry) {
-    if (const auto* its = base::get_if<Configuration>(&entry->payload)) return its->level;
+    if (const auto* found = base::get_if<Configuration>(&entry->payload)) return found->level;
   }
   return snapshot.configuration.level;
 }
@@ -19,7 +19,7 @@ void Raft::set_known_level(NodeId peer, std::optional<base::Level> level) {
     known_levels_[peer] = *level;
   } else {
     known_levels_.erase(peer);
-    // What it hasn't been sent yet went by what it knew.
+    // The queued messages were made for the level that the peer had announced.
     const auto is_for_it = [&](const Send& send) { return send.to == peer; };
     std::erase_if(held_, [&](const Held& held) { return is_for_it(held.send); });
     std::erase_if(unsent_, [&](const Unsent& unsent) { return is_for_it(unsent.send); });
@@ -27,8 +27,8 @@ void Raft::set_known_level(NodeId peer, std::optional<base::Level> level) {
 }
 
 base::Level Raft::known_level(NodeId peer) const {
-  const auto said = known_levels_.find(peer);
-  return said == known_levels_.end() ? base::kLevelFirst : said->second;
+  const auto known = known_levels_.find(peer);
+  return known == known_levels_.end() ? base::kLevelFirst : known->second;
 }
 
 bool Raft::reads_log_to_its_end(NodeId peer) const {

@@ -1,7 +1,6 @@
-// A group that has nothing to do falls silent: its leader says so with a heartbeat, and once all have
-// answered that they have the whole log it sends no more. Whether the leader lives is asked of its server
-// then, once for all of its groups (host/liveness.hpp), and told by lose_touch(). As with CockroachDB's
-// quiescent ranges.
+// An idle group becomes quiescent, like a range in CockroachDB. Its leader announces that in a heartbeat, and
+// stops sending heartbeats once all followers have replied that they have the whole log. The host then checks
+// whether the leader's server is alive, once for all its groups, and reports a failure with lose_touch().
 #include <algorithm>
 
 #include "core/raft/raft.hpp"
@@ -9,7 +8,7 @@
 namespace raft {
 namespace {
 
-// Who is asked now and then had better stay awake: the next request waits for no round.
+// A group with occasional requests stays awake, so that the next request waits for no round.
 constexpr std::chrono::seconds kQuietFor{1};
 
 }  // namespace
@@ -26,7 +25,7 @@ bool Raft::has_the_whole_log(const Follower& follower) const {
          follower.reads.empty() && !follower.receiving;
 }
 
-// Before the heartbeats of this flush.
+// A flush calls this before it sends heartbeats.
 void Raft::follow_rest(Instant now) {
   auto& leader = base::get<Leader>(role_);
   const auto last = log_.last_index();
@@ -55,7 +54,7 @@ void Raft::wake(Instant now) {
     leader->rests = false;
     leader->quiet_since.reset();
     leader->next_heartbeat = now;
-    // Nobody was to say anything, and who is still there is as unknown as to a new leader.
+    // The peers were silent on purpose, so the leader knows as little about them as a new leader.
     for (auto& [peer, progress] : leader->peers) {
       progress.heard = now;
       progress.round = Round(0);

@@ -1,6 +1,6 @@
-// The backup of a cluster that has several groups, as its client takes it: each group freezes its state, and
-// what they tell becomes the image of one machine. The groups freeze at slightly different moments. Where a
-// name has moved in between, and is in none of them or in two, all begin anew.
+// Collects the backup of a cluster with several groups on the client. Each group freezes its state, and the
+// parts are merged into the snapshot of one machine. The groups freeze at slightly different moments. If a
+// name has moved in between, and is in no part or in two, the backup has to start again.
 #pragma once
 
 #include <deque>
@@ -15,23 +15,23 @@ namespace node {
 
 class BackupParts {
  public:
-  // The first piece of the first group, which names the others.
+  // `first` is the first chunk of the first group, which lists the other groups.
   explicit BackupParts(const lock::BackupPiece& first);
 
-  // What is to be asked next, of one group after the other: none of them may be left waiting for long. A
-  // question without an index freezes a state, and is linearizable. Nothing: all is there.
+  // Returns the next request, or nullopt if none is left. The groups take turns, so that no backup times out.
+  // A request without an index freezes a state, and is linearizable.
   std::optional<lock::GetBackup> next() const;
-  // The answer to that.
-  void take(const lock::BackupPiece& piece);
-  // The backup has to begin anew.
+  // Takes the reply to next().
+  void take(const lock::BackupPiece& chunk);
+  // Returns true if the backup has to start again.
   bool have_names_moved() const { return have_names_moved_; }
 
-  // The pieces of that image. In one line, why not.
+  // Returns the chunks of the merged snapshot.
   base::Result<std::vector<base::Bytes>> finish();
 
  private:
-  std::deque<lock::GetBackup> open_;
-  std::map<base::GroupId, lock::ImageReader> images_;
+  std::deque<lock::GetBackup> requests_;
+  std::map<base::GroupId, lock::ImageReader> readers_;
   std::vector<lock::KeyRange> covered_;
   std::size_t groups_;
   bool have_names_moved_ = false;

@@ -12,8 +12,8 @@
 namespace node {
 namespace {
 
-// In one transaction.
-constexpr std::uint64_t kBytesAtOnce = 8u << 20;
+// One transaction writes about this much.
+constexpr std::uint64_t kTransactionBytes = 8u << 20;
 
 }  // namespace
 
@@ -32,10 +32,10 @@ base::Status BackupBuilder::take(wire::BackupReader::Part part) {
                                       backup_.head = std::move(head);
                                       return base::Done{};
                                     },
-                                    [&](base::Bytes& piece) {
-                                      backup_.bytes += piece.size();
-                                      backup_.pieces.push_back(piece);
-                                      return image_.feed(piece.view());
+                                    [&](base::Bytes& chunk) {
+                                      backup_.bytes += chunk.size();
+                                      backup_.pieces.push_back(chunk);
+                                      return snapshot_.feed(chunk.view());
                                     },
                                     [](wire::BackupEnd&) -> base::Status { return base::Done{}; }},
                      part);
@@ -43,8 +43,8 @@ base::Status BackupBuilder::take(wire::BackupReader::Part part) {
 
 namespace {
 
-// Its cluster had other groups, in which no names were. The new one has none.
-base::Result<Backup> alone(Backup backup) {
+// The source cluster had other groups, which owned no names. The new cluster has only one.
+base::Result<Backup> without_groups(Backup backup) {
   std::map<base::GroupId, lock::Machine> first;
   first.emplace(base::GroupId(0), std::move(backup.machine));
   auto machine = lock::merge_groups(std::move(first));
@@ -59,23 +59,23 @@ base::Result<Backup> alone(Backup backup) {
 
 base::Result<Backup> BackupBuilder::finish() {
   if (const auto whole = reader_.finish(); !whole) return whole.failure();
-  auto machine = image_.finish();
+  auto machine = snapshot_.finish();
   if (!machine.ok()) return machine.failure();
   backup_.machine = std::move(machine).value();
-  if (backup_.machine.placement() != nullptr) return alone(std::move(backup_));
+  if (backup_.machine.placement() != nullptr) return without_groups(std::move(backup_));
   return std::move(backup_);
 }
 
 Remains remains_of(const Backup& backup, const std::string& address) {
-  auto alone = raft::bootstrap(1, {address});
-  alone.level = backup.machine.level();
+  auto members = raft::bootstrap(1, {address});
+  members.level = backup.machine.level();
   const auto& source = backup.head.source;
-  // Its numbers go on, as after a recovery: by that clients which know others by their list take it for what
-  // is left of a cluster, not for a server that was bootstrapped by mistake
+  // Server ids continue, as after a recovery. A client that knows other servers then takes this one for the
+  // remainder of a cluster, not for a server that was bootstrapped by mistake
   // (core/client/cluster_id_check.hpp).
-  alone.last_id = base::NodeId(std::max<std::uint64_t>(source.members.size(), 2));
+  members.last_id = base::NodeId(std::max<std::uint64_t>(source.members.size(), 2));
   return remains_of(kFirstServer, address,
-                    {{raft::Index(source.index), raft::Term(source.term)}, backup.machine.stamp(), alone},
+                    {{raft::Index(source.index), raft::Term(source.term)}, backup.machine.stamp(), members},
                     backup.machine);
 }
 
@@ -87,7 +87,7 @@ std::vector<raft::Write> writes_of(const Backup& backup, const Remains& remains,
   for (std::size_t i = 0; i + 1 < backup.pieces.size(); ++i) {
     parts.push_back({i, backup.pieces[i], std::nullopt});
     bytes += backup.pieces[i].size();
-    if (bytes < kBytesAtOnce) continue;
+    if (bytes < kTransactionBytes) continue;
     writes.emplace_back().parts = std::exchange(parts, {});
     bytes = 0;
   }

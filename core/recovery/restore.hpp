@@ -1,5 +1,5 @@
-// A cluster that begins with a backup: what the file holds, and what the store of its first server is made
-// of.
+// Restores a cluster from a backup: it reads the file and builds the writes for the store of the first
+// server.
 #pragma once
 
 #include <cstdint>
@@ -20,34 +20,34 @@ namespace node {
 struct Backup {
   wire::BackupHead head;
   std::vector<base::Bytes> pieces;
-  std::uint64_t bytes = 0;  // of them
-  lock::Machine machine;    // what they are the image of
+  std::uint64_t bytes = 0;  // This is the size of all chunks.
+  lock::Machine machine;    // The chunks encode this state.
 };
 
-// Takes the file in any cuts, and looks at every checksum and every rule of the state. After an error it
-// isn't used again.
+// Reads the file in slices of any size, and verifies every checksum and every invariant of the state. It must
+// not be used after an error.
 class BackupBuilder {
  public:
   base::Status feed(std::string_view bytes);
-  // The file has ended. Once.
+  // Call this once, at the end of the file.
   base::Result<Backup> finish();
 
  private:
   base::Status take(wire::BackupReader::Part part);
 
   wire::BackupReader reader_;
-  lock::ImageReader image_{lock::Limits{}};
+  lock::ImageReader snapshot_{lock::Limits{}};
   Backup backup_;
 };
 
-// The first server of the new cluster.
+// This is the id of the first server of the new cluster.
 constexpr base::NodeId kFirstServer{1};
 
-// That server, as the backup alone makes it.
+// Returns the state of that server as the backup alone defines it.
 Remains remains_of(const Backup& backup, const std::string& address);
 
-// What its store, created with `remains.members`, is to write, in this order. The last piece, which makes a
-// snapshot of them all, goes with the entries that make another cluster of it (refounding()).
+// Returns the writes, in order, for a store that was created with `remains.members`. The last chunk, which
+// completes the snapshot, shares a write with the entries that found the new cluster (refounding()).
 std::vector<raft::Write> writes_of(const Backup& backup, const Remains& remains, raft::Write refounding);
 
 }  // namespace node

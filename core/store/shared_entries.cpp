@@ -18,12 +18,12 @@ SharedEntries::SharedEntries(Database& database, Found found)
       put_(database.prepare("INSERT INTO entries VALUES(?, ?, ?)")),
       get_(database.prepare("SELECT entry FROM entries WHERE idx = ?")),
       remove_(database.prepare("DELETE FROM entries WHERE idx = ?")) {
-  const auto look_at = [&](const Keys& keys) {
+  const auto note_highest = [&](const Keys& keys) {
     for (const auto key : keys) last_ = std::max(last_, key);
   };
-  look_at(found_.left_over);
+  note_highest(found_.left_over);
   for (const auto& [group, keys] : found_.logs) {
-    look_at(keys);
+    note_highest(keys);
     count_ += keys.size();
   }
 }
@@ -49,9 +49,9 @@ void SharedEntries::forget(base::GroupId group, std::uint64_t count) {
   keys.erase(keys.begin(), end);
 }
 
-std::optional<raft::Entry> SharedEntries::at(base::GroupId group, std::uint64_t place) {
+std::optional<raft::Entry> SharedEntries::at(base::GroupId group, std::uint64_t position) {
   const auto& keys = found_.logs[group];
-  if (place >= keys.size() || !get_.bind(1, keys[place]).step()) return std::nullopt;
+  if (position >= keys.size() || !get_.bind(1, keys[position]).step()) return std::nullopt;
   auto shared = decode_shared_entry(get_.bytes(0));
   get_.reset();
   return shared.ok() ? std::optional(std::move(shared->entry)) : std::nullopt;

@@ -1,5 +1,5 @@
-// The log entries of all groups behind the first, in the order in which they were written: what several
-// groups write at one moment lies together, and costs few pages.
+// Stores the log entries of all groups but the first in the order in which they were written. The entries
+// that several groups write at one moment are then adjacent, and cost few pages.
 #pragma once
 
 #include <cstdint>
@@ -15,26 +15,26 @@ namespace store {
 class SharedEntries {
  public:
   using Keys = std::deque<std::int64_t>;
-  // What a store holds of them when it is opened.
+  // These keys are in the store when it is opened.
   struct Found {
-    std::map<base::GroupId, Keys> logs;  // each in the order of its log
-    Keys left_over;                      // of no log any more
+    std::map<base::GroupId, Keys> logs;  // Each list is in the order of its log.
+    Keys left_over;                      // These belong to no log any more.
   };
 
   SharedEntries(Database& database, Found found);
 
   void append(base::GroupId group, const raft::Entry& entry);
-  // Of that group's log: the last ones, whose places are wanted, go at once.
+  // Deletes all but the first `kept` entries at once, because their positions will be reused.
   void cut(base::GroupId group, std::uint64_t kept);
-  // The first ones no longer count, and are swept away in time.
+  // Drops the first `count` entries from the log. sweep() deletes them later.
   void forget(base::GroupId group, std::uint64_t count);
-  std::optional<raft::Entry> at(base::GroupId group, std::uint64_t place);
-  // Deletes some of what no longer counts, and always more than the transaction has added.
+  std::optional<raft::Entry> at(base::GroupId group, std::uint64_t position);
+  // Deletes some dropped entries, and always more than the transaction has added.
   void sweep(std::uint64_t rows_min);
-  // At once, and with it all that is left over: a later log of that group would take some of it for its own.
+  // Deletes the group's log and all dropped entries, which a later log of the group could take for its own.
   void erase(base::GroupId group);
   void forget_all();
-  // With the last change of a transaction: rows that are missing later are missed.
+  // Call this last in a transaction. It stores the number of rows, so that a missing row is detected.
   void put_count();
 
  private:
@@ -44,11 +44,11 @@ class SharedEntries {
   Found found_;
   std::int64_t last_;
   std::uint64_t count_;
-  std::uint64_t added_ = 0;  // since the last sweep
+  std::uint64_t added_ = 0;  // It counts from the last sweep.
   bool is_changed_ = false;
 
   Statement put_, get_, remove_;
-  std::optional<Statement> put_count_;  // once there is a table of groups
+  std::optional<Statement> put_count_;  // It is prepared once the table of groups exists.
 };
 
 }  // namespace store

@@ -1,4 +1,4 @@
-// What a server lets its callers know and do, beside the commands that the state machine judges.
+// These tests cover the access checks of a server, beside those of the state machine.
 #include <gtest/gtest.h>
 
 #include "tests/core/node/servers.hpp"
@@ -10,7 +10,7 @@ using lock::Right;
 
 struct AccessTest : testing::Test {
   Servers servers{3};
-  const lock::Identity root{"root", {}}, ci{"ci", {}}, nobody{};
+  const lock::Identity root{"root", {}}, ci{"ci", {}}, anonymous{};
 
   AccessTest() {
     servers.elect(1);
@@ -32,7 +32,7 @@ struct AccessTest : testing::Test {
   }
 };
 
-TEST_F(AccessTest, QuestionsAreAnsweredToWhoMaySeeTheName) {
+TEST_F(AccessTest, QueriesNeedTheRightToSeeTheName) {
   const std::vector<lock::Query> about_b = {
       lock::GetStatus{"b"}, lock::WaitStatus{"b", {}}, lock::CheckHold{"b", {}}, lock::GetAudit{"b"},
       lock::Watch{"b", {}}, lock::Watch{"b/", {}},     lock::Watch{"", {}},      lock::GetAudit{""}};
@@ -40,12 +40,12 @@ TEST_F(AccessTest, QuestionsAreAnsweredToWhoMaySeeTheName) {
   EXPECT_TRUE(is<lock::NameView>(ask(ci, lock::Query(lock::GetStatus{"a/x"}))));
   EXPECT_TRUE(is<lock::Reset>(ask(ci, lock::Query(lock::Watch{"a/", {}}))));
   EXPECT_TRUE(is<lock::AuditTrail>(ask(root, lock::Query(lock::GetAudit{""}))));
-  EXPECT_TRUE(is<lock::Health>(ask(nobody, lock::Query(lock::GetHealth{}))));
+  EXPECT_TRUE(is<lock::Health>(ask(anonymous, lock::Query(lock::GetHealth{}))));
 }
 
-TEST_F(AccessTest, WhatAClientSaysOfItselfCountsForNothing) {
+TEST_F(AccessTest, TheIdentityInACommandIsIgnored) {
   const lock::OpenSession open{lock::Millis(10'000), "eve", {}, {}, {}, root};
-  EXPECT_TRUE(is<lock::Refused>(ask(nobody, lock::Command(open))));
+  EXPECT_TRUE(is<lock::Refused>(ask(anonymous, lock::Command(open))));
   const lock::ChangePolicy change{{lock::Allow{"eve", "*", {Right::administer}}}, root};
   EXPECT_TRUE(is<lock::Refused>(ask(ci, lock::Admin(change))));
 }
@@ -58,12 +58,12 @@ TEST_F(AccessTest, OperatorsAdministerTheClusterAndItsServersMayJoinIt) {
        {remove, join, lock::Admin(lock::TransferLeadership{}), lock::Admin(lock::TakeSnapshot{})})
     EXPECT_TRUE(is<lock::Refused>(ask(ci, request))) << request.index();
   EXPECT_TRUE(is<lock::Members>(ask(ci, lock::Admin(lock::GetMembers{}))));
-  EXPECT_TRUE(is<lock::Refused>(ask(nobody, lock::Admin(lock::GetMembers{}))));
+  EXPECT_TRUE(is<lock::Refused>(ask(anonymous, lock::Admin(lock::GetMembers{}))));
   EXPECT_TRUE(is<lock::MemberAdded>(ask({"host4", {}, true}, join)));
   EXPECT_TRUE(is<lock::MembersChanged>(ask(root, remove)));
 }
 
-TEST_F(AccessTest, WhoCouldShowWhoHeIsAndDoesNotIsServedByRulesAlone) {
+TEST_F(AccessTest, AClientThatCouldAuthenticateAndDoesNotIsServedByRulesAlone) {
   lock::Identity stranger;
   stranger.is_stranger = true;
   const lock::Request status = lock::Query(lock::GetStatus{"public"});
@@ -73,7 +73,7 @@ TEST_F(AccessTest, WhoCouldShowWhoHeIsAndDoesNotIsServedByRulesAlone) {
   change({lock::Disallow{"*", "public", {Right::see}}, lock::Disallow{"ci", "a/*", {Right::lock}},
           lock::Disallow{"root", "*", {Right::administer}}});
   EXPECT_TRUE(is<lock::Refused>(ask(stranger, status)));
-  EXPECT_TRUE(is<lock::NameView>(ask(nobody, status)));
+  EXPECT_TRUE(is<lock::NameView>(ask(anonymous, status)));
   EXPECT_TRUE(is<lock::Health>(ask(stranger, lock::Query(lock::GetHealth{}))));
 }
 
@@ -90,7 +90,7 @@ TEST_F(AccessTest, WatchesAndWaitsEndWithTheRightToSee) {
   EXPECT_TRUE(is<lock::Refused>(ask(ci, lock::Query(lock::Watch{"a/", {}}))));
 }
 
-TEST_F(AccessTest, AWatchEndsWithTheAccessKeyThatItWasAskedWith) {
+TEST_F(AccessTest, AWatchEndsWithItsAccessKey) {
   const std::string digest(32, 'k');
   change({lock::AddKey{"ci", digest, lock::Millis(5'000), ""}});
   const auto watch = submit({"", digest}, lock::Watch{"a/", {}});
@@ -104,20 +104,20 @@ TEST_F(AccessTest, AWatchEndsWithTheAccessKeyThatItWasAskedWith) {
   EXPECT_TRUE(is<lock::Refused>(servers.replies(1, watch).back()));
 }
 
-TEST_F(AccessTest, ManyRequestsForNamesWithAQuotaArePutOffAndOthersAreNot) {
+TEST_F(AccessTest, OnlyRequestsForNamesWithAQuotaAreRateLimited) {
   change({lock::SetQuota{"a/*", {.requests = 5}}});
   const auto busy = [&](const std::string& name) {
     return is<lock::Busy>(ask(root, lock::Query(lock::GetStatus{name})));
   };
-  int let_in = 0;
-  while (let_in < 100 && !busy("a/x")) ++let_in;
-  EXPECT_EQ(let_in, 5);
+  int admitted = 0;
+  while (admitted < 100 && !busy("a/x")) ++admitted;
+  EXPECT_EQ(admitted, 5);
   EXPECT_FALSE(busy("b"));
-  // Nobody uses up what he has no right to.
-  EXPECT_TRUE(is<lock::Refused>(ask(nobody, lock::Query(lock::GetStatus{"a/x"}))));
-  const auto put_off = base::get<lock::Busy>(ask(root, lock::Query(lock::GetStatus{"a/y"})));
-  EXPECT_EQ(put_off.why.text(), "the quota of a/* is 5 requests a second at each server");
-  servers.run(put_off.again);
+  // A client without the right uses no quota.
+  EXPECT_TRUE(is<lock::Refused>(ask(anonymous, lock::Query(lock::GetStatus{"a/x"}))));
+  const auto limited = base::get<lock::Busy>(ask(root, lock::Query(lock::GetStatus{"a/y"})));
+  EXPECT_EQ(limited.why.text(), "the quota of a/* is 5 requests a second at each server");
+  servers.run(limited.again);
   EXPECT_FALSE(busy("a/x"));
   EXPECT_TRUE(busy("a/x"));
 }

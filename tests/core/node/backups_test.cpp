@@ -1,4 +1,4 @@
-// What `lockctl backup` is told: the whole state as it was when it was asked for, while the cluster goes on.
+// `lockctl backup` receives the whole state as of its request, while the cluster keeps working.
 #include <gtest/gtest.h>
 
 #include "core/state/snapshot/image.hpp"
@@ -24,18 +24,18 @@ struct BackupTest : testing::Test {
     const auto consistency = index == 0 ? lock::Consistency::linearizable : lock::Consistency::stale;
     return servers.ask(server, lock::Query(lock::GetBackup{index, cursor}), consistency);
   }
-  // All pieces; `meanwhile` behind each.
+  // Reads all chunks, and calls `meanwhile` after each.
   base::Result<lock::Machine> take(
       std::uint64_t server, const std::function<void()>& meanwhile = [] {}) {
     lock::ImageReader reader{lock::Limits{}};
-    lock::BackupPiece piece;
+    lock::BackupPiece chunk;
     do {
-      const auto reply = ask(server, piece.source.index, piece.next);
+      const auto reply = ask(server, chunk.source.index, chunk.next);
       if (!is<lock::BackupPiece>(reply)) return base::Error{lock::name_of(reply)};
-      piece = base::get<lock::BackupPiece>(reply);
-      if (const auto fed = reader.feed(piece.bytes.view()); !fed) return fed.failure();
+      chunk = base::get<lock::BackupPiece>(reply);
+      if (const auto fed = reader.feed(chunk.bytes.view()); !fed) return fed.failure();
       meanwhile();
-    } while (!piece.next.empty());
+    } while (!chunk.next.empty());
     return reader.finish();
   }
 };
@@ -54,7 +54,7 @@ TEST_F(BackupTest, IsTakenFromAFollowerAsWell) {
   EXPECT_EQ(machine->records().size(), 20u);
 }
 
-TEST_F(BackupTest, SaysWhatItIsOf) {
+TEST_F(BackupTest, NamesItsSource) {
   const auto reply = ask(1, 0, "");
   ASSERT_TRUE(is<lock::BackupPiece>(reply));
   const auto& source = base::get<lock::BackupPiece>(reply).source;
@@ -63,7 +63,7 @@ TEST_F(BackupTest, SaysWhatItIsOf) {
   EXPECT_EQ(source.members.size(), 3u);
 }
 
-TEST_F(BackupTest, IsForgottenOnceNobodyHasAskedForAMinute) {
+TEST_F(BackupTest, ExpiresAfterAMinuteWithoutARequest) {
   const auto first = base::get<lock::BackupPiece>(ask(1, 0, ""));
   servers.run(20s);
   EXPECT_TRUE(is<lock::BackupPiece>(ask(1, first.source.index, first.next)));
@@ -73,7 +73,7 @@ TEST_F(BackupTest, IsForgottenOnceNobodyHasAskedForAMinute) {
   EXPECT_NE(base::get<lock::Refused>(reply).text().find("begin anew"), std::string::npos);
 }
 
-TEST_F(BackupTest, HasNoPieceThatBeginsWhereNobodyWasToldTo) {
+TEST_F(BackupTest, RefusesAnInventedCursor) {
   const auto first = base::get<lock::BackupPiece>(ask(1, 0, ""));
   for (const std::string cursor : {"\x01", "\x02", "\x05", "\x07zzz", "\xFF", "nonsense"}) {
     EXPECT_TRUE(is<lock::Refused>(ask(1, first.source.index, cursor)));
@@ -88,14 +88,14 @@ TEST_F(BackupTest, ManyAtOnceAreRefused) {
   EXPECT_TRUE(is<lock::Refused>(ask(1, 0, "")));
 }
 
-TEST_F(BackupTest, ThatWasTakenWholeKeepsNoOtherFromBeginning) {
+TEST_F(BackupTest, ThatIsFinishedBlocksNoOther) {
   for (int i = 0; i < 8; ++i) {
     EXPECT_TRUE(take(1).ok()) << i;
     set("another" + std::to_string(i));
   }
 }
 
-TEST_F(BackupTest, IsForWhoeverMayAdminister) {
+TEST_F(BackupTest, NeedsTheRightToAdminister) {
   for (const std::uint64_t id : {1, 2, 3})
     servers.announce(id, node::Announcement{base::kLevelNewest, false, ""});
   servers.run(1s);

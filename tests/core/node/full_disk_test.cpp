@@ -24,7 +24,7 @@ class Disks : public testing::Test {
   const std::uint64_t needed = node::SnapshotPolicy().spare_bytes;
 };
 
-TEST_F(Disks, ThatAreFullAreKnownToEveryReplicaUntilTheyHaveRoom) {
+TEST_F(Disks, ThatAreFullAreKnownToEveryReplicaUntilTheyHaveSpace) {
   const std::vector<base::NodeId> second{base::NodeId(2)};
   has_room(2, needed - 1);
   for (std::uint64_t id = 1; id <= 3; ++id) EXPECT_EQ(full(id), second);
@@ -45,7 +45,7 @@ TEST_F(Disks, StayFullForANewLeaderThatHasNotHeardOfThem) {
   EXPECT_EQ(full(3).size(), 1u);
 }
 
-TEST_F(Disks, OfServersThatAreGoneHoldNobodyUp) {
+TEST_F(Disks, OfServersThatAreGoneBlockNoWrite) {
   has_room(2, 0);
   servers.isolate(2);
   servers.run(5s);
@@ -57,7 +57,7 @@ TEST_F(Disks, OfServersThatAreGoneHoldNobodyUp) {
   EXPECT_EQ(full(1).size(), 1u) << "it has come back";
 }
 
-TEST_F(Disks, NeedMoreRoomForALargerState) {
+TEST_F(Disks, NeedMoreSpaceForALargerState) {
   has_room(3, needed + 1'000);
   EXPECT_TRUE(full(1).empty());
   const auto session = servers.open(1);

@@ -1,4 +1,4 @@
-// A cluster's level: it rises once everybody knows the next one, and who doesn't is sent nothing of it.
+// A cluster's level rises once all members support the next one. An older member receives nothing of it.
 #include <gtest/gtest.h>
 
 #include "core/wire/peer/codec.hpp"
@@ -70,7 +70,7 @@ TEST_F(LevelTest, IsRaisedByAnOperatorAsFarAsAllKnow) {
             lock::Reply(lock::LevelRaised{base::kLevelSecond}));
 }
 
-TEST_F(LevelTest, IsNotRaisedByAnOperatorOverSomebodyWhoDoesNotKnowIt) {
+TEST_F(LevelTest, IsNotRaisedByAnOperatorPastAnOlderMember) {
   tell(2, knows(base::kLevelFirst));
   const auto reply = servers.ask(1, lock::Admin(lock::RaiseLevel{}));
   EXPECT_EQ(reply, lock::Reply(lock::from_released_text(
@@ -86,7 +86,7 @@ TEST_F(LevelTest, ASingleServerRaisesItByItself) {
 }
 
 // It was replaced by an older program again before the entry came to it.
-TEST_F(LevelTest, WhoIsTooOldGetsNothingUntilItIsReplaced) {
+TEST_F(LevelTest, AMemberThatIsTooOldGetsNothingUntilItIsUpgraded) {
   tell(2, knows(kNext));
   servers.isolate(3);
   tell(3, knows(kNext));
@@ -99,18 +99,18 @@ TEST_F(LevelTest, WhoIsTooOldGetsNothingUntilItIsReplaced) {
   servers.run(2s);
   EXPECT_EQ(of_log(3), base::kLevelFirst);
   EXPECT_EQ(servers.at(3).node.raft().log().last_index(), old_log);
-  const auto told = notes<node::PeerTooOld>(1);
-  ASSERT_EQ(told.size(), 1u);
-  EXPECT_EQ(told[0].peer, base::NodeId(3));
-  EXPECT_EQ(told[0].needed, kNext);
+  const auto reports = notes<node::PeerTooOld>(1);
+  ASSERT_EQ(reports.size(), 1u);
+  EXPECT_EQ(reports[0].peer, base::NodeId(3));
+  EXPECT_EQ(reports[0].needed, kNext);
 
   tell(3, std::nullopt);
   tell(3, knows(kNext));
   EXPECT_EQ(servers.at(3).node.machine().digest(), servers.at(1).node.machine().digest());
 }
 
-// Also where the log that it lacks is gone: a snapshot is of a level, too.
-TEST(Levels, NoSnapshotGoesToWhoIsTooOld) {
+// A snapshot has a level too, so the rule also holds after compaction.
+TEST(Levels, NoSnapshotGoesToAMemberThatIsTooOld) {
   Servers servers(3, {.entries = 5, .keep_entries = 0});
   servers.elect(1);
   servers.announce(2, knows(kNext));
@@ -128,8 +128,8 @@ TEST(Levels, NoSnapshotGoesToWhoIsTooOld) {
   EXPECT_EQ(servers.at(3).node.machine().digest(), servers.at(1).node.machine().digest());
 }
 
-// The power went before the entry reached anybody, and the others came back with the former program.
-TEST_F(LevelTest, ALeaderWhoseRaiseNobodyCanReadGivesWayToThoseWhoGoOnWithoutIt) {
+// The power failed before the entry reached a follower, and the followers restarted with the older program.
+TEST_F(LevelTest, ALeaderWhoseRaiseNoFollowerCanReadIsReplaced) {
   servers.isolate(1);
   servers.announce(2, knows(kNext));
   servers.announce(3, knows(kNext));
@@ -160,7 +160,8 @@ TEST_F(LevelTest, AServerThatIsTooOldDoesNotJoin) {
 TEST_F(LevelTest, DoesNotRiseWhileMembersChange) {
   servers.isolate(2);
   servers.isolate(3);
-  const auto asked = servers.submit(1, lock::Admin(lock::AddMember{.address = "host4:1", .incarnation = 11}));
+  const auto ticket =
+      servers.submit(1, lock::Admin(lock::AddMember{.address = "host4:1", .incarnation = 11}));
   servers.settle();
   servers.announce(2, knows(kNext));
   servers.announce(3, knows(kNext));
@@ -168,14 +169,14 @@ TEST_F(LevelTest, DoesNotRiseWhileMembersChange) {
   EXPECT_EQ(of_log(1), base::kLevelFirst);
   servers.heal();
   servers.run(500ms);
-  EXPECT_EQ(servers.replies(1, asked).size(), 1u);
-  // Nobody knows what the new one's program is.
+  EXPECT_EQ(servers.replies(1, ticket).size(), 1u);
+  // No server knows the new member's program.
   EXPECT_EQ(of_log(1), base::kLevelFirst);
   tell(4, knows(kNext));
   EXPECT_EQ(of_machine(4), kNext);
 }
 
-// No leader sends it, but no server may end by it, now and after each restart.
+// No leader sends such an entry, but it must not crash a server, now or after a restart.
 TEST_F(LevelTest, ACommittedEntryThatIsNotUnderstoodHaltsAServerAndDoesNotEndIt) {
   const auto& raft = servers.at(1).node.raft();
   const raft::Position last = raft.log().last();
@@ -190,7 +191,7 @@ TEST_F(LevelTest, ACommittedEntryThatIsNotUnderstoodHaltsAServerAndDoesNotEndIt)
   EXPECT_EQ(notes<node::Halted>(2)[0].at, strange.at.index);
   const auto answer = servers.ask(2, lock::Query(lock::GetStatus{"a"}));
   EXPECT_TRUE(is<lock::NotLeader>(answer));
-  // It doesn't stand for election: it could not carry out what it would have to.
+  // It does not stand for election, because it could not apply the log.
   follower.now = follower.now + 10s;
   follower.inputs.push_back(node::TimerFired{});
   servers.step(2);

@@ -1,4 +1,4 @@
-// Members that come back without what they had acknowledged, as from an older copy of their folder.
+// A member returns without entries that it had acknowledged, as from an older copy of its folder.
 #include <gtest/gtest.h>
 
 #include "tests/core/node/servers.hpp"
@@ -6,10 +6,10 @@
 namespace node_test {
 namespace {
 
-struct Forgetful : testing::Test {
+struct LostEntries : testing::Test {
   Servers servers{3};
 
-  Forgetful() {
+  LostEntries() {
     servers.elect(1);
     write();
   }
@@ -17,7 +17,7 @@ struct Forgetful : testing::Test {
     servers.open(1);
     servers.run(200ms);
   }
-  std::size_t told() {
+  std::size_t reports() {
     std::size_t found = 0;
     for (const auto& note : servers.at(1).notes) found += base::holds_alternative<node::PeerForgot>(note);
     return found;
@@ -31,20 +31,20 @@ struct Forgetful : testing::Test {
   }
 };
 
-TEST_F(Forgetful, AreToldOfAndGetNoPlace) {
+TEST_F(LostEntries, AreReportedAndPreventAChangeOfAddress) {
   const auto before = servers.disk_of(2);
   write();
   servers.restart(2, before);
   servers.run(200ms);
-  EXPECT_EQ(told(), 1u);
+  EXPECT_EQ(reports(), 1u);
   EXPECT_TRUE(is<lock::Refused>(move_second()));
 }
 
-TEST_F(Forgetful, AreNotThoseThatStartAnewWithTheirOwnFolder) {
+TEST_F(LostEntries, AreNotReportedAfterARestartWithTheSameFolder) {
   write();
   servers.restart(2, servers.disk_of(2));
   write();
-  EXPECT_EQ(told(), 0u);
+  EXPECT_EQ(reports(), 0u);
   EXPECT_TRUE(is<lock::MembersChanged>(move_second()));
 }
 

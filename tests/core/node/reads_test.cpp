@@ -1,4 +1,4 @@
-// What servers tell of holds: of those whose end is on its way, and how much is left of the others.
+// Servers report no hold that is about to expire, and the correct time left of the others.
 #include <gtest/gtest.h>
 
 #include "tests/core/node/servers.hpp"
@@ -6,7 +6,7 @@
 namespace node_test {
 namespace {
 
-TEST(Reads, ShowNoHoldThatAnEntryOnItsWayEnds) {
+TEST(Reads, ShowNoHoldThatAProposedEntryExpires) {
   Servers servers(3);
   servers.elect(1);
   const auto session = servers.open(1, lock::Millis(1000));
@@ -20,17 +20,17 @@ TEST(Reads, ShowNoHoldThatAnEntryOnItsWayEnds) {
       server.now = server.now + 1ms;
       if (server.now >= server.wake_at) server.inputs.push_back(node::TimerFired{});
     }
-    const auto asked = servers.submit(1, lock::Query(lock::GetStatus{"a"}), lock::Consistency::lease);
+    const auto ticket = servers.submit(1, lock::Query(lock::GetStatus{"a"}), lock::Consistency::lease);
     servers.step(1);
     ended = leader.raft().log().last_stamp() >= *end;
     servers.settle();
-    const auto replies = servers.replies(1, asked);
+    const auto replies = servers.replies(1, ticket);
     ASSERT_EQ(replies.size(), 1u);
     EXPECT_EQ(base::get<lock::NameView>(replies[0]).holder_count, ended ? 0u : 1u);
   }
 }
 
-// A detached hold of 30 s in a cluster that has nothing else to do: its log stands still.
+// The cluster has a detached hold of 30 s and nothing else to do, so its log stands still.
 struct TimeLeftTest : testing::Test {
   Servers servers{3};
   lock::Token token;
@@ -74,13 +74,13 @@ TEST_F(TimeLeftTest, IsRightOnEveryServer) {
   }
 }
 
-TEST_F(TimeLeftTest, IsRightWhereNobodyHasAskedBefore) {
+TEST_F(TimeLeftTest, IsRightForTheFirstQuery) {
   servers.run(20s);
   expect_right(left_by(2, lock::Consistency::stale), "server 2, stale");
 }
 
-// What a wait is told comes without a read of its own.
-TEST_F(TimeLeftTest, IsRightForThoseWhoWaited) {
+// The reply to a wait has no read of its own.
+TEST_F(TimeLeftTest, IsRightAfterAWait) {
   const auto waits = servers.submit(3, lock::Query(lock::WaitStatus{"a", lock::Revision(0)}));
   servers.run(15s);
   const auto session = servers.open(1);
@@ -94,7 +94,7 @@ TEST_F(TimeLeftTest, IsRightForThoseWhoWaited) {
   EXPECT_GE(left, truly_left() - 20ms);
 }
 
-// It hears nobody, so there is nobody whom it could ask; how long it led after the last answer isn't known.
+// The server reaches no peer, and does not know how long it led after the last reply.
 TEST_F(TimeLeftTest, IsNeverTooMuchAtAFormerLeader) {
   servers.run(10s);
   servers.isolate(1);
@@ -109,7 +109,7 @@ struct TimeLeftUnderReleasedLeaderTest : TimeLeftTest {
   TimeLeftUnderReleasedLeaderTest() : TimeLeftTest(true) {}
 };
 
-TEST_F(TimeLeftUnderReleasedLeaderTest, ErrsByAnEntrysWay) {
+TEST_F(TimeLeftUnderReleasedLeaderTest, ErrsByTheLatencyOfAnEntry) {
   servers.run(20s);
   const auto left = left_by(2);
   EXPECT_LE(left, truly_left() + 100ms);

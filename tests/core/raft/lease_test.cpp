@@ -1,4 +1,4 @@
-// A lease rests on what the voters promise, not on what their leader would.
+// A lease depends on what the voters promise, not on the leader's own setting.
 #include <gtest/gtest.h>
 
 #include "tests/core/raft/cluster.hpp"
@@ -6,7 +6,7 @@
 namespace raft_test {
 namespace {
 
-// As in a rolling change of --election-min, which the leader has got already.
+// This happens in a rolling change of --election-min that has reached the leader.
 Cluster with_a_patient_leader() {
   return Cluster({{1}, {1}, {1}}, 1, [](raft::Config config) {
     if (config.self == raft::NodeId(1)) {
@@ -20,7 +20,7 @@ Cluster with_a_patient_leader() {
 TEST(Lease, EndsWhenTheVotersMayElectAnother) {
   auto cluster = with_a_patient_leader();
   cluster.elect(1);
-  cluster.read(1, raft::ReadBy::lease);  // from now on it asks for promises
+  cluster.read(1, raft::ReadBy::lease);  // From now on the leader requests promises.
   cluster.run(100ms);
   const auto by_lease = [&] { return cluster.raft(1).counters().reads_by_lease; };
   cluster.tick(1);

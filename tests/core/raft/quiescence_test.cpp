@@ -1,4 +1,4 @@
-// Groups that have nothing to do, and what ends that.
+// An idle group becomes quiescent, and new work wakes it.
 #include <gtest/gtest.h>
 
 #include "tests/core/raft/cluster.hpp"
@@ -8,15 +8,15 @@ namespace {
 
 using namespace raft;
 
-void let_all_rest(Cluster& cluster) {
+void allow_quiescence(Cluster& cluster) {
   for (const auto& [id, server] : cluster.servers()) {
     if (server.raft) cluster.step(id, [](Raft& raft, Instant) { raft.let_rest(true); });
   }
 }
 
-Cluster three_that_rest() {
+Cluster three_quiescent() {
   auto cluster = three_with_leader_1();
-  let_all_rest(cluster);
+  allow_quiescence(cluster);
   cluster.run(3s);
   return cluster;
 }
@@ -25,8 +25,8 @@ std::uint64_t heartbeats(Cluster& cluster) {
   return base::get<Leader>(cluster.raft(1).role()).round.value;
 }
 
-TEST(Rest, IsSilentAndElectsNobody) {
-  auto cluster = three_that_rest();
+TEST(Quiescence, IsSilentAndStartsNoElection) {
+  auto cluster = three_quiescent();
   for (std::uint64_t id = 1; id <= 3; ++id) {
     EXPECT_TRUE(cluster.raft(id).rests()) << id;
     EXPECT_EQ(cluster.raft(id).deadline(), base::kNever) << id;
@@ -38,9 +38,9 @@ TEST(Rest, IsSilentAndElectsNobody) {
   EXPECT_EQ(cluster.raft(2).term(), cluster.raft(1).term());
 }
 
-TEST(Rest, BeginsOnceEverybodyHasTheWholeLog) {
+TEST(Quiescence, BeginsOnceAllMembersHaveTheWholeLog) {
   auto cluster = three_with_leader_1();
-  let_all_rest(cluster);
+  allow_quiescence(cluster);
   cluster.isolate(3);
   cluster.propose(1);
   cluster.run(3s);
@@ -51,8 +51,8 @@ TEST(Rest, BeginsOnceEverybodyHasTheWholeLog) {
   EXPECT_EQ(cluster.raft(3).commit(), cluster.raft(1).commit());
 }
 
-TEST(Rest, EndsWithTheNextProposal) {
-  auto cluster = three_that_rest();
+TEST(Quiescence, EndsWithTheNextProposal) {
+  auto cluster = three_quiescent();
   cluster.propose(1);
   EXPECT_FALSE(cluster.raft(1).rests());
   cluster.run(500ms);
@@ -62,8 +62,8 @@ TEST(Rest, EndsWithTheNextProposal) {
   }
 }
 
-TEST(Rest, EndsWithAReadThroughAFollower) {
-  auto cluster = three_that_rest();
+TEST(Quiescence, EndsWithAReadThroughAFollower) {
+  auto cluster = three_quiescent();
   cluster.read(2);
   cluster.communicate();
   // The round of a leader that has woken is due at once.
@@ -73,8 +73,8 @@ TEST(Rest, EndsWithAReadThroughAFollower) {
   EXPECT_EQ(cluster.leader(), NodeId(1));
 }
 
-TEST(Rest, EndsWhereTheLeadersServerIsGivenUp) {
-  auto cluster = three_that_rest();
+TEST(Quiescence, EndsWhenTheLeadersServerIsLost) {
+  auto cluster = three_quiescent();
   cluster.crash(NodeId(1));
   cluster.run(5s);
   EXPECT_EQ(cluster.leader(), std::nullopt);
@@ -85,8 +85,8 @@ TEST(Rest, EndsWhereTheLeadersServerIsGivenUp) {
 }
 
 // A majority may have woken, and elected another, while the former leader was cut off.
-TEST(Rest, OfADeposedLeaderEndsWithTheNewOnesFirstWord) {
-  auto cluster = three_that_rest();
+TEST(Quiescence, OfADeposedLeaderEndsWithTheNewLeadersFirstMessage) {
+  auto cluster = three_quiescent();
   cluster.isolate(1);
   for (const std::uint64_t id : {2, 3})
     cluster.step(NodeId(id), [](Raft& raft, Instant now) { raft.lose_touch(now, NodeId(1)); });
@@ -98,8 +98,8 @@ TEST(Rest, OfADeposedLeaderEndsWithTheNewOnesFirstWord) {
 }
 
 // A server may have died meanwhile.
-TEST(Rest, IsFollowedByNoTransferToWhoHasNotAnsweredSince) {
-  auto cluster = three_that_rest();
+TEST(Quiescence, IsFollowedByNoTransferToAPeerThatHasNotRepliedSince) {
+  auto cluster = three_quiescent();
   cluster.isolate(3);
   cluster.step(NodeId(1), [](Raft& raft, Instant now) {
     EXPECT_TRUE(raft.awaits_first_answers(now));
@@ -112,9 +112,9 @@ TEST(Rest, IsFollowedByNoTransferToWhoHasNotAnsweredSince) {
   });
 }
 
-// What is asked of it later is told how long ago something was.
-TEST(Rest, LetsTheLogClockGoOn) {
-  auto cluster = three_that_rest();
+// Later queries report how long ago something happened.
+TEST(Quiescence, KeepsTheLogClockRunning) {
+  auto cluster = three_quiescent();
   cluster.step(NodeId(1), [](Raft& raft, Instant now) { raft.observe(now); });
   const auto before = cluster.raft(1).log_time();
   cluster.pass(1h);

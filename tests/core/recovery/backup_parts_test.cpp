@@ -8,7 +8,7 @@
 namespace node {
 namespace {
 
-// A record in each of two groups: "a" in the first, "n" in the other.
+// Each of two groups has a record: "a" is in the first, and "n" is in the other.
 class BackupOfGroups : public testing::Test {
  protected:
   BackupOfGroups() : other_(lock::add_group(first_)) {
@@ -28,28 +28,28 @@ class BackupOfGroups : public testing::Test {
     lock::deliver_letters(from, to);
   }
   static lock::BackupPiece piece_of(const lock::Machine& frozen, const std::string& cursor = {}) {
-    auto piece = lock::Image(frozen).piece(cursor, 50);
-    lock::BackupPiece told{{.index = 7, .members = {}, .version = {}},
-                           base::Bytes(std::move(piece.bytes)),
-                           std::move(piece.next),
-                           frozen.names_here({})};
-    for (const auto& [group, replicas] : frozen.map().groups) told.others.push_back(group);
-    return told;
+    auto chunk = lock::Image(frozen).piece(cursor, 50);
+    lock::BackupPiece reply{{.index = 7, .members = {}, .version = {}},
+                            base::Bytes(std::move(chunk.bytes)),
+                            std::move(chunk.next),
+                            frozen.names_here({})};
+    for (const auto& [group, replicas] : frozen.map().groups) reply.others.push_back(group);
+    return reply;
   }
-  // Nothing: it has to begin anew.
+  // Returns nullopt if the backup has to start again.
   static std::optional<lock::Machine> backup_of(const lock::Machine& first, const lock::Machine& other) {
     BackupParts parts(piece_of(first));
     while (const auto question = parts.next())
       parts.take(piece_of(question->group ? other : first, question->cursor));
     if (parts.have_names_moved()) return std::nullopt;
-    lock::ImageReader image{lock::Limits{}};
-    const auto pieces = parts.finish();
-    if (!pieces.ok()) {
-      ADD_FAILURE() << pieces.error();
+    lock::ImageReader reader{lock::Limits{}};
+    const auto chunks = parts.finish();
+    if (!chunks.ok()) {
+      ADD_FAILURE() << chunks.error();
       return std::nullopt;
     }
-    for (const auto& piece : pieces.value()) EXPECT_TRUE(image.feed(piece.view()));
-    return image.finish().value();
+    for (const auto& chunk : chunks.value()) EXPECT_TRUE(reader.feed(chunk.view()));
+    return reader.finish().value();
   }
 
   lock::Machine first_, other_;
@@ -107,9 +107,9 @@ TEST_F(BackupOfGroups, HasAHoldOfAPoolThatHasMovedWithoutThePoolsFirstName) {
 }
 
 // "o" is held by a session of the other group, and a session of the first waits for it.
-class BackupOfAGuest : public BackupOfGroups {
+class BackupOfARemoteSession : public BackupOfGroups {
  protected:
-  BackupOfAGuest() {
+  BackupOfARemoteSession() {
     const auto opened = other_.apply({}, {lock::OpenSession{lock::Millis(10'000), "holder"}});
     holder_ = base::get<lock::SessionOpened>(opened.answers.at(0).reply).session;
     const lock::Acquire acquire{{{"o"}}, true, std::nullopt, ""};
@@ -127,7 +127,7 @@ class BackupOfAGuest : public BackupOfGroups {
   lock::SessionId holder_;
 };
 
-TEST_F(BackupOfAGuest, KeepsItsHoldForAsLongAsItIsRenewed) {
+TEST_F(BackupOfARemoteSession, KeepsItsHoldForAsLongAsItIsRenewed) {
   auto all = backup_of(first_, other_);
   ASSERT_TRUE(all);
   EXPECT_EQ(holder_at(*all, 9'000), holder_);
@@ -136,7 +136,7 @@ TEST_F(BackupOfAGuest, KeepsItsHoldForAsLongAsItIsRenewed) {
   EXPECT_EQ(holder_at(*all, 19'000), lock::SessionId(2));
 }
 
-TEST_F(BackupOfAGuest, ThatItsHomeHasEndedGrantsNothingBeforeTheNewClusterDoes) {
+TEST_F(BackupOfARemoteSession, ThatItsOwningGroupHasEndedGrantsNothingBeforeTheNewClusterDoes) {
   other_.apply({}, {lock::CloseSession{holder_}});
   auto all = backup_of(first_, other_);
   ASSERT_TRUE(all);
@@ -144,16 +144,16 @@ TEST_F(BackupOfAGuest, ThatItsHomeHasEndedGrantsNothingBeforeTheNewClusterDoes) 
   EXPECT_EQ(holder_at(*all, 1), lock::SessionId(2));
 }
 
-TEST_F(BackupOfAGuest, WithoutItsHomeEndsItAndWhoeverHasVisitedThere) {
+TEST_F(BackupOfARemoteSession, WithoutItsOwningGroupEndsItAndAllSessionsRegisteredThere) {
   first_.apply({}, {lock::RegisterSession{lock::SessionId(1), other_.placement()->self}});
-  auto united = lock::merge_groups({{base::GroupId(0), first_}}).value();
-  united.apply(lock::LogTime{1}, {});
-  EXPECT_FALSE(united.sessions().contains(holder_));
-  EXPECT_FALSE(united.sessions().contains(lock::SessionId(1)));
-  EXPECT_TRUE(united.sessions().contains(lock::SessionId(2)));
+  auto merged = lock::merge_groups({{base::GroupId(0), first_}}).value();
+  merged.apply(lock::LogTime{1}, {});
+  EXPECT_FALSE(merged.sessions().contains(holder_));
+  EXPECT_FALSE(merged.sessions().contains(lock::SessionId(1)));
+  EXPECT_TRUE(merged.sessions().contains(lock::SessionId(2)));
 }
 
-TEST_F(BackupOfAGuest, LetsItVisitGroupsThatTheNewClusterAdds) {
+TEST_F(BackupOfARemoteSession, LetsItRegisterInGroupsThatTheNewClusterAdds) {
   auto all = backup_of(first_, other_);
   ASSERT_TRUE(all);
   auto added = lock::add_group(*all);
@@ -164,7 +164,7 @@ TEST_F(BackupOfAGuest, LetsItVisitGroupsThatTheNewClusterAdds) {
   EXPECT_EQ(holder_at(added, 2), lock::SessionId(2));
 }
 
-TEST_F(BackupOfGroups, BeginsAnewWhereANameIsInNoneOrInTwo) {
+TEST_F(BackupOfGroups, StartsAgainIfANameIsInNoPartOrInTwo) {
   const auto first_before = first_, other_before = other_;
   move(other_, first_, lock::only("n"));
   EXPECT_FALSE(backup_of(first_before, other_));

@@ -1,4 +1,4 @@
-// What `lockd recover` makes of a folder that was left.
+// `lockd recover` makes a new cluster of a surviving data folder.
 #include "core/recovery/recovery.hpp"
 
 #include <gtest/gtest.h>
@@ -18,8 +18,8 @@ raft::Recovered with_one_entry() {
   return found;
 }
 
-// Numbers begin anew at the second level only (lock/rest.cpp): a log of the first must not stay there.
-TEST(Recovery, GoesOnAtTheNewestLevelSinceNobodyElseHasToKnowIt) {
+// Counters restart only from level 2 on, so a log of level 1 must be raised.
+TEST(Recovery, ContinuesAtTheNewestLevelBecauseItIsTheOnlyMember) {
   const auto remains = look_at(base::NodeId(2), "b:2", {{base::GroupId(0), with_one_entry()}});
   ASSERT_TRUE(remains.ok());
   const auto write = refounding(remains.value(), next_epoch(remains->token), lock::Millis(0), "lost");
@@ -28,7 +28,7 @@ TEST(Recovery, GoesOnAtTheNewestLevelSinceNobodyElseHasToKnowIt) {
   EXPECT_EQ(write.level, base::kLevelNewest);
 }
 
-TEST(Recovery, HasNothingToGoOnFromWhereAServerWasNeverSentAnything) {
+TEST(Recovery, FailsForAServerThatNeverReceivedAnything) {
   const auto remains = look_at(base::NodeId(4), "d:4", {{base::GroupId(0), raft::Recovered()}});
   ASSERT_FALSE(remains.ok());
   EXPECT_NE(remains.error().find("has never been sent anything"), std::string::npos);
@@ -47,9 +47,9 @@ TEST(Restore, BeginsWithOneGroup) {
   const auto backup = builder.finish();
   ASSERT_TRUE(backup.ok()) << backup.error();
   EXPECT_EQ(backup->machine.placement()->gone, base::GroupId(1));
-  lock::ImageReader image{lock::Limits{}};
-  for (const auto& piece : backup->pieces) EXPECT_TRUE(image.feed(piece.view()));
-  const auto restored = image.finish();
+  lock::ImageReader reader{lock::Limits{}};
+  for (const auto& chunk : backup->pieces) EXPECT_TRUE(reader.feed(chunk.view()));
+  const auto restored = reader.finish();
   ASSERT_TRUE(restored.ok());
   EXPECT_EQ(restored->digest(), backup->machine.digest());
 }
@@ -63,7 +63,7 @@ TEST(Epoch, IsAnotherOneAtEachMomentAndAboveAllTokens) {
   EXPECT_GT(first, next_epoch(last));
   EXPECT_GE(epoch_at(last, kSince2020 + 1ms).value().value - first.value, 1'900u);
   EXPECT_GE(epoch_at(last, kSince2020 + 1s).value().value - first.value, 1'900'000u);
-  // Of what a restored cluster has given out in a second.
+  // This covers what a restored cluster has issued in a second.
   EXPECT_GT(epoch_at(lock::Token(first.value + 1'000'000), kSince2020 + 1s).value().value,
             first.value + 1'000'000);
 }
@@ -84,7 +84,7 @@ TEST(Epoch, IsAboveAllTokensAlsoByAClockThatIsWrong) {
             epoch_at(last, std::chrono::nanoseconds(8192)).value());
 }
 
-// Else the log would hold a Recover that every replica refuses (lock/rest.cpp).
+// Otherwise the log would hold a Recover that every replica refuses.
 TEST(Epoch, IsRefusedWhereNoTokensAreLeft) {
   EXPECT_TRUE(epoch_at(lock::Token(1), std::chrono::hours(24 * 365 * 72)).ok());
   EXPECT_FALSE(epoch_at(lock::Token(1), std::chrono::hours(24 * 365 * 74)).ok());

@@ -1,13 +1,12 @@
-// Calls of the operating system that SQLite makes, and that fail from now on, as they do on a disk without
-// room.
+// Makes SQLite's system calls fail as they do on a full disk.
 #pragma once
 
 namespace store::failing_calls {
 
-// What is written, cut or made fails with this number of errno; 0: nothing does.
+// Calls that write, truncate or create fail with this errno. 0 turns that off.
 void set(int error);
 
-// While it lives.
+// The calls fail while this object lives.
 struct Failing {
   explicit Failing(int error) { set(error); }
   ~Failing() { set(0); }

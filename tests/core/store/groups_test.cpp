@@ -1,4 +1,4 @@
-// The logs of several groups in one store.
+// One store holds the logs of several groups.
 #include <gtest/gtest.h>
 #include <sqlite3.h>
 

@@ -149,7 +149,7 @@ void Host::answered(GroupId group, node::Ticket ticket, lock::Reply reply) {
   dispatcher_.on_reply(group, ticket, std::move(reply));
 }
 
-void Host::post(GroupId from, node::Mail mail) {
+void Host::post(GroupId from, node::Delivery mail) {
   dispatcher_.request(mail.to, lock::Command(std::move(mail.messages)), server_identity(),
                       [this, from, to = mail.to](const lock::Reply& reply) {
                         const auto* taken = base::get_if<lock::MessagesReceived>(&reply);

@@ -63,7 +63,7 @@ class Host final : private LocalGroups::Listener {
 
  private:
   void answered(GroupId group, node::Ticket ticket, lock::Reply reply) override;
-  void post(GroupId from, node::Mail mail) override;
+  void post(GroupId from, node::Delivery mail) override;
   void erased(GroupId group) override { dispatcher_.on_erased(group); }
 
   base::Status relay_frame(NodeId from, const wire::Frame& frame);

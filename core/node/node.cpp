@@ -94,7 +94,7 @@ void Node::take(const Input& input) {
                      },
                      [&](const Announced& announced) { levels_.on_announced(announced); },
                      [&](const Silent& silent) { raft.lose_touch(now, silent.peer); },
-                     [&](const DiskRoom& space) { disk_.set_free_bytes(space.bytes); },
+                     [&](const DiskSpace& space) { disk_.set_free_bytes(space.bytes); },
                      [&](const TimerFired&) { raft.tick(now); },
                      [&](const Durable& durable) {
                        raft.durable(now, durable.write);

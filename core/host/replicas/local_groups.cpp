@@ -113,7 +113,7 @@ void LocalGroups::durable(raft::WriteId write) {
 
 void LocalGroups::disk_room(std::uint64_t bytes) {
   room_ = bytes;
-  for (const auto& [group, replica] : replicas_) tell(group, node::DiskRoom{bytes});
+  for (const auto& [group, replica] : replicas_) tell(group, node::DiskSpace{bytes});
 }
 
 void LocalGroups::tell(GroupId group, node::Input input) {
@@ -209,7 +209,7 @@ void LocalGroups::finish_step(Instant now, GroupId group, Replica& replica) {
     listener_.answered(group, ticket, std::move(reply));
   }
   for (const auto& note : effects.notes) ports_.observer.noted(group, note);
-  for (auto& mail : effects.mail) listener_.post(group, std::move(mail));
+  for (auto& mail : effects.deliveries) listener_.post(group, std::move(mail));
   if (group) follow_rest(now, group, replica);
 }
 

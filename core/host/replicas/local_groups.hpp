@@ -26,7 +26,7 @@ class LocalGroups {
    public:
     virtual ~Listener() = default;
     virtual void answered(GroupId group, node::Ticket ticket, lock::Reply reply) = 0;
-    virtual void post(GroupId from, node::Mail mail) = 0;
+    virtual void post(GroupId from, node::Delivery mail) = 0;
     // Nothing that it was asked is answered any more.
     virtual void erased(GroupId group) = 0;
   };

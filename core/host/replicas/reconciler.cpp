@@ -74,7 +74,7 @@ void LocalGroups::begin(GroupId group, node::Recovered recovered) {
   CHECK(lock::server_of(group, config.raft.self) == self());
   replicas_[group] = std::make_unique<Replica>(config, std::move(recovered), ports_.clock.now());
   wants_run(group);
-  if (room_) tell(group, node::DiskRoom{*room_});
+  if (room_) tell(group, node::DiskSpace{*room_});
 }
 
 // Behind the entry of the first group that says so: a server that starts finds that one, or the replica.

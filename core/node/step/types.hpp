@@ -83,7 +83,7 @@ struct Silent {
   NodeId peer;
 };
 // The store's files can still grow by this much.
-struct DiskRoom {
+struct DiskSpace {
   std::uint64_t bytes;
 };
 struct TimerFired {};
@@ -103,7 +103,7 @@ struct WantedMembers {
   base::Level level = {};     // The first group has committed this level, and the others follow it.
   bool operator==(const WantedMembers&) const = default;
 };
-using Input = base::Variant<Received, Submitted, Abandoned, Announced, Silent, DiskRoom, TimerFired, Durable,
+using Input = base::Variant<Received, Submitted, Abandoned, Announced, Silent, DiskSpace, TimerFired, Durable,
                             MessagesDelivered, WantedMembers>;
 
 struct Response {
@@ -177,7 +177,7 @@ using Note = base::Variant<DisksFull, BecameLeader, SteppedDown, Reconfigured, L
                            SnapshotRefused, DiskStalled, DiskResumed, lock::Event>;
 
 // The host sends these messages to the leader of `to`, and reports the result with MessagesDelivered.
-struct Mail {
+struct Delivery {
   base::GroupId to;
   lock::ReceiveMessages messages;
 };
@@ -187,7 +187,7 @@ struct Effects {
   std::vector<raft::Send> sends;
   std::vector<Response> responses;
   std::vector<Note> notes;
-  std::vector<Mail> mail;
+  std::vector<Delivery> deliveries;
   // The members are reported in the first step and after every change.
   std::optional<raft::Configuration> members;
   Instant wake_at;  // The node needs a step with TimerFired by then.

@@ -89,7 +89,7 @@ void ShardOutbox::send() {
         wire::encoded_size(request.messages[0]) > kRequestBytesMax)
       request = probe(placement.self);
     destination.retry_at = context_.now() + kDeliveryTimeout;
-    context_.effects().mail.push_back({to, std::move(request)});
+    context_.effects().deliveries.push_back({to, std::move(request)});
   }
 }
 

@@ -15,7 +15,7 @@ class Disks : public testing::Test {
     servers.run(1s);
   }
   void has_room(std::uint64_t id, std::uint64_t bytes) {
-    servers.at(id).inputs.push_back(node::DiskRoom{bytes});
+    servers.at(id).inputs.push_back(node::DiskSpace{bytes});
     servers.run(1s);
   }
   std::vector<base::NodeId> full(std::uint64_t id) { return servers.at(id).node.machine().full_disks(); }

@@ -53,7 +53,7 @@ std::optional<lock::Reply> Admission::admit(const Submitted& submitted) {
   // This uses the committed stamp, because the next leader's clock may lag. An earlier copy of a refused
   // request may have opened a session, which then expires unused.
   if (command && base::holds_alternative<lock::OpenSession>(*command) && context_.is_current())
-    return machine.refuse_any(submitted.by, machine.stamp());
+    return machine.access().refuse_any(submitted.by, machine.stamp());
   if (machine.policy().state().quotas.empty()) return std::nullopt;
   NameList names;
   if (const auto* query = base::get_if<lock::Query>(&submitted.request)) names = charged_names(*query);
@@ -61,7 +61,7 @@ std::optional<lock::Reply> Admission::admit(const Submitted& submitted) {
   if (sequenced && context_.raft().is_leader()) names = charged_names(sequenced->operation);
   // A request that will be refused uses no quota.
   std::erase_if(names, [&](const std::string& name) {
-    return machine.refuse(submitted.by, lock::Right::see, name, context_.read_time()).has_value();
+    return machine.access().refuse(submitted.by, lock::Right::see, name, context_.read_time()).has_value();
   });
   auto busy = charge(names);
   if (busy) ++context_.counters().rate_limited;

@@ -113,13 +113,13 @@ void state(Rows& rows, const lock::Machine& machine) {
   rows.gauge("holds", machine.holds().size(), "Grants that stand, of one name or several");
   rows.gauge("locks", machine.locks().size(), "Names that are held or waited for");
   rows.gauge("locks_limit", limits.locks, "The most that may be");
-  rows.gauge("waiters", machine.waiters(), "Requests that wait for a lock");
+  rows.gauge("waiters", machine.state().locks.waiters(), "Requests that wait for a lock");
   rows.gauge("waiters_limit", limits.waiters, "The most that may");
   rows.gauge("records", machine.records().size(), "Records");
   rows.gauge("keys", machine.keys().size(), "Keys, of `lockctl kv` and of clients of Redis");
   rows.gauge("records_limit", limits.records, "The most records and keys that may be, together");
-  rows.gauge("record_bytes", machine.record_bytes(), "Their names and values");
-  rows.gauge("key_bytes", machine.key_bytes(), "Keys' names and values");
+  rows.gauge("record_bytes", machine.state().records.bytes(), "Their names and values");
+  rows.gauge("key_bytes", machine.state().keys.bytes(), "Keys' names and values");
   rows.gauge("record_bytes_limit", limits.record_bytes, "The most bytes of records and keys, together");
 }
 

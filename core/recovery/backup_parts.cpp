@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "core/node/beginning.hpp"
-#include "core/state/shards/merge.hpp"
+#include "core/state/snapshot/merge.hpp"
 
 namespace node {
 

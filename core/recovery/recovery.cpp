@@ -6,7 +6,7 @@
 #include "core/base/check.hpp"
 #include "core/node/beginning.hpp"
 #include "core/node/node.hpp"
-#include "core/state/shards/merge.hpp"
+#include "core/state/snapshot/merge.hpp"
 #include "core/wire/peer/codec.hpp"
 
 namespace node {

@@ -7,7 +7,7 @@
 #include "core/base/check.hpp"
 #include "core/base/overload.hpp"
 #include "core/node/beginning.hpp"
-#include "core/state/shards/merge.hpp"
+#include "core/state/snapshot/merge.hpp"
 
 namespace node {
 namespace {

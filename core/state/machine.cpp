@@ -2,98 +2,189 @@
 
 #include <utility>
 
-#include "core/base/check.hpp"
-#include "core/base/overload.hpp"
+#include "core/state/administration.hpp"
+#include "core/state/data/key_writes.hpp"
+#include "core/state/data/status_writes.hpp"
+#include "core/state/locks/grants.hpp"
+#include "core/state/locks/hold_endings.hpp"
+#include "core/state/sessions/lifecycle.hpp"
+#include "core/state/sessions/sequenced.hpp"
+#include "core/state/shards/delivery.hpp"
+#include "core/state/shards/map_changes.hpp"
+#include "core/state/shards/range_export.hpp"
+#include "core/state/shards/rules_broadcast.hpp"
+#include "core/state/views/admin_views.hpp"
+#include "core/state/views/name_views.hpp"
+#include "core/state/views/obstacles.hpp"
 
 namespace lock {
+namespace {
 
-Machine::Machine(Limits limits, base::Level level)
-    : level_(level), limits_(limits), policy_(std::make_shared<const Policy>()) {}
+// Names are granted only after everything that is due has ended, so that none goes to an expired session.
+void expire(Context& ctx) {
+  for (;;) {
+    const auto* next = ctx.state.next_expiry();
+    if (next == nullptr || next->first.end > ctx.head.stamp) break;
+    const auto [expiry, name] = *next;
+    if (expiry.kind == Expiry::Kind::session) {
+      end_session(ctx, SessionId(expiry.id), EndReason::session_expired);
+    } else if (expiry.kind == Expiry::Kind::record) {
+      remove_record(ctx, name);
+    } else if (expiry.kind == Expiry::Kind::key) {
+      remove_key(ctx, name, KeyErased::Reason::expired);
+    } else {
+      expire_in_locks(ctx, expiry);
+    }
+  }
+  if (auto& grace = ctx.head.grace_period; grace && grace->until <= ctx.head.stamp) {
+    grace.reset();
+    for (const auto& [name, lock] : ctx.locks.names()) {
+      if (!lock.queue.empty()) ctx.freed.push_back(name);
+    }
+  }
+  grant_freed(ctx);
+}
+
+std::optional<LogTime> earlier(std::optional<LogTime> a, std::optional<LogTime> b) {
+  return a && b ? std::min(a, b) : a ? a : b;
+}
+
+}  // namespace
+
+Machine::Machine(Limits limits, base::Level level) : state_{{level, limits}} {}
+Machine::Machine(State&& state) : state_(std::move(state)) {}
 Machine::Machine(const Machine&) = default;
 Machine::Machine(Machine&&) noexcept = default;
 Machine& Machine::operator=(const Machine&) = default;
 Machine& Machine::operator=(Machine&&) noexcept = default;
 Machine::~Machine() = default;
 
+Machine Machine::founded(GroupId group, const Placement& first, const Limits& limits) {
+  const Founding& founding = first.map.groups.at(group).founding;
+  State state{{founding.level, limits, founding.stamp}};
+  state.head.last.session = before_first_session_of(group);
+  if (founding.rests_until) state.head.grant_nothing_before(*founding.rests_until);
+  state.shards = ShardState(Placement{group, group, Places(GroupId(0)), {}, {}, first.gone});
+  state.shards.edit().has_dense_lanes = first.has_dense_lanes;
+  return Machine(std::move(state));
+}
+
 Applied Machine::apply(LogTime stamp, const std::vector<Command>& commands) {
-  CHECK(stamp >= stamp_);
-  const bool ends_a_key = policy_->has_key_ended(stamp_, stamp);
-  stamp_ = stamp;
-  search_steps_ = kSearchStepsMax;
-  Applied out;
-  out.answers.reserve(commands.size());
-  out.changed_rights = ends_a_key;
+  CHECK(stamp >= state_.head.stamp);
+  Context ctx(state_);
+  ctx.out.answers.reserve(commands.size());
+  ctx.out.changed_rights = policy().has_key_ended(state_.head.stamp, stamp);
+  state_.head.stamp = stamp;
   // The clocks of the other groups may be behind this one.
-  if (ends_a_key && level_ >= base::kLevelThird) post_rules();
-  expire(out);
+  if (ctx.out.changed_rights && level() >= base::kLevelThird) broadcast_rules(ctx);
+  expire(ctx);
   for (std::size_t place = 0; place < commands.size(); ++place) {
-    account_ = {};
-    posted_.clear();
+    ctx.account = {};
+    ctx.sent.clear();
     Answer answer{place, {}, {}, {}};
-    answer.reply = base::visit(base::Overload{
-                                  [&](const OpenSession& command) { return open(command); },
-                                  [&](const KeepAlive& command) {
-                                    answer.session = command.session;
-                                    return keep_alive(command, out);
-                                  },
-                                  [&](const CloseSession& command) {
-                                    answer.session = command.session;
-                                    return close(command, out);
-                                  },
-                                  [&](const Sequenced& command) {
-                                    answer.session = command.session;
-                                    answer.sequence = command.sequence;
-                                    return sequenced(command, out);
-                                  },
-                                  [&](const Recover& command) { return recover(command, out); },
-                                  [&](const Configure& command) { return configure(command); },
-                                  [&](const ChangePolicy& command) { return change_policy(command, out); },
-                                  [&](const FullDisks& command) { return take_note(command); },
-                                  [&](const AddGroup& command) { return add_groups(command); },
-                                  [&](const ChangeMap& command) { return change_map(command); },
-                                  [&](const MoveNames& command) { return move_names(command, out); },
-                                  [&](const RegisterSession& command) { return begin_visit(command); },
-                                  [&](const ReceiveMessages& command) { return take_letters(command, out); },
-                                  [&](const AcknowledgeMessages& command) { return drop_letters(command); },
-                              },
-                              commands[place]);
-    answer.posted = posted_;
-    out.answers.push_back(std::move(answer));
+    base::visit(
+        [&](const auto& command) {
+          if constexpr (requires { command.session, command.by; }) answer.session = command.session;
+          if constexpr (requires { command.sequence; }) answer.sequence = command.sequence;
+          answer.reply = lock::apply(ctx, command);
+        },
+        commands[place]);
+    CHECK(ctx.freed.empty());
+    answer.posted = ctx.sent;
+    ctx.out.answers.push_back(std::move(answer));
   }
-  account_ = {};
-  out.written_to = std::exchange(written_to_, {});
-  return out;
+  return std::move(ctx.out);
 }
 
 std::vector<GroupId> Machine::raise(base::Level level) {
-  CHECK(level > level_);
-  if (level_ == base::kLevelFirst) part_families();
-  level_ = level;
+  CHECK(level > state_.head.level);
+  Context ctx(state_);
+  if (ctx.head.is_first_level()) {
+    for (const SessionId id : ctx.sessions.make_each_its_own_owner()) {
+      for (const auto& [sequence, request] : ctx.sessions.at(id).waiting) {
+        ctx.locks.dequeue(request);
+        ctx.locks.enqueue(id, sequence, id, request);
+      }
+    }
+  }
+  ctx.head.level = level;
   // What level 2 wrote into a group that owns no keys was never readable, and must not replace the owner's
   // keys when they move here.
-  if (names_here(key_scope()).empty()) {
-    while (!keys_.empty()) forget_key(keys_.begin());
-  }
-  if (has_part_of_the_keys()) edit_placement().has_torn_keys = true;
+  if (ctx.shards.owned(key_scope()).empty()) ctx.keys.clear();
+  if (ctx.shards.owns_part_of_the_keys()) ctx.shards.edit().has_torn_keys = true;
   // Level 2 did not tell the other groups that an access key had expired.
-  post_rules();
-  return std::exchange(written_to_, {});
+  broadcast_rules(ctx);
+  return std::move(ctx.out.written_to);
+}
+
+NameView Machine::view(const std::string& name, LogTime now) const {
+  return view_name(state_, name, now);
+}
+
+NameView Machine::view(const std::string& name, SessionId waiter, LogTime now) const {
+  return view_for_waiter(state_, name, waiter, now);
+}
+
+Listing Machine::list(const std::string& prefix, const std::string& after, LogTime now) const {
+  return list_names(state_, prefix, after, {"*"}, now);
+}
+
+Listing Machine::list(const std::string& prefix, const std::string& after, LogTime now,
+                      const Identity& by) const {
+  return list_names(state_, prefix, after, access().visible_to(by, now), now);
+}
+
+void Machine::hide_unseen(NameView& row, const Identity& by, LogTime now) const {
+  if (!policy().is_open()) redact(row, access().visible_to(by, now));
+}
+
+std::optional<Millis> Machine::hold_left(const std::string& name, Token token, LogTime now) const {
+  const Hold* hold = state_.locks.find_hold(name, token);
+  if (hold == nullptr) return std::nullopt;
+  return time_between(now, hold_end(*hold, state_.sessions, stamp()));
+}
+
+bool Machine::wait_is_over(const WaitStatus& wait) const {
+  const RecordState* record = state_.records.find(wait.name);
+  return record != nullptr && (is_finished(record->state) || (wait.after && record->revision > *wait.after));
+}
+
+std::optional<Queued> Machine::waiting(SessionId id, Sequence sequence, LogTime now) const {
+  const Session* session = state_.sessions.find(id);
+  if (session == nullptr || !session->waiting.contains(sequence)) return std::nullopt;
+  return queued(state_, session->waiting.at(sequence), now);
+}
+
+AuditTrail Machine::audit(const GetAudit& query, LogTime now) const {
+  return view_audit(state_, query, now);
+}
+
+PolicyView Machine::policy(const Identity& by, LogTime now) const {
+  return view_policy(state_, by, now);
+}
+
+bool Machine::is_session_of(SessionId id, const Identity& by, LogTime now) const {
+  const Session* session = state_.sessions.find(id);
+  const auto account = policy().account_of(by, now);
+  return session != nullptr && account && (session->by.size() == 0 || session->by.view() == *account);
+}
+
+RequestFound Machine::find_request(const FindRequest& query) const {
+  return locate_request(state_, query);
+}
+
+std::shared_ptr<const GroupMessage> Machine::preview(const MoveNames& request) const {
+  return preview_move(state_, request);
 }
 
 std::optional<LogTime> Machine::next_expiry() const {
-  return expiries_.next();
+  const auto* next = state_.next_expiry();
+  return earlier(next ? std::optional(next->first.end) : std::nullopt,
+                 rest() ? std::optional(rest()->until) : std::nullopt);
 }
 
 std::optional<LogTime> Machine::next_deadline() const {
-  const auto expiry = next_expiry(), key_end = policy_->next_key_end(stamp_);
-  return expiry && key_end ? std::min(expiry, key_end) : expiry ? expiry : key_end;
-}
-
-bool Machine::shed(std::size_t elements) {
-  return sessions_.shed(elements) && holds_.shed(elements) && blocks_.shed(elements) &&
-         records_.shed(elements) && audit_.shed(elements) && locks_.shed(elements) &&
-         families_.shed(elements) && showing_.shed(elements) && expiries_.shed(elements) &&
-         finished_.shed(elements) && keys_.shed(elements) && bound_keys_.shed(elements);
+  return earlier(next_expiry(), policy().next_key_end(stamp()));
 }
 
 }  // namespace lock

@@ -91,7 +91,7 @@ void Agent::carry_out(client::Effects effects) {
   for (const auto& notice : effects.noticed) {
     const auto asked = asked_.find(notice.call);
     if (asked == asked_.end()) continue;
-    world_.watchers.told(*asked->second.watches, notice.reply);
+    world_.watchers.received(*asked->second.watches, notice.reply);
     const auto* changes = base::get_if<lock::Changes>(&notice.reply);
     if (changes != nullptr && !changes->positions.empty())
       count(world_.coverage, "changes_of_several_groups");

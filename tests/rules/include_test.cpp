@@ -24,6 +24,16 @@ Prefixes with(Prefixes some, const Prefixes& more) {
   return some;
 }
 
+// The folders of the state machine are layers.
+Prefixes state_below(const std::string& layer) {
+  Prefixes may = {"core/api/"};
+  for (const std::string lower : {"types", "parts", "views", "auth", "data", "locks", "sessions", "shards"}) {
+    if (lower == layer) break;
+    may.push_back("core/state/" + lower + "/");
+  }
+  return may;
+}
+
 const Prefixes kNodeModule = {"core/api/", "core/raft/", "core/state/", "core/wire/", "core/node/step/"};
 const Prefixes kNode = {"core/api/", "core/raft/", "core/state/", "core/wire/", "core/node/"};
 const Prefixes kSockets = {"core/api/", "core/wire/", "net/os/",    "net/dns/",
@@ -49,11 +59,14 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"core/wire/peer/", {"core/api/", "core/raft/", "core/wire/"}},
     {"core/peers/", {"core/raft/", "core/wire/"}},
     {"core/store/", {"core/raft/", "core/wire/", "<sqlite3.h>"}},
-    {"core/state/data/", {"core/api/", "core/state/"}},
-    {"core/state/auth/", {"core/api/", "core/state/"}},
-    {"core/state/locks/", {"core/api/", "core/state/"}},
-    {"core/state/shards/", {"core/api/", "core/state/"}},
-    {"core/state/", {"core/api/"}},
+    {"core/state/parts/", state_below("parts")},
+    {"core/state/views/", state_below("views")},
+    {"core/state/auth/", state_below("auth")},
+    {"core/state/data/", state_below("data")},
+    {"core/state/locks/", state_below("locks")},
+    {"core/state/sessions/", state_below("sessions")},
+    {"core/state/shards/", state_below("shards")},
+    {"core/state/", state_below("snapshot")},
     {"core/state/snapshot/", {"core/api/", "core/state/", "core/wire/"}},
     {"core/node/step/", kNodeModule},
     {"core/node/disk/", kNodeModule},
@@ -158,9 +171,6 @@ bool is_operating_system(const std::string& include) {
 // Folder → the other folders whose headers it includes → one such include, as "file:line".
 using FolderGraph = std::map<std::string, std::map<std::string, std::string>>;
 
-// Cycles within one of these trees are tolerated. A cycle that leaves the tree is not.
-const Prefixes kTreesWithKnownCycles = {"core/state/", "core/host/"};
-
 FolderGraph folder_graph() {
   const std::string directive = "#include \"";
   FolderGraph graph;
@@ -194,9 +204,7 @@ TEST(Includes, FormNoCycleBetweenFolders) {
   ASSERT_TRUE(reaches(graph, "cli/lockd/", "core/raft/"));
   for (const auto& [from, edges] : graph) {
     for (const auto& [to, where] : edges) {
-      bool known = false;
-      for (const auto& tree : kTreesWithKnownCycles) known |= from.starts_with(tree) && to.starts_with(tree);
-      EXPECT_TRUE(known || !reaches(graph, to, from))
+      EXPECT_FALSE(reaches(graph, to, from))
           << where << ": " << from << " includes " << to << ", which depends on " << from;
     }
   }
@@ -246,9 +254,8 @@ TEST(Includes, KeepTheOperatingSystemOutOfThePureFolders) {
   const std::regex include(R"re(^\s*#include\s+([<"][^>"]+[>"]))re");
   for (const auto& source : sources_below({"core", "sim"})) {
     // The store meets the disk; the simulator's workers are processes, and sim/real is not simulated.
-    if (starts_with_any(source.path,
-                        {"core/peers/", {"core/raft/", "core/wire/"}},
-    {"core/store/", "sim/real/", "sim/campaign/workers", "sim/campaign/child_processes"}))
+    if (starts_with_any(source.path, {"core/peers/", {"core/raft/", "core/wire/"}},
+                        {"core/store/", "sim/real/", "sim/campaign/workers", "sim/campaign/child_processes"}))
       continue;
     for (const auto& line : source.lines) {
       std::smatch match;

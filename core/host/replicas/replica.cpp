@@ -112,7 +112,7 @@ void Replica::look_at_node() {
                node_.placed()};
   const auto& machine = node_.machine();
   names_ = machine.locks().size() + machine.records().size() + machine.keys().size();
-  if (!standing_.leads || machine.placement() == nullptr || machine.waiters() == 0) {
+  if (!standing_.leads || machine.placement() == nullptr || machine.state().locks.waiters() == 0) {
     waiters_.clear();
     waits_ = {};
   } else if (now_ >= waits_due_) {

@@ -56,7 +56,7 @@ std::optional<lock::Location> RoutedCall::location_for(const lock::Reply& reply)
     return std::nullopt;
   const auto& machine = groups_.first().machine();
   const auto name = lock::name_in(request());
-  if (name.empty() || machine.refuse_any(by(), machine.stamp())) return std::nullopt;
+  if (name.empty() || machine.access().refuse_any(by(), machine.stamp())) return std::nullopt;
   auto range = groups_.map().directory.range_at(name);
   auto address = groups_.address_of(source_->server);
   if (range.group != source_->group || address.empty()) return std::nullopt;

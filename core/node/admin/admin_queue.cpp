@@ -116,8 +116,8 @@ std::optional<lock::Refused> AdminQueue::check_rights(const Pending& pending) co
   if (pending.is_started || is_one_of<lock::Configure, lock::ChangePolicy>(request)) return std::nullopt;
   if (is_one_of<lock::AddMember>(request) && pending.by.is_server) return std::nullopt;
   if (is_one_of<lock::GetMembers, lock::GetMetrics>(request))
-    return context_.machine().refuse_any(pending.by, context_.read_time());
-  return context_.machine().refuse(pending.by, lock::Right::administer, "*", context_.read_time());
+    return context_.machine().access().refuse_any(pending.by, context_.read_time());
+  return context_.machine().access().refuse(pending.by, lock::Right::administer, "*", context_.read_time());
 }
 
 AdminQueue::Outcome AdminQueue::propose(Pending& pending, lock::Command command) {

@@ -39,7 +39,7 @@ lock::Reply Backups::read(const lock::GetBackup& query) {
   for (const auto& member : backup.meta.configuration.members) source.members.push_back(member.address);
   lock::BackupPiece reply{std::move(source), base::Bytes(std::move(chunk.bytes)), std::move(chunk.next)};
   if (const auto& frozen = backup.state.machine(); query.cursor.empty() && frozen.placement() != nullptr) {
-    reply.covers = frozen.names_here({});
+    reply.covers = frozen.shards().owned({});
     for (const auto& [group, replicas] : frozen.map().groups) reply.others.push_back(group);
   }
   return reply;

@@ -15,7 +15,7 @@ std::optional<std::uint64_t> resume_index(const lock::Watch& watch, const lock::
   if (own == watch.positions.end() && machine.placement() != nullptr) {
     // A single position says nothing about the names of other groups.
     const auto names = lock::watched_names(watch.name);
-    if (machine.names_here(names) != std::vector{names}) return std::nullopt;
+    if (machine.shards().owned(names) != std::vector{names}) return std::nullopt;
   }
   return lock::index_at(*position);
 }

@@ -20,7 +20,7 @@ std::optional<lock::Elsewhere> find_unowned(const lock::Machine& machine, const 
           [](const lock::Watch& q) { return lock::is_of_prefix(q) ? Names() : lock::watched_names(q.name); },
           [](const auto&) { return Names(); }},
       query);
-  return names ? machine.find_unowned(*names) : std::nullopt;
+  return names ? machine.shards().find_unowned(*names) : std::nullopt;
 }
 
 std::optional<lock::Refused> check_query(const Context& context, const lock::Identity& by,
@@ -30,28 +30,34 @@ std::optional<lock::Refused> check_query(const Context& context, const lock::Ide
   if (const auto status = keys ? lock::check(keys->range) : base::Done{}; !status) return status.failure();
   const auto& machine = context.machine();
   const auto now = context.read_time();
-  if (auto refused = machine.refuse_unknown(by, now); refused || machine.policy().is_open()) return refused;
-  const auto see = [&](const std::string& names) { return machine.refuse(by, lock::Right::see, names, now); };
+  if (auto refused = machine.access().refuse_unknown(by, now); refused || machine.policy().is_open())
+    return refused;
+  const auto see = [&](const std::string& names) {
+    return machine.access().refuse(by, lock::Right::see, names, now);
+  };
   using Refusal = std::optional<lock::Refused>;
   return base::visit(
-      base::Overload{
-          [&](const lock::GetStatus& q) { return see(q.name); },
-          [&](const lock::WaitStatus& q) { return see(q.name); },
-          [&](const lock::CheckHold& q) { return see(q.name); },
-          [&](const lock::GetAudit& q) { return see(q.name.empty() ? "*" : q.name); },
-          [&](const lock::Watch& q) {
-            if (!Watches::check(q)) return Refusal();  // BlockingQueries refuses the invalid name.
-            if (lock::is_scoped(q.name)) return see(lock::pattern_of(lock::watched_keys(q.name)));
-            return see(q.name.empty() || q.name.back() == '/' ? q.name + "*" : q.name);
-          },
-          [](const lock::List&) { return Refusal(); },
-          [&](const lock::GetSettings&) { return machine.refuse_any(by, now); },
-          [](const lock::GetPolicy&) { return Refusal(); },
-          [&](const lock::GetGroups&) { return machine.refuse_any(by, now); },
-          [&](const lock::GetBackup&) { return machine.refuse(by, lock::Right::administer, "*", now); },
-          [&](const lock::FindRequest&) { return machine.refuse(by, lock::Right::administer, "*", now); },
-          [&](const lock::GetKeys& q) { return see(lock::pattern_of(q.range)); },
-          [](const lock::GetHealth&) { return Refusal(); }},
+      base::Overload{[&](const lock::GetStatus& q) { return see(q.name); },
+                     [&](const lock::WaitStatus& q) { return see(q.name); },
+                     [&](const lock::CheckHold& q) { return see(q.name); },
+                     [&](const lock::GetAudit& q) { return see(q.name.empty() ? "*" : q.name); },
+                     [&](const lock::Watch& q) {
+                       if (!Watches::check(q)) return Refusal();  // BlockingQueries refuses the invalid name.
+                       if (lock::is_scoped(q.name)) return see(lock::pattern_of(lock::watched_keys(q.name)));
+                       return see(q.name.empty() || q.name.back() == '/' ? q.name + "*" : q.name);
+                     },
+                     [](const lock::List&) { return Refusal(); },
+                     [&](const lock::GetSettings&) { return machine.access().refuse_any(by, now); },
+                     [](const lock::GetPolicy&) { return Refusal(); },
+                     [&](const lock::GetGroups&) { return machine.access().refuse_any(by, now); },
+                     [&](const lock::GetBackup&) {
+                       return machine.access().refuse(by, lock::Right::administer, "*", now);
+                     },
+                     [&](const lock::FindRequest&) {
+                       return machine.access().refuse(by, lock::Right::administer, "*", now);
+                     },
+                     [&](const lock::GetKeys& q) { return see(lock::pattern_of(q.range)); },
+                     [](const lock::GetHealth&) { return Refusal(); }},
       query);
 }
 
@@ -61,7 +67,7 @@ lock::NameView status_of(const Context& context, const lock::Identity& by, const
   const auto waiter = machine.is_session_of(query.waiter, by, now) ? query.waiter : lock::SessionId();
   auto view = machine.view(query.name, waiter, now);
   // A waiter is shown another name of its request only if it may see that name.
-  if (view.name != query.name && machine.refuse(by, lock::Right::see, view.name, now))
+  if (view.name != query.name && machine.access().refuse(by, lock::Right::see, view.name, now))
     view = machine.view(query.name, now);
   machine.hide_unseen(view, by, now);
   return view;
@@ -71,7 +77,7 @@ lock::Listing listing_of(const Context& context, const lock::Identity& by, const
                          const std::string& after) {
   const auto& machine = context.machine();
   auto listing = machine.list(prefix, after, context.read_time(), by);
-  if (machine.placement()) listing.covers = machine.names_here(lock::beginning_with(prefix));
+  if (machine.placement()) listing.covers = machine.shards().owned(lock::beginning_with(prefix));
   return listing;
 }
 
@@ -79,7 +85,7 @@ lock::Groups groups_of(const Context& context) {
   const auto group = context.config().group;
   const auto& raft = context.raft();
   const auto& machine = context.machine();
-  lock::GroupView view{.id = group, .leader = {}, .names = machine.names_here({})};
+  lock::GroupView view{.id = group, .leader = {}, .names = machine.shards().owned({})};
   const auto* placement = machine.placement();
   for (const auto& [id, session] : machine.sessions())
     view.sessions += placement == nullptr || placement->home(id) == group ? 1 : 0;

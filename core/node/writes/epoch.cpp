@@ -51,7 +51,7 @@ std::optional<lock::Busy> CounterPacer::admit(base::Instant now, const lock::Mac
                                               const lock::Sequenced& request) {
   const auto& last = machine.counters();
   if (std::max(last.token.value, last.revision.value) < kPacedFrom) return std::nullopt;
-  const std::uint64_t stride = machine.lane().stride;
+  const std::uint64_t stride = lock::lane_of(machine.placement(), machine.level()).stride;
   const auto cost = kPacePerNumber * static_cast<std::int64_t>(stride * numbers_taken_by(request.operation));
   if (stride == 1 || cost == base::Duration::zero()) return std::nullopt;
   // It will be refused, and must not use up the credit of other clients.

@@ -36,11 +36,12 @@ std::optional<lock::MessagesReceived> reply_to_repeat(const lock::Machine& appli
 }
 
 std::optional<lock::Reply> guard_level_2(const lock::Machine& applied, const lock::Command& command) {
-  if (const auto* transaction = transaction_in(command)) return applied.find_unowned(*transaction);
+  if (const auto* transaction = transaction_in(command))
+    return applied.shards().find_unowned(*transaction, applied.level());
   const auto* move = base::get_if<lock::MoveNames>(&command);
   if (move == nullptr || move->to == applied.group()) return std::nullopt;
   const auto is_moved = [&](const lock::KeyRange& keys) { return lock::overlap(keys, move->names); };
-  if (std::ranges::none_of(applied.names_here(lock::key_scope()), is_moved)) return std::nullopt;
+  if (std::ranges::none_of(applied.shards().owned(lock::key_scope()), is_moved)) return std::nullopt;
   return refusal(lock::Code::key_move_needs_level);
 }
 

@@ -217,7 +217,7 @@ void Proposals::on_session_ended(lock::SessionId session) {
 
 void Proposals::on_names_exported(const lock::KeyRange& names) {
   const auto& machine = context_.machine();
-  const lock::Elsewhere elsewhere{*machine.elsewhere(names.first), names.first};
+  const lock::Elsewhere elsewhere{*machine.shards().other_owner(names.first), names.first};
   for (auto next = queued_.begin(); next != queued_.end();) {
     const RequestId request = (next++)->first;
     const auto session = machine.sessions().find(request.first);

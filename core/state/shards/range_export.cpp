@@ -1,283 +1,159 @@
-// Names leave for another Raft group, with all there is of them.
-#include <algorithm>
+#include "core/state/shards/range_export.hpp"
+
 #include <utility>
 
 #include "core/api/split_points.hpp"
-#include "core/base/check.hpp"
-#include "core/state/machine.hpp"
-#include "core/state/shards/selection.hpp"
-#include "core/state/types/group_message.hpp"
+#include "core/state/auth/authorization.hpp"
 
 namespace lock {
 namespace {
 
-// At once: of more an entry would keep others waiting.
+// These limits keep one entry from delaying the others for long.
 constexpr std::size_t kNamesAtOnce = 512;
 constexpr std::size_t kBytesAtOnce = 128u << 10;
 constexpr std::size_t kTiedMax = 4'096;
 constexpr std::size_t kSessionsAtOnce = 1'000;
-constexpr std::size_t kWaiterBytes = 256;  // about
+constexpr std::size_t kWaiterBytes = 256;  // an estimate
 
-// A late copy of a request is known by the acknowledged mark. So wherever names go that mark has gone before,
-// of every session that may have asked for them.
-bool knows_less(const Session& session, GroupId group) {
-  const auto visit = std::ranges::lower_bound(session.registrations, group, {}, &SessionRegistration::to);
-  const bool is_known = visit != session.registrations.end() && visit->to == group;
-  return session.acknowledged > (is_known ? visit->acknowledged : Sequence());
+RangeExported begin_export(const Header& head) {
+  return {{}, {head.stamp, head.last.token, head.last.revision, {}, {}, {}, {}, {}}};
 }
 
-// What a session is wherever it is.
-Session person(const Session& session) {
-  Session same;
-  same.ttl = session.ttl;
-  same.who = session.who;
-  same.owner = session.owner;
-  same.ancestors = session.ancestors;
-  same.shown = session.shown;
-  same.by = session.by;
-  same.end = session.end;
-  same.acknowledged = session.acknowledged;
-  same.is_inactive = true;
-  return same;
-}
-
-}  // namespace
-
-Reply Machine::move_names(const MoveNames& request, Applied& out) {
-  if (auto refused = refuse_operator(request.by)) return std::move(*refused);
-  if (const auto movable = check_movable(request.names); !movable) return movable.failure();
-  // Whoever asks another group than the first has made sure of it there.
-  const bool is_gone = request.to && placement_ && request.to <= placement_->gone;
-  const GroupId last = group() ? GroupId(kGroups - 1) : placement_ ? placement_->last : GroupId(0);
-  if (is_gone || request.to > last) return refusal(Code::no_such_group, request.to);
-  if (!placement_) return NamesMoved{};
-  NamesMoved moved;
-  for (const GroupId other : placement_->places.groups_of(request.names)) {
-    if (other != group() && other != request.to) moved.elsewhere.push_back(other);
+// Registers the exported sessions at the other group and sends the message.
+void send_export(Context& ctx, GroupId to, RangeExported message) {
+  for (auto& [id, copy] : message.part.sessions) {
+    Session& session = ctx.sessions.edit(id);
+    // The notice of a broken hold also stays here, since a renewal may already have been in the other group.
+    for (const TakenEntry& entry : session.taken) {
+      if (message.part.blocks.contains(entry.token)) copy.taken.push_back(entry);
+    }
+    copy.is_inactive = copy.is_inactive && copy.taken.empty();
+    SessionRegistration& registration = registration_at(session, to);
+    registration.acknowledged = session.acknowledged;
+    if (copy.is_inactive || !std::exchange(registration.is_inactive, false)) continue;
+    const GroupId owner = ctx.shards.placement()->home(id);
+    if (owner != ctx.shards.group() && owner != to) ctx.send(owner, GroupMessage{RemoteSessionMoved{id, to}});
   }
-  const auto here =
-      request.to != group() ? placement_->places.first_at(group(), request.names) : std::nullopt;
-  if (!here) return moved;
-  if (introduce_sessions(request.to)) return NamesMoved{false};
-  const Selection selection = select(*here);
-  if (selection.tied.size() > kTiedMax) {
-    return refusal(Code::too_many_tied_names, kTiedMax, here->first);
-  }
-  RangeExported letter{{*selection.row}, {stamp_, last_.token, last_.revision, {}, {}, {}, {}, {}}};
-  for (const auto& name : selection.tied) letter.names.push_back(only(name));
-  std::vector<std::string> locks(selection.tied.begin(), selection.tied.end());
-  for (auto at = locks_.lower_bound(selection.row->first);
-       at != locks_.end() && contains(*selection.row, at->first); ++at)
-    locks.push_back(at->first);
-  for (const auto& name : locks) hand_over_lock(name, letter.part);
-  hand_over_content(selection, letter.part);
-  for (const KeyRange& names : letter.names) edit_placement().places.set(names, request.to);
-  placement_->has_torn_keys = placement_->has_torn_keys && has_part_of_the_keys();
-  hand_over_keys(*selection.row, letter.part);
-  hand_over_sessions(selection, request.to, letter.part);
-  letter.part.audit = last_.audit;
-  out.left.insert(out.left.end(), letter.names.begin(), letter.names.end());
-  letter.moves = ++edit_placement().moves;
-  post(request.to, GroupMessage{std::move(letter)});
-  moved.all = !placement_->places.first_at(group(), request.names);
-  return moved;
+  ctx.send(to, GroupMessage{std::move(message)});
 }
 
-// The copy gets only the ranges that the move looks at: with the map it would be as expensive as that is
-// large.
-std::shared_ptr<const GroupMessage> Machine::preview(const MoveNames& request) const {
-  const auto row = placement_ ? placement_->places.first_at(group(), request.names) : std::nullopt;
-  if (!row) return nullptr;
-  Placement some{group(), placement_->last, Places(kNoGroup), {}, {}, placement_->gone};
-  some.places.set(*row, group());
-  for (const KeyRange& keys : names_here(key_scope())) some.places.set(keys, group());
-  Machine copy = *this;
-  copy.placement_ = std::make_shared<Placement>(std::move(some));
-  Applied ignored;
-  copy.move_names(request, ignored);
-  const auto& sent = copy.placement_->outboxes[request.to].waiting;
-  return sent.empty() ? nullptr : sent.back();
-}
-
-// Whether there are so many that names have to wait.
-bool Machine::introduce_sessions(GroupId to) {
-  RangeExported letter{{}, {stamp_, last_.token, last_.revision, {}, {}, {}, {}, {}}};
-  for (const auto& [id, session] : sessions_) {
-    if (!knows_less(session, to)) continue;
-    if (letter.part.sessions.size() == kSessionsAtOnce) {
-      hand_over_sessions(Selection(), to, letter.part);
-      post(to, GroupMessage{std::move(letter)});
+// If more sessions have newer marks than one message takes, sends a batch of them and returns true.
+bool send_marks_first(Context& ctx, GroupId to) {
+  RangeExported message = begin_export(ctx.head);
+  for (const auto& [id, session] : ctx.sessions.rows()) {
+    if (!has_newer_mark(session, to)) continue;
+    if (message.part.sessions.size() == kSessionsAtOnce) {
+      send_export(ctx, to, std::move(message));
       return true;
     }
-    enlist_dormant(id, letter.part);
+    ctx.sessions.export_session(id, false, message.part);
   }
   return false;
 }
 
-// From the first on, as many as go at once.
-Machine::Selection Machine::select(const KeyRange& names) const {
-  Selection selection{names};
-  auto lock = locks_.lower_bound(names.first);
-  auto record = records_.lower_bound(names.first);
-  auto key = keys_.begin();
-  if (names.first > kKeyScope)
-    key = is_scoped(names.first) ? keys_.lower_bound(names.first.substr(kKeyScope.size())) : keys_.end();
-  std::size_t count = 0, bytes = 0;
-  for (;; ++count) {
+// Returns as much of the start of the range as one message takes.
+KeyRange first_batch(const State& state, KeyRange names) {
+  const auto& locks = state.locks.names();
+  const auto& records = state.records.rows();
+  const auto& keys = state.keys.rows();
+  auto lock = locks.lower_bound(names.first);
+  auto record = records.lower_bound(names.first);
+  auto key = state.keys.first_from(names.first);
+  for (std::size_t count = 0, bytes = 0;; ++count) {
     std::optional<std::string> next;
-    const auto look = [&](const std::string& name) {
+    const auto consider = [&](const std::string& name) {
       if (contains(names, name) && (!next || name < *next)) next = name;
     };
-    if (lock != locks_.end()) look(lock->first);
-    if (record != records_.end()) look(record->first);
-    if (key != keys_.end()) look(scoped(key->first));
-    if (!next) break;
-    if (count >= kNamesAtOnce || bytes >= kBytesAtOnce) {
-      selection.row->end = std::move(*next);
-      break;
-    }
-    if (lock != locks_.end() && lock->first == *next) bytes += kWaiterBytes * (lock++)->second.queue.size();
-    if (record != records_.end() && record->first == *next) bytes += (record++)->second.value.size();
-    if (key != keys_.end() && scoped(key->first) == *next) bytes += (key++)->second.value.size();
-  }
-  select_tied(selection);
-  return selection;
-}
-
-void Machine::select_tied(Selection& selection) const {
-  std::vector<std::string> open;
-  for (auto at = locks_.lower_bound(selection.row->first);
-       at != locks_.end() && contains(*selection.row, at->first); ++at)
-    open.push_back(at->first);
-  const auto tie = [&](const std::string& name) {
-    if (selection.has(name)) return;
-    selection.tied.insert(name);
-    open.push_back(name);
-  };
-  std::set<Token> seen;  // a hold is met once for each of its names
-  while (!open.empty() && selection.tied.size() <= kTiedMax) {
-    const LockState& lock = locks_.at(open.back());
-    open.pop_back();
-    for (const Holding& holding : lock.holders) {
-      if (!seen.insert(holding.token).second) continue;
-      for (const Wanted& wanted : holds_.at(holding.token).locks) tie(wanted.name);
-    }
-    for (const Blocked& blocked : lock.blocked_by) {
-      for (const auto& name : blocks_.at(blocked.token).names) tie(name);
-    }
-    for (const auto& waiter : lock.queue) {
-      for (const Wanted& wanted : sessions_.at(waiter.session).waiting.at(waiter.sequence).locks)
-        tie(wanted.name);
-    }
+    if (lock != locks.end()) consider(lock->first);
+    if (record != records.end()) consider(record->first);
+    if (key != keys.end()) consider(scoped(key->first));
+    if (!next) return names;
+    if (count >= kNamesAtOnce || bytes >= kBytesAtOnce) return {names.first, std::move(*next)};
+    if (lock != locks.end() && lock->first == *next) bytes += kWaiterBytes * (lock++)->second.queue.size();
+    if (record != records.end() && record->first == *next) bytes += (record++)->second.value.size();
+    if (key != keys.end() && scoped(key->first) == *next) bytes += (key++)->second.value.size();
   }
 }
 
-// Among those who go along; it stays here as well.
-Session& Machine::enlist(SessionId id, ExportedState& part) const {
-  Session& there = enlist_dormant(id, part);
-  there.is_inactive = false;
-  return there;
+void export_selection(Context& ctx, const Selection& selection, GroupId to) {
+  RangeExported message = begin_export(ctx.head);
+  message.names = {selection.range};
+  for (const auto& name : selection.tied) message.names.push_back(only(name));
+  ctx.shards.set_owner(message.names, to);
+  ctx.locks.export_names(selection, ctx.sessions, message.part);
+  ctx.records.export_names(selection, message.part);
+  // At level 2 a transaction could write keys that had already left. Those follow with the last range of
+  // keys.
+  const bool takes_all_keys = ctx.head.level >= base::kLevelThird && overlap(selection.range, key_scope()) &&
+                              ctx.shards.owned(key_scope()).empty();
+  ctx.keys.export_range(takes_all_keys ? KeyRange() : selection.range, ctx.sessions, message.part);
+  ctx.sessions.export_replies(selection, to, message.part);
+  message.part.audit = ctx.head.last.audit;
+  message.moves = ++ctx.shards.edit().moves;
+  ctx.out.left.insert(ctx.out.left.end(), message.names.begin(), message.names.end());
+  send_export(ctx, to, std::move(message));
 }
 
-Session& Machine::enlist_dormant(SessionId id, ExportedState& part) const {
-  const auto at = part.sessions.find(id);
-  return at != part.sessions.end() ? at->second
-                                   : part.sessions.emplace(id, person(sessions_.at(id))).first->second;
+}  // namespace
+
+Reply apply(Context& ctx, const MoveNames& request) {
+  if (auto refused = authorize_operator(ctx, request.by)) return std::move(*refused);
+  if (const auto movable = check_movable(request.names); !movable) return movable.failure();
+  const Placement* placement = ctx.shards.placement();
+  const GroupId self = ctx.shards.group();
+  // Only the first group knows all groups; a request to another one has been checked there.
+  const GroupId last = self ? GroupId(kGroups - 1) : placement != nullptr ? placement->last : GroupId(0);
+  if (request.to > last || (request.to && placement != nullptr && request.to <= placement->gone))
+    return refusal(Code::no_such_group, request.to);
+  NamesMoved moved;
+  if (placement == nullptr) return moved;
+  for (const GroupId other : placement->places.groups_of(request.names)) {
+    if (other != self && other != request.to) moved.elsewhere.push_back(other);
+  }
+  const auto owned = request.to != self ? placement->places.first_at(self, request.names) : std::nullopt;
+  if (!owned) return moved;
+  if (send_marks_first(ctx, request.to)) return NamesMoved{false};
+  Selection selection{first_batch(ctx.state, *owned)};
+  ctx.locks.select_tied(selection, ctx.sessions, kTiedMax);
+  if (selection.tied.size() > kTiedMax) return refusal(Code::too_many_tied_names, kTiedMax, owned->first);
+  export_selection(ctx, selection, request.to);
+  moved.all = !ctx.shards.placement()->places.first_at(self, request.names);
+  return moved;
 }
 
-void Machine::hand_over_lock(const std::string& name, ExportedState& part) {
-  const LockState lock = locks_.at(name);
-  for (const auto& waiter : lock.queue) {
-    // It has left with another of its names.
-    auto waiting = sessions_.edit(waiter.session).waiting.extract(waiter.sequence);
-    if (!waiting) continue;
-    leave_line(waiting.mapped());
-    enlist(waiter.session, part).waiting.insert(std::move(waiting));
+Reply apply(Context& ctx, const RegisterSession& request) {
+  Session* session = ctx.sessions.edit_if_present(request.session);
+  if (session == nullptr) return SessionExpired{};
+  if (request.to == ctx.shards.group()) return SessionRegistered{};
+  if (registration_at(*session, request.to).is_inactive) {
+    RangeExported message = begin_export(ctx.head);
+    ctx.sessions.export_session(request.session, true, message.part);
+    send_export(ctx, request.to, std::move(message));
+    return SessionRegistered{};
   }
-  for (const Holding& holding : lock.holders) {
-    if (part.holds.contains(holding.token)) continue;
-    for (const HoldEntry& entry : holds_.at(holding.token).entries) {
-      if (sessions_.contains(entry.session)) enlist(entry.session, part);
-    }
-    part.holds.emplace(holding.token, take_hold(holding.token));
-  }
-  for (const Blocked& blocked : lock.blocked_by) {
-    const auto block = blocks_.find(blocked.token);
-    if (block == blocks_.end()) continue;
-    expiries_.remove({block->second.until, Expiry::Kind::block, blocked.token.value});
-    part.blocks.emplace(blocked.token, block->second);
-    blocks_.erase(block);
-  }
-  LockState& left = locks_.edit(name);
-  left.holders.clear();
-  left.blocked_by.clear();
-  CHECK(left.idle());
-  forget_name(locks_.find(name));
+  // An earlier registration may still be in transit.
+  const auto& outboxes = ctx.shards.placement()->outboxes;
+  if (const auto at = outboxes.find(request.to); at != outboxes.end())
+    ctx.sent.push_back({request.to, at->second.last});
+  return SessionRegistered{};
 }
 
-void Machine::hand_over_content(const Selection& selection, ExportedState& part) {
-  std::vector<std::string> records(selection.tied.begin(), selection.tied.end());
-  for (auto at = records_.lower_bound(selection.row->first);
-       at != records_.end() && contains(*selection.row, at->first); ++at)
-    records.push_back(at->first);
-  for (const auto& name : records) {
-    const auto at = records_.find(name);
-    if (at == records_.end()) continue;
-    const RecordState& record = at->second;
-    if (record.end) expiries_.remove({*record.end, Expiry::Kind::record, record.revision.value});
-    index_record(name, record, false);
-    part.records.emplace(name, record);
-    records_.erase(at);
-  }
-}
-
-// `names` belong to the other group already. At level 2 a transaction could write keys that had left: those
-// follow with the last of the others.
-void Machine::hand_over_keys(const KeyRange& names, ExportedState& part) {
-  if (!overlap(names, key_scope())) return;
-  const bool takes_all = level_ >= base::kLevelThird && names_here(key_scope()).empty();
-  const auto first = !takes_all && is_scoped(names.first) ? names.first.substr(kKeyScope.size()) : "";
-  for (auto at = keys_.lower_bound(first);
-       at != keys_.end() && (takes_all || contains(names, scoped(at->first)));
-       at = keys_.lower_bound(first)) {
-    if (at->second.session) enlist(at->second.session, part);
-    part.keys.emplace(at->first, at->second);
-    forget_key(at);
-  }
-}
-
-// A retry of what was answered here finds the answer there.
-void Machine::hand_over_sessions(const Selection& selection, GroupId to, ExportedState& part) {
-  if (selection.row) {
-    for (const auto& [id, session] : sessions_) {
-      if (knows_less(session, to)) enlist_dormant(id, part);
-      for (const auto& [sequence, outcome] : session.outcomes) {
-        const auto about = session.about.find(sequence);
-        const bool stays =
-            about != session.about.end() && !about->second.empty() && !selection.has(about->second);
-        // A pool's request is about its first name, and its hold may be of another.
-        const auto* granted = base::get_if<Granted>(&outcome);
-        if (stays && (granted == nullptr || !part.holds.contains(granted->token))) continue;
-        Session& there = enlist_dormant(id, part);
-        there.outcomes.emplace(sequence, outcome);
-        if (about != session.about.end()) there.about.insert(*about);
-        there.overflowed = session.overflowed;
-      }
-    }
-  }
-  for (auto& [id, there] : part.sessions) {
-    Session& session = sessions_.edit(id);
-    // It stays here as well: a renewal may have been there already, and is to hear of it here.
-    for (const TakenEntry& entry : session.taken) {
-      if (part.blocks.contains(entry.token)) there.taken.push_back(entry);
-    }
-    there.is_inactive = there.is_inactive && there.taken.empty();
-    SessionRegistration& visit = visit_to(session, to);
-    visit.acknowledged = session.acknowledged;
-    if (there.is_inactive || !std::exchange(visit.is_inactive, false)) continue;
-    const GroupId home = placement_->home(id);
-    if (home != group() && home != to) post(home, GroupMessage{RemoteSessionMoved{id, to}});
-  }
+// The copy gets only the ranges that the move reads, because copying the map costs as much as the map is
+// large.
+std::shared_ptr<const GroupMessage> preview_move(const State& state, const MoveNames& request) {
+  const Placement* placement = state.shards.placement();
+  const auto range =
+      placement != nullptr ? placement->places.first_at(placement->self, request.names) : std::nullopt;
+  if (!range) return nullptr;
+  Placement reduced{placement->self, placement->last, Places(kNoGroup), {}, {}, placement->gone};
+  reduced.places.set(*range, reduced.self);
+  for (const KeyRange& keys : state.shards.owned(key_scope())) reduced.places.set(keys, reduced.self);
+  State copy = state;
+  copy.shards = ShardState(std::move(reduced));
+  Context ctx(copy);
+  apply(ctx, request);
+  const auto& sent = copy.shards.edit().outboxes[request.to].waiting;
+  return sent.empty() ? nullptr : sent.back();
 }
 
 }  // namespace lock

@@ -25,7 +25,7 @@ Rebuild::Head head_of(const Machine& machine) {
           machine.stamp(),
           machine.counters(),
           machine.rest(),
-          machine.settings().settings,
+          settings_of(machine.limits()),
           machine.sessions().size(),
           machine.holds().size(),
           machine.blocks().size(),

@@ -2,13 +2,12 @@
 // refused.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "core/base/cow_map.hpp"
-#include "core/base/number_set.hpp"
 #include "core/base/result.hpp"
 #include "core/state/machine.hpp"
 
@@ -26,7 +25,7 @@ class Rebuild {
   struct Head {
     base::Level level;
     LogTime stamp;
-    Machine::Counters counters;
+    Counters counters;
     std::optional<Rest> rest;
     std::vector<Setting> settings;
     // How many are to come.
@@ -44,7 +43,7 @@ class Rebuild {
   };
 
   // The bounds that no setting moves are taken from `limits`.
-  explicit Rebuild(Limits limits) : machine_(limits), widest_(widest_limits(limits)) {}
+  explicit Rebuild(Limits limits) : state_{{base::kLevelNewest, limits}}, validator_(state_.head, {}) {}
 
   // Each costs as much as its element, and a few logarithmic searches. After an error no more is to be added.
   base::Status begin(const Head& head);
@@ -61,49 +60,21 @@ class Rebuild {
   bool shed(std::size_t elements);
 
  private:
-  struct Nothing {};
-  enum class Kind : std::uint8_t { hold, block, record, audit, key, end };
+  enum class Kind : std::uint8_t { session, hold, block, record, audit, key };
 
-  // Whether all that stands before that kind is there; then no more of it is taken.
-  const char* lacks_before(Kind kind) const;
-  static const char* flaw_of(const Placement& placement);
-  const char* flaw_of(SessionId id, const Session& session) const;
-  const char* flaw_of(const Waiting& waiting) const;
-  const char* flaw_of(const Outcome& outcome) const;
-  const char* flaw_of(Token token, const Hold& hold) const;
-  const char* flaw_of(const HoldEntry& entry, Token token, const Hold& hold) const;
-  const char* flaw_of(Token token, const Block& block) const;
-  const char* flaw_of(const std::string& name, const RecordState& record) const;
-  bool can_be(const OnceTerms& terms) const;
-  const char* flaw_of_once(const std::string& name, const RecordState& record) const;
-  const char* flaw_of(const AuditRecord& record) const;
-  const char* flaw_of(const std::string& key, const KeyState& state) const;
-  const char* flaw_of(const std::vector<Wanted>& locks) const;
-  const char* flaw_of_pool(const Waiting& waiting) const;
-  const char* join_families(SessionId id, const Session& session);
-  const char* stand_in_line(SessionId id, const Session& session);
-  const char* enter(Token token, const Hold& hold);
-  const char* take_names(Token token, const Hold& hold);
-  const char* take_slot(const std::string& name, const std::optional<Mode>& mode, std::uint32_t slot);
-  bool has_text(std::size_t bytes) const { return bytes <= widest_.text_bytes; }
-  // One of several equal texts, so that they share their bytes.
-  void share(base::Bytes& writer);
+  // Counts an element of that kind, which must be the next one that the head has announced.
+  template <class Key>
+  Invalid count(Kind kind, const Key& key, Key& previous);
 
-  Machine machine_;
-  Limits widest_;
-  Head awaited_;
-  base::NumberSet arrivals_, revisions_, touches_;
-  base::CowMap<std::pair<std::string, std::uint32_t>, Nothing> slots_;
+  State state_;
+  Validator validator_;
+  std::array<std::uint64_t, 6> missing_{};  // by kind
+  // The requests and runs of a Once whose record has not come yet.
+  std::uint64_t onces_without_record_ = 0;
   base::Bytes last_writer_;
-  // Names that wait for the record of a Once, and runs that wait for theirs.
-  std::uint64_t waited_records_ = 0;
-  std::uint64_t waited_runs_ = 0;
-  // Of the kind at hand.
   SessionId last_session_;
-  Token last_token_;
-  Token last_block_;
-  std::string last_name_;
-  std::string last_key_;
+  Token last_hold_, last_block_;
+  std::string last_name_, last_key_;
   std::uint64_t last_number_ = 0;
 };
 

@@ -60,4 +60,15 @@ std::uint32_t LockState::free_slot() const {
   return static_cast<std::uint32_t>(std::find(taken.begin(), taken.end(), false) - taken.begin());
 }
 
+bool is_state(std::string_view state) {
+  const auto allowed = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_' || c == '-';
+  };
+  return !state.empty() && state.size() <= kStateBytes && std::all_of(state.begin(), state.end(), allowed);
+}
+
+bool is_finished(std::string_view state) {
+  return state == "done" || state == "failed" || state == "lost";
+}
+
 }  // namespace lock

@@ -141,7 +141,7 @@ std::vector<std::string> owed_by_groups(const Servers& servers, const raft::Conf
       if (!outbox.waiting.empty())
         lines.push_back(group_named(group) + " has letters for " + group_named(to));
     }
-    if (node->machine().names_here({}) != listed[group])
+    if (node->machine().shards().owned({}) != listed[group])
       lines.push_back(group_named(group) + " has other names than the directory says");
   }
   return lines;

@@ -37,7 +37,7 @@ void LockChecks::check_state(host::GroupId group, const node::Node& node) {
 
 void LockChecks::find_lost_hold(const lock::Machine& machine) {
   for_each_hold([&](const Agent& agent, const std::string& name, lock::Token token) {
-    if (machine.elsewhere(name) || machine.holds().contains(token)) return;
+    if (machine.shards().other_owner(name) || machine.holds().contains(token)) return;
     if (lost_hold_ && lost_hold_->location.place != agent.place()) return;
     const auto now = run_.queue.now();
     lost_hold_ = {

@@ -60,7 +60,7 @@ TEST(RangesOfNames, AreNotMovedWhereTheyHaveNoName) {
   add_group(first);
   for (const char* end : {"m", "c"})
     EXPECT_TRUE(base::holds_alternative<Refused>(answer_of(first, MoveNames{{"m", end}, GroupId(1)})));
-  EXPECT_EQ(first.elsewhere("n"), std::nullopt);
+  EXPECT_EQ(first.shards().other_owner("n"), std::nullopt);
 }
 
 TEST(PlacementPolicy, LeavesTheTokensOfOneGroupAsTheyAre) {

@@ -32,7 +32,7 @@ class BackupOfGroups : public testing::Test {
     lock::BackupPiece reply{{.index = 7, .members = {}, .version = {}},
                             base::Bytes(std::move(chunk.bytes)),
                             std::move(chunk.next),
-                            frozen.names_here({})};
+                            frozen.shards().owned({})};
     for (const auto& [group, replicas] : frozen.map().groups) reply.others.push_back(group);
     return reply;
   }
@@ -59,7 +59,7 @@ TEST_F(BackupOfGroups, IsOneMachineWithAllNames) {
   const auto all = backup_of(first_, other_);
   ASSERT_TRUE(all);
   EXPECT_EQ(all->records().size(), 2u);
-  EXPECT_EQ(all->elsewhere("n"), std::nullopt);
+  EXPECT_EQ(all->shards().other_owner("n"), std::nullopt);
 }
 
 TEST_F(BackupOfGroups, HasTheAuditTrailsOfAll) {

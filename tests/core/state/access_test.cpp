@@ -212,17 +212,17 @@ TEST_F(Access, GroupsAndEverybodyHaveRightsToo) {
   allow("*", {Right::see}, "public/*");
   ASSERT_THAT(change("root", {JoinGroup{"ci", "runner-7"}}), is<PolicyChanged>());
   EXPECT_THAT(ask(open("runner-7"), try_for("build/1")), is<Granted>());
-  EXPECT_TRUE(world.machine.refuse({"runner-8", {}}, Right::lock, "build/1", world.now));
-  EXPECT_FALSE(world.machine.refuse({}, Right::see, "public/x", world.now));
+  EXPECT_TRUE(world.machine.access().refuse({"runner-8", {}}, Right::lock, "build/1", world.now));
+  EXPECT_FALSE(world.machine.access().refuse({}, Right::see, "public/x", world.now));
   ASSERT_THAT(change("root", {LeaveGroup{"ci", "runner-7"}}), is<PolicyChanged>());
-  EXPECT_TRUE(world.machine.refuse({"runner-7", {}}, Right::lock, "build/1", world.now));
+  EXPECT_TRUE(world.machine.access().refuse({"runner-7", {}}, Right::lock, "build/1", world.now));
 }
 
 TEST_F(Access, NobodyIsAGroupOrEverybodyByHisName) {
   administered_by_root();
   allow("@admins", {Right::administer}, "*");
-  EXPECT_TRUE(world.machine.refuse({"@admins", {}}, Right::see, "x", world.now));
-  EXPECT_TRUE(world.machine.refuse({"*", {}}, Right::see, "x", world.now));
+  EXPECT_TRUE(world.machine.access().refuse({"@admins", {}}, Right::see, "x", world.now));
+  EXPECT_TRUE(world.machine.access().refuse({"*", {}}, Right::see, "x", world.now));
 }
 
 TEST_F(Access, AListingHasWhatTheAskerMaySee) {

@@ -3,8 +3,8 @@
 #include <rapidcheck/gtest.h>
 
 #include "core/base/overload.hpp"
-#include "core/state/shards/merge.hpp"
 #include "core/state/snapshot/image.hpp"
+#include "core/state/snapshot/merge.hpp"
 #include "core/state/types/group_message.hpp"
 #include "founding.hpp"
 #include "story.hpp"
@@ -90,7 +90,7 @@ class Groups {
 
   const Machine& at(const std::string& name) const {
     for (const Machine& machine : machines_) {
-      if (!machine.elsewhere(name)) return machine;
+      if (!machine.shards().other_owner(name)) return machine;
     }
     RC_FAIL("a name is nowhere");
   }
@@ -118,7 +118,7 @@ class Groups {
       if (const auto read = reader.finish(); !read.ok()) RC_FAIL(read.error());
     }
     for (int name = 0; name < kNames; ++name) {
-      const auto here = [&](const Machine& machine) { return !machine.elsewhere(name_at(name)); };
+      const auto here = [&](const Machine& machine) { return !machine.shards().other_owner(name_at(name)); };
       RC_ASSERT(std::ranges::count_if(machines_, here) == 1);
       RC_ASSERT(here(machines_[machines_[0].map().directory.at(name_at(name)).value]));
     }

@@ -185,7 +185,7 @@ TEST_F(KeysTest, AreForWhoeverARuleLetsReadOrWriteThem) {
   EXPECT_THAT(as("eve", writing({put("a/x", "1")})), is<Refused>());
   EXPECT_THAT(as("eve", {{{"a/x", Revision(1)}}, {}, {}}), is<Committed>());
   EXPECT_EQ(all().size(), 1u);
-  EXPECT_TRUE(world.machine.refuse({"eve"}, Right::see, pattern_of(beginning_with("a")), world.now));
+  EXPECT_TRUE(world.machine.access().refuse({"eve"}, Right::see, pattern_of(beginning_with("a")), world.now));
 }
 
 TEST_F(KeysTest, HaveTheirBeginningAndEndInTheAuditTrail) {

@@ -1,8 +1,8 @@
-#include "core/state/shards/numbering.hpp"
+#include "core/state/parts/numbering.hpp"
 
 #include <set>
 
-#include "core/state/shards/merge.hpp"
+#include "core/state/snapshot/merge.hpp"
 #include "founding.hpp"
 #include "world.hpp"
 
@@ -31,7 +31,7 @@ TEST(Lanes, StartAgainWhenTheGroupsAreMergedByARestore) {
   EXPECT_EQ(token_step(world), 64u);
   world.machine = merge_groups({{GroupId(0), world.machine}}).value();
   EXPECT_EQ(token_step(world), 1u);
-  const Lane added = add_group(world.machine).lane();
+  const Lane added = lane_of(add_group(world.machine).placement(), world.machine.level());
   EXPECT_EQ(std::pair(added.stride, added.offset), std::pair(std::uint64_t{64}, std::uint64_t{4}));
   EXPECT_EQ(token_step(world), 64u);
 }
@@ -41,7 +41,7 @@ TEST(Lanes, StayThoseOfLevel2WhereAGroupWasAddedAtLevel2) {
   World world({}, base::kLevelSecond);
   add_group(world.machine);
   world.machine.raise(base::kLevelThird);
-  const Lane added = add_group(world.machine).lane();
+  const Lane added = lane_of(add_group(world.machine).placement(), world.machine.level());
   EXPECT_EQ(std::pair(added.stride, added.offset), std::pair(kGroups, std::uint64_t{2}));
   EXPECT_EQ(token_step(world), kGroups);
 }

@@ -40,7 +40,7 @@ TEST(Pools, LeaveEveryOtherLineWithTheirGrant) {
   world.ask(holder, Release{"a", token});
   EXPECT_EQ(got(world.late(any, Sequence(1))), Names{"a"});
   EXPECT_TRUE(world.has(reader));
-  EXPECT_EQ(world.machine.waiters(), 0u);
+  EXPECT_EQ(world.machine.state().locks.waiters(), 0u);
 }
 
 TEST(Pools, StandInLineWithThoseWhoWantOneByItsName) {

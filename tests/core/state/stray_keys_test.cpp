@@ -1,5 +1,5 @@
 // At level 2 a transaction could write a key in a group that didn't own it.
-#include "core/state/shards/merge.hpp"
+#include "core/state/snapshot/merge.hpp"
 #include "founding.hpp"
 #include "world.hpp"
 

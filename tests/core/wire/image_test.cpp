@@ -245,7 +245,7 @@ TEST(ImageReader, RefusesANameThatIsHeldByTwoWhoDoNotGoTogether) {
   ASSERT_NE(name, std::string::npos);
   elements[3][name + 1] = 'a';
   EXPECT_EQ(read(elements, Limits()).error(),
-            "not the image of a machine: a name has holders that don't go together");
+            "not the image of a machine: a name has holders in incompatible modes");
 }
 
 TEST(ImageReader, RefusesAHoldThatItsSessionWasNeverTold) {

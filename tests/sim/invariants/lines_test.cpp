@@ -41,7 +41,7 @@ TEST(Lines, MoveWhenTheyMay) {
   EXPECT_EQ(waits_in_vain(line.machine), std::nullopt);
   line.ask(reader, line.acquire(lock::Shared{}));
   EXPECT_EQ(waits_in_vain(line.machine), std::nullopt);
-  EXPECT_EQ(line.machine.waiters(), 1u);
+  EXPECT_EQ(line.machine.state().locks.waiters(), 1u);
 }
 
 // The same state, but for how the name is held.

@@ -1,0 +1,148 @@
+#include "core/state/auth/authorization.hpp"
+
+#include "core/base/overload.hpp"
+
+namespace lock {
+namespace {
+
+// At most half of this many newest audit entries are refusals of one account.
+constexpr std::uint64_t kRecentEntries = 16;
+
+// Returns the number after which the recent entries follow. With several groups the numbers have gaps.
+std::uint64_t before_recent_entries(const Audit& audit, std::uint64_t last) {
+  const auto has_enough_after = [&](std::uint64_t number) {
+    std::uint64_t count = 0;
+    for (auto at = audit.entries().upper_bound(number); at != audit.entries().end(); ++at) {
+      if (++count == kRecentEntries) return true;
+    }
+    return false;
+  };
+  std::uint64_t low = 0, high = last - std::min(last, kRecentEntries);
+  if (has_enough_after(high)) return high;
+  while (low + 1 < high) {
+    const std::uint64_t middle = low + (high - low) / 2;
+    (has_enough_after(middle) ? low : high) = middle;
+  }
+  return low;
+}
+
+struct MissingRight {
+  Right right;
+  std::string names;
+};
+
+// A condition needs the right to see, because a conflict reveals what was written.
+std::optional<MissingRight> find_missing_right(const Context& ctx, const Transaction& transaction) {
+  std::optional<MissingRight> missing;
+  const auto need = [&](Right right, std::string names) {
+    if (!missing && !ctx.policy().allows(ctx.account.view(), right, names))
+      missing = {right, std::move(names)};
+  };
+  for (const KeyRead& read : transaction.keys) need(Right::see, scoped(read.key));
+  for (const KeyIs& wanted : transaction.values) need(Right::see, scoped(wanted.key));
+  for (const RangeRead& read : transaction.ranges) need(Right::see, pattern_of(read.range));
+  for (const KeyWrite& write : transaction.writes) need(Right::write, scoped(key_of(write)));
+  return missing;
+}
+
+std::optional<MissingRight> find_missing_right(const Context& ctx, const Operation& operation) {
+  using Missing = std::optional<MissingRight>;
+  const auto need_all = [&](Right right, const std::vector<Wanted>& locks) -> Missing {
+    const auto* name = ctx.state.access.find_forbidden(ctx.account.view(), right, locks);
+    return name == nullptr ? Missing() : MissingRight{right, *name};
+  };
+  const auto need = [&](Right right, const std::string& name) {
+    return need_all(right, {{name, Exclusive{}}});
+  };
+  // There is no default case, so that a new operation does not compile until it is listed.
+  return base::visit(base::Overload{
+                         [&](const Acquire& o) { return need_all(Right::lock, o.locks); },
+                         [&](const Once& o) { return need(Right::lock, o.name); },
+                         [&](const SetStatus& o) { return need(Right::write, o.name); },
+                         [&](const ClearStatus& o) { return need(Right::write, o.name); },
+                         [&](const Break& o) { return need(Right::break_holds, o.name); },
+                         [&](const Transaction& o) { return find_missing_right(ctx, o); },
+                         [](const Release&) { return Missing(); },
+                         [](const Renew&) { return Missing(); },
+                         [](const Cancel&) { return Missing(); },
+                         [](const Leave&) { return Missing(); },
+                         [](const Downgrade&) { return Missing(); },
+                         [](const FinishOnce&) { return Missing(); },
+                     },
+                     operation);
+}
+
+}  // namespace
+
+bool authenticate(Context& ctx, SessionId id, Session& session, const Identity& by) {
+  if (ctx.head.is_first_level()) return true;
+  if (by.is_stranger && ctx.policy().is_open()) return false;
+  // The common case skips this block, which copies the account's name.
+  if (!by.key.empty() || session.by.view() != by.name) {
+    const auto account = ctx.policy().account_of(by, ctx.head.stamp);
+    if (!account || (session.by.size() != 0 && session.by.view() != *account)) return false;
+    if (session.by.size() == 0) {
+      session.by = base::Bytes(*account);
+      for (const auto& [acquire, token] : session.entries) {
+        Hold& hold = ctx.locks.edit_hold(token);
+        if (hold.acquirer == id && hold.by.size() == 0) hold.by = session.by;
+      }
+    }
+  }
+  ctx.account = session.by;
+  return true;
+}
+
+std::optional<Refused> authorize(Context& ctx, const OpenSession& request) {
+  if (ctx.head.is_first_level()) return std::nullopt;
+  if (auto refused = ctx.state.access.refuse_any(request.by, ctx.head.stamp)) return refused;
+  if (const auto account = *ctx.policy().account_of(request.by, ctx.head.stamp); !account.empty())
+    ctx.account = base::Bytes(account);
+  auto parents = request.ancestors;
+  parents.push_back(request.parent);
+  for (const SessionId id : parents) {
+    const Session* parent = ctx.sessions.find(id);
+    if (parent != nullptr && !ctx.may_use(parent->by)) return refusal(Code::foreign_parent_session, id);
+  }
+  for (const Token token : request.shown) {
+    const auto at = ctx.locks.holds().find(token);
+    if (at != ctx.locks.holds().end() && !ctx.may_use(at->second.by))
+      return refusal(Code::foreign_token, token);
+  }
+  return std::nullopt;
+}
+
+std::optional<Refused> authorize_operator(Context& ctx, const Identity& by) {
+  if (ctx.head.is_first_level()) return std::nullopt;
+  if (auto refused = ctx.state.access.refuse(by, Right::administer, "*", ctx.head.stamp)) return refused;
+  ctx.account = base::Bytes(*ctx.policy().account_of(by, ctx.head.stamp));
+  return std::nullopt;
+}
+
+std::optional<Refused> authorize(Context& ctx, const Caller& caller, const Operation& operation) {
+  if (ctx.policy().is_open()) return std::nullopt;
+  const auto missing = find_missing_right(ctx, operation);
+  if (!missing) return std::nullopt;
+  Refused refused = lacks_right(ctx.account.view(), missing->right, missing->names);
+  // A key may contain bytes that no audit entry's name can have.
+  const bool is_valid = !base::holds_alternative<Transaction>(operation) || check_pattern(missing->names);
+  audit_refusal(ctx, is_valid ? missing->names : scoped("*"), caller.session.who, refused);
+  return refused;
+}
+
+void audit_refusal(Context& ctx, const std::string& name, const base::Bytes& who, Refused refused) {
+  normalize(refused, ctx.head.level);
+  const auto& entries = ctx.state.audit.entries();
+  std::uint64_t recent = 0;
+  for (auto at = entries.upper_bound(before_recent_entries(ctx.state.audit, ctx.head.last.audit));
+       at != entries.end(); ++at) {
+    const AuditRecord& record = *at->second.record;
+    if (record.what != AuditWhat::refused || record.by != ctx.account) continue;
+    if (record.name == name && record.refusal == refused) return;
+    ++recent;
+  }
+  if (recent < kRecentEntries / 2)
+    ctx.audit({name, AuditWhat::refused, Token(), who, {}, ctx.head.stamp, ctx.account, std::move(refused)});
+}
+
+}  // namespace lock

@@ -1,0 +1,26 @@
+// Refuses what would exceed a quota. Only growth is refused, because a quota may be lowered below its usage.
+#pragma once
+
+#include "core/state/parts/state.hpp"
+
+namespace lock {
+
+// A name that is already in use costs nothing more.
+std::optional<Refused> refuse_locks_over_quota(const State& state, const Waiting& request);
+std::optional<Refused> refuse_waiter_over_quota(const State& state, const Waiting& request);
+std::optional<Refused> refuse_record_over_quota(const State& state, const std::string& name,
+                                                std::size_t value_bytes);
+
+// How a write changes the number and the size of keys.
+struct KeyGrowth {
+  const std::string* key;
+  std::int64_t keys;
+  std::int64_t bytes;
+};
+std::optional<Refused> refuse_keys_over_quota(const State& state, const std::vector<KeyGrowth>& writes);
+
+inline bool exceeds(std::uint64_t used, std::int64_t growth, const std::optional<std::uint64_t>& limit) {
+  return limit && growth > 0 && used + static_cast<std::uint64_t>(growth) > *limit;
+}
+
+}  // namespace lock

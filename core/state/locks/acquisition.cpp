@@ -1,0 +1,84 @@
+#include "core/state/locks/acquisition.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/state/auth/quota_checks.hpp"
+#include "core/state/locks/grants.hpp"
+#include "core/state/locks/queueing.hpp"
+#include "core/state/locks/reentry.hpp"
+
+namespace lock {
+namespace {
+
+Waiting to_waiting(const Acquire& request) {
+  Waiting waiting{request.locks, {}, request.detached, request.note, request.max_hold, request.lock_delay};
+  waiting.any = request.any;
+  if (waiting.any == 0) std::ranges::sort(waiting.locks, {}, &Wanted::name);
+  if (const auto* priority = base::get_if<Priority>(&request.queueing)) waiting.place.level = priority->level;
+  waiting.newest = base::holds_alternative<Newest>(request.queueing);
+  return waiting;
+}
+
+std::optional<Refused> refuse_name_count(const Acquire& request, const Limits& limits) {
+  const std::size_t size = request.locks.size();
+  if (request.any == 0) {
+    if (size > 0 && size <= limits.names_per_request) return std::nullopt;
+    return refusal(Code::bad_name_count, limits.names_per_request);
+  }
+  if (size > limits.names_per_pool) return refusal(Code::pool_too_large, limits.names_per_pool);
+  if (request.any >= size) return refusal(Code::pool_too_small, request.any, size);
+  if (request.any > limits.names_per_request)
+    return refusal(Code::pool_share_too_large, limits.names_per_request);
+  return std::nullopt;
+}
+
+std::optional<Refused> refuse_repeated_name(const std::vector<Wanted>& locks) {
+  if (locks.size() < 2) return std::nullopt;
+  std::vector<std::string_view> names;
+  for (const Wanted& wanted : locks) names.push_back(wanted.name);
+  std::ranges::sort(names);
+  const auto repeated = std::ranges::adjacent_find(names);
+  if (repeated == names.end()) return std::nullopt;
+  return refusal(Code::name_given_twice, *repeated);
+}
+
+// This is the common case, which needs no further check.
+bool is_uncontended(const Context& ctx, const Waiting& request) {
+  const auto is_in_use = [&](const Wanted& wanted) { return ctx.locks.find(wanted.name) != nullptr; };
+  return !ctx.head.grace_period && ctx.locks.names().size() + request.locks.size() <= ctx.head.limits.locks &&
+         std::ranges::none_of(request.locks, is_in_use);
+}
+
+}  // namespace
+
+std::optional<Refused> refuse_malformed(const Acquire& request, const Limits& limits) {
+  if (auto refused = refuse_name_count(request, limits)) return refused;
+  for (const Wanted& wanted : request.locks) {
+    if (const auto name = check_name(wanted.name); !name) return name.failure();
+    const auto* counted = base::get_if<Counted>(&wanted.mode);
+    if (counted != nullptr && counted->limit == 0) return refusal(Code::zero_limit, wanted.name);
+  }
+  if (request.note.size() > limits.text_bytes) return refusal(Code::note_too_long, limits.text_bytes);
+  if (request.detached && (*request.detached < limits.ttl_min || *request.detached > limits.ttl_max))
+    return refusal(Code::bad_lease, limits.ttl_min, limits.ttl_max);
+  if (request.max_hold && (*request.max_hold < limits.ttl_min || *request.max_hold > limits.record_ttl_max))
+    return refusal(Code::bad_max_hold, limits.ttl_min, limits.record_ttl_max);
+  if (request.lock_delay < Millis(0) || request.lock_delay > limits.lock_delay_max)
+    return refusal(Code::bad_lock_delay, limits.lock_delay_max);
+  return std::nullopt;
+}
+
+std::optional<Outcome> execute(Context& ctx, const Caller& caller, const Acquire& request) {
+  if (auto refused = refuse_malformed(request, ctx.head.limits)) return std::move(*refused);
+  if (auto refused = refuse_repeated_name(request.locks)) return std::move(*refused);
+  Waiting waiting = to_waiting(request);
+  if (auto refused = refuse_locks_over_quota(ctx.state, waiting)) return std::move(*refused);
+  if (is_uncontended(ctx, waiting)) return grant(ctx, caller, std::move(waiting), false);
+  if (auto outcome = reenter(ctx, caller, waiting)) return outcome;
+  if (auto refused = refuse_contender(ctx, caller, waiting)) return std::move(*refused);
+  return grant_or_enqueue(ctx, caller, std::move(waiting),
+                          {request.wait, base::holds_alternative<Barge>(request.queueing)});
+}
+
+}  // namespace lock

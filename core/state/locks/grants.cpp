@@ -1,0 +1,164 @@
+#include "core/state/locks/grants.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/api/modes.hpp"
+#include "core/state/locks/once_record.hpp"
+
+namespace lock {
+namespace {
+
+// Returns whether a waiter may be grantable now that a request of this mode has left `place`. Only the first
+// later waiter that conflicted with it matters: those after it still wait for that one, or with it.
+bool unblocks_a_waiter(const LockState& lock, const Mode& mode, WaitQueue::Place place) {
+  WaitQueue::Counts earlier = lock.queue.counts_before(place);
+  const bool is_counted = base::holds_alternative<Counted>(mode);
+  for (const auto* waiter = lock.queue.begin() + lock.queue.ahead_of(place); waiter != lock.queue.end();
+       ++waiter) {
+    if (is_counted || !go_together(mode, waiter->mode)) return !lock.is_in_the_way_of(waiter->mode, earlier);
+    earlier.add(waiter->mode);
+  }
+  return false;
+}
+
+// The request has left the queues of its names.
+void free_places(Context& ctx, const Waiting& request) {
+  for (const Wanted& wanted : request.locks) {
+    const LockState& lock = ctx.locks.names().at(wanted.name);
+    if (lock.idle() || unblocks_a_waiter(lock, wanted.mode, request.place)) ctx.freed.push_back(wanted.name);
+  }
+}
+
+// Returns the first available names of a pool, sorted.
+std::vector<Wanted> choose_from_pool(const LockTable& locks, const Waiting& request) {
+  // A request that is not grantable at its place is barging.
+  const auto place =
+      is_grantable(locks, request, request.place) ? std::optional(request.place) : std::nullopt;
+  std::vector<Wanted> chosen;
+  for (const Wanted& wanted : request.locks) {
+    if (chosen.size() < request.any && locks.is_available(wanted, place)) chosen.push_back(wanted);
+  }
+  CHECK(chosen.size() == request.any);
+  std::ranges::sort(chosen, {}, &Wanted::name);
+  return chosen;
+}
+
+std::vector<std::uint32_t> choose_slots(const LockTable& locks, const std::vector<Wanted>& names) {
+  std::vector<std::uint32_t> slots;
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    if (!base::holds_alternative<Counted>(names[i].mode)) continue;
+    slots.resize(names.size(), kNoSlot);
+    const LockState* lock = locks.find(names[i].name);
+    slots[i] = lock == nullptr ? 0 : lock->free_slot();
+  }
+  return slots;
+}
+
+void grant_waiter(Context& ctx, const WaitQueue::Waiter& waiter) {
+  Session& session = ctx.sessions.edit(waiter.session);
+  auto node = session.waiting.extract(waiter.sequence);
+  CHECK(!node.empty() && node.mapped().place == waiter.place);
+  Waiting& request = node.mapped();
+  ctx.locks.dequeue(request);
+  const auto pool = request.any > 0 ? std::optional(request) : std::nullopt;
+  ctx.reply_late(waiter.session, waiter.sequence,
+                 grant(ctx, {waiter.session, session, waiter.sequence}, std::move(request), true));
+  if (pool) free_places(ctx, *pool);
+}
+
+// Stops at the first waiter that must wait for this very name, since all later ones must too.
+void grant_waiters_of(Context& ctx, const std::string& name) {
+  WaitQueue::Counts skipped;
+  for (const LockState* lock = ctx.locks.find(name); lock != nullptr && skipped.all() < lock->queue.size();) {
+    const WaitQueue::Waiter waiter = lock->queue.begin()[skipped.all()];
+    if (lock->is_in_the_way_of(waiter.mode, skipped)) return;
+    const Waiting& request = ctx.sessions.request_of(waiter);
+    if (request.locks.size() == 1 || is_grantable(ctx.locks, request, request.place)) {
+      grant_waiter(ctx, waiter);
+      lock = ctx.locks.find(name);
+    } else {
+      skipped.add(waiter.mode);
+    }
+  }
+}
+
+}  // namespace
+
+bool is_grantable(const LockTable& locks, const Waiting& request,
+                  const std::optional<WaitQueue::Place>& place) {
+  const auto is_available = [&](const Wanted& wanted) { return locks.is_available(wanted, place); };
+  if (request.any == 0) return std::ranges::all_of(request.locks, is_available);
+  std::uint32_t found = 0;
+  return std::ranges::any_of(
+      request.locks, [&](const Wanted& wanted) { return is_available(wanted) && ++found == request.any; });
+}
+
+Granted grant(Context& ctx, const Caller& caller, Waiting request, bool has_waited) {
+  CHECK(!ctx.head.grace_period);
+  const LogTime now = ctx.head.stamp;
+  const Token token = ctx.next_token();
+  Hold hold;
+  hold.owner = caller.session.owner;
+  hold.acquirer = caller.id;
+  hold.who = caller.session.who;
+  hold.by = caller.session.by;
+  hold.note = std::move(request.note);
+  hold.since = now;
+  hold.locks = request.any > 0 ? choose_from_pool(ctx.locks, request) : std::move(request.locks);
+  if (!ctx.head.is_first_level()) hold.slots = choose_slots(ctx.locks, hold.locks);
+  hold.entries.push_back({caller.id, caller.sequence, request.detached.has_value()});
+  if (request.detached) hold.detached_end = now + *request.detached;
+  if (request.max_hold) hold.max_end = now + *request.max_hold;
+  hold.lock_delay = request.lock_delay;
+  hold.once = request.once;
+
+  Granted granted = granted_reply(ctx, caller, token, hold, request, hold.locks);
+  granted.waited = has_waited;
+  if (hold.once) granted.attempt = begin_run(ctx, caller, hold.locks.front().name, token, request.terms);
+  for (const Wanted& lock : hold.locks) {
+    ctx.out.events.push_back(LockGranted{lock.name, token, caller.id, hold.who, granted.attempt});
+    ctx.audit({lock.name, AuditWhat::granted, token, hold.who, hold.note, now, hold.by});
+  }
+  ctx.locks.add_hold(token, std::move(hold), ctx.sessions);
+  return granted;
+}
+
+Granted granted_reply(const Context& ctx, const Caller& caller, Token token, const Hold& hold,
+                      const Waiting& request, const std::vector<Wanted>& names) {
+  std::optional<LogTime> ends_by = hold.max_end;
+  if (const auto& own = hold.entries.back().max_end) ends_by = std::min(*own, ends_by.value_or(*own));
+  const LogTime end = request.detached ? *hold.detached_end : lease_end(caller.session, ctx.head.stamp);
+  Granted granted{token, Lease{ctx.head.stamp, std::min(end, ends_by.value_or(end))}, false, ends_by};
+  granted.entries = static_cast<std::uint32_t>(hold.entries.size());
+  for (const Wanted& wanted : names) {
+    if (request.any > 0) granted.names.push_back(wanted.name);
+    if (hold.slots.empty()) continue;
+    const auto at = std::ranges::find(hold.locks, wanted.name, &Wanted::name) - hold.locks.begin();
+    const std::uint32_t slot = hold.slots[static_cast<std::size_t>(at)];
+    if (slot != kNoSlot) granted.slots.emplace(wanted.name, slot);
+  }
+  return granted;
+}
+
+// Names are visited in order, so that every replica grants in the same order. A grant frees further names
+// only if it is from a pool, whose request leaves the queues of the names that it does not get.
+void grant_freed(Context& ctx) {
+  while (!ctx.freed.empty()) {
+    auto names = std::exchange(ctx.freed, {});
+    std::ranges::sort(names);
+    names.erase(std::unique(names.begin(), names.end()), names.end());
+    for (const auto& name : names) {
+      if (!ctx.head.grace_period && ctx.locks.waiters() > 0) grant_waiters_of(ctx, name);
+      ctx.locks.forget_if_idle(name);
+    }
+  }
+}
+
+void withdraw(Context& ctx, const Waiting& request) {
+  ctx.locks.dequeue(request);
+  free_places(ctx, request);
+  if (request.once) update_pending_expiry(ctx, request.locks.front().name);
+}
+
+}  // namespace lock

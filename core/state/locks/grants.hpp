@@ -1,0 +1,22 @@
+// Grants names: to a new request, and to the waiters of names that have become available.
+#pragma once
+
+#include "core/state/parts/context.hpp"
+
+namespace lock {
+
+// Returns whether the request could be granted at `place`. Without a place, waiters are ignored.
+bool is_grantable(const LockTable& locks, const Waiting& request,
+                  const std::optional<WaitQueue::Place>& place);
+// Creates the hold. The request is grantable and in no queue.
+Granted grant(Context& ctx, const Caller& caller, Waiting request, bool has_waited);
+// Grants the names in Context::freed to their waiters, and forgets those that are idle.
+void grant_freed(Context& ctx);
+// Removes a request that will not be granted from its queues.
+void withdraw(Context& ctx, const Waiting& request);
+
+// Returns the reply for an entry of a hold. `names` are those that the entry requested or was given.
+Granted granted_reply(const Context& ctx, const Caller& caller, Token token, const Hold& hold,
+                      const Waiting& request, const std::vector<Wanted>& names);
+
+}  // namespace lock

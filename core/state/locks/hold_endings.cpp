@@ -1,0 +1,192 @@
+#include "core/state/locks/hold_endings.hpp"
+
+#include <algorithm>
+
+#include "core/api/modes.hpp"
+#include "core/state/locks/once_record.hpp"
+
+namespace lock {
+namespace {
+
+constexpr const char* kOverMaximum = "over its maximum hold";
+
+AuditWhat audited_as(EndReason reason) {
+  switch (reason) {
+    case EndReason::released:
+      return AuditWhat::released;
+    case EndReason::session_closed:
+      return AuditWhat::closed;
+    case EndReason::session_expired:
+    case EndReason::lease_expired:
+      return AuditWhat::expired;
+    case EndReason::over_max:
+      return AuditWhat::over_max;
+    case EndReason::broken:
+      return AuditWhat::broken;
+  }
+  CHECK(!"a reason for an end");
+  return AuditWhat::released;
+}
+
+// A broken hold has its own block.
+bool needs_lock_delay(EndReason reason) {
+  return reason != EndReason::released && reason != EndReason::session_closed && reason != EndReason::broken;
+}
+
+void report_end(Context& ctx, const std::string& name, Token token, const Hold& hold, const Ending& ending) {
+  ctx.out.events.push_back(HoldEnded{name, token, ending.session, ending.reason, hold.who});
+  ctx.audit(name, audited_as(ending.reason), token, hold.who, ending.why);
+  ctx.freed.push_back(name);
+}
+
+void leave_notice(Context& ctx, const HoldEntry& entry, Token token, const std::string& notice) {
+  Session* session = entry.detached || notice.empty() ? nullptr : ctx.sessions.edit_if_present(entry.session);
+  if (session == nullptr) return;
+  session->taken.push_back({token, entry.acquire, notice});
+  if (session->taken.size() > kTakenMax) session->taken.erase(session->taken.begin());
+}
+
+// Returns null if no entry requested the name.
+const Mode* strongest_mode(const Hold& hold, const std::string& name) {
+  const Mode* strongest = nullptr;
+  for (const HoldEntry& entry : hold.entries) {
+    const auto wanted = std::ranges::find(entry.locks, name, &Wanted::name);
+    if (wanted != entry.locks.end() && (strongest == nullptr || covers(wanted->mode, *strongest)))
+      strongest = &wanted->mode;
+  }
+  return strongest;
+}
+
+void expire_entries(Context& ctx, Token token, EndReason reason, const std::string& notice,
+                    auto has_expired) {
+  const auto removed = ctx.locks.remove_entries(token, ctx.sessions, has_expired);
+  notify_removed(ctx, token, removed, notice);
+  if (ctx.locks.holds().at(token).entries.empty())
+    return end_hold(ctx, token, {reason, removed.back().session});
+  continue_hold(ctx, token, false);
+}
+
+// An entry that has not confirmed its release in time has ended uncleanly, so the lock delay follows.
+void expire_block(Context& ctx, Token token) {
+  const Block& block = ctx.locks.blocks().at(token);
+  LogTime until = block.owed_until.value_or(LogTime());
+  if (!block.entries.empty() && block.lock_delay > Millis(0))
+    until = std::max(until, block.until + block.lock_delay);
+  lift_block(ctx, token, until);
+}
+
+}  // namespace
+
+void end_hold(Context& ctx, Token token, const Ending& ending) {
+  const Hold hold = ctx.locks.take_hold(token, ctx.sessions);
+  for (const HoldEntry& entry : hold.entries) {
+    if (entry.session != ending.requester) leave_notice(ctx, entry, token, ending.notice);
+  }
+  if (needs_lock_delay(ending.reason) && hold.lock_delay > Millis(0)) {
+    block_names(ctx, token, hold, ctx.head.stamp + hold.lock_delay, false);
+  } else if (ending.reason != EndReason::broken && hold.owed_until > ctx.head.stamp) {
+    block_names(ctx, token, hold, *hold.owed_until, false);
+  }
+  for (const Wanted& lock : hold.locks) report_end(ctx, lock.name, token, hold, ending);
+  if (hold.once && !ending.has_result) abandon_run(ctx, hold.locks.front().name, ending.session);
+}
+
+void continue_hold(Context& ctx, Token token, bool is_clean) {
+  if (ctx.head.is_first_level()) return;
+  Hold& hold = ctx.locks.edit_hold(token);
+  if (!is_clean && hold.lock_delay > Millis(0)) hold.owed_until = ctx.head.stamp + hold.lock_delay;
+  shrink_to_entries(ctx, token);
+}
+
+// An entry that requested all names keeps the hold whole, and so does a pending lock delay.
+void shrink_to_entries(Context& ctx, Token token) {
+  const Hold& hold = ctx.locks.edit_hold(token);
+  if (hold.owed_until > ctx.head.stamp) return;
+  if (std::ranges::any_of(hold.entries, [](const HoldEntry& entry) { return entry.locks.empty(); })) return;
+  for (const Wanted& lock : std::vector(hold.locks)) {
+    const Mode* mode = strongest_mode(hold, lock.name);
+    if (mode == nullptr) {
+      ctx.locks.remove_name(token, lock.name);
+      report_end(ctx, lock.name, token, hold, {EndReason::released, hold.entries.back().session});
+    } else if (*mode != lock.mode) {
+      weaken(ctx, token, lock.name, *mode);
+    }
+  }
+}
+
+void weaken(Context& ctx, Token token, const std::string& name, const Mode& mode) {
+  ctx.locks.set_mode(token, name, mode);
+  const Hold& hold = ctx.locks.holds().at(token);
+  ctx.out.events.push_back(HoldDowngraded{name, token, hold.entries.back().session, hold.who});
+  ctx.audit(name, AuditWhat::downgraded, token, hold.who);
+  ctx.freed.push_back(name);
+}
+
+void notify_removed(Context& ctx, Token token, const std::vector<HoldEntry>& removed,
+                    const std::string& notice) {
+  const auto& remaining = ctx.locks.holds().at(token).entries;
+  for (const HoldEntry& entry : removed) {
+    if (std::ranges::find(remaining, entry.session, &HoldEntry::session) == remaining.end())
+      leave_notice(ctx, entry, token, notice);
+  }
+}
+
+void block_names(Context& ctx, Token token, const Hold& hold, LogTime until, bool confirmable) {
+  Block block{until, {}, confirmable};
+  if (confirmable && !ctx.head.is_first_level()) {
+    block.entries = hold.entries;
+    block.lock_delay = hold.lock_delay;
+    block.owed_until = hold.owed_until;
+  }
+  for (const Wanted& lock : hold.locks) {
+    block.names.push_back(lock.name);
+    if (!ctx.head.is_first_level()) block.modes.push_back(lock.mode);
+  }
+  block.slots = hold.slots;
+  block.by = hold.by;
+  ctx.locks.add_block(token, std::move(block));
+}
+
+void lift_block(Context& ctx, Token token, std::optional<LogTime> not_before) {
+  Block block = ctx.locks.take_block(token);
+  if (not_before <= ctx.head.stamp) {
+    ctx.freed.insert(ctx.freed.end(), block.names.begin(), block.names.end());
+    return;
+  }
+  block.until = *not_before;
+  block.confirmable = false;
+  block.entries.clear();
+  block.lock_delay = Millis(0);
+  block.owed_until.reset();
+  ctx.locks.add_block(token, std::move(block));
+}
+
+void confirm_release(Context& ctx, Token token, SessionId session, std::optional<Sequence> acquire) {
+  const auto at = ctx.locks.blocks().find(token);
+  if (at == ctx.locks.blocks().end() || at->second.entries.empty()) return;
+  const auto owed_until = at->second.owed_until;
+  auto& entries = ctx.locks.edit_block_entries(token);
+  std::erase_if(entries, [&](const HoldEntry& entry) {
+    return entry.session == session && entry.acquire == acquire.value_or(entry.acquire);
+  });
+  if (entries.empty()) lift_block(ctx, token, owed_until);
+}
+
+void expire_in_locks(Context& ctx, const Expiry& expiry) {
+  const Token token(expiry.id);
+  if (expiry.kind == Expiry::Kind::block) return expire_block(ctx, token);
+  if (expiry.kind == Expiry::Kind::hold) {
+    return expire_entries(ctx, token, EndReason::lease_expired, {},
+                          [](const HoldEntry& entry) { return entry.detached; });
+  }
+  if (expiry.kind == Expiry::Kind::entry) {
+    return expire_entries(ctx, token, EndReason::over_max, kOverMaximum, [&](const HoldEntry& entry) {
+      return entry.max_end && entry.max_end <= ctx.head.stamp;
+    });
+  }
+  CHECK(expiry.kind == Expiry::Kind::max);
+  const SessionId last = ctx.locks.holds().at(token).entries.back().session;
+  end_hold(ctx, token, {EndReason::over_max, last, {}, kOverMaximum});
+}
+
+}  // namespace lock

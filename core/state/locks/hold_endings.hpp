@@ -1,0 +1,39 @@
+// Ends holds and their entries, and blocks names whose former holder may still be working. These functions
+// add to Context::freed and grant nothing.
+#pragma once
+
+#include "core/state/parts/context.hpp"
+
+namespace lock {
+
+struct Ending {
+  EndReason reason;
+  SessionId session;         // The session of the last entry.
+  std::string why = {};      // The text of the audit entry.
+  std::string notice = {};   // The text that the holders get with their next renewal; empty if they know.
+  SessionId requester = {};  // This session needs no notice.
+  bool has_result = false;   // A FinishOnce ends the hold, and writes the record itself.
+};
+
+void end_hold(Context& ctx, Token token, const Ending& ending);
+// Call this when some entries have been removed and others remain. The end is clean if the holders of the
+// removed entries know of it.
+void continue_hold(Context& ctx, Token token, bool is_clean);
+// Reduces the hold to the names and modes that its entries requested.
+void shrink_to_entries(Context& ctx, Token token);
+void weaken(Context& ctx, Token token, const std::string& name, const Mode& mode);
+// Leaves a notice for each session that has no entry of the hold any more.
+void notify_removed(Context& ctx, Token token, const std::vector<HoldEntry>& removed,
+                    const std::string& notice);
+
+// A confirmable block also ends when every entry has confirmed its release.
+void block_names(Context& ctx, Token token, const Hold& hold, LogTime until, bool confirmable);
+// Removes the block; if `not_before` is in the future, replaces it with a plain block until then.
+void lift_block(Context& ctx, Token token, std::optional<LogTime> not_before);
+// One entry of a broken hold, or with nullopt every entry of the session, confirms that it has stopped.
+void confirm_release(Context& ctx, Token token, SessionId session, std::optional<Sequence> acquire);
+
+// Handles an expiry of LockTable.
+void expire_in_locks(Context& ctx, const Expiry& expiry);
+
+}  // namespace lock

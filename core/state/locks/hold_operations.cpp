@@ -1,0 +1,211 @@
+#include "core/state/locks/hold_operations.hpp"
+
+#include <algorithm>
+
+#include "core/state/locks/hold_endings.hpp"
+
+namespace lock {
+namespace {
+
+// Returns the entry that a Release or a Downgrade of `name` means: the one that it names, else one of the
+// caller's session, else a detached one, else one of the nearest ancestor. Of several, the latest counts.
+const HoldEntry* find_entry(const Caller& caller, const std::vector<HoldEntry>& entries,
+                            const std::string& name, const std::optional<DetachedEntry>& named = {}) {
+  const auto latest = [&](auto matches) {
+    const auto found = std::find_if(entries.rbegin(), entries.rend(), matches);
+    return found == entries.rend() ? nullptr : &*found;
+  };
+  if (named) {
+    return latest([&](const HoldEntry& one) {
+      return one.detached && one.session == named->session && one.acquire == named->acquire;
+    });
+  }
+  const auto has_name = [&](const HoldEntry& one) {
+    return one.locks.empty() || std::ranges::find(one.locks, name, &Wanted::name) != one.locks.end();
+  };
+  const auto of_session = [&](SessionId id) {
+    return latest([&](const HoldEntry& one) { return one.session == id && has_name(one); });
+  };
+  if (const HoldEntry* own = of_session(caller.id)) return own;
+  if (const HoldEntry* detached = latest([&](const HoldEntry& one) { return one.detached && has_name(one); }))
+    return detached;
+  const auto& ancestors = caller.session.ancestors;
+  for (auto ancestor = ancestors.rbegin(); ancestor != ancestors.rend(); ++ancestor) {
+    if (const HoldEntry* inherited = of_session(*ancestor)) return inherited;
+  }
+  return nullptr;
+}
+
+// Returns the block that a Break of this hold has left, or null.
+const Block* find_broken(const LockTable& locks, const std::string& name, Token token) {
+  const auto at = locks.blocks().find(token);
+  const bool is_broken = at != locks.blocks().end() && at->second.confirmable &&
+                         std::ranges::binary_search(at->second.names, name);
+  return is_broken ? &at->second : nullptr;
+}
+
+// At level 1, any client that knows the token ends the hold with all its entries.
+Outcome release_whole(Context& ctx, const Caller& caller, Token token, const Hold& hold) {
+  const auto own = std::ranges::count(hold.entries, caller.id, &HoldEntry::session);
+  const std::string by = "by " + std::string(caller.session.who.view());
+  end_hold(
+      ctx, token,
+      {EndReason::released, hold.entries.back().session, own > 0 ? "" : by, "released " + by, caller.id});
+  return Released{};
+}
+
+// Only one entry ends, because a script that locks for itself may run under another that holds the lock.
+Outcome release_entry(Context& ctx, const Caller& caller, const Release& request, const Hold& hold) {
+  const HoldEntry* found = find_entry(caller, hold.entries, request.name, request.entry);
+  if (found == nullptr && request.entry) return NotHeld{};
+  if (found == nullptr) return refusal(Code::release_of_attached, hold.who.view());
+  const HoldEntry entry = *found;
+  const bool is_own = entry.session == caller.id;
+  const auto ends = [&](const HoldEntry& other) {
+    return is_own && !request.entry ? other.session == caller.id : other == entry;
+  };
+  const std::string by = is_own ? "" : "by " + std::string(caller.session.who.view());
+  const std::string notice = is_own ? "" : "released " + by;
+  if (std::ranges::all_of(hold.entries, ends)) {
+    end_hold(ctx, request.token, {EndReason::released, entry.session, by, notice, caller.id});
+  } else {
+    notify_removed(ctx, request.token, ctx.locks.remove_entries(request.token, ctx.sessions, ends), notice);
+    continue_hold(ctx, request.token, true);
+  }
+  return Released{};
+}
+
+// The former holder of a broken hold confirms that it has stopped.
+Outcome release_broken(Context& ctx, const Caller& caller, const Release& request) {
+  const Block* block = find_broken(ctx.locks, request.name, request.token);
+  if (block == nullptr) return NotHeld{};
+  if (!ctx.may_use(block->by)) return refusal(Code::foreign_token, request.token);
+  if (block->entries.empty()) {
+    lift_block(ctx, request.token, block->owed_until);
+    return Released{};
+  }
+  const HoldEntry* entry = find_entry(caller, block->entries, request.name, request.entry);
+  if (entry == nullptr) return NotHeld{};
+  confirm_release(ctx, request.token, entry->session,
+                  entry->session == caller.id ? std::nullopt : std::optional(entry->acquire));
+  return Released{};
+}
+
+// Returns the latest local lease deadline that a holder can have. A remote session is renewed elsewhere.
+LogTime latest_deadline(const Context& ctx, const Hold& hold) {
+  LogTime end = hold_end(hold, ctx.sessions, ctx.head.stamp);
+  for (const HoldEntry& entry : hold.entries) {
+    if (entry.detached || !ctx.shards.is_remote(entry.session)) continue;
+    const LogTime renewed = ctx.head.stamp + ctx.sessions.at(entry.session).ttl;
+    end = std::max(end, std::min(renewed, entry.max_end.value_or(renewed)));
+  }
+  return std::min(end, hold.max_end.value_or(end));
+}
+
+// The hold was broken before, and its names are still blocked.
+Outcome break_block(Context& ctx, const Break& request, const std::string& by) {
+  const Block* block = find_broken(ctx.locks, request.name, request.token);
+  if (block == nullptr || ctx.head.is_first_level()) return NotHeld{};
+  for (const auto& name : block->names) ctx.audit(name, AuditWhat::broken, request.token, {}, by);
+  lift_block(ctx, request.token, std::nullopt);
+  return Broken{Millis(0)};
+}
+
+}  // namespace
+
+Outcome execute(Context& ctx, const Caller& caller, const Release& request) {
+  if (const auto name = check_name(request.name); !name) return name.failure();
+  forget_taken(caller.session, request.token);
+  const Hold* hold = ctx.locks.find_hold(request.name, request.token);
+  if (hold == nullptr) return release_broken(ctx, caller, request);
+  if (!ctx.may_use(hold->by)) return refusal(Code::foreign_token, request.token);
+  return ctx.head.is_first_level() ? release_whole(ctx, caller, request.token, *hold)
+                                   : release_entry(ctx, caller, request, *hold);
+}
+
+Outcome execute(Context& ctx, const Caller& caller, const Leave& request) {
+  std::erase_if(caller.session.taken, [&](const TakenEntry& entry) {
+    if (entry.acquire != request.acquire) return false;
+    confirm_release(ctx, entry.token, caller.id, entry.acquire);
+    return true;
+  });
+  const auto at = caller.session.entries.find(request.acquire);
+  if (at == caller.session.entries.end()) return NotHeld{};
+  const Token token = at->second;
+  ctx.locks.remove_entries(token, ctx.sessions, [&](const HoldEntry& entry) {
+    return entry.session == caller.id && entry.acquire == request.acquire;
+  });
+  if (ctx.locks.holds().at(token).entries.empty()) {
+    end_hold(ctx, token, {EndReason::released, caller.id});
+  } else {
+    continue_hold(ctx, token, true);
+  }
+  return Released{};
+}
+
+Outcome execute(Context& ctx, const Caller& caller, const Downgrade& request) {
+  if (const auto name = check_name(request.name); !name) return name.failure();
+  const Hold* held = ctx.locks.find_hold(request.name, request.token);
+  if (held == nullptr) return NotHeld{};
+  if (!ctx.may_use(held->by)) return refusal(Code::foreign_token, request.token);
+  if (held->once) return refusal(Code::downgrade_of_once);
+  const Mode mode = std::ranges::find(held->locks, request.name, &Wanted::name)->mode;
+  if (base::holds_alternative<Counted>(mode)) return refusal(Code::downgrade_of_counted);
+  // At level 1, any client that knows the token downgrades the hold for all its entries.
+  if (ctx.head.is_first_level()) {
+    if (base::holds_alternative<Exclusive>(mode)) weaken(ctx, request.token, request.name, Shared{});
+    return Downgraded{};
+  }
+  const HoldEntry* found = find_entry(caller, held->entries, request.name);
+  if (found == nullptr) return refusal(Code::downgrade_of_attached, held->who.view());
+  const HoldEntry meant = *found;
+  Hold& hold = ctx.locks.edit_hold(request.token);
+  for (HoldEntry& entry : hold.entries) {
+    if (entry != meant && (meant.session != caller.id || entry.session != caller.id)) continue;
+    if (entry.locks.empty()) entry.locks = hold.locks;
+    for (Wanted& lock : entry.locks) {
+      if (lock.name == request.name) lock.mode = Shared{};
+    }
+  }
+  shrink_to_entries(ctx, request.token);
+  return Downgraded{};
+}
+
+Outcome execute(Context& ctx, const Caller& caller, const Break& request) {
+  if (const auto name = check_name(request.name); !name) return name.failure();
+  if (request.reason.empty() || request.reason.size() > ctx.head.limits.text_bytes)
+    return refusal(Code::bad_break_reason, ctx.head.limits.text_bytes);
+  const std::string by = std::string(caller.session.who.view()) + ": " + request.reason;
+  const Hold* hold = ctx.locks.find_hold(request.name, request.token);
+  if (hold == nullptr) return request.now ? break_block(ctx, request, by) : NotHeld{};
+  const LogTime end = latest_deadline(ctx, *hold);
+  if (!request.now) block_names(ctx, request.token, *hold, end, true);
+  // The names are free by this time even if no holder confirms its release.
+  const LogTime latest = std::max(end + (ctx.head.is_first_level() ? Millis(0) : hold->lock_delay),
+                                  hold->owed_until.value_or(end));
+  end_hold(ctx, request.token, {EndReason::broken, hold->entries.back().session, by, "broken by " + by});
+  return Broken{request.now ? Millis(0) : time_between(ctx.head.stamp, latest)};
+}
+
+Outcome execute(Context& ctx, const Caller&, const Renew& request) {
+  const Limits& limits = ctx.head.limits;
+  if (const auto name = check_name(request.name); !name) return name.failure();
+  if (request.ttl < limits.ttl_min || request.ttl > limits.ttl_max)
+    return refusal(Code::bad_lease, limits.ttl_min, limits.ttl_max);
+  const Hold* held = ctx.locks.find_hold(request.name, request.token);
+  if (held == nullptr) return NotHeld{};
+  if (!ctx.may_use(held->by)) return refusal(Code::foreign_token, request.token);
+  if (!held->detached_end) return refusal(Code::renewal_of_attached);
+  ctx.locks.extend_lease(request.token, ctx.head.stamp + request.ttl);
+  Hold& hold = ctx.locks.edit_hold(request.token);
+  if (hold.by.size() == 0) hold.by = ctx.account;
+  // The reply has the end of the detached entry that lasts longest.
+  const LogTime lease = *hold.detached_end;
+  LogTime end;
+  for (const HoldEntry& entry : hold.entries) {
+    if (entry.detached) end = std::max(end, std::min(lease, entry.max_end.value_or(lease)));
+  }
+  return Renewed{Lease{ctx.head.stamp, std::min(end, hold.max_end.value_or(end))}};
+}
+
+}  // namespace lock

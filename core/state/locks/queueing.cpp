@@ -1,0 +1,227 @@
+#include "core/state/locks/queueing.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/state/auth/quota_checks.hpp"
+#include "core/state/data/capacity.hpp"
+#include "core/state/locks/grants.hpp"
+#include "core/state/locks/once_record.hpp"
+#include "core/state/parts/lock_validation.hpp"
+#include "core/state/views/deadlock.hpp"
+#include "core/state/views/obstacles.hpp"
+
+namespace lock {
+namespace {
+
+// A request for a pool waits in many queues, so their entries are limited as well as the requests.
+constexpr std::uint64_t kQueueEntriesPerWaiter = 16;
+
+bool are_for_the_same_names(const Waiting& a, const Waiting& b) {
+  return a.any == b.any && std::ranges::equal(a.locks, b.locks, {}, &Wanted::name, &Wanted::name);
+}
+
+bool share_a_name(const Waiting& a, const Waiting& b) {
+  return std::ranges::find_first_of(a.locks, b.locks, {}, &Wanted::name, &Wanted::name) != a.locks.end();
+}
+
+// A session, its ancestors and its descendants wait for a name at most once. Otherwise the second request
+// would have to become a re-acquisition when the first is granted.
+std::optional<Refused> refuse_second_wait(const SessionTable& sessions, const Caller& caller,
+                                          const Waiting& request) {
+  std::optional<Refused> refused;
+  const auto waits_too = [&](SessionId id, const Session& session) {
+    for (const auto& [sequence, other] : session.waiting) {
+      if (!share_a_name(other, request)) continue;
+      if (other.newest && request.newest && are_for_the_same_names(other, request)) continue;  // superseded
+      refused = refusal(Code::already_waiting, sequence, id);
+      return true;
+    }
+    return false;
+  };
+  if (sessions.any_in_family(caller.session.owner, waits_too)) return refused;
+  for (const SessionId id : caller.session.ancestors) {
+    const Session* ancestor = sessions.find(id);
+    if (ancestor != nullptr && waits_too(id, *ancestor)) break;
+  }
+  return refused;
+}
+
+std::optional<Refused> refuse_full_queues(const Context& ctx, const Waiting& request) {
+  const Limits& limits = ctx.head.limits;
+  const bool is_too_wide = request.any > 0 && ctx.locks.queue_entries() + request.locks.size() >
+                                                  kQueueEntriesPerWaiter * limits.waiters;
+  if (ctx.locks.waiters() >= limits.waiters || is_too_wide)
+    return refusal(Code::too_many_waiters, limits.waiters);
+  for (const Wanted& wanted : request.locks) {
+    const LockState* lock = ctx.locks.find(wanted.name);
+    if (lock != nullptr && lock->queue.size() >= limits.waiters_per_lock)
+      return refusal(Code::wait_queue_full, limits.waiters_per_lock, wanted.name);
+  }
+  return refuse_waiter_over_quota(ctx.state, request);
+}
+
+bool overtakes_a_waiter(const LockTable& locks, const Waiting& request) {
+  return std::ranges::any_of(request.locks, [&](const Wanted& wanted) {
+    const LockState* lock = locks.find(wanted.name);
+    return lock != nullptr && !lock->queue.empty() && request.place < (lock->queue.end() - 1)->place;
+  });
+}
+
+bool has_no_relatives(const SessionTable& sessions, const Caller& caller) {
+  const Session& session = caller.session;
+  return session.owner == caller.id && session.ancestors.empty() && session.shown.empty() &&
+         !sessions.has_family(caller.id);
+}
+
+bool owner_is_waiting(const SessionTable& sessions, const Caller& caller) {
+  if (!caller.session.waiting.empty()) return true;
+  return !has_no_relatives(sessions, caller) &&
+         sessions.any_in_family(caller.session.owner,
+                                [](SessionId, const Session& session) { return !session.waiting.empty(); });
+}
+
+// No session waits for one that holds nothing and whose only request is last in its queues.
+bool may_close_a_cycle(const Context& ctx, const Caller& caller, const Waiting& request) {
+  return !has_no_relatives(ctx.sessions, caller) || !caller.session.entries.empty() ||
+         caller.session.waiting.size() > 1 || overtakes_a_waiter(ctx.locks, request);
+}
+
+// Enqueues the request unless it is refused. A grantable request is enqueued too, for the deadlock search.
+std::optional<Outcome> try_enqueue(Context& ctx, const Caller& caller, const Waiting& request, bool is_free) {
+  if (!is_free) {
+    if (auto refused = refuse_full_queues(ctx, request)) return std::move(*refused);
+  }
+  ctx.locks.enqueue(caller.id, caller.sequence, caller.session.owner, request);
+  caller.session.waiting.emplace(caller.sequence, request);
+  if (!may_close_a_cycle(ctx, caller, request)) return std::nullopt;
+  auto deadlock = find_deadlock(ctx.state, caller.session, ctx.search_steps);
+  if (!deadlock) return std::nullopt;
+  ctx.locks.dequeue(request);
+  caller.session.waiting.erase(caller.sequence);
+  ctx.state.access.redact(*deadlock, ctx.account.view());
+  return std::move(*deadlock);
+}
+
+// A waiting request that a newer one supersedes, unless that one is refused.
+struct Displaced {
+  WaitQueue::Waiter waiter;
+  std::map<Sequence, Waiting>::node_type request;
+};
+
+std::vector<Displaced> displace_older(Context& ctx, const Waiting& request) {
+  std::vector<Displaced> found;
+  const LockState* lock = ctx.locks.find(request.locks.front().name);
+  if (lock == nullptr || lock->queue.newests() == 0) return found;
+  for (const auto& waiter : lock->queue) {
+    if (waiter.newest && are_for_the_same_names(ctx.sessions.request_of(waiter), request))
+      found.push_back({waiter, {}});
+  }
+  for (auto& one : found) {
+    one.request = ctx.sessions.edit(one.waiter.session).waiting.extract(one.waiter.sequence);
+    ctx.locks.dequeue(one.request.mapped());
+  }
+  return found;
+}
+
+void reinstate(Context& ctx, Displaced& displaced) {
+  const auto& waiter = displaced.waiter;
+  ctx.locks.enqueue(waiter.session, waiter.sequence, waiter.owner, displaced.request.mapped());
+  ctx.sessions.edit(waiter.session).waiting.insert(std::move(displaced.request));
+}
+
+void supersede(Context& ctx, const Displaced& displaced, const Caller& caller) {
+  const auto& waiter = displaced.waiter;
+  const std::string by(caller.session.who.view());
+  const base::Bytes who = ctx.sessions.at(waiter.session).who;
+  for (const Wanted& wanted : displaced.request.mapped().locks) {
+    ctx.out.events.push_back(RequestSuperseded{wanted.name, waiter.session, who, by});
+    ctx.audit(wanted.name, AuditWhat::superseded, Token(), who, "by " + by);
+  }
+  ctx.reply_late(waiter.session, waiter.sequence, Superseded{by});
+}
+
+// With `is_free`, the request is granted unless that would close a cycle.
+std::optional<Outcome> enter_queues(Context& ctx, const Caller& caller, Waiting request,
+                                    const QueueOptions& options, bool is_free) {
+  auto displaced = request.newest && options.wait ? displace_older(ctx, request) : std::vector<Displaced>();
+  if (!displaced.empty()) {
+    // At level 1 the newest request goes to the end of the queue.
+    if (!ctx.head.is_first_level()) request.place = displaced.front().waiter.place;
+    is_free = is_free || (!ctx.head.grace_period && is_grantable(ctx.locks, request, request.place));
+  }
+  if (auto refused = try_enqueue(ctx, caller, request, is_free)) {
+    for (auto& one : displaced) reinstate(ctx, one);
+    for (const Wanted& wanted : request.locks) ctx.locks.forget_if_idle(wanted.name);
+    return refused;
+  }
+  ++ctx.head.last.arrival;
+  if (options.once != nullptr) begin_record(ctx, caller, *options.once);
+  for (const auto& one : displaced) supersede(ctx, one, caller);
+  if (!displaced.empty() || (is_free && request.any > 0)) {
+    for (const Wanted& wanted : request.locks) ctx.freed.push_back(wanted.name);
+  }
+  std::optional<Outcome> outcome;
+  if (is_free) {
+    ctx.locks.dequeue(request);
+    caller.session.waiting.erase(caller.sequence);
+    outcome = grant(ctx, caller, std::move(request), false);
+  } else if (request.once) {
+    update_pending_expiry(ctx, request.locks.front().name);
+  }
+  grant_freed(ctx);
+  return outcome;
+}
+
+}  // namespace
+
+std::optional<Refused> refuse_contender(const Context& ctx, const Caller& caller, const Waiting& request) {
+  std::size_t new_names = 0;
+  for (const Wanted& wanted : request.locks) {
+    const LockState* lock = ctx.locks.find(wanted.name);
+    if (lock == nullptr) ++new_names;
+    if (has_other_limit(lock, wanted.mode))
+      return refusal(Code::limit_differs, wanted.name, *lock->limit(), base::get<Counted>(wanted.mode).limit);
+  }
+  if (auto refused = refuse_second_wait(ctx.sessions, caller, request)) return refused;
+  if (new_names > 0 && ctx.locks.names().size() + new_names > ctx.head.limits.locks)
+    return refusal(Code::too_many_locks, ctx.head.limits.locks);
+  return std::nullopt;
+}
+
+std::optional<Outcome> grant_or_enqueue(Context& ctx, const Caller& caller, Waiting request,
+                                        const QueueOptions& options) {
+  request.place.arrival = ctx.head.last.arrival + 1;
+  const bool is_waiting = owner_is_waiting(ctx.sessions, caller);
+  const bool is_next = is_grantable(ctx.locks, request, request.place);
+  const bool is_free =
+      !ctx.head.grace_period &&
+      (is_next || (options.barge && !is_waiting && is_grantable(ctx.locks, request, std::nullopt)));
+  // A grant closes no cycle if its owner waits for nothing, or if it overtakes no waiter.
+  if (is_free && !(is_waiting && overtakes_a_waiter(ctx.locks, request))) {
+    if (options.once != nullptr) begin_record(ctx, caller, *options.once);
+    return grant(ctx, caller, std::move(request), false);
+  }
+  if (is_free || options.wait) return enter_queues(ctx, caller, std::move(request), options, is_free);
+  if (is_next && ctx.head.is_first_level()) return in_grace_period(ctx.head);
+  const Obstacle obstacle = obstacle_of(ctx.state, request, ctx.head.stamp);
+  return Held{obstacle.holder, obstacle.held_for};
+}
+
+void refuse_forbidden_waiters(Context& ctx) {
+  if (ctx.policy().is_open() || ctx.locks.waiters() == 0) return;
+  std::vector<std::tuple<SessionId, Sequence, Refused>> forbidden;
+  for (const auto& [id, session] : ctx.sessions.rows()) {
+    for (const auto& [sequence, request] : session.waiting) {
+      if (const auto* name = ctx.state.access.find_forbidden(session.by.view(), Right::lock, request.locks))
+        forbidden.emplace_back(id, sequence, lacks_right(session.by.view(), Right::lock, *name));
+    }
+  }
+  for (auto& [id, sequence, refused] : forbidden) {
+    withdraw(ctx, ctx.sessions.edit(id).waiting.extract(sequence).mapped());
+    ctx.reply_late(id, sequence, std::move(refused));
+  }
+  grant_freed(ctx);
+}
+
+}  // namespace lock

@@ -1,0 +1,116 @@
+#include "core/state/locks/reentry.hpp"
+
+#include <algorithm>
+
+#include "core/api/modes.hpp"
+#include "core/state/locks/grants.hpp"
+
+namespace lock {
+namespace {
+
+// Returns the oldest hold of the name in which a live session has an entry.
+const Holding* holding_of_session(const Context& ctx, SessionId id, const LockState& lock) {
+  const Session* session = ctx.sessions.find(id);
+  if (session == nullptr) return nullptr;
+  // Either list may be long, so the shorter one is searched.
+  if (session->entries.size() <= lock.holders.size()) {
+    const Holding* oldest = nullptr;
+    for (const auto& [acquire, token] : session->entries) {
+      const Holding* holding = lock.find(token);
+      if (holding != nullptr && (oldest == nullptr || token < oldest->token)) oldest = holding;
+    }
+    return oldest;
+  }
+  for (const Holding& holding : lock.holders) {
+    const auto& entries = ctx.locks.holds().at(holding.token).entries;
+    if (std::ranges::find(entries, id, &HoldEntry::session) != entries.end()) return &holding;
+  }
+  return nullptr;
+}
+
+// Returns the names of a pool that belong to the same hold as the first one that the caller holds.
+std::vector<Wanted> held_of_pool(const Context& ctx, const Caller& caller, const Waiting& request) {
+  std::vector<Wanted> held;
+  std::optional<Token> token;
+  for (const Wanted& wanted : request.locks) {
+    const Holding* holding = find_reentrant(ctx, caller, wanted.name);
+    if (holding == nullptr || token.value_or(holding->token) != holding->token) continue;
+    token = holding->token;
+    if (held.size() < request.any) held.push_back(wanted);
+  }
+  std::ranges::sort(held, {}, &Wanted::name);
+  return held;
+}
+
+Granted add_entry(Context& ctx, const Caller& caller, const Waiting& request,
+                  const std::vector<Wanted>& names, Token token) {
+  Hold& hold = ctx.locks.edit_hold(token);
+  HoldEntry entry{caller.id, caller.sequence, request.detached.has_value()};
+  if (!ctx.head.is_first_level()) {
+    entry.locks = names;
+    if (request.max_hold) entry.max_end = ctx.head.stamp + *request.max_hold;
+    hold.lock_delay = std::max(hold.lock_delay, request.lock_delay);
+  }
+  ctx.locks.add_entry(token, std::move(entry), ctx.sessions);
+  if (request.detached) ctx.locks.extend_lease(token, ctx.head.stamp + *request.detached);
+  for (const Wanted& wanted : names)
+    ctx.audit(wanted.name, AuditWhat::reentered, token, caller.session.who, request.note);
+  return granted_reply(ctx, caller, token, hold, request, names);
+}
+
+std::optional<Outcome> reenter_names(Context& ctx, const Caller& caller, const Waiting& request,
+                                     const std::vector<Wanted>& names) {
+  std::optional<Token> token;
+  std::size_t held = 0;
+  const Wanted* other_mode = nullptr;
+  const Wanted* upgrade = nullptr;
+  for (const Wanted& wanted : names) {
+    const Holding* holding = find_reentrant(ctx, caller, wanted.name);
+    if (holding == nullptr) continue;
+    token = token.value_or(holding->token);
+    if (holding->token == *token) ++held;
+    if (covers(holding->mode, wanted.mode)) continue;
+    other_mode = &wanted;
+    if (upgrade == nullptr && base::holds_alternative<Shared>(holding->mode) &&
+        base::holds_alternative<Exclusive>(wanted.mode))
+      upgrade = &wanted;
+  }
+  if (!token) return std::nullopt;
+  if (held < (request.any > 0 ? request.any : names.size())) return refusal(Code::holds_some_names, *token);
+  const Hold& hold = ctx.locks.holds().at(*token);
+  if (hold.once) return refusal(Code::holds_as_once, *token);
+  if (upgrade != nullptr) return Deadlock{{{std::string(caller.session.who.view()), upgrade->name}}};
+  if (other_mode != nullptr) return refusal(Code::holds_in_other_mode, other_mode->name, *token);
+  if (hold.entries.size() >= ctx.head.limits.entries_per_hold)
+    return refusal(Code::too_many_entries, hold.entries.size(), *token);
+  return add_entry(ctx, caller, request, names, *token);
+}
+
+}  // namespace
+
+const Holding* find_reentrant(const Context& ctx, const Caller& caller, const std::string& name) {
+  const LockState* lock = ctx.locks.find(name);
+  if (lock == nullptr || lock->holders.empty()) return nullptr;
+  const Session& session = caller.session;
+  if (ctx.head.is_first_level()) return lock->holding_of(session.owner);
+  if (const Holding* own = holding_of_session(ctx, caller.id, *lock)) return own;
+  for (auto ancestor = session.ancestors.rbegin(); ancestor != session.ancestors.rend(); ++ancestor) {
+    const Holding* holding = holding_of_session(ctx, *ancestor, *lock);
+    // The ancestor may have been anonymous when this session was opened under it.
+    if (holding != nullptr && ctx.may_use(ctx.locks.holds().at(holding->token).by)) return holding;
+  }
+  for (const Token token : session.shown) {
+    const Holding* holding = lock->find(token);
+    if (holding == nullptr) continue;
+    const Hold& hold = ctx.locks.holds().at(token);
+    if (hold.detached_end && ctx.may_use(hold.by)) return holding;
+  }
+  return nullptr;
+}
+
+std::optional<Outcome> reenter(Context& ctx, const Caller& caller, const Waiting& request) {
+  if (request.any == 0) return reenter_names(ctx, caller, request, request.locks);
+  return reenter_names(ctx, caller, request, held_of_pool(ctx, caller, request));
+}
+
+}  // namespace lock

@@ -1,0 +1,14 @@
+// Re-acquisition: a request for names that its session, or a session that it runs under, already holds.
+#pragma once
+
+#include "core/state/parts/context.hpp"
+
+namespace lock {
+
+// Returns the hold of `name` that the caller may enter: its own, else that of its nearest ancestor, else a
+// detached hold whose token it shows. Returns null if there is none.
+const Holding* find_reentrant(const Context& ctx, const Caller& caller, const std::string& name);
+// Returns nullopt if the caller may enter no hold of any of the names.
+std::optional<Outcome> reenter(Context& ctx, const Caller& caller, const Waiting& request);
+
+}  // namespace lock

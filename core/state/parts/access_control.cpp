@@ -1,0 +1,52 @@
+#include "core/state/parts/access_control.hpp"
+
+namespace lock {
+
+Refused lacks_right(std::string_view account, Right right, std::string_view names) {
+  return account.empty() ? refusal(Code::anonymous_lacks_right, name_of(right), names)
+                         : refusal(Code::lacks_right, account, name_of(right), names);
+}
+
+std::optional<Refused> AccessControl::refuse_unknown(const Identity& by, LogTime now) const {
+  if (!policy_->account_of(by, now)) return refusal(Code::unknown_access_key);
+  if (by.is_stranger && policy_->is_open()) return refusal(Code::identity_required);
+  return std::nullopt;
+}
+
+std::optional<Refused> AccessControl::refuse_any(const Identity& by, LogTime now) const {
+  if (auto refused = refuse_unknown(by, now)) return refused;
+  const auto account = *policy_->account_of(by, now);
+  if (policy_->allows_anything(account)) return std::nullopt;
+  return account.empty() ? refusal(Code::anonymous_has_no_rights) : refusal(Code::has_no_rights, account);
+}
+
+std::optional<Refused> AccessControl::refuse(const Identity& by, Right right, std::string_view names,
+                                             LogTime now) const {
+  if (auto refused = refuse_unknown(by, now)) return refused;
+  const auto account = *policy_->account_of(by, now);
+  if (policy_->allows(account, right, names)) return std::nullopt;
+  return lacks_right(account, right, names);
+}
+
+const std::string* AccessControl::find_forbidden(std::string_view account, Right right,
+                                                 const std::vector<Wanted>& locks) const {
+  for (const Wanted& wanted : locks) {
+    if (!policy_->allows(account, right, wanted.name) && check_name(wanted.name)) return &wanted.name;
+  }
+  return nullptr;
+}
+
+std::vector<std::string> AccessControl::visible_to(const Identity& by, LogTime now) const {
+  const auto account = policy_->account_of(by, now);
+  return account ? policy_->seen_by(*account) : std::vector<std::string>();
+}
+
+void AccessControl::redact(Deadlock& deadlock, std::string_view account) const {
+  if (policy_->is_open()) return;
+  for (auto& link : deadlock.cycle) {
+    if (!policy_->allows(account, Right::see, link.waits_for))
+      link = {"somebody", "a name that is not shown"};
+  }
+}
+
+}  // namespace lock

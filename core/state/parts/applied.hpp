@@ -1,0 +1,34 @@
+// The output of applying one log entry.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "core/api/event.hpp"
+#include "core/api/placement.hpp"
+#include "core/api/reply.hpp"
+
+namespace lock {
+
+// Every command of an entry gets one reply. A request that leaves its wait queue for another reason also gets
+// a late one: Granted, Cancelled, Superseded, OnceEnded, Deadlock, Refused or SessionExpired.
+struct Answer {
+  std::optional<std::size_t> command;  // The command's position in the entry; nullopt for a late reply.
+  SessionId session;
+  Sequence sequence;
+  Reply reply;
+  std::vector<SentMessage> posted = {};  // The reply must wait until these messages have been delivered.
+  bool operator==(const Answer&) const = default;
+};
+
+struct Applied {
+  std::vector<Answer> answers;
+  std::vector<Event> events;
+  bool changed_rights = false;           // Blocking queries must be authorized again.
+  std::vector<KeyRange> left = {};       // The exported ranges.
+  std::vector<KeyRange> came = {};       // The imported ranges.
+  std::vector<GroupId> written_to = {};  // The groups whose outboxes have new messages.
+  bool operator==(const Applied&) const = default;
+};
+
+}  // namespace lock

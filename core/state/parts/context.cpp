@@ -1,0 +1,70 @@
+#include "core/state/parts/context.hpp"
+
+#include <utility>
+
+#include "core/base/overload.hpp"
+
+namespace lock {
+
+Token Context::next_token() {
+  head.last.token = Token(lane_of(shards.placement(), head.level).next_after(head.last.token.value));
+  CHECK(head.last.token < kTokenEnd);
+  return head.last.token;
+}
+
+Revision Context::next_revision() {
+  head.last.revision = Revision(lane_of(shards.placement(), head.level).next_after(head.last.revision.value));
+  return head.last.revision;
+}
+
+void Context::audit(const std::string& name, AuditWhat what, Token token, const base::Bytes& who,
+                    std::string why) {
+  audit({name, what, token, who, std::move(why), head.stamp, account});
+}
+
+void Context::audit(AuditRecord record) {
+  // With several groups the numbers follow the clock, so that the trails can be merged into one.
+  std::uint64_t& last = head.last.audit;
+  const bool has_groups = shards.placement() != nullptr && shards.placement()->last;
+  last = has_groups ? Lane{kGroups, shards.group().value}.next_after(std::max(last, head.stamp.ms * kGroups))
+                    : last + 1;
+  state.audit.add(last, std::move(record), head.limits.audit_entries);
+}
+
+void Context::send(GroupId to, GroupMessage message) {
+  send(to, std::make_shared<const GroupMessage>(std::move(message)));
+}
+
+void Context::send(GroupId to, std::shared_ptr<const GroupMessage> message) {
+  sent.push_back(shards.send(to, std::move(message)));
+  out.written_to.push_back(to);
+}
+
+Reply Context::to_reply(const Outcome& outcome) const {
+  return base::visit(base::Overload{
+                         [&](const OnceOutcome& stored) -> Reply {
+                           OnceEnded ended = stored.ended;
+                           const RecordState* record = records.find(stored.name);
+                           const bool is_kept = record != nullptr && record->revision == ended.revision;
+                           ended.cut = !is_kept || record->cut;
+                           if (is_kept) ended.output = record->value;
+                           return ended;
+                         },
+                         [](const Deadlock& stored) -> Reply { return shortened(stored); },
+                         [](const auto& stored) -> Reply { return stored; },
+                     },
+                     outcome);
+}
+
+Reply Context::store(Session& session, Sequence sequence, Outcome outcome) const {
+  Reply reply = to_reply(outcome);
+  if (auto* refused = base::get_if<Refused>(&outcome)) normalize(*refused, head.level);
+  CHECK(session.outcomes.emplace(sequence, std::move(outcome)).second);
+  return reply;
+}
+
+void Context::reply_late(SessionId id, Sequence sequence, Outcome outcome) {
+  out.answers.push_back({std::nullopt, id, sequence, store(sessions.edit(id), sequence, std::move(outcome))});
+}
+
+}  // namespace lock

@@ -1,0 +1,72 @@
+// What a command works with: the parts of the state, and what exists only while one entry is applied.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "core/state/parts/applied.hpp"
+#include "core/state/parts/state.hpp"
+
+namespace lock {
+
+// The session and the sequence number of a request. `session` is valid until a session is added or removed.
+struct Caller {
+  SessionId id;
+  Session& session;
+  Sequence sequence;
+};
+
+struct Context {
+  explicit Context(State& whole)
+      : state(whole),
+        head(whole.head),
+        shards(whole.shards),
+        sessions(whole.sessions),
+        locks(whole.locks),
+        records(whole.records),
+        keys(whole.keys) {}
+
+  const Policy& policy() const { return state.access.policy(); }
+  // Returns whether the current account may use a session or a token that belongs to `owner`.
+  bool may_use(const base::Bytes& owner) const { return owner.size() == 0 || owner == account; }
+
+  Token next_token();
+  Revision next_revision();
+
+  // Appends to the audit trail, in the name of the current account.
+  void audit(const std::string& name, AuditWhat what, Token token, const base::Bytes& who,
+             std::string why = {});
+  void audit(AuditRecord record);
+
+  void send(GroupId to, GroupMessage message);
+  void send(GroupId to, std::shared_ptr<const GroupMessage> message);
+
+  // Returns a stored outcome as it is sent: with the output of a Once, if its record still has that.
+  Reply to_reply(const Outcome& outcome) const;
+  // Stores the outcome for retries and returns its reply.
+  Reply store(Session& session, Sequence sequence, Outcome outcome) const;
+  // Completes a request that was waiting.
+  void reply_late(SessionId id, Sequence sequence, Outcome outcome);
+
+  State& state;
+  Header& head;
+  ShardState& shards;
+  SessionTable& sessions;
+  LockTable& locks;
+  RecordStore& records;
+  KeyStore& keys;
+
+  Applied out;
+  // The account whose command is being applied; empty for an anonymous client and for an expiry.
+  base::Bytes account;
+  // The messages on which the reply to the current command depends.
+  std::vector<SentMessage> sent;
+  // Names that may have become available. grant_freed() empties it before a command ends.
+  std::vector<std::string> freed;
+  // The holders and waiters that deadlock searches may still visit in this entry, a few milliseconds' worth.
+  // A request beyond that waits, even if it is in a deadlock. Level 1 has no limit.
+  std::size_t search_steps = 20'000;
+};
+
+}  // namespace lock

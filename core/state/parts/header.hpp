@@ -1,0 +1,44 @@
+// The scalar values of the replicated state. Every part reads them; none of them is indexed.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "core/api/limits.hpp"
+#include "core/base/level.hpp"
+#include "core/state/types/lock_state.hpp"
+
+namespace lock {
+
+// The last number of each kind that was issued.
+struct Counters {
+  SessionId session;
+  Token token;
+  Revision revision;
+  std::uint64_t arrival = 0;  // orders the wait queues
+  std::uint64_t touch = 0;    // orders the records by their last use
+  std::uint64_t audit = 0;
+  FIELDS(session, token, revision, arrival, touch, audit);
+};
+
+struct Header {
+  base::Level level;
+  Limits limits;
+  LogTime stamp = {};  // The time of the last applied entry.
+  Counters last = {};
+  // Nothing is granted during the grace period that follows a forced recovery.
+  std::optional<Rest> grace_period = {};
+  // The members whose disks cannot take a larger state.
+  std::vector<base::NodeId> full_disks = {};
+
+  bool is_first_level() const { return level == base::kLevelFirst; }
+
+  // Starts or extends the grace period; never shortens it.
+  void grant_nothing_before(LogTime end) {
+    if (end <= stamp || (grace_period && grace_period->until >= end)) return;
+    grace_period = Rest{grace_period ? grace_period->since : stamp, end};
+  }
+};
+
+}  // namespace lock

@@ -1,0 +1,111 @@
+// The holds and the blocks, indexed by name and by expiry, and the wait queue of each name.
+//
+// A session lists its own holds and waiting requests. The methods that take a SessionTable keep its list of
+// holds in step. A name stays in the table when it becomes idle, until forget_if_idle() removes it.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/state/parts/session_table.hpp"
+#include "core/state/parts/usage_counter.hpp"
+
+namespace lock {
+
+// Returns when the hold ends unless it is renewed.
+LogTime hold_end(const Hold& hold, const SessionTable& sessions, LogTime stamp);
+
+class LockTable {
+ public:
+  using Holds = base::CowMap<Token, Hold, 8>;
+  using Blocks = base::CowMap<Token, Block, 8>;
+  using Names = base::CowMap<std::string, LockState>;
+
+  const Holds& holds() const { return holds_; }
+  const Blocks& blocks() const { return blocks_; }
+  const Names& names() const { return names_; }
+  const ExpiryQueue& expiries() const { return expiries_; }
+  const UsageCounter& usage() const { return usage_; }
+  std::uint64_t waiters() const { return waiters_; }
+  // A request waits in the queue of each of its names.
+  std::uint64_t queue_entries() const { return queue_entries_; }
+
+  const LockState* find(const std::string& name) const;
+  // Returns null unless the hold exists and includes the name.
+  const Hold* find_hold(const std::string& name, Token token) const;
+  bool has_once_waiters(const std::string& name) const;
+  // Returns whether a request at `place` could be granted the name. Without a place, waiters are ignored.
+  bool is_available(const Wanted& wanted, const std::optional<WaitQueue::Place>& place) const;
+
+  void add_hold(Token token, Hold hold, SessionTable& sessions);
+  Hold take_hold(Token token, SessionTable& sessions);
+  // The reference is valid until a hold is added or taken. The methods below change the indexed fields.
+  Hold& edit_hold(Token token) { return holds_.edit(token); }
+  void add_entry(Token token, HoldEntry entry, SessionTable& sessions);
+  // Returns the removed entries. The lease ends with the last detached entry.
+  template <class Matches>
+  std::vector<HoldEntry> remove_entries(Token token, SessionTable& sessions, Matches matches);
+  // Starts or extends the lease of the detached entries; never shortens it.
+  void extend_lease(Token token, LogTime end);
+  void set_mode(Token token, const std::string& name, const Mode& mode);
+  void remove_name(Token token, const std::string& name);
+
+  void add_block(Token token, Block block);
+  Block take_block(Token token);
+  std::vector<HoldEntry>& edit_block_entries(Token token) { return blocks_.edit(token).entries; }
+
+  void enqueue(SessionId id, Sequence sequence, SessionId owner, const Waiting& request);
+  void dequeue(const Waiting& request);
+  // Dequeues every Once that waits for the name, in linear time.
+  std::vector<WaitQueue::Waiter> dequeue_onces(const std::string& name);
+  void forget_if_idle(const std::string& name);
+
+  void count_usage(const QuotaPatterns& patterns) { usage_ = counted(patterns); }
+
+  // Adds the tied names to the selection, and stops when there are more than `tied_max`.
+  void select_tied(Selection& selection, const SessionTable& sessions, std::size_t tied_max) const;
+  void export_names(const Selection& selection, SessionTable& sessions, ExportedState& to);
+  // Imports holds and blocks. The sessions must have been imported.
+  void import_names(const ExportedState& from, const ClockShift& shift, SessionTable& sessions);
+
+  Invalid restore_waiters(SessionId id, const Session& session, Validator& validator);
+  Invalid restore(Token token, Hold hold, SessionTable& sessions, Validator& validator);
+  Invalid restore(Token token, Block block, Validator& validator);
+  void digest(Hasher& hasher) const;
+  void check(const SessionTable& sessions, Validator& validator) const;
+  bool shed(std::size_t& budget);
+
+ private:
+  LockState& use_name(const std::string& name);
+  void unindex_entries(Token token, Hold& hold, const std::vector<HoldEntry>& removed,
+                       SessionTable& sessions);
+  void set_deadline(Token token, Expiry::Kind kind, std::optional<LogTime>& field,
+                    std::optional<LogTime> end);
+  UsageCounter counted(const QuotaPatterns& patterns) const;
+  void check_name_index(const std::string& name, const LockState& lock, const SessionTable& sessions) const;
+
+  Holds holds_;
+  Blocks blocks_;
+  Names names_;
+  ExpiryQueue expiries_;
+  UsageCounter usage_;
+  std::uint64_t waiters_ = 0;
+  std::uint64_t queue_entries_ = 0;
+};
+
+template <class Matches>
+std::vector<HoldEntry> LockTable::remove_entries(Token token, SessionTable& sessions, Matches matches) {
+  Hold& hold = holds_.edit(token);
+  std::vector<HoldEntry> removed;
+  std::ranges::copy_if(hold.entries, std::back_inserter(removed), matches);
+  std::erase_if(hold.entries, matches);
+  unindex_entries(token, hold, removed, sessions);
+  return removed;
+}
+
+}  // namespace lock
+
+extern template class base::CowMap<lock::Token, lock::Hold, 8>;
+extern template class base::CowMap<lock::Token, lock::Block, 8>;
+extern template class base::CowMap<std::string, lock::LockState>;

@@ -1,0 +1,152 @@
+#include "core/state/parts/lock_validation.hpp"
+
+#include <algorithm>
+
+#include "core/api/modes.hpp"
+
+namespace lock {
+namespace {
+
+Invalid validate_names(const std::vector<Wanted>& locks, std::size_t max) {
+  if (locks.empty() || locks.size() > max) return "a request has no name, or too many";
+  for (std::size_t i = 0; i < locks.size(); ++i) {
+    if (!check_name(locks[i].name)) return "a request has an invalid name";
+    if (i > 0 && locks[i - 1].name >= locks[i].name) return "the names of a request are out of order";
+    const auto* counted = base::get_if<Counted>(&locks[i].mode);
+    if (counted != nullptr && counted->limit == 0) return "a name has no permits";
+  }
+  return nullptr;
+}
+
+// The names of a pool are in the order of the request.
+Invalid validate_pool(const Waiting& request, const Limits& widest) {
+  if (request.any >= request.locks.size() || request.any > widest.names_per_request)
+    return "a request wants too many names of a pool";
+  auto sorted = request.locks;
+  std::ranges::sort(sorted, {}, &Wanted::name);
+  return validate_names(sorted, widest.names_per_pool);
+}
+
+Invalid claim_slot(const std::string& name, const Mode* mode, std::uint32_t slot, Validator& validator) {
+  const auto* counted = mode == nullptr ? nullptr : base::get_if<Counted>(mode);
+  if (counted == nullptr) return slot == kNoSlot ? nullptr : "an uncounted name has a slot";
+  if (slot >= counted->limit) return "a slot is out of range";
+  return validator.slots.try_emplace({name, slot}).second ? nullptr : "two holders have the same slot";
+}
+
+bool is_one_exclusive_name(const std::vector<Wanted>& locks) {
+  return locks.size() == 1 && base::holds_alternative<Exclusive>(locks.front().mode);
+}
+
+Invalid validate_entry(const HoldEntry& entry, Token token, const Hold& hold, const SessionTable& sessions,
+                       const Validator& validator) {
+  if (!validator.was_issued(entry.session) || !entry.acquire) return "a hold has an invalid entry";
+  if (!entry.locks.empty()) {
+    if (const Invalid invalid = validate_names(entry.locks, validator.widest.names_per_request))
+      return invalid;
+  }
+  if (!validator.is_deadline(entry.max_end, validator.widest.record_ttl_max))
+    return "an entry's expiry is out of range";
+  const Session* session = sessions.find(entry.session);
+  if (session == nullptr) return entry.detached ? nullptr : "a holder's session is missing";
+  if (validator.head.is_first_level() && session->owner != hold.owner) return "a holder has another owner";
+  if (entry.acquire <= session->acknowledged) return nullptr;
+  const auto outcome = session->outcomes.find(entry.acquire);
+  const auto* granted =
+      outcome == session->outcomes.end() ? nullptr : base::get_if<Granted>(&outcome->second);
+  return granted != nullptr && granted->token == token ? nullptr : "the reply to a holder is missing";
+}
+
+}  // namespace
+
+bool has_other_limit(const LockState* lock, const Mode& mode) {
+  const auto* counted = base::get_if<Counted>(&mode);
+  return lock != nullptr && counted != nullptr && lock->limit().value_or(counted->limit) != counted->limit;
+}
+
+Invalid validate(const Waiting& request, Validator& validator) {
+  const Limits& widest = validator.widest;
+  if (const Invalid invalid = request.any > 0 ? validate_pool(request, widest)
+                                              : validate_names(request.locks, widest.names_per_request))
+    return invalid;
+  if (!validator.fits(request.note.size())) return "a waiting request's note is too long";
+  const std::uint64_t arrival = request.place.arrival;
+  if (arrival == 0 || arrival > validator.head.last.arrival || !validator.arrivals.insert(arrival))
+    return "a queue position was never issued, or issued twice";
+  if (request.detached && !validator.is_duration(*request.detached, widest.ttl_max))
+    return "a waiting request's lease is out of range";
+  if (request.max_hold && !validator.is_duration(*request.max_hold, widest.record_ttl_max))
+    return "a waiting request's maximum hold is out of range";
+  if (request.lock_delay > widest.lock_delay_max) return "a lock delay is out of range";
+  const bool is_plain = is_one_exclusive_name(request.locks) && request.place.level == 0 && !request.newest &&
+                        !request.detached && !request.max_hold && request.lock_delay == Millis(0);
+  if (request.once && !is_plain) return "a waiting once has the options of a lock";
+  if (request.terms && (!request.once || !validator.is_valid(*request.terms)))
+    return "a waiting once has invalid terms";
+  return nullptr;
+}
+
+Invalid validate(Token token, const Hold& hold, const SessionTable& sessions, Validator& validator) {
+  const Limits& widest = validator.widest;
+  if (!validator.was_issued(token)) return "a token was never issued";
+  if (const Invalid invalid = validate_names(hold.locks, widest.names_per_request)) return invalid;
+  if (hold.since > validator.head.stamp) return "a hold began in the future";
+  if (!validator.fits(hold.note.size()) || !validator.fits(hold.who.size()))
+    return "a holder's description is too long";
+  if (!hold.owner || hold.owner > hold.acquirer || !validator.was_issued(hold.acquirer))
+    return "a holder never existed";
+  const Session* acquirer = sessions.find(hold.acquirer);
+  if (validator.head.is_first_level() && acquirer != nullptr && acquirer->owner != hold.owner)
+    return "a holder has another owner";
+  if (!validator.is_deadline(hold.detached_end, widest.ttl_max) ||
+      !validator.is_deadline(hold.max_end, widest.record_ttl_max))
+    return "a hold's expiry is out of range";
+  if (hold.lock_delay > widest.lock_delay_max) return "a lock delay is out of range";
+  if (!hold.slots.empty() && hold.slots.size() != hold.locks.size()) return "a hold lacks one slot per name";
+  for (std::size_t i = 0; i < hold.slots.size(); ++i) {
+    const Wanted& lock = hold.locks[i];
+    if (const Invalid invalid = claim_slot(lock.name, &lock.mode, hold.slots[i], validator)) return invalid;
+  }
+  if (hold.entries.empty() || hold.entries.size() > widest.entries_per_hold)
+    return "a hold has no entries, or too many";
+  for (const HoldEntry& entry : hold.entries) {
+    if (const Invalid invalid = validate_entry(entry, token, hold, sessions, validator)) return invalid;
+  }
+  if (std::ranges::any_of(hold.entries, &HoldEntry::detached) != hold.detached_end.has_value())
+    return "a hold has only one of a lease and a detached entry";
+  const bool is_plain =
+      is_one_exclusive_name(hold.locks) && hold.entries.size() == 1 && !hold.detached_end && !hold.max_end;
+  return hold.once && !is_plain ? "a running once has the options of a lock" : nullptr;
+}
+
+Invalid validate(Token token, const Block& block, const LockTable& locks, Validator& validator) {
+  const Limits& widest = validator.widest;
+  const std::size_t size = block.names.size();
+  if (!validator.was_issued(token) || locks.holds().contains(token)) return "a block has an invalid token";
+  if (!validator.is_deadline(block.until, widest.record_ttl_max)) return "a block's expiry is out of range";
+  if (size == 0 || size > widest.names_per_request) return "a block has no name, or too many";
+  if (block.entries.size() > (block.confirmable ? widest.entries_per_hold : 0))
+    return "a block has too many entries";
+  for (const HoldEntry& entry : block.entries) {
+    if (!validator.was_issued(entry.session) || !entry.acquire) return "a block has an invalid entry";
+  }
+  if (!block.modes.empty() && block.modes.size() != size) return "a block lacks one mode per name";
+  if (!block.slots.empty() && block.slots.size() != size) return "a block lacks one slot per name";
+  if (block.lock_delay > widest.lock_delay_max) return "a lock delay is out of range";
+  for (std::size_t i = 0; i < size; ++i) {
+    const std::string& name = block.names[i];
+    if (!check_name(name)) return "a block has an invalid name";
+    if (i > 0 && block.names[i - 1] >= name) return "the names of a block are out of order";
+    const Mode* mode = block.modes.empty() ? nullptr : &block.modes[i];
+    const LockState* lock = locks.find(name);
+    const Mode* held = lock == nullptr || lock->holders.empty() ? nullptr : &lock->holders.front().mode;
+    if (held != nullptr &&
+        (base::holds_alternative<Exclusive>(*held) || (mode && !go_together(*mode, *held))))
+      return "a blocked name is held";
+    if (block.slots.empty()) continue;
+    if (const Invalid invalid = claim_slot(name, mode, block.slots[i], validator)) return invalid;
+  }
+  return nullptr;
+}
+
+}  // namespace lock

@@ -1,0 +1,308 @@
+#include "core/state/parts/session_table.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <utility>
+
+#include "core/base/overload.hpp"
+#include "core/state/types/hasher.hpp"
+
+namespace lock {
+namespace {
+
+Expiry expiry_of(SessionId id, const Session& session) {
+  return {session.end, Expiry::Kind::session, id.value};
+}
+
+void insert_sorted(std::vector<SessionId>& ids, SessionId id) {
+  ids.insert(ids.empty() || ids.back() < id ? ids.end() : std::ranges::lower_bound(ids, id), id);
+}
+
+void erase_sorted(std::vector<SessionId>& ids, SessionId id) {
+  const auto at = std::ranges::lower_bound(ids, id);
+  CHECK(at != ids.end() && *at == id);
+  ids.erase(at);
+}
+
+// Calls `see` with each session to whose family this one belongs.
+void for_each_parent(SessionId id, const Session& session, auto see) {
+  if (session.owner != id) see(session.owner);
+  for (const SessionId ancestor : session.ancestors) see(ancestor);
+}
+
+// Returns an inactive session with the fields that are the same in every group.
+Session identity_of(const Session& session) {
+  Session copy;
+  copy.ttl = session.ttl;
+  copy.who = session.who;
+  copy.owner = session.owner;
+  copy.ancestors = session.ancestors;
+  copy.shown = session.shown;
+  copy.by = session.by;
+  copy.is_inactive = true;
+  return copy;
+}
+
+Outcome shifted(Outcome outcome, const ClockShift& shift) {
+  if (auto* renewed = base::get_if<Renewed>(&outcome)) shift(renewed->lease.stamp, renewed->lease.end);
+  if (auto* granted = base::get_if<Granted>(&outcome))
+    shift(granted->lease.stamp, granted->lease.end, granted->ends_by);
+  return outcome;
+}
+
+bool has_issued_numbers(const Outcome& outcome, const Validator& validator) {
+  const Revision last = validator.head.last.revision;
+  return base::visit(base::Overload{
+                         [&](const Granted& v) { return validator.was_issued(v.token); },
+                         [&](const StatusSet& v) { return validator.was_issued(v.revision); },
+                         [&](const OnceOutcome& v) { return validator.was_issued(v.ended.revision); },
+                         [&](const OnceFinished& v) { return validator.was_issued(v.revision); },
+                         [&](const RevisionMismatch& v) { return v.actual <= last; },
+                         [&](const Committed& v) { return v.revision <= last; },
+                         [&](const Conflict& v) { return v.actual <= last; },
+                         [](const auto&) { return true; },
+                     },
+                     outcome);
+}
+
+bool is_strictly_ascending(const auto& items) {
+  return std::ranges::adjacent_find(items, std::greater_equal()) == items.end();
+}
+
+}  // namespace
+
+SessionRegistration& registration_at(Session& session, GroupId group) {
+  auto& all = session.registrations;
+  const auto at = std::ranges::lower_bound(all, group, {}, &SessionRegistration::to);
+  return at != all.end() && at->to == group ? *at : *all.insert(at, {group, Sequence(), true});
+}
+
+bool has_newer_mark(const Session& session, GroupId group) {
+  const auto& all = session.registrations;
+  const auto at = std::ranges::lower_bound(all, group, {}, &SessionRegistration::to);
+  return session.acknowledged > (at != all.end() && at->to == group ? at->acknowledged : Sequence());
+}
+
+const Session* SessionTable::find(SessionId id) const {
+  const auto at = rows_.find(id);
+  return at == rows_.end() ? nullptr : &at->second;
+}
+
+std::uint64_t SessionTable::holds_through_family(SessionId owner) const {
+  const auto at = families_.find(owner);
+  return at == families_.end() ? 0 : at->second.holds;
+}
+
+const std::vector<SessionId>* SessionTable::showing(Token token) const {
+  const auto at = showing_.find(token);
+  return at == showing_.end() ? nullptr : &at->second;
+}
+
+Session* SessionTable::edit_if_present(SessionId id) {
+  auto at = rows_.find(id);
+  return at == rows_.end() ? nullptr : &rows_.edit(at);
+}
+
+void SessionTable::add(SessionId id, Session session, bool expires) {
+  for_each_parent(id, session, [&](SessionId parent) {
+    auto at = families_.try_emplace(parent).first;
+    insert_sorted(families_.edit(at).sessions, id);
+  });
+  for (const Token token : session.shown) {
+    auto at = showing_.try_emplace(token).first;
+    insert_sorted(showing_.edit(at), id);
+  }
+  if (expires) expiries_.add(expiry_of(id, session));
+  CHECK(rows_.try_emplace(id, std::move(session)).second);
+}
+
+Session SessionTable::take(SessionId id) {
+  Session session = std::move(rows_.edit(id));
+  rows_.erase(id);
+  if (expiries_.contains(expiry_of(id, session))) expiries_.remove(expiry_of(id, session));
+  for_each_parent(id, session, [&](SessionId parent) {
+    Family& family = families_.edit(parent);
+    erase_sorted(family.sessions, id);
+    if (family.sessions.empty() && family.holds == 0) families_.erase(parent);
+  });
+  for (const Token token : session.shown) {
+    auto& ids = showing_.edit(token);
+    erase_sorted(ids, id);
+    if (ids.empty()) showing_.erase(token);
+  }
+  return session;
+}
+
+void SessionTable::set_end(SessionId id, LogTime end) {
+  Session& session = rows_.edit(id);
+  if (expiries_.contains(expiry_of(id, session))) expiries_.move(expiry_of(id, session), end);
+  session.end = end;
+}
+
+void SessionTable::count_hold(const Hold& hold, int change) {
+  if (hold.acquirer == hold.owner) return;
+  auto at = families_.try_emplace(hold.owner).first;
+  Family& family = families_.edit(at);
+  family.holds += static_cast<std::uint64_t>(change);
+  if (family.sessions.empty() && family.holds == 0) families_.erase(at);
+}
+
+std::vector<SessionId> SessionTable::make_each_its_own_owner() {
+  std::vector<SessionId> changed;
+  for (const auto& [owner, family] : families_)
+    changed.insert(changed.end(), family.sessions.begin(), family.sessions.end());
+  for (const SessionId id : changed) {
+    Session& session = rows_.edit(id);
+    session.ancestors = {std::exchange(session.owner, id)};
+  }
+  return changed;
+}
+
+Session& SessionTable::export_session(SessionId id, bool is_active, ExportedState& to) const {
+  const auto [at, is_new] = to.sessions.try_emplace(id);
+  Session& copy = at->second;
+  if (is_new) {
+    const Session& session = rows_.at(id);
+    copy = identity_of(session);
+    copy.end = session.end;
+    copy.acknowledged = session.acknowledged;
+  }
+  if (is_active) copy.is_inactive = false;
+  return copy;
+}
+
+void SessionTable::export_replies(const Selection& selection, GroupId group, ExportedState& to) const {
+  for (const auto& [id, session] : rows_) {
+    if (has_newer_mark(session, group)) export_session(id, false, to);
+    for (const auto& [sequence, outcome] : session.outcomes) {
+      const auto about = session.about.find(sequence);
+      const bool stays =
+          about != session.about.end() && !about->second.empty() && !selection.has(about->second);
+      // A request for a pool is filed under its first name, but may have been granted another.
+      const auto* granted = base::get_if<Granted>(&outcome);
+      if (stays && (granted == nullptr || !to.holds.contains(granted->token))) continue;
+      Session& copy = export_session(id, false, to);
+      copy.outcomes.emplace(sequence, outcome);
+      if (about != session.about.end()) copy.about.insert(*about);
+      copy.overflowed = session.overflowed;
+    }
+  }
+}
+
+Session& SessionTable::import_session(SessionId id, const Session& exported, const ClockShift& shift) {
+  if (!rows_.contains(id)) add(id, identity_of(exported), false);
+  Session& session = rows_.edit(id);
+  if (session.is_inactive) {
+    LogTime end = exported.end;
+    shift(end);
+    set_end(id, std::max(session.end, end));
+    session.is_inactive = exported.is_inactive;
+  }
+  return session;
+}
+
+void SessionTable::import_replies(SessionId id, const Session& exported, const ClockShift& shift) {
+  Session& session = rows_.edit(id);
+  session.overflowed = std::max(session.overflowed, exported.overflowed);
+  for (const auto& [sequence, outcome] : exported.outcomes) {
+    if (sequence <= session.acknowledged || session.waiting.contains(sequence)) continue;
+    // If the reply's name arrives with it, a reply that is stored here dates from before that name left.
+    const auto about = exported.about.find(sequence);
+    if (about != exported.about.end() && !about->second.empty()) session.outcomes.erase(sequence);
+    session.outcomes.emplace(sequence, shifted(outcome, shift));
+  }
+  for (const auto& [sequence, name] : exported.about) {
+    if (session.outcomes.contains(sequence)) session.about.emplace(sequence, name);
+  }
+  auto& taken = session.taken;
+  for (const TakenEntry& entry : exported.taken) {
+    const auto is_same = [&](const TakenEntry& known) {
+      return known.token == entry.token && known.acquire == entry.acquire;
+    };
+    if (std::ranges::none_of(taken, is_same)) taken.push_back(entry);
+  }
+  if (taken.size() > kTakenMax)
+    taken.erase(taken.begin(), taken.end() - static_cast<std::ptrdiff_t>(kTakenMax));
+}
+
+// LockTable validates the waiting requests themselves.
+Invalid SessionTable::validate(SessionId id, const Session& session, Validator& validator) const {
+  const LogTime stamp = validator.head.stamp;
+  const Limits& widest = validator.widest;
+  const bool has_groups = validator.shards.placement() != nullptr;
+  if (!validator.was_issued(id)) return "a session id was never issued";
+  if (!session.owner || session.owner > id) return "a session's owner never existed";
+  const Session* owner = session.owner == id ? nullptr : find(session.owner);
+  if (owner != nullptr && owner->owner != session.owner) return "a session's owner has an owner";
+  const auto& ancestors = session.ancestors;
+  if (ancestors.size() > kAncestorsMax || session.shown.size() > kAncestorsMax)
+    return "a session has too many ancestors or tokens";
+  if (!is_strictly_ascending(session.shown)) return "the tokens of a session are out of order";
+  if (!ancestors.empty() &&
+      (!ancestors.front() || (ancestors.back() >= id && !has_groups) || !is_strictly_ascending(ancestors)))
+    return "a session has an invalid ancestor";
+  if (!validator.is_duration(session.ttl, widest.ttl_max)) return "a session's time to live is out of range";
+  if ((session.end <= stamp && !validator.shards.is_remote(id)) || session.end > stamp + session.ttl)
+    return "a session's expiry is out of range";
+  if (!validator.fits(session.who.size())) return "a client's description is too long";
+  // A Cancel that takes the last place stores two replies. An import adds the replies of another group.
+  if (session.outcomes.size() + session.waiting.size() > widest.replies_per_session + 1 && !has_groups)
+    return "a session has too many requests";
+  for (const auto& [sequence, outcome] : session.outcomes) {
+    if (sequence <= session.acknowledged) return "an acknowledged reply is still stored";
+    if (!has_issued_numbers(outcome, validator)) return "a reply has a number that was never issued";
+  }
+  for (const auto& [sequence, waiting] : session.waiting) {
+    if (sequence <= session.acknowledged || session.outcomes.contains(sequence))
+      return "a waiting request has a reply";
+  }
+  if (session.taken.size() > kTakenMax) return "a session has lost too many holds";
+  for (const TakenEntry& entry : session.taken) {
+    if (!validator.was_issued(entry.token)) return "a token was never issued";
+    if (entry.why.size() > 3 * widest.text_bytes) return "a reason is too long";
+  }
+  return nullptr;
+}
+
+Invalid SessionTable::restore(SessionId id, Session session, Validator& validator) {
+  if (const Invalid invalid = validate(id, session, validator)) return invalid;
+  add(id, std::move(session), !validator.shards.is_remote(id));
+  return nullptr;
+}
+
+void SessionTable::digest(Hasher& hasher) const {
+  hasher(rows_);
+}
+
+void SessionTable::check(Validator& validator) const {
+  std::size_t expiring = 0, memberships = 0, shown = 0;
+  for (const auto& [key, session] : rows_) {
+    const SessionId id = key;
+    check_valid(validate(id, session, validator));
+    const bool expires = !validator.shards.is_remote(id);
+    CHECK(expiries_.contains(expiry_of(id, session)) == expires);
+    expiring += expires ? 1 : 0;
+    for_each_parent(id, session, [&](SessionId parent) {
+      CHECK(std::ranges::binary_search(families_.at(parent).sessions, id));
+      ++memberships;
+    });
+    for (const Token token : session.shown) CHECK(std::ranges::binary_search(showing_.at(token), id));
+    shown += session.shown.size();
+    session.entries.check();
+  }
+  for (const auto& [owner, family] : families_) {
+    CHECK(family.holds > 0 || !family.sessions.empty());
+    memberships -= family.sessions.size();
+  }
+  for (const auto& [token, ids] : showing_) shown -= ids.size();
+  CHECK(expiring == expiries_.entries().size() && memberships == 0 && shown == 0);
+  rows_.check();
+  families_.check();
+  expiries_.entries().check();
+}
+
+bool SessionTable::shed(std::size_t& budget) {
+  return rows_.shed(budget) && expiries_.shed(budget) && families_.shed(budget) && showing_.shed(budget);
+}
+
+}  // namespace lock

@@ -1,0 +1,94 @@
+// The sessions, indexed by their expiry, by the sessions that they run under and by the tokens that they
+// show.
+#pragma once
+
+#include <vector>
+
+#include "core/base/cow_map.hpp"
+#include "core/state/parts/expiry.hpp"
+#include "core/state/parts/transfer.hpp"
+#include "core/state/parts/validator.hpp"
+#include "core/state/types/group_message.hpp"
+
+namespace lock {
+
+// Returns when the session's lease ends. A remote session lasts until its owning group reports its end.
+inline LogTime lease_end(const Session& session, LogTime stamp) {
+  return std::max(session.end, stamp + Millis(1));
+}
+
+// Adds an inactive registration if the session has none at that group.
+SessionRegistration& registration_at(Session& session, GroupId group);
+// Returns whether the session has acknowledged more requests than that group knows of. A group recognises a
+// late copy of a request by the acknowledged mark, so the mark must arrive before any name does.
+bool has_newer_mark(const Session& session, GroupId group);
+
+class SessionTable {
+ public:
+  using Rows = base::CowMap<SessionId, Session, 8>;  // Leaves are small because replies are cloned with them.
+
+  const Rows& rows() const { return rows_; }
+  const ExpiryQueue& expiries() const { return expiries_; }
+  const Session* find(SessionId id) const;
+  const Session& at(SessionId id) const { return rows_.at(id); }
+  const Waiting& request_of(const WaitQueue::Waiter& waiter) const {
+    return at(waiter.session).waiting.at(waiter.sequence);
+  }
+  // Returns whether a session runs under `id` or, at level 1, acts for it or has left it a hold.
+  bool has_family(SessionId id) const { return families_.contains(id); }
+  // Returns the level-1 holds of `owner` that its other sessions acquired.
+  std::uint64_t holds_through_family(SessionId owner) const;
+  // Calls `see(id, session)` for `owner` and its family until it returns true.
+  template <class See>
+  bool any_in_family(SessionId owner, See see) const;
+  // Returns the sessions that show the token, or null.
+  const std::vector<SessionId>* showing(Token token) const;
+
+  // `expires` is false for a session whose end another group decides.
+  void add(SessionId id, Session session, bool expires);
+  Session take(SessionId id);
+  // The reference is valid until a session is added or taken. The caller must not change `end`, `owner`,
+  // `ancestors` or `shown`, which are indexed.
+  Session& edit(SessionId id) { return rows_.edit(id); }
+  Session* edit_if_present(SessionId id);
+  void set_end(SessionId id, LogTime end);
+  // `change` is 1 for a new hold and -1 for one that has ended.
+  void count_hold(const Hold& hold, int change);
+  // From level 2, a session that acted for an owner runs under it instead. Returns those sessions.
+  std::vector<SessionId> make_each_its_own_owner();
+
+  // Returns the exported copy of a session, which also stays here. An inactive copy only remembers replies.
+  Session& export_session(SessionId id, bool is_active, ExportedState& to) const;
+  // Exports the replies that concern the selected names, so that a retry finds them in the other group.
+  void export_replies(const Selection& selection, GroupId group, ExportedState& to) const;
+  // Adds the session if it is new.
+  Session& import_session(SessionId id, const Session& exported, const ClockShift& shift);
+  void import_replies(SessionId id, const Session& exported, const ClockShift& shift);
+
+  Invalid restore(SessionId id, Session session, Validator& validator);
+  void digest(Hasher& hasher) const;
+  void check(Validator& validator) const;
+  bool shed(std::size_t& budget);
+
+ private:
+  Invalid validate(SessionId id, const Session& session, Validator& validator) const;
+
+  Rows rows_;
+  ExpiryQueue expiries_;
+  base::CowMap<SessionId, Family> families_;
+  base::CowMap<Token, std::vector<SessionId>> showing_;
+};
+
+template <class See>
+bool SessionTable::any_in_family(SessionId owner, See see) const {
+  if (const Session* session = find(owner); session != nullptr && see(owner, *session)) return true;
+  const auto family = families_.find(owner);
+  return family != families_.end() &&
+         std::ranges::any_of(family->second.sessions, [&](SessionId id) { return see(id, at(id)); });
+}
+
+}  // namespace lock
+
+extern template class base::CowMap<lock::SessionId, lock::Session, 8>;
+extern template class base::CowMap<lock::SessionId, lock::Family>;
+extern template class base::CowMap<lock::Token, std::vector<lock::SessionId>>;

@@ -1,0 +1,61 @@
+// What a group knows about the other groups of its cluster: which names it owns, the messages that it has not
+// yet delivered and, in the first group, the map. It is empty in a cluster that has only ever had one group.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "core/api/placement.hpp"
+#include "core/api/reply.hpp"
+#include "core/state/parts/numbering.hpp"
+
+namespace lock {
+
+class Hasher;
+
+class ShardState {
+ public:
+  ShardState() = default;
+  explicit ShardState(Placement placement) : placement_(std::make_shared<Placement>(std::move(placement))) {}
+
+  // Returns null if the cluster has only ever had one group.
+  const Placement* placement() const { return placement_.get(); }
+  // Creates the placement if there is none.
+  Placement& edit();
+  GroupId group() const { return placement_ ? placement_->self : GroupId(); }
+  const GroupMap& map() const;
+  // Raises the version of the map.
+  GroupMap& edit_map();
+
+  // Returns whether another group opened the session and decides when it ends.
+  bool is_remote(SessionId id) const { return placement_ && placement_->home(id) != placement_->self; }
+  // `last` is the last session that this group opened. The sessions of other groups cannot be verified.
+  bool may_have_issued(SessionId id, SessionId last) const;
+
+  // Returns the group that is last known to own the name, or nullopt if this group owns it.
+  std::optional<GroupId> other_owner(std::string_view name) const;
+  // Returns the first name of the range that another group owns.
+  std::optional<Elsewhere> find_unowned(const KeyRange& names) const;
+  // The same for all that the transaction reads or writes. While the keys are torn
+  // (Placement::has_torn_keys), a write needs all keys.
+  std::optional<Elsewhere> find_unowned(const Transaction& transaction, base::Level level) const;
+  std::vector<KeyRange> owned(const KeyRange& names) const;
+  bool owns_part_of_the_keys() const;
+  void set_owner(const std::vector<KeyRange>& ranges, GroupId owner);
+
+  SentMessage send(GroupId to, std::shared_ptr<const GroupMessage> message);
+  // Returns the newest message to the group if the group has not acknowledged it.
+  std::optional<SentMessage> in_transit(GroupId to) const;
+  void acknowledge(GroupId to, std::uint64_t through);
+
+  void digest(Hasher& hasher) const;
+  // Returns what is invalid, or null.
+  const char* validate() const;
+
+ private:
+  std::shared_ptr<Placement> placement_;  // Copies share it until one of them changes it.
+};
+
+}  // namespace lock

@@ -1,0 +1,34 @@
+// The replicated state of one group. Copying it takes microseconds whatever its size, because a copy shares
+// what neither side has changed (base/cow_map.hpp).
+#pragma once
+
+#include "core/state/parts/access_control.hpp"
+#include "core/state/parts/audit.hpp"
+#include "core/state/parts/key_store.hpp"
+#include "core/state/parts/record_store.hpp"
+
+namespace lock {
+
+struct State {
+  Header head;
+  ShardState shards = {};
+  AccessControl access = {};
+  SessionTable sessions = {};
+  LockTable locks = {};
+  RecordStore records = {};
+  KeyStore keys = {};
+  Audit audit = {};
+
+  // Returns the earliest expiry of any part, with the name of its record or key; null if nothing expires.
+  const ExpiryQueue::Entries::value_type* next_expiry() const;
+  // `quota` is an index into Policy::State::quotas.
+  Usage usage(std::size_t quota) const;
+  // Recounts the usage if the quotas have changed.
+  void set_policy(Policy policy);
+
+  std::uint64_t digest() const;
+  void check() const;
+  bool shed(std::size_t budget);
+};
+
+}  // namespace lock

@@ -1,0 +1,12 @@
+// The maps of the state machine, compiled once.
+#include "core/state/parts/state.hpp"
+
+template class base::CowMap<lock::SessionId, lock::Session, 8>;
+template class base::CowMap<lock::Token, lock::Hold, 8>;
+template class base::CowMap<std::string, lock::LockState>;
+template class base::CowMap<lock::Token, lock::Block, 8>;
+template class base::CowMap<std::string, lock::RecordState, 16>;
+template class base::CowMap<lock::SessionId, lock::Family>;
+template class base::CowMap<std::string, lock::KeyState, 16>;
+template class base::CowMap<lock::Token, std::vector<lock::SessionId>>;
+template class base::CowMap<std::uint64_t, std::string>;

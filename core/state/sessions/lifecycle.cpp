@@ -1,0 +1,170 @@
+#include "core/state/sessions/lifecycle.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/state/auth/authorization.hpp"
+#include "core/state/data/key_writes.hpp"
+#include "core/state/locks/grants.hpp"
+#include "core/state/locks/hold_endings.hpp"
+
+namespace lock {
+namespace {
+
+// Cuts at a boundary between UTF-8 characters.
+std::string_view truncated(std::string_view text, std::size_t bytes) {
+  if (text.size() <= bytes) return text;
+  while (bytes > 0 && (static_cast<unsigned char>(text[bytes]) & 0xC0) == 0x80) --bytes;
+  return text.substr(0, bytes);
+}
+
+void sort_unique(auto& items) {
+  std::ranges::sort(items);
+  items.erase(std::unique(items.begin(), items.end()), items.end());
+}
+
+// A session also runs under every ancestor of the sessions that its request names, even if those in between
+// have ended. Ids that were never issued are dropped.
+std::vector<SessionId> ancestors_for(const Context& ctx, const OpenSession& request) {
+  auto all = request.ancestors;
+  all.push_back(request.parent);
+  sort_unique(all);
+  for (const SessionId id : std::vector(all)) {
+    const Session* named = ctx.sessions.find(id);
+    if (named == nullptr) continue;
+    all.insert(all.end(), named->ancestors.begin(), named->ancestors.end());
+    all.push_back(named->owner);
+  }
+  std::erase_if(all,
+                [&](SessionId id) { return !id || !ctx.shards.may_have_issued(id, ctx.head.last.session); });
+  sort_unique(all);
+  return all;
+}
+
+// Returns the session as the request describes it; the limits have not been checked.
+Session describe_session(const Context& ctx, SessionId id, const OpenSession& request) {
+  Session session;
+  session.ttl = request.ttl;
+  session.who = base::Bytes(request.who);
+  session.owner = id;
+  session.by = ctx.account;
+  if (ctx.head.is_first_level()) {
+    if (const Session* parent = ctx.sessions.find(request.parent)) session.owner = parent->owner;
+    return session;
+  }
+  // A request within the default limits is adjusted to changed ones. Otherwise a change could lock out every
+  // client, including the operator who wants to undo it.
+  constexpr Limits defaults;
+  if (request.ttl >= defaults.ttl_min) session.ttl = std::max(request.ttl, ctx.head.limits.ttl_min);
+  if (request.who.size() <= defaults.text_bytes && request.who.size() > ctx.head.limits.text_bytes)
+    session.who = base::Bytes(std::string(truncated(request.who, ctx.head.limits.text_bytes)));
+  session.ancestors = ancestors_for(ctx, request);
+  session.shown = request.shown;
+  // A token that has not been issued yet may become another account's.
+  if (ctx.shards.placement() == nullptr)
+    std::erase_if(session.shown, [&](Token token) { return token > ctx.head.last.token; });
+  sort_unique(session.shown);
+  return session;
+}
+
+}  // namespace
+
+Reply apply(Context& ctx, const OpenSession& request) {
+  if (auto refused = authorize(ctx, request)) return std::move(*refused);
+  const Limits& limits = ctx.head.limits;
+  const SessionId id = ctx.head.last.session.next();
+  Session session = describe_session(ctx, id, request);
+  if (session.ttl < limits.ttl_min || session.ttl > limits.ttl_max)
+    return refusal(Code::bad_session_ttl, limits.ttl_min, limits.ttl_max);
+  if (session.who.size() > limits.text_bytes) return refusal(Code::description_too_long, limits.text_bytes);
+  if (ctx.sessions.rows().size() >= limits.sessions) return refusal(Code::too_many_sessions, limits.sessions);
+  if (session.ancestors.size() > kAncestorsMax || request.shown.size() > kAncestorsMax)
+    return refusal(Code::too_many_ancestors, kAncestorsMax);
+  ctx.head.last.session = id;
+  session.end = ctx.head.stamp + session.ttl;
+  const Lease lease{ctx.head.stamp, session.end};
+  ctx.sessions.add(id, std::move(session), true);
+  return SessionOpened{id, lease};
+}
+
+Reply apply(Context& ctx, const KeepAlive& request) {
+  Session* session = ctx.sessions.edit_if_present(request.session);
+  if (session == nullptr || !authenticate(ctx, request.session, *session, request.by))
+    return SessionExpired{};
+  acknowledge(ctx, request.session, *session, request.acknowledged);
+  // The stamp never decreases and the time to live is fixed, so this cannot shorten the lease.
+  const LogTime end = ctx.head.stamp + session->ttl;
+  CHECK(end >= session->end);
+  ctx.sessions.set_end(request.session, end);
+  KeptAlive kept{Lease{ctx.head.stamp, end}};
+  if (!session->registrations.empty()) kept.acknowledged = session->acknowledged;
+  for (const SessionRegistration& registration : session->registrations) {
+    if (registration.is_inactive) continue;
+    kept.visited.push_back(registration.to);
+    // The session's holds may be in transit, and the renewal in that group must find them.
+    if (const auto message = ctx.shards.in_transit(registration.to)) ctx.sent.push_back(*message);
+  }
+  for (const TakenEntry& entry : session->taken) {
+    // The entries of one hold are adjacent.
+    if (kept.taken.empty() || kept.taken.back().token != entry.token)
+      kept.taken.push_back({entry.token, entry.why});
+  }
+  return kept;
+}
+
+Reply apply(Context& ctx, const CloseSession& request) {
+  if (ctx.shards.is_remote(request.session)) return Elsewhere{ctx.shards.placement()->home(request.session)};
+  Session* session = ctx.sessions.edit_if_present(request.session);
+  if (session == nullptr || !authenticate(ctx, request.session, *session, request.by))
+    return SessionExpired{};
+  end_session(ctx, request.session, EndReason::session_closed);
+  grant_freed(ctx);
+  return SessionClosed{};
+}
+
+void end_session(Context& ctx, SessionId id, EndReason reason) {
+  const Session session = ctx.sessions.take(id);
+  const bool has_expired = reason == EndReason::session_expired;
+  for (const SessionRegistration& registration : session.registrations) {
+    ctx.send(registration.to, GroupMessage{RemoteSessionEnded{id, has_expired}});
+    // An inactive session has nothing in that group, so the reply need not wait.
+    if (registration.is_inactive) ctx.sent.pop_back();
+  }
+  ctx.out.events.push_back(SessionEnded{id, has_expired});
+  for (const auto& [sequence, request] : session.waiting) {
+    withdraw(ctx, request);
+    ctx.out.answers.push_back({std::nullopt, id, sequence, SessionExpired{}});
+  }
+  while (const auto key = ctx.keys.first_bound_to(id))
+    remove_key(ctx, *key, KeyErased::Reason::session_ended, id, session.who);
+  if (!has_expired) {
+    for (const TakenEntry& entry : session.taken) confirm_release(ctx, entry.token, id, entry.acquire);
+  }
+  const auto is_attached = [&](const HoldEntry& entry) { return entry.session == id && !entry.detached; };
+  for (const auto& [acquire, token] : session.entries) {
+    const auto removed = ctx.locks.remove_entries(
+        token, ctx.sessions,
+        [&, own = acquire](const HoldEntry& entry) { return is_attached(entry) && entry.acquire == own; });
+    const auto& remaining = ctx.locks.holds().at(token).entries;
+    if (remaining.empty()) {
+      end_hold(ctx, token, {reason, id});
+    } else if (!removed.empty() && std::ranges::none_of(remaining, is_attached)) {
+      continue_hold(ctx, token, !has_expired);
+    }
+  }
+}
+
+void acknowledge(Context& ctx, SessionId id, Session& session, Sequence mark) {
+  if (mark <= session.acknowledged) return;
+  session.acknowledged = mark;
+  session.outcomes.erase(session.outcomes.begin(), session.outcomes.upper_bound(mark));
+  session.about.erase(session.about.begin(), session.about.upper_bound(mark));
+  while (!session.waiting.empty() && session.waiting.begin()->first <= mark) {
+    const auto request = session.waiting.extract(session.waiting.begin());
+    withdraw(ctx, request.mapped());
+    ctx.out.answers.push_back({std::nullopt, id, request.key(), Cancelled{}});
+  }
+  grant_freed(ctx);
+}
+
+}  // namespace lock

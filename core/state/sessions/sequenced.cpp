@@ -1,0 +1,130 @@
+#include "core/state/sessions/sequenced.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/state/auth/authorization.hpp"
+#include "core/state/data/capacity.hpp"
+#include "core/state/data/key_writes.hpp"
+#include "core/state/data/status_writes.hpp"
+#include "core/state/locks/acquisition.hpp"
+#include "core/state/locks/grants.hpp"
+#include "core/state/locks/hold_operations.hpp"
+#include "core/state/locks/once_operations.hpp"
+#include "core/state/sessions/lifecycle.hpp"
+#include "core/state/views/obstacles.hpp"
+
+namespace lock {
+namespace {
+
+Refused too_many_replies(const Context& ctx) {
+  return refusal(Code::too_many_replies, ctx.head.limits.replies_per_session);
+}
+
+// Returns the owner of the operation's first name if that is another group.
+std::optional<Elsewhere> find_other_owner(const ShardState& shards, const Operation& operation) {
+  if (shards.placement() == nullptr) return std::nullopt;
+  auto name = name_in(operation);
+  const auto owner = name.empty() ? std::nullopt : shards.other_owner(name);
+  return owner ? std::optional(Elsewhere{*owner, std::move(name)}) : std::nullopt;
+}
+
+// Returns what must come to this group first: a further name or key, or the session of a key.
+std::optional<Elsewhere> find_missing(const Context& ctx, const Operation& operation) {
+  if (ctx.shards.placement() == nullptr) return std::nullopt;
+  if (const auto* acquire = base::get_if<Acquire>(&operation)) {
+    for (const Wanted& wanted : acquire->locks) {
+      const auto owner = ctx.shards.other_owner(wanted.name);
+      if (!owner) continue;
+      // A malformed request is refused without a move.
+      if (refuse_malformed(*acquire, ctx.head.limits)) break;
+      return Elsewhere{*owner, wanted.name};
+    }
+    return std::nullopt;
+  }
+  // Level 2 checks only the first key; its leader proposes no transaction that needs more.
+  const auto* transaction = base::get_if<Transaction>(&operation);
+  if (transaction != nullptr && ctx.head.level >= base::kLevelThird) {
+    if (auto unowned = ctx.shards.find_unowned(*transaction, ctx.head.level)) return unowned;
+  }
+  for (const SessionId id : sessions_in(operation)) {
+    if (!ctx.shards.is_remote(id) || id >= kSessionOfNoGroup) continue;
+    const Session* session = ctx.sessions.find(id);
+    if (session == nullptr || session->is_inactive) return Elsewhere{ctx.shards.group()};
+  }
+  return std::nullopt;
+}
+
+std::optional<Outcome> refuse_operation(Context& ctx, const Caller& caller, const Operation& operation) {
+  if (const auto* transaction = base::get_if<Transaction>(&operation)) {
+    if (const auto status = check(*transaction); !status) return status.failure();
+  }
+  if (auto refused = authorize(ctx, caller, operation)) return std::move(*refused);
+  if (auto refused = refuse_growth(ctx.state, operation)) return std::move(*refused);
+  return std::nullopt;
+}
+
+}  // namespace
+
+static Outcome execute(Context& ctx, const Caller& caller, const Cancel& request) {
+  Session& session = caller.session;
+  if (request.acquire >= caller.sequence) return refusal(Code::bad_cancel);
+  // The outcome has been forgotten, so Cancelled might be false.
+  if (request.acquire <= session.acknowledged) return StaleSequence{};
+  if (const auto known = session.outcomes.find(request.acquire); known != session.outcomes.end())
+    return known->second;
+  if (request.acquire <= session.overflowed && !session.waiting.contains(request.acquire))
+    return too_many_replies(ctx);
+  // An Acquire that has not arrived yet will find this outcome.
+  session.outcomes.emplace(request.acquire, Cancelled{});
+  if (const auto waiting = session.waiting.extract(request.acquire)) {
+    withdraw(ctx, waiting.mapped());
+    ctx.out.answers.push_back({std::nullopt, caller.id, request.acquire, Cancelled{}});
+  }
+  return Cancelled{};
+}
+
+Reply apply(Context& ctx, const Sequenced& request) {
+  Session* found = ctx.sessions.edit_if_present(request.session);
+  if (found == nullptr) {
+    if (auto elsewhere = find_other_owner(ctx.shards, request.operation)) return std::move(*elsewhere);
+    if (ctx.shards.is_remote(request.session)) return Elsewhere{ctx.shards.group()};
+    return SessionExpired{};
+  }
+  Session& session = *found;
+  if (!authenticate(ctx, request.session, session, request.by)) return SessionExpired{};
+  acknowledge(ctx, request.session, session, request.acknowledged);
+  if (request.sequence <= session.acknowledged) return StaleSequence{};
+  if (const auto known = session.outcomes.find(request.sequence); known != session.outcomes.end())
+    return ctx.to_reply(known->second);
+  if (const auto waiting = session.waiting.find(request.sequence); waiting != session.waiting.end())
+    return queued(ctx.state, waiting->second, ctx.head.stamp);
+  if (auto elsewhere = find_other_owner(ctx.shards, request.operation)) return std::move(*elsewhere);
+  if (session.is_inactive) return Elsewhere{ctx.shards.group()};
+  // This refusal cannot be stored, yet a duplicate of the request must never be executed later. So every new
+  // request up to this number stays refused.
+  if (request.sequence > session.overflowed &&
+      session.outcomes.size() + session.waiting.size() >= ctx.head.limits.replies_per_session)
+    session.overflowed = request.sequence;
+  if (request.sequence <= session.overflowed) return too_many_replies(ctx);
+
+  const Caller caller{request.session, session, request.sequence};
+  auto outcome = refuse_operation(ctx, caller, request.operation);
+  // No name moves and no session is registered for a request that is refused.
+  if (auto missing = outcome ? std::nullopt : find_missing(ctx, request.operation)) {
+    if (!request.refuse_if_apart || !base::holds_alternative<Acquire>(request.operation))
+      return std::move(*missing);
+    outcome = refusal(Code::name_not_movable, missing->name);
+  }
+  if (!outcome) {
+    outcome = base::visit(
+        [&](const auto& operation) -> std::optional<Outcome> { return execute(ctx, caller, operation); },
+        request.operation);
+    grant_freed(ctx);
+  }
+  if (!outcome) return queued(ctx.state, session.waiting.at(request.sequence), ctx.head.stamp);
+  if (ctx.shards.placement() != nullptr) session.about[request.sequence] = name_in(request.operation);
+  return ctx.store(session, request.sequence, std::move(*outcome));
+}
+
+}  // namespace lock

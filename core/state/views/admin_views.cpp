@@ -1,0 +1,108 @@
+#include "core/state/views/admin_views.hpp"
+
+#include <algorithm>
+
+namespace lock {
+namespace {
+
+// Returns at most one more number than a reply has rows.
+std::vector<std::uint64_t> audit_numbers(const State& state, const GetAudit& query) {
+  const std::size_t max = state.head.limits.listed + 1;
+  const std::uint64_t end = query.before == 0 ? state.head.last.audit + 1 : query.before;
+  std::uint64_t begin = query.after ? *query.after + 1 : 0;
+  if (const auto at = query.positions.find(state.shards.group()); at != query.positions.end())
+    begin = at->second + 1;
+  std::vector<std::uint64_t> numbers;
+  if (query.name.empty()) {
+    const auto& entries = state.audit.entries();
+    for (auto at = entries.lower_bound(begin); at != entries.end() && at->first < end; ++at) {
+      if (query.after && numbers.size() == max) break;
+      numbers.push_back(at->first);
+    }
+    if (!query.after) std::ranges::reverse(numbers);
+  } else {
+    for (auto number = state.audit.last_before(query.name, end); number != 0 && number >= begin;
+         number = state.audit.next_before(query.name, number)) {
+      if (!query.after && numbers.size() == max) break;
+      numbers.push_back(number);
+    }
+    if (query.after) std::ranges::reverse(numbers);
+  }
+  if (numbers.size() > max) numbers.resize(max);
+  return numbers;
+}
+
+}  // namespace
+
+AuditTrail view_audit(const State& state, const GetAudit& query, LogTime now) {
+  const Limits& limits = state.head.limits;
+  AuditTrail trail;
+  std::size_t bytes = 0;
+  for (const std::uint64_t number : audit_numbers(state, query)) {
+    const AuditRecord& record = state.audit.at(number);
+    auto why = why_of(record);
+    bytes += 64 + record.name.size() + record.who.size() + why.size() + record.by.size();
+    trail.more =
+        !trail.entries.empty() && (trail.entries.size() >= limits.listed || bytes > limits.listed_bytes);
+    if (trail.more) break;
+    trail.entries.push_back({number, name_of(record.what), record.token, std::string(record.who.view()),
+                             std::move(why), time_between(record.at, now), record.name,
+                             std::string(record.by.view())});
+  }
+  return trail;
+}
+
+PolicyView view_policy(const State& state, const Identity& by, LogTime now) {
+  const Policy& policy = state.access.policy();
+  const auto account = policy.account_of(by, now);
+  PolicyView view;
+  view.account = account.value_or("");
+  view.is_open = policy.is_open();
+  view.is_whole = account && policy.allows(*account, Right::administer, "*");
+  if (!account) return view;
+  const auto groups = policy.groups_of(*account);
+  const auto applies = [&](const std::string& subject) {
+    return view.is_whole || subject == *account || subject == kEverybody ||
+           std::ranges::any_of(groups, [&](const auto& group) { return subject == "@" + group; });
+  };
+  for (const auto& [subject, names] : policy.state().rules) {
+    if (applies(subject)) view.rules.emplace(subject, names);
+  }
+  for (const auto& [group, accounts] : policy.state().groups) {
+    if (applies("@" + group)) view.groups.emplace(group, view.is_whole ? accounts : std::vector{*account});
+  }
+  for (const auto& [digest, key] : policy.state().keys) {
+    if (!view.is_whole && key.account != *account) continue;
+    const auto left = key.ends ? std::optional(time_between(now, *key.ends)) : std::nullopt;
+    view.keys.push_back({key.number, key.account, key.note, time_between(key.made, now), left});
+  }
+  std::ranges::sort(view.keys, {}, &PolicyView::Key::number);
+  std::size_t index = 0;
+  for (const auto& [names, quota] : policy.state().quotas) {
+    const Usage usage = state.usage(index++);
+    if (policy.allows(*account, Right::see, names))
+      view.quotas.emplace(names, PolicyView::Used{quota, usage});
+  }
+  return view;
+}
+
+RequestFound locate_request(const State& state, const FindRequest& query) {
+  RequestFound found;
+  const Session* session = state.sessions.find(query.session);
+  if (session == nullptr) return found;
+  if (const auto waiting = session->waiting.find(query.sequence); waiting != session->waiting.end()) {
+    found.name = waiting->second.locks.front().name;
+  } else if (const auto entry = session->entries.find(query.sequence); entry != session->entries.end()) {
+    found.name = state.locks.holds().at(entry->second).locks.front().name;
+  } else if (const auto about = session->about.find(query.sequence); about != session->about.end()) {
+    found.name = about->second;
+  }
+  for (const SessionRegistration& registration : session->registrations) {
+    if (registration.is_inactive) continue;
+    found.visited.push_back(registration.to);
+    if (state.shards.in_transit(registration.to)) found.is_in_transit = true;
+  }
+  return found;
+}
+
+}  // namespace lock

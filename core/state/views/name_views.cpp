@@ -1,0 +1,183 @@
+#include "core/state/views/name_views.hpp"
+
+#include <algorithm>
+#include <functional>
+
+#include "core/state/views/obstacles.hpp"
+
+namespace lock {
+namespace {
+
+constexpr std::size_t kHoldersShown = 16;
+constexpr std::size_t kWaitersShown = 8;
+
+// Returns an upper bound of the encoded size.
+std::size_t size_of(const NameView& row) {
+  std::size_t bytes = row.name.size() + 128;
+  for (const Holder& holder : row.holders) {
+    bytes += 64 + holder.who.size() + holder.note.size() + holder.by.size();
+    for (const auto& name : holder.with) bytes += 8 + name.size();
+  }
+  for (const Waiter& waiter : row.line) bytes += 16 + waiter.who.size() + waiter.note.size();
+  if (!row.record) return bytes;
+  bytes += row.record->state.size() + row.record->value.size() + row.record->writer.size();
+  if (row.record->once) bytes += 32 + row.record->once->input.size();
+  for (const LateResult& late : row.record->late) bytes += 48 + late.who.size();
+  return bytes;
+}
+
+Record view_record(const RecordState& record, LogTime now) {
+  Record view;
+  view.state = record.state;
+  view.code = record.code;
+  view.value = record.value;
+  view.writer = record.writer.view();
+  view.token = record.token;
+  view.attempt = record.attempt;
+  view.revision = record.revision;
+  view.age = time_between(record.written, now);
+  if (record.end) view.left = time_between(now, *record.end);
+  view.cut = record.cut;
+  if (const auto& terms = record.once) {
+    view.once = OnceView{terms->attempts, terms->on_fail, terms->input, terms->period, {}};
+    if (record.begun) view.once->begun = time_between(*record.begun, now);
+  }
+  for (const LateState& late : record.late)
+    view.late.push_back({late.token, late.code, std::string(late.who.view()), time_between(late.at, now)});
+  return view;
+}
+
+Holder view_holder(const State& state, const Holding& holding, const std::string& name, LogTime now) {
+  const Hold& hold = state.locks.holds().at(holding.token);
+  Holder view;
+  view.token = holding.token;
+  view.who = hold.who.view();
+  view.note = hold.note;
+  view.mode = holding.mode;
+  view.detached = hold.detached_end.has_value();
+  view.entries = static_cast<std::uint32_t>(hold.entries.size());
+  view.held_for = time_between(hold.since, now);
+  view.left = time_between(now, hold_end(hold, state.sessions, state.head.stamp));
+  if (holding.slot != kNoSlot) view.slot = holding.slot;
+  view.by = hold.by.view();
+  for (const Wanted& lock : hold.locks) {
+    if (lock.name != name) view.with.push_back(lock.name);
+  }
+  return view;
+}
+
+NameView view_row(const State& state, const std::string& name, const LockState* lock,
+                  const RecordState* record, LogTime now) {
+  NameView view;
+  view.name = name;
+  if (lock != nullptr) {
+    for (std::size_t i = 0; i < std::min(lock->holders.size(), kHoldersShown); ++i)
+      view.holders.push_back(view_holder(state, lock->holders[i], name, now));
+    for (std::size_t i = 0; i < std::min(lock->queue.size(), kWaitersShown); ++i) {
+      const auto& waiter = lock->queue.begin()[i];
+      view.line.push_back({std::string(state.sessions.at(waiter.session).who.view()),
+                           state.sessions.request_of(waiter).note, waiter.mode});
+    }
+    view.holder_count = lock->holders.size();
+    view.waiters = lock->queue.size();
+    if (!lock->blocked_by.empty()) view.blocked_for = time_between(now, blocked_until(state, *lock));
+  }
+  if (const auto& grace = state.head.grace_period)
+    view.blocked_for = std::max(view.blocked_for.value_or(Millis(0)), time_between(now, grace->until));
+  if (record != nullptr) view.record = view_record(*record, now);
+  return view;
+}
+
+std::string_view start_of(std::string_view pattern) {
+  return pattern.ends_with('*') ? pattern.substr(0, pattern.size() - 1) : pattern;
+}
+
+// One page of a listing. The first row always fits.
+class Page {
+ public:
+  Page(const State& state, LogTime now) : state_(state), now_(now) {}
+
+  void add(const std::string& name, const LockState* lock, const RecordState* record) {
+    if (lock == nullptr && record == nullptr) return;
+    NameView row = view_row(state_, name, lock, record, now_);
+    bytes_ += size_of(row);
+    const Limits& limits = state_.head.limits;
+    listing.more =
+        !listing.names.empty() && (listing.names.size() >= limits.listed || bytes_ > limits.listed_bytes);
+    if (!listing.more) listing.names.push_back(std::move(row));
+  }
+
+  // Merges the locks and the records that begin with `prefix`.
+  void add_all(const std::string& prefix, const std::string& after) {
+    const auto& locks = state_.locks.names();
+    const auto& records = state_.records.rows();
+    auto lock = after < prefix ? locks.lower_bound(prefix) : locks.upper_bound(after);
+    auto record = after < prefix ? records.lower_bound(prefix) : records.upper_bound(after);
+    while (!listing.more) {
+      const bool has_lock = lock != locks.end() && lock->first.starts_with(prefix);
+      const bool has_record = record != records.end() && record->first.starts_with(prefix);
+      if (!has_lock && !has_record) return;
+      const std::string& name =
+          has_lock && (!has_record || lock->first <= record->first) ? lock->first : record->first;
+      const LockState* its_lock = has_lock && lock->first == name ? &(lock++)->second : nullptr;
+      const RecordState* its_record = has_record && record->first == name ? &(record++)->second : nullptr;
+      add(name, its_lock, its_record);
+    }
+  }
+
+  Listing listing;
+
+ private:
+  const State& state_;
+  LogTime now_;
+  std::size_t bytes_ = 0;
+};
+
+}  // namespace
+
+NameView view_name(const State& state, const std::string& name, LogTime now) {
+  return view_row(state, name, state.locks.find(name), state.records.find(name), now);
+}
+
+NameView view_for_waiter(const State& state, const std::string& name, SessionId waiter, LogTime now) {
+  if (const Session* session = state.sessions.find(waiter)) {
+    for (const auto& [sequence, request] : session->waiting) {
+      if (std::ranges::find(request.locks, name, &Wanted::name) == request.locks.end()) continue;
+      const Obstacle obstacle = obstacle_of(state, request, now);
+      NameView view = view_name(state, obstacle.name, now);
+      view.ahead = obstacle.ahead;
+      return view;
+    }
+  }
+  return view_name(state, name, now);
+}
+
+// The patterns are sorted and do not overlap, so the rows come out in order.
+Listing list_names(const State& state, const std::string& prefix, const std::string& after,
+                   const std::vector<std::string>& visible, LogTime now) {
+  Page page(state, now);
+  for (const auto& pattern : visible) {
+    const std::string start(start_of(pattern));
+    const std::string& longer = start.size() > prefix.size() ? start : prefix;
+    if (!longer.starts_with(prefix) || !longer.starts_with(start)) continue;
+    if (pattern.ends_with('*')) {
+      page.add_all(longer, after);
+    } else if (start > after && longer == start) {
+      page.add(start, state.locks.find(start), state.records.find(start));
+    }
+    if (page.listing.more) break;
+  }
+  for (auto& row : page.listing.names) redact(row, visible);
+  return std::move(page.listing);
+}
+
+void redact(NameView& row, const std::vector<std::string>& visible) {
+  // Only the last pattern that starts at or before a name can cover it.
+  const auto is_hidden = [&](const std::string& name) {
+    const auto next = std::ranges::upper_bound(visible, std::string_view(name), {}, start_of);
+    return next == visible.begin() || !covers(*std::prev(next), name);
+  };
+  for (Holder& holder : row.holders) std::erase_if(holder.with, is_hidden);
+}
+
+}  // namespace lock

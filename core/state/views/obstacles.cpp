@@ -1,0 +1,60 @@
+#include "core/state/views/obstacles.hpp"
+
+#include "core/base/duration.hpp"
+
+namespace lock {
+namespace {
+
+std::optional<Obstacle> obstacle_at(const State& state, const Wanted& wanted, WaitQueue::Place place,
+                                    LogTime now) {
+  if (state.locks.is_available(wanted, place)) return std::nullopt;
+  const LockState& lock = state.locks.names().at(wanted.name);
+  Obstacle obstacle{wanted.name, {}, Millis(0), lock.queue.ahead_of(place)};
+  if (!lock.holders.empty()) {
+    const Hold& hold = state.locks.holds().at(lock.holders.front().token);
+    obstacle.holder = hold.who.view();
+    obstacle.held_for = time_between(hold.since, now);
+  } else if (!lock.blocked_by.empty()) {
+    obstacle.holder = "nobody (blocked after a hold that did not end well, for another " +
+                      base::format_duration(time_between(now, blocked_until(state, lock))) + ")";
+  } else {
+    const Session& first = state.sessions.at(lock.queue.begin()->session);
+    obstacle.holder = "nobody (" + std::string(first.who.view()) + " is first in line)";
+  }
+  return obstacle;
+}
+
+}  // namespace
+
+Obstacle obstacle_of(const State& state, const Waiting& request, LogTime now) {
+  std::optional<Obstacle> found;
+  for (const Wanted& wanted : request.locks) {
+    auto obstacle = obstacle_at(state, wanted, request.place, now);
+    if (obstacle && (!found || obstacle->ahead < found->ahead)) found = std::move(obstacle);
+    if (found && (request.any == 0 || found->ahead == 0)) break;
+  }
+  if (found) return *std::move(found);
+  const std::string& first = request.locks.front().name;
+  const auto& grace = state.head.grace_period;
+  if (!grace) return {first, "nobody", Millis(0), 0};
+  const LockState* lock = state.locks.find(first);
+  const std::string left = state.head.is_first_level()
+                               ? ""
+                               : ", for another " + base::format_duration(time_between(now, grace->until));
+  return {first, "nobody (after a forced recovery" + left + ")", time_between(grace->since, now),
+          lock == nullptr ? 0 : lock->queue.ahead_of(request.place)};
+}
+
+Queued queued(const State& state, const Waiting& request, LogTime now) {
+  Obstacle obstacle = obstacle_of(state, request, now);
+  return Queued{std::move(obstacle.holder), obstacle.held_for, obstacle.ahead};
+}
+
+LogTime blocked_until(const State& state, const LockState& lock) {
+  LogTime until;
+  for (const Blocked& blocked : lock.blocked_by)
+    until = std::max(until, state.locks.blocks().at(blocked.token).until);
+  return until;
+}
+
+}  // namespace lock

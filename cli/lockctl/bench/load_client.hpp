@@ -16,7 +16,7 @@ class LoadClient {
  public:
   LoadClient(boost::asio::io_context& io, client::Config config, Samples& samples)
       : driver_(io, std::move(config), security()), samples_(samples) {
-    driver_.on_mismatch(refuse_mixture);
+    driver_.on_mismatch(throw_mismatch);
   }
   virtual ~LoadClient() = default;
   // Runs until Samples::stopping; counted in Samples::busy until it has stopped.

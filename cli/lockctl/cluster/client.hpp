@@ -23,7 +23,7 @@ struct ClusterMismatch {
   std::string why;
 };
 // For ClientDriver::on_mismatch.
-[[noreturn]] void refuse_mixture(const std::string& why);
+[[noreturn]] void throw_mismatch(const std::string& why);
 
 // Of a session that runs under no other. `doing` as for ClusterClient.
 client::Config config_of(const std::vector<std::string>& endpoints, lock::Millis session_ttl,

@@ -60,7 +60,7 @@ Redlock::Redlock(boost::asio::io_context& io, const std::vector<std::vector<std:
     member.endpoints = clusters[i];
     member.heard = net::now();
     member.driver = std::make_unique<net::ClientDriver>(io, config_of(clusters[i], ttl, doing), security());
-    member.driver->on_mismatch(refuse_mixture);
+    member.driver->on_mismatch(throw_mismatch);
     member.driver->on_lost([&member](lock::Token token, const std::string&) {
       member.lost = member.lost || token == member.token;
     });

@@ -254,7 +254,7 @@ TEST(Includes, KeepTheOperatingSystemOutOfThePureFolders) {
   const std::regex include(R"re(^\s*#include\s+([<"][^>"]+[>"]))re");
   for (const auto& source : sources_below({"core", "sim"})) {
     // The store meets the disk; the simulator's workers are processes, and sim/real is not simulated.
-    if (starts_with_any(source.path, {"core/peers/", {"core/raft/", "core/wire/"}},
+    if (starts_with_any(source.path,
                         {"core/store/", "sim/real/", "sim/campaign/workers", "sim/campaign/child_processes"}))
       continue;
     for (const auto& line : source.lines) {

@@ -2,9 +2,13 @@
 #pragma once
 
 #include <atomic>
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
+
+#include "core/base/variant.hpp"
 
 namespace net {
 
@@ -12,10 +16,18 @@ enum class Verbosity { errors, events, details };
 
 enum class Severity { error, info, debug };
 
+// A value that programs read. Only the JSON format writes it; the text says the same for people.
+struct LogField {
+  std::string_view name;
+  base::Variant<std::string, std::uint64_t, std::vector<std::uint64_t>> value;
+};
+using LogFields = std::vector<LogField>;
+
 struct LogLine {
   Severity severity = Severity::info;
   std::string_view source;  // "lockd[1]"
   std::string_view text;
+  LogFields fields = {};
 };
 
 class Log {
@@ -27,8 +39,8 @@ class Log {
   Log(std::string source, Verbosity verbosity, Sink sink = {});
 
   void error(std::string_view text) const;
-  void event(std::string_view text) const;
-  void detail(std::string_view text) const;
+  void event(std::string_view text, LogFields fields = {}) const;
+  void detail(std::string_view text, LogFields fields = {}) const;
   // Whether anybody reads details.
   bool detailed() const { return verbosity_ >= Verbosity::details; }
   void use(Verbosity verbosity) { verbosity_ = verbosity; }

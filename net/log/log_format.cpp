@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "core/base/overload.hpp"
 #include "core/base/utc.hpp"
 #include "core/json/quote.hpp"
 
@@ -45,6 +46,23 @@ std::string in_utc(std::chrono::system_clock::time_point at) {
   return base::in_utc(second) + rest;
 }
 
+std::string json_list(const std::vector<std::uint64_t>& numbers) {
+  std::string list;
+  for (const auto number : numbers) list += (list.empty() ? "" : ",") + std::to_string(number);
+  return '[' + list + ']';
+}
+
+// Returns the fields as members of a JSON object, each with a leading comma.
+std::string json_members(const LogFields& fields) {
+  const base::Overload to_json{[](const std::string& text) { return bounded_json::quote(text); },
+                               [](std::uint64_t number) { return std::to_string(number); },
+                               [](const std::vector<std::uint64_t>& numbers) { return json_list(numbers); }};
+  std::string json;
+  for (const auto& field : fields)
+    json += ',' + bounded_json::quote(field.name) + ':' + base::visit(to_json, field.value);
+  return json;
+}
+
 // JOURNAL_STREAM holds the device and inode of the journal's socket (systemd.exec(5)).
 bool is_journal(const struct stat& file) {
   const char* stream = std::getenv("JOURNAL_STREAM");
@@ -71,7 +89,8 @@ std::string format_line(LogFormat format, const LogLine& line, std::chrono::syst
       return in_utc(at) + " " + name_of(line.severity) + " " + plain();
     case LogFormat::json:
       return R"({"time":")" + in_utc(at) + R"(","level":")" + name_of(line.severity) + R"(","source":)" +
-             bounded_json::quote(line.source) + R"(,"message":)" + bounded_json::quote(line.text) + "}\n";
+             bounded_json::quote(line.source) + R"(,"message":)" + bounded_json::quote(line.text) +
+             json_members(line.fields) + "}\n";
   }
   return plain();
 }

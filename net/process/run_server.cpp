@@ -178,7 +178,7 @@ End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeO
     }
     shutdown.watch(server);
     const ReloadSignal reload_signal(io, options.reload);
-    log.event(serving_line(identity, known_as, options));
+    log.event(serving_line(identity, known_as, options), {{"event", std::string("serving")}});
     service_manager.ready();
     if (reached_at != known_as) {
       const auto advice = options.security.credentials

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/overload.hpp"
+#include "net/server/event_fields.hpp"
 #include "net/server/event_line.hpp"
 
 namespace net {
@@ -190,10 +191,11 @@ void ServerProcess::noted(host::GroupId group, const node::Note& note) {
   }
   if (const auto* event = base::get_if<lock::Event>(&note)) {
     // A busy server has thousands of events a second, so a line is formatted only if it is logged.
-    if (log_.detailed()) log_.detail(to_line(*event));
+    if (log_.detailed()) log_.detail(to_line(*event), log_fields(group, note));
     return;
   }
-  log_.event((group ? "group " + std::to_string(group.value) + ": " : "") + to_line(note));
+  log_.event((group ? "group " + std::to_string(group.value) + ": " : "") + to_line(note),
+             log_fields(group, note));
 }
 
 void ServerProcess::erased(host::GroupId group, host::NodeId) {

@@ -121,7 +121,7 @@ void print_json(const sim::Scenario& scenario, const char* world, const Judged& 
 
 Judged play(const sim::Scenario& scenario, std::uint64_t seed, const real::Options& options,
             const std::vector<real::Unplayed>& list, bool allow_unplayed) {
-  auto judged = judge(of_one_seed(scenario), real::World(scenario, seed, options).run());
+  auto judged = judge(of_one_seed(scenario), real::run_seed(scenario, seed, options));
   for (const auto& one : list) {
     if (one.weighs && !allow_unplayed) judged.missing.push_back("not played: " + one.path);
   }
@@ -133,10 +133,10 @@ Judged play(const sim::Scenario& scenario, std::uint64_t seed, const real::Optio
 int run_one(const sim::Scenario& scenario, std::uint64_t seed, const RunAsked& asked,
             const real::Programs& programs, std::ostream* trace) {
   Folder folder;
-  const auto skewed = real::is_skewed(programs.lockd, folder.path());
-  if (!skewed.ok()) return complain(skewed.error()), kUsage;
-  real::Options options{.programs = programs,
-                        .skewed = skewed.value(),
+  const auto build = real::probe_lockd(programs.lockd, folder.path());
+  if (!build.ok()) return complain(build.error()), kUsage;
+  real::Options options{.programs = {programs.lockd, programs.released, build->logs_events},
+                        .skewed = build->skewed,
                         .folder = folder.path(),
                         .trace = trace,
                         .interrupted = &interrupting_signal()};

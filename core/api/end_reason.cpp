@@ -23,12 +23,4 @@ EndReasonText text_of(EndReason reason) {
   return {};
 }
 
-std::optional<EndReason> end_reason_logged_as(std::string_view text) {
-  for (const auto reason : {EndReason::released, EndReason::session_closed, EndReason::session_expired,
-                            EndReason::lease_expired, EndReason::over_max, EndReason::broken}) {
-    if (text == text_of(reason).logged) return reason;
-  }
-  return std::nullopt;
-}
-
 }  // namespace lock

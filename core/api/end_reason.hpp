@@ -2,9 +2,6 @@
 // or the end of a session.
 #pragma once
 
-#include <optional>
-#include <string_view>
-
 #include "core/api/event.hpp"
 
 namespace lock {
@@ -17,8 +14,5 @@ struct EndReasonText {
 };
 
 EndReasonText text_of(EndReason reason);
-
-// Returns the reason whose `logged` text this is, or nullopt.
-std::optional<EndReason> end_reason_logged_as(std::string_view text);
 
 }  // namespace lock

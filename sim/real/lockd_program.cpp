@@ -24,7 +24,7 @@ base::Result<std::string> find_lockd(const std::string& asked) {
   return base::Error{"lockd is neither beside raftsim nor on PATH: name it with --lockd"};
 }
 
-base::Result<bool> is_skewed(const std::string& lockd, const std::string& folder) {
+base::Result<LockdBuild> probe_lockd(const std::string& lockd, const std::string& folder) {
   boost::asio::io_context io;
   Skew skew(folder + "/clock");
   bool ended = false;
@@ -32,12 +32,12 @@ base::Result<bool> is_skewed(const std::string& lockd, const std::string& folder
   const Process version(io, {lockd, "--version"}, {{"SKEWED_CLOCK_FILE", folder + "/clock"}},
                         folder + "/version.log",
                         {[&](const std::string& line) { said += said.empty() ? line : ""; },
-                         [&](const std::string&) { ended = true; }});
+                         [&](const Exit&) { ended = true; }});
   for (int looks = 0; !ended && looks < 100; ++looks) io.run_one_for(std::chrono::milliseconds(100));
   if (!said.starts_with("lockd "))
     return base::Error{"--lockd " + lockd + ": this is no lockd: with --version it says " +
                        (said.empty() ? "nothing" : "'" + said + "'")};
-  return skew.is_seen();
+  return LockdBuild{skew.is_seen(), !said.starts_with("lockd 0.1.") && !said.starts_with("lockd 0.2.")};
 }
 
 }  // namespace real

@@ -10,8 +10,11 @@ namespace real {
 // `asked`, where it is not empty; else beside this program, else on PATH.
 base::Result<std::string> find_lockd(const std::string& asked);
 
-// Whether it is a test build, whose clocks can be set: it is run with --version, and `folder` holds what it
-// is asked by. An error says that it is no lockd at all.
-base::Result<bool> is_skewed(const std::string& lockd, const std::string& folder);
+struct LockdBuild {
+  bool skewed;       // It is a test build whose clocks can be set.
+  bool logs_events;  // Its JSON log has event fields.
+};
+// Runs the program with --version, using files in `folder`. Returns an error if it is not a lockd.
+base::Result<LockdBuild> probe_lockd(const std::string& lockd, const std::string& folder);
 
 }  // namespace real

@@ -134,7 +134,7 @@ void Process::reap() {
   }
   pid_ = -1;
   const auto ended = handlers_.ended;
-  ended(in_words(status));
+  ended({WIFEXITED(status) ? WEXITSTATUS(status) : -1, in_words(status)});
 }
 
 }  // namespace real

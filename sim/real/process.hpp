@@ -15,13 +15,18 @@ class io_context;
 
 namespace real {
 
+struct Exit {
+  int code = -1;     // -1 after a signal
+  std::string text;  // "exit status 70", "signal 6"
+};
+
 class Process {
  public:
   struct Handlers {
     // Of what it says on standard output or error, without its newline.
     std::function<void(const std::string& line)> line;
-    // It has ended by itself: "exit status 70", "signal 6". At most once; may destroy this object.
-    std::function<void(const std::string& how)> ended;
+    // It has ended by itself. At most once; may destroy this object.
+    std::function<void(const Exit& how)> ended;
   };
   // `words`: program and arguments. `environment` is added to this process's, less what begins with LOCKD_.
   // What it says is also appended to the file `log`. An exception where no process can be had.

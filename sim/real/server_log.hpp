@@ -1,4 +1,4 @@
-// What a server tells in its log, read back: lockd -v says every event there (net/event_line).
+// Reads the events in the log of `lockd -v` (net/server/event_line.hpp).
 #pragma once
 
 #include <cstdint>
@@ -10,21 +10,21 @@
 
 namespace real {
 
-struct Told {
-  std::string event;  // as a scenario's `when` names it; also "members", "serving", "snapshot_refused"
+// A field that the event does not have is empty or 0.
+struct LogEvent {
+  std::string event;  // as a scenario's `when` names it, or "members", "serving" or "snapshot_refused"
+  std::uint64_t group = 0;
   std::string lock = {};
   std::string state = {};
-  std::string reason = {};           // of hold_ended and session_ended, as a scenario names it
-  std::uint64_t session = 0;         // 0: it doesn't say whose
-  std::uint64_t term = 0;            // of leader_elected and stepped_down
-  raft::Configuration members = {};  // of "members": numbers and votes only
+  std::string reason = {};
+  std::uint64_t token = 0;
+  std::uint64_t session = 0;
+  std::uint64_t index = 0;
+  std::uint64_t term = 0;
+  raft::Configuration members = {};  // without addresses
 };
 
-// Of a line "lockd[1]: …"; nothing: it tells of something else. `text`: the line without that beginning.
-struct ToldLine {
-  std::string text;
-  std::optional<Told> told;
-};
-ToldLine read_line(std::string_view line);
+// Reads a line of the JSON log. Returns nullopt for a line without an event, and for one that is not JSON.
+std::optional<LogEvent> read_json_line(std::string_view line);
 
 }  // namespace real

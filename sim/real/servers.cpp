@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "sim/real/released_log.hpp"
 #include "sim/scenario/drawn_clock.hpp"
 
 namespace real {
@@ -84,9 +85,13 @@ std::string Servers::others(Place place) const {
   return list.empty() ? addresses() : list;
 }
 
+bool Servers::runs_released(Place place) const {
+  return program(place).newest == base::kLevelFirst && !programs_.released.empty();
+}
+
 std::vector<std::string> Servers::command(Place place) const {
   const auto& server = servers_[place];
-  const bool is_released = server.program.newest == base::kLevelFirst && !programs_.released.empty();
+  const bool is_released = runs_released(place);
   std::vector<std::string> words{
       is_released ? programs_.released : programs_.lockd,    "-v", "--data", data_of(place), "--listen",
       "127.0.0.1:" + std::to_string(network_.port_of(place))};
@@ -97,6 +102,7 @@ std::vector<std::string> Servers::command(Place place) const {
                                "--cluster", "raftsim"});
   }
   if (server.program.holds_level && !is_released) words.emplace_back("--hold-level");
+  if (logs_json(place)) words.insert(words.end(), {"--log-format", "json"});
   tune(words, scenario_);
   return words;
 }
@@ -109,8 +115,11 @@ void Servers::start(Place place) {
     environment["SKEWED_CLOCK_FILE"] = folder_ + "/clock" + std::to_string(place + 1);
     environment["SKEWED_CLOCK_PPM"] = std::to_string(server.drift_ppm);
   }
-  Process::Handlers handlers{[this, place](const std::string& line) { handlers_.line(place, line); },
-                             [this, place](const std::string& how) {
+  const auto read = logs_json(place) ? read_json_line : read_released_line;
+  Process::Handlers handlers{[this, place, read](const std::string& line) {
+                               if (const auto event = read(line)) handlers_.logged(place, *event);
+                             },
+                             [this, place](const Exit& how) {
                                // Its own handler is at work in it.
                                const auto gone = std::move(servers_[place].process);
                                handlers_.ended(place, how);

@@ -11,6 +11,7 @@
 #include "sim/real/network.hpp"
 #include "sim/real/process.hpp"
 #include "sim/real/process_clock.hpp"
+#include "sim/real/server_log.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace boost::asio {
@@ -23,14 +24,15 @@ namespace real {
 struct Programs {
   std::string lockd;
   std::string released;  // 83c91c0; empty: `lockd` plays its part
+  bool logs_events = true;  // false if `lockd` is 0.1.0 or 0.2.0
 };
 
 class Servers {
  public:
   struct Handlers {
-    std::function<void(Place, const std::string& line)> line;
+    std::function<void(Place, const LogEvent& event)> logged;
     // A process has ended that nobody had ended.
-    std::function<void(Place, const std::string& how)> ended;
+    std::function<void(Place, const Exit& how)> ended;
   };
   // `folder`: everything of theirs lies in it. `skewed`: whether `programs.lockd` is a test build whose
   // clocks can be set.
@@ -69,6 +71,8 @@ class Servers {
     std::unique_ptr<Process> process;
   };
   std::string data_of(Place place) const;
+  bool runs_released(Place place) const;
+  bool logs_json(Place place) const { return programs_.logs_events && !runs_released(place); }
   std::vector<std::string> command(Place place) const;
   std::string addresses() const;
   std::string others(Place place) const;

@@ -282,18 +282,22 @@ void World::fill_in(RunResult& result) {
   result.history = deployment_.history.text();
   result.transactions = std::move(deployment_.surroundings.transactions);
   result.seed = seed_;
-  result.violation = run_.status.violation();
-  result.inconclusive = run_.status.inconclusive();
   digest_.add(result.history);
   result.digest = digest_.value();
-  result.events = run_.queue.popped();
-  result.simulated = run_.queue.now();
-  result.operations = run_.coverage.contains("ops_done") ? run_.coverage.at("ops_done") : 0;
-  result.coverage = run_.coverage;
+  summarize(run_, result);
   result.states = states_.states().all();
 }
 
 }  // namespace
+
+void summarize(const RunContext& run, RunResult& result) {
+  result.violation = run.status.violation();
+  result.inconclusive = run.status.inconclusive();
+  result.events = run.queue.popped();
+  result.simulated = run.queue.now();
+  result.operations = run.coverage.contains("ops_done") ? run.coverage.at("ops_done") : 0;
+  result.coverage = run.coverage;
+}
 
 RunResult run_seed(const Scenario& scenario, std::uint64_t seed, RunOptions options) {
   try {

@@ -39,6 +39,10 @@ struct RunResult {
   bool picture_cut_short = false;
 };
 
+struct RunContext;
+// Fills in the fields that simulated and real runs take from their context.
+void summarize(const RunContext& run, RunResult& result);
+
 // An event that must be identical in every run of the same seed.
 struct SeenEvent {
   Time at;

@@ -18,9 +18,7 @@ RunContext::RunContext(const Scenario& to_run, std::uint64_t seed, Recording* re
 
 void RunContext::publish(Place server, const Happening& event) {
   if (trace.on()) {
-    log(server_name(server) + "  " + event.event + (event.lock.empty() ? "" : " " + event.lock) +
-        (event.state.empty() ? "" : " " + event.state) +
-        (event.reason.empty() ? "" : " (" + event.reason + ")") +
+    log(trace_line(server, event) +
         (event.client ? " for " + Faults::name_of(*event.client, scenario.machines()) : ""));
   }
   if (subscriber) subscriber(event);
@@ -32,6 +30,12 @@ void RunContext::publish(Place server, const char* event, Place subject) {
 
 std::string server_name(Place place) {
   return "server " + std::to_string(place + 1);
+}
+
+std::string trace_line(Place server, const Happening& event) {
+  return server_name(server) + "  " + event.event + (event.lock.empty() ? "" : " " + event.lock) +
+         (event.state.empty() ? "" : " " + event.state) +
+         (event.reason.empty() ? "" : " (" + event.reason + ")");
 }
 
 }  // namespace sim

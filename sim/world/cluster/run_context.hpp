@@ -70,5 +70,6 @@ struct RunContext {
 
 // Returns "server 1" for place 0.
 std::string server_name(Place place);
+std::string trace_line(Place server, const Happening& event);
 
 }  // namespace sim

@@ -2,92 +2,107 @@
 
 #include <gtest/gtest.h>
 
-#include "net/server/event_line.hpp"
+#include "net/log/log_format.hpp"
+#include "net/server/event_fields.hpp"
+#include "net/tls/access_key.hpp"
+#include "sim/real/released_log.hpp"
 
 namespace real {
 namespace {
 
-Told told(const node::Note& note) {
-  const auto read = read_line("lockd[2]: " + net::to_line(note));
-  EXPECT_EQ(read.text, net::to_line(note));
-  EXPECT_TRUE(read.told.has_value()) << read.text;
-  return read.told.value_or(Told{});
+// Logs the note as lockd does, but with another message, and reads the line.
+LogEvent logged(const node::Note& note, base::GroupId group = {}) {
+  std::string line;
+  const net::Log log("lockd[2]", net::Verbosity::details, [&](const net::LogLine& written) {
+    line = net::format_line(net::LogFormat::json, written, {});
+  });
+  log.event("reworded", net::log_fields(group, note));
+  return read_json_line(line).value_or(LogEvent{});
 }
 
-TEST(Told, ReadsWhoLeads) {
-  EXPECT_EQ(told(node::BecameLeader{raft::Term(7)}).event, "leader_elected");
-  EXPECT_EQ(told(node::BecameLeader{raft::Term(7)}).term, 7u);
-  EXPECT_EQ(told(node::SteppedDown{raft::Term(8)}).event, "stepped_down");
-  EXPECT_EQ(told(node::SteppedDown{raft::Term(8)}).term, 8u);
+LogEvent released(const std::string& message) {
+  return read_released_line("lockd[2]: " + message).value_or(LogEvent{});
 }
 
-TEST(Told, ReadsWhatBecomesOfLocks) {
-  const auto granted = told(lock::LockGranted{"a, token b", lock::Token(5), lock::SessionId(9), {}});
-  EXPECT_EQ(granted.event, "lock_granted");
-  EXPECT_EQ(granted.lock, "a, token b");
-  EXPECT_EQ(granted.session, 9u);
-  const auto ended = told(
-      lock::HoldEnded{"jobs: 4", lock::Token(5), lock::SessionId(9), lock::EndReason::session_expired, {}});
-  EXPECT_EQ(ended.event, "hold_ended");
-  EXPECT_EQ(ended.lock, "jobs: 4");
-  EXPECT_EQ(ended.session, 9u);
-  EXPECT_EQ(ended.reason, "session_expired");
-  const auto stale = told(lock::StaleTokenRefused{"x", lock::Token(5), lock::SessionId(4)});
-  EXPECT_EQ(stale.event, "stale_token_refused");
-  EXPECT_EQ(stale.lock, "x");
-  EXPECT_EQ(stale.session, 4u);
+std::string fields_of(const LogEvent& e) {
+  return e.event + "|" + e.lock + "|" + e.state + "|" + e.reason + "|" + std::to_string(e.token) + "|" +
+         std::to_string(e.session) + "|" + std::to_string(e.index) + "|" + std::to_string(e.term);
 }
 
-TEST(Told, NamesEveryReasonAsAScenarioDoes) {
-  const std::pair<lock::EndReason, const char*> reasons[] = {
-      {lock::EndReason::released, "released"},
-      {lock::EndReason::session_closed, "session_closed"},
-      {lock::EndReason::session_expired, "session_expired"},
-      {lock::EndReason::lease_expired, "lease_expired"},
-      {lock::EndReason::over_max, "over_max"},
-      {lock::EndReason::broken, "broken"}};
-  for (const auto& [reason, name] : reasons)
-    EXPECT_EQ(told(lock::HoldEnded{"x", lock::Token(1), lock::SessionId(2), reason, {}}).reason, name);
+// Both formats must yield the same event.
+void expect_event(const node::Note& note, const std::string& released_message, const std::string& fields) {
+  EXPECT_EQ(fields_of(logged(note)), fields);
+  EXPECT_EQ(fields_of(released(released_message)), fields);
 }
 
-TEST(Told, ReadsStatesAndSessions) {
+TEST(ServerLog, ReportsLeaders) {
+  expect_event(node::BecameLeader{raft::Term(7)}, "leader of term 7", "leader_elected||||0|0|0|7");
+  expect_event(node::SteppedDown{raft::Term(8)}, "no longer leader of term 8", "stepped_down||||0|0|0|8");
+  EXPECT_EQ(logged(node::BecameLeader{raft::Term(7)}, base::GroupId(3)).group, 3u);
+}
+
+TEST(ServerLog, ReportsGrantsAndStaleTokens) {
+  expect_event(lock::LockGranted{"\"a\", token b", lock::Token(5), lock::SessionId(9), {}},
+               "granted \"a\", token b, token 5, session 9", "lock_granted|\"a\", token b|||5|9|0|0");
+  expect_event(lock::StaleTokenRefused{"x", lock::Token(5), lock::SessionId(4)},
+               "refused a status of x, token 5, session 4: that hold has ended",
+               "stale_token_refused|x|||5|4|0|0");
+}
+
+TEST(ServerLog, NamesEveryReasonAsAScenarioDoes) {
+  const auto expect = [](lock::EndReason reason, const std::string& text, const std::string& name) {
+    expect_event(lock::HoldEnded{"jobs: 4", lock::Token(1), lock::SessionId(2), reason, {}},
+                 "ended jobs: 4, token 1, session 2: " + text, "hold_ended|jobs: 4||" + name + "|1|2|0|0");
+  };
+  expect(lock::EndReason::released, "released", "released");
+  expect(lock::EndReason::session_closed, "its session closed", "session_closed");
+  expect(lock::EndReason::session_expired, "its session expired", "session_expired");
+  expect(lock::EndReason::lease_expired, "its lease expired", "lease_expired");
+  expect(lock::EndReason::over_max, "its maximum hold is over", "over_max");
+  expect(lock::EndReason::broken, "broken", "broken");
+}
+
+TEST(ServerLog, ReportsStatusChangesAndSessions) {
   lock::StatusChanged changed;
   changed.name = "object/3";
+  changed.revision = lock::Revision(12);
+  expect_event(changed, "status of object/3 is gone, index 12", "status_persisted|object/3|||0|0|12|0");
   changed.state = "done";
-  EXPECT_EQ(told(changed).event, "status_persisted");
-  EXPECT_EQ(told(changed).lock, "object/3");
-  EXPECT_EQ(told(changed).state, "done");
-  changed.state.clear();
-  EXPECT_EQ(told(changed).lock, "object/3");
-  EXPECT_EQ(told(changed).state, "");
-  EXPECT_EQ(told(lock::SessionEnded{lock::SessionId(6), true}).reason, "expired");
-  EXPECT_EQ(told(lock::SessionEnded{lock::SessionId(6), false}).reason, "closed");
-  EXPECT_EQ(told(lock::SessionEnded{lock::SessionId(6), false}).session, 6u);
+  expect_event(changed, "status of object/3 is done, index 12", "status_persisted|object/3|done||0|0|12|0");
+  expect_event(lock::SessionEnded{lock::SessionId(6), true}, "session 6 expired",
+               "session_ended|||expired|0|6|0|0");
+  expect_event(lock::SessionEnded{lock::SessionId(6), false}, "session 6 closed",
+               "session_ended|||closed|0|6|0|0");
 }
 
-TEST(Told, ReadsMembersInTheMidstOfAChange) {
+TEST(ServerLog, ReportsAJointConfiguration) {
   raft::Configuration configuration;
   const auto add = [&](std::uint64_t id, raft::Suffrage suffrage, bool outgoing) {
-    raft::Member member;
+    auto& member = configuration.members.emplace_back();
     member.id = raft::NodeId(id);
     member.suffrage = suffrage;
     member.outgoing = outgoing;
-    configuration.members.push_back(member);
   };
   add(1, raft::Suffrage::voter, true);
   add(2, raft::Suffrage::voter, false);
   add(3, raft::Suffrage::learner, false);
   add(12, raft::Suffrage::leaving, true);
-  const auto read = told(node::Reconfigured{configuration});
-  EXPECT_EQ(read.event, "members");
-  EXPECT_EQ(read.members, configuration);
+  EXPECT_EQ(logged(node::Reconfigured{configuration}).members, configuration);
+  EXPECT_EQ(released("members: 1 and 2 vote, 3 learns, 12 leaves; under way from 1 and 12").members,
+            configuration);
 }
 
-TEST(Told, KnowsNothingOfOtherLines) {
-  EXPECT_FALSE(read_line("lockd[1]: connected to server 2 at 127.0.0.1:7").told);
-  EXPECT_FALSE(read_line("").told);
-  EXPECT_FALSE(read_line("lockd[1]: granted").told);
-  EXPECT_EQ(read_line("lockd[1]: serving on 127.0.0.1:7, cluster 1").told->event, "serving");
+TEST(ServerLog, HidesAnAccessKeyInAField) {
+  const auto key = std::string(net::kKeyBeginning) + std::string(43, 'A');
+  EXPECT_EQ(logged(lock::LockGranted{key, lock::Token(5), lock::SessionId(9), {}}).lock, "[hidden]");
+}
+
+TEST(ServerLog, IgnoresOtherLines) {
+  for (const char* line : {"", "[]", "lockd[1]: granted", R"({"message":"leader of term 2"})",
+                           R"({"event":1})", R"({"event":"members","voters":"1"})"})
+    EXPECT_FALSE(read_json_line(line)) << line;
+  for (const char* line : {"", "lockd[1]: granted", "lockd[1]: connected to server 2 at 127.0.0.1:7"})
+    EXPECT_FALSE(read_released_line(line)) << line;
 }
 
 }  // namespace

@@ -1,0 +1,125 @@
+#include "sim/real/log_monitor.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace real {
+
+namespace {
+
+// A removed server exits when it learns of its removal. Otherwise it is stopped after this time.
+constexpr auto kRetireAfter = std::chrono::seconds(5);
+
+bool is_lock_event(const std::string& event) {
+  return event == "lock_granted" || event == "hold_ended" || event == "status_persisted" ||
+         event == "stale_token_refused" || event == "session_ended";
+}
+
+}  // namespace
+
+LogMonitor::LogMonitor(sim::RunContext& run, const sim::Surroundings& clients, const Servers& servers,
+                       raft::Configuration initial, std::function<Time()> now)
+    : run_(run),
+      clients_(clients),
+      servers_(servers),
+      now_(std::move(now)),
+      membership_(std::move(initial)) {}
+
+void LogMonitor::on_event(Place place, const LogEvent& event) {
+  const auto& name = event.event;
+  if (is_lock_event(name)) {
+    if (!seen_events_.emplace(name, event.lock, event.state, event.token, event.session, event.index).second)
+      return;
+    run_.count(name);
+  } else if (event.group != 0) {
+    return;
+  } else if (name == "serving") {
+    return (void)serving_.insert(place);
+  } else if (name == "members") {
+    return on_members(place, event.members);
+  } else if (name == "snapshot_refused") {
+    return run_.status.fail(
+        {"core_check",
+         sim::server_name(place) + " can't read the snapshot that its leader sent: " + event.reason});
+  } else if (name == "leader_elected") {
+    on_elected(place, event.term);
+  } else if (name == "stepped_down") {
+    terms_.erase(place);
+    run_.count(name);
+  } else if (name == "snapshot_saved" || name == "snapshot_installed") {
+    run_.count(name == "snapshot_saved" ? "snapshots_saved" : "snapshots_installed");
+  } else {
+    return;
+  }
+  const auto owner = clients_.sessions.find(lock::SessionId(event.session));
+  const auto client = owner == clients_.sessions.end() ? std::nullopt : std::optional(owner->second);
+  publish(place, {name, place, client, event.lock, event.state, event.reason});
+  if (event.reason != "session_expired" && event.reason != "lease_expired") return;
+  run_.count("lease_ended_while_held");
+  publish(place, {"lease_ended", place, client, event.lock, "", event.reason});
+}
+
+void LogMonitor::on_elected(Place place, std::uint64_t term) {
+  terms_[place] = term;
+  if (last_elected_) run_.count("leader_changes");
+  run_.count("elections");
+  if (last_elected_ != place) old_leader_ = last_elected_;
+  last_elected_ = place;
+  if (reported_.contains(place)) adopt(reported_.at(place));
+}
+
+void LogMonitor::on_members(Place place, const raft::Configuration& configuration) {
+  reported_[place] = configuration;
+  if (leader() != place) return;
+  if (configuration.is_joint()) publish(place, {"joint", place, {}, "", "", ""});
+  adopt(configuration);
+}
+
+void LogMonitor::adopt(const raft::Configuration& configuration) {
+  if (configuration.members.empty()) return;
+  const auto before = std::exchange(membership_, configuration);
+  const auto report = [&](const char* counter, const char* event, base::NodeId id) {
+    run_.count(counter);
+    if (last_elected_) publish(*last_elected_, {event, servers_.place_of(id.value), {}, "", "", ""});
+  };
+  for (const auto& member : membership_.members) {
+    const auto* former = before.find(member.id);
+    if (!former) {
+      report("members_added", "member_added", member.id);
+    } else if (former->suffrage == raft::Suffrage::learner && member.suffrage == raft::Suffrage::voter) {
+      report("learners_promoted", "promoted", member.id);
+    }
+  }
+  for (const auto& member : before.members) {
+    if (membership_.find(member.id)) continue;
+    report("members_removed", "member_removed", member.id);
+    std::erase_if(wiped_, [&](const auto& lost) { return lost.second == member.id; });
+    if (const auto place = servers_.place_of(member.id.value)) {
+      run_.queue.push(now_() + kRetireAfter,
+                      {.kind = sim::EventKind::retire, .detail = *place, .id = member.id.value});
+    }
+  }
+}
+
+void LogMonitor::on_removed(Place place) {
+  publish(place, {"removed", place, {}, "", "", ""});
+  run_.queue.push(now_(), {.kind = sim::EventKind::retire, .detail = place, .id = servers_.id(place).value});
+}
+
+void LogMonitor::on_erased(Place place, std::optional<base::NodeId> member) {
+  terms_.erase(place);
+  reported_.erase(place);
+  if (member) wiped_[place] = *member;
+}
+
+std::optional<Place> LogMonitor::leader() const {
+  const auto newest = std::ranges::max_element(terms_, {}, [](const auto& leader) { return leader.second; });
+  return newest == terms_.end() ? std::nullopt : std::optional(newest->first);
+}
+
+void LogMonitor::publish(Place server, const sim::Happening& event) {
+  if (run_.trace.on()) run_.trace.line(now_(), sim::trace_line(server, event));
+  run_.subscriber(event);
+}
+
+}  // namespace real

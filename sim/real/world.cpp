@@ -151,7 +151,7 @@ void World::handle(sim::Event event) {
   } else {
     CHECK(event.actor >= run_.scenario.machines());
     if (pauses_.is_paused(event.actor)) return pauses_.hold_back(std::move(event));
-    clients_.deliver(event);
+    clients_.at(event.actor).deliver(event);
   }
   if (run_.scenario.checks.fence_monotonic_at_store) report(store_.violation());
 }
@@ -161,7 +161,7 @@ void World::handle_global(const sim::Event& event) {
     case EventKind::resend:
       return network_.move(event.id, event.detail);
     case EventKind::store_request:
-      return clients_.at(event.detail).on_store_request(event.id);
+      return clients_.at(event.detail).store().on_arrival(event.id);
     case EventKind::timeline:
       return faults_.on_timeline(event.id | std::uint64_t{event.detail} << 32);
     case EventKind::fault_ends:

@@ -48,7 +48,7 @@ class Detached : public Rounds {
     if (ending != "release") {
       Agent::Until over;
       over.lost = token;
-      if (agent.believes(token)) co_await agent.until(over);
+      if (agent.holds().contains(token)) co_await agent.until(over);
       // That it is over is for the servers to say.
       if (agent.random().chance(500'000)) co_return;
     }
@@ -83,7 +83,7 @@ class Detached : public Rounds {
     Duration lease = *acquire.detached;
     const auto over = agent.world_now() + time;
     std::vector<client::CallId> open;
-    while (agent.believes(token) && agent.world_now() < over && !agent.winding_down()) {
+    while (agent.holds().contains(token) && agent.world_now() < over && !agent.winding_down()) {
       Agent::Until due;
       due.time = Duration(agent.random().between(lease.count() / 4, lease.count()));
       due.lost = token;

@@ -29,7 +29,7 @@ class Elect : public Program {
  private:
   Task lead(Agent& agent, std::string name, lock::Token token) {
     const auto terms = 1 + agent.random().below(8);
-    for (std::uint64_t i = 0; i < terms && agent.believes(token); ++i) {
+    for (std::uint64_t i = 0; i < terms && agent.holds().contains(token); ++i) {
       lock::SetStatus status;
       status.name = name;
       status.state = "running";
@@ -40,7 +40,7 @@ class Elect : public Program {
       Agent::Until until;
       until.time = Duration(tuning_.hold_ns.sample(agent.random()));
       until.lost = token;
-      if (agent.believes(token)) co_await agent.until(until);
+      if (agent.holds().contains(token)) co_await agent.until(until);
     }
   }
 

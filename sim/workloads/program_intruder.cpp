@@ -28,7 +28,7 @@ class Intruder : public Rounds {
   // Waits long enough for the leader to reply.
   static Task await_replies(Agent& agent) {
     co_await agent.sleep(Duration(agent.random().between(10'000'000, 60'000'000)));
-    agent.hang_up();
+    agent.raw().close();
   }
   static void send_forged(Agent& agent, lock::Request request) {
     auto* command = base::get_if<lock::Command>(&request);
@@ -37,7 +37,7 @@ class Intruder : public Rounds {
       const lock::Identity forged{accounts[agent.random().below(accounts.size())]};
       lock::sign(*command, forged);
     }
-    agent.shout(request);
+    agent.raw().broadcast(request);
   }
 
   static std::string any_key(Agent& agent) {
@@ -135,7 +135,7 @@ class Intruder : public Rounds {
   }
 
   static lock::SessionId opened(Agent& agent) {
-    for (const auto& reply : agent.heard()) {
+    for (const auto& reply : agent.raw().replies()) {
       if (const auto* opened = base::get_if<lock::SessionOpened>(&reply)) return opened->session;
     }
     return {};

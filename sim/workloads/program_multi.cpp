@@ -61,7 +61,7 @@ class Multi : public Rounds {
   }
 
   Task give_back(Agent& agent, client::CallId call, std::string name, lock::Token token) {
-    const bool leaves = agent.random().chance(300'000) && agent.believes(token);
+    const bool leaves = agent.random().chance(300'000) && agent.holds().contains(token);
     const auto back = leaves ? agent.leave(call) : agent.begin(lock::Operation(lock::Release{name, token}));
     co_await agent.answer(back);
   }

@@ -47,7 +47,7 @@ class OnceJobs : public Rounds {
     const auto work = Duration(tuning().hold_ns.sample(agent.random()));
     co_await agent.sleep(work);
     // A session may outlive its client's belief: a run that was merely dropped would stand for ever.
-    if (agent.random().chance(150'000) && agent.believes(granted->token)) {
+    if (agent.random().chance(150'000) && agent.holds().contains(granted->token)) {
       const auto left = agent.leave(call);
       co_await agent.answer(left);
       co_return;

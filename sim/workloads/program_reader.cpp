@@ -18,7 +18,7 @@ class Reader : public Program {
       const auto& what = pick(tuning_.mix, agent.random());
       if (what == "watch" || what == "watch_one") {
         // Some watches start from the beginning.
-        const auto since = agent.random().chance(200'000) ? std::nullopt : agent.told_through();
+        const auto since = agent.random().chance(200'000) ? std::nullopt : agent.calls().watched_through();
         const auto within = Duration(agent.random().between(100'000'000, 3'000'000'000));
         const auto watch = agent.begin(lock::Query(lock::Watch{what == "watch" ? "" : name, since}), within);
         co_await agent.answer(watch);

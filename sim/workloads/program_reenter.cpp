@@ -47,7 +47,7 @@ class Reenter : public Rounds {
     }
     if (token) co_await wait_for_those_below(agent, *token);
     while (!entered.empty()) {
-      if (!agent.believes(*token)) break;
+      if (!agent.holds().contains(*token)) break;
       if (agent.random().chance(150'000)) break;
       const auto left = agent.leave(entered.back());
       co_await agent.answer(left);
@@ -66,7 +66,7 @@ class Reenter : public Rounds {
       const auto now = agent.runs_below();
       return std::ranges::any_of(below, [&](auto session) { return std::ranges::count(now, session) > 0; });
     };
-    while (one_works() && agent.believes(token)) {
+    while (one_works() && agent.holds().contains(token)) {
       Agent::Until until;
       until.time = std::chrono::milliseconds(20);
       until.lost = token;
@@ -78,7 +78,7 @@ class Reenter : public Rounds {
     Agent::Until until;
     until.time = Duration(tuning().hold_ns.sample(agent.random()));
     until.lost = token;
-    if (agent.believes(token)) co_await agent.until(until);
+    if (agent.holds().contains(token)) co_await agent.until(until);
   }
 };
 

@@ -97,9 +97,9 @@ class Tenant : public Rounds {
   // Watches on every server for a short time.
   Task watch(Agent& agent) {
     const std::string names[] = {any_name(agent), any_name(agent) + "/", tuning().of + "/", ""};
-    agent.shout(lock::Query(lock::Watch{names[agent.random().below(std::size(names))], {}}));
+    agent.raw().broadcast(lock::Query(lock::Watch{names[agent.random().below(std::size(names))], {}}));
     co_await agent.sleep(Duration(agent.random().between(50'000'000, 500'000'000)));
-    agent.hang_up();
+    agent.raw().close();
   }
 };
 

@@ -26,7 +26,7 @@ class Transactions : public Rounds {
   static std::string name_of(std::size_t key) { return kPrefix + std::to_string(key); }
 
   static check::Operation begun(const Agent& agent) {
-    return {agent.history_number(), {}, check::Txn(), agent.world_now().count(), {}, {}};
+    return {agent.calls().history_number(), {}, check::Txn(), agent.world_now().count(), {}, {}};
   }
 
   Task round(Agent& agent) override {

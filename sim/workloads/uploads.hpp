@@ -25,7 +25,7 @@ class Uploads : public Program {
       bool done = false;
       co_await attempt(agent, name, done);
       if (done) {
-        agent.learnt_done(name);
+        agent.world().store.learnt_done(name, agent.world_now());
         std::erase(wanted_, name);
       }
       const auto pause = tuning_.pace.next(agent);
@@ -40,16 +40,16 @@ class Uploads : public Program {
   // write.
   Task upload(Agent& agent, std::string name, lock::Token token, Time read_at, bool& stored) {
     Agent::Until begun;
-    begun.request = agent.ask_store({Agent::UploadStep::begin, name, token, read_at});
+    begun.request = agent.store().send({StoreRequests::Step::begin, name, token, read_at});
     begun.lost = token;
     co_await agent.until(begun);
-    if (!agent.store_answered(*begun.request).value_or(false)) co_return;
+    if (!agent.store().accepted(*begun.request).value_or(false)) co_return;
     const auto transfer = Duration(tuning_.hold_ns.sample(agent.random()));
     co_await agent.sleep(transfer);
     Agent::Until arrived;
-    arrived.request = agent.ask_store({Agent::UploadStep::commit, name, token, read_at});
+    arrived.request = agent.store().send({StoreRequests::Step::commit, name, token, read_at});
     co_await agent.until(arrived);
-    stored = agent.store_answered(*arrived.request).value_or(false);
+    stored = agent.store().accepted(*arrived.request).value_or(false);
   }
 
  private:

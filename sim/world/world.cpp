@@ -222,7 +222,7 @@ void World::deliver(Event& event) {
   } else if (event.kind == EventKind::segment && !deployment_.is_up(place)) {
     deployment_.network.refuse(event.id, place);
   } else {
-    deployment_.clients.deliver(event);
+    deployment_.clients.at(place).deliver(event);
   }
 }
 
@@ -231,7 +231,7 @@ void World::handle_global(const Event& event) {
     case EventKind::resend:
       return deployment_.network.resend(event.id, event.detail);
     case EventKind::store_request:
-      return deployment_.clients.at(event.detail).on_store_request(event.id);
+      return deployment_.clients.at(event.detail).store().on_arrival(event.id);
     case EventKind::timeline:
       return faults_.on_timeline(event.id | std::uint64_t{event.detail} << 32);
     case EventKind::fault_ends:

@@ -35,7 +35,7 @@ std::vector<std::string> check_observations(RunContext& run, Deployment& deploym
                                             bool locate) {
   // A client that is still paused has not yet recorded that its leases have expired.
   for (const auto& agent : deployment.clients.agents()) {
-    if (agent->is_up()) agent->check_belief();
+    if (agent->is_up()) agent->expire_holds();
   }
   const auto& checks = run.scenario.checks;
   const auto& watchers = deployment.surroundings.watchers;

@@ -20,7 +20,7 @@ bool ends_wait(const lock::RecordState& record, const lock::WaitStatus& wait) {
 
 std::vector<std::string> owed_to(const Agent& agent, const lock::Machine& machine) {
   std::vector<std::string> all;
-  for (const auto& [since, wait] : agent.waits_for_news()) {
+  for (const auto& [since, wait] : agent.calls().status_waits()) {
     const auto record = machine.records().find(wait.name);
     if (record != machine.records().end() && ends_wait(record->second, wait))
       all.push_back("has asked for news of " + wait.name + " at " + told(since) +
@@ -32,7 +32,7 @@ std::vector<std::string> owed_to(const Agent& agent, const lock::Machine& machin
   std::map<lock::Token, std::uint64_t> entries;
   for (const auto& [acquire, token] : state->second.entries) ++entries[token];
   for (const auto& [token, count] : entries) {
-    if (count > agent.entries_of(token))
+    if (count > agent.holds().entries_of(token))
       all.push_back("has the hold with token " + std::to_string(token.value) + " and doesn't know of it");
   }
   return all;

@@ -19,7 +19,7 @@ std::string ms_since(Time since, Time now) {
 
 }  // namespace
 
-Violation Progress::unanswered(const Agent& agent, const Agent::Unanswered& request, Time now) {
+Violation Progress::unanswered(const Agent& agent, const CallTracker::Unanswered& request, Time now) {
   return stalled(agent, "has had no answer for " + ms_since(request.since, now) + ", and waits for one to " +
                             request.what + ", which depends on no other client");
 }

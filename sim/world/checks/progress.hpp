@@ -49,11 +49,11 @@ class Progress {
     if (period_.core.empty()) return std::nullopt;
     for (const auto& agent : agents) {
       if (!reaches(agent->place())) continue;
-      const auto request = agent->unanswered();
+      const auto request = agent->calls().unanswered();
       if (request && now - std::max(since_, request->since) >= timeout_)
         return unanswered(*agent, *request, now);
       // While a reply is in flight, the client's view is about to change.
-      if (agent->is_asking()) continue;
+      if (agent->calls().expects_reply()) continue;
       if (auto found = check_owed(*agent, owed(*agent), now)) return found;
     }
     return std::nullopt;
@@ -75,7 +75,7 @@ class Progress {
     raft::Index committed;
   };
 
-  static Violation unanswered(const Agent& agent, const Agent::Unanswered& request, Time now);
+  static Violation unanswered(const Agent& agent, const CallTracker::Unanswered& request, Time now);
   std::optional<Violation> check_owed(const Agent& agent, const std::vector<std::string>& owed, Time now);
 
   Duration timeout_;

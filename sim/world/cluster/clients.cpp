@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/base/check.hpp"
 #include "sim/scenario/drawn_clock.hpp"
 #include "sim/workloads/programs.hpp"
 #include "sim/world/faults/faults.hpp"
@@ -50,27 +49,13 @@ Agent& Clients::at(Place place) const {
 
 std::optional<Place> Clients::holder(const std::string& lock) const {
   for (const auto& agent : agents_) {
-    if (agent->is_up() && agent->holds(lock)) return agent->place();
+    if (agent->is_up() && std::ranges::count(agent->holds().names(), lock) > 0) return agent->place();
   }
   return std::nullopt;
 }
 
 void Clients::start() {
   for (auto& agent : agents_) agent->start();
-}
-
-void Clients::deliver(const Event& event) {
-  auto& agent = at(event.actor);
-  if (!agent.is_up() || (event.epoch != 0 && event.epoch != agent.epoch())) return;
-  if (event.kind == EventKind::segment) return agent.on_segment(event.id, event.bytes);
-  if (event.kind == EventKind::reset) return agent.on_reset(event.id);
-  if (event.kind == EventKind::client_wake && event.id != 0)
-    return agent.on_silence(client::LinkId(event.id));
-  if (event.kind == EventKind::client_wake) return agent.on_wake();
-  if (event.kind == EventKind::client_alarm) return agent.on_alarm();
-  if (event.kind == EventKind::client_belief) return agent.on_belief();
-  CHECK(event.kind == EventKind::store_reply);
-  agent.on_store_reply(event.id, event.detail != 0);
 }
 
 }  // namespace sim

@@ -41,8 +41,6 @@ class Clients {
 
   // Starts all clients except the crowd.
   void start();
-  // Delivers an event to its client. An event for a process that has ended is dropped.
-  void deliver(const Event& event);
 
  private:
   const Scenario& scenario_;

@@ -1,0 +1,213 @@
+#include "sim/client/call_tracker.hpp"
+
+#include <algorithm>
+
+#include "core/base/check.hpp"
+#include "core/base/overload.hpp"
+#include "core/client/fit.hpp"
+
+namespace sim {
+
+namespace {
+
+const char* request_name(const client::Question& request) {
+  return base::visit(base::Overload{[](const lock::Operation& o) -> const char* { return lock::name_of(o); },
+                                    [](const lock::Query&) { return "a query"; },
+                                    [](const client::CloseSession&) { return "the end of its session"; },
+                                    [](const client::RenewSession&) { return "a session"; },
+                                    [](const lock::Admin&) { return "an operator's request"; }},
+                     request);
+}
+
+bool is_blocking_query(const client::Question& request) {
+  const auto* query = base::get_if<lock::Query>(&request);
+  return query && lock::stands(*query);
+}
+
+// Other clients can delay a queued operation, a blocking query and an admin request.
+bool depends_only_on_servers(const PendingCall& call) {
+  if (base::holds_alternative<lock::Operation>(call.request)) return !call.queued;
+  return !is_blocking_query(call.request) && !base::holds_alternative<lock::Admin>(call.request);
+}
+
+}  // namespace
+
+client::Begin CallTracker::begin(client::Question request, std::optional<Duration> timeout,
+                                 lock::Consistency consistency) {
+  auto& world = machine_.world;
+  if (base::holds_alternative<client::CloseSession>(request)) holds_.on_close_session();
+  if (const auto* operation = base::get_if<lock::Operation>(&request)) {
+    CHECK(!base::holds_alternative<lock::Leave>(*operation));
+    if (const auto* release = base::get_if<lock::Release>(operation)) world.given_back.insert(release->token);
+    if (const auto* broken = base::get_if<lock::Break>(operation)) world.given_back.insert(broken->token);
+    if (const auto* once = base::get_if<lock::FinishOnce>(operation)) world.given_back.insert(once->token);
+  }
+  last_call_ = last_call_.next();
+  const auto now = machine_.now();
+  auto& call = pending_[last_call_];
+  call = {request, number_, world.history.begin(number_, request, now, consistency), now};
+  const auto* query = base::get_if<lock::Query>(&request);
+  if (const auto* watch = query ? base::get_if<lock::Watch>(query) : nullptr)
+    call.watch = world.watchers.begin(watch->name, watch->since);
+  return {last_call_, std::move(request), timeout, consistency};
+}
+
+client::Begin CallTracker::begin_release(client::CallId granted) {
+  auto& world = machine_.world;
+  const auto& grant = holds_.grant_of(granted);
+  const auto& acquire = finished_.at(granted);
+  world.given_back.insert(grant.token);
+  const client::Question request = lock::Operation(lock::Leave{acquire.sequence});
+  const auto now = machine_.now();
+  const auto operation = world.history.begin(number_, request, now, lock::Consistency::linearizable, grant);
+  last_call_ = last_call_.next();
+  pending_[last_call_] = {request, number_, operation, now, grant, acquire.holds_until.has_value()};
+  return {last_call_, request, std::nullopt};
+}
+
+void CallTracker::on_session(lock::SessionId session) {
+  auto& world = machine_.world;
+  for (auto& [id, call] : pending_) {
+    if (std::exchange(call.has_session, true)) continue;
+    const bool raised = world.raised && call.begun >= *world.raised;
+    world.history.asked_by(call.operation, {session, machine_.protocol->runs_under(),
+                                            raised ? std::optional(base::Level(2)) : std::nullopt});
+  }
+}
+
+void CallTracker::on_effects(const client::Effects& effects) {
+  for (const auto& progress : effects.progress) {
+    const auto call = pending_.find(progress.call);
+    if (call == pending_.end()) continue;
+    call->second.queued = true;
+    timed_out_ = Duration(0);
+    machine_.world.history.queued(call->second.operation, machine_.now());
+  }
+  for (const auto& notice : effects.noticed) {
+    const auto call = pending_.find(notice.call);
+    if (call == pending_.end()) continue;
+    machine_.world.watchers.received(*call->second.watch, notice.reply);
+    const auto* changes = base::get_if<lock::Changes>(&notice.reply);
+    if (changes != nullptr && !changes->positions.empty()) machine_.count("changes_of_several_groups");
+    watched_through_ = changes ? changes->through : base::get<lock::Reset>(notice.reply).through;
+  }
+  for (const auto& finished : effects.finished) finish(finished);
+}
+
+void CallTracker::finish(const client::Finished& finished) {
+  auto& world = machine_.world;
+  const auto now = machine_.now();
+  const auto node = pending_.extract(finished.call);
+  CHECK(node);
+  const auto& call = node.mapped();
+  History::Unwanted unwanted;
+  auto recorded = finished;
+  if (const auto& undone = finished.undone) {
+    const auto granted_at = std::max(machine_.clock.when(undone->granted), call.begun);
+    unwanted = {std::min(granted_at, now), world.given_back.contains(undone->token)};
+    // If an unwanted grant re-acquired a hold, the client never learned how many entries that hold had.
+    if (holds_.was_granted(undone->token))
+      recorded = {finished.call, client::Unknown{}, {}, {}, finished.sequence};
+  }
+  const bool known = world.history.finish(call.operation, recorded, now, unwanted);
+  machine_.count(known ? "ops_done" : "ops_unknown");
+  if (const auto* reply = base::get_if<lock::Reply>(&finished.outcome)) {
+    world.availability.answered(now);
+    timed_out_ = Duration(0);
+    if (const auto* operation = base::get_if<lock::Operation>(&call.request)) {
+      count_reply(*operation, *reply);
+      // This is the last reply that arrived, which may not belong to the last write.
+      const auto* set = base::get_if<lock::SetStatus>(operation);
+      const auto* done = base::get_if<lock::StatusSet>(reply);
+      if (set && done) world.written[set->name] = {done->revision, set->ttl};
+    }
+    holds_.on_reply(call, finished, is_closing());
+  }
+  // An operation that ends as TimedOut may have been cancelled, which counts as a reply.
+  const bool is_query = base::holds_alternative<lock::Query>(call.request);
+  const bool unanswered = base::holds_alternative<client::Unknown>(finished.outcome) ||
+                          (is_query && base::holds_alternative<client::TimedOut>(finished.outcome));
+  if (unanswered && depends_only_on_servers(call)) timed_out_ += now - call.begun;
+  // An operation with an unknown outcome stays open forever, so later ones need another client number.
+  if (!known) renumber();
+  finished_.emplace(finished.call, finished);
+}
+
+void CallTracker::count_reply(const lock::Operation& operation, const lock::Reply& reply) {
+  const auto count_if = [&](bool condition, const char* counter) {
+    if (condition) machine_.count(counter);
+  };
+  const bool releases = base::holds_alternative<lock::Release>(operation) ||
+                        base::holds_alternative<lock::Downgrade>(operation);
+  count_if(releases && base::holds_alternative<lock::Refused>(reply), "meddlers_refused");
+  if (const auto* granted = base::get_if<lock::Granted>(&reply)) {
+    count_if(granted->entries > 1, "reentries");
+    count_if(granted->attempt > 0, "once_runs");
+    count_if(granted->attempt > 1, "once_runs_again");
+    count_if(granted->entries > 1 && is_nested_, "nested_reentries");
+    count_if(granted->ends_by.has_value(), "max_holds");
+    if (const auto* acquire = base::get_if<lock::Acquire>(&operation)) {
+      count_if(acquire->detached.has_value(), "detached_grants");
+      count_if(acquire->locks.size() > 1 && acquire->any != 1, "multi_grants");
+      count_if(acquire->any > 0, "pool_grants");
+      count_if(base::holds_alternative<lock::Shared>(acquire->locks.front().mode), "shared_grants");
+      count_if(base::holds_alternative<lock::Counted>(acquire->locks.front().mode), "counted_grants");
+    }
+  }
+  if (const auto* ended = base::get_if<lock::OnceEnded>(&reply)) {
+    machine_.count("once_told");
+    count_if(ended->state == "lost", "once_lost");
+  }
+  count_if(base::holds_alternative<lock::Deadlock>(reply), "deadlocks");
+  count_if(base::holds_alternative<lock::Superseded>(reply), "superseded");
+  count_if(base::holds_alternative<lock::Broken>(reply), "breaks");
+  count_if(base::holds_alternative<lock::Downgraded>(reply), "downgrades");
+  count_if(base::holds_alternative<lock::Renewed>(reply), "renewals");
+}
+
+void CallTracker::on_crash() {
+  count(machine_.world.coverage, "ops_unknown", pending_.size());
+  pending_.clear();
+  finished_.clear();
+  timed_out_ = Duration(0);
+}
+
+const client::Finished* CallTracker::finished(client::CallId call) const {
+  const auto found = finished_.find(call);
+  return found == finished_.end() ? nullptr : &found->second;
+}
+
+bool CallTracker::is_closing() const {
+  return std::ranges::any_of(pending_, [](const auto& call) {
+    return base::holds_alternative<client::CloseSession>(call.second.request);
+  });
+}
+
+bool CallTracker::expects_reply() const {
+  return std::ranges::any_of(pending_,
+                             [](const auto& call) { return !is_blocking_query(call.second.request); });
+}
+
+std::vector<std::pair<Time, lock::WaitStatus>> CallTracker::status_waits() const {
+  std::vector<std::pair<Time, lock::WaitStatus>> waits;
+  for (const auto& [id, call] : pending_) {
+    const auto* query = base::get_if<lock::Query>(&call.request);
+    if (const auto* wait = query ? base::get_if<lock::WaitStatus>(query) : nullptr)
+      waits.emplace_back(call.begun, *wait);
+  }
+  return waits;
+}
+
+std::optional<CallTracker::Unanswered> CallTracker::unanswered() const {
+  for (const auto& [id, call] : pending_) {
+    if (depends_only_on_servers(call)) return Unanswered{call.begun - timed_out_, request_name(call.request)};
+  }
+  return std::nullopt;
+}
+
+std::string CallTracker::describe_oldest() const {
+  const auto& call = pending_.begin()->second;
+  return request_name(call.request) + (", asked at " + told(call.begun));
+}
+
+}  // namespace sim

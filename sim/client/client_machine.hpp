@@ -1,0 +1,74 @@
+// What the parts of a simulated client share with each other, and with the other clients of a run.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/client/client.hpp"
+#include "sim/check/history/history.hpp"
+#include "sim/client/availability.hpp"
+#include "sim/client/history_recorder.hpp"
+#include "sim/client/object_store.hpp"
+#include "sim/client/watchers.hpp"
+#include "sim/engine/coverage.hpp"
+#include "sim/engine/machine_clock.hpp"
+#include "sim/engine/random_streams.hpp"
+#include "sim/machine/connections.hpp"
+
+namespace sim {
+
+// All clients of a run share this.
+struct Surroundings {
+  Queue& queue;
+  Connections& network;
+  History& history;
+  Coverage& coverage;
+  ObjectStore& store;
+  Place servers;                                   // the number of server machines
+  std::map<lock::SessionId, Place> sessions;       // the client of every session, open or ended
+  std::map<Place, lock::SessionId> open_sessions;  // as their clients know them
+  bool winding_down = false;
+  Availability availability = {};
+  // The ancestors of each session, as its client reports them.
+  std::map<lock::SessionId, std::vector<lock::SessionId>> above = {};
+  // The last acknowledged write of each record, and its TTL.
+  struct Written {
+    lock::Revision revision;
+    lock::Millis ttl;
+  };
+  std::map<std::string, Written> written = {};
+  std::set<lock::Token> given_back = {};  // A client has requested the end of these holds, or of an entry.
+  std::optional<Time> raised = {};        // when the cluster left its first level
+  Watchers watchers = {};
+  std::function<bool(Place)> is_stopped = {};  // empty if no client is ever stopped
+  std::vector<std::string> accounts = {};      // of the clients, without duplicates
+  // The digests of each account's access keys, including revoked ones, oldest first.
+  std::map<std::string, std::vector<std::string>> access_keys = {};
+  std::map<std::string, lock::Token> last_tokens = {};  // the last that was granted for each name
+  bool has_strays = false;                              // The endpoints may belong to several clusters.
+  check::History transactions = {};                     // on keys, in the order of their calls
+};
+
+// The machine of one client, and the instance of the client protocol that runs on it.
+struct ClientMachine {
+  // Returns the simulated time, which the machine's own clock does not show.
+  Time now() const { return world.queue.now(); }
+  void count(const char* counter) const { sim::count(world.coverage, counter); }
+  // Schedules an event for the current process. It is dropped if that process crashes.
+  void schedule(Time at, EventKind kind, std::uint64_t id = 0) const {
+    world.queue.push(at, {.kind = kind, .actor = place, .epoch = epoch, .id = id});
+  }
+
+  Surroundings& world;
+  Place place;
+  Clock clock;
+  RandomStream& random;
+  std::uint32_t epoch = 0;                      // changes when the process starts or crashes
+  std::optional<client::Client> protocol = {};  // nullopt while the process is down
+};
+
+}  // namespace sim

@@ -1,0 +1,153 @@
+#include "sim/client/server_links.hpp"
+
+#include <algorithm>
+
+#include "sim/machine/server.hpp"
+
+namespace sim {
+
+namespace {
+
+using CheckVerdict = client::ClusterIdCheck::Verdict;
+
+// This must not exceed the client protocol's connect timeout.
+constexpr Duration kClusterPollTimeout = std::chrono::milliseconds(500);
+
+}  // namespace
+
+void ServerLinks::reset(std::vector<std::string> endpoints) {
+  for (const auto& [connection, link] : links_) close(connection);
+  if (poll_) end_poll(poll_->check.connected().link);
+  on_crash();
+  endpoints_ = std::move(endpoints);
+}
+
+void ServerLinks::on_crash() {
+  links_.clear();
+  connections_.clear();
+  poll_.reset();
+}
+
+ConnectionNumber ServerLinks::connect(const std::string& endpoint) {
+  auto& network = machine_.world.network;
+  const auto connection = network.connect(machine_.place, network.place_at(endpoint));
+  network.send(connection, machine_.place, wire::encode_frame(wire::FrameType::client_hello, {}));
+  return connection;
+}
+
+std::vector<client::Unsayable> ServerLinks::apply(client::Effects& effects) {
+  for (const auto& closed : effects.closes) {
+    const auto node = connections_.extract(closed.link);
+    if (!node) continue;
+    links_.erase(node.mapped());
+    close(node.mapped());
+    end_poll(closed.link);
+  }
+  for (const auto& wanted : effects.connects) {
+    const auto connection = connect(wanted.endpoint);
+    links_.emplace(connection, Link{wanted, wire::FrameReader()});
+    connections_[wanted.link] = connection;
+    if (wanted.is_direct) machine_.count("shortcuts");
+  }
+  std::vector<client::Unsayable> unsupported;
+  for (auto& send : effects.sends) {
+    const auto connection = connections_.find(send.link);
+    if (connection == connections_.end()) continue;
+    const wire::ClientRequest request{send.call, send.consistency, std::move(send.request), send.pass_on};
+    const auto level = links_.at(connection->second).level;
+    if (const auto needed = wire::level_needed(request.request); needed > level) {
+      unsupported.push_back({send.link, send.call, needed, level});
+      continue;
+    }
+    machine_.world.network.send(
+        connection->second, machine_.place,
+        wire::encode_frame(wire::FrameType::request, wire::encode(request, level), level));
+  }
+  return unsupported;
+}
+
+void ServerLinks::on_segment(ConnectionNumber connection, const std::string& bytes) {
+  if (poll_ && poll_->probes.contains(connection)) {
+    const auto hello = server_hello_in(bytes);
+    close(connection);
+    return end_probe(connection, hello ? hello->cluster : base::ClusterId());
+  }
+  if (!links_.contains(connection)) return machine_.world.network.refuse(connection, machine_.place);
+  links_.at(connection).reader.feed(bytes);
+  // Each delivery may close the link.
+  for (auto found = links_.find(connection); found != links_.end(); found = links_.find(connection)) {
+    auto& link = found->second;
+    const auto frame = link.reader.next();
+    if (frame.ok() && !frame.value()) return;
+    if (frame.ok() && frame.value()->type == wire::FrameType::server_hello) {
+      if (const auto hello = wire::decode_server_hello(frame.value()->payload); hello.ok()) {
+        link.level = std::min(hello->newest, base::kLevelNewest);
+        on_hello(link.wanted, hello.value());
+        continue;
+      }
+    }
+    auto reply = frame.ok() ? wire::decode_reply(frame.value()->payload, frame.value()->level)
+                            : base::Result<wire::ServerReply>(frame.failure());
+    if (!reply.ok()) {
+      close(connection);
+      return on_reset(connection);
+    }
+    deliver_(
+        client::Received{link.wanted.link, reply->call, std::move(reply->reply), std::move(reply->location)});
+  }
+}
+
+void ServerLinks::on_reset(ConnectionNumber connection) {
+  machine_.world.network.on_reset(connection, machine_.place);
+  if (poll_ && poll_->probes.contains(connection)) return end_probe(connection, {});
+  const auto node = links_.extract(connection);
+  if (!node) return;
+  const auto link = node.mapped().wanted.link;
+  connections_.erase(link);
+  end_poll(link);
+  deliver_(client::Disconnected{link});
+}
+
+void ServerLinks::on_hello(const client::Connect& wanted, const wire::ServerHello& hello) {
+  if (!machine_.world.has_strays)
+    return deliver_(client::Connected{wanted.link, hello.cluster, hello.is_full});
+  const client::ClusterIdCheck check(endpoints_, wanted,
+                                     {hello.cluster, hello.members, hello.is_lone, hello.is_full},
+                                     machine_.protocol->cluster());
+  if (check.verdict() != CheckVerdict::pending) return conclude(check);
+  poll_.emplace(ClusterPoll{check, {}});
+  for (const auto& endpoint : check.pending()) poll_->probes[connect(endpoint)] = endpoint;
+  machine_.schedule(machine_.now() + kClusterPollTimeout, EventKind::client_wake, wanted.link.value);
+}
+
+void ServerLinks::end_probe(ConnectionNumber connection, base::ClusterId cluster) {
+  poll_->check.add({poll_->probes.extract(connection).mapped(), cluster});
+  if (poll_->check.verdict() != CheckVerdict::pending) conclude(client::ClusterIdCheck(poll_->check));
+}
+
+void ServerLinks::on_poll_timeout(client::LinkId link) {
+  if (!poll_ || poll_->check.connected().link != link) return;
+  auto check = poll_->check;
+  check.time_out();
+  conclude(check);
+}
+
+// This ends the poll, so `check` must not be the poll's own.
+void ServerLinks::conclude(const client::ClusterIdCheck& check) {
+  const auto link = check.connected().link;
+  end_poll(link);
+  if (check.verdict() == CheckVerdict::accepted) return deliver_(check.connected());
+  machine_.count(check.verdict() == CheckVerdict::mismatch ? "mixtures_refused" : "strays_refused");
+  const auto connection = connections_.extract(link).mapped();
+  links_.erase(connection);
+  close(connection);
+  deliver_(client::Disconnected{link});
+}
+
+void ServerLinks::end_poll(client::LinkId link) {
+  if (!poll_ || poll_->check.connected().link != link) return;
+  for (const auto& [connection, endpoint] : poll_->probes) close(connection);
+  poll_.reset();
+}
+
+}  // namespace sim

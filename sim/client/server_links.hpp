@@ -1,0 +1,64 @@
+// Connects a client's protocol to the servers over the simulated network, as net/client does over TCP.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/client/cluster_id_check.hpp"
+#include "core/wire/codec.hpp"
+#include "core/wire/frame.hpp"
+#include "sim/client/client_machine.hpp"
+
+namespace sim {
+
+class ServerLinks {
+ public:
+  // `deliver` steps the client protocol. It may call apply() before it returns.
+  ServerLinks(ClientMachine& machine, std::function<void(const client::Input&)> deliver)
+      : machine_(machine), deliver_(std::move(deliver)) {}
+
+  // Closes all links, for a new instance of the protocol that has these endpoints.
+  void reset(std::vector<std::string> endpoints);
+  // Forgets all links without closing them.
+  void on_crash();
+  // Closes, connects and sends as `effects` demands, and moves the requests out of it. Returns those that
+  // need a higher level than their server knows.
+  std::vector<client::Unsayable> apply(client::Effects& effects);
+
+  void on_segment(ConnectionNumber connection, const std::string& bytes);
+  void on_reset(ConnectionNumber connection);
+  // Ends the cluster-id check of a link, if it is still running.
+  void on_poll_timeout(client::LinkId link);
+
+ private:
+  struct Link {
+    client::Connect wanted;
+    wire::FrameReader reader;
+    base::Level level = base::kLevelFirst;  // the newest that both sides know
+  };
+  // A running check that the connected server belongs to the cluster that the endpoints mean.
+  struct ClusterPoll {
+    client::ClusterIdCheck check;
+    std::map<ConnectionNumber, std::string> probes;  // the other endpoints
+  };
+
+  ConnectionNumber connect(const std::string& endpoint);
+  void close(ConnectionNumber connection) { machine_.world.network.close(connection, machine_.place); }
+  void on_hello(const client::Connect& wanted, const wire::ServerHello& hello);
+  void end_probe(ConnectionNumber connection, base::ClusterId cluster);
+  void conclude(const client::ClusterIdCheck& check);
+  void end_poll(client::LinkId link);
+
+  ClientMachine& machine_;
+  std::function<void(const client::Input&)> deliver_;
+  std::vector<std::string> endpoints_;
+  std::map<ConnectionNumber, Link> links_;
+  std::map<client::LinkId, ConnectionNumber> connections_;
+  std::optional<ClusterPoll> poll_;
+};
+
+}  // namespace sim

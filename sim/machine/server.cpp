@@ -25,13 +25,13 @@ bool is_first(base::Level level) {
 }
 }  // namespace
 
-Server::Server(Place place, node::Config config, Queue& queue, Network& network, Onlooker& onlooker,
+Server::Server(Place place, node::Config config, Queue& queue, Network& network, ServerObserver& observer,
                Identify identify, Clock clock, std::unique_ptr<Disk> disk, RandomStream& timers)
     : place_(place),
       config_(config),
       queue_(queue),
       network_(network),
-      onlooker_(onlooker),
+      observer_(observer),
       identify_(std::move(identify)),
       clock_(std::move(clock)),
       disk_(std::move(disk)),
@@ -118,7 +118,7 @@ void Server::on_peer_frame(const Event& event) {
   const auto frame = reader.next();
   if (!frame.ok() || !frame.value()) return;
   track_address(from, static_cast<Place>(event.id));
-  onlooker_.received(place_, from, *frame.value());
+  observer_.received(place_, from, *frame.value());
   (void)host_->peer_frame(from, *frame.value()).ok();
 }
 
@@ -160,7 +160,7 @@ void Server::on_segment(ConnectionNumber connection, const std::string& bytes) {
       network_.send(connection, place_, wire::encode_frame(wire::FrameType::server_hello, payload));
     } else {
       const auto& identity = client->second.identity;
-      onlooker_.asked(place_, connection, *frame.value(), identity);
+      observer_.received_request(place_, connection, *frame.value(), identity);
       host_->client_frame(host::ConnectionId(connection), *frame.value(), identity);
     }
   }
@@ -297,7 +297,7 @@ void Server::end_probe(ConnectionNumber connection) {
 }
 
 void Server::send(host::NodeId to, std::string frame) {
-  onlooker_.sent(place_, to, frame);
+  observer_.sent(place_, to, frame);
   const auto route = routes_.find(to);
   if (route == routes_.end()) return;
   const auto& [place, moves] = route->second.current;
@@ -318,7 +318,7 @@ void Server::members(const raft::Configuration& configuration) {
 }
 
 void Server::send(host::ConnectionId to, std::string frame) {
-  onlooker_.answered(place_, to.value, frame);
+  observer_.sent_reply(place_, to.value, frame);
   network_.send(to.value, place_, std::move(frame));
 }
 

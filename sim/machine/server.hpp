@@ -22,9 +22,9 @@
 namespace sim {
 
 // Observes the servers.
-class Onlooker {
+class ServerObserver {
  public:
-  virtual ~Onlooker() = default;
+  virtual ~ServerObserver() = default;
   virtual void noted(Place server, host::GroupId group, const node::Note& note) = 0;
   // See host::Observer.
   virtual void erased(Place, host::GroupId, host::NodeId) {}
@@ -33,8 +33,9 @@ class Onlooker {
   // The server calls this before the step that processes the frame.
   virtual void received(Place at, host::NodeId from, const wire::Frame& frame) = 0;
   // These report a client's request and the server's reply.
-  virtual void asked(Place at, ConnectionNumber from, const wire::Frame& frame, const lock::Identity& by) = 0;
-  virtual void answered(Place at, ConnectionNumber to, const std::string& frame) = 0;
+  virtual void received_request(Place at, ConnectionNumber from, const wire::Frame& frame,
+                                const lock::Identity& by) = 0;
+  virtual void sent_reply(Place at, ConnectionNumber to, const std::string& frame) = 0;
 };
 
 // Returns the identity of a client, as its certificate or access key would.
@@ -44,7 +45,7 @@ using Identify = std::function<lock::Identity(Place client)>;
 class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::Loops {
  public:
   // `config` has no server id.
-  Server(Place place, node::Config config, Queue& queue, Network& network, Onlooker& onlooker,
+  Server(Place place, node::Config config, Queue& queue, Network& network, ServerObserver& observer,
          Identify identify, Clock clock, std::unique_ptr<Disk> disk, RandomStream& timers);
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
@@ -107,12 +108,12 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
   void members(const raft::Configuration& configuration) override;
   void send(host::ConnectionId to, std::string frame) override;
   void close(host::ConnectionId connection, const std::string& why) override;
-  void noted(host::GroupId group, const node::Note& note) override { onlooker_.noted(place_, group, note); }
+  void noted(host::GroupId group, const node::Note& note) override { observer_.noted(place_, group, note); }
   void stepped(host::GroupId group) override { stepped_.push_back(group); }
   void erased(host::GroupId group, host::NodeId replica) override {
-    onlooker_.erased(place_, group, replica);
+    observer_.erased(place_, group, replica);
   }
-  void decided(const host::Decision& decision) override { onlooker_.decided(place_, decision); }
+  void decided(const host::Decision& decision) override { observer_.decided(place_, decision); }
   std::size_t count() const override { return loops_.size(); }
   // This is so low that a group alternates between loops.
   std::size_t work_min() const override { return 2; }
@@ -134,7 +135,7 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
   node::Config config_;
   Queue& queue_;
   Network& network_;
-  Onlooker& onlooker_;
+  ServerObserver& observer_;
   Identify identify_;
   Clock clock_;
   std::unique_ptr<Disk> disk_;

@@ -164,12 +164,12 @@ void ServerMonitor::received(Place at, host::NodeId from, const wire::Frame& fra
   checks_.raft.on_receive(deployment_.servers.at(at), from, frame);
 }
 
-void ServerMonitor::asked(Place at, ConnectionNumber from, const wire::Frame& frame,
-                          const lock::Identity& by) {
+void ServerMonitor::received_request(Place at, ConnectionNumber from, const wire::Frame& frame,
+                                     const lock::Identity& by) {
   if (checks_.access) checks_.access->on_request(at, from, frame, by);
 }
 
-void ServerMonitor::answered(Place at, ConnectionNumber to, const std::string& frame) {
+void ServerMonitor::sent_reply(Place at, ConnectionNumber to, const std::string& frame) {
   if (checks_.access) checks_.access->on_reply(at, to, frame);
 }
 

@@ -15,7 +15,7 @@
 
 namespace sim {
 
-class ServerMonitor : public Onlooker {
+class ServerMonitor : public ServerObserver {
  public:
   // With `traces_messages`, the trace has a line for each Raft message of the first group.
   ServerMonitor(RunContext& run, Deployment& deployment, SafetyChecks& checks, StateWatch& states,
@@ -36,8 +36,9 @@ class ServerMonitor : public Onlooker {
   void decided(Place server, const host::Decision& decision) override;
   void sent(Place from, host::NodeId to, const std::string& frame) override;
   void received(Place at, host::NodeId from, const wire::Frame& frame) override;
-  void asked(Place at, ConnectionNumber from, const wire::Frame& frame, const lock::Identity& by) override;
-  void answered(Place at, ConnectionNumber to, const std::string& frame) override;
+  void received_request(Place at, ConnectionNumber from, const wire::Frame& frame,
+                        const lock::Identity& by) override;
+  void sent_reply(Place at, ConnectionNumber to, const std::string& frame) override;
 
   void on_first_group_note(const Server& server, const node::Note& note);
   void on_other_group_note(Place server, host::GroupId group, const node::Note& note);

@@ -18,7 +18,7 @@ void Strays::start(Place place) {
     config.cluster = base::ClusterId(kFirstCluster + place);
     config.raft.seed = random_->next();
     server = std::make_unique<Server>(
-        place, config, queue_, network_, static_cast<Onlooker&>(*this), identify_,
+        place, config, queue_, network_, static_cast<ServerObserver&>(*this), identify_,
         Clock(queue_, Duration(0), 0),
         make_disk(StoreKind::memory, {place, queue_, coverage_, faultless_, *random_}), *random_);
     server->move_in(host::NodeId(1), raft::bootstrap(1, {network_.address_of(place)}));

@@ -13,7 +13,7 @@
 
 namespace sim {
 
-class Strays : Onlooker {
+class Strays : ServerObserver {
  public:
   Strays(Queue& queue, Network& network, Coverage& coverage, Identify identify, const node::Config& config)
       : queue_(queue),
@@ -40,8 +40,8 @@ class Strays : Onlooker {
   void noted(Place, host::GroupId, const node::Note& note) override;
   void sent(Place, host::NodeId, const std::string&) override {}
   void received(Place, host::NodeId, const wire::Frame&) override {}
-  void asked(Place, ConnectionNumber, const wire::Frame&, const lock::Identity&) override {}
-  void answered(Place, ConnectionNumber, const std::string&) override {}
+  void received_request(Place, ConnectionNumber, const wire::Frame&, const lock::Identity&) override {}
+  void sent_reply(Place, ConnectionNumber, const std::string&) override {}
 
   Queue& queue_;
   Network& network_;

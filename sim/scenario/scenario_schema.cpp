@@ -2,8 +2,7 @@
 
 namespace sim {
 
-// The schema is longer than the 64 KiB that the standard asks compilers to take; gcc and clang have no such
-// bound.
+// The schema exceeds the 64 KiB that the standard guarantees for a literal. GCC and Clang have no such limit.
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Woverlength-strings"
 const char* scenario_schema() {

@@ -90,7 +90,7 @@ std::optional<std::string> AccessChecker::after_step(Place server, const node::N
          " than its log makes";
 }
 
-// A reply is correct if it was correct at any index during the step. An admin request may also be judged by
+// A reply is correct if it was correct at any index during the step. An admin request may also be checked by
 // the rules at the time when it arrived.
 void AccessChecker::check_reply(const SentReply& sent, raft::Index before, raft::Index now) {
   const bool is_admin = base::holds_alternative<lock::Admin>(sent.call.request);

@@ -163,7 +163,8 @@ std::string describe(const WorldView& world) {
   for (const auto& agent : world.deployment.clients.agents()) {
     const bool operates = agent->place() == world.machines() + world.scenario.clients;
     const auto name = operates ? "operator" : std::to_string(agent->place() - world.machines() + 1);
-    rows.push_back({name, up(agent->place()), maybe(agent->session()), agent->doing(), agent->holds().describe()});
+    rows.push_back({name, up(agent->place()), maybe(agent->session()), agent->doing(),
+                    agent->holds().describe()});
   }
   text += table(rows);
   std::string faults;

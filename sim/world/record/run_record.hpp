@@ -71,7 +71,7 @@ struct RunRecord {
   std::vector<std::string> client_names;    // by client number in the history, from 1
   std::map<std::uint64_t, Place> sessions;  // the client of each session
   std::vector<ServerState> states;          // by time; the oldest are dropped at a limit
-  std::vector<RecordedMessage> messages;    // likewise
+  std::vector<RecordedMessage> messages;    // ordered and limited like `states`
   std::vector<RecordedHold> believed;
   std::vector<RecordedHold> granted;
 };

@@ -45,8 +45,8 @@ class StateWatch {
   Watched watched_;
   States states_;
   std::vector<State> last_;                      // by place
-  std::vector<std::uint32_t> touches_;           // likewise
-  std::vector<std::uint32_t> epochs_;            // likewise
+  std::vector<std::uint32_t> touches_;           // by place
+  std::vector<std::uint32_t> epochs_;            // by place
   std::vector<raft::Index> committed_at_start_;  // at the start of that epoch, by place
   std::uint64_t seen_ = 0;                       // changes of epochs and links when touches_ was computed
   std::uint32_t met_ = 0;

@@ -2,9 +2,9 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/api/refusal_class.hpp"
 #include "core/base/overload.hpp"
 #include "net/render/key_json.hpp"
-#include "net/render/refusal.hpp"
 #include "net/render/reply_json.hpp"
 #include "net/tls/redact.hpp"
 
@@ -24,21 +24,16 @@ Response problem(unsigned status, const std::string& code, const std::string& me
 
 namespace {
 
-Response refusal(const lock::Refused& refused) {
-  switch (kind_of(refused)) {
-    case RefusalKind::unknown_caller:
-      return problem(401, "unknown_caller", refused.text());
-    case RefusalKind::no_right:
-      return problem(403, "forbidden", refused.text());
-    case RefusalKind::no_room:
-      return problem(503, "no_room", refused.text());
-    case RefusalKind::session_full:
-      return problem(409, "session_full",
-                     "this session has answered all the requests that it can: open another");
-    case RefusalKind::invalid:
-      return problem(422, "invalid", refused.text());
-  }
-  return {};
+Response response_to(const lock::Refused& refused) {
+  const auto& its = lock::class_of(refused);
+  // An HTTP client cannot acknowledge replies, so it gets other advice.
+  const auto message = its.kind == lock::RefusalKind::session_full
+                           ? "this session has answered all the requests that it can: open another"
+                           : redact(refused.text());
+  auto response = json_response(
+      {{"code", its.http_code}, {"message", message}, {"refusal", name_of(refused.code)}}, its.http_status);
+  if (its.http_status == 401) response.headers.emplace_back("WWW-Authenticate", "Bearer");
+  return response;
 }
 
 Response cycle_of(const lock::Deadlock& deadlock) {
@@ -52,7 +47,7 @@ Response cycle_of(const lock::Deadlock& deadlock) {
 Response unhoped(const lock::Reply& reply) {
   return base::visit(
       base::Overload{
-          [](const lock::Refused& r) { return refusal(r); },
+          [](const lock::Refused& r) { return response_to(r); },
           [](const lock::Deadlock& r) { return cycle_of(r); },
           [](const lock::Held& r) {
             return json_response({{"code", "held"},
@@ -99,7 +94,7 @@ Response problem_of(const client::Outcome& outcome) {
       base::Overload{
           [](const lock::Reply& reply) { return unhoped(reply); },
           [](const client::TimedOut& timed_out) {
-            if (timed_out.why) return problem(429, "over_quota", timed_out.why->text());
+            if (timed_out.why) return response_to(*timed_out.why);
             return problem(503, "unavailable",
                            "no majority of the servers answered in time; nothing was done");
           },

@@ -3,28 +3,25 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/api/refusal_class.hpp"
 #include "core/base/overload.hpp"
 #include "net/redis/commands/databases.hpp"
 #include "net/redis/lua/script_budget.hpp"
-#include "net/render/refusal.hpp"
 
 namespace net::redis {
 
 Reply failure_of(const client::Outcome& outcome) {
+  const auto of_refusal = [](const lock::Refused& refused) -> Reply {
+    return {Failure{lock::class_of(refused).redis_error + (" " + refused.text())}};
+  };
   return base::visit(
       base::Overload{
-          [](const lock::Reply& reply) -> Reply {
-            if (const auto* refused = base::get_if<lock::Refused>(&reply)) {
-              const auto kind = kind_of(*refused);
-              if (kind == RefusalKind::no_right || kind == RefusalKind::unknown_caller)
-                return {Failure{"NOPERM " + refused->text()}};
-              // Some clients tell their users of no ERR.
-              return {Failure{(kind == RefusalKind::no_room ? "OOM " : "ERR ") + refused->text()}};
-            }
+          [&](const lock::Reply& reply) -> Reply {
+            if (const auto* refused = base::get_if<lock::Refused>(&reply)) return of_refusal(*refused);
             return error(std::string("the cluster answered something else: ") + lock::name_of(reply));
           },
-          [](const client::TimedOut& timed_out) -> Reply {
-            if (timed_out.why) return {Failure{"BUSY " + timed_out.why->text()}};
+          [&](const client::TimedOut& timed_out) -> Reply {
+            if (timed_out.why) return of_refusal(*timed_out.why);
             return {Failure{"CLUSTERDOWN no majority of the servers answered in time; nothing was done"}};
           },
           [](const client::Unknown&) -> Reply {

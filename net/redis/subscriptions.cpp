@@ -6,6 +6,7 @@
 
 #include "net/redis/commands/commands.hpp"
 #include "net/redis/commands/databases.hpp"
+#include "net/redis/execution.hpp"
 #include "net/redis/protocol/pattern.hpp"
 
 namespace net::redis {
@@ -146,8 +147,7 @@ void Subscriptions::add(const Subscription& subscription, const OnActive& on_act
         active_.erase(at);
         subscribers_.remove(subscription.channel, subscription.is_pattern);
         const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-        const auto* refused = reply ? base::get_if<lock::Refused>(reply) : nullptr;
-        if (refused) send_({Failure{"NOPERM " + refused->text()}});
+        if (reply && base::holds_alternative<lock::Refused>(*reply)) send_(failure_of(finished.outcome));
         confirm(false);
       },
       {}, lock::Consistency::linearizable,

@@ -15,5 +15,11 @@ TEST(RedisFailure, SaysWhetherItIsTheRightThatLacks) {
   EXPECT_EQ(told(refusal(lock::Code::key_written_twice)), "ERR a transaction writes each key once");
 }
 
+TEST(RedisFailure, IsOomForAQuotaAndBusyForARate) {
+  EXPECT_TRUE(told(refusal(lock::Code::quota_keys, "kv:*", 1)).starts_with("OOM the quota"));
+  const client::TimedOut throttled{refusal(lock::Code::quota_requests, "kv:*", 1)};
+  EXPECT_TRUE(base::get<Failure>(failure_of(throttled).value).text.starts_with("BUSY the quota"));
+}
+
 }  // namespace
 }  // namespace net::redis

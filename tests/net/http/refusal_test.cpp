@@ -1,0 +1,29 @@
+#include <gtest/gtest.h>
+#include <nlohmann/json.hpp>
+
+#include "net/http/responses.hpp"
+
+namespace net::http {
+namespace {
+
+std::string status_and_codes(const client::Outcome& outcome) {
+  const auto response = problem_of(outcome);
+  const auto body = nlohmann::json::parse(response.body);
+  return std::to_string(response.status) + " " + body.value("code", "") + " " + body.value("refusal", "");
+}
+
+TEST(HttpRefusal, BlamesAQuotaOnTheClientAndAFullClusterOnTheServer) {
+  EXPECT_EQ(status_and_codes(lock::Reply(refusal(lock::Code::quota_locks, "a/*", 1))),
+            "429 over_quota quota_locks");
+  EXPECT_EQ(status_and_codes(lock::Reply(refusal(lock::Code::too_many_locks, 1))),
+            "503 no_room too_many_locks");
+}
+
+TEST(HttpRefusal, DoesNotReportPacingAsAQuota) {
+  EXPECT_EQ(status_and_codes(client::TimedOut{refusal(lock::Code::paced, 1)}), "503 unavailable paced");
+  EXPECT_EQ(status_and_codes(client::TimedOut{refusal(lock::Code::quota_requests, "a/*", 1)}),
+            "429 over_quota quota_requests");
+}
+
+}  // namespace
+}  // namespace net::http

@@ -9,9 +9,9 @@ namespace check {
 
 namespace {
 
-bool says(const lock::Reply& reply, const char* text) {
+bool has_code(const lock::Reply& reply, std::initializer_list<lock::Code> codes) {
   const auto* refused = base::get_if<lock::Refused>(&reply);
-  return refused && refused->text().find(text) != std::string::npos;
+  return refused != nullptr && std::ranges::count(codes, refused->code) != 0;
 }
 
 // Nothing has come of it, and nothing was told that only he may know who may do it.
@@ -26,12 +26,16 @@ bool is_turned_away(const lock::Reply& reply) {
 }  // namespace
 
 bool is_for_want_of_a_right(const lock::Reply& reply) {
-  return says(reply, "lacks the right") || says(reply, "another account's") ||
-         says(reply, "has no right here") || says(reply, "access key that was shown");
+  using enum lock::Code;
+  return has_code(
+      reply, {lacks_right, anonymous_lacks_right, has_no_rights, anonymous_has_no_rights, unknown_access_key,
+              foreign_parent_session, foreign_token, key_session_ended, key_session_unknown});
 }
 
 bool is_for_a_quota(const lock::Reply& reply) {
-  return says(reply, "the quota of");
+  using enum lock::Code;
+  return has_code(
+      reply, {quota_locks, quota_waiters, quota_records, quota_record_bytes, quota_keys, quota_key_bytes});
 }
 
 std::string Permissions::owner_of(lock::SessionId session) const {

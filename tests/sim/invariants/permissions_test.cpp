@@ -118,9 +118,8 @@ TEST_F(PermissionsTest, SeesWhoIsShownWhat) {
   EXPECT_EQ(read("root", lock::List{}, both), "");
   EXPECT_THAT(read("ci", lock::List{}, both), HasSubstr("ci is shown b"));
   EXPECT_THAT(read("eve", lock::GetStatus{"a/1", {}}, one), HasSubstr("may not see a/1"));
-  EXPECT_THAT(
-      read("ci", lock::GetStatus{"a/1", {}}, lock::from_released_text("ci lacks the right to see a/1")),
-      HasSubstr("may ask this, and is refused"));
+  EXPECT_THAT(read("ci", lock::GetStatus{"a/1", {}}, refusal(lock::Code::lacks_right, "ci", "see", "a/1")),
+              HasSubstr("may ask this, and is refused"));
   lock::PolicyView view;
   view.account = "ci";
   view.rules["@staff"];

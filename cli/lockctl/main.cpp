@@ -13,8 +13,9 @@
 namespace {
 
 int carry_out(const lockctl::Invocation& invocation) {
+  if (invocation.global.output == lockctl::Output::json) lockctl::print_errors_as_json();
   if (const auto& file = invocation.global.history; !file.empty()) {
-    if (const auto begun = lockctl::begin_history(file); !begun) return lockctl::fail(begun.error());
+    if (const auto begun = lockctl::begin_history(file); !begun) return lockctl::fail(begun.failure());
   }
   return lockctl::check_printed(invocation.action());
 }
@@ -22,13 +23,16 @@ int carry_out(const lockctl::Invocation& invocation) {
 int carry_out(int argc, char** argv) {
   try {
     return base::visit(
-        base::Overload{
-            [](const lockctl::Invocation& invocation) { return carry_out(invocation); },
-            [](const lockctl::HelpText& help) {
-              lockctl::print(help.text);
-              return lockctl::check_printed(cli::kYes);
-            },
-            [](const lockctl::InvalidUsage& usage) { return lockctl::fail(usage.message, usage.code); }},
+        base::Overload{[](const lockctl::Invocation& invocation) { return carry_out(invocation); },
+                       [](const lockctl::HelpText& help) {
+                         lockctl::print(help.text);
+                         return lockctl::check_printed(cli::kYes);
+                       },
+                       [&](const lockctl::InvalidUsage& usage) {
+                         if (lockctl::asks_for_json(argc, argv)) lockctl::print_errors_as_json();
+                         lockctl::print_error(usage.message, cli::kUsage);
+                         return usage.code;
+                       }},
         lockctl::read_command_line(lockctl::all_verbs(), argc, argv));
   } catch (const lockctl::ClusterMismatch& mixture) {
     return lockctl::fail(mixture.why, cli::kMixture);

@@ -23,7 +23,8 @@ OutputFile::~OutputFile() {
 
 base::Status OutputFile::flush() {
   (void)sync();
-  if (error_ != 0) return base::Error{path_ + ": can't be written: " + std::strerror(error_)};
+  if (error_ != 0)
+    return base::Error{path_ + ": can't be written: " + std::strerror(error_), base::ErrorCode::system};
   return base::Done{};
 }
 

@@ -24,7 +24,9 @@ base::Result<PemFile> read_pem_file(const std::string& path) {
 }
 
 base::Result<PemFile> read_pem_file(const std::string& path, const std::string& name) {
-  const auto failed = [&] { return base::Error{"cannot read " + name + ": " + std::strerror(errno)}; };
+  const auto failed = [&] {
+    return base::Error{"cannot read " + name + ": " + std::strerror(errno), base::ErrorCode::system};
+  };
   const std::unique_ptr<FILE, int (*)(FILE*)> file(std::fopen(path.c_str(), "rbe"), &std::fclose);
   if (!file) return failed();
   // The buffer grows in steps, because zeroing kPemBytesMax bytes would take longer than a handshake.

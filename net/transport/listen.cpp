@@ -58,7 +58,9 @@ base::Result<boost::asio::ip::tcp::acceptor> listen(boost::asio::io_context& io,
   if (!error) acceptor.set_option(tcp::acceptor::reuse_address(true), error);
   if (!error) acceptor.bind(address, error);
   if (!error) acceptor.listen(boost::asio::socket_base::max_listen_connections, error);
-  if (error) return base::Error{"can't listen on " + to_string(endpoint) + ": " + error.message()};
+  if (error)
+    return base::Error{"can't listen on " + to_string(endpoint) + ": " + error.message(),
+                       base::ErrorCode::system};
   return acceptor;
 }
 

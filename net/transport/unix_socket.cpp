@@ -75,7 +75,8 @@ base::Result<SocketFile> SocketFile::listen(boost::asio::io_context& io, const s
   // No client can connect before listen().
   if (!error && ::chmod(path.c_str(), 0666) != 0) error.assign(errno, boost::system::system_category());
   if (!error) acceptor.listen(boost::asio::socket_base::max_listen_connections, error);
-  if (error) return base::Error{"--socket: can't listen on " + path + ": " + error.message()};
+  if (error)
+    return base::Error{"--socket: can't listen on " + path + ": " + error.message(), base::ErrorCode::system};
   return SocketFile(path, std::move(acceptor));
 }
 

@@ -61,6 +61,18 @@ TEST(BannedNames, HaveNoGlobalsThatChange) {
   }
 }
 
+TEST(Sources, DoNotSearchMessagesForPhrases) {
+  const std::regex search(R"((text\(\)|error\(\)|\bwhy)\.(find|starts_with|ends_with)\()");
+  for (const auto& source : sources_below({"core", "net", "library", "sim", "cli"})) {
+    for (const auto& line : source.lines) {
+      if (line.text.find("_with(") == std::string::npos && line.text.find(".find(") == std::string::npos)
+        continue;
+      EXPECT_FALSE(std::regex_search(line.text, search))
+          << source.path << ":" << line.number << ": use the error's code";
+    }
+  }
+}
+
 TEST(Sources, ParseJsonWithinLimits) {
   for (const auto& source : sources_below({"core", "net", "library", "sim", "cli"})) {
     for (const auto& line : source.lines) {

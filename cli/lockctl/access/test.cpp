@@ -47,7 +47,7 @@ int carry_out(const Global& global, const TestAccess& test) {
         const auto* view = base::get_if<lock::PolicyView>(&reply);
         if (!view) return unexpected(reply);
         if (!view->is_whole && test.who != view->account)
-          return fail("only whoever administers the cluster may ask about others than oneself", cli::kUsage);
+          return fail("only whoever administers the cluster may ask about others than oneself");
         const auto verdict = evaluate_access(test, *view);
         print(global.output == Output::json
                   ? json_object({{"allowed", verdict.allowed}, {"why", verdict.why}})

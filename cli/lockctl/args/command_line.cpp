@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "cli/common/environment.hpp"
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/args/declared_verbs.hpp"
 #include "cli/lockctl/args/usage_text.hpp"
@@ -126,6 +127,17 @@ base::Variant<Invocation, HelpText, InvalidUsage> read_command_line(const std::v
     if (is_understood) return invocation;
   }
   return read_as(verbs, arguments, is_understood);
+}
+
+bool asks_for_json(int argc, char** argv) {
+  constexpr std::string_view kJoined = "--output=";
+  std::string output = cli::environment("LOCKD_OUTPUT");
+  for (int i = 1; i < argc && std::string_view(argv[i]) != "--"; ++i) {
+    const std::string_view argument = argv[i];
+    if (argument.starts_with(kJoined)) output = argument.substr(kJoined.size());
+    if (argument == "--output" && i + 1 < argc) output = argv[i + 1];
+  }
+  return output == "json";
 }
 
 }  // namespace lockctl

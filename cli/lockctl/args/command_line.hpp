@@ -26,4 +26,7 @@ struct InvalidUsage {
 base::Variant<Invocation, HelpText, InvalidUsage> read_command_line(const std::vector<Verb>& verbs, int argc,
                                                                     char** argv);
 
+// Finds the output format in a command line that could not be parsed.
+bool asks_for_json(int argc, char** argv);
+
 }  // namespace lockctl

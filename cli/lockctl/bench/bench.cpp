@@ -208,11 +208,11 @@ bool write_report(const Bench& bench, Measured& m) {
 
 int carry_out(const Global& global, const Bench& bench) {
   const auto endpoints = find_endpoints(global);
-  if (!endpoints) return fail(endpoints.error(), cli::kUsage);
+  if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   std::unique_ptr<HistoryFile> history;
   if (!bench.history.empty()) {
     auto created = HistoryFile::create(bench.history);
-    if (!created) return fail(created.error(), cli::kUsage);
+    if (!created) return fail(created.failure(), cli::kUsage);
     history = std::move(created).value();
   }
   const auto no_report = "--report: cannot write " + bench.report;
@@ -220,7 +220,7 @@ int carry_out(const Global& global, const Bench& bench) {
     return fail(no_report, cli::kUsage);
   auto measured = measure(bench, endpoints.value(), pids_of(bench), history.get());
   if (history) {
-    if (const auto closed = history->close(); !closed) return fail(closed.error(), cli::kFailed);
+    if (const auto closed = history->close(); !closed) return fail(closed.failure(), cli::kFailed);
   }
   auto& samples = measured.samples;
   if (!samples.reached) {

@@ -9,7 +9,9 @@
 namespace lockctl {
 base::Result<std::unique_ptr<HistoryFile>> HistoryFile::create(const std::string& path) {
   std::FILE* file = std::fopen(path.c_str(), "we");
-  if (file == nullptr) return base::Error{"--history: cannot write " + path + ": " + std::strerror(errno)};
+  if (file == nullptr)
+    return base::Error{"--history: cannot write " + path + ": " + std::strerror(errno),
+                       base::ErrorCode::system};
   return std::unique_ptr<HistoryFile>(new HistoryFile(path, file));
 }
 
@@ -30,7 +32,8 @@ base::Status HistoryFile::close() {
   const bool wrote = std::ferror(file_.get()) == 0;
   errno = EIO;
   if (std::fclose(file_.release()) == 0 && wrote) return base::Done{};
-  return base::Error{"--history: cannot write all of " + path_ + ": " + std::strerror(errno)};
+  return base::Error{"--history: cannot write all of " + path_ + ": " + std::strerror(errno),
+                     base::ErrorCode::system};
 }
 
 Recorder::Recorder(HistoryFile* file) : file_(file), client_(file ? file->new_client() : 0) {}

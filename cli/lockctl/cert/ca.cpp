@@ -38,7 +38,7 @@ struct CaOptions {
 // Writes the files, then prints a summary and the next steps. The first of `certificates` is the CA's own.
 int write_ca(const Global& global, const CaOptions& options, const std::vector<NewFile>& files,
              const std::string& certificates, const std::string& next) {
-  if (const auto written = write_files(files, true); !written) return fail(written.error());
+  if (const auto written = write_files(files, true); !written) return fail(written.failure());
   const IssuedFiles issued{options.folder.ca_certificate(), options.folder.ca_key(), {certificates, ""}};
   const auto own = pki::describe({issued.certificate_path, certificates}).value().front();
   print_notice(global.quiet,
@@ -61,7 +61,7 @@ base::Status check_no_ca(const CertFolder& folder) {
 
 int create_ca(const Global& global, const CaOptions& options) {
   const auto& folder = options.folder;
-  if (const auto unused = check_no_ca(folder); !unused && !options.force) return fail(unused.error());
+  if (const auto unused = check_no_ca(folder); !unused && !options.force) return fail(unused.failure());
   std::error_code error;
   if (!folder.path.empty()) std::filesystem::create_directories(folder.path, error);
   if (error) return fail("cannot make the folder " + folder.path + ": " + error.message());
@@ -78,9 +78,9 @@ int create_ca(const Global& global, const CaOptions& options) {
 
 int renew_ca(const Global& global, const CaOptions& options) {
   const auto ca = options.folder.open_ca();
-  if (!ca) return fail(ca.error());
+  if (!ca) return fail(ca.failure());
   const auto renewed = ca->renew_itself(options.lifetime);
-  if (!renewed) return fail(renewed.error());
+  if (!renewed) return fail(renewed.failure());
   const auto path = options.folder.ca_certificate();
   return write_ca(global, options, {{path, renewed.value()}}, renewed.value(),
                   "# Copy " + cli::shell_word(path) +
@@ -92,8 +92,8 @@ int replace_ca(const Global& global, const CaOptions& options) {
   const auto& folder = options.folder;
   const auto path = folder.ca_certificate();
   const auto old = pki::read_pem_file(path);
-  if (!old) return fail(old.error());
-  if (const auto described = pki::describe(old.value()); !described) return fail(described.error());
+  if (!old) return fail(old.failure());
+  if (const auto described = pki::describe(old.value()); !described) return fail(described.failure());
   if (file_exists(options.old_key()) && !options.force) {
     return fail(
         options.old_key() +
@@ -105,7 +105,7 @@ int replace_ca(const Global& global, const CaOptions& options) {
                                 {path, made.certificate + old->text}};
   if (file_exists(folder.ca_key())) {
     const auto old_key = pki::read_pem_file(folder.ca_key());
-    if (!old_key) return fail(old_key.error());
+    if (!old_key) return fail(old_key.failure());
     files.insert(files.begin(), {options.old_key(), old_key->text, Access::owner});
   }
   return write_ca(global, options, files, made.certificate,
@@ -131,12 +131,12 @@ base::Status check_all_signed_by(const CertFolder& folder, const std::string& ca
 
 int forget_old_cas(const Global& global, const CaOptions& options) {
   const auto ca = options.folder.open_ca();
-  if (!ca) return fail(ca.error());
+  if (!ca) return fail(ca.failure());
   const auto path = options.folder.ca_certificate();
   const auto own = ca->certificate();
   const auto name = pki::describe({path, own}).value().front().name;
   const auto checked = check_all_signed_by(options.folder, name);
-  if (!checked && !options.force) return fail(checked.error());
+  if (!checked && !options.force) return fail(checked.failure());
   const auto code = write_ca(global, options, {{path, own}}, own,
                              "# Copy " + cli::shell_word(path) + " to every machine.\n");
   std::error_code error;

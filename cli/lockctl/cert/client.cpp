@@ -65,24 +65,26 @@ base::Status install_client(const ClientOptions& options, const IssuedFiles& iss
   if (!trusted && !options.force) return trusted;
   std::error_code error;
   std::filesystem::create_directories(folder, error);
-  if (error) return base::Error{"cannot make the folder " + folder.string() + ": " + error.message()};
+  if (error)
+    return base::Error{"cannot make the folder " + folder.string() + ": " + error.message(),
+                       base::ErrorCode::system};
   if (const auto written = write_issued({issued}, options.force); !written) return written;
   return write_files({{path, authorities->text}}, true);
 }
 
 int carry_out(const Global& global, const ClientOptions& options) {
   const auto ca = options.folder.valid_ca();
-  if (!ca) return fail(ca.error());
+  if (!ca) return fail(ca.failure());
   auto stem = options.folder.file(file_stem(options.name));
   if (options.install) {
     const auto folder = net::home_folder();
-    if (!folder) return fail(folder.error());
+    if (!folder) return fail(folder.failure());
     stem = folder.value() + "/client";
   }
   const IssuedFiles issued{stem + ".crt", stem + ".key", ca->issue_client(options.name, options.lifetime)};
   const auto written =
       options.install ? install_client(options, issued) : write_issued({issued}, options.force);
-  if (!written) return fail(written.error());
+  if (!written) return fail(written.failure());
   print_notices(global, ca.value(), {issued}, options.lifetime);
   print_issued(global, {issued},
                options.install

@@ -81,14 +81,14 @@ std::string renewal_steps(const CertFolder& folder, const std::vector<IssuedFile
 
 int carry_out(const Global& global, const RenewOptions& options) {
   const auto ca = options.folder.valid_ca();
-  if (!ca) return fail(ca.error());
+  if (!ca) return fail(ca.failure());
   const auto issued =
       options.files.empty() ? renew_all(global, ca.value(), options) : renew_given(ca.value(), options);
-  if (!issued) return fail(issued.error());
+  if (!issued) return fail(issued.failure());
   if (issued->empty()) return fail("there is nothing to renew: no certificate of this authority is here");
   std::vector<NewFile> files;
   for (const auto& one : issued.value()) files.push_back({one.certificate_path, one.credentials.certificate});
-  if (const auto written = write_files(files, true); !written) return fail(written.error());
+  if (const auto written = write_files(files, true); !written) return fail(written.failure());
   print_notices(global, ca.value(), issued.value(), options.lifetime);
   print_issued(global, issued.value(), renewal_steps(options.folder, issued.value()));
   return cli::kYes;

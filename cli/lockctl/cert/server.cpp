@@ -73,9 +73,9 @@ std::vector<IssuedFiles> issue_servers(const pki::Authority& ca, const ServerOpt
 
 int carry_out(const Global& global, const ServerOptions& options) {
   const auto ca = options.folder.valid_ca();
-  if (!ca) return fail(ca.error());
+  if (!ca) return fail(ca.failure());
   const auto issued = issue_servers(ca.value(), options);
-  if (const auto written = write_issued(issued, options.force); !written) return fail(written.error());
+  if (const auto written = write_issued(issued, options.force); !written) return fail(written.failure());
   print_notices(global, ca.value(), issued, options.lifetime);
   print_issued(global, issued, next_steps(options, issued));
   return cli::kYes;

@@ -73,9 +73,9 @@ int show_certificates(const Global& global, const std::vector<std::string>& path
   bool is_fit = true;
   for (const auto& path : paths) {
     const auto file = pki::read_pem_file(path);
-    if (!file) return fail(file.error());
+    if (!file) return fail(file.failure());
     const auto certificates = pki::describe(file.value());
-    if (!certificates) return fail(certificates.error());
+    if (!certificates) return fail(certificates.failure());
     for (const auto& one : certificates.value()) all.push_back({path, one});
     const auto key = key_beside(path);
     if (!key.empty()) is_fit &= check_key(global, file.value(), key);

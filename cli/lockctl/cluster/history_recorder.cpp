@@ -43,7 +43,9 @@ base::Status begin_history(const std::string& file) {
   std::error_code error;
   path() = std::filesystem::absolute(file, error).string();
   const int fd = open_file();
-  if (fd < 0) return base::Error{"--history: cannot write " + file + ": " + std::strerror(errno)};
+  if (fd < 0)
+    return base::Error{"--history: cannot write " + file + ": " + std::strerror(errno),
+                       base::ErrorCode::system};
   ::close(fd);
   return base::Done{};
 }

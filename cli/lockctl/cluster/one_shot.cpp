@@ -10,8 +10,7 @@ namespace {
 
 int judge(const OneShot& request, const lock::Reply& reply,
           const std::function<int(const lock::Reply&)>& answered) {
-  if (const auto* refused = base::get_if<lock::Refused>(&reply))
-    return fail(refused->text(), request.refused_code);
+  if (const auto* refused = base::get_if<lock::Refused>(&reply)) return fail(*refused, request.refused_code);
   if (base::holds_alternative<lock::SessionExpired>(reply)) {
     return fail("the session expired before the servers carried it out; try again", cli::kFailed);
   }
@@ -20,10 +19,10 @@ int judge(const OneShot& request, const lock::Reply& reply,
 
 int late(const Global& global, const OneShot& request, const ClusterClient& cluster,
          const client::TimedOut& outcome) {
-  if (outcome.why) {
-    print_error(outcome.why->text());
-  } else if (request.late.empty()) {
-    print_error(why_not_reached(cluster.endpoints(), request.within.value_or(global.timeout)));
+  if (outcome.why) return fail(*outcome.why);
+  if (request.late.empty()) {
+    print_error(why_not_reached(cluster.endpoints(), request.within.value_or(global.timeout)),
+                cli::kNotInTime);
   } else {
     print_notice(global.quiet, request.late);
   }
@@ -54,7 +53,7 @@ int conclude(const Global& global, const OneShot& request, ClusterClient& cluste
 int ask_once(const Global& global, const OneShot& request,
              const std::function<int(const lock::Reply&)>& answered) {
   const auto endpoints = find_endpoints(global);
-  if (!endpoints) return fail(endpoints.error(), cli::kUsage);
+  if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
   const auto finished =
       cluster.ask(request.question, request.within.value_or(global.timeout), request.consistency);

@@ -16,7 +16,7 @@ struct OneShot {
   client::Question question;
   std::optional<base::Duration> within = {};  // defaults to Global::timeout
   lock::Consistency consistency = lock::Consistency::linearizable;
-  int refused_code = cli::kUsage;
+  std::optional<int> refused_code = {};  // The default is the exit code of the refusal's class.
   std::string late = {};  // the timeout message if the servers are known to be reachable
 };
 // Sends the request, closes any session and passes the reply to `on_reply`, which returns the exit code.

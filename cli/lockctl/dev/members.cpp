@@ -61,12 +61,12 @@ void forget(DevCluster& cluster, std::vector<DevServer>::iterator server) {
 
 int add_server(const Global& global, const std::string& folder) {
   auto found = lock_dev_cluster(folder);
-  if (!found) return fail(found.error(), cli::kNo);
+  if (!found) return fail(found.failure(), cli::kNo);
   auto& cluster = found->cluster;
   const auto lockd = find_lockd();
-  if (!lockd) return fail(lockd.error(), cli::kFailed);
+  if (!lockd) return fail(lockd.failure(), cli::kFailed);
   const auto ports = free_ports(1);
-  if (!ports) return fail(ports.error(), cli::kFailed);
+  if (!ports) return fail(ports.failure(), cli::kFailed);
   const auto number = ++cluster.last_node;
   cluster.servers.push_back(
       {number, "127.0.0.1:" + std::to_string(ports->front()), 0, 0, true, "node" + std::to_string(number)});
@@ -100,10 +100,10 @@ struct DevRemove {
 
 int carry_out(const Global& global, const DevRemove& remove) {
   auto found = lock_dev_cluster(remove.folder);
-  if (!found) return fail(found.error(), cli::kNo);
+  if (!found) return fail(found.failure(), cli::kNo);
   auto& cluster = found->cluster;
   const auto server = find_server(cluster, remove.node);
-  if (!server) return fail(server.error(), cli::kUsage);
+  if (!server) return fail(server.failure(), cli::kUsage);
   if (cluster.servers.size() == 1)
     return fail(title_of(*server.value()) + " is the last one here: `lockctl dev down` ends the cluster",
                 cli::kNo);
@@ -113,13 +113,13 @@ int carry_out(const Global& global, const DevRemove& remove) {
           .outcome;
   const auto* reply = base::get_if<lock::Reply>(&outcome);
   if (!reply) return fail(why_not_reached(cluster.endpoints(), kServerTimeout), cli::kNotInTime);
-  if (const auto* refused = base::get_if<lock::Refused>(reply)) return fail(refused->text(), cli::kNo);
+  if (const auto* refused = base::get_if<lock::Refused>(reply)) return fail(*refused, cli::kNo);
   // One that is told of its removal ends by itself.
   if (!await_end_of(*server.value(), 3s)) stop_servers({*server.value()});
   const auto said = title_of(*server.value()) + " is removed, and its data";
   forget(cluster, server.value());
   const auto saved = save_dev_cluster(cluster);
-  if (!saved) return fail(saved.error(), cli::kFailed);
+  if (!saved) return fail(saved.failure(), cli::kFailed);
   print_notice(global.quiet, said);
   return cli::kYes;
 }

@@ -74,12 +74,13 @@ struct DevRestart {
 
 int carry_out(const Global& global, const DevRestart& wanted) {
   auto found = lock_dev_cluster(wanted.folder);
-  if (!found) return fail(found.error(), cli::kNo);
+  if (!found) return fail(found.failure(), cli::kNo);
   auto& cluster = found->cluster;
   const auto lockd = find_lockd();
-  if (!lockd) return fail(lockd.error(), cli::kFailed);
+  if (!lockd) return fail(lockd.failure(), cli::kFailed);
   if (wanted.node != 0) {
-    if (const auto known = find_server(cluster, wanted.node); !known) return fail(known.error(), cli::kUsage);
+    if (const auto known = find_server(cluster, wanted.node); !known)
+      return fail(known.failure(), cli::kUsage);
   }
   const std::size_t count = wanted.node != 0 ? 1 : cluster.servers.size();
   auto done = wanted.node != 0 ? std::vector<std::uint64_t>() : no_members(global, cluster);
@@ -91,7 +92,7 @@ int carry_out(const Global& global, const DevRestart& wanted) {
     if (wanted.node == 0 && !leader)
       return fail("no leader that a majority follows: see `lockctl dev status`", cli::kFailed);
     const auto back = restart(lockd.value(), cluster, *server, leader ? leader->commit : 0);
-    if (!back) return fail(back.error(), cli::kFailed);
+    if (!back) return fail(back.failure(), cli::kFailed);
     print_notice(global.quiet, title_of(*server) + " is back, and has caught up");
     done.push_back(server->node);
   }

@@ -133,7 +133,8 @@ base::Status start_server(const std::string& lockd, const DevCluster& cluster, D
                                    .environment = variables_of_lockd(),
                                    .in_child = [log = cluster.log_of(server)] { be_a_server(log); }});
   if (spawned.error != 0)
-    return base::Error{std::string("cannot start a process: ") + std::strerror(spawned.error)};
+    return base::Error{std::string("cannot start a process: ") + std::strerror(spawned.error),
+                       base::ErrorCode::system};
   const auto process = cli::find_process(spawned.pid);
   server.pid = spawned.pid;
   server.started = process ? process->started : 0;

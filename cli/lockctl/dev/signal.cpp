@@ -43,7 +43,7 @@ void await_stop(const DevServer& server) {
 
 int carry_out(const Global& global, const DevKill& kill) {
   const auto cluster = existing_dev_cluster(kill.folder);
-  if (!cluster) return fail(cluster.error(), cli::kNo);
+  if (!cluster) return fail(cluster.failure(), cli::kNo);
   const auto signal = parse_signal(kill.signal);
   if (!signal)
     return fail("--signal: '" + kill.signal + "' is no signal: give a name such as KILL, TERM, STOP or CONT",
@@ -103,7 +103,7 @@ int resume_all(const Global& global, const DevCluster& cluster) {
 
 int carry_out(const Global& global, const DevResume& wanted) {
   const auto cluster = existing_dev_cluster(wanted.folder);
-  if (!cluster) return fail(cluster.error(), cli::kNo);
+  if (!cluster) return fail(cluster.failure(), cli::kNo);
   if (wanted.target == "all") return resume_all(global, cluster.value());
   std::uint64_t node = 0;
   std::from_chars(wanted.target.data(), wanted.target.data() + wanted.target.size(), node);

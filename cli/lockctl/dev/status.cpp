@@ -14,7 +14,7 @@ using namespace std::chrono_literals;
 
 int print_servers(const Global& global, const std::string& folder) {
   const auto cluster = existing_dev_cluster(folder);
-  if (!cluster) return fail(cluster.error(), cli::kNo);
+  if (!cluster) return fail(cluster.failure(), cli::kNo);
   const auto health = health_of_cluster(cluster->endpoints(), 2s);
   std::vector<std::vector<std::string>> rows;
   for (std::size_t i = 0; i < cluster->servers.size(); ++i) {

@@ -45,7 +45,8 @@ base::Result<DevCluster> create(const std::string& folder, std::uint32_t servers
   if (!ports) return ports.failure();
   std::error_code error;
   fs::create_directories(folder, error);
-  if (error) return base::Error{"cannot make the folder " + folder + ": " + error.message()};
+  if (error)
+    return base::Error{"cannot make the folder " + folder + ": " + error.message(), base::ErrorCode::system};
   DevCluster cluster{folder, "dev-" + std::to_string(std::random_device()()), {}, 0, false};
   const auto place = [&](std::size_t port) { return "127.0.0.1:" + std::to_string(ports.value().at(port)); };
   for (std::uint32_t i = 0; i < servers; ++i) {
@@ -113,7 +114,7 @@ void print_welcome(const Global& global, const DevCluster& cluster) {
 
 int bring_up(const Global& global, const DevUp& up, const std::string& folder) {
   const auto found = load_dev_cluster(folder);
-  if (!found) return fail(found.error(), cli::kFailed);
+  if (!found) return fail(found.failure(), cli::kFailed);
   if (found.value() && up.servers != 0 && found.value()->servers.size() != up.servers) {
     return fail("there is a cluster of " + std::to_string(found.value()->servers.size()) + " in " + folder +
                     ": `lockctl dev down` removes it",
@@ -128,10 +129,10 @@ int bring_up(const Global& global, const DevUp& up, const std::string& folder) {
                 cli::kUsage);
   }
   const auto lockd = find_lockd();
-  if (!lockd) return fail(lockd.error(), cli::kFailed);
+  if (!lockd) return fail(lockd.failure(), cli::kFailed);
   auto made = found.value() ? base::Result<DevCluster>(*found.value())
                             : create(folder, up.servers == 0 ? 5 : up.servers, up);
-  if (!made) return fail(made.error(), cli::kFailed);
+  if (!made) return fail(made.failure(), cli::kFailed);
   auto& cluster = made.value();
   for (auto& server : cluster.servers) {
     if (server.running()) continue;
@@ -144,10 +145,10 @@ int bring_up(const Global& global, const DevUp& up, const std::string& folder) {
     }
   }
   const auto serves = await_service(cluster, 15s);
-  if (!serves) return fail(serves.error(), cli::kFailed);
+  if (!serves) return fail(serves.failure(), cli::kFailed);
   cluster.begun = true;
   const auto saved = save_dev_cluster(cluster);
-  if (!saved) return fail(saved.error(), cli::kFailed);
+  if (!saved) return fail(saved.failure(), cli::kFailed);
   print_welcome(global, cluster);
   // Stopped servers only get a notice, since a majority is serving.
   for (const auto& server : cluster.servers) {

@@ -13,6 +13,8 @@
 #include "cli/common/exit_code.hpp"
 #include "cli/common/printable.hpp"
 #include "cli/common/write_all.hpp"
+#include "cli/lockctl/output/json.hpp"
+#include "core/api/refusal_class.hpp"
 #include "core/base/duration.hpp"
 #include "net/tls/redact.hpp"
 
@@ -55,20 +57,70 @@ std::string cut(const std::string& text, std::size_t columns) {
 
 // Whether the cursor is on a progress line, which the next message must erase.
 bool progress_line = false;
+bool errors_are_json = false;
+
+void write_line(const std::string& line) {
+  write_to_stderr((std::exchange(progress_line, false) ? "\r\x1b[K" : "") + line);
+}
+
+void print_text(const std::string& line) {
+  write_line("lockctl: " + cli::printable(net::redact(line)) + "\n");
+}
+
+void report(const std::string& line, const std::string& code, const char* kind = nullptr) {
+  if (!errors_are_json) return print_text(line);
+  std::map<std::string, Field> fields{{"code", code}, {"message", cli::printable(net::redact(line))}};
+  if (kind != nullptr) fields.emplace("kind", std::string(kind));
+  write_line(json_object(fields));
+}
+
+const char* name_of_exit_code(int code) {
+  switch (code) {
+    case cli::kUsage:
+      return "usage";
+    case cli::kUnknownOutcome:
+      return "outcome_unknown";
+    case cli::kDeadlock:
+      return "deadlock";
+    case cli::kLost:
+      return "lost";
+    case cli::kMixture:
+      return "cluster_mismatch";
+    case cli::kNotInTime:
+      return "not_in_time";
+    default:
+      return "failed";
+  }
+}
 
 }  // namespace
 
-void print_error(const std::string& line) {
-  const std::string_view start = std::exchange(progress_line, false) ? "\r\x1b[K" : "";
-  write_to_stderr(std::string(start) + "lockctl: " + cli::printable(net::redact(line)) + "\n");
+void print_errors_as_json() {
+  errors_are_json = true;
+}
+
+void print_error(const std::string& line, int code) {
+  report(line, name_of_exit_code(code));
 }
 
 int fail(const std::string& line, int code) {
-  return print_error(line), code;
+  return print_error(line, code), code;
+}
+
+int fail(const base::Error& error, int code) {
+  if (error.code == base::ErrorCode::invalid) return fail(error.message, code);
+  report(error.message, error.code == base::ErrorCode::system ? "system" : "too_new");
+  return code;
+}
+
+int fail(const lock::Refused& refused, std::optional<int> code, const std::string& context) {
+  const auto& its = lock::class_of(refused);
+  report(context + refused.text(), name_of(refused.code), its.name);
+  return code.value_or(its.exit_code);
 }
 
 void print_notice(bool quiet, const std::string& line) {
-  if (!quiet) print_error(line);
+  if (!quiet) print_text(line);
 }
 
 std::string format_rounded(base::Duration duration) {

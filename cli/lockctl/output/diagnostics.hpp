@@ -1,6 +1,7 @@
 // What is said to a person: on standard error, after `lockctl: `.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "cli/common/exit_code.hpp"
@@ -9,10 +10,17 @@
 
 namespace lockctl {
 
-// Errors, always; on one line, whatever others have put into it. The same below.
-void print_error(const std::string& line);
+// From now on, errors are JSON objects with `code` and `message`. Notices stay as they are.
+void print_errors_as_json();
+
+// Errors, always; on one line, whatever others have put into it. The same below. `code` is the exit code that
+// stands for this kind of error.
+void print_error(const std::string& line, int code = cli::kFailed);
 // The same, for a program that ends with `code`.
 int fail(const std::string& line, int code = cli::kFailed);
+int fail(const base::Error& error, int code = cli::kFailed);
+// `context` precedes the refusal's text. The default exit code is that of the refusal's class.
+int fail(const lock::Refused& refused, std::optional<int> code = {}, const std::string& context = "");
 // Unless -q.
 void print_notice(bool quiet, const std::string& line);
 

@@ -41,10 +41,18 @@ std::string json_of(const lock::NameView& view, const std::string& shown_name) {
   return json_line(net::json_of(view, shown_name));
 }
 
+std::optional<lock::Refused> refusal_in(const lock::AuditEntry& entry) {
+  return entry.what == "refused" ? std::optional(lock::from_released_text(entry.why)) : std::nullopt;
+}
+
 std::string json_of(const lock::AuditEntry& entry, const std::string& shown_name) {
   json out =
       json_of_fields(entry, {{"token", Show::null_if_default}, {"by", Show::null_if_default, "account"}});
   out["name"] = shown_name;
+  if (const auto refused = refusal_in(entry)) {
+    out["why"] = refused->text();
+    out["refusal"] = name_of(refused->code);
+  }
   return json_line(out);
 }
 

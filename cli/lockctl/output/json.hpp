@@ -13,6 +13,10 @@
 
 namespace lockctl {
 
+// Returns the refusal that an audit entry records. Servers of every version put its released sentence in
+// `why`.
+std::optional<lock::Refused> refusal_in(const lock::AuditEntry& entry);
+
 std::string json_of(const lock::NameView& view, const std::string& shown_name);
 std::string json_of(const lock::AuditEntry& entry, const std::string& shown_name);
 std::string json_of(const lock::PolicyView& policy);

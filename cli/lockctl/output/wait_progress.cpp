@@ -33,7 +33,7 @@ void WaitProgress::report(const std::string& text, const std::string& identity) 
   ++(changed ? changes_ : reminders_);
   printed_at_ = now;
   identity_ = identity;
-  print_error(text);
+  print_notice(quiet_, text);
 }
 
 bool WaitProgress::is_due(bool changed, base::Instant now) const {

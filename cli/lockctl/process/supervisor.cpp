@@ -58,7 +58,8 @@ struct Supervisor::Impl {
     if (end_.lost) return;
     end_.lost = true;
     print_error(config_.lock + " was lost: " + why +
-                (config_.warn_when_lost ? "; the command runs on without it" : ""));
+                    (config_.warn_when_lost ? "; the command runs on without it" : ""),
+                cli::kLost);
     if (config_.warn_when_lost || !sent_deadline_) return;
     taken_ = true;
     const auto now = net::now();
@@ -143,11 +144,12 @@ struct Supervisor::Impl {
     guards_ = true;
     if (!end_.lost) {
       end_.over_max = lease_.at_longest && lease_.at_longest();
-      print_error(config_.lock + (end_.over_max
-                                      ? ": " + max_hold_is_over() + ": the command is ended"
-                                      : " could not be renewed in time: the command is ended before "
-                                        "the lease of " +
-                                            format_rounded(config_.ttl) + " is over"));
+      print_error(
+          config_.lock + (end_.over_max ? ": " + max_hold_is_over() + ": the command is ended"
+                                        : " could not be renewed in time: the command is ended before "
+                                          "the lease of " +
+                                              format_rounded(config_.ttl) + " is over"),
+          cli::kLost);
     }
     if (how == guard::KillStage::kill)
       print_notice(config_.quiet, "the command did not end by itself: killed");
@@ -233,7 +235,8 @@ struct Supervisor::Impl {
     if (end_.lost) return;
     end_.lost = true;
     print_error(config_.lock + " was lost: " + why +
-                (config_.warn_when_lost ? "; the command runs on without it" : ""));
+                    (config_.warn_when_lost ? "; the command runs on without it" : ""),
+                cli::kLost);
     if (!config_.warn_when_lost) send(guard::KillNow{});
   }
 

@@ -80,7 +80,7 @@ std::string text_of(const LockOptions& held, const Granted& granted) {
 
 int carry_out(const Global& global, const Acquire& acquire) {
   const auto endpoints = find_endpoints(global);
-  if (!endpoints) return fail(endpoints.error(), cli::kUsage);
+  if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   // The pidfd is opened first, so that reuse of the pid cannot matter from here on.
   int watched = -1;
   OwnerChain owners;
@@ -103,7 +103,7 @@ int carry_out(const Global& global, const Acquire& acquire) {
   lock::DetachedEntry own;
   const auto acquired = take(global, acquire, endpoints.value(), where, own);
   const auto* granted = base::get_if<Granted>(&acquired);
-  if (!granted) return exit_code_of(acquired, global, acquire.lock, cli::kNotInTime, cli::kUsage);
+  if (!granted) return exit_code_of(acquired, global, acquire.lock, /*runs_command=*/false);
   // The hold is announced before this process exits, so that the next command finds it.
   const auto announced = announce_hold(owners, {where, granted->token});
   const auto held = held_of(global, acquire.lock, *granted);

@@ -5,6 +5,7 @@
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/run/blocker.hpp"
 #include "cli/lockctl/run/pool.hpp"
+#include "core/api/refusal_class.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/overload.hpp"
 
@@ -41,10 +42,9 @@ Deadlock deadlock(const Global& global, const LockOptions& options, const lock::
   return out;
 }
 
-// As the servers word it where only the owner's own end could free the name.
+// Returns true if only the end of the owner's own hold could free the name.
 bool waits_for_itself(const lock::Refused& refused) {
-  return refused.text().starts_with("this owner holds it already") ||
-         refused.text().starts_with("this owner runs it as a once");
+  return refused.code == lock::Code::holds_as_lock || refused.code == lock::Code::holds_as_once;
 }
 
 bool answers(ClusterClient& cluster, const Global& global) {
@@ -90,7 +90,7 @@ AcquireResult judge_reply(const lock::Reply& answer, ClusterClient& cluster, con
   if (const auto* refused = base::get_if<lock::Refused>(&answer)) {
     if (waits_for_itself(*refused))
       return Deadlock{{options.title() + " would wait for itself: " + refused->text()}};
-    return Refused{refused->text()};
+    return *refused;
   }
   if (base::holds_alternative<lock::SessionExpired>(answer)) return SessionLost{};
   return Refused{std::string("the server gave an answer that does not belong to the question: ") +
@@ -146,6 +146,7 @@ AcquireResult acquire_lock(ClusterClient& cluster, Signals& signals, const Globa
   LockOptions options = asked;
   if (!asked.pattern.empty()) {
     auto pool = find_pool(cluster, global, asked);
+    if (const auto* refused = base::get_if<lock::Refused>(&pool)) return *refused;
     if (const auto* none = base::get_if<NoPool>(&pool))
       return none->reached ? AcquireResult(Refused{none->why}) : NotReached{none->why};
     options = base::get<LockOptions>(std::move(pool));
@@ -180,7 +181,7 @@ AcquireResult acquire_lock(ClusterClient& cluster, Signals& signals, const Globa
 }
 
 int exit_code_of(const AcquireResult& acquired, const Global& global, const LockOptions& options,
-                 int not_reached_code, int refused_code) {
+                 bool runs_command) {
   return base::visit(
       base::Overload{
           [](const Granted&) -> int { return cli::kYes; },
@@ -188,19 +189,25 @@ int exit_code_of(const AcquireResult& acquired, const Global& global, const Lock
             print_notice(global.quiet, late.why);
             return options.timeout_code;
           },
-          [&](const NotReached& absent) { return fail(absent.why, not_reached_code); },
+          [&](const NotReached& absent) {
+            return fail(absent.why, runs_command ? cli::kFailed : cli::kNotInTime);
+          },
           [&](const OutcomeUnknown&) -> int {
             return fail("whether " + options.title() +
                             " was acquired is unknown: the cluster was lost while asking; "
                             "a hold that nobody renews ends by itself",
                         cli::kUnknownOutcome);
           },
-          [&](const Refused& refused) { return fail(options.title() + ": " + refused.why, refused_code); },
-          [&](const SessionLost&) {
-            return fail(options.title() + ": the session expired while waiting", refused_code);
+          [&](const Refused& refused) {
+            return fail(options.title() + ": " + refused.why, runs_command ? cli::kFailed : cli::kUsage);
           },
+          [&](const lock::Refused& refused) {
+            const auto& its = lock::class_of(refused);
+            return fail(refused, runs_command ? its.run_exit_code : its.exit_code, options.title() + ": ");
+          },
+          [&](const SessionLost&) { return fail(options.title() + ": the session expired while waiting"); },
           [&](const Deadlock& refused) -> int {
-            for (const auto& line : refused.lines) print_error(line);
+            for (const auto& line : refused.lines) print_error(line, cli::kDeadlock);
             return cli::kDeadlock;
           },
           [](const Interrupted& by) -> int { return ended_by(by.signal); }},

@@ -30,6 +30,7 @@ struct NotReached {
   std::string why;
 };
 struct OutcomeUnknown {};
+// lockctl itself refuses. A refusal by the servers is a lock::Refused.
 struct Refused {
   std::string why;
 };
@@ -42,8 +43,8 @@ struct Deadlock {
 struct Interrupted {
   int signal;
 };
-using AcquireResult = base::Variant<Granted, NotInTime, NotReached, OutcomeUnknown, Refused, SessionLost,
-                                    Deadlock, Interrupted>;
+using AcquireResult = base::Variant<Granted, NotInTime, NotReached, OutcomeUnknown, Refused, lock::Refused,
+                                    SessionLost, Deadlock, Interrupted>;
 
 // `detached` is the TTL of a hold that is independent of the session. A grant that arrives after a signal is
 // released before this returns.
@@ -59,6 +60,6 @@ AcquireResult judge_waiting(const QueueWait& waited, ClusterClient& cluster, con
 
 // Reports any result other than a grant, and returns the exit code.
 int exit_code_of(const AcquireResult& acquired, const Global& global, const LockOptions& options,
-                 int not_reached_code, int refused_code);
+                 bool runs_command);
 
 }  // namespace lockctl

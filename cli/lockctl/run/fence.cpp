@@ -45,7 +45,8 @@ int fail_at(const Fence& fence, const std::string& what) {
 base::Result<std::uint64_t> read_highest_token(int fd) {
   char text[64];
   const auto n = ::pread(fd, text, sizeof text, 0);
-  if (n < 0) return base::Error{std::string("cannot be read: ") + std::strerror(errno)};
+  if (n < 0)
+    return base::Error{std::string("cannot be read: ") + std::strerror(errno), base::ErrorCode::system};
   const std::string_view found(text, static_cast<std::size_t>(n));
   if (found.empty()) return std::uint64_t{0};
   const auto line = found.substr(0, found.find('\n'));
@@ -128,7 +129,8 @@ int run_fenced(const Fence& fence) {
   const auto token = token_for(fd, fence);
   if (token < seen.value()) {
     print_error("refused: token " + std::to_string(token) + " is older than " + std::to_string(seen.value()) +
-                ", which " + fence.file + " has seen: the lock has gone to somebody else since");
+                    ", which " + fence.file + " has seen: the lock has gone to somebody else since",
+                cli::kLost);
     return cli::kLost;
   }
   if (token > seen.value() && !write_token(fd, token)) return fail_at(fence, "cannot be written");

@@ -70,7 +70,7 @@ class LeaseRenewer {
     // running commands are left in the hold, this one's part was given back.
     const auto* refused = reply ? base::get_if<lock::Refused>(reply) : nullptr;
     lost_ = (reply && base::holds_alternative<lock::NotHeld>(*reply)) ||
-            (refused && refused->text().starts_with("this hold is kept alive by its session"));
+            (refused && refused->code == lock::Code::renewal_of_attached);
     if (lost_) return;
     const bool renewed = reply && base::holds_alternative<lock::Renewed>(*reply);
     timer_.start(renewed ? base::Duration(hold_.ttl) / 3 : base::Duration(100ms), [this] {
@@ -117,7 +117,7 @@ void release_entry(ClusterClient& cluster, const DetachedHold& hold, base::Durat
   const auto part = cluster.ask(lock::Operation(lock::Release{hold.name, hold.token, hold.entry}), within);
   const auto* reply = base::get_if<lock::Reply>(&part.outcome);
   const auto* refused = reply ? base::get_if<lock::Refused>(reply) : nullptr;
-  if (refused && refused->text().starts_with("this needs level") && !hold.entered)
+  if (refused && refused->kind() == lock::RefusalKind::unsupported && !hold.entered)
     cluster.ask(lock::Operation(lock::Release{hold.name, hold.token}), within);
 }
 

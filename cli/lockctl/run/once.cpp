@@ -97,12 +97,12 @@ int replay(ClusterClient& cluster, const Global& global, const Once& once, const
 
 int run_once(const Global& global, const Once& once) {
   const auto plan = cli::kill_plan(once.lock.ttl, once.kill_after);
-  if (!plan) return fail(plan.error());
-  if (const auto found = check_leftovers_found(once.lock); !found) return fail(found.error());
+  if (!plan) return fail(plan.failure());
+  if (const auto found = check_leftovers_found(once.lock); !found) return fail(found.failure());
   const auto endpoints = find_endpoints(global);
-  if (!endpoints) return fail(endpoints.error());
+  if (!endpoints) return fail(endpoints.failure());
   const auto output = OutputCapture::begin(kKeptBytes);
-  if (!output) return fail(output.error());
+  if (!output) return fail(output.failure());
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   const guard::GuardConfig guarded{once.command, plan->kill_after, plan->margin};
   auto guard = guard::start(guarded);
@@ -124,7 +124,7 @@ int run_once(const Global& global, const Once& once) {
   const auto judged = waited.signal ? AcquireResult(Interrupted{*waited.signal})
                                     : judge_waiting(waited, cluster, global, once.lock, false);
   cluster.close();
-  return exit_code_of(judged, global, once.lock, cli::kFailed, cli::kFailed);
+  return exit_code_of(judged, global, once.lock, /*runs_command=*/true);
 }
 
 // The period that was run last, as far as is known.

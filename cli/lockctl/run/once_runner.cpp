@@ -152,9 +152,8 @@ int OnceRunner::learn(int code, const client::Outcome& outcome) {
     return code;
   }
   if (const auto* why = base::get_if<lock::Refused>(reply))
-    return fail(
-        name + " ended with code " + std::to_string(code) + ", which was not recorded: " + why->text(),
-        cli::kUnknownOutcome);
+    return fail(*why, cli::kUnknownOutcome,
+                name + " ended with code " + std::to_string(code) + ", which was not recorded: ");
   if (base::holds_alternative<lock::StaleToken>(*reply) ||
       base::holds_alternative<lock::SessionExpired>(*reply))
     return fail(name + " was lost before its outcome was recorded: the result counts for nothing",

@@ -14,8 +14,8 @@ bool is_member(const lock::NameView& view, const std::string& pattern) {
 
 }  // namespace
 
-base::Variant<LockOptions, NoPool> find_pool(ClusterClient& cluster, const Global& global,
-                                             const LockOptions& options) {
+base::Variant<LockOptions, NoPool, lock::Refused> find_pool(ClusterClient& cluster, const Global& global,
+                                                            const LockOptions& options) {
   const auto pattern = global.full_name(options.pattern);
   const auto mode = options.locks.front().mode;
   LockOptions found = options;
@@ -25,6 +25,7 @@ base::Variant<LockOptions, NoPool> find_pool(ClusterClient& cluster, const Globa
     const auto finished = cluster.ask(lock::Query(query), global.timeout);
     const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
     const auto* page = reply ? base::get_if<lock::Listing>(reply) : nullptr;
+    if (const auto* refused = reply ? base::get_if<lock::Refused>(reply) : nullptr) return *refused;
     if (!page) return NoPool{false, why_not_reached(cluster.endpoints(), global.timeout)};
     for (const auto& view : page->names) {
       if (is_member(view, pattern)) found.locks.push_back({global.short_name(view.name), mode});

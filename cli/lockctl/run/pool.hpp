@@ -16,7 +16,7 @@ struct NoPool {
 
 // Returns the options of a request for all names that match the pattern and have a record that `once` did not
 // write. `*` and `?` do not match `/`.
-base::Variant<LockOptions, NoPool> find_pool(ClusterClient& cluster, const Global& global,
-                                             const LockOptions& options);
+base::Variant<LockOptions, NoPool, lock::Refused> find_pool(ClusterClient& cluster, const Global& global,
+                                                            const LockOptions& options);
 
 }  // namespace lockctl

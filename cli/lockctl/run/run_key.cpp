@@ -188,10 +188,10 @@ class KeyLock {
 
 int run_with_key(const Global& global, const LockedCommand& requested) {
   const auto plan = cli::kill_plan(requested.lock.ttl, requested.kill_after);
-  if (!plan) return fail(plan.error());
-  if (const auto found = check_leftovers_found(requested.lock); !found) return fail(found.error());
+  if (!plan) return fail(plan.failure());
+  if (const auto found = check_leftovers_found(requested.lock); !found) return fail(found.failure());
   const auto endpoints = find_endpoints(global);
-  if (!endpoints) return fail(endpoints.error());
+  if (!endpoints) return fail(endpoints.failure());
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   auto guard = guard::start({requested.command, plan->kill_after, plan->margin});
   if (!guard.started()) return fail(std::string("cannot start a process: ") + std::strerror(errno));
@@ -223,7 +223,7 @@ int run_with_key(const Global& global, const LockedCommand& requested) {
   cluster.close();
   const int code = code_of(end, global, requested);
   if (was_held || end.lost || end.exec_error != 0) return code;
-  print_error("the key " + requested.lock.name + " was lost before the command ended");
+  print_error("the key " + requested.lock.name + " was lost before the command ended", cli::kLost);
   return cli::kLost;
 }
 

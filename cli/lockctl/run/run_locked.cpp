@@ -13,6 +13,7 @@
 #include "cli/lockctl/process/supervisor.hpp"
 #include "cli/lockctl/run/acquire_lock.hpp"
 #include "cli/lockctl/run/command_environment.hpp"
+#include "core/api/refusal_class.hpp"
 #include "core/base/duration.hpp"
 
 namespace lockctl {
@@ -71,7 +72,8 @@ RunResult finish(const CommandEnd& end, ClusterClient& cluster, const Global& gl
   if (end.lost) return {code, RunEnd::lost};
   if (!stood) {
     print_error(held.lock.title() + " was lost: its token " + std::to_string(granted.token.value) +
-                " was released before the command ended");
+                    " was released before the command ended",
+                cli::kLost);
     return {cli::kLost, RunEnd::lost};
   }
   return {code};
@@ -80,9 +82,8 @@ RunResult finish(const CommandEnd& end, ClusterClient& cluster, const Global& gl
 // Nobody is to blame that a cluster is away, has forgotten the session or has no room for it now: that may be
 // over soon.
 RunEnd end_without(const AcquireResult& acquired) {
-  // What the first level says it says for ever, word for word.
-  const auto* refused = base::get_if<Refused>(&acquired);
-  if (refused && refused->why.ends_with("; try later")) return RunEnd::not_reached;
+  const auto* refused = base::get_if<lock::Refused>(&acquired);
+  if (refused && lock::class_of(*refused).is_temporary) return RunEnd::not_reached;
   const bool away = base::holds_alternative<NotReached>(acquired) ||
                     base::holds_alternative<OutcomeUnknown>(acquired) ||
                     base::holds_alternative<SessionLost>(acquired);
@@ -99,10 +100,10 @@ int code_of(const CommandEnd& end, const Global& global, const LockedCommand& he
 
 RunResult run_locked(const Global& global, const LockedCommand& asked) {
   const auto plan = cli::kill_plan(asked.lock.ttl, asked.kill_after, asked.lock.request.max_hold);
-  if (!plan) return {fail(plan.error())};
-  if (const auto found = check_leftovers_found(asked.lock); !found) return {fail(found.error())};
+  if (!plan) return {fail(plan.failure())};
+  if (const auto found = check_leftovers_found(asked.lock); !found) return {fail(found.failure())};
   const auto endpoints = find_endpoints(global);
-  if (!endpoints) return {fail(endpoints.error())};
+  if (!endpoints) return {fail(endpoints.failure())};
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   auto guard = guard::start({asked.command, plan->kill_after, plan->margin});
   if (!guard.started()) return {fail(std::string("cannot start a process: ") + std::strerror(errno))};
@@ -114,7 +115,7 @@ RunResult run_locked(const Global& global, const LockedCommand& asked) {
   const auto* granted = base::get_if<Granted>(&acquired);
   if (!granted) {
     cluster.close();
-    return {exit_code_of(acquired, global, asked.lock, cli::kFailed, cli::kFailed), end_without(acquired)};
+    return {exit_code_of(acquired, global, asked.lock, /*runs_command=*/true), end_without(acquired)};
   }
   auto held = asked;
   held.lock = held_of(global, asked.lock, *granted);

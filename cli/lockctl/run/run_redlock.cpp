@@ -150,11 +150,11 @@ int run_redlock(const Global& global, const LockedCommand& held) {
   if (held.lock.request.max_hold)
     return fail("--max-hold can't be had with --red: no cluster knows when a majority began");
   const auto clusters = parse_clusters(global.endpoints);
-  if (!clusters) return fail(clusters.error());
-  if (const auto opened = open_security(global, clusters->front()); !opened) return fail(opened.error());
+  if (!clusters) return fail(clusters.failure());
+  if (const auto opened = open_security(global, clusters->front()); !opened) return fail(opened.failure());
   const auto plan = cli::kill_plan(held.lock.ttl, held.kill_after);
-  if (!plan) return fail(plan.error());
-  if (const auto found = check_leftovers_found(held.lock); !found) return fail(found.error());
+  if (!plan) return fail(plan.failure());
+  if (const auto found = check_leftovers_found(held.lock); !found) return fail(found.failure());
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   auto guard = guard::start({held.command, plan->kill_after, plan->margin});
   if (!guard.started()) return fail(std::string("cannot start a process: ") + std::strerror(errno));

@@ -23,7 +23,8 @@ constexpr const char* kAuditHelp = R"(
 
 The servers keep the last audit_entries of all names together, see `lockctl limits`. ACCOUNT is who asked for
 it, as the servers have made sure of it. Exit 1: nothing is known. As JSON, a line for each: number, name,
-what, token, who, why, account, age_ms. With several `lockctl groups` numbers rise only within each, and
+what, token, who, why, refusal, account, age_ms. With several `lockctl groups` numbers rise only within each,
+and
 --after can miss an entry or tell it again.)";
 
 // The polling interval while there are no new entries.
@@ -41,12 +42,13 @@ std::string shown_name(const Global& global, const lock::AuditEntry& entry, cons
 
 std::vector<std::string> row_of(const Global& global, const lock::AuditEntry& entry, const Audit& audit) {
   const auto cell = [](const std::string& text) { return text.empty() ? "-" : text; };
+  const auto refused = refusal_in(entry);
   std::vector<std::string> row{format_rounded(entry.age) + " ago",
                                entry.what,
                                entry.token ? std::to_string(entry.token.value) : "-",
                                cell(entry.who),
                                cell(entry.by),
-                               cell(entry.why)};
+                               cell(refused ? refused->text() : entry.why)};
   if (audit.name.empty()) row.insert(row.begin() + 1, cell(shown_name(global, entry, audit)));
   return row;
 }

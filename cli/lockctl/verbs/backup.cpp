@@ -127,7 +127,7 @@ class BackupTransfer {
 
   int write_all(node::BackupParts& parts, Destination& destination) {
     const auto chunks = parts.finish();
-    if (!chunks.ok()) return fail(chunks.error());
+    if (!chunks.ok()) return fail(chunks.failure());
     for (const auto& chunk : chunks.value()) {
       if (!write(destination, chunk.view(), &chunk == &chunks->back())) return cli::kNo;
     }
@@ -165,7 +165,7 @@ class BackupTransfer {
 
 int carry_out(const Global& global, const Backup& backup) {
   const auto endpoints = find_endpoints(global);
-  if (!endpoints) return fail(endpoints.error(), cli::kUsage);
+  if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   if (backup.file == "-" && ::isatty(STDOUT_FILENO) == 1)
     return fail("standard output is a terminal: give a file, or lead it into one", cli::kUsage);
   if (!backup.replace && backup.file != "-" && std::filesystem::exists(backup.file))
@@ -174,7 +174,7 @@ int carry_out(const Global& global, const Backup& backup) {
   BackupTransfer transfer(global, cluster);
   Destination destination(backup);
   if (const int code = transfer.copy_to(destination); code != cli::kYes) return code;
-  if (const auto finished = destination.finish(); !finished) return fail(finished.error());
+  if (const auto finished = destination.finish(); !finished) return fail(finished.failure());
   if (destination.is_stdout()) return cli::kYes;
   const auto& source = transfer.source();
   if (global.output == Output::json) {

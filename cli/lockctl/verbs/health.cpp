@@ -119,7 +119,7 @@ int judge_groups(const Global& global, const std::vector<ServerHealth>& servers)
 
 int print_health(const Global& global) {
   const auto endpoints = find_endpoints(global);
-  if (!endpoints) return fail(endpoints.error(), cli::kUsage);
+  if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   const auto within = std::min<base::Duration>(global.timeout, std::chrono::seconds(2));
   const auto servers = health_of_cluster(endpoints.value(), within);
   const bool reached =

@@ -19,7 +19,7 @@ buckets (number b counts what is below 2^b and not below 2^(b-1)).)";
 
 int print_metrics(const Global& global, const std::string& wanted) {
   const auto server = pick_server(global, wanted);
-  if (!server) return fail(server.error(), cli::kNotInTime);
+  if (!server) return fail(server.failure(), cli::kNotInTime);
   Global there = global;
   there.endpoints = server.value();
   const lock::Admin admin = lock::GetMetrics{};

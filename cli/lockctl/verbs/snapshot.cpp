@@ -74,11 +74,11 @@ int carry_out(const Global& global, const Snapshot& snapshot) {
   std::vector<std::string> servers;
   if (snapshot.all) {
     const auto all = every_member(global);
-    if (!all) return fail(all.error(), cli::kNotInTime);
+    if (!all) return fail(all.failure(), cli::kNotInTime);
     servers = all.value();
   } else {
     const auto one = pick_server(global, snapshot.server);
-    if (!one) return fail(one.error(), cli::kNotInTime);
+    if (!one) return fail(one.failure(), cli::kNotInTime);
     servers = {one.value()};
   }
   std::vector<std::vector<std::string>> rows;

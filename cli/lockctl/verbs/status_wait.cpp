@@ -28,7 +28,7 @@ int print_outcome(const Global& global, const lock::NameView& view) {
 // The wait continues for as long as the cluster replies. A silent cluster ends it after Global::timeout.
 int await_outcome(const Global& global, const WaitStatus& wait) {
   const auto endpoints = find_endpoints(global);
-  if (!endpoints) return fail(endpoints.error(), cli::kUsage);
+  if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   const lock::Query query = lock::WaitStatus{global.full_name(wait.name), std::nullopt};
   OneShot request{"status --wait " + wait.name, query, wait.wait, wait.consistency};
   if (wait.wait) request.late = wait.name + " has no outcome after " + base::format_duration(*wait.wait);

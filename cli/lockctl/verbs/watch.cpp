@@ -153,8 +153,7 @@ class Watcher {
   void refused(const client::Finished& finished) {
     const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
     const auto* why = reply ? base::get_if<lock::Refused>(reply) : nullptr;
-    print_error(why ? why->text() : "the watch has ended");
-    end(cli::kFailed);
+    end(why ? fail(*why, cli::kFailed) : fail("the watch has ended"));
   }
 
   const Global& global_;
@@ -169,7 +168,7 @@ class Watcher {
 
 int carry_out(const Global& global, const Watch& watch) {
   const auto endpoints = find_endpoints(global);
-  if (!endpoints) return fail(endpoints.error(), cli::kUsage);
+  if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   return Watcher(global, watch, endpoints.value()).run();
 }
 

@@ -97,7 +97,8 @@ base::Result<BackupReader::Part> BackupReader::decode(std::uint8_t kind, std::st
     reader(format);
     if (format != kBackupFormat) {
       return base::Error{"it has the format " + std::to_string(format) + ", this program reads " +
-                         std::to_string(kBackupFormat) + ": take the lockd of the version that made it"};
+                             std::to_string(kBackupFormat) + ": take the lockd of the version that made it",
+                         base::ErrorCode::too_new};
     }
     auto head = wire::read<BackupHead>(payload, "its head");
     if (!head.ok()) return head.failure();

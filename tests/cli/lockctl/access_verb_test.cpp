@@ -78,7 +78,7 @@ TEST_F(AccessVerb, TellsWhoOneIsAndWhatOneMay) {
   EXPECT_THAT(as("ci", "access").out, HasSubstr("you are ci\n"));
   EXPECT_EQ(as("ci", "access test ci lock mine/a").code, 0);
   EXPECT_EQ(as("ci", "access test ci break mine/a").code, 1);
-  EXPECT_EQ(as("ci", "access test alice lock mine/a").code, 2);
+  EXPECT_EQ(as("ci", "access test alice lock mine/a").code, 125);
   EXPECT_THAT(as("alice", "access test ci lock mine/a").out, HasSubstr("ci may lock mine/a: ci may"));
 }
 
@@ -131,6 +131,33 @@ TEST_F(AccessVerb, AnothersTokenIsOfNoUse) {
   EXPECT_EQ(as("ci", "release shared/a --token " + token).code, 0);
 }
 
+TEST_F(AccessVerb, DoesNotReportAMissingRightOrAUsedUpQuotaAsWrongUsage) {
+  administer("allow ci to lock red/");
+  administer("quota red/ locks=1");
+  EXPECT_EQ(as("ci", "acquire red/one").code, 0);
+  EXPECT_EQ(as("ci", "acquire red/two").code, 124);
+  EXPECT_EQ(as("ci", "run red/two -- true").code, 125);
+  EXPECT_EQ(as("ci", "acquire blue").code, 125);
+  const auto pool = as("ci", "acquire --any 'blue*'");
+  EXPECT_EQ(pool.code, 125);
+  EXPECT_THAT(pool.err, HasSubstr("lacks the right"));
+}
+
+TEST_F(AccessVerb, PrintsErrorsAsJsonWithTheirCode) {
+  const auto error_of = [](const std::string& arguments) {
+    const auto end = as("eve", "--output json " + arguments);
+    EXPECT_EQ(end.out, "");
+    return json::parse(end.err);
+  };
+  const auto refused = error_of("status secret");
+  EXPECT_EQ(refused["code"], "lacks_right");
+  EXPECT_EQ(refused["kind"], "forbidden");
+  EXPECT_THAT(refused["message"].get<std::string>(), HasSubstr("eve lacks the right to see secret"));
+  EXPECT_EQ(error_of("status --no-such-flag")["code"], "usage");
+  EXPECT_EQ(error_of("run")["code"], "usage");
+  EXPECT_EQ(error_of("--history /no/such/folder/file status a")["code"], "system");
+}
+
 TEST_F(AccessVerb, IsAuditedWithRefusals) {
   administer("allow ci to lock audited");
   EXPECT_EQ(as("eve", "run audited -- true").code, 125);
@@ -138,7 +165,8 @@ TEST_F(AccessVerb, IsAuditedWithRefusals) {
   const auto trail = as("alice", "--output json audit --all").out;
   EXPECT_THAT(trail, HasSubstr(R"("account":"ci")"));
   EXPECT_THAT(trail, HasSubstr("allow ci lock audited"));
-  EXPECT_EQ(as("ci", "audit --all").code, 2);
+  EXPECT_EQ(as("ci", "audit --all").code, 125);
+  EXPECT_THAT(trail, HasSubstr(R"("refusal":"lacks_right")"));
 }
 
 TEST_F(AccessVerb, ASocketIsEnoughForAClusterOfOne) {

@@ -67,15 +67,26 @@ Client::~Client() {
 }
 
 Outcome Client::acquire(const std::string& name, LockOptions options) {
+  Refusal unused;
+  return acquire(name, std::move(options), unused);
+}
+
+Outcome Client::acquire(const std::string& name, LockOptions options, Refusal& refusal) {
   check_may_wait(*thread_);
   const auto outcome = std::make_shared<std::promise<Outcome>>();
-  thread_->acquire(name, std::move(options),
-                   [outcome](Outcome told) { outcome->set_value(std::move(told)); });
+  acquire(name, std::move(options), refusal,
+          [outcome](Outcome told) { outcome->set_value(std::move(told)); });
   return outcome->get_future().get();
 }
 
 void Client::acquire(const std::string& name, LockOptions options, std::function<void(Outcome)> done) {
-  thread_->acquire(name, std::move(options), std::move(done));
+  thread_->acquire(name, std::move(options), nullptr, std::move(done));
+}
+
+void Client::acquire(const std::string& name, LockOptions options, Refusal& refusal,
+                     std::function<void(Outcome)> done) {
+  refusal = {};
+  thread_->acquire(name, std::move(options), &refusal, std::move(done));
 }
 
 Lock& Lock::operator=(Lock&& other) noexcept {

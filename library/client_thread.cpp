@@ -5,6 +5,7 @@
 #include <csignal>
 #include <utility>
 
+#include "core/api/refusal_class.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/overload.hpp"
 
@@ -21,6 +22,11 @@ using Reason = NotAcquired::Reason;
 
 std::string in_words(base::Duration duration) {
   return base::format_duration(std::chrono::floor<std::chrono::milliseconds>(duration));
+}
+
+void report_refusal(const lock::Refused& refused, Refusal* to) {
+  const auto& its = lock::class_of(refused);
+  if (to != nullptr) *to = {name_of(refused.code), its.name, its.is_temporary};
 }
 
 }  // namespace
@@ -70,9 +76,10 @@ bool ClientThread::post(std::function<void()> task) {
   return !has_stopped_;
 }
 
-void ClientThread::acquire(std::string name, LockOptions options, std::function<void(Outcome)> done) {
+void ClientThread::acquire(std::string name, LockOptions options, Refusal* refusal,
+                           std::function<void(Outcome)> done) {
   const auto request =
-      std::make_shared<Request>(Request{std::move(name), std::move(options), std::move(done)});
+      std::make_shared<Request>(Request{std::move(name), std::move(options), refusal, std::move(done)});
   if (!post([this, request] { begin(request); }))
     request->done(NotAcquired{Reason::refused, request->name + ": the client has ended"});
 }
@@ -82,7 +89,10 @@ void ClientThread::begin(const RequestPtr& request) {
     request->done(NotAcquired{Reason::refused, request->name + ": " + why});
   };
   if (is_closing_) return refuse("the client has ended");
-  if (const auto checked = lock::check_name(request->name); !checked) return refuse(checked.error());
+  if (const auto checked = lock::check_name(request->name); !checked) {
+    report_refusal(checked.failure(), request->refusal);
+    return refuse(checked.error());
+  }
   const auto asks = [&](const auto& other) { return other->name == request->name; };
   const auto has = [&](const auto& hold) { return hold->name == request->name && !hold->is_given_back; };
   if (std::ranges::any_of(requests_, asks) || std::ranges::any_of(holds_, has)) {
@@ -103,6 +113,11 @@ void ClientThread::begin(const RequestPtr& request) {
 
 void ClientThread::finished(const RequestPtr& request, const client::Finished& answer) {
   requests_.erase(request);
+  const auto* reply = base::get_if<lock::Reply>(&answer.outcome);
+  const auto* timed_out = base::get_if<client::TimedOut>(&answer.outcome);
+  if (const auto* refused = reply ? base::get_if<lock::Refused>(reply) : nullptr)
+    report_refusal(*refused, request->refusal);
+  if (timed_out && timed_out->why) report_refusal(*timed_out->why, request->refusal);
   request->done(judge(*request, answer));
   if (is_closing_ && requests_.empty()) close();
 }

@@ -30,7 +30,7 @@ class ClientThread : public std::enable_shared_from_this<ClientThread> {
   bool is_this_thread() const { return std::this_thread::get_id() == thread_.get_id(); }
 
   // From any thread. After stop() they end at once.
-  void acquire(std::string name, LockOptions options, std::function<void(Outcome)> done);
+  void acquire(std::string name, LockOptions options, Refusal* refusal, std::function<void(Outcome)> done);
   // `over`: others can have it.
   void release(const std::shared_ptr<Hold>& hold, const std::function<void()>& over);
 
@@ -38,6 +38,7 @@ class ClientThread : public std::enable_shared_from_this<ClientThread> {
   struct Request {
     std::string name;
     LockOptions options;
+    Refusal* refusal;  // null if the caller does not want it
     std::function<void(Outcome)> done;
     base::Instant begun = {};
     client::CallId call = {};

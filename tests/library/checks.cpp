@@ -72,6 +72,14 @@ void check_scopes() {
   const auto shared = held(one.acquire("scope", {.shared = true}));
   held(other.acquire("scope", {.shared = true}));
   check_none(one.acquire("no name"), Reason::refused, "no name", "a name is refused");
+  lockd::Refusal refusal;
+  check_none(one.acquire("no name", {}, refusal), Reason::refused, "no name", "a bad name is refused");
+  check(refusal.code == "name_has_space" && refusal.kind == "invalid", "the refusal has a code");
+  lockd::Client greedy({.lease = 48h});
+  check_none(greedy.acquire("lease", {}, refusal), Reason::refused, "lease", "the servers refuse a lease");
+  check(refusal.code == "bad_session_ttl" && !refusal.is_temporary, "their refusal has a code");
+  held(one.acquire("granted", {}, refusal));
+  check(refusal.code.empty(), "a grant has no code");
 }
 
 void check_a_broken_lock() {

@@ -77,6 +77,13 @@ struct OutcomeUnknown {
 };
 using Outcome = std::variant<Lock, NotAcquired, OutcomeUnknown>;
 
+// Why a request was refused, for programs. docs/errors.md lists the codes and their kinds.
+struct Refusal {
+  std::string code;           // such as `quota_locks`; empty if there was no refusal with a code
+  std::string kind;           // such as `quota`
+  bool is_temporary = false;  // The same request may succeed later.
+};
+
 // One holder of locks, with a thread and a connection. Any thread may use it. A client holds a name once:
 // threads that exclude one another take a client each.
 class Client {
@@ -94,6 +101,10 @@ class Client {
   [[nodiscard]] Outcome acquire(const std::string& name, LockOptions options = {});
   // Calls `done` once, on the client's thread, where it must neither wait nor throw.
   void acquire(const std::string& name, LockOptions options, std::function<void(Outcome)> done);
+  // These two also set `refusal`, which must live until the outcome is delivered. Since 0.3.0.
+  [[nodiscard]] Outcome acquire(const std::string& name, LockOptions options, Refusal& refusal);
+  void acquire(const std::string& name, LockOptions options, Refusal& refusal,
+               std::function<void(Outcome)> done);
 
  private:
   std::shared_ptr<ClientThread> thread_;

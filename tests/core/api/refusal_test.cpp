@@ -1,7 +1,10 @@
 #include "core/api/refusal.hpp"
 
+#include <fstream>
 #include <gtest/gtest.h>
+#include <sstream>
 
+#include "core/api/refusal_class.hpp"
 #include "core/api/sentence.hpp"
 
 namespace lock {
@@ -9,10 +12,32 @@ namespace {
 
 using namespace std::chrono_literals;
 
-TEST(Refusal, HasATextForEveryCode) {
-  for (std::size_t number = 1; number < kCodeCount; ++number) {
-    const Refused refused{static_cast<Code>(number)};
-    EXPECT_FALSE(refused.text().empty()) << name_of(refused.code);
+std::string documentation() {
+  std::ostringstream page;
+  page << std::ifstream(LOCKD_SOURCE_DIR "/docs/errors.md").rdbuf();
+  return page.str();
+}
+
+TEST(Refusal, IsDocumentedWithItsNumberKindAndText) {
+  std::ostringstream rows;
+  for (std::size_t number = 0; number < kCodeCount; ++number) {
+    const Refused refused{static_cast<Code>(number), std::vector<std::string>(5, "…")};
+    rows << "| " << number << " | `" << name_of(refused.code) << "` | " << class_of(refused).name << " | "
+         << refused.text() << " |\n";
+  }
+  const auto page = documentation();
+  EXPECT_EQ(page.substr(page.find("| 0 | ")), rows.str());
+}
+
+TEST(Refusal, HasEveryClassDocumented) {
+  const auto page = documentation();
+  for (std::size_t number = 0; number < kCodeCount; ++number) {
+    const auto& its = class_of({static_cast<Code>(number)});
+    std::ostringstream row;
+    row << "| `" << its.name << "` | " << (its.is_temporary ? "yes" : "no") << " | " << its.exit_code << " | "
+        << its.run_exit_code << " | " << its.http_status << " `" << its.http_code << "` | `"
+        << its.redis_error << "` |";
+    ASSERT_NE(page.find(row.str()), std::string::npos) << row.str();
   }
 }
 

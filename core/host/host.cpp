@@ -27,6 +27,7 @@ wire::ServerHello hello_of(const node::Config& config, const raft::Configuration
 Host::Host(node::Config config, node::Recovered recovered, Ports ports)
     : ports_(ports),
       groups_(std::move(config), std::move(recovered), ports, *this),
+      reconciler_(groups_),
       forwarding_client_(groups_, ports),
       dispatcher_(groups_, forwarding_client_, ports.wakeups),
       forwarding_server_(groups_, dispatcher_, ports),
@@ -110,7 +111,7 @@ void Host::reply_with_metrics(Call& call, MetricRows first) {
     for (auto& row : ports_.observer.metrics()) rows.push_back(std::move(row));
     calls_.reply(call, std::move(reply));
   };
-  groups_.count(std::move(first), CallTable::while_open(call, add_own_rows));
+  groups_.collect_metrics(std::move(first), CallTable::while_open(call, add_own_rows));
 }
 
 void Host::peer_announced(NodeId peer, std::optional<node::Announcement> announcement) {
@@ -128,7 +129,7 @@ void Host::member_moved(NodeId member, const std::string& address) {
 
 void Host::hand_over() {
   for (const auto& [group, replica] : replicas()) {
-    if (replica->standing().leads)
+    if (replica->status().is_leader)
       dispatcher_.request(group, lock::Admin(lock::TransferLeadership{}), server_identity(),
                           [](const lock::Reply&) {});
   }
@@ -136,7 +137,9 @@ void Host::hand_over() {
 
 void Host::run() {
   const auto now = ports_.clock.now();
-  groups_.run(now);
+  groups_.step(now);
+  reconciler_.run();
+  groups_.flush(now);
   dispatcher_.run();
   forwarding_client_.run(now);
   forwarding_server_.run(now);
@@ -145,16 +148,16 @@ void Host::run() {
       {groups_.wake_at(), forwarding_client_.wake_at(), forwarding_server_.wake_at(), driver_.wake_at()}));
 }
 
-void Host::answered(GroupId group, node::Ticket ticket, lock::Reply reply) {
+void Host::on_reply(GroupId group, node::Ticket ticket, lock::Reply reply) {
   dispatcher_.on_reply(group, ticket, std::move(reply));
 }
 
-void Host::post(GroupId from, node::Delivery mail) {
-  dispatcher_.request(mail.to, lock::Command(std::move(mail.messages)), server_identity(),
-                      [this, from, to = mail.to](const lock::Reply& reply) {
+void Host::send_messages(GroupId from, node::Delivery delivery) {
+  dispatcher_.request(delivery.to, lock::Command(std::move(delivery.messages)), server_identity(),
+                      [this, from, to = delivery.to](const lock::Reply& reply) {
                         const auto* taken = base::get_if<lock::MessagesReceived>(&reply);
                         const auto through = taken ? std::optional(taken->through) : std::nullopt;
-                        groups_.tell(from, node::MessagesDelivered{to, through});
+                        groups_.enqueue(from, node::MessagesDelivered{to, through});
                       });
 }
 

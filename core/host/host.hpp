@@ -10,7 +10,7 @@
 #include "core/host/calls/forwarding_server.hpp"
 #include "core/host/placement/driver.hpp"
 #include "core/host/ports/ports.hpp"
-#include "core/host/replicas/local_groups.hpp"
+#include "core/host/replicas/reconciler.hpp"
 
 namespace host {
 
@@ -48,9 +48,9 @@ class Host final : private LocalGroups::Listener {
 
   void durable(raft::WriteId write) { groups_.durable(write); }
   // By how many bytes the store's files can still grow.
-  void disk_room(std::uint64_t bytes) { groups_.disk_room(bytes); }
+  void disk_room(std::uint64_t bytes) { groups_.set_disk_free(bytes); }
 
-  // Of every group that it leads: to whoever is furthest. Nobody is answered; see Replica::standing().
+  // Of every group that it leads: to whoever is furthest. Nobody is answered; see Replica::status().
   void hand_over();
 
   // Of the first group.
@@ -62,9 +62,9 @@ class Host final : private LocalGroups::Listener {
   std::uint64_t routed_calls() const { return routed_calls_; }
 
  private:
-  void answered(GroupId group, node::Ticket ticket, lock::Reply reply) override;
-  void post(GroupId from, node::Delivery mail) override;
-  void erased(GroupId group) override { dispatcher_.on_erased(group); }
+  void on_reply(GroupId group, node::Ticket ticket, lock::Reply reply) override;
+  void send_messages(GroupId from, node::Delivery delivery) override;
+  void on_erased(GroupId group) override { dispatcher_.on_erased(group); }
 
   base::Status relay_frame(NodeId from, const wire::Frame& frame);
   void on_direct_reply(Call& call, const ReplySource& source, lock::Reply reply);
@@ -73,6 +73,7 @@ class Host final : private LocalGroups::Listener {
 
   Ports ports_;
   LocalGroups groups_;
+  Reconciler reconciler_;
   ForwardingClient forwarding_client_;
   Dispatcher dispatcher_;
   ForwardingServer forwarding_server_;

@@ -140,7 +140,7 @@ void ServerProcess::retire(std::function<void()> ready) {
   ready_ = std::move(ready);
   server_->stop_accepting();
   for (const auto& [group, replica] : host_->replicas()) {
-    if (replica->standing().leads && replica->standing().voters > 1) led_.insert(group);
+    if (replica->status().is_leader && replica->status().voters > 1) led_.insert(group);
   }
   if (led_.empty()) return retired({});
   log_.event("handing leadership over");
@@ -154,13 +154,13 @@ void ServerProcess::follow_retirement() {
   for (const auto group : led_) {
     const auto* replica = host_->replica(group);
     if (replica == nullptr) continue;
-    const auto& standing = replica->standing();
-    if (standing.leads) {
-      if (standing.hands_over || replica->is_stepping() || replica->has_inputs()) return;
+    const auto& status = replica->status();
+    if (status.is_leader) {
+      if (status.is_transferring || replica->is_stepping() || replica->has_inputs()) return;
       message = "leadership wasn't taken over";
     } else {
-      if (!standing.leader) return;
-      if (message.empty()) message = "server " + std::to_string(standing.leader->value) + " leads now";
+      if (!status.leader) return;
+      if (message.empty()) message = "server " + std::to_string(status.leader->value) + " leads now";
     }
   }
   retired(message);

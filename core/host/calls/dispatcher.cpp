@@ -40,8 +40,8 @@ node::Ticket Dispatcher::submit_locally(Submission submission) {
   auto& [group, request, by, on_reply] = submission;
   const auto ticket = next_ticket();
   pending_.emplace_hint(pending_.end(), ticket, Pending{group, std::move(on_reply)});
-  groups_.tell(group,
-               node::Submitted{ticket, std::move(request.request), request.consistency, std::move(by)});
+  groups_.enqueue(group,
+                  node::Submitted{ticket, std::move(request.request), request.consistency, std::move(by)});
   return ticket;
 }
 
@@ -55,14 +55,14 @@ void Dispatcher::request(GroupId group, lock::Request request, const lock::Ident
 void Dispatcher::cancel(node::Ticket ticket) {
   const auto pending = pending_.extract(ticket);
   if (!pending) return forwarding_.cancel(ticket);
-  if (std::erase(unroutable_, ticket) == 0) groups_.tell(pending.mapped().group, node::Abandoned{ticket});
+  if (std::erase(unroutable_, ticket) == 0) groups_.enqueue(pending.mapped().group, node::Abandoned{ticket});
 }
 
 void Dispatcher::on_reply(GroupId group, node::Ticket ticket, lock::Reply reply) {
   const bool is_final = !lock::is_interim(reply);
   // An earlier reply of the same step may have closed the client's connection. The Abandoned input for this
   // ticket is then still queued at the replica.
-  if (!deliver(ticket, std::move(reply)) && is_final) groups_.find(group)->never_mind(ticket);
+  if (!deliver(ticket, std::move(reply)) && is_final) groups_.find(group)->drop_abandonment(ticket);
 }
 
 void Dispatcher::on_erased(GroupId group) {

@@ -36,7 +36,7 @@ void Driver::hurry(Instant now) {
 void Driver::run(Instant now) {
   if (!is_needed()) return;
   follow_leadership(now);
-  if (groups_.has_placed_any()) hurry(now);
+  if (groups_.take_placed()) hurry(now);
   if (now < due_) return;
   due_ = now + kReportEvery;
   report(now);
@@ -61,7 +61,7 @@ void Driver::follow_leadership(Instant now) {
 void Driver::report(Instant now) {
   wire::Report report;
   for (const auto& [group, replica] : groups_.replicas()) {
-    if (replica->standing().leads) replica->add_to(report, now);
+    if (replica->status().is_leader) replica->add_to(report, now);
   }
   const auto leader = groups_.first().raft().leader();
   if (!leader || report.groups.empty()) return;
@@ -151,7 +151,7 @@ void Driver::break_circles(Instant now) {
                 [&](const auto& its) { return now - its.second.reported >= kWaitsCountFor; });
   wire::Waits all;
   for (const auto& [server, its] : office_->waiting) add_waits(all, its.waits);
-  const auto names = names_in_circles(std::move(all));
+  const auto names = names_in_cycles(std::move(all));
   if (names.empty()) return;
   const auto& directory = groups_.map().directory;
   const GroupId together = directory.at(names.front());

@@ -10,20 +10,20 @@ using lock::SessionId;
 
 constexpr std::size_t kWaitsMax = 10'000;
 
-// Sessions that end only together: what one waits for, all of them do.
+// A party is a set of sessions that only end together, so all of them wait if one does.
 class Parties {
  public:
   SessionId of(SessionId id) {
-    for (auto at = above_.find(id); at != above_.end(); at = above_.find(id)) id = at->second;
+    for (auto at = parent_.find(id); at != parent_.end(); at = parent_.find(id)) id = at->second;
     return id;
   }
   void join(SessionId a, SessionId b) {
     const auto [least, other] = std::minmax({of(a), of(b)});
-    if (least != other) above_[other] = least;
+    if (least != other) parent_[other] = least;
   }
 
  private:
-  std::map<SessionId, SessionId> above_;
+  std::map<SessionId, SessionId> parent_;
 };
 
 }  // namespace
@@ -34,8 +34,8 @@ wire::Waits waits_in(const lock::Machine& machine, Waiters& before) {
   const auto note_party = [&](SessionId id) {
     const auto session = machine.sessions().find(id);
     if (session == machine.sessions().end()) return;
-    const lock::Session& its = session->second;
-    if (!its.ancestors.empty() || !its.shown.empty()) found.parties[id] = {its.ancestors, its.shown};
+    const lock::Session& entry = session->second;
+    if (!entry.ancestors.empty() || !entry.shown.empty()) found.parties[id] = {entry.ancestors, entry.shown};
   };
   for (const auto& [name, lock] : machine.locks()) {
     const SessionId* ahead = nullptr;
@@ -64,7 +64,7 @@ void add_waits(wire::Waits& all, const wire::Waits& more) {
   all.owners.insert(more.owners.begin(), more.owners.end());
 }
 
-std::vector<std::string> names_in_circles(wire::Waits all) {
+std::vector<std::string> names_in_cycles(wire::Waits all) {
   auto& waits = all.waits;
   Parties parties;
   for (const auto& [id, party] : all.parties) {
@@ -74,7 +74,8 @@ std::vector<std::string> names_in_circles(wire::Waits all) {
         parties.join(id, owner->second);
     }
   }
-  // Who waits for nobody will go on, and whom nobody waits for is in no circle: they fall away, and so on.
+  // A party that waits for none, or for which none waits, is in no cycle. Such parties are removed
+  // repeatedly.
   struct Party {
     std::vector<std::size_t> waits, awaited;
     std::size_t waits_left = 0, awaited_left = 0;
@@ -86,28 +87,28 @@ std::vector<std::string> names_in_circles(wire::Waits all) {
     left[waits[i].from].waits.push_back(i);
     left[waits[i].on].awaited.push_back(i);
   }
-  std::vector<SessionId> free;
+  std::vector<SessionId> removable;
   for (auto& [id, party] : left) {
     party.waits_left = party.waits.size();
     party.awaited_left = party.awaited.size();
-    if (party.waits.empty() || party.awaited.empty()) free.push_back(id);
+    if (party.waits.empty() || party.awaited.empty()) removable.push_back(id);
   }
-  std::vector<bool> is_over(waits.size());
-  while (!free.empty()) {
-    const Party party = std::move(left.at(free.back()));
-    free.pop_back();
+  std::vector<bool> is_removed(waits.size());
+  while (!removable.empty()) {
+    const Party party = std::move(left.at(removable.back()));
+    removable.pop_back();
     const auto drop = [&](std::size_t wait, SessionId other, std::size_t Party::*count) {
-      if (is_over[wait]) return;
-      is_over[wait] = true;
-      Party& its = left.at(other);
-      if (its.*count > 0 && --(its.*count) == 0) free.push_back(other);
+      if (is_removed[wait]) return;
+      is_removed[wait] = true;
+      Party& entry = left.at(other);
+      if (entry.*count > 0 && --(entry.*count) == 0) removable.push_back(other);
     };
     for (const auto wait : party.waits) drop(wait, waits[wait].on, &Party::awaited_left);
     for (const auto wait : party.awaited) drop(wait, waits[wait].from, &Party::waits_left);
   }
   std::set<std::string> names;
   for (std::size_t i = 0; i < waits.size(); ++i) {
-    if (!is_over[i]) names.insert(waits[i].name);
+    if (!is_removed[i]) names.insert(waits[i].name);
   }
   return {names.begin(), names.end()};
 }

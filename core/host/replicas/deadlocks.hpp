@@ -1,5 +1,5 @@
-// Circles of waiting over names of several groups. A group refuses who would wait for himself, as far as its
-// own names tell. Of the rest the leaders tell one server, which brings the names together.
+// Finds deadlocks that span groups. A group refuses only a deadlock among its own names. The leaders report
+// the remaining waits to one server, which moves the names of a cycle into one group.
 #pragma once
 
 #include <set>
@@ -14,13 +14,13 @@ namespace host {
 
 using Waiters = std::set<std::pair<lock::SessionId, lock::Sequence>>;
 
-// `before`: who waited when this was last asked, since most waiting is over soon; who waits now takes their
-// place.
+// Returns the waits of the waiters that are also in `before`, because most waits end soon. It replaces
+// `before` with the current waiters.
 wire::Waits waits_in(const lock::Machine& machine, Waiters& before);
-// Up to a bound.
+// Adds nothing once `all` has reached a limit.
 void add_waits(wire::Waits& all, const wire::Waits& more);
 
-// These may be waited for in a circle: once they live in one group, that one finds out.
-std::vector<std::string> names_in_circles(wire::Waits all);
+// Returns the names that may be part of a cycle. Once they are in one group, that group decides.
+std::vector<std::string> names_in_cycles(wire::Waits all);
 
 }  // namespace host

@@ -5,60 +5,60 @@
 
 namespace host {
 
-// Some heartbeats may be lost before a leader is given up.
+// Several heartbeats may be lost before a leader times out.
 Liveness::Liveness(const raft::Tuning& tuning)
-    : every_(tuning.election_min / 3), patience_(tuning.election_max) {}
+    : interval_(tuning.election_min / 3), timeout_(tuning.election_max) {}
 
-void Liveness::rests_here(Instant now, GroupId group, std::vector<NodeId> servers) {
-  is_awake(group);
-  if (listeners_.empty()) speaks_at_ = now;
-  for (const NodeId server : servers) ++listeners_[server];
+void Liveness::quiesce_as_leader(Instant now, GroupId group, std::vector<NodeId> servers) {
+  forget(group);
+  if (followers_.empty()) next_heartbeat_ = now;
+  for (const NodeId server : servers) ++followers_[server];
   led_[group] = std::move(servers);
 }
 
-void Liveness::rests_on(Instant now, GroupId group, NodeId leader) {
+void Liveness::quiesce_as_follower(Instant now, GroupId group, NodeId leader) {
   const auto known = leaders_.find(group);
   if (known != leaders_.end() && known->second == leader) return;
-  is_awake(group);
+  forget(group);
   leaders_[group] = leader;
-  resting_on_[leader].insert(group);
-  heard_[leader] = now;  // that it may rest
+  groups_by_leader_[leader].insert(group);
+  last_frame_[leader] = now;  // The leader has just sent the message to quiesce.
 }
 
-void Liveness::is_awake(GroupId group) {
+void Liveness::forget(GroupId group) {
   if (const auto led = led_.extract(group)) {
     for (const NodeId server : led.mapped()) {
-      if (--listeners_.at(server) == 0) listeners_.erase(server);
+      if (--followers_.at(server) == 0) followers_.erase(server);
     }
   }
   if (const auto leader = leaders_.extract(group)) {
-    auto& groups = resting_on_.at(leader.mapped());
+    auto& groups = groups_by_leader_.at(leader.mapped());
     groups.erase(group);
-    if (groups.empty()) resting_on_.erase(leader.mapped());
+    if (groups.empty()) groups_by_leader_.erase(leader.mapped());
   }
 }
 
-std::vector<NodeId> Liveness::listeners(Instant now) {
+std::vector<NodeId> Liveness::take_heartbeats(Instant now) {
   std::vector<NodeId> all;
-  if (listeners_.empty() || now < speaks_at_) return all;
-  speaks_at_ = now + every_;
-  for (const auto& [server, groups] : listeners_) all.push_back(server);
+  if (followers_.empty() || now < next_heartbeat_) return all;
+  next_heartbeat_ = now + interval_;
+  for (const auto& [server, groups] : followers_) all.push_back(server);
   return all;
 }
 
-std::vector<std::pair<NodeId, GroupId>> Liveness::fallen_silent(Instant now) {
+std::vector<std::pair<NodeId, GroupId>> Liveness::take_timed_out(Instant now) {
   std::vector<std::pair<NodeId, GroupId>> all;
-  for (const auto& [leader, groups] : resting_on_) {
-    if (now - heard_[leader] < patience_) continue;
+  for (const auto& [leader, groups] : groups_by_leader_) {
+    if (now - last_frame_[leader] < timeout_) continue;
     for (const auto group : groups) all.emplace_back(leader, group);
   }
-  for (const auto& [leader, group] : all) is_awake(group);
+  for (const auto& [leader, group] : all) forget(group);
   return all;
 }
 
 Instant Liveness::wake_at() const {
-  Instant at = listeners_.empty() ? base::kNever : speaks_at_;
-  for (const auto& [leader, groups] : resting_on_) at = std::min(at, heard_.at(leader) + patience_);
+  Instant at = followers_.empty() ? base::kNever : next_heartbeat_;
+  for (const auto& [leader, groups] : groups_by_leader_) at = std::min(at, last_frame_.at(leader) + timeout_);
   return at;
 }
 

@@ -1,5 +1,5 @@
-// Whether the servers live whose groups rest here. Groups that rest send no heartbeats: a server that leads
-// such groups sends one to each server that has any of them.
+// Detects failed leaders of quiescent groups, which send no heartbeats of their own. A server that leads such
+// groups sends one heartbeat to each server that has a replica of any of them.
 #pragma once
 
 #include <map>
@@ -20,29 +20,29 @@ class Liveness {
  public:
   explicit Liveness(const raft::Tuning& tuning);
 
-  // Anything that a server says.
-  void heard(Instant now, NodeId from) { heard_[from] = now; }
-  // This server leads that group, whose other replicas are on these.
-  void rests_here(Instant now, GroupId group, std::vector<NodeId> servers);
-  void rests_on(Instant now, GroupId group, NodeId leader);
-  // Or is here no more.
-  void is_awake(GroupId group);
+  // Any frame counts as a heartbeat.
+  void on_frame(Instant now, NodeId from) { last_frame_[from] = now; }
+  // `servers` have the group's other replicas.
+  void quiesce_as_leader(Instant now, GroupId group, std::vector<NodeId> servers);
+  void quiesce_as_follower(Instant now, GroupId group, NodeId leader);
+  // Stops tracking a group that is active again or was erased.
+  void forget(GroupId group);
 
-  // Who is to be told now that this server lives.
-  std::vector<NodeId> listeners(Instant now);
-  // Groups whose leaders have been silent for too long; they are awake from now on.
-  std::vector<std::pair<NodeId, GroupId>> fallen_silent(Instant now);
-  // base::kNever while no group rests.
+  // Returns the servers that need a heartbeat now.
+  std::vector<NodeId> take_heartbeats(Instant now);
+  // Returns and forgets the groups whose leaders have been silent for too long.
+  std::vector<std::pair<NodeId, GroupId>> take_timed_out(Instant now);
+  // Returns base::kNever while no group is quiescent.
   Instant wake_at() const;
 
  private:
-  base::Duration every_, patience_;
-  std::map<NodeId, Instant> heard_;
-  std::map<GroupId, std::vector<NodeId>> led_;      // here
-  std::map<NodeId, std::size_t> listeners_;         // for how many of them
-  std::map<NodeId, std::set<GroupId>> resting_on_;  // by their leader
+  base::Duration interval_, timeout_;
+  std::map<NodeId, Instant> last_frame_;
+  std::map<GroupId, std::vector<NodeId>> led_;
+  std::map<NodeId, std::size_t> followers_;  // The value counts the groups in led_ that the server has.
+  std::map<NodeId, std::set<GroupId>> groups_by_leader_;
   std::map<GroupId, NodeId> leaders_;
-  Instant speaks_at_;
+  Instant next_heartbeat_;
 };
 
 }  // namespace host

@@ -9,15 +9,15 @@ namespace host {
 namespace {
 
 constexpr std::size_t kSampledMax = 384;
-// Clients that take turns would fall in step with an even stride.
-constexpr std::size_t kThinnedBy = 3;
-constexpr std::chrono::milliseconds kMeasuredOverMin{500};
-// The lesser side of a cut has an eighth of the requests or more.
+// An even stride would keep sampling the same ones of clients that alternate.
+constexpr std::size_t kStrideFactor = 3;
+constexpr std::chrono::milliseconds kIntervalMin{500};
+// The smaller side of a split has at least an eighth of the requests.
 constexpr std::size_t kLeewayPercent = 75;
 
 }  // namespace
 
-// Renewals and letters stay where they are when names leave.
+// Renewals and inter-group messages do not count, because they stay when names move.
 void Load::count(const lock::Request& request) {
   const bool is_about_names = base::holds_alternative<lock::Query>(request) ||
                               base::get_if<lock::Sequenced>(base::get_if<lock::Command>(&request)) != nullptr;
@@ -27,15 +27,16 @@ void Load::count(const lock::Request& request) {
   if (lock::is_scoped(name)) name = lock::kKeyScope;
   if (lock::check_name(name) || name == lock::kKeyScope) sample_.push_back(std::move(name));
   if (sample_.size() < kSampledMax) return;
-  for (std::size_t i = 1; i < kSampledMax / kThinnedBy; ++i) sample_[i] = std::move(sample_[i * kThinnedBy]);
-  sample_.resize(kSampledMax / kThinnedBy);
-  stride_ *= kThinnedBy;
+  for (std::size_t i = 1; i < kSampledMax / kStrideFactor; ++i)
+    sample_[i] = std::move(sample_[i * kStrideFactor]);
+  sample_.resize(kSampledMax / kStrideFactor);
+  stride_ *= kStrideFactor;
 }
 
-const Load::Measure& Load::measure(base::Instant now) {
+const Load::Measurement& Load::measure(base::Instant now) {
   const auto passed = std::chrono::duration_cast<std::chrono::milliseconds>(now - since_);
-  if (passed < kMeasuredOverMin) return last_;
-  last_ = {requests_ * 1'000 / static_cast<std::uint64_t>(passed.count()), find_cut()};
+  if (passed < kIntervalMin) return last_;
+  last_ = {requests_ * 1'000 / static_cast<std::uint64_t>(passed.count()), find_split_point()};
   since_ = now;
   requests_ = 0;
   stride_ = 1;
@@ -43,7 +44,7 @@ const Load::Measure& Load::measure(base::Instant now) {
   return last_;
 }
 
-std::string Load::find_cut() {
+std::string Load::find_split_point() {
   std::ranges::sort(sample_);
   const auto found = lock::split_points(sample_, 2, kLeewayPercent);
   if (found.empty()) return {};

@@ -1,4 +1,4 @@
-// How many requests a group gets, and for which names.
+// Measures the request rate of a group, and finds the name at which to split it.
 #pragma once
 
 #include <cstdint>
@@ -12,26 +12,26 @@ namespace host {
 
 class Load {
  public:
-  struct Measure {
-    std::uint64_t rate = 0;  // requests a second
-    std::string cut;         // as wire::GroupReport has it
+  struct Measurement {
+    std::uint64_t rate = 0;   // The unit is requests per second.
+    std::string split_point;  // See wire::GroupReport.
   };
 
   explicit Load(base::Instant now) : since_(now) {}
 
   void count(const lock::Request& request);
-  // Since the measure before; that one again where it is too recent to tell.
-  const Measure& measure(base::Instant now);
+  // Covers the time since the previous measurement, or repeats that one if it is too recent.
+  const Measurement& measure(base::Instant now);
 
  private:
-  std::string find_cut();
+  std::string find_split_point();
 
   base::Instant since_;
   std::uint64_t requests_ = 0;
-  // Every stride_-th request's, since since_.
+  // It holds the name of every stride_-th request after since_.
   std::vector<std::string> sample_;
   std::uint64_t stride_ = 1;
-  Measure last_;
+  Measurement last_;
 };
 
 }  // namespace host

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/check.hpp"
 #include "core/wire/peer/codec.hpp"
 #include "core/wire/peer/relay.hpp"
 
@@ -10,12 +11,40 @@ namespace host {
 LocalGroups::LocalGroups(node::Config config, node::Recovered first, Ports ports, Listener& listener)
     : ports_(ports), config_(config), listener_(listener), liveness_(config_.raft.tuning) {
   first.raft.replica = self();
-  begin(GroupId(0), std::move(first));
-  replayed_at_ = this->first().raft().log().last();
+  add(GroupId(0), std::move(first));
 }
 
 void LocalGroups::add(GroupId group, node::Recovered recovered) {
-  begin(group, std::move(recovered));
+  auto config = config_;
+  config.group = group;
+  config.raft.self = recovered.raft.replica;
+  // Each replica draws its own election timeouts.
+  config.raft.seed += group.value << 32;
+  CHECK(lock::server_of(group, config.raft.self) == self());
+  replicas_[group] = std::make_unique<Replica>(config, std::move(recovered), ports_.clock.now());
+  mark_ready(group);
+  if (disk_free_bytes_) enqueue(group, node::DiskSpace{*disk_free_bytes_});
+}
+
+void LocalGroups::bootstrap(GroupId group, node::Recovered state, raft::Write write) {
+  queue_write(group, state.raft.replica, std::move(write));
+  bootstrapping_[group] = std::move(state);
+}
+
+// The write follows the first group's entry that removes the replica, so a server that restarts finds either
+// that entry or the replica.
+void LocalGroups::erase(GroupId group) {
+  raft::Write erasure;
+  erasure.erases = true;
+  const NodeId id = replicas_.at(group)->id();
+  queue_write(group, id, std::move(erasure));
+  set_timer(group, base::kNever);
+  timer_of_.erase(group);
+  liveness_.forget(group);
+  metrics_.on_erase(*replicas_.at(group));
+  replicas_.erase(group);
+  listener_.on_erased(group);
+  ports_.observer.erased(group, id);
 }
 
 Replica* LocalGroups::find(GroupId group) const {
@@ -25,10 +54,10 @@ Replica* LocalGroups::find(GroupId group) const {
 
 const Replica* LocalGroups::find_usable(GroupId group) const {
   const Replica* replica = find(group);
-  if (replica == nullptr || !group || replica->standing().leads) return replica;
+  if (replica == nullptr || !group || replica->status().is_leader) return replica;
   const bool is_wanted =
       !replica->wanted || std::ranges::count(replica->wanted->members, replica->id(), &raft::Member::id) != 0;
-  return replica->standing().is_member && is_wanted ? replica : nullptr;
+  return replica->status().is_member && is_wanted ? replica : nullptr;
 }
 
 std::vector<NodeId> LocalGroups::other_servers_of(GroupId group) const {
@@ -55,7 +84,7 @@ std::string LocalGroups::address_of(NodeId server) const {
 }
 
 base::Status LocalGroups::peer_frame(NodeId from, const wire::Frame& frame) {
-  liveness_.heard(ports_.clock.now(), from);
+  liveness_.on_frame(ports_.clock.now(), from);
   wire::GroupFrame inner{GroupId(0), from, self(), frame.payload};
   if (frame.type == wire::FrameType::group) {
     const auto read = wire::out_of_group(frame.payload);
@@ -66,20 +95,20 @@ base::Status LocalGroups::peer_frame(NodeId from, const wire::Frame& frame) {
   } else if (frame.type != wire::FrameType::peer) {
     return base::Done{};
   }
-  // One that was here before, or of which this server is yet to hear.
+  // The message is for a replica that was erased, or that this server has not created yet.
   const Replica* replica = find(inner.group);
   if (replica == nullptr || replica->id() != inner.to) return base::Done{};
   auto message = wire::decode_message(inner.message, frame.level);
   if (!message.ok()) return message.failure();
-  tell(inner.group, node::Received{inner.from, std::move(message).value()});
+  enqueue(inner.group, node::Received{inner.from, std::move(message).value()});
   return base::Done{};
 }
 
 void LocalGroups::peer_announced(NodeId peer, std::optional<node::Announcement> announcement) {
-  tell(GroupId(0), node::Announced{peer, announcement});
+  enqueue(GroupId(0), node::Announced{peer, announcement});
   for (const auto& [group, replica] : replicas_) {
     for (const NodeId id : replica->peers()) {
-      if (group && lock::server_of(group, id) == peer) tell(group, node::Announced{id, announcement});
+      if (group && lock::server_of(group, id) == peer) enqueue(group, node::Announced{id, announcement});
     }
   }
   if (announcement) {
@@ -89,94 +118,96 @@ void LocalGroups::peer_announced(NodeId peer, std::optional<node::Announcement> 
   }
 }
 
-void LocalGroups::introduce_peers(GroupId group, const Replica& replica) {
+void LocalGroups::announce_peers(GroupId group, const Replica& replica) {
   for (const NodeId id : replica.peers()) {
     const auto at = announced_.find(lock::server_of(group, id));
-    if (at != announced_.end()) tell(group, node::Announced{id, at->second});
+    if (at != announced_.end()) enqueue(group, node::Announced{id, at->second});
   }
 }
 
 void LocalGroups::durable(raft::WriteId write) {
   std::map<GroupId, raft::WriteId> last;
-  for (; !writing_.empty() && writing_.front().id <= write; writing_.pop_front()) {
-    const auto& [id, group, replica, its] = writing_.front();
-    if (its) {
+  for (; !pending_writes_.empty() && pending_writes_.front().id <= write; pending_writes_.pop_front()) {
+    const auto& [id, group, replica, id_in_group] = pending_writes_.front();
+    if (id_in_group) {
       if (const Replica* writer = find(group); writer != nullptr && writer->id() == replica)
-        last[group] = its;
-    } else if (const auto at = unborn_.find(group);
-               at != unborn_.end() && at->second.raft.replica == replica) {
-      begin(group, std::move(unborn_.extract(at).mapped()));
+        last[group] = id_in_group;
+    } else if (const auto at = bootstrapping_.find(group);
+               at != bootstrapping_.end() && at->second.raft.replica == replica) {
+      add(group, std::move(bootstrapping_.extract(at).mapped()));
     }
   }
-  for (const auto& [group, its] : last) tell(group, node::Durable{its});
+  for (const auto& [group, id_in_group] : last) enqueue(group, node::Durable{id_in_group});
 }
 
-void LocalGroups::disk_room(std::uint64_t bytes) {
-  room_ = bytes;
-  for (const auto& [group, replica] : replicas_) tell(group, node::DiskSpace{bytes});
+void LocalGroups::set_disk_free(std::uint64_t bytes) {
+  disk_free_bytes_ = bytes;
+  for (const auto& [group, replica] : replicas_) enqueue(group, node::DiskSpace{bytes});
 }
 
-void LocalGroups::tell(GroupId group, node::Input input) {
+void LocalGroups::enqueue(GroupId group, node::Input input) {
   Replica* replica = find(group);
   if (replica == nullptr) return;
-  if (!replica->has_inputs() && !replica->is_stepping()) wants_run(group);
-  replica->tell(std::move(input));
+  if (!replica->has_inputs() && !replica->is_stepping()) mark_ready(group);
+  replica->enqueue(std::move(input));
 }
 
-void LocalGroups::wants_run(GroupId group) {
+void LocalGroups::mark_ready(GroupId group) {
   if (ready_.empty()) ports_.wakeups.soon();
   ready_.insert(group);
 }
 
-void LocalGroups::wake(GroupId group, Instant at) {
-  const auto [known, is_new] = wakes_.try_emplace(group, at);
+void LocalGroups::set_timer(GroupId group, Instant at) {
+  const auto [known, is_new] = timer_of_.try_emplace(group, at);
   if (!is_new && known->second == at) return;
-  if (!is_new) due_.erase({known->second, group});
+  if (!is_new) timers_.erase({known->second, group});
   known->second = at;
-  if (at != base::kNever) due_.emplace(at, group);
+  if (at != base::kNever) timers_.emplace(at, group);
 }
 
 Instant LocalGroups::wake_at() const {
-  return std::min(due_.empty() ? base::kNever : due_.begin()->first, liveness_.wake_at());
+  return std::min(timers_.empty() ? base::kNever : timers_.begin()->first, liveness_.wake_at());
 }
 
-void LocalGroups::run(Instant now) {
+void LocalGroups::step(Instant now) {
   for (const auto group : std::exchange(stepped_, {})) {
     finish_step(now, group, *replicas_.at(group));
-    go_on_counting(group, *replicas_.at(group));
+    metrics_.on_stepped(group, *replicas_.at(group));
   }
-  for (const auto& [leader, group] : liveness_.fallen_silent(now)) {
+  for (const auto& [leader, group] : liveness_.take_timed_out(now)) {
     for (const NodeId id : replicas_.at(group)->peers()) {
-      if (lock::server_of(group, id) == leader) tell(group, node::Silent{id});
+      if (lock::server_of(group, id) == leader) enqueue(group, node::Silent{id});
     }
   }
   auto running = std::exchange(ready_, {});
-  for (auto at = due_.begin(); at != due_.end() && at->first <= now; ++at) running.insert(at->second);
-  step(now, running);
-  follow_map();
-  if (!written_.empty()) ports_.disk.write(std::exchange(written_, {}));
-  for (const NodeId server : liveness_.listeners(now))
+  for (auto at = timers_.begin(); at != timers_.end() && at->first <= now; ++at) running.insert(at->second);
+  step_groups(now, running);
+}
+
+void LocalGroups::flush(Instant now) {
+  if (!unflushed_.empty()) ports_.disk.write(std::exchange(unflushed_, {}));
+  for (const NodeId server : liveness_.take_heartbeats(now))
     ports_.peers.send(server, wire::encode_frame(wire::FrameType::alive, {}, wire::kRelaysSince));
 }
 
-// A group has one loop, and goes there for steps that are worth the way. The other loops get their work
-// first, so that the host's own is done beside it.
-void LocalGroups::step(Instant now, const std::set<GroupId>& groups) {
+// Each group has a fixed loop, which it uses for steps that are large enough to be worth the transfer. The
+// other loops get their work first, so that it overlaps with that of the host's loop.
+void LocalGroups::step_groups(Instant now, const std::set<GroupId>& groups) {
   const std::size_t loops = ports_.loops == nullptr ? 1 : 1 + ports_.loops->count();
-  std::map<std::size_t, std::vector<std::pair<GroupId, Replica*>>> away;
+  std::map<std::size_t, std::vector<std::pair<GroupId, Replica*>>> by_loop;
   for (const auto group : groups) {
     Replica* replica = find(group);
     if (group.value % loops == 0 || replica == nullptr || replica->is_stepping()) continue;
     if (!replica->has_work(ports_.loops->work_min())) continue;
-    wake(group, base::kNever);
+    set_timer(group, base::kNever);
     replica->begin_step(now);
-    away[group.value % loops - 1].emplace_back(group, replica);
+    by_loop[group.value % loops - 1].emplace_back(group, replica);
   }
-  for (const auto& [loop, some] : away) {
-    const auto work = [replicas = some] {
+  for (const auto& [loop, batch] : by_loop) {
+    const auto work = [replicas = batch] {
       for (const auto& [group, replica] : replicas) replica->step();
     };
-    ports_.loops->run(loop, work, [this, replicas = some] {
+    ports_.loops->run(loop, work, [this, replicas = batch] {
       for (const auto& [group, replica] : replicas) stepped_.push_back(group);
       ports_.wakeups.soon();
     });
@@ -191,87 +222,54 @@ void LocalGroups::step(Instant now, const std::set<GroupId>& groups) {
 }
 
 void LocalGroups::finish_step(Instant now, GroupId group, Replica& replica) {
-  const auto placed = replica.standing().placed;
+  const auto placed = replica.status().placed;
   auto [effects, frames] = replica.finish_step();
-  has_placed_ = has_placed_ || replica.standing().placed > placed;
-  wake(group, replica.wake_at());
-  if (replica.has_inputs()) wants_run(group);
+  has_placed_ = has_placed_ || replica.status().placed > placed;
+  set_timer(group, replica.wake_at());
+  if (replica.has_inputs()) mark_ready(group);
   ports_.observer.stepped(group);
-  if (effects.members && group) introduce_peers(group, replica);
+  if (effects.members && group) announce_peers(group, replica);
   if (effects.members && !group) {
     ports_.peers.members(*effects.members);
-    followed_.reset();  // priorities may have changed
+    ++membership_changes_;
   }
-  if (effects.write) write(group, replica.id(), std::move(*effects.write));
+  if (effects.write) queue_write(group, replica.id(), std::move(*effects.write));
   for (auto& [server, bytes] : frames) ports_.peers.send(server, std::move(bytes));
   for (auto& [ticket, reply] : effects.responses) {
     if (group) fill_in_leader(replica, now, reply);
-    listener_.answered(group, ticket, std::move(reply));
+    listener_.on_reply(group, ticket, std::move(reply));
   }
   for (const auto& note : effects.notes) ports_.observer.noted(group, note);
-  for (auto& mail : effects.deliveries) listener_.post(group, std::move(mail));
-  if (group) follow_rest(now, group, replica);
-}
-
-void LocalGroups::count(MetricRows first, std::function<void(lock::Reply)> then) {
-  Counting counting{std::move(first), {}, std::move(then)};
-  add_up(counting.sums, erased_);
-  std::uint64_t led = 0;
-  for (const auto& [group, replica] : replicas_) {
-    led += replica->standing().leads ? 1 : 0;
-    if (replica->is_stepping()) {
-      counting.awaited.insert(group);
-    } else if (group) {
-      add_up(counting.sums, replica->node().metrics());
-    }
-  }
-  const auto gauge = [&](const char* name, const char* help, std::uint64_t value) {
-    counting.sums.push_back({name, help, lock::MetricKind::gauge, value, {}});
-  };
-  gauge("lockd_groups", "Raft groups that are on this server", replicas_.size());
-  gauge("lockd_groups_led", "Of these, those that it leads", led);
-  gauge("lockd_groups_in_cluster", "Raft groups that its map has", 1 + map().groups.size());
-  if (counting.awaited.empty()) return counting.then(lock::Metrics{std::move(counting.sums)});
-  countings_.push_back(std::move(counting));
-}
-
-void LocalGroups::go_on_counting(GroupId group, const Replica& replica) {
-  for (auto& counting : std::exchange(countings_, {})) {
-    if (counting.awaited.erase(group) != 0) add_up(counting.sums, replica.node().metrics());
-    if (counting.awaited.empty()) {
-      counting.then(lock::Metrics{std::move(counting.sums)});
-    } else {
-      countings_.push_back(std::move(counting));
-    }
-  }
+  for (auto& delivery : effects.deliveries) listener_.send_messages(group, std::move(delivery));
+  if (group) track_quiescence(now, group, replica);
 }
 
 // Only the first group knows addresses.
 void LocalGroups::fill_in_leader(const Replica& replica, Instant now, lock::Reply& reply) const {
-  const auto& standing = replica.standing();
-  if (!standing.leader) return;
+  const auto& status = replica.status();
+  if (!status.leader) return;
   if (auto* groups = base::get_if<lock::Groups>(&reply))
-    groups->groups.at(0).leader = address_of(*standing.leader);
-  auto* redirection = base::get_if<lock::NotLeader>(&reply);
-  if (redirection != nullptr && !standing.leads && replica.node().raft().is_in_touch(now))
-    redirection->leader = address_of(*standing.leader);
+    groups->groups.at(0).leader = address_of(*status.leader);
+  auto* redirect = base::get_if<lock::NotLeader>(&reply);
+  if (redirect != nullptr && !status.is_leader && replica.node().raft().is_in_touch(now))
+    redirect->leader = address_of(*status.leader);
 }
 
-void LocalGroups::follow_rest(Instant now, GroupId group, const Replica& replica) {
-  const auto& standing = replica.standing();
-  if (!standing.rests || !standing.leader) return liveness_.is_awake(group);
-  if (!standing.leads) return liveness_.rests_on(now, group, *standing.leader);
+void LocalGroups::track_quiescence(Instant now, GroupId group, const Replica& replica) {
+  const auto& status = replica.status();
+  if (!status.is_quiescent || !status.leader) return liveness_.forget(group);
+  if (!status.is_leader) return liveness_.quiesce_as_follower(now, group, *status.leader);
   std::vector<NodeId> servers;
   for (const NodeId id : replica.peers()) servers.push_back(lock::server_of(group, id));
-  liveness_.rests_here(now, group, std::move(servers));
+  liveness_.quiesce_as_leader(now, group, std::move(servers));
 }
 
-void LocalGroups::write(GroupId group, NodeId replica, raft::Write write) {
+void LocalGroups::queue_write(GroupId group, NodeId replica, raft::Write write) {
   last_write_ = last_write_.next();
-  writing_.push_back({last_write_, group, replica, std::exchange(write.id, last_write_)});
+  pending_writes_.push_back({last_write_, group, replica, std::exchange(write.id, last_write_)});
   write.group = group;
   if (group) write.replica = replica;
-  written_.push_back(std::move(write));
+  unflushed_.push_back(std::move(write));
 }
 
 }  // namespace host

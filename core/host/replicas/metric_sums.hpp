@@ -1,18 +1,36 @@
-// One server's figures, from those of its replicas.
+// Computes a server's metrics from those of its replicas.
 #pragma once
 
+#include <functional>
+#include <set>
 #include <vector>
 
-#include "core/api/admin.hpp"
+#include "core/host/replicas/replica.hpp"
 
 namespace host {
 
 using MetricRows = std::vector<lock::Metric>;
 
-// Adds another replica's to those of the first group. What tells of a log's place, of its elections or of a
-// bound stays that of the first group.
-void add_up(MetricRows& sums, const MetricRows& other);
-// Of a replica that is erased: what has to stay in the sums, since counters never fall.
-void keep_counters(MetricRows& kept, MetricRows erased);
+class MetricSums {
+ public:
+  // Adds the other replicas' metrics to the first group's. `then` receives the lock::Metrics at once, or when
+  // the replicas that are stepping on other loops have finished.
+  void collect(MetricRows first, const ReplicaMap& replicas, std::function<void(lock::Reply)> then);
+  void on_stepped(GroupId group, const Replica& replica);
+  // Keeps the counters of a replica that is being erased, because a counter never falls.
+  void on_erase(const Replica& replica);
+
+ private:
+  struct Collection {
+    MetricRows sums;
+    std::set<GroupId> awaited;
+    std::function<void(lock::Reply)> then;
+  };
+
+  void finish_or_keep(Collection collection);
+
+  std::vector<Collection> collections_;
+  MetricRows erased_counters_;
+};
 
 }  // namespace host

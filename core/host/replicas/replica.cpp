@@ -11,10 +11,10 @@
 namespace host {
 namespace {
 
-// Every lock is looked at: the more there are, the more rarely.
-constexpr base::Duration kWaitsLookedForAgain = std::chrono::milliseconds(500);
-constexpr std::size_t kLocksLookedAt = 5'000;
-// What a command takes in a log entry, roughly.
+// A scan visits every lock, so the interval grows with their number.
+constexpr base::Duration kWaitScanInterval = std::chrono::milliseconds(500);
+constexpr std::size_t kLocksPerScanInterval = 5'000;
+// A command takes about this much of a log entry.
 constexpr std::size_t kCommandBytes = 64;
 
 }  // namespace
@@ -26,24 +26,24 @@ Replica::Replica(const node::Config& config, node::Recovered recovered, Instant 
       node_(config, std::move(recovered), now),
       now_(now),
       load_(now) {
-  look_at_node();
+  update_status();
 }
 
-void Replica::tell(node::Input input) {
+void Replica::enqueue(node::Input input) {
   const auto* submitted = base::get_if<node::Submitted>(&input);
-  if (submitted != nullptr && standing_.leads) load_.count(submitted->request);
+  if (submitted != nullptr && status_.is_leader) load_.count(submitted->request);
   inputs_.push_back(std::move(input));
 }
 
-void Replica::never_mind(node::Ticket ticket) {
+void Replica::drop_abandonment(node::Ticket ticket) {
   std::erase_if(inputs_, [&](const node::Input& input) {
     const auto* abandoned = base::get_if<node::Abandoned>(&input);
     return abandoned != nullptr && abandoned->ticket == ticket;
   });
 }
 
-// A node that wants to step again at once has a backlog, or a snapshot to write. Entries that wait count only
-// where a disk or another server has spoken: requests alone commit none of them.
+// A node that wants to step again at once has a backlog, or a snapshot to write. Unapplied entries count only
+// after an input from the disk or another server, because requests alone commit none of them.
 bool Replica::has_work(std::size_t commands) const {
   if (wake_at_ <= now_) return true;
   std::size_t work = inputs_.size();
@@ -67,7 +67,7 @@ void Replica::begin_step(Instant now) {
   taken_ = std::exchange(inputs_, {});
 }
 
-// A cluster that has other groups than the first runs a level that knows them.
+// A cluster with several groups runs at least the level that introduced them.
 void Replica::step() {
   step_.effects = node_.step(now_, std::exchange(taken_, {}));
   for (const auto& [to, message] : std::exchange(step_.effects.sends, {})) {
@@ -96,34 +96,34 @@ Replica::Step Replica::finish_step() {
       if (member.id != id_) peers_.push_back(member.id);
     }
   }
-  look_at_node();
+  update_status();
   return std::exchange(step_, {});
 }
 
-void Replica::look_at_node() {
+void Replica::update_status() {
   const auto& raft = node_.raft();
   const auto leader = raft.leader();
-  standing_ = {leader ? std::optional(lock::server_of(group_, *leader)) : std::nullopt,
-               raft.is_leader(),
-               raft.transfer_target() || raft.awaits_first_answers(now_),
-               raft.configuration().find(id_) != nullptr,
-               raft.rests(),
-               raft.configuration().voters(),
-               node_.placed()};
+  status_ = {leader ? std::optional(lock::server_of(group_, *leader)) : std::nullopt,
+             raft.is_leader(),
+             raft.transfer_target() || raft.awaits_first_answers(now_),
+             raft.configuration().find(id_) != nullptr,
+             raft.rests(),
+             raft.configuration().voters(),
+             node_.placed()};
   const auto& machine = node_.machine();
   names_ = machine.locks().size() + machine.records().size() + machine.keys().size();
-  if (!standing_.leads || machine.placement() == nullptr || machine.state().locks.waiters() == 0) {
+  if (!status_.is_leader || machine.placement() == nullptr || machine.state().locks.waiters() == 0) {
     waiters_.clear();
     waits_ = {};
-  } else if (now_ >= waits_due_) {
+  } else if (now_ >= next_wait_scan_) {
     waits_ = waits_in(machine, waiters_);
-    waits_due_ = now_ + kWaitsLookedForAgain * (1 + machine.locks().size() / kLocksLookedAt);
+    next_wait_scan_ = now_ + kWaitScanInterval * (1 + machine.locks().size() / kLocksPerScanInterval);
   }
 }
 
 void Replica::add_to(wire::Report& report, Instant now) {
-  const auto& [rate, cut] = load_.measure(now);
-  report.groups.push_back({group_, standing_.placed, rate, names_, cut});
+  const auto& [rate, split_point] = load_.measure(now);
+  report.groups.push_back({group_, status_.placed, rate, names_, split_point});
   add_waits(report.waits, waits_);
 }
 

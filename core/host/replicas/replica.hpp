@@ -1,7 +1,9 @@
 // One Raft group's member on this server. Its node may step on another event loop: from begin_step() to
-// finish_step() nobody else touches the node, and what comes in meanwhile waits for the next step.
+// finish_step() no other code touches the node, and new inputs wait for the next step.
 #pragma once
 
+#include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -20,21 +22,21 @@ using base::NodeId;
 
 class Replica {
  public:
-  // As of its last step, in the numbers of servers.
-  struct Standing {
+  // This is the state after the last step. Its ids are those of servers, not of replicas.
+  struct Status {
     std::optional<NodeId> leader;
-    bool leads = false;
-    bool hands_over = false;  // or is about to, once its first round is answered
-    bool is_member = false;   // as far as its own log tells
-    bool rests = false;
+    bool is_leader = false;
+    bool is_transferring = false;  // A transfer that awaits the first round of replies counts too.
+    bool is_member = false;        // The replica's own log decides this.
+    bool is_quiescent = false;
     std::size_t voters = 0;
-    std::uint64_t placed = 0;  // see node::Node::placed()
+    std::uint64_t placed = 0;  // See node::Node::placed().
   };
   struct Frame {
     NodeId server;
     std::string bytes;
   };
-  // Its sends have become frames.
+  // The sends of the effects have been encoded as frames.
   struct Step {
     node::Effects effects;
     std::vector<Frame> frames;
@@ -44,35 +46,35 @@ class Replica {
   Replica(const Replica&) = delete;
   Replica& operator=(const Replica&) = delete;
 
-  void tell(node::Input input);
-  // The last answer to a ticket has come too late: the node must not be told that it is abandoned.
-  void never_mind(node::Ticket ticket);
+  void enqueue(node::Input input);
+  // Removes a queued Abandoned input, which the node must not get after the ticket's final reply.
+  void drop_abandonment(node::Ticket ticket);
 
   void begin_step(Instant now);
-  void step();  // on any loop
+  void step();  // It may run on any loop.
   Step finish_step();
   bool is_stepping() const { return is_stepping_; }
   bool has_inputs() const { return !inputs_.empty(); }
-  // Whether its next step may take as long as so many commands do. Not while it is stepping.
+  // Returns true if the next step may take as long as that many commands. The replica must not be stepping.
   bool has_work(std::size_t commands) const;
   Instant wake_at() const { return wake_at_; }
 
   NodeId id() const { return id_; }
-  const Standing& standing() const { return standing_; }
+  const Status& status() const { return status_; }
   // Returns nullopt if this replica leads or knows no leader.
-  std::optional<NodeId> remote_leader() const { return standing_.leads ? std::nullopt : standing_.leader; }
-  // The other members of its group, as of its last step.
+  std::optional<NodeId> remote_leader() const { return status_.is_leader ? std::nullopt : status_.leader; }
+  // Returns the group's other members as of the last step.
   const std::vector<NodeId>& peers() const { return peers_; }
-  // Not while it is stepping.
+  // The replica must not be stepping.
   const node::Node& node() const { return node_; }
 
-  // While it leads.
+  // The replica must be the leader.
   void add_to(wire::Report& report, Instant now);
 
-  std::optional<node::WantedMembers> wanted;  // as last told
+  std::optional<node::WantedMembers> wanted;  // The node has last received these.
 
  private:
-  void look_at_node();
+  void update_status();
 
   GroupId group_;
   NodeId id_;
@@ -82,18 +84,20 @@ class Replica {
   Instant wake_at_;
 
   bool is_stepping_ = false;
-  Instant now_;  // of that step
+  Instant now_;  // The current or last step began then.
   std::vector<node::Input> taken_;
   Step step_;
-  std::set<NodeId> too_large_for_;  // servers of which a MessageTooLarge was noted
+  std::set<NodeId> too_large_for_;  // A MessageTooLarge was noted for these servers.
 
-  Standing standing_;
+  Status status_;
   std::vector<NodeId> peers_;
   Load load_;
   std::uint64_t names_ = 0;
-  Instant waits_due_;
-  Waiters waiters_;  // when waits_ were looked for
+  Instant next_wait_scan_;
+  Waiters waiters_;  // These were waiting at the last scan.
   wire::Waits waits_;
 };
+
+using ReplicaMap = std::map<GroupId, std::unique_ptr<Replica>>;
 
 }  // namespace host

@@ -29,7 +29,7 @@ struct CirclesOfGroups : testing::Test {
   std::vector<std::string> found() {
     auto all = waits_in(one.machine, before_in_one);
     add_waits(all, waits_in(two.machine, before_in_two));
-    return names_in_circles(std::move(all));
+    return names_in_cycles(std::move(all));
   }
 };
 

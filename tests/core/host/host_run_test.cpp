@@ -113,8 +113,8 @@ TEST_F(HostTest, WakesWhenTheNodeWishesIt) {
   raised.members[0].incarnation = world.told.back().members.at(0).incarnation;
   EXPECT_NE(raised.members[0].incarnation, 0u);
   EXPECT_EQ(world.told, (std::vector{raft::bootstrap(1), raised}));
-  const auto leads = [](const node::Note& note) { return base::holds_alternative<node::BecameLeader>(note); };
-  EXPECT_EQ(std::count_if(world.notes.begin(), world.notes.end(), leads), 1) << "alone as it is";
+  const auto is_leader = [](const node::Note& note) { return base::holds_alternative<node::BecameLeader>(note); };
+  EXPECT_EQ(std::count_if(world.notes.begin(), world.notes.end(), is_leader), 1) << "alone as it is";
 }
 
 TEST_F(HostTest, ARequestIsAnsweredUnderItsCall) {

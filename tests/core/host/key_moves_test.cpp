@@ -107,7 +107,7 @@ TEST_F(KeysMovedByAnOlderLeader, AreNotWrittenByANewerOne) {
     EXPECT_THAT(answer(2, lock::Admin(lock::TransferLeadership{NodeId(2), group})),
                 testing::Not(is_a<lock::Refused>()));
   world.run(200ms);
-  ASSERT_TRUE(world.at(2).host->replica(GroupId(1))->standing().leads);
+  ASSERT_TRUE(world.at(2).host->replica(GroupId(1))->status().is_leader);
   EXPECT_THAT(answer(4, write_both_ends()), is_a<lock::Busy>());
   EXPECT_EQ(machine(2, 1).keys().size(), 512u);
   const lock::Transaction one_key{{}, {}, {put_of(kKeys - 1, "new")}};

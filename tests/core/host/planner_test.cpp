@@ -176,7 +176,7 @@ TEST_F(Planning, SpreadsLeadersAmongTheHighestPriority) {
               ElementsAre("server 2 is to lead group 1: server 3 leads 2 busy groups, server 2 leads 0"));
 }
 
-Load::Measure load_of(const std::vector<std::pair<std::string, int>>& requests) {
+Load::Measurement load_of(const std::vector<std::pair<std::string, int>>& requests) {
   Load load{Instant{1h}};
   for (int round = 0; round < 1'000; ++round) {
     for (const auto& [name, times] : requests) {
@@ -190,13 +190,13 @@ Load::Measure load_of(const std::vector<std::pair<std::string, int>>& requests) 
 TEST(LoadOfAGroup, IsCutBetweenFirstSegmentsWhileItCanBe) {
   const auto load = load_of({{"a/1", 3}, {"a/2", 4}, {"b/1", 3}});
   EXPECT_EQ(load.rate, 5'000u);
-  EXPECT_EQ(load.cut, "b/");
-  EXPECT_EQ(load_of({{"a/1", 10}, {"a/2", 9}, {"b/1", 1}}).cut, "a/2");
+  EXPECT_EQ(load.split_point, "b/");
+  EXPECT_EQ(load_of({{"a/1", 10}, {"a/2", 9}, {"b/1", 1}}).split_point, "a/2");
 }
 
 TEST(LoadOfAGroup, IsNotCutWhereNearlyAllIsForOneNameOrForKeys) {
-  EXPECT_EQ(load_of({{"a/1", 19}, {"b/1", 1}}).cut, "");
-  EXPECT_EQ(load_of({{"kv:a", 1}, {"kv:b", 1}}).cut, "");
+  EXPECT_EQ(load_of({{"a/1", 19}, {"b/1", 1}}).split_point, "");
+  EXPECT_EQ(load_of({{"kv:a", 1}, {"kv:b", 1}}).split_point, "");
 }
 
 }  // namespace

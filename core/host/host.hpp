@@ -78,7 +78,7 @@ class Host final : private LocalGroups::Listener {
   Dispatcher dispatcher_;
   ForwardingServer forwarding_server_;
   CallTable calls_;
-  Driver driver_;
+  PlacementDriver driver_;
   std::uint64_t routed_calls_ = 0;
 };
 

@@ -1,5 +1,5 @@
-// The placement driver. Every server reports on the groups that it leads; the one that leads the first group
-// asks its planner, writes what that decides into the audit trail, and carries it out.
+// Every server reports on the groups that it leads. The first group's leader runs the planner, writes each
+// decision to the audit trail, and executes it.
 #pragma once
 
 #include <map>
@@ -10,19 +10,19 @@
 
 namespace host {
 
-class Driver {
+class PlacementDriver {
  public:
-  Driver(LocalGroups& groups, Dispatcher& dispatcher, Ports ports);
+  PlacementDriver(LocalGroups& groups, Dispatcher& dispatcher, Ports ports);
 
   base::Status report_frame(NodeId from, const wire::Frame& frame);
-  // After the groups have run.
+  // Call it after the groups have stepped.
   void run(Instant now);
-  // base::kNever in a cluster of one group that is to stay one.
+  // Returns base::kNever in a cluster of one group whose policy allows no more.
   Instant wake_at() const;
 
  private:
-  // While this server leads the first group, in one term.
-  struct Office {
+  // This exists while this server leads the first group, and for one term.
+  struct LeaderState {
     raft::Term term;
     Planner planner = {};
     struct Waiting {
@@ -30,24 +30,24 @@ class Driver {
       wire::Waits waits;
     };
     std::map<NodeId, Waiting> waiting = {};
-    // What the last decisions went by.
+    // The last decisions were based on these.
     raft::Index members = {};
     bool drains = false;
   };
 
   bool is_needed() const;
-  void hurry(Instant now);
-  void follow_leadership(Instant now);
+  void run_soon(Instant now);
+  void track_leadership(Instant now);
   void report(Instant now);
-  void take(Instant now, NodeId from, wire::Report report);
-  void carry_out(const Decision& decision);
-  void break_circles(Instant now);
+  void on_report(Instant now, NodeId from, wire::Report report);
+  void execute(const Decision& decision);
+  void resolve_deadlocks(Instant now);
 
   LocalGroups& groups_;
   Dispatcher& dispatcher_;
   Ports ports_;
-  Instant due_;
-  std::shared_ptr<Office> office_;
+  Instant next_run_;
+  std::shared_ptr<LeaderState> leader_state_;
 };
 
 }  // namespace host

@@ -1,14 +1,15 @@
-// Which groups are split, and which are merged.
+#include "core/host/placement/range_planner.hpp"
+
 #include <algorithm>
+#include <set>
 
 #include "core/base/duration.hpp"
-#include "core/host/placement/planner.hpp"
 
 namespace host {
 namespace {
 
-// Of two groups together: a merge takes an entry for every 512, and the bounds of the cluster are those of
-// each group.
+// This limits the names of two groups together: a merge takes one log entry per 512 names, and the limits of
+// the cluster apply to each group.
 constexpr std::uint64_t kNamesMergedMax = 100'000;
 // A move that takes no step for so long has lost the server that drove it.
 constexpr base::Duration kMoveStalledAfter = std::chrono::seconds(1);
@@ -17,105 +18,104 @@ std::string group_named(GroupId group) {
   return "group " + std::to_string(group.value);
 }
 
+// Below level 3 the group's leader would refuse to move keys.
+void decide_move(Round& round, GroupId from, const lock::MoveNames& names, std::string why) {
+  const bool moves_keys = lock::overlap(names.names, lock::key_scope()) &&
+                          round.map.directory.groups_of(lock::key_scope()).contains(from);
+  if (!moves_keys || round.members.level >= base::kLevelThird) round.decide(from, names, std::move(why));
+}
+
+// Returns true if an empty group could take the names; otherwise it adds one. Empty groups are reused because
+// there are few group numbers.
+bool split(Round& round, const std::set<GroupId>& owners, GroupId group, const std::string& split_point,
+           const std::string& why) {
+  bool is_being_added = round.groups.is_adding_group(round.now);
+  for (const auto& [other, replicas] : round.map.groups) {
+    if (owners.contains(other) || round.is_busy(other)) continue;
+    if (round.is_ready(other)) {
+      decide_move(round, group, {{split_point, ""}, other}, why);
+      return true;
+    }
+    // It was added a moment ago, and its first report is on the way.
+    is_being_added =
+        is_being_added ||
+        (!round.groups[other].reported &&
+         std::ranges::all_of(replicas.servers(), [&](NodeId server) { return round.is_responsive(server); }));
+  }
+  const auto& groups = round.map.groups;
+  if (!is_being_added && (groups.empty() || groups.rbegin()->first.value + 1 < lock::kGroups))
+    round.decide(group, lock::AddGroup{}, why);
+  return false;
+}
+
+// Merges neighbouring groups into the one with the lower number.
+void merge(Round& round, const std::vector<lock::Directory::Range>& ranges, bool keeps_first_empty) {
+  const auto& policy = round.map.placement_policy;
+  const auto is_cold = [&](GroupId group) {
+    const auto& since = round.groups[group].cold_since;
+    return round.is_ready(group) && since && round.now - *since >= policy.merge_after;
+  };
+  for (std::size_t i = 1; i < ranges.size(); ++i) {
+    const auto [to, from] = std::minmax(ranges[i - 1].group, ranges[i].group);
+    if ((keeps_first_empty && !to) || !is_cold(to) || !is_cold(from)) continue;
+    if (round.groups[to].report.names + round.groups[from].report.names > kNamesMergedMax) continue;
+    decide_move(round, from, {{}, to},
+                "both have had fewer than " + std::to_string(policy.merge_below) + " requests a second for " +
+                    base::format_duration(policy.merge_after));
+  }
+}
+
 }  // namespace
 
-// Requests for keys of two groups wait until the keys are together again, so this is done under --manual too.
-void Planner::finish_key_move(Round& round) {
-  const auto& directory = round.cluster.map.directory;
+void RangePlanner::finish_key_move(Round& round) {
+  const auto& directory = round.map.directory;
   const auto owners = directory.groups_of(lock::key_scope());
   if (owners.size() == 1) return key_move_.reset();
   const auto last = directory.last_arrival_in(lock::key_scope());
   if (!key_move_ || key_move_->first != last) key_move_ = {last, round.now};
   if (round.now - key_move_->second < kMoveStalledAfter) return;
   for (const GroupId from : owners) {
-    if (from != last.group && is_ready(round.now, from) && is_ready(round.now, last.group))
-      move(round, from, {lock::key_scope(), last.group}, "their move was interrupted");
+    if (from != last.group && round.is_ready(from) && round.is_ready(last.group))
+      decide_move(round, from, {lock::key_scope(), last.group}, "their move was interrupted");
   }
 }
 
-// Below level 3 the group's leader would refuse to move keys.
-void Planner::move(Round& round, GroupId from, const lock::MoveNames& names, std::string why) {
-  const bool moves_keys = lock::overlap(names.names, lock::key_scope()) &&
-                          round.cluster.map.directory.groups_of(lock::key_scope()).contains(from);
-  if (!moves_keys || round.cluster.members.level >= base::kLevelThird)
-    decide(round, from, names, std::move(why));
-}
-
-void Planner::plan_names(Round& round) {
-  const auto& map = round.cluster.map;
-  const auto& placement_policy = map.placement_policy;
-  if (placement_policy.groups_max == 1) return;
+void RangePlanner::split_and_merge(Round& round) {
+  const auto& map = round.map;
+  const auto& policy = map.placement_policy;
+  if (policy.groups_max == 1) return;
   const auto ranges = map.directory.ranges();
-  std::set<GroupId> inhabited;
-  for (const auto& range : ranges) inhabited.insert(range.group);
-  const auto members = round.cluster.members.members.size();
-  const bool spares_first = placement_policy.replicas != 0 && members > placement_policy.replicas;
-  if (spares_first && inhabited.contains(GroupId(0)) && is_ready(round.now, GroupId(0))) {
-    split(round, inhabited, GroupId(0), "",
+  std::set<GroupId> owners;
+  for (const auto& range : ranges) owners.insert(range.group);
+  const auto members = round.members.members.size();
+  const bool keeps_first_empty = policy.replicas != 0 && members > policy.replicas;
+  if (keeps_first_empty && owners.contains(GroupId(0)) && round.is_ready(GroupId(0))) {
+    split(round, owners, GroupId(0), "",
           "the first group is on all " + std::to_string(members) + " servers, the others on " +
-              std::to_string(placement_policy.replicas));
+              std::to_string(policy.replicas));
   }
-  // The hottest first, while there is room. Names may be on their way to a group that is busy.
+  // The hottest groups are split first, up to the limit. A busy group counts, because names may be in transit
+  // to it.
   std::vector<GroupId> hot;
   std::size_t groups = 0;
-  for (const auto& [group, seen] : seen_) {
-    groups += inhabited.contains(group) || seen.busy_until > round.now ? 1 : 0;
-    if (seen.hot_since && round.now - *seen.hot_since >= placement_policy.split_after &&
-        !seen.report.cut.empty())
+  for (const auto& [group, state] : round.groups.all()) {
+    groups += owners.contains(group) || state.busy_until > round.now ? 1 : 0;
+    if (state.hot_since && round.now - *state.hot_since >= policy.split_after && !state.report.cut.empty())
       hot.push_back(group);
   }
-  std::ranges::stable_sort(hot, std::greater(), [&](GroupId group) { return seen_[group].report.rate; });
+  std::ranges::stable_sort(hot, std::greater(),
+                           [&](GroupId group) { return round.groups[group].report.rate; });
   for (const GroupId group : hot) {
-    if (groups >= placement_policy.groups_max) break;
-    if (!inhabited.contains(group) || !is_ready(round.now, group)) continue;
-    const auto& report = seen_[group].report;
+    if (groups >= policy.groups_max) break;
+    if (!owners.contains(group) || !round.is_ready(group)) continue;
+    const auto& report = round.groups[group].report;
     const auto why = group_named(group) + " has " + std::to_string(report.rate) +
-                     " requests a second, and has had more than " +
-                     std::to_string(placement_policy.split_above) + " for " +
-                     base::format_duration(placement_policy.split_after);
-    if (!split(round, inhabited, group, report.cut, why)) break;
+                     " requests a second, and has had more than " + std::to_string(policy.split_above) +
+                     " for " + base::format_duration(policy.split_after);
+    if (!split(round, owners, group, report.cut, why)) break;
     ++groups;
   }
-  merge(round, ranges, spares_first);
-}
-
-// A group that was merged away is used again: numbers of groups are few.
-bool Planner::split(Round& round, const std::set<GroupId>& inhabited, GroupId group, const std::string& cut,
-                    const std::string& why) {
-  bool is_coming = adding_until_ > round.now;
-  for (const auto& [other, replicas] : round.cluster.map.groups) {
-    if (inhabited.contains(other) || is_busy(round.now, other)) continue;
-    if (is_ready(round.now, other)) {
-      move(round, group, {{cut, ""}, other}, why);
-      return true;
-    }
-    // It was added a moment ago, and its first report is on the way.
-    is_coming =
-        is_coming || (!seen_[other].reported && std::ranges::all_of(replicas.servers(), [&](NodeId server) {
-          return answering_since_.contains(server);
-        }));
-  }
-  const auto& groups = round.cluster.map.groups;
-  if (!is_coming && (groups.empty() || groups.rbegin()->first.value + 1 < lock::kGroups))
-    decide(round, group, lock::AddGroup{}, why);
-  return false;
-}
-
-// Neighbours, into the one with the lower number.
-void Planner::merge(Round& round, const std::vector<lock::Directory::Range>& ranges, bool spares_first) {
-  const auto& placement_policy = round.cluster.map.placement_policy;
-  const auto is_cold = [&](GroupId group) {
-    const auto& since = seen_[group].cold_since;
-    return is_ready(round.now, group) && since && round.now - *since >= placement_policy.merge_after;
-  };
-  for (std::size_t i = 1; i < ranges.size(); ++i) {
-    const auto [to, from] = std::minmax(ranges[i - 1].group, ranges[i].group);
-    if ((spares_first && !to) || !is_cold(to) || !is_cold(from)) continue;
-    if (seen_[to].report.names + seen_[from].report.names > kNamesMergedMax) continue;
-    move(round, from, {{}, to},
-         "both have had fewer than " + std::to_string(placement_policy.merge_below) +
-             " requests a second for " + base::format_duration(placement_policy.merge_after));
-  }
+  merge(round, ranges, keeps_first_empty);
 }
 
 }  // namespace host

@@ -40,12 +40,12 @@ class Planning : public testing::Test {
     std::vector<std::string> all;
     for (const auto end = now_ + time; now_ < end && all.empty(); now_ = now_ + 1s) {
       for (const auto& [group, its] : reports_)
-        planner_.take(now_, its.first, {{its.second}}, map_.placement_policy);
+        planner_.on_report(now_, its.first, {{its.second}}, map_.placement_policy);
       Planner::Cluster cluster{map_, members_, {}};
       for (const auto& [server, silent_for] : silence_) cluster.candidates.push_back({server, silent_for});
       for (const auto& decision : planner_.decide(now_, cluster)) {
         all.push_back(words_for(decision) + ": " + decision.why);
-        planner_.done(now_, decision);
+        planner_.on_finished(now_, decision);
       }
     }
     return all;

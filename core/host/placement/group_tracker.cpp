@@ -1,0 +1,55 @@
+#include "core/host/placement/group_tracker.hpp"
+
+#include <utility>
+
+namespace host {
+namespace {
+
+// Reports arrive every second.
+constexpr base::Duration kReportLifetime = std::chrono::seconds(3);
+// Reports and the directory reflect a move of names after this long.
+constexpr base::Duration kMoveSettleTime = std::chrono::seconds(2);
+
+}  // namespace
+
+void GroupTracker::on_report(Instant now, NodeId from, const wire::Report& report,
+                             const lock::PlacementPolicy& policy) {
+  for (const auto& row : report.groups) {
+    if (row.group.value >= lock::kGroups) continue;
+    State& state = states_[row.group];
+    if (std::exchange(state.leader, from) != from) state.leader_since = now;
+    state.reported = now;
+    state.report = row;
+    const auto track = [&](std::optional<Instant>& since, bool holds) {
+      since = holds ? std::optional(since.value_or(now)) : std::nullopt;
+    };
+    track(state.hot_since, row.rate > policy.split_above);
+    track(state.cold_since, row.rate < policy.merge_below);
+  }
+}
+
+void GroupTracker::on_decided(Instant now, const Decision& decision) {
+  const auto until = now + kDecisionTimeout;
+  const bool adds_group = base::holds_alternative<lock::AddGroup>(decision.action);
+  (adds_group ? adding_until_ : states_[decision.group].busy_until) = until;
+  if (const auto* move = base::get_if<lock::MoveNames>(&decision.action))
+    states_[move->to].busy_until = until;
+}
+
+void GroupTracker::on_finished(Instant now, const Decision& decision) {
+  if (base::holds_alternative<lock::AddGroup>(decision.action)) return adding_until_.reset();
+  const auto* move = base::get_if<lock::MoveNames>(&decision.action);
+  if (move == nullptr) return states_[decision.group].busy_until.reset();
+  for (const GroupId group : {decision.group, move->to}) {
+    State& state = states_[group];
+    state.busy_until = now + kMoveSettleTime;
+    state.hot_since = state.cold_since = std::nullopt;
+  }
+}
+
+bool GroupTracker::is_ready(Instant now, GroupId group) {
+  const auto& reported = states_[group].reported;
+  return reported && now - *reported < kReportLifetime && !is_busy(now, group);
+}
+
+}  // namespace host

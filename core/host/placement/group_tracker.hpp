@@ -1,0 +1,57 @@
+// What the planner knows about each group: its last report, and whether a decision about it is in progress.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "core/api/group_map.hpp"
+#include "core/base/time.hpp"
+#include "core/wire/peer/report.hpp"
+
+namespace host {
+
+using base::GroupId;
+using base::Instant;
+using base::NodeId;
+
+struct Decision {
+  using Action = base::Variant<lock::PlaceReplicas, lock::ReplicasPlaced, lock::TransferLeadership,
+                               lock::MoveNames, lock::AddGroup, lock::ChangeMembers>;
+  GroupId group;  // The action changes this group, or moves names out of it.
+  Action action;
+  std::string why;
+};
+
+// A decision that takes longer is considered lost, and no longer blocks others.
+inline constexpr base::Duration kDecisionTimeout = std::chrono::seconds(30);
+
+class GroupTracker {
+ public:
+  struct State {
+    NodeId leader;
+    Instant leader_since;
+    std::optional<Instant> reported;
+    wire::GroupReport report;
+    std::optional<Instant> hot_since, cold_since;
+    std::optional<Instant> busy_until;
+    std::optional<Instant> last_placed;
+  };
+
+  void on_report(Instant now, NodeId from, const wire::Report& report, const lock::PlacementPolicy& policy);
+  void on_decided(Instant now, const Decision& decision);
+  void on_finished(Instant now, const Decision& decision);
+
+  State& operator[](GroupId group) { return states_[group]; }
+  const std::map<GroupId, State>& all() const { return states_; }
+  bool is_busy(Instant now, GroupId group) { return states_[group].busy_until > now; }
+  // Returns true if the group has a leader and is not busy.
+  bool is_ready(Instant now, GroupId group);
+  bool is_adding_group(Instant now) const { return adding_until_ > now; }
+
+ private:
+  std::map<GroupId, State> states_;
+  std::optional<Instant> adding_until_;
+};
+
+}  // namespace host

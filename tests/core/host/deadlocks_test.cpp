@@ -9,18 +9,18 @@ using lock::SessionId;
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-lock::Acquire wish(const std::string& name) {
+lock::Acquire acquire_of(const std::string& name) {
   lock::Acquire acquire;
   acquire.locks.push_back({name, {}});
   return acquire;
 }
 
 // Two groups that know the same three sessions.
-struct CirclesOfGroups : testing::Test {
+struct DeadlocksAcrossGroups : testing::Test {
   lock::World one, two;
   Waiters before_in_one, before_in_two;
 
-  CirclesOfGroups() {
+  DeadlocksAcrossGroups() {
     for (int i = 0; i < 3; ++i) {
       one.open();
       two.open();
@@ -33,34 +33,34 @@ struct CirclesOfGroups : testing::Test {
   }
 };
 
-TEST_F(CirclesOfGroups, AreFoundOnceTheyHaveStoodForAWhile) {
+TEST_F(DeadlocksAcrossGroups, AreFoundInTheSecondScan) {
   one.take(SessionId(1), "a");
   two.take(SessionId(2), "b");
-  one.ask(SessionId(2), wish("a"));
-  two.ask(SessionId(1), wish("b"));
-  // Behind them, and in no circle.
+  one.ask(SessionId(2), acquire_of("a"));
+  two.ask(SessionId(1), acquire_of("b"));
+  // Session 3 waits after them, and is in no cycle.
   two.take(SessionId(3), "c");
-  one.ask(SessionId(3), wish("a"));
+  one.ask(SessionId(3), acquire_of("a"));
   EXPECT_THAT(found(), IsEmpty());
   EXPECT_THAT(found(), ElementsAre("a", "b"));
 }
 
-TEST_F(CirclesOfGroups, GoThroughWhatRunsUnderAHold) {
+TEST_F(DeadlocksAcrossGroups, IncludeTheWaitsOfChildSessions) {
   const auto child = one.open(lock::Millis(10'000), "child", SessionId(1));
   two.open(lock::Millis(10'000), "child", SessionId(1));
   one.take(SessionId(1), "a");
   two.take(SessionId(2), "b");
-  one.ask(SessionId(2), wish("a"));
-  two.ask(child, wish("b"));
+  one.ask(SessionId(2), acquire_of("a"));
+  two.ask(child, acquire_of("b"));
   found();
   EXPECT_THAT(found(), ElementsAre("a", "b"));
 }
 
-TEST_F(CirclesOfGroups, AreNoneWhereSomebodyCanGoOn) {
+TEST_F(DeadlocksAcrossGroups, AreNotFoundIfASessionCanContinue) {
   one.take(SessionId(1), "a");
   two.take(SessionId(2), "b");
-  one.ask(SessionId(2), wish("a"));
-  two.ask(SessionId(3), wish("b"));
+  one.ask(SessionId(2), acquire_of("a"));
+  two.ask(SessionId(3), acquire_of("b"));
   found();
   EXPECT_THAT(found(), IsEmpty());
 }

@@ -5,14 +5,14 @@
 namespace host {
 namespace {
 
-struct RestoredCluster : GroupElsewhere {
-  explicit RestoredCluster(base::Level announced = base::kLevelNewest) : GroupElsewhere({}, announced) {
+struct RestoredCluster : RemoteGroup {
+  explicit RestoredCluster(base::Level announced = base::kLevelNewest) : RemoteGroup({}, announced) {
     propose(GroupId(0), lock::Recover{epoch_now(), lock::Millis(0), "restored"});
     add_group();
   }
 
   std::uint64_t epoch_now() const {
-    return node::epoch_at(lock::Token(1), std::chrono::hours(24 * 365 * 7) + (world.now - Instant()))
+    return node::epoch_at(lock::Token(1), std::chrono::hours(24 * 365 * 7) + (cluster.now - Instant()))
         .value()
         .value;
   }
@@ -23,9 +23,9 @@ struct RestoredCluster : GroupElsewhere {
     lock::Transaction puts;
     for (int i = 0; i < 250; ++i) puts.writes.push_back(put_of(i, "new"));
     for (std::uint64_t sequence = 1; sequence <= 1'000; ++sequence) {
-      begin(1, asks(session, sequence, puts));
-      world.settle();
-      if (sequence % 2 == 0) world.run(10ms);
+      begin(1, sequenced(session, sequence, puts));
+      cluster.settle();
+      if (sequence % 2 == 0) cluster.run(10ms);
       if (machine(1, 0).counters().revision.value >= epoch_now())
         return ADD_FAILURE() << "after " << sequence, 0;
     }
@@ -41,8 +41,8 @@ TEST_F(RestoredCluster, ChargesNothingForRequestsOfUnknownSessions) {
   const auto session = open_near(1, "a");
   lock::Transaction puts;
   for (int i = 0; i < 250; ++i) puts.writes.push_back(put_of(i, "new"));
-  for (int i = 0; i < 50; ++i) begin(1, asks(lock::SessionId(5), 1, puts));
-  EXPECT_THAT(answer(1, asks(session, 1, puts)), is_a<lock::Committed>());
+  for (int i = 0; i < 50; ++i) begin(1, sequenced(lock::SessionId(5), 1, puts));
+  EXPECT_THAT(reply_to(1, sequenced(session, 1, puts)), is_a<lock::Committed>());
 }
 
 struct RestoredClusterOfLevel2 : RestoredCluster {
@@ -53,14 +53,14 @@ TEST_F(RestoredClusterOfLevel2, StaysBehindTheClock) {
   EXPECT_GE(flood(), 5 * 1'800u);
 }
 
-TEST_F(GroupElsewhere, OfAClusterThatWasNeverRestoredIsNotPaced) {
+TEST_F(RemoteGroup, OfAClusterThatWasNeverRestoredIsNotPaced) {
   add_group();
   std::uint64_t sequence = 0;
   const auto session = open_near(1, "a");
   lock::Transaction puts;
   for (int i = 0; i < 250; ++i) puts.writes.push_back(put_of(i, "new"));
-  while (sequence < 60) begin(1, asks(session, ++sequence, puts));
-  world.settle();
+  while (sequence < 60) begin(1, sequenced(session, ++sequence, puts));
+  cluster.settle();
   EXPECT_EQ(machine(1, 0).keys().at(key_at(0)).writes, 60u);
 }
 

@@ -6,32 +6,32 @@ namespace {
 
 constexpr ConnectionId kCaller{11};
 
-struct Relay : testing::Test {
-  RelayWorld world;
+struct Forwarding : testing::Test {
+  TestCluster cluster;
 
-  Relay() { world.elect(1); }
+  Forwarding() { cluster.elect(1); }
 
-  void ask(std::uint64_t server, std::uint64_t call, lock::Request asked, bool pass_on = true) {
-    world.at(server).host->client_frame(kCaller, RelayWorld::request(call, std::move(asked), pass_on),
-                                        {.name = "alice"});
+  void send(std::uint64_t server, std::uint64_t call, lock::Request request, bool pass_on = true) {
+    cluster.at(server).host->client_frame(kCaller, TestCluster::request(call, std::move(request), pass_on),
+                                          {.name = "alice"});
   }
   std::vector<lock::Reply> replies(std::uint64_t server, std::uint64_t call) {
     std::vector<lock::Reply> found;
-    for (const auto& [to, reply] : world.at(server).replies) {
+    for (const auto& [to, reply] : cluster.at(server).replies) {
       if (to == kCaller && reply.call == call) found.push_back(reply.reply);
     }
     return found;
   }
   lock::SessionId open(std::uint64_t server, std::uint64_t call) {
-    ask(server, call, lock::Command(lock::OpenSession{lock::Millis(10'000), "test"}));
-    world.settle();
+    send(server, call, lock::Command(lock::OpenSession{lock::Millis(10'000), "test"}));
+    cluster.settle();
     return base::get<lock::SessionOpened>(replies(server, call).at(0)).session;
   }
   std::uint64_t waiting_at(std::uint64_t server) {
-    for (const auto& metric : world.at(server).host->node().metrics()) {
+    for (const auto& metric : cluster.at(server).host->node().metrics()) {
       if (metric.name == "lockd_acquires_waiting") return metric.value;
     }
-    ADD_FAILURE() << "no such figure";
+    ADD_FAILURE() << "no such metric";
     return 0;
   }
   static lock::Command acquire(lock::SessionId session) {
@@ -40,100 +40,101 @@ struct Relay : testing::Test {
   }
 };
 
-TEST_F(Relay, AFollowerAsksTheLeaderForAClientThatWantsIt) {
+TEST_F(Forwarding, AFollowerForwardsIfTheClientRequestsIt) {
   const auto first = open(2, 1), second = open(3, 1);
-  ask(2, 2, acquire(first));
-  world.settle();
+  send(2, 2, acquire(first));
+  cluster.settle();
   ASSERT_EQ(replies(2, 2).size(), 1u);
   const auto token = base::get<lock::Granted>(replies(2, 2)[0]).token;
-  // Who waits hears both that he waits and that he has it.
-  ask(3, 2, acquire(second));
-  world.settle();
+  // A waiting client receives both Queued and Granted.
+  send(3, 2, acquire(second));
+  cluster.settle();
   ASSERT_EQ(replies(3, 2).size(), 1u);
   EXPECT_TRUE(base::holds_alternative<lock::Queued>(replies(3, 2)[0]));
-  ask(2, 3,
+  send(
+      2, 3,
       lock::Command(lock::Sequenced{first, lock::Sequence(2), lock::Sequence(1), lock::Release{"a", token}}));
-  world.run(3s);
+  cluster.run(3s);
   ASSERT_EQ(replies(3, 2).size(), 2u);
   EXPECT_TRUE(base::holds_alternative<lock::Granted>(replies(3, 2)[1]));
 }
 
-TEST_F(Relay, WhoDoesNotWantItIsSentToTheLeader) {
-  ask(2, 1, lock::Command(lock::OpenSession{lock::Millis(10'000), "test"}), false);
-  world.settle();
+TEST_F(Forwarding, AnyOtherClientIsRedirectedToTheLeader) {
+  send(2, 1, lock::Command(lock::OpenSession{lock::Millis(10'000), "test"}), false);
+  cluster.settle();
   EXPECT_EQ(replies(2, 1), (std::vector<lock::Reply>{lock::NotLeader{"a:1"}}));
-  EXPECT_EQ(world.relays, 0u);
+  EXPECT_EQ(cluster.relays, 0u);
 }
 
-TEST_F(Relay, WhoAsksTravelsAlong) {
+TEST_F(Forwarding, TheCallersIdentityIsForwardedToo) {
   open(2, 1);
-  ask(2, 2, lock::Admin(lock::GetMembers{}));
-  world.settle();
+  send(2, 2, lock::Admin(lock::GetMembers{}));
+  cluster.settle();
   EXPECT_TRUE(base::holds_alternative<lock::Members>(replies(2, 2).at(0)));
-  const auto sessions = world.at(1).host->node().machine().digest();
-  world.run(100ms);
-  EXPECT_EQ(world.at(2).host->node().machine().digest(), sessions);
+  const auto sessions = cluster.at(1).host->node().machine().digest();
+  cluster.run(100ms);
+  EXPECT_EQ(cluster.at(2).host->node().machine().digest(), sessions);
 }
 
-// It may have been done: "not leader" would say that it wasn't.
-TEST_F(Relay, AFollowerThatHasPassedSomethingOnAndLostTheLeaderDoesNotKnow) {
+// The request may have been applied, and NotLeader would claim that it was not.
+TEST_F(Forwarding, AFollowerThatLosesTheLeaderReportsAnUnknownOutcome) {
   const auto session = open(2, 1);
-  world.cut = {{1, 2}, {1, 3}, {2, 1}, {3, 1}};
-  ask(2, 2, acquire(session));
-  world.run(3s);
+  cluster.cut = {{1, 2}, {1, 3}, {2, 1}, {3, 1}};
+  send(2, 2, acquire(session));
+  cluster.run(3s);
   EXPECT_EQ(replies(2, 2), (std::vector<lock::Reply>{lock::LeadershipLost{}}));
 }
 
-TEST_F(Relay, AnAnswerThatWasLostIsNotWaitedForForEver) {
+TEST_F(Forwarding, ALostReplyIsNotAwaitedForever) {
   const auto session = open(2, 1);
-  world.cut_for_relays = {{1, 2}};
-  ask(2, 2, acquire(session));
-  world.settle();
-  world.cut_for_relays.clear();
-  world.run(300ms);
+  cluster.cut_for_relays = {{1, 2}};
+  send(2, 2, acquire(session));
+  cluster.settle();
+  cluster.cut_for_relays.clear();
+  cluster.run(300ms);
   EXPECT_EQ(replies(2, 2), (std::vector<lock::Reply>{lock::LeadershipLost{}}));
-  ask(2, 3, acquire(session));
-  world.settle();
-  EXPECT_TRUE(base::holds_alternative<lock::Granted>(replies(2, 3).at(0))) << "the first answer once more";
+  send(2, 3, acquire(session));
+  cluster.settle();
+  EXPECT_TRUE(base::holds_alternative<lock::Granted>(replies(2, 3).at(0))) << "the first reply is repeated";
 }
 
-TEST_F(Relay, WhatComesTwiceIsDoneOnce) {
+TEST_F(Forwarding, ADuplicateIsAppliedOnce) {
   const auto session = open(2, 1);
-  ask(2, 2, acquire(session));
-  const auto again = world.sent;
-  world.settle();
-  const auto index = world.at(1).host->node().raft().log().last_index();
-  world.sent = again;
-  world.settle();
-  EXPECT_EQ(world.at(1).host->node().raft().log().last_index(), index);
+  send(2, 2, acquire(session));
+  const auto again = cluster.sent;
+  cluster.settle();
+  const auto index = cluster.at(1).host->node().raft().log().last_index();
+  cluster.sent = again;
+  cluster.settle();
+  EXPECT_EQ(cluster.at(1).host->node().raft().log().last_index(), index);
   EXPECT_EQ(replies(2, 2).size(), 1u);
 }
 
-TEST_F(Relay, WhoHasGoneWaitsNoMoreAtTheLeaderEither) {
+TEST_F(Forwarding, ADisconnectCancelsTheRequestAtTheLeader) {
   const auto first = open(3, 1), second = open(2, 1);
-  ask(3, 2, acquire(first));
-  world.settle();
-  ask(2, 2, acquire(second));
-  world.settle();
+  send(3, 2, acquire(first));
+  cluster.settle();
+  send(2, 2, acquire(second));
+  cluster.settle();
   ASSERT_TRUE(base::holds_alternative<lock::Queued>(replies(2, 2).at(0)));
-  world.at(2).host->client_gone(kCaller);
+  cluster.at(2).host->client_gone(kCaller);
   EXPECT_EQ(waiting_at(1), 1u);
-  world.run(6s);
+  cluster.run(6s);
   EXPECT_EQ(waiting_at(1), 0u);
-  EXPECT_EQ(world.at(1).host->node().answers_owed(), 0u);
+  EXPECT_EQ(cluster.at(1).host->node().answers_owed(), 0u);
 }
 
-TEST_F(Relay, AStrangersWordForAClientCountsForNothing) {
-  const auto before = world.at(1).host->node().raft().log().last_index();
-  const wire::ClientRequest asked{1, lock::Consistency::linearizable,
-                                  lock::Command(lock::OpenSession{lock::Millis(1000), "test"})};
-  const wire::RelayMessage message{5, wire::RelayedRequest{1, {.name = "root"}, wire::encode(asked)}};
+TEST_F(Forwarding, ARequestFromANonMemberIsIgnored) {
+  const auto before = cluster.at(1).host->node().raft().log().last_index();
+  const wire::ClientRequest request{1, lock::Consistency::linearizable,
+                                    lock::Command(lock::OpenSession{lock::Millis(1000), "test"})};
+  const wire::RelayMessage message{5, wire::RelayedRequest{1, {.name = "root"}, wire::encode(request)}};
   EXPECT_TRUE(
-      world.at(1)
+      cluster.at(1)
           .host->peer_frame(NodeId(9), {wire::FrameType::relay, wire::encode(message), base::kLevelNewest})
           .ok());
-  world.settle();
-  EXPECT_EQ(world.at(1).host->node().raft().log().last_index(), before);
+  cluster.settle();
+  EXPECT_EQ(cluster.at(1).host->node().raft().log().last_index(), before);
 }
 
 }  // namespace

@@ -5,19 +5,19 @@
 namespace host {
 namespace {
 
-struct LargeState : GroupElsewhere {
+struct LargeState : RemoteGroup {
   explicit LargeState(base::Level newest_of_3 = base::kLevelNewest)
-      : GroupElsewhere([newest_of_3](node::Config& config) {
+      : RemoteGroup([newest_of_3](node::Config& config) {
           config.snapshots.keep_entries = 1;
           if (config.raft.self == NodeId(3)) config.newest_level = newest_of_3;
         }) {
     add_group();
-    answer(1, lock::Admin(lock::Configure{{{"names_per_request", 256}, {"value_bytes", 500'000}}}));
+    reply_to(1, lock::Admin(lock::Configure{{{"names_per_request", 256}, {"value_bytes", 500'000}}}));
     session = open_near(1, "z");
   }
 
-  lock::Reply ask(const lock::Operation& operation) {
-    return answer(1, asks(session, ++sequence, operation));
+  lock::Reply send(const lock::Operation& operation) {
+    return reply_to(1, sequenced(session, ++sequence, operation));
   }
   // Holds "z" shared, together with names whose records have that many bytes in all.
   void tie_records_to_z(std::size_t bytes) {
@@ -25,14 +25,14 @@ struct LargeState : GroupElsewhere {
     for (std::size_t i = 0; i < bytes / 500'000; ++i) {
       acquire.locks.push_back({"z/" + std::to_string(i)});
       const lock::SetStatus set{acquire.locks.back().name, "ready", {}, std::string(500'000, 'x'), {}, {}};
-      ASSERT_THAT(ask(set), is_a<lock::StatusSet>());
+      ASSERT_THAT(send(set), is_a<lock::StatusSet>());
     }
-    ASSERT_THAT(ask(acquire), is_a<lock::Granted>());
+    ASSERT_THAT(send(acquire), is_a<lock::Granted>());
   }
   lock::Reply acquire_with_a(const std::string& name) {
     const auto other = open_near(4, "a");
     const lock::Acquire both{{{"a", lock::Shared{}}, {name, lock::Shared{}}}, true, std::nullopt, ""};
-    return answer(4, asks(other, 1, both));
+    return reply_to(4, sequenced(other, 1, both));
   }
   // Holds 250 long names, whose move adds 130 KB to the map. Returns the first.
   std::string hold_long_names(int round) {
@@ -41,14 +41,14 @@ struct LargeState : GroupElsewhere {
       const auto name = "z/" + std::string(240, 'x') + "/" + std::to_string(round * 250 + i);
       acquire.locks.push_back({name, lock::Shared{}});
     }
-    ask(acquire);
+    send(acquire);
     return acquire.locks[0].name;
   }
   void grow_map_past_a_frame() {
     for (int round = 0; round < 36; ++round)
       propose(GroupId(1), lock::MoveNames{lock::only(hold_long_names(round)), GroupId(0)});
     // A server that was away needs the snapshot then.
-    ASSERT_THAT(answer(1, lock::Admin(lock::TakeSnapshot{})), is_a<lock::SnapshotTaken>());
+    ASSERT_THAT(reply_to(1, lock::Admin(lock::TakeSnapshot{})), is_a<lock::SnapshotTaken>());
   }
   // Adds that many bytes of ranges, as if another group had reported them.
   void fill_map(int bytes) {
@@ -73,22 +73,22 @@ TEST_F(LargeState, AMoveThatFitsAFrameIsMade) {
 TEST_F(LargeState, ALargerMoveIsRefusedAndTheNamesStay) {
   tie_records_to_z(9'000'000);
   EXPECT_THAT(acquire_with_a("z"), is_refused_with("cannot be moved now"));
-  EXPECT_THAT(answer(4, lock::Admin(lock::MoveNames{{}, GroupId(0)})),
+  EXPECT_THAT(reply_to(4, lock::Admin(lock::MoveNames{{}, GroupId(0)})),
               is_refused_with("the limit is 8188 KiB"));
   EXPECT_EQ(machine(1, 1).records().size(), 18u);
 }
 
 TEST_F(LargeState, IsRefusedInALaterStepOfAMoveAndOfTwoMovesAtOnce) {
   ASSERT_THAT(put_keys(session, sequence, 600), is_a<lock::Committed>());
-  ASSERT_THAT(answer(1, lock::Admin(lock::MoveNames{{"k", ""}, GroupId(1)})), is_a<lock::NamesMoved>());
+  ASSERT_THAT(reply_to(1, lock::Admin(lock::MoveNames{{"k", ""}, GroupId(1)})), is_a<lock::NamesMoved>());
   tie_records_to_z(9'000'000);
   // The second step begins among the keys.
   const lock::Admin move = lock::MoveNames{{}, GroupId(0)};
   const auto one = begin(1, move), other = begin(1, move);
-  world.run(500ms);
+  cluster.run(500ms);
   for (const auto call : {one, other})
-    EXPECT_THAT(told(1, call), testing::ElementsAre(is_refused_with("the limit is")));
-  world.run(4s);
+    EXPECT_THAT(replies_of(1, call), testing::ElementsAre(is_refused_with("the limit is")));
+  cluster.run(4s);
   EXPECT_EQ(machine(1, 1).records().size(), 18u);
   EXPECT_EQ(machine(1, 0).keys().size(), 600u);
 }
@@ -105,19 +105,19 @@ TEST_F(LargeState, ALargerMoveThatIsInTheLogAlreadyArrives) {
 
 // A copy stalls the servers as long as the first one did, which can cost the sender its leadership again.
 TEST_F(LargeState, IsSentOnceThoughTheReplyIsLost) {
-  answer(1, lock::Admin(lock::TransferLeadership{NodeId(2), GroupId(1)}));
+  reply_to(1, lock::Admin(lock::TransferLeadership{NodeId(2), GroupId(1)}));
   tie_records_to_z(2'000'000);
   std::size_t large = 0;
-  world.is_lost = [&](NodeId to, const std::string& frame) {
-    if (frame.size() > 2'000'000 && to == NodeId(1)) world.cut_for_relays = {{1, 2}};
+  cluster.is_lost = [&](NodeId to, const std::string& frame) {
+    if (frame.size() > 2'000'000 && to == NodeId(1)) cluster.cut_for_relays = {{1, 2}};
     large += frame.size() > 2'000'000 ? 1 : 0;
     return false;
   };
   begin(2, lock::Admin(lock::MoveNames{lock::only("z"), GroupId(0)}));
-  world.run(3s);
-  world.cut_for_relays.clear();
-  world.run(3s);
-  world.is_lost = {};
+  cluster.run(3s);
+  cluster.cut_for_relays.clear();
+  cluster.run(3s);
+  cluster.is_lost = {};
   EXPECT_TRUE(machine(2, 1).placement()->outboxes.at(GroupId(0)).waiting.empty());
   EXPECT_EQ(large, 1 + 4u) << "to the first group's leader, and from there to each follower";
 }
@@ -126,16 +126,16 @@ TEST_F(LargeState, MessagesToAGroupThatWasAwayArriveWhateverTheirSum) {
   std::vector<lock::PolicyChange> changes;
   for (int i = 0; i < 1'500; ++i)
     changes.push_back(lock::JoinGroup{"team", std::string(120, 'x') + std::to_string(i)});
-  ASSERT_THAT(answer(1, lock::Admin(lock::ChangePolicy{changes})), is_a<lock::PolicyChanged>());
+  ASSERT_THAT(reply_to(1, lock::Admin(lock::ChangePolicy{changes})), is_a<lock::PolicyChanged>());
   const auto before = machine(1, 1).placement()->received.at(GroupId(0));
   // 64 changes in one entry post 64 copies of the rules.
   for (int i = 0; i < 64; ++i) begin(1, lock::Admin(lock::Configure{}));
   std::size_t largest = 0;
-  world.is_lost = [&](NodeId, const std::string& frame) {
+  cluster.is_lost = [&](NodeId, const std::string& frame) {
     return largest = std::max(largest, frame.size()), false;
   };
-  world.run(1s);
-  world.is_lost = {};
+  cluster.run(1s);
+  cluster.is_lost = {};
   EXPECT_EQ(machine(2, 1).placement()->received.at(GroupId(0)), before + 64);
   EXPECT_LE(largest, wire::kPayloadBytesMax);
 }
@@ -143,10 +143,10 @@ TEST_F(LargeState, MessagesToAGroupThatWasAwayArriveWhateverTheirSum) {
 TEST_F(LargeState, AServerCatchesUpWithAMapOfMoreThanAFrameAndABackupHasIt) {
   isolate(5);
   grow_map_past_a_frame();
-  world.cut.clear();
-  world.run(2s);
+  cluster.cut.clear();
+  cluster.run(2s);
   EXPECT_EQ(machine(5, 0).map(), machine(1, 0).map());
-  const auto piece = answer(1, lock::Query(lock::GetBackup{}));
+  const auto piece = reply_to(1, lock::Query(lock::GetBackup{}));
   ASSERT_THAT(piece, is_a<lock::BackupPiece>());
   EXPECT_GT(base::get<lock::BackupPiece>(piece).bytes.size(), wire::kPayloadBytesMax);
 }
@@ -165,12 +165,12 @@ struct LargeStateBesideAnOlderServer : LargeState {
 TEST_F(LargeStateBesideAnOlderServer, IsNotSentToItAndTheLeaderSaysSoOnce) {
   isolate(3);
   grow_map_past_a_frame();
-  world.cut.clear();
-  world.run(2s);
+  cluster.cut.clear();
+  cluster.run(2s);
   const auto is_too_large = [](const node::Note& note) {
     return base::holds_alternative<node::MessageTooLarge>(note);
   };
-  EXPECT_EQ(std::ranges::count_if(world.at(1).notes, is_too_large), 1);
+  EXPECT_EQ(std::ranges::count_if(cluster.at(1).notes, is_too_large), 1);
   EXPECT_THAT(acquire_with_a("b"), is_a<lock::Granted>());
 }
 

@@ -10,7 +10,7 @@ using namespace std::chrono_literals;
 constexpr GroupId kOne{1}, kTwo{2};
 using Servers = std::vector<NodeId>;
 
-TEST(Liveness, IsToldOnceToEachServerThatHasAGroupThatRests) {
+TEST(Liveness, SendsOneHeartbeatToEachServerWithAQuiescentGroup) {
   const Instant now{1h};
   Liveness leader({});
   EXPECT_EQ(leader.take_heartbeats(now), Servers());
@@ -26,7 +26,7 @@ TEST(Liveness, IsToldOnceToEachServerThatHasAGroupThatRests) {
   EXPECT_EQ(leader.wake_at(), base::kNever);
 }
 
-TEST(Liveness, IsMissedByAllGroupsOfAServer) {
+TEST(Liveness, TimesOutAllGroupsOfASilentLeader) {
   const Instant now{1h};
   Liveness follower({});
   follower.quiesce_as_follower(now, kOne, NodeId(1));

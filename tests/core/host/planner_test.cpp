@@ -35,22 +35,22 @@ class Planning : public testing::Test {
   }
   wire::GroupReport& report_of(std::uint64_t group) { return reports_.at(GroupId(group)).second; }
 
-  // The first that are made within that time, in words.
+  // Returns descriptions of the first decisions that are made within that time.
   std::vector<std::string> decisions_within(std::chrono::seconds time) {
     std::vector<std::string> all;
     for (const auto end = now_ + time; now_ < end && all.empty(); now_ = now_ + 1s) {
-      for (const auto& [group, its] : reports_)
-        planner_.on_report(now_, its.first, {{its.second}}, map_.placement_policy);
+      for (const auto& [group, report] : reports_)
+        planner_.on_report(now_, report.first, {{report.second}}, map_.placement_policy);
       Planner::Cluster cluster{map_, members_, {}};
       for (const auto& [server, silent_for] : silence_) cluster.candidates.push_back({server, silent_for});
       for (const auto& decision : planner_.decide(now_, cluster)) {
-        all.push_back(words_for(decision) + ": " + decision.why);
+        all.push_back(describe(decision) + ": " + decision.why);
         planner_.on_finished(now_, decision);
       }
     }
     return all;
   }
-  static std::string words_for(const Decision& decision) {
+  static std::string describe(const Decision& decision) {
     const auto group = "group " + std::to_string(decision.group.value);
     return base::visit(
         base::Overload{
@@ -73,11 +73,11 @@ class Planning : public testing::Test {
   Planner planner_;
 };
 
-TEST_F(Planning, LeavesAClusterAloneThatIsWell) {
+TEST_F(Planning, LeavesAHealthyClusterAlone) {
   EXPECT_THAT(decisions_within(1h), IsEmpty());
 }
 
-TEST_F(Planning, ReplacesAServerAfterTheTimeThatIsSaid) {
+TEST_F(Planning, ReplacesAServerAfterTheConfiguredTime) {
   silence_[NodeId(2)] = 299s;
   EXPECT_THAT(decisions_within(5s), IsEmpty());
   silence_[NodeId(2)] = 300s;
@@ -92,7 +92,7 @@ TEST_F(Planning, LetsALearnerVoteForAServerThatIsGone) {
   EXPECT_THAT(decisions_within(20s), ElementsAre("4 for 2: server 2 has not answered for 1h"));
 }
 
-TEST_F(Planning, DoesNothingByHandButLeaveAServerThatIsRemoved) {
+TEST_F(Planning, OnlyDrainsARemovedServerUnderAManualPolicy) {
   map_.placement_policy.is_manual = true;
   map_.placement_policy.groups_max = 8;
   silence_[NodeId(2)] = 1h;
@@ -102,13 +102,13 @@ TEST_F(Planning, DoesNothingByHandButLeaveAServerThatIsRemoved) {
   EXPECT_THAT(decisions_within(1s), ElementsAre("group 1 on 1, 3, 4: server 2 is being removed"));
 }
 
-TEST_F(Planning, LeavesNoGroupOnTooFewServersAlsoWhereItIsSteeredByHand) {
+TEST_F(Planning, AddsMissingReplicasUnderAManualPolicyToo) {
   map_.placement_policy.is_manual = true;
   map_.groups.at(GroupId(1)).wanted.pop_back();
   EXPECT_THAT(decisions_within(1s), ElementsAre(testing::EndsWith("groups are to be on 3 servers")));
 }
 
-TEST_F(Planning, HasGroupsOnAllWhoVoteUnlessTold) {
+TEST_F(Planning, PlacesGroupsOnAllVotersByDefault) {
   map_.placement_policy.replicas = 0;
   map_.groups.erase(GroupId(2));
   EXPECT_THAT(decisions_within(1s),
@@ -123,7 +123,7 @@ TEST_F(Planning, GivesANewServerItsShare) {
               ElementsAre("group 1 on 1, 2, 6: server 3 has 2 replicas, server 6 has 0"));
 }
 
-TEST_F(Planning, LetsGoOfWhoLeavesOnceTheGroupSaysSo) {
+TEST_F(Planning, ConfirmsAPlacementOnceTheGroupReportsIt) {
   auto& replicas = map_.groups.at(GroupId(1));
   replicas.is_placed = false;
   replicas.version = 2;
@@ -187,14 +187,14 @@ Load::Measurement load_of(const std::vector<std::pair<std::string, int>>& reques
   return load.measure(Instant{1h + 2s});
 }
 
-TEST(LoadOfAGroup, IsCutBetweenFirstSegmentsWhileItCanBe) {
+TEST(LoadOfAGroup, IsSplitBetweenFirstSegmentsIfPossible) {
   const auto load = load_of({{"a/1", 3}, {"a/2", 4}, {"b/1", 3}});
   EXPECT_EQ(load.rate, 5'000u);
   EXPECT_EQ(load.split_point, "b/");
   EXPECT_EQ(load_of({{"a/1", 10}, {"a/2", 9}, {"b/1", 1}}).split_point, "a/2");
 }
 
-TEST(LoadOfAGroup, IsNotCutWhereNearlyAllIsForOneNameOrForKeys) {
+TEST(LoadOfAGroup, IsNotSplitIfNearlyAllIsForOneNameOrForKeys) {
   EXPECT_EQ(load_of({{"a/1", 19}, {"b/1", 1}}).split_point, "");
   EXPECT_EQ(load_of({{"kv:a", 1}, {"kv:b", 1}}).split_point, "");
 }

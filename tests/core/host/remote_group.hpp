@@ -16,75 +16,75 @@ inline testing::Matcher<const lock::Reply&> is_refused_with(const std::string& p
       testing::Property(&lock::Refused::text, testing::HasSubstr(part)));
 }
 
-// Five servers. Names from "m" on live in group 1, on servers 1 to 3; server 1 leads both groups.
-struct GroupElsewhere : testing::Test {
-  RelayWorld world;
+// The cluster has five servers. After add_group(), group 1 on servers 1 to 3 owns the names from "m" on, and
+// server 1 leads both groups.
+struct RemoteGroup : testing::Test {
+  TestCluster cluster;
   std::uint64_t calls = 0;
-  lock::Identity by;  // who asks
+  lock::Identity by;  // Requests are sent under this identity.
 
   // `announced_by_5`: the cluster stays at that level until the server announces a higher one.
-  explicit GroupElsewhere(RelayWorld::Configure configure = {},
-                          base::Level announced_by_5 = base::kLevelNewest)
-      : world(5, std::move(configure)) {
-    world.announce(5, std::min(announced_by_5, world.at(5).newest_level));
-    world.elect(1);
-    answer(1, lock::Admin(lock::ChangeMap{lock::SetPlacementPolicy{.is_manual = true, .replicas = 3}}));
+  explicit RemoteGroup(TestCluster::Configure configure = {}, base::Level announced_by_5 = base::kLevelNewest)
+      : cluster(5, std::move(configure)) {
+    cluster.announce(5, std::min(announced_by_5, cluster.at(5).newest_level));
+    cluster.elect(1);
+    reply_to(1, lock::Admin(lock::ChangeMap{lock::SetPlacementPolicy{.is_manual = true, .replicas = 3}}));
   }
   void add_group() {
-    answer(1, lock::Admin(lock::AddGroup{}));
-    answer(1,
-           lock::Admin(lock::ChangeMap{lock::PlaceReplicas{GroupId(1), {NodeId(1), NodeId(2), NodeId(3)}}}));
-    world.run(3s);
-    answer(1, lock::Admin(lock::TransferLeadership{NodeId(1), GroupId(1)}));
-    answer(1, lock::Admin(lock::MoveNames{{"m", ""}, GroupId(1)}));
-    world.run(200ms);
+    reply_to(1, lock::Admin(lock::AddGroup{}));
+    reply_to(
+        1, lock::Admin(lock::ChangeMap{lock::PlaceReplicas{GroupId(1), {NodeId(1), NodeId(2), NodeId(3)}}}));
+    cluster.run(3s);
+    reply_to(1, lock::Admin(lock::TransferLeadership{NodeId(1), GroupId(1)}));
+    reply_to(1, lock::Admin(lock::MoveNames{{"m", ""}, GroupId(1)}));
+    cluster.run(200ms);
   }
 
-  // Each on a connection of its own.
+  // Each call uses its own connection.
   std::uint64_t begin(std::uint64_t server, lock::Request request) {
     ++calls;
-    world.at(server).host->client_frame(ConnectionId(100 + calls),
-                                        RelayWorld::request(calls, std::move(request), true), by);
+    cluster.at(server).host->client_frame(ConnectionId(100 + calls),
+                                          TestCluster::request(calls, std::move(request), true), by);
     return calls;
   }
-  std::vector<lock::Reply> told(std::uint64_t server, std::uint64_t call) {
+  std::vector<lock::Reply> replies_of(std::uint64_t server, std::uint64_t call) {
     std::vector<lock::Reply> found;
-    for (const auto& [to, reply] : world.at(server).replies) {
+    for (const auto& [to, reply] : cluster.at(server).replies) {
       if (to == ConnectionId(100 + call)) found.push_back(reply.reply);
     }
     return found;
   }
-  lock::Reply answer(std::uint64_t server, lock::Request request) {
+  lock::Reply reply_to(std::uint64_t server, lock::Request request) {
     const auto call = begin(server, std::move(request));
-    for (int i = 0; i < 500 && told(server, call).empty(); ++i) world.run(10ms);
-    return told(server, call).at(0);
+    for (int i = 0; i < 500 && replies_of(server, call).empty(); ++i) cluster.run(10ms);
+    return replies_of(server, call).at(0);
   }
   lock::SessionId open_near(std::uint64_t server, const std::string& name) {
     const lock::OpenSession open{.ttl = lock::Millis(60'000), .who = "test", .near = name};
-    return base::get<lock::SessionOpened>(answer(server, lock::Command(open))).session;
+    return base::get<lock::SessionOpened>(reply_to(server, lock::Command(open))).session;
   }
-  // As a server asks server 1 for that group: no client may send most commands.
+  // Forwards the command to server 1 as a peer would, because clients may not send most commands.
   void propose(GroupId group, const lock::Command& command) {
     const base::Level level(2);
     const wire::ClientRequest request{0, lock::Consistency::linearizable, command};
     const wire::RelayedRequest relayed{++calls, server_identity(), wire::encode(request, level), group};
     const wire::Frame frame{wire::FrameType::relay, wire::encode(wire::RelayMessage{99, relayed}), level};
-    ASSERT_TRUE(world.at(1).host->peer_frame(NodeId(4), frame).ok());
-    world.run(50ms);
+    ASSERT_TRUE(cluster.at(1).host->peer_frame(NodeId(4), frame).ok());
+    cluster.run(50ms);
   }
   const lock::Machine& machine(std::uint64_t server, std::uint64_t group) {
-    return world.at(server).host->replica(GroupId(group))->node().machine();
+    return cluster.at(server).host->replica(GroupId(group))->node().machine();
   }
   void isolate(std::uint64_t server) {
-    for (std::uint64_t other = 1; other <= 5; ++other) world.cut.insert({{server, other}, {other, server}});
+    for (std::uint64_t other = 1; other <= 5; ++other) cluster.cut.insert({{server, other}, {other, server}});
   }
-  // The first failure, or the last reply.
+  // Returns the first failure, or the last reply.
   lock::Reply put_keys(lock::SessionId session, std::uint64_t& sequence, int count) {
     lock::Reply reply = lock::Committed{};
     for (int first = 0; first < count && base::holds_alternative<lock::Committed>(reply); first += 250) {
       lock::Transaction puts;
       for (int i = first; i < std::min(count, first + 250); ++i) puts.writes.push_back(put_of(i, "old"));
-      reply = answer(1, asks(session, ++sequence, puts));
+      reply = reply_to(1, sequenced(session, ++sequence, puts));
     }
     return reply;
   }
@@ -92,17 +92,17 @@ struct GroupElsewhere : testing::Test {
   static lock::KeyWrite put_of(int number, const char* value) {
     return lock::PutKey{key_at(number), base::Bytes(value), {}, {}};
   }
-  static lock::Command asks(lock::SessionId session, std::uint64_t sequence, lock::Operation operation) {
+  static lock::Command sequenced(lock::SessionId session, std::uint64_t sequence, lock::Operation operation) {
     return lock::Sequenced{session, lock::Sequence(sequence), lock::Sequence(sequence - 1),
                            std::move(operation)};
   }
   static lock::Acquire lock_of(const std::string& name) { return {{{name}}, true, std::nullopt, ""}; }
-  void take(const std::string& name) { answer(1, asks(open_near(1, name), 1, lock_of(name))); }
-  // The names of the changes that it has been told, and "reset".
+  void take(const std::string& name) { reply_to(1, sequenced(open_near(1, name), 1, lock_of(name))); }
+  // Returns the name of each change that the watch has received, and "reset" for each Reset.
   std::vector<std::string> seen(std::uint64_t server, std::uint64_t watch) {
-    world.run(1s);
+    cluster.run(1s);
     std::vector<std::string> names;
-    for (const auto& reply : told(server, watch)) {
+    for (const auto& reply : replies_of(server, watch)) {
       if (base::holds_alternative<lock::Reset>(reply)) names.emplace_back("reset");
       const auto* changes = base::get_if<lock::Changes>(&reply);
       for (std::size_t i = 0; changes != nullptr && i < changes->changes.size(); ++i)
@@ -110,12 +110,12 @@ struct GroupElsewhere : testing::Test {
     }
     return names;
   }
-  lock::Watch going_on(const std::string& name) {
-    const auto reset = base::get<lock::Reset>(answer(4, lock::Query(lock::Watch{name, {}})));
+  lock::Watch resumable_watch(const std::string& name) {
+    const auto reset = base::get<lock::Reset>(reply_to(4, lock::Query(lock::Watch{name, {}})));
     return {name, reset.through, reset.positions};
   }
   std::uint64_t metric(std::uint64_t server, const std::string& name) {
-    const auto all = base::get<lock::Metrics>(answer(server, lock::Admin(lock::GetMetrics{}))).metrics;
+    const auto all = base::get<lock::Metrics>(reply_to(server, lock::Admin(lock::GetMetrics{}))).metrics;
     const auto row = std::ranges::find(all, "lockd_" + name, &lock::Metric::name);
     EXPECT_NE(row, all.end()) << name;
     return row == all.end() ? 0 : row->value;

@@ -1,4 +1,4 @@
-// Hosts whose messages a test carries.
+// A cluster of hosts whose messages the test delivers.
 #pragma once
 
 #include <functional>
@@ -12,15 +12,14 @@ namespace host {
 
 using namespace std::chrono_literals;
 
-class RelayWorld;
+class TestCluster;
 
-// A server whose messages the test carries.
-struct RelayServer : Clock, Wakeups, Peers, Clients, Disk, Observer {
-  RelayServer(RelayWorld& its_world, std::uint64_t number);
+struct TestServer : Clock, Wakeups, Peers, Clients, Disk, Observer {
+  TestServer(TestCluster& owner, std::uint64_t number);
 
   Instant now() const override;
   void soon() override { wants_run = true; }
-  void at(Instant when) override { wish = when; }
+  void at(Instant when) override { wake_at = when; }
   void send(NodeId to, std::string frame) override;
   void send(ConnectionId to, std::string frame) override {
     wire::FrameReader reader;
@@ -42,30 +41,30 @@ struct RelayServer : Clock, Wakeups, Peers, Clients, Disk, Observer {
     for (const auto write_id : std::exchange(writes, {})) host->durable(write_id);
   }
 
-  RelayWorld& world;
+  TestCluster& cluster;
   NodeId id;
   base::Level newest_level;
   std::vector<node::Note> notes;
   bool wants_run = false;
-  Instant wish;
+  Instant wake_at;
   std::vector<raft::WriteId> writes;
   std::vector<std::pair<ConnectionId, wire::ServerReply>> replies;
   ConnectionId disconnects_on_reply;  // This connection ends during the next send to it.
   std::optional<Host> host;
 };
 
-class RelayWorld {
+class TestCluster {
  public:
   using Configure = std::function<void(node::Config&)>;
 
-  explicit RelayWorld(std::uint64_t count = 3, Configure each = {}) : configure(std::move(each)) {
+  explicit TestCluster(std::uint64_t count = 3, Configure each = {}) : configure(std::move(each)) {
     for (std::uint64_t id = 1; id <= count; ++id)
       addresses.push_back(std::string(1, static_cast<char>('a' + id - 1)) + ":1");
-    for (std::uint64_t id = 1; id <= count; ++id) servers.push_back(std::make_unique<RelayServer>(*this, id));
+    for (std::uint64_t id = 1; id <= count; ++id) servers.push_back(std::make_unique<TestServer>(*this, id));
     for (const auto& server : servers) announce(server->id.value, server->newest_level);
   }
 
-  // Tells the others which level that server knows.
+  // Announces that server's level to the others.
   void announce(std::uint64_t id, base::Level newest) {
     for (const auto& server : servers) {
       if (server->id != NodeId(id))
@@ -73,7 +72,7 @@ class RelayWorld {
     }
   }
 
-  RelayServer& at(std::uint64_t id) { return *servers.at(id - 1); }
+  TestServer& at(std::uint64_t id) { return *servers.at(id - 1); }
 
   void settle() {
     for (bool idle = false; !idle;) {
@@ -86,7 +85,7 @@ class RelayWorld {
         EXPECT_TRUE(at(to.value).host->peer_frame(from, reader.next().value().value()).ok());
       }
       for (auto& server : servers) {
-        if (!server->wants_run && server->wish > now) continue;
+        if (!server->wants_run && server->wake_at > now) continue;
         idle = false;
         server->run();
       }
@@ -96,7 +95,7 @@ class RelayWorld {
     for (const auto end = now + length; now < end; now = now + 10ms) settle();
   }
 
-  // Its clock runs ahead of the others' until it leads.
+  // Transfers leadership to that server until it leads.
   void elect(std::uint64_t id) {
     for (int tries = 0; tries < 500 && !at(id).host->node().raft().is_leader(); ++tries) {
       run(10ms);
@@ -111,50 +110,50 @@ class RelayWorld {
     for (auto& server : servers) server->replies.clear();
   }
 
-  static wire::Frame request(std::uint64_t call, lock::Request asked, bool pass_on = false) {
+  static wire::Frame request(std::uint64_t call, lock::Request body, bool pass_on = false) {
     return {
         wire::FrameType::request,
-        wire::encode(wire::ClientRequest{call, lock::Consistency::linearizable, std::move(asked), pass_on}),
+        wire::encode(wire::ClientRequest{call, lock::Consistency::linearizable, std::move(body), pass_on}),
         base::kLevelNewest};
   }
 
   Configure configure;
   Instant now;
   std::vector<std::string> addresses;
-  std::vector<std::unique_ptr<RelayServer>> servers;
+  std::vector<std::unique_ptr<TestServer>> servers;
   struct Sent {
     NodeId from, to;
     std::string bytes;
   };
   std::vector<Sent> sent;
-  std::set<std::pair<std::uint64_t, std::uint64_t>> cut;  // from, to
+  std::set<std::pair<std::uint64_t, std::uint64_t>> cut;  // Each pair is a sender and a receiver.
   std::set<std::pair<std::uint64_t, std::uint64_t>> cut_for_relays;
   std::function<bool(NodeId to, const std::string& frame)> is_lost;
   std::size_t relays = 0;
 };
 
-inline RelayServer::RelayServer(RelayWorld& its_world, std::uint64_t number) : world(its_world), id(number) {
+inline TestServer::TestServer(TestCluster& owner, std::uint64_t number) : cluster(owner), id(number) {
   node::Config config;
   config.raft.self = id;
   config.raft.seed = number;
   config.cluster = base::ClusterId(7);
-  if (world.configure) world.configure(config);
+  if (cluster.configure) cluster.configure(config);
   newest_level = config.newest_level;
   raft::Recovered recovered;
-  recovered.snapshot.configuration = raft::bootstrap(world.addresses.size(), world.addresses);
+  recovered.snapshot.configuration = raft::bootstrap(cluster.addresses.size(), cluster.addresses);
   host.emplace(config, node::recovered(recovered, {}).value(),
                Ports{*this, *this, *this, *this, *this, *this});
 }
-inline Instant RelayServer::now() const {
-  return world.now;
+inline Instant TestServer::now() const {
+  return cluster.now;
 }
-inline void RelayServer::send(NodeId to, std::string frame) {
+inline void TestServer::send(NodeId to, std::string frame) {
   const bool is_relay = wire::type_of_frame(frame) == wire::FrameType::relay;
-  world.relays += is_relay ? 1 : 0;
-  const std::pair way(id.value, to.value);
-  if (world.cut.contains(way) || (is_relay && world.cut_for_relays.contains(way))) return;
-  if (world.is_lost && world.is_lost(to, frame)) return;
-  world.sent.push_back({id, to, std::move(frame)});
+  cluster.relays += is_relay ? 1 : 0;
+  const std::pair link(id.value, to.value);
+  if (cluster.cut.contains(link) || (is_relay && cluster.cut_for_relays.contains(link))) return;
+  if (cluster.is_lost && cluster.is_lost(to, frame)) return;
+  cluster.sent.push_back({id, to, std::move(frame)});
 }
 
 }  // namespace host

@@ -226,11 +226,9 @@ set_source_files_properties(${PROJECT_SOURCE_DIR}/sim/scenario/scenario_schema.c
   OBJECT_DEPENDS ${PROJECT_BINARY_DIR}/sim/scenario/scenario_schema.inc)
 target_include_directories(sim_scenario PRIVATE ${PROJECT_BINARY_DIR})
 
-# One program a folder: the sources in and below cli/NAME/, all but main.cpp in a library, for tests to link. What lies
-# in cli/raftsim/real/ is a library of its own.
+# One program a folder: the sources in and below cli/NAME/, all but main.cpp in a library, for tests to link.
 function(lockd_program name)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/cli/${name}/*.cpp)
-  list(FILTER sources EXCLUDE REGEX "/cli/raftsim/real/")
   if(sources)
     list(REMOVE_ITEM sources ${PROJECT_SOURCE_DIR}/cli/${name}/main.cpp)
     add_library(cli_${name} STATIC ${sources})

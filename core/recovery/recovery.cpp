@@ -140,7 +140,8 @@ raft::Write refounding(const Remains& remains, lock::Token epoch, lock::Millis g
   if (const auto* known = remains.members.find(self)) member.incarnation = known->incarnation;
   member.id = self;
   member.address = remains.address;
-  // It is alone, and knows this level. So the Recover behind it begins every number anew (lock/rest.cpp).
+  // It is alone, and knows this level. So the Recover behind it begins every number anew
+  // (state/administration.cpp).
   const auto level = base::kLevelNewest;
   const raft::Configuration alone{{member}, std::max(remains.members.last_id, self), level};
   const std::vector<lock::Command> commands{lock::Recover{epoch.value, grant_after, std::move(note)}};

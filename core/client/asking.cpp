@@ -43,7 +43,7 @@ void Client::send(Turn& turn, Purpose purpose, lock::Request request) {
 void Client::send_over(LinkId direct, Turn& turn, Purpose purpose, lock::Request request,
                        lock::Consistency consistency) {
   inflight_.emplace(++last_wire_call_, Sent{purpose, direct});
-  if (direct) direct_.sent(turn.now, direct, last_wire_call_);
+  if (direct) routes_.direct().sent(turn.now, direct, last_wire_call_);
   turn.effects.sends.push_back(Send{direct ? direct : link_.id(), last_wire_call_, std::move(request),
                                     consistency, link_.passes_on()});
 }
@@ -124,7 +124,7 @@ void Client::ask_operations(Turn& turn) {
   const auto acknowledged = acknowledges_ ? window_.acknowledged() : lock::Sequence();
   for (auto& [sequence, numbered] : window_.unanswered()) {
     if (!due(numbered.asked, turn.now)) continue;
-    const LinkId direct = direct_link_for(sequence, numbered.operation);
+    const LinkId direct = routes_.link_for(window_, sequence, numbered.operation);
     // What was put off stands nowhere: its answer is due as if it were asked for the first time.
     const bool final_due = !numbered.asked || numbered.asked->final_due || numbered.in_doubt == 0;
     numbered.asked = asked_now(turn.now, final_due, direct);
@@ -154,7 +154,7 @@ void Client::ask_queries(Turn& turn) {
     if (!query || !due(call.asked, turn.now)) continue;
     // A watch is told at once where it stands.
     call.asked = asked_now(turn.now, !base::holds_alternative<lock::WaitStatus>(*query),
-                           direct_link_for(*query, call.consistency));
+                           routes_.link_for(*query, call.consistency));
     send_over(call.asked->direct, turn, ForCall{id}, *query, call.consistency);
   }
 }
@@ -193,8 +193,8 @@ void Client::probe(Turn& turn) {
 
 // Nothing that was asked will be answered any more.
 void Client::link_lost(Turn& turn) {
-  direct_.close_all(turn.effects);
-  ranges_.forget(link_.endpoint());
+  routes_.direct().close_all(turn.effects);
+  routes_.ranges().forget(link_.endpoint());
   inflight_.clear();
   probe_.reset();
   opening_asked_.reset();

@@ -28,11 +28,9 @@ Client::Client(Config config)
       link_(config_),
       patience_(std::min(config_.first_reply_timeout, config_.reply_timeout)),
       session_(config_),
-      direct_(config_.connect_timeout, session_.period()),
+      routes_(config_, session_.period()),
       window_(config_.resumed ? config_.resumed->first.previous() : lock::Sequence()),
-      acknowledges_(!config_.resumed) {
-  for (const auto& location : std::exchange(config_.locations, {})) ranges_.note(location);
-}
+      acknowledges_(!config_.resumed) {}
 
 std::optional<lock::SessionId> Client::session() const {
   return session_.id();
@@ -78,7 +76,9 @@ void Client::begin(Turn& turn, const Begin& begin) {
   if (leave != nullptr && leave->name.empty() && granted_.contains(leave->acquire))
     leave->name = granted_.at(leave->acquire);
   call.consistency = begin.consistency;
-  prefer_server_of(call.question);
+  // A command that sends one request needs no second link, so its first link goes to the right server.
+  const auto server = calls_.size() == 1 ? routes_.server_for(call.question) : std::string_view();
+  if (!server.empty()) link_.prefer(std::string(server));
   // Reads of this kind are there to keep work from the leader.
   if (begin.consistency == lock::Consistency::stale) link_.forget_leader();
   if (begin.within) call.until = turn.now + std::clamp(*begin.within, Duration::zero(), kWithinMax);
@@ -103,14 +103,18 @@ void Client::begin(Turn& turn, const Begin& begin) {
 // After a forced recovery, or at an address that has another user now, is another cluster. It knows nothing
 // of the session, whatever numbers it gives out, and its log is another.
 void Client::connected(Turn& turn, const Connected& connected) {
-  if (direct_.has(connected.link)) return direct_connected(turn, connected);
+  if (routes_.direct().has(connected.link)) {
+    // A server of another cluster does not know the session, and a full server would close the connection.
+    if (connected.cluster != cluster_ || connected.is_full) return lose_direct(turn, connected.link);
+    return routes_.direct().connected(turn.now, connected.link);
+  }
   if (!link_.is(connected.link)) return;
   link_.connected(turn.now, connected.is_full);
   if (!connected.cluster) return;
   const bool is_another = cluster_ && cluster_ != connected.cluster;
   cluster_ = connected.cluster;
   if (!is_another) return;
-  ranges_ = {};
+  routes_.ranges() = {};
   if (session_.open()) session_gone(turn, false);
   for (auto& [id, call] : calls_) {
     auto* query = base::get_if<lock::Query>(&call.question);
@@ -119,7 +123,7 @@ void Client::connected(Turn& turn, const Connected& connected) {
 }
 
 void Client::disconnected(Turn& turn, LinkId link) {
-  if (direct_.has(link)) return lose_direct(turn, link);
+  if (routes_.direct().has(link)) return lose_direct(turn, link);
   if (!link_.is(link)) return;
   link_.lost(turn.now);
   link_lost(turn);
@@ -127,10 +131,10 @@ void Client::disconnected(Turn& turn, LinkId link) {
 
 void Client::received(Turn& turn, const Received& received) {
   const auto& reply = received.reply;
-  const bool is_direct = direct_.has(received.link);
+  const bool is_direct = routes_.direct().has(received.link);
   if (!is_direct && !link_.up(received.link)) return;
   const auto heard = [&](bool useful) {
-    is_direct ? direct_.answered(turn.now, received.link, received.call, !lock::is_interim(reply))
+    is_direct ? routes_.direct().answered(turn.now, received.link, received.call, !lock::is_interim(reply))
                 : link_.answered(turn.now, useful);
   };
   const auto leave = [&](const std::string& leader) {
@@ -159,13 +163,13 @@ void Client::received(Turn& turn, const Received& received) {
   heard(!from_any);
   if (!from_any) too_old_.clear();
   if (!answer(turn, sent, reply)) return leave({});
-  if (received.location) note_location(turn, *received.location);
+  if (received.location) routes_.note(turn.now, *received.location, link_, turn.effects);
 }
 
 // One server may have been left behind by an upgrade; where all say so, the cluster can't be asked this. What
 // an earlier link has carried may still happen: that waits for its time.
 void Client::unsayable(Turn& turn, const Unsayable& unsayable) {
-  if (direct_.has(unsayable.link)) return lose_direct(turn, unsayable.link);
+  if (routes_.direct().has(unsayable.link)) return lose_direct(turn, unsayable.link);
   if (!link_.up(unsayable.link)) return;
   const auto found = inflight_.extract(unsayable.call);
   if (!found) return;
@@ -271,7 +275,7 @@ std::optional<Instant> Client::wake_at() const {
   if (session_.open() && !(session_.is_unmeasured() && closing())) earliest(least, session_.keep_alive().due);
   if (probe_) earliest(least, probe_->due);
   earliest(least, silence_ends());
-  earliest(least, direct_.wake_at(patience_));
+  earliest(least, routes_.direct().wake_at(patience_));
   return least;
 }
 

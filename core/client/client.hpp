@@ -18,9 +18,8 @@
 #include <string>
 
 #include "core/base/variant.hpp"
-#include "core/client/direct_connections.hpp"
 #include "core/client/link.hpp"
-#include "core/client/range_cache.hpp"
+#include "core/client/routes.hpp"
 #include "core/client/session.hpp"
 #include "core/client/types.hpp"
 #include "core/client/window.hpp"
@@ -38,7 +37,7 @@ class Client {
   // The server that was asked last; empty: none yet.
   const std::string& endpoint() const { return link_.endpoint(); }
   // Its copy of the map.
-  std::vector<lock::Location> locations() const { return ranges_.locations(); }
+  std::vector<lock::Location> locations() const { return routes_.ranges().locations(); }
   // In that cluster.
   Ancestry runs_under() const;
   // The session, once there is one.
@@ -135,12 +134,6 @@ class Client {
   void link_lost(Turn& turn);
 
   // routing.cpp: names of several groups.
-  void note_location(Turn& turn, const lock::Location& location);
-  void prefer_server_of(const Question& question);
-  // 0: the first link. Every unanswered operation before that one has been asked.
-  LinkId direct_link_for(lock::Sequence sequence, const lock::Operation& operation) const;
-  LinkId direct_link_for(const lock::Query& query, lock::Consistency consistency) const;
-  void direct_connected(Turn& turn, const Connected& connected);
   void lose_direct(Turn& turn, LinkId link);
   void forget_asked_over(LinkId direct);
   void run_direct(Turn& turn);
@@ -176,8 +169,7 @@ class Client {
   Link link_;
   Duration patience_;  // with a server that owes an answer
   Session session_;
-  RangeCache ranges_;
-  DirectConnections direct_;
+  Routes routes_;
   Window window_;
   bool acknowledges_ = true;  // not in a session that it has resumed
   std::map<CallId, Call> calls_;

@@ -37,9 +37,9 @@ struct Founding {
   std::vector<NodeId> founders;
   LogTime stamp;
   base::Level level = base::kLevelFirst;
-  std::optional<LogTime> rests_until;  // the end of the grace period after a forced recovery
+  std::optional<LogTime> grace_until;  // the end of the grace period after a forced recovery
   bool operator==(const Founding&) const = default;
-  FIELDS(founders, stamp, level, rests_until);
+  FIELDS(founders, stamp, level, grace_until);
 };
 
 // The replicas of any group but the first.

@@ -19,11 +19,11 @@ struct Identity {
   bool is_server = false;
   // The client could have presented a certificate or an access key and presented neither. It is served only
   // if rules state what everybody may do.
-  bool is_stranger = false;
+  bool is_unauthenticated = false;
 
   bool operator==(const Identity&) const = default;
   // `is_server` matters only to the server that checked the certificate.
-  FIELDS(name, key, is_stranger);
+  FIELDS(name, key, is_unauthenticated);
 };
 
 }  // namespace lock

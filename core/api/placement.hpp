@@ -31,7 +31,7 @@ inline constexpr std::uint64_t kSessionsOfOther = std::uint64_t{1} << 42;
 
 // Returns the owning group, which opened the session, keeps it alive and reports its end. In every other
 // group the session is a remote session.
-constexpr GroupId home_of(SessionId id) {
+constexpr GroupId owning_group_of(SessionId id) {
   if (id.value < kSessionsOfFirst) return GroupId(0);
   return GroupId((id.value - kSessionsOfFirst) / kSessionsOfOther + 1);
 }
@@ -80,7 +80,9 @@ struct Placement {
          IGNORABLE_SINCE(3, has_dense_lanes, has_torn_keys));
 
   // The first group owns the sessions of the groups up to `gone`.
-  GroupId home(SessionId id) const { return home_of(id) > gone ? home_of(id) : GroupId(0); }
+  GroupId owning_group(SessionId id) const {
+    return owning_group_of(id) > gone ? owning_group_of(id) : GroupId(0);
+  }
 };
 
 }  // namespace lock

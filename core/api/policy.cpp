@@ -89,7 +89,7 @@ Policy::Policy(State state) : state_(std::move(state)) {
   index_keys();
 }
 
-const char* Policy::flaw_of(const State& state, LogTime stamp) {
+const char* Policy::validation_error(const State& state, LogTime stamp) {
   std::size_t rules = 0, members = 0;
   for (const auto& [who, names] : state.rules) {
     if (names.empty()) return "somebody has rules, and none";

@@ -138,7 +138,7 @@ class Policy {
 
   Policy() = default;
   // Validates untrusted state. Returns a short description of the error, or null.
-  static const char* flaw_of(const State& state, LogTime stamp);
+  static const char* validation_error(const State& state, LogTime stamp);
   // Requires a valid state.
   explicit Policy(State state);
 

@@ -110,12 +110,12 @@ void Session::begin_opening() {
 void Session::opened(lock::SessionId id, const lock::Lease& lease, Instant sent) {
   CHECK(opening());
   // Another group's clock says nothing about this one's.
-  if (home_ != lock::home_of(id)) {
+  if (home_ != lock::owning_group_of(id)) {
     anchor_.reset();
     recent_.clear();
     ends_.clear();
   }
-  home_ = lock::home_of(id);
+  home_ = lock::owning_group_of(id);
   note({sent, lease.stamp});
   state_ = Open{id, sent + believed(lease, clock_error_ppm_), Beat{sent + period_, std::nullopt}};
 }

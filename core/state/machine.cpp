@@ -63,7 +63,7 @@ Machine Machine::founded(GroupId group, const Placement& first, const Limits& li
   const Founding& founding = first.map.groups.at(group).founding;
   State state{{founding.level, limits, founding.stamp}};
   state.head.last.session = before_first_session_of(group);
-  if (founding.rests_until) state.head.grant_nothing_before(*founding.rests_until);
+  if (founding.grace_until) state.head.grant_nothing_before(*founding.grace_until);
   state.shards = ShardState(Placement{group, group, Places(GroupId(0)), {}, {}, first.gone});
   state.shards.edit().has_dense_lanes = first.has_dense_lanes;
   return Machine(std::move(state));

@@ -39,7 +39,7 @@ base::Result<lock::Identity> identity_of(const Stream& stream, const std::string
   } else {
     is_unnamed = stream.is_tls();
   }
-  identity.is_stranger = is_unnamed && access_key.empty();
+  identity.is_unauthenticated = is_unnamed && access_key.empty();
   if (!access_key.empty()) identity.key = digest_of_access_key(access_key);
   return identity;
 }

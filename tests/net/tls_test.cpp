@@ -147,7 +147,7 @@ TEST_F(Tls, ACallerIsKnownByItsCertificate) {
              client_security({.name = "", .alternatives = "email:ci@example.org", .usage = "clientAuth"})),
       build);
   EXPECT_EQ(caller(server, server.at(), client_security(server_spec_)), self);
-  EXPECT_EQ(caller(server, server.at(), anonymous()), lock::Identity{.is_stranger = true});
+  EXPECT_EQ(caller(server, server.at(), anonymous()), lock::Identity{.is_unauthenticated = true});
 }
 
 TEST_F(Tls, WhatASocketTakesOnlyBitByBitArrivesWhole) {

@@ -19,7 +19,7 @@ bool needs_router(const LocalGroups& groups, const lock::Reply& reply) {
 
 bool has_session_of_unknown_group(const LocalGroups& groups, const lock::Request& request) {
   const auto is_unknown = [&](lock::SessionId session) {
-    const GroupId owner = lock::home_of(session);
+    const GroupId owner = lock::owning_group_of(session);
     if (!owner || groups.knows(owner)) return false;
     const auto* placement = groups.first().machine().placement();
     return placement == nullptr || owner > placement->gone;

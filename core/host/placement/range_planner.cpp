@@ -100,7 +100,8 @@ void RangePlanner::split_and_merge(Round& round) {
   std::size_t groups = 0;
   for (const auto& [group, state] : round.groups.all()) {
     groups += owners.contains(group) || state.busy_until > round.now ? 1 : 0;
-    if (state.hot_since && round.now - *state.hot_since >= policy.split_after && !state.report.cut.empty())
+    if (state.hot_since && round.now - *state.hot_since >= policy.split_after &&
+        !state.report.split_point.empty())
       hot.push_back(group);
   }
   std::ranges::stable_sort(hot, std::greater(),
@@ -112,7 +113,7 @@ void RangePlanner::split_and_merge(Round& round) {
     const auto why = group_named(group) + " has " + std::to_string(report.rate) +
                      " requests a second, and has had more than " + std::to_string(policy.split_above) +
                      " for " + base::format_duration(policy.split_after);
-    if (!split(round, owners, group, report.cut, why)) break;
+    if (!split(round, owners, group, report.split_point, why)) break;
     ++groups;
   }
   merge(round, ranges, keeps_first_empty);

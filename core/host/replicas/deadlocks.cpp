@@ -68,7 +68,7 @@ std::vector<std::string> names_in_cycles(wire::Waits all) {
   auto& waits = all.waits;
   Parties parties;
   for (const auto& [id, party] : all.parties) {
-    for (const SessionId above : party.above) parties.join(id, above);
+    for (const SessionId above : party.ancestors) parties.join(id, above);
     for (const lock::Token token : party.shown) {
       if (const auto owner = all.owners.find(token); owner != all.owners.end())
         parties.join(id, owner->second);

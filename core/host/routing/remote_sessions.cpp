@@ -12,7 +12,8 @@ void RemoteSessions::register_and_submit(GroupId group) {
     return session == command.session || session >= lock::kSessionOfNoGroup;
   });
   unregistered_.push_back(command.session);
-  std::erase_if(unregistered_, [&](lock::SessionId session) { return lock::home_of(session) == group; });
+  std::erase_if(unregistered_,
+                [&](lock::SessionId session) { return lock::owning_group_of(session) == group; });
   register_next(group);
 }
 

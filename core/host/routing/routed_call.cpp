@@ -19,7 +19,7 @@ RoutedCall::RoutedCall(const LocalGroups& groups, Dispatcher& dispatcher, CallTa
 }
 
 GroupId RoutedCall::owner_of(lock::SessionId session) const {
-  const GroupId owner = lock::home_of(session);
+  const GroupId owner = lock::owning_group_of(session);
   return groups_.knows(owner) ? owner : GroupId(0);
 }
 

@@ -88,7 +88,7 @@ lock::Groups groups_of(const Context& context) {
   lock::GroupView view{.id = group, .leader = {}, .names = machine.shards().owned({})};
   const auto* placement = machine.placement();
   for (const auto& [id, session] : machine.sessions())
-    view.sessions += placement == nullptr || placement->home(id) == group ? 1 : 0;
+    view.sessions += placement == nullptr || placement->owning_group(id) == group ? 1 : 0;
   view.locks = machine.locks().size();
   view.records = machine.records().size() + machine.keys().size();
   for (const auto& member : raft.configuration().members) {

@@ -76,7 +76,7 @@ std::optional<MissingRight> find_missing_right(const Context& ctx, const Operati
 
 bool authenticate(Context& ctx, SessionId id, Session& session, const Identity& by) {
   if (ctx.head.is_first_level()) return true;
-  if (by.is_stranger && ctx.policy().is_open()) return false;
+  if (by.is_unauthenticated && ctx.policy().is_open()) return false;
   // The common case skips this block, which copies the account's name.
   if (!by.key.empty() || session.by.view() != by.name) {
     const auto account = ctx.policy().account_of(by, ctx.head.stamp);

@@ -9,7 +9,7 @@ Refused lacks_right(std::string_view account, Right right, std::string_view name
 
 std::optional<Refused> AccessControl::refuse_unknown(const Identity& by, LogTime now) const {
   if (!policy_->account_of(by, now)) return refusal(Code::unknown_access_key);
-  if (by.is_stranger && policy_->is_open()) return refusal(Code::identity_required);
+  if (by.is_unauthenticated && policy_->is_open()) return refusal(Code::identity_required);
   return std::nullopt;
 }
 

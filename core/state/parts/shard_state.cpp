@@ -22,7 +22,8 @@ GroupMap& ShardState::edit_map() {
 }
 
 bool ShardState::may_have_issued(SessionId id, SessionId last) const {
-  const bool is_of_merged_group = placement_ && home_of(id) && home_of(id) <= placement_->gone;
+  const bool is_of_merged_group =
+      placement_ && owning_group_of(id) && owning_group_of(id) <= placement_->gone;
   return is_remote(id) || is_of_merged_group || id <= last;
 }
 

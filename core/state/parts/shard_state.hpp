@@ -30,7 +30,9 @@ class ShardState {
   GroupMap& edit_map();
 
   // Returns whether another group opened the session and decides when it ends.
-  bool is_remote(SessionId id) const { return placement_ && placement_->home(id) != placement_->self; }
+  bool is_remote(SessionId id) const {
+    return placement_ && placement_->owning_group(id) != placement_->self;
+  }
   // `last` is the last session that this group opened. The sessions of other groups cannot be verified.
   bool may_have_issued(SessionId id, SessionId last) const;
 

@@ -113,7 +113,8 @@ Reply apply(Context& ctx, const KeepAlive& request) {
 }
 
 Reply apply(Context& ctx, const CloseSession& request) {
-  if (ctx.shards.is_remote(request.session)) return Elsewhere{ctx.shards.placement()->home(request.session)};
+  if (ctx.shards.is_remote(request.session))
+    return Elsewhere{ctx.shards.placement()->owning_group(request.session)};
   Session* session = ctx.sessions.edit_if_present(request.session);
   if (session == nullptr || !authenticate(ctx, request.session, *session, request.by))
     return SessionExpired{};

@@ -31,7 +31,7 @@ void send_export(Context& ctx, GroupId to, RangeExported message) {
     SessionRegistration& registration = registration_at(session, to);
     registration.acknowledged = session.acknowledged;
     if (copy.is_inactive || !std::exchange(registration.is_inactive, false)) continue;
-    const GroupId owner = ctx.shards.placement()->home(id);
+    const GroupId owner = ctx.shards.placement()->owning_group(id);
     if (owner != ctx.shards.group() && owner != to) ctx.send(owner, GroupMessage{RemoteSessionMoved{id, to}});
   }
   ctx.send(to, GroupMessage{std::move(message)});

@@ -76,12 +76,12 @@ class Merger {
   // Returns the new expiry of a session, which the first group owns from now on.
   LogTime end_of(SessionId id, const Session& session) const {
     if (has_ended(id)) return first().stamp() + kOneTick;
-    return first().placement()->home(id) ? first().stamp() + session.ttl : session.end;
+    return first().placement()->owning_group(id) ? first().stamp() + session.ttl : session.end;
   }
   // A session ends if its owning group has ended it, or if it may have had holds in a lost group. Its client
   // learns that with the next renewal.
   bool has_ended(SessionId id) const {
-    const auto home = machines_.find(first().placement()->home(id));
+    const auto home = machines_.find(first().placement()->owning_group(id));
     if (home == machines_.end()) return true;
     const auto session = home->second.sessions().find(id);
     if (session == home->second.sessions().end()) return id <= home->second.counters().session;
@@ -212,8 +212,8 @@ base::Result<Machine> as_one_group(const Merger& merger) {
   auto counters = merger.counters();
   GroupId last = machine.placement()->last;
   for (const auto& [id, session] : machine.sessions()) {
-    last = std::max(last, home_of(id));
-    if (!home_of(id)) counters.session = std::max(counters.session, id);
+    last = std::max(last, owning_group_of(id));
+    if (!owning_group_of(id)) counters.session = std::max(counters.session, id);
   }
   Placement placement{GroupId(0), last, Places(), {}, {}, last};
   placement.map.placement_policy = machine.map().placement_policy;

@@ -27,7 +27,7 @@ base::Status Rebuild::begin(const Head& head) {
   if (head.sessions > widest.sessions || head.records > widest.records + 1 ||
       head.audits > widest.audit_entries || head.keys > widest.records)
     return verdict("it is larger than a machine may be");
-  if (const char* flaw = Policy::flaw_of(head.policy, head.stamp)) return verdict(flaw);
+  if (const char* flaw = Policy::validation_error(head.policy, head.stamp)) return verdict(flaw);
   if (head.rest && (head.rest->since > head.stamp || head.rest->until <= head.stamp ||
                     head.rest->until - head.rest->since > 2 * widest.record_ttl_max))
     return verdict("its rest is over");

@@ -24,7 +24,7 @@ struct RelayedRequest {
   base::GroupId group = {};
   bool operator==(const RelayedRequest&) const = default;
   static constexpr base::Tag kTag{1, "relayed_request"};
-  FIELDS(number, by.name, by.key, by.is_server, by.is_stranger, request, group);
+  FIELDS(number, by.name, by.key, by.is_server, by.is_unauthenticated, request, group);
 };
 struct RelayedReply {
   std::uint64_t number = 0;

@@ -17,12 +17,12 @@ namespace wire {
 
 struct GroupReport {
   base::GroupId group;
-  std::uint64_t placed = 0;  // the lock::Replicas::version whose members it has committed; 0: none
-  std::uint64_t rate = 0;    // requests per second
-  std::uint64_t names = 0;   // locks, records and keys
-  std::string cut = {};      // about half of the requests go to names from here on; empty: no such name
+  std::uint64_t placed = 0;      // the lock::Replicas::version whose members it has committed; 0: none
+  std::uint64_t rate = 0;        // requests per second
+  std::uint64_t names = 0;       // locks, records and keys
+  std::string split_point = {};  // about half of the requests go to names from here on; empty: no such name
   bool operator==(const GroupReport&) const = default;
-  FIELDS(group, placed, rate, names, cut);
+  FIELDS(group, placed, rate, names, split_point);
 };
 
 // The wait-for edges between sessions that have been waiting for some time.
@@ -36,10 +36,10 @@ struct Waits {
   };
   // The sessions and detached holds under which a session runs.
   struct Party {
-    std::vector<lock::SessionId> above;
+    std::vector<lock::SessionId> ancestors;
     std::vector<lock::Token> shown;
     bool operator==(const Party&) const = default;
-    FIELDS(above, shown);
+    FIELDS(ancestors, shown);
   };
   std::vector<Wait> waits;
   std::map<lock::SessionId, Party> parties;

@@ -150,7 +150,7 @@ TEST_F(Planning, SplitsNeitherForABurstNorForOneName) {
     report_of(1).rate = rate;
     EXPECT_THAT(decisions_within(9s), IsEmpty());
   }
-  report_of(1).cut.clear();
+  report_of(1).split_point.clear();
   EXPECT_THAT(decisions_within(1min), IsEmpty());
 }
 

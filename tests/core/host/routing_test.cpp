@@ -12,7 +12,7 @@ TEST_F(RemoteGroup, IsReachedThroughAServerWithoutAReplicaOfIt) {
   add_group();
   EXPECT_EQ(cluster.at(4).host->replica(GroupId(1)), nullptr);
   const auto session = open_near(4, "n");
-  EXPECT_EQ(lock::home_of(session), GroupId(1));
+  EXPECT_EQ(lock::owning_group_of(session), GroupId(1));
   EXPECT_TRUE(base::holds_alternative<lock::Granted>(reply_to(4, sequenced(session, 1, lock_of("n")))));
   EXPECT_EQ(base::get<lock::NameView>(reply_to(5, lock::Query(lock::GetStatus{"n"}))).holder_count, 1u);
   EXPECT_EQ(base::get<lock::Listing>(reply_to(5, lock::Query(lock::List{}))).names.size(), 1u);

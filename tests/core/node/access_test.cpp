@@ -65,7 +65,7 @@ TEST_F(AccessTest, OperatorsAdministerTheClusterAndItsServersMayJoinIt) {
 
 TEST_F(AccessTest, AClientThatCouldAuthenticateAndDoesNotIsServedByRulesAlone) {
   lock::Identity stranger;
-  stranger.is_stranger = true;
+  stranger.is_unauthenticated = true;
   const lock::Request status = lock::Query(lock::GetStatus{"public"});
   EXPECT_TRUE(is<lock::Refused>(ask(stranger, status)));
   change({lock::Allow{"*", "public", {Right::see}}});

@@ -428,7 +428,7 @@ TEST_F(Access, WhoTakesASessionOverHasItsHoldsToo) {
 }
 
 TEST_F(Access, WhoCouldShowWhoHeIsAndDoesNotIsServedByRulesAlone) {
-  const Identity stranger{.is_stranger = true};
+  const Identity stranger{.is_unauthenticated = true};
   EXPECT_THAT(open_as(stranger), refused_because("show them a certificate"));
   EXPECT_THAT(world.apply(ChangePolicy{{Allow{"*", "*", {Right::administer}}}, stranger}),
               refused_because("show them a certificate"));

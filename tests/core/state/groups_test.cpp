@@ -57,7 +57,7 @@ class Groups {
       const auto& asked = base::get<Sequenced>(command);
       if (elsewhere->group == group) {
         if (base::holds_alternative<SessionExpired>(
-                apply(home_of(asked.session), {RegisterSession{asked.session, group}})))
+                apply(owning_group_of(asked.session), {RegisterSession{asked.session, group}})))
           return SessionExpired{};
         deliver();
       } else if (names_in(asked.operation).size() > 1 && tries > 0) {
@@ -161,15 +161,16 @@ class Groups {
   GroupId group_for(const Command& command) const {
     return base::visit(base::Overload{
                            [&](const OpenSession& c) {
-                             if (c.parent) return home_of(c.parent);
-                             if (!c.ancestors.empty()) return home_of(c.ancestors.front());
+                             if (c.parent) return owning_group_of(c.parent);
+                             if (!c.ancestors.empty()) return owning_group_of(c.ancestors.front());
                              return GroupId(c.who.size() % machines_.size());
                            },
-                           [](const KeepAlive& c) { return home_of(c.session); },
-                           [](const CloseSession& c) { return home_of(c.session); },
+                           [](const KeepAlive& c) { return owning_group_of(c.session); },
+                           [](const CloseSession& c) { return owning_group_of(c.session); },
                            [&](const Sequenced& c) {
                              const auto names = names_in(c.operation);
-                             return names.empty() ? home_of(c.session) : at(names.front()).placement()->self;
+                             return names.empty() ? owning_group_of(c.session)
+                                                  : at(names.front()).placement()->self;
                            },
                            [](const auto&) { return GroupId(0); },
                        },

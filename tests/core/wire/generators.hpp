@@ -112,7 +112,7 @@ class Filler {
   void fill(raft::ReadIndexAnswer& v) { (*this)(v.term, v.read, v.index, v.time); }
 
   void fill(lock::OpenSession& v) { (*this)(v.ttl, v.who, v.parent, v.ancestors, v.shown, v.by, v.near); }
-  void fill(lock::Identity& v) { (*this)(v.name, v.key, v.is_stranger); }
+  void fill(lock::Identity& v) { (*this)(v.name, v.key, v.is_unauthenticated); }
   void fill(lock::KeepAlive& v) { (*this)(v.session, v.by, v.acknowledged); }
   void fill(lock::CloseSession& v) { (*this)(v.session, v.by); }
   void fill(lock::Sequenced& v) { (*this)(v.session, v.sequence, v.acknowledged, v.operation, v.by); }

@@ -80,7 +80,7 @@ class RecordedCluster {
 
  private:
   bool register_in(GroupId group, lock::SessionId session) {
-    const auto reply = apply(lock::home_of(session), {lock::RegisterSession{session, group}});
+    const auto reply = apply(lock::owning_group_of(session), {lock::RegisterSession{session, group}});
     return base::holds_alternative<lock::SessionRegistered>(reply);
   }
 

@@ -69,8 +69,8 @@ struct Placement {
   std::uint64_t moves = 0;
   bool knows_rules = false;  // any group but the first imports no names until this is set
   GroupMap map = {};         // kept by the first group only
-  // All groups were added at level 3 or later (numbering.hpp). Otherwise each gives out one number in
-  // kGroups.
+  // All groups were added at level 3 or later (state/parts/numbering.hpp). Otherwise each gives out one
+  // number in kGroups.
   bool has_dense_lanes = false;
   // The group has had a part of the keys since level 2, where another group could write copies of them. A
   // write now could not be ordered against such a copy, so none is applied until the move is complete.

@@ -80,7 +80,7 @@ class Machine {
   // Members whose disks have no room for a larger state.
   const std::vector<base::NodeId>& full_disks() const { return state_.head.full_disks; }
 
-  // For whoever writes it down; Rebuild (rebuild.hpp) makes a machine of them again.
+  // For whoever writes it down; Rebuild (snapshot/rebuild.hpp) makes a machine of them again.
   const State& state() const { return state_; }
   const AccessControl& access() const { return state_.access; }
   const ShardState& shards() const { return state_.shards; }

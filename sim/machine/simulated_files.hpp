@@ -47,7 +47,7 @@ class Files final : public store::Files {
   // The name under which SQLite finds these files.
   void shown_as(std::string vfs) { vfs_ = std::move(vfs); }
 
-  // What SQLite asks (vfs.cpp). False: the call fails.
+  // What SQLite asks (sqlite_vfs.cpp). False: the call fails.
   File open(const std::string& path, bool create);
   bool read_at(const File& file, std::uint64_t offset, std::size_t bytes, std::string& into);
   Written write_at(const File& file, std::uint64_t offset, std::string_view bytes);

@@ -1,6 +1,6 @@
 // Which tokens and revisions a group issues. Holds and records keep their numbers when they move, so no two
 // groups may issue the same one. Groups also skip as few numbers as they can, because a restore relies on the
-// counters staying below the wall clock (node/epoch.hpp).
+// counters staying below the wall clock (node/writes/epoch.hpp).
 #pragma once
 
 #include <cstdint>

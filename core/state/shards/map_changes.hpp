@@ -1,4 +1,4 @@
-// The commands with which the first group changes the map of its cluster (group_map.hpp).
+// The commands with which the first group changes the map of its cluster (api/group_map.hpp).
 #pragma once
 
 #include "core/state/parts/context.hpp"

@@ -38,7 +38,7 @@ struct TakenEntry {
 };
 inline constexpr std::size_t kTakenMax = 64;
 
-// A Raft group to which a session has gone on (placement.hpp), and the acknowledged mark that it was told.
+// A group in which a session is registered (api/placement.hpp), and the acknowledged mark sent to it.
 struct SessionRegistration {
   base::GroupId to;
   Sequence acknowledged;

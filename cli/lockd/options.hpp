@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/base/variant.hpp"
-#include "core/node/node.hpp"
+#include "core/node/step/types.hpp"
 #include "net/dns/endpoint.hpp"
 #include "net/log/log_format.hpp"
 #include "net/tls/credentials.hpp"

@@ -7,7 +7,7 @@
 #include <memory>
 #include <string>
 
-#include "core/node/node.hpp"
+#include "core/node/step/types.hpp"
 #include "core/peers/version_check.hpp"
 #include "net/client/client_connection.hpp"
 #include "net/os/lifeline.hpp"

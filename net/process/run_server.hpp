@@ -8,7 +8,7 @@
 #include <string>
 
 #include "core/base/variant.hpp"
-#include "core/node/node.hpp"
+#include "core/node/step/types.hpp"
 #include "core/store/store.hpp"
 #include "net/dns/endpoint.hpp"
 #include "net/log/log.hpp"

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "core/node/node.hpp"
+#include "core/node/step/types.hpp"
 
 namespace net {
 

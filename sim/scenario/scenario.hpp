@@ -9,7 +9,7 @@
 
 #include "core/base/result.hpp"
 #include "core/base/variant.hpp"
-#include "core/node/node.hpp"
+#include "core/node/step/types.hpp"
 #include "sim/client/operator_orders.hpp"
 #include "sim/engine/coverage.hpp"
 #include "sim/engine/distribution.hpp"

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/api/placement.hpp"
 #include "sim/scenario/disk_fields.hpp"
 #include "sim/scenario/node_selectors.hpp"
 

@@ -8,7 +8,7 @@
 
 #include "core/base/id.hpp"
 #include "core/base/time.hpp"
-#include "core/node/node.hpp"
+#include "core/node/step/types.hpp"
 
 namespace host {
 

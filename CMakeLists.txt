@@ -171,7 +171,7 @@ lockd_library(core/peers LINKS core_wire_peer)
 lockd_library(core/state WITH parts views auth data locks sessions shards snapshot LINKS core_wire_peer)
 # Small units keep an edit of the state machine cheap.
 set_target_properties(core_state PROPERTIES UNITY_BUILD_BATCH_SIZE 14)
-set_source_files_properties(core/state/tables.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(core/state/parts/tables.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 lockd_library(core/node WITH step disk reads writes admin ../recovery LINKS core_state)
 lockd_library(core/history WITH ../schedule LINKS core_client)
 lockd_library(core/store LINKS core_wire_peer SQLite::SQLite3)

@@ -82,7 +82,7 @@ std::uint64_t Audit::find_from(const std::string& name, std::uint64_t at, std::u
   }
 }
 
-const char* Audit::restore(std::uint64_t number, AuditRecord record, const Validator& validator) {
+static Invalid validate(std::uint64_t number, const AuditRecord& record, const Validator& validator) {
   const Header& head = validator.head;
   const bool is_of_key = is_scoped(record.name);
   const bool has_valid_name = is_of_key ? record.name.size() <= kKeyScope.size() + kKeyBytesMax
@@ -93,6 +93,11 @@ const char* Audit::restore(std::uint64_t number, AuditRecord record, const Valid
     return "an audit entry is from the future";
   if (!validator.fits(record.who.size()) || why_of(record).size() > 3 * validator.widest.text_bytes)
     return "an audit entry is too long";
+  return nullptr;
+}
+
+const char* Audit::restore(std::uint64_t number, AuditRecord record, const Validator& validator) {
+  if (const Invalid invalid = validate(number, record, validator)) return invalid;
   add(number, std::move(record), validator.widest.audit_entries + 1);
   return nullptr;
 }
@@ -103,8 +108,11 @@ void Audit::digest(Hasher& hasher, std::uint64_t last) const {
     hasher(*at->second.record);
 }
 
-void Audit::check(std::uint64_t last) const {
-  for (const auto& [number, entry] : entries_) CHECK(number <= last && entry.before < number);
+void Audit::check(const Validator& validator) const {
+  for (const auto& [number, entry] : entries_) {
+    check_valid(validate(number, *entry.record, validator));
+    CHECK(entry.before < number);
+  }
   entries_.check();
 }
 

@@ -81,7 +81,7 @@ class Audit {
   const char* restore(std::uint64_t number, AuditRecord record, const Validator& validator);
   // `last` is the last number that was issued. Only the newest few entries are hashed.
   void digest(Hasher& hasher, std::uint64_t last) const;
-  void check(std::uint64_t last) const;
+  void check(const Validator& validator) const;
   // As base::CowMap::shed.
   bool shed(std::size_t& budget) { return entries_.shed(budget); }
 

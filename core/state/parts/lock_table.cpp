@@ -262,7 +262,7 @@ void LockTable::export_names(const Selection& selection, SessionTable& sessions,
       dequeue(request.mapped());
       sessions.export_session(waiter.session, true, to).waiting.insert(std::move(request));
     }
-    // The last holder is the cheapest to remove.
+    // The last holder and the last block are the cheapest to remove.
     for (auto holding = lock.holders.rbegin(); holding != lock.holders.rend(); ++holding) {
       Hold hold = take_hold(holding->token, sessions);
       for (const HoldEntry& entry : hold.entries) {
@@ -270,8 +270,8 @@ void LockTable::export_names(const Selection& selection, SessionTable& sessions,
       }
       to.holds.emplace(holding->token, std::move(hold));
     }
-    for (const Blocked& blocked : lock.blocked_by)
-      to.blocks.emplace(blocked.token, take_block(blocked.token));
+    for (auto blocked = lock.blocked_by.rbegin(); blocked != lock.blocked_by.rend(); ++blocked)
+      to.blocks.emplace(blocked->token, take_block(blocked->token));
     forget_if_idle(name);
   }
 }
@@ -393,9 +393,9 @@ void LockTable::check(const SessionTable& sessions, Validator& validator) const 
       CHECK(found != nullptr && found->mode == expected.mode && found->owner == expected.owner &&
             found->slot == expected.slot);
     }
-    through_family[hold.owner] += hold.acquirer != hold.owner ? 1 : 0;
+    if (hold.acquirer != hold.owner) ++through_family[hold.owner];
   }
-  for (const auto& [owner, holds] : through_family) CHECK(sessions.holds_through_family(owner) == holds);
+  CHECK(sessions.holds_through_families() == through_family);
   for (const auto& [token, block] : blocks_) {
     check_valid(validate(token, block, *this, validator));
     CHECK(expiries_.contains(expiry_of(token, block)));

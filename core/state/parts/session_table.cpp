@@ -88,9 +88,12 @@ const Session* SessionTable::find(SessionId id) const {
   return at == rows_.end() ? nullptr : &at->second;
 }
 
-std::uint64_t SessionTable::holds_through_family(SessionId owner) const {
-  const auto at = families_.find(owner);
-  return at == families_.end() ? 0 : at->second.holds;
+std::map<SessionId, std::uint64_t> SessionTable::holds_through_families() const {
+  std::map<SessionId, std::uint64_t> holds;
+  for (const auto& [owner, family] : families_) {
+    if (family.holds > 0) holds.emplace(owner, family.holds);
+  }
+  return holds;
 }
 
 const std::vector<SessionId>* SessionTable::showing(Token token) const {
@@ -133,8 +136,7 @@ Session SessionTable::take(SessionId id) {
   return session;
 }
 
-void SessionTable::set_end(SessionId id, LogTime end) {
-  Session& session = rows_.edit(id);
+void SessionTable::set_end(SessionId id, Session& session, LogTime end) {
   if (expiries_.contains(expiry_of(id, session))) expiries_.move(expiry_of(id, session), end);
   session.end = end;
 }
@@ -195,7 +197,7 @@ Session& SessionTable::import_session(SessionId id, const Session& exported, con
   if (session.is_inactive) {
     LogTime end = exported.end;
     shift(end);
-    set_end(id, std::max(session.end, end));
+    set_end(id, session, std::max(session.end, end));
     session.is_inactive = exported.is_inactive;
   }
   return session;

@@ -2,6 +2,7 @@
 // show.
 #pragma once
 
+#include <map>
 #include <vector>
 
 #include "core/base/cow_map.hpp"
@@ -36,8 +37,8 @@ class SessionTable {
   }
   // Returns whether a session runs under `id` or, at level 1, acts for it or has left it a hold.
   bool has_family(SessionId id) const { return families_.contains(id); }
-  // Returns the level-1 holds of `owner` that its other sessions acquired.
-  std::uint64_t holds_through_family(SessionId owner) const;
+  // Returns, by owner, how many of its level-1 holds its other sessions acquired.
+  std::map<SessionId, std::uint64_t> holds_through_families() const;
   // Calls `see(id, session)` for `owner` and its family until it returns true.
   template <class See>
   bool any_in_family(SessionId owner, See see) const;
@@ -51,7 +52,8 @@ class SessionTable {
   // `ancestors` or `shown`, which are indexed.
   Session& edit(SessionId id) { return rows_.edit(id); }
   Session* edit_if_present(SessionId id);
-  void set_end(SessionId id, LogTime end);
+  // `session` is the result of edit(id).
+  void set_end(SessionId id, Session& session, LogTime end);
   // `change` is 1 for a new hold and -1 for one that has ended.
   void count_hold(const Hold& hold, int change);
   // From level 2, a session that acted for an owner runs under it instead. Returns those sessions.

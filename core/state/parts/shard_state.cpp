@@ -1,11 +1,12 @@
 #include "core/state/parts/shard_state.hpp"
 
+#include "core/base/check.hpp"
 #include "core/state/types/hasher.hpp"
 
 namespace lock {
 
 Placement& ShardState::edit() {
-  if (!placement_) placement_ = std::make_shared<Placement>();
+  CHECK(placement_);
   if (placement_.use_count() > 1) placement_ = std::make_shared<Placement>(*placement_);
   return *placement_;
 }
@@ -16,6 +17,7 @@ const GroupMap& ShardState::map() const {
 }
 
 GroupMap& ShardState::edit_map() {
+  if (!placement_) placement_ = std::make_shared<Placement>();
   GroupMap& map = edit().map;
   ++map.version;
   return map;

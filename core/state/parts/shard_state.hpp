@@ -22,11 +22,11 @@ class ShardState {
 
   // Returns null if the cluster has only ever had one group.
   const Placement* placement() const { return placement_.get(); }
-  // Creates the placement if there is none.
+  // Requires a placement.
   Placement& edit();
   GroupId group() const { return placement_ ? placement_->self : GroupId(); }
   const GroupMap& map() const;
-  // Raises the version of the map.
+  // Creates the placement if there is none, and raises the version of the map.
   GroupMap& edit_map();
 
   // Returns whether another group opened the session and decides when it ends.

@@ -3,6 +3,15 @@
 #include "core/state/types/hasher.hpp"
 
 namespace lock {
+namespace {
+
+std::vector<std::string> patterns_of(const Policy& policy) {
+  std::vector<std::string> patterns;
+  for (const auto& [pattern, quota] : policy.state().quotas) patterns.push_back(pattern);
+  return patterns;
+}
+
+}  // namespace
 
 const ExpiryQueue::Entries::value_type* State::next_expiry() const {
   const ExpiryQueue::Entries::value_type* next = nullptr;
@@ -23,8 +32,7 @@ Usage State::usage(std::size_t quota) const {
 
 void State::set_policy(Policy policy) {
   if (policy.state().quotas != access.policy().state().quotas) {
-    auto patterns = std::make_shared<std::vector<std::string>>();
-    for (const auto& [pattern, quota] : policy.state().quotas) patterns->push_back(pattern);
+    const auto patterns = std::make_shared<const std::vector<std::string>>(patterns_of(policy));
     locks.count_usage(patterns);
     records.count_usage(patterns);
     keys.count_usage(patterns);
@@ -51,11 +59,15 @@ void State::check() const {
   Validator validator(head, shards);
   const auto& grace = head.grace_period;
   CHECK(!grace || (grace->since <= head.stamp && grace->until > head.stamp));
+  check_valid(shards.validate());
+  const auto patterns = patterns_of(access.policy());
+  for (const UsageCounter* usage : {&locks.usage(), &records.usage(), &keys.usage()})
+    CHECK(usage->patterns() ? *usage->patterns() == patterns : patterns.empty());
   sessions.check(validator);
   locks.check(sessions, validator);
   records.check(locks, validator);
   keys.check(sessions, validator);
-  audit.check(head.last.audit);
+  audit.check(validator);
 }
 
 bool State::shed(std::size_t budget) {

@@ -95,7 +95,7 @@ Reply apply(Context& ctx, const KeepAlive& request) {
   // The stamp never decreases and the time to live is fixed, so this cannot shorten the lease.
   const LogTime end = ctx.head.stamp + session->ttl;
   CHECK(end >= session->end);
-  ctx.sessions.set_end(request.session, end);
+  ctx.sessions.set_end(request.session, *session, end);
   KeptAlive kept{Lease{ctx.head.stamp, end}};
   if (!session->registrations.empty()) kept.acknowledged = session->acknowledged;
   for (const SessionRegistration& registration : session->registrations) {

@@ -134,11 +134,11 @@ TEST(ANewGroup, ImportsNoNamesBeforeItHasTheRules) {
   Machine first;
   Machine one = add_group(first), two = add_group(first);
   answer_of(first, MoveNames{{}, GroupId(1)});
-  deliver_letters(first, one);
+  deliver_messages(first, one);
   answer_of(one, MoveNames{{}, GroupId(2)});
   const ReceiveMessages names{GroupId(1), 1, one.placement()->outboxes.at(GroupId(2)).waiting};
   EXPECT_EQ(answer_of(two, names), Reply(MessagesReceived{0}));
-  deliver_letters(first, two);
+  deliver_messages(first, two);
   EXPECT_EQ(answer_of(two, names), Reply(MessagesReceived{1}));
 }
 
@@ -157,14 +157,14 @@ TEST(ASession, IsRenewedOnlyWhereItHasSomething) {
   answer_of(first, ask(3, take("b")));
   answer_of(first, MoveNames{only("a"), GroupId(1)});
   answer_of(first, MoveNames{only("b"), GroupId(2)});
-  deliver_letters(first, one);
-  deliver_letters(first, two);
+  deliver_messages(first, one);
+  deliver_messages(first, two);
   const auto renewed_in = [&] { return base::get<KeptAlive>(answer_of(first, KeepAlive{session})).visited; };
   EXPECT_THAT(renewed_in(), ElementsAre(GroupId(2)));
   EXPECT_EQ(answer_of(one, ask(1, take("a"))), Reply(StaleSequence{})) << "a late copy";
   EXPECT_EQ(answer_of(one, ask(4, take("a"))), Reply(Elsewhere{GroupId(1)}));
   answer_of(first, RegisterSession{session, GroupId(1)});
-  deliver_letters(first, one);
+  deliver_messages(first, one);
   EXPECT_TRUE(base::holds_alternative<Granted>(answer_of(one, ask(4, take("a")))));
   EXPECT_THAT(renewed_in(), ElementsAre(GroupId(1), GroupId(2)));
 }

@@ -25,7 +25,7 @@ class BackupOfGroups : public testing::Test {
 
   static void move(lock::Machine& from, lock::Machine& to, const lock::KeyRange& names) {
     from.apply({}, {lock::MoveNames{names, to.placement()->self}});
-    lock::deliver_letters(from, to);
+    lock::deliver_messages(from, to);
   }
   static lock::BackupPiece piece_of(const lock::Machine& frozen, const std::string& cursor = {}) {
     auto chunk = lock::Image(frozen).piece(cursor, 50);
@@ -160,7 +160,7 @@ TEST_F(BackupOfARemoteSession, LetsItRegisterInGroupsThatTheNewClusterAdds) {
   move(*all, added, lock::only("o"));
   EXPECT_EQ(holder_at(added, 1), holder_);
   all->apply(lock::LogTime{1}, {lock::CloseSession{holder_}});
-  lock::deliver_letters(*all, added);
+  lock::deliver_messages(*all, added);
   EXPECT_EQ(holder_at(added, 2), lock::SessionId(2));
 }
 

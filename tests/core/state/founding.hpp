@@ -12,8 +12,8 @@ inline Machine add_group(Machine& first) {
   return Machine::founded(group, *first.placement());
 }
 
-// All letters that `from` has for `to`.
-inline void deliver_letters(Machine& from, Machine& to) {
+// Delivers all messages that `from` has for `to`.
+inline void deliver_messages(Machine& from, Machine& to) {
   const GroupId sender = from.placement()->self, receiver = to.placement()->self;
   const auto outbox = from.placement()->outboxes.at(receiver);
   to.apply(to.stamp(), {ReceiveMessages{sender, outbox.last - outbox.waiting.size() + 1, outbox.waiting}});

@@ -128,7 +128,7 @@ TEST_F(Parts, RejectInASnapshotWhatTheirInvariantsReject) {
 
 TEST_F(Parts, KeepAMessageUntilItIsAcknowledged) {
   const auto message = std::make_shared<const GroupMessage>(GroupMessage{RemoteSessionEnded{kId}});
-  ShardState shards;
+  ShardState shards{Placement()};
   shards.send(GroupId(1), message);
   const ShardState copy = shards;
   EXPECT_EQ(shards.send(GroupId(1), message).number, 2u);

@@ -10,7 +10,7 @@ namespace {
 class StrayKeys : public testing::Test {
  protected:
   StrayKeys() {
-    deliver_letters(source_.machine, target_.machine);
+    deliver_messages(source_.machine, target_.machine);
     for (int first = 0; first < 600; first += 200) {
       Transaction puts;
       for (int i = first; i < first + 200; ++i) puts.writes.push_back(put_of(i, "old"));
@@ -30,7 +30,7 @@ class StrayKeys : public testing::Test {
   }
   static void step(World& from, World& to) {
     from.apply(MoveNames{beginning_with("kv:"), to.machine.group()});
-    deliver_letters(from.machine, to.machine);
+    deliver_messages(from.machine, to.machine);
     to.machine.check();
   }
   static std::string value_in(const Machine& machine, int number) {

@@ -104,7 +104,9 @@ class Filler {
   void fill(raft::AppendAccepted& v) { (*this)(v.term, v.match); }
   void fill(raft::AppendRejected& v) { (*this)(v.term, v.previous, v.hint); }
   void fill(raft::Heartbeat& v) { (*this)(v.term, v.round, v.commit, v.wants_promise); }
-  void fill(raft::HeartbeatReply& v) { (*this)(v.term, v.round, v.matched, v.durable, v.promise_ms, v.disk_is_full); }
+  void fill(raft::HeartbeatReply& v) {
+    (*this)(v.term, v.round, v.matched, v.durable, v.promise_ms, v.disk_is_full);
+  }
   void fill(raft::InstallSnapshot& v) { (*this)(v.term, v.meta, v.number, v.last, v.bytes); }
   void fill(raft::PieceAccepted& v) { (*this)(v.term, v.snapshot, v.next); }
   void fill(raft::TimeoutNow& v) { fill(v.term); }

@@ -83,7 +83,11 @@ class Writer {
     CHECK(v.ms <= kLogTimeMax);
     out_.varint(v.ms);
   }
-  void put(const lock::Refused& v) { put(lock::released_text(v)); }
+  // A reader rejects a code that it does not know, so a code of a later level must be written as `other`.
+  void put(const lock::Refused& v) {
+    if (level_ < base::kLevelThird) return put(lock::released_text(v));
+    (*this)(static_cast<std::uint32_t>(v.code), v.arguments);
+  }
   void put(lock::Rights v) { out_.u8(v.bits()); }
   template <class Kind>
   void put(base::Id<Kind> v) {
@@ -196,7 +200,14 @@ class Reader {
     v = lock::Millis(static_cast<std::int64_t>(bounded(kMillisMax, "a duration is longer than 100 years")));
   }
   void get(base::LogTime& v) { v = {bounded(kLogTimeReadMax, "a time is out of range")}; }
-  void get(lock::Refused& v) { v = lock::from_released_text(in_.text()); }
+  void get(lock::Refused& v) {
+    if (level_ < base::kLevelThird) {
+      v = lock::from_released_text(in_.text());
+    } else {
+      v.code = static_cast<lock::Code>(bounded(lock::kCodeCount - 1, "a refusal's code is unknown"));
+      get(v.arguments);
+    }
+  }
   void get(lock::Rights& v) { v = lock::Rights(in_.u8()); }
   template <class Kind>
   void get(base::Id<Kind>& v) {

@@ -40,6 +40,12 @@ std::optional<Violation> RaftInvariants::applied(base::NodeId id, raft::Index ap
   return judge(id, [&] { look_at_digest(id, applied, digest); });
 }
 
+std::optional<Violation> RaftInvariants::backed_up(raft::Index applied, lock::Machine machine) {
+  const auto* source = configuration_as_of(applied);
+  if (source != nullptr && source->level > machine.level()) machine.raise(source->level);
+  return this->applied({}, applied, machine.digest());
+}
+
 std::optional<Violation> RaftInvariants::sent(base::NodeId from, base::NodeId to,
                                               const raft::Message& message) {
   listens_ = true;

@@ -110,7 +110,7 @@ void DisasterRecovery::end_backup(std::string file) {
                 std::to_string(backup_must_cover_.value) + " was committed");
   }
   // A backup that was merged from several groups has a state that no server ever had.
-  if (backup->machine.placement() == nullptr && checks_.raft.contradicts(index, backup->machine.digest())) {
+  if (backup->machine.placement() == nullptr && checks_.raft.contradicts(index, backup->machine)) {
     return fail("backup_state: a backup that ends with entry " + entry +
                 " holds another state than the servers had there");
   }

@@ -49,7 +49,9 @@ class Hasher {
   void add(const base::Bytes& v) { add(v.view()); }
   void add(LogTime v) { number(v.ms); }
   void add(Millis v) { number(static_cast<std::uint64_t>(v.count())); }
-  void add(const Refused& v) { add(released_text(v)); }
+  void add(const Refused& v) {
+    level_ < base::kLevelThird ? add(released_text(v)) : (*this)(v.code, v.arguments);
+  }
   void add(Rights v) { number(v.bits()); }
   template <class Kind>
   void add(base::Id<Kind> v) {

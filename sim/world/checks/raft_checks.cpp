@@ -123,8 +123,8 @@ void RaftChecks::check_final_states() {
   }
 }
 
-bool RaftChecks::contradicts(raft::Index index, std::uint64_t digest) {
-  return run_.scenario.checks.raft_invariants && invariants_.applied({}, index, digest);
+bool RaftChecks::contradicts(raft::Index index, const lock::Machine& backup) {
+  return run_.scenario.checks.raft_invariants && invariants_.backed_up(index, backup);
 }
 
 void RaftChecks::on_send(const Server& from, host::NodeId to, const raft::Message& message) {

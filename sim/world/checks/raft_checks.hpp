@@ -34,8 +34,8 @@ class RaftChecks {
   void check_level(const Server& server, base::Level level);
   // Checks the final state of every running server.
   void check_final_states();
-  // Returns whether the servers had a state with another digest at that index.
-  bool contradicts(raft::Index index, std::uint64_t digest);
+  // Returns whether the servers had another state than the backup at that index.
+  bool contradicts(raft::Index index, const lock::Machine& backup);
 
   void on_send(const Server& from, host::NodeId to, const raft::Message& message);
   void on_group_send(const Server& from, const std::string& frame);

@@ -240,7 +240,7 @@ class Filler {
   void fill(lock::Refused& v) {
     std::string text;
     fill(text);
-    v = lock::from_released_text(text);
+    v = refusal(lock::Code::foreign_token, text);
   }
   void fill(lock::StaleSequence&) {}
   void fill(lock::Superseded& v) { fill(v.by); }

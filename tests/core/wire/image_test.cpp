@@ -209,6 +209,30 @@ TEST(ImageReader, ReadsWhatWasHeldBeforeTheLevelRose) {
   EXPECT_EQ(read_back->digest(), machine.digest());
 }
 
+// The account's name makes the released sentence of its refusal ambiguous.
+TEST(ImageReader, GivesTheDigestOfTheLogForRefusalsStoredBeforeLevel3) {
+  const Identity administrator{"root"}, tenant{"a lacks the right to see b"};
+  const Rights all(0x1F), see(1);
+  Machine machine(Limits(), base::kLevelSecond);
+  Acquire acquire;
+  acquire.locks = {{"x"}};
+  OpenSession open{Millis(60'000), "tenant"};
+  open.by = tenant;
+  Sequenced request{SessionId(1), Sequence(1), Sequence(0), acquire};
+  request.by = tenant;
+  const ChangePolicy rules{{Allow{"root", "*", all}, Allow{tenant.name, "y", see}}, administrator};
+  const auto applied = machine.apply(base::LogTime{1'000}, {rules, open, request});
+  ASSERT_EQ(base::get<Refused>(applied.answers.back().reply),
+            refusal(Code::lacks_right, tenant.name, "lock", "x"));
+
+  auto loaded = read(pieces_of(Image(machine), 100), Limits()).value();
+  machine.raise(base::kLevelThird);
+  loaded.raise(base::kLevelThird);
+  EXPECT_EQ(loaded.digest(), machine.digest());
+  EXPECT_EQ(pieces_of(Image(loaded), 100), pieces_of(Image(machine), 100));
+  EXPECT_EQ(pieces_of(Image(machine), 100'000).at(0).find("shows what it has"), std::string::npos);
+}
+
 TEST(ImageReader, RefusesALaterLevelThanItsProgramKnows) {
   ImageReader reader({}, base::kLevelFirst);
   EXPECT_TRUE(reader.feed(Image(Machine({}, base::kLevelFirst)).piece("", 1'000).bytes).ok());

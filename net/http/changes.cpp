@@ -1,8 +1,8 @@
 // Changes of names as server-sent events (https://html.spec.whatwg.org/multipage/server-sent-events.html).
-#include <charconv>
 #include <nlohmann/json.hpp>
 
 #include "core/base/overload.hpp"
+#include "core/base/parse_integer.hpp"
 #include "core/json/parse.hpp"
 #include "net/http/operations.hpp"
 #include "net/http/responses.hpp"
@@ -97,11 +97,8 @@ void follow_changes(const ExchangePtr& exchange, const std::string&) {
   lock::Watch watch{fields.text("name").value_or(""), fields.number("since")};
   // A browser sends this header when it reconnects.
   if (const auto& last = exchange->request().header("last-event-id"); !last.empty()) {
-    std::uint64_t index = 0;
-    const auto [end, error] = std::from_chars(last.data(), last.data() + last.size(), index);
-    if (error != std::errc() || end != last.data() + last.size())
-      fields.refuse("Last-Event-ID is the id of an event that came from here");
-    watch.since = index;
+    watch.since = base::parse_integer<std::uint64_t>(last);
+    if (!watch.since) fields.refuse("Last-Event-ID is the id of an event that came from here");
   }
   if (!accept_request(exchange, fields)) return;
   std::make_shared<EventStream>(exchange, exchange->io())->begin(std::move(watch));

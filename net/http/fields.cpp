@@ -1,9 +1,9 @@
 #include "net/http/fields.hpp"
 
-#include <charconv>
 #include <nlohmann/json.hpp>
 
 #include "core/base/duration.hpp"
+#include "core/base/parse_integer.hpp"
 #include "core/json/parse.hpp"
 
 namespace net::http {
@@ -32,10 +32,8 @@ struct Fields::Impl {
     if (value.is_number_integer() && !(value.is_number_unsigned() && value.get<std::uint64_t>() > INT64_MAX))
       return value.get<std::int64_t>();
     if (value.is_string()) {
-      const auto& text = value.get_ref<const std::string&>();
-      std::int64_t number = 0;
-      const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-      if (error == std::errc() && end == text.data() + text.size()) return number;
+      if (const auto number = base::parse_integer<std::int64_t>(value.get_ref<const std::string&>()))
+        return number;
     }
     refuse("'" + name + "' is a whole number");
     return std::nullopt;

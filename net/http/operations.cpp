@@ -1,9 +1,9 @@
 #include "net/http/operations.hpp"
 
-#include <charconv>
 #include <nlohmann/json.hpp>
 #include <random>
 
+#include "core/base/parse_integer.hpp"
 #include "core/base/random.hpp"
 #include "net/http/responses.hpp"
 
@@ -29,10 +29,8 @@ Response malformed(const std::string& why) {
 }
 
 std::optional<std::uint64_t> parse_number(const std::string& text) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc() && end == text.data() + text.size() && number > 0 ? std::optional(number)
-                                                                                : std::nullopt;
+  const auto number = base::parse_integer<std::uint64_t>(text);
+  return number == 0u ? std::nullopt : number;
 }
 
 }  // namespace

@@ -1,8 +1,8 @@
 // Routes for sessions. In a session a repeated request is applied once, and a `once` run lasts as long as its
 // session.
-#include <charconv>
 #include <nlohmann/json.hpp>
 
+#include "core/base/parse_integer.hpp"
 #include "net/http/operations.hpp"
 #include "net/http/responses.hpp"
 
@@ -35,16 +35,14 @@ void open_session(const ExchangePtr& exchange, const std::string&) {
 
 // Returns false after responding with an error.
 bool resume_session(const ExchangePtr& exchange, const std::string& name) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), number);
+  const auto number = base::parse_integer<std::uint64_t>(name);
   Fields fields(exchange->target(), exchange->request().body);
-  if (error != std::errc() || end != name.data() + name.size())
-    fields.refuse("a session is named by the number that POST /v1/sessions has answered");
+  if (!number) fields.refuse("a session is named by the number that POST /v1/sessions has answered");
   if (const auto status = fields.check(); !status) {
     exchange->respond(problem(400, "malformed", status.error()));
     return false;
   }
-  exchange->resume({lock::SessionId(number), lock::Sequence(1)});
+  exchange->resume({lock::SessionId(*number), lock::Sequence(1)});
   return true;
 }
 

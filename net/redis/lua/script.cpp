@@ -11,6 +11,7 @@
 #include <string_view>
 #include <utility>
 
+#include "core/base/hex.hpp"
 #include "core/base/overload.hpp"
 #include "net/redis/lua/script_libraries.hpp"
 
@@ -300,12 +301,7 @@ std::string digest_of_script(const std::string& source) {
   unsigned char digest[EVP_MAX_MD_SIZE];
   unsigned size = 0;
   EVP_Digest(source.data(), source.size(), digest, &size, EVP_sha1(), nullptr);
-  std::string text;
-  for (unsigned i = 0; i < size; ++i) {
-    text += "0123456789abcdef"[digest[i] >> 4];
-    text += "0123456789abcdef"[digest[i] & 15];
-  }
-  return text;
+  return base::hex_bytes({reinterpret_cast<const char*>(digest), size});
 }
 
 struct ScriptEngine::Impl {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/overload.hpp"
+#include "core/base/parse_integer.hpp"
 #include "net/redis/protocol/limits.hpp"
 #include "net/tls/redact.hpp"
 
@@ -60,9 +61,7 @@ CommandReader::Malformed too_long(std::size_t bytes_max) {
 }  // namespace
 
 std::optional<std::int64_t> integer_of(std::string_view text) {
-  std::int64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  return error == std::errc() && end == text.data() + text.size() ? std::optional(value) : std::nullopt;
+  return base::parse_integer<std::int64_t>(text);
 }
 
 std::optional<double> number_of(std::string_view text) {

@@ -8,6 +8,7 @@
 #include "core/api/refusal_class.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/overload.hpp"
+#include "core/client/acquire_result.hpp"
 
 namespace lockd {
 
@@ -107,66 +108,65 @@ void ClientThread::begin(const RequestPtr& request) {
   request->call = driver_->begin(
       lock::Operation(std::move(wanted)), wait == 0ms ? lease_ : std::optional<base::Duration>(wait),
       [this, request](const client::Finished& answer) { finished(request, answer); },
-      [request](const lock::Queued& queued) { request->holder = queued.holder; });
+      [request](const lock::Queued& queued) { request->queued = queued; });
   arm();
 }
 
 void ClientThread::finished(const RequestPtr& request, const client::Finished& answer) {
   requests_.erase(request);
-  const auto* reply = base::get_if<lock::Reply>(&answer.outcome);
-  const auto* timed_out = base::get_if<client::TimedOut>(&answer.outcome);
-  if (const auto* refused = reply ? base::get_if<lock::Refused>(reply) : nullptr)
-    report_refusal(*refused, request->refusal);
-  if (timed_out && timed_out->why) report_refusal(*timed_out->why, request->refusal);
   request->done(judge(*request, answer));
   if (is_closing_ && requests_.empty()) close();
 }
 
 Outcome ClientThread::judge(const Request& request, const client::Finished& answer) {
-  return base::visit(base::Overload{
-                         [&](const lock::Reply& reply) { return judge_reply(request, answer, reply); },
-                         [&](const client::TimedOut&) -> Outcome { return not_in_time(request); },
-                         [&](const client::Unknown&) -> Outcome {
-                           return OutcomeUnknown{request.name +
-                                                 ": whether it was acquired is unknown: the cluster was lost "
-                                                 "while asking; a lock that nobody uses ends with its lease"};
-                         },
-                     },
-                     answer.outcome);
-}
-
-Outcome ClientThread::judge_reply(const Request& request, const client::Finished& answer,
-                                  const lock::Reply& reply) {
-  const auto none = [&](Reason reason, const std::string& why) -> Outcome {
+  const auto failure = [&](Reason reason, const std::string& why) -> Outcome {
     return NotAcquired{reason, request.name + ": " + why};
   };
-  if (const auto* got = base::get_if<lock::Granted>(&reply)) return granted(request, answer, *got);
-  if (base::holds_alternative<lock::Cancelled>(reply)) return not_in_time(request);
-  if (const auto* held = base::get_if<lock::Held>(&reply)) {
-    return none(Reason::held, held->holder.empty()
-                                  ? "nobody gets it yet, after an unclean end, a break or a recovery"
-                                  : "held for " + in_words(held->held_for) + " by " + held->holder);
-  }
-  if (const auto* cycle = base::get_if<lock::Deadlock>(&reply)) {
-    std::string waiting;
-    for (const auto& [who, waits_for] : cycle->cycle)
-      waiting += (waiting.empty() ? "" : ", ") + who + " waits for " + waits_for;
-    return none(Reason::deadlock, "waiting would never end: " + waiting);
-  }
-  if (const auto* refused = base::get_if<lock::Refused>(&reply))
-    return none(Reason::refused, refused->text());
-  if (base::holds_alternative<lock::SessionExpired>(reply))
-    return none(Reason::no_answer,
-                "the servers have heard nothing of this client for the length of its lease");
-  return none(Reason::refused, std::string("the answer does not belong to the question: ") + name_of(reply));
+  const auto refusal = [&](const lock::Refused& refused) {
+    report_refusal(refused, request.refusal);
+    return failure(Reason::refused, refused.text());
+  };
+  const auto unexpected = [&](const char* kind) {
+    return failure(Reason::refused, std::string("the answer does not belong to the question: ") + kind);
+  };
+  return base::visit(
+      base::Overload{
+          [&](const lock::Granted& grant) -> Outcome { return granted(request, answer, grant); },
+          [&](const lock::Held& held) {
+            return failure(Reason::held, "held for " + in_words(held.held_for) + " by " + held.holder);
+          },
+          [&](client::Blocked) { return failure(Reason::held, client::Blocked::kMessage); },
+          [&](const client::WaitExpired& wait) -> Outcome { return not_in_time(request, wait.held); },
+          [&](const client::RateLimited& limited) { return refusal(limited.quota); },
+          [&](const lock::Refused& refused) { return refusal(refused); },
+          [&](const lock::Deadlock& deadlock) {
+            std::string cycle;
+            for (const auto& [who, waits_for] : deadlock.cycle)
+              cycle += (cycle.empty() ? "" : ", ") + who + " waits for " + waits_for;
+            return failure(Reason::deadlock, "waiting would never end: " + cycle);
+          },
+          [&](const lock::SessionExpired&) {
+            return failure(Reason::no_answer,
+                           "the servers have heard nothing of this client for the length of its lease");
+          },
+          [&](client::Unknown) -> Outcome {
+            return OutcomeUnknown{request.name +
+                                  ": whether it was acquired is unknown: the cluster was lost "
+                                  "while asking; a lock that nobody uses ends with its lease"};
+          },
+          // The library never requests the queueing that lets a later request supersede an earlier one.
+          [&](const lock::Superseded& superseded) { return unexpected(name_of(lock::Reply(superseded))); },
+          [&](client::UnexpectedReply reply) { return unexpected(reply.kind); },
+      },
+      client::interpret_acquire(answer.outcome, request.queued));
 }
 
-NotAcquired ClientThread::not_in_time(const Request& request) const {
+NotAcquired ClientThread::not_in_time(const Request& request, const std::optional<lock::Held>& held) const {
   const auto within = " within " + in_words(net::now() - request.begun);
   if (!is_heard() && !mixture_.empty()) return {Reason::refused, request.name + ": " + mixture_};
   if (!is_heard()) return {Reason::no_answer, request.name + ": no server answered" + within};
-  const auto behind = request.holder.empty() ? "" : ": held by " + request.holder;
-  return {Reason::held, request.name + " was not acquired" + within + behind};
+  const auto holder = held && !held->holder.empty() ? ": held by " + held->holder : "";
+  return {Reason::held, request.name + " was not acquired" + within + holder};
 }
 
 Lock ClientThread::granted(const Request& request, const client::Finished& answer,

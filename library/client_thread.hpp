@@ -42,7 +42,7 @@ class ClientThread : public std::enable_shared_from_this<ClientThread> {
     std::function<void(Outcome)> done;
     base::Instant begun = {};
     client::CallId call = {};
-    std::string holder = {};  // who was in the way, as far as is known
+    std::optional<lock::Queued> queued = {};  // the last report from the wait queue
     bool is_given_up = false;
   };
   using RequestPtr = std::shared_ptr<Request>;
@@ -52,8 +52,7 @@ class ClientThread : public std::enable_shared_from_this<ClientThread> {
   void begin(const RequestPtr& request);
   void finished(const RequestPtr& request, const client::Finished& answer);
   Outcome judge(const Request& request, const client::Finished& answer);
-  Outcome judge_reply(const Request& request, const client::Finished& answer, const lock::Reply& reply);
-  NotAcquired not_in_time(const Request& request) const;
+  NotAcquired not_in_time(const Request& request, const std::optional<lock::Held>& held) const;
   Lock granted(const Request& request, const client::Finished& answer, const lock::Granted& granted);
   void give_back(const std::shared_ptr<Hold>& hold, std::function<void()> over);
   void over(const std::shared_ptr<Hold>& hold);

@@ -5,6 +5,7 @@
 
 #include "core/base/parse_integer.hpp"
 #include "core/base/random.hpp"
+#include "core/client/acquire_result.hpp"
 #include "net/http/responses.hpp"
 
 namespace net::http {
@@ -66,12 +67,9 @@ lock::Token token_of(Fields& fields) {
 }
 
 Response unless_acquired(const ExchangePtr& exchange, const client::Finished& finished) {
-  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-  const bool is_over = base::holds_alternative<client::TimedOut>(finished.outcome) ||
-                       (reply && base::holds_alternative<lock::Cancelled>(*reply));
-  if (!is_over || !exchange->queued()) return problem_of(finished.outcome);
-  const auto& [holder, held_for, ahead] = *exchange->queued();
-  return problem_of(lock::Reply(lock::Held{holder, held_for}));
+  const auto result = client::interpret_acquire(finished.outcome, exchange->queued());
+  const auto* expired = base::get_if<client::WaitExpired>(&result);
+  return problem_of(expired && expired->held ? lock::Reply(*expired->held) : finished.outcome);
 }
 
 void call_and_respond(const ExchangePtr& exchange, client::Question request, base::Duration timeout,

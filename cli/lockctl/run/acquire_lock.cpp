@@ -8,6 +8,7 @@
 #include "core/api/refusal_class.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/overload.hpp"
+#include "core/client/acquire_result.hpp"
 
 namespace lockctl {
 namespace {
@@ -68,65 +69,60 @@ std::string behind(ClusterClient& cluster, const Global& global, const LockOptio
   return behind(cluster, global, options, waited, holder, "held by " + holder);
 }
 
-AcquireResult judge_reply(const lock::Reply& answer, ClusterClient& cluster, const Global& global,
-                          const LockOptions& options, const QueueWait& waited) {
-  const auto in_time = [&](const std::string& how) {
-    return NotInTime{options.title() + " was not acquired" + how};
-  };
-  if (const auto* granted = base::get_if<lock::Granted>(&answer))
-    return Granted{granted->token, granted->ends_by, granted->entries, {}, granted->names, granted->slots};
-  if (const auto* held = base::get_if<lock::Held>(&answer)) {
-    if (held->holder.empty())
-      return in_time(": nobody gets it yet, after an unclean end, a break or a recovery");
-    return in_time(behind(cluster, global, options, waited, held->holder,
-                          "held for " + format_rounded(held->held_for) + " by " + held->holder));
-  }
-  if (base::holds_alternative<lock::Cancelled>(answer))
-    return in_time((options.wait ? " within " + base::format_duration(*options.wait) : " in time") +
-                   behind(cluster, global, options, waited));
-  if (const auto* superseded = base::get_if<lock::Superseded>(&answer))
-    return in_time(": " + superseded->by + " came later and took its place in the queue (--queue newest)");
-  if (const auto* cycle = base::get_if<lock::Deadlock>(&answer)) return deadlock(global, options, *cycle);
-  if (const auto* refused = base::get_if<lock::Refused>(&answer)) {
-    if (waits_for_itself(*refused))
-      return Deadlock{{options.title() + " would wait for itself: " + refused->text()}};
-    return *refused;
-  }
-  if (base::holds_alternative<lock::SessionExpired>(answer)) return SessionLost{};
-  return Refused{std::string("the server gave an answer that does not belong to the question: ") +
-                 lock::name_of(answer)};
-}
-
 }  // namespace
 
 AcquireResult judge_waiting(const QueueWait& waited, ClusterClient& cluster, const Global& global,
                             const LockOptions& options, bool leaves_something) {
-  const auto not_reached = [&] {
+  const auto not_reached = [&]() -> AcquireResult {
     return NotReached{why_not_reached(cluster.endpoints(),
                                       std::min(global.timeout, options.wait.value_or(global.timeout)))};
   };
-  const auto late = [&] {
-    return NotInTime{
-        options.title() + " was not acquired" +
+  const auto not_acquired = [&](const std::string& how) -> AcquireResult {
+    return NotInTime{options.title() + " was not acquired" + how};
+  };
+  const auto late = [&](bool reached) {
+    return not_acquired(
         (options.wait ? " within " + base::format_duration(*options.wait) : " in time") +
-        (waited.reached ? behind(cluster, global, options, waited) : ": no server has answered yet")};
+        (reached ? behind(cluster, global, options, waited) : ": no server has answered yet"));
   };
   // The time to wait has passed, however little that was: whether the cluster is away is asked once more.
   const bool in_vain = options.wait && !waited.silent && (waited.reached || answers(cluster, global));
+  const auto timed_out = [&] {
+    return (waited.reached && !waited.silent) || in_vain ? late(waited.reached) : not_reached();
+  };
+  using Result = AcquireResult;
   return base::visit(
       base::Overload{
-          [&](const lock::Reply& answer) { return judge_reply(answer, cluster, global, options, waited); },
-          [&](const client::TimedOut&) -> AcquireResult {
-            const bool heard = waited.reached && !waited.silent;
-            return heard || in_vain ? AcquireResult(late()) : AcquireResult(not_reached());
+          [](const lock::Granted& g) -> Result {
+            return Granted{g.token, g.ends_by, g.entries, {}, g.names, g.slots};
           },
+          [&](const lock::Held& held) {
+            return not_acquired(behind(cluster, global, options, waited, held.holder,
+                                       "held for " + format_rounded(held.held_for) + " by " + held.holder));
+          },
+          [&](client::Blocked) { return not_acquired(std::string(": ") + client::Blocked::kMessage); },
+          [&](const client::WaitExpired& wait) { return wait.is_confirmed ? late(true) : timed_out(); },
+          [&](const client::RateLimited&) { return timed_out(); },
+          [&](const lock::Superseded& s) {
+            return not_acquired(": " + s.by + " came later and took its place in the queue (--queue newest)");
+          },
+          [&](const lock::Deadlock& cycle) -> Result { return deadlock(global, options, cycle); },
+          [&](const lock::Refused& refused) -> Result {
+            if (!waits_for_itself(refused)) return refused;
+            return Deadlock{{options.title() + " would wait for itself: " + refused.text()}};
+          },
+          [](const lock::SessionExpired&) -> Result { return SessionLost{}; },
           // What is bound to the session ends with it: nothing is left behind.
-          [&](const client::Unknown&) -> AcquireResult {
-            if (in_vain && (!waited.reached || !leaves_something)) return late();
+          [&](client::Unknown) -> Result {
+            if (in_vain && (!waited.reached || !leaves_something)) return late(waited.reached);
             const bool nothing = !waited.reached || (waited.silent && !leaves_something);
-            return nothing ? AcquireResult(not_reached()) : AcquireResult(OutcomeUnknown{});
+            return nothing ? not_reached() : OutcomeUnknown{};
+          },
+          [](client::UnexpectedReply reply) -> Result {
+            return Refused{std::string("the server gave an answer that does not belong to the question: ") +
+                           reply.kind};
           }},
-      waited.outcome);
+      client::interpret_acquire(waited.outcome, waited.queued));
 }
 
 LockOptions held_of(const Global& global, const LockOptions& asked, const Granted& granted) {

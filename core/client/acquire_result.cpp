@@ -1,0 +1,27 @@
+#include "core/client/acquire_result.hpp"
+
+namespace client {
+
+AcquireResult interpret_acquire(const Outcome& outcome, const std::optional<lock::Queued>& queued) {
+  const auto expired = [&](bool is_confirmed) {
+    return WaitExpired{queued ? std::optional(lock::Held{queued->holder, queued->held_for}) : std::nullopt,
+                       is_confirmed};
+  };
+  if (base::holds_alternative<Unknown>(outcome)) return Unknown{};
+  if (const auto* timed_out = base::get_if<TimedOut>(&outcome)) {
+    if (timed_out->why && !queued) return RateLimited{*timed_out->why};
+    return expired(false);
+  }
+  const auto& reply = base::get<lock::Reply>(outcome);
+  if (const auto* granted = base::get_if<lock::Granted>(&reply)) return *granted;
+  if (const auto* held = base::get_if<lock::Held>(&reply))
+    return held->holder.empty() ? AcquireResult(Blocked{}) : AcquireResult(*held);
+  if (base::holds_alternative<lock::Cancelled>(reply)) return expired(true);
+  if (const auto* superseded = base::get_if<lock::Superseded>(&reply)) return *superseded;
+  if (const auto* deadlock = base::get_if<lock::Deadlock>(&reply)) return *deadlock;
+  if (const auto* refused = base::get_if<lock::Refused>(&reply)) return *refused;
+  if (const auto* ended = base::get_if<lock::SessionExpired>(&reply)) return *ended;
+  return UnexpectedReply{lock::name_of(reply)};
+}
+
+}  // namespace client

@@ -4,6 +4,7 @@
 
 #include "core/api/refusal_class.hpp"
 #include "core/base/overload.hpp"
+#include "core/client/acquire_result.hpp"
 #include "net/render/key_json.hpp"
 #include "net/render/reply_json.hpp"
 #include "net/tls/redact.hpp"
@@ -50,11 +51,12 @@ Response unhoped(const lock::Reply& reply) {
           [](const lock::Refused& r) { return response_to(r); },
           [](const lock::Deadlock& r) { return cycle_of(r); },
           [](const lock::Held& r) {
-            return json_response({{"code", "held"},
-                                  {"message", "it is held by " + r.holder},
-                                  {"holder", r.holder},
-                                  {"held_for_ms", r.held_for.count()}},
-                                 409);
+            return json_response(
+                {{"code", "held"},
+                 {"message", r.holder.empty() ? client::Blocked::kMessage : "it is held by " + r.holder},
+                 {"holder", r.holder},
+                 {"held_for_ms", r.held_for.count()}},
+                409);
           },
           [](const lock::Cancelled&) { return problem(409, "given_up", "this request was given up"); },
           [](const lock::Superseded& r) {

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 #include <thread>
 
+#include "net/http/responses.hpp"
 #include "tests/net/http/fixture.hpp"
 
 namespace http_test {
@@ -22,6 +23,12 @@ Headers keyed(const std::string& key, const Servers& servers = server(), int at 
   const auto session =
       servers.call("POST", "/v1/sessions", "", {}, at).json()["session"].get<std::uint64_t>();
   return {{"Lockd-Session", std::to_string(session)}, {"Idempotency-Key", key}};
+}
+
+TEST(HttpLocks, ThatAreBlockedWithoutAHolderNameNoHolder) {
+  const auto response = net::http::problem_of(lock::Reply(lock::Held{}));
+  EXPECT_EQ(response.status, 409u);
+  EXPECT_THAT(response.body, HasSubstr("nobody gets it yet"));
 }
 
 TEST(HttpLocks, OutliveTheConnectionAndAreReleasedByTheirToken) {

@@ -1,12 +1,12 @@
-# The client for C++ programs, lockd::client, with its one header: of this tree, where another project has it among its
-# own, or installed.
+# Builds lockd::client, the client library for C++ programs, which has one header. Another project can add this tree as
+# a subproject or use the installed package.
 include(CMakePackageConfigHelpers)
 
 if(LOCKD_STATIC)
   return()
 endif()
 
-# Of a static library all names would meet those of the program, Boost.Asio's included.
+# The library is shared because a static one would expose all its symbols, including Boost.Asio's, to the program.
 add_library(lockd_client SHARED client.cpp client_thread.cpp tls_library.cpp)
 add_library(lockd::client ALIAS lockd_client)
 target_compile_features(lockd_client PUBLIC cxx_std_20)
@@ -23,7 +23,7 @@ set_target_properties(lockd_client PROPERTIES OUTPUT_NAME lockd EXPORT_NAME clie
   VERSION ${PROJECT_VERSION} SOVERSION 0.2
   LINK_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/exports.map)
 
-# After a build without it the programs are installed alone: this ends what the rest of this file would install.
+# If the library was not built, this skips the install rules below, so that only the programs are installed.
 install(CODE "
 if(NOT EXISTS \"$<TARGET_FILE:lockd_client>\")
   return()

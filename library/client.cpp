@@ -13,7 +13,7 @@ namespace lockd {
 
 namespace {
 
-// What was given, else what the environment has.
+// Returns the option if it is set, and otherwise the environment variable.
 std::string given_or(const std::string& given, const char* variable) {
   const char* set = given.empty() ? std::getenv(variable) : nullptr;
   return set ? set : given;
@@ -51,7 +51,7 @@ std::shared_ptr<ClientThread> make_thread(const ClientOptions& options) {
   return std::make_shared<ClientThread>(std::move(config), std::move(security));
 }
 
-void check_may_wait(const ClientThread& thread) {
+void check_may_block(const ClientThread& thread) {
   if (thread.is_this_thread())
     throw std::logic_error("lockd: a callback must not wait for the client that calls it");
 }
@@ -72,10 +72,10 @@ Outcome Client::acquire(const std::string& name, LockOptions options) {
 }
 
 Outcome Client::acquire(const std::string& name, LockOptions options, Refusal& refusal) {
-  check_may_wait(*thread_);
+  check_may_block(*thread_);
   const auto outcome = std::make_shared<std::promise<Outcome>>();
   acquire(name, std::move(options), refusal,
-          [outcome](Outcome told) { outcome->set_value(std::move(told)); });
+          [outcome](Outcome result) { outcome->set_value(std::move(result)); });
   return outcome->get_future().get();
 }
 
@@ -90,8 +90,8 @@ void Client::acquire(const std::string& name, LockOptions options, Refusal& refu
 }
 
 Lock& Lock::operator=(Lock&& other) noexcept {
-  // The former hold ends with `former`.
-  const Lock former(std::exchange(hold_, std::move(other.hold_)));
+  // The destructor of `previous` releases the previous hold.
+  const Lock previous(std::exchange(hold_, std::move(other.hold_)));
   return *this;
 }
 
@@ -109,7 +109,7 @@ std::uint64_t Lock::token() const {
 }
 
 std::chrono::milliseconds Lock::left() const {
-  const base::Instant until{base::Duration(hold_ ? hold_->stands_until.load() : 0)};
+  const base::Instant until{base::Duration(hold_ ? hold_->lease_deadline.load() : 0)};
   return std::chrono::floor<std::chrono::milliseconds>(std::max(until - net::now(), base::Duration::zero()));
 }
 
@@ -117,13 +117,13 @@ bool Lock::release() {
   const auto hold = hold_;
   const auto thread = hold ? hold->thread.lock() : nullptr;
   if (!thread) return false;
-  check_may_wait(*thread);
-  const bool stood = left() > std::chrono::milliseconds(0);
-  const auto over = std::make_shared<std::promise<void>>();
-  thread->release(hold, [over] { over->set_value(); });
-  over->get_future().wait();
+  check_may_block(*thread);
+  const bool was_held = left() > std::chrono::milliseconds(0);
+  const auto released = std::make_shared<std::promise<void>>();
+  thread->release(hold, [released] { released->set_value(); });
+  released->get_future().wait();
   hold_.reset();
-  return stood && hold->stands_until != 0;
+  return was_held && hold->lease_deadline != 0;
 }
 
 }  // namespace lockd

@@ -16,18 +16,18 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// For a session's end, where the servers answer.
+// Closing the session waits this long for the servers.
 constexpr base::Duration kCloseWithin = 500ms;
 
 using Reason = NotAcquired::Reason;
 
-std::string in_words(base::Duration duration) {
+std::string format_millis(base::Duration duration) {
   return base::format_duration(std::chrono::floor<std::chrono::milliseconds>(duration));
 }
 
 void report_refusal(const lock::Refused& refused, Refusal* to) {
-  const auto& its = lock::class_of(refused);
-  if (to != nullptr) *to = {name_of(refused.code), its.name, its.is_temporary};
+  const auto& refusal_class = lock::class_of(refused);
+  if (to != nullptr) *to = {name_of(refused.code), refusal_class.name, refusal_class.is_temporary};
 }
 
 }  // namespace
@@ -40,18 +40,18 @@ ClientThread::ClientThread(client::Config config, net::Security security)
       if (hold->token == token) lose(*hold, why);
   });
   driver_->on_mismatch([this](const std::string& why) {
-    mixture_ = why;
+    mismatch_ = why;
     for (const auto& request : requests_) give_up(*request);
   });
 }
 
-// Signals are for the threads that expect them.
+// The thread blocks all signals, so that they reach the program's own threads.
 void ClientThread::start() {
-  sigset_t all, former;
+  sigset_t all, previous;
   ::sigfillset(&all);
-  ::pthread_sigmask(SIG_SETMASK, &all, &former);
+  ::pthread_sigmask(SIG_SETMASK, &all, &previous);
   thread_ = std::thread([this] { io_.run(); });
-  ::pthread_sigmask(SIG_SETMASK, &former, nullptr);
+  ::pthread_sigmask(SIG_SETMASK, &previous, nullptr);
 }
 
 void ClientThread::stop() {
@@ -65,7 +65,7 @@ void ClientThread::stop() {
     const std::lock_guard lock(mutex_);
     has_stopped_ = true;
   }
-  // What was posted behind the end.
+  // Tasks may have been posted after the loop stopped.
   io_.restart();
   io_.poll();
   driver_.reset();
@@ -94,31 +94,31 @@ void ClientThread::begin(const RequestPtr& request) {
     report_refusal(checked.failure(), request->refusal);
     return refuse(checked.error());
   }
-  const auto asks = [&](const auto& other) { return other->name == request->name; };
-  const auto has = [&](const auto& hold) { return hold->name == request->name && !hold->is_given_back; };
-  if (std::ranges::any_of(requests_, asks) || std::ranges::any_of(holds_, has)) {
+  const auto is_requested = [&](const auto& other) { return other->name == request->name; };
+  const auto is_held = [&](const auto& hold) { return hold->name == request->name && !hold->is_released; };
+  if (std::ranges::any_of(requests_, is_requested) || std::ranges::any_of(holds_, is_held)) {
     return refuse("this client holds it or asks for it already; another thread takes a client of its own");
   }
   requests_.insert(request);
-  request->begun = net::now();
+  request->started = net::now();
   lock::Acquire wanted;
   wanted.locks = {{request->name, request->options.shared ? lock::Mode(lock::Shared{}) : lock::Exclusive{}}};
   const auto& wait = request->options.wait;
   wanted.wait = wait != 0ms;
   request->call = driver_->begin(
       lock::Operation(std::move(wanted)), wait == 0ms ? lease_ : std::optional<base::Duration>(wait),
-      [this, request](const client::Finished& answer) { finished(request, answer); },
+      [this, request](const client::Finished& result) { finished(request, result); },
       [request](const lock::Queued& queued) { request->queued = queued; });
   arm();
 }
 
-void ClientThread::finished(const RequestPtr& request, const client::Finished& answer) {
+void ClientThread::finished(const RequestPtr& request, const client::Finished& result) {
   requests_.erase(request);
-  request->done(judge(*request, answer));
+  request->done(outcome_of(*request, result));
   if (is_closing_ && requests_.empty()) close();
 }
 
-Outcome ClientThread::judge(const Request& request, const client::Finished& answer) {
+Outcome ClientThread::outcome_of(const Request& request, const client::Finished& result) {
   const auto failure = [&](Reason reason, const std::string& why) -> Outcome {
     return NotAcquired{reason, request.name + ": " + why};
   };
@@ -131,12 +131,12 @@ Outcome ClientThread::judge(const Request& request, const client::Finished& answ
   };
   return base::visit(
       base::Overload{
-          [&](const lock::Granted& grant) -> Outcome { return granted(request, answer, grant); },
+          [&](const lock::Granted& grant) -> Outcome { return granted(request, result, grant); },
           [&](const lock::Held& held) {
-            return failure(Reason::held, "held for " + in_words(held.held_for) + " by " + held.holder);
+            return failure(Reason::held, "held for " + format_millis(held.held_for) + " by " + held.holder);
           },
           [&](client::Blocked) { return failure(Reason::held, client::Blocked::kMessage); },
-          [&](const client::WaitExpired& wait) -> Outcome { return not_in_time(request, wait.held); },
+          [&](const client::WaitExpired& wait) -> Outcome { return timed_out(request, wait.held); },
           [&](const client::RateLimited& limited) { return refusal(limited.quota); },
           [&](const lock::Refused& refused) { return refusal(refused); },
           [&](const lock::Deadlock& deadlock) {
@@ -158,58 +158,60 @@ Outcome ClientThread::judge(const Request& request, const client::Finished& answ
           [&](const lock::Superseded& superseded) { return unexpected(name_of(lock::Reply(superseded))); },
           [&](client::UnexpectedReply reply) { return unexpected(reply.kind); },
       },
-      client::interpret_acquire(answer.outcome, request.queued));
+      client::interpret_acquire(result.outcome, request.queued));
 }
 
-NotAcquired ClientThread::not_in_time(const Request& request, const std::optional<lock::Held>& held) const {
-  const auto within = " within " + in_words(net::now() - request.begun);
-  if (!is_heard() && !mixture_.empty()) return {Reason::refused, request.name + ": " + mixture_};
-  if (!is_heard()) return {Reason::no_answer, request.name + ": no server answered" + within};
+NotAcquired ClientThread::timed_out(const Request& request, const std::optional<lock::Held>& held) const {
+  const auto within = " within " + format_millis(net::now() - request.started);
+  if (!has_live_session() && !mismatch_.empty()) return {Reason::refused, request.name + ": " + mismatch_};
+  if (!has_live_session()) return {Reason::no_answer, request.name + ": no server answered" + within};
   const auto holder = held && !held->holder.empty() ? ": held by " + held->holder : "";
   return {Reason::held, request.name + " was not acquired" + within + holder};
 }
 
-Lock ClientThread::granted(const Request& request, const client::Finished& answer,
+Lock ClientThread::granted(const Request& request, const client::Finished& result,
                            const lock::Granted& granted) {
   const std::shared_ptr<Hold> hold(new Hold{.name = request.name,
                                             .token = granted.token,
                                             .session = driver_->session().value_or(lock::SessionId()),
-                                            .sequence = answer.sequence,
+                                            .sequence = result.sequence,
                                             .ends_by = granted.ends_by,
                                             .thread = weak_from_this(),
                                             .on_lost = request.options.on_lost});
-  if (const auto until = deadline_of(*hold)) hold->stands_until = until->since_origin.count();
+  if (const auto until = deadline_of(*hold)) hold->lease_deadline = until->since_origin.count();
   holds_.insert(hold);
   arm();
   return Lock(hold);
 }
 
-void ClientThread::release(const std::shared_ptr<Hold>& hold, const std::function<void()>& over) {
-  if (!post([this, hold, over] { give_back(hold, over); }) && over) over();
+void ClientThread::release(const std::shared_ptr<Hold>& hold, const std::function<void()>& done) {
+  if (!post([this, hold, done] { send_release(hold, done); }) && done) done();
 }
 
-// The session goes on, and would keep it alive: so this is asked until it is answered, or the session over.
-void ClientThread::give_back(const std::shared_ptr<Hold>& hold, std::function<void()> then) {
-  hold->is_given_back = true;
-  hold->on_over = std::move(then);
-  if (!holds_.contains(hold) || is_closing_ || driver_->session() != hold->session) return over(hold);
+// The session would keep the hold alive, so the release is retried until a server replies or the session
+// ends.
+void ClientThread::send_release(const std::shared_ptr<Hold>& hold, std::function<void()> done) {
+  hold->is_released = true;
+  hold->on_released = std::move(done);
+  if (!holds_.contains(hold) || is_closing_ || driver_->session() != hold->session)
+    return finish_release(hold);
   driver_->begin(lock::Operation(lock::Leave{hold->sequence}), std::nullopt,
-                 [this, hold](const client::Finished& answer) {
-                   const auto* reply = base::get_if<lock::Reply>(&answer.outcome);
-                   if (reply && base::holds_alternative<lock::NotHeld>(*reply)) hold->stands_until = 0;
-                   over(hold);
+                 [this, hold](const client::Finished& result) {
+                   const auto* reply = base::get_if<lock::Reply>(&result.outcome);
+                   if (reply && base::holds_alternative<lock::NotHeld>(*reply)) hold->lease_deadline = 0;
+                   finish_release(hold);
                  });
 }
 
-void ClientThread::over(const std::shared_ptr<Hold>& hold) {
+void ClientThread::finish_release(const std::shared_ptr<Hold>& hold) {
   holds_.erase(hold);
-  if (const auto tell = std::exchange(hold->on_over, {})) tell();
+  if (const auto callback = std::exchange(hold->on_released, {})) callback();
 }
 
 void ClientThread::lose(Hold& hold, const std::string& why) {
   const std::lock_guard lock(hold.mutex);
-  hold.stands_until = 0;
-  if (const auto tell = std::exchange(hold.on_lost, {})) tell(why);
+  hold.lease_deadline = 0;
+  if (const auto callback = std::exchange(hold.on_lost, {})) callback(why);
 }
 
 std::optional<base::Instant> ClientThread::deadline_of(const Hold& hold) const {
@@ -217,7 +219,7 @@ std::optional<base::Instant> ClientThread::deadline_of(const Hold& hold) const {
   return until && *until > net::now() ? until : std::nullopt;
 }
 
-bool ClientThread::is_heard() const {
+bool ClientThread::has_live_session() const {
   const auto until = driver_->session_deadline();
   return until && *until > net::now();
 }
@@ -225,20 +227,20 @@ bool ClientThread::is_heard() const {
 void ClientThread::check() {
   for (const auto& hold : std::vector(holds_.begin(), holds_.end())) {
     const auto until = deadline_of(*hold);
-    if (!until && hold->is_given_back) {
-      over(hold);
+    if (!until && hold->is_released) {
+      finish_release(hold);
     } else if (!until) {
       lose(*hold, "its lease has ended: no server answered for so long");
-    } else if (hold->stands_until != 0) {
-      hold->stands_until = until->since_origin.count();
+    } else if (hold->lease_deadline != 0) {
+      hold->lease_deadline = until->since_origin.count();
     }
   }
-  // Whoever has been silent for so long has lost its place in the queue, or never had one.
+  // Without a server for a whole lease, a request has lost its place in the wait queue or never had one.
   for (const auto& request : requests_)
-    if (!is_heard() && net::now() - request->begun >= lease_) give_up(*request);
+    if (!has_live_session() && net::now() - request->started >= lease_) give_up(*request);
 }
 
-// Renewals come several times a lease, and what they have moved is looked up as often.
+// The session is renewed several times in each lease, and the deadlines are updated as often.
 void ClientThread::arm() {
   if (std::exchange(is_armed_, true)) return;
   timer_.start(std::clamp<base::Duration>(lease_ / 10, 10ms, 1s), [this] {
@@ -255,8 +257,8 @@ void ClientThread::give_up(Request& request) {
 void ClientThread::close() {
   driver_->begin(client::CloseSession{}, kCloseWithin, [this](const client::Finished&) {
     for (const auto& hold : std::vector(holds_.begin(), holds_.end())) {
-      if (!hold->is_given_back) hold->stands_until = 0;
-      over(hold);
+      if (!hold->is_released) hold->lease_deadline = 0;
+      finish_release(hold);
     }
     io_.stop();
   });

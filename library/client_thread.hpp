@@ -1,4 +1,4 @@
-// The thread that runs a client of the library, and what that one holds and asks for.
+// Runs one library client on its own thread, and tracks its holds and requests.
 #pragma once
 
 #include <boost/asio/executor_work_guard.hpp>
@@ -25,14 +25,14 @@ class ClientThread : public std::enable_shared_from_this<ClientThread> {
   ClientThread(client::Config config, net::Security security);
 
   void start();
-  // Ends all requests and locks, and the thread.
+  // Ends all requests and locks, and then the thread.
   void stop();
   bool is_this_thread() const { return std::this_thread::get_id() == thread_.get_id(); }
 
-  // From any thread. After stop() they end at once.
+  // Any thread may call these. After stop() they complete at once.
   void acquire(std::string name, LockOptions options, Refusal* refusal, std::function<void(Outcome)> done);
-  // `over`: others can have it.
-  void release(const std::shared_ptr<Hold>& hold, const std::function<void()>& over);
+  // Calls `done` once other clients can acquire the lock.
+  void release(const std::shared_ptr<Hold>& hold, const std::function<void()>& done);
 
  private:
   struct Request {
@@ -40,26 +40,26 @@ class ClientThread : public std::enable_shared_from_this<ClientThread> {
     LockOptions options;
     Refusal* refusal;  // null if the caller does not want it
     std::function<void(Outcome)> done;
-    base::Instant begun = {};
+    base::Instant started = {};
     client::CallId call = {};
     std::optional<lock::Queued> queued = {};  // the last report from the wait queue
     bool is_given_up = false;
   };
   using RequestPtr = std::shared_ptr<Request>;
 
-  // False: it has stopped, and nobody will run it.
+  // Returns false if the thread has stopped, so that the task will never run.
   bool post(std::function<void()> task);
   void begin(const RequestPtr& request);
-  void finished(const RequestPtr& request, const client::Finished& answer);
-  Outcome judge(const Request& request, const client::Finished& answer);
-  NotAcquired not_in_time(const Request& request, const std::optional<lock::Held>& held) const;
-  Lock granted(const Request& request, const client::Finished& answer, const lock::Granted& granted);
-  void give_back(const std::shared_ptr<Hold>& hold, std::function<void()> over);
-  void over(const std::shared_ptr<Hold>& hold);
+  void finished(const RequestPtr& request, const client::Finished& result);
+  Outcome outcome_of(const Request& request, const client::Finished& result);
+  NotAcquired timed_out(const Request& request, const std::optional<lock::Held>& held) const;
+  Lock granted(const Request& request, const client::Finished& result, const lock::Granted& granted);
+  void send_release(const std::shared_ptr<Hold>& hold, std::function<void()> done);
+  void finish_release(const std::shared_ptr<Hold>& hold);
   void lose(Hold& hold, const std::string& why);
-  // Until when it stands; nothing: it is over.
+  // Returns the local lease deadline, or nullopt if it has passed.
   std::optional<base::Instant> deadline_of(const Hold& hold) const;
-  bool is_heard() const;
+  bool has_live_session() const;
   void check();
   void arm();
   void give_up(Request& request);
@@ -72,7 +72,7 @@ class ClientThread : public std::enable_shared_from_this<ClientThread> {
   std::optional<net::ClientDriver> driver_;
   std::set<RequestPtr> requests_;
   std::set<std::shared_ptr<Hold>> holds_;
-  std::string mixture_;  // why nothing is asked of endpoints that belong to several clusters
+  std::string mismatch_;  // why nothing is asked of endpoints that belong to several clusters
   bool is_closing_ = false;
   bool is_armed_ = false;
 

@@ -1,4 +1,4 @@
-// What a lock and its client's thread know of it together.
+// The state that a Lock shares with its client's thread.
 #pragma once
 
 #include <atomic>
@@ -23,14 +23,14 @@ struct Hold {
   const std::optional<base::LogTime> ends_by;
   const std::weak_ptr<ClientThread> thread;
 
-  // Of net::now(), in nanoseconds; 0: it is lost.
-  std::atomic<std::int64_t> stands_until{0};
-  // Held while `on_lost` runs, which may end the lock.
+  // The local lease deadline is in nanoseconds of net::now(). It is 0 once the lock is lost.
+  std::atomic<std::int64_t> lease_deadline{0};
+  // The mutex is held while `on_lost` runs. That callback may destroy the lock.
   std::recursive_mutex mutex = {};
   std::function<void(const std::string&)> on_lost = {};
-  // Of the thread alone. `on_over` is told when others can have it.
-  bool is_given_back = false;
-  std::function<void()> on_over = {};
+  // Only the client's thread uses these. It calls `on_released` once other clients can acquire the lock.
+  bool is_released = false;
+  std::function<void()> on_released = {};
 };
 
 }  // namespace lockd

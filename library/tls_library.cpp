@@ -1,5 +1,5 @@
-// In the place of net/tls/tls_library.cpp, which sets OpenSSL up for a whole process: this one belongs to
-// others, and what they have set counts.
+// Replaces net/tls/tls_library.cpp, which configures OpenSSL for the whole process. The process belongs to
+// the application, so the application's configuration applies.
 #include "net/tls/tls_library.hpp"
 
 namespace net {

@@ -33,13 +33,13 @@ built() {
   echo "ok      $1 is built, after $SECONDS s"
 }
 
-# That of a cluster of one, which is ended when a check wants it.
-play() {
+# Runs the programs against a cluster of one server, which is killed when a check requests it.
+run_checks() {
   local word token
   endpoint=$(lockctl -q dev up --servers 1)
   export LOCKD_ENDPOINTS=$endpoint
   "$1/example" | grep 'deploying with token [1-9]'
-  # Under that very lock it goes in.
+  # Under the same lock, the example re-acquires it.
   lockctl -q run deploy -- "$1/example" | grep 'deploying with token [1-9]'
   "$1/checks" | while read -r word token; do
     case $word in
@@ -51,8 +51,8 @@ play() {
   unset LOCKD_ENDPOINTS
 }
 
-# The same, where certificates are asked for, at the port that has just become free.
-play_with_certificates() {
+# Runs the example against a server that requires certificates, on the port that has just become free.
+run_with_certificates() {
   mkdir tls
   lockctl -q cert ca --dir tls
   lockctl -q cert server --dir tls 127.0.0.1 >/dev/null
@@ -75,8 +75,8 @@ released=$(find prefix -name liblockd.so.0.2)
 missing=$(nm -D --defined-only "$released" | awk '{print $3}' | grep -vxFf - "$source/tests/released/c2c429b/liblockd.symbols" || :)
 [ -z "$missing" ] || { echo "FAILED  the library lacks symbols of 0.2.0: $missing"; exit 1; }
 built installed -DCMAKE_PREFIX_PATH="$folder/prefix"
-play installed
-play_with_certificates installed
+run_checks installed
+run_with_certificates installed
 
 git init -q -b main repository
 git -C "$source" ls-files -z --cached --others --exclude-standard |
@@ -88,4 +88,4 @@ if cmake --build fetched --target help | grep -E '^(lockd|lockctl|raftsim|test_.
   echo "FAILED  a project that wants the library alone gets more"
   exit 1
 fi
-play fetched
+run_checks fetched

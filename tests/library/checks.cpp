@@ -1,5 +1,5 @@
-// What lockd::client promises, against the cluster of LOCKD_ENDPOINTS. The words on standard output tell the
-// script that runs this when to break a lock, and when to end the server.
+// Checks the guarantees of lockd::client against the cluster of LOCKD_ENDPOINTS. Lines on standard output
+// instruct build.sh to break a lock or to stop the server.
 #include <atomic>
 #include <cstdlib>
 #include <future>
@@ -29,7 +29,7 @@ lockd::Lock held(lockd::Outcome outcome) {
   return std::get<lockd::Lock>(std::move(outcome));
 }
 
-// A lock whose end is told.
+// Receives the report that a lock was lost.
 struct Watched {
   std::promise<std::string> lost = {};
   lockd::LockOptions options() {
@@ -67,8 +67,8 @@ void check_scopes() {
     other.acquire("scope", {}, [&](lockd::Outcome outcome) { later.set_value(std::move(outcome)); });
   }
   auto lock = held(later.get_future().get());
-  check(lock.token() > first, "behind it comes whoever waits, with a higher token");
-  check(lock.release() && !lock.release(), "it is given back once");
+  check(lock.token() > first, "the waiting client is next, with a higher token");
+  check(lock.release() && !lock.release(), "it is released once");
   const auto shared = held(one.acquire("scope", {.shared = true}));
   held(other.acquire("scope", {.shared = true}));
   check_none(one.acquire("no name"), Reason::refused, "no name", "a name is refused");
@@ -88,7 +88,7 @@ void check_a_broken_lock() {
   auto lock = held(client.acquire("broken", watched.options()));
   std::cout << "break " << lock.token() << std::endl;
   const auto why = watched.lost.get_future().get();
-  check(why.find("tested") != std::string::npos, "it tells who has broken it: " + why);
+  check(why.find("tested") != std::string::npos, "it reports the reason for the break: " + why);
   check(lock.left() == 0ms && !lock.release(), "it is lost");
 }
 
@@ -99,7 +99,8 @@ void check_a_lost_cluster() {
   std::cout << "end" << std::endl;
   const auto why = watched.lost.get_future().get();
   check(lock.left() == 0ms, "without a server it is lost: " + why);
-  check_none(client.acquire("lost-too"), Reason::no_answer, "no server answered", "nobody waits for ever");
+  check_none(client.acquire("lost-too"), Reason::no_answer, "no server answered",
+             "an acquire does not wait forever");
 }
 
 }  // namespace

@@ -14,25 +14,25 @@ namespace lockd {
 class ClientThread;
 struct Hold;
 
-// Where the cluster is, and how this program proves itself. What is empty is looked for where lockctl does:
-// in its variables, LOCKD_ENDPOINTS and so on, and certificates also in ~/.config/lockd.
+// These options locate the cluster and authenticate this program. An empty option gets lockctl's default:
+// LOCKD_ENDPOINTS and the other variables, and for certificates also ~/.config/lockd.
 struct ClientOptions {
   std::string endpoints = {};        // HOST:PORT,... or unix:/PATH
   std::string certificate = {};      // a PEM file or PEM text: this program's certificate
   std::string key = {};              // a PEM file or PEM text: its private key
   std::string authorities = {};      // a PEM file or PEM text: the CA of the servers; `none` turns TLS off
-  std::string access_key_file = {};  // who this program is without a certificate
-  std::string purpose = {};          // shown to others behind the host and process that hold a lock
-  // So long after this process has died or lost the cluster others get its locks.
+  std::string access_key_file = {};  // this program's identity if it has no certificate
+  std::string purpose = {};          // shown after the holder's host and process
+  // Other clients get the locks this long after this process has died or lost the cluster.
   std::chrono::milliseconds lease{15'000};
 };
 
 struct LockOptions {
-  // How long to wait for whoever holds it. 0: not at all; nothing: as long as it takes.
+  // This limits the wait for the lock. 0 does not wait, and nullopt waits without a limit.
   std::optional<std::chrono::milliseconds> wait = {};
-  bool shared = false;  // others may hold it shared at the same time
-  // Called at most once, on the client's thread, when the lock has ended before it was given back. `why` is a
-  // line for a person. Never after the lock's destructor.
+  bool shared = false;  // Other clients may hold the lock shared at the same time.
+  // The client's thread calls this at most once, if the lock ends before it is released, and never after the
+  // lock's destructor. `why` is one human-readable line.
   std::function<void(const std::string& why)> on_lost = {};
 };
 
@@ -41,37 +41,39 @@ class Lock {
  public:
   Lock(Lock&&) noexcept = default;
   Lock& operator=(Lock&& other) noexcept;
-  // Gives it back, and doesn't wait for the answer.
+  // Releases the lock without waiting for the reply.
   ~Lock();
 
-  // Rises with every grant. What the lock protects can refuse a lower one than it has seen.
+  // The token rises with every grant. The protected resource can refuse a token that is lower than one it has
+  // seen.
   std::uint64_t token() const;
-  // How long nobody else can have it, even should no renewal get through from now on. 0: it is lost.
+  // Returns how long no other client can get the lock, even if every renewal fails from now on. Returns 0 if
+  // the lock is lost.
   std::chrono::milliseconds left() const;
-  // Gives it back, and waits until others can have it: a moment, or the rest of the lease where no server
-  // answers. False: it was lost before. Not from within a callback.
+  // Releases the lock and waits until other clients can acquire it. That takes a moment, or the rest of the
+  // lease if no server replies. Returns false if the lock was already lost. A callback must not call this.
   bool release();
 
  private:
   friend class ClientThread;
   explicit Lock(std::shared_ptr<Hold> hold) : hold_(std::move(hold)) {}
 
-  std::shared_ptr<Hold> hold_;  // null: moved from, or released
+  std::shared_ptr<Hold> hold_;  // null after a move or a release
 };
 
-// There certainly is no lock.
+// The lock was certainly not acquired.
 struct NotAcquired {
   enum class Reason {
-    held,       // somebody else has it
-    refused,    // the servers' rules or bounds don't allow it, or this client has it already
-    deadlock,   // this client holds what the one that it would wait for waits for
-    no_answer,  // no server that has a majority answered in that time
+    held,       // Another client holds the lock.
+    refused,    // An access rule or a limit forbids it, or this client already holds the lock.
+    deadlock,   // The holder waits, directly or not, for a lock that this client holds.
+    no_answer,  // No server with a majority replied in time.
   };
   Reason reason;
-  std::string message;  // a line for a person
+  std::string message;  // one human-readable line
 };
-// The cluster was lost while it decided. Should the lock have been granted, it is given back or ends with its
-// lease.
+// The connection to the cluster was lost during the request. If the lock was granted, it is released or ends
+// with its lease.
 struct OutcomeUnknown {
   std::string message;
 };
@@ -84,22 +86,22 @@ struct Refusal {
   bool is_temporary = false;  // The same request may succeed later.
 };
 
-// One holder of locks, with a thread and a connection. Any thread may use it. A client holds a name once:
-// threads that exclude one another take a client each.
+// A Client is one holder of locks, with its own thread and connection. Any thread may use it. A client holds
+// a name only once, so threads that must exclude each other need a client each.
 class Client {
  public:
-  // Nothing is asked before the first lock. Throws std::invalid_argument where the options make no sense; its
-  // text is a line for a person.
+  // The client sends nothing before the first acquire. Throws std::invalid_argument, with one human-readable
+  // line, if the options are invalid.
   explicit Client(const ClientOptions& options = {});
-  // Ends all requests, and gives back all locks. Takes up to three seconds where no server answers. Not from
-  // within a callback.
+  // Ends all requests and releases all locks. This takes up to three seconds if no server replies. A callback
+  // must not destroy the client.
   ~Client();
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
 
-  // Waits for the outcome. Not from within a callback.
+  // Waits for the outcome. A callback must not call this.
   [[nodiscard]] Outcome acquire(const std::string& name, LockOptions options = {});
-  // Calls `done` once, on the client's thread, where it must neither wait nor throw.
+  // Calls `done` once, on the client's thread. The callback must neither block nor throw.
   void acquire(const std::string& name, LockOptions options, std::function<void(Outcome)> done);
   // These two also set `refusal`, which must live until the outcome is delivered. Since 0.3.0.
   [[nodiscard]] Outcome acquire(const std::string& name, LockOptions options, Refusal& refusal);

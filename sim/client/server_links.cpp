@@ -68,7 +68,7 @@ std::vector<client::Unsayable> ServerLinks::apply(client::Effects& effects) {
 
 void ServerLinks::on_segment(ConnectionNumber connection, const std::string& bytes) {
   if (poll_ && poll_->probes.contains(connection)) {
-    const auto hello = server_hello_in(bytes);
+    const auto hello = decode_hello_frame(bytes);
     close(connection);
     return end_probe(connection, hello ? hello->cluster : base::ClusterId());
   }

@@ -37,15 +37,15 @@ Server::Server(Place place, node::Config config, Queue& queue, Network& network,
       disk_(std::move(disk)),
       timers_(timers) {}
 
-void Server::move_in(host::NodeId id, const raft::Configuration& initial,
-                     const std::vector<raft::Write>& writes) {
+void Server::provision(host::NodeId id, const raft::Configuration& initial,
+                       const std::vector<raft::Write>& writes) {
   CHECK(!host_ && id);
   config_.raft.self = id;
   disk_->format({.cluster = config_.cluster, .node = id, .address = network_.address_of(place_)}, initial,
                 writes);
 }
 
-void Server::move_out() {
+void Server::decommission() {
   CHECK(!host_);
   config_.raft.self = host::NodeId(0);
   disk_->clear();
@@ -134,7 +134,7 @@ void Server::track_address(host::NodeId peer, Place source) {
     host_->member_moved(peer, to_string(route.current));
 }
 
-bool Server::finds(const Server& other) const {
+bool Server::has_route_to(const Server& other) const {
   const auto route = routes_.find(other.id());
   return route == routes_.end() || route->second.current == network_.now_at(other.place());
 }
@@ -267,7 +267,7 @@ ConnectionNumber Server::probe_version(host::NodeId peer, Place at) {
   return 0;
 }
 
-std::optional<wire::ServerHello> server_hello_in(const std::string& frame) {
+std::optional<wire::ServerHello> decode_hello_frame(const std::string& frame) {
   wire::FrameReader reader;
   reader.feed(frame);
   const auto read = reader.next();
@@ -277,7 +277,7 @@ std::optional<wire::ServerHello> server_hello_in(const std::string& frame) {
 }
 
 void Server::on_hello(ConnectionNumber connection, const std::string& bytes) {
-  const auto hello = server_hello_in(bytes);
+  const auto hello = decode_hello_frame(bytes);
   const auto peer = probed_peers_.at(connection);
   // Unlike net::VersionProbe, this one accepts an anonymous hello without requesting the server's health.
   const peers::VersionCheck check(config_.cluster, peer);

@@ -68,7 +68,7 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
   void use_loops(std::size_t loops) { loops_.resize(loops - 1); }
   const node::Config& config() const { return config_; }
   // Sets the cluster id for the next start. The server must be down.
-  void belong_to(base::ClusterId cluster) { config_.cluster = cluster; }
+  void set_cluster(base::ClusterId cluster) { config_.cluster = cluster; }
   // Sets the program for the next start. The server must be down.
   void install(const InstalledProgram& program);
   const Disk& disk() const { return *disk_; }
@@ -76,17 +76,17 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
 
   // Creates a server with a new disk, which begins with `writes`. `initial` is the configuration that
   // bootstraps its cluster, and has no members if the server joins one. The machine must be down.
-  void move_in(host::NodeId id, const raft::Configuration& initial,
-               const std::vector<raft::Write>& writes = {});
+  void provision(host::NodeId id, const raft::Configuration& initial,
+                 const std::vector<raft::Write>& writes = {});
   // Removes the server and erases its disk. The server must be down.
-  void move_out();
+  void decommission();
   // Returns the failure that would keep lockd from starting, if any.
   std::optional<store::Failure> start();
   void end(Disk::End how);
 
   // Returns whether this server would send to the other's current address. After a move it does so only once
   // the configuration has changed or the other has connected.
-  bool finds(const Server& other) const;
+  bool has_route_to(const Server& other) const;
 
   // These handle the events of the queue. The server must be up.
   void on_peer_frame(const Event& event);
@@ -176,6 +176,6 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
 };
 
 // Decodes the hello that a server sends to a client. Returns nullopt for any other frame.
-std::optional<wire::ServerHello> server_hello_in(const std::string& frame);
+std::optional<wire::ServerHello> decode_hello_frame(const std::string& frame);
 
 }  // namespace sim

@@ -70,8 +70,8 @@ void DisasterRecovery::begin_cluster(const Server& first, const node::Remains& r
   deployment_.store.stop_believing_records();
   const base::ClusterId cluster(first.config().cluster.value + 1);
   for (const auto& server : deployment_.servers) {
-    server->belong_to(cluster);
-    if (server.get() != &first && server->id()) server->move_out();
+    server->set_cluster(cluster);
+    if (server.get() != &first && server->id()) server->decommission();
   }
   deployment_.membership.replace_cluster(run_.queue.now(), remains);
   cluster_.cancel_repairs();
@@ -138,8 +138,8 @@ bool DisasterRecovery::restore() {
     checks_.raft.continue_from(log);
   }
   begin_cluster(server, remains);
-  server.move_in(node::kFirstServer, remains.members,
-                 node::writes_of(backup.value(), remains, recovery_write(remains, "restored")));
+  server.provision(node::kFirstServer, remains.members,
+                   node::writes_of(backup.value(), remains, recovery_write(remains, "restored")));
   checks_.raft.on_new_disk(server.place());
   checks_.raft.check_snapshot(server);
   cluster_.start(server);

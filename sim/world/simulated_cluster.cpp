@@ -75,7 +75,7 @@ void SimulatedCluster::bootstrap() {
   for (Place place = 0; place < run_.scenario.servers; ++place) {
     auto& server = deployment_.servers.at(place);
     deployment_.membership.claim_id(host::NodeId(place + 1));
-    server.move_in(host::NodeId(place + 1), configuration, initial_log);
+    server.provision(host::NodeId(place + 1), configuration, initial_log);
     start(server);
   }
 }
@@ -159,7 +159,7 @@ void SimulatedCluster::join(Place place, host::NodeId id) {
     return run_.status.fail({"raft_invariants", "id_reused: a server joins under the number " + number +
                                                     ", which another has had"});
   }
-  server.move_in(id, {});
+  server.provision(id, {});
   checks_.on_new_disk(place);
   deployment_.pauses.revive(place);
   start(server);
@@ -179,7 +179,7 @@ void SimulatedCluster::retire(const Event& event) {
   run_.count("servers_retired");
   stop(place, Disk::End::power_lost);
   membership.forget_unreadable(id);
-  server.move_out();
+  server.decommission();
 }
 
 void SimulatedCluster::install(Place place, const InstalledProgram& program) {
@@ -196,7 +196,7 @@ bool SimulatedCluster::wipe(Place place) {
   run_.count("wipes");
   stop(place, Disk::End::power_lost);
   deployment_.membership.lose_disk(server, true);
-  server.move_out();
+  server.decommission();
   return true;
 }
 
@@ -232,7 +232,7 @@ void SimulatedCluster::on_start_failure(Server& server, const store::Failure& fa
 void SimulatedCluster::replace_disk(Server& server) {
   const bool is_member = deployment_.membership.is_member(server.id());
   deployment_.membership.lose_disk(server, is_member);
-  server.move_out();
+  server.decommission();
   if (!is_member) return;
   run_.count("disks_replaced");
   enqueue(deployment_.orders, {.kind = Order::Kind::rejoin, .target = server.place()});

@@ -49,7 +49,7 @@ std::vector<Place> LivenessChecks::core() const {
     return servers.at(place).is_up() && !deployment_.pauses.is_stopped(place);
   };
   health.hears = [&](Place from, Place to) {
-    return deployment_.network.carries(from, to) && servers.at(from).finds(servers.at(to));
+    return deployment_.network.carries(from, to) && servers.at(from).has_route_to(servers.at(to));
   };
   auto core = connected_core(members, health);
   const auto is_in_core = [&](const Server& server) { return std::ranges::count(core, server.place()) > 0; };

@@ -21,7 +21,7 @@ void Strays::start(Place place) {
         place, config, queue_, network_, static_cast<ServerObserver&>(*this), identify_,
         Clock(queue_, Duration(0), 0),
         make_disk(StoreKind::memory, {place, queue_, coverage_, faultless_, *random_}), *random_);
-    server->move_in(host::NodeId(1), raft::bootstrap(1, {network_.address_of(place)}));
+    server->provision(host::NodeId(1), raft::bootstrap(1, {network_.address_of(place)}));
   }
   if (server->is_up()) return;
   count(coverage_, "strays");

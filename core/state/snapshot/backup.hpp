@@ -1,4 +1,4 @@
-// A backup: what a cluster's state was at one entry of its log, as a file.
+// The file format of a backup, which holds a cluster's state at one log entry.
 //
 //   the line "lockd backup"
 //   blocks   kind (1), length of the payload (4, little-endian), payload, crc32c (4; of the one of the block
@@ -6,8 +6,8 @@
 //            noticed)
 //
 //   1 head   format version, when it was taken, cluster, entry, its term, members, version of lockd
-//   2 piece  of a machine's image (image.hpp), in their order
-//   3 end    how many pieces there are, and their bytes
+//   2 piece  a snapshot chunk (image.hpp), in order
+//   3 end    the number of chunks and their total size
 #pragma once
 
 #include <cstdint>
@@ -23,12 +23,12 @@
 
 namespace wire {
 
-// Goes up with what older programs can't read.
+// It rises with every change that older programs cannot read.
 constexpr std::uint64_t kBackupFormat = 1;
 
 struct BackupHead {
   std::uint64_t format = kBackupFormat;
-  std::int64_t taken_ms = 0;  // since 1970, by the clock of whoever took it: for people
+  std::int64_t taken_ms = 0;  // Unix time of the client that took it; only for display
   lock::BackupSource source;
   bool operator==(const BackupHead&) const = default;
   FIELDS(format, taken_ms, source.cluster, source.index, source.term, source.members, source.version);
@@ -40,7 +40,7 @@ struct BackupEnd {
   FIELDS(pieces, bytes);
 };
 
-// Each call answers the next bytes of the file.
+// Each call returns the next bytes of the file.
 class BackupWriter {
  public:
   std::string begin(const BackupHead& head);
@@ -54,15 +54,15 @@ class BackupWriter {
   BackupEnd end_;
 };
 
-// Takes the file in any cuts. Accepts only what a BackupWriter gives; after an error it stays in error.
+// Reads the file in parts of any size. It accepts only what a BackupWriter writes; an error is final.
 class BackupReader {
  public:
   using Part = base::Variant<BackupHead, base::Bytes, BackupEnd>;
 
   void feed(std::string_view bytes);
-  // Nothing: more bytes are needed. Behind the BackupEnd nothing may follow.
+  // Returns nullopt if more bytes are needed. Nothing may follow the BackupEnd.
   base::Result<std::optional<Part>> next();
-  // Once all was fed and next() has nothing more: whether that was a whole backup.
+  // Call this after all input was read. Returns an error unless the backup was complete.
   base::Status finish() const;
 
  private:

@@ -1,4 +1,4 @@
-// Whose sessions and tokens are whose, and what the rules allow.
+// The ownership of sessions and tokens, and what the rules allow.
 #include "world.hpp"
 
 namespace lock {
@@ -72,7 +72,7 @@ TEST_F(Access, ASessionIsAsIfItWerentThereToAnybodyElse) {
   EXPECT_THAT(world.apply(CloseSession{alices, {"alice", {}}}), is<SessionClosed>());
 }
 
-TEST_F(Access, ASessionOfNobodyBecomesThatOfTheFirstWhoIsSomebody) {
+TEST_F(Access, AnAnonymousSessionPassesToTheFirstAccountThatUsesIt) {
   const auto session = base::get<SessionOpened>(open_as({})).session;
   EXPECT_THAT(world.apply(KeepAlive{session, {"alice", {}}}), is<KeptAlive>());
   EXPECT_THAT(world.apply(KeepAlive{session, {"eve", {}}}), is<SessionExpired>());
@@ -88,7 +88,7 @@ TEST_F(Access, NobodyRunsUnderAnothersSessionOrHold) {
   EXPECT_EQ(take(open("alice", alices), "x"), token);
 }
 
-TEST_F(Access, WhoRunsUnderASessionOfNobodyEntersNothingOnceItIsSomebodys) {
+TEST_F(Access, AChildOfAnAnonymousSessionReacquiresNothingOnceThatHasAnAccount) {
   const auto session = base::get<SessionOpened>(open_as({})).session;
   const auto eves = open("eve", session);
   accounts[session] = "alice";
@@ -169,7 +169,7 @@ TEST_F(Access, OfSeveralNamesEachHasToBeAllowed) {
   EXPECT_THAT(ask(session, pool), refused_because("to lock b"));
 }
 
-TEST_F(Access, WhoLosesARightStillLetsGo) {
+TEST_F(Access, AnAccountThatLosesARightCanStillRelease) {
   administered_by_root();
   allow("ci", {Right::lock}, "*");
   const auto session = open("ci");
@@ -181,7 +181,7 @@ TEST_F(Access, WhoLosesARightStillLetsGo) {
   EXPECT_THAT(ask(session, finish("job", Token(token.value + 1))), is<OnceFinished>());
 }
 
-TEST_F(Access, WhoLosesARightWaitsNoLonger) {
+TEST_F(Access, AnAccountThatLosesARightStopsWaiting) {
   administered_by_root();
   allow("ci", {Right::lock}, "*");
   const auto holder = open("ci"), waiter = open("ci"), roots = open("root");
@@ -197,7 +197,7 @@ TEST_F(Access, WhoLosesARightWaitsNoLonger) {
   EXPECT_TRUE(world.has(roots, stays));
 }
 
-TEST_F(Access, ALateResultOfWhoMayNotRunTheJobLeavesNothing) {
+TEST_F(Access, ALateResultWithoutTheRightToRunIsNotStored) {
   administered_by_root();
   allow("ci", {Right::lock}, "job");
   allow("eve", {Right::see}, "*");
@@ -218,7 +218,7 @@ TEST_F(Access, GroupsAndEverybodyHaveRightsToo) {
   EXPECT_TRUE(world.machine.access().refuse({"runner-7", {}}, Right::lock, "build/1", world.now));
 }
 
-TEST_F(Access, NobodyIsAGroupOrEverybodyByHisName) {
+TEST_F(Access, AnAccountNameCannotPoseAsAGroupOrAsEverybody) {
   administered_by_root();
   allow("@admins", {Right::administer}, "*");
   EXPECT_TRUE(world.machine.access().refuse({"@admins", {}}, Right::see, "x", world.now));
@@ -267,7 +267,7 @@ TEST_F(Access, AHoldOfSeveralNamesTellsThoseThatAreSeen) {
   EXPECT_EQ(row.holders.front().by, "root");
 }
 
-TEST_F(Access, ACircleIsToldWithoutTheNamesThatAreNotSeen) {
+TEST_F(Access, ADeadlockIsReportedWithoutHiddenNames) {
   administered_by_root();
   allow("ci", {Right::lock}, "a");
   allow("ci", {Right::lock}, "b");
@@ -295,7 +295,7 @@ TEST_F(Access, SomebodyAdministersTheClusterAsLongAsThereIsARule) {
               refused_because("you show no certificate and no access key, and could not administer"));
 }
 
-TEST_F(Access, WhoAdministersSomeNamesGivesRightsOnThemAlone) {
+TEST_F(Access, AnAdministratorOfSomeNamesGrantsRightsOnlyOnThem) {
   administered_by_root();
   allow("lead", {Right::administer}, "team/*");
   EXPECT_THAT(change("lead", {Allow{"ci", "team/web", {Right::lock}}}), is<PolicyChanged>());
@@ -328,7 +328,7 @@ TEST_F(Access, AnAccessKeyActsForItsAccountUntilItIsRevokedOrOver) {
   ASSERT_EQ(base::get<PolicyChanged>(change("root", {AddKey{"ci", digest_of('a'), {}, "GitLab"}})).last_key,
             1u);
   change("root", {AddKey{"ci", digest_of('b'), Millis(60'000), ""}});
-  // A retry finds it made.
+  // A retry finds that the key exists.
   EXPECT_EQ(base::get<PolicyChanged>(change("root", {AddKey{"ci", digest_of('a'), {}, "GitLab"}})).last_key,
             2u);
   const Identity first{"", digest_of('a')}, second{"", digest_of('b')};
@@ -391,7 +391,7 @@ TEST_F(Access, ARefusalOfEndlessNamesIsShort) {
     EXPECT_LT(entry.why.size(), 500u);
 }
 
-TEST_F(Access, WhoIsRefusedAgainAndAgainDrivesOutNoOtherAuditEntry) {
+TEST_F(Access, RepeatedRefusalsDisplaceNoOtherAuditEntry) {
   administered_by_root();
   allow("ci", {Right::lock}, "a");
   const auto session = open("ci");
@@ -399,7 +399,7 @@ TEST_F(Access, WhoIsRefusedAgainAndAgainDrivesOutNoOtherAuditEntry) {
   EXPECT_EQ(world.machine.audit({"", 0, 0}, world.now).entries.size(), 2u + 8u);
 }
 
-TEST_F(Access, WhoIsRefusedAgainAndAgainDrivesOutNoneAmongSeveralGroupsEither) {
+TEST_F(Access, RepeatedRefusalsDisplaceNoAuditEntryWithSeveralGroups) {
   ASSERT_THAT(world.apply(AddGroup{.servers = {NodeId(1)}}), is<GroupAdded>());
   administered_by_root();
   allow("ci", {Right::lock}, "a");
@@ -418,7 +418,7 @@ TEST_F(Access, ARefusalIsWrittenDownUnderTheNameThatItIsFor) {
   EXPECT_EQ(world.machine.audit({"b"}, world.now).entries.size(), 1u);
 }
 
-TEST_F(Access, WhoTakesASessionOverHasItsHoldsToo) {
+TEST_F(Access, AnAccountThatTakesOverASessionGetsItsHolds) {
   const auto session = base::get<SessionOpened>(open_as({})).session;
   accounts[session] = "";
   const auto token = base::get<Granted>(ask(session, once("job"))).token;
@@ -427,7 +427,7 @@ TEST_F(Access, WhoTakesASessionOverHasItsHoldsToo) {
   EXPECT_THAT(ask_as("alice", session, finish("job", token)), is<OnceFinished>());
 }
 
-TEST_F(Access, WhoCouldShowWhoHeIsAndDoesNotIsServedByRulesAlone) {
+TEST_F(Access, AnUnauthenticatedClientIsServedOnlyIfRulesAllowIt) {
   const Identity stranger{.is_unauthenticated = true};
   EXPECT_THAT(open_as(stranger), refused_because("show them a certificate"));
   EXPECT_THAT(world.apply(ChangePolicy{{Allow{"*", "*", {Right::administer}}}, stranger}),
@@ -439,7 +439,7 @@ TEST_F(Access, WhoCouldShowWhoHeIsAndDoesNotIsServedByRulesAlone) {
   EXPECT_THAT(open_as(stranger), is<SessionOpened>());
 }
 
-TEST_F(Access, AtTheFirstLevelNobodyIsAskedWhoHeIs) {
+TEST_F(Access, Level1DoesNotAuthenticate) {
   world = World({}, base::kLevelFirst);
   const auto session = world.open();
   EXPECT_THAT(world.apply(KeepAlive{session, {"alice", {}}}), is<KeptAlive>());

@@ -1,4 +1,4 @@
-// Names in several Raft groups, against one machine that has them all: whoever asks can't tell the two apart.
+// Compares several groups with one machine that has all names. A client must not see a difference.
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
@@ -12,7 +12,7 @@
 namespace lock {
 namespace {
 
-// Numbers that the one machine has given out, by those that the groups gave out in their place.
+// Maps the numbers that the single machine issued to those that the groups issued.
 template <class Id>
 class Twins {
  public:
@@ -31,7 +31,7 @@ class Twins {
   std::map<Id, Id> twins_, others_;
 };
 
-// Letters arrive at once; the clocks of all groups show the same.
+// Messages are delivered at once, and all groups have the same clock.
 class Groups {
  public:
   explicit Groups(std::size_t more) {
@@ -46,7 +46,7 @@ class Groups {
     deliver();
   }
 
-  // As a server asks for a client.
+  // Routes the command as a server does.
   Reply ask(const Command& command) {
     GroupId group = group_for(command);
     for (int tries = 0; tries < 20; ++tries) {
@@ -79,7 +79,7 @@ class Groups {
     }
   }
 
-  // What a client lets go of is told to every group, as with its renewals.
+  // Every group learns the acknowledged mark, as it does with renewals.
   void acknowledge(SessionId session, Sequence mark) {
     for (std::size_t group = 0; mark && group < machines_.size(); ++group) {
       if (machines_[group].sessions().contains(session))
@@ -150,7 +150,7 @@ class Groups {
           any = true;
           const auto first = outbox.last - outbox.waiting.size() + 1;
           apply(to, {ReceiveMessages{GroupId(from), first, outbox.waiting}});
-          // It may come twice.
+          // A message may be delivered twice.
           apply(to, {ReceiveMessages{GroupId(from), first, outbox.waiting}});
           apply(GroupId(from), {AcknowledgeMessages{to, outbox.last}});
         }
@@ -188,7 +188,7 @@ struct Comparison {
   Twins<Revision> revisions;
   std::map<std::pair<SessionId, Sequence>, std::string> asked;
 
-  // The same command, in the numbers of the groups. Nothing: no client would ask that.
+  // Returns the command with the groups' numbers, or nullopt if no client would send it.
   std::optional<Command> translated(Command command) {
     bool can_be = true;
     const auto name_of_request = [&](SessionId session, Sequence acquire) {
@@ -237,7 +237,7 @@ struct Comparison {
     return can_be ? std::optional(command) : std::nullopt;
   }
 
-  // Of a pool its client knows which names it has.
+  // The client knows which names of a pool it was granted.
   void learn(SessionId session, Sequence sequence, const Reply& reply) {
     const auto* granted = base::get_if<Granted>(&reply);
     if (granted != nullptr && !granted->names.empty()) asked[{session, sequence}] = granted->names.front();
@@ -256,7 +256,7 @@ struct Comparison {
               auto its = base::get<Granted>(other);
               tokens.meet(v.token, its.token);
               its.token = v.token;
-              // A guest's session is renewed elsewhere.
+              // A remote session is renewed in another group.
               its.lease = v.lease;
               RC_ASSERT(its == v);
             },
@@ -276,7 +276,7 @@ std::ostream& operator<<(std::ostream& out, const Move& move) {
   return out << "{" << move.name << "," << move.names << "," << move.to << "}";
 }
 
-// As a cluster goes on from one server's disk, where one of the logs may end some entries earlier than the
+// Recovers from one server's disk, on which one of the logs may end some entries earlier than the
 // others.
 void go_on_as_one(const std::vector<std::map<GroupId, Machine>>& past) {
   const auto lag = std::min(*rc::gen::inRange<std::size_t>(0, 6), past.size() - 1);
@@ -299,7 +299,7 @@ void go_on_as_one(const std::vector<std::map<GroupId, Machine>>& past) {
 
 RC_GTEST_PROP(Groups, NobodyNoticesWhereANameIs, ()) {
   auto told = *steps();
-  // Bounds are those of each group.
+  // Limits apply to each group separately.
   std::erase_if(told, [](const Step& step) { return step.what == 31; });
   const auto below = [](int n) { return rc::gen::inRange(0, n); };
   const auto moves = *rc::gen::container<std::vector<Move>>(
@@ -333,12 +333,12 @@ RC_GTEST_PROP(Groups, NobodyNoticesWhereANameIs, ()) {
       }
       const auto its = std::ranges::find(chapter.applied.answers, std::optional(i), &Answer::command);
       const auto reply = both.groups.ask(*command);
-      // Circles over several groups are found by their servers.
+      // The servers, not the machines, find deadlocks across groups.
       if (base::holds_alternative<Deadlock>(its->reply) && base::holds_alternative<Queued>(reply)) {
         is_over = true;
         return;
       }
-      // A guest lets go of a broken hold at his home, and its name may be kept from others for longer.
+      // A remote session confirms a break in its owning group, so the name may stay blocked longer.
       if (its->reply.index() != reply.index() && both.groups.any_blocked(chapter.stamp)) {
         is_over = true;
         return;
@@ -348,7 +348,7 @@ RC_GTEST_PROP(Groups, NobodyNoticesWhereANameIs, ()) {
       if (const auto* request = base::get_if<Sequenced>(&*command))
         both.groups.acknowledge(request->session, request->acknowledged);
     }
-    // In which order sessions end that end together is not told.
+    // The order of sessions that end together is unspecified.
     if (ended > 1) is_over = true;
     both.groups.check();
     if (is_over) return;
@@ -366,7 +366,7 @@ RC_GTEST_PROP(Groups, NobodyNoticesWhereANameIs, ()) {
         return answer.session == both.sessions.of(one->session) && answer.sequence == one->sequence;
       });
       RC_ASSERT(other != both.groups.late.end());
-      // That a guest is over is told by his home, and what happens at that moment may come before.
+      // The owning group reports the end of a remote session, and other events may precede that.
       if (base::holds_alternative<SessionExpired>(one->reply) &&
           !base::holds_alternative<SessionExpired>(other->reply)) {
         is_over = true;
@@ -380,7 +380,7 @@ RC_GTEST_PROP(Groups, NobodyNoticesWhereANameIs, ()) {
       const auto other = both.groups.at(name_at(name)).view(name_at(name), chapter.stamp);
       RC_ASSERT(one.holder_count == other.holder_count);
       RC_ASSERT(one.waiters == other.waiters);
-      // How long a guest believes in a hold that was broken is known at his home alone.
+      // Only the owning group knows the lease deadline of a remote session's broken hold.
       RC_ASSERT(one.blocked_for.value_or(Millis(0)) <= other.blocked_for.value_or(Millis(0)));
       RC_ASSERT(one.record.has_value() == other.record.has_value());
       if (one.record)

@@ -1,4 +1,4 @@
-// Keys: transactions that happen wholly or not at all, and what ends by itself.
+// Atomic transactions on keys, and the expiry of keys.
 #include "core/api/policy.hpp"
 #include "world.hpp"
 
@@ -54,7 +54,7 @@ TEST_F(KeysTest, AreWrittenTogetherOrNotAtAll) {
   EXPECT_EQ(all().size(), 2u);
 }
 
-TEST_F(KeysTest, TellWhoComesLateThatAKeyIsThere) {
+TEST_F(KeysTest, ReportAnExistingKeyToALaterCreator) {
   EXPECT_THAT(ask(where("leader", Revision(0), put("leader", "a"))), is<Committed>());
   EXPECT_EQ(ask(where("leader", Revision(0), put("leader", "b"))), Reply(Conflict{"leader", Revision(1)}));
   EXPECT_EQ(ask(where("leader", Revision(1), EraseKey{"leader"})), Reply(Committed{Revision(), 1, {}}));
@@ -88,7 +88,7 @@ TEST_F(KeysTest, ARangeIsAsItWasReadOnlyWhereNothingInItChanged) {
   EXPECT_FALSE(still(2, Revision(2))) << "one went and another came";
 }
 
-TEST_F(KeysTest, CountersGiveEachCallerANumberOfHisOwn) {
+TEST_F(KeysTest, CountersGiveEachCallerAUniqueNumber) {
   EXPECT_EQ(ask(writing({AddToKey{"n", 1}})), Reply(Committed{Revision(1), 0, {1}}));
   EXPECT_EQ(ask(writing({AddToKey{"n", 10}, AddToKey{"m", -3}})), Reply(Committed{Revision(3), 0, {11, -3}}));
   EXPECT_EQ(value("n"), "11");
@@ -154,7 +154,7 @@ TEST_F(KeysTest, OnAFullDiskShrinkAndGo) {
   EXPECT_THAT(ask(writing({put("a", "less"), EraseKey{"b"}})), is<Committed>());
 }
 
-TEST(KeyRights, AreGivenBehindTheirScope) {
+TEST(KeyRights, AreGrantedWithinTheKeyScope) {
   EXPECT_TRUE(covers("kv:a/*", "kv:a/b"));
   EXPECT_TRUE(covers("*", "kv:a/b"));
   EXPECT_FALSE(covers("k*", "kv:a/b"));
@@ -169,7 +169,7 @@ TEST(KeyRights, AreGivenBehindTheirScope) {
   EXPECT_EQ(pattern_of({"a/b", "a/d"}), "kv:a/*");
 }
 
-TEST_F(KeysTest, AreForWhoeverARuleLetsReadOrWriteThem) {
+TEST_F(KeysTest, AreReadAndWrittenAsTheRulesAllow) {
   const auto as = [&](const std::string& who, const Transaction& transaction) {
     const auto opened =
         base::get<SessionOpened>(world.apply(OpenSession{Millis(60'000), who, {}, {}, {}, {who}}));
@@ -202,7 +202,7 @@ TEST_F(KeysTest, HaveTheirBeginningAndEndInTheAuditTrail) {
   EXPECT_EQ(story, "expired 3, created 3, erased 1, created 1, ");
 }
 
-// What is refused goes into the audit trail and the session's answers, and with them into every snapshot.
+// A refusal is stored in the audit trail and in the session, and so in every snapshot.
 TEST_F(KeysTest, AreNotRepeatedWhereTheyAreTooLong) {
   world.apply(ChangePolicy{{Allow{"root", "*", {Right::administer}}, Allow{"ci", "a", {Right::lock}}},
                            Identity{std::string(kLocalRoot)}});

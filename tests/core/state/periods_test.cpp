@@ -1,4 +1,4 @@
-// A job that is run once a period, whoever asks and whatever his clock shows.
+// A job runs once per period, whichever client requests it and whatever that client's clock shows.
 #include "world.hpp"
 
 namespace lock {

@@ -29,13 +29,13 @@ TEST(Pools, GiveTheFirstThatIsFreeInTheOrderAskedFor) {
   EXPECT_EQ(world.machine.holds().size(), 3u);
 }
 
-TEST(Pools, LeaveEveryOtherLineWithTheirGrant) {
+TEST(Pools, LeaveAllOtherQueuesWhenGranted) {
   World world;
   const auto holder = world.open(), other = world.open(), any = world.open(), reader = world.open();
   const auto token = world.take(holder, "a");
   world.ask(other, acquire({{"b", Shared{}}}));
   EXPECT_THAT(world.ask(any, any_of({"a", "b"})), is<Queued>());
-  // A writer stands before it, until he has got something else.
+  // A writer is ahead of it in the queue until that writer is granted another name.
   EXPECT_THAT(world.ask(reader, acquire({{"b", Shared{}}})), is<Queued>());
   world.ask(holder, Release{"a", token});
   EXPECT_EQ(got(world.late(any, Sequence(1))), Names{"a"});
@@ -43,7 +43,7 @@ TEST(Pools, LeaveEveryOtherLineWithTheirGrant) {
   EXPECT_EQ(world.machine.state().locks.waiters(), 0u);
 }
 
-TEST(Pools, StandInLineWithThoseWhoWantOneByItsName) {
+TEST(Pools, ShareQueuesWithRequestsForOneName) {
   World world;
   const auto holder = world.open(), by_name = world.open(), any = world.open(), late = world.open();
   const auto a = world.take(holder, "a"), b = world.take(holder, "b");
@@ -63,7 +63,7 @@ TEST(Pools, OfWhomSeveralAreWantedWaitForAllAndStarveNot) {
   const auto one = world.open(), two = world.open(), greedy = world.open(), late = world.open();
   const auto a = world.take(one, "a"), b = world.take(two, "b");
   world.ask(greedy, any_of({"a", "b", "c"}, 2));
-  // c is free, and belongs to whoever waits for a second one.
+  // c is free, but reserved for the request that waits for a second name.
   EXPECT_THAT(world.ask(late, wait_for("c")), is<Queued>());
   world.ask(two, Release{"b", b});
   EXPECT_EQ(got(world.late(greedy, Sequence(1))), (Names{"b", "c"}));
@@ -82,7 +82,7 @@ TEST(Pools, AreAnsweredHeldOnlyWhereNothingIsFree) {
   EXPECT_THAT(world.ask(world.open(), request), is<Held>());
 }
 
-TEST(Pools, CloseACircleOnlyWithTheLastNameThatIsStuck) {
+TEST(Pools, DeadlockOnlyWhenTheLastNameIsStuck) {
   World world;
   const auto any = world.open(), one = world.open(), two = world.open();
   world.take(any, "key");
@@ -93,7 +93,7 @@ TEST(Pools, CloseACircleOnlyWithTheLastNameThatIsStuck) {
   EXPECT_THAT(world.ask(two, wait_for("key")), is<Deadlock>());
 }
 
-TEST(Pools, AreEnteredByWhoeverRunsUnderAHolder) {
+TEST(Pools, AreReacquiredByAChildOfTheHolder) {
   World world;
   const auto outer = world.open(), free = world.open();
   const auto first = world.ask(outer, any_of({"a", "b", "c"}));
@@ -131,7 +131,7 @@ TEST(Slots, AreTheLeastThatNobodyHas) {
   EXPECT_THAT(base::get<Granted>(*world.late(next, Sequence(1))).slots, ElementsAre(Pair("a", 1u)));
 }
 
-// Whoever had it may be at work still.
+// The former holder may still be working.
 TEST(Slots, StayTakenWhileABrokenHoldKeepsItsPermit) {
   World world;
   const auto first = world.open(), breaker = world.open(), next = world.open();

@@ -1,4 +1,4 @@
-// How much there may be under a pattern of names. World holds what is counted against a new count after every
+// Quotas on patterns of names. World compares the counted usage with a recount after every
 // command.
 #include "world.hpp"
 
@@ -16,20 +16,20 @@ class Quotas : public testing::Test {
   SessionId a = world.open(), b = world.open(), c = world.open();
 };
 
-TEST_F(Quotas, BoundHeldNames) {
+TEST_F(Quotas, LimitHeldNames) {
   bound("team/*", {.locks = 2});
   world.take(a, "team/1");
   const auto token = world.take(a, "team/2");
   EXPECT_THAT(world.ask(a, try_for("team/3")), refused_because("the quota of team/* is 2 locks in use"));
   EXPECT_THAT(world.ask(a, try_for("other")), is<Granted>());
-  // Who waits for one that is counted takes it over.
+  // A request that waits for a counted name adds nothing to the usage.
   EXPECT_THAT(world.ask(b, wait_for("team/2")), is<Queued>());
   world.ask(a, Release{"team/2", token});
   EXPECT_TRUE(world.has(b));
   EXPECT_EQ(used("team/*").locks, 2u);
 }
 
-// Who waits is granted all that he waits for, whatever has been taken meanwhile.
+// A waiter is granted all its names, whatever has been acquired in the meantime.
 TEST_F(Quotas, CountNamesThatAreWaitedForOrKeptClosed) {
   bound("team/*", {.locks = 2});
   const auto token = world.take(a, "team/1");
@@ -49,7 +49,7 @@ TEST_F(Quotas, CountASemaphoreOnce) {
   EXPECT_THAT(world.ask(b, acquire({{"x", Counted{2}}})), is<Granted>());
 }
 
-TEST_F(Quotas, BoundPlacesInLine) {
+TEST_F(Quotas, LimitQueueEntries) {
   bound("team/*", {.waiters = 1});
   world.take(a, "team/1");
   ASSERT_THAT(world.ask(b, wait_for("team/1")), is<Queued>());
@@ -58,7 +58,7 @@ TEST_F(Quotas, BoundPlacesInLine) {
   EXPECT_THAT(world.ask(c, wait_for("team/1")), is<Queued>());
 }
 
-TEST_F(Quotas, BoundRecordsAndTheirBytes) {
+TEST_F(Quotas, LimitRecordsAndTheirBytes) {
   bound("team/*", {.records = 2, .bytes = 30});
   ASSERT_THAT(world.ask(a, write("team/1", "done")), is<StatusSet>());
   ASSERT_THAT(world.ask(a, write("team/2", "done")), is<StatusSet>());
@@ -71,7 +71,7 @@ TEST_F(Quotas, BoundRecordsAndTheirBytes) {
   EXPECT_EQ(used("team/*"), (Usage{.records = 2, .bytes = 30}));
 }
 
-TEST_F(Quotas, AJobsOutcomeIsKeptWithoutWhatHasNoRoom) {
+TEST_F(Quotas, AJobsOutcomeIsKeptWithoutOutputThatDoesNotFit) {
   bound("job", {.bytes = 10});
   Once job;
   job.name = "job";

@@ -59,7 +59,7 @@ TEST_F(StrayKeys, GiveWayToALaterWriteOfTheOwner) {
   EXPECT_EQ(value_in(target_.machine, 599), "newer");
 }
 
-TEST_F(StrayKeys, ThatWereWrittenBehindTheMoveFollowItsLastStepAtLevel3) {
+TEST_F(StrayKeys, ThatWereWrittenAfterTheyMovedFollowTheLastStepAtLevel3) {
   source_.ask(in_source_, Transaction{{}, {}, {put_of(599, "new"), put_of(0, "new")}});
   source_.machine.raise(base::Level(3));
   step(source_, target_);

@@ -1,4 +1,4 @@
-// While a member's disk is full the state grows nowhere.
+// While a member's disk is full, no replica's state grows.
 #include <gtest/gtest.h>
 
 #include "world.hpp"
@@ -12,7 +12,7 @@ Once run_of(const std::string& name) {
   return request;
 }
 
-class Room : public testing::Test {
+class FullDisk : public testing::Test {
  protected:
   void fill(std::vector<base::NodeId> members) { world.apply(FullDisks{std::move(members)}); }
   Reply set(const std::string& name, const std::string& value) {
@@ -23,7 +23,7 @@ class Room : public testing::Test {
   SessionId session = world.open();
 };
 
-TEST_F(Room, RefusesWhatGrowsAndSaysWhoseDiskIsFull) {
+TEST_F(FullDisk, RefusesWhatGrowsAndSaysWhoseDiskIsFull) {
   fill({base::NodeId(2)});
   EXPECT_EQ(
       base::get<Refused>(world.ask(session, try_for("a"))).text(),
@@ -35,7 +35,7 @@ TEST_F(Room, RefusesWhatGrowsAndSaysWhoseDiskIsFull) {
   EXPECT_THAT(set("a", ""), is<StatusSet>());
 }
 
-TEST_F(Room, LetsHoldersRenewAndReleaseAndOthersGetWhatIsFree) {
+TEST_F(FullDisk, LetsHoldersRenewAndReleaseAndOthersGetWhatIsFree) {
   const auto token = world.take(session, "a");
   const auto detached = world.take_detached(session, "b", Millis(1'000));
   const auto other = world.open();
@@ -47,7 +47,7 @@ TEST_F(Room, LetsHoldersRenewAndReleaseAndOthersGetWhatIsFree) {
   EXPECT_TRUE(world.has(other));
 }
 
-TEST_F(Room, LetsRecordsShrinkAndTellsOutcomes) {
+TEST_F(FullDisk, LetsRecordsShrinkAndReportsOutcomes) {
   set("a", "xxx");
   const auto run = base::get<Granted>(world.ask(session, run_of("b")));
   fill({base::NodeId(2)});

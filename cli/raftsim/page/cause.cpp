@@ -13,7 +13,7 @@ using sim::Time;
 
 namespace {
 
-// The keys are names of checks, or of the invariants that follow `raft_invariants:` (sim/check/README.md).
+// The keys are names of checks, or of the invariants that follow `raft_invariants:` (sim/checks.md).
 const std::map<std::string, const char*>& meanings() {
   static const std::map<std::string, const char*> kMeanings = {
       {"linearizable", "What clients were answered can't all be true of one lock service."},

@@ -1,8 +1,8 @@
-// How long a history takes to be judged, without reading it: one row a history, the median of several rounds,
-// in milliseconds of one processor.
+// Measures how long checking a history takes, without reading it. Each row is one history, with the median of
+// several rounds in milliseconds of one processor.
 //
-// usage: checker_bench [ROUNDS [FOLDER [ROW]]]: each history, or the one of that row, is also left in the
-// folder as `raftsim check` reads it; `-`: in none.
+// usage: checker_bench [ROUNDS [FOLDER [ROW]]]
+// Each history, or only that of ROW, is also written to FOLDER for `raftsim check`, unless FOLDER is `-`.
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
@@ -28,17 +28,17 @@ struct Load {
   std::uint64_t clients;
   std::uint64_t operations;
   std::uint64_t keys = 1;
-  // Whether written values come again.
+  // The number of distinct values. With 0 every written value is unique.
   std::uint64_t values = 0;
 };
 
-// Clients that ask one after the other; each operation takes effect at some moment between call and return.
-class Crowd {
+// Each client sends one operation at a time, which takes effect between its call and its return.
+class Clients {
  public:
-  Crowd(const Load& load, const char* kind) : load_(load), random_(1, kind), free_at_(load.clients) {}
+  Clients(const Load& load, const char* kind) : load_(load), random_(1, kind), free_at_(load.clients) {}
 
   using Answer = std::function<void(Operation&, base::Random&)>;
-  History play(const Answer& answer) {
+  History generate(const Answer& answer) {
     struct Moment {
       std::int64_t at;
       std::size_t operation;
@@ -73,7 +73,7 @@ History registers(const Load& load) {
   const auto next = [&](base::Random& random) {
     return std::to_string(load.values == 0 ? ++written : random.below(load.values));
   };
-  return Crowd(load, "register").play([&](Operation& o, base::Random& random) {
+  return Clients(load, "register").generate([&](Operation& o, base::Random& random) {
     switch (random.below(3)) {
       case 0:
         o.op = Read{};
@@ -103,45 +103,45 @@ History texts(const Load& load) {
     if (at != keys.end() && at->first == key) return at->second;
     return keys.insert(at, {key, ""})->second;
   };
-  return Crowd(load, "kv").play([&](Operation& o, base::Random& random) {
+  return Clients(load, "kv").generate([&](Operation& o, base::Random& random) {
     auto& text = text_of(o.key);
-    const auto piece = "x " + std::to_string(o.client) + " " + std::to_string(++written) + " y";
+    const auto suffix = "x " + std::to_string(o.client) + " " + std::to_string(++written) + " y";
     const auto which = random.below(10);
     if (which < 5) {
       o.op = Get{};
       o.ret = ValueSeen{text};
     } else if (which == 5 || text.size() > 200) {
-      text = piece;
-      o.op = Put{piece};
+      text = suffix;
+      o.op = Put{suffix};
       o.ret = Done{};
     } else {
-      text += piece;
-      o.op = Append{piece};
+      text += suffix;
+      o.op = Append{suffix};
       o.ret = Done{};
     }
   });
 }
 
-// One client after the other holds the lock; a grant is told when the former hold has ended.
+// The clients hold the lock in turn. A grant returns after the previous hold has ended.
 History locks(const Load& load) {
   base::Random random(1, "lock");
   History history;
   std::int64_t now = 0;
-  std::vector<std::int64_t> asked(load.clients, 0);
+  std::vector<std::int64_t> requested_at(load.clients, 0);
   for (Token token = 1; history.size() < load.operations; ++token) {
     const auto client = token % load.clients;
     const auto step = [&] { return now += 1 + static_cast<std::int64_t>(random.below(1'000)); };
-    Operation acquire{client + 1, "", Acquire{}, asked[client], step(), Granted{token}};
+    Operation acquire{client + 1, "", Acquire{}, requested_at[client], step(), Granted{token}};
     Operation release{client + 1, "", Release{token}, step(), step(), Stood{true}};
-    asked[client] = now + 1;
+    requested_at[client] = now + 1;
     history.push_back(std::move(acquire));
     history.push_back(std::move(release));
   }
   return history;
 }
 
-// One read of a value that was gone long before.
-History spoilt(History history) {
+// Makes one read return a value that was overwritten long before.
+History corrupted(History history) {
   std::vector<std::size_t> reads;
   for (std::size_t i = 0; i < history.size(); ++i) {
     if (outcome<ValueSeen>(history[i])) reads.push_back(i);
@@ -215,13 +215,13 @@ int main(int argc, char** argv) {
   row(
       "register, 10 clients, one read wrong",
       [] {
-        return spoilt(registers({"", 10, 60'000}));
+        return corrupted(registers({"", 10, 60'000}));
       },
       Model::register_nil);
   row(
       "kv, 50 clients, 10 keys, one read wrong",
       [] {
-        return spoilt(texts({"", 50, 5'000, 10}));
+        return corrupted(texts({"", 50, 5'000, 10}));
       },
       Model::kv);
   row(

@@ -1,5 +1,5 @@
-// What requests that stand in line cost the state machine, for some and for ten times as many: where the cost
-// of one grows with their number, somebody walks a queue for each.
+// Measures what queued requests cost the state machine, for N and for 10 N of them. If the cost per request
+// grows with their number, some code scans a queue for each request.
 #include <cstdio>
 #include <functional>
 #include <vector>
@@ -15,22 +15,22 @@ using lock::Acquire;
 using lock::Sequence;
 using lock::SessionId;
 
-class Crowd {
+class Waiters {
  public:
-  explicit Crowd(std::size_t size) {
+  explicit Waiters(std::size_t size) {
     for (std::size_t i = 0; i <= size; ++i) sessions_.push_back(open());
   }
 
-  // The first of them holds, the others are the crowd.
+  // The first session holds the lock, and the others wait.
   SessionId holder() const { return sessions_.front(); }
   std::size_t size() const { return sessions_.size() - 1; }
   SessionId at(std::size_t i) const { return sessions_[i + 1]; }
 
-  void ask(SessionId session, std::uint64_t sequence, lock::Operation operation) {
+  void send(SessionId session, std::uint64_t sequence, lock::Operation operation) {
     machine_.apply(now_, {lock::Sequenced{session, Sequence(sequence), Sequence(0), std::move(operation)}});
   }
-  void all_ask(std::uint64_t sequence, const std::function<lock::Operation(std::size_t)>& operation) {
-    for (std::size_t i = 0; i < size(); ++i) ask(at(i), sequence, operation(i));
+  void send_all(std::uint64_t sequence, const std::function<lock::Operation(std::size_t)>& operation) {
+    for (std::size_t i = 0; i < size(); ++i) send(at(i), sequence, operation(i));
   }
   void pass(lock::Millis time) { machine_.apply(now_ = now_ + time, {}); }
 
@@ -61,40 +61,40 @@ double timed(const std::function<void()>& work) {
   return static_cast<double>(thread_ns() - begin);
 }
 
-double wait_in_line(std::size_t size) {
-  Crowd crowd(size);
-  crowd.ask(crowd.holder(), 1, want({{"x"}}));
-  return timed([&] { crowd.all_ask(1, [](std::size_t) { return want({{"x"}}); }); });
+double wait_in_queue(std::size_t size) {
+  Waiters waiters(size);
+  waiters.send(waiters.holder(), 1, want({{"x"}}));
+  return timed([&] { waiters.send_all(1, [](std::size_t) { return want({{"x"}}); }); });
 }
 
-// Of two names one is free for each of them.
+// Each request is for two names, one of which is free.
 double give_up_together(std::size_t size) {
-  Crowd crowd(size);
-  crowd.ask(crowd.holder(), 1, want({{"y"}}));
-  crowd.all_ask(1, [](std::size_t) { return want({{"x", lock::Shared{}}, {"y"}}); });
-  return timed([&] { crowd.all_ask(2, [](std::size_t) { return lock::Cancel{Sequence(1)}; }); });
+  Waiters waiters(size);
+  waiters.send(waiters.holder(), 1, want({{"y"}}));
+  waiters.send_all(1, [](std::size_t) { return want({{"x", lock::Shared{}}, {"y"}}); });
+  return timed([&] { waiters.send_all(2, [](std::size_t) { return lock::Cancel{Sequence(1)}; }); });
 }
 
 double expire_together(std::size_t size) {
-  Crowd crowd(size);
-  crowd.ask(crowd.holder(), 1, want({{"x"}}));
-  crowd.all_ask(1, [](std::size_t) { return want({{"x"}}); });
-  return timed([&] { crowd.pass(lock::Millis(60'000)); });
+  Waiters waiters(size);
+  waiters.send(waiters.holder(), 1, want({{"x"}}));
+  waiters.send_all(1, [](std::size_t) { return want({{"x"}}); });
+  return timed([&] { waiters.pass(lock::Millis(60'000)); });
 }
 
 double get_in_together(std::size_t size) {
-  Crowd crowd(size);
-  crowd.ask(crowd.holder(), 1, want({{"x"}}));
-  crowd.all_ask(1, [](std::size_t) { return want({{"x", lock::Shared{}}}); });
-  return timed([&] { crowd.ask(crowd.holder(), 2, lock::Leave{Sequence(1)}); });
+  Waiters waiters(size);
+  waiters.send(waiters.holder(), 1, want({{"x"}}));
+  waiters.send_all(1, [](std::size_t) { return want({{"x", lock::Shared{}}}); });
+  return timed([&] { waiters.send(waiters.holder(), 2, lock::Leave{Sequence(1)}); });
 }
 
-// Each takes the place of the one before.
+// Each request supersedes the previous one.
 double supersede(std::size_t size) {
-  Crowd crowd(size);
-  crowd.ask(crowd.holder(), 1, want({{"x"}}));
+  Waiters waiters(size);
+  waiters.send(waiters.holder(), 1, want({{"x"}}));
   return timed([&] {
-    crowd.all_ask(1, [](std::size_t) {
+    waiters.send_all(1, [](std::size_t) {
       auto newest = want({{"x"}});
       newest.queueing = lock::Newest{};
       return newest;
@@ -102,12 +102,12 @@ double supersede(std::size_t size) {
   });
 }
 
-// Each holds a name and waits for the one before: the search for a circle goes all the way.
+// Each session holds a name and waits for the previous one, so deadlock detection walks the whole chain.
 double wait_in_a_chain(std::size_t size) {
-  Crowd crowd(size);
-  crowd.ask(crowd.holder(), 1, want({{name_of(0)}}));
-  crowd.all_ask(1, [](std::size_t i) { return want({{name_of(i + 1)}}); });
-  return timed([&] { crowd.all_ask(2, [](std::size_t i) { return want({{name_of(i)}}); }); });
+  Waiters waiters(size);
+  waiters.send(waiters.holder(), 1, want({{name_of(0)}}));
+  waiters.send_all(1, [](std::size_t i) { return want({{name_of(i + 1)}}); });
+  return timed([&] { waiters.send_all(2, [](std::size_t i) { return want({{name_of(i)}}); }); });
 }
 
 double change_watched_names(std::size_t size) {
@@ -127,8 +127,8 @@ double change_watched_names(std::size_t size) {
 }  // namespace
 
 void queues(std::size_t size) {
-  const std::pair<const char*, double (*)(std::size_t)> stories[] = {
-      {"wait in line for one name", wait_in_line},
+  const std::pair<const char*, double (*)(std::size_t)> scenarios[] = {
+      {"wait in line for one name", wait_in_queue},
       {"give up together, of two names", give_up_together},
       {"expire together in line", expire_together},
       {"get in together", get_in_together},
@@ -137,11 +137,11 @@ void queues(std::size_t size) {
       {"have their watched name changed", change_watched_names},
   };
   std::printf("%-34s %8zu %8zu   ns each, and the second by the first\n", "requests that", size, 10 * size);
-  for (const auto& [what, story] : stories) {
-    // The first run gets its memory from the system, which is dearer than all else.
-    story(10 * size);
-    const auto some = story(size) / static_cast<double>(size);
-    const auto many = story(10 * size) / static_cast<double>(10 * size);
+  for (const auto& [what, scenario] : scenarios) {
+    // The first run is a warm-up: getting memory from the system costs more than everything else.
+    scenario(10 * size);
+    const auto some = scenario(size) / static_cast<double>(size);
+    const auto many = scenario(10 * size) / static_cast<double>(10 * size);
     std::printf("%-34s %8.0f %8.0f   %.1f\n", what, some, many, many / some);
   }
 }

@@ -1,5 +1,5 @@
-// A connection's bytes that are cut anywhere give the requests that the whole ones give. The first byte says
-// how they are cut. What is read of a request is itself, and no answer that quotes it can be taken for two.
+// A stream that is read in chunks must give the same requests as the whole. The first byte sets the chunk
+// size. A request's fields stay within their limits, and a response that quotes them cannot be split in two.
 #include <algorithm>
 #include <vector>
 
@@ -17,7 +17,7 @@ using net::http::RequestReader;
 
 constexpr net::http::RequestLimits kLimits{.header_bytes = 2048, .headers = 20, .body_bytes = 4096};
 
-// Up to the first that is malformed, which is noticed the sooner the more of it comes at once.
+// Stops at the first malformed request. Larger chunks may reveal that earlier.
 std::vector<Request> read_requests(std::string_view stream, std::size_t chunk) {
   RequestReader reader(kLimits);
   std::vector<Request> requests;

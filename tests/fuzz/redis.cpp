@@ -33,7 +33,8 @@ RespCommands read_resp(std::string_view stream, std::size_t chunk) {
 
 std::string resp_of(const redis::Arguments& args) {
   auto text = "*" + std::to_string(args.size()) + "\r\n";
-  for (const auto& word : args) text += "$" + std::to_string(word.size()) + "\r\n" + word + "\r\n";
+  for (const auto& argument : args)
+    text += "$" + std::to_string(argument.size()) + "\r\n" + argument + "\r\n";
   return text;
 }
 

@@ -1,4 +1,4 @@
-// The log's way out: what a line looks like, and that nobody waits for its reader.
+// Tests the log formats, and that logging never waits for the reader.
 #include <csignal>
 #include <cstdlib>
 #include <fcntl.h>
@@ -31,7 +31,7 @@ class Pipe {
   void stop_reading() {
     if (ends_[0] >= 0) ::close(std::exchange(ends_[0], -1));
   }
-  // Without its end.
+  // Returns the line without its newline.
   std::string read_line() {
     while (read_.find('\n') == std::string::npos) {
       char bytes[4096];
@@ -77,7 +77,7 @@ TEST(LogFormats, KeepJsonWhatItIsWhateverOthersSay) {
   EXPECT_EQ(message("\xc0\xaf \xed\xa0\x80"), "\"\uFFFD\uFFFD \uFFFD\uFFFD\uFFFD\"");
 }
 
-TEST(LogFormats, SuitWhoeverReads) {
+TEST(LogFormats, SuitTheReader) {
   const Pipe pipe;
   EXPECT_EQ(format_for(pipe.end()), LogFormat::plain);
   struct stat file {};
@@ -95,8 +95,8 @@ TEST(LogFormats, SuitWhoeverReads) {
   ::close(terminal);
 }
 
-// Each line comes out in its place, or is counted there.
-TEST(LogWriters, WaitForNobodyAndCountWhatIsLost) {
+// Each line is either written in order or counted as lost at its position.
+TEST(LogWriters, NeverBlockAndCountDroppedLines) {
   Pipe pipe;
   LogWriter writer(pipe.end());
   const std::string text(1000, 'x');
@@ -132,7 +132,7 @@ TEST(LogWriters, LeaveTheOpenFileAsOthersHaveIt) {
   EXPECT_EQ(::fcntl(pipe.end(), F_GETFL), flags);
 }
 
-TEST(LogWriters, GoOnWhereAnotherProgramHasMadeTheOpenFileNonBlocking) {
+TEST(LogWriters, ContinueIfAnotherProgramMadeTheFileNonBlocking) {
   Pipe pipe;
   ASSERT_EQ(::fcntl(pipe.end(), F_SETFL, O_NONBLOCK), 0);
   LogWriter writer(pipe.end());
@@ -149,10 +149,10 @@ TEST(LogWriters, OutliveTheirReader) {
   EXPECT_TRUE(writer.flush(kPatience));
 }
 
-// A sanitizer ends what crashes in a way of its own.
+// Sanitizers handle crashes themselves.
 #if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
-// More than a thread writes before the process is gone.
-void say_much() {
+// Logs more than the writer thread can write before the process ends.
+void log_many_lines() {
   const Log log("lockd[1]", Verbosity::events);
   for (int i = 0; i < 5000; ++i) log.event("line " + std::to_string(i));
 }
@@ -160,7 +160,7 @@ void say_much() {
 TEST(Crashes, LetTheLogOutBefore) {
   const auto crash = [](int signal) {
     prepare_for_crashes();
-    say_much();
+    log_many_lines();
     ::raise(signal);
   };
   EXPECT_EXIT(crash(SIGSEGV), testing::KilledBySignal(SIGSEGV), "line 4999");
@@ -170,7 +170,7 @@ TEST(Crashes, LetTheLogOutBefore) {
 TEST(Crashes, ForWantOfMemorySayWhatToDo) {
   const auto use_all_memory = [] {
     prepare_for_crashes();
-    say_much();
+    log_many_lines();
     const rlimit limit{.rlim_cur = 1u << 30, .rlim_max = 1u << 30};
     ::setrlimit(RLIMIT_AS, &limit);
     std::vector<std::unique_ptr<char[]>> all;
@@ -180,7 +180,7 @@ TEST(Crashes, ForWantOfMemorySayWhatToDo) {
 }
 #endif
 
-TEST(SlowStarts, AreTold) {
+TEST(SlowStarts, AreLogged) {
   testing_net::Lines lines;
   const Log log("lockd", Verbosity::events, lines.sink());
   const testing_net::TemporaryFolder folder;

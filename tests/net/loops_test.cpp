@@ -10,13 +10,13 @@ namespace {
 
 class GroupsOnLoops : public testing::Test {
  protected:
-  template <class Answer>
-  Answer answer(const lock::Request& request) {
-    return base::get<Answer>(ask_leader(cluster_, {0, 1, 2}, request).value());
+  template <class Reply>
+  Reply reply_to(const lock::Request& request) {
+    return base::get<Reply>(ask_leader(cluster_, {0, 1, 2}, request).value());
   }
 
-  void take_and_give_back(const std::string& name) {
-    const auto session = answer<lock::SessionOpened>(open_session()).session;
+  void acquire_and_release(const std::string& name) {
+    const auto session = reply_to<lock::SessionOpened>(open_session()).session;
     lock::Sequence sequence;
     const auto next = [&](lock::Operation operation) {
       const auto acknowledged = std::exchange(sequence, sequence.next());
@@ -24,9 +24,9 @@ class GroupsOnLoops : public testing::Test {
     };
     lock::Token last;
     do {
-      const auto token = answer<lock::Granted>(next(lock::Acquire{{{name}}, true, std::nullopt, ""})).token;
+      const auto token = reply_to<lock::Granted>(next(lock::Acquire{{{name}}, true, std::nullopt, ""})).token;
       EXPECT_GT(token, std::exchange(last, token)) << name;
-      answer<lock::Released>(next(lock::Release{name, token}));
+      reply_to<lock::Released>(next(lock::Release{name, token}));
     } while (!has_moved_all_);
   }
 
@@ -37,22 +37,22 @@ class GroupsOnLoops : public testing::Test {
 TEST_F(GroupsOnLoops, GrantRisingTokensWhileTheirNamesMove) {
   // The level rises once the leader knows the version of every member.
   ASSERT_TRUE(cluster_.lines().wait_for("level 3"));
-  answer<lock::GroupAdded>(lock::Admin(lock::AddGroup{.count = 4}));
+  reply_to<lock::GroupAdded>(lock::Admin(lock::AddGroup{.count = 4}));
   const std::vector<std::string> names = {"a", "b", "c", "d"};
   {
     std::vector<std::jthread> clients;
     clients.reserve(names.size());
-    for (const auto& name : names) clients.emplace_back([this, name] { take_and_give_back(name); });
+    for (const auto& name : names) clients.emplace_back([this, name] { acquire_and_release(name); });
     for (std::uint64_t move = 0; move < 15; ++move) {
-      answer<lock::NamesMoved>(
+      reply_to<lock::NamesMoved>(
           lock::Admin(lock::MoveNames{lock::only(names[move % 4]), lock::GroupId(1 + move % 3)}));
-      answer<lock::Metrics>(lock::Admin(lock::GetMetrics{}));
-      answer<lock::Listing>(lock::Query(lock::List{}));
+      reply_to<lock::Metrics>(lock::Admin(lock::GetMetrics{}));
+      reply_to<lock::Listing>(lock::Query(lock::List{}));
     }
     has_moved_all_ = true;
   }
-  EXPECT_EQ(answer<lock::Groups>(lock::Query(lock::GetGroups{})).groups.size(), 5u);
-  EXPECT_TRUE(answer<lock::Listing>(lock::Query(lock::List{})).names.empty());
+  EXPECT_EQ(reply_to<lock::Groups>(lock::Query(lock::GetGroups{})).groups.size(), 5u);
+  EXPECT_TRUE(reply_to<lock::Listing>(lock::Query(lock::List{})).names.empty());
 }
 
 }  // namespace

@@ -11,21 +11,21 @@
 namespace lockctl {
 namespace {
 
-// That of a lockctl which doesn't tell its cluster, or whose servers don't. Only against the same servers:
-// elsewhere its number is another's.
-std::vector<lock::SessionId> untold_parent(const std::vector<std::string>& endpoints,
-                                           const client::AncestryMap& ancestries) {
+// Returns the session of an outer lockctl that names no cluster, or whose servers do not. It applies only to
+// the same endpoints, because elsewhere the number would be another session's.
+std::vector<lock::SessionId> parent_without_cluster(const std::vector<std::string>& endpoints,
+                                                    const client::AncestryMap& ancestries) {
   const auto number = base::parse_integer<std::uint64_t>(cli::environment("LOCKD_SESSION"));
   if (!number) return {};
   const lock::SessionId parent(*number);
-  const bool is_told = std::ranges::any_of(ancestries, [&](const auto& entry) {
+  const bool is_listed = std::ranges::any_of(ancestries, [&](const auto& entry) {
     return std::ranges::find(entry.second.sessions, parent) != entry.second.sessions.end();
   });
-  if (!parent || is_told || cli::join(endpoints, ",") != cli::environment("LOCKD_ENDPOINTS")) return {};
+  if (!parent || is_listed || cli::join(endpoints, ",") != cli::environment("LOCKD_ENDPOINTS")) return {};
   return {parent};
 }
 
-// A script's own, of a hold that it took itself: that of a run stands in LOCKD_HELD.
+// Returns the token of a hold that a script acquired itself. The tokens of `lockctl run` are in LOCKD_HELD.
 std::vector<lock::Token> shown_by_script() {
   const auto token = cli::parse_token(cli::environment("LOCKD_TOKEN"));
   if (!token || !cli::name_held(cli::environment("LOCKD_HELD"), token.value()).empty()) return {};
@@ -36,7 +36,7 @@ std::vector<lock::Token> shown_by_script() {
 
 client::AncestryMap ancestry_of_this_process(const std::vector<std::string>& endpoints) {
   auto ancestries = client::parse_ancestry(cli::environment("LOCKD_SESSIONS"));
-  ancestries[base::ClusterId()] = {untold_parent(endpoints, ancestries), shown_by_script()};
+  ancestries[base::ClusterId()] = {parent_without_cluster(endpoints, ancestries), shown_by_script()};
   for (const auto& hold : announced_holds()) {
     auto& tokens = ancestries[hold.cluster].tokens;
     if (std::ranges::find(tokens, hold.token) == tokens.end()) tokens.push_back(hold.token);

@@ -18,10 +18,11 @@ std::vector<std::string> split(const std::string& text) {
   return parts;
 }
 
-// Of those names in a list that don't say it themselves.
+// Returns the mode of the names that have no mode suffix.
 lock::Mode mode_of(const LockFlags& given) {
-  const int asked = (given.exclusive ? 1 : 0) + (given.shared ? 1 : 0) + (given.permits.empty() ? 0 : 1);
-  if (asked > 1) throw UsageError("-x, -s and -S contradict each other: give one of them");
+  const int modes_given =
+      (given.exclusive ? 1 : 0) + (given.shared ? 1 : 0) + (given.permits.empty() ? 0 : 1);
+  if (modes_given > 1) throw UsageError("-x, -s and -S contradict each other: give one of them");
   if (given.shared) return lock::Shared{};
   if (given.permits.empty()) return lock::Exclusive{};
   return lock::Counted{read_number<std::uint32_t>("-S", given.permits, 1, 1'000'000)};
@@ -48,7 +49,7 @@ std::vector<lock::Wanted> wanted(const std::string& names, const LockFlags& give
   return locks;
 }
 
-// `gpu1,gpu2`, `2/gpu1,gpu2,gpu3`, `gpu*` or `2/gpu*`.
+// Parses `gpu1,gpu2`, `2/gpu1,gpu2,gpu3`, `gpu*` or `2/gpu*`.
 void read_pool(const LockFlags& given, const Global& global, LockOptions& options) {
   if (!given.name.empty())
     throw UsageError("'" + given.name +
@@ -142,7 +143,7 @@ LockOptions LockFlags::read(const Global& global, const char* default_ttl) const
   check_text("--note", request.note);
   LockOptions options;
   const auto longest_wait = read_maybe_duration("-w", wait);
-  // As with flock(1), no time at all is no waiting.
+  // As in flock(1), a wait of zero means no waiting.
   options.no_wait = no_wait || longest_wait == base::Duration(0);
   if (!options.no_wait) options.wait = longest_wait;
   const auto limits = lock::widest_limits(lock::Limits());

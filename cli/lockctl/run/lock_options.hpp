@@ -1,4 +1,4 @@
-// Which locks are wanted, how, and for how long: what `run`, `once`, `elect` and `acquire` have in common.
+// The lock flags that `run`, `once`, `elect` and `acquire` share: names, modes, timeouts and leases.
 #pragma once
 
 #include <optional>
@@ -12,20 +12,20 @@
 namespace lockctl {
 
 struct LockOptions {
-  std::string name;                 // the first of them: any of its names stands for a grant
-  std::vector<lock::Wanted> locks;  // as their user knows them, without Global::ns
-  std::uint32_t any = 0;            // so many of them are wanted, in that order; 0: all
-  std::string pattern;  // of the pool's names that the cluster knows, such as gpu*: before it is asked
+  std::string name;                 // the first name; any of its names identifies a grant
+  std::vector<lock::Wanted> locks;  // without the prefix Global::ns
+  std::uint32_t any = 0;            // how many of the names are wanted, in this order; 0 means all
+  std::string pattern;              // an unresolved pool pattern, such as gpu*
   bool no_wait = false;
   std::optional<base::Duration> wait;
   lock::Millis ttl{0};
   int timeout_code = 0;
   lock::Acquire request;             // complete but for `locks`, `any`, `wait` and `detached`
-  std::optional<lock::Token> shown;  // of the detached hold that is entered
-  bool allow_leftovers = false;      // that can't be found
-  std::string public_command;        // what others may read of the command under the lock
+  std::optional<lock::Token> shown;  // the token of the detached hold to re-acquire
+  bool allow_leftovers = false;      // run even if leftover processes cannot be found
+  std::string public_command;        // the part of the command that other clients may see
 
-  // All names, `a,b`, or what is wanted of a pool: what a person is told.
+  // Returns the text for messages: all names, as in `a,b`, or the request for a pool.
   std::string title() const;
 };
 
@@ -33,7 +33,7 @@ struct LockFlags {
   std::string name;
   std::string any;  // instead of the name
   bool exclusive = false, shared = false;
-  std::string permits;  // of a semaphore
+  std::string permits;  // the size of a semaphore
   bool no_wait = false;
   std::string wait, ttl;
   lock::Acquire request;  // a flag that needs no conversion is read straight into its field
@@ -41,13 +41,12 @@ struct LockFlags {
   bool barge = false;
   std::string queue, max_hold, lock_delay, token;
 
-  // `ttl_about`: the help of --ttl.
-  // `instead`: flags of the verb's own that stand in the place of a name, too.
+  // `ttl_about` is the help of --ttl. `instead` lists flags of the verb that can also replace the name.
   void declare(Flags& flags, const char* ttl_about, std::vector<const char*> instead = {});
-  // Of one name that is held by one alone: without those that say how to share and to queue.
+  // Declares the flags for one exclusive name, without those for sharing and queueing.
   void declare_exclusive(Flags& flags, const char* ttl_about);
   LockOptions read(const Global& global, const char* default_ttl) const;
-  // Refuses several names and shared ones. `what`: the one that has but one name, such as `a job`.
+  // Refuses several names and shared names. `what` names the subject in errors, such as `a job`.
   void check_exclusive(const std::string& what) const;
 
  private:

@@ -1,4 +1,4 @@
-// lockctl run: take the lock, run the command under it, give it back.
+// lockctl run: acquires the lock, runs the command and releases the lock.
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/run/run_locked.hpp"
 #include "cli/lockctl/run/verbs.hpp"
@@ -69,7 +69,7 @@ struct RunFlags {
   }
 
  private:
-  // Of a key there is one holder, and no line.
+  // A key has one holder and no wait queue.
   Action read_key(const Global& global) const {
     const auto& lock = run.lock;
     if (!lock.name.empty() || !lock.any.empty() || red)

@@ -11,7 +11,7 @@
 namespace check {
 namespace {
 
-// Every operation, outcome and part.
+// Covers every operation, outcome and optional field.
 History everything() {
   using What = MicroOp::What;
   Acquire pooled{false, 100, Mode::counted, 3, 4, 5, "priority", -7, 1, {"a", "b"}};
@@ -62,7 +62,7 @@ TEST(BinaryHistory, ReadsBackWhatItWrites) {
 }
 
 TEST(BinaryHistory, LendsItsLongTexts) {
-  const std::string longest(15, 'x');  // that stands within an operation
+  const std::string longest(15, 'x');  // the longest string that is stored inline
   const History history{{1, longest + "key", Put{longest + "1"}, 0, 1, Done{}},
                         {1, longest + "key", Get{}, 2, 3, ValueSeen{longest + "1"}},
                         {1, longest, Get{}, 4, 5, ValueSeen{longest}}};
@@ -82,12 +82,12 @@ TEST(BinaryHistory, LendsItsLongTexts) {
 TEST(BinaryHistory, StaysReadable) {
   using namespace std::string_literals;
   const auto bytes =
-      "\x89raftsim history\r\n"         // what it is
+      "\x89raftsim history\r\n"         // the magic string
       "\x01\x04\x02"                    // format 1, register-zero, two operations
       "\x03\0\x01r\x09\x01\x01\x31"     // client 3, the new name r, a write of 1
       "\x01\x14\x05\x0A"                // with an end: from 10, for 5, done
       "\x03\x01\x08"                    // client 3, the first name, a read
-      "\x01\x02\x08\x08\x01\x01\x31"s;  // from 1 later, for 8, of 1
+      "\x01\x02\x08\x08\x01\x01\x31"s;  // starts 1 later, lasts 8, reads 1
   std::string whole = bytes;
   base::Encoder(whole).u32_fixed(base::crc32c(bytes));
   const History history{{3, "r", Write{"1"}, 10, 15, Done{}}, {3, "r", Read{}, 11, 19, ValueSeen{"1"}}};
@@ -97,14 +97,14 @@ TEST(BinaryHistory, StaysReadable) {
   EXPECT_EQ(model_in_binary(whole), Model::register_zero);
 }
 
-TEST(BinaryHistory, RefusesEveryFlaw) {
+TEST(BinaryHistory, RefusesEveryCorruption) {
   const auto whole = to_binary(everything());
   for (std::size_t i = 0; i < whole.size(); ++i) {
     EXPECT_FALSE(parse_binary(whole.substr(0, i), "h.bin").ok()) << i;
     auto changed = whole;
     changed[i] = static_cast<char>(changed[i] ^ 4);
     EXPECT_FALSE(parse_binary(changed, "h.bin").ok()) << i;
-    // The checksum is right, and what is before it isn't.
+    // The checksum is valid, but the content is not.
     changed.resize(whole.size() - 4);
     base::Encoder(changed).u32_fixed(base::crc32c(changed));
     const auto read = parse_binary(changed, "h.bin");
@@ -121,12 +121,12 @@ TEST(BinaryHistory, RefusesEveryFlaw) {
             std::string::npos);
 }
 
-TEST(BinaryHistory, IsJudgedAsTheFileItWasMadeOf) {
+TEST(BinaryHistory, GetsTheVerdictOfItsSourceFile) {
   const auto folder = std::filesystem::temp_directory_path() / ("raftsim-binary-" + std::to_string(getpid()));
   std::filesystem::create_directories(folder);
   const auto edn = folder / "h.edn";
   const auto binary = folder / "h.bin";
-  // A register that begins at 0, which only the format tells.
+  // The register starts at 0, which only the format implies.
   std::ofstream(edn)
       << "{:process 0, :type :invoke, :f :read, :value nil}\n{:process 0, :type :ok, :f :read, :value 0}\n";
   const auto write = [&](const History& history, std::optional<Model> model) -> base::Status {

@@ -1,4 +1,4 @@
-// What an operation is made of holds little and tells all.
+// Tests the compact types that an operation consists of.
 #include <gtest/gtest.h>
 #include <limits>
 #include <string>
@@ -63,7 +63,7 @@ TEST(OptionalNumber, NeverTakesANumberForNone) {
   EXPECT_TRUE(OptionalGroup(~std::uint64_t{0}).has_value());
 }
 
-TEST(HistoryFile, TellsOfAnAskerOnce) {
+TEST(HistoryFile, StoresARepeatedCallerOnce) {
   History history(3, Operation{1, "k", Acquire{}, 1, 2, Granted{1}});
   for (auto& operation : history) operation.asker = Asker{7, {8}, {}, 2};
   history[2].asker = Asker{7, {8}, {1}, 2};
@@ -79,7 +79,7 @@ TEST(HistoryFile, TellsOfAnAskerOnce) {
 TEST(HistoryFile, FindsAnUnknownKeyAmongMany) {
   std::string line = R"({"client": 1, "key": "k", "op": "read", "start": 1, "end": null)";
   EXPECT_TRUE(parse_json(line + "}", "h").ok());
-  // Of a key that is there twice the first counts.
+  // If a key is repeated, the first value counts.
   EXPECT_EQ(parse_json(line + R"(, "client": 2})", "h").value().front().client, 1u);
   for (int i = 0; i < 70; ++i) line += R"(, "client": 2)";
   EXPECT_TRUE(parse_json(line + "}", "h").ok());

@@ -25,9 +25,9 @@ bool is_within(const std::string& names, const std::string& pattern) {
 }
 
 void PermissionRules::follow(const lock::PolicyChange& change, lock::LogTime now) {
-  const auto rule_of = [&](const std::string& who, const std::string& names) {
-    return std::ranges::find_if(rules_,
-                                [&](const Rule& rule) { return rule.who == who && rule.names == names; });
+  const auto rule_of = [&](const std::string& principal, const std::string& names) {
+    return std::ranges::find_if(
+        rules_, [&](const Rule& rule) { return rule.principal == principal && rule.names == names; });
   };
   base::visit(base::Overload{
                   [&](const lock::Allow& c) {
@@ -69,21 +69,21 @@ std::optional<std::string> PermissionRules::account_of(const lock::Identity& by,
     if (key == keys_.end() || (key->ends && now >= *key->ends)) return std::nullopt;
     return key->account;
   }
-  // Nobody gets by his name what is said of a group, or of everybody.
+  // A name that looks like a group or like "*" must not receive their rights.
   const bool is_account = !by.name.empty() && by.name[0] != '@' && by.name[0] != '*';
   return is_account ? by.name : std::string();
 }
 
-bool PermissionRules::is_about(const std::string& who, const std::string& account) const {
-  if (who == "*") return true;
+bool PermissionRules::is_about(const std::string& principal, const std::string& account) const {
+  if (principal == "*") return true;
   if (account.empty()) return false;
-  return who == account || (who[0] == '@' && members_.contains({who.substr(1), account}));
+  return principal == account || (principal[0] == '@' && members_.contains({principal.substr(1), account}));
 }
 
 bool PermissionRules::may(const std::string& account, lock::Right right, const std::string& names) const {
   if (is_open() || account == "unix:root") return true;
   for (const Rule& rule : rules_) {
-    if (!is_about(rule.who, account) || !is_within(names, rule.names)) continue;
+    if (!is_about(rule.principal, account) || !is_within(names, rule.names)) continue;
     if (right == lock::Right::see || rule.rights.contains(right) ||
         rule.rights.contains(lock::Right::administer))
       return true;
@@ -93,7 +93,7 @@ bool PermissionRules::may(const std::string& account, lock::Right right, const s
 
 bool PermissionRules::may_anything(const std::string& account) const {
   return is_open() || account == "unix:root" ||
-         std::ranges::any_of(rules_, [&](const Rule& rule) { return is_about(rule.who, account); });
+         std::ranges::any_of(rules_, [&](const Rule& rule) { return is_about(rule.principal, account); });
 }
 
 bool PermissionRules::has_key(std::uint64_t number, const std::string& account) const {

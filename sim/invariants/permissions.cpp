@@ -1,4 +1,4 @@
-// What commands got, held against what they had coming.
+// Compares the replies to commands with the expected decisions.
 #include "sim/invariants/permissions.hpp"
 
 #include <algorithm>
@@ -14,8 +14,8 @@ bool has_code(const lock::Reply& reply, std::initializer_list<lock::Code> codes)
   return refused != nullptr && std::ranges::count(codes, refused->code) != 0;
 }
 
-// Nothing has come of it, and nothing was told that only he may know who may do it.
-bool is_turned_away(const lock::Reply& reply) {
+// Returns whether the command had no effect and its reply reveals nothing that needs a right.
+bool is_denied(const lock::Reply& reply) {
   return base::holds_alternative<lock::Refused>(reply) ||
          base::holds_alternative<lock::SessionExpired>(reply) ||
          base::holds_alternative<lock::NotHeld>(reply) || base::holds_alternative<lock::StaleToken>(reply) ||
@@ -43,8 +43,8 @@ std::string Permissions::owner_of(lock::SessionId session) const {
   return at == sessions_.end() ? "" : at->second;
 }
 
-std::optional<std::string> Permissions::judge(const lock::Command& command, const lock::Reply& reply,
-                                              const lock::Machine& before) {
+std::optional<std::string> Permissions::check_reply(const lock::Command& command, const lock::Reply& reply,
+                                                    const lock::Machine& before) {
   const auto* sequenced = base::get_if<lock::Sequenced>(&command);
   const auto* keep_alive = base::get_if<lock::KeepAlive>(&command);
   const auto* close = base::get_if<lock::CloseSession>(&command);
@@ -52,21 +52,21 @@ std::optional<std::string> Permissions::judge(const lock::Command& command, cons
                        : keep_alive ? keep_alive->session
                        : close      ? close->session
                                     : lock::SessionId();
-  // Of a session that isn't there everybody is told that.
+  // Any caller may learn that a session does not exist.
   if (session && !before.sessions().contains(session)) return std::nullopt;
-  const auto bar = bar_for(command, before);
-  const bool is_again = sequenced && judged_.contains({sequenced->session, sequenced->sequence});
-  if (is_again && !bar.is_of_session) return std::nullopt;
-  if (sequenced && !bar.is_of_session) judged_.emplace(sequenced->session, sequenced->sequence);
+  const auto denial = denial_for(command, before);
+  const bool is_retry = sequenced && checked_.contains({sequenced->session, sequenced->sequence});
+  if (is_retry && !denial.is_of_session) return std::nullopt;
+  if (sequenced && !denial.is_of_session) checked_.emplace(sequenced->session, sequenced->sequence);
   const std::string answer = lock::name_of(reply);
-  if (!bar.why.empty()) {
-    if (bar.counter) ++tried_[bar.counter];
+  if (!denial.why.empty()) {
+    if (denial.counter) ++tried_[denial.counter];
     const bool is_right =
-        bar.is_of_session ? base::holds_alternative<lock::SessionExpired>(reply) : is_turned_away(reply);
-    if (!is_right) return bar.why + ", and was answered " + answer;
+        denial.is_of_session ? base::holds_alternative<lock::SessionExpired>(reply) : is_denied(reply);
+    if (!is_right) return denial.why + ", and was answered " + answer;
     return std::nullopt;
   }
-  // What became of another request is told as it was.
+  // Cancel reports the outcome of another request unchanged.
   if (sequenced && base::holds_alternative<lock::Cancel>(sequenced->operation)) return std::nullopt;
   if (session && base::holds_alternative<lock::SessionExpired>(reply))
     return "session " + std::to_string(session.value) + " stands, and its owner is told that it doesn't";
@@ -80,7 +80,7 @@ std::optional<std::string> Permissions::judge(const lock::Command& command, cons
   return std::nullopt;
 }
 
-// What its session has taken and still has part in becomes the account's with it.
+// The holds that the session acquired and still has an entry in pass to the account with it.
 void Permissions::take_over(lock::SessionId session, const std::string& account,
                             const lock::Machine& before) {
   sessions_[session] = account;
@@ -125,28 +125,28 @@ void Permissions::follow(const lock::Command& command, const lock::Reply& reply,
               command);
 }
 
-// At once or after a wait.
-std::optional<std::string> Permissions::judge_grants(const lock::Applied& applied) {
+// Covers both immediate grants and grants after a wait.
+std::optional<std::string> Permissions::check_grants(const lock::Applied& applied) {
   for (const auto& event : applied.events) {
     const auto* granted = base::get_if<lock::LockGranted>(&event);
     if (!granted) continue;
     const auto owner = owner_of(granted->session);
     tokens_[granted->token] = owner;
     takers_[granted->token] = granted->session;
-    if (const auto bar = lacks(owner, lock::Right::lock, granted->name); !bar.why.empty())
-      return bar.why + ", and is granted it";
+    if (const auto denial = lacks(owner, lock::Right::lock, granted->name); !denial.why.empty())
+      return denial.why + ", and is granted it";
   }
   return std::nullopt;
 }
 
-// Who enters a hold that stands gets its token, and what it protects.
-std::optional<std::string> Permissions::judge_entry(const lock::Sequenced& command,
-                                                    const lock::Reply& reply) const {
+// Re-acquiring an existing hold reveals its token, and so gives access to what the token protects.
+std::optional<std::string> Permissions::check_reentry(const lock::Sequenced& command,
+                                                      const lock::Reply& reply) const {
   const auto* granted = base::get_if<lock::Granted>(&reply);
   const auto owner = granted ? tokens_.find(granted->token) : tokens_.end();
   if (owner == tokens_.end() || owner->second.empty() || owner->second == owner_of(command.session))
     return std::nullopt;
-  return told_as(owner_of(command.session)) + " enters the hold with token " +
+  return display_name(owner_of(command.session)) + " enters the hold with token " +
          std::to_string(granted->token.value) + ", which is " + owner->second + "'s";
 }
 
@@ -157,16 +157,16 @@ std::optional<std::string> Permissions::carried_out(lock::LogTime now, const loc
   const auto answer =
       std::ranges::find_if(applied.answers, [](const auto& one) { return one.command.has_value(); });
   const auto* reply = answer == applied.answers.end() ? nullptr : &answer->reply;
-  // The first level knows no accounts.
-  const bool is_judged = before.level() > base::kLevelFirst;
+  // Level 1 has no accounts.
+  const bool is_checked = before.level() > base::kLevelFirst;
   std::optional<std::string> wrong;
-  if (is_judged && command && reply) wrong = judge(*command, *reply, before);
-  if (is_judged && command && reply) follow(*command, *reply, before);
-  if (auto found = judge_grants(applied); found && !wrong) wrong = std::move(found);
-  if (!is_judged || wrong) return wrong;
+  if (is_checked && command && reply) wrong = check_reply(*command, *reply, before);
+  if (is_checked && command && reply) follow(*command, *reply, before);
+  if (auto found = check_grants(applied); found && !wrong) wrong = std::move(found);
+  if (!is_checked || wrong) return wrong;
   const auto* sequenced = command ? base::get_if<lock::Sequenced>(command) : nullptr;
-  if (sequenced && reply) wrong = judge_entry(*sequenced, *reply);
-  return wrong ? wrong : judge_usage(before, after);
+  if (sequenced && reply) wrong = check_reentry(*sequenced, *reply);
+  return wrong ? wrong : check_usage(before, after);
 }
 
 }  // namespace check

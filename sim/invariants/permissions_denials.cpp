@@ -1,4 +1,4 @@
-// What a command has coming, by what is known of who asks.
+// Decides whether a command must be denied, given the caller's identity.
 #include <algorithm>
 
 #include "core/base/overload.hpp"
@@ -31,13 +31,13 @@ Need need_of(const lock::Operation& operation) {
                   [&](const lock::Break& o) {
                     need = {lock::Right::break_holds, {o.name}};
                   },
-                  [](const auto&) {},  // about what one has: it needs no right
+                  [](const auto&) {},  // operations on the caller's own holds need no right
               },
               operation);
   return need;
 }
 
-// That the operation gives back, renews or writes under.
+// Returns the token that the operation releases, renews or writes under.
 std::optional<lock::Token> token_in(const lock::Operation& operation) {
   using Named = std::optional<lock::Token>;
   return base::visit(base::Overload{
@@ -53,110 +53,114 @@ std::optional<lock::Token> token_in(const lock::Operation& operation) {
 
 }  // namespace
 
-std::string told_as(const std::string& account) {
+std::string display_name(const std::string& account) {
   return account.empty() ? "somebody without an account" : account;
 }
 
-Permissions::Bar Permissions::bar_for_key(const std::string& digest) const {
+Permissions::Denial Permissions::denial_for_key(const std::string& digest) const {
   return {"the access key that was shown opens nothing", false,
           rules_->revoked().contains(digest) ? "revoked_keys_refused" : nullptr};
 }
 
-Permissions::Bar Permissions::lacks(const std::string& account, lock::Right right,
-                                    const std::string& names) const {
+Permissions::Denial Permissions::lacks(const std::string& account, lock::Right right,
+                                       const std::string& names) const {
   if (rules_->may(account, right, names)) return {};
-  return {told_as(account) + " lacks the right '" + lock::name_of(right) + "' on " + names, false,
+  return {display_name(account) + " lacks the right '" + lock::name_of(right) + "' on " + names, false,
           "rights_refused"};
 }
 
-Permissions::Bar Permissions::bar_for_session(lock::SessionId session, const lock::Identity& by) {
+Permissions::Denial Permissions::denial_for_session(lock::SessionId session, const lock::Identity& by) {
   const auto account = rules_->account_of(by, now_);
   if (!account) {
-    auto bar = bar_for_key(by.key);
-    bar.is_of_session = true;
-    return bar;
+    auto denial = denial_for_key(by.key);
+    denial.is_of_session = true;
+    return denial;
   }
   const auto owner = owner_of(session);
   if (owner.empty() || owner == *account) return {};
-  return {"session " + std::to_string(session.value) + " is " + owner + "'s, not " + told_as(*account) + "'s",
+  return {"session " + std::to_string(session.value) + " is " + owner + "'s, not " + display_name(*account) +
+              "'s",
           true, "foreign_sessions_refused"};
 }
 
-Permissions::Bar Permissions::bar_for_token(const std::string& account, lock::Token token,
-                                            const lock::Machine& before) const {
+Permissions::Denial Permissions::denial_for_token(const std::string& account, lock::Token token,
+                                                  const lock::Machine& before) const {
   const auto owner = tokens_.find(token);
   if (owner == tokens_.end() || owner->second.empty() || owner->second == account) return {};
   const bool stands = before.holds().contains(token) || before.blocks().contains(token);
-  return {
-      "token " + std::to_string(token.value) + " is " + owner->second + "'s, not " + told_as(account) + "'s",
-      false, stands ? "foreign_tokens_refused" : nullptr};
+  return {"token " + std::to_string(token.value) + " is " + owner->second + "'s, not " +
+              display_name(account) + "'s",
+          false, stands ? "foreign_tokens_refused" : nullptr};
 }
 
-Permissions::Bar Permissions::bar_for_opener(const lock::OpenSession& command, const lock::Machine& before) {
+Permissions::Denial Permissions::denial_for_opener(const lock::OpenSession& command,
+                                                   const lock::Machine& before) {
   const auto account = rules_->account_of(command.by, now_);
-  if (!account) return bar_for_key(command.by.key);
+  if (!account) return denial_for_key(command.by.key);
   if (!rules_->may_anything(*account))
-    return {told_as(*account) + " may do nothing at all", false, "rights_refused"};
+    return {display_name(*account) + " may do nothing at all", false, "rights_refused"};
   auto above = command.ancestors;
   above.push_back(command.parent);
   for (const auto session : above) {
     if (!before.sessions().contains(session)) continue;
-    auto bar = bar_for_session(session, command.by);
-    bar.is_of_session = false;
-    if (!bar.why.empty()) return bar;
+    auto denial = denial_for_session(session, command.by);
+    denial.is_of_session = false;
+    if (!denial.why.empty()) return denial;
   }
   for (const auto token : command.shown) {
     if (!before.holds().contains(token)) continue;
-    if (auto bar = bar_for_token(*account, token, before); !bar.why.empty()) return bar;
+    if (auto denial = denial_for_token(*account, token, before); !denial.why.empty()) return denial;
   }
   return {};
 }
 
-Permissions::Bar Permissions::bar_for_operation(const std::string& account, const lock::Operation& operation,
-                                                const lock::Machine& before) {
+Permissions::Denial Permissions::denial_for_operation(const std::string& account,
+                                                      const lock::Operation& operation,
+                                                      const lock::Machine& before) {
   const auto need = need_of(operation);
   for (const auto& name : need.names) {
-    if (auto bar = lacks(account, need.right, name); !bar.why.empty()) return bar;
+    if (auto denial = lacks(account, need.right, name); !denial.why.empty()) return denial;
   }
   const auto token = token_in(operation);
-  return token ? bar_for_token(account, *token, before) : Bar{};
+  return token ? denial_for_token(account, *token, before) : Denial{};
 }
 
-Permissions::Bar Permissions::bar_for_change(const lock::ChangePolicy& command) {
+Permissions::Denial Permissions::denial_for_change(const lock::ChangePolicy& command) {
   const auto account = rules_->account_of(command.by, now_);
-  if (!account) return bar_for_key(command.by.key);
+  if (!account) return denial_for_key(command.by.key);
   for (const auto& change : command.changes) {
     const auto* allow = base::get_if<lock::Allow>(&change);
     const auto* disallow = base::get_if<lock::Disallow>(&change);
     const auto names = allow ? allow->names : disallow ? disallow->names : "*";
-    if (auto bar = lacks(*account, lock::Right::administer, names); !bar.why.empty()) return bar;
+    if (auto denial = lacks(*account, lock::Right::administer, names); !denial.why.empty()) return denial;
   }
   return {};
 }
 
-Permissions::Bar Permissions::bar_for(const lock::Command& command, const lock::Machine& before) {
+Permissions::Denial Permissions::denial_for(const lock::Command& command, const lock::Machine& before) {
   return base::visit(base::Overload{
-                         [&](const lock::OpenSession& c) { return bar_for_opener(c, before); },
-                         [&](const lock::KeepAlive& c) { return bar_for_session(c.session, c.by); },
-                         [&](const lock::CloseSession& c) { return bar_for_session(c.session, c.by); },
+                         [&](const lock::OpenSession& c) { return denial_for_opener(c, before); },
+                         [&](const lock::KeepAlive& c) { return denial_for_session(c.session, c.by); },
+                         [&](const lock::CloseSession& c) { return denial_for_session(c.session, c.by); },
                          [&](const lock::Sequenced& c) {
-                           if (auto bar = bar_for_session(c.session, c.by); !bar.why.empty()) return bar;
-                           return bar_for_operation(*rules_->account_of(c.by, now_), c.operation, before);
+                           if (auto denial = denial_for_session(c.session, c.by); !denial.why.empty())
+                             return denial;
+                           return denial_for_operation(*rules_->account_of(c.by, now_), c.operation, before);
                          },
                          [&](const lock::Configure& c) {
                            const auto account = rules_->account_of(c.by, now_);
                            return account ? lacks(*account, lock::Right::administer, "*")
-                                          : bar_for_key(c.by.key);
+                                          : denial_for_key(c.by.key);
                          },
-                         [&](const lock::ChangePolicy& c) { return bar_for_change(c); },
-                         [](const lock::Recover&) { return Bar{}; },
-                         [](const lock::FullDisks&) { return Bar{}; },
-                         [](const lock::AddGroup&) { return Bar{}; },
-                         [](const lock::MoveNames&) { return Bar{}; },
-                         [](const lock::ChangeMap&) { return Bar{}; },
-                         [](const lock::RegisterSession&) { return Bar{}; },
-                         [](const lock::ReceiveMessages&) { return Bar{}; },
-                         [](const lock::AcknowledgeMessages&) { return Bar{}; },
+                         [&](const lock::ChangePolicy& c) { return denial_for_change(c); },
+                         [](const lock::Recover&) { return Denial{}; },
+                         [](const lock::FullDisks&) { return Denial{}; },
+                         [](const lock::AddGroup&) { return Denial{}; },
+                         [](const lock::MoveNames&) { return Denial{}; },
+                         [](const lock::ChangeMap&) { return Denial{}; },
+                         [](const lock::RegisterSession&) { return Denial{}; },
+                         [](const lock::ReceiveMessages&) { return Denial{}; },
+                         [](const lock::AcknowledgeMessages&) { return Denial{}; },
                      },
                      command);
 }

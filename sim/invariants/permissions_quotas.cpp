@@ -1,4 +1,4 @@
-// What there is under each quota, counted anew each time.
+// Checks quotas. Usage is recounted from the state each time.
 #include <algorithm>
 #include <array>
 
@@ -26,7 +26,7 @@ lock::Usage count_under(const std::string& pattern, const lock::Machine& machine
 
 struct Measure {
   const char* what;
-  std::optional<std::uint64_t> lock::Quota::*bound;
+  std::optional<std::uint64_t> lock::Quota::*limit;
   std::uint64_t lock::Usage::*used;
 };
 constexpr std::array<Measure, 4> kMeasures = {{
@@ -36,9 +36,9 @@ constexpr std::array<Measure, 4> kMeasures = {{
     {"bytes of records", &lock::Quota::bytes, &lock::Usage::bytes},
 }};
 
-// What there would be more of under the pattern, were it granted at once or let wait.
-lock::Usage more_by(const lock::Operation& operation, const std::string& pattern,
-                    const lock::Machine& machine) {
+// Returns the usage that the operation would add under the pattern if it were granted or queued.
+lock::Usage added_usage(const lock::Operation& operation, const std::string& pattern,
+                        const lock::Machine& machine) {
   lock::Usage more;
   const auto lock_name = [&](const std::string& name) {
     if (!is_within(name, pattern)) return;
@@ -74,25 +74,25 @@ lock::Usage more_by(const lock::Operation& operation, const std::string& pattern
 bool Permissions::is_over_quota(const lock::Operation& operation, const lock::Machine& before) const {
   return std::ranges::any_of(rules_->quotas(), [&](const auto& quota) {
     const auto used = count_under(quota.first, before);
-    const auto more = more_by(operation, quota.first, before);
+    const auto more = added_usage(operation, quota.first, before);
     return std::ranges::any_of(kMeasures, [&](const Measure& measure) {
-      const auto bound = quota.second.*measure.bound;
-      return bound && more.*measure.used > 0 && used.*measure.used + more.*measure.used > *bound;
+      const auto limit = quota.second.*measure.limit;
+      return limit && more.*measure.used > 0 && used.*measure.used + more.*measure.used > *limit;
     });
   });
 }
 
-// A bound that was lowered ends nothing that is there.
-std::optional<std::string> Permissions::judge_usage(const lock::Machine& before,
+// Lowering a quota does not end existing usage.
+std::optional<std::string> Permissions::check_usage(const lock::Machine& before,
                                                     const lock::Machine& after) const {
   for (const auto& [pattern, quota] : rules_->quotas()) {
     if (quota == lock::Quota{.requests = quota.requests}) continue;
     const auto was = count_under(pattern, before), is = count_under(pattern, after);
     for (const auto& measure : kMeasures) {
-      const auto bound = quota.*measure.bound;
-      if (bound && is.*measure.used > *bound && is.*measure.used > was.*measure.used)
+      const auto limit = quota.*measure.limit;
+      if (limit && is.*measure.used > *limit && is.*measure.used > was.*measure.used)
         return "there are " + std::to_string(is.*measure.used) + " " + measure.what + " under " + pattern +
-               ", and its quota is " + std::to_string(*bound);
+               ", and its quota is " + std::to_string(*limit);
     }
   }
   return std::nullopt;

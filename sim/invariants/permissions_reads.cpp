@@ -1,4 +1,4 @@
-// What whoever only asks is shown, and whether he may see it.
+// Checks that the replies to read-only requests reveal only what the caller may see.
 #include <algorithm>
 
 #include "core/base/overload.hpp"
@@ -27,15 +27,15 @@ std::vector<std::string> names_shown(const lock::Reply& reply) {
   if (const auto* changes = base::get_if<lock::Changes>(&reply)) {
     for (const auto& change : changes->changes) names.push_back(change.name);
   }
-  // What is about the cluster is for those who see every name.
+  // Entries about the cluster require the right to see every name.
   if (const auto* trail = base::get_if<lock::AuditTrail>(&reply)) {
     for (const auto& entry : trail->entries) names.push_back(entry.name.empty() ? "*" : entry.name);
   }
   return names;
 }
 
-// All that the query is about; nothing: it needs no right.
-std::optional<std::string> names_asked(const lock::Query& query) {
+// Returns the name or pattern that the query covers, or nullopt if it needs no right.
+std::optional<std::string> names_queried(const lock::Query& query) {
   using Names = std::optional<std::string>;
   return base::visit(base::Overload{
                          [](const lock::GetStatus& q) { return Names(q.name); },
@@ -57,15 +57,15 @@ bool needs_an_administrator(const lock::Admin& request, const lock::Identity& by
          !base::holds_alternative<lock::GetMetrics>(request);
 }
 
-// Those are judged where they are carried out.
-bool is_a_command(const lock::Request& asked) {
-  const auto* admin = base::get_if<lock::Admin>(&asked);
-  return !admin ? base::holds_alternative<lock::Command>(asked)
+// Commands are checked when they are applied.
+bool is_a_command(const lock::Request& requested) {
+  const auto* admin = base::get_if<lock::Admin>(&requested);
+  return !admin ? base::holds_alternative<lock::Command>(requested)
                 : base::holds_alternative<lock::Configure>(*admin) ||
                       base::holds_alternative<lock::ChangePolicy>(*admin);
 }
 
-Wrong judge_view(const PermissionRules& rules, const std::string& account, const lock::PolicyView& view) {
+Wrong check_view(const PermissionRules& rules, const std::string& account, const lock::PolicyView& view) {
   if (view.account != account) return "is taken for '" + view.account + "'";
   if (rules.may_administer_all(account)) return std::nullopt;
   for (const auto& [who, names] : view.rules) {
@@ -84,24 +84,26 @@ Wrong judge_view(const PermissionRules& rules, const std::string& account, const
   return std::nullopt;
 }
 
-Wrong judge_query(const PermissionRules& rules, const std::string& account, const lock::Query& query,
+Wrong check_query(const PermissionRules& rules, const std::string& account, const lock::Query& query,
                   const lock::Reply& reply) {
-  const auto asked = names_asked(query);
+  const auto requested = names_queried(query);
   const bool needs_any_right = base::holds_alternative<lock::GetSettings>(query);
-  const bool may = needs_any_right ? rules.may_anything(account) : !asked || rules.may_see(account, *asked);
+  const bool may =
+      needs_any_right ? rules.may_anything(account) : !requested || rules.may_see(account, *requested);
   if (base::holds_alternative<lock::Refused>(reply)) {
     if (!may || !is_for_want_of_a_right(reply)) return std::nullopt;
     return "may ask this, and is refused: " + base::get<lock::Refused>(reply).text();
   }
-  if (!may) return "may not see " + asked.value_or("anything") + ", and is answered " + lock::name_of(reply);
+  if (!may)
+    return "may not see " + requested.value_or("anything") + ", and is answered " + lock::name_of(reply);
   for (const auto& name : names_shown(reply)) {
     if (!rules.may_see(account, name)) return "is shown " + name + ", which is not for him";
   }
   const auto* view = base::get_if<lock::PolicyView>(&reply);
-  return view ? judge_view(rules, account, *view) : std::nullopt;
+  return view ? check_view(rules, account, *view) : std::nullopt;
 }
 
-Wrong judge_admin(const PermissionRules& rules, const std::string& account, const lock::Reply& reply) {
+Wrong check_admin(const PermissionRules& rules, const std::string& account, const lock::Reply& reply) {
   const bool may = rules.may_administer_all(account);
   if (base::holds_alternative<lock::Refused>(reply)) {
     if (!may || !is_for_want_of_a_right(reply)) return std::nullopt;
@@ -114,13 +116,13 @@ Wrong judge_admin(const PermissionRules& rules, const std::string& account, cons
 }  // namespace
 
 Wrong judge_read(const PermissionRules& rules, lock::LogTime now, const lock::Identity& by,
-                 const lock::Request& asked, const lock::Reply& reply) {
+                 const lock::Request& requested, const lock::Reply& reply) {
   const bool says_nothing = base::holds_alternative<lock::NotLeader>(reply) ||
                             base::holds_alternative<lock::LeadershipLost>(reply) ||
                             base::holds_alternative<lock::Busy>(reply) ||
                             base::holds_alternative<lock::Health>(reply);
-  const auto* admin = base::get_if<lock::Admin>(&asked);
-  if (says_nothing || is_a_command(asked) || (admin && !needs_an_administrator(*admin, by)))
+  const auto* admin = base::get_if<lock::Admin>(&requested);
+  if (says_nothing || is_a_command(requested) || (admin && !needs_an_administrator(*admin, by)))
     return std::nullopt;
   const auto account = rules.account_of(by, now);
   if (!account) {
@@ -128,13 +130,13 @@ Wrong judge_read(const PermissionRules& rules, lock::LogTime now, const lock::Id
     return std::string("somebody shows an access key that opens nothing, and is answered ") +
            lock::name_of(reply);
   }
-  // Reads go by the clock, which runs ahead of the last entry; an idle cluster writes one a minute.
+  // Reads use the current time, which is ahead of the last entry. An idle cluster writes one entry a minute.
   constexpr lock::Millis kAheadMax{70'000};
   if (base::holds_alternative<lock::Refused>(reply) && !rules.account_of(by, now + kAheadMax))
     return std::nullopt;
-  auto wrong = admin ? judge_admin(rules, *account, reply)
-                     : judge_query(rules, *account, base::get<lock::Query>(asked), reply);
-  if (wrong) return told_as(*account) + " " + *wrong;
+  auto wrong = admin ? check_admin(rules, *account, reply)
+                     : check_query(rules, *account, base::get<lock::Query>(requested), reply);
+  if (wrong) return display_name(*account) + " " + *wrong;
   return std::nullopt;
 }
 

@@ -8,13 +8,13 @@
 namespace lockctl {
 namespace {
 
-int judge(const OneShot& request, const lock::Reply& reply,
-          const std::function<int(const lock::Reply&)>& answered) {
+int handle_reply(const OneShot& request, const lock::Reply& reply,
+                 const std::function<int(const lock::Reply&)>& on_reply) {
   if (const auto* refused = base::get_if<lock::Refused>(&reply)) return fail(*refused, request.refused_code);
   if (base::holds_alternative<lock::SessionExpired>(reply)) {
     return fail("the session expired before the servers carried it out; try again", cli::kFailed);
   }
-  return answered(reply);
+  return on_reply(reply);
 }
 
 int late(const Global& global, const OneShot& request, const ClusterClient& cluster,
@@ -38,12 +38,12 @@ int unknown(const Global& global, const OneShot& request, const ClusterClient& c
 }  // namespace
 
 int conclude(const Global& global, const OneShot& request, ClusterClient& cluster,
-             const client::Outcome& outcome, const std::function<int(const lock::Reply&)>& answered) {
+             const client::Outcome& outcome, const std::function<int(const lock::Reply&)>& on_reply) {
   return base::visit(
       base::Overload{
           [&](const lock::Reply& reply) {
             cluster.close();
-            return judge(request, reply, answered);
+            return handle_reply(request, reply, on_reply);
           },
           [&](const client::TimedOut& timed_out) { return late(global, request, cluster, timed_out); },
           [&](const client::Unknown&) { return unknown(global, request, cluster); }},
@@ -51,13 +51,13 @@ int conclude(const Global& global, const OneShot& request, ClusterClient& cluste
 }
 
 int ask_once(const Global& global, const OneShot& request,
-             const std::function<int(const lock::Reply&)>& answered) {
+             const std::function<int(const lock::Reply&)>& on_reply) {
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
   const auto finished =
       cluster.ask(request.question, request.within.value_or(global.timeout), request.consistency);
-  return conclude(global, request, cluster, finished.outcome, answered);
+  return conclude(global, request, cluster, finished.outcome, on_reply);
 }
 
 int unexpected(const lock::Reply& reply) {

@@ -17,17 +17,17 @@ struct OneShot {
   std::optional<base::Duration> within = {};  // defaults to Global::timeout
   lock::Consistency consistency = lock::Consistency::linearizable;
   std::optional<int> refused_code = {};  // The default is the exit code of the refusal's class.
-  std::string late = {};  // the timeout message if the servers are known to be reachable
+  std::string late = {};                 // the timeout message if the servers are known to be reachable
 };
 // Sends the request, closes any session and passes the reply to `on_reply`, which returns the exit code.
 // Refused and SessionExpired are reported as errors instead, with `refused_code` and 125. A missing reply is
 // an error too: 124 if the request was certainly not applied in time, 120 if the outcome is unknown.
 int ask_once(const Global& global, const OneShot& request,
-             const std::function<int(const lock::Reply&)>& answered);
+             const std::function<int(const lock::Reply&)>& on_reply);
 
 // Handles the outcome of a request that was already sent through `cluster`, in the same way.
 int conclude(const Global& global, const OneShot& request, ClusterClient& cluster,
-             const client::Outcome& outcome, const std::function<int(const lock::Reply&)>& answered);
+             const client::Outcome& outcome, const std::function<int(const lock::Reply&)>& on_reply);
 
 // Reports a reply of the wrong type and returns the exit code.
 int unexpected(const lock::Reply& reply);

@@ -1,4 +1,4 @@
-// lockctl dev add, remove: the local cluster grows and shrinks while it serves.
+// lockctl dev add, remove: changes the members of the running local cluster.
 #include <algorithm>
 #include <filesystem>
 #include <thread>
@@ -24,8 +24,7 @@ bool votes(const lock::MemberView& member) {
   return member.role == "voter" || member.role == "leader";
 }
 
-// What the cluster says of whom it reaches at this address, once that votes; or has caught up, where as many
-// vote as may.
+// Returns the member at `address` once it votes or, if there is no room for another voter, has caught up.
 std::optional<lock::MemberView> member_at(ClusterClient& client, const std::string& address) {
   const auto outcome = client.ask(lock::Admin(lock::GetMembers{}), 1s).outcome;
   const auto* reply = base::get_if<lock::Reply>(&outcome);
@@ -114,13 +113,13 @@ int carry_out(const Global& global, const DevRemove& remove) {
   const auto* reply = base::get_if<lock::Reply>(&outcome);
   if (!reply) return fail(why_not_reached(cluster.endpoints(), kServerTimeout), cli::kNotInTime);
   if (const auto* refused = base::get_if<lock::Refused>(reply)) return fail(*refused, cli::kNo);
-  // One that is told of its removal ends by itself.
+  // A server that learns of its removal exits by itself.
   if (!await_end_of(*server.value(), 3s)) stop_servers({*server.value()});
-  const auto said = title_of(*server.value()) + " is removed, and its data";
+  const auto notice = title_of(*server.value()) + " is removed, and its data";
   forget(cluster, server.value());
   const auto saved = save_dev_cluster(cluster);
   if (!saved) return fail(saved.failure(), cli::kFailed);
-  print_notice(global.quiet, said);
+  print_notice(global.quiet, notice);
   return cli::kYes;
 }
 

@@ -19,8 +19,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Calls of renewal follow one another, each with the time that is left of the lease, until the process is
-// gone.
+// Renews the lease, one request at a time with the lease as its timeout, until the watched process exits.
 class LeaseRenewer {
  public:
   explicit LeaseRenewer(const DetachedHold& hold)
@@ -50,8 +49,8 @@ class LeaseRenewer {
  private:
   using Local = boost::asio::local::stream_protocol;
 
-  // See announced_holds.hpp. One that is not taken would stay until the lease renewer ends, and they are
-  // bounded.
+  // See announced_holds.hpp. A connection that is not accepted would stay in the limited backlog until the
+  // renewer exits.
   static void accept_and_close(Local::acceptor& listener) {
     listener.async_accept([&listener](const boost::system::error_code& error, const Local::socket&) {
       if (!error) accept_and_close(listener);
@@ -66,8 +65,8 @@ class LeaseRenewer {
 
   void renewed(const client::Finished& finished) {
     const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-    // A refusal is for now: there may be no room for one more session, or a bound was moved. But where only
-    // running commands are left in the hold, this one's part was given back.
+    // Most refusals are temporary: the session limit may be reached, or a limit may have changed. But if only
+    // running commands remain in the hold, this entry has been released.
     const auto* refused = reply ? base::get_if<lock::Refused>(reply) : nullptr;
     lost_ = (reply && base::holds_alternative<lock::NotHeld>(*reply)) ||
             (refused && refused->code == lock::Code::renewal_of_attached);
@@ -87,7 +86,8 @@ class LeaseRenewer {
   bool lost_ = false;
 };
 
-// The guard of an outer lockctl sends TERM to all below it; its grace is enough for the release.
+// The guard of an outer lockctl sends SIGTERM to all its descendants. Its grace period suffices for the
+// release.
 constexpr int kIgnored[] = {SIGHUP, SIGINT, SIGTERM, SIGPIPE};
 
 // Only the descriptors of the hold stay open.
@@ -96,7 +96,7 @@ void detach(const DetachedHold& hold) {
   ::prctl(PR_SET_NAME, "lock-keeper");
   const int null = ::open("/dev/null", O_RDWR);
   for (int fd = 0; fd < 3; ++fd) ::dup2(null, fd);
-  // A pipe that this process kept open would never end for its reader.
+  // If this process kept a pipe open, its reader would never see end of file.
   auto descriptors = hold.announced;
   descriptors.push_back(hold.watched);
   std::ranges::sort(descriptors);
@@ -122,7 +122,8 @@ void release_entry(ClusterClient& cluster, const DetachedHold& hold, base::Durat
 }
 
 bool start_lease_renewer(const DetachedHold& hold) {
-  // Before there is one: a script may be over at once, and then it is told to end.
+  // The signals are ignored before the fork, because the script may exit at once and the renewer then gets
+  // SIGTERM.
   using Handler = void (*)(int);
   std::vector<std::pair<int, Handler>> before;
   for (const int ignored : kIgnored) before.emplace_back(ignored, ::signal(ignored, SIG_IGN));
@@ -136,7 +137,7 @@ bool start_lease_renewer(const DetachedHold& hold) {
     ::waitpid(child, &status, 0);
     return WIFEXITED(status) && WEXITSTATUS(status) == 0;
   }
-  // The second fork: the lease renewer is nobody's child, so nobody has to wait for it.
+  // The second fork orphans the lease renewer, so that no process has to wait for it.
   const pid_t renewer = ::fork();
   if (renewer != 0) ::_exit(renewer > 0 ? 0 : 1);
   detach(hold);

@@ -1,4 +1,4 @@
-// lockctl once: the first caller runs the command, and all learn its outcome.
+// lockctl once: the first caller runs the command, and all callers get its outcome.
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
@@ -41,11 +41,11 @@ knows the outcome: all attempts ended without one, or the cluster was lost befor
 
 using namespace std::chrono_literals;
 
-constexpr std::size_t kKeptBytes = 508 * 1024;  // with it a request fits a frame
-// A job that is asked for daily at the same local time runs each day: an hour of jitter and an hour by which
-// the clocks change are between two of its days, and an hour between callers of one.
+constexpr std::size_t kKeptBytes = 508 * 1024;  // the most output with which a request still fits a frame
+// A job that is requested daily at the same local time must run every day. The margin covers an hour of
+// jitter, an hour of daylight saving time and an hour between the callers of one day.
 constexpr lock::Millis kFresh = 20h;
-// The outcome of a period outlives the next one, so that `status` can tell of it.
+// The outcome of a period is kept beyond the next period, so that `status` can show it.
 constexpr lock::Millis kKeptLonger = 1h, kKeptLongest = lock::Limits().record_ttl_max;
 
 lock::Once request_of(const Global& global, const Once& once) {
@@ -69,7 +69,7 @@ bool is_current(const Once& once) {
   return once.schedule->period_at(wall_now()).begins <= once.period->begins;
 }
 
-// How long ago an outcome was written that was there before this one asked.
+// Returns the age of an outcome that existed before this request, as text.
 std::string age_of(ClusterClient& cluster, const Global& global, const Once& once) {
   const auto finished = cluster.ask(lock::Query(lock::GetStatus{global.full_name(once.lock.name)}), 1s);
   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
@@ -121,13 +121,13 @@ int run_once(const Global& global, const Once& once) {
     return runner.run(signals, guard, plan.value(), *output.value());
   }
   if (ended) return replay(cluster, global, once, *ended, waited.queued.has_value());
-  const auto judged = waited.signal ? AcquireResult(Interrupted{*waited.signal})
+  const auto result = waited.signal ? AcquireResult(Interrupted{*waited.signal})
                                     : judge_waiting(waited, cluster, global, once.lock, false);
   cluster.close();
-  return exit_code_of(judged, global, once.lock, /*runs_command=*/true);
+  return exit_code_of(result, global, once.lock, /*runs_command=*/true);
 }
 
-// The period that was run last, as far as is known.
+// Returns the last period that is known to have run.
 std::optional<lock::Period> last_period(const Global& global, const Once& once) {
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return std::nullopt;
@@ -139,7 +139,7 @@ std::optional<lock::Period> last_period(const Global& global, const Once& once) 
   return view && view->record && view->record->once ? view->record->once->period : std::nullopt;
 }
 
-// Those that nobody ran since, the oldest first, then that of now.
+// Returns the missed periods, oldest first, followed by the current one.
 std::vector<lock::Period> wanted_periods(const Global& global, const Once& once) {
   constexpr std::size_t kMissedMax = 100;
   const auto now = wall_now();
@@ -161,7 +161,7 @@ std::vector<lock::Period> wanted_periods(const Global& global, const Once& once)
   return wanted;
 }
 
-// Answers the last exit code that isn't 0.
+// Returns the last non-zero exit code, or 0.
 int run_periods(const Global& global, Once once) {
   int code = 0;
   for (const auto& period : wanted_periods(global, once)) {

@@ -13,7 +13,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// What a value may have now.
+// Returns the cluster's current limit on the size of a value.
 std::size_t value_limit(ClusterClient& cluster) {
   const auto finished = cluster.ask(lock::Query(lock::GetSettings{}), 2s);
   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
@@ -34,7 +34,7 @@ const lock::Refused* refused(const client::Outcome& outcome) {
 }  // namespace
 
 int OnceRunner::decline() {
-  hand_on();
+  release_run();
   return fail(once_.lock.name + ": its period ended while the run before it went on, so it is not run; " +
                   "--catch-up runs it all the same",
               cli::kNotInTime);
@@ -58,23 +58,23 @@ int OnceRunner::run(Signals& signals, guard::Guard& guard, const cli::KillPlan& 
   });
   const auto end = supervisor.run(environment);
   cluster_.driver().on_lost({});
-  // They have the ends of the pipe that the command had.
+  // The guard processes hold the same pipe ends as the command, so they must exit too.
   guard.wake();
-  pass_on(signals, output);
-  return judge(end, output);
+  drain_output(signals, output);
+  return conclude_run(end, output);
 }
 
-// The lease is renewed meanwhile; a signal ends the waiting for a slow reader.
-void OnceRunner::pass_on(Signals& signals, OutputCapture& output) {
+// The lease is renewed meanwhile. A signal ends the wait for a slow reader.
+void OnceRunner::drain_output(Signals& signals, OutputCapture& output) {
   output.stop();
-  signals.handle([this](const Signal& signal) { told_ = told_ || signal.ends_process(); });
-  while (!output.done() && !told_) cluster_.io().run_one_for(5ms);
+  signals.handle([this](const Signal& signal) { signalled_ = signalled_ || signal.ends_process(); });
+  while (!output.done() && !signalled_) cluster_.io().run_one_for(5ms);
   signals.handle(nullptr);
 }
 
-int OnceRunner::judge(const CommandEnd& end, const OutputCapture& output) {
+int OnceRunner::conclude_run(const CommandEnd& end, const OutputCapture& output) {
   if (end.exec_error != 0) {
-    hand_on();
+    release_run();
     return code_of_exec_error(once_.command.front(), end.exec_error);
   }
   print_leftovers(global_.quiet, end, once_.lock.name);
@@ -83,10 +83,10 @@ int OnceRunner::judge(const CommandEnd& end, const OutputCapture& output) {
     return cli::kLost;
   }
   const int code = exit_code_of_status(end.status);
-  // Somebody ended this caller, not the job: it has no outcome yet.
-  if (code != 0 && (told_ || end.interrupted)) {
+  // The caller was interrupted, which is not an outcome of the job.
+  if (code != 0 && (signalled_ || end.interrupted)) {
     print_notice(global_.quiet, once_.lock.name + " was interrupted: the next who asks runs it");
-    hand_on();
+    release_run();
     return code;
   }
   if (!output.done()) {
@@ -99,12 +99,12 @@ int OnceRunner::judge(const CommandEnd& end, const OutputCapture& output) {
               std::strerror(output.write_error()) + "; its outcome is recorded");
 }
 
-void OnceRunner::hand_on() {
+void OnceRunner::release_run() {
   cluster_.ask(lock::Operation(lock::Leave{run_.sequence}), 2s);
   cluster_.close();
 }
 
-// Also confirms a break.
+// The release also confirms a break.
 void OnceRunner::end_run() {
   cluster_.ask(lock::Operation(lock::Release{global_.full_name(once_.lock.name), run_.token}), 2s);
   cluster_.close();

@@ -40,9 +40,9 @@ class OnceRunner {
   int run(Signals& signals, guard::Guard& guard, const cli::KillPlan& plan, OutputCapture& output);
 
  private:
-  void pass_on(Signals& signals, OutputCapture& output);
-  int judge(const CommandEnd& end, const OutputCapture& output);
-  void hand_on();
+  void drain_output(Signals& signals, OutputCapture& output);
+  int conclude_run(const CommandEnd& end, const OutputCapture& output);
+  void release_run();
   void end_run();
   client::Outcome finish(int code, const std::string& output, bool cut);
   int record(int code, std::string output, bool cut);
@@ -52,7 +52,7 @@ class OnceRunner {
   const Once& once_;
   ClusterClient& cluster_;
   Granted run_;
-  bool told_ = false;  // a terminating signal has arrived
+  bool signalled_ = false;  // a terminating signal has arrived
 };
 
 }  // namespace lockctl

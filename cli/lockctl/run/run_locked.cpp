@@ -21,25 +21,25 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// The first level wants the end of a broken hold confirmed by its token: by a session of its own, the first
-// one being closed. At the next one the Leave has said it, and a Release would be for what this runs under.
+// At level 1 the end of a broken hold must be confirmed with its token, through a new session since the first
+// is closed. From level 2 the Leave confirms it, and a Release would affect the enclosing hold.
 void confirm_break(ClusterClient& cluster, const Global& global, const LockedCommand& held,
                    lock::Token token) {
-  ClusterClient anew(cluster.endpoints(), kSessionTtl, held.verb);
-  const auto asked = anew.ask(lock::Admin(lock::GetMembers{}), 2s);
-  const auto* reply = base::get_if<lock::Reply>(&asked.outcome);
+  ClusterClient client(cluster.endpoints(), kSessionTtl, held.verb);
+  const auto requested = client.ask(lock::Admin(lock::GetMembers{}), 2s);
+  const auto* reply = base::get_if<lock::Reply>(&requested.outcome);
   const auto* members = reply ? base::get_if<lock::Members>(reply) : nullptr;
   if (!members || members->level > base::kLevelFirst) return;
-  anew.ask(lock::Operation(lock::Release{global.full_name(held.lock.name), token}), 2s);
-  anew.close();
+  client.ask(lock::Operation(lock::Release{global.full_name(held.lock.name), token}), 2s);
+  client.close();
 }
 
-// Whether the hold stood until now. The servers end the session by themselves when they can't be asked.
+// Returns whether the hold still existed. If the servers are unreachable, they expire the session themselves.
 //
-// The session's end goes out behind the release, not after its answer: one round for both.
-// Where an outer lockctl holds the same, only this one's part of it ends, with the session.
-bool give_back(ClusterClient& cluster, const Global& global, const LockedCommand& held,
-               const Granted& granted, bool lost) {
+// CloseSession is pipelined after the release, so that both take one round trip. If an outer lockctl has the
+// same hold, only this entry ends, together with the session.
+bool release_hold(ClusterClient& cluster, const Global& global, const LockedCommand& held,
+                  const Granted& granted, bool lost) {
   std::optional<client::Finished> released, closed;
   cluster.begin(lock::Operation(lock::Leave{granted.sequence}), 2s,
                 [&](const client::Finished& finished) { released = finished; });
@@ -64,13 +64,14 @@ bool give_back(ClusterClient& cluster, const Global& global, const LockedCommand
 
 RunResult finish(const CommandEnd& end, ClusterClient& cluster, const Global& global,
                  const LockedCommand& held, const Granted& granted) {
-  // A longest hold ends at the servers, by itself: given back it would end cleanly, without its lock delay.
-  const bool stood =
-      end.session_expired || end.over_max || give_back(cluster, global, held, granted, end.lost);
+  // A hold that reaches its maximum time is left to expire. A release would end it cleanly, without its lock
+  // delay.
+  const bool was_held =
+      end.session_expired || end.over_max || release_hold(cluster, global, held, granted, end.lost);
   const int code = code_of(end, global, held);
   if (end.exec_error != 0) return {code};
   if (end.lost) return {code, RunEnd::lost};
-  if (!stood) {
+  if (!was_held) {
     print_error(held.lock.title() + " was lost: its token " + std::to_string(granted.token.value) +
                     " was released before the command ended",
                 cli::kLost);
@@ -79,8 +80,7 @@ RunResult finish(const CommandEnd& end, ClusterClient& cluster, const Global& gl
   return {code};
 }
 
-// Nobody is to blame that a cluster is away, has forgotten the session or has no room for it now: that may be
-// over soon.
+// An unreachable cluster, an expired session and a full cluster are temporary conditions.
 RunEnd end_without(const AcquireResult& acquired) {
   const auto* refused = base::get_if<lock::Refused>(&acquired);
   if (refused && lock::class_of(*refused).is_temporary) return RunEnd::not_reached;
@@ -98,29 +98,28 @@ int code_of(const CommandEnd& end, const Global& global, const LockedCommand& he
   return end.lost ? cli::kLost : exit_code_of_status(end.status);
 }
 
-RunResult run_locked(const Global& global, const LockedCommand& asked) {
-  const auto plan = cli::kill_plan(asked.lock.ttl, asked.kill_after, asked.lock.request.max_hold);
+RunResult run_locked(const Global& global, const LockedCommand& requested) {
+  const auto plan = cli::kill_plan(requested.lock.ttl, requested.kill_after, requested.lock.request.max_hold);
   if (!plan) return {fail(plan.failure())};
-  if (const auto found = check_leftovers_found(asked.lock); !found) return {fail(found.failure())};
+  if (const auto found = check_leftovers_found(requested.lock); !found) return {fail(found.failure())};
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return {fail(endpoints.failure())};
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
-  auto guard = guard::start({asked.command, plan->kill_after, plan->margin});
+  auto guard = guard::start({requested.command, plan->kill_after, plan->margin});
   if (!guard.started()) return {fail(std::string("cannot start a process: ") + std::strerror(errno))};
 
-  ClusterClient cluster(endpoints.value(), asked.lock.ttl, asked.verb + " " + asked.lock.public_command,
-                        asked.lock.shown);
+  ClusterClient cluster(endpoints.value(), requested.lock.ttl,
+                        requested.verb + " " + requested.lock.public_command, requested.lock.shown);
   Signals signals(cluster.io());
-  const auto acquired = acquire_lock(cluster, signals, global, asked.lock, std::nullopt);
+  const auto acquired = acquire_lock(cluster, signals, global, requested.lock, std::nullopt);
   const auto* granted = base::get_if<Granted>(&acquired);
   if (!granted) {
     cluster.close();
-    return {exit_code_of(acquired, global, asked.lock, /*runs_command=*/true), end_without(acquired)};
+    return {exit_code_of(acquired, global, requested.lock, /*runs_command=*/true), end_without(acquired)};
   }
-  auto held = asked;
-  held.lock = held_of(global, asked.lock, *granted);
-  // An outer hold may be over sooner than this one's own --max-hold: the time to end in is a part of what is
-  // left.
+  auto held = requested;
+  held.lock = held_of(global, requested.lock, *granted);
+  // An outer hold may end before this one's --max-hold, so the grace period must fit into the remaining time.
   auto last_plan = plan.value();
   const auto ends = cluster.driver().hold_deadline(granted->ends_by);
   if (granted->ends_by && ends) {
@@ -141,7 +140,7 @@ RunResult run_locked(const Global& global, const LockedCommand& asked) {
   const auto end =
       supervisor.run(command_environment(global, cluster, held.lock, granted->token, granted->slots));
   cluster.driver().on_lost({});
-  // Keys that came too late for the command still end the script or loop around it.
+  // A Ctrl-C or Ctrl-\ that arrives after the command has ended must still end the enclosing script or loop.
   std::optional<int> late;
   signals.handle([&](const Signal& signal) {
     if (signal.number == SIGINT || signal.number == SIGQUIT) late = signal.number;

@@ -15,7 +15,7 @@ struct RunResult {
 };
 
 // Prints an error for every failure.
-RunResult run_locked(const Global& global, const LockedCommand& asked);
+RunResult run_locked(const Global& global, const LockedCommand& requested);
 // Holds the lock on a majority of independent clusters. Returns the exit code.
 int run_redlock(const Global& global, const LockedCommand& held);
 

@@ -1,4 +1,4 @@
-// lockctl run --red: the command runs while a majority of clusters stands by it.
+// lockctl run --red: runs the command while a majority of independent clusters grants the lock.
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
@@ -23,8 +23,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// What stands between two tries: at random, so that two who split the clusters between them don't do so for
-// ever.
+// The pause between attempts is random, so that two clients do not keep splitting the clusters between them.
 base::Duration random_pause() {
   std::random_device random;
   return std::chrono::milliseconds(20 + random() % 180);
@@ -40,7 +39,7 @@ class RedlockRun {
 
   void interrupt(int signal) { signal_ = signal_.value_or(signal); }
 
-  // Nothing: a majority is held. Else the exit code.
+  // Returns nullopt if a majority is held, and otherwise the exit code.
   std::optional<int> acquire() {
     const auto code = try_until_decided();
     progress_.clear();
@@ -71,7 +70,7 @@ class RedlockRun {
       }
       if (signal_) return ended_by(*signal_);
       if (away) return fail(why, cli::kFailed);
-      tell(granted);
+      report(granted);
       const auto pause = net::now() + random_pause();
       if (held_.lock.no_wait || (until_ && pause >= *until_)) return not_in_time(granted);
       while (net::now() < pause && !signal_) step();
@@ -95,13 +94,13 @@ class RedlockRun {
     return "no majority of the " + std::to_string(redlock_.clusters()) + " clusters answers: " + why;
   }
 
-  // Nothing, or with `; ` behind it.
+  // Returns "" or a description followed by `; `.
   std::string holder() const {
     const auto view = redlock_.blocker();
     return view ? text_of(blocker_in(global_, held_.lock, *view)) + "; " : "";
   }
 
-  void tell(std::size_t granted) {
+  void report(std::size_t granted) {
     const auto clusters = std::to_string(granted) + " of " + std::to_string(redlock_.clusters()) +
                           " clusters granted it, " + std::to_string(redlock_.answered()) + " answered";
     if (redlock_.silent_for() >= 5s) {
@@ -177,7 +176,7 @@ int run_redlock(const Global& global, const LockedCommand& held) {
   CommandEnd end;
   {
     Supervisor supervisor({io, [&] { return red.deadline(); }}, signals, guard, config);
-    // What an outer `lockctl run` left is not this lock's.
+    // The token and session of an outer `lockctl run` are removed, since they do not belong to this lock.
     end = supervisor.run({"LOCKD_LOCK=" + held.lock.title(), "LOCKD_TOKEN", "LOCKD_SESSION"});
   }
   run.close();

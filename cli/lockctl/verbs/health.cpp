@@ -1,4 +1,4 @@
-// lockctl health: every server about itself, and whether together they can serve.
+// lockctl health: shows each server's health and whether the cluster can serve requests.
 #include <algorithm>
 
 #include "cli/common/exit_code.hpp"
@@ -23,9 +23,9 @@ As JSON, a line for each server: endpoint, reachable, and problem, or node, clus
 leader (0: unknown), commit, last_index, members, level (of the cluster), certificates: of each that the
 server uses name, is_authority and left_ms. Below 14 days a line on standard error warns.)";
 
-// A follower learns within this whether its leader still leads.
-constexpr std::chrono::seconds kBehindWithin{1};
-// A server that asks a dead one for a group gives up well within this.
+// A follower learns within this time whether its leader still leads.
+constexpr std::chrono::seconds kIndirectLeaderTimeout{1};
+// A server that forwards a request for a group to a dead server gives up well within this time.
 constexpr std::chrono::seconds kGroupsWithin{8};
 constexpr lock::Millis kWarnBelow = std::chrono::days(14);
 
@@ -34,7 +34,7 @@ std::string days_of(lock::Millis left) {
   return std::to_string(days) + (days == 1 ? " day" : " days");
 }
 
-// `-`: it speaks no TLS.
+// Returns `-` for a server without TLS.
 std::string certificate_of(const lock::Health& health) {
   const auto own = std::ranges::find(health.certificates, false, &lock::CertificateExpiry::is_authority);
   return own == health.certificates.end() ? "-" : days_of(own->left);
@@ -64,14 +64,14 @@ std::vector<std::string> row_of(const ServerHealth& server) {
           certificate_of(h)};
 }
 
-std::optional<std::string> find_mixture(const std::vector<ServerHealth>& servers) {
+std::optional<std::string> find_mismatch(const std::vector<ServerHealth>& servers) {
   std::vector<client::EndpointCluster> affiliations;
   for (const auto& server : servers)
     affiliations.push_back({server.endpoint, base::ClusterId(server.health ? server.health->cluster : 0)});
   return client::describe_mismatch(affiliations);
 }
 
-// Those of one cluster together, its id before them.
+// Adds a column with the cluster id and groups the rows by it.
 void add_clusters(const std::vector<ServerHealth>& servers, std::vector<std::string>& heads,
                   std::vector<std::vector<std::string>>& rows) {
   heads.insert(heads.begin(), "CLUSTER");
@@ -91,8 +91,8 @@ void print_table(const std::vector<ServerHealth>& servers, bool are_mixed) {
   print(cli::table(heads, rows));
 }
 
-// Once the first group is known to have a leader.
-int judge_groups(const Global& global, const std::vector<ServerHealth>& servers) {
+// Requires that the first group has a leader.
+int check_groups(const Global& global, const std::vector<ServerHealth>& servers) {
   const auto has_others = [](const auto& server) { return server.health && server.health->other_groups > 0; };
   if (std::ranges::none_of(servers, has_others)) return cli::kYes;
   const auto reply =
@@ -124,20 +124,20 @@ int print_health(const Global& global) {
   const auto servers = health_of_cluster(endpoints.value(), within);
   const bool reached =
       std::ranges::any_of(servers, [](const auto& server) { return server.health.has_value(); });
-  const auto mixture = find_mixture(servers);
+  const auto mismatch = find_mismatch(servers);
   if (global.output == Output::json) {
     for (const auto& server : servers) print(json_of(server));
   } else if (reached) {
-    print_table(servers, mixture.has_value());
+    print_table(servers, mismatch.has_value());
   }
   for (const auto& server : servers) warn_of_certificates(global, server);
   if (!reached) return fail(why_not_reached(endpoints.value(), within), cli::kNo);
-  if (mixture) return fail(*mixture, cli::kMixture);
-  if (leader_of(servers)) return judge_groups(global, servers);
-  if (const auto leader = leader_behind(servers, std::min<base::Duration>(within, kBehindWithin))) {
+  if (mismatch) return fail(*mismatch, cli::kMixture);
+  if (leader_of(servers)) return check_groups(global, servers);
+  if (const auto leader = leader_behind(servers, std::min<base::Duration>(within, kIndirectLeaderTimeout))) {
     print_notice(global.quiet, "server " + std::to_string(leader) +
                                    " leads, and can't be reached from here: the others ask it for you");
-    return judge_groups(global, servers);
+    return check_groups(global, servers);
   }
   print_notice(global.quiet, "no leader that a majority follows: locks can't be granted now");
   return cli::kNo;

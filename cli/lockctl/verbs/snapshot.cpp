@@ -1,4 +1,4 @@
-// lockctl snapshot: a server writes its state down, or each of them in turn.
+// lockctl snapshot: makes one server, or each in turn, take a snapshot.
 #include "cli/common/exit_code.hpp"
 #include "cli/common/table.hpp"
 #include "cli/lockctl/args/values.hpp"
@@ -22,7 +22,7 @@ Exit codes: 0 done; 1 not by every server that was asked; 124 none was reached.
 As JSON, a line for each: endpoint, done, index (what it stands for), bytes, or problem.)";
 
 struct Snapshot {
-  std::string server;  // an endpoint; empty: the first that answers
+  std::string server;  // an endpoint; if empty, the first that replies
   bool all = false;
   std::optional<base::Duration> wait;
 };

@@ -1,4 +1,4 @@
-// lockctl watch, status --watch: every change of names, a line each, as it happens.
+// lockctl watch, status --watch: prints one line for each change of a name, as it happens.
 #include "cli/lockctl/verbs/watch.hpp"
 
 #include <csignal>
@@ -85,13 +85,13 @@ class Watcher {
   std::string stem() const {
     return watch_.name.ends_with('/') ? watch_.name.substr(0, watch_.name.size() - 1) : watch_.name;
   }
-  // All names of a namespace are those below it.
+  // With a namespace, an empty name becomes the namespace's prefix.
   std::string watched() const { return global_.full_name(watch_.name); }
   bool is_of_keys() const { return lock::is_scoped(watch_.name); }
 
-  void tell_key(const lock::Change& change) {
+  void print_key_change(const lock::Change& change) {
     const auto key = key_of(global_, change.name);
-    tell(global_.output == Output::json ? json_of_key(change, key)
+    emit(global_.output == Output::json ? json_of_key(change, key)
                                         : key_line(change.index, key, change.what, change.detail));
   }
 
@@ -99,49 +99,49 @@ class Watcher {
     if (!code_) code_ = code;
   }
 
-  void tell(const std::string& text) {
+  void emit(const std::string& text) {
     if (!print(text)) end(cli::kFailed);
   }
 
-  // Once it stands it goes on, however long nobody answers: whoever watches waits for what comes behind that.
+  // An established watch never times out: it resumes when the cluster replies again.
   void noticed(const lock::Reply& reply) {
     server_timeout_->answered();
     if (const auto* changes = base::get_if<lock::Changes>(&reply)) {
       for (const auto& change : changes->changes) {
         if (is_of_keys()) {
-          tell_key(change);
+          print_key_change(change);
           continue;
         }
         const auto name = global_.short_name(change.name);
-        tell(global_.output == Output::json ? json_of(change, name) : change_line(change, name));
+        emit(global_.output == Output::json ? json_of(change, name) : change_line(change, name));
       }
     } else if (const auto* reset = base::get_if<lock::Reset>(&reply)) {
-      begin_anew(*reset);
+      print_reset(*reset);
     }
     first_ = false;
   }
 
-  // At the beginning nobody misses what came before, unless --since asked for it.
-  void begin_anew(const lock::Reset& reset) {
+  // The first reset is not a gap, unless --since asked for earlier changes.
+  void print_reset(const lock::Reset& reset) {
     const bool gap = !first_ || watch_.since;
     if (global_.output == Output::json) {
-      tell(json_object({{"reset", true}, {"gap", gap}, {"index", reset.through}, {"more", reset.more}}));
+      emit(json_object({{"reset", true}, {"gap", gap}, {"index", reset.through}, {"more", reset.more}}));
     } else if (gap) {
-      tell(std::to_string(reset.through) + "  reset: what came before is not told; as it is now:\n");
+      emit(std::to_string(reset.through) + "  reset: what came before is not told; as it is now:\n");
     }
     for (const auto& view : reset.names) {
       const auto name = global_.short_name(view.name);
       if (global_.output == Output::json) {
-        tell(json_of_reset(reset.through, view, name));
+        emit(json_of_reset(reset.through, view, name));
       } else if (watch_.of_status) {
-        tell(view_text(view, name));
+        emit(view_text(view, name));
       } else if (!view.holders.empty() || view.record || view.waiters > 0) {
-        tell(std::to_string(reset.through) + "  " + view_line(view, name) + "\n");
+        emit(std::to_string(reset.through) + "  " + view_line(view, name) + "\n");
       }
     }
     for (const auto& view : reset.keys) {
       const auto key = global_.short_name(view.key);
-      tell(global_.output == Output::json ? json_of(view, key)
+      emit(global_.output == Output::json ? json_of(view, key)
                                           : key_line(reset.through, key, "is", view.value.view()));
     }
     if (reset.more && is_of_keys()) {
@@ -181,7 +181,7 @@ struct WatchFlags {
     flags.optional_operand("NAME|PREFIX/", name, "All names unless given");
     flags.value("--since", since, "INDEX", "Begin behind this index of an earlier line");
   }
-  // A name, a prefix that ends in a slash, or nothing: all.
+  // Accepts a name, a prefix that ends in a slash, or nothing for all names.
   Action read(const Global& global) const {
     const auto stem = name.ends_with('/') ? name.substr(0, name.size() - 1) : name;
     if (!name.empty()) check_name(stem, global);

@@ -1,4 +1,4 @@
-// lockctl access against a server that knows its callers by their certificates, access keys and users.
+// Tests lockctl access against a server that identifies clients by certificate, access key or local user.
 #include <filesystem>
 #include <fstream>
 #include <gmock/gmock.h>
@@ -17,7 +17,7 @@ namespace fs = std::filesystem;
 using nlohmann::json;
 using testing::HasSubstr;
 
-// One server for all of them: each test uses names and accounts of its own.
+// All tests share one server, and each uses its own names and accounts.
 class AccessVerb : public testing::Test {
  protected:
   static void SetUpTestSuite() {
@@ -45,13 +45,13 @@ class AccessVerb : public testing::Test {
     environment.try_emplace("LOCKD_ENDPOINTS", host_ + ":7101");
     return world::Running({"sh", "-c", command}, environment, place_.string()).wait();
   }
-  static world::Outcome as(const std::string& account, const std::string& words) {
-    return shell("lockctl " + words,
+  static world::Outcome as(const std::string& account, const std::string& arguments) {
+    return shell("lockctl " + arguments,
                  {{"LOCKD_CERT", account + ".crt"}, {"LOCKD_KEY", account + ".key"}, {"LOCKD_CA", "ca.crt"}});
   }
-  static void administer(const std::string& words) {
-    const auto end = as("alice", "access " + words);
-    ASSERT_EQ(end.code, 0) << words << ": " << end.err;
+  static void administer(const std::string& arguments) {
+    const auto end = as("alice", "access " + arguments);
+    ASSERT_EQ(end.code, 0) << arguments << ": " << end.err;
   }
 
   static inline fs::path place_;
@@ -59,7 +59,7 @@ class AccessVerb : public testing::Test {
   static inline std::unique_ptr<lockd_test::Program> server_;
 };
 
-TEST_F(AccessVerb, LetsSomebodyDoWhatItSaysAndNothingElse) {
+TEST_F(AccessVerb, AllowsExactlyWhatTheRulesSay) {
   administer("allow ci to lock,write deploy/");
   EXPECT_EQ(as("ci", "run deploy/web -- true").code, 0);
   const auto other = as("ci", "run other -- true");
@@ -70,7 +70,7 @@ TEST_F(AccessVerb, LetsSomebodyDoWhatItSaysAndNothingElse) {
   EXPECT_THAT(as("ci", "status deploy/web --set done").err, HasSubstr("lacks the right to write"));
 }
 
-TEST_F(AccessVerb, TellsWhoOneIsAndWhatOneMay) {
+TEST_F(AccessVerb, ShowsTheCallersAccountAndRights) {
   administer("allow ci to lock mine/");
   const auto own = json::parse(as("ci", "--output json access").out);
   EXPECT_EQ(own["account"], "ci");
@@ -96,11 +96,11 @@ TEST_F(AccessVerb, KnowsTheUserOfASocket) {
   const world::Environment by_socket = {{"LOCKD_ENDPOINTS", "unix:" + (place_ / "socket").string()}};
   const auto who = json::parse(shell("lockctl --output json access", by_socket).out);
   EXPECT_THAT(who["account"], testing::StartsWith("unix:"));
-  // Who has the machine isn't locked out.
+  // The local root user can never be locked out.
   EXPECT_EQ(who["whole"], ::geteuid() == 0);
 }
 
-TEST_F(AccessVerb, TellsWhoseCertificateIsRefused) {
+TEST_F(AccessVerb, ReportsWhichCertificateIsRefused) {
   ASSERT_EQ(shell("lockctl cert ca --dir other && lockctl cert client ci --dir other").code, 0);
   const auto end =
       shell("lockctl --timeout 1s status a",
@@ -110,7 +110,7 @@ TEST_F(AccessVerb, TellsWhoseCertificateIsRefused) {
               HasSubstr("the other side refuses this one's certificate: it doesn't know the authority"));
 }
 
-TEST_F(AccessVerb, BoundsWhatThereIsOfSomeNames) {
+TEST_F(AccessVerb, EnforcesAQuota) {
   administer("allow ci to lock few/");
   administer("quota few/ locks=1");
   ASSERT_EQ(as("ci", "acquire few/a").code, 0);
@@ -179,10 +179,10 @@ TEST_F(AccessVerb, ASocketIsEnoughForAClusterOfOne) {
             124);
 }
 
-TEST_F(AccessVerb, SaysWhatIsWrongWithItsWords) {
-  const auto expect = [](const std::string& words, const std::string& line) {
-    const auto end = as("alice", "access " + words);
-    EXPECT_EQ(end.code, 2) << words;
+TEST_F(AccessVerb, ReportsInvalidArguments) {
+  const auto expect = [](const std::string& arguments, const std::string& line) {
+    const auto end = as("alice", "access " + arguments);
+    EXPECT_EQ(end.code, 2) << arguments;
     EXPECT_THAT(end.err, HasSubstr(line));
     EXPECT_EQ(std::ranges::count(end.err, '\n'), 1) << end.err;
   };

@@ -1,5 +1,5 @@
-// The judge of accounts knows rules that the servers don't, or the reverse: then they let somebody through,
-// or shut him out.
+// The access checker is given rules that the servers lack, or the reverse, so that the servers wrongly allow
+// or deny a request.
 #include "sim/invariants/permissions.hpp"
 
 #include <gmock/gmock.h>
@@ -15,21 +15,21 @@ constexpr lock::LogTime kNow{1'000};
 
 class PermissionsTest : public testing::Test {
  protected:
-  // Empty: nothing is wrong.
+  // Returns "" if the checker finds nothing wrong.
   std::string apply(const lock::Command& command) {
     const auto before = machine;
     const auto applied = machine.apply(kNow, {command});
     reply = applied.answers.front().reply;
-    return judge.carried_out(kNow, &command, applied, before, machine).value_or("");
+    return checker.carried_out(kNow, &command, applied, before, machine).value_or("");
   }
   static lock::ChangePolicy change_of(std::vector<lock::PolicyChange> changes) {
     return {std::move(changes), {"root"}};
   }
-  void only_the_judge_knows(std::vector<lock::PolicyChange> changes) {
+  void only_the_checker_knows(std::vector<lock::PolicyChange> changes) {
     const lock::Command command = change_of(std::move(changes));
     lock::Applied applied;
     applied.answers.push_back({0, {}, {}, lock::PolicyChanged{}});
-    ASSERT_EQ(judge.carried_out(kNow, &command, applied, machine, machine), std::nullopt);
+    ASSERT_EQ(checker.carried_out(kNow, &command, applied, machine, machine), std::nullopt);
   }
   void only_the_servers_know(std::vector<lock::PolicyChange> changes) {
     machine.apply(kNow, {change_of(std::move(changes))});
@@ -42,7 +42,7 @@ class PermissionsTest : public testing::Test {
     EXPECT_EQ(apply(lock::OpenSession{lock::Millis(10'000), account, {}, {}, {}, {account}}), "");
     return base::get<lock::SessionOpened>(reply).session;
   }
-  std::string ask(const std::string& account, lock::SessionId session, lock::Operation operation) {
+  std::string send(const std::string& account, lock::SessionId session, lock::Operation operation) {
     return apply(lock::Sequenced{session, lock::Sequence(++sequence), {}, std::move(operation), {account}});
   }
   static lock::Acquire acquire(const std::string& name) {
@@ -53,47 +53,47 @@ class PermissionsTest : public testing::Test {
 
   const lock::Allow administered{"root", "*", {Right::administer}};
   lock::Machine machine;
-  Permissions judge;
+  Permissions checker;
   lock::Reply reply;
   std::uint64_t sequence = 0;
 };
 
 TEST_F(PermissionsTest, SeesAGrantThatNoRuleAllows) {
   const auto session = open("ci");
-  only_the_judge_knows({administered, lock::Allow{"ci", "a", {Right::lock}}});
-  EXPECT_EQ(ask("ci", session, acquire("a")), "");
-  EXPECT_THAT(ask("ci", session, acquire("b")), HasSubstr("ci lacks the right 'lock' on b"));
+  only_the_checker_knows({administered, lock::Allow{"ci", "a", {Right::lock}}});
+  EXPECT_EQ(send("ci", session, acquire("a")), "");
+  EXPECT_THAT(send("ci", session, acquire("b")), HasSubstr("ci lacks the right 'lock' on b"));
 }
 
 TEST_F(PermissionsTest, SeesARefusalOfWhatIsAllowed) {
   const auto session = open("ci");
   only_the_servers_know({administered});
-  EXPECT_THAT(ask("ci", session, acquire("a")), HasSubstr("this is allowed, and was refused"));
+  EXPECT_THAT(send("ci", session, acquire("a")), HasSubstr("this is allowed, and was refused"));
 }
 
 TEST_F(PermissionsTest, SeesAQuotaThatIsOverrunAndOneThatHasRoom) {
   const auto session = open("ci");
-  only_the_judge_knows({lock::SetQuota{"a/*", {.locks = 1}}});
-  EXPECT_EQ(ask("ci", session, acquire("a/1")), "");
-  EXPECT_THAT(ask("ci", session, acquire("a/2")), HasSubstr("2 names in use under a/*, and its quota is 1"));
+  only_the_checker_knows({lock::SetQuota{"a/*", {.locks = 1}}});
+  EXPECT_EQ(send("ci", session, acquire("a/1")), "");
+  EXPECT_THAT(send("ci", session, acquire("a/2")), HasSubstr("2 names in use under a/*, and its quota is 1"));
   only_the_servers_know({lock::SetQuota{"b/*", {.locks = 0}}});
-  EXPECT_THAT(ask("ci", session, acquire("b/1")), HasSubstr("there is room, and it was refused"));
+  EXPECT_THAT(send("ci", session, acquire("b/1")), HasSubstr("there is room, and it was refused"));
 }
 
 TEST_F(PermissionsTest, SeesWhoseSessionAndTokenItIs) {
   const auto session = open("ci");
   EXPECT_EQ(apply(lock::CloseSession{session, {"eve"}}), "") << "it is refused";
-  EXPECT_EQ(judge.tried().at("foreign_sessions_refused"), 1u);
-  ASSERT_EQ(ask("ci", session, acquire("a")), "");
+  EXPECT_EQ(checker.tried().at("foreign_sessions_refused"), 1u);
+  ASSERT_EQ(send("ci", session, acquire("a")), "");
   const auto token = base::get<lock::Granted>(reply).token;
   const auto eves = open("eve");
-  EXPECT_EQ(ask("eve", eves, lock::Release{"a", token}), "");
-  EXPECT_EQ(judge.tried().at("foreign_tokens_refused"), 1u);
-  // The servers take the next one for nobody's, as at the first level.
+  EXPECT_EQ(send("eve", eves, lock::Release{"a", token}), "");
+  EXPECT_EQ(checker.tried().at("foreign_tokens_refused"), 1u);
+  // This simulates servers that treat the session as unowned, as at level 1.
   const lock::Command close = lock::CloseSession{session, {"eve"}};
   lock::Applied applied;
   applied.answers.push_back({0, session, {}, lock::SessionClosed{}});
-  EXPECT_THAT(judge.carried_out(kNow, &close, applied, machine, machine).value_or(""),
+  EXPECT_THAT(checker.carried_out(kNow, &close, applied, machine, machine).value_or(""),
               HasSubstr("is ci's, not eve's, and was answered session_closed"));
 }
 
@@ -102,14 +102,14 @@ TEST_F(PermissionsTest, KnowsWhichAccessKeysOpen) {
   both_know({administered, lock::Allow{"ci", "*", {Right::lock}}, lock::AddKey{"ci", digest, {}, ""}});
   const lock::OpenSession open{lock::Millis(10'000), "", {}, {}, {}, {"", digest}};
   EXPECT_EQ(apply(open), "");
-  only_the_judge_knows({lock::RevokeKey{1}});
+  only_the_checker_knows({lock::RevokeKey{1}});
   EXPECT_THAT(apply(open), HasSubstr("the access key that was shown opens nothing"));
 }
 
-TEST_F(PermissionsTest, SeesWhoIsShownWhat) {
+TEST_F(PermissionsTest, SeesWhatEachAccountIsShown) {
   both_know({administered, lock::Allow{"@staff", "a/*", {Right::lock}}, lock::JoinGroup{"staff", "ci"}});
   const auto read = [&](const std::string& account, const lock::Query& query, const lock::Reply& shown) {
-    return judge_read(*judge.rules(), kNow, {account}, query, shown).value_or("");
+    return judge_read(*checker.rules(), kNow, {account}, query, shown).value_or("");
   };
   lock::NameView one, other;
   one.name = "a/1";

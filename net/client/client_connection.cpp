@@ -26,7 +26,7 @@ ClientConnection::ClientConnection(boost::asio::io_context& io, Turn& turn, cons
       hello_timer_(io) {}
 
 void ClientConnection::open(const std::string& text) {
-  if (security_.way_in) return enter();
+  if (security_.connect_in_process) return enter();
   auto endpoint = parse_client_endpoint(text);
   if (!endpoint)
     return boost::asio::post(io_, [self = shared_from_this(), why = endpoint.error()] { self->gone(why); });
@@ -35,7 +35,7 @@ void ClientConnection::open(const std::string& text) {
 }
 
 void ClientConnection::dial() {
-  dial_.emplace(io_, endpoint_, Dial::Patience{.lookup = kLookupMax, .address = patience_},
+  dial_.emplace(io_, endpoint_, Dial::Timeouts{.lookup = kLookupMax, .address = patience_},
                 [this](base::Result<Socket> result) {
                   const auto self = shared_from_this();
                   dial_.reset();
@@ -44,7 +44,7 @@ void ClientConnection::dial() {
 }
 
 void ClientConnection::enter() {
-  const int socket = security_.way_in();
+  const int socket = security_.connect_in_process();
   boost::asio::post(io_, [self = shared_from_this(), socket] {
     if (socket < 0) return self->gone("the operating system refuses a socket");
     Socket opened(self->io_, Socket::protocol_type(AF_UNIX, 0), socket);

@@ -65,7 +65,7 @@ struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
       : io(loop),
         security(std::move(how)),
         endpoints(config.endpoints),
-        is_known_here_alone(security.way_in || (config.endpoints.size() > 1 &&
+        is_known_here_alone(security.connect_in_process || (config.endpoints.size() > 1 &&
                                                 std::ranges::all_of(config.endpoints, [](const auto& each) {
                                                   return each.starts_with("unix:");
                                                 }))),

@@ -20,7 +20,7 @@ class PortProbe {
   PortProbe(boost::asio::io_context& io, Turn& turn, const Security& security, const Endpoint& endpoint,
             base::Duration timeout, PortProbeResult& result, std::function<void()> done)
       : turn_(turn), result_(result), done_(std::move(done)) {
-    dial_.emplace(io, endpoint, Dial::Patience{.lookup = timeout, .address = timeout},
+    dial_.emplace(io, endpoint, Dial::Timeouts{.lookup = timeout, .address = timeout},
                   [this, protection = towards(endpoint, security)](base::Result<Socket> socket) {
                     if (socket) return send_hello(std::move(socket).value(), protection);
                     result_.problem = socket.error();

@@ -113,7 +113,7 @@ void NameQuery::Impl::start(const ResolverSettings& settings) {
   std::string lookups = "f", resolv_conf = settings.resolv_conf;
   options.lookups = lookups.data();
   options.resolvconf_path = resolv_conf.data();
-  options.timeout = static_cast<int>(settings.patience.count());
+  options.timeout = static_cast<int>(settings.timeout.count());
   options.tries = kRounds;
   options.udp_port = options.tcp_port = settings.port;
   options.sock_state_cb_data = this;

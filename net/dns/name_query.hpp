@@ -23,7 +23,7 @@ struct ResolverSettings {
   std::uint16_t port = 53;
   // After this long without a reply the next name server is queried as well. After the last one all are
   // queried again, and the timeout doubles in each round.
-  std::chrono::milliseconds patience{500};
+  std::chrono::milliseconds timeout{500};
   // A result is cached for this long, so that an immediate redial needs no new lookup.
   std::chrono::milliseconds fresh{1000};
 };

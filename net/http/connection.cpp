@@ -34,7 +34,7 @@ void Connection::start(Handlers handlers) {
   handlers_ = std::move(handlers);
   close_after(limits_.handshake_timeout, "no request in time");
   if (!stream_.needs_handshake()) return read();
-  stream_.shake_hands(
+  stream_.handshake(
       [self = shared_from_this()](const std::optional<HandshakeFailure>& f) { self->on_handshake(f); });
 }
 

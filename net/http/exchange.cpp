@@ -23,7 +23,9 @@ Exchange::Exchange(boost::asio::io_context& io, const Admission& admission,
   config_.session_ttl = kRequestSessionTtl;
   config_.who = std::move(caller.who);
   config_.seed = std::random_device()();
-  security_.way_in = [admission, identity = std::move(caller.identity)] { return admission(identity); };
+  security_.connect_in_process = [admission, identity = std::move(caller.identity)] {
+    return admission(identity);
+  };
 }
 
 void Exchange::resume(client::Resumed session) {

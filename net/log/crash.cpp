@@ -45,7 +45,7 @@ void on_out_of_memory() {
   reserve.reset();
   rusage usage{};
   ::getrusage(RUSAGE_SELF, &usage);
-  say_last(
+  log_last_line(
       "out of memory, with " + std::to_string(usage.ru_maxrss / 1024) +
       " MiB in use: nothing acknowledged is lost; start this server again where it may have more (ulimit "
       "-v), or lower the bounds of lockctl limits first");
@@ -65,7 +65,7 @@ void prepare_for_crashes() {
   for (std::size_t i = 0; i < kFatal.size(); ++i) ::sigaction(kFatal[i], &action, &previous_actions[i]);
 }
 
-void say_last(std::string_view text) {
+void log_last_line(std::string_view text) {
   auto& log = LogWriter::standard_error();
   log.write({Severity::error, "lockd", text});
   log.flush(kFlushTimeout);

@@ -10,6 +10,6 @@ namespace net {
 void prepare_for_crashes();
 
 // Logs and flushes the last line before the process exits.
-void say_last(std::string_view text);
+void log_last_line(std::string_view text);
 
 }  // namespace net

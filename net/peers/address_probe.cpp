@@ -10,7 +10,7 @@ namespace net {
 namespace {
 
 constexpr base::Duration kProbeInterval = std::chrono::seconds(1);
-constexpr Dial::Patience kProbeTimeouts{.lookup = kProbeInterval, .address = kProbeInterval};
+constexpr Dial::Timeouts kProbeTimeouts{.lookup = kProbeInterval, .address = kProbeInterval};
 
 }  // namespace
 

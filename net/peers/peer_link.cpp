@@ -15,7 +15,7 @@ namespace {
 
 constexpr base::Duration kBackoffMin = std::chrono::milliseconds(50);
 constexpr base::Duration kBackoffMax = std::chrono::milliseconds(1000);
-constexpr Dial::Patience kPatience{.lookup = std::chrono::milliseconds(1000),
+constexpr Dial::Timeouts kPatience{.lookup = std::chrono::milliseconds(1000),
                                    .address = std::chrono::milliseconds(1000)};
 // Only a connection that lasted so long speaks for trying at once again: one that is refused by its hello
 // does not.

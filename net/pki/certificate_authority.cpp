@@ -39,7 +39,7 @@ bool is_issued_by(X509& certificate, X509& issuer) {
 
 }  // namespace
 
-Credentials make_authority(Time now, days lifetime) {
+Credentials make_ca(Time now, days lifetime) {
   const auto key = make_key();
   const auto certificate = issue(*key, ca_name(), period_from(now, lifetime),
                                  {{NID_basic_constraints, "critical,CA:TRUE,pathlen:0"},
@@ -48,12 +48,13 @@ Credentials make_authority(Time now, days lifetime) {
   return {pem_of(*certificate), pem_of(*key)};
 }
 
-base::Result<Authority> Authority::open(const PemFile& certificates, const PemFile& key_file, Time now) {
+base::Result<CertificateAuthority> CertificateAuthority::open(const PemFile& certificates,
+                                                              const PemFile& key_file, Time now) {
   auto trusted = parse_certificates(certificates);
   if (!trusted) return trusted.failure();
   auto key = parse_key(key_file);
   if (!key) return key.failure();
-  Authority ca;
+  CertificateAuthority ca;
   for (auto& one : trusted.value()) ca.trusted_.emplace_back(std::move(one));
   ca.key_ = std::move(key).value();
   const auto own = std::ranges::find_if(ca.trusted_, [&](const auto& one) {
@@ -71,11 +72,11 @@ base::Result<Authority> Authority::open(const PemFile& certificates, const PemFi
   return ca;
 }
 
-Time Authority::ends() const {
+Time CertificateAuthority::ends() const {
   return period_of(*certificate_).not_after;
 }
 
-base::Status Authority::check_valid() const {
+base::Status CertificateAuthority::check_valid() const {
   const auto begins = period_of(*certificate_).not_before;
   if (ends() <= now_) return base::Error{"the authority of " + file_.path + " ended on " + date_of(ends())};
   if (begins <= now_) return base::Done{};
@@ -83,13 +84,13 @@ base::Status Authority::check_valid() const {
                      ": is this machine's clock right?"};
 }
 
-Period Authority::period(days lifetime) const {
+Period CertificateAuthority::period(days lifetime) const {
   auto period = period_from(now_, lifetime);
   period.not_after = std::min(period.not_after, ends());
   return period;
 }
 
-Credentials Authority::issue_server(const std::vector<std::string>& hosts, days lifetime) const {
+Credentials CertificateAuthority::issue_server(const std::vector<std::string>& hosts, days lifetime) const {
   CHECK(!hosts.empty());
   auto extensions = end_entity("serverAuth,clientAuth");
   extensions.push_back({NID_subject_alt_name, alternative_names(hosts)});
@@ -99,7 +100,7 @@ Credentials Authority::issue_server(const std::vector<std::string>& hosts, days 
   return {pem_of(*certificate), pem_of(*key)};
 }
 
-Credentials Authority::issue_client(const std::string& name, days lifetime) const {
+Credentials CertificateAuthority::issue_client(const std::string& name, days lifetime) const {
   CHECK(check_client_name(name).ok());
   const auto key = make_key();
   const auto certificate =
@@ -107,7 +108,7 @@ Credentials Authority::issue_client(const std::string& name, days lifetime) cons
   return {pem_of(*certificate), pem_of(*key)};
 }
 
-base::Result<std::string> Authority::renew(const PemFile& file, days lifetime) const {
+base::Result<std::string> CertificateAuthority::renew(const PemFile& file, days lifetime) const {
   const auto certificates = parse_certificates(file);
   if (!certificates) return certificates.failure();
   auto& certificate = *certificates.value().front();
@@ -118,7 +119,7 @@ base::Result<std::string> Authority::renew(const PemFile& file, days lifetime) c
   return pem_of(*reissue(certificate, period(lifetime), {certificate_.get(), key_.get()}));
 }
 
-base::Result<std::string> Authority::renew_itself(days lifetime) const {
+base::Result<std::string> CertificateAuthority::renew_itself(days lifetime) const {
   if (!is_issued_by(*certificate_, *certificate_)) {
     return base::Error{"the authority of " + file_.path + " was issued by another, " +
                        shown_name(X509_get_issuer_name(certificate_.get())) + ": only that can renew it"};
@@ -131,7 +132,7 @@ base::Result<std::string> Authority::renew_itself(days lifetime) const {
   return text;
 }
 
-std::string Authority::certificate() const {
+std::string CertificateAuthority::certificate() const {
   return pem_of(*certificate_);
 }
 

@@ -20,12 +20,12 @@ struct Credentials {
 };
 
 // Every certificate is valid from one hour before `now`, to allow for clock skew. Each CA gets a unique name.
-Credentials make_authority(Time now, days lifetime);
+Credentials make_ca(Time now, days lifetime);
 
-class Authority {
+class CertificateAuthority {
  public:
   // `certificates` may hold several CAs, such as a new and an old one. The first that matches `key` signs.
-  static base::Result<Authority> open(const PemFile& certificates, const PemFile& key, Time now);
+  static base::Result<CertificateAuthority> open(const PemFile& certificates, const PemFile& key, Time now);
 
   Time ends() const;
   // Fails if the CA is not valid now. Issuing requires a valid CA.
@@ -49,7 +49,7 @@ class Authority {
   std::string certificate() const;
 
  private:
-  Authority() = default;
+  CertificateAuthority() = default;
   Period period(days lifetime) const;
 
   PemFile file_;

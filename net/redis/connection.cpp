@@ -39,7 +39,7 @@ void Connection::start(Closed closed) {
   closed_ = std::move(closed);
   if (!stream_.needs_handshake()) return open_session();
   deadline_.start(kHandshakeTimeout, [this] { close("no handshake in time"); });
-  stream_.shake_hands([self = shared_from_this()](const std::optional<HandshakeFailure>& failure) {
+  stream_.handshake([self = shared_from_this()](const std::optional<HandshakeFailure>& failure) {
     if (!self->is_open_) return;
     failure ? self->close(failure->why) : self->open_session();
   });

@@ -81,7 +81,9 @@ void Session::open_driver() {
   config.who = (name_.empty() ? "" : name_ + " at ") + context_.remote + " by Redis";
   config.seed = std::random_device()();
   Security security;
-  security.way_in = [&shared = context_.shared, identity = identity_] { return shared.admission(identity); };
+  security.connect_in_process = [&shared = context_.shared, identity = identity_] {
+    return shared.admission(identity);
+  };
   subscriptions_.reset();
   cache_ = {};
   driver_ = std::make_unique<ClientDriver>(context_.io, std::move(config), std::move(security));

@@ -21,7 +21,7 @@ struct Security {
   // A client sends this key over TLS and Unix sockets, never over plain TCP.
   std::string access_key = {};
   // A client inside the server's process uses this to get a connected socket in place of any endpoint.
-  std::function<int()> way_in = {};
+  std::function<int()> connect_in_process = {};
 };
 
 }  // namespace net

@@ -26,12 +26,12 @@ long control_transport(BIO*, int command, long, void*) {
 
 const BIO_METHOD* TlsSession::transport() {
   static const auto* const method = [] {
-    auto* written = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "lockd");
-    CHECK(written != nullptr);
-    BIO_meth_set_read(written, take_input);
-    BIO_meth_set_write(written, send);
-    BIO_meth_set_ctrl(written, control_transport);
-    return written;
+    auto* created = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "lockd");
+    CHECK(created != nullptr);
+    BIO_meth_set_read(created, take_input);
+    BIO_meth_set_write(created, send);
+    BIO_meth_set_ctrl(created, control_transport);
+    return created;
   }();
   return method;
 }
@@ -77,7 +77,7 @@ TlsSession::Outcome TlsSession::outcome(int result, std::size_t bytes) {
     case SSL_ERROR_WANT_READ:
       return {.need = Need::input};
     case SSL_ERROR_WANT_WRITE:
-      return {.need = Need::room};
+      return {.need = Need::output};
     case SSL_ERROR_ZERO_RETURN:
       return {.error = boost::asio::error::eof};
     default:
@@ -89,7 +89,7 @@ TlsSession::Outcome TlsSession::outcome(int result, std::size_t bytes) {
 }
 
 // Each operation clears OpenSSL's error queue, so that an older error is not attributed to it.
-TlsSession::Outcome TlsSession::shake_hands() {
+TlsSession::Outcome TlsSession::handshake() {
   ERR_clear_error();
   return outcome(SSL_do_handshake(ssl_.get()), 0);
 }

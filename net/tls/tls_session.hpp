@@ -20,7 +20,7 @@ class TlsSession {
  public:
   enum class Side { client, server };
   // What the caller must wait for before it repeats the operation.
-  enum class Need { nothing, input, room };
+  enum class Need { nothing, input, output };
 
   struct Outcome {
     Need need = Need::nothing;
@@ -34,7 +34,7 @@ class TlsSession {
   TlsSession(const TlsSession&) = delete;
   TlsSession& operator=(const TlsSession&) = delete;
 
-  Outcome shake_hands();
+  Outcome handshake();
   // Reads at most one record.
   Outcome read(boost::asio::mutable_buffer into);
   // Writes the whole buffer.

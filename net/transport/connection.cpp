@@ -90,7 +90,7 @@ void Connection::follow_held() {
 void Connection::start(Handlers handlers) {
   handlers_ = std::move(handlers);
   if (!stream_.needs_handshake()) return begin();
-  stream_.shake_hands(
+  stream_.handshake(
       [self = shared_from_this()](const std::optional<HandshakeFailure>& f) { self->on_handshake(f); });
 }
 
@@ -196,7 +196,7 @@ void Connection::end(Ended ended, std::string why) {
   count_held(0);
   traffic_ = nullptr;
   expiry_.reset();
-  stream_.take_in(nullptr);
+  stream_.use_slices(nullptr);
   stream_.close();
   queued_.clear();
   boost::asio::post(stream_.executor(), [self = shared_from_this(), ended, why = std::move(why)] {

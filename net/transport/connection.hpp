@@ -62,8 +62,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   const Stream& stream() const { return stream_; }
   // For one that is busy, or has few beside it.
   void keep_buffers() { stream_.keep_buffers(); }
-  // As Stream::take_in, until its end.
-  void take_in(TimeSlices* slices) { stream_.take_in(slices); }
+  // As Stream::use_slices, until its end.
+  void take_in(TimeSlices* slices) { stream_.use_slices(slices); }
 
  private:
   void on_handshake(const std::optional<HandshakeFailure>& failure);

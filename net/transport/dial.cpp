@@ -18,10 +18,10 @@ constexpr base::Duration kGrace = std::chrono::milliseconds(50);
 
 }  // namespace
 
-Dial::Dial(boost::asio::io_context& io, const Endpoint& endpoint, Patience patience, Done done)
+Dial::Dial(boost::asio::io_context& io, const Endpoint& endpoint, Timeouts timeouts, Done done)
     : io_(io),
       endpoint_(endpoint),
-      patience_(patience),
+      timeouts_(timeouts),
       done_(std::move(done)),
       grace_timer_(io),
       lookup_timer_(io),
@@ -37,7 +37,7 @@ Dial::Dial(boost::asio::io_context& io, const Endpoint& endpoint, Patience patie
   } else {
     lookup_ = NameLookup::of(io).look_up(endpoint.host, [this] { advance(); });
     start_timer(grace_timer_, kGrace, grace_is_over_);
-    start_timer(lookup_timer_, patience.lookup, lookup_is_over_);
+    start_timer(lookup_timer_, timeouts.lookup, lookup_is_over_);
   }
   advance();
 }
@@ -95,7 +95,7 @@ void Dial::attempt(const boost::asio::ip::address& address) {
 
 void Dial::connect(std::size_t number, const Socket::endpoint_type& to) {
   auto& attempt = attempts_.emplace(number, Attempt{Socket(io_), Timer(io_)}).first->second;
-  attempt.timer.start(patience_.address, [this, number] { failed(number, "no answer in time"); });
+  attempt.timer.start(timeouts_.address, [this, number] { failed(number, "no answer in time"); });
   attempt.socket.async_connect(to, lifeline_.guard([this, number](const boost::system::error_code& error) {
     error ? failed(number, error.message()) : succeeded(number);
   }));

@@ -23,7 +23,7 @@ namespace net {
 // name lookup is slow or fails, the name's previous addresses are tried.
 class Dial {
  public:
-  struct Patience {
+  struct Timeouts {
     // How long to wait for a lookup without results. The lookup continues, and the next Dial uses its result.
     base::Duration lookup;
     // How long to wait for each address, from the start of its attempt.
@@ -33,7 +33,7 @@ class Dial {
   using Done = std::function<void(base::Result<Socket>)>;
 
   // `done` is called once, never from the constructor, and may destroy this object.
-  Dial(boost::asio::io_context& io, const Endpoint& endpoint, Patience patience, Done done);
+  Dial(boost::asio::io_context& io, const Endpoint& endpoint, Timeouts timeouts, Done done);
 
  private:
   struct Attempt {
@@ -55,7 +55,7 @@ class Dial {
 
   boost::asio::io_context& io_;
   Endpoint endpoint_;
-  Patience patience_;
+  Timeouts timeouts_;
   Done done_;
 
   std::optional<boost::asio::ip::address> numeric_;

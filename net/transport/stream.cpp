@@ -87,7 +87,7 @@ bool is_tls_alert(std::string_view bytes) {
 Stream::Stream(Socket socket, Protection protection)
     : socket_(std::move(socket)), protection_(std::move(protection)) {}
 
-void Stream::shake_hands(OnHandshake done) {
+void Stream::handshake(OnHandshake done) {
   if (base::holds_alternative<TlsServer>(protection_)) return detect_protocol(done);
   const auto& dialled = base::get<TlsClient>(protection_);
   begin_tls(dialled.credentials->connect(dialled.host), TlsSession::Side::client, std::move(done));
@@ -115,7 +115,7 @@ void Stream::detect_protocol(const OnHandshake& done) {
 void Stream::begin_tls(SslPtr ssl, TlsSession::Side side, OnHandshake done) {
   tls_ = std::make_unique<TlsSession>(std::move(ssl), side, socket_);
   boost::asio::post(executor(), [this, done = std::move(done)] {
-    const auto attempt = [this] { return tls_->shake_hands(); };
+    const auto attempt = [this] { return tls_->handshake(); };
     conclude(attempt(), attempt,
              [this, done](const boost::system::error_code& error, std::size_t) { on_tls(error, done); });
   });

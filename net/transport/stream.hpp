@@ -33,10 +33,10 @@ class Stream {
   // Unless the protection is Plain, the handshake precedes all reads and writes. `done` must keep this object
   // alive.
   bool needs_handshake() const { return !base::holds_alternative<Plain>(protection_); }
-  void shake_hands(OnHandshake done);
+  void handshake(OnHandshake done);
 
   // Read completions run in these time slices, or immediately if `slices` is null.
-  void take_in(TimeSlices* slices) { slices_ = slices; }
+  void use_slices(TimeSlices* slices) { slices_ = slices; }
 
   template <class Handler>
   void read_some(boost::asio::mutable_buffer into, Handler handler) {

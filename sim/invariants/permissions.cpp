@@ -150,9 +150,10 @@ std::optional<std::string> Permissions::check_reentry(const lock::Sequenced& com
          std::to_string(granted->token.value) + ", which is " + owner->second + "'s";
 }
 
-std::optional<std::string> Permissions::carried_out(lock::LogTime now, const lock::Command* command,
-                                                    const lock::Applied& applied, const lock::Machine& before,
-                                                    const lock::Machine& after) {
+std::optional<std::string> Permissions::check_applied(lock::LogTime now, const lock::Command* command,
+                                                      const lock::Applied& applied,
+                                                      const lock::Machine& before,
+                                                      const lock::Machine& after) {
   now_ = now;
   const auto answer =
       std::ranges::find_if(applied.answers, [](const auto& one) { return one.command.has_value(); });

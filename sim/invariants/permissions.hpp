@@ -22,9 +22,9 @@ class Permissions {
  public:
   // Checks the result of a command applied at `now`. A null `command` is the passage of time before the first
   // command of an entry. Returns one sentence if the result is wrong.
-  std::optional<std::string> carried_out(lock::LogTime now, const lock::Command* command,
-                                         const lock::Applied& applied, const lock::Machine& before,
-                                         const lock::Machine& after);
+  std::optional<std::string> check_applied(lock::LogTime now, const lock::Command* command,
+                                           const lock::Applied& applied, const lock::Machine& before,
+                                           const lock::Machine& after);
   // Returns the rules as of the last applied command.
   std::shared_ptr<const PermissionRules> rules() const { return rules_; }
   // Returns the counts of denied attempts, by counter name.
@@ -73,7 +73,7 @@ class Permissions {
 };
 
 // Checks the reply to a read-only request against the rules at `now`. Returns what is wrong, if anything.
-std::optional<std::string> judge_read(const PermissionRules& rules, lock::LogTime now,
+std::optional<std::string> check_read(const PermissionRules& rules, lock::LogTime now,
                                       const lock::Identity& by, const lock::Request& request,
                                       const lock::Reply& reply);
 

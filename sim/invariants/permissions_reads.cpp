@@ -115,7 +115,7 @@ Wrong check_admin(const PermissionRules& rules, const std::string& account, cons
 
 }  // namespace
 
-Wrong judge_read(const PermissionRules& rules, lock::LogTime now, const lock::Identity& by,
+Wrong check_read(const PermissionRules& rules, lock::LogTime now, const lock::Identity& by,
                  const lock::Request& requested, const lock::Reply& reply) {
   const bool says_nothing = base::holds_alternative<lock::NotLeader>(reply) ||
                             base::holds_alternative<lock::LeadershipLost>(reply) ||

@@ -76,7 +76,7 @@ class CertifiedCluster : public testing::Test {
 
   const std::string host_ = testing_net::own_loopback_address();
   const std::string folder_ = world::folder() + "/" + world::fresh_name();
-  const testing_net::Authority ca_{"authority"};
+  const testing_net::TestCa ca_{"authority"};
   std::map<int, std::unique_ptr<lockd_test::Program>> servers_;
 };
 

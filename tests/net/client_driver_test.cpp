@@ -337,7 +337,7 @@ TEST(ClientDriver, ClosesAnInProcessSocketUnusedIfItIsDestroyedBeforeConnecting)
   ASSERT_EQ(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()), 0);
   boost::asio::io_context io;
   Security security;
-  security.way_in = [&] { return ends[0]; };
+  security.connect_in_process = [&] { return ends[0]; };
   ClientDriver(io, config({"this server"}), security).begin(kAcquire, 10s, [](const client::Finished&) {});
   io.poll();
   char byte = 0;

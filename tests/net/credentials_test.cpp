@@ -28,7 +28,7 @@ class CredentialFiles : public testing::Test {
   }
 
   TemporaryFolder folder_;
-  Authority ca_{"authority"};
+  TestCa ca_{"authority"};
   net::CredentialFiles good_ = write_files(folder_ / "good", ca_.issue(kServer), ca_.certificate());
 };
 
@@ -100,7 +100,7 @@ TEST_F(CredentialFiles, OfAClientMakeNoServer) {
 }
 
 TEST_F(CredentialFiles, WithoutATrustedCaAreRefused) {
-  const Authority other("other");
+  const TestCa other("other");
   write_file(good_.authorities, other.certificate());
   EXPECT_SAYS(problem(good_), "vouches for it");
   write_file(good_.authorities, other.certificate() + ca_.certificate());

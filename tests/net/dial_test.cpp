@@ -19,7 +19,7 @@ using testing_net::NameServer;
 using namespace std::chrono_literals;
 
 // No test waits for these timeouts to expire.
-constexpr Dial::Patience kLongTimeouts{.lookup = testing_net::kPatience, .address = testing_net::kPatience};
+constexpr Dial::Timeouts kLongTimeouts{.lookup = testing_net::kPatience, .address = testing_net::kPatience};
 
 // Returns one of three addresses that no other test program uses. Number 0 is the name server's.
 std::string own_address(unsigned number) {
@@ -62,7 +62,7 @@ class Names : public testing::Test {
   void use(const std::string& resolv_conf) {
     std::ofstream(folder / "resolv.conf") << resolv_conf << "\n";
     NameLookup::of(io).use(
-        {.resolv_conf = folder / "resolv.conf", .port = server.port(), .patience = 100ms, .fresh = 0ms});
+        {.resolv_conf = folder / "resolv.conf", .port = server.port(), .timeout = 100ms, .fresh = 0ms});
   }
   template <class F>
   bool run_until(F condition) {
@@ -84,7 +84,7 @@ class Names : public testing::Test {
     return address.address().to_string();
   }
   // Returns the address that a Dial connects to, or its error.
-  std::string dialled(const std::string& name, std::uint16_t port, Dial::Patience timeouts = kLongTimeouts) {
+  std::string dialled(const std::string& name, std::uint16_t port, Dial::Timeouts timeouts = kLongTimeouts) {
     std::string to;
     Dial dial(io, {name, port}, timeouts, [&](const base::Result<Socket>& result) {
       to = result ? address_of(result->remote_endpoint()) : result.error();
@@ -232,7 +232,7 @@ TEST_F(Names, ThatMoveAreFollowed) {
 
 TEST_F(Names, WithoutAReplyEndADialButNotTheLookup) {
   server.silence("slow.test");
-  const Dial::Patience none{.lookup = 0ms, .address = testing_net::kPatience};
+  const Dial::Timeouts none{.lookup = 0ms, .address = testing_net::kPatience};
   EXPECT_EQ(dialled("slow.test", 1, none), "its name can't be resolved: no name server has answered yet");
   EXPECT_TRUE(NameLookup::of(io).known("slow.test").in_progress);
 }

@@ -10,7 +10,7 @@ namespace testing_net {
 namespace {
 
 TEST(Redact, HidesEveryLineOfAPrivateKeyAndKeepsTheSentence) {
-  const Authority ca("authority");
+  const TestCa ca("authority");
   for (const auto* kind : {"P-256", "RSA"}) {
     const auto key = ca.issue({.name = "ci", .alternatives = "", .usage = "", .key = kind}).key;
     EXPECT_EQ(net::redact("'" + key + "' is no host"),

@@ -21,18 +21,18 @@ pki::Period period_of(const CertificateSpec& spec) {
 
 }  // namespace
 
-Authority::Authority(const std::string& name)
+TestCa::TestCa(const std::string& name)
     : key_(pki::make_key()),
       certificate_(
           pki::issue(*key_, name, period_of({}),
                      {{NID_basic_constraints, "critical,CA:TRUE"}, {NID_key_usage, "critical,keyCertSign"}},
                      {nullptr, key_.get()})) {}
 
-std::string Authority::certificate() const {
+std::string TestCa::certificate() const {
   return pki::pem_of(*certificate_);
 }
 
-pki::Credentials Authority::issue(const CertificateSpec& spec) const {
+pki::Credentials TestCa::issue(const CertificateSpec& spec) const {
   std::vector<pki::Extension> extensions;
   if (!spec.alternatives.empty()) extensions.push_back({NID_subject_alt_name, spec.alternatives});
   if (!spec.usage.empty()) extensions.push_back({NID_ext_key_usage, spec.usage});

@@ -28,9 +28,9 @@ struct CertificateSpec {
   std::vector<Attribute> subject = {};  // follows the common name
 };
 
-class Authority {
+class TestCa {
  public:
-  explicit Authority(const std::string& name);
+  explicit TestCa(const std::string& name);
 
   pki::Credentials issue(const CertificateSpec& spec) const;
   std::string certificate() const;

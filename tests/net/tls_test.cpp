@@ -133,7 +133,7 @@ class Tls : public testing::Test {
   const CertificateSpec kAlice{.name = "alice", .alternatives = {}, .usage = "clientAuth"};
   CertificateSpec server_spec_{.name = "lock1", .alternatives = {}, .usage = "serverAuth"};
   TemporaryFolder folder_;
-  Authority ca_{"authority"};
+  TestCa ca_{"authority"};
   boost::asio::io_context io_;
   net::Turn turn_{io_};
 };
@@ -249,7 +249,7 @@ TEST_F(Tls, AClientRefusesAnUnverifiedServer) {
 
 TEST_F(Tls, AnotherClustersCaIsUnknownToEitherSide) {
   GuardedServer server(io_, server_security(server_spec_));
-  const Authority other("other");
+  const TestCa other("other");
   const auto foreign = security_of(
       write_files(folder_ / "stranger", other.issue(kAlice), other.certificate()), Credentials::Role::client);
   EXPECT_EQ(refusal(server.at(), foreign), "its certificate is by an unknown authority");
@@ -264,7 +264,7 @@ TEST_F(Tls, AnotherClustersCaIsUnknownToEitherSide) {
 }
 
 TEST_F(Tls, ANewCaIsAddedBesideTheOldOne) {
-  const Authority next("next");
+  const TestCa next("next");
   const auto both = ca_.certificate() + next.certificate();
   GuardedServer server(io_, security_of(write_files(folder_ / "server", ca_.issue(server_spec_), both),
                                         Credentials::Role::server));
@@ -302,7 +302,7 @@ TEST_F(Tls, ChangedFilesCountForNewConnectionsAndCutNoOldOne) {
   const auto security = server_security(server_spec_);
   GuardedServer server(io_, security);
   const auto old = call(server.at(), client_security(kAlice));
-  const Authority next("next");
+  const TestCa next("next");
   write_files(folder_ / "server", next.issue(server_spec_), next.certificate());
   ASSERT_TRUE(security.credentials->refresh()->ok());
   EXPECT_EQ(refusal(server.at(), client_security(kAlice)), "its certificate is by an unknown authority");

@@ -61,12 +61,13 @@ void print_policy(const lock::PolicyView& policy) {
 }
 
 int print_access(const Global& global) {
-  return ask_once(global, {"access", lock::Query(lock::GetPolicy{})}, [&](const lock::Reply& reply) -> int {
-    const auto* policy = base::get_if<lock::PolicyView>(&reply);
-    if (!policy) return unexpected(reply);
-    global.output == Output::json ? void(print(json_of(*policy))) : print_policy(*policy);
-    return cli::kYes;
-  });
+  return request_once(global, {"access", lock::Query(lock::GetPolicy{})},
+                      [&](const lock::Reply& reply) -> int {
+                        const auto* policy = base::get_if<lock::PolicyView>(&reply);
+                        if (!policy) return unexpected(reply);
+                        global.output == Output::json ? void(print(json_of(*policy))) : print_policy(*policy);
+                        return cli::kYes;
+                      });
 }
 
 struct AccessFlags {

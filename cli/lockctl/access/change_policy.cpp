@@ -37,7 +37,7 @@ int change_policy(const Global& global, const std::vector<lock::PolicyChange>& c
                   const std::function<void(const lock::PolicyChanged&)>& done) {
   const OneShot request{
       "access", lock::Admin(lock::ChangePolicy{changes}), {}, lock::Consistency::linearizable, cli::kNo};
-  return ask_once(global, request, [&](const lock::Reply& reply) -> int {
+  return request_once(global, request, [&](const lock::Reply& reply) -> int {
     const auto* changed = base::get_if<lock::PolicyChanged>(&reply);
     if (!changed) return unexpected(reply);
     done(*changed);
@@ -45,7 +45,7 @@ int change_policy(const Global& global, const std::vector<lock::PolicyChange>& c
   });
 }
 
-int carry_out(const Global& global, const PolicyRequest& request) {
+int execute(const Global& global, const PolicyRequest& request) {
   return change_policy(global, request.changes, [&](const lock::PolicyChanged&) {
     if (global.output == Output::json) print(json_object({{"changed", true}}));
     print_notice(global.quiet, request.done);

@@ -26,7 +26,7 @@ struct PolicyRequest {
 };
 // The exit code is 0 if the change is made or was already in effect, 1 if it is refused, 120 if the outcome
 // is unknown and 124 on a timeout.
-int carry_out(const Global& global, const PolicyRequest& request);
+int execute(const Global& global, const PolicyRequest& request);
 int change_policy(const Global& global, const std::vector<lock::PolicyChange>& changes,
                   const std::function<void(const lock::PolicyChanged&)>& done);
 

@@ -33,7 +33,7 @@ struct GroupFlags {
       changes.push_back(Change{name, read_principal(account)});
     }
     const auto done = cli::join(accounts, ", ") + " " + verb + " @" + read_principal(name);
-    return carrying_out(global, PolicyRequest{changes, done});
+    return action_for(global, PolicyRequest{changes, done});
   }
 };
 

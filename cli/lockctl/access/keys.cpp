@@ -30,7 +30,7 @@ struct NewKey {
   std::string note;
 };
 
-int carry_out(const Global& global, const NewKey& wanted) {
+int execute(const Global& global, const NewKey& wanted) {
   const auto key = net::make_access_key();
   const lock::AddKey change{wanted.account, net::digest_of_access_key(key), wanted.lasts, wanted.note};
   return change_policy(global, {change}, [&](const lock::PolicyChanged& changed) {
@@ -56,7 +56,7 @@ struct KeyFlags {
     const auto time = given ? std::optional(std::chrono::duration_cast<lock::Millis>(*given)) : std::nullopt;
     if (time && *time <= lock::Millis(0)) throw UsageError("--lasts: give more than 0");
     const auto who = read_principal(account);
-    return carrying_out(global, NewKey{who, time, note});
+    return action_for(global, NewKey{who, time, note});
   }
 };
 
@@ -67,7 +67,7 @@ struct RevokeFlags {
   Action read(const Global& global) const {
     const auto which = read_number<std::uint64_t>("NUMBER", number);
     const auto done = "access key " + number + " opens nothing any more";
-    return carrying_out(global, PolicyRequest{{lock::RevokeKey{which}}, done});
+    return action_for(global, PolicyRequest{{lock::RevokeKey{which}}, done});
   }
 };
 

@@ -50,7 +50,7 @@ struct QuotaFlags {
     for (const auto& argument : limits) read_limit(quota, argument);
     const auto pattern = read_pattern(names, global);
     const auto done = pattern + (limits.empty() ? " has no quota any more" : " has its quota");
-    return carrying_out(global, PolicyRequest{{lock::SetQuota{pattern, quota}}, done});
+    return action_for(global, PolicyRequest{{lock::SetQuota{pattern, quota}}, done});
   }
 };
 

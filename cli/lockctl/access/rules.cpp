@@ -70,15 +70,15 @@ struct RuleFlags {
 
 struct AllowFlags : RuleFlags {
   Action read(const Global& global) const {
-    return carrying_out(global, read_changes<lock::Allow>(global, {}, "may"));
+    return action_for(global, read_changes<lock::Allow>(global, {}, "may"));
   }
 };
 
 struct DisallowFlags : RuleFlags {
   Action read(const Global& global) const {
     constexpr lock::Rights all(0b11111);
-    return carrying_out(global,
-                        read_changes<lock::Disallow>(global, all, "has no rule any more that allows to"));
+    return action_for(global,
+                      read_changes<lock::Disallow>(global, all, "has no rule any more that allows to"));
   }
 };
 

@@ -41,8 +41,8 @@ Verdict evaluate_access(const TestAccess& test, const lock::PolicyView& view) {
                     lock::to_string(rule->rights) + " " + rule->names};
 }
 
-int carry_out(const Global& global, const TestAccess& test) {
-  return ask_once(
+int execute(const Global& global, const TestAccess& test) {
+  return request_once(
       global, {"access test", lock::Query(lock::GetPolicy{})}, [&](const lock::Reply& reply) -> int {
         const auto* view = base::get_if<lock::PolicyView>(&reply);
         if (!view) return unexpected(reply);
@@ -68,7 +68,7 @@ struct TestFlags {
     const auto wanted = read_right(right);
     const auto account = read_principal(who);
     const auto pattern = read_pattern(names, global);
-    return carrying_out(global, TestAccess{account, wanted, pattern});
+    return action_for(global, TestAccess{account, wanted, pattern});
   }
 };
 

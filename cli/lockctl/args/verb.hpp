@@ -20,7 +20,7 @@ struct Verb {
   std::string name;
   std::string about;                              // one line
   std::string help;                               // mostly examples
-  std::function<ReadFlags(Flags&)> declare = {};  // if unset, one of `subcommands` must follow
+  std::function<ReadFlags(Flags&)> declare = {};  // if unset, one of `below` must follow
   std::vector<Verb> below = {};                   // such as `up` for `dev`
   bool names_lock = false;                        // completion offers the names in use
   bool has_result_line = false;                   // supports --output result
@@ -36,10 +36,10 @@ ReadFlags declare(Flags& flags) {
   return [given](const Global& global) { return given->read(global); };
 }
 
-// Returns an action that calls carry_out(global, options), which returns the exit code.
+// Returns an action that calls execute(global, options), which returns the exit code.
 template <class Options>
-Action carrying_out(const Global& global, Options options) {
-  return [global, options = std::move(options)] { return carry_out(global, options); };
+Action action_for(const Global& global, Options options) {
+  return [global, options = std::move(options)] { return execute(global, options); };
 }
 
 }  // namespace lockctl

@@ -193,7 +193,7 @@ std::string table_of(const Bench& bench, const Measured& m) {
 // Answers whether it could be written.
 bool write_report(const Bench& bench, Measured& m) {
   const auto& s = m.samples;
-  const std::vector<Figure> figures = {
+  const std::vector<Measurement> figures = {
       {std::to_string(bench.clients), "clients"},
       {std::to_string(static_cast<std::uint64_t>(static_cast<double>(s.pair.count()) / m.seconds)),
        "rounds a second"},
@@ -206,7 +206,7 @@ bool write_report(const Bench& bench, Measured& m) {
   return out.good();
 }
 
-int carry_out(const Global& global, const Bench& bench) {
+int execute(const Global& global, const Bench& bench) {
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   std::unique_ptr<HistoryFile> history;
@@ -269,8 +269,8 @@ struct BenchFlags {
     if (names < 1 || names > 1000) throw UsageError("--names: give 1 to 1000");
     if (!history.empty() && workload != "mixed")
       throw UsageError("--history goes with --workload mixed only");
-    return carrying_out(global,
-                        Bench{clients, measured, before, workload, pids, label, names, history, report});
+    return action_for(global,
+                      Bench{clients, measured, before, workload, pids, label, names, history, report});
   }
 };
 

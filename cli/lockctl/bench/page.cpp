@@ -99,7 +99,7 @@ class Chart {
 
 }  // namespace
 
-std::string bench_page(const std::string& title, const std::vector<Figure>& figures, Course& course,
+std::string bench_page(const std::string& title, const std::vector<Measurement>& measurements, Course& course,
                        const std::vector<LeaderWatch::Leader>& leaders) {
   Line per_second{"", {}};
   Line p50{"", {}};
@@ -113,7 +113,7 @@ std::string bench_page(const std::string& title, const std::vector<Figure>& figu
   }
   const Chart chart(course, course.slots().size());
   std::string head;
-  for (const auto& [value, what] : figures)
+  for (const auto& [value, what] : measurements)
     head += "<div class=\"figure\"><b>" + cli::markup(value) + "</b><span>" + cli::markup(what) +
             "</span></div>\n";
   return "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n<meta name=\"viewport\" "

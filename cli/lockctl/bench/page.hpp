@@ -9,13 +9,13 @@
 
 namespace lockctl {
 
-struct Figure {
+struct Measurement {
   std::string value;
   std::string what;
 };
 
 // Returns a self-contained HTML file.
-std::string bench_page(const std::string& title, const std::vector<Figure>& figures, Course& course,
+std::string bench_page(const std::string& title, const std::vector<Measurement>& measurements, Course& course,
                        const std::vector<LeaderWatch::Leader>& leaders);
 
 }  // namespace lockctl

@@ -65,7 +65,7 @@ int create_ca(const Global& global, const CaOptions& options) {
   std::error_code error;
   if (!folder.path.empty()) std::filesystem::create_directories(folder.path, error);
   if (error) return fail("cannot make the folder " + folder.path + ": " + error.message());
-  const auto made = pki::make_authority(pki::wall_now(), options.lifetime);
+  const auto made = pki::make_ca(pki::wall_now(), options.lifetime);
   const std::vector<NewFile> files = {{folder.ca_key(), made.key, Access::owner},
                                       {folder.ca_certificate(), made.certificate}};
   return write_ca(global, options, files, made.certificate,
@@ -100,7 +100,7 @@ int replace_ca(const Global& global, const CaOptions& options) {
         " is there: another replacement is under way, which `lockctl cert ca --forget-old` ends; with "
         "--force that key is lost");
   }
-  const auto made = pki::make_authority(pki::wall_now(), options.lifetime);
+  const auto made = pki::make_ca(pki::wall_now(), options.lifetime);
   std::vector<NewFile> files = {{folder.ca_key(), made.key, Access::owner},
                                 {path, made.certificate + old->text}};
   if (file_exists(folder.ca_key())) {

@@ -72,7 +72,7 @@ base::Status install_client(const ClientOptions& options, const IssuedFiles& iss
   return write_files({{path, authorities->text}}, true);
 }
 
-int carry_out(const Global& global, const ClientOptions& options) {
+int execute(const Global& global, const ClientOptions& options) {
   const auto ca = options.folder.valid_ca();
   if (!ca) return fail(ca.failure());
   auto stem = options.folder.file(file_stem(options.name));
@@ -108,7 +108,7 @@ struct ClientFlags {
   }
   Action read(const Global& global) const {
     if (const auto checked = pki::check_client_name(name); !checked) throw UsageError(checked.error());
-    return carrying_out(global, ClientOptions{folder, name, days.read(kIssuedDays), install, force});
+    return action_for(global, ClientOptions{folder, name, days.read(kIssuedDays), install, force});
   }
 };
 

@@ -22,7 +22,7 @@ std::string CertFolder::flag() const {
   return path.empty() ? "" : " --dir " + cli::shell_word(path);
 }
 
-base::Result<pki::Authority> CertFolder::open_ca() const {
+base::Result<pki::CertificateAuthority> CertFolder::open_ca() const {
   if (!file_exists(ca_certificate())) {
     return base::Error{"there is no " + ca_certificate() +
                        ": `lockctl cert ca` makes an authority, and --dir says where one is"};
@@ -37,10 +37,10 @@ base::Result<pki::Authority> CertFolder::open_ca() const {
   if (!certificates) return certificates.failure();
   const auto key = pki::read_pem_file(ca_key());
   if (!key) return key.failure();
-  return pki::Authority::open(certificates.value(), key.value(), pki::wall_now());
+  return pki::CertificateAuthority::open(certificates.value(), key.value(), pki::wall_now());
 }
 
-base::Result<pki::Authority> CertFolder::valid_ca() const {
+base::Result<pki::CertificateAuthority> CertFolder::valid_ca() const {
   auto ca = open_ca();
   if (!ca) return ca;
   if (const auto valid = ca->check_valid(); !valid)

@@ -21,9 +21,9 @@ struct CertFolder {
   std::string ca_certificate() const { return file("ca.crt"); }
   std::string ca_key() const { return file("ca.key"); }
   // Opens the CA with its key, even if it has expired.
-  base::Result<pki::Authority> open_ca() const;
+  base::Result<pki::CertificateAuthority> open_ca() const;
   // Opens the CA, and fails unless it is valid now.
-  base::Result<pki::Authority> valid_ca() const;
+  base::Result<pki::CertificateAuthority> valid_ca() const;
   // Returns the sorted paths of all certificates except the CA's.
   std::vector<std::string> issued() const;
 };

@@ -71,8 +71,8 @@ void print_issued(const Global& global, const std::vector<IssuedFiles>& issued, 
   }
 }
 
-void print_notices(const Global& global, const pki::Authority& ca, const std::vector<IssuedFiles>& issued,
-                   pki::days lifetime) {
+void print_notices(const Global& global, const pki::CertificateAuthority& ca,
+                   const std::vector<IssuedFiles>& issued, pki::days lifetime) {
   for (const auto& one : issued) {
     const auto certificate = description_of(one.certificate_path, one.credentials.certificate);
     print_notice(global.quiet, one.certificate_path + ": " + use_of(certificate) + " " +

@@ -27,8 +27,8 @@ std::string copy_line(const std::vector<std::string>& files, const std::string& 
 base::Status write_issued(const std::vector<IssuedFiles>& issued, bool force);
 
 // Prints one notice per certificate, and a warning if the CA's expiry shortens their lifetime.
-void print_notices(const Global& global, const pki::Authority& ca, const std::vector<IssuedFiles>& issued,
-                   pki::days lifetime);
+void print_notices(const Global& global, const pki::CertificateAuthority& ca,
+                   const std::vector<IssuedFiles>& issued, pki::days lifetime);
 
 // Prints one JSON line per certificate, or in text mode `next`, the commands that use them.
 void print_issued(const Global& global, const std::vector<IssuedFiles>& issued, const std::string& next);

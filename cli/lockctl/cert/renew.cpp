@@ -24,7 +24,7 @@ struct RenewOptions {
   pki::days lifetime;
 };
 
-base::Result<IssuedFiles> renewed_certificate(const pki::Authority& ca, const std::string& path,
+base::Result<IssuedFiles> renewed_certificate(const pki::CertificateAuthority& ca, const std::string& path,
                                               pki::days lifetime) {
   const auto file = pki::read_pem_file(path);
   if (!file) return file.failure();
@@ -34,7 +34,7 @@ base::Result<IssuedFiles> renewed_certificate(const pki::Authority& ca, const st
 }
 
 // Renews all certificates that this CA has issued, and prints a notice for each other one.
-std::vector<IssuedFiles> renew_all(const Global& global, const pki::Authority& ca,
+std::vector<IssuedFiles> renew_all(const Global& global, const pki::CertificateAuthority& ca,
                                    const RenewOptions& options) {
   std::vector<IssuedFiles> issued;
   for (const auto& path : options.folder.issued()) {
@@ -53,7 +53,8 @@ std::vector<IssuedFiles> renew_all(const Global& global, const pki::Authority& c
   return issued;
 }
 
-base::Result<std::vector<IssuedFiles>> renew_given(const pki::Authority& ca, const RenewOptions& options) {
+base::Result<std::vector<IssuedFiles>> renew_given(const pki::CertificateAuthority& ca,
+                                                   const RenewOptions& options) {
   std::vector<IssuedFiles> issued;
   for (const auto& path : options.files) {
     auto one = renewed_certificate(ca, path, options.lifetime);
@@ -79,7 +80,7 @@ std::string renewal_steps(const CertFolder& folder, const std::vector<IssuedFile
   return steps;
 }
 
-int carry_out(const Global& global, const RenewOptions& options) {
+int execute(const Global& global, const RenewOptions& options) {
   const auto ca = options.folder.valid_ca();
   if (!ca) return fail(ca.failure());
   const auto issued =
@@ -105,7 +106,7 @@ struct RenewCertificateFlags {
     folder.declare(flags);
   }
   Action read(const Global& global) const {
-    return carrying_out(global, RenewOptions{folder, files, days.read(kIssuedDays)});
+    return action_for(global, RenewOptions{folder, files, days.read(kIssuedDays)});
   }
 };
 

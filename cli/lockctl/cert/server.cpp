@@ -58,7 +58,7 @@ std::string next_steps(const ServerOptions& options, const std::vector<IssuedFil
 }
 
 // Issues one certificate per server, or with --one a single certificate for all hosts.
-std::vector<IssuedFiles> issue_servers(const pki::Authority& ca, const ServerOptions& options) {
+std::vector<IssuedFiles> issue_servers(const pki::CertificateAuthority& ca, const ServerOptions& options) {
   std::vector<IssuedFiles> issued;
   std::vector<std::string> hosts;
   for (const auto& server : options.servers) {
@@ -71,7 +71,7 @@ std::vector<IssuedFiles> issue_servers(const pki::Authority& ca, const ServerOpt
   return issued;
 }
 
-int carry_out(const Global& global, const ServerOptions& options) {
+int execute(const Global& global, const ServerOptions& options) {
   const auto ca = options.folder.valid_ca();
   if (!ca) return fail(ca.failure());
   const auto issued = issue_servers(ca.value(), options);
@@ -111,8 +111,8 @@ struct ServerCertificateFlags {
     flags.toggle("--force", force, "Overwrite what is there, with a new key");
   }
   Action read(const Global& global) const {
-    return carrying_out(global,
-                        ServerOptions{folder, read_servers(hosts), days.read(kIssuedDays), is_one, force});
+    return action_for(global,
+                      ServerOptions{folder, read_servers(hosts), days.read(kIssuedDays), is_one, force});
   }
 };
 

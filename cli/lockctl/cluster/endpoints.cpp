@@ -36,7 +36,7 @@ base::Result<std::vector<std::string>> find_endpoints(const Global& global) {
           "no cluster: pass --endpoints HOST:PORT,..., set LOCKD_ENDPOINTS, or start one here with `lockctl "
           "dev up`"};
     }
-    speak_plainly(global);
+    disable_tls(global);
     return local.value()->endpoints();
   }
   const auto parsed = net::parse_client_endpoints(global.endpoints);
@@ -44,7 +44,7 @@ base::Result<std::vector<std::string>> find_endpoints(const Global& global) {
   std::vector<std::string> endpoints;
   for (const auto& endpoint : parsed.value()) endpoints.push_back(net::to_string(endpoint));
   if (is_local_cluster(endpoints)) {
-    speak_plainly(global);
+    disable_tls(global);
     return endpoints;
   }
   if (auto opened = open_security(global, endpoints); !opened) return opened.failure();

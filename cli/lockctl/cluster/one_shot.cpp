@@ -50,8 +50,8 @@ int conclude(const Global& global, const OneShot& request, ClusterClient& cluste
       outcome);
 }
 
-int ask_once(const Global& global, const OneShot& request,
-             const std::function<int(const lock::Reply&)>& on_reply) {
+int request_once(const Global& global, const OneShot& request,
+                 const std::function<int(const lock::Reply&)>& on_reply) {
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);

@@ -22,8 +22,8 @@ struct OneShot {
 // Sends the request, closes any session and passes the reply to `on_reply`, which returns the exit code.
 // Refused and SessionExpired are reported as errors instead, with `refused_code` and 125. A missing reply is
 // an error too: 124 if the request was certainly not applied in time, 120 if the outcome is unknown.
-int ask_once(const Global& global, const OneShot& request,
-             const std::function<int(const lock::Reply&)>& on_reply);
+int request_once(const Global& global, const OneShot& request,
+                 const std::function<int(const lock::Reply&)>& on_reply);
 
 // Handles the outcome of a request that was already sent through `cluster`, in the same way.
 int conclude(const Global& global, const OneShot& request, ClusterClient& cluster,

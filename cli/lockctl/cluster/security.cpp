@@ -40,7 +40,7 @@ std::vector<std::string> security_environment() {
 }
 
 // A command in another folder cannot detect that the cluster is local, so it gets LOCKD_CA=none.
-void speak_plainly(const Global& global) {
+void disable_tls(const Global& global) {
   opened() = {};
   const auto home = net::home_folder();
   std::error_code error;

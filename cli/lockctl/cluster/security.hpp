@@ -14,7 +14,7 @@ namespace lockctl {
 const net::Security& security();
 
 // Turns TLS off for a local cluster of `lockctl dev`, whatever credentials exist for other clusters.
-void speak_plainly(const Global& global);
+void disable_tls(const Global& global);
 
 // Calls net::open_client_security() with the flags and environment variables.
 base::Status open_security(const Global& global, const std::vector<std::string>& endpoints);

@@ -78,7 +78,7 @@ const lock::Health* leader_of(const std::vector<ServerHealth>& servers) {
   return nullptr;
 }
 
-std::optional<lock::Reply> ask_any(const std::vector<ServerHealth>& servers, const lock::Query& query,
+std::optional<lock::Reply> query_any(const std::vector<ServerHealth>& servers, const lock::Query& query,
                                    base::Duration within) {
   client::Config config;
   // The answer may wait for a server that is dead.
@@ -96,13 +96,13 @@ std::optional<lock::Reply> ask_any(const std::vector<ServerHealth>& servers, con
   return reply ? std::optional(*reply) : std::nullopt;
 }
 
-std::uint64_t leader_behind(const std::vector<ServerHealth>& servers, base::Duration within) {
+std::uint64_t indirect_leader(const std::vector<ServerHealth>& servers, base::Duration within) {
   std::uint64_t leader = 0;
   for (const auto& server : servers) {
     if (server.health && server.health->leader != 0) leader = server.health->leader;
   }
   // A refusal is an answer, too.
-  return ask_any(servers, lock::GetSettings{}, within) ? leader : 0;
+  return query_any(servers, lock::GetSettings{}, within) ? leader : 0;
 }
 
 }  // namespace lockctl

@@ -19,9 +19,9 @@ std::vector<ServerHealth> health_of(const std::vector<std::string>& endpoints, b
 // Returns the leader that a majority of its members follows in its term, or nullptr.
 const lock::Health* leader_of(const std::vector<ServerHealth>& servers);
 // Sends the query through a server that knows a leader. Returns nullopt on a timeout.
-std::optional<lock::Reply> ask_any(const std::vector<ServerHealth>& servers, const lock::Query& query,
-                                   base::Duration within);
+std::optional<lock::Reply> query_any(const std::vector<ServerHealth>& servers, const lock::Query& query,
+                                     base::Duration within);
 // Returns the id of a leader that is reachable only through another server and has a majority, or 0.
-std::uint64_t leader_behind(const std::vector<ServerHealth>& servers, base::Duration within);
+std::uint64_t indirect_leader(const std::vector<ServerHealth>& servers, base::Duration within);
 
 }  // namespace lockctl

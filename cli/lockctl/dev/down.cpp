@@ -17,7 +17,7 @@ struct DevDown {
 };
 
 // Because this verb is destructive, it does not act on a cluster in a parent folder.
-int carry_out(const Global& global, const DevDown& down) {
+int execute(const Global& global, const DevDown& down) {
   const auto cluster = existing_dev_cluster(down.folder.empty() ? "." : down.folder);
   if (!cluster) {
     const auto above = find_dev_cluster();
@@ -46,7 +46,7 @@ struct DevDownFlags : DirFlags {
     flags.toggle("--keep", keep, "Keep the data for the next `dev up`");
     DirFlags::declare(flags);
   }
-  Action read(const Global& global) const { return carrying_out(global, DevDown{folder, keep}); }
+  Action read(const Global& global) const { return action_for(global, DevDown{folder, keep}); }
 };
 
 }  // namespace

@@ -97,7 +97,7 @@ struct DevRemove {
   std::uint64_t node = 0;
 };
 
-int carry_out(const Global& global, const DevRemove& remove) {
+int execute(const Global& global, const DevRemove& remove) {
   auto found = lock_dev_cluster(remove.folder);
   if (!found) return fail(found.failure(), cli::kNo);
   auto& cluster = found->cluster;
@@ -137,7 +137,7 @@ struct DevRemoveFlags : DirFlags {
     DirFlags::declare(flags);
   }
   Action read(const Global& global) const {
-    return carrying_out(global, DevRemove{folder, read_server_id(node).value});
+    return action_for(global, DevRemove{folder, read_server_id(node).value});
   }
 };
 

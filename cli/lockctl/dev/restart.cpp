@@ -72,7 +72,7 @@ struct DevRestart {
   std::uint64_t node = 0;  // 0 means all, one after the other
 };
 
-int carry_out(const Global& global, const DevRestart& wanted) {
+int execute(const Global& global, const DevRestart& wanted) {
   auto found = lock_dev_cluster(wanted.folder);
   if (!found) return fail(found.failure(), cli::kNo);
   auto& cluster = found->cluster;
@@ -108,7 +108,7 @@ struct DevRestartFlags : DirFlags {
   }
   Action read(const Global& global) const {
     const bool all = node.empty() || node == "all";
-    return carrying_out(global, DevRestart{folder, all ? 0 : read_server_id(node).value});
+    return action_for(global, DevRestart{folder, all ? 0 : read_server_id(node).value});
   }
 };
 

@@ -41,7 +41,7 @@ void await_stop(const DevServer& server) {
     std::this_thread::sleep_for(1ms);
 }
 
-int carry_out(const Global& global, const DevKill& kill) {
+int execute(const Global& global, const DevKill& kill) {
   const auto cluster = existing_dev_cluster(kill.folder);
   if (!cluster) return fail(cluster.failure(), cli::kNo);
   const auto signal = parse_signal(kill.signal);
@@ -101,7 +101,7 @@ int resume_all(const Global& global, const DevCluster& cluster) {
   return cli::kYes;
 }
 
-int carry_out(const Global& global, const DevResume& wanted) {
+int execute(const Global& global, const DevResume& wanted) {
   const auto cluster = existing_dev_cluster(wanted.folder);
   if (!cluster) return fail(cluster.failure(), cli::kNo);
   if (wanted.target == "all") return resume_all(global, cluster.value());
@@ -123,7 +123,7 @@ struct DevKillFlags : DirFlags {
     flags.value("--signal", signal, "SIG", "KILL unless given");
     DirFlags::declare(flags);
   }
-  Action read(const Global& global) const { return carrying_out(global, DevKill{folder, target, signal}); }
+  Action read(const Global& global) const { return action_for(global, DevKill{folder, target, signal}); }
 };
 
 struct DevPauseFlags : DirFlags {
@@ -133,7 +133,7 @@ struct DevPauseFlags : DirFlags {
     flags.operand("WHOM", target, "A server's number, or leader");
     DirFlags::declare(flags);
   }
-  Action read(const Global& global) const { return carrying_out(global, DevKill{folder, target, "STOP"}); }
+  Action read(const Global& global) const { return action_for(global, DevKill{folder, target, "STOP"}); }
 };
 
 struct DevResumeFlags : DirFlags {
@@ -143,7 +143,7 @@ struct DevResumeFlags : DirFlags {
     flags.operand("WHOM", target, "A server's number, or all");
     DirFlags::declare(flags);
   }
-  Action read(const Global& global) const { return carrying_out(global, DevResume{folder, target}); }
+  Action read(const Global& global) const { return action_for(global, DevResume{folder, target}); }
 };
 
 }  // namespace

@@ -157,7 +157,7 @@ int bring_up(const Global& global, const DevUp& up, const std::string& folder) {
   return cli::kYes;
 }
 
-int carry_out(const Global& global, const DevUp& up) {
+int execute(const Global& global, const DevUp& up) {
   const auto folder = dev_folder_of(up.folder);
   std::error_code ignored;
   const bool new_here = !fs::exists(folder, ignored);
@@ -182,7 +182,7 @@ struct DevUpFlags : DirFlags {
   }
   Action read(const Global& global) const {
     if (servers && (*servers < 1 || *servers > 9)) throw UsageError("--servers: give 1 to 9");
-    return carrying_out(global, DevUp{servers.value_or(0), http, redis, folder});
+    return action_for(global, DevUp{servers.value_or(0), http, redis, folder});
   }
 };
 

@@ -23,7 +23,7 @@ std::string group_named(base::GroupId group) {
 template <class Done>
 int send_admin(const Global& global, const lock::Admin& request, Within within, Done* done = nullptr) {
   const OneShot one_shot{"groups", request, within, lock::Consistency::linearizable, cli::kNo};
-  return ask_once(global, one_shot, [&](const lock::Reply& reply) -> int {
+  return request_once(global, one_shot, [&](const lock::Reply& reply) -> int {
     if (!base::holds_alternative<Done>(reply)) return unexpected(reply);
     if (done != nullptr) *done = base::get<Done>(reply);
     return cli::kYes;
@@ -41,7 +41,7 @@ int move_ranges(const Global& global, const std::vector<lock::KeyRange>& ranges,
 int list_names(const Global& global, std::vector<std::string>& names) {
   for (bool more = true; more;) {
     const lock::Query query = lock::List{"", names.empty() ? "" : names.back()};
-    const int code = ask_once(global, {"groups", query}, [&](const lock::Reply& reply) -> int {
+    const int code = request_once(global, {"groups", query}, [&](const lock::Reply& reply) -> int {
       const auto* page = base::get_if<lock::Listing>(&reply);
       if (!page) return unexpected(reply);
       for (const auto& view : page->names) names.push_back(view.name);
@@ -57,7 +57,7 @@ int list_names(const Global& global, std::vector<std::string>& names) {
 
 int list_groups(const Global& global, lock::Groups& groups, lock::Consistency consistency) {
   const OneShot request{"groups", lock::Query(lock::GetGroups{}), {}, consistency};
-  return ask_once(global, request, [&](const lock::Reply& reply) -> int {
+  return request_once(global, request, [&](const lock::Reply& reply) -> int {
     if (!base::holds_alternative<lock::Groups>(reply)) return unexpected(reply);
     groups = base::get<lock::Groups>(reply);
     return cli::kYes;

@@ -59,7 +59,7 @@ struct ListGroups {
   lock::Consistency consistency;
 };
 
-int carry_out(const Global& global, const ListGroups& list) {
+int execute(const Global& global, const ListGroups& list) {
   lock::Groups all;
   if (const int code = list_groups(global, all, list.consistency); code != cli::kYes) return code;
   std::vector<std::vector<std::string>> rows;
@@ -93,7 +93,7 @@ struct GroupsFlags {
   ConsistencyFlags consistency;
 
   void declare(Flags& flags) { consistency.declare(flags); }
-  Action read(const Global& global) const { return carrying_out(global, ListGroups{consistency.read()}); }
+  Action read(const Global& global) const { return action_for(global, ListGroups{consistency.read()}); }
 };
 
 struct WaitFlag {

@@ -56,7 +56,7 @@ int set_placement_policy(const Global& global, const lock::SetPlacementPolicy& c
   if (change != lock::SetPlacementPolicy()) {
     const OneShot request{
         "groups", lock::Admin(lock::ChangeMap{change}), {}, lock::Consistency::linearizable, cli::kNo};
-    const int code = ask_once(global, request, [](const lock::Reply& reply) -> int {
+    const int code = request_once(global, request, [](const lock::Reply& reply) -> int {
       return base::holds_alternative<lock::MapChanged>(reply) ? cli::kYes : unexpected(reply);
     });
     if (code != cli::kYes || global.quiet) return code;

@@ -37,9 +37,9 @@ struct ListKeys {
   lock::Consistency consistency;
 };
 
-int carry_out(const Global& global, const GetKey& get) {
+int execute(const Global& global, const GetKey& get) {
   const lock::Query query = lock::GetKeys{lock::only(get.key)};
-  return ask_once(global, {"kv get", query, {}, get.consistency}, [&](const lock::Reply& reply) -> int {
+  return request_once(global, {"kv get", query, {}, get.consistency}, [&](const lock::Reply& reply) -> int {
     const auto* found = base::get_if<lock::Keys>(&reply);
     if (found == nullptr) return unexpected(reply);
     if (found->keys.empty()) {
@@ -58,13 +58,13 @@ int carry_out(const Global& global, const GetKey& get) {
   });
 }
 
-int carry_out(const Global& global, const ListKeys& list) {
+int execute(const Global& global, const ListKeys& list) {
   std::vector<std::vector<std::string>> rows;
   auto range = lock::beginning_with(global.full_name(list.prefix));
   for (bool more = true; more;) {
     const lock::Query query = lock::GetKeys{range, 0, !list.is_long && global.output != Output::json};
     const int code =
-        ask_once(global, {"kv ls", query, {}, list.consistency}, [&](const lock::Reply& reply) -> int {
+        request_once(global, {"kv ls", query, {}, list.consistency}, [&](const lock::Reply& reply) -> int {
           const auto* page = base::get_if<lock::Keys>(&reply);
           if (page == nullptr) return unexpected(reply);
           for (const auto& view : page->keys) {
@@ -101,7 +101,7 @@ struct GetFlags {
     consistency.declare(flags);
   }
   Action read(const Global& global) const {
-    return carrying_out(global, GetKey{read_key(key, global), consistency.read()});
+    return action_for(global, GetKey{read_key(key, global), consistency.read()});
   }
 };
 
@@ -116,7 +116,7 @@ struct ListFlags {
     consistency.declare(flags);
   }
   Action read(const Global& global) const {
-    return carrying_out(global, ListKeys{prefix, is_long, consistency.read()});
+    return action_for(global, ListKeys{prefix, is_long, consistency.read()});
   }
 };
 

@@ -18,7 +18,7 @@ int transact(const Global& global, const std::string& doing, lock::Transaction t
              const std::function<int(const lock::Committed&)>& committed,
              const std::function<int(const lock::Conflict&)>& conflict) {
   const lock::Operation operation = std::move(transaction);
-  return ask_once(global, {doing, operation}, [&](const lock::Reply& reply) -> int {
+  return request_once(global, {doing, operation}, [&](const lock::Reply& reply) -> int {
     if (const auto* done = base::get_if<lock::Committed>(&reply)) return committed(*done);
     if (const auto* other = base::get_if<lock::Conflict>(&reply)) return conflict(*other);
     return unexpected(reply);

@@ -64,7 +64,7 @@ struct Next {
   std::int64_t by;
 };
 
-int carry_out(const Global& global, const Put& what) {
+int execute(const Global& global, const Put& what) {
   lock::Transaction transaction;
   if (what.if_revision) transaction.keys.push_back({what.put.key, *what.if_revision});
   transaction.writes.emplace_back(what.put);
@@ -82,7 +82,7 @@ int carry_out(const Global& global, const Put& what) {
 // Appends as many keys as one transaction may erase, and none if the range is empty.
 int list_some(const Global& global, const lock::KeyRange& range, std::vector<std::string>& keys) {
   const lock::Query query = lock::GetKeys{range, lock::kTransactionPartsMax, true};
-  return ask_once(global, {"kv rm", query}, [&](const lock::Reply& reply) -> int {
+  return request_once(global, {"kv rm", query}, [&](const lock::Reply& reply) -> int {
     const auto* page = base::get_if<lock::Keys>(&reply);
     if (page == nullptr) return unexpected(reply);
     for (const auto& view : page->keys) keys.push_back(view.key);
@@ -103,7 +103,7 @@ int remove_keys(const Global& global, const Remove& what, std::uint64_t& erased)
       [&](const lock::Conflict& conflict) { return report_conflict(global, what.keys.front(), conflict); });
 }
 
-int carry_out(const Global& global, const Remove& what) {
+int execute(const Global& global, const Remove& what) {
   std::uint64_t erased = 0;
   int code = cli::kYes;
   if (what.below) {
@@ -123,7 +123,7 @@ int carry_out(const Global& global, const Remove& what) {
   return erased > 0 ? cli::kYes : cli::kNo;
 }
 
-int carry_out(const Global& global, const Next& next) {
+int execute(const Global& global, const Next& next) {
   lock::Transaction transaction;
   transaction.writes.emplace_back(lock::AddToKey{next.key, next.by});
   return transact(
@@ -159,7 +159,7 @@ struct PutFlags {
       what.if_revision = lock::Revision(*index);
     if (is_new) what.if_revision = lock::Revision(0);
     if (with_run) what.put.session = read_session();
-    return carrying_out(global, what);
+    return action_for(global, what);
   }
 
  private:
@@ -188,7 +188,7 @@ struct RemoveFlags {
     if (!below.empty()) what.below = global.full_name(below);
     if (const auto index = read_maybe_number<std::uint64_t>("--if-index", if_index))
       what.if_revision = lock::Revision(*index);
-    return carrying_out(global, what);
+    return action_for(global, what);
   }
 };
 
@@ -201,9 +201,8 @@ struct NextFlags {
     flags.value("--by", by, "N", "So many numbers at once (1)");
   }
   Action read(const Global& global) const {
-    return carrying_out(global,
-                        Next{read_key(key, global),
-                             by.empty() ? 1 : read_number<std::int64_t>("--by", by, 1, 1'000'000'000)});
+    return action_for(global, Next{read_key(key, global),
+                                   by.empty() ? 1 : read_number<std::int64_t>("--by", by, 1, 1'000'000'000)});
   }
 };
 

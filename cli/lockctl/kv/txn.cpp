@@ -30,7 +30,7 @@ struct Txn {
   lock::Transaction transaction;
 };
 
-int carry_out(const Global& global, const Txn& txn) {
+int execute(const Global& global, const Txn& txn) {
   return transact(
       global, "kv txn", txn.transaction,
       [](const lock::Committed& committed) -> int {
@@ -58,7 +58,7 @@ struct TxnFlags {
       throw UsageError("the transaction: " + transaction.error() +
                        (is_name ? "; a file is named as @" + content : ""));
     }
-    return carrying_out(global, Txn{std::move(transaction).value()});
+    return action_for(global, Txn{std::move(transaction).value()});
   }
 };
 

@@ -31,7 +31,7 @@ struct KeyWatchFlags {
   Action read(const Global& global) const {
     if (!key.empty()) read_key(key, global);
     const auto index = read_maybe_number<std::uint64_t>("--since", since);
-    return carrying_out(global, Watch{lock::scoped(key), index, false});
+    return action_for(global, Watch{lock::scoped(key), index, false});
   }
 };
 

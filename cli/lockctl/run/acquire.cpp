@@ -78,7 +78,7 @@ std::string text_of(const LockOptions& held, const Granted& granted) {
   return std::to_string(granted.token.value) + (granted.names.empty() ? "" : " " + held.title()) + "\n";
 }
 
-int carry_out(const Global& global, const Acquire& acquire) {
+int execute(const Global& global, const Acquire& acquire) {
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   // The pidfd is opened first, so that reuse of the pid cannot matter from here on.
@@ -137,7 +137,7 @@ struct AcquireFlags {
   Action read(const Global& global) const {
     if (while_pid && *while_pid < 1)
       throw UsageError("--while-pid: give the pid of a running process, such as $$");
-    return carrying_out(global, Acquire{lock.read(global, "60s"), while_pid});
+    return action_for(global, Acquire{lock.read(global, "60s"), while_pid});
   }
 };
 

@@ -71,7 +71,7 @@ std::string behind(ClusterClient& cluster, const Global& global, const LockOptio
 
 }  // namespace
 
-AcquireResult judge_waiting(const QueueWait& waited, ClusterClient& cluster, const Global& global,
+AcquireResult classify_wait(const QueueWait& waited, ClusterClient& cluster, const Global& global,
                             const LockOptions& options, bool leaves_something) {
   const auto not_reached = [&]() -> AcquireResult {
     return NotReached{why_not_reached(cluster.endpoints(),
@@ -156,7 +156,7 @@ AcquireResult acquire_lock(ClusterClient& cluster, Signals& signals, const Globa
       return Refused{"it is not held with token " + std::to_string(options.shown->value) + " (any more)"};
   }
   const auto waited = wait_in_queue(cluster, signals, global, options, request_of(global, options, detached));
-  auto acquired = judge_waiting(waited, cluster, global, options, detached.has_value());
+  auto acquired = classify_wait(waited, cluster, global, options, detached.has_value());
   if (auto* granted = base::get_if<Granted>(&acquired)) {
     granted->sequence = waited.sequence;
     // All that the pattern matches.

@@ -55,7 +55,7 @@ AcquireResult acquire_lock(ClusterClient& cluster, Signals& signals, const Globa
 LockOptions held_of(const Global& global, const LockOptions& asked, const Granted& granted);
 
 // Classifies the result of a wait. Other verbs that wait use it for results other than a grant.
-AcquireResult judge_waiting(const QueueWait& waited, ClusterClient& cluster, const Global& global,
+AcquireResult classify_wait(const QueueWait& waited, ClusterClient& cluster, const Global& global,
                             const LockOptions& options, bool leaves_something);
 
 // Reports any result other than a grant, and returns the exit code.

@@ -122,7 +122,7 @@ int run_once(const Global& global, const Once& once) {
   }
   if (ended) return replay(cluster, global, once, *ended, waited.queued.has_value());
   const auto result = waited.signal ? AcquireResult(Interrupted{*waited.signal})
-                                    : judge_waiting(waited, cluster, global, once.lock, false);
+                                    : classify_wait(waited, cluster, global, once.lock, false);
   cluster.close();
   return exit_code_of(result, global, once.lock, /*runs_command=*/true);
 }

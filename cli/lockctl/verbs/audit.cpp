@@ -68,17 +68,19 @@ using OnEntry = std::function<void(const lock::AuditEntry&)>;
 
 // Fetches one page. If another follows, it sets `more` and advances `query` to it.
 int fetch_page(const Global& global, lock::GetAudit& query, const OnEntry& on_entry, bool& more) {
-  return ask_once(global, {"audit " + query.name, lock::Query(query)}, [&](const lock::Reply& reply) -> int {
-    const auto* trail = base::get_if<lock::AuditTrail>(&reply);
-    if (!trail) return unexpected(reply);
-    for (const auto& entry : trail->entries) on_entry(entry);
-    more = trail->more && !trail->entries.empty();
-    for (const auto& [group, position] : trail->positions) query.positions[group] = position;
-    if (trail->entries.empty() || !trail->positions.empty()) return cli::kYes;
-    (query.after ? *query.after : query.before) = trail->entries.back().number;
-    query.positions.clear();
-    return cli::kYes;
-  });
+  return request_once(global, {"audit " + query.name, lock::Query(query)},
+                      [&](const lock::Reply& reply) -> int {
+                        const auto* trail = base::get_if<lock::AuditTrail>(&reply);
+                        if (!trail) return unexpected(reply);
+                        for (const auto& entry : trail->entries) on_entry(entry);
+                        more = trail->more && !trail->entries.empty();
+                        for (const auto& [group, position] : trail->positions)
+                          query.positions[group] = position;
+                        if (trail->entries.empty() || !trail->positions.empty()) return cli::kYes;
+                        (query.after ? *query.after : query.before) = trail->entries.back().number;
+                        query.positions.clear();
+                        return cli::kYes;
+                      });
 }
 
 int list_audit(const Global& global, const Audit& audit) {
@@ -121,7 +123,7 @@ int follow_audit(const Global& global, const Audit& audit) {
   return cli::kYes;
 }
 
-int carry_out(const Global& global, const Audit& audit) {
+int execute(const Global& global, const Audit& audit) {
   return audit.follows ? follow_audit(global, audit) : list_audit(global, audit);
 }
 
@@ -141,7 +143,7 @@ struct AuditFlags {
     if (!after.empty() && !follows) throw UsageError("--after: goes with --follow");
     const auto from = read_maybe_number<std::uint64_t>("--after", after).value_or(0);
     const auto checked_name = name.empty() || lock::is_scoped(name) ? name : read_name(name, global);
-    return carrying_out(global, Audit{checked_name, follows, from});
+    return action_for(global, Audit{checked_name, follows, from});
   }
 };
 

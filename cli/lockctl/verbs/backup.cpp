@@ -163,7 +163,7 @@ class BackupTransfer {
   lock::BackupPiece chunk_;    // the last chunk received
 };
 
-int carry_out(const Global& global, const Backup& backup) {
+int execute(const Global& global, const Backup& backup) {
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   if (backup.file == "-" && ::isatty(STDOUT_FILENO) == 1)
@@ -196,7 +196,7 @@ struct BackupFlags {
     flags.operand("FILE", backup.file, "Where to; -: standard output");
     flags.toggle("--replace", backup.replace, "Also where the file exists");
   }
-  Action read(const Global& global) const { return carrying_out(global, backup); }
+  Action read(const Global& global) const { return action_for(global, backup); }
 };
 
 }  // namespace

@@ -26,31 +26,31 @@ struct Break : Hold {
   bool now = false;
 };
 
-int carry_out(const Global& global, const Break& broken) {
+int execute(const Global& global, const Break& broken) {
   const lock::Operation operation =
       lock::Break{global.full_name(broken.name), broken.token, broken.reason, broken.now};
-  return ask_once(global, {"break " + broken.name, operation, {}, lock::Consistency::linearizable, cli::kNo},
-                  [&](const lock::Reply& reply) -> int {
-                    if (base::holds_alternative<lock::NotHeld>(reply)) {
-                      return print_not_held(global, broken, broken.title() + ": that hold is over already");
-                    }
-                    const auto* done = base::get_if<lock::Broken>(&reply);
-                    if (!done) return unexpected(reply);
-                    if (global.output == Output::json) {
-                      print(json_object({{"name", broken.name},
-                                         {"token", broken.token.value},
-                                         {"broken", true},
-                                         {"blocked_for_ms", std::int64_t{done->blocked_for.count()}}}));
-                    }
-                    const auto others =
-                        done->blocked_for.count() == 0
-                            ? ": others may get it at once, though its holder may still act: only what "
-                              "checks fencing tokens is protected"
-                            : ": others get it once its holder has let go, at the latest in " +
-                                  format_rounded(done->blocked_for);
-                    print_notice(global.quiet, broken.title() + " is broken" + others);
-                    return cli::kYes;
-                  });
+  return request_once(
+      global, {"break " + broken.name, operation, {}, lock::Consistency::linearizable, cli::kNo},
+      [&](const lock::Reply& reply) -> int {
+        if (base::holds_alternative<lock::NotHeld>(reply)) {
+          return print_not_held(global, broken, broken.title() + ": that hold is over already");
+        }
+        const auto* done = base::get_if<lock::Broken>(&reply);
+        if (!done) return unexpected(reply);
+        if (global.output == Output::json) {
+          print(json_object({{"name", broken.name},
+                             {"token", broken.token.value},
+                             {"broken", true},
+                             {"blocked_for_ms", std::int64_t{done->blocked_for.count()}}}));
+        }
+        const auto others = done->blocked_for.count() == 0
+                                ? ": others may get it at once, though its holder may still act: only what "
+                                  "checks fencing tokens is protected"
+                                : ": others get it once its holder has let go, at the latest in " +
+                                      format_rounded(done->blocked_for);
+        print_notice(global.quiet, broken.title() + " is broken" + others);
+        return cli::kYes;
+      });
 }
 
 struct BreakFlags : HoldFlags {
@@ -69,7 +69,7 @@ struct BreakFlags : HoldFlags {
     if (reason.find_first_not_of(' ') == std::string::npos)
       throw UsageError("why? Give --reason TEXT: it goes on the record");
     check_text("--reason", reason);
-    return carrying_out(global, Break{HoldFlags::read(global), reason, now});
+    return action_for(global, Break{HoldFlags::read(global), reason, now});
   }
 };
 

@@ -27,12 +27,12 @@ lock::Millis server_timeout_for(base::Duration within) {
   return std::max(std::chrono::floor<lock::Millis>(timeout), lock::Millis(1));
 }
 
-int carry_out(const Global& global, const AlterMembers& alter) {
+int execute(const Global& global, const AlterMembers& alter) {
   auto change = alter.change;
   change.patience = server_timeout_for(alter.wait.value_or(global.timeout));
   const OneShot request{"members", lock::Admin(change), alter.wait, lock::Consistency::linearizable,
                         cli::kNo};
-  return ask_once(global, request, [&](const lock::Reply& reply) -> int {
+  return request_once(global, request, [&](const lock::Reply& reply) -> int {
     if (!base::holds_alternative<lock::MembersChanged>(reply)) return unexpected(reply);
     if (global.output == Output::json) print(json_object({{"changed", true}}));
     print_notice(global.quiet, alter.done);
@@ -57,23 +57,23 @@ std::optional<std::string> why_not_there(const Global& global, const MoveServer&
   return std::nullopt;
 }
 
-int carry_out(const Global& global, const MoveServer& move) {
+int execute(const Global& global, const MoveServer& move) {
   if (const auto why = move.unseen ? std::nullopt : why_not_there(global, move))
     return fail(*why + "; --unseen where only the other servers reach it", cli::kNo);
   AlterMembers alter{
       {}, "server " + std::to_string(move.member.value) + " is known at " + move.address, move.wait};
   alter.change.addresses.push_back({move.member, move.address});
-  return carry_out(global, alter);
+  return execute(global, alter);
 }
 
 struct RaiseLevel {
   std::optional<base::Duration> wait;
 };
 
-int carry_out(const Global& global, const RaiseLevel& raise) {
+int execute(const Global& global, const RaiseLevel& raise) {
   const OneShot request{"members", lock::Admin(lock::RaiseLevel{}), raise.wait,
                         lock::Consistency::linearizable, cli::kNo};
-  return ask_once(global, request, [&](const lock::Reply& reply) -> int {
+  return request_once(global, request, [&](const lock::Reply& reply) -> int {
     const auto* raised = base::get_if<lock::LevelRaised>(&reply);
     if (!raised) return unexpected(reply);
     if (global.output == Output::json) print(json_object({{"level", raised->level.value}}));
@@ -120,7 +120,7 @@ struct PromoteFlags : SeveralFlags {
   Action read(const Global& global) const {
     const auto at_most = read_wait();
     const auto who = ids(members);
-    return carrying_out(global, AlterMembers{{who, {}, {}}, named(who, "votes", "vote"), at_most});
+    return action_for(global, AlterMembers{{who, {}, {}}, named(who, "votes", "vote"), at_most});
   }
 };
 
@@ -128,8 +128,7 @@ struct RemoveFlags : SeveralFlags {
   Action read(const Global& global) const {
     const auto at_most = read_wait();
     const auto who = ids(members);
-    return carrying_out(global,
-                        AlterMembers{{{}, who, {}}, named(who, "is removed", "are removed"), at_most});
+    return action_for(global, AlterMembers{{{}, who, {}}, named(who, "is removed", "are removed"), at_most});
   }
 };
 
@@ -147,7 +146,7 @@ struct ReplaceFlags : ChangeFlags {
       throw UsageError("server " + former + " can't replace itself: start another with `lockd --join`");
     const auto done = "server " + next + " votes in the place of " + former;
     const auto at_most = read_wait();
-    return carrying_out(global, AlterMembers{{{joining}, {leaving}, {}}, done, at_most});
+    return action_for(global, AlterMembers{{{joining}, {leaving}, {}}, done, at_most});
   }
 };
 
@@ -165,7 +164,7 @@ struct PriorityFlags : ChangeFlags {
     const auto level =
         static_cast<std::uint8_t>(read_number<std::uint32_t>("the priority", priority, 0, 255));
     const auto done = "server " + member + " has priority " + priority;
-    return carrying_out(global, AlterMembers{{{}, {}, {{who, level}}}, done, at_most});
+    return action_for(global, AlterMembers{{{}, {}, {{who, level}}}, done, at_most});
   }
 };
 
@@ -185,13 +184,13 @@ struct AddressFlags : ChangeFlags {
     const auto endpoint = net::parse_endpoint(address);
     if (!endpoint) throw UsageError(endpoint.error());
     const auto place = net::to_string(endpoint.value());
-    return carrying_out(global, MoveServer{who, place, unseen, at_most});
+    return action_for(global, MoveServer{who, place, unseen, at_most});
   }
 };
 
 struct RaiseLevelFlags : ChangeFlags {
   void declare(Flags& flags) { declare_wait(flags); }
-  Action read(const Global& global) const { return carrying_out(global, RaiseLevel{read_wait()}); }
+  Action read(const Global& global) const { return action_for(global, RaiseLevel{read_wait()}); }
 };
 
 }  // namespace

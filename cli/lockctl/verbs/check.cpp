@@ -18,9 +18,9 @@ struct Check : Hold {
   lock::Consistency consistency;
 };
 
-int carry_out(const Global& global, const Check& check) {
+int execute(const Global& global, const Check& check) {
   const lock::Query query = lock::CheckHold{global.full_name(check.name), check.token};
-  return ask_once(
+  return request_once(
       global, {"check " + check.name, query, {}, check.consistency}, [&](const lock::Reply& reply) -> int {
         if (base::holds_alternative<lock::NotHeld>(reply)) {
           return print_not_held(global, check, check.title() + ": no longer held");
@@ -43,7 +43,7 @@ struct CheckFlags : HoldFlags {
   }
   Action read(const Global& global) const {
     const auto read_consistency = consistency.read();
-    return carrying_out(global, Check{HoldFlags::read(global), read_consistency});
+    return action_for(global, Check{HoldFlags::read(global), read_consistency});
   }
 };
 

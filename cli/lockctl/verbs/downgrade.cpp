@@ -17,9 +17,9 @@ Exit codes: 0 it is shared, or was; 1 no longer held. As JSON: name, token, held
 
 struct Downgrade : Hold {};
 
-int carry_out(const Global& global, const Downgrade& downgrade) {
+int execute(const Global& global, const Downgrade& downgrade) {
   const lock::Operation operation = lock::Downgrade{global.full_name(downgrade.name), downgrade.token};
-  return ask_once(
+  return request_once(
       global, {"downgrade " + downgrade.name, operation, {}, lock::Consistency::linearizable, cli::kNo},
       [&](const lock::Reply& reply) -> int {
         if (base::holds_alternative<lock::NotHeld>(reply)) {
@@ -34,7 +34,7 @@ int carry_out(const Global& global, const Downgrade& downgrade) {
 }
 
 struct DowngradeFlags : HoldFlags {
-  Action read(const Global& global) const { return carrying_out(global, Downgrade{HoldFlags::read(global)}); }
+  Action read(const Global& global) const { return action_for(global, Downgrade{HoldFlags::read(global)}); }
 };
 
 }  // namespace

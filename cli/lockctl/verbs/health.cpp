@@ -96,7 +96,7 @@ int check_groups(const Global& global, const std::vector<ServerHealth>& servers)
   const auto has_others = [](const auto& server) { return server.health && server.health->other_groups > 0; };
   if (std::ranges::none_of(servers, has_others)) return cli::kYes;
   const auto reply =
-      ask_any(servers, lock::GetGroups{}, std::min<base::Duration>(global.timeout, kGroupsWithin));
+      query_any(servers, lock::GetGroups{}, std::min<base::Duration>(global.timeout, kGroupsWithin));
   const auto* all = reply ? base::get_if<lock::Groups>(&*reply) : nullptr;
   if (all == nullptr) {
     const auto* refused = reply ? base::get_if<lock::Refused>(&*reply) : nullptr;
@@ -134,7 +134,8 @@ int print_health(const Global& global) {
   if (!reached) return fail(why_not_reached(endpoints.value(), within), cli::kNo);
   if (mismatch) return fail(*mismatch, cli::kMixture);
   if (leader_of(servers)) return check_groups(global, servers);
-  if (const auto leader = leader_behind(servers, std::min<base::Duration>(within, kIndirectLeaderTimeout))) {
+  if (const auto leader =
+          indirect_leader(servers, std::min<base::Duration>(within, kIndirectLeaderTimeout))) {
     print_notice(global.quiet, "server " + std::to_string(leader) +
                                    " leads, and can't be reached from here: the others ask it for you");
     return check_groups(global, servers);

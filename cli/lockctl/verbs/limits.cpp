@@ -58,15 +58,15 @@ int print_settings(const Global& global, const lock::Reply& reply) {
 }
 
 int print_limits(const Global& global) {
-  return ask_once(global, {"limits", lock::Query(lock::GetSettings{})},
-                  [&](const lock::Reply& reply) -> int { return print_settings(global, reply); });
+  return request_once(global, {"limits", lock::Query(lock::GetSettings{})},
+                      [&](const lock::Reply& reply) -> int { return print_settings(global, reply); });
 }
 
 int set_limits(const Global& global, const std::vector<lock::Setting>& settings) {
   const OneShot request{
       "limits", lock::Admin(lock::Configure{settings}), {}, lock::Consistency::linearizable, cli::kNo};
-  return ask_once(global, request,
-                  [&](const lock::Reply& reply) -> int { return print_settings(global, reply); });
+  return request_once(global, request,
+                      [&](const lock::Reply& reply) -> int { return print_settings(global, reply); });
 }
 
 std::uint64_t setting_value(const std::string& setting, const std::string& text) {

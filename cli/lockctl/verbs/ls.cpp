@@ -44,14 +44,14 @@ std::vector<std::string> row_of(const Global& global, const lock::NameView& view
                         : "-"};
 }
 
-int carry_out(const Global& global, const List& list) {
+int execute(const Global& global, const List& list) {
   std::vector<std::vector<std::string>> rows;
   std::string after;
   bool more = true, any = false;
   while (more) {
     const lock::Query query = lock::List{global.full_name(list.prefix), after};
     const int code =
-        ask_once(global, {"ls", query, {}, list.consistency}, [&](const lock::Reply& reply) -> int {
+        request_once(global, {"ls", query, {}, list.consistency}, [&](const lock::Reply& reply) -> int {
           const auto* page = base::get_if<lock::Listing>(&reply);
           if (!page) return unexpected(reply);
           for (const auto& view : page->names) {
@@ -84,7 +84,7 @@ struct ListFlags {
   }
   Action read(const Global& global) const {
     const auto read_consistency = consistency.read();
-    return carrying_out(global, List{prefix, read_consistency, late});
+    return action_for(global, List{prefix, read_consistency, late});
   }
 };
 

@@ -95,7 +95,7 @@ void print_members(const Global& global, const lock::Members& members) {
 
 int list_members(const Global& global) {
   const lock::Admin admin = lock::GetMembers{};
-  return ask_once(global, {"members", admin}, [&](const lock::Reply& reply) -> int {
+  return request_once(global, {"members", admin}, [&](const lock::Reply& reply) -> int {
     const auto* members = base::get_if<lock::Members>(&reply);
     if (!members) return unexpected(reply);
     print_members(global, *members);

@@ -23,7 +23,7 @@ int print_metrics(const Global& global, const std::string& wanted) {
   Global there = global;
   there.endpoints = server.value();
   const lock::Admin admin = lock::GetMetrics{};
-  return ask_once(there, {"metrics", admin}, [&](const lock::Reply& reply) -> int {
+  return request_once(there, {"metrics", admin}, [&](const lock::Reply& reply) -> int {
     const auto* metrics = base::get_if<lock::Metrics>(&reply);
     if (!metrics) return unexpected(reply);
     const auto in_both = [&] { return net::prometheus(*metrics, net::TimeUnits::both); };

@@ -19,9 +19,9 @@ As JSON: name, token, released: true, or held: false where it had ended.)";
 
 struct Release : Hold {};
 
-int carry_out(const Global& global, const Release& release) {
+int execute(const Global& global, const Release& release) {
   const lock::Operation operation = lock::Release{global.full_name(release.name), release.token};
-  return ask_once(global, {"release " + release.name, operation}, [&](const lock::Reply& reply) -> int {
+  return request_once(global, {"release " + release.name, operation}, [&](const lock::Reply& reply) -> int {
     if (base::holds_alternative<lock::NotHeld>(reply)) {
       return print_not_held(global, release, release.title() + ": already released, or never held with it");
     }
@@ -34,7 +34,7 @@ int carry_out(const Global& global, const Release& release) {
 }
 
 struct ReleaseFlags : HoldFlags {
-  Action read(const Global& global) const { return carrying_out(global, Release{HoldFlags::read(global)}); }
+  Action read(const Global& global) const { return action_for(global, Release{HoldFlags::read(global)}); }
 };
 
 }  // namespace

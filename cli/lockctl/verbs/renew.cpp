@@ -18,9 +18,9 @@ struct Renew : Hold {
   lock::Millis ttl{0};
 };
 
-int carry_out(const Global& global, const Renew& renew) {
+int execute(const Global& global, const Renew& renew) {
   const lock::Operation operation = lock::Renew{global.full_name(renew.name), renew.token, renew.ttl};
-  return ask_once(global, {"renew " + renew.name, operation}, [&](const lock::Reply& reply) -> int {
+  return request_once(global, {"renew " + renew.name, operation}, [&](const lock::Reply& reply) -> int {
     if (base::holds_alternative<lock::NotHeld>(reply)) {
       return print_not_held(global, renew, renew.title() + ": no longer held");
     }
@@ -40,7 +40,7 @@ struct RenewFlags : HoldFlags {
   }
   Action read(const Global& global) const {
     const auto length = read_ttl(ttl, "60s", lock::widest_limits(lock::Limits()).ttl_max);
-    return carrying_out(global, Renew{HoldFlags::read(global), length});
+    return action_for(global, Renew{HoldFlags::read(global), length});
   }
 };
 

@@ -70,7 +70,7 @@ void print_json(const Taken& one) {
   }
 }
 
-int carry_out(const Global& global, const Snapshot& snapshot) {
+int execute(const Global& global, const Snapshot& snapshot) {
   std::vector<std::string> servers;
   if (snapshot.all) {
     const auto all = every_member(global);
@@ -109,7 +109,7 @@ struct SnapshotFlags {
     if (all && !server.server.empty())
       throw UsageError("--all and --server contradict each other: give one of them");
     const auto at_most = read_maybe_duration("-w", wait);
-    return carrying_out(global, Snapshot{server.read(), all, at_most});
+    return action_for(global, Snapshot{server.read(), all, at_most});
   }
 };
 

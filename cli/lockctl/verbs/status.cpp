@@ -38,15 +38,15 @@ struct ReadStatus {
   lock::Consistency consistency;
 };
 
-int carry_out(const Global& global, const ReadStatus& read) {
+int execute(const Global& global, const ReadStatus& read) {
   const lock::Query query = lock::GetStatus{global.full_name(read.name)};
-  return ask_once(global, {"status " + read.name, query, {}, read.consistency},
-                  [&](const lock::Reply& reply) -> int {
-                    const auto* view = base::get_if<lock::NameView>(&reply);
-                    if (!view) return unexpected(reply);
-                    print_status(global, *view);
-                    return !view->holders.empty() || view->record ? cli::kYes : cli::kNo;
-                  });
+  return request_once(global, {"status " + read.name, query, {}, read.consistency},
+                      [&](const lock::Reply& reply) -> int {
+                        const auto* view = base::get_if<lock::NameView>(&reply);
+                        if (!view) return unexpected(reply);
+                        print_status(global, *view);
+                        return !view->holders.empty() || view->record ? cli::kYes : cli::kNo;
+                      });
 }
 
 struct StatusFlags {
@@ -76,11 +76,11 @@ struct StatusFlags {
     const auto longest_wait = read_maybe_duration("-w", at_most);
     const auto checked = read_name(name, global);
     const auto index = read_maybe_number<std::uint64_t>("--if-index", if_index);
-    if (watch) return carrying_out(global, Watch{checked, std::nullopt, true});
-    if (wait) return carrying_out(global, WaitStatus{checked, longest_wait, read_consistency});
-    if (clear) return carrying_out(global, ClearStatus{checked, index});
-    if (set.empty()) return carrying_out(global, ReadStatus{checked, read_consistency});
-    return carrying_out(global, read_write(checked, index));
+    if (watch) return action_for(global, Watch{checked, std::nullopt, true});
+    if (wait) return action_for(global, WaitStatus{checked, longest_wait, read_consistency});
+    if (clear) return action_for(global, ClearStatus{checked, index});
+    if (set.empty()) return action_for(global, ReadStatus{checked, read_consistency});
+    return action_for(global, read_write(checked, index));
   }
 
  private:

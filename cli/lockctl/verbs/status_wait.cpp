@@ -59,7 +59,7 @@ bool has_outcome(const lock::NameView& view) {
 int outcome_now(const Global& global, const WaitStatus& wait) {
   const lock::Query query = lock::GetStatus{global.full_name(wait.name)};
   const OneShot request{"status --wait " + wait.name, query, {}, wait.consistency};
-  return ask_once(global, request, [&](const lock::Reply& reply) -> int {
+  return request_once(global, request, [&](const lock::Reply& reply) -> int {
     const auto* view = base::get_if<lock::NameView>(&reply);
     if (!view) return unexpected(reply);
     if (has_outcome(*view)) return print_outcome(global, *view);
@@ -70,13 +70,13 @@ int outcome_now(const Global& global, const WaitStatus& wait) {
 
 }  // namespace
 
-int carry_out(const Global& global, const WaitStatus& wait) {
+int execute(const Global& global, const WaitStatus& wait) {
   if (wait.wait == base::Duration(0)) return outcome_now(global, wait);
   // The probe checks that the cluster is reachable, so that a later timeout means a missing outcome.
   const OneShot probe{"status " + wait.name, lock::Query(lock::GetStatus{global.full_name(wait.name)}),
                       wait.wait ? std::optional(std::min(*wait.wait, global.timeout)) : std::nullopt,
                       wait.consistency};
-  const int reached = ask_once(global, probe, [](const lock::Reply&) -> int { return cli::kYes; });
+  const int reached = request_once(global, probe, [](const lock::Reply&) -> int { return cli::kYes; });
   if (reached != cli::kYes) return reached;
   return await_outcome(global, wait);
 }

@@ -18,7 +18,7 @@ struct WaitStatus {
 };
 
 // Returns the exit code.
-int carry_out(const Global& global, const WaitStatus& wait);
+int execute(const Global& global, const WaitStatus& wait);
 
 // Prints a name as `lockctl status` does.
 void print_status(const Global& global, const lock::NameView& view);

@@ -22,11 +22,11 @@ std::optional<lock::Revision> revision_of(std::optional<std::uint64_t> index) {
 
 }  // namespace
 
-int carry_out(const Global& global, const SetStatus& set) {
+int execute(const Global& global, const SetStatus& set) {
   const lock::Operation operation =
       lock::SetStatus{global.full_name(set.name), set.state, set.code, set.value, set.token,
                       revision_of(set.if_index),  set.ttl};
-  return ask_once(global, {"status --set " + set.name, operation}, [&](const lock::Reply& reply) -> int {
+  return request_once(global, {"status --set " + set.name, operation}, [&](const lock::Reply& reply) -> int {
     if (const auto* other = base::get_if<lock::RevisionMismatch>(&reply))
       return mismatch(global, set.name, *other);
     if (base::holds_alternative<lock::StaleToken>(reply)) {
@@ -44,19 +44,20 @@ int carry_out(const Global& global, const SetStatus& set) {
   });
 }
 
-int carry_out(const Global& global, const ClearStatus& clear) {
+int execute(const Global& global, const ClearStatus& clear) {
   const lock::Operation operation =
       lock::ClearStatus{global.full_name(clear.name), revision_of(clear.if_index)};
-  return ask_once(global, {"status --clear " + clear.name, operation}, [&](const lock::Reply& reply) -> int {
-    if (const auto* other = base::get_if<lock::RevisionMismatch>(&reply))
-      return mismatch(global, clear.name, *other);
-    const auto* cleared = base::get_if<lock::StatusCleared>(&reply);
-    if (!cleared) return unexpected(reply);
-    if (global.output == Output::json)
-      print(json_object({{"name", clear.name}, {"existed", cleared->existed}}));
-    if (!cleared->existed) print_notice(global.quiet, clear.name + " has no record");
-    return cleared->existed ? cli::kYes : cli::kNo;
-  });
+  return request_once(global, {"status --clear " + clear.name, operation},
+                      [&](const lock::Reply& reply) -> int {
+                        if (const auto* other = base::get_if<lock::RevisionMismatch>(&reply))
+                          return mismatch(global, clear.name, *other);
+                        const auto* cleared = base::get_if<lock::StatusCleared>(&reply);
+                        if (!cleared) return unexpected(reply);
+                        if (global.output == Output::json)
+                          print(json_object({{"name", clear.name}, {"existed", cleared->existed}}));
+                        if (!cleared->existed) print_notice(global.quiet, clear.name + " has no record");
+                        return cleared->existed ? cli::kYes : cli::kNo;
+                      });
 }
 
 }  // namespace lockctl

@@ -25,7 +25,7 @@ struct ClearStatus {
 };
 
 // Both return the exit code.
-int carry_out(const Global& global, const SetStatus& set);
-int carry_out(const Global& global, const ClearStatus& clear);
+int execute(const Global& global, const SetStatus& set);
+int execute(const Global& global, const ClearStatus& clear);
 
 }  // namespace lockctl

@@ -21,10 +21,10 @@ struct Transfer {
   std::optional<base::Duration> wait;
 };
 
-int carry_out(const Global& global, const Transfer& transfer) {
+int execute(const Global& global, const Transfer& transfer) {
   const lock::Admin admin = lock::TransferLeadership{transfer.to};
   const OneShot request{"transfer", admin, transfer.wait, lock::Consistency::linearizable, cli::kNo};
-  return ask_once(global, request, [&](const lock::Reply& reply) -> int {
+  return request_once(global, request, [&](const lock::Reply& reply) -> int {
     const auto* transferred = base::get_if<lock::Transferred>(&reply);
     if (!transferred) return unexpected(reply);
     if (global.output == Output::json) print(json_object({{"leader", transferred->leader.value}}));
@@ -42,7 +42,7 @@ struct TransferFlags {
   }
   Action read(const Global& global) const {
     const auto to = member.empty() ? base::NodeId() : read_server_id(member);
-    return carrying_out(global, Transfer{to, read_maybe_duration("-w", wait)});
+    return action_for(global, Transfer{to, read_maybe_duration("-w", wait)});
   }
 };
 

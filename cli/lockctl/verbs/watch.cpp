@@ -166,7 +166,7 @@ class Watcher {
 
 }  // namespace
 
-int carry_out(const Global& global, const Watch& watch) {
+int execute(const Global& global, const Watch& watch) {
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   return Watcher(global, watch, endpoints.value()).run();
@@ -186,7 +186,7 @@ struct WatchFlags {
     const auto stem = name.ends_with('/') ? name.substr(0, name.size() - 1) : name;
     if (!name.empty()) check_name(stem, global);
     const auto index = read_maybe_number<std::uint64_t>("--since", since);
-    return carrying_out(global, Watch{name, index, false});
+    return action_for(global, Watch{name, index, false});
   }
 };
 

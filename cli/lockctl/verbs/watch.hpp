@@ -16,6 +16,6 @@ struct Watch {
 };
 
 // Runs until a signal ends it. Returns the exit code.
-int carry_out(const Global& global, const Watch& watch);
+int execute(const Global& global, const Watch& watch);
 
 }  // namespace lockctl

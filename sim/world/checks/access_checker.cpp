@@ -33,7 +33,7 @@ void AccessChecker::fail(std::string what) {
 void AccessChecker::apply(lock::LogTime stamp, const lock::Command* command) {
   const auto before = machine_;
   const auto applied = machine_.apply(stamp, command ? std::vector{*command} : std::vector<lock::Command>());
-  if (auto found = permissions_.carried_out(stamp, command, applied, before, machine_))
+  if (auto found = permissions_.check_applied(stamp, command, applied, before, machine_))
     fail(std::move(*found));
 }
 
@@ -101,7 +101,7 @@ void AccessChecker::check_reply(const SentReply& sent, raft::Index before, raft:
   for (; at <= now; at = at.next()) {
     const auto then = at == raft::Index(0) ? RulesAtIndex{{}, std::make_shared<check::PermissionRules>()}
                                            : rules_.at(at.value - 1);
-    error = check::judge_read(*then.rules, then.stamp, sent.call.by, sent.call.request, sent.reply);
+    error = check::check_read(*then.rules, then.stamp, sent.call.by, sent.call.request, sent.reply);
     if (!error) return;
   }
   fail(*error);

@@ -62,7 +62,7 @@ class Cert : public testing::Test {
   }
   // Writes a CA that was created `ago` days ago.
   void write_ca(pki::days ago, pki::days lifetime) const {
-    const auto made = pki::make_authority(now() - ago, lifetime);
+    const auto made = pki::make_ca(now() - ago, lifetime);
     write("ca.crt", made.certificate);
     write("ca.key", made.key);
   }
@@ -188,8 +188,8 @@ TEST_F(Cert, ShowsWhoseTheyAreAndWhatIsWrong) {
   EXPECT_EQ(json["key"], "a.key");
   EXPECT_NEAR(json["left_ms"].get<double>(), 365 * 86400e3, 600e3);
 
-  const auto old =
-      pki::Authority::open({"ca.crt", text("ca.crt")}, {"ca.key", text("ca.key")}, now() - 80 * 24h - 1h);
+  const auto old = pki::CertificateAuthority::open({"ca.crt", text("ca.crt")}, {"ca.key", text("ca.key")},
+                                                   now() - 80 * 24h - 1h);
   write("c.crt", old->issue_client("c", pki::days(100)).certificate);
   EXPECT_THAT(shell("lockctl cert show c.crt").err,
               HasSubstr("c.crt (c) ends in 19 days: `lockctl cert renew`"));

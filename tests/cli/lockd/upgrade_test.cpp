@@ -84,7 +84,7 @@ class Upgrade : public testing::Test {
     return world::eventually([&] { return level() == wanted; });
   }
 
-  testing_net::Authority ca_{"authority"};
+  testing_net::TestCa ca_{"authority"};
   const fs::path root_ = world::folder() + "/upgrade-" + world::fresh_name();
   fs::path released_;
   std::map<int, std::unique_ptr<Program>> servers_;

@@ -73,7 +73,7 @@ class Callers : public testing::Test {
     io.run();
   }
 
-  testing_net::Authority authority_{"the tests"};
+  testing_net::TestCa authority_{"the tests"};
   std::filesystem::path folder_;
   std::optional<Servers> servers_;
 };

@@ -20,17 +20,17 @@ const pki::Time kNow = std::chrono::sys_days(std::chrono::year(2030) / 6 / 1) + 
 
 struct Issuer {
   explicit Issuer(pki::Time now = kNow, days lifetime = days(3650))
-      : credentials(pki::make_authority(now, lifetime)), ca(open({}, now)) {}
+      : credentials(pki::make_ca(now, lifetime)), ca(open({}, now)) {}
   // Opens the CA with the certificates of `others` after its own.
-  pki::Authority open(const std::string& others, pki::Time now) const {
-    return pki::Authority::open({"ca.crt", credentials.certificate + others}, {"ca.key", credentials.key},
-                                now)
+  pki::CertificateAuthority open(const std::string& others, pki::Time now) const {
+    return pki::CertificateAuthority::open({"ca.crt", credentials.certificate + others},
+                                           {"ca.key", credentials.key}, now)
         .value();
   }
   const std::string& certificate() const { return credentials.certificate; }
 
   pki::Credentials credentials;
-  pki::Authority ca;
+  pki::CertificateAuthority ca;
 };
 
 std::string verdict_of(const Issuer& issuer, const std::string& certificate, int purpose,
@@ -45,14 +45,14 @@ int purpose_client() {
   return X509_PURPOSE_SSL_CLIENT;
 }
 
-TEST(Authority, IssuesServersForAnAddressWhateverItsZone) {
+TEST(CertificateAuthority, IssuesServersForAnAddressWhateverItsZone) {
   const Issuer issuer;
   const auto server = parsed(issuer.ca.issue_server({"fe80::1"}, days(365)).certificate);
   EXPECT_TRUE(pki::is_valid_for(*server, "fe80::1%eth0"));
   EXPECT_FALSE(pki::is_valid_for(*server, "fe80::2%eth0"));
 }
 
-TEST(Authority, IssuesServersForTheirHostsAlone) {
+TEST(CertificateAuthority, IssuesServersForTheirHostsAlone) {
   const Issuer issuer;
   const auto server =
       issuer.ca.issue_server({"10.0.0.1", "fd00::1", "lock1.example", "*.lockd.example"}, days(365))
@@ -72,7 +72,7 @@ TEST(Authority, IssuesServersForTheirHostsAlone) {
   EXPECT_EQ(verdict_of(issuer, server, purpose_client()), "ok");
 }
 
-TEST(Authority, IssuesClientsThatAreNoServers) {
+TEST(CertificateAuthority, IssuesClientsThatAreNoServers) {
   const Issuer issuer;
   const auto client = issuer.ca.issue_client("Zoë's laptop", days(365)).certificate;
   EXPECT_EQ(verdict_of(issuer, client, purpose_client()), "ok");
@@ -99,17 +99,18 @@ TEST(DescriptionOfACertificate, ShowsItsRole) {
   EXPECT_TRUE(!described.for_servers && described.for_clients);
 }
 
-TEST(Authority, LetsNothingThatItIssuesIssueAnything) {
+TEST(CertificateAuthority, LetsNothingThatItIssuesIssueAnything) {
   const Issuer issuer;
   const auto server = issuer.ca.issue_server({"a"}, days(365));
-  const auto opened = pki::Authority::open({"a.crt", server.certificate}, {"a.key", server.key}, kNow);
+  const auto opened =
+      pki::CertificateAuthority::open({"a.crt", server.certificate}, {"a.key", server.key}, kNow);
   ASSERT_FALSE(opened);
   EXPECT_EQ(opened.error(), "a.crt is no authority's certificate: it may issue none");
   // The path length forbids intermediate CAs too.
   EXPECT_EQ(X509_get_pathlen(parsed(issuer.certificate()).get()), 0);
 }
 
-TEST(Authority, MarksWhatMustBeUnderstoodAsCritical) {
+TEST(CertificateAuthority, MarksWhatMustBeUnderstoodAsCritical) {
   const Issuer issuer;
   for (const auto& pem : {issuer.certificate(), issuer.ca.issue_server({"a"}, days(1)).certificate,
                           issuer.ca.issue_client("a", days(1)).certificate}) {
@@ -126,7 +127,7 @@ TEST(Authority, MarksWhatMustBeUnderstoodAsCritical) {
   }
 }
 
-TEST(Authority, GivesEveryCertificateAndKeyItsOwn) {
+TEST(CertificateAuthority, GivesEveryCertificateAndKeyItsOwn) {
   const Issuer issuer;
   const auto one = issuer.ca.issue_client("a", days(1));
   const auto other = issuer.ca.issue_client("a", days(1));
@@ -138,7 +139,7 @@ TEST(Authority, GivesEveryCertificateAndKeyItsOwn) {
             pki::describe({"", Issuer().certificate()})->front().name);
 }
 
-TEST(Authority, IsForgivingTowardsClocksThatAreBehind) {
+TEST(CertificateAuthority, IsForgivingTowardsClocksThatAreBehind) {
   const Issuer issuer;
   const auto client = issuer.ca.issue_client("a", days(365)).certificate;
   const auto at = [&](pki::Time time) { return verdict_of(issuer, client, purpose_client(), "", "", time); };
@@ -148,7 +149,7 @@ TEST(Authority, IsForgivingTowardsClocksThatAreBehind) {
   EXPECT_EQ(at(kNow + days(365) + 1s), "certificate has expired");
 }
 
-TEST(Authority, IssuesNothingThatOutlivesIt) {
+TEST(CertificateAuthority, IssuesNothingThatOutlivesIt) {
   const Issuer issuer(kNow, days(100));
   const auto ends = [](const std::string& pem) { return pki::describe({"", pem})->front().period.not_after; };
   EXPECT_EQ(ends(issuer.ca.issue_server({"a"}, days(99)).certificate), kNow + days(99));
@@ -156,7 +157,7 @@ TEST(Authority, IssuesNothingThatOutlivesIt) {
   EXPECT_EQ(issuer.ca.ends(), kNow + days(100));
 }
 
-TEST(Authority, SaysThatItIsOverOrHasNotBegun) {
+TEST(CertificateAuthority, SaysThatItIsOverOrHasNotBegun) {
   const Issuer issuer(kNow, days(10));
   EXPECT_TRUE(issuer.ca.check_valid());
   EXPECT_EQ(issuer.open("", kNow + days(10)).check_valid().error(),
@@ -165,7 +166,7 @@ TEST(Authority, SaysThatItIsOverOrHasNotBegun) {
               HasSubstr("is this machine's clock right?"));
 }
 
-TEST(Authority, RenewsWithTheSameKeyNamesAndUses) {
+TEST(CertificateAuthority, RenewsWithTheSameKeyNamesAndUses) {
   const Issuer issuer;
   const auto old = issuer.ca.issue_server({"10.0.0.1", "lock1.example"}, days(30));
   const auto later = kNow + days(40);
@@ -178,7 +179,7 @@ TEST(Authority, RenewsWithTheSameKeyNamesAndUses) {
             pki::describe({"", old.certificate})->front().serial);
 }
 
-TEST(Authority, RenewsNothingOfAnotherCa) {
+TEST(CertificateAuthority, RenewsNothingOfAnotherCa) {
   const Issuer issuer, other_issuer;
   const auto client = other_issuer.ca.issue_client("a", days(1));
   EXPECT_EQ(issuer.ca.renew({"a.crt", client.certificate}, days(1)).error(),
@@ -186,18 +187,19 @@ TEST(Authority, RenewsNothingOfAnotherCa) {
   EXPECT_FALSE(issuer.ca.renew({"ca.crt", issuer.certificate()}, days(1)));
 }
 
-TEST(Authority, KeepsWhatItHasIssuedValidWhenItIsRenewed) {
+TEST(CertificateAuthority, KeepsWhatItHasIssuedValidWhenItIsRenewed) {
   const Issuer issuer(kNow, days(400));
   const auto later = kNow + days(390);
   const auto server = issuer.open("", later - days(300)).issue_server({"a"}, days(310)).certificate;
   const auto renewed = issuer.open("", later).renew_itself(days(3650)).value();
   EXPECT_EQ(verdict(server, renewed, {purpose_server(), "a", "", later}), "ok");
-  const auto again = pki::Authority::open({"ca.crt", renewed}, {"ca.key", issuer.credentials.key}, later);
+  const auto again =
+      pki::CertificateAuthority::open({"ca.crt", renewed}, {"ca.key", issuer.credentials.key}, later);
   const auto next = again->issue_server({"a"}, days(3000)).certificate;
   EXPECT_EQ(verdict(next, renewed, {purpose_server(), "a", "", later + days(2999)}), "ok");
 }
 
-TEST(Authority, ReplacesAnotherWithoutALockout) {
+TEST(CertificateAuthority, ReplacesAnotherWithoutALockout) {
   const Issuer old, successor;
   const auto server = old.ca.issue_server({"a"}, days(365)).certificate;
   const auto both = successor.certificate() + old.certificate();
@@ -210,14 +212,14 @@ TEST(Authority, ReplacesAnotherWithoutALockout) {
   EXPECT_NE(verdict_of(successor, server, purpose_server(), "a"), "ok");
 }
 
-TEST(Authority, TakesAHostTooLongForACommonName) {
+TEST(CertificateAuthority, TakesAHostTooLongForACommonName) {
   const Issuer issuer;
   const auto host = std::string(60, 'a') + ".lockd.example";
   const auto server = issuer.ca.issue_server({host}, days(1)).certificate;
   EXPECT_EQ(verdict_of(issuer, server, purpose_server(), host), "ok");
 }
 
-TEST(Authority, IssuesWithWhateverKeyItHas) {
+TEST(CertificateAuthority, IssuesWithWhateverKeyItHas) {
   for (const auto& key :
        {pki::KeyHandle(EVP_RSA_gen(2048)), pki::KeyHandle(EVP_PKEY_Q_keygen(nullptr, nullptr, "ED25519"))}) {
     const Issuer template_of;
@@ -226,7 +228,7 @@ TEST(Authority, IssuesWithWhateverKeyItHas) {
     const bool has_digest = EVP_PKEY_get_id(key.get()) == EVP_PKEY_RSA;
     ASSERT_GT(X509_sign(certificate.get(), key.get(), has_digest ? EVP_sha256() : nullptr), 0);
     const auto both = pki::pem_of(*certificate) + pki::pem_of(*key);
-    const auto ca = pki::Authority::open({"ca.crt", both}, {"ca.key", both}, kNow);
+    const auto ca = pki::CertificateAuthority::open({"ca.crt", both}, {"ca.key", both}, kNow);
     ASSERT_TRUE(ca) << ca.error();
     const auto client = ca->issue_client("a", days(1)).certificate;
     EXPECT_EQ(X509_verify(parsed(client).get(), key.get()), 1);

@@ -18,7 +18,7 @@ namespace {
 using testing::HasSubstr;
 
 const pki::Credentials& ca() {
-  static const auto made = pki::make_authority(pki::Time(std::chrono::hours(24 * 20000)), pki::days(10));
+  static const auto made = pki::make_ca(pki::Time(std::chrono::hours(24 * 20000)), pki::days(10));
   return made;
 }
 
@@ -87,8 +87,9 @@ TEST(Pem, SaysWhatIsWrongWithAKey) {
   EXPECT_THAT(fault_of_key(encrypted(true)), HasSubstr("a.key is encrypted"));
   EXPECT_THAT(fault_of_key(ca().certificate), HasSubstr("a.key holds no private key"));
   EXPECT_THAT(fault_of_key(ca().key.substr(0, 100)), HasSubstr("a.key has a damaged private key"));
-  const auto other = pki::make_authority(pki::Time(), pki::days(1));
-  const auto opened = pki::Authority::open({"ca.crt", ca().certificate}, {"ca.key", other.key}, {});
+  const auto other = pki::make_ca(pki::Time(), pki::days(1));
+  const auto opened =
+      pki::CertificateAuthority::open({"ca.crt", ca().certificate}, {"ca.key", other.key}, {});
   ASSERT_FALSE(opened);
   EXPECT_THAT(opened.error(), HasSubstr("ca.key does not belong to ca.crt"));
 }

@@ -20,7 +20,7 @@ class PermissionsTest : public testing::Test {
     const auto before = machine;
     const auto applied = machine.apply(kNow, {command});
     reply = applied.answers.front().reply;
-    return checker.carried_out(kNow, &command, applied, before, machine).value_or("");
+    return checker.check_applied(kNow, &command, applied, before, machine).value_or("");
   }
   static lock::ChangePolicy change_of(std::vector<lock::PolicyChange> changes) {
     return {std::move(changes), {"root"}};
@@ -29,7 +29,7 @@ class PermissionsTest : public testing::Test {
     const lock::Command command = change_of(std::move(changes));
     lock::Applied applied;
     applied.answers.push_back({0, {}, {}, lock::PolicyChanged{}});
-    ASSERT_EQ(checker.carried_out(kNow, &command, applied, machine, machine), std::nullopt);
+    ASSERT_EQ(checker.check_applied(kNow, &command, applied, machine, machine), std::nullopt);
   }
   void only_the_servers_know(std::vector<lock::PolicyChange> changes) {
     machine.apply(kNow, {change_of(std::move(changes))});
@@ -93,7 +93,7 @@ TEST_F(PermissionsTest, SeesWhoseSessionAndTokenItIs) {
   const lock::Command close = lock::CloseSession{session, {"eve"}};
   lock::Applied applied;
   applied.answers.push_back({0, session, {}, lock::SessionClosed{}});
-  EXPECT_THAT(checker.carried_out(kNow, &close, applied, machine, machine).value_or(""),
+  EXPECT_THAT(checker.check_applied(kNow, &close, applied, machine, machine).value_or(""),
               HasSubstr("is ci's, not eve's, and was answered session_closed"));
 }
 
@@ -109,7 +109,7 @@ TEST_F(PermissionsTest, KnowsWhichAccessKeysOpen) {
 TEST_F(PermissionsTest, SeesWhatEachAccountIsShown) {
   both_know({administered, lock::Allow{"@staff", "a/*", {Right::lock}}, lock::JoinGroup{"staff", "ci"}});
   const auto read = [&](const std::string& account, const lock::Query& query, const lock::Reply& shown) {
-    return judge_read(*checker.rules(), kNow, {account}, query, shown).value_or("");
+    return check_read(*checker.rules(), kNow, {account}, query, shown).value_or("");
   };
   lock::NameView one, other;
   one.name = "a/1";

@@ -26,7 +26,7 @@ lock::Acquire request_of(const Global& global, const LockOptions& options,
   return request;
 }
 
-// A line a link, as the servers tell the cycle: the first is the one that asked.
+// Formats one line per link of the cycle. The first link is the caller's request.
 Deadlock deadlock(const Global& global, const LockOptions& options, const lock::Deadlock& refused) {
   const auto& cycle = refused.cycle;
   if (cycle.size() <= 1) {
@@ -48,25 +48,26 @@ bool waits_for_itself(const lock::Refused& refused) {
   return refused.code == lock::Code::holds_as_lock || refused.code == lock::Code::holds_as_once;
 }
 
-bool answers(ClusterClient& cluster, const Global& global) {
+bool is_reachable(ClusterClient& cluster, const Global& global) {
   const auto within = std::min<base::Duration>(global.timeout, 1s);
   const auto health = cluster.ask(lock::Query(lock::GetHealth{}), within);
   return base::holds_alternative<lock::Reply>(health.outcome);
 }
 
-// Who was in the way when it was given up: as the servers know it now, or else `known`.
-std::string behind(ClusterClient& cluster, const Global& global, const LockOptions& options,
-                   const QueueWait& waited, const std::string& holder, const std::string& known) {
+// Describes what blocked the request when it gave up: the current holder according to the servers, or else
+// `known`.
+std::string blocker_suffix(ClusterClient& cluster, const Global& global, const LockOptions& options,
+                           const QueueWait& waited, const std::string& holder, const std::string& known) {
   if (global.quiet || waited.signal) return "";
   const auto blocker = find_blocker(cluster, global, options, holder);
   return ": " + (blocker ? text_of(*blocker) : known);
 }
 
-std::string behind(ClusterClient& cluster, const Global& global, const LockOptions& options,
-                   const QueueWait& waited) {
+std::string blocker_suffix(ClusterClient& cluster, const Global& global, const LockOptions& options,
+                           const QueueWait& waited) {
   if (!waited.queued || waited.queued->holder.empty()) return "";
   const auto& holder = waited.queued->holder;
-  return behind(cluster, global, options, waited, holder, "held by " + holder);
+  return blocker_suffix(cluster, global, options, waited, holder, "held by " + holder);
 }
 
 }  // namespace
@@ -83,12 +84,14 @@ AcquireResult classify_wait(const QueueWait& waited, ClusterClient& cluster, con
   const auto late = [&](bool reached) {
     return not_acquired(
         (options.wait ? " within " + base::format_duration(*options.wait) : " in time") +
-        (reached ? behind(cluster, global, options, waited) : ": no server has answered yet"));
+        (reached ? blocker_suffix(cluster, global, options, waited) : ": no server has answered yet"));
   };
-  // The time to wait has passed, however little that was: whether the cluster is away is asked once more.
-  const bool in_vain = options.wait && !waited.silent && (waited.reached || answers(cluster, global));
+  // The wait has ended, perhaps after a very short time, so one more request checks whether the cluster is
+  // reachable.
+  const bool wait_expired =
+      options.wait && !waited.silent && (waited.reached || is_reachable(cluster, global));
   const auto timed_out = [&] {
-    return (waited.reached && !waited.silent) || in_vain ? late(waited.reached) : not_reached();
+    return (waited.reached && !waited.silent) || wait_expired ? late(waited.reached) : not_reached();
   };
   using Result = AcquireResult;
   return base::visit(
@@ -97,8 +100,9 @@ AcquireResult classify_wait(const QueueWait& waited, ClusterClient& cluster, con
             return Granted{g.token, g.ends_by, g.entries, {}, g.names, g.slots};
           },
           [&](const lock::Held& held) {
-            return not_acquired(behind(cluster, global, options, waited, held.holder,
-                                       "held for " + format_rounded(held.held_for) + " by " + held.holder));
+            return not_acquired(
+                blocker_suffix(cluster, global, options, waited, held.holder,
+                               "held for " + format_rounded(held.held_for) + " by " + held.holder));
           },
           [&](client::Blocked) { return not_acquired(std::string(": ") + client::Blocked::kMessage); },
           [&](const client::WaitExpired& wait) { return wait.is_confirmed ? late(true) : timed_out(); },
@@ -112,9 +116,9 @@ AcquireResult classify_wait(const QueueWait& waited, ClusterClient& cluster, con
             return Deadlock{{options.title() + " would wait for itself: " + refused.text()}};
           },
           [](const lock::SessionExpired&) -> Result { return SessionLost{}; },
-          // What is bound to the session ends with it: nothing is left behind.
+          // A hold that is bound to the session ends with it, so nothing remains.
           [&](client::Unknown) -> Result {
-            if (in_vain && (!waited.reached || !leaves_something)) return late(waited.reached);
+            if (wait_expired && (!waited.reached || !leaves_something)) return late(waited.reached);
             const bool nothing = !waited.reached || (waited.silent && !leaves_something);
             return nothing ? not_reached() : OutcomeUnknown{};
           },
@@ -125,12 +129,12 @@ AcquireResult classify_wait(const QueueWait& waited, ClusterClient& cluster, con
       client::interpret_acquire(waited.outcome, waited.queued));
 }
 
-LockOptions held_of(const Global& global, const LockOptions& asked, const Granted& granted) {
-  LockOptions held = asked;
+LockOptions held_of(const Global& global, const LockOptions& requested, const Granted& granted) {
+  LockOptions held = requested;
   if (granted.names.empty()) return held;
   held.locks.clear();
   for (const auto& name : granted.names)
-    held.locks.push_back({global.short_name(name), asked.locks.front().mode});
+    held.locks.push_back({global.short_name(name), requested.locks.front().mode});
   held.name = held.locks.front().name;
   held.any = 0;
   held.pattern.clear();
@@ -138,16 +142,16 @@ LockOptions held_of(const Global& global, const LockOptions& asked, const Grante
 }
 
 AcquireResult acquire_lock(ClusterClient& cluster, Signals& signals, const Global& global,
-                           const LockOptions& asked, std::optional<lock::Millis> detached) {
-  LockOptions options = asked;
-  if (!asked.pattern.empty()) {
-    auto pool = find_pool(cluster, global, asked);
+                           const LockOptions& requested, std::optional<lock::Millis> detached) {
+  LockOptions options = requested;
+  if (!requested.pattern.empty()) {
+    auto pool = find_pool(cluster, global, requested);
     if (const auto* refused = base::get_if<lock::Refused>(&pool)) return *refused;
     if (const auto* none = base::get_if<NoPool>(&pool))
       return none->reached ? AcquireResult(Refused{none->why}) : NotReached{none->why};
     options = base::get<LockOptions>(std::move(pool));
   }
-  // Who shows a token wants that very hold, and no other after it.
+  // A caller that gives a token wants exactly that hold, and not a later one.
   if (options.shown) {
     const lock::Query check = lock::CheckHold{global.full_name(options.name), *options.shown};
     const auto stands = cluster.ask(check, global.timeout);
@@ -159,20 +163,21 @@ AcquireResult acquire_lock(ClusterClient& cluster, Signals& signals, const Globa
   auto acquired = classify_wait(waited, cluster, global, options, detached.has_value());
   if (auto* granted = base::get_if<Granted>(&acquired)) {
     granted->sequence = waited.sequence;
-    // All that the pattern matches.
+    // The request was for all names that match the pattern.
     for (const auto& wanted : options.locks) {
-      if (!asked.pattern.empty() && options.any == 0) granted->names.push_back(global.full_name(wanted.name));
+      if (!requested.pattern.empty() && options.any == 0)
+        granted->names.push_back(global.full_name(wanted.name));
     }
   }
   if (!waited.signal) return acquired;
   // An outer lockctl of the same owner keeps its hold.
-  bool given_back = !base::holds_alternative<OutcomeUnknown>(acquired);
+  bool released = !base::holds_alternative<OutcomeUnknown>(acquired);
   if (base::holds_alternative<Granted>(acquired)) {
     const auto left = cluster.ask(lock::Operation(lock::Leave{waited.sequence}), 2s);
-    given_back = base::holds_alternative<lock::Reply>(left.outcome);
+    released = base::holds_alternative<lock::Reply>(left.outcome);
   }
-  // A detached hold outlives the session, so a signal must not hide that there may be one.
-  if (detached && !given_back) return OutcomeUnknown{};
+  // A detached hold outlives the session, so a signal must not hide that one may exist.
+  if (detached && !released) return OutcomeUnknown{};
   return Interrupted{*waited.signal};
 }
 

@@ -26,9 +26,11 @@ void Perfetto::event(char phase, Time now, std::uint32_t group, nlohmann::json f
   if (cut_short_ && !closes) return;
   fields["ph"] = std::string(1, phase);
   fields["pid"] = group;
-  fields["ts"] = static_cast<double>(now.count()) / 1000;  // microseconds
-  const auto text =
-      (first_ ? "\n" : ",\n") + fields.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace);
+  // The time is in microseconds, with three decimals.
+  const auto time =
+      std::to_string(now.count() / 1000) + "." + std::to_string(1000 + now.count() % 1000).substr(1);
+  const auto rest = fields.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace).substr(1);
+  const auto text = (first_ ? "\n{\"ts\":" : ",\n{\"ts\":") + time + "," + rest;
   if (text.size() > bytes_left_ && !closes) {
     cut_short_ = true;
     return;

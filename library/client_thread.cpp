@@ -137,7 +137,10 @@ Outcome ClientThread::outcome_of(const Request& request, const client::Finished&
           },
           [&](client::Blocked) { return failure(Reason::held, client::Blocked::kMessage); },
           [&](const client::WaitExpired& wait) -> Outcome { return timed_out(request, wait.held); },
-          [&](const client::RateLimited& limited) { return refusal(limited.quota); },
+          [&](const client::RateLimited& limited) -> Outcome {
+            report_refusal(limited.quota, request.refusal);
+            return timed_out(request, std::nullopt);
+          },
           [&](const lock::Refused& refused) { return refusal(refused); },
           [&](const lock::Deadlock& deadlock) {
             std::string cycle;

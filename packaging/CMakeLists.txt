@@ -4,13 +4,28 @@
 install(FILES lockd.service DESTINATION /lib/systemd/system COMPONENT lockd EXCLUDE_FROM_ALL)
 install(FILES lockd.toml DESTINATION /etc/lockd COMPONENT lockd EXCLUDE_FROM_ALL)
 
+# The notices of the libraries that are compiled or linked into the programs, from their Debian packages.
+set(embedded libabsl-dev libboost1.81-dev libc-ares-dev libcli11-dev libfmt-dev libjemalloc-dev liblua5.1-0-dev
+  libtomlplusplus-dev lua-bitop-dev nlohmann-json3-dev rapidjson-dev)
+if(LOCKD_STATIC)
+  list(APPEND embedded libc6-dev libsqlite3-dev libssl-dev)
+endif()
+set(notices ${CMAKE_CURRENT_BINARY_DIR}/third-party-notices)
+file(WRITE ${notices} "")
+foreach(name ${embedded})
+  if(EXISTS /usr/share/doc/${name}/copyright)
+    file(READ /usr/share/doc/${name}/copyright text)
+    file(APPEND ${notices} "==== ${name}\n\n${text}\n")
+  endif()
+endforeach()
+
 set(CPACK_PACKAGE_VENDOR lockd)
 set(CPACK_PACKAGE_CONTACT "lockd maintainers <noreply@example.invalid>")
 set(CPACK_RESOURCE_FILE_LICENSE ${PROJECT_SOURCE_DIR}/LICENSE)
 set(CPACK_STRIP_FILES ON)
 set(CPACK_VERBATIM_VARIABLES ON)
 if(LOCKD_STATIC)
-  install(FILES ${PROJECT_SOURCE_DIR}/LICENSE DESTINATION .)
+  install(FILES ${PROJECT_SOURCE_DIR}/LICENSE ${notices} DESTINATION .)
   set(CPACK_GENERATOR TGZ)
   set(CPACK_PACKAGE_FILE_NAME lockd-${PROJECT_VERSION}-linux-x86_64)
   include(CPack)
@@ -40,6 +55,7 @@ function(package component name summary description)
   set(CPACK_COMPONENT_${upper}_DESCRIPTION "${summary}\n${description}" PARENT_SCOPE)
   install(FILES ${PROJECT_SOURCE_DIR}/LICENSE DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/${name} RENAME copyright
     COMPONENT ${component} EXCLUDE_FROM_ALL)
+  install(FILES ${notices} DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/${name} COMPONENT ${component} EXCLUDE_FROM_ALL)
 endfunction()
 set(library liblockd0.2)
 package(lockd lockd "server of a replicated lock service"

@@ -57,17 +57,25 @@ std::string released_text(const Refused& refused) {
   return sentence == nullptr ? refused.text() : sentence->format(refused.arguments);
 }
 
-// An argument can contain words of another sentence, so several sentences may match. The longest pattern
-// wins. Replicas must agree on this choice, so it is frozen like the sentences.
+// An argument can contain words of another sentence, so several sentences may match. The one with the longest
+// fixed beginning wins, and of those the longest. Replicas must agree on this choice, so it is frozen too.
 Refused from_released_text(std::string_view text) {
   Refused best;
-  std::size_t longest = 0;
+  std::pair<std::size_t, std::size_t> best_rank;
   for (const Sentence& sentence : released_sentences()) {
-    if (sentence.pattern.size() <= longest) continue;
+    const auto& pattern = sentence.pattern;
+    const std::pair rank(std::min(pattern.find('{'), pattern.size()), pattern.size());
+    if (rank <= best_rank) continue;
     if (auto arguments = sentence.match(text)) {
       best = {sentence.code, std::move(*arguments)};
-      longest = sentence.pattern.size();
+      best_rank = rank;
     }
+  }
+  if (best.code != Code::other) return best;
+  // A newer code has passed through an older server. Levels 1 and 2 never store such a code.
+  for (const Sentence& sentence : kWording) {
+    if (find_sentence(released_sentences(), sentence.code) != nullptr) continue;
+    if (auto arguments = sentence.match(text)) return {sentence.code, std::move(*arguments)};
   }
   return best;
 }

@@ -43,8 +43,9 @@ std::string encode(const ClientRequest& m, base::Level level) {
 std::string encode(const std::vector<lock::Command>& commands, base::Level level) {
   return write(commands, level);
 }
-std::size_t encoded_size(const std::shared_ptr<const lock::GroupMessage>& letter) {
-  return write(letter).size();
+// The receiving group may still be at level 2, where a stored refusal is a whole sentence.
+std::size_t encoded_size(const std::shared_ptr<const lock::GroupMessage>& message) {
+  return write(message, std::max(LevelFinder::of(message), base::kLevelSecond)).size();
 }
 base::Level level_needed(const lock::Request& request) {
   return LevelFinder::of(request);

@@ -106,7 +106,11 @@ AcquireResult classify_wait(const QueueWait& waited, ClusterClient& cluster, con
           },
           [&](client::Blocked) { return not_acquired(std::string(": ") + client::Blocked::kMessage); },
           [&](const client::WaitExpired& wait) { return wait.is_confirmed ? late(true) : timed_out(); },
-          [&](const client::RateLimited&) { return timed_out(); },
+          [&](const client::RateLimited& limited) {
+            Result result = timed_out();
+            if (auto* timeout = base::get_if<NotInTime>(&result)) timeout->why += "; " + limited.quota.text();
+            return result;
+          },
           [&](const lock::Superseded& s) {
             return not_acquired(": " + s.by + " came later and took its place in the queue (--queue newest)");
           },

@@ -48,7 +48,7 @@ std::uint64_t State::digest() const {
   locks.digest(hasher);
   records.digest(hasher);
   audit.digest(hasher, head.last.audit);
-  // A backup of level 3 is written at level 2, and has the digest of its source.
+  // Later levels hash the number 2 here as well.
   if (!head.is_first_level()) hasher(base::kLevelSecond, access.policy().state(), head.full_disks);
   keys.digest(hasher);
   shards.digest(hasher);

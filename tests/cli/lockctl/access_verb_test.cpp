@@ -135,7 +135,7 @@ TEST_F(AccessVerb, DoesNotReportAMissingRightOrAUsedUpQuotaAsWrongUsage) {
   administer("allow ci to lock red/");
   administer("quota red/ locks=1");
   EXPECT_EQ(as("ci", "acquire red/one").code, 0);
-  EXPECT_EQ(as("ci", "acquire red/two").code, 124);
+  EXPECT_EQ(as("ci", "acquire red/two").code, 125);
   EXPECT_EQ(as("ci", "run red/two -- true").code, 125);
   EXPECT_EQ(as("ci", "acquire blue").code, 125);
   const auto pool = as("ci", "acquire --any 'blue*'");

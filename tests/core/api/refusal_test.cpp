@@ -84,5 +84,16 @@ TEST(Refusal, TakesTheKindFromTheSentenceAndNotFromWordsInAnArgument) {
   EXPECT_EQ(from_released_text(text).kind(), RefusalKind::invalid);
 }
 
+TEST(Refusal, IsNotForgedByAKeyThatEndsLikeAnotherSentence) {
+  const auto key = "kv:" + released_text(refusal(Code::locks_out_caller, "x"));
+  const auto text = released_text(refusal(Code::anonymous_lacks_right, "write", key));
+  EXPECT_EQ(from_released_text(text).code, Code::anonymous_lacks_right);
+}
+
+TEST(Refusal, KeepsANewCodeThroughAServerThatKnowsOnlySentences) {
+  const Refused paced = refusal(Code::paced, 1'000);
+  EXPECT_EQ(from_released_text(released_text(paced)), paced);
+}
+
 }  // namespace
 }  // namespace lock

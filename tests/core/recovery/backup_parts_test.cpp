@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "core/state/shards/merge.hpp"
+#include "core/state/snapshot/merge.hpp"
 #include "tests/core/state/founding.hpp"
 
 namespace node {

@@ -48,5 +48,13 @@ RC_GTEST_PROP(GroupMessages, SurviveTheLogUnchanged, ()) {
   RC_ASSERT(behind_its_image(to).digest() == to.digest());
 }
 
+TEST(GroupMessages, AreMeasuredWithTheSentencesThatLevel2Writes) {
+  const lock::Refused refused = lock::refusal(lock::Code::bad_state, 32);
+  lock::RangeExported exported;
+  exported.part.sessions[lock::SessionId(1)].outcomes.emplace(lock::Sequence(1), refused);
+  const auto message = std::make_shared<const lock::GroupMessage>(lock::GroupMessage{exported});
+  EXPECT_GT(wire::encoded_size(message), lock::released_text(refused).size());
+}
+
 }  // namespace
 }  // namespace lock

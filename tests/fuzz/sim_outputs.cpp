@@ -1,6 +1,7 @@
 // What raftsim reads besides histories and scenarios: files of results, servers' logs, and seed ranges.
 #include "cli/raftsim/seeds.hpp"
 #include "sim/campaign/results.hpp"
+#include "sim/real/released_log.hpp"
 #include "sim/real/server_log.hpp"
 #include "tests/fuzz/targets.hpp"
 
@@ -30,13 +31,13 @@ Inputs results_samples() {
 }
 
 bool server_log(std::string_view bytes) {
-  const auto line = real::read_line(bytes);
-  CHECK(bytes.ends_with(line.text));
-  return line.told.has_value();
+  const bool is_json = real::read_json_line(bytes).has_value();
+  return real::read_released_line(bytes).has_value() || is_json;
 }
 
 Inputs server_log_samples() {
-  return {"lockd[1]: members: 1, 2 and 3 vote, 4 learns, 5 leaves; under way from 1 and 5",
+  return {R"({"event":"leader_elected","term":2,"group":1,"name":"a","voters":[1,2]})",
+          "lockd[1]: members: 1, 2 and 3 vote, 4 learns, 5 leaves; under way from 1 and 5",
           "lockd[1]: no longer leader of term 7",
           "lockd[1]: granted a/b, token 4, session 2",
           "lockd[1]: ended a/b, token 4, session 2: released",

@@ -6,8 +6,8 @@
 namespace lock {
 
 struct RefusalClass {
-  RefusalKind kind;
   const char* name;
+  RefusalKind kind;
   bool is_temporary;  // The same request may succeed later without any action by the client or an operator.
   int exit_code;      // of lockctl
   int run_exit_code;  // of the verbs that run a command, whose own exit codes must stay distinguishable

@@ -63,7 +63,7 @@ const char* tag_name(const Variant<Ts...>& variant) {
 
 template <class T>
 bool is_default(const T& value) {
-  return value == T{};
+  return value == T{};  // NOLINT(bugprone-invalid-enum-default-initialization): no such value is default
 }
 
 // `value` is a struct or one of the groups above.

@@ -27,12 +27,11 @@ LogMonitor::LogMonitor(sim::RunContext& run, const sim::Surroundings& clients, c
 
 void LogMonitor::on_event(Place place, const LogEvent& event) {
   const auto& name = event.event;
+  if (event.group != 0 && !is_lock_event(name)) return;
   if (is_lock_event(name)) {
     if (!seen_events_.emplace(name, event.lock, event.state, event.token, event.session, event.index).second)
       return;
     run_.count(name);
-  } else if (event.group != 0) {
-    return;
   } else if (name == "serving") {
     return (void)serving_.insert(place);
   } else if (name == "members") {

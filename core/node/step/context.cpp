@@ -10,7 +10,7 @@ constexpr std::size_t kElementsFreedPerStep = 4096;
 }  // namespace
 
 Context::Context(Config config, raft::Recovered log, lock::Machine machine, Instant now)
-    : config_(std::move(config)),
+    : config_(config),
       raft_(config_.raft, std::move(log), now),
       machine_(std::move(machine)),
       applied_(raft_.log().snapshot().at.index) {}

@@ -116,7 +116,8 @@ void SessionTable::add(SessionId id, Session session, bool expires) {
     insert_sorted(showing_.edit(at), id);
   }
   if (expires) expiries_.add(expiry_of(id, session));
-  CHECK(rows_.try_emplace(id, std::move(session)).second);
+  const bool is_new = rows_.try_emplace(id, std::move(session)).second;
+  CHECK(is_new);
 }
 
 Session SessionTable::take(SessionId id) {

@@ -90,6 +90,9 @@ TEST_F(AccessVerb, MakesAKeyThatActsForItsAccountUntilItIsRevoked) {
   EXPECT_THAT(shell("lockctl run deploy -- true", with_key).err, HasSubstr("robot lacks the right"));
   administer("revoke " + made["number"].dump());
   EXPECT_THAT(shell("lockctl run robot/a -- true", with_key).err, HasSubstr("was revoked"));
+  const auto pool = shell("lockctl acquire --any 'robot/*'", with_key);
+  EXPECT_EQ(pool.code, 125);
+  EXPECT_THAT(pool.err, HasSubstr("was revoked"));
 }
 
 TEST_F(AccessVerb, KnowsTheUserOfASocket) {
@@ -138,9 +141,6 @@ TEST_F(AccessVerb, DoesNotReportAMissingRightOrAUsedUpQuotaAsWrongUsage) {
   EXPECT_EQ(as("ci", "acquire red/two").code, 125);
   EXPECT_EQ(as("ci", "run red/two -- true").code, 125);
   EXPECT_EQ(as("ci", "acquire blue").code, 125);
-  const auto pool = as("ci", "acquire --any 'blue*'");
-  EXPECT_EQ(pool.code, 125);
-  EXPECT_THAT(pool.err, HasSubstr("lacks the right"));
 }
 
 TEST_F(AccessVerb, PrintsErrorsAsJsonWithTheirCode) {
@@ -162,6 +162,7 @@ TEST_F(AccessVerb, IsAuditedWithRefusals) {
   administer("allow ci to lock audited");
   EXPECT_EQ(as("eve", "run audited -- true").code, 125);
   EXPECT_EQ(as("ci", "run audited -- true").code, 0);
+  EXPECT_EQ(as("ci", "run forbidden -- true").code, 125);
   const auto trail = as("alice", "--output json audit --all").out;
   EXPECT_THAT(trail, HasSubstr(R"("account":"ci")"));
   EXPECT_THAT(trail, HasSubstr("allow ci lock audited"));

@@ -316,7 +316,8 @@ TEST_F(RemoteGroup, SendsAWatchNoLargerResetThanOneGroupWould) {
 TEST(AReply, ThatFitsNoFrameOfAnOlderClientBecomesARefusal) {
   lock::Listing listing;
   listing.covers.assign(20'000, {std::string(256, 'a'), std::string(256, 'b')});
-  const auto decoded = wire::decode_reply(encode_reply({7, listing}, base::kLevelSecond)).value();
+  const auto bytes = encode_reply({7, listing}, base::kLevelSecond);
+  const auto decoded = wire::decode_reply(bytes, base::kLevelSecond).value();
   EXPECT_EQ(decoded.call, 7u);
   EXPECT_TRUE(base::holds_alternative<lock::Refused>(decoded.reply));
 }

@@ -75,7 +75,12 @@ draw_sample() {
 }
 
 # A mutant of a checker hides violations, so only the checker's own tests can kill it.
-program_of() { if [[ ${file[$1]} == sim/check/* ]]; then echo tests/test_sim_check; else echo raftsim; fi; }
+program_of() {
+  case ${file[$1]} in
+    sim/check/* | sim/invariants/*) echo tests/test_sim_check ;;
+    *) echo raftsim ;;
+  esac
+}
 budget_of() { if [ "${kind[$1]}" = equivalent ]; then echo "$equivalent_budget"; else echo "$budget"; fi; }
 
 # Prints "SCENARIO FIRST_SEED LAST_SEED" until each scenario has had SEEDS. The scenarios take turns. Batches start

@@ -116,8 +116,9 @@ void SessionTable::add(SessionId id, Session session, bool expires) {
     insert_sorted(showing_.edit(at), id);
   }
   if (expires) expiries_.add(expiry_of(id, session));
-  const bool is_new = rows_.try_emplace(id, std::move(session)).second;
+  auto [row, is_new] = rows_.try_emplace(id);
   CHECK(is_new);
+  rows_.edit(row) = std::move(session);
 }
 
 Session SessionTable::take(SessionId id) {

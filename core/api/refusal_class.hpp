@@ -1,4 +1,4 @@
-// How each interface reports a refusal. docs/errors.md shows the same table.
+// How each interface reports a refusal. docs/reference/errors.md shows the same table.
 #pragma once
 
 #include "core/api/refusal.hpp"

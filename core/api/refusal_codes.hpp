@@ -1,4 +1,4 @@
-// The list of refusal codes, each with its kind. docs/errors.md describes them.
+// The list of refusal codes, each with its kind. docs/reference/errors.md describes them.
 //
 // A code's position in the list is its number on the wire and on disk, and its name is public. After a
 // release, add codes only at the end, and never remove or rename one.

@@ -79,7 +79,7 @@ struct OutcomeUnknown {
 };
 using Outcome = std::variant<Lock, NotAcquired, OutcomeUnknown>;
 
-// Why a request was refused, for programs. docs/errors.md lists the codes and their kinds.
+// Why a request was refused, for programs. docs/reference/errors.md lists the codes and their kinds.
 struct Refusal {
   std::string code;           // such as `quota_locks`; empty if there was no refusal with a code
   std::string kind;           // such as `quota`

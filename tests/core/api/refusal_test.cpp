@@ -14,7 +14,7 @@ using namespace std::chrono_literals;
 
 std::string documentation() {
   std::ostringstream page;
-  page << std::ifstream(LOCKD_SOURCE_DIR "/docs/errors.md").rdbuf();
+  page << std::ifstream(LOCKD_SOURCE_DIR "/docs/reference/errors.md").rdbuf();
   return page.str();
 }
 

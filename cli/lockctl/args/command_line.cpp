@@ -95,7 +95,7 @@ base::Variant<Invocation, HelpText, InvalidUsage> read_as(const std::vector<Verb
   try {
     app.parse(reversed(with_empty_values(arguments)));
   } catch (const CLI::CallForHelp&) {
-    return HelpText{app.help()};
+    return HelpText{usage::help(*innermost(app), declared)};
   } catch (const CLI::CallForVersion&) {
     return HelpText{"lockctl " LOCKD_VERSION "\n"};
   } catch (const CLI::ParseError& error) {

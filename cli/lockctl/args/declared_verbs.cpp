@@ -10,6 +10,7 @@ void declare_below(CLI::App& parent, const std::string& before, const std::vecto
   for (const auto& verb : verbs) {
     auto* sub = parent.add_subcommand(verb.name, verb.about);
     sub->footer(verb.help)->fallthrough()->allow_extras();
+    for (const auto& alias : verb.aliases) sub->alias(alias);
     Flags flags(*sub);
     const auto read = verb.declare ? verb.declare(flags) : ReadFlags();
     if (!verb.declare) sub->require_subcommand(1);

@@ -2,27 +2,13 @@
 
 #include <CLI/CLI.hpp>
 #include <cstdint>
-#include <memory>
 #include <optional>
 
 namespace lockctl {
-namespace {
-
-// Adds the command to the usage line, because CLI11 never sees the arguments after `--`.
-class CommandFormatter : public CLI::Formatter {
- public:
-  std::string make_usage(const CLI::App* app, std::string name) const override {
-    auto usage = CLI::Formatter::make_usage(app, std::move(name));
-    usage.insert(usage.find_last_not_of('\n') + 1, " -- CMD...");
-    return usage;
-  }
-};
-
-}  // namespace
 
 template <class T>
 void Flags::value(const char* names, T& value, const char* type, const char* about) {
-  verb_.add_option(names, value, about)->type_name(type);
+  verb_.add_option(names, value, about)->type_name(type)->group(section_);
 }
 template void Flags::value(const char*, std::string&, const char*, const char*);
 template void Flags::value(const char*, int&, const char*, const char*);
@@ -31,7 +17,7 @@ template void Flags::value(const char*, std::optional<int>&, const char*, const 
 template void Flags::value(const char*, std::optional<std::uint32_t>&, const char*, const char*);
 
 void Flags::toggle(const char* names, bool& given, const char* about, const char* variable) {
-  auto* flag = verb_.add_flag(names, given, about)->disable_flag_override();
+  auto* flag = verb_.add_flag(names, given, about)->disable_flag_override()->group(section_);
   if (variable) flag->envname(variable);
 }
 
@@ -63,7 +49,6 @@ void Flags::operand_unless(const std::vector<const char*>& flags, const char* na
 
 void Flags::command(std::vector<std::string>& arguments) {
   command_ = &arguments;
-  verb_.formatter(std::make_shared<CommandFormatter>());
 }
 
 }  // namespace lockctl

@@ -17,6 +17,10 @@ class Flags {
  public:
   explicit Flags(CLI::App& verb) : verb_(verb) {}
 
+  // Lists the flags that are declared afterwards under `heading`, which has no colon. Sections appear in
+  // order of first use.
+  void section(const char* heading) { section_ = heading; }
+
   // `names` looks like `-w,--wait`. `type` names the value in the help. T is a string, a number or an
   // optional number.
   template <class T>
@@ -40,6 +44,7 @@ class Flags {
 
  private:
   CLI::App& verb_;
+  const char* section_ = "Options";
   std::vector<std::string>* command_ = nullptr;
 };
 

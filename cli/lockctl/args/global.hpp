@@ -24,6 +24,7 @@ struct Global {
   base::Duration timeout = std::chrono::seconds(10);
   std::string history = {};  // the file that operations are appended to; may be empty
   net::ClientFiles security = {};
+  bool timeout_is_from_flag = false;  // --timeout is on the command line
 
   std::string full_name(const std::string& name) const;
   // Returns the name without the namespace prefix.

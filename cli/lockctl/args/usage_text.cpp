@@ -5,6 +5,7 @@
 #include <regex>
 #include <set>
 
+#include "cli/common/help_formatter.hpp"
 #include "cli/common/nearest.hpp"
 
 namespace lockctl::usage {
@@ -78,6 +79,13 @@ std::string not_a_number(const std::string& flag, const std::string& value) {
 }
 
 }  // namespace
+
+std::string help(const CLI::App& verb, const DeclaredVerbs& declared) {
+  if (!verb.get_parent()) return cli::help_page(verb, "lockctl").text();
+  auto page = cli::help_page(verb, "lockctl " + declared.at(&verb).name);
+  if (declared.at(&verb).command) page.usage += " [--] COMMAND [ARG...]";
+  return page.text();
+}
 
 std::string help_of(const CLI::App& verb) {
   const auto* parent = verb.get_parent();

@@ -10,6 +10,7 @@ namespace lockctl::usage {
 extern const char* const kAbout;
 extern const char* const kTop;
 
+std::string help(const CLI::App& verb, const DeclaredVerbs& declared);
 // Returns the arguments that show the verb's help, such as `run --help`.
 std::string help_of(const CLI::App& verb);
 // Returns the message for an argument that `verb`, the innermost verb, does not accept.

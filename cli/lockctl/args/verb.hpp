@@ -24,6 +24,7 @@ struct Verb {
   std::vector<Verb> below = {};                   // such as `up` for `dev`
   bool names_lock = false;                        // completion offers the names in use
   bool has_result_line = false;                   // supports --output result
+  std::vector<std::string> aliases = {};          // other names, such as `del` for `rm`
 };
 
 // Implements Verb::declare for a struct of flags with these methods:

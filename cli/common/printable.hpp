@@ -10,4 +10,8 @@ namespace cli {
 // to U+009F) and for each byte that is not UTF-8.
 std::string printable(std::string_view text);
 
+// For everything that is written to a terminal. Unlike printable(), it keeps tabs and line ends (LF, CR LF),
+// and it also replaces the characters that reorder text, which are valid in names.
+std::string terminal_safe(std::string_view text);
+
 }  // namespace cli

@@ -21,4 +21,10 @@ constexpr bool is_control(std::uint32_t point) {
   return point < 0x20 || (point >= 0x7F && point <= 0x9F);
 }
 
+// Returns whether the character reorders the text around it (Unicode's Bidi_Control) or separates lines.
+constexpr bool is_layout_control(std::uint32_t point) {
+  return point == 0x061C || point == 0x200E || point == 0x200F || (point >= 0x2028 && point <= 0x202E) ||
+         (point >= 0x2066 && point <= 0x2069);
+}
+
 }  // namespace base

@@ -2,6 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/hex.hpp"
+#include "core/base/utf8.hpp"
 #include "net/render/field_json.hpp"
 
 namespace net {
@@ -10,21 +12,20 @@ using nlohmann::json;
 
 // Values are arbitrary bytes, so invalid UTF-8 is replaced and never causes an exception.
 //
-// The library does not escape U+0080 to U+009F, and a terminal interprets some of them: U+009B begins a
-// control sequence.
+// The library leaves DEL, the C1 controls and the bidirectional controls unescaped, and a terminal interprets
+// some of them: U+009B begins a control sequence.
 std::string json_line(const json& value) {
   const auto text = value.dump(-1, ' ', false, json::error_handler_t::replace);
   std::string out;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const auto next = i + 1 < text.size() ? static_cast<unsigned char>(text[i + 1]) : 0;
-    if (text[i] != '\xC2' || next < 0x80 || next > 0x9F) {
-      out += text[i];
-      continue;
+  for (std::string_view rest = text; !rest.empty();) {
+    const auto point = base::first_code_point(rest);
+    const auto character = rest.substr(0, point.bytes == 0 ? 1 : point.bytes);
+    if (base::is_control(point.value) || base::is_layout_control(point.value)) {
+      out += "\\u" + base::hex(point.value).substr(12);
+    } else {
+      out += character;
     }
-    out += "\\u00";
-    out += "89"[next >> 4 & 1];
-    out += "0123456789abcdef"[next & 15];
-    ++i;
+    rest.remove_prefix(character.size());
   }
   return out + "\n";
 }

@@ -250,8 +250,17 @@ struct Waiter {
   std::string who;
   std::string note;
   Mode mode;
+  std::vector<std::string> with = {};  // some other names of its request; set for the first waiter only
   bool operator==(const Waiter&) const = default;
-  FIELDS(who, note, mode);
+  FIELDS(who, note, mode, IGNORABLE_SINCE(3, with));
+};
+// A hold that has ended and still keeps a name from being granted.
+struct BlockView {
+  Token token;
+  Millis left{0};
+  bool broken = false;  // true: a Break with `now` ends the block; false: it is a lock delay
+  bool operator==(const BlockView&) const = default;
+  FIELDS(token, left, broken);
 };
 struct NameView {
   std::string name;
@@ -262,9 +271,13 @@ struct NameView {
   std::optional<Record> record;
   std::optional<std::uint64_t> ahead = {};  // waiters before the one that GetStatus names
   std::vector<Waiter> line = {};            // the first of those who wait
+  // These are the causes of `blocked_for`.
+  std::vector<BlockView> blocks = {};       // by token; only the first ones if there are many
+  std::optional<Millis> grace_period = {};  // the time left
   bool operator==(const NameView&) const = default;
   static constexpr base::Tag kTag{18, "name_view"};
-  FIELDS(name, holders, holder_count, waiters, blocked_for, record, IGNORABLE_SINCE(2, ahead, line));
+  FIELDS(name, holders, holder_count, waiters, blocked_for, record, IGNORABLE_SINCE(2, ahead, line),
+         IGNORABLE_SINCE(3, blocks, grace_period));
 };
 struct Listing {
   std::vector<NameView> names;

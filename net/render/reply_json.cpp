@@ -34,6 +34,10 @@ json json_of(const lock::Holder& holder) {
   return json_of_fields(holder, {{"slot", Show::unless_default}, {"by", Show::unless_default, "account"}});
 }
 
+json json_of(const lock::Waiter& waiter) {
+  return json_of_fields(waiter, {{"with", Show::unless_default}});
+}
+
 json json_of(const lock::OnceView& once) {
   json out = json_of_fields(once, {{"period", Show::never}, {"begun", Show::never}});
   out["on_fail"] = once.on_fail == lock::OnFail::next ? "next" : "replay";
@@ -50,7 +54,10 @@ json json_of(const lock::Record& record) {
 }
 
 json json_of(const lock::NameView& view, const std::string& shown_name) {
-  json out = json_of_fields(view, {{"ahead", Show::never}, {"line", Show::unless_default}});
+  json out = json_of_fields(view, {{"ahead", Show::never},
+                                   {"line", Show::unless_default},
+                                   {"blocks", Show::unless_default},
+                                   {"grace_period", Show::unless_default}});
   out["name"] = shown_name;
   out["holder"] = view.holders.empty() ? json() : out["holders"].front();
   return out;

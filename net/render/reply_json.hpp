@@ -14,6 +14,7 @@ std::string json_line(const nlohmann::json& value);
 
 nlohmann::json json_of(const lock::NameView& view, const std::string& shown_name);
 nlohmann::json json_of(const lock::Holder& holder);
+nlohmann::json json_of(const lock::Waiter& waiter);
 nlohmann::json json_of(const lock::OnceView& once);
 nlohmann::json json_of(const lock::Record& record);
 nlohmann::json json_of(const lock::Change& change, const std::string& shown_name);

@@ -13,6 +13,7 @@ using Wrong = std::optional<std::string>;
 void add_names(const lock::NameView& view, std::vector<std::string>& names) {
   names.push_back(view.name);
   for (const auto& holder : view.holders) names.insert(names.end(), holder.with.begin(), holder.with.end());
+  for (const auto& waiter : view.line) names.insert(names.end(), waiter.with.begin(), waiter.with.end());
 }
 
 std::vector<std::string> names_shown(const lock::Reply& reply) {

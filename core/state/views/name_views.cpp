@@ -10,15 +10,19 @@ namespace {
 
 constexpr std::size_t kHoldersShown = 16;
 constexpr std::size_t kWaitersShown = 8;
+constexpr std::size_t kWaiterNamesShown = 16;
 
 // Returns an upper bound of the encoded size.
 std::size_t size_of(const NameView& row) {
-  std::size_t bytes = row.name.size() + 128;
+  std::size_t bytes = row.name.size() + 144 + 24 * row.blocks.size();
   for (const Holder& holder : row.holders) {
     bytes += 64 + holder.who.size() + holder.note.size() + holder.by.size();
     for (const auto& name : holder.with) bytes += 8 + name.size();
   }
-  for (const Waiter& waiter : row.line) bytes += 16 + waiter.who.size() + waiter.note.size();
+  for (const Waiter& waiter : row.line) {
+    bytes += 17 + waiter.who.size() + waiter.note.size();
+    for (const auto& name : waiter.with) bytes += 8 + name.size();
+  }
   if (!row.record) return bytes;
   bytes += row.record->state.size() + row.record->value.size() + row.record->writer.size();
   if (row.record->once) bytes += 32 + row.record->once->input.size();
@@ -66,6 +70,15 @@ Holder view_holder(const State& state, const Holding& holding, const std::string
   return view;
 }
 
+std::vector<std::string> other_names(const Waiting& request, const std::string& name) {
+  std::vector<std::string> names;
+  for (const Wanted& lock : request.locks) {
+    if (names.size() == kWaiterNamesShown) break;
+    if (lock.name != name) names.push_back(lock.name);
+  }
+  return names;
+}
+
 NameView view_row(const State& state, const std::string& name, const LockState* lock,
                   const RecordState* record, LogTime now) {
   NameView view;
@@ -78,12 +91,21 @@ NameView view_row(const State& state, const std::string& name, const LockState* 
       view.line.push_back({std::string(state.sessions.at(waiter.session).who.view()),
                            state.sessions.request_of(waiter).note, waiter.mode});
     }
+    if (!lock->queue.empty())
+      view.line.front().with = other_names(state.sessions.request_of(*lock->queue.begin()), name);
+    for (std::size_t i = 0; i < std::min(lock->blocked_by.size(), kHoldersShown); ++i) {
+      const Token token = lock->blocked_by[i].token;
+      const Block& block = state.locks.blocks().at(token);
+      view.blocks.push_back({token, time_between(now, block.until), block.confirmable});
+    }
     view.holder_count = lock->holders.size();
     view.waiters = lock->queue.size();
     if (!lock->blocked_by.empty()) view.blocked_for = time_between(now, blocked_until(state, *lock));
   }
-  if (const auto& grace = state.head.grace_period)
-    view.blocked_for = std::max(view.blocked_for.value_or(Millis(0)), time_between(now, grace->until));
+  if (const auto& grace = state.head.grace_period) {
+    view.grace_period = time_between(now, grace->until);
+    view.blocked_for = std::max(view.blocked_for, view.grace_period);
+  }
   if (record != nullptr) view.record = view_record(*record, now);
   return view;
 }
@@ -178,6 +200,7 @@ void redact(NameView& row, const std::vector<std::string>& visible) {
     return next == visible.begin() || !covers(*std::prev(next), name);
   };
   for (Holder& holder : row.holders) std::erase_if(holder.with, is_hidden);
+  for (Waiter& waiter : row.line) std::erase_if(waiter.with, is_hidden);
 }
 
 }  // namespace lock

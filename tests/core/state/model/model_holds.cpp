@@ -340,11 +340,16 @@ NameView Model::view(const std::string& name, LogTime now) const {
     if (wanted == nullptr) continue;
     if (++view.waiters <= 8)
       view.line.push_back({clients_.at(request.session).who, request.note, wanted->mode});
+    for (const auto& lock : request.locks) {
+      if (view.waiters == 1 && lock.name != name) view.line[0].with.push_back(lock.name);
+    }
   }
   for (const auto& [token, ban] : bans_) {
-    if (find(ban.locks, name) != nullptr)
-      view.blocked_for = std::max(view.blocked_for.value_or(Millis(0)), left(now, ban.until));
+    if (find(ban.locks, name) == nullptr) continue;
+    view.blocked_for = std::max(view.blocked_for.value_or(Millis(0)), left(now, ban.until));
+    view.blocks.push_back({token, left(now, ban.until), ban.confirmable});
   }
+  if (rest_) view.grace_period = left(now, *rest_);
   if (rest_) view.blocked_for = std::max(view.blocked_for.value_or(Millis(0)), left(now, *rest_));
   const auto at = records_.find(name);
   if (at == records_.end()) return view;

@@ -299,6 +299,17 @@ struct FullDisks {
   FIELDS(members);
 };
 
+// Removes an Acquire or a Once from its wait queues because its client has disconnected. The leader writes
+// it into the log. It replies Cancelled, or NotHeld if the request is no longer queued; it never ends a hold.
+// A client that returns repeats its request, which then goes to the end of the queue.
+struct WithdrawWaiter {
+  SessionId session;
+  Sequence sequence;
+  bool operator==(const WithdrawWaiter&) const = default;
+  static constexpr base::Tag kTag{17, "withdraw_waiter", base::kLevelThird};
+  FIELDS(session, sequence);
+};
+
 // Between Raft groups (placement.hpp), whose servers ask it of one another.
 //
 // To the home of a session: it is about to ask for something there. Answered SessionRegistered once it is known
@@ -333,7 +344,7 @@ struct AcknowledgeMessages {
 // operator's request (admin.hpp).
 using Command = base::Variant<OpenSession, KeepAlive, CloseSession, Sequenced, Recover, Configure,
                               ChangePolicy, FullDisks, AddGroup, MoveNames, RegisterSession, ReceiveMessages,
-                              AcknowledgeMessages, ChangeMap>;
+                              AcknowledgeMessages, ChangeMap, WithdrawWaiter>;
 
 // Who asks, whatever he has written there himself. What groups ask of each other says nothing.
 inline void sign(Command& command, const Identity& by) {

@@ -18,6 +18,9 @@ constexpr CodeRow kCodes[] = {
 // The current wording of each code that is new or whose released sentence is no longer wanted. To reword a
 // refusal, add or change its row here.
 constexpr Sentence kWording[] = {
+    {Code::waiter_disconnected,
+     "the request was removed from the wait queue while this client was disconnected; it is not queued "
+     "again, because it could supersede a newer request"},
     {Code::frame_too_large, "a request has more than {} bytes, which no server reads"},
     {Code::paced, "after a restore or a recovery this group makes at most {} grants and writes a second"},
     {Code::move_too_large,

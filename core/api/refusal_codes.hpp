@@ -196,4 +196,6 @@
   X(bad_backup_position, invalid)                                        \
   X(bad_token_floor, invalid)                                            \
   X(bad_grace_period, invalid)                                           \
-  X(recovery_note_too_long, invalid)
+  X(recovery_note_too_long, invalid)                                     \
+  /* Wait queues. */                                                     \
+  X(waiter_disconnected, unavailable)

@@ -154,6 +154,8 @@ std::vector<lock::Metric> metrics_of(const Context& context, const Proposals& pr
   rows.count("answers_total", counters.replies, "Answers given to clients");
   rows.count("requests_put_off_total", counters.rate_limited, "Requests over a quota that were put off");
   rows.count("redirections_total", counters.redirections, "Clients sent elsewhere");
+  rows.count("waiters_withdrawn_total", counters.waiters_withdrawn,
+             "Queued requests that this leader withdrew because their clients had disconnected");
   rows.histogram("batch_commands", counters.batch_commands, "Commands in an entry");
   rows.histogram("step_inputs", counters.step_inputs, "Inputs of a step");
   return rows.take();

@@ -23,6 +23,7 @@ const char* flaw_of_clients(const lock::Command& command) {
           [](const lock::RegisterSession&) -> Flaw { return "groups ask that of each other"; },
           [](const lock::ReceiveMessages&) -> Flaw { return "groups ask that of each other"; },
           [](const lock::AcknowledgeMessages&) -> Flaw { return "groups ask that of each other"; },
+          [](const lock::WithdrawWaiter&) -> Flaw { return "only a leader may withdraw a waiter"; },
           [](const auto&) -> Flaw { return nullptr; },
       },
       command);

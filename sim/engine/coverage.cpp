@@ -150,6 +150,7 @@ constexpr Counter kCounters[] = {
     {"uploads_accepted"},
     {"uploads_refused"},
     {"votes_replaced"},
+    {"waiters_withdrawn"},
     {"wall_clock_jumps", true},
     {"wipes", true},
     {"writes_failed", true},

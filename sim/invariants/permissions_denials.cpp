@@ -155,6 +155,7 @@ Permissions::Denial Permissions::denial_for(const lock::Command& command, const 
                          [&](const lock::ChangePolicy& c) { return denial_for_change(c); },
                          [](const lock::Recover&) { return Denial{}; },
                          [](const lock::FullDisks&) { return Denial{}; },
+                         [](const lock::WithdrawWaiter&) { return Denial{}; },
                          [](const lock::AddGroup&) { return Denial{}; },
                          [](const lock::MoveNames&) { return Denial{}; },
                          [](const lock::ChangeMap&) { return Denial{}; },

@@ -106,6 +106,8 @@ void ServerMonitor::collect_counters(const Server& server) {
   add("pieces_resent", counters.pieces_sent_again);
   add("reads_via_followers", counters.reads_forwarded - server.node().counters().clock_readings);
   add("lease_reads", counters.reads_by_lease);
+  for (const auto& [group, replica] : server.replicas())
+    add("waiters_withdrawn", replica->node().counters().waiters_withdrawn);
 }
 
 void ServerMonitor::erased(Place server, host::GroupId group, host::NodeId replica) {

@@ -46,13 +46,22 @@ void ForwardingClient::send(node::Ticket ticket, Forwarded& forwarded, NodeId to
 }
 
 void ForwardingClient::cancel(node::Ticket ticket) {
+  if (const auto at = requests_.find(ticket); at != requests_.end())
+    peers_.at(at->second.server).has_cancelled = true;
+  close(ticket);
+}
+
+void ForwardingClient::close(node::Ticket ticket) {
   if (const auto forwarded = requests_.extract(ticket)) unlink(forwarded.mapped());
 }
 
 void ForwardingClient::unlink(const Forwarded& forwarded) {
-  auto& open = peers_.at(forwarded.server).open;
-  open.erase(forwarded.number);
-  if (open.empty()) peers_.erase(forwarded.server);
+  Peer& peer = peers_.at(forwarded.server);
+  peer.open.erase(forwarded.number);
+  if (!peer.open.empty()) return;
+  // No regular poll will follow.
+  if (peer.has_cancelled) poll(forwarded.server, peer);
+  peers_.erase(forwarded.server);
 }
 
 // Returns 0 if that request is not open.
@@ -121,7 +130,7 @@ void ForwardingClient::deliver(node::Ticket ticket, lock::Reply reply) {
   const ReplySource source{ticket, forwarded.submission.group, forwarded.server};
   // The callback runs from a copy because it may cancel its own request.
   const OnReply on_reply = forwarded.submission.on_reply;
-  if (!lock::is_interim(reply)) cancel(ticket);
+  if (!lock::is_interim(reply)) close(ticket);
   on_reply(source, std::move(reply));
 }
 
@@ -155,6 +164,7 @@ void ForwardingClient::run(Instant now) {
     }
     if (now - peer.last_polled < kPollInterval) continue;
     peer.last_polled = now;
+    peer.has_cancelled = false;
     poll(server, peer);
   }
   for (const auto ticket : lost) give_up(ticket);

@@ -46,9 +46,11 @@ class ForwardingClient {
     Instant last_polled;
     std::uint64_t last_number = 0;
     std::map<std::uint64_t, node::Ticket> open = {};  // The key is the request's number.
+    bool has_cancelled = false;                       // The server learns of that from the next poll.
   };
 
   void send(node::Ticket ticket, Forwarded& forwarded, NodeId to);
+  void close(node::Ticket ticket);
   void unlink(const Forwarded& forwarded);
   node::Ticket find_ticket(NodeId server, std::uint64_t number) const;
   bool follow_redirect(node::Ticket ticket, Forwarded& forwarded, const lock::Reply& reply);

@@ -28,6 +28,7 @@ struct Counters {
   std::uint64_t watch_resets = 0;  // They count as messages too.
   std::uint64_t waits_ended = 0;   // A change of the record ended them.
   std::uint64_t rate_limited = 0;
+  std::uint64_t waiters_withdrawn = 0;
   std::uint64_t snapshots_saved = 0;
   std::uint64_t snapshot_bytes = 0;  // This is the size of the snapshot on the disk.
   base::Histogram batch_commands;    // It has one sample per entry.

@@ -49,9 +49,22 @@ void Proposals::propose() {
   }
   // The batch waits for the end of a leadership transfer.
   if (!raft.takes_proposals()) return;
+  withdraw_disconnected();
   if (!must_wait()) append_batch();
   const auto tick = next_tick();
   if (tick && raft.log_time() >= *tick) raft.propose(context_.now(), raft::Noop{});
+}
+
+void Proposals::withdraw_disconnected() {
+  while (const auto request = disconnected_.take_expired(context_.now())) {
+    const auto& machine = context_.machine();
+    const auto session = machine.sessions().find(request->first);
+    if (machine.level() < base::kLevelThird || session == machine.sessions().end() ||
+        !session->second.waiting.contains(request->second))
+      continue;
+    ++context_.counters().waiters_withdrawn;
+    add({}, {}, lock::WithdrawWaiter{request->first, request->second});
+  }
 }
 
 // A simulated 0.2.0, whose newest level is 2, has no guard.
@@ -164,10 +177,12 @@ std::optional<base::LogTime> Proposals::next_tick() const {
 }
 
 Instant Proposals::deadline() const {
+  const auto withdrawal = context_.raft().takes_proposals() ? disconnected_.deadline() : base::kNever;
   const auto tick = next_tick();
-  if (!tick) return base::kNever;
+  if (!tick) return withdrawal;
   const auto log_time = context_.raft().log_time();
-  return context_.now() + (*tick > log_time ? *tick - log_time : lock::Millis(0));
+  const Instant tick_at = context_.now() + (*tick > log_time ? *tick - log_time : lock::Millis(0));
+  return std::min(withdrawal, tick_at);
 }
 
 bool Proposals::is_before_barrier() const {
@@ -179,13 +194,23 @@ void Proposals::on_applied(raft::Position at, const std::vector<lock::Command>& 
   const auto proposal = appended_.extract(at.index);
   const bool ours = proposal && proposal.mapped().term == at.term;
   for (auto& answer : answers) {
-    if (!answer.command) respond_to_queued({answer.session, answer.sequence}, answer.reply);
-    if (!answer.command || !ours) continue;
+    if (!answer.command) {
+      respond_to_queued({answer.session, answer.sequence}, answer.reply);
+      continue;
+    }
+    // The client may have returned while the withdrawal was on its way. It has to repeat its request.
+    if (const auto* withdrawal = base::get_if<lock::WithdrawWaiter>(&commands.at(*answer.command)))
+      respond_to_queued({withdrawal->session, withdrawal->sequence}, lock::LeadershipLost{});
+    if (!ours) continue;
     const Ticket ticket = proposal.mapped().tickets.at(*answer.command);
     if (lock::is_interim(answer.reply)) {
-      if (context_.take_abandoned(ticket)) continue;
       const auto& command = base::get<lock::Sequenced>(commands.at(*answer.command));
       const RequestId request(command.session, command.sequence);
+      if (context_.take_abandoned(ticket)) {
+        if (!queued_.contains(request)) disconnected_.on_disconnected(context_.now(), request);
+        continue;
+      }
+      disconnected_.on_reconnected(request);
       queued_[request].push_back(ticket);
       request_of_[ticket] = request;
     }
@@ -235,6 +260,7 @@ void Proposals::on_stepped_down() {
   for (const auto& [index, proposal] : std::exchange(appended_, {})) {
     for (const Ticket ticket : proposal.tickets) context_.respond(ticket, lock::LeadershipLost{});
   }
+  disconnected_ = {};
   while (!queued_.empty()) respond_to_queued(queued_.begin()->first, lock::LeadershipLost{});
 }
 
@@ -243,7 +269,10 @@ bool Proposals::remove(Ticket ticket) {
   if (!request) return false;
   const auto queued = queued_.find(request.mapped());
   std::erase(queued->second, ticket);
-  if (queued->second.empty()) queued_.erase(queued);
+  if (queued->second.empty()) {
+    queued_.erase(queued);
+    disconnected_.on_disconnected(context_.now(), request.mapped());
+  }
   return true;
 }
 

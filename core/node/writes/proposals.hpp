@@ -10,6 +10,7 @@
 
 #include "core/node/reads/reads.hpp"
 #include "core/node/step/context.hpp"
+#include "core/node/writes/disconnected_waiters.hpp"
 #include "core/node/writes/epoch.hpp"
 #include "core/node/writes/shard_outbox.hpp"
 
@@ -25,7 +26,7 @@ class Proposals {
   // Appends the batch unless it has to wait, and an empty entry if something expires. A follower redirects
   // it.
   void propose();
-  // Returns the time at which propose() has to advance the log clock, or base::kNever.
+  // Returns the time at which propose() has to advance the log clock or withdraw a waiter, or base::kNever.
   Instant deadline() const;
   // is_before_barrier() is true from this call until the current batch and all committed entries are applied.
   void set_barrier() { barrier_.reset(); }
@@ -60,8 +61,8 @@ class Proposals {
     raft::Term term;
     std::vector<Ticket> tickets;
   };
-  using RequestId = std::pair<lock::SessionId, lock::Sequence>;
 
+  void withdraw_disconnected();
   bool must_wait() const;
   bool guards_level_2() const;
   void append_batch();
@@ -82,6 +83,7 @@ class Proposals {
   // reply.
   std::map<RequestId, std::vector<Ticket>> queued_;
   std::map<Ticket, RequestId> request_of_;
+  DisconnectedWaiters disconnected_;
 };
 
 }  // namespace node

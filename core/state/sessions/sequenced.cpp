@@ -127,4 +127,16 @@ Reply apply(Context& ctx, const Sequenced& request) {
   return ctx.store(session, request.sequence, std::move(*outcome));
 }
 
+Reply apply(Context& ctx, const WithdrawWaiter& request) {
+  const Session* session = ctx.sessions.find(request.session);
+  if (session == nullptr || !session->waiting.contains(request.sequence)) return NotHeld{};
+  const auto waiting = ctx.sessions.edit(request.session).waiting.extract(request.sequence);
+  withdraw(ctx, waiting.mapped());
+  // No outcome is stored for other requests, so a repetition is executed as if it were the first copy.
+  if (waiting.mapped().newest)
+    ctx.reply_late(request.session, request.sequence, refusal(Code::waiter_disconnected));
+  grant_freed(ctx);
+  return Cancelled{};
+}
+
 }  // namespace lock

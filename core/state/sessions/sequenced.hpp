@@ -6,5 +6,6 @@
 namespace lock {
 
 Reply apply(Context& ctx, const Sequenced& request);
+Reply apply(Context& ctx, const WithdrawWaiter& request);
 
 }  // namespace lock

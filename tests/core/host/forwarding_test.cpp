@@ -119,9 +119,25 @@ TEST_F(Forwarding, ADisconnectCancelsTheRequestAtTheLeader) {
   ASSERT_TRUE(base::holds_alternative<lock::Queued>(replies(2, 2).at(0)));
   cluster.at(2).host->client_gone(kCaller);
   EXPECT_EQ(waiting_at(1), 1u);
-  cluster.run(6s);
+  cluster.run(2s);
   EXPECT_EQ(waiting_at(1), 0u);
-  EXPECT_EQ(cluster.at(1).host->node().answers_owed(), 0u);
+  const auto& leader = cluster.at(1).host->node();
+  EXPECT_EQ(leader.answers_owed(), 0u);
+  EXPECT_EQ(leader.machine().view("a", leader.machine().stamp()).waiters, 0u);
+}
+
+TEST_F(Forwarding, TheLeaderCancelsARequestAlsoIfItNeverLearnsOfTheDisconnect) {
+  const auto first = open(3, 1), second = open(2, 1);
+  send(3, 2, acquire(first));
+  cluster.settle();
+  send(2, 2, acquire(second));
+  cluster.settle();
+  cluster.cut_for_relays = {{2, 1}};
+  cluster.at(2).host->client_gone(kCaller);
+  cluster.run(1s);
+  EXPECT_EQ(waiting_at(1), 1u);
+  cluster.run(5s);
+  EXPECT_EQ(waiting_at(1), 0u);
 }
 
 TEST_F(Forwarding, ARequestFromANonMemberIsIgnored) {

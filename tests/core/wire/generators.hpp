@@ -131,6 +131,7 @@ class Filler {
   void fill(lock::Quota& v) { (*this)(v.locks, v.waiters, v.records, v.bytes, v.requests); }
   void fill(lock::SetQuota& v) { (*this)(v.names, v.quota); }
   void fill(lock::FullDisks& v) { fill(v.members); }
+  void fill(lock::WithdrawWaiter& v) { (*this)(v.session, v.sequence); }
   void fill(lock::AddGroup& v) { (*this)(v.by, v.count, v.servers, v.why); }
   void fill(lock::PlaceReplicas& v) { (*this)(v.group, v.servers, v.version); }
   void fill(lock::ReplicasPlaced& v) { (*this)(v.group, v.version); }

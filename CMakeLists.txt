@@ -246,6 +246,8 @@ function(lockd_program name)
   endif()
 endfunction()
 lockd_library(cli/common LINKS core_api)
+# toml++ takes longer to compile than the rest of the directory, and raftsim does not need it.
+set_source_files_properties(cli/common/toml_settings.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 lockd_program(lockd net_http net_redis net_process)
 # It spares a busy server an eighth of its processor time. Linked statically, so that a program that is copied to another
 # machine needs no package there for it.

@@ -6,12 +6,15 @@
 #include <sstream>
 #include <utility>
 
+#include "cli/common/config_text.hpp"
 #include "cli/common/nearest.hpp"
-#include "cli/lockd/config_text.hpp"
-#include "cli/lockd/toml_settings.hpp"
+#include "cli/common/toml_settings.hpp"
 
 namespace lockd {
 namespace {
+
+using cli::Setting;
+using cli::TomlError;
 
 constexpr const char* kRight =
     "; write lines such as listen = \"127.0.0.1:7101\" or join = [\"a:7101\", \"b:7101\"]";
@@ -82,11 +85,11 @@ class ConfigFile::Format : public CLI::ConfigBase {
 
   std::vector<CLI::ConfigItem> from_config(std::istream& input) const override {
     place_->path = app_.get_config_ptr()->as<std::string>();
-    const auto file = read_config_text(input);
+    const auto file = cli::read_config_text(input);
     if (const auto* exceeded = base::get_if<TomlError>(&file))
       throw CLI::ConfigError(at(exceeded->line) + exceeded->message);
     const auto& text = base::get<std::string>(file);
-    const auto parsed = parse_toml(text);
+    const auto parsed = cli::parse_toml(text);
     const auto* wrong = base::get_if<TomlError>(&parsed);
     if (const auto malformed = wrong ? find_malformed_list(text) : std::nullopt)
       throw CLI::ConfigError(at(malformed->line) + malformed->message + kRight);

@@ -3,7 +3,7 @@
 
 #include "cli/lockctl/args/command_line.hpp"
 #include "cli/lockctl/verbs.hpp"
-#include "cli/lockd/config_text.hpp"
+#include "cli/common/config_text.hpp"
 #include "cli/lockd/options.hpp"
 #include "tests/fuzz/targets.hpp"
 
@@ -91,11 +91,11 @@ const Registration kCommandLineTargets({
     {.name = "lockd_config",
      .run = lockd_config,
      .samples = config_samples,
-     .bytes_max = lockd::kConfigBytesMax,
-     .limits = {{"bytes", lockd::kConfigBytesMax,
+     .bytes_max = cli::kConfigBytesMax,
+     .limits = {{"bytes", cli::kConfigBytesMax,
                  [](std::size_t n) { return padded("data='d'\n#", 'x', "\n", n); }},
-                {"lines", lockd::kConfigLinesMax, [](std::size_t n) { return "data='d'" + repeat("\n", n); }},
-                {"tokens", lockd::kConfigTokensMax,
+                {"lines", cli::kConfigLinesMax, [](std::size_t n) { return "data='d'" + repeat("\n", n); }},
+                {"tokens", cli::kConfigTokensMax,
                  [](std::size_t n) { return "data='d" + repeat(" d", n - 2) + "'"; }}},
      .cost = 25},
     {.name = "lockctl_arguments", .run = lockctl_arguments, .samples = lockctl_samples, .cost = 50},

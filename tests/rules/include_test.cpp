@@ -145,7 +145,7 @@ const std::map<std::string, std::vector<std::string>> kAlso = {
     {"core/api/sentence.cpp", {"<fmt/core.h>"}},
     // A command can carry the state that one group exports to another.
     {"core/wire/codec_command.cpp", {"core/state/types/group_message.hpp"}},
-    {"cli/lockd/toml_settings.cpp", {"<toml++/"}},
+    {"cli/common/toml_settings.cpp", {"<toml++/"}},
     {"sim/machine/sqlite_vfs.cpp", {"<sqlite3.h>"}},
     {"net/dns/name_query.cpp", {"<ares.h>"}},
     {"net/render/base64.cpp", {"<openssl/evp.h>"}},

@@ -1,11 +1,11 @@
-#include "cli/lockd/config_text.hpp"
+#include "cli/common/config_text.hpp"
 
 #include <algorithm>
 #include <istream>
 #include <sstream>
 #include <string_view>
 
-namespace lockd {
+namespace cli {
 namespace {
 
 // A line that closes a multi-line string can look like a comment and still continue with a value.
@@ -30,7 +30,7 @@ std::size_t count_tokens(std::string_view line) {
 }
 
 TomlError over_limit(std::size_t line, std::size_t limit, const char* unit) {
-  return {line, "a configuration file has at most " + std::to_string(limit) + " " + unit};
+  return {line, "a configuration file can have at most " + std::to_string(limit) + " " + unit};
 }
 
 }  // namespace
@@ -54,4 +54,4 @@ base::Variant<std::string, TomlError> read_config_text(std::istream& input) {
   return text;
 }
 
-}  // namespace lockd
+}  // namespace cli

@@ -1,4 +1,4 @@
-#include "cli/lockd/toml_settings.hpp"
+#include "cli/common/toml_settings.hpp"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@ namespace {
 // toml++ asserts that these cannot occur.
 TEST(TomlSettings, RefuseAKeyOrValueThatBeginsWithPunctuation) {
   for (const char* text : {"[=]\n", "[.a]\n", "[[#\n", "a = [}]\n", "a = {b = ,}\n"})
-    EXPECT_TRUE(base::holds_alternative<lockd::TomlError>(lockd::parse_toml(text))) << text;
+    EXPECT_TRUE(base::holds_alternative<cli::TomlError>(cli::parse_toml(text))) << text;
 }
 
 }  // namespace

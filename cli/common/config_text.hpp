@@ -5,10 +5,10 @@
 #include <iosfwd>
 #include <string>
 
-#include "cli/lockd/toml_settings.hpp"
+#include "cli/common/toml_settings.hpp"
 #include "core/base/variant.hpp"
 
-namespace lockd {
+namespace cli {
 
 inline constexpr std::size_t kConfigBytesMax = 128u << 10;
 inline constexpr std::size_t kConfigLinesMax = 5'000;
@@ -18,4 +18,4 @@ inline constexpr std::size_t kConfigTokensMax = 2'000;
 // Returns the text in UTF-8, or an error that names the exceeded limit and the line at which it was exceeded.
 base::Variant<std::string, TomlError> read_config_text(std::istream& input);
 
-}  // namespace lockd
+}  // namespace cli

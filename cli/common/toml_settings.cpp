@@ -1,4 +1,4 @@
-#include "cli/lockd/toml_settings.hpp"
+#include "cli/common/toml_settings.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -23,7 +23,7 @@ static_assert(!toml::impl::is_non_ascii_horizontal_whitespace(U'\u00e9'));
 #include <toml++/toml.h>
 #pragma pop_macro("NDEBUG")
 
-namespace lockd {
+namespace cli {
 namespace {
 
 void append_utf8(std::string& text, char32_t point) {
@@ -78,8 +78,9 @@ std::optional<TomlError> add_value(std::string_view text, const toml::node& node
   if (const auto* array = node.as_array()) {
     for (const auto& element : *array) {
       if (element.is_array() || element.is_table())
-        return TomlError{element.source().begin.line,
-                         setting.name + ": a list has texts only, such as [\"a:7101\", \"b:7101\"]"};
+        return TomlError{
+            element.source().begin.line,
+            setting.name + ": an array can contain only strings, such as [\"a:7101\", \"b:7101\"]"};
       add_value(text, element, setting);
     }
     return std::nullopt;
@@ -96,8 +97,8 @@ std::optional<TomlError> add_settings(std::string_view text, const toml::table& 
     Setting setting{std::string(key.str()), {}, key.source().begin.line};
     if (node.is_table() || node.is_array_of_tables()) {
       if (is_top && setting.name == "default" && node.is_table()) continue;
-      return TomlError{setting.line, "there is no table [" + setting.name +
-                                         "]: settings stand by themselves, above any [...]"};
+      return TomlError{setting.line,
+                       "unknown table [" + setting.name + "]: settings belong at the top level"};
     }
     if (auto wrong = add_value(text, node, setting)) return wrong;
     settings.push_back(std::move(setting));
@@ -108,10 +109,11 @@ std::optional<TomlError> add_settings(std::string_view text, const toml::table& 
 // toml++ starts a message with what it was parsing, and reports a missing quote as a forbidden control
 // character.
 std::string reworded_toml(std::string_view description) {
-  if (description.find("control characters") != std::string_view::npos) return "a text has no closing quote";
-  if (description.find("utf-8") != std::string_view::npos) return "this is no UTF-8: save the file as that";
+  if (description.find("control characters") != std::string_view::npos)
+    return "a string has no closing quote";
+  if (description.find("utf-8") != std::string_view::npos) return "the file is not valid UTF-8";
   if (description.find("determine value type") != std::string_view::npos)
-    return "the value is neither a text in quotes, nor a number, true or false";
+    return "the value must be a quoted string, a number, true or false";
   const auto colon =
       description.starts_with("Error while parsing ") ? description.find(": ") : std::string_view::npos;
   return std::string(colon == std::string_view::npos ? description : description.substr(colon + 2));
@@ -141,4 +143,4 @@ base::Variant<std::vector<Setting>, TomlError> parse_toml(std::string_view text)
   return settings;
 }
 
-}  // namespace lockd
+}  // namespace cli

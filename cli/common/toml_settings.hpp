@@ -8,7 +8,7 @@
 
 #include "core/base/variant.hpp"
 
-namespace lockd {
+namespace cli {
 
 struct Setting {
   std::string name;
@@ -28,4 +28,4 @@ std::string to_utf8(std::string_view file);
 // written, because `1.10` may be a name.
 base::Variant<std::vector<Setting>, TomlError> parse_toml(std::string_view text);
 
-}  // namespace lockd
+}  // namespace cli

@@ -14,7 +14,7 @@ struct SentenceArgument {
   std::string_view value;
 };
 
-// The conversions below are part of the released sentences, so their output is frozen.
+// The conversions duration, right and names are part of the released sentences, so their output is frozen.
 struct Verb {
   std::string_view right;
   std::string_view words;
@@ -26,6 +26,17 @@ constexpr Verb kVerbs[] = {{"see", "see"},
                            {"administer", "administer"}};
 constexpr std::string_view kAllNamesText = "the cluster";
 constexpr std::string_view kPrefixText = "every ";
+
+// Servers of every version list the members that block a new level in these words, so they are reworded here.
+std::string reword_blockers(std::string text) {
+  constexpr std::pair<std::string_view, std::string_view> kPhrases[] = {
+      {" knows no higher one", " supports no higher level"}, {" is not reached", " is unreachable"}};
+  for (const auto& [sent, shown] : kPhrases) {
+    for (auto at = text.find(sent); at != std::string::npos; at = text.find(sent, at))
+      text.replace(at, sent.size(), shown);
+  }
+  return text;
+}
 
 std::string convert(std::string_view conversion, std::string_view value) {
   using std::chrono::milliseconds;
@@ -39,6 +50,8 @@ std::string convert(std::string_view conversion, std::string_view value) {
     if (verb != std::end(kVerbs)) return std::string(verb->words);
   } else if (conversion == "names" && value.ends_with('*')) {
     return value == "*" ? std::string(kAllNamesText) : std::string(kPrefixText).append(value);
+  } else if (conversion == "blockers") {
+    return reword_blockers(std::string(value));
   }
   return std::string(value);
 }

@@ -55,6 +55,7 @@ std::vector<NodeId> Levels::held_by() const {
   return ids;
 }
 
+// This text is part of a released sentence and must not change; core/api/sentence.cpp rewords it for display.
 std::string Levels::describe_blockers() const {
   const auto& configuration = context_.raft().configuration();
   std::string text;

@@ -164,17 +164,19 @@ std::vector<lock::Metric> Peers::metrics() const {
     connected += way.link->is_connected() ? 1 : 0;
   }
   return {
-      gauge("lockd_peer_links_connected", "Connections to other servers", connected),
-      gauge("lockd_peer_guests", "Servers that call and are no members", guests()),
-      gauge("lockd_peer_unsent_bytes", "Waiting to be taken by peers' sockets", unsent),
-      counter("lockd_peer_connects_total", "Connections made to other servers", counters_.connects),
-      counter("lockd_peer_connects_failed_total", "Attempts that failed, and connections that were lost",
-              counters_.failures),
-      counter("lockd_peer_frames_unsendable_total", "Messages for a peer that was not connected",
-              counters_.unsendable),
-      counter("lockd_peer_frames_dropped_total", "Messages for a peer that was too slow", counters_.dropped),
-      counter("lockd_peer_sent_frames_total", "Messages to other servers", counters_.traffic.frames_out),
-      counter("lockd_peer_sent_bytes_total", "To other servers", counters_.traffic.bytes_out),
+      gauge("lockd_peer_links_connected", "Established outgoing connections to other servers", connected),
+      gauge("lockd_peer_guests", "Servers that are connected to this server but are not members", guests()),
+      gauge("lockd_peer_unsent_bytes", "Bytes queued for sending to other servers", unsent),
+      counter("lockd_peer_connects_total", "Outgoing connections established to other servers",
+              counters_.connects),
+      counter("lockd_peer_connects_failed_total",
+              "Outgoing connections to other servers that failed or were lost", counters_.failures),
+      counter("lockd_peer_frames_unsendable_total",
+              "Messages dropped because the other server was not connected", counters_.unsendable),
+      counter("lockd_peer_frames_dropped_total", "Messages dropped because the other server read too slowly",
+              counters_.dropped),
+      counter("lockd_peer_sent_frames_total", "Messages sent to other servers", counters_.traffic.frames_out),
+      counter("lockd_peer_sent_bytes_total", "Bytes sent to other servers", counters_.traffic.bytes_out),
   };
 }
 

@@ -120,10 +120,14 @@ bool Disk::commit(const std::vector<raft::Write>& writes) {
 std::vector<lock::Metric> Disk::metrics() const {
   const std::lock_guard lock(mutex_);
   return {
-      gauge("lockd_disk_waiting_writes", "Writes that the disk has not begun", waiting_.size()),
-      histogram("lockd_disk_sync_writes", "Writes that became durable together", counters_.writes_per_sync),
-      histogram("lockd_disk_sync_nanoseconds", "A transaction, until it is durable", counters_.sync_ns),
-      histogram("lockd_disk_checkpoint_nanoseconds", "Work behind a transaction that nobody waits for",
+      gauge("lockd_disk_waiting_writes", "Writes queued for the disk thread and not yet started",
+            waiting_.size()),
+      histogram("lockd_disk_sync_writes", "Writes made durable per disk transaction",
+                counters_.writes_per_sync),
+      histogram("lockd_disk_sync_nanoseconds", "Duration of a disk transaction, including the sync",
+                counters_.sync_ns),
+      histogram("lockd_disk_checkpoint_nanoseconds",
+                "Duration of background work after a disk transaction, such as a checkpoint",
                 counters_.checkpoint_ns),
   };
 }

@@ -63,9 +63,9 @@ std::vector<lock::Metric> CredentialWatch::metrics() const {
     soonest = std::min(soonest.value_or(seconds), seconds);
   }
   return {
-      gauge("lockd_certificate_expiry_seconds", "Until this server's certificate ends",
+      gauge("lockd_certificate_expiry_seconds", "Seconds until this server's certificate expires",
             certificate.value_or(0)),
-      gauge("lockd_authority_expiry_seconds", "Until the first of the authorities ends that it trusts",
+      gauge("lockd_authority_expiry_seconds", "Seconds until the first trusted CA certificate expires",
             ca.value_or(0)),
   };
 }

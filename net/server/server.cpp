@@ -300,19 +300,24 @@ std::vector<lock::Metric> Server::metrics() const {
   std::uint64_t unsent = 0;
   for (const auto& [id, caller] : callers_) unsent += caller.connection->unsent();
   return {
-      gauge("lockd_connections_clients", "Clients that are connected", clients_),
-      gauge("lockd_connections_visitors", "Clients beyond the limit, who ask in passing", visitors_.size()),
-      gauge("lockd_connections_peers", "Other servers that have called", peers_.size()),
-      gauge("lockd_connections_strangers", "Connections that have not said hello yet", strangers_.size()),
-      gauge("lockd_client_unsent_bytes", "Replies waiting to be taken by clients' sockets", unsent),
-      counter("lockd_connections_accepted_total", "Connections that were accepted", counters_.accepted),
-      counter("lockd_connections_ended_total", "Connections that this server ended", counters_.refused),
-      counter("lockd_client_received_frames_total", "Requests", counters_.clients.frames_in),
-      counter("lockd_client_received_bytes_total", "From clients", counters_.clients.bytes_in),
-      counter("lockd_client_sent_frames_total", "Replies", counters_.clients.frames_out),
-      counter("lockd_client_sent_bytes_total", "To clients", counters_.clients.bytes_out),
-      counter("lockd_peer_received_frames_total", "Messages from other servers", counters_.peers.frames_in),
-      counter("lockd_peer_received_bytes_total", "From other servers", counters_.peers.bytes_in),
+      gauge("lockd_connections_clients", "Open client connections", clients_),
+      gauge("lockd_connections_visitors", "Short-lived client connections admitted above the client limit",
+            visitors_.size()),
+      gauge("lockd_connections_peers", "Open incoming connections from other servers", peers_.size()),
+      gauge("lockd_connections_strangers", "Connections that have not completed the handshake",
+            strangers_.size()),
+      gauge("lockd_client_unsent_bytes", "Bytes queued for sending to clients", unsent),
+      counter("lockd_connections_accepted_total", "Connections accepted", counters_.accepted),
+      counter("lockd_connections_ended_total", "Connections closed by this server", counters_.refused),
+      counter("lockd_client_received_frames_total", "Frames received from clients",
+              counters_.clients.frames_in),
+      counter("lockd_client_received_bytes_total", "Bytes received from clients", counters_.clients.bytes_in),
+      counter("lockd_client_sent_frames_total", "Frames sent to clients", counters_.clients.frames_out),
+      counter("lockd_client_sent_bytes_total", "Bytes sent to clients", counters_.clients.bytes_out),
+      counter("lockd_peer_received_frames_total", "Messages received from other servers",
+              counters_.peers.frames_in),
+      counter("lockd_peer_received_bytes_total", "Bytes received from other servers",
+              counters_.peers.bytes_in),
   };
 }
 

@@ -80,7 +80,7 @@ void CallTable::reply(Call& call, lock::Reply reply, std::optional<lock::Locatio
 
 lock::Metric CallTable::latency() const {
   return {"lockd_answer_nanoseconds",
-          "From a client's request to its answer, unless it has to wait for a lock or a change",
+          "Time from a client request to its reply, excluding requests that wait for a lock or a change",
           lock::MetricKind::histogram,
           latency_ns_.sum(),
           {latency_ns_.buckets().begin(), latency_ns_.buckets().end()}};

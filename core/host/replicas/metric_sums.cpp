@@ -47,9 +47,10 @@ void MetricSums::collect(MetricRows first, const ReplicaMap& replicas,
     collection.sums.push_back({name, help, lock::MetricKind::gauge, value, {}});
   };
   const auto& map = replicas.at(GroupId(0))->node().machine().map();
-  gauge("lockd_groups", "Raft groups that are on this server", replicas.size());
-  gauge("lockd_groups_led", "Of these, those that it leads", led);
-  gauge("lockd_groups_in_cluster", "Raft groups that its map has", 1 + map.groups.size());
+  gauge("lockd_groups", "Raft groups with a replica on this server", replicas.size());
+  gauge("lockd_groups_led", "Raft groups that this server leads", led);
+  gauge("lockd_groups_in_cluster", "Raft groups in the cluster, according to this server's group map",
+        1 + map.groups.size());
   finish_or_keep(std::move(collection));
 }
 

@@ -15,11 +15,11 @@ EndReasonText text_of(EndReason reason) {
     case EndReason::lease_expired:
       return {"lease_expired", "its lease expired", "expired", "its lease ended"};
     case EndReason::over_max:
-      return {"over_max", "its maximum hold is over", "over-max", "over its maximum"};
+      return {"over_max", "its maximum hold time expired", "over-max", "over its maximum"};
     case EndReason::broken:
       return {"broken", "broken", "broken", "broken"};
   }
-  CHECK(!"a reason for an end");
+  CHECK(!"unknown end reason");
   return {};
 }
 

@@ -92,9 +92,9 @@ Policy::Policy(State state) : state_(std::move(state)) {
 const char* Policy::validation_error(const State& state, LogTime stamp) {
   std::size_t rules = 0, members = 0;
   for (const auto& [who, names] : state.rules) {
-    if (names.empty()) return "somebody has rules, and none";
+    if (names.empty()) return "an account or group has an empty list of rules";
     for (const auto& [pattern, rights] : names) {
-      if (!check_rule(who, pattern, rights)) return "a rule can't be";
+      if (!check_rule(who, pattern, rights)) return "an access rule is invalid";
     }
     rules += names.size();
   }
@@ -102,22 +102,22 @@ const char* Policy::validation_error(const State& state, LogTime stamp) {
     const bool rise = std::ranges::adjacent_find(accounts, std::greater_equal()) == accounts.end();
     if (!check_account(group) || accounts.empty() || !rise ||
         !std::ranges::all_of(accounts, [](const auto& one) { return check_account(one).ok(); }))
-      return "a group can't be";
+      return "an account group is invalid";
     members += accounts.size();
   }
   for (const auto& [digest, key] : state.keys) {
     if (digest.size() != kDigestBytes || key.number == 0 || key.number > state.last_key ||
         !check_account(key.account) || key.note.size() > kKeyNoteBytesMax || key.made > stamp ||
         (key.ends && (*key.ends < key.made || *key.ends - key.made > kKeyLastsMax)))
-      return "an access key can't be";
+      return "an access key is invalid";
   }
   for (const auto& [names, quota] : state.quotas) {
-    if (!check_pattern(names) || quota == Quota()) return "a quota can't be";
+    if (!check_pattern(names) || quota == Quota()) return "a quota is invalid";
   }
   if (rules > kRulesMax || members > kMembersMax || state.keys.size() > kKeysMax ||
       state.quotas.size() > kQuotasMax)
-    return "its policy is larger than it may be";
-  return rules > 0 && !has_administrator(state) ? "nobody administers it" : nullptr;
+    return "the access policy exceeds its limits";
+  return rules > 0 && !has_administrator(state) ? "the access policy has no administrator" : nullptr;
 }
 
 std::optional<std::string> Policy::account_of(const Identity& identity, LogTime now) const {

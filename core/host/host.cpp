@@ -54,11 +54,12 @@ base::Status Host::peer_frame(NodeId from, const wire::Frame& frame) {
     case wire::FrameType::fragment:
       break;
   }
-  return base::Error{"a server sent a frame that only clients send"};
+  return base::Error{"a server sent a client frame"};
 }
 
 base::Status Host::relay_frame(NodeId from, const wire::Frame& frame) {
-  if (frame.level < wire::kRelaysSince) return base::Error{"a relay at a level that has none"};
+  if (frame.level < wire::kRelaysSince)
+    return base::Error{"relay frames are not supported at this feature level"};
   const auto message = wire::decode_relay(frame.payload);
   if (!message.ok()) return message.failure();
   // Only a member is trusted with a client's identity.
@@ -76,12 +77,12 @@ base::Status Host::relay_frame(NodeId from, const wire::Frame& frame) {
 }
 
 void Host::client_frame(ConnectionId from, const wire::Frame& frame, const lock::Identity& by) {
-  if (frame.type != wire::FrameType::request) return ports_.clients.close(from, "a frame that is no request");
+  if (frame.type != wire::FrameType::request) return ports_.clients.close(from, "expected a request frame");
   auto decoded = wire::decode_request(frame.payload, frame.level);
   if (!decoded.ok()) return ports_.clients.close(from, decoded.error());
   const auto number = decoded->call;
   const auto call = calls_.open(from, frame.level, by, std::move(decoded).value());
-  if (!call) return ports_.clients.close(from, "call " + std::to_string(number) + " is still under way");
+  if (!call) return ports_.clients.close(from, "call " + std::to_string(number) + " is still in progress");
   const auto& request = call->request.request;
   // Metrics describe this server, whatever groups there are.
   const bool is_local = base::get_if<lock::GetMetrics>(base::get_if<lock::Admin>(&request)) != nullptr;

@@ -40,10 +40,10 @@ bool Raft::is_too_old(NodeId peer) const {
 }
 
 base::Status Raft::raise(Instant now, base::Level level) {
-  if (!is_leader()) return base::Error{"this server does not lead"};
-  if (!takes_proposals()) return base::Error{"leadership is being handed over; try again"};
-  if (!commit_is_current()) return base::Error{"the leader is new and has committed nothing yet; try again"};
-  if (change_is_under_way()) return base::Error{"a change of the members is under way; try again"};
+  if (!is_leader()) return base::Error{"this server is not the leader"};
+  if (!takes_proposals()) return base::Error{"a leadership transfer is in progress; retry later"};
+  if (!commit_is_current()) return base::Error{"the new leader has not committed an entry yet; retry later"};
+  if (change_is_under_way()) return base::Error{"a membership change is in progress; retry later"};
   CHECK(level > configuration().level);
   auto raised = configuration();
   raised.level = level;

@@ -23,12 +23,12 @@ class Item {
  public:
   Item(const json& object, std::string place, const char* example)
       : object_(object), place_(std::move(place)) {
-    if (!object_.is_object()) fail(std::string("is no object, such as ") + example);
+    if (!object_.is_object()) fail(std::string("must be an object, such as ") + example);
   }
 
   bool has(const std::string& name) const { return object_.contains(name); }
   std::string text(const std::string& name) const {
-    if (!object_.at(name).is_string()) fail("has '" + name + "', which is no text");
+    if (!object_.at(name).is_string()) fail_field(name, "must be a string");
     return object_.at(name).get<std::string>();
   }
   // Reads `name`, or else decodes `name`_base64. Returns nullopt if the object has neither.
@@ -37,20 +37,20 @@ class Item {
     const auto encoded = name + "_base64";
     if (!has(encoded)) return std::nullopt;
     auto bytes = from_base64(text(encoded));
-    if (!bytes) fail("has '" + encoded + "', which is no base64");
+    if (!bytes) fail_field(encoded, "must be valid base64");
     return bytes;
   }
   std::int64_t integer(const std::string& name) const {
-    if (!object_.at(name).is_number_integer()) fail("has '" + name + "', which is no whole number");
+    if (!object_.at(name).is_number_integer()) fail_field(name, "must be an integer");
     return object_.at(name).get<std::int64_t>();
   }
   bool boolean(const std::string& name) const {
-    if (!object_.at(name).is_boolean()) fail("has '" + name + "', which is neither true nor false");
+    if (!object_.at(name).is_boolean()) fail_field(name, "must be true or false");
     return object_.at(name).get<bool>();
   }
   lock::Millis duration(const std::string& name) const {
     const auto length = base::parse_duration(text(name));
-    if (!length) fail("has '" + name + "': " + length.error());
+    if (!length) fail_field(name, "must be a duration: " + length.error());
     return std::chrono::duration_cast<lock::Millis>(length.value());
   }
   void only(std::initializer_list<std::string_view> names) const {
@@ -58,23 +58,27 @@ class Item {
       if (std::ranges::find(names, name) != names.end()) continue;
       std::string known;
       for (const auto& one : names) known += (known.empty() ? "" : ", ") + std::string(one);
-      fail("has '" + name + "'; known there: " + known);
+      fail("has an unknown field '" + name + "'; the allowed fields are " + known);
     }
   }
   [[noreturn]] void fail(const std::string& what) const { throw SyntaxError{place_ + " " + what}; }
 
  private:
+  [[noreturn]] void fail_field(const std::string& name, const std::string& what) const {
+    throw SyntaxError{"'" + name + "' in " + place_ + " " + what};
+  }
+
   const json& object_;
   std::string place_;
 };
 
 void read_condition(const Item& item, const KeyOf& key_of, lock::Transaction& transaction) {
   item.only({"key", "is", "is_base64", "index", "exists"});
-  if (!item.has("key")) item.fail("has no 'key'");
+  if (!item.has("key")) item.fail("needs the field 'key'");
   const auto key = key_of(item.text("key"));
   const auto is = item.bytes("is");
   if ((is ? 1 : 0) + (item.has("index") ? 1 : 0) + (item.has("exists") ? 1 : 0) != 1)
-    item.fail("has to say one of 'is', 'index' and 'exists'");
+    item.fail("needs exactly one of 'is', 'index' and 'exists'");
   if (is) {
     transaction.values.push_back({key, base::Bytes(*is)});
   } else if (item.has("index")) {
@@ -95,12 +99,12 @@ lock::KeyWrite read_write(const Item& item, const KeyOf& key_of) {
     item.only({"add", "by"});
     return lock::AddToKey{key_of(item.text("add")), item.has("by") ? item.integer("by") : 1};
   }
-  if (!item.has("put")) item.fail("has none of 'put', 'add' and 'rm'");
+  if (!item.has("put")) item.fail("needs one of 'put', 'add' and 'rm'");
   item.only({"put", "value", "value_base64", "ttl"});
   lock::PutKey put;
   put.key = key_of(item.text("put"));
   auto value = item.bytes("value");
-  if (!value) item.fail("has no 'value'");
+  if (!value) item.fail("needs the field 'value'");
   put.value = base::Bytes(std::move(*value));
   if (item.has("ttl")) put.ttl = item.duration("ttl");
   return put;
@@ -111,7 +115,7 @@ void read_list(const json& whole, const char* name, const char* example, const R
   if (!whole.contains(name)) return;
   const auto& list = whole.at(name);
   if (!list.is_array())
-    throw SyntaxError{std::string("'") + name + "' is no list, such as [" + example + "]"};
+    throw SyntaxError{std::string("'") + name + "' must be an array, such as [" + example + "]"};
   for (std::size_t i = 0; i < list.size(); ++i)
     read(Item(list[i], "entry " + std::to_string(i + 1) + " of '" + name + "'", example));
 }
@@ -124,9 +128,10 @@ base::Result<lock::Transaction> read_transaction(const std::string& text, const 
   if (!parsed) return parsed.failure();
   const auto& whole = parsed.value();
   try {
-    if (!whole.is_object()) throw SyntaxError{"it is no object with 'then', and perhaps 'if'"};
+    if (!whole.is_object()) throw SyntaxError{"expected an object with 'then' and optionally 'if'"};
     for (const auto& [name, value] : whole.items()) {
-      if (name != "if" && name != "then") throw SyntaxError{"'" + name + "' is neither 'if' nor 'then'"};
+      if (name != "if" && name != "then")
+        throw SyntaxError{"unknown field '" + name + "'; the allowed fields are if, then"};
     }
     lock::Transaction transaction;
     read_list(whole, "if", R"({"key": "a", "is": "1"})",

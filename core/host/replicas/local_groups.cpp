@@ -91,7 +91,7 @@ base::Status LocalGroups::peer_frame(NodeId from, const wire::Frame& frame) {
     if (!read.ok()) return read.failure();
     inner = read.value();
     if (lock::server_of(inner.group, inner.from) != from)
-      return base::Error{"a replica of another server speaks"};
+      return base::Error{"the message is from a replica that does not belong to the sending server"};
   } else if (frame.type != wire::FrameType::peer) {
     return base::Done{};
   }

@@ -30,7 +30,7 @@ class OutgoingSnapshot final : public raft::Image {
 base::Result<lock::Machine> finish_snapshot(lock::ImageReader& reader, const raft::SnapshotMeta& meta) {
   auto machine = reader.finish();
   if (machine.ok() && machine->level() != meta.configuration.level)
-    return base::Error{"it is of another level than its description"};
+    return base::Error{"the feature level of the snapshot differs from its metadata"};
   return machine;
 }
 

@@ -43,8 +43,8 @@ base::Result<lock::Token> epoch_at(lock::Token highest, std::chrono::nanoseconds
   const auto epoch =
       by_time > highest.value ? by_time : next_epoch(highest).value + by_time % kTokensPerEpoch;
   if (epoch <= lock::kEpochMax.value) return lock::Token(epoch);
-  return base::Error{"no tokens are left above " + std::to_string(highest.value) +
-                     ": is this machine's clock right?"};
+  return base::Error{"no fencing tokens are left above " + std::to_string(highest.value) +
+                     "; check this machine's clock"};
 }
 
 std::optional<lock::Busy> CounterPacer::admit(base::Instant now, const lock::Machine& machine,

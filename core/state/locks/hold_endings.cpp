@@ -24,7 +24,7 @@ AuditWhat audited_as(EndReason reason) {
     case EndReason::broken:
       return AuditWhat::broken;
   }
-  CHECK(!"a reason for an end");
+  CHECK(!"unknown end reason");
   return AuditWhat::released;
 }
 

@@ -50,7 +50,7 @@ const char* name_of(AuditWhat what) {
     case AuditWhat::groups:
       return "groups";
   }
-  CHECK(!"a kind of audit entry");
+  CHECK(!"unknown kind of audit entry");
   return "";
 }
 
@@ -90,7 +90,7 @@ static Invalid validate(std::uint64_t number, const AuditRecord& record, const V
   if (!has_valid_name) return "an audit entry has an invalid name";
   if (number > head.last.audit || record.at > head.stamp ||
       record.token.value > (is_of_key ? head.last.revision.value : head.last.token.value))
-    return "an audit entry is from the future";
+    return "an audit entry has a time in the future";
   if (!validator.fits(record.who.size()) || why_of(record).size() > 3 * validator.widest.text_bytes)
     return "an audit entry is too long";
   return nullptr;

@@ -67,22 +67,22 @@ base::Result<std::optional<BackupReader::Part>> BackupReader::read() {
   auto rest = std::string_view(buffer_).substr(consumed_);
   if (!has_title_) {
     if (rest.substr(0, kTitle.size()) != kTitle.substr(0, rest.size()))
-      return base::Error{"it is no backup of lockctl"};
+      return base::Error{"not a file written by lockctl backup"};
     if (rest.size() < kTitle.size()) return std::optional<Part>();
     has_title_ = true;
     consumed_ += kTitle.size();
     rest.remove_prefix(kTitle.size());
   }
   if (rest.empty()) return std::optional<Part>();
-  if (has_end_) return base::Error{"there are bytes behind its end"};
+  if (has_end_) return base::Error{"corrupt backup: unexpected data after the end marker"};
   if (rest.size() < kBlockHeaderBytes) return std::optional<Part>();
   const std::size_t length = base::Decoder(rest.substr(1, 4)).u32_fixed();
-  if (length > kMessageBytesMax) return base::Error{"it is damaged: a block is too long"};
+  if (length > kMessageBytesMax) return base::Error{"corrupt backup: a block is too long"};
   const auto whole = kBlockHeaderBytes + length;
   if (rest.size() < whole + kChecksumBytes) return std::optional<Part>();
   checksum_ = chained(checksum_, rest.substr(0, whole));
   if (base::Decoder(rest.substr(whole, kChecksumBytes)).u32_fixed() != checksum_)
-    return base::Error{"it is damaged: the checksum of a block is wrong"};
+    return base::Error{"corrupt backup: checksum mismatch in a block"};
   consumed_ += whole + kChecksumBytes;
   auto part = decode(static_cast<std::uint8_t>(rest[0]), rest.substr(kBlockHeaderBytes, length));
   if (!part.ok()) return part.failure();
@@ -90,17 +90,18 @@ base::Result<std::optional<BackupReader::Part>> BackupReader::read() {
 }
 
 base::Result<BackupReader::Part> BackupReader::decode(std::uint8_t kind, std::string_view payload) {
-  if ((kind == kHead) == has_head_) return base::Error{"its blocks are not in their order"};
+  if ((kind == kHead) == has_head_) return base::Error{"corrupt backup: the blocks are out of order"};
   if (kind == kHead) {
     std::uint64_t format = 0;
     Reader reader(payload);
     reader(format);
     if (format != kBackupFormat) {
-      return base::Error{"it has the format " + std::to_string(format) + ", this program reads " +
-                             std::to_string(kBackupFormat) + ": take the lockd of the version that made it",
+      return base::Error{"the backup has format " + std::to_string(format) +
+                             ", but this program reads format " + std::to_string(kBackupFormat) +
+                             "; use the lockd version that wrote it",
                          base::ErrorCode::too_new};
     }
-    auto head = wire::read<BackupHead>(payload, "its head");
+    auto head = wire::read<BackupHead>(payload, "the backup header");
     if (!head.ok()) return head.failure();
     has_head_ = true;
     return Part(std::move(head).value());
@@ -110,17 +111,17 @@ base::Result<BackupReader::Part> BackupReader::decode(std::uint8_t kind, std::st
     seen_.bytes += payload.size();
     return Part(base::Bytes(std::string(payload)));
   }
-  if (kind != kEnd) return base::Error{"it has a block of the unknown kind " + std::to_string(kind)};
-  const auto end = wire::read<BackupEnd>(payload, "its end");
+  if (kind != kEnd) return base::Error{"corrupt backup: unknown block type " + std::to_string(kind)};
+  const auto end = wire::read<BackupEnd>(payload, "the end marker of the backup");
   if (!end.ok()) return end.failure();
-  if (end.value() != seen_) return base::Error{"pieces are missing"};
+  if (end.value() != seen_) return base::Error{"corrupt backup: chunks are missing"};
   has_end_ = true;
   return Part(end.value());
 }
 
 base::Status BackupReader::finish() const {
   if (error_) return *error_;
-  if (!has_end_) return base::Error{"it is cut short: it has no end"};
+  if (!has_end_) return base::Error{"truncated backup: the end marker is missing"};
   return base::Done{};
 }
 

@@ -80,7 +80,7 @@ class Packer {
 };
 
 base::Error refusal(const char* flaw) {
-  return base::Error{std::string("a piece of a machine's image can't be read: ") + flaw};
+  return base::Error{std::string("cannot read a snapshot chunk: ") + flaw};
 }
 
 // A cursor is the kind and the key of the first element behind it. Nothing: it was never given. Kinds behind
@@ -125,10 +125,10 @@ base::Status ImageReader::feed(std::string_view piece) {
 }
 
 base::Result<Machine> ImageReader::finish() {
-  if (!error_ && !begun_) error_ = base::Error{"not the image of a machine: it is empty"};
+  if (!error_ && !begun_) error_ = base::Error{"invalid snapshot: it is empty"};
   if (error_) return *error_;
   auto machine = rebuild_.finish();
-  error_ = machine ? base::Error{"the image of a machine has been read"} : machine.failure();
+  error_ = machine ? base::Error{"the snapshot has already been read"} : machine.failure();
   return machine;
 }
 
@@ -137,7 +137,7 @@ base::Status ImageReader::take(std::string_view piece) {
   for (wire::Reader reader(piece, level_); reader.more();) {
     const auto tag = reader.tag();
     if ((tag == static_cast<std::uint8_t>(Kind::head)) == begun_)
-      return refusal("its head is not where it should be");
+      return refusal("the header is missing or misplaced");
     auto status = begun_ ? take_element(tag, reader) : take_head(reader);
     if (!status) return status;
     begun_ = true;
@@ -149,8 +149,7 @@ base::Status ImageReader::take_head(wire::Reader& reader) {
   std::uint64_t format = 0;
   Rebuild::Head head;
   reader(format);
-  if (format < kFirstFormat || format > format_of(newest_))
-    return refusal("its format is of another version");
+  if (format < kFirstFormat || format > format_of(newest_)) return refusal("unsupported format version");
   head.level = level_ = base::Level(format - kFirstFormat + base::kLevelFirst.value);
   reader.speak(level_);
   reader(head);
@@ -180,7 +179,7 @@ base::Status ImageReader::take_element(std::uint8_t tag, wire::Reader& reader) {
     case Kind::key:
       return read(std::string(), KeyState());
   }
-  return refusal("a tag is unknown");
+  return refusal("unknown tag");
 }
 
 }  // namespace lock

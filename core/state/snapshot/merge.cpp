@@ -63,8 +63,8 @@ class Merger {
         const auto* moved = base::get_if<NamesMoved>(&reply);
         if (moved == nullptr) {
           const auto* refused = base::get_if<Refused>(&reply);
-          return base::Error{"the names of group " + std::to_string(group.value) +
-                             " can't be taken together" + (refused ? ": " + refused->text() : "")};
+          return base::Error{"cannot merge the names of group " + std::to_string(group.value) +
+                             (refused ? ": " + refused->text() : "")};
         }
         all = moved->all;
         deliver();

@@ -7,7 +7,7 @@ namespace {
 
 base::Status verdict(const char* flaw) {
   if (flaw == nullptr) return base::Done{};
-  return base::Error{std::string("not the image of a machine: ") + flaw};
+  return base::Error{std::string("invalid snapshot: ") + flaw};
 }
 
 }  // namespace
@@ -16,21 +16,22 @@ base::Status Rebuild::begin(const Head& head) {
   const auto& last = head.counters;
   for (const auto number :
        {last.session.value, last.token.value, last.revision.value, last.arrival, last.touch, last.audit}) {
-    if (number >= kTokenEnd.value) return verdict("its numbers are used up");
+    if (number >= kTokenEnd.value) return verdict("a counter is out of range");
   }
   Limits limits = state_.head.limits;
   for (const Setting& setting : head.settings) {
-    if (!apply_setting(limits, setting)) return verdict("a setting is out of bounds");
+    if (!apply_setting(limits, setting)) return verdict("a limit is out of range");
   }
-  if (settings_of(limits) != head.settings) return verdict("its settings are not those that there are");
+  if (settings_of(limits) != head.settings)
+    return verdict("the list of limits is incomplete or out of order");
   const Limits& widest = validator_.widest;
   if (head.sessions > widest.sessions || head.records > widest.records + 1 ||
       head.audits > widest.audit_entries || head.keys > widest.records)
-    return verdict("it is larger than a machine may be");
+    return verdict("the state exceeds the largest possible limits");
   if (const char* flaw = Policy::validation_error(head.policy, head.stamp)) return verdict(flaw);
   if (head.rest && (head.rest->since > head.stamp || head.rest->until <= head.stamp ||
                     head.rest->until - head.rest->since > 2 * widest.record_ttl_max))
-    return verdict("its rest is over");
+    return verdict("the grace period is out of range");
   state_.head = {head.level, limits, head.stamp, last, head.rest, head.full_disks};
   state_.set_policy(Policy(head.policy));
   if (head.placement) state_.shards = ShardState(*head.placement);
@@ -43,9 +44,9 @@ template <class Key>
 Invalid Rebuild::count(Kind kind, const Key& key, Key& previous) {
   const auto own = static_cast<std::size_t>(kind);
   for (std::size_t earlier = 0; earlier < own; ++earlier) {
-    if (missing_[earlier] > 0) return "it has fewer elements than its head announces";
+    if (missing_[earlier] > 0) return "it has fewer elements than its header declares";
   }
-  if (missing_[own] == 0) return "it has more elements than its head announces";
+  if (missing_[own] == 0) return "it has more elements than its header declares";
   if (key <= previous) return "its elements are out of order";
   --missing_[own];
   previous = key;
@@ -91,7 +92,7 @@ base::Status Rebuild::add(const std::string& key, KeyState state) {
 }
 
 base::Result<Machine> Rebuild::finish() {
-  if (missing_ != decltype(missing_){}) return verdict("it is cut short").failure();
+  if (missing_ != decltype(missing_){}) return verdict("it is truncated").failure();
   if (onces_without_record_ > 0) return verdict("a once has no record").failure();
   return Machine(std::move(state_));
 }

@@ -54,6 +54,9 @@ void StagedFile::close() {
 }
 
 base::Status StagedFile::put_in_place(bool replace) {
+  std::error_code ignored;
+  if (std::filesystem::is_other(target_, ignored))
+    return base::Error{"cannot replace " + path_ + ": it is a pipe, socket or device"};
   const unsigned flags = replace ? 0 : RENAME_NOREPLACE;
   int failed = ::renameat2(AT_FDCWD, staged_.c_str(), AT_FDCWD, target_.c_str(), flags);
   // Some file systems do not support the flags.

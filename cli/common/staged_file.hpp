@@ -21,6 +21,7 @@ class StagedFile {
   // Syncs and closes the file, and returns the first error. Nothing is written after an error.
   base::Status finish();
   // Requires finish(). Unless `replace` is set, this fails if the target exists and leaves it unchanged.
+  // It never replaces a pipe, socket or device.
   base::Status put_in_place(bool replace);
   // Makes the rename durable.
   void sync_folder() const;

@@ -2,68 +2,55 @@
 #include "core/state/snapshot/backup.hpp"
 
 #include <chrono>
-#include <filesystem>
-#include <memory>
-#include <unistd.h>
 
 #include "cli/common/exit_code.hpp"
-#include "cli/common/staged_file.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/process/signals.hpp"
+#include "cli/lockctl/verbs/backup_file.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
+#include "core/base/hex.hpp"
 #include "core/recovery/backup_parts.hpp"
 
 namespace lockctl {
 namespace {
 
 constexpr const char* kBackupHelp = R"(
-  lockctl backup cluster.backup          everything that was acknowledged before
+Save everything that the cluster has acknowledged so far. The cluster keeps serving meanwhile. This
+needs the administer permission. Keep the backup secret: it contains stored results and the digests
+of access keys.
+
+A file appears under its name only when it is complete, and only its owner can read it. A named
+pipe, a device or an open descriptor such as /dev/fd/3 is written to and never replaced. A block
+device needs --replace.
+
+Examples:
+  # Write a backup file and verify it
+  lockctl backup cluster.backup
+  lockd check cluster.backup
+
+  # Send a backup to another machine
   lockctl backup - | ssh store 'cat > cluster.backup'
-  lockd check cluster.backup             whether it is whole, and what it holds
-  lockd restore cluster.backup --data DIR --listen HOST:PORT
 
-It takes whoever may administer. The file is there once it is whole, readable for its owner alone: outcomes
-and the digests of access keys are in it. The cluster goes on meanwhile.
+  # Create a new cluster from a backup
+  lockd restore cluster.backup --data /var/lib/lockd --listen 10.0.0.1:7101
 
-Exit codes: 0 done; 1 refused by the servers, who say why; 2 the file exists, or wrong usage; 124 not in time;
-125 it can't be written. As JSON: file, cluster, index (of the last entry in it), bytes.)";
+Exit codes:
+  0    The backup is complete
+  1    The request was refused; the message gives the reason
+  2    The file exists, or the usage is invalid
+  124  Timeout
+  125  The backup cannot be written
+
+JSON output:
+  file, cluster (the id in decimal), cluster_hex (the id as in logs), index (the last log entry in
+  the backup), bytes. Nothing is printed if the backup goes to standard output.)";
 
 struct Backup {
   std::string file;
   bool replace = false;
-};
-
-// A staged file or standard output.
-class Destination {
- public:
-  explicit Destination(const Backup& backup) : backup_(backup) {
-    if (!is_stdout()) file_ = std::make_unique<cli::StagedFile>(backup.file, 0600);
-  }
-  bool is_stdout() const { return backup_.file == "-"; }
-
-  // Returns false if the reader is gone or the disk is full.
-  bool write(const std::string& text) {
-    bytes_ += text.size();
-    if (is_stdout()) return print(text);
-    file_->write(text);
-    return true;
-  }
-  base::Status finish() {
-    if (is_stdout()) return base::Done{};
-    if (auto whole = file_->finish(); !whole) return whole;
-    if (auto placed = file_->put_in_place(backup_.replace); !placed) return placed;
-    file_->sync_folder();
-    return base::Done{};
-  }
-  std::uint64_t bytes() const { return bytes_; }
-
- private:
-  const Backup& backup_;
-  std::unique_ptr<cli::StagedFile> file_;
-  std::uint64_t bytes_ = 0;
 };
 
 std::int64_t now_ms() {
@@ -80,18 +67,20 @@ class BackupTransfer {
   }
 
   // Returns the exit code.
-  int copy_to(Destination& destination) {
+  int copy_to(BackupFile& file) {
     for (int attempt = 0; attempt < kAttemptsMax; ++attempt) {
       if (const int code = fetch({}); code != cli::kYes) return code;
       source_ = chunk_.source;
-      if (chunk_.others.empty()) return copy_one_group(destination);
+      if (chunk_.others.empty()) return copy_one_group(file);
       node::BackupParts parts(chunk_);
       const int code = collect(parts);
-      if (code == cli::kYes && !parts.have_names_moved()) return write_all(parts, destination);
+      if (code == cli::kYes && !parts.have_names_moved()) return write_all(parts, file);
       if (code != cli::kYes && code != kRestart) return code;
     }
-    return fail("names or leaders kept moving; try again when they rest: lockctl groups set --manual",
-                cli::kNo);
+    return fail(
+        "cannot take a consistent backup: names or leaders kept moving between groups; try again, or "
+        "pause the moves with `lockctl groups set --manual`",
+        cli::kNo);
   }
   const lock::BackupSource& source() const { return source_; }
 
@@ -108,28 +97,29 @@ class BackupTransfer {
     return cli::kYes;
   }
 
-  // Returns false if Destination::write() does. For standard output, check_printed() then reports the error
-  // and the exit code is kFailed.
-  bool write(Destination& destination, std::string_view chunk, bool is_last) {
+  // Returns the exit code.
+  int write(BackupFile& file, std::string_view chunk, bool is_last) {
     std::string text =
         std::exchange(begun_, true) ? "" : writer_.begin({.taken_ms = now_ms(), .source = source_});
     text += writer_.piece(chunk);
-    return destination.write(is_last ? text + writer_.end() : text);
+    const auto written = file.write(is_last ? text + writer_.end() : text);
+    return written ? cli::kYes : fail(written.failure());
   }
 
-  int copy_one_group(Destination& destination) {
-    while (write(destination, chunk_.bytes.view(), chunk_.next.empty())) {
-      if (chunk_.next.empty()) return cli::kYes;
+  int copy_one_group(BackupFile& file) {
+    while (!chunk_.next.empty()) {
+      if (const int code = write(file, chunk_.bytes.view(), false); code != cli::kYes) return code;
       if (const int code = fetch({source_.index, chunk_.next}); code != cli::kYes) return code;
     }
-    return cli::kNo;
+    return write(file, chunk_.bytes.view(), true);
   }
 
-  int write_all(node::BackupParts& parts, Destination& destination) {
+  int write_all(node::BackupParts& parts, BackupFile& file) {
     const auto chunks = parts.finish();
     if (!chunks.ok()) return fail(chunks.failure());
     for (const auto& chunk : chunks.value()) {
-      if (!write(destination, chunk.view(), &chunk == &chunks->back())) return cli::kNo;
+      if (const int code = write(file, chunk.view(), &chunk == &chunks->back()); code != cli::kYes)
+        return code;
     }
     return cli::kYes;
   }
@@ -137,15 +127,15 @@ class BackupTransfer {
   int fetch(const lock::GetBackup& wanted, bool may_restart = false) {
     const lock::Query query = wanted;
     const OneShot request{.doing = "backup", .question = query, .refused_code = cli::kNo};
-    std::optional<client::Finished> answer;
+    std::optional<client::Finished> result;
     cluster_.begin(
-        query, global_.timeout, [&](const client::Finished& finished) { answer = finished; }, {},
+        query, global_.timeout, [&](const client::Finished& finished) { result = finished; }, {},
         wanted.index != 0 ? lock::Consistency::stale : lock::Consistency::linearizable);
-    while (!answer && signal_ == 0) cluster_.io().run_one();
+    while (!result && signal_ == 0) cluster_.io().run_one();
     if (signal_ != 0) return ended_by(signal_);
-    if (may_restart && base::get_if<lock::Refused>(base::get_if<lock::Reply>(&answer->outcome)) != nullptr)
+    if (may_restart && base::get_if<lock::Refused>(base::get_if<lock::Reply>(&result->outcome)) != nullptr)
       return kRestart;
-    return conclude(global_, request, cluster_, answer->outcome, [this](const lock::Reply& reply) -> int {
+    return conclude(global_, request, cluster_, result->outcome, [this](const lock::Reply& reply) -> int {
       const auto* chunk = base::get_if<lock::BackupPiece>(&reply);
       if (!chunk) return unexpected(reply);
       chunk_ = *chunk;
@@ -166,25 +156,27 @@ class BackupTransfer {
 int execute(const Global& global, const Backup& backup) {
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
-  if (backup.file == "-" && ::isatty(STDOUT_FILENO) == 1)
-    return fail("standard output is a terminal: give a file, or lead it into one", cli::kUsage);
-  if (!backup.replace && backup.file != "-" && std::filesystem::exists(backup.file))
-    return fail(backup.file + " exists: give another name, or --replace", cli::kUsage);
+  // Opening a named pipe waits for a reader. That comes first, while a signal still ends the process.
+  BackupFile file(backup.file, backup.replace);
+  if (const auto opened = file.open(); !opened) {
+    return fail(opened.error(),
+                opened.failure().code == base::ErrorCode::invalid ? cli::kUsage : cli::kFailed);
+  }
   ClusterClient cluster(endpoints.value(), kSessionTtl, "backup");
   BackupTransfer transfer(global, cluster);
-  Destination destination(backup);
-  if (const int code = transfer.copy_to(destination); code != cli::kYes) return code;
-  if (const auto finished = destination.finish(); !finished) return fail(finished.failure());
-  if (destination.is_stdout()) return cli::kYes;
+  if (const int code = transfer.copy_to(file); code != cli::kYes) return code;
+  if (const auto finished = file.finish(); !finished) return fail(finished.failure());
+  if (file.is_stdout()) return cli::kYes;
   const auto& source = transfer.source();
   if (global.output == Output::json) {
     print(json_object({{"file", backup.file},
                        {"cluster", std::to_string(source.cluster)},
+                       {"cluster_hex", base::hex(source.cluster)},
                        {"index", source.index},
-                       {"bytes", destination.bytes()}}));
+                       {"bytes", file.bytes()}}));
   } else {
-    print_notice(global.quiet, backup.file + " holds everything up to entry " + std::to_string(source.index) +
-                                   ", in " + std::to_string(destination.bytes()) + " bytes");
+    print_notice(global.quiet, "wrote " + backup.file + ": " + std::to_string(file.bytes()) +
+                                   " bytes, up to log entry " + std::to_string(source.index));
   }
   return cli::kYes;
 }
@@ -193,8 +185,8 @@ struct BackupFlags {
   Backup backup;
 
   void declare(Flags& flags) {
-    flags.operand("FILE", backup.file, "Where to; -: standard output");
-    flags.toggle("--replace", backup.replace, "Also where the file exists");
+    flags.operand("FILE", backup.file, "File, pipe or device to write to; - is standard output");
+    flags.toggle("--replace,--force", backup.replace, "Overwrite an existing file");
   }
   Action read(const Global& global) const { return action_for(global, backup); }
 };
@@ -203,7 +195,7 @@ struct BackupFlags {
 
 Verb backup_verb() {
   return {.name = "backup",
-          .about = "The whole state of the cluster as a file",
+          .about = "Save the cluster's state to a file",
           .help = kBackupHelp,
           .declare = declare<BackupFlags>};
 }

@@ -6,6 +6,8 @@
 #include "cli/lockctl/args/lock_flags.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
+#include "cli/lockctl/output/diagnostics.hpp"
+#include "cli/lockctl/verbs/status_hints.hpp"
 #include "cli/lockctl/verbs/status_wait.hpp"
 #include "cli/lockctl/verbs/status_write.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
@@ -15,23 +17,48 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kStatusHelp = R"(
-  lockctl status deploy                                  who holds it, who waits, and the recorded outcome
+Show the holders of a lock, its wait queue and its status record, or write that record. If something
+blocks the name, the output ends with `hint` lines that explain it and `command` lines that free it;
+-q omits both. Inside `lockctl run NAME`, --set uses the token of that hold, so the write is refused
+once the lock is lost.
+
+Examples:
+  # Show what holds or blocks a lock, and how to free it
+  lockctl status deploy
+
+  # Record the outcome of a job
   lockctl status deploy --set done --code 0 --value @out.txt
-  lockctl status deploy --set running --if-index 0       only if there is no record yet; prints the new index
-  lockctl status deploy --wait -w 10m                    until somebody wrote done, failed or lost
-  lockctl status deploy --watch                          and then every change, a line each
+
+  # Create the record only if there is none, and print its index
+  lockctl status deploy --set running --new
+
+  # Wait up to ten minutes for the state done, failed or lost
+  lockctl status deploy --wait -w 10m
+
+  # Show the status, then one line for each change
+  lockctl status deploy --watch
+
+  # Delete the record
   lockctl status deploy --clear
 
-Exit 0 when there is a holder or a record, else 1; with --wait 0 when the outcome is done, else 1; with
---set 1 when --if-index or the token does not fit any more. Within `lockctl run deploy`, a write names
-the token of that hold by itself, so that it is refused once the lock is lost.
+Exit codes:
+  0    There is a holder or a record; --wait: the state is done; --set, --clear: success
+  1    There is neither; --wait: the state is failed or lost; --clear: there is no record;
+       --set, --clear: the index does not match, or the token no longer holds the lock
+  124  --wait: there was no outcome in time
 
-As JSON: name, holders (of each token, who, note, mode (exclusive, shared, counted), limit and slot of a
-counted one, detached, entries, with (the other names), held_for_ms, left_ms), holder (the first of them,
-or null), holder_count, waiters, line (the first of these, if any: who, note, mode), blocked_for_ms (null,
-or nobody gets it before), record (null, or state, code, value, cut, writer, token, attempt, index, age_ms,
-left_ms, once (null, or attempts, on_fail, input), late (results that came too late: token, code, who,
-age_ms)); of --set name and index, of --clear name and existed.)";
+JSON output:
+  name, holder_count, waiters (a count), and:
+  holders         token, who, note, mode (exclusive, shared or counted), limit and slot (if
+                  counted), detached, entries, with (its other names), held_for_ms, left_ms
+  holder          The first holder, or null
+  line            The first waiters, if there are any: who, note, mode
+  blocked_for_ms  Time until the lock can be granted again, or null
+  blocks          Ended holds that still block the lock, if there are any: token, broken, left_ms
+  record          null, or state, code, value, cut, writer, token, attempt, index, age_ms, left_ms,
+                  once (null, or attempts, on_fail, input), and late (results that arrived too
+                  late: token, code, who, age_ms)
+  --set prints name and index; --clear prints name and existed.)";
 
 struct ReadStatus {
   std::string name;
@@ -40,34 +67,38 @@ struct ReadStatus {
 
 int execute(const Global& global, const ReadStatus& read) {
   const lock::Query query = lock::GetStatus{global.full_name(read.name)};
-  return request_once(global, {"status " + read.name, query, {}, read.consistency},
-                      [&](const lock::Reply& reply) -> int {
-                        const auto* view = base::get_if<lock::NameView>(&reply);
-                        if (!view) return unexpected(reply);
-                        print_status(global, *view);
-                        return !view->holders.empty() || view->record ? cli::kYes : cli::kNo;
-                      });
+  const OneShot request{"status " + read.name, query, {}, read.consistency};
+  return request_once(global, request, [&](const lock::Reply& reply) -> int {
+    const auto* view = base::get_if<lock::NameView>(&reply);
+    if (!view) return unexpected(reply);
+    print_status(global, *view);
+    if (global.output != Output::json && !global.quiet) print(status_hints(global, *view));
+    return !view->holders.empty() || view->record ? cli::kYes : cli::kNo;
+  });
 }
 
 struct StatusFlags {
   std::string name, set, if_index, code, value, token, ttl;
-  bool wait = false, watch = false, clear = false;
+  bool wait = false, watch = false, clear = false, is_new = false;
   std::string at_most;  // the timeout of --wait
   ConsistencyFlags consistency;
 
   void declare(Flags& flags) {
     declare_name(flags, name);
-    flags.value("--set", set, "STATE", "Write: pending, running, done, failed, lost or a word of yours");
-    flags.value("--if-index", if_index, "N", "Only if the record has this index; 0: only if there is none");
-    flags.value("--code", code, "N", "With --set: an exit code");
-    flags.value("--value", value, "V|@FILE|-", "With --set: a text, a file, or standard input");
-    declare_token(flags, token);
-    flags.value("-t,--ttl", ttl, "TTL", "With --set: how long the record is kept (24h)");
-    flags.toggle("--wait", wait, "Until it is done, failed or lost");
-    flags.toggle("--watch", watch, "The status, and then every change, a line each");
-    flags.value("-w", at_most, "DUR", "With --wait: at most so long");
-    flags.toggle("--clear", clear, "Remove the record");
+    flags.section("Reading options");
+    flags.toggle("--wait", wait, "Wait until the state is done, failed or lost");
+    flags.value("-w", at_most, "DURATION", "Time limit of --wait (default: none)");
+    flags.toggle("--watch,--follow", watch, "Show the status, then one line for each change");
     consistency.declare(flags);
+    flags.section("Writing options");
+    flags.value("--set", set, "STATE", "Write the record: pending, running, done, failed, lost or any word");
+    flags.value("--code", code, "N", "Exit code to store with --set");
+    flags.value("--value", value, "TEXT|@FILE|-", "Value to store with --set; - is standard input");
+    declare_token(flags, token);
+    flags.value("-t,--ttl,--keep", ttl, "DURATION", "Time to keep the record of --set (default: 24h)");
+    flags.toggle("--clear", clear, "Delete the record");
+    flags.value("--if-index", if_index, "N", "Write or delete only if the record has this index (0: none)");
+    flags.toggle("--new", is_new, "Write only if there is no record; the same as --if-index 0");
   }
 
   Action read(const Global& global) const {
@@ -75,7 +106,7 @@ struct StatusFlags {
     const auto read_consistency = consistency.read();
     const auto longest_wait = read_maybe_duration("-w", at_most);
     const auto checked = read_name(name, global);
-    const auto index = read_maybe_number<std::uint64_t>("--if-index", if_index);
+    const auto index = read_maybe_number<std::uint64_t>("--if-index", is_new ? "0" : if_index);
     if (watch) return action_for(global, Watch{checked, std::nullopt, true});
     if (wait) return action_for(global, WaitStatus{checked, longest_wait, read_consistency});
     if (clear) return action_for(global, ClearStatus{checked, index});
@@ -102,16 +133,18 @@ struct StatusFlags {
     return token.empty() && !within_run ? std::nullopt : std::optional(read_token(token, name));
   }
 
-  // Rejects flags that do not apply to the chosen form of the verb.
+  // Rejects flags that do not apply to the chosen form of the subcommand.
   void check_forms() const {
     const int forms = (set.empty() ? 0 : 1) + (wait ? 1 : 0) + (watch ? 1 : 0) + (clear ? 1 : 0);
-    if (forms > 1) throw UsageError("give one of --set, --wait, --watch and --clear");
+    if (forms > 1) throw UsageError("use only one of --set, --wait, --watch and --clear");
     const auto only_with = [](bool given, const char* flag, const char* with) {
-      if (given) throw UsageError(std::string(flag) + " goes with " + with + " only");
+      if (given) throw UsageError(std::string(flag) + " requires " + with);
     };
     only_with(!at_most.empty() && !wait, "-w", "--wait");
-    only_with(!if_index.empty() && set.empty() && !clear, "--if-index", "--set and --clear");
+    only_with(!if_index.empty() && set.empty() && !clear, "--if-index", "--set or --clear");
+    if (is_new && !if_index.empty()) throw UsageError("--new cannot be used with --if-index");
     if (set.empty()) {
+      only_with(is_new, "--new", "--set");
       only_with(!code.empty(), "--code", "--set");
       only_with(!value.empty(), "--value", "--set");
       only_with(!token.empty(), "--token", "--set");
@@ -119,7 +152,8 @@ struct StatusFlags {
     }
     if (consistency.stale || !consistency.consistency.empty()) {
       const char* flag = consistency.stale ? "--stale" : "--consistency";
-      if (!set.empty() || clear || watch) throw UsageError(std::string(flag) + " goes with reading only");
+      if (!set.empty() || clear || watch)
+        throw UsageError(std::string(flag) + " cannot be used with --set, --clear or --watch");
     }
   }
 };
@@ -128,7 +162,7 @@ struct StatusFlags {
 
 Verb status_verb() {
   return {.name = "status",
-          .about = "Who holds a name, who waits, and the recorded outcome",
+          .about = "Show the holders, waiters and status record of a lock",
           .help = std::string(kStatusHelp) + "\n" + kConsistencyHelp,
           .declare = declare<StatusFlags>,
           .names_lock = true};

@@ -33,7 +33,7 @@ int await_outcome(const Global& global, const WaitStatus& wait) {
   OneShot request{"status --wait " + wait.name, query, wait.wait, wait.consistency};
   if (wait.wait) request.late = wait.name + " has no outcome after " + base::format_duration(*wait.wait);
   ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
-  std::optional<client::Finished> answer;
+  std::optional<client::Finished> result;
   std::optional<client::CallId> call;
   ServerTimeout server_timeout(cluster, global, global.full_name(wait.name), global.timeout, [&] {
     request.late.clear();
@@ -41,9 +41,9 @@ int await_outcome(const Global& global, const WaitStatus& wait) {
     cluster.driver().give_up(*call);
   });
   call = cluster.begin(
-      query, wait.wait, [&](const client::Finished& finished) { answer = finished; }, {}, wait.consistency);
-  while (!answer) cluster.io().run_one();
-  return conclude(global, request, cluster, answer->outcome, [&](const lock::Reply& reply) -> int {
+      query, wait.wait, [&](const client::Finished& finished) { result = finished; }, {}, wait.consistency);
+  while (!result) cluster.io().run_one();
+  return conclude(global, request, cluster, result->outcome, [&](const lock::Reply& reply) -> int {
     const auto* view = base::get_if<lock::NameView>(&reply);
     return view ? print_outcome(global, *view) : unexpected(reply);
   });

@@ -9,10 +9,9 @@ namespace lockctl {
 namespace {
 
 int mismatch(const Global& global, const std::string& name, const lock::RevisionMismatch& reply) {
-  print_notice(global.quiet, name + ": not written: " +
-                                 (reply.actual ? "its index is " + std::to_string(reply.actual.value)
-                                               : std::string("there is no record")) +
-                                 ", another than --if-index says");
+  print_notice(global.quiet, name + ": not written: --if-index does not match: " +
+                                 (reply.actual ? "the index is " + std::to_string(reply.actual.value)
+                                               : std::string("there is no record")));
   return cli::kNo;
 }
 
@@ -32,7 +31,7 @@ int execute(const Global& global, const SetStatus& set) {
     if (base::holds_alternative<lock::StaleToken>(reply)) {
       print_notice(global.quiet, set.name + ": not written: token " +
                                      std::to_string(set.token.value_or(lock::Token()).value) +
-                                     " does not hold the lock any more");
+                                     " no longer holds the lock");
       return cli::kNo;
     }
     const auto* written = base::get_if<lock::StatusSet>(&reply);

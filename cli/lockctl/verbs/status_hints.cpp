@@ -1,0 +1,115 @@
+#include "cli/lockctl/verbs/status_hints.hpp"
+
+#include <algorithm>
+#include <vector>
+
+#include "cli/lockctl/output/diagnostics.hpp"
+#include "cli/lockctl/verbs/suggested_command.hpp"
+
+namespace lockctl {
+namespace {
+
+std::string token_flag(lock::Token token) {
+  return "--token=" + std::to_string(token.value);
+}
+
+class Hints {
+ public:
+  Hints(const Global& global, const lock::NameView& view) : global_(global), view_(view) {
+    explain_holders();
+    explain_blocks();
+    explain_queue();
+    explain_result();
+  }
+  const std::string& text() const { return text_; }
+
+ private:
+  void hint(const std::string& line) { text_ += "hint      " + line + "\n"; }
+  void command(const std::string& line) { text_ += "command   " + line + "\n"; }
+  void command(const char* subcommand, const std::vector<std::string>& flags) {
+    command(suggested_command(global_, subcommand, view_.name, flags));
+  }
+  void break_hold(lock::Token token) { command("break", {token_flag(token), "--reason=manual"}); }
+  void break_now(lock::Token token) { command("break", {token_flag(token), "--reason=manual", "--now"}); }
+
+  void explain_holders() {
+    if (view_.holders.empty()) return;
+    if (base::holds_alternative<lock::Counted>(view_.holders.front().mode)) {
+      hint("ending one hold frees one slot");
+    } else if (view_.holder_count > 1) {
+      hint("an exclusive request needs all of these holds to end");
+    }
+    if (std::ranges::any_of(view_.holders, [](const auto& holder) { return !holder.with.empty(); }))
+      hint("ending a hold of several locks frees all of them");
+    std::vector<lock::Token> attached, releasable, unreleasable;
+    for (const auto& holder : view_.holders) {
+      // `release` ends one entry of a hold, and only for the holder's account.
+      if (!holder.detached) attached.push_back(holder.token);
+      if (holder.detached && holder.entries == 1) releasable.push_back(holder.token);
+      if (holder.detached && (holder.entries > 1 || !holder.by.empty())) unreleasable.push_back(holder.token);
+    }
+    if (!attached.empty()) hint("to stop a holder and free the lock, at the latest when its lease ends:");
+    for (const auto token : attached) break_hold(token);
+    if (is_once_running()) {
+      hint("if the runner is dead, to let the next caller start without that delay:");
+      break_now(view_.holders.front().token);
+    }
+    if (!releasable.empty()) hint("if the job that acquired the lock has ended, to release it:");
+    for (const auto token : releasable) command("release", {token_flag(token)});
+    if (!unreleasable.empty()) hint("if its job has ended, to free a re-entered hold or another account's:");
+    for (const auto token : unreleasable) break_now(token);
+    if (view_.holder_count > view_.holders.size()) hint("after that, this command shows the other holders");
+  }
+
+  bool is_once_running() const {
+    return view_.record && view_.record->once && view_.record->state == "running";
+  }
+
+  void explain_blocks() {
+    for (const auto& block : view_.blocks) {
+      const auto left = format_rounded(block.left);
+      if (block.broken) {
+        hint("a broken hold keeps the lock for up to " + left + "; if its holder is dead, to free it now:");
+        break_now(block.token);
+      } else {
+        hint("the lock delay of a hold that ended uncleanly expires in " + left + "; it cannot be shortened");
+      }
+    }
+    if (view_.grace_period) {
+      hint("the grace period after a recovery or restore expires in " + format_rounded(*view_.grace_period) +
+           "; it cannot be shortened");
+    }
+    // A server before 0.3.0 does not report the cause.
+    if (view_.blocked_for && view_.blocks.empty() && !view_.grace_period) {
+      hint("if a hold was broken, pass its TOKEN from the audit trail to `lockctl break --now`:");
+      command("audit", {});
+    }
+  }
+
+  void explain_queue() {
+    if (view_.line.empty() || view_.line.front().with.empty()) return;
+    hint("the first waiter needs other locks too, and only --barge overtakes it; to see their holders:");
+    for (const auto& name : view_.line.front().with) command(suggested_command(global_, "status", name, {}));
+  }
+
+  void explain_result() {
+    const auto& record = view_.record;
+    if (!record || !record->once || record->state == "running" || record->state == "pending") return;
+    hint(std::string("callers get this stored result") +
+         (record->once->period ? " until the next period" : "") +
+         "; to let the next caller execute the job again:");
+    command("status", {"--clear", "--if-index=" + std::to_string(record->revision.value)});
+  }
+
+  const Global& global_;
+  const lock::NameView& view_;
+  std::string text_;
+};
+
+}  // namespace
+
+std::string status_hints(const Global& global, const lock::NameView& view) {
+  return Hints(global, view).text();
+}
+
+}  // namespace lockctl

@@ -8,27 +8,55 @@
 #include "cli/lockctl/kv/verbs.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
+#include "cli/lockctl/output/view_text.hpp"
 
 namespace lockctl {
 namespace {
 
 constexpr const char* kGetHelp = R"(
+Print the value of a key. A pipe or file gets exactly the stored bytes. On a terminal, control
+characters are shown as ? and a final newline is added. With --prefix, each key is printed on one
+line and followed by its value and a newline, as in etcdctl.
+
+Examples:
+  # Print one value
   lockctl kv get config/color
 
-Prints the value as it is; to a terminal with a newline behind it. Exit 1: there is no such key.
-As JSON: key, value (each as key_base64 or value_base64 where it is no UTF-8), index (of its last write),
-created (the index of its first), writes, left_ms (null: until it is erased), session (null, or the key goes
-with it).)";
+  # Print every key that begins with config/, and its value
+  lockctl kv get --prefix config/
+
+Exit codes:
+  0  The key exists; --prefix: at least one key does
+  1  There is no such key
+
+JSON output:
+  One line for each key:
+  key, value  Named key_base64 and value_base64 if they are not UTF-8
+  index       Index of the last write, for --if-index
+  created     Index of the first write
+  writes      Number of writes
+  left_ms     Time until the key expires, or null
+  session     Session with which the key is deleted, or null)";
 
 constexpr const char* kListHelp = R"(
-  lockctl kv ls                  every key, in the order of its bytes
-  lockctl kv ls config/          those that begin so
-  lockctl kv ls -l config/       with index, writes, time left and length
+List keys in byte order. On a terminal, control characters are shown as ?.
 
-As JSON, a line for each: as `lockctl kv get` has it.)";
+Examples:
+  # List the keys that begin with config/
+  lockctl kv ls config/
+
+  # Also show the index, number of writes, time left and value size
+  lockctl kv ls -l config/
+
+JSON output:
+  One line for each key, with the fields of `lockctl kv get`)";
 
 struct GetKey {
   std::string key;
+  lock::Consistency consistency;
+};
+struct GetPrefix {
+  std::string prefix;
   lock::Consistency consistency;
 };
 struct ListKeys {
@@ -43,7 +71,7 @@ int execute(const Global& global, const GetKey& get) {
     const auto* found = base::get_if<lock::Keys>(&reply);
     if (found == nullptr) return unexpected(reply);
     if (found->keys.empty()) {
-      print_notice(global.quiet, "there is no key '" + global.short_name(get.key) + "'");
+      print_notice(global.quiet, "key '" + global.short_name(get.key) + "' does not exist");
       return cli::kNo;
     }
     const auto& view = found->keys.front();
@@ -58,61 +86,86 @@ int execute(const Global& global, const GetKey& get) {
   });
 }
 
-int execute(const Global& global, const ListKeys& list) {
-  std::vector<std::vector<std::string>> rows;
-  auto range = lock::beginning_with(global.full_name(list.prefix));
+// Reads the keys of `query` page by page. Returns the exit code.
+int for_each_key(const Global& global, const char* doing, lock::GetKeys query, lock::Consistency consistency,
+                 const std::function<void(const lock::KeyView&)>& on_key) {
   for (bool more = true; more;) {
-    const lock::Query query = lock::GetKeys{range, 0, !list.is_long && global.output != Output::json};
-    const int code =
-        request_once(global, {"kv ls", query, {}, list.consistency}, [&](const lock::Reply& reply) -> int {
-          const auto* page = base::get_if<lock::Keys>(&reply);
-          if (page == nullptr) return unexpected(reply);
-          for (const auto& view : page->keys) {
-            const auto key = global.short_name(view.key);
-            if (global.output == Output::json) {
-              print(json_of(view, key));
-            } else {
-              rows.push_back({key, std::to_string(view.revision.value), std::to_string(view.writes),
-                              view.left ? format_rounded(*view.left) : "-",
-                              std::to_string(view.value.size())});
-            }
-          }
-          more = page->more && !page->keys.empty();
-          if (more) range.first = page->keys.back().key + '\0';
-          return cli::kYes;
-        });
+    const OneShot request{doing, lock::Query(query), {}, consistency};
+    const int code = request_once(global, request, [&](const lock::Reply& reply) -> int {
+      const auto* page = base::get_if<lock::Keys>(&reply);
+      if (page == nullptr) return unexpected(reply);
+      for (const auto& view : page->keys) on_key(view);
+      more = page->more && !page->keys.empty();
+      if (more) query.range.first = page->keys.back().key + '\0';
+      return cli::kYes;
+    });
     if (code != cli::kYes) return code;
   }
-  if (list.is_long && !rows.empty()) print(cli::table({"KEY", "INDEX", "WRITES", "LEFT", "BYTES"}, rows));
-  if (!list.is_long) {
-    std::string keys;
-    for (const auto& row : rows) keys += row.front() + "\n";
-    print(keys);
-  }
+  return cli::kYes;
+}
+
+int execute(const Global& global, const GetPrefix& get) {
+  bool found = false;
+  const lock::GetKeys query{lock::beginning_with(global.full_name(get.prefix))};
+  const int code = for_each_key(global, "kv get", query, get.consistency, [&](const lock::KeyView& view) {
+    found = true;
+    const auto key = global.short_name(view.key);
+    print(global.output == Output::json ? json_of(view, key)
+                                        : line_for_stdout(key) + std::string(view.value.view()) + "\n");
+  });
+  if (code != cli::kYes || found) return code;
+  print_notice(global.quiet, "no key begins with '" + get.prefix + "'");
+  return cli::kNo;
+}
+
+int execute(const Global& global, const ListKeys& list) {
+  std::vector<std::vector<std::string>> rows;
+  std::string lines;
+  const bool is_json = global.output == Output::json;
+  const lock::GetKeys query{lock::beginning_with(global.full_name(list.prefix)), 0,
+                            !list.is_long && !is_json};
+  const int code = for_each_key(global, "kv ls", query, list.consistency, [&](const lock::KeyView& view) {
+    const auto key = global.short_name(view.key);
+    if (is_json) {
+      print(json_of(view, key));
+    } else if (list.is_long) {
+      rows.push_back({key, std::to_string(view.revision.value), std::to_string(view.writes),
+                      view.left ? format_rounded(*view.left) : "-", std::to_string(view.value.size())});
+    } else {
+      lines += line_for_stdout(key);
+    }
+  });
+  if (code != cli::kYes) return code;
+  print(rows.empty() ? lines : cli::table({"KEY", "INDEX", "WRITES", "LEFT", "BYTES"}, rows));
   return cli::kYes;
 }
 
 struct GetFlags {
   std::string key;
+  bool is_prefix = false;
   ConsistencyFlags consistency;
 
   void declare(Flags& flags) {
-    flags.operand("KEY", key, "Any bytes, such as config/color");
+    flags.operand("KEY", key, "Key, such as config/color");
+    flags.toggle("--prefix", is_prefix, "Treat KEY as a prefix, and print every key that begins with it");
     consistency.declare(flags);
   }
   Action read(const Global& global) const {
-    return action_for(global, GetKey{read_key(key, global), consistency.read()});
+    const auto read_consistency = consistency.read();
+    if (is_prefix) return action_for(global, GetPrefix{key, read_consistency});
+    return action_for(global, GetKey{read_key(key, global), read_consistency});
   }
 };
 
 struct ListFlags {
   std::string prefix;
-  bool is_long = false;
+  bool is_long = false, is_prefix = false;
   ConsistencyFlags consistency;
 
   void declare(Flags& flags) {
-    flags.optional_operand("PREFIX", prefix, "Only keys that begin with it");
-    flags.toggle("-l,--long", is_long, "With index, writes, time left and length of the value");
+    flags.optional_operand("PREFIX", prefix, "List only the keys that begin with this text");
+    flags.toggle("--prefix", is_prefix, "No effect, because the argument is always a prefix");
+    flags.toggle("-l,--long", is_long, "Also show the index, writes, time left and value size");
     consistency.declare(flags);
   }
   Action read(const Global& global) const {
@@ -124,16 +177,17 @@ struct ListFlags {
 
 Verb kv_get_verb() {
   return {.name = "get",
-          .about = "The value of a key",
+          .about = "Print the value of a key",
           .help = std::string(kGetHelp) + "\n" + kConsistencyHelp,
           .declare = declare<GetFlags>};
 }
 
 Verb kv_ls_verb() {
   return {.name = "ls",
-          .about = "Keys, in order",
+          .about = "List keys",
           .help = std::string(kListHelp) + "\n" + kConsistencyHelp,
-          .declare = declare<ListFlags>};
+          .declare = declare<ListFlags>,
+          .aliases = {"list"}};
 }
 
 }  // namespace lockctl

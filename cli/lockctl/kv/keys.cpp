@@ -8,8 +8,8 @@ namespace lockctl {
 std::string read_key(const std::string& key, const Global& global) {
   auto full = global.full_name(key);
   if (key.empty() || full.size() > lock::kKeyBytesMax) {
-    throw UsageError("a key has 1 to " + std::to_string(lock::kKeyBytesMax) + " bytes, not " +
-                     std::to_string(full.size()));
+    throw UsageError("invalid key: a key must be 1 to " + std::to_string(lock::kKeyBytesMax) +
+                     " bytes long, not " + std::to_string(key.empty() ? 0 : full.size()));
   }
   return full;
 }

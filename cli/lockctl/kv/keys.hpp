@@ -1,4 +1,4 @@
-// Helpers for the `lockctl kv` verbs.
+// Helpers for the `lockctl kv` subcommands.
 #pragma once
 
 #include <functional>

@@ -1,27 +1,34 @@
-// lockctl kv, the parent of the verbs for keys.
+// lockctl kv, the parent of the subcommands for keys.
 #include "cli/lockctl/kv/verbs.hpp"
 
 namespace lockctl {
 namespace {
 
 constexpr const char* kKvHelp = R"(
-  lockctl kv put config/color blue               until somebody erases it
-  lockctl kv get config/color                    the bytes, as they are
-  lockctl kv put leader me --new -t 30s          only if there is none; gone after 30 s
-  lockctl kv next build-number                   a number that nobody else gets
-  lockctl kv ls config/                          keys, in order
-  lockctl kv rm config/color
-  lockctl kv txn @change.json                    several keys, all or none
-  lockctl kv watch config/                       every write, as it happens
+Keys and values may contain any bytes, and a key is 1 to 1024 bytes long. Keys are separate from
+lock names. Access rules and quotas (`lockctl access`) write them with kv: in front: kv:config/.
 
-Keys and values are any bytes, a key of 1 to 1024. Keys have nothing to do with the names of locks; in rules
-and quotas (`lockctl access`) they stand behind kv:, as in kv:config/.)";
+Examples:
+  # Write a key and read it back
+  lockctl kv put config/color blue
+  lockctl kv get config/color
+
+  # Create a key only if it does not exist, and let it expire after 30 seconds
+  lockctl kv put leader "$HOSTNAME" --new -t 30s
+
+  # Get a unique build number
+  lockctl kv next build-number
+
+  # Read, watch and delete every key that begins with config/
+  lockctl kv get --prefix config/
+  lockctl kv watch --prefix config/
+  lockctl kv del --prefix config/)";
 
 }  // namespace
 
 Verb kv_verb() {
   return {.name = "kv",
-          .about = "Keys and values: compare-and-set, transactions, counters, watching",
+          .about = "Read, write and watch keys in the key-value store",
           .help = kKvHelp,
           .below = {kv_get_verb(), kv_put_verb(), kv_rm_verb(), kv_ls_verb(), kv_next_verb(), kv_txn_verb(),
                     kv_watch_verb()}};

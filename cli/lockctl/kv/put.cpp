@@ -16,32 +16,71 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kPutHelp = R"(
-  lockctl kv put config/color blue             prints the new index
-  lockctl kv put config/logo @logo.png         the bytes of a file; - is standard input,
-                                               also for a text that begins with @
+Write a key and print its new index. To store a text that begins with @, pass it on standard input.
+
+Examples:
+  # Store a text
+  lockctl kv put config/color blue
+
+  # Store the contents of a file
+  lockctl kv put config/logo @logo.png
+
+  # Compare-and-set: write only if the key still has index 17
   lockctl kv put config/color red --if-index 17
+
+  # Create a key only if it does not exist, and let it expire after 30 seconds
   lockctl kv put leader "$HOSTNAME" --new -t 30s
+
+  # Keep a key only while a command runs under a lock
   lockctl run deploy -- sh -c 'lockctl kv put deploying "$USER" --with-run; ./deploy.sh'
 
-Exit 1: --new or --if-index doesn't fit any more, and nothing was written. As JSON: key, index.)";
+Exit codes:
+  0  The key was written
+  1  The condition of --new or --if-index does not hold, and nothing was written
+
+JSON output:
+  key, index)";
 
 constexpr const char* kRemoveHelp = R"(
-  lockctl kv rm config/color config/logo       at one moment
-  lockctl kv rm --below config/                every key that begins so, some hundred at a time
+Delete the given keys atomically. With --prefix or --below, delete every key that begins with a
+text, in batches of 256 that are each atomic. The prefix must not be empty.
+
+Examples:
+  # Delete two keys
+  lockctl kv rm config/color config/logo
+
+  # Delete every key that begins with config/ (without the slash, configs would match too)
+  lockctl kv rm --prefix config/
+
+  # Delete a key only if it still has index 17
   lockctl kv rm config/color --if-index 17
 
-Exit 1: none of them was there, or --if-index doesn't fit any more. As JSON: erased, how many were there.)";
+Exit codes:
+  0  At least one key was deleted
+  1  None of the keys existed, or --if-index does not match
+
+JSON output:
+  erased (the number of deleted keys))";
 
 constexpr const char* kNextHelp = R"(
-  lockctl kv next build-number                 1, 2, 3, …: each caller gets a number of his own
-  lockctl kv next tickets --by 10              takes ten; prints the last of them
+Increment a counter atomically and print its new value, so that each caller gets a different number.
+The key must hold an integer; a missing key counts as 0.
 
-What is there must be a whole number, or nothing. As JSON: key, value.)";
+Examples:
+  # Print 1, then 2, then 3, ...
+  lockctl kv next build-number
+
+  # Reserve ten numbers and print the last one
+  lockctl kv next tickets --by 10
+
+JSON output:
+  key, value)";
 
 int report_conflict(const Global& global, const std::string& key, const lock::Conflict& conflict) {
-  print_notice(global.quiet, global.short_name(key) + ": nothing was written: " +
-                                 (conflict.actual ? "its index is " + std::to_string(conflict.actual.value)
-                                                  : std::string("there is no such key")));
+  print_notice(global.quiet,
+               global.short_name(key) + ": nothing was written: " +
+                   (conflict.actual ? "the key exists with index " + std::to_string(conflict.actual.value)
+                                    : std::string("the key does not exist")));
   return cli::kNo;
 }
 
@@ -119,7 +158,7 @@ int execute(const Global& global, const Remove& what) {
   }
   if (code != cli::kYes) return code;
   if (global.output == Output::json) print(net::json_line({{"erased", erased}}));
-  if (erased == 0) print_notice(global.quiet, "there was no such key");
+  if (erased == 0) print_notice(global.quiet, "nothing was deleted: no such key");
   return erased > 0 ? cli::kYes : cli::kNo;
 }
 
@@ -142,15 +181,15 @@ struct PutFlags {
   bool is_new = false, with_run = false;
 
   void declare(Flags& flags) {
-    flags.operand("KEY", key, "Any bytes, such as config/color");
-    flags.operand("VALUE|@FILE|-", value, "A text, the bytes of a file, or standard input");
-    flags.value("-t,--ttl", ttl, "TTL", "Gone after so long; else it stays until somebody erases it");
-    flags.toggle("--new", is_new, "Only if there is no such key");
-    flags.value("--if-index", if_index, "N", "Only if its last write had this index");
-    flags.toggle("--with-run", with_run, "Gone when the `lockctl run` ends that this runs under");
+    flags.operand("KEY", key, "Key, such as config/color");
+    flags.operand("VALUE|@FILE|-", value, "Value, a file that contains it, or - for standard input");
+    flags.value("-t,--ttl", ttl, "DURATION", "Delete the key after this time (default: never)");
+    flags.toggle("--new", is_new, "Write only if the key does not exist");
+    flags.value("--if-index", if_index, "N", "Write only if the key has this index (0: does not exist)");
+    flags.toggle("--with-run", with_run, "Delete the key when the enclosing `lockctl run` ends");
   }
   Action read(const Global& global) const {
-    if (is_new && !if_index.empty()) throw UsageError("give --new or --if-index, not both");
+    if (is_new && !if_index.empty()) throw UsageError("--new cannot be used with --if-index");
     Put what;
     what.put.key = read_key(key, global);
     what.put.value = base::Bytes(read_content("VALUE", value));
@@ -165,7 +204,8 @@ struct PutFlags {
  private:
   static lock::SessionId read_session() {
     const auto session = cli::environment("LOCKD_SESSION");
-    if (session.empty()) throw UsageError("--with-run: this runs under no `lockctl run`");
+    if (session.empty())
+      throw UsageError("--with-run works only inside `lockctl run`: LOCKD_SESSION is not set");
     return lock::SessionId(read_number<std::uint64_t>("LOCKD_SESSION", session));
   }
 };
@@ -173,22 +213,38 @@ struct PutFlags {
 struct RemoveFlags {
   std::vector<std::string> keys;
   std::string if_index, below;
+  bool is_prefix = false;
 
   void declare(Flags& flags) {
-    flags.optional_operand("KEY", keys, "One or more");
-    flags.value("--if-index", if_index, "N", "Only if the last write of the one key had this index");
-    flags.value("--below", below, "PREFIX", "Every key that begins with it");
+    flags.optional_operand("KEY", keys, "Keys to delete");
+    flags.toggle("--prefix", is_prefix, "Treat KEY as a prefix, and delete every key that begins with it");
+    flags.value("--below", below, "PREFIX", "The same as --prefix PREFIX");
+    flags.value("--if-index", if_index, "N", "Delete only if the key has this index");
   }
   Action read(const Global& global) const {
-    if (keys.empty() == below.empty())
-      throw UsageError("give one or more keys, or --below and what they begin with");
-    if (keys.size() != 1 && !if_index.empty()) throw UsageError("--if-index goes with one key only");
+    if (keys.empty() && below.empty())
+      throw UsageError("KEY is missing; give keys, or a prefix with --prefix");
+    if (!keys.empty() && !below.empty()) throw UsageError("--below cannot be used with other keys");
+    if ((keys.size() != 1 || is_prefix) && !if_index.empty())
+      throw UsageError("--if-index requires exactly one key, not a prefix");
     Remove what;
-    for (const auto& key : keys) what.keys.push_back(read_key(key, global));
-    if (!below.empty()) what.below = global.full_name(below);
+    if (is_prefix || !below.empty()) {
+      what.below = global.full_name(read_prefix());
+    } else {
+      for (const auto& key : keys) what.keys.push_back(read_key(key, global));
+    }
     if (const auto index = read_maybe_number<std::uint64_t>("--if-index", if_index))
       what.if_revision = lock::Revision(*index);
     return action_for(global, what);
+  }
+
+ private:
+  // An unset or unquoted shell variable must not widen the deletion.
+  std::string read_prefix() const {
+    if (keys.size() > 1) throw UsageError("--prefix takes one prefix, not " + std::to_string(keys.size()));
+    const auto& prefix = keys.empty() ? below : keys.front();
+    if (prefix.empty()) throw UsageError("--prefix: the prefix is empty, which would delete every key");
+    return prefix;
   }
 };
 
@@ -197,8 +253,8 @@ struct NextFlags {
   std::string by;
 
   void declare(Flags& flags) {
-    flags.operand("KEY", key, "Of the counter");
-    flags.value("--by", by, "N", "So many numbers at once (1)");
+    flags.operand("KEY", key, "Key of the counter");
+    flags.value("--by", by, "N", "Amount to add (default: 1)");
   }
   Action read(const Global& global) const {
     return action_for(global, Next{read_key(key, global),
@@ -209,16 +265,24 @@ struct NextFlags {
 }  // namespace
 
 Verb kv_put_verb() {
-  return {.name = "put", .about = "Write a key", .help = kPutHelp, .declare = declare<PutFlags>};
+  return {.name = "put",
+          .about = "Write a key",
+          .help = kPutHelp,
+          .declare = declare<PutFlags>,
+          .aliases = {"set"}};
 }
 
 Verb kv_rm_verb() {
-  return {.name = "rm", .about = "Erase keys", .help = kRemoveHelp, .declare = declare<RemoveFlags>};
+  return {.name = "rm",
+          .about = "Delete keys",
+          .help = kRemoveHelp,
+          .declare = declare<RemoveFlags>,
+          .aliases = {"del", "delete"}};
 }
 
 Verb kv_next_verb() {
   return {.name = "next",
-          .about = "A number that nobody else gets",
+          .about = "Increment a counter and print its new value",
           .help = kNextHelp,
           .declare = declare<NextFlags>};
 }

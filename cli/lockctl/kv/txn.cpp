@@ -15,16 +15,31 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kTxnHelp = R"(
+If every `if` condition holds, all `then` writes are applied atomically; otherwise none is.
+
+  {"if":   [{"key": "owner", "is": "alice"},
+            {"key": "b", "index": 17},
+            {"key": "c", "exists": false}],
+   "then": [{"put": "owner", "value": "bob", "ttl": "1h"},
+            {"add": "moves", "by": 1},
+            {"rm": "b"}]}
+
+A key may appear only once in `then`. For bytes that are not UTF-8, use value_base64 and is_base64.
+
+Examples:
+  # Run the transaction in a file
   lockctl kv txn @change.json
+
+  # Read the transaction from standard input
   echo '{"then": [{"put": "a", "value": "1"}, {"add": "n"}, {"rm": "b"}]}' | lockctl kv txn -
 
-  {"if": [{"key": "owner", "is": "alice"}, {"key": "b", "index": 17}, {"key": "c", "exists": false}],
-   "then": [{"put": "owner", "value": "bob", "ttl": "1h"}, {"add": "moves", "by": 1}, {"rm": "b"}]}
+Exit codes:
+  0  The writes were applied
+  1  A condition does not hold, and nothing was written
 
-What stands behind `then` happens at one moment, at which all behind `if` is so, or nothing does. A key stands
-in `then` once. Bytes that are no UTF-8 go into value_base64 and is_base64. Prints as JSON: index (of the last
-write, null where there was none), erased (how many keys), sums (what each `add` made). Exit 1: something
-behind `if` is not so.)";
+JSON output:
+  Always printed: index (of the last write, or null), erased (the number of deleted keys), sums
+  (the result of each `add`))";
 
 struct Txn {
   lock::Transaction transaction;
@@ -38,8 +53,8 @@ int execute(const Global& global, const Txn& txn) {
         return cli::kYes;
       },
       [&](const lock::Conflict& conflict) -> int {
-        print_notice(global.quiet,
-                     global.short_name(conflict.key) + " is not as 'if' says: nothing was written");
+        print_notice(global.quiet, global.short_name(conflict.key) +
+                                       ": nothing was written: its 'if' condition does not hold");
         return cli::kNo;
       });
 }
@@ -47,16 +62,14 @@ int execute(const Global& global, const Txn& txn) {
 struct TxnFlags {
   std::string content;
 
-  void declare(Flags& flags) {
-    flags.operand("JSON|@FILE|-", content, "What is to happen, and where what is so");
-  }
+  void declare(Flags& flags) { flags.operand("JSON|@FILE|-", content, "Transaction; - is standard input"); }
   Action read(const Global& global) const {
     auto transaction = net::read_transaction(read_content("JSON", content),
                                              [&](const std::string& key) { return read_key(key, global); });
     if (!transaction) {
       const bool is_name = content.find_first_of("{@\n") == std::string::npos && content != "-";
-      throw UsageError("the transaction: " + transaction.error() +
-                       (is_name ? "; a file is named as @" + content : ""));
+      throw UsageError("invalid transaction: " + transaction.error() +
+                       (is_name ? "; to read a file, write @" + content : ""));
     }
     return action_for(global, Txn{std::move(transaction).value()});
   }
@@ -66,7 +79,7 @@ struct TxnFlags {
 
 Verb kv_txn_verb() {
   return {.name = "txn",
-          .about = "Write several keys, all or none",
+          .about = "Write several keys atomically",
           .help = kTxnHelp,
           .declare = declare<TxnFlags>};
 }

@@ -10,28 +10,44 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kKeyWatchHelp = R"(
-  lockctl kv watch config/color                    its value, and then every write
-  lockctl kv watch config/                         all keys that begin so; without one: all keys
-  lockctl kv watch config/ --since 4711            go on behind the line that began with 4711
+Print the current value of a key, then one line for each change as it happens. The watch continues
+across leader changes and runs until a signal ends it. Every line is flushed. If the servers no
+longer have the earlier changes, a `reset` line marks the gap and the current values follow.
 
-It goes on over changes of the leader, and ends with a signal. Every line is flushed. Where the servers
-don't remember what came before, the keys are told as they are now. As JSON, a line for each write:
-log_index (for --since), what (written, erased, expired), key, value, index, who. At the beginning and at each
-gap: reset (true), gap (something was not told), index (for --since), more, and then a line for each key as
-`lockctl kv get` has it.)";
+A line begins with the log index, for --since. It ends with the index of the key, for --if-index,
+which is 0 once the key is deleted:
+
+  4711  config/color written: blue, index 17
+
+Examples:
+  # Watch one key
+  lockctl kv watch config/color
+
+  # Watch every key that begins with config
+  lockctl kv watch --prefix config
+
+  # Resume after the line that began with 4711
+  lockctl kv watch config/ --since 4711
+
+JSON output:
+  Each change: log_index (for --since), what (written, erased or expired), key, value, index (if
+  written, for --if-index), who.
+  At the start and at each gap: reset (true), gap (changes were missed), index (for --since), more
+  (not all keys fit), then one line for each key with the fields of `lockctl kv get`.)";
 
 struct KeyWatchFlags {
   std::string key, since;
+  bool is_prefix = false;
 
   void declare(Flags& flags) {
-    flags.optional_operand("KEY|PREFIX/", key, "All keys unless given");
-    flags.value("--since", since, "N",
-                "Begin behind the line of an earlier watch that began with this number");
+    flags.optional_operand("KEY|PREFIX/", key, "Key, or a prefix that ends in / (default: all keys)");
+    flags.toggle("--prefix", is_prefix, "Treat KEY as a prefix even if it does not end in /");
+    flags.value("--since,--after", since, "N", "Resume after the line that began with this number");
   }
   Action read(const Global& global) const {
     if (!key.empty()) read_key(key, global);
     const auto index = read_maybe_number<std::uint64_t>("--since", since);
-    return action_for(global, Watch{lock::scoped(key), index, false});
+    return action_for(global, Watch{lock::scoped(key), index, false, is_prefix});
   }
 };
 
@@ -39,7 +55,7 @@ struct KeyWatchFlags {
 
 Verb kv_watch_verb() {
   return {.name = "watch",
-          .about = "Every write of a key or of all below a prefix",
+          .about = "Print changes of keys as they happen",
           .help = kKeyWatchHelp,
           .declare = declare<KeyWatchFlags>};
 }

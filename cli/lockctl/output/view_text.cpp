@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <unistd.h>
 
 #include "cli/common/printable.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
@@ -15,12 +16,12 @@ using cli::printable;
 std::string value_text(const lock::Record& record) {
   constexpr std::size_t kShown = 200;
   const std::string value(record.value.view());
-  const std::string cut = record.cut ? " (cut: the servers have no more of it)" : "";
+  const std::string cut = record.cut ? " (cut: the rest was not stored)" : "";
   const auto newline = value.find('\n');
   const bool whole = value.size() <= kShown && (newline == std::string::npos || newline + 1 == value.size());
   if (whole) return printable(value.substr(0, newline)) + cut;
   return printable(value.substr(0, std::min(newline, kShown))) + "... (" + std::to_string(value.size()) +
-         " bytes; --output json has all of it)" + cut;
+         " bytes; --output json prints all of it)" + cut;
 }
 
 // Of an exclusive hold nothing: it is what one expects.
@@ -147,6 +148,11 @@ std::string view_line(const lock::NameView& view, const std::string& shown_name)
   if (view.record) out += "; state " + view.record->state;
   if (view.record && view.record->code) out += ", code " + std::to_string(*view.record->code);
   return printable(out);
+}
+
+std::string line_for_stdout(const std::string& text) {
+  static const bool is_terminal = ::isatty(STDOUT_FILENO) == 1;
+  return (is_terminal ? printable(text) : text) + "\n";
 }
 
 }  // namespace lockctl

@@ -16,5 +16,7 @@ std::optional<lock::Millis> late_by(const lock::Record& record);
 std::string view_text(const lock::NameView& view, const std::string& shown_name);
 // The same in one line, without its newline.
 std::string view_line(const lock::NameView& view, const std::string& shown_name);
+// Returns `text` and a newline. A pipe gets the raw bytes; on a terminal the text stays on one line.
+std::string line_for_stdout(const std::string& text);
 
 }  // namespace lockctl

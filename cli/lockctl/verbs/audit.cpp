@@ -9,23 +9,42 @@
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
+#include "cli/lockctl/output/view_text.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
 
 namespace lockctl {
 namespace {
 
 constexpr const char* kAuditHelp = R"(
-  lockctl audit deploy                     newest first
-  lockctl audit kv:builds/next             of a key: when it was created and erased, or expired
-  lockctl audit --all                      of every name, and of the cluster: rules, limits, groups
-  lockctl --output json audit --follow     what is kept, oldest first, and then what comes
-  lockctl --output json audit --follow --after 4711
+Show the audit trail, newest first: grants, releases, expiries and breaks, with their reasons. The
+ACCOUNT column is the authenticated account that made the request. The servers keep the most recent
+entries of all names together (audit_entries in `lockctl limits`).
 
-The servers keep the last audit_entries of all names together, see `lockctl limits`. ACCOUNT is who asked for
-it, as the servers have made sure of it. Exit 1: nothing is known. As JSON, a line for each: number, name,
-what, token, who, why, refusal, account, age_ms. With several `lockctl groups` numbers rise only within each,
-and
---after can miss an entry or tell it again.)";
+--all and --prefix need the permission to see every name. With several Raft groups, entry numbers
+increase only within a group, so --after can skip or repeat an entry.
+
+Examples:
+  # Show the history of a lock
+  lockctl audit deploy
+
+  # Show when a key was created, deleted or expired
+  lockctl audit kv:builds/next
+
+  # Show every name that begins with builds/
+  lockctl audit --prefix builds/
+
+  # Show all names, and changes of the cluster's rules, limits and groups
+  lockctl audit --all
+
+  # Stream the entries after number 4711, oldest first
+  lockctl audit --follow --after 4711 -o json
+
+Exit codes:
+  0  There is at least one entry
+  1  There are no entries
+
+JSON output:
+  One line for each entry: number, name, what, token, who, why, refusal, account, age_ms)";
 
 // The polling interval while there are no new entries.
 constexpr base::Duration kFollowEvery = std::chrono::seconds(1);
@@ -34,7 +53,14 @@ struct Audit {
   std::string name;  // empty for all names
   bool follows = false;
   std::uint64_t after = 0;
+  std::string prefix = {};  // with its namespace; if set, `name` is empty
 };
+
+bool is_selected(const lock::AuditEntry& entry, const Audit& audit) {
+  if (audit.prefix.empty()) return true;
+  // The prefix `k` selects lock names only, although every key begins with `kv:` here.
+  return entry.name.starts_with(audit.prefix) && lock::is_scoped(entry.name) == lock::is_scoped(audit.prefix);
+}
 
 std::string shown_name(const Global& global, const lock::AuditEntry& entry, const Audit& audit) {
   return entry.name.empty() ? audit.name : global.short_name(entry.name);
@@ -89,6 +115,7 @@ int list_audit(const Global& global, const Audit& audit) {
   std::uint64_t count = 0;
   for (bool more = true; more;) {
     const auto on_entry = [&](const lock::AuditEntry& entry) {
+      if (!is_selected(entry, audit)) return;
       ++count;
       if (global.output == Output::json) {
         print(json_of(entry, shown_name(global, entry, audit)));
@@ -101,7 +128,7 @@ int list_audit(const Global& global, const Audit& audit) {
   }
   if (!rows.empty()) print(cli::table(columns_of(audit), rows));
   if (count == 0)
-    print_notice(global.quiet, "nothing is known" + (audit.name.empty() ? "" : " of " + audit.name));
+    print_notice(global.quiet, "no audit entries" + (audit.name.empty() ? "" : " for " + audit.name));
   return count > 0 ? cli::kYes : cli::kNo;
 }
 
@@ -112,9 +139,10 @@ int follow_audit(const Global& global, const Audit& audit) {
   for (bool read = true; read;) {
     bool more = false;
     const auto on_entry = [&](const lock::AuditEntry& entry) {
-      read =
-          read && print(global.output == Output::json ? json_of(entry, shown_name(global, entry, audit))
-                                                      : cli::join(row_of(global, entry, audit), "  ") + "\n");
+      if (!read || !is_selected(entry, audit)) return;
+      read = print(global.output == Output::json
+                       ? json_of(entry, shown_name(global, entry, audit))
+                       : line_for_stdout(cli::join(row_of(global, entry, audit), "  ")));
     };
     const int code = fetch_page(global, query, on_entry, more);
     if (code != cli::kYes) return code;
@@ -129,19 +157,21 @@ int execute(const Global& global, const Audit& audit) {
 
 struct AuditFlags {
   std::string name, after;
-  bool all = false, follows = false;
+  bool all = false, follows = false, is_prefix = false;
 
   void declare(Flags& flags) {
-    flags.toggle("--all", all, "Of every name, and of the cluster");
-    flags.toggle("--follow", follows, "Oldest first, and go on with what comes");
-    flags.value("--after", after, "NUMBER", "With --follow: begin behind this entry");
-    flags.optional_operand("NAME", name, "The name of the lock");
+    flags.toggle("--all", all, "Show all names, and changes of the cluster");
+    flags.toggle("--prefix", is_prefix, "Treat NAME as a prefix");
+    flags.toggle("--follow,--watch", follows, "Print the oldest entry first, then wait for new entries");
+    flags.value("--after,--since", after, "N", "Start --follow after the entry with this number");
+    flags.optional_operand("NAME", name, "Lock name, or kv:KEY for a key");
   }
   Action read(const Global& global) const {
-    if (name.empty() && !all && !follows) throw UsageError("NAME is missing; or ask for --all");
-    if (!name.empty() && all) throw UsageError("--all: leave out the name");
-    if (!after.empty() && !follows) throw UsageError("--after: goes with --follow");
+    if (name.empty() && !all && !follows) throw UsageError("NAME is missing; give a name or --all");
+    if (!name.empty() && all) throw UsageError("--all cannot be used with a name");
+    if (!after.empty() && !follows) throw UsageError("--after and --since require --follow");
     const auto from = read_maybe_number<std::uint64_t>("--after", after).value_or(0);
+    if (is_prefix) return action_for(global, Audit{"", follows, from, global.full_name(name)});
     const auto checked_name = name.empty() || lock::is_scoped(name) ? name : read_name(name, global);
     return action_for(global, Audit{checked_name, follows, from});
   }
@@ -151,7 +181,7 @@ struct AuditFlags {
 
 Verb audit_verb() {
   return {.name = "audit",
-          .about = "What happened to a name: grants, ends and breaks",
+          .about = "Show the history of a lock or key",
           .help = kAuditHelp,
           .declare = declare<AuditFlags>,
           .names_lock = true};

@@ -12,11 +12,21 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kListHelp = R"(
-  lockctl ls             every name that is held, waited for or has a record
-  lockctl ls builds/     those that begin with builds/
-  lockctl ls --late      jobs of `once --every` that nobody has run in time; exits with 1 if there are
+List every name that has a holder, a waiter or a status record. For keys, use `lockctl kv ls`.
 
-As JSON, a line for each name: as `lockctl status` has it.)";
+Examples:
+  # List the names that begin with builds/
+  lockctl ls builds/
+
+  # List the jobs of `once --every` that did not run on time
+  lockctl ls --late
+
+Exit codes:
+  0  Success, also if the list is empty
+  1  --late: at least one job is late
+
+JSON output:
+  One line for each name, with the fields of `lockctl status`)";
 
 struct List {
   std::string prefix;
@@ -74,12 +84,13 @@ int execute(const Global& global, const List& list) {
 
 struct ListFlags {
   std::string prefix;
-  bool late = false;
+  bool late = false, is_prefix = false;
   ConsistencyFlags consistency;
 
   void declare(Flags& flags) {
-    flags.optional_operand("PREFIX", prefix, "Only names that begin with it");
-    flags.toggle("--late", late, "Only jobs of a schedule that are late; exits with 1 where there are some");
+    flags.optional_operand("PREFIX", prefix, "List only the names that begin with this text");
+    flags.toggle("--prefix", is_prefix, "No effect, because the argument is always a prefix");
+    flags.toggle("--late", late, "List only scheduled jobs that are late");
     consistency.declare(flags);
   }
   Action read(const Global& global) const {
@@ -92,10 +103,11 @@ struct ListFlags {
 
 Verb ls_verb() {
   return {.name = "ls",
-          .about = "Every name that is in use",
+          .about = "List the lock names in use",
           .help = std::string(kListHelp) + "\n" + kConsistencyHelp,
           .declare = declare<ListFlags>,
-          .names_lock = true};
+          .names_lock = true,
+          .aliases = {"list"}};
 }
 
 }  // namespace lockctl

@@ -20,28 +20,42 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kWatchHelp = R"(
-  lockctl watch deploy                    a line for each grant, end and record, as it happens
-  lockctl watch builds/ --output json     all below builds/
-  lockctl watch builds/ --since 4711      go on behind index 4711 of an earlier watch
+Print one line for each grant, release and status change as it happens. The watch continues across
+leader changes and runs until a signal ends it. Every line is flushed.
 
-It goes on over changes of the leader, and ends with a signal. Every line is flushed. Where the
-servers don't remember what came before, a line `reset` says so, with the names as they are now: what
-happened in between is not told. So it is when the names move, and with --since where they live in several
-`lockctl groups`.
-As JSON, a line for each: index, name, what (granted, downgraded, released, closed, expired, over-max,
-broken, superseded, status, cleared), token, who, detail, code, revision. At the beginning
-and at each gap: reset (true), gap (something was not told), index, more (there are more names than
-fit), and then a line with index, name and view for each name, the view as `lockctl status` has it.)";
+If the servers no longer have the earlier changes, a `reset` line marks the gap and the current
+state of the names follows. That also happens when names move to another Raft group, and with
+--since if the names are spread over several groups (see `lockctl groups`).
+
+Examples:
+  # Watch one lock
+  lockctl watch deploy
+
+  # Watch every name below builds/, as JSON
+  lockctl watch builds/ -o json
+
+  # Watch deploy-eu, deploy-us and so on
+  lockctl watch --prefix deploy-
+
+  # Resume after the line of an earlier watch that began with 4711
+  lockctl watch builds/ --since 4711
+
+JSON output:
+  Each change: index, name, what (granted, downgraded, released, closed, expired, over-max, broken,
+  superseded, status or cleared), token, who, detail, code, revision.
+  At the start and at each gap: reset (true), gap (changes were missed), index, more (not all names
+  fit), then one line for each name with index, name and view (the fields of `lockctl status`).)";
 
 std::string key_of(const Global& global, const std::string& name) {
   return global.short_name(lock::is_scoped(name) ? name.substr(lock::kKeyScope.size()) : name);
 }
 
-std::string key_line(std::uint64_t index, const std::string& key, const std::string& what,
-                     std::string_view value) {
-  return cli::printable(std::to_string(index) + "  " + key + " " + what + (value.empty() ? "" : ": ") +
+// Every line ends in the index for --if-index, so a script can strip it whatever the value contains.
+std::string key_line(std::uint64_t log_index, const std::string& key, const std::string& what,
+                     std::string_view value, lock::Revision index) {
+  return cli::printable(std::to_string(log_index) + "  " + key + " " + what + (value.empty() ? "" : ": ") +
                         std::string(value)) +
-         "\n";
+         ", index " + std::to_string(index.value) + "\n";
 }
 
 std::string change_line(const lock::Change& change, const std::string& name) {
@@ -65,12 +79,13 @@ class Watcher {
       const bool enough = signal.number == SIGHUP || signal.number == SIGINT || signal.number == SIGTERM;
       if (signal.ends_process()) end(enough ? int{cli::kYes} : ended_by(signal.number));
     });
-    ServerTimeout server_timeout(cluster_, global_,
-                                 global_.full_name(watch_.name.empty() || is_of_keys() ? "lockctl" : stem()),
-                                 global_.timeout, [this] {
-                                   print_error(why_not_reached(cluster_.endpoints(), global_.timeout));
-                                   end(cli::kNotInTime);
-                                 });
+    ServerTimeout server_timeout(
+        cluster_, global_,
+        global_.full_name(watch_.name.empty() || watch_.is_prefix || is_of_keys() ? "lockctl" : stem()),
+        global_.timeout, [this] {
+          print_error(why_not_reached(cluster_.endpoints(), global_.timeout));
+          end(cli::kNotInTime);
+        });
     server_timeout.limit_first_answer_only();
     server_timeout_ = &server_timeout;
     cluster_.begin(
@@ -85,14 +100,25 @@ class Watcher {
   std::string stem() const {
     return watch_.name.ends_with('/') ? watch_.name.substr(0, watch_.name.size() - 1) : watch_.name;
   }
-  // With a namespace, an empty name becomes the namespace's prefix.
-  std::string watched() const { return global_.full_name(watch_.name); }
+  // With a namespace, an empty name becomes the namespace's prefix. The servers watch only prefixes that end
+  // in a slash, so for any other prefix this returns the enclosing one, and is_wanted() filters the changes.
+  std::string watched() const {
+    const auto name = global_.full_name(watch_.name);
+    if (!watch_.is_prefix) return name;
+    const auto slash = name.rfind('/');
+    if (slash != std::string::npos) return name.substr(0, slash + 1);
+    return is_of_keys() ? lock::scoped("") : "";
+  }
+  bool is_wanted(const std::string& name) const {
+    return !watch_.is_prefix || name.starts_with(global_.full_name(watch_.name));
+  }
   bool is_of_keys() const { return lock::is_scoped(watch_.name); }
 
   void print_key_change(const lock::Change& change) {
     const auto key = key_of(global_, change.name);
+    const auto index = change.what == "written" ? change.revision : lock::Revision();
     emit(global_.output == Output::json ? json_of_key(change, key)
-                                        : key_line(change.index, key, change.what, change.detail));
+                                        : key_line(change.index, key, change.what, change.detail, index));
   }
 
   void end(int code) {
@@ -108,6 +134,7 @@ class Watcher {
     server_timeout_->answered();
     if (const auto* changes = base::get_if<lock::Changes>(&reply)) {
       for (const auto& change : changes->changes) {
+        if (!is_wanted(change.name)) continue;
         if (is_of_keys()) {
           print_key_change(change);
           continue;
@@ -127,9 +154,11 @@ class Watcher {
     if (global_.output == Output::json) {
       emit(json_object({{"reset", true}, {"gap", gap}, {"index", reset.through}, {"more", reset.more}}));
     } else if (gap) {
-      emit(std::to_string(reset.through) + "  reset: what came before is not told; as it is now:\n");
+      emit(std::to_string(reset.through) +
+           "  reset: earlier changes are not available; the current state is:\n");
     }
     for (const auto& view : reset.names) {
+      if (!is_wanted(view.name)) continue;
       const auto name = global_.short_name(view.name);
       if (global_.output == Output::json) {
         emit(json_of_reset(reset.through, view, name));
@@ -140,20 +169,21 @@ class Watcher {
       }
     }
     for (const auto& view : reset.keys) {
+      if (!is_wanted(lock::scoped(view.key))) continue;
       const auto key = global_.short_name(view.key);
-      emit(global_.output == Output::json ? json_of(view, key)
-                                          : key_line(reset.through, key, "is", view.value.view()));
+      emit(global_.output == Output::json
+               ? json_of(view, key)
+               : key_line(reset.through, key, "is", view.value.view(), view.revision));
     }
-    if (reset.more && is_of_keys()) {
-      print_notice(global_.quiet, "there are more keys than fit: `lockctl kv ls` tells them all");
-    } else if (reset.more)
-      print_notice(global_.quiet, "there are more names than fit: `lockctl ls` tells them all");
+    if (!reset.more) return;
+    print_notice(global_.quiet, is_of_keys() ? "too many keys to show; `lockctl kv ls` lists them all"
+                                             : "too many names to show; `lockctl ls` lists them all");
   }
 
   void refused(const client::Finished& finished) {
     const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
     const auto* why = reply ? base::get_if<lock::Refused>(reply) : nullptr;
-    end(why ? fail(*why, cli::kFailed) : fail("the watch has ended"));
+    end(why ? fail(*why, cli::kFailed) : fail("the watch ended unexpectedly; resume it with --since"));
   }
 
   const Global& global_;
@@ -176,17 +206,20 @@ namespace {
 
 struct WatchFlags {
   std::string name, since;
+  bool is_prefix = false;
 
   void declare(Flags& flags) {
-    flags.optional_operand("NAME|PREFIX/", name, "All names unless given");
-    flags.value("--since", since, "INDEX", "Begin behind this index of an earlier line");
+    flags.optional_operand("NAME|PREFIX/", name,
+                           "Lock name, or a prefix that ends in / (default: all names)");
+    flags.toggle("--prefix", is_prefix, "Treat NAME as a prefix even if it does not end in /");
+    flags.value("--since,--after", since, "N", "Resume after the line that began with this number");
   }
   // Accepts a name, a prefix that ends in a slash, or nothing for all names.
   Action read(const Global& global) const {
     const auto stem = name.ends_with('/') ? name.substr(0, name.size() - 1) : name;
     if (!name.empty()) check_name(stem, global);
     const auto index = read_maybe_number<std::uint64_t>("--since", since);
-    return action_for(global, Watch{name, index, false});
+    return action_for(global, Watch{name, index, false, is_prefix});
   }
 };
 
@@ -194,7 +227,7 @@ struct WatchFlags {
 
 Verb watch_verb() {
   return {.name = "watch",
-          .about = "Every change of a name or of all below a prefix",
+          .about = "Print changes of locks as they happen",
           .help = kWatchHelp,
           .declare = declare<WatchFlags>,
           .names_lock = true};

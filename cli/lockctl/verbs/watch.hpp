@@ -13,6 +13,7 @@ struct Watch {
   std::string name;  // a prefix if it ends in '/'; empty for all names
   std::optional<std::uint64_t> since;
   bool of_status = false;  // print the status of the name first
+  bool is_prefix = false;  // `name` is a prefix, whatever it ends in
 };
 
 // Runs until a signal ends it. Returns the exit code.

@@ -11,20 +11,41 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kBreakHelp = R"(
-  lockctl status deploy                                       shows the token
-  lockctl break deploy --token 41 --reason "host3 is on fire"
-  lockctl break deploy --token 41 --reason "..." --now
+Force another client to give up a lock. The holder is notified at its next renewal and stops its
+command. The lock stays blocked until the holder confirms that or its lease ends, so the holder is
+safe until then. --now frees the lock at once, also after an earlier break: two clients may then
+work at the same time, and only resources that check fencing tokens are protected.
 
-The holder is told with its next renewal, and ends its command. Nobody gets the lock before the holder has
-confirmed, or its lease would have ended: what it does until then is safe. --now frees it at once: until
-the holder hears of it two may act, and only what checks fencing tokens is protected. Who broke it and
-why is kept: `lockctl audit deploy`.
-Exit codes: 0 broken; 1 that hold is over already. As JSON: name, token, broken, blocked_for_ms.)";
+The audit trail records the caller and the reason (see `lockctl audit NAME`).
+
+Examples:
+  # Find the token of the hold
+  lockctl status deploy
+
+  # End the hold safely
+  lockctl break deploy --token 41 --reason "job is stuck"
+
+  # Free the lock at once, because the holder is known to be dead
+  lockctl break deploy --token 41 --reason "host3 is powered off" --now
+
+Exit codes:
+  0  The hold was broken
+  1  The hold had already ended, or the request was refused
+
+JSON output:
+  name, token, broken, blocked_for_ms; if the hold had ended: name, token, held (false))";
 
 struct Break : Hold {
   std::string reason;
   bool now = false;
 };
+
+std::string consequence_of(const lock::Broken& done) {
+  if (done.blocked_for.count() == 0)
+    return "the lock is free now; if the holder is still working, only fencing tokens protect against it";
+  return "the lock stays blocked until the holder stops, for at most " + format_rounded(done.blocked_for) +
+         "; if the holder is dead, repeat with --now";
+}
 
 int execute(const Global& global, const Break& broken) {
   const lock::Operation operation =
@@ -33,7 +54,7 @@ int execute(const Global& global, const Break& broken) {
       global, {"break " + broken.name, operation, {}, lock::Consistency::linearizable, cli::kNo},
       [&](const lock::Reply& reply) -> int {
         if (base::holds_alternative<lock::NotHeld>(reply)) {
-          return print_not_held(global, broken, broken.title() + ": that hold is over already");
+          return print_not_held(global, broken, broken.title() + ": the hold has already ended");
         }
         const auto* done = base::get_if<lock::Broken>(&reply);
         if (!done) return unexpected(reply);
@@ -43,12 +64,7 @@ int execute(const Global& global, const Break& broken) {
                              {"broken", true},
                              {"blocked_for_ms", std::int64_t{done->blocked_for.count()}}}));
         }
-        const auto others = done->blocked_for.count() == 0
-                                ? ": others may get it at once, though its holder may still act: only what "
-                                  "checks fencing tokens is protected"
-                                : ": others get it once its holder has let go, at the latest in " +
-                                      format_rounded(done->blocked_for);
-        print_notice(global.quiet, broken.title() + " is broken" + others);
+        print_notice(global.quiet, broken.title() + " is broken: " + consequence_of(*done));
         return cli::kYes;
       });
 }
@@ -59,15 +75,14 @@ struct BreakFlags : HoldFlags {
 
   void declare(Flags& flags) {
     HoldFlags::declare(flags);
-    flags.value("--reason", reason, "TEXT", "Why; kept in the audit trail");
-    flags.toggle("--now", now, "Free at once, though the holder may still act: only fencing protects then");
+    flags.value("--reason", reason, "TEXT", "Reason to record in the audit trail (required)");
+    flags.toggle("--now", now, "Free the lock at once, even if the holder is still working");
   }
   // The token must be given explicitly. The one in the environment is the caller's own and is never meant.
   Action read(const Global& global) const {
-    if (token.empty())
-      throw UsageError("which hold? Give --token, as `lockctl status " + name + "` shows it");
+    if (token.empty()) throw UsageError("--token is required; `lockctl status " + name + "` shows the token");
     if (reason.find_first_not_of(' ') == std::string::npos)
-      throw UsageError("why? Give --reason TEXT: it goes on the record");
+      throw UsageError("--reason is required; it is recorded in the audit trail");
     check_text("--reason", reason);
     return action_for(global, Break{HoldFlags::read(global), reason, now});
   }
@@ -77,7 +92,7 @@ struct BreakFlags : HoldFlags {
 
 Verb break_verb() {
   return {.name = "break",
-          .about = "End somebody's hold, on the record",
+          .about = "Force another client to give up a lock",
           .help = kBreakHelp,
           .declare = declare<BreakFlags>,
           .names_lock = true};

@@ -15,6 +15,68 @@ namespace {
 
 using namespace std::chrono_literals;
 
+constexpr const char* kPromoteHelp = R"(
+Make learners voting members. Each one must reply and catch up within --wait; otherwise nothing is
+changed.
+
+Examples:
+  # Let server 6, which joined with `lockd --learner`, vote
+  lockctl members promote 6)";
+
+constexpr const char* kRemoveMemberHelp = R"(
+Remove servers from the cluster. The id of a removed server is never used again. The change is
+refused if the remaining servers that reply would not be a majority.
+
+Examples:
+  # Remove server 3; stop its process afterwards
+  lockctl members remove 3)";
+
+constexpr const char* kReplaceHelp = R"(
+Remove one server and give another its vote in a single membership change. The new server must reply
+and catch up within --wait; otherwise nothing is changed. The change is refused if the servers that
+reply would not be a majority.
+
+Examples:
+  # Replace the dead server 3 with server 6, which has joined with `lockd --join`
+  lockctl members replace 3 6)";
+
+constexpr const char* kPriorityHelp = R"(
+Set the election priority of a server. A server with a higher priority starts an election sooner, so
+it usually becomes the leader. Every server starts with priority 1.
+
+Examples:
+  # Prefer server 2 as the leader
+  lockctl members priority 2 5)";
+
+constexpr const char* kAddressHelp = R"(
+Record the new address of a server that has moved. lockctl first checks that the server replies
+there, because a wrong address makes it unreachable.
+
+Examples:
+  # Server 2 now listens on 10.0.0.7:7101
+  lockctl members address 2 10.0.0.7:7101)";
+
+constexpr const char* kRaiseLevelHelp = R"(
+Raise the cluster's feature level after an upgrade with `lockd --hold-level`. This cannot be undone:
+afterwards the servers cannot be downgraded.
+
+Examples:
+  # Finish the upgrade once every server runs the new version
+  lockctl members raise-level)";
+
+std::string change_help(const char* text, const char* json_fields = "changed (true)") {
+  return text + std::string(R"(
+
+Exit codes:
+  0    The change was made, or was already in effect
+  1    The change was refused; the message gives the reason
+  120  Outcome unknown; check with `lockctl members`
+  124  Timeout
+
+JSON output:
+  )") + json_fields;
+}
+
 struct AlterMembers {
   lock::ChangeMembers change;
   std::string done;  // printed on success
@@ -51,17 +113,18 @@ struct MoveServer {
 std::optional<std::string> why_not_there(const Global& global, const MoveServer& move) {
   const auto there = health_of({move.address}, global.timeout).front();
   const auto server = "server " + std::to_string(move.member.value);
-  if (!there.health) return server + " does not answer at " + move.address + ": start it there first";
+  if (!there.health) return server + " does not reply at " + move.address + "; start it there first";
   if (there.health->node != move.member.value)
-    return "at " + move.address + " answers server " + std::to_string(there.health->node) + ", not " + server;
+    return move.address + " is server " + std::to_string(there.health->node) + ", not " + server +
+           "; check the address";
   return std::nullopt;
 }
 
 int execute(const Global& global, const MoveServer& move) {
   if (const auto why = move.unseen ? std::nullopt : why_not_there(global, move))
-    return fail(*why + "; --unseen where only the other servers reach it", cli::kNo);
+    return fail(*why + ", or use --unseen if only the other servers can reach it", cli::kNo);
   AlterMembers alter{
-      {}, "server " + std::to_string(move.member.value) + " is known at " + move.address, move.wait};
+      {}, "server " + std::to_string(move.member.value) + " now has the address " + move.address, move.wait};
   alter.change.addresses.push_back({move.member, move.address});
   return execute(global, alter);
 }
@@ -77,7 +140,7 @@ int execute(const Global& global, const RaiseLevel& raise) {
     const auto* raised = base::get_if<lock::LevelRaised>(&reply);
     if (!raised) return unexpected(reply);
     if (global.output == Output::json) print(json_object({{"level", raised->level.value}}));
-    print_notice(global.quiet, "the cluster runs level " + std::to_string(raised->level.value));
+    print_notice(global.quiet, "the cluster runs feature level " + std::to_string(raised->level.value));
     return cli::kYes;
   });
 }
@@ -100,7 +163,8 @@ struct ChangeFlags {
   std::string wait;
 
   void declare_wait(Flags& flags) {
-    flags.value("-w,--wait", wait, "DUR", "At most so long, also for another change to end (--timeout)");
+    flags.value("-w,--wait", wait, "DURATION",
+                "Time limit, including the wait for an earlier change (default: --timeout)");
   }
   std::optional<base::Duration> read_wait() const { return read_maybe_duration("-w", wait); }
 };
@@ -109,26 +173,28 @@ struct SeveralFlags : ChangeFlags {
   std::vector<std::string> members;
 
   void declare(Flags& flags) {
-    flags.operand("ID", members, "As `lockctl members` shows it");
+    flags.operand("ID", members, "Server ids from `lockctl members`");
     declare_wait(flags);
   }
 };
 
 // Here and below, calls that may throw come before the braces: GCC 12 destroys the members of an aggregate
-// twice if a later initialiser throws.
+// twice if a later initializer throws.
 struct PromoteFlags : SeveralFlags {
   Action read(const Global& global) const {
     const auto at_most = read_wait();
-    const auto who = ids(members);
-    return action_for(global, AlterMembers{{who, {}, {}}, named(who, "votes", "vote"), at_most});
+    const auto servers = ids(members);
+    return action_for(
+        global, AlterMembers{{servers, {}, {}}, named(servers, "is now a voter", "are now voters"), at_most});
   }
 };
 
 struct RemoveFlags : SeveralFlags {
   Action read(const Global& global) const {
     const auto at_most = read_wait();
-    const auto who = ids(members);
-    return action_for(global, AlterMembers{{{}, who, {}}, named(who, "is removed", "are removed"), at_most});
+    const auto servers = ids(members);
+    return action_for(
+        global, AlterMembers{{{}, servers, {}}, named(servers, "was removed", "were removed"), at_most});
   }
 };
 
@@ -136,15 +202,15 @@ struct ReplaceFlags : ChangeFlags {
   std::string former, next;
 
   void declare(Flags& flags) {
-    flags.operand("OLD", former, "Leaves the cluster");
-    flags.operand("NEW", next, "Votes from now on; it has joined with `lockd --join`");
+    flags.operand("OLD", former, "Id of the server to remove");
+    flags.operand("NEW", next, "Id of a server that has joined with `lockd --join`");
     declare_wait(flags);
   }
   Action read(const Global& global) const {
     const auto leaving = read_server_id(former), joining = read_server_id(next);
     if (leaving == joining)
-      throw UsageError("server " + former + " can't replace itself: start another with `lockd --join`");
-    const auto done = "server " + next + " votes in the place of " + former;
+      throw UsageError("server " + former + " cannot replace itself; start a new server with `lockd --join`");
+    const auto done = "server " + next + " replaced server " + former;
     const auto at_most = read_wait();
     return action_for(global, AlterMembers{{{joining}, {leaving}, {}}, done, at_most});
   }
@@ -154,17 +220,16 @@ struct PriorityFlags : ChangeFlags {
   std::string member, priority;
 
   void declare(Flags& flags) {
-    flags.operand("ID", member, "As `lockctl members` shows it");
-    flags.operand("N", priority, "0 to 255: the higher stands for election sooner");
+    flags.operand("ID", member, "Server id from `lockctl members`");
+    flags.operand("N", priority, "Priority from 0 to 255; higher is preferred");
     declare_wait(flags);
   }
   Action read(const Global& global) const {
     const auto at_most = read_wait();
-    const auto who = read_server_id(member);
-    const auto level =
-        static_cast<std::uint8_t>(read_number<std::uint32_t>("the priority", priority, 0, 255));
+    const auto id = read_server_id(member);
+    const auto level = static_cast<std::uint8_t>(read_number<std::uint32_t>("priority", priority, 0, 255));
     const auto done = "server " + member + " has priority " + priority;
-    return action_for(global, AlterMembers{{{}, {}, {{who, level}}}, done, at_most});
+    return action_for(global, AlterMembers{{{}, {}, {{id, level}}}, done, at_most});
   }
 };
 
@@ -173,18 +238,18 @@ struct AddressFlags : ChangeFlags {
   bool unseen = false;
 
   void declare(Flags& flags) {
-    flags.operand("ID", member, "As `lockctl members` shows it");
-    flags.operand("HOST:PORT", address, "Where the other servers reach it now");
-    flags.toggle("--unseen", unseen, "Also where it doesn't answer from here");
+    flags.operand("ID", member, "Server id from `lockctl members`");
+    flags.operand("HOST:PORT", address, "Address at which the other servers reach it");
+    flags.toggle("--unseen,--force", unseen, "Do not check that the server replies at the new address");
     declare_wait(flags);
   }
   Action read(const Global& global) const {
     const auto at_most = read_wait();
-    const auto who = read_server_id(member);
+    const auto id = read_server_id(member);
     const auto endpoint = net::parse_endpoint(address);
     if (!endpoint) throw UsageError(endpoint.error());
     const auto place = net::to_string(endpoint.value());
-    return action_for(global, MoveServer{who, place, unseen, at_most});
+    return action_for(global, MoveServer{id, place, unseen, at_most});
   }
 };
 
@@ -197,43 +262,44 @@ struct RaiseLevelFlags : ChangeFlags {
 
 Verb promote_verb() {
   return {.name = "promote",
-          .about = "Let learners vote",
-          .help = kMembersHelp,
+          .about = "Make learners voting members",
+          .help = change_help(kPromoteHelp),
           .declare = declare<PromoteFlags>};
 }
 
 Verb remove_verb() {
   return {.name = "remove",
-          .about = "Take servers out of the cluster",
-          .help = kMembersHelp,
-          .declare = declare<RemoveFlags>};
+          .about = "Remove servers from the cluster",
+          .help = change_help(kRemoveMemberHelp),
+          .declare = declare<RemoveFlags>,
+          .aliases = {"rm"}};
 }
 
 Verb replace_verb() {
   return {.name = "replace",
-          .about = "Let one vote in the place of another, in one step",
-          .help = kMembersHelp,
+          .about = "Replace one server with another in a single step",
+          .help = change_help(kReplaceHelp),
           .declare = declare<ReplaceFlags>};
 }
 
 Verb priority_verb() {
   return {.name = "priority",
-          .about = "Whom to prefer as leader",
-          .help = kMembersHelp,
+          .about = "Set a server's election priority",
+          .help = change_help(kPriorityHelp),
           .declare = declare<PriorityFlags>};
 }
 
 Verb address_verb() {
   return {.name = "address",
-          .about = "Where to find a server that has moved",
-          .help = kMembersHelp,
+          .about = "Change the address of a server",
+          .help = change_help(kAddressHelp),
           .declare = declare<AddressFlags>};
 }
 
 Verb raise_level_verb() {
   return {.name = "raise-level",
-          .about = "Finish an upgrade that --hold-level holds",
-          .help = kMembersHelp,
+          .about = "Finish an upgrade that used --hold-level",
+          .help = change_help(kRaiseLevelHelp, "level"),
           .declare = declare<RaiseLevelFlags>};
 }
 

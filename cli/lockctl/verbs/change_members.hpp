@@ -5,9 +5,6 @@
 
 namespace lockctl {
 
-// All subcommands share this help text.
-extern const char* const kMembersHelp;
-
 Verb promote_verb();
 Verb remove_verb();
 Verb replace_verb();

@@ -10,9 +10,21 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kCheckHelp = R"(
-  lockctl check deploy --token 41 && ./publish    only while this hold stands
+Test whether a lock is still held with a token, and print the time left on its lease.
 
-Exit 1: the hold no longer stands. Without --token: LOCKD_TOKEN. As JSON: name, token, held, left_ms.)";
+Examples:
+  # Publish only if the lock is still held
+  lockctl check deploy --token 41 && ./publish
+
+Exit codes:
+  0  The lock is held with this token
+  1  The lock is no longer held with this token
+
+Environment:
+  LOCKD_TOKEN  The token, if --token is not given and no enclosing `lockctl run` holds NAME
+
+JSON output:
+  name, token, held, left_ms (if held))";
 
 struct Check : Hold {
   lock::Consistency consistency;
@@ -28,7 +40,7 @@ int execute(const Global& global, const Check& check) {
         const auto* held = base::get_if<lock::HoldStands>(&reply);
         if (!held) return unexpected(reply);
         print_time_left(global, check, held->left,
-                        check.name + " is held by " + "token " + std::to_string(check.token.value) +
+                        check.name + " is held by token " + std::to_string(check.token.value) +
                             " for another " + format_rounded(held->left));
         return cli::kYes;
       });
@@ -51,7 +63,7 @@ struct CheckFlags : HoldFlags {
 
 Verb check_verb() {
   return {.name = "check",
-          .about = "Does this hold still stand?",
+          .about = "Test whether a lock is still held",
           .help = std::string(kCheckHelp) + "\n" + kConsistencyHelp,
           .declare = declare<CheckFlags>,
           .names_lock = true};

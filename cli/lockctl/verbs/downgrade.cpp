@@ -10,10 +10,22 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kDowngradeHelp = R"(
-  lockctl downgrade deploy --token 41    others may read from now on
+Change an exclusive hold to a shared one without releasing the lock. There is no upgrade: to hold
+the lock exclusively again, release it and acquire it again.
 
-For good: the way back is to release and to acquire again. Without --token: LOCKD_TOKEN.
-Exit codes: 0 it is shared, or was; 1 no longer held. As JSON: name, token, held.)";
+Examples:
+  # Let readers in after writing
+  lockctl downgrade deploy --token 41
+
+Exit codes:
+  0  The hold is shared now, or already was
+  1  The lock is no longer held with this token, or the request was refused
+
+Environment:
+  LOCKD_TOKEN  The token, if --token is not given and no enclosing `lockctl run` holds NAME
+
+JSON output:
+  name, token, held)";
 
 struct Downgrade : Hold {};
 
@@ -41,7 +53,7 @@ struct DowngradeFlags : HoldFlags {
 
 Verb downgrade_verb() {
   return {.name = "downgrade",
-          .about = "From exclusive to shared",
+          .about = "Change an exclusive hold to a shared one",
           .help = kDowngradeHelp,
           .declare = declare<DowngradeFlags>,
           .names_lock = true};

@@ -15,13 +15,23 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kHealthHelp = R"(
-  lockctl health         asks every server itself
+Contact every server and show its role, term and version. A warning on standard error names each
+certificate that expires within 14 days. With -v, the cluster id is printed there too.
 
-Exit 0 when there is a leader that a majority follows, of each of `lockctl groups`, else 1; 123 when the
-servers are of several clusters, which are shown apart then.
-As JSON, a line for each server: endpoint, reachable, and problem, or node, cluster, version, role, term,
-leader (0: unknown), commit, last_index, members, level (of the cluster), certificates: of each that the
-server uses name, is_authority and left_ms. Below 14 days a line on standard error warns.)";
+Examples:
+  # Check that the cluster can grant locks
+  lockctl health
+
+Exit codes:
+  0    Every Raft group has a leader that a majority follows
+  1    A group has no such leader, or no server replied
+  123  The servers belong to different clusters, which a CLUSTER column shows
+
+JSON output:
+  One line for each server: endpoint, reachable, and either problem or these fields: node, cluster
+  (the id in decimal), cluster_hex (the id as in logs), version, role, term, leader (0: unknown),
+  commit, last_index, members, level (the cluster's feature level), certificates (name,
+  is_authority and left_ms of each one that the server uses))";
 
 // A follower learns within this time whether its leader still leads.
 constexpr std::chrono::seconds kIndirectLeaderTimeout{1};
@@ -44,9 +54,9 @@ void warn_of_certificates(const Global& global, const ServerHealth& server) {
   if (!server.health) return;
   for (const auto& certificate : server.health->certificates) {
     if (certificate.left >= kWarnBelow) continue;
-    const auto what = certificate.is_authority ? "the authority " : "the certificate ";
+    const auto what = certificate.is_authority ? "the CA certificate " : "the certificate ";
     const auto when =
-        certificate.left == lock::Millis(0) ? "has expired" : "ends in " + days_of(certificate.left);
+        certificate.left == lock::Millis(0) ? "has expired" : "expires in " + days_of(certificate.left);
     print_notice(global.quiet, server.endpoint + ": " + what + "'" + certificate.name + "' " + when);
   }
 }
@@ -91,6 +101,13 @@ void print_table(const std::vector<ServerHealth>& servers, bool are_mixed) {
   print(cli::table(heads, rows));
 }
 
+// Requires that a server has replied.
+void print_cluster_id(const Global& global, const std::vector<ServerHealth>& servers) {
+  const auto replied = std::ranges::find_if(servers, [](const auto& one) { return one.health.has_value(); });
+  const auto id = replied->health->cluster;
+  print_notice(global.quiet, "cluster " + base::hex(id) + " (decimal " + std::to_string(id) + ")");
+}
+
 // Requires that the first group has a leader.
 int check_groups(const Global& global, const std::vector<ServerHealth>& servers) {
   const auto has_others = [](const auto& server) { return server.health && server.health->other_groups > 0; };
@@ -100,8 +117,8 @@ int check_groups(const Global& global, const std::vector<ServerHealth>& servers)
   const auto* all = reply ? base::get_if<lock::Groups>(&*reply) : nullptr;
   if (all == nullptr) {
     const auto* refused = reply ? base::get_if<lock::Refused>(&*reply) : nullptr;
-    print_notice(global.quiet, "whether the other groups have leaders is not known: " +
-                                   (refused ? refused->text() : "no answer in time"));
+    print_notice(global.quiet, "cannot check the leaders of the other groups: " +
+                                   (refused ? refused->text() : "no reply in time"));
     return refused ? cli::kYes : cli::kNo;
   }
   int code = cli::kYes;
@@ -110,8 +127,8 @@ int check_groups(const Global& global, const std::vector<ServerHealth>& servers)
     std::vector<std::string> names;
     for (const auto& range : group.names) names.push_back(lock::text_of(range));
     print_notice(global.quiet,
-                 "group " + std::to_string(group.id.value) + ", on servers " + lock::list_of(group.servers) +
-                     ", has no leader; its names: " + (names.empty() ? "none" : cli::join(names, ", ")));
+                 "group " + std::to_string(group.id.value) + " (servers " + lock::list_of(group.servers) +
+                     ") has no leader; affected names: " + (names.empty() ? "none" : cli::join(names, ", ")));
     code = cli::kNo;
   }
   return code;
@@ -133,14 +150,17 @@ int print_health(const Global& global) {
   for (const auto& server : servers) warn_of_certificates(global, server);
   if (!reached) return fail(why_not_reached(endpoints.value(), within), cli::kNo);
   if (mismatch) return fail(*mismatch, cli::kMixture);
+  if (global.verbose) print_cluster_id(global, servers);
   if (leader_of(servers)) return check_groups(global, servers);
   if (const auto leader =
           indirect_leader(servers, std::min<base::Duration>(within, kIndirectLeaderTimeout))) {
-    print_notice(global.quiet, "server " + std::to_string(leader) +
-                                   " leads, and can't be reached from here: the others ask it for you");
+    print_notice(global.quiet,
+                 "server " + std::to_string(leader) +
+                     " is the leader but is unreachable from here; other servers forward requests");
     return check_groups(global, servers);
   }
-  print_notice(global.quiet, "no leader that a majority follows: locks can't be granted now");
+  print_notice(global.quiet,
+               "no leader has a majority, so locks cannot be granted; start the servers that are down");
   return cli::kNo;
 }
 
@@ -155,7 +175,7 @@ struct HealthFlags {
 
 Verb health_verb() {
   return {.name = "health",
-          .about = "Every server about itself",
+          .about = "Show each server's health",
           .help = kHealthHelp,
           .declare = declare<HealthFlags>};
 }

@@ -1,4 +1,4 @@
-// Helpers for the verbs that address a hold by its token, from any client.
+// Helpers for the subcommands that address a hold by its token, from any client.
 #pragma once
 
 #include <string>

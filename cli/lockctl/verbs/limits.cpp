@@ -14,12 +14,26 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kLimitsHelp = R"(
-  lockctl limits                              every bound that can be moved
+Show or change the limits of the cluster. They are replicated, so every server enforces the same
+values, and one call changes all the given limits or none. Lowering a limit removes nothing that
+exists; it only refuses new requests.
+
+Examples:
+  # List the limits
+  lockctl limits
+
+  # Change two limits at once
   lockctl limits waiters_per_lock=50000 evict_lru=on
+
+  # Change a duration (a number without a unit is milliseconds here)
   lockctl limits lock_delay_max=10m
 
-Of the whole cluster at once, kept in its log; all of them are moved or none. A lower bound ends nothing
-that is there, it refuses what would be new. Exit 1: refused. As JSON: one object, name: value.)";
+Exit codes:
+  0  Success
+  1  The change was refused
+
+JSON output:
+  One object that maps each name to its value)";
 
 // How a limit is parsed and shown. The servers know only numbers.
 enum class SettingKind { number, time, on_off };
@@ -70,8 +84,8 @@ int set_limits(const Global& global, const std::vector<lock::Setting>& settings)
 }
 
 std::uint64_t setting_value(const std::string& setting, const std::string& text) {
-  const auto wrong = [&](const char* right) {
-    return UsageError(setting + ": '" + text + "' is not " + right);
+  const auto wrong = [&](const char* expected) {
+    return UsageError(setting + ": '" + text + "' is not " + expected);
   };
   const auto among = [&](std::initializer_list<const char*> all) {
     return std::ranges::find(all, text) != all.end();
@@ -96,7 +110,8 @@ struct LimitsFlags {
   std::vector<std::string> settings;
 
   void declare(Flags& flags) {
-    flags.optional_operand("NAME=VALUE", settings, "A time with its unit; on or off; else a number");
+    flags.optional_operand("NAME=VALUE", settings,
+                           "Limits to set; a value is a number, a duration, on or off");
   }
   Action read(const Global& global) const {
     if (settings.empty()) return [global] { return print_limits(global); };
@@ -104,7 +119,8 @@ struct LimitsFlags {
     for (const auto& argument : settings) {
       const auto equals = argument.find('=');
       if (equals == 0 || equals == std::string::npos || equals + 1 == argument.size())
-        throw UsageError("'" + argument + "': write NAME=VALUE; `lockctl limits` lists them");
+        throw UsageError("invalid argument '" + argument +
+                         "': expected NAME=VALUE; `lockctl limits` lists the names");
       const auto name = argument.substr(0, equals);
       const auto value = setting_value(name, argument.substr(equals + 1));
       changes.push_back({name, value});
@@ -117,7 +133,7 @@ struct LimitsFlags {
 
 Verb limits_verb() {
   return {.name = "limits",
-          .about = "The bounds of the cluster, or move them",
+          .about = "Show or change the cluster's limits",
           .help = kLimitsHelp,
           .declare = declare<LimitsFlags>};
 }

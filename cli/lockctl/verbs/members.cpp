@@ -10,28 +10,46 @@
 
 namespace lockctl {
 
-const char* const kMembersHelp = R"(
-  lockctl members                        who belongs to the cluster, who leads, who lags
-  lockctl members remove 3               the others go on without server 3; its id is never given again
-  lockctl members replace 3 6            6 votes in the place of 3, as one change
-  lockctl members promote 6              let a learner vote
-  lockctl members priority 2 5           2 stands for election sooner than those with 1
-  lockctl members address 2 10.0.0.7:7101   2 has moved: the others find it there
-  lockctl members raise-level            after an upgrade under lockd --hold-level: no way back from here
-
-A server joins by itself: lockd --join HOST:PORT --data DIR --listen HOST:PORT (with --learner it waits
-to be promoted). A change after which the servers that answer would be no majority is refused. Whoever is
-to vote gets his vote once he answers and has caught up; where that isn't so in time, nothing is changed.
-
-Exit codes: 0 done, or so already; 1 refused by the servers, who say why; 120 nobody knows whether it was
-done (ask `lockctl members`); 124 not in time. As JSON, a line for each: id, address, role (leader, voter,
-learner or leaving), priority, match (the log is on its disk up to there), lag (entries to the leader's
-commit index), silent_for_ms, heard (false: it hasn't answered this leader yet, and silent_for_ms counts
-from when that began to lead), promote (once it has caught up), installing (is being sent a snapshot),
-version, newest_level (the highest that this version knows), and of all: term, commit, changing, level (what
-the cluster runs, which every version knows that joins; 0: its leader can't say).)";
-
 namespace {
+
+constexpr const char* kMembersHelp = R"(
+Without a subcommand, list the servers of the cluster with their roles and replication lag.
+
+There is no `members add`: a new server joins by itself when it is started with `lockd --join`. With
+`lockd --learner` it does not vote until it is promoted.
+
+Examples:
+  # List the servers
+  lockctl members
+
+  # Add a server (run this on the new machine)
+  lockd --join 10.0.0.1:7101 --data /var/lib/lockd --listen 10.0.0.4:7101
+
+  # Replace the dead server 3 with the new server 6
+  lockctl members replace 3 6
+
+JSON output:
+  The same as `lockctl members list`)";
+
+constexpr const char* kListMembersHelp = R"(
+List the servers of the cluster as the leader sees them.
+
+Examples:
+  # Check that no server lags before restarting the next one
+  lockctl members list
+
+JSON output:
+  One line for each server: id, address, priority, version, and:
+  role           leader, voter, learner or leaving
+  match          Last log index on the server's disk
+  lag            Entries between match and the leader's commit index
+  silent_for_ms  Time since the server's last reply
+  heard          False if it never replied to this leader; silent_for_ms counts from the election
+  promote        The learner will vote once it has caught up
+  installing     The server is receiving a snapshot
+  newest_level   Highest feature level that the server's version supports
+  Every line also describes the cluster: term, commit, changing, and level (the feature level in
+  use, which a joining server must support; 0 if the leader does not report it).)";
 
 std::string flags_of(const lock::MemberView& member) {
   std::string flags = member.promote ? "promote" : "";
@@ -55,22 +73,22 @@ std::string listed(const std::vector<std::uint64_t>& ids) {
 // the leader does not report levels.
 std::string why_held(const lock::Members& members) {
   std::vector<std::uint64_t> old, silent, holding;
-  bool is_behind = false;
+  bool can_rise = false;
   for (const auto& member : members.members) {
-    is_behind |= member.newest > members.level;
+    can_rise |= member.newest > members.level;
     if (!member.newest) silent.push_back(member.id.value);
     if (member.newest && member.newest <= members.level) old.push_back(member.id.value);
   }
-  if (!members.level || !is_behind) return {};
-  const auto begin = "the cluster runs level " + std::to_string(members.level.value);
-  if (!old.empty())
-    return begin + " until " + listed(old) + (old.size() == 1 ? " is" : " are") + " upgraded, too";
+  if (!members.level || !can_rise) return {};
+  const auto begin = "the cluster stays at feature level " + std::to_string(members.level.value);
+  if (!old.empty()) return begin + " until " + listed(old) + (old.size() == 1 ? " is" : " are") + " upgraded";
   if (!silent.empty())
-    return begin + " until " + listed(silent) + (silent.size() == 1 ? " is" : " are") + " reached";
+    return begin + " until " + listed(silent) + (silent.size() == 1 ? " is" : " are") + " reachable";
   for (const auto id : members.level_held_by) holding.push_back(id.value);
-  if (holding.empty()) return begin + ", and is about to rise";
+  if (holding.empty())
+    return "the cluster is about to leave feature level " + std::to_string(members.level.value);
   return begin + " while " + listed(holding) + (holding.size() == 1 ? " runs" : " run") +
-         " with --hold-level: lockctl members raise-level ends it";
+         " with --hold-level; to finish the upgrade, run `lockctl members raise-level`";
 }
 
 void print_members(const Global& global, const lock::Members& members) {
@@ -89,7 +107,7 @@ void print_members(const Global& global, const lock::Members& members) {
   print(cli::table(
       {"ID", "ADDRESS", "ROLE", "PRIORITY", "MATCH", "LAG", "SILENT FOR", "FLAGS", "VERSION", "LEVEL"},
       rows));
-  if (members.changing) print_notice(global.quiet, "a change of the members is under way");
+  if (members.changing) print_notice(global.quiet, "a membership change is in progress");
   if (const auto why = why_held(members); !why.empty()) print_notice(global.quiet, why);
 }
 
@@ -110,15 +128,24 @@ struct MembersFlags {
   }
 };
 
+Verb list_members_verb() {
+  return {.name = "list",
+          .about = "List the servers",
+          .help = kListMembersHelp,
+          .declare = declare<MembersFlags>,
+          .aliases = {"ls"}};
+}
+
 }  // namespace
 
 Verb members_verb() {
   return {.name = "members",
-          .about = "The servers of the cluster, and changes of them",
+          .about = "List, remove and replace servers",
           .help = kMembersHelp,
           .declare = declare<MembersFlags>,
-          .below = {promote_verb(), remove_verb(), replace_verb(), priority_verb(), address_verb(),
-                    raise_level_verb()}};
+          .below = {list_members_verb(), promote_verb(), remove_verb(), replace_verb(), priority_verb(),
+                    address_verb(), raise_level_verb()},
+          .aliases = {"member"}};
 }
 
 }  // namespace lockctl

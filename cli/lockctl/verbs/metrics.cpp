@@ -11,11 +11,16 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kMetricsHelp = R"(
+Print the metrics of one server in the Prometheus text format. A name ends in its unit. The bucket
+bounds of a histogram are powers of two minus one.
+
+Examples:
+  # Write a file for the textfile collector of the Prometheus node exporter
   lockctl metrics --server 127.0.0.1:7101 > /var/lib/node_exporter/lockd.prom
 
-In Prometheus' text format. Names end in their unit; a histogram's bounds are powers of two, less one. As
-JSON, a line for each: name, kind (counter, gauge or histogram), help, value (of a histogram the sum),
-buckets (number b counts what is below 2^b and not below 2^(b-1)).)";
+JSON output:
+  One line for each metric: name, kind (counter, gauge or histogram), help, value (for a histogram,
+  the sum), buckets (bucket b counts the values from 2^(b-1) to 2^b - 1))";
 
 int print_metrics(const Global& global, const std::string& wanted) {
   const auto server = pick_server(global, wanted);
@@ -45,7 +50,7 @@ struct MetricsFlags {
 
 Verb metrics_verb() {
   return {.name = "metrics",
-          .about = "A server's counters, for Prometheus",
+          .about = "Print a server's metrics in Prometheus format",
           .help = kMetricsHelp,
           .declare = declare<MetricsFlags>};
 }

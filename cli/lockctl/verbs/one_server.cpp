@@ -12,7 +12,8 @@ namespace lockctl {
 using namespace std::chrono_literals;
 
 void ServerFlags::declare(Flags& flags) {
-  flags.value("--server", server, "HOST:PORT", "Ask this one (the first of the endpoints that answers)");
+  flags.value("--server", server, "HOST:PORT",
+              "Server to contact (default: the first endpoint that replies)");
 }
 
 std::string ServerFlags::read() const {

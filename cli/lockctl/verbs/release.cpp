@@ -10,12 +10,26 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kReleaseHelp = R"(
-  lockctl release deploy --token 41    exit 0; once more: "already released", exit 1
+Release a lock that `lockctl acquire` took. For a hold of several names, give any one of them; all
+are released. Inside `lockctl run` of the same name, this releases what the script itself acquired,
+or else the lock of that run. To end the hold of another running client, use `lockctl break`.
 
-Of a hold of several names any one of them will do: all are given back. Within `lockctl run` of the same name
-it gives back what the script itself took, or else the lock of that run. Somebody else's running hold is
-refused (2): `lockctl break` ends it. Without --token: LOCKD_TOKEN.
-As JSON: name, token, released: true, or held: false where it had ended.)";
+Examples:
+  # Acquire a lock, work, and release it
+  token=$(lockctl acquire -t 10m deploy)
+  ./deploy.sh
+  lockctl release deploy --token "$token"
+
+Exit codes:
+  0  The lock was released
+  1  The lock was already released, or was never held with this token
+  2  The hold belongs to another running client, or the usage is invalid
+
+Environment:
+  LOCKD_TOKEN  The token, if --token is not given and no enclosing `lockctl run` holds NAME
+
+JSON output:
+  name, token, released (true); if the hold had ended: name, token, held (false))";
 
 struct Release : Hold {};
 
@@ -23,7 +37,7 @@ int execute(const Global& global, const Release& release) {
   const lock::Operation operation = lock::Release{global.full_name(release.name), release.token};
   return request_once(global, {"release " + release.name, operation}, [&](const lock::Reply& reply) -> int {
     if (base::holds_alternative<lock::NotHeld>(reply)) {
-      return print_not_held(global, release, release.title() + ": already released, or never held with it");
+      return print_not_held(global, release, release.title() + ": already released, or never held");
     }
     if (!base::holds_alternative<lock::Released>(reply)) return unexpected(reply);
     if (global.output == Output::json) {
@@ -41,7 +55,7 @@ struct ReleaseFlags : HoldFlags {
 
 Verb release_verb() {
   return {.name = "release",
-          .about = "End a hold",
+          .about = "Release a lock",
           .help = kReleaseHelp,
           .declare = declare<ReleaseFlags>,
           .names_lock = true};

@@ -10,9 +10,21 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kRenewHelp = R"(
-  lockctl renew deploy --token 41 -t 10m    ten minutes from now, or as it is where that is longer
+Extend the lease of a lock that `lockctl acquire` took. A renewal never shortens the lease.
 
-Exit 1: the hold no longer stands. Without --token: LOCKD_TOKEN. As JSON: name, token, held, left_ms.)";
+Examples:
+  # Keep the lock for at least ten more minutes
+  lockctl renew deploy --token 41 -t 10m
+
+Exit codes:
+  0  The lease was renewed
+  1  The lock is no longer held with this token
+
+Environment:
+  LOCKD_TOKEN  The token, if --token is not given and no enclosing `lockctl run` holds NAME
+
+JSON output:
+  name, token, held, left_ms (if held))";
 
 struct Renew : Hold {
   lock::Millis ttl{0};
@@ -36,7 +48,7 @@ struct RenewFlags : HoldFlags {
 
   void declare(Flags& flags) {
     HoldFlags::declare(flags);
-    flags.value("-t,--ttl", ttl, "TTL", "From now on (60s)");
+    flags.value("-t,--ttl", ttl, "DURATION", "New lease, counted from now (default: 60s)");
   }
   Action read(const Global& global) const {
     const auto length = read_ttl(ttl, "60s", lock::widest_limits(lock::Limits()).ttl_max);
@@ -48,7 +60,7 @@ struct RenewFlags : HoldFlags {
 
 Verb renew_verb() {
   return {.name = "renew",
-          .about = "Extend a hold of `acquire`",
+          .about = "Extend the lease of an acquired lock",
           .help = kRenewHelp,
           .declare = declare<RenewFlags>,
           .names_lock = true};

@@ -13,13 +13,26 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kSnapshotHelp = R"(
-  lockctl snapshot                            of the first server of --endpoints that answers
+Make a server save a snapshot of its state and compact its log. Servers do this automatically as
+their logs grow; a manual snapshot is useful before a backup or an upgrade. The snapshot stays in
+the data directory. To save the state to a file, as `etcdctl snapshot save` does, use
+`lockctl backup`.
+
+Examples:
+  # Take a snapshot on one server
   lockctl snapshot --server 127.0.0.1:7102
+
+  # Take a snapshot on every server
   lockctl snapshot --all
 
-Servers do so by themselves, after so many entries; by hand it is of use before a backup or an upgrade.
-Exit codes: 0 done; 1 not by every server that was asked; 124 none was reached.
-As JSON, a line for each: endpoint, done, index (what it stands for), bytes, or problem.)";
+Exit codes:
+  0    Every selected server took a snapshot
+  1    At least one server did not
+  124  No server was reachable
+
+JSON output:
+  One line for each server: endpoint, done, and either problem, or index (the last log entry that
+  the snapshot covers) and bytes)";
 
 struct Snapshot {
   std::string server;  // an endpoint; if empty, the first that replies
@@ -55,7 +68,7 @@ Taken take_snapshot(const std::string& endpoint, base::Duration within) {
   if (!reply) return {endpoint, {}, why_not_reached({endpoint}, within)};
   if (const auto* refused = base::get_if<lock::Refused>(reply)) return {endpoint, {}, refused->text()};
   const auto* taken = base::get_if<lock::SnapshotTaken>(reply);
-  if (!taken) return {endpoint, {}, std::string("it answered with ") + lock::name_of(*reply)};
+  if (!taken) return {endpoint, {}, std::string("unexpected reply ") + lock::name_of(*reply)};
   return {endpoint, *taken, ""};
 }
 
@@ -86,7 +99,7 @@ int execute(const Global& global, const Snapshot& snapshot) {
   for (const auto& server : servers) {
     const auto one = take_snapshot(server, snapshot.wait.value_or(1min));
     every = every && one.taken;
-    if (!one.taken) print_error(server + ": no snapshot: " + one.problem);
+    if (!one.taken) print_error(server + ": cannot take a snapshot: " + one.problem);
     if (global.output == Output::json) print_json(one);
     if (one.taken)
       rows.push_back({server, std::to_string(one.taken->index), std::to_string(one.taken->bytes)});
@@ -102,12 +115,11 @@ struct SnapshotFlags {
 
   void declare(Flags& flags) {
     server.declare(flags);
-    flags.toggle("--all", all, "Ask every member, one after the other");
-    flags.value("-w,--wait", wait, "DUR", "At most so long for each (1m)");
+    flags.toggle("--all", all, "Take a snapshot on every server in turn");
+    flags.value("-w,--wait", wait, "DURATION", "Time limit for each server (default: 1m)");
   }
   Action read(const Global& global) const {
-    if (all && !server.server.empty())
-      throw UsageError("--all and --server contradict each other: give one of them");
+    if (all && !server.server.empty()) throw UsageError("--all cannot be used with --server");
     const auto at_most = read_maybe_duration("-w", wait);
     return action_for(global, Snapshot{server.read(), all, at_most});
   }
@@ -117,7 +129,7 @@ struct SnapshotFlags {
 
 Verb snapshot_verb() {
   return {.name = "snapshot",
-          .about = "Let a server write its state down, and shorten its log",
+          .about = "Make a server take a snapshot and compact its log",
           .help = kSnapshotHelp,
           .declare = declare<SnapshotFlags>};
 }

@@ -10,11 +10,23 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kTransferHelp = R"(
-  lockctl transfer          before the leader's machine is restarted, say
+Transfer leadership to another server, for example before the leader's machine is restarted.
+
+Examples:
+  # Transfer leadership to the most up-to-date server
+  lockctl transfer
+
+  # Make server 2 the leader, waiting up to 30 seconds
   lockctl transfer 2 -w 30s
 
-Exit codes: 0 another server leads, or 2 did already; 1 it did not take over in time; 120 nobody knows;
-124 not in time. As JSON: leader.)";
+Exit codes:
+  0    Leadership was transferred, or server ID was already the leader
+  1    The transfer was refused, or the server did not take over in time
+  120  Outcome unknown; check with `lockctl members`
+  124  Timeout
+
+JSON output:
+  leader)";
 
 struct Transfer {
   base::NodeId to;  // 0 selects the most up-to-date server
@@ -28,7 +40,7 @@ int execute(const Global& global, const Transfer& transfer) {
     const auto* transferred = base::get_if<lock::Transferred>(&reply);
     if (!transferred) return unexpected(reply);
     if (global.output == Output::json) print(json_object({{"leader", transferred->leader.value}}));
-    print_notice(global.quiet, "server " + std::to_string(transferred->leader.value) + " leads");
+    print_notice(global.quiet, "server " + std::to_string(transferred->leader.value) + " is the leader");
     return cli::kYes;
   });
 }
@@ -37,8 +49,8 @@ struct TransferFlags {
   std::string member, wait;
 
   void declare(Flags& flags) {
-    flags.optional_operand("ID", member, "Which one; the furthest unless given");
-    flags.value("-w,--wait", wait, "DUR", "At most so long (--timeout)");
+    flags.optional_operand("ID", member, "Id of the new leader (default: the most up-to-date server)");
+    flags.value("-w,--wait", wait, "DURATION", "Time limit (default: --timeout)");
   }
   Action read(const Global& global) const {
     const auto to = member.empty() ? base::NodeId() : read_server_id(member);
@@ -50,7 +62,7 @@ struct TransferFlags {
 
 Verb transfer_verb() {
   return {.name = "transfer",
-          .about = "Let another server lead",
+          .about = "Transfer leadership to another server",
           .help = kTransferHelp,
           .declare = declare<TransferFlags>};
 }

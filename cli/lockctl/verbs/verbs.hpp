@@ -1,4 +1,4 @@
-// The verbs that only send requests to the servers, and `completion`.
+// The subcommands that only send requests to the servers, and `completion`.
 #pragma once
 
 #include "cli/lockctl/args/verb.hpp"

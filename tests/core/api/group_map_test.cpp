@@ -99,13 +99,13 @@ TEST_F(MapOfGroups, HasNewGroupsOnTheServersWithTheFewest) {
   }
   EXPECT_EQ(partners.size(), all.size()) << "a server that fails is made up for by all";
   EXPECT_THAT(base::get<Refused>(answer_of(first_, AddGroup{.count = 924, .servers = all})).text(),
-              HasSubstr("room for 923 more"));
+              HasSubstr("923 more can be added"));
 }
 
 TEST_F(MapOfGroups, GivesAReturningServerANewReplicaId) {
   place({1, 2, 4});
   EXPECT_THAT(replicas().leaving, ElementsAre(NodeId(3)));
-  EXPECT_THAT(base::get<Refused>(place({1, 2, 3})).text(), HasSubstr("still leaving server 3"));
+  EXPECT_THAT(base::get<Refused>(place({1, 2, 3})).text(), HasSubstr("still being removed from server 3"));
   placed(replicas().version);
   place({1, 2, 3});
   EXPECT_GT(replicas().on(NodeId(3)), NodeId(4));
@@ -120,7 +120,7 @@ TEST_F(MapOfGroups, KeepsALeavingReplicaUntilTheNewestPlacementIsDone) {
   place({1, 2, 5});
   placed(former);
   EXPECT_THAT(replicas().leaving, ElementsAre(NodeId(3), NodeId(4)));
-  EXPECT_THAT(base::get<Refused>(place({1, 2, 6}, former)).text(), HasSubstr("placed anew meanwhile"));
+  EXPECT_THAT(base::get<Refused>(place({1, 2, 6}, former)).text(), HasSubstr("changed concurrently"));
   placed(replicas().version);
   EXPECT_THAT(replicas().leaving, IsEmpty());
 }

@@ -21,13 +21,13 @@ TEST(Names, MayBeAnyPrintableUtf8WithParts) {
 
 TEST(Names, AreRefusedWithWhatIsWrong) {
   const std::pair<std::string, const char*> wrong[] = {
-      {"", "empty"},
-      {std::string(257, 'x'), "257 bytes; at most 256"},
-      {"-a", "begins with '-'"},
-      {"/a", "begins with '/'"},
-      {"a/", "ends in '/'"},
-      {"/", "begins with '/'"},
-      {"a//b", "empty part"},
+      {"", "must have 1 to 256 bytes"},
+      {std::string(257, 'x'), "257 bytes, and the limit is 256"},
+      {"-a", "must not start with '-'"},
+      {"/a", "must not start with '/'"},
+      {"a/", "must not end with '/'"},
+      {"/", "must not start with '/'"},
+      {"a//b", "must not contain '//'"},
       {"a b", "space"},
       {"a,b", "','"},
       {"a=b", "'='"},

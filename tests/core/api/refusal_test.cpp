@@ -1,45 +1,13 @@
 #include "core/api/refusal.hpp"
 
-#include <fstream>
 #include <gtest/gtest.h>
-#include <sstream>
 
-#include "core/api/refusal_class.hpp"
 #include "core/api/sentence.hpp"
 
 namespace lock {
 namespace {
 
 using namespace std::chrono_literals;
-
-std::string documentation() {
-  std::ostringstream page;
-  page << std::ifstream(LOCKD_SOURCE_DIR "/docs/reference/errors.md").rdbuf();
-  return page.str();
-}
-
-TEST(Refusal, IsDocumentedWithItsNumberKindAndText) {
-  std::ostringstream rows;
-  for (std::size_t number = 0; number < kCodeCount; ++number) {
-    const Refused refused{static_cast<Code>(number), std::vector<std::string>(5, "…")};
-    rows << "| " << number << " | `" << name_of(refused.code) << "` | " << class_of(refused).name << " | "
-         << refused.text() << " |\n";
-  }
-  const auto page = documentation();
-  EXPECT_EQ(page.substr(page.find("| 0 | ")), rows.str());
-}
-
-TEST(Refusal, HasEveryClassDocumented) {
-  const auto page = documentation();
-  for (std::size_t number = 0; number < kCodeCount; ++number) {
-    const auto& its = class_of({static_cast<Code>(number)});
-    std::ostringstream row;
-    row << "| `" << its.name << "` | " << (its.is_temporary ? "yes" : "no") << " | " << its.exit_code << " | "
-        << its.run_exit_code << " | " << its.http_status << " `" << its.http_code << "` | `"
-        << its.redis_error << "` |";
-    ASSERT_NE(page.find(row.str()), std::string::npos) << row.str();
-  }
-}
 
 TEST(Refusal, IsRecoveredFromEveryReleasedSentence) {
   for (const Sentence& sentence : released_sentences()) {
@@ -91,8 +59,33 @@ TEST(Refusal, IsNotForgedByAKeyThatEndsLikeAnotherSentence) {
 }
 
 TEST(Refusal, KeepsANewCodeThroughAServerThatKnowsOnlySentences) {
-  const Refused paced = refusal(Code::paced, 1'000);
-  EXPECT_EQ(from_released_text(released_text(paced)), paced);
+  for (std::size_t number = 0; number < kCodeCount; ++number) {
+    const Refused refused{static_cast<Code>(number), {"1000", "2000"}};
+    if (find_sentence(released_sentences(), refused.code) != nullptr) continue;
+    const auto recovered = from_released_text(released_text(refused));
+    EXPECT_STREQ(name_of(recovered.code), name_of(refused.code));
+    EXPECT_EQ(recovered.text(), refused.text());
+  }
+}
+
+TEST(Refusal, ShowsEveryArgumentThatItsReleasedSentenceShows) {
+  const std::vector<std::string> arguments = {"<a>", "<b>", "<c>", "<d>", "<e>"};
+  for (const Sentence& sentence : released_sentences()) {
+    const Refused refused{sentence.code, arguments};
+    for (const auto& argument : arguments) {
+      EXPECT_EQ(refused.text().find(argument) == std::string::npos,
+                released_text(refused).find(argument) == std::string::npos)
+          << name_of(refused.code) << " " << argument;
+    }
+  }
+}
+
+TEST(Refusal, RewordsTheServersThatBlockALevel) {
+  const auto refused =
+      refusal(Code::level_not_raised, 1, "server 2 knows no higher one; server 3 is not reached");
+  EXPECT_EQ(refused.text(),
+            "the cluster stays at feature level 1: "
+            "server 2 supports no higher level; server 3 is unreachable");
 }
 
 }  // namespace

@@ -52,7 +52,8 @@ TEST_F(RemoteGroup, OwnsASessionToWhichAKeyOfAnotherGroupIsAttached) {
   EXPECT_EQ(keys(), 0u);
   const auto refused = put(2);
   ASSERT_TRUE(base::holds_alternative<lock::Refused>(refused));
-  EXPECT_THAT(base::get<lock::Refused>(refused).text(), testing::StartsWith("the session is over"));
+  EXPECT_THAT(base::get<lock::Refused>(refused).text(),
+              testing::StartsWith("cannot attach the key to the session"));
 }
 
 TEST_F(RemoteGroup, HasItsSessionsRenewedByAServerThatDoesNotKnowItYet) {

@@ -116,7 +116,7 @@ TEST_F(AccessTest, OnlyRequestsForNamesWithAQuotaAreRateLimited) {
   // A client without the right uses no quota.
   EXPECT_TRUE(is<lock::Refused>(ask(anonymous, lock::Query(lock::GetStatus{"a/x"}))));
   const auto limited = base::get<lock::Busy>(ask(root, lock::Query(lock::GetStatus{"a/y"})));
-  EXPECT_EQ(limited.why.text(), "the quota of a/* is 5 requests a second at each server");
+  EXPECT_EQ(limited.why, lock::refusal(lock::Code::quota_requests, "a/*", 5));
   servers.run(limited.again);
   EXPECT_FALSE(busy("a/x"));
   EXPECT_TRUE(busy("a/x"));

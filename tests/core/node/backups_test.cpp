@@ -70,7 +70,7 @@ TEST_F(BackupTest, ExpiresAfterAMinuteWithoutARequest) {
   servers.run(60s);
   const auto reply = ask(1, first.source.index, first.next);
   ASSERT_TRUE(is<lock::Refused>(reply));
-  EXPECT_NE(base::get<lock::Refused>(reply).text().find("begin anew"), std::string::npos);
+  EXPECT_NE(base::get<lock::Refused>(reply).text().find("start the backup again"), std::string::npos);
 }
 
 TEST_F(BackupTest, RefusesAnInventedCursor) {

@@ -51,7 +51,8 @@ TEST_F(OperatorTest, ARetryOfAJoinGetsTheSameIdAndAnotherServerNone) {
   EXPECT_EQ(servers.ask(1, add("host4:1", 11)), first);
   const auto other = servers.ask(1, add("host4:1", 12));
   ASSERT_TRUE(is<lock::Refused>(other));
-  EXPECT_NE(base::get<lock::Refused>(other).text().find("server 4 has the address"), std::string::npos);
+  EXPECT_NE(base::get<lock::Refused>(other).text().find("server 4 already has the address"),
+            std::string::npos);
 }
 
 TEST_F(OperatorTest, ALearnerThatIsToStayOneStaysOne) {

@@ -82,9 +82,8 @@ TEST_F(Access, AnAnonymousSessionPassesToTheFirstAccountThatUsesIt) {
 TEST_F(Access, NobodyRunsUnderAnothersSessionOrHold) {
   const auto alices = open("alice");
   const auto token = take(alices, "x");
-  EXPECT_THAT(open_as({"eve", {}}, alices),
-              refused_because("runs under session 1, which is another account's"));
-  EXPECT_THAT(open_as({"eve", {}}, {}, {token}), refused_because("token 1 is another account's"));
+  EXPECT_THAT(open_as({"eve", {}}, alices), refused_because("parent session 1 belongs to another account"));
+  EXPECT_THAT(open_as({"eve", {}}, {}, {token}), refused_because("token 1 belongs to another account"));
   EXPECT_EQ(take(open("alice", alices), "x"), token);
 }
 
@@ -112,7 +111,8 @@ TEST_F(Access, AnothersTokenIsOfNoUse) {
   for (const Operation& operation :
        {Operation(Release{"x", token}), Operation(Renew{"x", token, Millis(9'000)}),
         Operation(Downgrade{"x", token}), Operation(write_with), Operation(finish("x", token))})
-    EXPECT_THAT(ask(eves, operation), refused_because("token 1 is another account's")) << name_of(operation);
+    EXPECT_THAT(ask(eves, operation), refused_because("token 1 belongs to another account"))
+        << name_of(operation);
   // Another session of the same account may.
   EXPECT_THAT(ask(open("alice"), Release{"x", token}), is<Released>());
 }
@@ -121,7 +121,7 @@ TEST_F(Access, ABrokenHoldIsLetGoByItsAccountAlone) {
   const auto alices = open("alice"), eves = open("eve");
   const auto token = base::get<Granted>(ask(alices, detached("x", Millis(5'000)))).token;
   ASSERT_THAT(ask(eves, Break{"x", token, "in the way"}), is<Broken>());
-  EXPECT_THAT(ask(eves, Release{"x", token}), refused_because("another account's"));
+  EXPECT_THAT(ask(eves, Release{"x", token}), refused_because("belongs to another account"));
   EXPECT_THAT(ask(eves, try_for("x")), is<Held>());
   EXPECT_THAT(ask(alices, Release{"x", token}), is<Released>());
   EXPECT_THAT(ask(eves, try_for("x")), is<Granted>());
@@ -132,9 +132,9 @@ TEST_F(Access, WithoutARuleEverythingIsAllowedAndWithOneNothingElse) {
   EXPECT_THAT(ask(alices, write("x", "done")), is<StatusSet>());
   administered_by_root();
   EXPECT_THAT(ask(alices, write("x", "done")),
-              refused_because("alice lacks the right to write the record of x"));
-  EXPECT_THAT(open_as({"alice", {}}), refused_because("alice has no right here"));
-  EXPECT_THAT(open_as({}), refused_because("no certificate and no access key"));
+              refused_because("alice does not have the write permission on x"));
+  EXPECT_THAT(open_as({"alice", {}}), refused_because("alice has no permissions"));
+  EXPECT_THAT(open_as({}), refused_because("anonymous clients"));
 }
 
 TEST_F(Access, EachRightOpensItsOwnDoor) {
@@ -147,14 +147,14 @@ TEST_F(Access, EachRightOpensItsOwnDoor) {
              watcher = open("watcher");
   const auto token = take(locker, "a/x");
   for (const auto other : {writer, breaker, watcher}) {
-    EXPECT_THAT(ask(other, wait_for("a/x")), refused_because("lacks the right to lock a/x"));
-    EXPECT_THAT(ask(other, once("a/y")), refused_because("lacks the right to lock a/y"));
+    EXPECT_THAT(ask(other, wait_for("a/x")), refused_because("the lock permission on a/x"));
+    EXPECT_THAT(ask(other, once("a/y")), refused_because("the lock permission on a/y"));
   }
   for (const auto other : {locker, breaker, watcher})
-    EXPECT_THAT(ask(other, ClearStatus{"a/x", {}}), refused_because("to write the record of a/x"));
+    EXPECT_THAT(ask(other, ClearStatus{"a/x", {}}), refused_because("write permission on a/x"));
   for (const auto other : {locker, writer, watcher})
-    EXPECT_THAT(ask(other, Break{"a/x", token, "why not"}), refused_because("to break a hold of a/x"));
-  EXPECT_THAT(ask(locker, try_for("b")), refused_because("to lock b"));
+    EXPECT_THAT(ask(other, Break{"a/x", token, "why not"}), refused_because("break permission on a/x"));
+  EXPECT_THAT(ask(locker, try_for("b")), refused_because("lock permission on b"));
   EXPECT_THAT(ask(writer, write("a/x", "done")), is<StatusSet>());
   EXPECT_THAT(ask(breaker, Break{"a/x", token, "stuck", true}), is<Broken>());
 }
@@ -163,10 +163,11 @@ TEST_F(Access, OfSeveralNamesEachHasToBeAllowed) {
   administered_by_root();
   allow("ci", {Right::lock}, "a");
   const auto session = open("ci");
-  EXPECT_THAT(ask(session, acquire({{"a", Exclusive{}}, {"b", Exclusive{}}})), refused_because("to lock b"));
+  EXPECT_THAT(ask(session, acquire({{"a", Exclusive{}}, {"b", Exclusive{}}})),
+              refused_because("lock permission on b"));
   auto pool = acquire({{"a", Exclusive{}}, {"b", Exclusive{}}});
   pool.any = 1;
-  EXPECT_THAT(ask(session, pool), refused_because("to lock b"));
+  EXPECT_THAT(ask(session, pool), refused_because("lock permission on b"));
 }
 
 TEST_F(Access, AnAccountThatLosesARightCanStillRelease) {
@@ -176,7 +177,7 @@ TEST_F(Access, AnAccountThatLosesARightCanStillRelease) {
   const auto token = take(session, "x");
   ASSERT_THAT(ask(session, once("job")), is<Granted>());
   ASSERT_THAT(change("root", {Disallow{"ci", "*", {Right::lock}}}), is<PolicyChanged>());
-  EXPECT_THAT(ask(session, try_for("y")), refused_because("to lock y"));
+  EXPECT_THAT(ask(session, try_for("y")), refused_because("lock permission on y"));
   EXPECT_THAT(ask(session, Release{"x", token}), is<Released>());
   EXPECT_THAT(ask(session, finish("job", Token(token.value + 1))), is<OnceFinished>());
 }
@@ -192,7 +193,8 @@ TEST_F(Access, AnAccountThatLosesARightStopsWaiting) {
   const Sequence stays(sequence);
   ASSERT_THAT(change("root", {Disallow{"ci", "*", {Right::lock}}, Allow{"ci", "y", {Right::lock}}}),
               is<PolicyChanged>());
-  EXPECT_THAT(world.late(waiter, waits), testing::Optional(refused_because("ci lacks the right to lock x")));
+  EXPECT_THAT(world.late(waiter, waits),
+              testing::Optional(refused_because("ci does not have the lock permission on x")));
   EXPECT_THAT(ask(holder, Release{"x", token}), is<Released>());
   EXPECT_TRUE(world.has(roots, stays));
 }
@@ -284,15 +286,16 @@ TEST_F(Access, ADeadlockIsReportedWithoutHiddenNames) {
 }
 
 TEST_F(Access, SomebodyAdministersTheClusterAsLongAsThereIsARule) {
-  EXPECT_THAT(change("root", {Allow{"ci", "a", {Right::lock}}}), refused_because("nobody could administer"));
+  EXPECT_THAT(change("root", {Allow{"ci", "a", {Right::lock}}}),
+              refused_because("would have no administrator"));
   EXPECT_THAT(change("root", {Allow{"other", "*", {Right::administer}}}),
-              refused_because("root could not administer the cluster any more"));
+              refused_because("root would lose the permission to administer"));
   administered_by_root();
   EXPECT_THAT(change("root", {Disallow{"root", "*", {Right::administer}}}), is<PolicyChanged>())
       << "the last rule: everything is open again";
   EXPECT_TRUE(world.machine.policy().is_open());
   EXPECT_THAT(change("", {Allow{"root", "*", {Right::administer}}}),
-              refused_because("you show no certificate and no access key, and could not administer"));
+              refused_because("anonymous and would lose the permission to administer"));
 }
 
 TEST_F(Access, AnAdministratorOfSomeNamesGrantsRightsOnlyOnThem) {
@@ -303,7 +306,7 @@ TEST_F(Access, AnAdministratorOfSomeNamesGrantsRightsOnlyOnThem) {
               refused_because("to administer the cluster"));
   EXPECT_THAT(change("lead", {SetQuota{"team/*", {}}}), refused_because("to administer the cluster"));
   EXPECT_THAT(change("ci", {Allow{"ci", "team/web", {Right::write}}}),
-              refused_because("to administer team/web"));
+              refused_because("administer permission on team/web"));
   EXPECT_THAT(world.apply(Configure{{{"listed", 10}}, {"lead", {}}}),
               refused_because("administer the cluster"));
   EXPECT_THAT(world.apply(Configure{{{"listed", 10}}, {"root", {}}}), is<Settings>());
@@ -334,15 +337,14 @@ TEST_F(Access, AnAccessKeyActsForItsAccountUntilItIsRevokedOrOver) {
   const Identity first{"", digest_of('a')}, second{"", digest_of('b')};
   const auto session = base::get<SessionOpened>(open_as(first)).session;
   EXPECT_THAT(world.apply(KeepAlive{session, second}), is<KeptAlive>());
-  EXPECT_THAT(open_as({"root", digest_of('x')}),
-              refused_because("the access key that was shown is unknown here"));
+  EXPECT_THAT(open_as({"root", digest_of('x')}), refused_because("the access key is unknown"));
   world.pass(Millis(5'000));
   world.apply(KeepAlive{session, first});
   ASSERT_THAT(change("root", {RevokeKey{1}}), is<PolicyChanged>());
   EXPECT_THAT(world.apply(KeepAlive{session, first}), is<SessionExpired>());
   EXPECT_THAT(open_as(second), is<SessionOpened>());
   world.pass(Millis(60'000));
-  EXPECT_THAT(open_as(second), refused_because("was revoked, or is over"));
+  EXPECT_THAT(open_as(second), refused_because("revoked or expired"));
 }
 
 TEST_F(Access, AViewOfTheRulesHasWhatConcernsTheAsker) {
@@ -423,15 +425,15 @@ TEST_F(Access, AnAccountThatTakesOverASessionGetsItsHolds) {
   accounts[session] = "";
   const auto token = base::get<Granted>(ask(session, once("job"))).token;
   ASSERT_THAT(world.apply(KeepAlive{session, {"alice", {}}}), is<KeptAlive>());
-  EXPECT_THAT(ask(open("mallory"), finish("job", token)), refused_because("another account's"));
+  EXPECT_THAT(ask(open("mallory"), finish("job", token)), refused_because("belongs to another account"));
   EXPECT_THAT(ask_as("alice", session, finish("job", token)), is<OnceFinished>());
 }
 
 TEST_F(Access, AnUnauthenticatedClientIsServedOnlyIfRulesAllowIt) {
   const Identity stranger{.is_unauthenticated = true};
-  EXPECT_THAT(open_as(stranger), refused_because("show them a certificate"));
+  EXPECT_THAT(open_as(stranger), refused_because("provide a client certificate"));
   EXPECT_THAT(world.apply(ChangePolicy{{Allow{"*", "*", {Right::administer}}}, stranger}),
-              refused_because("show them a certificate"));
+              refused_because("provide a client certificate"));
   const auto session = base::get<SessionOpened>(open_as({})).session;
   EXPECT_THAT(world.apply(CloseSession{session, stranger}), is<SessionExpired>());
   administered_by_root();

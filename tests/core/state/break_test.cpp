@@ -157,7 +157,7 @@ TEST_F(Breaking, OfOnePermitBlocksThatPermit) {
   world.ask(admin, Break{"x", token, "stuck"});
   EXPECT_THAT(world.ask(next, permit), is<Granted>()) << "the other one";
   EXPECT_THAT(world.ask(admin, permit), is<Queued>());
-  EXPECT_THAT(world.ask(admin, acquire({{"x", Counted{3}}})), refused_because("at most 2"));
+  EXPECT_THAT(world.ask(admin, acquire({{"x", Counted{3}}})), refused_because("holder limit of 2"));
   world.ask(holder, Release{"x", token});
   EXPECT_TRUE(world.has(admin, world.last(admin).previous()));
 }
@@ -187,8 +187,8 @@ TEST_F(Breaking, AReleaseFromBelowIsToldToTheHolder) {
 
 TEST_F(Breaking, IsWhatEndsARunningHoldAndNoRelease) {
   const auto token = world.take(holder, "x");
-  EXPECT_THAT(world.ask(admin, Release{"x", token}), refused_because("ended by `lockctl break`"));
-  EXPECT_THAT(world.ask(admin, Downgrade{"x", token}), refused_because("not this one's"));
+  EXPECT_THAT(world.ask(admin, Release{"x", token}), refused_because("use `lockctl break`"));
+  EXPECT_THAT(world.ask(admin, Downgrade{"x", token}), refused_because("only its holder can downgrade"));
   EXPECT_EQ(world.holder("x")->token, token);
 }
 

@@ -25,10 +25,9 @@ class FullDisk : public testing::Test {
 
 TEST_F(FullDisk, RefusesWhatGrowsAndSaysWhoseDiskIsFull) {
   fill({base::NodeId(2)});
-  EXPECT_EQ(
-      base::get<Refused>(world.ask(session, try_for("a"))).text(),
-      "the disk of server 2 is full: nothing new is taken or written until it has room; what is held can be "
-      "renewed and released");
+  EXPECT_EQ(base::get<Refused>(world.ask(session, try_for("a"))).text(),
+            "the disk of server 2 is full: new locks and writes are refused until space is freed; "
+            "existing holds can still be renewed and released");
   EXPECT_THAT(set("a", ""), is<Refused>());
   EXPECT_THAT(world.ask(session, run_of("a")), is<Refused>());
   fill({});

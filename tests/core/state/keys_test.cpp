@@ -49,7 +49,7 @@ TEST_F(KeysTest, AreWrittenTogetherOrNotAtAll) {
   const auto conflict = ask({{{"a", Revision(1)}, {"b", Revision(1)}}, {}, {put("a", "x"), put("c", "x")}});
   EXPECT_EQ(conflict, Reply(Conflict{"b", Revision(2)}));
   EXPECT_THAT(ask(writing({put("a", "x"), AddToKey{"b", 1}, put("d", std::string(521'000, 'x'))})),
-              refused_because("a value has at most"));
+              refused_because("the value is too long"));
   EXPECT_EQ(value("a"), "1");
   EXPECT_EQ(all().size(), 2u);
 }
@@ -119,16 +119,16 @@ TEST_F(KeysTest, EndInTimeWithTheirSessionOrAsTheValueBefore) {
   ASSERT_EQ(erased.size(), 2u);
   EXPECT_EQ(erased.at(0).reason, KeyErased::Reason::expired);
   EXPECT_EQ(erased.at(1).reason, KeyErased::Reason::session_ended);
-  EXPECT_THAT(ask(writing({bound})), refused_because("is over"));
+  EXPECT_THAT(ask(writing({bound})), refused_because("has ended"));
 }
 
 TEST_F(KeysTest, AreBoundedInNumberLengthAndParts) {
-  EXPECT_THAT(ask(writing({put("", "x")})), refused_because("a key has 1 to 1024 bytes"));
+  EXPECT_THAT(ask(writing({put("", "x")})), refused_because("a key must have 1 to 1024 bytes"));
   EXPECT_THAT(ask(writing({put(std::string(1'025, 'k'), "x")})), refused_because("not 1025"));
-  EXPECT_THAT(ask(writing({put("a", "x"), EraseKey{"a"}})), refused_because("writes each key once"));
+  EXPECT_THAT(ask(writing({put("a", "x"), EraseKey{"a"}})), refused_because("the same key twice"));
   std::vector<KeyWrite> many;
   for (std::size_t i = 0; i <= kTransactionPartsMax; ++i) many.emplace_back(put(std::to_string(i), "x"));
-  EXPECT_THAT(ask(writing(many)), refused_because("writes at most 256 keys"));
+  EXPECT_THAT(ask(writing(many)), refused_because("the limits are 256 writes"));
   world.apply(Configure{{{"records", 2}}});
   EXPECT_THAT(ask(writing({put("a", "x"), put("b", "x")})), is<Committed>());
   EXPECT_THAT(ask(writing({put("c", "x")})), refused_because("0 status records and 2 keys"));
@@ -181,7 +181,7 @@ TEST_F(KeysTest, AreReadAndWrittenAsTheRulesAllow) {
                            root});
   EXPECT_THAT(as("ci", writing({put("a/x", "1")})), is<Committed>());
   EXPECT_THAT(as("ci", writing({put("a/y", "1"), put("b", "1")})),
-              refused_because("write the record of kv:b"));
+              refused_because("write permission on kv:b"));
   EXPECT_THAT(as("eve", writing({put("a/x", "1")})), is<Refused>());
   EXPECT_THAT(as("eve", {{{"a/x", Revision(1)}}, {}, {}}), is<Committed>());
   EXPECT_EQ(all().size(), 1u);
@@ -221,7 +221,7 @@ TEST_F(KeysTest, AreNotRepeatedWhereTheyAreTooLong) {
 TEST_F(KeysTest, CountForTheQuotasOfTheirScope) {
   world.apply(ChangePolicy{{SetQuota{"kv:a/*", {.records = 1, .bytes = 10}}}, {}});
   EXPECT_THAT(ask(writing({put("a/1", "12345")})), is<Committed>());
-  EXPECT_THAT(ask(writing({put("a/2", "")})), refused_because("the quota of kv:a/* is 1 keys"));
+  EXPECT_THAT(ask(writing({put("a/2", "")})), refused_because("for kv:a/* (keys: at most 1)"));
   EXPECT_THAT(ask(writing({put("a/1", "12345678")})), refused_because("bytes of keys"));
   EXPECT_THAT(ask(writing({put("b", "12345678")})), is<Committed>());
   EXPECT_THAT(ask(writing({put("a/2", ""), EraseKey{"a/1"}})), is<Committed>());

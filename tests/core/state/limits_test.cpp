@@ -24,7 +24,7 @@ TEST(Settings, AreListedByNameAndAppliedByIt) {
 
 TEST(Settings, OutOfBoundsOrUnknownAreRefusedInOneLine) {
   Limits limits;
-  EXPECT_EQ(apply_setting(limits, {"evict_lru", 2}).error(), "evict_lru is 0 to 1, not 2");
+  EXPECT_EQ(apply_setting(limits, {"evict_lru", 2}).error(), "evict_lru must be between 0 and 1, not 2");
   const auto unknown = apply_setting(limits, {"nothing", 2}).error();
   EXPECT_THAT(unknown, testing::HasSubstr("waiters_per_lock"));
   EXPECT_EQ(unknown.find('\n'), std::string::npos);
@@ -32,11 +32,13 @@ TEST(Settings, OutOfBoundsOrUnknownAreRefusedInOneLine) {
 
 TEST(Configure, MovesAllOrNone) {
   World world;
-  EXPECT_THAT(world.apply(Configure{{{"sessions", 1}, {"records", 0}}}), refused_because("records is 1 to"));
+  EXPECT_THAT(world.apply(Configure{{{"sessions", 1}, {"records", 0}}}),
+              refused_because("records must be between 1 and"));
   EXPECT_EQ(world.machine.settings().settings, settings_of(Limits()));
   EXPECT_THAT(world.apply(Configure{{{"sessions", 1}, {"records", 1}}}), is<Settings>());
   world.open();
-  EXPECT_THAT(world.apply(OpenSession{Millis(1'000), "", {}}), refused_because("1 sessions"));
+  EXPECT_THAT(world.apply(OpenSession{Millis(1'000), "", {}}),
+              refused_because("too many sessions: the limit is 1;"));
 }
 
 TEST(Configure, EndsNothingThatIsThere) {
@@ -46,7 +48,7 @@ TEST(Configure, EndsNothingThatIsThere) {
   world.take(a, "y");
   world.apply(Configure{{{"sessions", 1}, {"locks", 1}}});
   EXPECT_TRUE(world.holder("x") && world.holder("y"));
-  EXPECT_THAT(world.ask(b, try_for("z")), refused_because("1 locks"));
+  EXPECT_THAT(world.ask(b, try_for("z")), refused_because("too many locks are held: the limit is 1;"));
   EXPECT_THAT(world.ask(b, try_for("x")), is<Held>());
 }
 
@@ -59,7 +61,7 @@ TEST(Bounds, CountAllWaitersTogether) {
   world.take(holder, "y");
   world.ask(a, wait_for("x"));
   world.ask(a, wait_for("y"));
-  EXPECT_THAT(world.ask(b, wait_for("x")), refused_because("2 requests wait"));
+  EXPECT_THAT(world.ask(b, wait_for("x")), refused_because("the limit is 2;"));
   world.ask(a, Cancel{Sequence(1)});
   EXPECT_THAT(world.ask(b, wait_for("x")), is<Queued>());
 }
@@ -92,7 +94,7 @@ TEST_F(RecordBytes, AreBoundedTogether) {
   session = world.open();
   EXPECT_THAT(put("a", "123456789"), is<StatusSet>());
   EXPECT_THAT(put("b", "123456789"), is<StatusSet>());
-  EXPECT_THAT(put("c", ""), refused_because("status records of 20 bytes"));
+  EXPECT_THAT(put("c", ""), refused_because("status records use 20 bytes"));
   EXPECT_THAT(put("a", "12345678"), is<StatusSet>());
   EXPECT_THAT(put("c", ""), is<StatusSet>());
 }

@@ -91,7 +91,7 @@ TEST(Lock, IsNotWaitedForTwiceByOneSession) {
   const auto session = world.open(), other = world.open();
   world.take(session, "a");
   world.ask(other, wait_for("a"));
-  EXPECT_THAT(world.ask(other, wait_for("a")), refused_because("already waits for it, by request 1"));
+  EXPECT_THAT(world.ask(other, wait_for("a")), refused_because("already waiting for the lock (request 1"));
 }
 
 TEST(Lock, LeavesNothingBehindWhenItIsFree) {
@@ -186,13 +186,15 @@ TEST(LockBounds, AreSaidToWhoBreaksThem) {
   const auto holder = world.open(), first = world.open(), second = world.open();
   const auto token = world.take(holder, "a");
   EXPECT_THAT(world.ask(first, wait_for("a")), is<Queued>());
-  EXPECT_THAT(world.ask(second, wait_for("a")), refused_because("1 requests wait"));
+  EXPECT_THAT(world.ask(second, wait_for("a")),
+              refused_because("the wait queue of a is full: the limit is 1;"));
   EXPECT_THAT(world.ask(second, wait_for("a b")), refused_because("space"));
   EXPECT_THAT(world.ask(second, Release{"", token}), refused_because("empty"));
   EXPECT_THAT(world.ask(second, Renew{"/", token, Millis(1'000)}), refused_because("'/'"));
-  EXPECT_THAT(world.ask(second, detached("b", Millis(99))), refused_because("100ms to 1d"));
-  EXPECT_THAT(world.ask(second, detached("b", Millis(24 * 3'600'000 + 1))), refused_because("100ms to 1d"));
-  EXPECT_THAT(world.ask(second, Renew{"a", token, Millis(1)}), refused_because("100ms to 1d"));
+  EXPECT_THAT(world.ask(second, detached("b", Millis(99))), refused_because("between 100ms and 1d"));
+  EXPECT_THAT(world.ask(second, detached("b", Millis(24 * 3'600'000 + 1))),
+              refused_because("between 100ms and 1d"));
+  EXPECT_THAT(world.ask(second, Renew{"a", token, Millis(1)}), refused_because("between 100ms and 1d"));
   auto noted = wait_for("b");
   noted.note = std::string(257, 'x');
   EXPECT_THAT(world.ask(second, noted), refused_because("256 bytes"));
@@ -205,10 +207,11 @@ TEST(Lock, IsRefusedBeyondTheirNumber) {
   const auto session = world.open();
   const auto token = world.take(session, "a");
   world.take_detached(session, "b", Millis(60'000));
-  EXPECT_THAT(world.ask(session, wait_for("c")), refused_because("2 locks are held"));
+  EXPECT_THAT(world.ask(session, wait_for("c")), refused_because("locks are held: the limit is 2;"));
   EXPECT_THAT(world.ask(world.open(), wait_for("a")), is<Queued>());
   world.ask(session, Release{"a", token});
-  EXPECT_THAT(world.ask(session, wait_for("c")), refused_because("2 locks")) << "a went to its waiter";
+  EXPECT_THAT(world.ask(session, wait_for("c")), refused_because("locks are held: the limit is 2;"))
+      << "a went to its waiter";
   world.machine.check();
 }
 

@@ -59,7 +59,7 @@ TEST_F(Modes, ACountedNameHasAsManyHoldersAsItsLimit) {
 
 TEST_F(Modes, AnotherLimitIsRefusedAsLongAsOneIsInUse) {
   world.ask(a, counted("x", 2));
-  EXPECT_THAT(world.ask(b, counted("x", 3)), refused_because("at most 2 holders, not 3"));
+  EXPECT_THAT(world.ask(b, counted("x", 3)), refused_because("holder limit of 2, not 3"));
   world.apply(CloseSession{a});
   EXPECT_THAT(world.ask(b, counted("x", 3)), is<Granted>());
   EXPECT_THAT(world.ask(c, counted("y", 0)), refused_because("at least 1"));
@@ -68,7 +68,7 @@ TEST_F(Modes, AnotherLimitIsRefusedAsLongAsOneIsInUse) {
 TEST_F(Modes, ALimitIsInUseWhileSomebodyWaitsByIt) {
   world.take(a, "x");
   world.ask(b, counted("x", 2));
-  EXPECT_THAT(world.ask(c, counted("x", 3)), refused_because("at most 2"));
+  EXPECT_THAT(world.ask(c, counted("x", 3)), refused_because("holder limit of 2"));
 }
 
 TEST_F(Modes, SharedCountedAndExclusiveDoNotGoTogether) {

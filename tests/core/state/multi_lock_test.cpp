@@ -34,7 +34,7 @@ TEST_F(MultiLock, KeepsItsPlaceInEveryLineSoThatItDoesNotStarve) {
   world.take(a, "y");
   world.ask(b, both());
   EXPECT_THAT(world.ask(c, wait_for("x")), is<Queued>());
-  EXPECT_THAT(world.ask(c, acquire({{"x", Shared{}}})), refused_because("already waits"));
+  EXPECT_THAT(world.ask(c, acquire({{"x", Shared{}}})), refused_because("already waiting"));
 }
 
 TEST_F(MultiLock, EndsAsAWholeByAnyOfItsNames) {
@@ -59,10 +59,10 @@ TEST_F(MultiLock, MixesModes) {
 
 TEST_F(MultiLock, AsksForEachNameOnceAndNotForTooMany) {
   EXPECT_THAT(world.ask(a, acquire({{"x", Shared{}}, {"x", Shared{}}})), refused_because("twice"));
-  EXPECT_THAT(world.ask(a, acquire({})), refused_because("1 to 16"));
+  EXPECT_THAT(world.ask(a, acquire({})), refused_because("between 1 and 16"));
   std::vector<Wanted> many;
   for (int i = 0; i < 17; ++i) many.push_back({"n" + std::to_string(i), Shared{}});
-  EXPECT_THAT(world.ask(a, acquire(many)), refused_because("1 to 16"));
+  EXPECT_THAT(world.ask(a, acquire(many)), refused_because("between 1 and 16"));
 }
 
 }  // namespace

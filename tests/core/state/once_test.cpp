@@ -89,7 +89,7 @@ TEST_F(OnceJob, StaysPendingWithNobodyInLineUntilTheNextCaller) {
 TEST_F(OnceJob, ThatNobodyRunsOrWaitsForCanBeCleared) {
   run(a);
   world.ask(b, job());
-  EXPECT_THAT(world.ask(c, ClearStatus{"job", std::nullopt}), refused_because("once that is running"));
+  EXPECT_THAT(world.ask(c, ClearStatus{"job", std::nullopt}), refused_because("once job that is running"));
   world.ask(b, Cancel{Sequence(1)});
   world.pass(Millis(10'000));
   ASSERT_EQ(record().state, "pending");
@@ -147,18 +147,18 @@ TEST_F(OnceJob, BindsLaterCallersToTheTermsOfTheFirst) {
   EXPECT_THAT(world.ask(b, other), refused_because("on-fail replay, not next"));
   other = job();
   other.input = "another";
-  EXPECT_THAT(world.ask(b, other), refused_because("another input"));
+  EXPECT_THAT(world.ask(b, other), refused_because("a different input"));
   other.input.clear();
   EXPECT_THAT(world.ask(b, other), is<Queued>());
 }
 
 TEST_F(OnceJob, RefusesARecordOfAnotherKindAndIsNotWrittenOver) {
   world.ask(a, write("job", "done"));
-  EXPECT_THAT(world.ask(b, job()), refused_because("written by status; clear it first"));
+  EXPECT_THAT(world.ask(b, job()), refused_because("not written by a once job; clear it first"));
   world.ask(a, ClearStatus{"job", std::nullopt});
   const auto token = run(a);
-  EXPECT_THAT(world.ask(b, write("job", "done")), refused_because("once that is running"));
-  EXPECT_THAT(world.ask(b, ClearStatus{"job", std::nullopt}), refused_because("once that is running"));
+  EXPECT_THAT(world.ask(b, write("job", "done")), refused_because("once job that is running"));
+  EXPECT_THAT(world.ask(b, ClearStatus{"job", std::nullopt}), refused_because("once job that is running"));
   finish(a, token);
   EXPECT_THAT(world.ask(b, write("job", "done")), refused_because("clear it first"));
   EXPECT_EQ(world.ask(b, ClearStatus{"job", std::nullopt}), Reply(StatusCleared{true}));
@@ -167,13 +167,13 @@ TEST_F(OnceJob, RefusesARecordOfAnotherKindAndIsNotWrittenOver) {
 TEST_F(OnceJob, ExcludesWhoeverHoldsTheLockOfTheSameName) {
   const auto token = run(a);
   EXPECT_THAT(world.ask(b, try_for("job")), is<Held>());
-  EXPECT_THAT(world.ask(a, try_for("job")), refused_because("runs it as a once"));
+  EXPECT_THAT(world.ask(a, try_for("job")), refused_because("running a once job"));
   finish(a, token);
   world.take(b, "job");
   world.ask(c, ClearStatus{"job", std::nullopt});
   EXPECT_THAT(world.ask(c, job()), is<Queued>());
   EXPECT_THAT(world.ask(b, job()), refused_because("already"));
-  EXPECT_THAT(finish(b, world.holder("job")->token), refused_because("not of a once"));
+  EXPECT_THAT(finish(b, world.holder("job")->token), refused_because("not to a once job"));
 }
 
 TEST_F(OnceJob, ThatDoesNotWaitLeavesNoRecordBehind) {
@@ -220,7 +220,7 @@ TEST_F(OnceJob, IsRefusedOutOfBounds) {
   EXPECT_THAT(world.ask(a, request), refused_because("attempts"));
   request = job();
   request.keep = Millis(1);
-  EXPECT_THAT(world.ask(a, request), refused_because("kept for"));
+  EXPECT_THAT(world.ask(a, request), refused_because("the time to keep a result"));
   request = job();
   request.name = "lockd/recovered";
   EXPECT_THAT(world.ask(a, request), refused_because("another name"));

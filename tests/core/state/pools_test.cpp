@@ -102,17 +102,16 @@ TEST(Pools, AreReacquiredByAChildOfTheHolder) {
   EXPECT_EQ(again.token, base::get<Granted>(first).token);
   EXPECT_EQ(again.names, Names{"a"});
   EXPECT_EQ(again.entries, 2u);
-  EXPECT_THAT(world.ask(inner, any_of({"a", "b", "c"}, 2)), refused_because("holds some of the names"));
+  EXPECT_THAT(world.ask(inner, any_of({"a", "b", "c"}, 2)), refused_because("holds some of these locks"));
   EXPECT_EQ(got(world.ask(free, any_of({"a", "b"}))), Names{"b"});
 }
 
 TEST(Pools, HaveMoreNamesThanAreWanted) {
   World world;
   const auto session = world.open();
-  EXPECT_THAT(world.ask(session, any_of({"a", "b"}, 2)),
-              refused_because("ask for all of them, or for fewer"));
-  EXPECT_THAT(world.ask(session, any_of({"a", "b", "a"})), refused_because("a twice"));
-  EXPECT_THAT(world.ask(session, any_of(Names(300, "a"))), refused_because("at most 256 names"));
+  EXPECT_THAT(world.ask(session, any_of({"a", "b"}, 2)), refused_because("request fewer, or all of them"));
+  EXPECT_THAT(world.ask(session, any_of({"a", "b", "a"})), refused_because("duplicate lock name a"));
+  EXPECT_THAT(world.ask(session, any_of(Names(300, "a"))), refused_because("the limit is 256 names"));
 }
 
 TEST(Slots, AreTheLeastThatNobodyHas) {

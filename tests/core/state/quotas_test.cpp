@@ -20,7 +20,7 @@ TEST_F(Quotas, LimitHeldNames) {
   bound("team/*", {.locks = 2});
   world.take(a, "team/1");
   const auto token = world.take(a, "team/2");
-  EXPECT_THAT(world.ask(a, try_for("team/3")), refused_because("the quota of team/* is 2 locks in use"));
+  EXPECT_THAT(world.ask(a, try_for("team/3")), refused_because("for team/* (locks in use: at most 2)"));
   EXPECT_THAT(world.ask(a, try_for("other")), is<Granted>());
   // A request that waits for a counted name adds nothing to the usage.
   EXPECT_THAT(world.ask(b, wait_for("team/2")), is<Queued>());
@@ -34,11 +34,11 @@ TEST_F(Quotas, CountNamesThatAreWaitedForOrKeptClosed) {
   bound("team/*", {.locks = 2});
   const auto token = world.take(a, "team/1");
   ASSERT_THAT(world.ask(b, acquire({{"team/1"}, {"team/2"}})), is<Queued>());
-  EXPECT_THAT(world.ask(c, try_for("team/3")), refused_because("is 2 locks in use"));
+  EXPECT_THAT(world.ask(c, try_for("team/3")), refused_because("locks in use: at most 2)"));
   world.ask(b, Cancel{world.last(b)});
   ASSERT_THAT(world.ask(c, Break{"team/1", token, "a test"}), is<Broken>());
   world.take(c, "team/2");
-  EXPECT_THAT(world.ask(c, try_for("team/3")), refused_because("is 2 locks in use"));
+  EXPECT_THAT(world.ask(c, try_for("team/3")), refused_because("locks in use: at most 2)"));
   world.ask(a, Release{"team/1", token});
   EXPECT_THAT(world.ask(c, try_for("team/3")), is<Granted>());
 }
@@ -53,7 +53,7 @@ TEST_F(Quotas, LimitQueueEntries) {
   bound("team/*", {.waiters = 1});
   world.take(a, "team/1");
   ASSERT_THAT(world.ask(b, wait_for("team/1")), is<Queued>());
-  EXPECT_THAT(world.ask(c, wait_for("team/1")), refused_because("the quota of team/* is 1 places in line"));
+  EXPECT_THAT(world.ask(c, wait_for("team/1")), refused_because("for team/* (waiters: at most 1)"));
   world.ask(b, Cancel{world.last(b)});
   EXPECT_THAT(world.ask(c, wait_for("team/1")), is<Queued>());
 }
@@ -62,10 +62,10 @@ TEST_F(Quotas, LimitRecordsAndTheirBytes) {
   bound("team/*", {.records = 2, .bytes = 30});
   ASSERT_THAT(world.ask(a, write("team/1", "done")), is<StatusSet>());
   ASSERT_THAT(world.ask(a, write("team/2", "done")), is<StatusSet>());
-  EXPECT_THAT(world.ask(a, write("team/3", "done")), refused_because("is 2 status records"));
+  EXPECT_THAT(world.ask(a, write("team/3", "done")), refused_because("(status records: at most 2)"));
   auto large = write("team/2", "done");
   large.value = std::string(19, 'x');
-  EXPECT_THAT(world.ask(a, large), refused_because("is 30 bytes of status records"));
+  EXPECT_THAT(world.ask(a, large), refused_because("bytes of status records: at most 30)"));
   large.value.pop_back();
   EXPECT_THAT(world.ask(a, large), is<StatusSet>());
   EXPECT_EQ(used("team/*"), (Usage{.records = 2, .bytes = 30}));
@@ -88,7 +88,7 @@ TEST_F(Quotas, CountWhatIsThereWhenTheyBegin) {
   world.ask(b, wait_for("team/1"));
   bound("team/*", {.locks = 1});
   EXPECT_EQ(used("team/*"), (Usage{1, 1, 1, 6}));
-  EXPECT_THAT(world.ask(a, try_for("team/2")), refused_because("1 locks in use"));
+  EXPECT_THAT(world.ask(a, try_for("team/2")), refused_because("locks in use: at most 1)"));
   bound("team/*", {});
   EXPECT_THAT(world.ask(a, try_for("team/2")), is<Granted>());
 }
@@ -98,7 +98,7 @@ TEST_F(Quotas, ALowerOneEndsNothing) {
   world.ask(a, write("x/2", "done"));
   bound("x/*", {.records = 1, .bytes = 1});
   EXPECT_THAT(world.ask(a, write("x/1", "failed")), is<StatusSet>());
-  EXPECT_THAT(world.ask(a, write("x/3", "done")), refused_because("1 status records"));
+  EXPECT_THAT(world.ask(a, write("x/3", "done")), refused_because("(status records: at most 1)"));
 }
 
 }  // namespace

@@ -188,19 +188,20 @@ TEST(RecordBounds, AreSaidToWhoBreaksThem) {
   World world(limits);
   const auto session = world.open();
   for (const std::string state : {"", "Done", "all done", "ü", "a/b"}) {
-    EXPECT_THAT(world.ask(session, write("job", state)), refused_because("1 to 32 of a-z")) << state;
+    EXPECT_THAT(world.ask(session, write("job", state)), refused_because("1 to 32 characters from a-z"))
+        << state;
   }
   EXPECT_THAT(world.ask(session, write("job", std::string(33, 'x'))), is<Refused>());
   EXPECT_THAT(world.ask(session, write("job name", "done")), refused_because("space"));
   EXPECT_THAT(world.ask(session, ClearStatus{"", std::nullopt}), refused_because("empty"));
   auto request = write("job", "done");
   request.value = std::string(64 * 1024 + 1, 'x');
-  EXPECT_THAT(world.ask(session, request), refused_because("65536 bytes; this one has 65537"));
+  EXPECT_THAT(world.ask(session, request), refused_because("65537 bytes, and the limit is 65536"));
   request.value.pop_back();
   request.ttl = Millis(99);
-  EXPECT_THAT(world.ask(session, request), refused_because("100ms to 365d"));
+  EXPECT_THAT(world.ask(session, request), refused_because("between 100ms and 365d"));
   request.ttl = Millis(365LL * 24 * 3'600'000 + 1);
-  EXPECT_THAT(world.ask(session, request), refused_because("100ms to 365d"));
+  EXPECT_THAT(world.ask(session, request), refused_because("between 100ms and 365d"));
   request.ttl -= Millis(1);
   EXPECT_THAT(world.ask(session, request), is<StatusSet>());
   EXPECT_THAT(world.ask(session, write("job-2", "done")), refused_because("1 status records"));

@@ -63,7 +63,7 @@ TEST_F(Recovery, HoldsEveryNameForWhoeverDoesNotWait) {
   world = World({}, base::kLevelFirst);
   const auto of_old = world.open();
   recover();
-  EXPECT_THAT(world.ask(of_old, try_for("a")), refused_because("nothing is granted yet after a forced"));
+  EXPECT_THAT(world.ask(of_old, try_for("a")), refused_because("during the grace period"));
 }
 
 TEST_F(Recovery, LetsWaitersStandInLineAndSettlesThemWhenItsTimeHasCome) {

@@ -74,7 +74,7 @@ TEST_F(Reentry, RefusesAnUpgradeAsADeadlockWithItself) {
 TEST_F(Reentry, IsByOneGrantForAllNames) {
   enter(parent, wait_for("x"));
   EXPECT_THAT(world.ask(child, acquire({{"x", Exclusive{}}, {"y", Exclusive{}}})),
-              refused_because("some of the names"));
+              refused_because("some of these locks"));
   enter(parent, wait_for("y"));
   EXPECT_THAT(world.ask(child, acquire({{"x", Exclusive{}}, {"y", Exclusive{}}})), is<Refused>());
 }
@@ -86,7 +86,7 @@ TEST_F(Reentry, IsBounded) {
   const auto session = world.open();
   enter(session, wait_for("x"));
   enter(session, wait_for("x"));
-  EXPECT_THAT(world.ask(session, wait_for("x")), refused_because("entered it 2 times"));
+  EXPECT_THAT(world.ask(session, wait_for("x")), refused_because("acquired the lock 2 times"));
 }
 
 TEST_F(Reentry, ByADetachedEntryOutlivesTheBoundOne) {
@@ -135,14 +135,15 @@ TEST_F(Reentry, IsOfWhoShowsTheTokenOfADetachedHold) {
 TEST_F(Reentry, IsNeverOfAOnce) {
   const Once once{"x", Millis(60'000), 1, OnFail::replay, {}, true, {}};
   EXPECT_THAT(world.ask(parent, once), is<Granted>());
-  EXPECT_THAT(world.ask(child, once), refused_because("this owner holds it already"));
-  EXPECT_THAT(world.ask(child, wait_for("x")), refused_because("this owner runs it as a once"));
+  EXPECT_THAT(world.ask(child, once), refused_because("already holds this name as a lock"));
+  EXPECT_THAT(world.ask(child, wait_for("x")), refused_because("already running a once job"));
 }
 
 TEST_F(Reentry, IsUnderABoundedNumberOfOthers) {
   std::vector<SessionId> above;
   for (std::size_t i = 0; i <= kAncestorsMax; ++i) above.push_back(world.open());
-  EXPECT_THAT(world.apply(OpenSession{Millis(20'000), "deep", {}, above}), refused_because("at most 64"));
+  EXPECT_THAT(world.apply(OpenSession{Millis(20'000), "deep", {}, above}),
+              refused_because("the limit is 64 parent sessions"));
   above.pop_back();
   EXPECT_THAT(world.apply(OpenSession{Millis(20'000), "deep", {}, above}), is<SessionOpened>());
 }
@@ -277,7 +278,7 @@ TEST_F(Reentry, GoesOnForASessionOfTheFirstLevel) {
 TEST_F(Reentry, IsNotWaitedForTwiceByOneSessionOrBelowIt) {
   world.take(other, "x");
   world.ask(parent, wait_for("x"));
-  EXPECT_THAT(world.ask(child, wait_for("x")), refused_because("by request 1 of session 1"));
+  EXPECT_THAT(world.ask(child, wait_for("x")), refused_because("request 1 of session 1"));
 }
 
 // `t=$(lockctl acquire x); lockctl release x --token $t` in a script that `lockctl run x` has started.

@@ -105,7 +105,8 @@ TEST(Replies, BeyondTheBoundAreRefusedUntilAcknowledged) {
   const auto session = world.open();
   world.ask_as(session, 1, try_for("a"));
   world.ask_as(session, 2, try_for("b"));
-  EXPECT_THAT(world.ask_as(session, 3, try_for("c")), refused_because("2 answers"));
+  EXPECT_THAT(world.ask_as(session, 3, try_for("c")),
+              refused_because("replies in this session: the limit is 2;"));
   EXPECT_FALSE(world.holder("c"));
   EXPECT_THAT(world.ask_as(session, 1, try_for("a")), is<Granted>());
   EXPECT_THAT(world.ask_as(session, 4, try_for("c"), 1), is<Granted>());

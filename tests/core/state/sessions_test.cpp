@@ -112,8 +112,9 @@ TEST(Session, ThatEndsInTheSameEntryAsTheHoldersIsPassedOver) {
 
 TEST(Session, ChoosesItsTtlWithinTheBounds) {
   World world;
-  EXPECT_THAT(world.apply(OpenSession{Millis(99), "", {}}), refused_because("100ms to 1d"));
-  EXPECT_THAT(world.apply(OpenSession{Millis(24 * 3'600'000 + 1), "", {}}), refused_because("100ms to 1d"));
+  EXPECT_THAT(world.apply(OpenSession{Millis(99), "", {}}), refused_because("between 100ms and 1d"));
+  EXPECT_THAT(world.apply(OpenSession{Millis(24 * 3'600'000 + 1), "", {}}),
+              refused_because("between 100ms and 1d"));
   EXPECT_THAT(world.apply(OpenSession{Millis(-1), "", {}}), is<Refused>());
   EXPECT_THAT(world.apply(OpenSession{Millis(100), "", {}}), is<SessionOpened>());
 }
@@ -136,7 +137,8 @@ TEST(Session, IsRefusedBeyondTheirNumberAndWithTooLongADescription) {
   EXPECT_THAT(world.apply(OpenSession{Millis(1'000), std::string(257, 'x')}), refused_because("256 bytes"));
   const auto first = world.open();
   world.open();
-  EXPECT_THAT(world.apply(OpenSession{Millis(1'000), "", {}}), refused_because("2 sessions"));
+  EXPECT_THAT(world.apply(OpenSession{Millis(1'000), "", {}}),
+              refused_because("too many sessions: the limit is 2;"));
   world.apply(CloseSession{first});
   EXPECT_THAT(world.apply(OpenSession{Millis(1'000), "", {}}), is<SessionOpened>());
 }

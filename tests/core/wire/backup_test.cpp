@@ -59,7 +59,8 @@ TEST(Backup, IsRefusedIfTruncatedOrExtended) {
   const auto file = file_of({"sessions", "records"});
   for (std::size_t length = 0; length < file.size(); ++length)
     EXPECT_FALSE(read(file.substr(0, length), file.size()).ok()) << length;
-  EXPECT_EQ(read(file + "x", file.size() + 1).error(), "there are bytes behind its end");
+  EXPECT_EQ(read(file + "x", file.size() + 1).error(),
+            "corrupt backup: unexpected data after the end marker");
 }
 
 // Each block is intact, but the next block's checksum also covers its predecessor.
@@ -81,7 +82,7 @@ TEST(Backup, OfALaterFormatIsRefusedByItsNumber) {
   const auto file = writer.begin(later);
   const auto refused = read(file, file.size());
   ASSERT_FALSE(refused.ok());
-  EXPECT_NE(refused.error().find("it has the format 2, this program reads 1"), std::string::npos);
+  EXPECT_NE(refused.error().find("has format 2, but this program reads format 1"), std::string::npos);
 }
 
 }  // namespace

@@ -178,19 +178,18 @@ RC_GTEST_PROP(ImageReader, SurvivesRandomBytes, ()) {
 
 TEST(ImageReader, SaysWhatIsWrongOnceAndForAll) {
   ImageReader reader{Limits()};
-  EXPECT_EQ(reader.feed("").error(), "a piece of a machine's image can't be read: it is empty");
+  EXPECT_EQ(reader.feed("").error(), "cannot read a snapshot chunk: it is empty");
   const auto head = Image(Machine()).piece("", 1'000).bytes;
   EXPECT_FALSE(reader.feed(head).ok());
   EXPECT_FALSE(reader.finish().ok());
-  EXPECT_EQ(read({}).error(), "not the image of a machine: it is empty");
+  EXPECT_EQ(read({}).error(), "invalid snapshot: it is empty");
 }
 
 TEST(ImageReader, RefusesAnotherVersion) {
   auto head = Image(Machine()).piece("", 1'000).bytes;
   ASSERT_EQ(head[1], '\x04');
   head[1] = '\x01';
-  EXPECT_EQ(read({head}).error(),
-            "a piece of a machine's image can't be read: its format is of another version");
+  EXPECT_EQ(read({head}).error(), "cannot read a snapshot chunk: unsupported format version");
 }
 
 // A hold of the first level has an owner, who may not be the session that took it.
@@ -268,8 +267,7 @@ TEST(ImageReader, RefusesANameThatIsHeldByTwoWhoDoNotGoTogether) {
       "b");
   ASSERT_NE(name, std::string::npos);
   elements[3][name + 1] = 'a';
-  EXPECT_EQ(read(elements, Limits()).error(),
-            "not the image of a machine: a name has holders in incompatible modes");
+  EXPECT_EQ(read(elements, Limits()).error(), "invalid snapshot: a name has holders in incompatible modes");
 }
 
 TEST(ImageReader, RefusesAHoldThatItsSessionWasNeverTold) {

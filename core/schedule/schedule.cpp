@@ -116,17 +116,16 @@ base::Result<Schedule::Fields> Schedule::read_fields(const std::string& text) {
   std::vector<std::string> parts;
   for (std::string word; stream >> word;) parts.push_back(word);
   if (parts.size() != kSpans.size())
-    return base::Error{
-        "'" + text +
-        "' is no schedule: take a length such as 1h, or hour, day, week, month, year or a weekday, "
-        "or five fields as in a crontab, such as '15 3 * * *'"};
+    return base::Error{"invalid schedule '" + text +
+                       "'; use a duration such as 1h, a unit (hour, day, week, month, year), "
+                       "a weekday, or five crontab fields such as '15 3 * * *'"};
   Fields fields;
   for (std::size_t i = 0; i < kSpans.size(); ++i) {
     const auto values = read_field(parts[i], kSpans[i]);
     if (!values)
-      return base::Error{"'" + parts[i] + "' is no " + kSpans[i].what + ": take numbers from " +
+      return base::Error{std::string("invalid ") + kSpans[i].what + " '" + parts[i] + "'; use numbers from " +
                          std::to_string(kSpans[i].least) + " to " + std::to_string(kSpans[i].greatest) +
-                         ", also as lists, ranges and steps, such as 1-5,10 or */2"};
+                         ", or lists, ranges and steps such as 1-5,10 or */2"};
     for (const auto value : *values) {
       if (i == 0) fields.minutes.set(value);
       if (i == 1) fields.hours.set(value);
@@ -147,7 +146,7 @@ base::Result<Schedule> Schedule::parse(const std::string& text, Zone zone) {
   if (const auto length = base::parse_duration(lowered, false); length.ok()) {
     schedule.length_ = std::chrono::duration_cast<std::chrono::seconds>(length.value()).count();
     if (schedule.length_ <= 0 || std::chrono::seconds(schedule.length_) != length.value())
-      return base::Error{"'" + text + "': a period lasts whole seconds"};
+      return base::Error{"invalid period '" + text + "': it must be a positive whole number of seconds"};
     schedule.text_ = "every " + base::format_duration(length.value());
     return schedule;
   }
@@ -156,7 +155,7 @@ base::Result<Schedule> Schedule::parse(const std::string& text, Zone zone) {
   schedule.fields_ = std::move(fields).value();
   schedule.text_ = fields_of(lowered) + ", " + zone.name;
   schedule.zone_ = std::move(zone);
-  if (!schedule.next(0)) return base::Error{"'" + text + "': that day never comes"};
+  if (!schedule.next(0)) return base::Error{"invalid schedule '" + text + "': no date matches it"};
   return schedule;
 }
 

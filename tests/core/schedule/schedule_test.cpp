@@ -69,12 +69,12 @@ TEST(Schedule, SaysWhatIsWrong) {
     const auto parsed = Schedule::parse(text, berlin());
     return parsed.ok() ? "none" : parsed.error();
   };
-  EXPECT_NE(error("61 * * * *").find("'61' is no minute"), std::string::npos);
-  EXPECT_NE(error("* * * * *,").find("is no weekday"), std::string::npos);
-  EXPECT_NE(error("often").find("'often' is no schedule"), std::string::npos);
-  EXPECT_NE(error("0 0 31 feb *").find("never comes"), std::string::npos);
-  EXPECT_NE(error("1500ms").find("whole seconds"), std::string::npos);
-  EXPECT_NE(error("0 0 * * */0").find("is no weekday"), std::string::npos);
+  EXPECT_NE(error("61 * * * *").find("invalid minute '61'"), std::string::npos);
+  EXPECT_NE(error("* * * * *,").find("invalid weekday"), std::string::npos);
+  EXPECT_NE(error("often").find("invalid schedule 'often'"), std::string::npos);
+  EXPECT_NE(error("0 0 31 feb *").find("no date matches"), std::string::npos);
+  EXPECT_NE(error("1500ms").find("whole number of seconds"), std::string::npos);
+  EXPECT_NE(error("0 0 * * */0").find("invalid weekday"), std::string::npos);
 }
 
 // Cron starts callers at the scheduled time, and their clocks differ.

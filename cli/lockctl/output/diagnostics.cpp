@@ -63,13 +63,19 @@ void write_line(const std::string& line) {
   write_to_stderr((std::exchange(progress_line, false) ? "\r\x1b[K" : "") + line);
 }
 
+// Returns the text as one line, without secrets and control characters.
+std::string sanitized(const std::string& text) {
+  const auto line = cli::printable(net::redact(text));
+  return stderr_is_terminal() ? cli::terminal_safe(line) : line;
+}
+
 void print_text(const std::string& line) {
-  write_line("lockctl: " + cli::printable(net::redact(line)) + "\n");
+  write_line("lockctl: " + sanitized(line) + "\n");
 }
 
 void report(const std::string& line, const std::string& code, const char* kind = nullptr) {
   if (!errors_are_json) return print_text(line);
-  std::map<std::string, Field> fields{{"code", code}, {"message", cli::printable(net::redact(line))}};
+  std::map<std::string, Field> fields{{"code", code}, {"message", sanitized(line)}};
   if (kind != nullptr) fields.emplace("kind", std::string(kind));
   write_line(json_object(fields));
 }
@@ -123,6 +129,10 @@ void print_notice(bool quiet, const std::string& line) {
   if (!quiet) print_text(line);
 }
 
+void print_hint(bool quiet, const std::string& line) {
+  print_notice(quiet, "hint: " + line + " (-q hides this hint)");
+}
+
 std::string format_rounded(base::Duration duration) {
   using namespace std::chrono_literals;
   const base::Duration unit = duration >= 1min ? base::Duration(1s)
@@ -132,7 +142,7 @@ std::string format_rounded(base::Duration duration) {
 }
 
 void ProgressLine::show(const std::string& line) {
-  write_to_stderr("\r" + cut("lockctl: " + cli::printable(net::redact(line)), columns() - 1) + "\x1b[K");
+  write_to_stderr("\r" + cut("lockctl: " + sanitized(line), columns() - 1) + "\x1b[K");
   progress_line = true;
 }
 
@@ -145,6 +155,11 @@ bool stderr_is_terminal() {
 }
 
 bool print(const std::string& text) {
+  static const bool is_terminal = ::isatty(STDOUT_FILENO) == 1;
+  return is_terminal ? print_unescaped(cli::terminal_safe(text)) : print_unescaped(text);
+}
+
+bool print_unescaped(const std::string& text) {
   if (cli::write_all(STDOUT_FILENO, text)) return true;
   stdout_error = errno;
   return false;

@@ -23,6 +23,8 @@ int fail(const base::Error& error, int code = cli::kFailed);
 int fail(const lock::Refused& refused, std::optional<int> code = {}, const std::string& context = "");
 // Unless -q.
 void print_notice(bool quiet, const std::string& line);
+// Prints a notice about a likely mistake, and says that -q hides it.
+void print_hint(bool quiet, const std::string& line);
 
 // A length of time as one reads it: to the second above a minute, to a tenth above a second.
 std::string format_rounded(base::Duration duration);
@@ -38,8 +40,10 @@ class ProgressLine {
 
 bool stderr_is_terminal();
 
-// The whole text, or false.
+// Writes to standard output, and returns false if that fails. On a terminal, control characters are escaped.
 bool print(const std::string& text);
+// Like print(), but never escapes. This is only for the output of the user's command.
+bool print_unescaped(const std::string& text);
 // The exit code at the end: an answer that did not get through is none, and complained about.
 int check_printed(int code);
 

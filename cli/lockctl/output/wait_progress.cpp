@@ -1,7 +1,9 @@
 #include "cli/lockctl/output/wait_progress.hpp"
 
 #include <algorithm>
+#include <utility>
 
+#include "core/base/duration.hpp"
 #include "net/os/clock.hpp"
 
 namespace lockctl {
@@ -20,6 +22,14 @@ base::Duration doubled(base::Duration length, unsigned times) {
 }
 
 }  // namespace
+
+void hint_if_timeout_mistaken(const Global& global) {
+  static bool is_printed = false;
+  if (!global.timeout_is_from_flag || std::exchange(is_printed, true)) return;
+  print_hint(global.quiet,
+             "--timeout only limits the wait for a server's reply; to limit this wait, use -w " +
+                 base::format_duration(global.timeout));
+}
 
 WaitProgress::WaitProgress(const Global& global)
     : quiet_(global.quiet), verbose_(global.verbose), terminal_(stderr_is_terminal()), begun_(net::now()) {}

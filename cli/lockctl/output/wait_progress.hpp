@@ -9,6 +9,10 @@
 
 namespace lockctl {
 
+// Call this when a wait without -w begins. In flock(1), --timeout limits that wait, so the first call prints
+// a hint if the flag is on the command line.
+void hint_if_timeout_mistaken(const Global& global);
+
 // On a terminal, progress appears at once in one line that is overwritten. Otherwise the first line comes
 // after a few seconds and later ones at growing intervals, a change sooner than a reminder. -v prints each
 // change at once, and -q prints nothing.

@@ -28,18 +28,17 @@ int code_of_exec_error(const std::string& command, int error) {
 
 void print_leftovers(bool quiet, const CommandEnd& end, const std::string& lock) {
   if (end.left_behind > 0) {
-    print_notice(quiet, "ended " + processes(end.left_behind) + " that the command left behind" +
-                            (end.lost ? "" : ", before giving " + lock + " back"));
+    print_notice(quiet, "terminated " + processes(end.left_behind) + " that the command left running" +
+                            (end.lost ? "" : " before releasing " + lock));
   }
   if (end.not_permitted > 0) {
-    print_error("may not signal " + processes(end.not_permitted) +
-                " of the command: still running without the lock");
+    print_error("cannot terminate " + processes(end.not_permitted) +
+                " of the command: permission denied; still running without the lock");
   }
   if (end.stuck > 0) {
-    print_error(
-        "the kernel doesn't end " + processes(end.stuck) +
-        " of the command yet: killed, and waiting for a device or a server of files; what was asked of "
-        "that may still be done");
+    print_error(processes(end.stuck) +
+                " of the command did not exit after SIGKILL: blocked on a device or a file server; "
+                "pending I/O may still complete");
   }
 }
 

@@ -83,7 +83,7 @@ base::Result<ToGuard> decode_to_guard(std::string_view packet) {
     default:
       in.fail();
   }
-  if (!in.finished()) return base::Error{"not a message to the guard"};
+  if (!in.finished()) return base::Error{"malformed message to the guard process"};
   return message;
 }
 
@@ -115,7 +115,7 @@ base::Result<FromGuard> decode_from_guard(std::string_view packet) {
     default:
       in.fail();
   }
-  if (!in.finished()) return base::Error{"not a message of the guard"};
+  if (!in.finished()) return base::Error{"malformed message from the guard process"};
   return message;
 }
 

@@ -57,9 +57,7 @@ struct Supervisor::Impl {
   void taken(const std::string& why) {
     if (end_.lost) return;
     end_.lost = true;
-    print_error(config_.lock + " was lost: " + why +
-                    (config_.warn_when_lost ? "; the command runs on without it" : ""),
-                cli::kLost);
+    report_lost(why);
     if (config_.warn_when_lost || !sent_deadline_) return;
     taken_ = true;
     const auto now = net::now();
@@ -111,7 +109,7 @@ struct Supervisor::Impl {
   void guard_is_gone() {
     if (!end_.lost && sent_deadline_ && net::now() >= config_.plan.at(*sent_deadline_).kill_at)
       out_of_time(guard::KillStage::kill);
-    if (!end_.lost) print_error("the guard process was killed, so the command was ended with it");
+    if (!end_.lost) print_error("the guard process was killed, so the command was terminated too");
     const auto killed = kill_everything_below_me(
         {.command = command_, .session = ::getsid(0), .strangers = guard_.strangers()});
     end_.status = killed.status;
@@ -135,24 +133,24 @@ struct Supervisor::Impl {
   }
 
   void warn_not_renewed() const {
-    print_notice(config_.quiet,
-                 config_.lock +
-                     " is not renewed while the job is stopped; the command is killed before the lease ends");
+    print_notice(
+        config_.quiet,
+        config_.lock +
+            " is not renewed while the job is stopped; the command will be killed before the lease expires");
   }
 
   void out_of_time(guard::KillStage how) {
     guards_ = true;
     if (!end_.lost) {
       end_.over_max = lease_.at_longest && lease_.at_longest();
-      print_error(
-          config_.lock + (end_.over_max ? ": " + max_hold_is_over() + ": the command is ended"
-                                        : " could not be renewed in time: the command is ended before "
-                                          "the lease of " +
-                                              format_rounded(config_.ttl) + " is over"),
-          cli::kLost);
+      print_error(config_.lock + (end_.over_max
+                                      ? ": " + max_hold_reached() + "; terminating the command"
+                                      : " could not be renewed in time; terminating the command before the " +
+                                            format_rounded(config_.ttl) + " lease expires"),
+                  cli::kLost);
     }
     if (how == guard::KillStage::kill)
-      print_notice(config_.quiet, "the command did not end by itself: killed");
+      print_notice(config_.quiet, "the command did not exit after SIGTERM; sent SIGKILL");
     end_.lost = true;
   }
 
@@ -160,13 +158,13 @@ struct Supervisor::Impl {
   void wait_for_stuck(std::uint64_t processes) {
     waits_for_stuck_ = true;
     print_notice(config_.quiet,
-                 config_.lock + " is kept: the command has ended, but the kernel doesn't end " +
+                 "still holding " + config_.lock + ": the command has exited, but " +
                      std::to_string(processes) +
-                     " of its processes, which are killed and wait for a device or a server of files");
+                     " of its processes did not exit after SIGKILL (blocked on a device or a file server)");
   }
 
-  std::string max_hold_is_over() const {
-    return "--max-hold " + base::format_duration(config_.max_hold) + " is over";
+  std::string max_hold_reached() const {
+    return "--max-hold " + base::format_duration(config_.max_hold) + " reached";
   }
 
   void ended(const guard::Ended& m) {
@@ -190,14 +188,14 @@ struct Supervisor::Impl {
   void check_lease() {
     const auto deadline = lease_.deadline();
     if (!deadline) {
-      lost("its session has expired at the servers", true);
+      lost("the session expired", true);
       if (sent_deadline_) backstop();
       return;
     }
     if (config_.warn_when_lost) {
       if (net::now() < *deadline) return;
       end_.over_max = end_.over_max || (!end_.lost && lease_.at_longest && lease_.at_longest());
-      lost(end_.over_max ? max_hold_is_over() : "its lease has run out without a renewal", false);
+      lost(end_.over_max ? max_hold_reached() : "the lease expired before it could be renewed", false);
       return;
     }
     if (deadline != sent_deadline_ && !taken_ && (waits_for_stuck_ || flush())) {
@@ -230,13 +228,17 @@ struct Supervisor::Impl {
     }
   }
 
+  void report_lost(const std::string& why) const {
+    print_error(config_.lock + " was lost: " + why +
+                    (config_.warn_when_lost ? "; the command continues without the lock" : ""),
+                cli::kLost);
+  }
+
   void lost(const std::string& why, bool expired) {
     end_.session_expired = end_.session_expired || expired;
     if (end_.lost) return;
     end_.lost = true;
-    print_error(config_.lock + " was lost: " + why +
-                    (config_.warn_when_lost ? "; the command runs on without it" : ""),
-                cli::kLost);
+    report_lost(why);
     if (!config_.warn_when_lost) send(guard::KillNow{});
   }
 

@@ -1,4 +1,4 @@
-// lockctl acquire: takes a detached hold, which outlives this process and is identified by its token.
+// lockctl acquire: acquires a detached hold, which outlives this process and is identified by its token.
 #include <cerrno>
 #include <csignal>
 #include <cstdlib>
@@ -15,21 +15,49 @@
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/run/acquire_lock.hpp"
 #include "cli/lockctl/run/lease_renewer.hpp"
+#include "cli/lockctl/run/name_hints.hpp"
 #include "cli/lockctl/run/verbs.hpp"
 
 namespace lockctl {
 namespace {
 
 constexpr const char* kAcquireHelp = R"(
-  token=$(lockctl acquire -t 5m deploy)          a hold of five minutes that outlives this command
-  token=$(lockctl acquire --while-pid $$ deploy) for as long as this shell lives
-  token=$(lockctl acquire -s docs)               shared; -S 3: one of three; a,b:s: several, all or none
+Acquire the lock NAME and print its fencing token. The lock stays held after lockctl exits, until
+`lockctl release` is called with the token or the lease expires. Extend the lease with
+`lockctl renew`, or use --while-pid. Without -n or -w, lockctl waits until the lock is free.
+
+Standard output is only the token. With --any, a space and the acquired names follow it.
+
+Examples:
+  # Hold a lock for at most five minutes, and release it earlier
+  token=$(lockctl acquire -t 5m deploy)
   lockctl release deploy --token "$token"
 
-  read -r token gpu < <(lockctl acquire --any gpu1,gpu2)    which one it is stands behind the token
+  # Hold a lock until this shell exits, like `flock 9` in a script
+  token=$(lockctl acquire --while-pid $$ deploy)
 
-Standard output is the token and nothing else, but with --any; as JSON: name, token, ttl_ms, with --any
-names, with -S slots (of each name, a number below the limit that no other holder has).)";
+  # Share the lock with other readers
+  token=$(lockctl acquire -s docs)
+
+  # Acquire two locks atomically: src shared, dst exclusive
+  token=$(lockctl acquire src:s,dst)
+
+  # Acquire the first free lock of a pool
+  read -r token gpu < <(lockctl acquire --any gpu1,gpu2)
+
+Exit codes:
+  0    The lock was acquired
+  2    Usage error
+  120  Outcome unknown: the lock may be held until its lease expires
+  121  Deadlock
+  123  The endpoints belong to different clusters
+  124  The lock was not acquired (-E changes this code), or no server was reachable
+  125  Other failure, such as a missing permission or an exceeded quota
+
+JSON output:
+  name, token, ttl_ms
+  names  With --any: the acquired names
+  slots  With -S N: for each name, a number from 0 to N-1 that no other holder has)";
 
 struct Acquire {
   LockOptions lock;
@@ -79,6 +107,7 @@ std::string text_of(const LockOptions& held, const Granted& granted) {
 }
 
 int execute(const Global& global, const Acquire& acquire) {
+  print_name_hints(global, acquire.lock);
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
   // The pidfd is opened first, so that reuse of the pid cannot matter from here on.
@@ -88,13 +117,13 @@ int execute(const Global& global, const Acquire& acquire) {
     watched = static_cast<int>(::syscall(SYS_pidfd_open, *acquire.while_pid, 0));
     if (watched < 0) {
       return fail("--while-pid " + std::to_string(*acquire.while_pid) + ": " + std::strerror(errno) +
-                      "; give the pid of a running process, such as $$",
+                      "; use the PID of a running process, such as $$",
                   cli::kUsage);
     }
     if (!may_watch(*acquire.while_pid)) {
       return fail(
           "--while-pid " + std::to_string(*acquire.while_pid) +
-              ": that process is not below the lockctl that this runs under; give one that is, such as $$",
+              ": the process is not a descendant of the enclosing lockctl; use one that is, such as $$",
           cli::kUsage);
     }
     owners = find_owner_chain(*acquire.while_pid);
@@ -113,7 +142,7 @@ int execute(const Global& global, const Acquire& acquire) {
   if (watched >= 0 && !start_lease_renewer(hold)) {
     const std::string why = std::strerror(errno);
     release_hold(acquire, hold);
-    return fail("cannot start the keeper: " + why, cli::kFailed);
+    return fail("cannot start the process that renews the lease: " + why, cli::kFailed);
   }
   // If the token cannot be written, the hold must be released here, because no caller could do it.
   ::signal(SIGPIPE, SIG_IGN);
@@ -122,7 +151,7 @@ int execute(const Global& global, const Acquire& acquire) {
   const std::string why = std::strerror(errno);
   release_hold(acquire, hold);
   return fail("cannot write the token to standard output: " + why + "; " + held.name +
-                  (granted->entries > 1 ? " is still held by the outer lockctl" : " was given back"),
+                  (granted->entries > 1 ? " is still held by the outer lockctl" : " was released"),
               cli::kFailed);
 }
 
@@ -131,12 +160,13 @@ struct AcquireFlags {
   std::optional<int> while_pid;
 
   void declare(Flags& flags) {
-    lock.declare(flags, "How long the hold lives unless renewed (60s)");
-    flags.value("--while-pid", while_pid, "PID", "Renew until this process is gone, then release");
+    flags.value("--while-pid", while_pid, "PID", "Renew the lease until this process exits, then release");
+    lock.declare(flags, "Lease: the lock expires after this time (default: 60s)");
+    lock.declare_names(flags);
   }
   Action read(const Global& global) const {
     if (while_pid && *while_pid < 1)
-      throw UsageError("--while-pid: give the pid of a running process, such as $$");
+      throw UsageError("--while-pid: invalid PID; use the PID of a running process, such as $$");
     return action_for(global, Acquire{lock.read(global, "60s"), while_pid});
   }
 };
@@ -145,7 +175,7 @@ struct AcquireFlags {
 
 Verb acquire_verb() {
   return {.name = "acquire",
-          .about = "Take a lock and print its token",
+          .about = "Acquire a lock and print its fencing token",
           .help = kAcquireHelp,
           .declare = declare<AcquireFlags>,
           .names_lock = true};

@@ -30,15 +30,20 @@ lock::Acquire request_of(const Global& global, const LockOptions& options,
 Deadlock deadlock(const Global& global, const LockOptions& options, const lock::Deadlock& refused) {
   const auto& cycle = refused.cycle;
   if (cycle.size() <= 1) {
-    return {{options.title() + " would wait for itself: this very owner holds " +
-             (cycle.empty() ? options.title() : global.short_name(cycle.front().waits_for)) +
-             "; a shared hold can't become exclusive: release it first"}};
+    const auto held = cycle.empty() ? options.title() : global.short_name(cycle.front().waits_for);
+    return {{"deadlock: cannot acquire " + options.title() + " because the caller already holds " + held +
+             "; a shared lock cannot be upgraded, so release it first"}};
   }
-  Deadlock out{{"waiting for " + options.title() + " would never end; each of these waits for the next:"}};
+  Deadlock out{
+      {"deadlock: cannot acquire " + options.title() + " because these clients wait for each other:"}};
   for (std::size_t i = 0; i < cycle.size(); ++i) {
-    out.lines.push_back("  " + cycle[i].who + (i == 0 ? " (this one)" : "") + " waits for " +
-                        global.short_name(cycle[i].waits_for) +
-                        (i + 1 == cycle.size() ? ", which the first one holds" : ""));
+    // The servers put a placeholder, which is not a valid name, in place of a name that the caller may not
+    // see.
+    const auto link = lock::check_name(cycle[i].waits_for)
+                          ? cycle[i].who + (i == 0 ? " (this request)" : "") + " waits for " +
+                                global.short_name(cycle[i].waits_for)
+                          : "a client waits for a lock that this account has no permission to see";
+    out.lines.push_back("  " + link + (i + 1 == cycle.size() ? ", which the first client holds" : ""));
   }
   return out;
 }
@@ -54,20 +59,22 @@ bool is_reachable(ClusterClient& cluster, const Global& global) {
   return base::holds_alternative<lock::Reply>(health.outcome);
 }
 
-// Describes what blocked the request when it gave up: the current holder according to the servers, or else
-// `known`.
+// Describes what blocked the request when it gave up, from the current status of the names if possible.
+// `holder` is the blocker in the last reply, and `known` is the description that follows from that reply.
 std::string blocker_suffix(ClusterClient& cluster, const Global& global, const LockOptions& options,
                            const QueueWait& waited, const std::string& holder, const std::string& known) {
   if (global.quiet || waited.signal) return "";
   const auto blocker = find_blocker(cluster, global, options, holder);
-  return ": " + (blocker ? text_of(*blocker) : known);
+  const auto reason = blocker ? text_of(*blocker) : known;
+  return (reason.empty() ? "" : ": " + reason) + "; see `" +
+         status_command(global, blocker ? blocker->name : options.name) + "`";
 }
 
 std::string blocker_suffix(ClusterClient& cluster, const Global& global, const LockOptions& options,
                            const QueueWait& waited) {
-  if (!waited.queued || waited.queued->holder.empty()) return "";
+  if (!waited.queued) return "";
   const auto& holder = waited.queued->holder;
-  return blocker_suffix(cluster, global, options, waited, holder, "held by " + holder);
+  return blocker_suffix(cluster, global, options, waited, holder, holder.empty() ? "" : "held by " + holder);
 }
 
 }  // namespace
@@ -84,7 +91,7 @@ AcquireResult classify_wait(const QueueWait& waited, ClusterClient& cluster, con
   const auto late = [&](bool reached) {
     return not_acquired(
         (options.wait ? " within " + base::format_duration(*options.wait) : " in time") +
-        (reached ? blocker_suffix(cluster, global, options, waited) : ": no server has answered yet"));
+        (reached ? blocker_suffix(cluster, global, options, waited) : ": no server has replied yet"));
   };
   // The wait has ended, perhaps after a very short time, so one more request checks whether the cluster is
   // reachable.
@@ -104,7 +111,10 @@ AcquireResult classify_wait(const QueueWait& waited, ClusterClient& cluster, con
                 blocker_suffix(cluster, global, options, waited, held.holder,
                                "held for " + format_rounded(held.held_for) + " by " + held.holder));
           },
-          [&](client::Blocked) { return not_acquired(std::string(": ") + client::Blocked::kMessage); },
+          [&](client::Blocked) {
+            return not_acquired(
+                blocker_suffix(cluster, global, options, waited, "", client::Blocked::kMessage));
+          },
           [&](const client::WaitExpired& wait) { return wait.is_confirmed ? late(true) : timed_out(); },
           [&](const client::RateLimited& limited) {
             Result result = timed_out();
@@ -112,12 +122,14 @@ AcquireResult classify_wait(const QueueWait& waited, ClusterClient& cluster, con
             return result;
           },
           [&](const lock::Superseded& s) {
-            return not_acquired(": " + s.by + " came later and took its place in the queue (--queue newest)");
+            return not_acquired(": a newer request from " + s.by +
+                                " replaced this one (--queue newest); see `" +
+                                status_command(global, options.name) + "`");
           },
           [&](const lock::Deadlock& cycle) -> Result { return deadlock(global, options, cycle); },
           [&](const lock::Refused& refused) -> Result {
             if (!waits_for_itself(refused)) return refused;
-            return Deadlock{{options.title() + " would wait for itself: " + refused.text()}};
+            return Deadlock{{"deadlock: cannot acquire " + options.title() + ": " + refused.text()}};
           },
           [](const lock::SessionExpired&) -> Result { return SessionLost{}; },
           // A hold that is bound to the session ends with it, so nothing remains.
@@ -127,8 +139,7 @@ AcquireResult classify_wait(const QueueWait& waited, ClusterClient& cluster, con
             return nothing ? not_reached() : OutcomeUnknown{};
           },
           [](client::UnexpectedReply reply) -> Result {
-            return Refused{std::string("the server gave an answer that does not belong to the question: ") +
-                           reply.kind};
+            return Refused{std::string("unexpected reply from the server: ") + reply.kind};
           }},
       client::interpret_acquire(waited.outcome, waited.queued));
 }
@@ -161,7 +172,8 @@ AcquireResult acquire_lock(ClusterClient& cluster, Signals& signals, const Globa
     const auto stands = cluster.ask(check, global.timeout);
     const auto* reply = base::get_if<lock::Reply>(&stands.outcome);
     if (reply && base::holds_alternative<lock::NotHeld>(*reply))
-      return Refused{"it is not held with token " + std::to_string(options.shown->value) + " (any more)"};
+      return Refused{"not held with token " + std::to_string(options.shown->value) + "; see `" +
+                     status_command(global, options.name) + "`"};
   }
   const auto waited = wait_in_queue(cluster, signals, global, options, request_of(global, options, detached));
   auto acquired = classify_wait(waited, cluster, global, options, detached.has_value());
@@ -187,36 +199,41 @@ AcquireResult acquire_lock(ClusterClient& cluster, Signals& signals, const Globa
 
 int exit_code_of(const AcquireResult& acquired, const Global& global, const LockOptions& options,
                  bool runs_command) {
-  return base::visit(
-      base::Overload{
-          [](const Granted&) -> int { return cli::kYes; },
-          [&](const NotInTime& late) {
-            print_notice(global.quiet, late.why);
-            return options.timeout_code;
-          },
-          [&](const NotReached& absent) {
-            return fail(absent.why, runs_command ? cli::kFailed : cli::kNotInTime);
-          },
-          [&](const OutcomeUnknown&) -> int {
-            return fail("whether " + options.title() +
-                            " was acquired is unknown: the cluster was lost while asking; "
-                            "a hold that nobody renews ends by itself",
-                        cli::kUnknownOutcome);
-          },
-          [&](const Refused& refused) {
-            return fail(options.title() + ": " + refused.why, runs_command ? cli::kFailed : cli::kUsage);
-          },
-          [&](const lock::Refused& refused) {
-            const auto& its = lock::class_of(refused);
-            return fail(refused, runs_command ? its.run_exit_code : its.exit_code, options.title() + ": ");
-          },
-          [&](const SessionLost&) { return fail(options.title() + ": the session expired while waiting"); },
-          [&](const Deadlock& refused) -> int {
-            for (const auto& line : refused.lines) print_error(line, cli::kDeadlock);
-            return cli::kDeadlock;
-          },
-          [](const Interrupted& by) -> int { return ended_by(by.signal); }},
-      acquired);
+  return base::visit(base::Overload{[](const Granted&) -> int { return cli::kYes; },
+                                    [&](const NotInTime& late) {
+                                      print_notice(global.quiet, late.why);
+                                      return options.timeout_code;
+                                    },
+                                    [&](const NotReached& absent) {
+                                      return fail(absent.why, runs_command ? cli::kFailed : cli::kNotInTime);
+                                    },
+                                    [&](const OutcomeUnknown&) -> int {
+                                      return fail(
+                                          "outcome unknown: the cluster became unreachable while acquiring " +
+                                              options.title() +
+                                              "; if the lock was granted, it expires with its lease",
+                                          cli::kUnknownOutcome);
+                                    },
+                                    [&](const Refused& refused) {
+                                      return fail("cannot acquire " + options.title() + ": " + refused.why,
+                                                  runs_command ? cli::kFailed : cli::kUsage);
+                                    },
+                                    [&](const lock::Refused& refused) {
+                                      const auto& its = lock::class_of(refused);
+                                      return fail(refused, runs_command ? its.run_exit_code : its.exit_code,
+                                                  "cannot acquire " + options.title() + ": ");
+                                    },
+                                    [&](const SessionLost&) {
+                                      return fail("cannot acquire " + options.title() +
+                                                  ": the session expired while waiting; try again");
+                                    },
+                                    [&](const Deadlock& refused) -> int {
+                                      for (const auto& line : refused.lines)
+                                        print_error(line, cli::kDeadlock);
+                                      return cli::kDeadlock;
+                                    },
+                                    [](const Interrupted& by) -> int { return ended_by(by.signal); }},
+                     acquired);
 }
 
 }  // namespace lockctl

@@ -54,7 +54,7 @@ AcquireResult acquire_lock(ClusterClient& cluster, Signals& signals, const Globa
 // Returns the options with the names that were granted from a pool.
 LockOptions held_of(const Global& global, const LockOptions& requested, const Granted& granted);
 
-// Classifies the result of a wait. Other verbs that wait use it for results other than a grant.
+// Classifies the result of a wait. Other subcommands that wait use it for results other than a grant.
 AcquireResult classify_wait(const QueueWait& waited, ClusterClient& cluster, const Global& global,
                             const LockOptions& options, bool leaves_something);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cli/common/shell_word.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "net/os/clock.hpp"
 
@@ -10,46 +11,80 @@ namespace {
 
 using namespace std::chrono_literals;
 
-Blocker blocker_of(const lock::Holder& holder, const Global& global, const LockOptions& options,
+// Returns whether the holders alone would let the request in.
+bool holders_admit(const Global& global, const LockOptions& options, const lock::NameView& view) {
+  if (view.holders.empty()) return true;
+  const auto wanted = std::ranges::find(options.locks, global.short_name(view.name), &lock::Wanted::name);
+  if (wanted == options.locks.end() || wanted->mode != view.holders.front().mode) return false;
+  const auto* counted = base::get_if<lock::Counted>(&wanted->mode);
+  return counted ? view.holder_count < counted->limit : base::holds_alternative<lock::Shared>(wanted->mode);
+}
+
+// Returns the cause that lasts longest. Older servers do not report causes.
+const char* cause_of_block(const lock::NameView& view) {
+  const auto last = std::ranges::max_element(view.blocks, {}, &lock::BlockView::left);
+  if (last != view.blocks.end() && last->left >= view.grace_period.value_or(0ms))
+    return last->broken ? "a broken hold" : "a lock delay";
+  return view.grace_period ? "a cluster recovery" : "a lock delay, a broken hold or a cluster recovery";
+}
+
+// `holder` is null if the name has none.
+Blocker blocker_of(const lock::Holder* holder, const Global& global, const LockOptions& options,
                    const lock::NameView& view) {
   Blocker blocker;
-  if (options.locks.size() > 1) blocker.name = global.short_name(view.name);
-  blocker.holder = holder.who;
-  blocker.note = holder.note;
-  blocker.others = view.holder_count - 1;
-  blocker.since = net::now() - holder.held_for;
+  blocker.name = global.short_name(view.name);
+  blocker.is_one_of_several = options.locks.size() > 1;
   blocker.ahead = view.ahead;
+  if (holder) {
+    blocker.holder = holder->who;
+    blocker.note = holder->note;
+    blocker.others = view.holder_count - 1;
+    blocker.since = net::now() - holder->held_for;
+  }
+  if (!holders_admit(global, options, view)) return blocker;
+  if (view.blocked_for) {
+    blocker.blocked_until = net::now() + *view.blocked_for;
+    blocker.blocked_by = cause_of_block(view);
+  } else if (view.ahead.value_or(view.waiters) > 0) {
+    // Servers at level 1 do not list the waiters.
+    blocker.first_waiter = view.line.empty() ? "another client" : view.line.front().who;
+  }
   return blocker;
+}
+
+// Returns why a request that no holder conflicts with is not granted, or "" if this name does not block it.
+std::string restriction_of(const Blocker& blocker) {
+  if (blocker.blocked_until) {
+    return "blocked for another " +
+           format_rounded(std::max<base::Duration>(*blocker.blocked_until - net::now(), 0ms)) + " by " +
+           blocker.blocked_by;
+  }
+  return blocker.first_waiter ? "reserved for " + *blocker.first_waiter + ", which is first in the wait queue"
+                              : "";
 }
 
 }  // namespace
 
 Blocker blocker_in(const Global& global, const LockOptions& options, const lock::NameView& view) {
-  if (!view.holders.empty()) return blocker_of(view.holders.front(), global, options, view);
-  Blocker blocker;
-  if (options.locks.size() > 1) blocker.name = global.short_name(view.name);
-  if (view.blocked_for) blocker.blocked_until = net::now() + *view.blocked_for;
-  blocker.ahead = view.ahead;
-  return blocker;
+  return blocker_of(view.holders.empty() ? nullptr : &view.holders.front(), global, options, view);
 }
 
 std::string text_of(const Blocker& blocker) {
-  const auto now = net::now();
-  const auto name = blocker.name.empty() ? "" : blocker.name + " is ";
+  const auto subject = blocker.is_one_of_several ? blocker.name + " is " : "";
+  const auto restriction = restriction_of(blocker);
   if (blocker.holder.empty()) {
-    if (!blocker.blocked_until) return name + "held by nobody";
-    return name + "given to nobody for another " +
-           format_rounded(std::max<base::Duration>(*blocker.blocked_until - now, 0ms)) +
-           ", after an unclean end, a break or a recovery";
+    if (!restriction.empty()) return subject + restriction;
+    return blocker.is_one_of_several ? subject + "free, but other requested locks are not" : "not held";
   }
-  return name + "held for " + format_rounded(now - blocker.since) + " by " + blocker.holder +
+  return subject + "held for " + format_rounded(net::now() - blocker.since) + " by " + blocker.holder +
          (blocker.others > 0 ? " and " + std::to_string(blocker.others) + " more" : "") +
-         (blocker.note.empty() ? "" : " (note: " + blocker.note + ")");
+         (blocker.note.empty() ? "" : " (note: " + blocker.note + ")") +
+         (restriction.empty() ? "" : " and " + restriction);
 }
 
 std::string identity_of(const Blocker& blocker) {
   return blocker.name + '\n' + blocker.holder + '\n' + blocker.note + '\n' +
-         (blocker.ahead ? std::to_string(*blocker.ahead) : "");
+         blocker.first_waiter.value_or("") + '\n' + (blocker.ahead ? std::to_string(*blocker.ahead) : "");
 }
 
 std::optional<Blocker> find_blocker(ClusterClient& cluster, const Global& global, const LockOptions& options,
@@ -64,10 +99,17 @@ std::optional<Blocker> find_blocker(ClusterClient& cluster, const Global& global
     const auto* view = reply ? base::get_if<lock::NameView>(reply) : nullptr;
     if (!view) break;
     const auto its = std::ranges::find(view->holders, holder, &lock::Holder::who);
-    if (its != view->holders.end()) return blocker_of(*its, global, options, *view);
-    if (!found && !view->holders.empty()) found = blocker_in(global, options, *view);
+    if (its != view->holders.end()) return blocker_of(&*its, global, options, *view);
+    // If no name has that holder, the reply was about a restriction, or the lock has changed hands.
+    auto blocker = blocker_in(global, options, *view);
+    if (!restriction_of(blocker).empty() || (!found && !blocker.holder.empty())) found = std::move(blocker);
   }
   return found;
+}
+
+std::string status_command(const Global& global, const std::string& name) {
+  return "lockctl " + (global.ns.empty() ? "" : "--ns " + cli::shell_word(global.ns) + " ") + "status " +
+         cli::shell_word(name);
 }
 
 }  // namespace lockctl

@@ -11,12 +11,16 @@
 namespace lockctl {
 
 struct Blocker {
-  std::string name;          // empty unless several names were requested
-  std::string holder;        // empty if the name has no holder
-  std::string note;          // the holder's note
-  std::uint64_t others = 0;  // the number of further holders
+  std::string name;
+  bool is_one_of_several = false;  // several names were requested
+  std::string holder;              // empty if the name has no holder
+  std::string note;                // the holder's note
+  std::uint64_t others = 0;        // the number of further holders
   base::Instant since;
   std::optional<base::Instant> blocked_until;
+  std::string blocked_by;  // the cause, such as `a lock delay`
+  // This is set if the request is compatible with the holders, so that an earlier waiter is what blocks it.
+  std::optional<std::string> first_waiter;
   std::optional<std::uint64_t> ahead;  // the number of earlier waiters
 };
 
@@ -28,8 +32,11 @@ std::string text_of(const Blocker& blocker);
 std::string identity_of(const Blocker& blocker);
 
 // Queries the holders of the requested names. `holder` is the blocker from the last reply. Returns nullopt if
-// the names are free by now or no server replies soon.
+// nothing blocks them any longer or no server replies soon.
 std::optional<Blocker> find_blocker(ClusterClient& cluster, const Global& global, const LockOptions& options,
                                     const std::string& holder);
+
+// Returns `lockctl status NAME` in a form that can be pasted into a shell.
+std::string status_command(const Global& global, const std::string& name);
 
 }  // namespace lockctl

@@ -41,9 +41,8 @@ std::vector<std::string> command_environment(const Global& global, ClusterClient
 base::Status check_leftovers_found(const LockOptions& options) {
   if (options.allow_leftovers || cli::procfs() >= 0) return base::Done{};
   return base::Error{
-      "/proc doesn't show this process, so what the command leaves behind could not be ended: mount it "
-      "(mount "
-      "-t proc proc /proc), or accept that with --allow-leftovers"};
+      "cannot track the processes of the command: /proc does not show this process; "
+      "mount it with `mount -t proc proc /proc`, or use --allow-leftovers"};
 }
 
 }  // namespace lockctl

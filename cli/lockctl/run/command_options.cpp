@@ -2,42 +2,48 @@
 
 #include "cli/common/environment.hpp"
 #include "cli/lockctl/args/values.hpp"
+#include "cli/lockctl/run/name_hints.hpp"
 #include "cli/lockctl/run/public_command.hpp"
 
 namespace lockctl {
 
 void CommandFlags::declare(Flags& flags) {
-  flags.value("-c,--command", shell_line, "LINE",
-              "Instead of `-- CMD...`: a line for the shell, by $SHELL or /bin/sh");
+  flags.value("-c,--command", shell_line, "LINE", "Run LINE with $SHELL or /bin/sh instead of COMMAND");
   flags.command(arguments);
 }
 
 // As in flock(1), the user's shell runs the value of -c.
 std::vector<std::string> CommandFlags::read(const std::string& form) const {
   if (arguments.empty() && shell_line.empty())
-    throw UsageError("which command? Write it behind `--`: lockctl " + form + " -- CMD...");
+    throw UsageError("missing command; usage: lockctl " + form + " -- COMMAND [ARG...]");
   if (shell_line.empty()) return arguments;
   if (!arguments.empty())
-    throw UsageError("-c and a command behind `--` contradict each other: give one of them");
+    throw UsageError(
+        "-c cannot be used with a second command; put the whole command line in quotes after -c");
   const auto shell = cli::environment("SHELL");
   return {shell.empty() ? "/bin/sh" : shell, "-c", shell_line};
 }
 
 void LockedCommandFlags::declare(Flags& flags) {
+  flags.section("Options");
   command.declare(flags);
-  flags.value("-k,--kill-after", kill_after, "DUR",
-              "From TERM to KILL (the least of 5s, a third of the lease and of --max-hold)");
-  flags.toggle("--allow-leftovers", allow_leftovers,
-               "Run also where /proc is missing, so that what the command leaves behind can't be ended",
-               "LOCKD_ALLOW_LEFTOVERS");
-  flags.toggle("--show-args", show_args, "Tell others the command with its arguments, not its program alone",
+  flags.section("Process options");
+  flags.value("-k,--kill-after", kill_after, "DURATION",
+              "Time from SIGTERM to SIGKILL (default: 5s, but at most a third of --ttl and --max-hold)");
+  flags.toggle("--show-args", show_args, "Show the arguments of the command to other clients",
                "LOCKD_SHOW_ARGS");
+  flags.toggle("--allow-leftovers", allow_leftovers,
+               "Run without /proc, although leftover processes can survive", "LOCKD_ALLOW_LEFTOVERS");
 }
 
 // Calls that may throw come before the braces: GCC 12 destroys the members of an aggregate twice if a later
-// initialiser throws.
+// initializer throws.
 LockedCommand LockedCommandFlags::read(const std::string& verb, const Global& global,
                                        const char* exclusive) const {
+  if (command.arguments.empty() && command.shell_line.empty() && looks_like_descriptor(lock.name)) {
+    throw UsageError("missing command: " + lock.name + " is a lock name here, not a file descriptor; " +
+                     "to hold a lock until the script exits, use `lockctl acquire --while-pid $$ NAME`");
+  }
   const auto arguments = command.read(verb + " NAME");
   if (exclusive) lock.check_exclusive(exclusive);
   const auto grace = read_maybe_duration("-k", kill_after);

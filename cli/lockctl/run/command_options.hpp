@@ -1,4 +1,4 @@
-// The flags and options for a command that a verb runs, with or without a lock.
+// The flags and options for a command that a subcommand runs, with or without a lock.
 #pragma once
 
 #include <optional>
@@ -27,13 +27,15 @@ struct CommandFlags {
 };
 
 struct LockedCommandFlags {
+  static constexpr const char* kTtlAbout = "Lease, renewed while the command runs (default: 15s)";
+
   LockFlags lock;
   CommandFlags command;
   std::string kill_after;
   bool allow_leftovers = false;
   bool show_args = false;
 
-  // The verb declares the flags of the lock itself, before it calls this.
+  // The subcommand declares the flags of the lock itself, before it calls this.
   void declare(Flags& flags);
   // If `exclusive` is set, only one exclusive name is allowed, and errors call it so, such as `a job`.
   LockedCommand read(const std::string& verb, const Global& global, const char* exclusive = nullptr) const;

@@ -4,6 +4,7 @@
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
+#include "cli/lockctl/run/name_hints.hpp"
 #include "cli/lockctl/run/run_locked.hpp"
 #include "cli/lockctl/run/verbs.hpp"
 #include "net/os/clock.hpp"
@@ -12,12 +13,25 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kElectHelp = R"(
-  lockctl elect scheduler -- ./scheduler     on three machines: one of them runs it, two stand by
+Run the same command line on several machines for leader election: one acquires the lock NAME and
+runs the command, and the others wait as standbys.
 
-When the lock is lost the command and all that it started are dead before another machine runs it,
-and this one stands for election again. When the command ends by itself, elect gives the lock back and
-ends with its code.
-Exit codes as of run. The command sees what `lockctl run` would give it.)";
+If the lock is lost, the command and all its descendants are stopped before another machine starts
+it, and lockctl waits for the lock again. If the command exits, lockctl releases the lock and exits
+with the same code. Without -w, lockctl keeps retrying while the cluster is unreachable.
+
+Examples:
+  # Run one scheduler; start this on every machine that can take over
+  lockctl elect scheduler -- ./scheduler
+
+  # Fail over within about five seconds after a crash
+  lockctl elect -t 5s scheduler -- ./scheduler
+
+Exit codes:
+  As for `lockctl run`, except that a lost lock starts a new election instead of exiting with 122.
+
+Environment:
+  The command gets the same variables as under `lockctl run`.)";
 
 using namespace std::chrono_literals;
 
@@ -25,6 +39,7 @@ using namespace std::chrono_literals;
 constexpr base::Duration kPauseMin = 250ms, kPauseMax = 5s;
 
 int elect(const Global& global, const LockedCommand& command) {
+  print_name_hints(global, command.lock);
   auto wait = kPauseMin;
   for (;;) {
     const auto begun = net::now();
@@ -33,7 +48,7 @@ int elect(const Global& global, const LockedCommand& command) {
       case RunEnd::over:
         return result.code;
       case RunEnd::lost:
-        print_notice(global.quiet, "stands for " + command.lock.title() + " again");
+        print_notice(global.quiet, "waiting to acquire " + command.lock.title() + " again");
         // A lock that is lost right after the grant may keep failing, so the retry backs off.
         if (net::now() - begun < kPauseMax) {
           std::this_thread::sleep_for(wait);
@@ -55,7 +70,7 @@ struct ElectFlags {
   LockedCommandFlags run;
 
   void declare(Flags& flags) {
-    run.lock.declare_exclusive(flags, "The lease, renewed while the command runs (15s)");
+    run.lock.declare_exclusive(flags, LockedCommandFlags::kTtlAbout);
     run.declare(flags);
   }
   Action read(const Global& global) const {
@@ -67,7 +82,7 @@ struct ElectFlags {
 
 Verb elect_verb() {
   return {.name = "elect",
-          .about = "Keep exactly one such command running on all machines",
+          .about = "Run a command on one machine at a time, with failover",
           .help = kElectHelp,
           .declare = declare<ElectFlags>,
           .names_lock = true};

@@ -23,12 +23,30 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kFenceHelp = R"(
-  lockctl run db -- sh -c 'lockctl fence /mnt/share/db.token -- cp new.db /mnt/share/db'
+Protect a resource from a stale holder, one whose lease expired while it was paused or cut off.
+FILE stores the highest fencing token seen so far. If the token is lower, the command is not run.
+Otherwise the token is stored and the command is run. Keep FILE next to the resource, and use one
+FILE for each lock. No server is contacted.
 
-FILE lies beside what is to be protected and keeps the highest token that it was shown. A lower one is
-refused with exit code 122, so that a holder who has overslept its lease can't write any more. The file is
-locked while the command runs: a newer holder waits for an older one's last write. Without --token:
-LOCKD_TOKEN. Exit codes: the command's; 122 a higher token was there; 125 not started.)";
+FILE stays locked with flock(2) while the command runs, so a newer holder waits for the last write
+of an older one.
+
+Examples:
+  # Replace a shared file unless a newer holder has already written to it
+  lockctl run db -- lockctl fence /mnt/share/db.token -- cp new.db /mnt/share/db
+
+  # Use a token that `lockctl acquire` printed
+  lockctl fence /mnt/share/db.token --token "$token" -- cp new.db /mnt/share/db
+
+Exit codes:
+  The exit code of the command, or:
+  122  The token is stale: FILE contains a higher one
+  125  The command was not started: usage error, or FILE cannot be used
+  126  The command is not executable
+  127  The command was not found
+
+Environment:
+  LOCKD_TOKEN  The token if --token is not given; `lockctl run` sets it)";
 
 struct Fence {
   std::string file;
@@ -37,24 +55,23 @@ struct Fence {
   std::vector<std::string> command;
 };
 
-int fail_at(const Fence& fence, const std::string& what) {
-  return fail(fence.file + ": " + what + ": " + std::strerror(errno), cli::kFailed);
+int fail_at(const Fence& fence, const std::string& action) {
+  return fail("cannot " + action + " token file " + fence.file + ": " + std::strerror(errno), cli::kFailed);
 }
 
 // Returns 0 if the file is empty.
 base::Result<std::uint64_t> read_highest_token(int fd) {
   char text[64];
   const auto n = ::pread(fd, text, sizeof text, 0);
-  if (n < 0)
-    return base::Error{std::string("cannot be read: ") + std::strerror(errno), base::ErrorCode::system};
+  if (n < 0) return base::Error{std::strerror(errno), base::ErrorCode::system};
   const std::string_view found(text, static_cast<std::size_t>(n));
   if (found.empty()) return std::uint64_t{0};
   const auto line = found.substr(0, found.find('\n'));
   const auto token = cli::parse_token(line);
   if (!token || line.size() + 1 != found.size()) {
     return base::Error{
-        "holds something that is no token: give `fence` a file of its own, or empty this one once no command "
-        "that it fences can be running"};
+        "its content is not a token; use a separate file, or empty this one when no fenced command is "
+        "running"};
   }
   return token.value();
 }
@@ -122,18 +139,18 @@ int exec_command(const Fence& fence) {
 
 int run_fenced(const Fence& fence) {
   const int fd = ::open(fence.file.c_str(), O_RDWR | O_CREAT, 0666);
-  if (fd < 0) return fail_at(fence, "cannot be opened");
-  if (!lock_file(fd)) return fail_at(fence, "cannot be locked");
+  if (fd < 0) return fail_at(fence, "open");
+  if (!lock_file(fd)) return fail_at(fence, "lock");
   const auto seen = read_highest_token(fd);
-  if (!seen) return fail(fence.file + " " + seen.error(), cli::kFailed);
+  if (!seen) return fail("cannot read token file " + fence.file + ": " + seen.error(), cli::kFailed);
   const auto token = token_for(fd, fence);
   if (token < seen.value()) {
-    print_error("refused: token " + std::to_string(token) + " is older than " + std::to_string(seen.value()) +
-                    ", which " + fence.file + " has seen: the lock has gone to somebody else since",
+    return fail("stale token " + std::to_string(token) + ": " + fence.file + " has already seen token " +
+                    std::to_string(seen.value()) +
+                    ", so the lock has had a newer holder; acquire the lock again",
                 cli::kLost);
-    return cli::kLost;
   }
-  if (token > seen.value() && !write_token(fd, token)) return fail_at(fence, "cannot be written");
+  if (token > seen.value() && !write_token(fd, token)) return fail_at(fence, "write");
   remember_lock(fd, cli::name_held(cli::environment("LOCKD_HELD"), token));
   return exec_command(fence);
 }
@@ -143,9 +160,9 @@ struct FenceFlags {
   CommandFlags command;
 
   void declare(Flags& flags) {
-    flags.operand("FILE", file, "Keeps the highest token; beside what is to be protected");
-    command.declare(flags);
+    flags.operand("FILE", file, "File that stores the highest token; created if it is missing");
     declare_token(flags, token);
+    command.declare(flags);
   }
   Action read(const Global&) const {
     const auto arguments = command.read("fence FILE");
@@ -158,7 +175,7 @@ struct FenceFlags {
 
 Verb fence_verb() {
   return {.name = "fence",
-          .about = "Run a command unless a file has seen a higher token",
+          .about = "Run a command only if its fencing token is not stale",
           .help = kFenceHelp,
           .declare = declare<FenceFlags>};
 }

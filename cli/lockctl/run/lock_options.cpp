@@ -4,6 +4,7 @@
 
 #include "cli/lockctl/args/lock_flags.hpp"
 #include "cli/lockctl/args/values.hpp"
+#include "cli/lockctl/run/name_hints.hpp"
 #include "core/base/duration.hpp"
 
 namespace lockctl {
@@ -22,7 +23,7 @@ std::vector<std::string> split(const std::string& text) {
 lock::Mode mode_of(const LockFlags& given) {
   const int modes_given =
       (given.exclusive ? 1 : 0) + (given.shared ? 1 : 0) + (given.permits.empty() ? 0 : 1);
-  if (modes_given > 1) throw UsageError("-x, -s and -S contradict each other: give one of them");
+  if (modes_given > 1) throw UsageError("only one of -x, -s and -S can be used");
   if (given.shared) return lock::Shared{};
   if (given.permits.empty()) return lock::Exclusive{};
   return lock::Counted{read_number<std::uint32_t>("-S", given.permits, 1, 1'000'000)};
@@ -33,18 +34,19 @@ std::vector<lock::Wanted> wanted(const std::string& names, const LockFlags& give
   std::vector<lock::Wanted> locks;
   if (names.empty()) check_name(names, global);
   for (auto name : split(names)) {
-    if (name.empty()) throw UsageError("'" + names + "': a name is missing beside a comma");
+    if (name.empty()) throw UsageError("empty lock name in '" + names + "'; remove the extra comma");
     const bool shared = name.ends_with(":s");
     if (shared) name.resize(name.size() - 2);
+    refuse_absolute_path(name);
     check_name(name, global);
     if (std::ranges::find(locks, name, &lock::Wanted::name) != locks.end())
-      throw UsageError("'" + names + "' has " + name + " twice");
+      throw UsageError("lock name " + name + " appears twice in '" + names + "'");
     locks.push_back({name, shared ? lock::Mode(lock::Shared{}) : mode});
   }
   const auto most = lock::widest_limits(lock::Limits()).names_per_request;
   if (locks.size() > most) {
-    throw UsageError(std::to_string(locks.size()) + " names are too many: at most " + std::to_string(most) +
-                     " in one request");
+    throw UsageError("too many lock names (" + std::to_string(locks.size()) + "); the limit is " +
+                     std::to_string(most) + " per request");
   }
   return locks;
 }
@@ -52,10 +54,10 @@ std::vector<lock::Wanted> wanted(const std::string& names, const LockFlags& give
 // Parses `gpu1,gpu2`, `2/gpu1,gpu2,gpu3`, `gpu*` or `2/gpu*`.
 void read_pool(const LockFlags& given, const Global& global, LockOptions& options) {
   if (!given.name.empty())
-    throw UsageError("'" + given.name +
-                     "' and --any contradict each other: all names of the pool stand in --any");
+    throw UsageError("--any cannot be used with the lock name '" + given.name +
+                     "'; list all names in --any, separated by commas");
   if (!given.token.empty())
-    throw UsageError("--token and --any contradict each other: name the lock whose token it is");
+    throw UsageError("--token cannot be used with --any; name the lock that the token belongs to");
   auto names = given.any;
   options.any = 1;
   const auto slash = names.find('/');
@@ -67,11 +69,12 @@ void read_pool(const LockFlags& given, const Global& global, LockOptions& option
   options.locks = wanted(names, given, global);
   if (names.find_first_of("*?[") != std::string::npos) {
     if (options.locks.size() > 1)
-      throw UsageError("--any: give either names or one pattern such as gpu*, not '" + names + "'");
+      throw UsageError("--any: invalid pool '" + names +
+                       "'; use a list of names or a single pattern such as 'gpu*'");
     options.pattern = options.locks.front().name;
   } else if (options.any > options.locks.size()) {
-    throw UsageError("--any: " + std::to_string(options.any) + " of " + std::to_string(options.locks.size()) +
-                     " names can't be had");
+    throw UsageError("--any: cannot acquire " + std::to_string(options.any) + " locks from a list of " +
+                     std::to_string(options.locks.size()));
   } else if (options.any == options.locks.size()) {
     options.any = 0;
   }
@@ -81,7 +84,7 @@ lock::Queueing queueing_of(const LockFlags& given) {
   const std::string level = "priority=";
   const auto& queue = given.queue;
   if (given.barge) {
-    if (!queue.empty()) throw UsageError("--barge and --queue contradict each other: give one of them");
+    if (!queue.empty()) throw UsageError("--barge cannot be used with --queue");
     return lock::Barge{};
   }
   if (queue.starts_with(level)) {
@@ -89,7 +92,7 @@ lock::Queueing queueing_of(const LockFlags& given) {
         read_number<std::int32_t>("--queue priority", queue.substr(level.size()), -1'000'000, 1'000'000)};
   }
   if (queue == "priority")
-    throw UsageError("--queue priority: give a level, such as priority=5; fifo is level 0");
+    throw UsageError("--queue priority: missing number; use for example priority=5 (fifo is priority 0)");
   if (queue.empty()) return lock::Fifo{};
   read_one_of("--queue", queue, {"fifo", "newest", "priority=N"});
   return queue == "newest" ? lock::Queueing(lock::Newest{}) : lock::Queueing(lock::Fifo{});
@@ -105,23 +108,28 @@ std::string LockOptions::title() const {
   return out;
 }
 
-void LockFlags::declare(Flags& flags, const char* ttl_about, std::vector<const char*> instead) {
-  flags.value("--any", any, "[N/]NAMES",
-              "Instead of NAME: the first that is free of gpu1,gpu2, or N of them; gpu*: see below");
-  instead.push_back("--any");
-  flags.operand_unless(instead, "NAME", name, "Such as builds/site; or several: a,b,c:s (c shared)");
-  flags.toggle("-x,-e,--exclusive", exclusive, "One holder at a time (the default)");
-  flags.toggle("-s,--shared", shared, "Together with others that hold it shared");
-  flags.value("-S,--semaphore", permits, "N", "At most N holders, the same N for everybody");
+void LockFlags::declare(Flags& flags, const char* ttl_about) {
   declare_waiting(flags, ttl_about);
-  flags.toggle("--barge", barge, "Past those who wait, where no holder is in the way");
-  flags.value("--queue", queue, "fifo|newest|priority=N",
-              "Where to wait: fifo, newest (in the place of an earlier one) or a level");
-  flags.value("--max-hold", max_hold, "DUR",
-              "The hold ends so long after its grant, whatever is renewed; a command gets TERM before");
-  flags.value("--lock-delay", lock_delay, "DUR",
-              "Nobody gets it for so long after an end that was not clean");
-  flags.value("--token", token, "T", "Enter the hold that `acquire` printed this for");
+  flags.toggle("-s,--shared", shared, "Acquire a shared (read) lock");
+  flags.toggle("-x,-e,--exclusive", exclusive, "Acquire an exclusive (write) lock; this is the default");
+  flags.value("-S,--semaphore", permits, "N", "Allow up to N holders; all of them must use the same N");
+  flags.section("Wait queue options");
+  flags.value(
+      "--queue", queue, "fifo|newest|priority=N",
+      "Wait in order, replace an earlier `newest` waiter, or go before lower priorities (default: fifo)");
+  flags.toggle("--barge", barge, "Skip the wait queue if no holder conflicts");
+  flags.section("Lock options");
+  flags.value("--any", any, "[N/]NAMES", "Instead of NAME, acquire any one (or N) of a list or pattern");
+  flags.value("--max-hold", max_hold, "DURATION", "End the hold this long after the grant, despite renewals");
+  flags.value("--lock-delay", lock_delay, "DURATION",
+              "Block the lock for this long if it expires instead of being released");
+  flags.value("--token", token, "TOKEN", "Re-acquire the hold for which `acquire` printed this token");
+}
+
+void LockFlags::declare_names(Flags& flags, std::vector<const char*> instead) {
+  instead.push_back("--any");
+  flags.operand_unless(instead, "NAME", name,
+                       "Lock name, such as builds/site, or a list: a,b:s (b is shared)");
 }
 
 void LockFlags::declare_exclusive(Flags& flags, const char* ttl_about) {
@@ -129,17 +137,20 @@ void LockFlags::declare_exclusive(Flags& flags, const char* ttl_about) {
   declare_waiting(flags, ttl_about);
 }
 
+// The additional long names are those of flock(1).
 void LockFlags::declare_waiting(Flags& flags, const char* ttl_about) {
-  flags.toggle("-n,--no-wait", no_wait, "Don't wait: 124 at once when it is held");
-  flags.value("-w,--wait", wait, "DUR", "Wait at most so long; for ever unless given");
-  flags.value("-t,--ttl", ttl, "TTL", ttl_about);
-  flags.value("-E,--timeout-code", timeout_code, "CODE", "Exit with this instead of 124");
-  flags.value("--note", request.note, "TEXT", "Shown to those who wait");
+  flags.toggle("-n,--no-wait,--nonblock,--nonblocking,--nb", no_wait,
+               "Exit with 124 at once if the lock is held");
+  flags.value("-w,--wait", wait, "DURATION", "Exit with 124 after waiting this long (default: no limit)");
+  flags.value("-E,--timeout-code,--conflict-exit-code", timeout_code, "CODE",
+              "Exit with CODE instead of 124");
+  flags.value("-t,--ttl", ttl, "DURATION", ttl_about);
+  flags.value("--note", request.note, "TEXT", "Text to show to waiters and in `lockctl status`");
 }
 
 LockOptions LockFlags::read(const Global& global, const char* default_ttl) const {
-  if (no_wait && !wait.empty()) throw UsageError("-n and -w contradict each other: give one of them");
-  if (timeout_code < 0 || timeout_code > 255) throw UsageError("-E: an exit code is 0 to 255");
+  if (no_wait && !wait.empty()) throw UsageError("-n cannot be used with -w");
+  if (timeout_code < 0 || timeout_code > 255) throw UsageError("-E: the exit code must be between 0 and 255");
   check_text("--note", request.note);
   LockOptions options;
   const auto longest_wait = read_maybe_duration("-w", wait);
@@ -168,9 +179,10 @@ LockOptions LockFlags::read(const Global& global, const char* default_ttl) const
 }
 
 void LockFlags::check_exclusive(const std::string& what) const {
-  if (name.find(',') != std::string::npos) throw UsageError("'" + name + "': " + what + " has one name");
+  if (name.find(',') != std::string::npos)
+    throw UsageError("invalid name '" + name + "': " + what + " takes a single name, without commas");
   if (name.ends_with(":s"))
-    throw UsageError("'" + name + "': " + what + " is never shared: one name, without `:s`");
+    throw UsageError("invalid name '" + name + "': " + what + " cannot be shared; remove `:s`");
 }
 
 }  // namespace lockctl

@@ -41,8 +41,11 @@ struct LockFlags {
   bool barge = false;
   std::string queue, max_hold, lock_delay, token;
 
-  // `ttl_about` is the help of --ttl. `instead` lists flags of the verb that can also replace the name.
-  void declare(Flags& flags, const char* ttl_about, std::vector<const char*> instead = {});
+  // `ttl_about` is the help of --ttl. The caller may add flags to the last section, and then calls
+  // declare_names().
+  void declare(Flags& flags, const char* ttl_about);
+  // Declares NAME. `instead` lists the flags other than --any that can replace it.
+  void declare_names(Flags& flags, std::vector<const char*> instead = {});
   // Declares the flags for one exclusive name, without those for sharing and queueing.
   void declare_exclusive(Flags& flags, const char* ttl_about);
   LockOptions read(const Global& global, const char* default_ttl) const;

@@ -10,7 +10,9 @@
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/run/acquire_lock.hpp"
+#include "cli/lockctl/run/blocker.hpp"
 #include "cli/lockctl/run/command_environment.hpp"
+#include "cli/lockctl/run/name_hints.hpp"
 #include "cli/lockctl/run/once_runner.hpp"
 #include "cli/lockctl/run/verbs.hpp"
 
@@ -18,26 +20,51 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kOnceHelp = R"help(
-  lockctl once build/$(git rev-parse HEAD) -- make     once for a name: the others get the outcome
-  lockctl once --every '15 3 * * *' nightly -- ./job   once a period: the line of a crontab on ten machines
-  lockctl once --every monday --zone UTC week -- ./w   by the clock of a time zone
-  lockctl once --retries 5 --on-fail next job -- ./job a failure is tried again by the next who asks
-  lockctl once --input-hash "$(sha256sum <in)" j -- ./j  refused where the same job has another input
+The first caller runs the command. Other callers with the same NAME wait for it, print its recorded
+standard output and exit with its exit code. Output beyond value_bytes (see `lockctl limits`) is
+truncated, with a warning. If the caller that runs the command dies, the next waiter runs it again
+after the lease expires.
 
-The first caller runs the command. The others wait, then print what it printed on standard output (up
-to value_bytes, see `lockctl limits`; a cut is said on standard error) and exit with its code. If the
-runner dies, the next in line runs, once its lease is over, and sees LOCKD_ATTEMPT=2. The outcome is
-kept for --keep; without it for a day, or until a call that comes more than 20 hours after the run
-began. --keep, --retries, --on-fail and --input-hash of the first caller bind the job: who comes with
-others is refused. `lockctl status NAME --clear` forgets an outcome.
+The result is kept for --keep. Without --keep it is kept for 24 hours, but a call more than 20 hours
+after the run started runs the job again. `lockctl status NAME --clear` deletes the result.
 
-With --every the outcome is that of a period: who calls in the next one runs the job anew. The command
-sees when its period begins in LOCKD_PERIOD.
+With --every, the job runs once in each period. WHEN is a duration such as 1h; hour, day, week,
+month, year or a weekday; or five crontab fields.
 
-Exit codes: the command's, also where somebody else ran it; 124 no outcome in time, or with -n somebody
-runs it now; 122 the hold was lost while the command ran: its result counts for nothing; 120 nobody
-knows the outcome: all attempts ended without one, or the cluster was lost before it was recorded;
-125 not started, or refused. The record names the program, and its arguments with --show-args only.)help";
+All callers must use the same --keep, --retries, --on-fail and --input-hash as the first one. The
+status record shows the name of the program, but not its arguments unless --show-args is given.
+
+Examples:
+  # Build each commit once; other callers get the result
+  lockctl once build/$(git rev-parse HEAD) -- make
+
+  # Run a nightly job once, from the crontabs of several machines
+  lockctl once --every '15 3 * * *' nightly -- ./job
+
+  # Run once a week; the week starts on Monday at 00:00 UTC
+  lockctl once --every monday --zone UTC weekly -- ./report
+
+  # Let the next caller retry after a failure, at most five times
+  lockctl once --retries 5 --on-fail next import -- ./import
+
+  # Refuse a caller whose input differs from that of the first
+  lockctl once --input-hash "$(sha256sum <data.csv)" import -- ./import
+
+Exit codes:
+  The exit code of the command, even if another caller ran it, or:
+  120  Outcome unknown: no attempt recorded a result, or the cluster became unreachable
+  121  Deadlock
+  122  The lock was lost while the command ran, so its result was not accepted
+  123  The endpoints belong to different clusters
+  124  No result within -w, or with -n the job is running elsewhere; -E changes this code
+  125  The command was not started: usage error, refused request or unreachable cluster
+  126  The command is not executable
+  127  The command was not found
+
+Environment:
+  The command gets the same variables as under `lockctl run`, and:
+  LOCKD_ATTEMPT  The number of this attempt, starting at 1
+  LOCKD_PERIOD   With --every: the start of the period, such as 2026-12-20T03:15:00+01:00)help";
 
 using namespace std::chrono_literals;
 
@@ -74,24 +101,26 @@ std::string age_of(ClusterClient& cluster, const Global& global, const Once& onc
   const auto finished = cluster.ask(lock::Query(lock::GetStatus{global.full_name(once.lock.name)}), 1s);
   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
   const auto* view = reply ? base::get_if<lock::NameView>(reply) : nullptr;
-  return view && view->record ? ", " + format_rounded(view->record->age) + " ago" : "";
+  return view && view->record ? " " + format_rounded(view->record->age) + " ago" : "";
 }
 
 int replay(ClusterClient& cluster, const Global& global, const Once& once, const lock::OnceEnded& ended,
            bool waited) {
   const auto age = global.quiet || waited ? "" : age_of(cluster, global, once);
   cluster.close();
-  print(std::string(ended.output.view()));
+  print_unescaped(std::string(ended.output.view()));
   const auto& name = once.lock.name;
   if (ended.state == "lost") {
-    return fail(name + ": nobody knows its outcome: all of its " + std::to_string(ended.attempt) +
-                    " attempts ended without telling one, the last by " + ended.runner +
-                    "; `lockctl status " + name + " --clear` lets it run anew",
+    return fail(name + ": outcome unknown: attempt " + std::to_string(ended.attempt) + ", by " +
+                    ended.runner +
+                    ", was the last one allowed and recorded no result; to run the job again, use `" +
+                    status_command(global, name) + " --clear`",
                 cli::kUnknownOutcome);
   }
-  print_notice(global.quiet, name + " was run by " + ended.runner + age + ", attempt " +
-                                 std::to_string(ended.attempt) + ": code " + std::to_string(ended.code));
-  if (ended.cut) print_error("the output above is not whole: the servers keep no more of it");
+  print_notice(global.quiet, name + " was run by " + ended.runner + age + " (attempt " +
+                                 std::to_string(ended.attempt) + ", exit code " + std::to_string(ended.code) +
+                                 ")");
+  if (ended.cut) print_error("the replayed output is truncated: the servers did not store all of it");
   return static_cast<int>(std::clamp<std::int64_t>(ended.code, 0, 255));
 }
 
@@ -107,7 +136,7 @@ int run_once(const Global& global, const Once& once) {
   const guard::GuardConfig guarded{once.command, plan->kill_after, plan->margin};
   auto guard = guard::start(guarded);
   output.value()->restore();
-  if (!guard.started()) return fail(std::string("cannot start a process: ") + std::strerror(errno));
+  if (!guard.started()) return fail(std::string("cannot start the guard process: ") + std::strerror(errno));
 
   ClusterClient cluster(endpoints.value(), once.lock.ttl, "once " + once.lock.public_command);
   Signals signals(cluster.io());
@@ -147,9 +176,9 @@ std::vector<lock::Period> wanted_periods(const Global& global, const Once& once)
   const auto last = last_period(global, once);
   std::vector<lock::Period> wanted;
   if (last && last->begins > current.latest) {
-    print_error(once.lock.name + " was run for a period that is still to come, at " +
+    print_error(once.lock.name + ": ignoring a result for the future period " +
                 iso_time(last->begins / 1000, once.zone) +
-                ", by somebody whose clock is wrong: that counts for nothing");
+                "; check the clocks of the machines that run this job");
   } else if (last && once.catch_up) {
     for (auto edge = once.schedule->next(last->begins / 1000); edge && *edge * 1000 < current.begins;
          edge = once.schedule->next(*edge)) {
@@ -172,24 +201,30 @@ int run_periods(const Global& global, Once once) {
   return code;
 }
 
+int run_job(const Global& global, const Once& once) {
+  print_name_hints(global, once.lock);
+  return once.schedule ? run_periods(global, once) : run_once(global, once);
+}
+
 struct OnceFlags {
   LockedCommandFlags run;
   std::string keep, retries, on_fail = "replay", input_hash, every, zone;
   bool catch_up = false;
 
   void declare(Flags& flags) {
-    run.lock.declare_exclusive(flags, "The runner's lease, renewed while the command runs (15s)");
-    run.declare(flags);
-    flags.value("--keep", keep, "DUR", "How long the outcome is kept (24h)");
-    flags.value("--retries", retries, "N", "How often it may be run again (3)");
+    flags.value("--every", every, "WHEN", "Run once per period: 1h, day, monday or '15 3 * * *'");
+    run.lock.declare_exclusive(flags, LockedCommandFlags::kTtlAbout);
+    flags.section("Result options");
+    flags.value("--keep", keep, "DURATION", "Keep the result for this long (default: 24h)");
+    flags.value("--retries", retries, "N", "Allow this many attempts after the first (default: 3)");
     flags.value("--on-fail", on_fail, "next|replay",
-                "After a failure: the next caller tries again, or the failure is the outcome (replay)");
-    flags.value("--input-hash", input_hash, "H",
-                "Of what the job works on: who comes with another is refused");
-    flags.value("--every", every, "WHEN",
-                "One run a period: a length, day, monday, or '15 3 * * *' as in a crontab");
-    flags.value("--zone", zone, "ZONE", "The time zone of --every, such as Europe/Berlin (this machine's)");
-    flags.toggle("--catch-up", catch_up, "Runs what was missed as well, the oldest first");
+                "Let the next caller retry a failure, or replay it (default: replay)");
+    flags.value("--input-hash", input_hash, "HASH",
+                "Hash of the job's input; callers with another are refused");
+    flags.section("Schedule options");
+    flags.value("--zone", zone, "ZONE", "Time zone of --every, such as Europe/Berlin (default: local)");
+    flags.toggle("--catch-up", catch_up, "Also run the missed periods, oldest first (at most 100)");
+    run.declare(flags);
   }
 
   Action read(const Global& global) const {
@@ -197,7 +232,8 @@ struct OnceFlags {
     const auto command = run.read("once", global, "a job");
     read_one_of("--on-fail", on_fail, {"next", "replay"});
     if (input_hash.size() > limits.text_bytes)
-      throw UsageError("--input-hash: at most 256 bytes: give a hash, such as that of sha256sum");
+      throw UsageError(
+          "--input-hash: the value is longer than 256 bytes; use a hash, for example from sha256sum");
     const auto kept =
         read_millis("--keep", keep.empty() ? "24h" : keep, lock::Limits().ttl_min, limits.record_ttl_max);
     const auto again =
@@ -205,11 +241,12 @@ struct OnceFlags {
     const auto after_failure = on_fail == "next" ? lock::OnFail::next : lock::OnFail::replay;
     Once once{command, kept, again + 1, after_failure, input_hash};
     if (every.empty()) {
-      if (catch_up || !zone.empty()) throw UsageError("--zone and --catch-up go with --every");
+      if (catch_up || !zone.empty()) throw UsageError("--zone and --catch-up require --every");
       if (keep.empty()) once.fresh = kFresh;
-      return [global, once] { return run_once(global, once); };
+      return [global, once] { return run_job(global, once); };
     }
-    if (!keep.empty()) throw UsageError("--keep doesn't go with --every: the outcome is that of its period");
+    if (!keep.empty())
+      throw UsageError("--keep cannot be used with --every: the result is kept for its period");
     const auto local = find_zone(zone);
     if (!local.ok()) throw UsageError("--zone: " + local.error());
     auto schedule = client::Schedule::parse(every, local.value());
@@ -217,7 +254,7 @@ struct OnceFlags {
     once.zone = local.value();
     once.schedule = std::move(schedule).value();
     once.catch_up = catch_up;
-    return [global, once] { return run_periods(global, once); };
+    return [global, once] { return run_job(global, once); };
   }
 };
 
@@ -225,7 +262,7 @@ struct OnceFlags {
 
 Verb once_verb() {
   return {.name = "once",
-          .about = "Run a command once for all who ask, and tell them its outcome",
+          .about = "Run a command once and share its result with all callers",
           .help = kOnceHelp,
           .declare = declare<OnceFlags>,
           .names_lock = true};

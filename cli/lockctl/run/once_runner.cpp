@@ -35,16 +35,16 @@ const lock::Refused* refused(const client::Outcome& outcome) {
 
 int OnceRunner::decline() {
   release_run();
-  return fail(once_.lock.name + ": its period ended while the run before it went on, so it is not run; " +
-                  "--catch-up runs it all the same",
+  return fail(once_.lock.name + ": skipped because its period ended while the previous run was active; " +
+                  "use --catch-up to run it anyway",
               cli::kNotInTime);
 }
 
 int OnceRunner::run(Signals& signals, guard::Guard& guard, const cli::KillPlan& plan, OutputCapture& output) {
   if (run_.attempt > 1) {
-    print_notice(global_.quiet, once_.lock.name + ": attempt " + std::to_string(run_.attempt) + " of " +
-                                    std::to_string(once_.attempts) +
-                                    ": it was begun before, and is not done");
+    print_notice(global_.quiet, once_.lock.name + ": starting attempt " + std::to_string(run_.attempt) +
+                                    " of " + std::to_string(once_.attempts) +
+                                    "; the previous attempt did not succeed");
   }
   auto environment = command_environment(global_, cluster_, once_.lock, run_.token);
   environment.push_back("LOCKD_ATTEMPT=" + std::to_string(run_.attempt));
@@ -85,18 +85,19 @@ int OnceRunner::conclude_run(const CommandEnd& end, const OutputCapture& output)
   const int code = exit_code_of_status(end.status);
   // The caller was interrupted, which is not an outcome of the job.
   if (code != 0 && (signalled_ || end.interrupted)) {
-    print_notice(global_.quiet, once_.lock.name + " was interrupted: the next who asks runs it");
+    print_notice(global_.quiet, once_.lock.name + " was interrupted; the next caller will run it");
     release_run();
     return code;
   }
   if (!output.done()) {
     end_run();
-    return fail("what the command printed was not read: its outcome is not recorded", cli::kUnknownOutcome);
+    return fail("interrupted before the output of the command was read; the result was not recorded",
+                cli::kUnknownOutcome);
   }
   const int recorded = record(code, output.kept(), output.cut());
   if (output.write_error() == 0 || recorded != 0) return recorded;
-  return fail(std::string("cannot write what the command printed to standard output: ") +
-              std::strerror(output.write_error()) + "; its outcome is recorded");
+  return fail(std::string("cannot write the output of the command to standard output: ") +
+              std::strerror(output.write_error()) + "; the result was recorded");
 }
 
 void OnceRunner::release_run() {
@@ -131,36 +132,35 @@ int OnceRunner::record(int code, std::string output, bool cut) {
     outcome = finish(code, output, cut);
   }
   if (cut)
-    print_notice(global_.quiet,
-                 "others see only the first " + std::to_string(output.size()) + " bytes of this output");
-  return learn(code, outcome);
+    print_notice(global_.quiet, "only the first " + std::to_string(output.size()) +
+                                    " bytes of the output are stored for other callers");
+  return report_recorded(code, outcome);
 }
 
-int OnceRunner::learn(int code, const client::Outcome& outcome) {
+int OnceRunner::report_recorded(int code, const client::Outcome& outcome) {
   const auto& name = once_.lock.name;
   const auto* reply = base::get_if<lock::Reply>(&outcome);
   if (!reply) {
-    return fail(name + " ended with code " + std::to_string(code) +
-                    "; whether that was recorded is unknown: " +
+    return fail(name + " exited with code " + std::to_string(code) +
+                    ", but it is unknown whether the result was recorded: " +
                     why_not_reached(cluster_.endpoints(), global_.timeout),
                 cli::kUnknownOutcome);
   }
   cluster_.close();
   if (const auto* done = base::get_if<lock::OnceFinished>(reply)) {
     if (done->state == "pending")
-      print_notice(global_.quiet, name + " failed: the next who asks runs it again");
+      print_notice(global_.quiet, name + " failed; the next caller will retry it");
     return code;
   }
   if (const auto* why = base::get_if<lock::Refused>(reply))
     return fail(*why, cli::kUnknownOutcome,
-                name + " ended with code " + std::to_string(code) + ", which was not recorded: ");
+                name + " exited with code " + std::to_string(code) + ", but the result was not recorded: ");
   if (base::holds_alternative<lock::StaleToken>(*reply) ||
       base::holds_alternative<lock::SessionExpired>(*reply))
-    return fail(name + " was lost before its outcome was recorded: the result counts for nothing",
+    return fail(name + " was lost before the result was recorded; another caller may run the job again",
                 cli::kLost);
-  return fail(
-      std::string("the server gave an answer that does not belong to the question: ") + lock::name_of(*reply),
-      cli::kUnknownOutcome);
+  return fail(std::string("unexpected reply from the server: ") + lock::name_of(*reply),
+              cli::kUnknownOutcome);
 }
 
 }  // namespace lockctl

@@ -46,7 +46,7 @@ class OnceRunner {
   void end_run();
   client::Outcome finish(int code, const std::string& output, bool cut);
   int record(int code, std::string output, bool cut);
-  int learn(int code, const client::Outcome& outcome);
+  int report_recorded(int code, const client::Outcome& outcome);
 
   const Global& global_;
   const Once& once_;

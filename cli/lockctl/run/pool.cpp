@@ -36,14 +36,12 @@ base::Variant<LockOptions, NoPool, lock::Refused> find_pool(ClusterClient& clust
   const auto count = found.locks.size();
   const auto most = lock::Limits().names_per_pool;
   if (count < options.any) {
-    const std::string found_only =
-        count == 0 ? "no name with a record matches" : "only " + std::to_string(count) + " match";
-    return NoPool{
-        true,
-        found_only + "; write a record for each that there is: lockctl status NAME --set ready -t 365d"};
+    return NoPool{true, "too few matching names have a status record (found " + std::to_string(count) +
+                            "); add one with `lockctl status NAME --set ready -t 365d`"};
   }
   if (count > most)
-    return NoPool{true, std::to_string(count) + " names match; a pool has at most " + std::to_string(most)};
+    return NoPool{true, std::to_string(count) + " names match, but a pool is limited to " +
+                            std::to_string(most) + "; use a narrower pattern"};
   if (count == options.any) found.any = 0;
   found.name = found.locks.front().name;
   return found;

@@ -79,6 +79,7 @@ QueueWait wait_in_queue(ClusterClient& cluster, Signals& signals, const Global& 
         const bool first = !waited.queued;
         waited.queued = queued;
         if (!first || global.quiet) return;
+        if (!within) hint_if_timeout_mistaken(global);
         server_timeout.check(display.is_urgent(),
                              [&](const lock::NameView& view) { display.update(view, *waited.queued); });
       });

@@ -34,13 +34,13 @@ base::Result<std::vector<std::vector<std::string>>> parse_clusters(const std::st
         if (std::ranges::find(clusters[k], endpoint) == clusters[k].end()) continue;
         return base::Error{
             "--endpoints: " + endpoint +
-            " is in two clusters: a majority counts for something only where they are independent"};
+            " is listed in two clusters; --red requires independent clusters"};
       }
     }
   }
   if (clusters.size() < 2) {
     return base::Error{
-        "--red wants several clusters, with `;` between them: --endpoints 'a:7400,b:7400;c:7400;d:7400'"};
+        "--red requires at least two clusters, separated by `;`: --endpoints 'a:7400,b:7400;c:7400;d:7400'"};
   }
   return clusters;
 }

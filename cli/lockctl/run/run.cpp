@@ -1,5 +1,6 @@
 // lockctl run: acquires the lock, runs the command and releases the lock.
 #include "cli/lockctl/args/values.hpp"
+#include "cli/lockctl/run/name_hints.hpp"
 #include "cli/lockctl/run/run_locked.hpp"
 #include "cli/lockctl/run/verbs.hpp"
 
@@ -7,38 +8,80 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kRunHelp = R"(
-  lockctl run deploy -- ./deploy.sh              wait for the lock, run, give it back
-  lockctl run -n deploy -- ./deploy.sh           exit with 124 at once if somebody holds it
-  lockctl run -w 2m -E 0 nightly -- ./job        wait at most two minutes, and then call it a success
-  lockctl run -t 60s -k 10s db -- ./migrate      a lease of a minute; TERM, and KILL ten seconds later
-  lockctl run -s docs -- ./read                  together with others that hold it shared
-  lockctl run -S 3 licence -- ./tool             at most three at a time, on all machines together
-  lockctl run from,to:s -- ./copy                both or none: `from` exclusive, `to` shared
-  lockctl run --any gpu1,gpu2,gpu3 -- ./train    the first that is free; LOCKD_LOCK tells which
-  lockctl run --any '2/gpu*' -- ./train          two of those with a record: status gpu1 --set ready -t 365d
-  lockctl run deploy -c 'make | tee log'         a line for the shell, as flock has it
-  lockctl run --redis-key jobs:nightly -- ./job  the lock of programs that think they speak with Redis
-  lockctl run --queue newest build -- make       who waits longer than the newest is sent away with 124
+Acquire the lock NAME, run the command, and release the lock when the command exits. Without -n or
+-w, lockctl waits until the lock is free. `lockctl status NAME` shows the holder and the waiters.
 
-A command that runs under the `lockctl run` or `elect` that took the names goes in at once; so does one that
-shows the token of an `acquire` (--token), or runs below the shell that took them with --while-pid. Commands
-side by side wait for one another. Who would wait for ever since others wait for him is refused with 121 and
-told the cycle. --lock-delay keeps others away for a while after an end that was not clean (a lease ran out,
---max-hold was over).
+lockctl renews the lease while the command runs. If it cannot, or if lockctl itself is killed, the
+command and all its descendants get SIGTERM and then SIGKILL before the lease expires. Processes
+that outlive the command are stopped the same way before the lock is released.
 
-The command sees LOCKD_LOCK, LOCKD_TOKEN (the fencing token), LOCKD_SLOT (with -S N: a number from 0 to N-1
-that no other holder has), LOCKD_HELD, LOCKD_ENDPOINTS, and LOCKD_SESSIONS, LOCKD_SESSION and LOCKD_PID, by
-which a lockctl below knows what it runs under; with --redis-key no LOCKD_LOCK and LOCKD_HELD. The lease is
-renewed while it runs. If it can't be, the command and all that it started get TERM and then KILL before the
-lease ends at the servers, also when lockctl itself was killed; lockctl then exits with 122. What the command
-leaves behind when it ends gets TERM, and KILL after the kill-after, before the lock is given back.
+The command keeps the terminal, and signals sent to lockctl are forwarded to it. Ctrl-C ends both
+and the calling script. Ctrl-Z suspends both; the lease is not renewed while they are suspended.
 
-Terminal, pipeline and script treat lockctl and its command as one job: it reads what is typed, Ctrl-C ends
-both and the script around them, Ctrl-Z stops both. The lease is not renewed while they are stopped. Signals
-sent to lockctl alone are passed on.
+Locks are re-entrant: a command that runs under `lockctl run`, `lockctl elect` or a shell that used
+`acquire --while-pid` gets the same lock at once. Sibling commands wait for each other. A request
+that would deadlock is refused, and the cycle is printed.
 
-Who asks for the lock, and who reads its status or audit trail, sees the program's name. Its arguments, which
-may be secret, are told with --show-args only, or for all commands with LOCKD_SHOW_ARGS=1.)";
+Other clients see the name of the program, but not its arguments unless --show-args is given.
+
+Examples:
+  # Wait for the lock, run the command, release the lock
+  lockctl run deploy -- ./deploy.sh
+
+  # Exit with 124 at once if the lock is held
+  lockctl run -n deploy -- ./deploy.sh
+
+  # Wait at most two minutes, and exit with 0 on a timeout
+  lockctl run -w 2m -E 0 nightly -- ./job
+
+  # Run a shell command line, as with flock -c
+  lockctl run deploy -c 'make | tee log'
+
+  # Share the lock with other readers
+  lockctl run -s docs -- ./read
+
+  # Allow at most three holders across all machines
+  lockctl run -S 3 license -- ./tool
+
+  # Acquire two locks atomically: src shared, dst exclusive
+  lockctl run src:s,dst -- ./copy
+
+  # Acquire the first free lock of a pool; LOCKD_LOCK names it
+  lockctl run --any gpu1,gpu2,gpu3 -- ./train
+
+  # Acquire two of the names that match a pattern and have a status record
+  lockctl status gpu1 --set ready -t 365d
+  lockctl status gpu2 --set ready -t 365d
+  lockctl run --any '2/gpu*' -- ./train
+
+  # Use a lease of one minute, and allow 10 seconds between SIGTERM and SIGKILL
+  lockctl run -t 60s -k 10s db -- ./migrate
+
+  # Keep only the newest waiter; the one that it replaces exits with 124
+  lockctl run --queue newest build -- make
+
+  # Share a lock with Redis clients that use SET jobs:nightly VALUE NX
+  lockctl run --redis-key jobs:nightly -- ./job
+
+Exit codes:
+  The exit code of the command (128+N if signal N ended it), or:
+  120  Outcome unknown: the cluster became unreachable during the request
+  121  Deadlock
+  122  The lock was lost while the command ran
+  123  The endpoints belong to different clusters
+  124  The lock was not acquired (-n, -w or --queue newest); -E changes this code
+  125  The command was not started: usage error, refused request or unreachable cluster
+  126  The command is not executable
+  127  The command was not found
+
+Environment:
+  lockctl sets these variables for the command:
+  LOCKD_LOCK       The acquired lock names, separated by commas (not with --redis-key)
+  LOCKD_TOKEN      The fencing token (not with --red)
+  LOCKD_SLOT       With -S N: a number from 0 to N-1 that no other holder has
+  LOCKD_HELD       All enclosing locks and their tokens, as in `a=7 b=9` (no Redis keys)
+  LOCKD_ENDPOINTS  The servers, for a nested lockctl; LOCKD_NS is passed on too
+  LOCKD_SESSIONS   With LOCKD_SESSION and LOCKD_PID: lets a nested lockctl re-acquire the lock)";
 
 struct RunFlags {
   LockedCommandFlags run;
@@ -47,23 +90,25 @@ struct RunFlags {
   std::string redis_key;
 
   void declare(Flags& flags) {
+    run.lock.declare(flags, LockedCommandFlags::kTtlAbout);
     flags.value("--redis-key", redis_key, "KEY",
-                "Instead of NAME: the lock that clients of Redis take by SET KEY … NX");
-    run.lock.declare(flags, "The lease, renewed while the command runs (15s)", {"--redis-key"});
+                "Instead of NAME, lock a key as Redis clients do with SET NX");
+    flags.toggle("--red", red, "Lock a majority of clusters (Redlock): --endpoints 'A,B;C;D'");
+    run.lock.declare_names(flags, {"--redis-key"});
     run.declare(flags);
     flags.value("--on-lost", on_lost, "kill|warn",
-                "kill the command when the lock is lost, or warn and let it run");
-    flags.toggle("--red", red, "Of a majority of independent clusters: --endpoints A,B;C,D;E,F");
+                "Kill the command or only warn on lock loss (default: kill)");
   }
 
   Action read(const Global& global) const {
     read_one_of("--on-lost", on_lost, {"kill", "warn"});
     if (red && !run.lock.any.empty())
-      throw UsageError("--red and --any contradict each other: every cluster would choose for itself");
+      throw UsageError("--red cannot be used with --any: each cluster could choose a different lock");
     if (!redis_key.empty()) return read_key(global);
     auto command = run.read("run", global);
     command.warn_when_lost = on_lost == "warn";
     return [global, command, red = red] {
+      print_name_hints(global, command.lock);
       return red ? run_redlock(global, command) : run_locked(global, command).code;
     };
   }
@@ -73,13 +118,15 @@ struct RunFlags {
   Action read_key(const Global& global) const {
     const auto& lock = run.lock;
     if (!lock.name.empty() || !lock.any.empty() || red)
-      throw UsageError("--redis-key stands in the place of a name, of --any and of --red");
+      throw UsageError("--redis-key cannot be used with a lock name, --any or --red");
     if (lock.shared || !lock.permits.empty() || lock.barge || !lock.queue.empty() || !lock.max_hold.empty() ||
         !lock.lock_delay.empty() || !lock.token.empty() || !lock.request.note.empty())
       throw UsageError(
-          "--redis-key goes with -n, -w, -t, -E, -k and --on-lost alone: a key has one holder and no line");
+          "--redis-key cannot be used with -s, -S, --barge, --queue, --max-hold, --lock-delay, --token "
+          "or --note: a key has one holder and no wait queue");
     if (global.full_name(redis_key).size() > lock::kKeyBytesMax)
-      throw UsageError("--redis-key: a key has at most " + std::to_string(lock::kKeyBytesMax) + " bytes");
+      throw UsageError("--redis-key: the key is longer than " + std::to_string(lock::kKeyBytesMax) +
+                       " bytes");
     auto flags = run;
     flags.lock.name = "key";
     auto command = flags.read("run", global);

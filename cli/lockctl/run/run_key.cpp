@@ -12,6 +12,7 @@
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
+#include "cli/lockctl/output/wait_progress.hpp"
 #include "cli/lockctl/process/signals.hpp"
 #include "cli/lockctl/run/command_environment.hpp"
 #include "cli/lockctl/run/run_locked.hpp"
@@ -81,7 +82,7 @@ class KeyLock {
   }
 
  private:
-  static constexpr const char* kLost = "the key was erased or written by somebody else";
+  static constexpr const char* kLost = "another client deleted or overwrote the key";
 
   int report_failure(const client::Outcome& outcome) {
     return conclude(global_, {"run", {}, {}, lock::Consistency::linearizable, cli::kFailed}, cluster_,
@@ -147,7 +148,10 @@ class KeyLock {
   std::optional<int> wait_until_free() {
     if (command_.lock.no_wait) return not_in_time();
     if (!is_watched_ && is_of_an_ancestor())
-      return fail("the `lockctl run` that this runs under has the key " + command_.lock.name, cli::kDeadlock);
+      return fail("deadlock: the enclosing `lockctl run` holds key " + command_.lock.name +
+                      ", and key locks are not re-entrant",
+                  cli::kDeadlock);
+    if (!until_) hint_if_timeout_mistaken(global_);
     watch();
     while (!is_free_ && !signal_) {
       if (until_ && net::now() >= *until_) return not_in_time();
@@ -159,11 +163,12 @@ class KeyLock {
   }
 
   int not_in_time() {
-    auto why = "the key " + command_.lock.name + " is somebody else's";
-    if (command_.lock.wait) why += ", and was for " + base::format_duration(*command_.lock.wait);
+    auto why = "key " + command_.lock.name + " was not acquired";
+    if (command_.lock.wait) why += " within " + base::format_duration(*command_.lock.wait);
+    why += ": another client has set it";
     if (const auto view = read()) {
-      why += ": it holds '" + cli::printable(view->value.view().substr(0, 100)) + "'";
-      if (view->left) why += ", for " + format_rounded(*view->left) + " more";
+      why += " to '" + cli::printable(view->value.view().substr(0, 100)) + "'";
+      if (view->left) why += "; it expires in " + format_rounded(*view->left);
     }
     print_notice(global_.quiet, why);
     return command_.lock.timeout_code;
@@ -194,7 +199,7 @@ int run_with_key(const Global& global, const LockedCommand& requested) {
   if (!endpoints) return fail(endpoints.failure());
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   auto guard = guard::start({requested.command, plan->kill_after, plan->margin});
-  if (!guard.started()) return fail(std::string("cannot start a process: ") + std::strerror(errno));
+  if (!guard.started()) return fail(std::string("cannot start the guard process: ") + std::strerror(errno));
 
   ClusterClient cluster(endpoints.value(), requested.lock.ttl,
                         requested.verb + " " + requested.lock.public_command);
@@ -211,7 +216,7 @@ int run_with_key(const Global& global, const LockedCommand& requested) {
     Supervisor supervisor({cluster.io(), [&] { return cluster.driver().session_deadline(); }}, signals, guard,
                           config);
     key.on_lost([&](const std::string& why) { supervisor.taken(why); });
-    // lockctl's verbs cannot address a key as a lock, so the environment names no lock.
+    // lockctl's subcommands cannot address a key as a lock, so the environment names no lock.
     LockOptions nameless = requested.lock;
     nameless.locks.clear();
     auto environment = command_environment(global, cluster, nameless, key.token());
@@ -223,7 +228,7 @@ int run_with_key(const Global& global, const LockedCommand& requested) {
   cluster.close();
   const int code = code_of(end, global, requested);
   if (was_held || end.lost || end.exec_error != 0) return code;
-  print_error("the key " + requested.lock.name + " was lost before the command ended", cli::kLost);
+  print_error("key " + requested.lock.name + " was lost before the command exited", cli::kLost);
   return cli::kLost;
 }
 

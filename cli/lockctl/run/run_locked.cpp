@@ -55,9 +55,9 @@ bool release_hold(ClusterClient& cluster, const Global& global, const LockedComm
   }
   const bool over = base::holds_alternative<lock::Reply>(closed->outcome);
   if (!over && !lost) {
-    print_error("could not give " + held.lock.title() +
-                " back: the cluster does not answer; it is free when the lease of " +
-                format_rounded(held.lock.ttl) + " has ended");
+    print_error("cannot release " + held.lock.title() +
+                ": the cluster is unreachable; the lock expires with its " + format_rounded(held.lock.ttl) +
+                " lease");
   }
   return true;
 }
@@ -72,8 +72,8 @@ RunResult finish(const CommandEnd& end, ClusterClient& cluster, const Global& gl
   if (end.exec_error != 0) return {code};
   if (end.lost) return {code, RunEnd::lost};
   if (!was_held) {
-    print_error(held.lock.title() + " was lost: its token " + std::to_string(granted.token.value) +
-                    " was released before the command ended",
+    print_error(held.lock.title() + " was lost: the hold with token " + std::to_string(granted.token.value) +
+                    " ended before the command did",
                 cli::kLost);
     return {cli::kLost, RunEnd::lost};
   }
@@ -106,7 +106,7 @@ RunResult run_locked(const Global& global, const LockedCommand& requested) {
   if (!endpoints) return {fail(endpoints.failure())};
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   auto guard = guard::start({requested.command, plan->kill_after, plan->margin});
-  if (!guard.started()) return {fail(std::string("cannot start a process: ") + std::strerror(errno))};
+  if (!guard.started()) return {fail(std::string("cannot start the guard process: ") + std::strerror(errno))};
 
   ClusterClient cluster(endpoints.value(), requested.lock.ttl,
                         requested.verb + " " + requested.lock.public_command, requested.lock.shown);

@@ -70,6 +70,7 @@ class RedlockRun {
       }
       if (signal_) return ended_by(*signal_);
       if (away) return fail(why, cli::kFailed);
+      if (!held_.lock.no_wait && !until_ && redlock_.blocker()) hint_if_timeout_mistaken(global_);
       report(granted);
       const auto pause = net::now() + random_pause();
       if (held_.lock.no_wait || (until_ && pause >= *until_)) return not_in_time(granted);
@@ -91,7 +92,7 @@ class RedlockRun {
     for (const auto& endpoints : redlock_.silent())
       why += (why.empty() ? "" : "; ") +
              why_not_reached(endpoints, std::min(global_.timeout, redlock_.silent_for()));
-    return "no majority of the " + std::to_string(redlock_.clusters()) + " clusters answers: " + why;
+    return "no majority of the " + std::to_string(redlock_.clusters()) + " clusters is reachable: " + why;
   }
 
   // Returns "" or a description followed by `; `.
@@ -102,10 +103,10 @@ class RedlockRun {
 
   void report(std::size_t granted) {
     const auto clusters = std::to_string(granted) + " of " + std::to_string(redlock_.clusters()) +
-                          " clusters granted it, " + std::to_string(redlock_.answered()) + " answered";
+                          " clusters granted it, " + std::to_string(redlock_.answered()) + " replied";
     if (redlock_.silent_for() >= 5s) {
       print_notice(global_.quiet,
-                   "no majority of the clusters has answered for " +
+                   "no majority of the clusters has replied for " +
                        format_rounded(std::chrono::floor<std::chrono::seconds>(redlock_.silent_for())) +
                        "; still trying");
     }
@@ -120,7 +121,8 @@ class RedlockRun {
         held_.lock.title() + " was not acquired" +
             (held_.lock.wait ? " within " + base::format_duration(*held_.lock.wait) : std::string()) + ": " +
             holder() + std::to_string(granted) + " of " + std::to_string(redlock_.clusters()) +
-            " clusters granted it, " + std::to_string(redlock_.majority()) + " are needed");
+            " clusters granted it, " + std::to_string(redlock_.majority()) + " are needed; see `" +
+            status_command(global_, held_.lock.name) + "` on each cluster");
     return held_.lock.timeout_code;
   }
 
@@ -147,7 +149,7 @@ lock::Acquire request_of(const Global& global, const LockOptions& options) {
 
 int run_redlock(const Global& global, const LockedCommand& held) {
   if (held.lock.request.max_hold)
-    return fail("--max-hold can't be had with --red: no cluster knows when a majority began");
+    return fail("--max-hold cannot be used with --red: no single cluster knows when the hold started");
   const auto clusters = parse_clusters(global.endpoints);
   if (!clusters) return fail(clusters.failure());
   if (const auto opened = open_security(global, clusters->front()); !opened) return fail(opened.failure());
@@ -156,7 +158,7 @@ int run_redlock(const Global& global, const LockedCommand& held) {
   if (const auto found = check_leftovers_found(held.lock); !found) return fail(found.failure());
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   auto guard = guard::start({held.command, plan->kill_after, plan->margin});
-  if (!guard.started()) return fail(std::string("cannot start a process: ") + std::strerror(errno));
+  if (!guard.started()) return fail(std::string("cannot start the guard process: ") + std::strerror(errno));
 
   boost::asio::io_context io(1);
   Signals signals(io);
@@ -169,7 +171,7 @@ int run_redlock(const Global& global, const LockedCommand& held) {
   if (const auto code = run.acquire()) return run.close(), *code;
   if (global.verbose) {
     print_error(held.lock.title() + " is held on " + std::to_string(red.granted()) + " of " +
-                std::to_string(red.clusters()) + " clusters; there is no token");
+                std::to_string(red.clusters()) + " clusters; --red provides no fencing token");
   }
   const SupervisorConfig config{held.lock.title(), held.lock.ttl, plan.value(), held.warn_when_lost,
                                 global.quiet};

@@ -13,13 +13,13 @@ namespace {
 // Abseil's own wrapper of cctz would make lockctl load libm.
 namespace cctz = absl::time_internal::cctz;
 
-constexpr std::string_view kFolder = "/usr/share/zoneinfo/";
+constexpr std::string_view kZoneDirectory = "/usr/share/zoneinfo/";
 
-// Returns nullopt unless `name` is a zone file in kFolder.
+// Returns nullopt unless `name` is a zone file in kZoneDirectory.
 std::optional<cctz::time_zone> load_zone(std::string name) {
   std::error_code ignored;
   if (name.starts_with('/') || name.find("..") != std::string::npos ||
-      !std::filesystem::is_regular_file(std::string(kFolder) + name, ignored))
+      !std::filesystem::is_regular_file(std::string(kZoneDirectory) + name, ignored))
     return std::nullopt;
   // The files in right/ count leap seconds. The system clock does not, and the library refuses them.
   if (name.starts_with("right/")) name.erase(0, name.find('/') + 1);
@@ -36,7 +36,7 @@ std::string local_zone_name() {
     std::error_code ignored;
     name = std::filesystem::canonical("/etc/localtime", ignored).string();
   }
-  if (name.starts_with(kFolder)) name.erase(0, kFolder.size());
+  if (name.starts_with(kZoneDirectory)) name.erase(0, kZoneDirectory.size());
   return load_zone(name) ? name : "UTC";
 }
 
@@ -51,8 +51,8 @@ base::Result<client::Zone> find_zone(std::string name) {
   if (name == "Etc/UTC") name = "UTC";
   const auto zone = name == "UTC" ? cctz::utc_time_zone() : load_zone(name);
   if (!zone)
-    return base::Error{"there is no time zone '" + name + "' on this machine: take one that lies in " +
-                       std::string(kFolder) + ", such as Europe/Berlin, or UTC"};
+    return base::Error{"unknown time zone '" + name + "'; use UTC or a name from " +
+                       std::string(kZoneDirectory) + ", such as Europe/Berlin"};
   return client::Zone{name,
                       [zone](client::WallSeconds time) { return zone->lookup(instant_of(time)).offset; }};
 }

@@ -1,4 +1,4 @@
-// The verbs that run a command or keep a lock for one.
+// The subcommands that run a command or keep a lock for one.
 #pragma once
 
 #include "cli/lockctl/args/verb.hpp"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Compares how a command behaves in a terminal alone, under `lockctl run`, under flock and under timeout --foreground.
-# Each row is one arrangement, and keys are typed into a private tmux. Exits with 1 if lockctl changes the behaviour.
+# Each row is one arrangement, and keys are typed into a private tmux. Exits with 1 if lockctl changes the behavior.
 set -u
 for program in tmux flock timeout ssh-keygen lockctl; do
   command -v "$program" >/dev/null || { echo "$0: $program is not installed" >&2; exit 77; }
@@ -68,7 +68,7 @@ ssh_asks_for_a_passphrase() {
   output | cut -c1-11
 }
 sudo_asks_for_a_password() {
-  command -v sudo >/dev/null || { echo 'not tried'; return; }
+  command -v sudo >/dev/null || { echo 'not tested'; return; }
   type_line "chmod 777 . && exec setpriv --reuid 65534 --regid 65534 --clear-groups env LOCKD_ENDPOINTS=$cluster bash --norc"
   type_line "$1 sh -c 'echo \$\$ >pid; sudo -k true'"; started
   wait_until sh -c "tmux -L $socket capture-pane -p -t t | grep -q 'password for'" && echo asks || echo silent
@@ -107,7 +107,7 @@ touch "$dir/lock"
 chmod 666 "$dir/lock"
 wrappers=('' 'lockctl run deploy --' "flock $dir/lock" 'timeout --foreground 50')
 differs=0
-echo '| | by itself | `lockctl run` | `flock` | `timeout --foreground` |'
+echo '| | directly | `lockctl run` | `flock` | `timeout --foreground` |'
 echo '|---|---|---|---|---|'
 for row in "${rows[@]}"; do
   line="| ${row//_/ } |" first=

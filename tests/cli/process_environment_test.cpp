@@ -115,7 +115,7 @@ bool may_mount() {
   return ::geteuid() == 0 && by_shell("unshare -m true").code == 0;
 }
 
-TEST(ProcessEnvironment, WithoutProcRootStillEndsWhatIsLeftBehind) {
+TEST(ProcessEnvironment, WithoutProcRootStillTerminatesLeftovers) {
   if (!may_mount()) GTEST_SKIP() << "this user may not mount here";
   const auto file = world::folder() + "/no-proc.pid";
   const auto end = by_shell("unshare -m sh -c \"mount -t tmpfs none /proc && exec " +
@@ -151,7 +151,7 @@ TEST(ProcessEnvironment, WaitsIdlyForAnUninterruptibleProcess) {
                               "; echo FROZEN > " + (group / "freezer.state").string() + "; echo $! > " + file,
                           {"-k", "100ms"})},
       {}, world::folder());
-  EXPECT_TRUE(eventually([&] { return running.err().find("is kept") != std::string::npos; }))
+  EXPECT_TRUE(eventually([&] { return running.err().find("still holding") != std::string::npos; }))
       << running.err();
   const auto guards = by_shell("ps -eo comm,cputimes | awk '$1 == \"lock-guard\" { print $2 }' | sort -u");
   EXPECT_EQ(guards.out, "0\n") << guards.err;

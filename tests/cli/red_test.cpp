@@ -82,9 +82,10 @@ TEST_F(LockctlRed, IsHeldByOneAtATime) {
   EXPECT_EQ(impatient.out, "");
   const auto other = start(run({"elsewhere"}, "echo ran"))->wait();
   EXPECT_EQ(other.out, "ran\n") << other.err;
-  const auto second = start(run({"red"}, "echo in >> " + diary + "; echo out >> " + diary));
+  const auto second = start(run({"--timeout", "30", "red"}, "echo in >> " + diary + "; echo out >> " + diary));
   const auto third = start(run({"red"}, "echo in >> " + diary + "; echo out >> " + diary));
   EXPECT_EQ(start(run({"-w", "300ms", "red"}, "echo in >> " + diary))->wait().code, 124);
+  EXPECT_TRUE(eventually([&] { return second->err().find("use -w 30s") != std::string::npos; }));
   EXPECT_EQ(world::read_file(diary), "in\n");
   EXPECT_EQ(start({"run", "--red", "elsewhere", "--", "touch", go})->wait().code, 0);
   for (const auto* each : {&first, &second, &third}) EXPECT_EQ((*each)->wait().code, 0) << (*each)->err();
@@ -135,7 +136,7 @@ TEST(LockctlRedUsage, WantsSeveralClustersAndNoMaximumHold) {
   };
   const auto alone = of("127.0.0.1:1,127.0.0.1:2", {"red", "--", "true"});
   EXPECT_EQ(alone.code, 125);
-  EXPECT_NE(alone.err.find("several clusters"), std::string::npos) << alone.err;
+  EXPECT_NE(alone.err.find("at least two clusters"), std::string::npos) << alone.err;
   const auto bounded = of("127.0.0.1:1;127.0.0.1:2", {"--max-hold", "5s", "red", "--", "true"});
   EXPECT_EQ(bounded.code, 125);
   EXPECT_NE(bounded.err.find("--max-hold"), std::string::npos) << bounded.err;

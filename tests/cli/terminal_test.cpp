@@ -185,4 +185,23 @@ TEST_F(Terminal, TellsAtOnceForWhomItWaits) {
   press("C-c");
 }
 
+// U+202E reverses the text after it. It is valid in a name, and other users choose the names of a pool.
+TEST_F(Terminal, EscapesNamesAndNotesOfOtherUsers) {
+  const auto pool = world::fresh_name(), reverse = std::string("\xE2\x80") + "\xAE";
+  ASSERT_EQ(world::ctl({"status", pool + "-" + reverse + "x", "--set", "ready"}).code, 0);
+  ASSERT_EQ(world::ctl({"acquire", "--note", "a" + reverse + "b\x1b[2J", pool}).code, 0);
+  type(world::lockctl() + " acquire --any '" + pool + "-*'; " + world::lockctl() + " acquire -n " + pool);
+  EXPECT_EQ(code(), "124\n") << screen();
+  EXPECT_NE(screen().find(" " + pool + "-?x\n"), std::string::npos) << screen();
+  EXPECT_NE(screen().find("(note: a?b?[2J)"), std::string::npos) << screen();
+}
+
+TEST_F(Terminal, OnceReplaysOutputUnchanged) {
+  const auto name = world::fresh_name();
+  ASSERT_EQ(world::ctl({"once", name, "--", "printf", "plain\\033[1mbold\\033[0m\\n"}).code, 0);
+  type(world::lockctl() + " once " + name + " -- true");
+  EXPECT_EQ(code(), "0\n") << screen();
+  EXPECT_NE(screen().find("plainbold\n"), std::string::npos) << screen();
+}
+
 }  // namespace

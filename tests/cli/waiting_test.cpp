@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "lockctl_world.hpp"
+#include "status_json.hpp"
 
 namespace {
 
@@ -46,7 +47,45 @@ TEST(WaitingReport, NamesTheBlockerAfterATimeout) {
     EXPECT_NE(end.err.find(": held for "), std::string::npos)
         << arguments[0] << arguments[1] << ": " << end.err;
     EXPECT_NE(end.err.find(kNote), std::string::npos) << arguments[0] << arguments[1] << ": " << end.err;
+    EXPECT_TRUE(end.err.ends_with("; see `lockctl status " + name + "`\n")) << end.err;
   }
+}
+
+TEST(WaitingReport, QuotesTheStatusCommandAndKeepsTheNamespace) {
+  const auto name = world::fresh_name() + "$x";
+  world::acquired("team/" + name);
+  const auto end = ctl({"--ns", "team", "acquire", "-n", name});
+  EXPECT_TRUE(end.err.ends_with("`lockctl --ns team status '" + name + "'`\n")) << end.err;
+}
+
+TEST(WaitingReport, NamesTheCauseOfABlock) {
+  const auto delayed = world::fresh_name(), broken = world::fresh_name();
+  ASSERT_EQ(ctl({"acquire", "-t", "100ms", "--lock-delay", "1h", delayed}).code, 0);
+  ASSERT_EQ(ctl({"break", broken, "--token", world::acquired(broken), "--reason", "test"}).code, 0);
+  ASSERT_TRUE(eventually([&] { return !world::status(delayed)["blocked_for_ms"].is_null(); }));
+  for (const auto& [name, cause] :
+       {std::pair(delayed, " by a lock delay;"), std::pair(broken, " by a broken hold;")}) {
+    const auto end = ctl({"acquire", "-n", name});
+    EXPECT_NE(end.err.find("was not acquired: blocked for another "), std::string::npos) << end.err;
+    EXPECT_NE(end.err.find(cause), std::string::npos) << end.err;
+  }
+}
+
+// The first waiter needs two names. It keeps the one from all later requests, and the other from readers.
+TEST(WaitingReport, NamesAnEarlierWaiterIfNoHolderConflicts) {
+  const auto free = world::fresh_name(), shared = world::fresh_name();
+  ASSERT_EQ(ctl({"acquire", "-s", shared}).code, 0);
+  const world::Running first(world::ctl_words({"run", free + "," + shared, "--", "true"}), {},
+                             world::folder());
+  ASSERT_TRUE(world::waits(free));
+  const std::string waiter = "run true, which is first in the wait queue";
+  const auto unheld = ctl({"acquire", "-n", free}).err;
+  EXPECT_NE(unheld.find("was not acquired: reserved for "), std::string::npos) << unheld;
+  EXPECT_NE(unheld.find(waiter), std::string::npos) << unheld;
+  const auto reader = ctl({"acquire", "-n", "-s", shared}).err;
+  EXPECT_NE(reader.find(waiter), std::string::npos) << reader;
+  const auto writer = ctl({"acquire", "-n", shared}).err;
+  EXPECT_EQ(writer.find(waiter), std::string::npos) << writer;
 }
 
 TEST(WaitingReport, IsSuppressedByQuiet) {

@@ -11,11 +11,11 @@ const char* name_of(Role role) {
                                                  "child",
                                                  "grandchild in its own session",
                                                  "daemon",
-                                                 "deaf to TERM",
+                                                 "ignores SIGTERM",
                                                  "stopped",
                                                  "chain in the group",
                                                  "chain in its own session",
-                                                 "brood"};
+                                                 "continuous forker"};
   return kNames[static_cast<std::size_t>(role)];
 }
 

@@ -9,15 +9,15 @@ const std::vector<Fault>& faults() {
   constexpr int kLost = 122;
   static const std::vector<Fault> all = {
       {.name = "partition",
-       .what = "the network between lockctl and the servers",
+       .what = "all traffic between lockctl and the servers is dropped",
        .requests_lost = true,
        .replies_lost = true,
        .code = kLost},
       {.name = "requests-lost",
-       .what = "the network, towards the servers",
+       .what = "traffic to the servers is dropped",
        .requests_lost = true,
        .code = kLost},
-      {.name = "replies-lost", .what = "the network, from the servers", .replies_lost = true, .code = kLost},
+      {.name = "replies-lost", .what = "traffic from the servers is dropped", .replies_lost = true, .code = kLost},
       {.name = "servers-stopped",
        .what = "SIGSTOP to every server for longer than the lease",
        .servers_stopped = true,

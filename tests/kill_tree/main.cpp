@@ -34,7 +34,7 @@ void print(const Fault& fault, Tally& tally) {
     std::printf(" %8.1f %8.1f", ms(tally.margins_ns.front()),
                 ms(tally.margins_ns[tally.margins_ns.size() / 2]));
   }
-  std::printf("  %s%s\n", fault.what.c_str(), fault.beyond ? " (not promised)" : "");
+  std::printf("  %s%s\n", fault.what.c_str(), fault.beyond ? " (not guaranteed)" : "");
   std::fflush(stdout);
 }
 
@@ -105,7 +105,7 @@ class Run {
 
 int usage() {
   std::fprintf(stderr,
-               "usage: kill_tree [TRIALS [FAULT...]]      KILL_TREE_TTL: seconds, 2 unless set\nfaults:\n");
+               "usage: kill_tree [TRIALS [FAULT...]]      KILL_TREE_TTL: lease in seconds (default: 2)\nfaults:\n");
   for (const auto& fault : kill_tree::faults())
     std::fprintf(stderr, "  %-28s %s\n", fault.name.c_str(), fault.what.c_str());
   return 64;
@@ -124,7 +124,7 @@ int main(int argc, char** argv) {
       return usage();
   }
   std::printf("%-28s %6s %9s %8s %8s  (margin: from the last sign of life to the next grant, ms)\n", "fault",
-              "trials", "survivors", "least", "median");
+              "trials", "survivors", "min", "median");
   bool kept = true;
   Run run(std::chrono::seconds(seconds ? std::max(1, std::atoi(seconds)) : 2));
   for (const auto& fault : kill_tree::faults()) {
@@ -132,6 +132,6 @@ int main(int argc, char** argv) {
     kept = run.all_trials_of(fault, trials) && kept;
   }
   std::printf("%s\n",
-              kept ? "kept: nothing lived beyond its lock, where that is promised" : "NOT KEPT: see above");
+              kept ? "passed: no process outlived its lock in a guaranteed case" : "FAILED: see above");
   return kept ? 0 : 1;
 }

@@ -54,7 +54,7 @@ class Trial {
     run_until(io_, 90s, [&] { return answer.has_value(); });
     const auto* reply = answer ? base::get_if<lock::Reply>(&answer->outcome) : nullptr;
     if (!reply || !base::holds_alternative<lock::Granted>(*reply))
-      return fail("the competitor was never granted it");
+      return fail("the competitor never got the lock");
     undo();
     if (!result_.survivors.empty()) result_.said = read_file(setting_.folder + "/said.lockctl");
     return result_;
@@ -71,13 +71,13 @@ class Trial {
 
   Result& fail(const std::string& why) {
     result_.problem = why;
-    if (lockctl_) result_.problem += "; lockctl said: " + read_file(setting_.folder + "/said.lockctl");
+    if (lockctl_) result_.problem += "; output of lockctl: " + read_file(setting_.folder + "/said.lockctl");
     return result_;
   }
 
   bool begin() {
     const auto leader = servers_.leader();
-    if (leader.empty()) return fail("no server leads"), false;
+    if (leader.empty()) return fail("no leader"), false;
     proxy_ = std::make_unique<Proxy>(io_, leader);
     const auto path = setting_.folder + "/diary";
     std::filesystem::remove(path);
@@ -96,7 +96,7 @@ class Trial {
       return std::all_of(diary_->slots.begin(), diary_->slots.end(),
                          [](const Slot& slot) { return slot.last != 0; });
     });
-    return grown || (fail("the command did not grow its tree"), false);
+    return grown || (fail("the command did not start all its processes"), false);
   }
 
   pid_t pid_of(Victim victim) const {
@@ -147,7 +147,7 @@ class Trial {
       if (hit.signal == SIGSTOP && hit.whom == Victim::lockctl) ::kill(lockctl_->pid(), SIGCONT);
     }
     if (!run_until(io_, 30s, [&] { return lockctl_->ended().has_value(); })) {
-      fail("lockctl does not end");
+      fail("lockctl did not exit");
     } else if (fault_.code && *lockctl_->ended() != *fault_.code) {
       fail("lockctl exited with " + std::to_string(*lockctl_->ended()));
     }

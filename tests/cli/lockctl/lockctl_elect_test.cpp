@@ -62,7 +62,7 @@ TEST(LockctlElect, StandsAgainWhenItHasLostTheLock) {
   const auto second = election.command(1);
   EXPECT_TRUE(world::dead(first));
   elected->signal(SIGCONT);
-  EXPECT_TRUE(eventually([&] { return elected->err().find("stands for") != std::string::npos; }, 60s))
+  EXPECT_TRUE(eventually([&] { return elected->err().find("waiting to acquire") != std::string::npos; }, 60s))
       << elected->err();
   EXPECT_FALSE(world::dead(second));
   EXPECT_FALSE(world::dead(elected->pid()));

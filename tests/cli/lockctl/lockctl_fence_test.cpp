@@ -26,7 +26,7 @@ TEST(LockctlFence, RunsTheCommandWithTheHighestTokenSoFarAndRefusesALower) {
   const auto late = fence(file, 6, "echo ran");
   EXPECT_EQ(late.code, 122);
   EXPECT_EQ(late.out, "");
-  EXPECT_NE(late.err.find("older than 7"), std::string::npos) << late.err;
+  EXPECT_NE(late.err.find("already seen token 7"), std::string::npos) << late.err;
   EXPECT_EQ(fence(file, 100, "exit 0").code, 0);
   EXPECT_EQ(world::read_file(file), "100\n");
 }
@@ -66,7 +66,7 @@ TEST(LockctlFence, RefusesAFileOfAnotherKindAndLeavesItAlone) {
     std::ofstream(file) << content;
     const auto end = fence(file, 9, "echo ran");
     EXPECT_EQ(end.code, 125) << content;
-    EXPECT_NE(end.err.find("no token"), std::string::npos) << end.err;
+    EXPECT_NE(end.err.find("not a token"), std::string::npos) << end.err;
     EXPECT_EQ(end.out, "");
     EXPECT_EQ(world::read_file(file), content);
   }

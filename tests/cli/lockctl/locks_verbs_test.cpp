@@ -121,7 +121,7 @@ TEST(LockctlQueue, NewestTakesThePlaceOfAnEarlierOne) {
   world::Running later(world::ctl_words({"acquire", "--queue", "newest", name}), {}, world::folder());
   const auto sent_away = former.wait();
   EXPECT_EQ(sent_away.code, 124);
-  EXPECT_NE(sent_away.err.find("took its place"), std::string::npos) << sent_away.err;
+  EXPECT_NE(sent_away.err.find("replaced this one"), std::string::npos) << sent_away.err;
   EXPECT_EQ(ctl({"release", name, "--token", token}).code, 0);
   EXPECT_EQ(later.wait().code, 0);
 }
@@ -240,7 +240,7 @@ TEST(LockctlMaxHold, EndsTheCommandNearItsEndAndLeavesTheLockDelay) {
                         "sleep 0.5; echo half; sleep 60"});
   EXPECT_EQ(end.code, 122) << end.err;
   EXPECT_EQ(end.out, "half\n");
-  EXPECT_NE(end.err.find("--max-hold 2s is over"), std::string::npos) << end.err;
+  EXPECT_NE(end.err.find("--max-hold 2s reached"), std::string::npos) << end.err;
   EXPECT_TRUE(eventually([&] {
     return ctl({"status", name}).out.find("nobody gets it for another") != std::string::npos;
   }));
@@ -250,7 +250,7 @@ TEST(LockctlOwner, IsRefusedWhatItWouldWaitForItself) {
   const auto name = world::fresh_name();
   const auto held = ctl({"run", name, "--", world::lockctl(), "once", name, "--", "true"});
   EXPECT_EQ(held.code, 121) << held.err;
-  EXPECT_NE(held.err.find(name + " would wait for itself"), std::string::npos) << held.err;
+  EXPECT_NE(held.err.find("deadlock: cannot acquire " + name), std::string::npos) << held.err;
   EXPECT_EQ(ctl({"once", name, "--", world::lockctl(), "run", name, "--", "true"}).code, 121);
 }
 

@@ -23,7 +23,7 @@ world::Outcome sh(const std::string& script, const world::Environment& more = {}
   return world::Running({"sh", "-c", script}, environment, world::folder()).wait();
 }
 
-TEST(Nesting, SiblingsTakeTurnsAtWhatNoneAboveThemHolds) {
+TEST(Nesting, SiblingsExcludeEachOtherUnlessAnAncestorHoldsTheLock) {
   const auto log = log_file(), name = world::fresh_name();
   // The first sibling ends once the second one waits, or has started too.
   const world::Environment environment{
@@ -56,7 +56,7 @@ TEST(Nesting, AScriptReacquiresItsOwnHold) {
       "token=$($L acquire --while-pid $$ " + name + "); $L run -w 5s " + name + " -- echo in";
   EXPECT_EQ(sh(script).out, "in\n");
   EXPECT_EQ(sh("$L acquire -w 10s " + name + " >" + log_file()).code, 0)
-      << "the keeper gives it back at once";
+      << "the lease renewer releases it at once";
 }
 
 // A connection that is not accepted would remain, and the next command would find it.
@@ -73,7 +73,8 @@ TEST(Nesting, TheTokenReacquiresADetachedHold) {
   EXPECT_EQ(ctl({"run", "-n", name, "--", "true"}).code, 124);
   EXPECT_EQ(ctl({"run", "-n", "--token", token, name, "--", "true"}).code, 0);
   EXPECT_EQ(ctl({"run", "-n", name, "--", "true"}, {{"LOCKD_TOKEN", token}}).code, 0);
-  EXPECT_EQ(ctl({"check", name, "--token", token}).code, 0) << "what entered gave back its own part only";
+  EXPECT_EQ(ctl({"check", name, "--token", token}).code, 0)
+      << "the inner commands released only their own entries";
 }
 
 TEST(Nesting, ALeaseRenewerReleasesOnlyItsEntry) {
@@ -83,13 +84,14 @@ TEST(Nesting, ALeaseRenewerReleasesOnlyItsEntry) {
   world::Running outer(world::ctl_words({"run", name, "--", "sh", "-c", script}), {}, world::folder());
   ASSERT_TRUE(world::eventually([&] { return !world::lines_of(entered).empty(); })) << outer.err();
   ASSERT_TRUE(world::eventually([&] { return world::status(name)["holder"]["entries"] == 1; }));
-  EXPECT_EQ(ctl({"run", "-n", name, "--", "true"}).code, 124) << "the outer command runs still";
+  EXPECT_EQ(ctl({"run", "-n", name, "--", "true"}).code, 124) << "the outer command is still running";
   std::ofstream(finish) << "";
   EXPECT_EQ(outer.wait().code, 0);
-  EXPECT_EQ(ctl({"run", "-w", "5s", name, "--", "true"}).code, 0) << "nothing is left for a minute";
+  EXPECT_EQ(ctl({"run", "-w", "5s", name, "--", "true"}).code, 0)
+      << "no entry remains until its lease expires";
 }
 
-TEST(Nesting, ARunningHoldIsEndedByABreakAlone) {
+TEST(Nesting, OnlyABreakEndsTheHoldOfAnotherRun) {
   const auto name = world::fresh_name(), token = log_file();
   world::Running run(
       world::ctl_words({"run", name, "--", "sh", "-c", "echo $LOCKD_TOKEN >" + token + "; sleep 60"}), {},
@@ -112,14 +114,14 @@ TEST(Nesting, AOnceIsNotReentrant) {
   EXPECT_EQ(sh("$L once " + other + " -- $L run " + other + " -- true").code, 121);
 }
 
-TEST(Nesting, AHoldIsKeptForWhatRunsBelowAndForNothingElse) {
+TEST(Nesting, WhilePidUnderRunMustNameADescendant) {
   const auto end = sh("$L run " + world::fresh_name() + " -- $L acquire --while-pid " +
                       std::to_string(::getpid()) + " " + world::fresh_name());
   EXPECT_EQ(end.code, 2);
-  EXPECT_NE(end.err.find("not below the lockctl"), std::string::npos) << end.err;
+  EXPECT_NE(end.err.find("not a descendant of the enclosing lockctl"), std::string::npos) << end.err;
 }
 
-TEST(Nesting, AnInnerMaximumEndsTheInnerCommandAlone) {
+TEST(Nesting, AnInnerMaximumEndsOnlyTheInnerCommand) {
   const auto name = world::fresh_name();
   const auto end = sh("$L run " + name + " -- sh -c '$L run --max-hold 500ms " + name +
                       " -- sleep 30; echo inner $?; $L check " + name + " >/dev/null; echo outer $?'");
@@ -151,7 +153,7 @@ TEST(Nesting, AHelperThatReleasesTwiceLeavesTheCallersEntry) {
   EXPECT_EQ(ctl({"check", name, "--token", token}).code, 0);
 }
 
-TEST(Nesting, ATokenOfAHoldThatIsOverIsNoWayIn) {
+TEST(Nesting, TheTokenOfAnEndedHoldIsRefused) {
   const auto name = world::fresh_name(), token = world::acquired(name);
   EXPECT_EQ(ctl({"release", name, "--token", token}).code, 0);
   const auto end = ctl({"run", "--token", token, name, "--", "true"});

@@ -52,12 +52,12 @@ TEST(LockctlOnce, SaysWhatIsWrongWithASchedule) {
     EXPECT_EQ(end.code, 125);
     return end.err;
   };
-  EXPECT_NE(error({"--every", "often"}).find("--every: 'often' is no schedule"), std::string::npos);
-  EXPECT_NE(error({"--every", "day", "--zone", "Mars/Base"}).find("no time zone 'Mars/Base'"),
+  EXPECT_NE(error({"--every", "often"}).find("--every: invalid schedule 'often'"), std::string::npos);
+  EXPECT_NE(error({"--every", "day", "--zone", "Mars/Base"}).find("unknown time zone 'Mars/Base'"),
             std::string::npos);
-  EXPECT_NE(error({"--every", "day", "--keep", "1h"}).find("--keep doesn't go with --every"),
+  EXPECT_NE(error({"--every", "day", "--keep", "1h"}).find("--keep cannot be used with --every"),
             std::string::npos);
-  EXPECT_NE(error({"--catch-up"}).find("go with --every"), std::string::npos);
+  EXPECT_NE(error({"--catch-up"}).find("require --every"), std::string::npos);
 }
 
 TEST(LockctlOnce, OneRunsAndAllPrintTheSameAndExitWithTheSameCode) {
@@ -107,7 +107,7 @@ TEST(LockctlOnce, TellsWhoComesLaterTheOutcomeUntilItIsForgotten) {
   const auto later = ctl(once({name}, "echo second"));
   EXPECT_EQ(later.code, 0);
   EXPECT_EQ(later.out, "first\n");
-  EXPECT_NE(later.err.find("ago, attempt 1"), std::string::npos) << later.err;
+  EXPECT_NE(later.err.find("ago (attempt 1"), std::string::npos) << later.err;
   EXPECT_EQ(ctl({"status", name, "--clear"}).code, 0);
   EXPECT_EQ(ctl(once({name}, "echo third")).out, "third\n");
 }
@@ -203,10 +203,10 @@ TEST(LockctlOnce, MarksOutputThatIsCut) {
   const auto first = ctl(once({name}, "head -c 100000 /dev/zero | tr '\\0' x"));
   EXPECT_EQ(first.code, 0) << first.err;
   EXPECT_EQ(first.out.size(), 100'000u);
-  EXPECT_NE(first.err.find("others see only the first 65536 bytes"), std::string::npos) << first.err;
+  EXPECT_NE(first.err.find("only the first 65536 bytes"), std::string::npos) << first.err;
   const auto second = ctl(once({name}, "true"));
   EXPECT_EQ(second.out.size(), 65'536u);
-  EXPECT_NE(second.err.find("not whole"), std::string::npos) << second.err;
+  EXPECT_NE(second.err.find("output is truncated"), std::string::npos) << second.err;
 }
 
 TEST(LockctlOnce, ACommandThatCannotBeStartedLeavesTheRunToTheNext) {

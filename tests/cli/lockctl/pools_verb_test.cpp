@@ -31,7 +31,7 @@ TEST(AnyOf, PassesTheGrantedNameToTheCommand) {
   EXPECT_EQ(variable_under({"--ns", "team", "--any", pool.all()}, "LOCKD_LOCK"), pool.a + "\n");
 }
 
-TEST(AnyOf, IsNotHadWhereAllAreTaken) {
+TEST(AnyOf, FailsIfAllNamesAreHeld) {
   const Pool pool;
   world::acquired(pool.a);
   world::acquired(pool.b);
@@ -56,17 +56,17 @@ TEST(AnyOf, GrantsAWaiterTheNextFreeName) {
   EXPECT_EQ(waits.wait().out, pool.b + "\n");
 }
 
-TEST(AnyOf, MeansAllNamesWithARecordWhereItIsAPattern) {
+TEST(AnyOf, APatternSelectsTheNamesWithARecord) {
   const Pool pool;
   const auto none = ctl({"run", "--any", pool.name + "-*", "--", "true"});
   EXPECT_EQ(none.code, 125);
-  EXPECT_NE(none.err.find("no name with a record matches"), std::string::npos) << none.err;
+  EXPECT_NE(none.err.find("have a status record (found 0)"), std::string::npos) << none.err;
   for (const auto& name : {pool.a, pool.b}) EXPECT_EQ(ctl({"status", name, "--set", "ready"}).code, 0);
   EXPECT_EQ(ctl({"once", pool.c, "--", "true"}).code, 0);
   EXPECT_EQ(variable_under({"--any", pool.name + "-*"}, "LOCKD_LOCK"), pool.a + "\n");
   EXPECT_EQ(variable_under({"--any", "2/" + pool.name + "-*"}, "LOCKD_LOCK"), pool.a + "," + pool.b + "\n");
   const auto three = ctl({"run", "--any", "3/" + pool.name + "-*", "--", "true"});
-  EXPECT_NE(three.err.find("only 2 match"), std::string::npos) << three.err;
+  EXPECT_NE(three.err.find("(found 2)"), std::string::npos) << three.err;
 }
 
 TEST(AnyOf, IsPrintedAfterTheTokenOfAnAcquire) {
@@ -81,7 +81,7 @@ TEST(AnyOf, IsPrintedAfterTheTokenOfAnAcquire) {
   EXPECT_EQ(ctl({"release", pool.b, "--token", token}).code, 0);
 }
 
-TEST(AnyOf, SaysWhatIsWrongInOneLine) {
+TEST(AnyOf, ReportsUsageErrorsInOneLine) {
   const auto why = [](std::vector<std::string> flags) {
     flags.insert(flags.begin(), "run");
     flags.insert(flags.end(), {"--", "true"});
@@ -93,16 +93,16 @@ TEST(AnyOf, SaysWhatIsWrongInOneLine) {
   const auto has = [](const std::string& text, const char* part) {
     return text.find(part) != std::string::npos;
   };
-  EXPECT_TRUE(has(why({"--any", "a", "b"}), "contradict"));
-  EXPECT_TRUE(has(why({"--any", "3/a,b"}), "3 of 2 names"));
+  EXPECT_TRUE(has(why({"--any", "a", "b"}), "--any cannot be used with"));
+  EXPECT_TRUE(has(why({"--any", "3/a,b"}), "3 locks from a list of 2"));
   EXPECT_TRUE(has(why({"--any", "0/a,b"}), "--any: give 1"));
-  EXPECT_TRUE(has(why({"--any", "a,a"}), "has a twice"));
-  EXPECT_TRUE(has(why({"--any", "a*,b"}), "one pattern"));
-  EXPECT_TRUE(has(why({"--any", "a,b", "--token", "3"}), "contradict"));
+  EXPECT_TRUE(has(why({"--any", "a,a"}), "a appears twice"));
+  EXPECT_TRUE(has(why({"--any", "a*,b"}), "a single pattern"));
+  EXPECT_TRUE(has(why({"--any", "a,b", "--token", "3"}), "--token cannot be used with"));
   EXPECT_TRUE(has(why({}), "NAME is missing"));
 }
 
-TEST(Slots, AreNumbersOfTheirOwnForCommandsSideBySide) {
+TEST(Slots, DifferBetweenConcurrentHolders) {
   const auto name = world::fresh_name();
   const auto holds = [&](const char* script) {
     return world::ctl_words({"run", "-S", "2", name, "--", "sh", "-c", script});

@@ -47,7 +47,7 @@ TEST(PublicCommand, IsAllThatOtherClientsSeeOfALockedCommand) {
   }
 }
 
-TEST(PublicCommand, HasItsArgumentsWhereTheUserAsksForThat) {
+TEST(PublicCommand, IncludesArgumentsWithShowArgs) {
   EXPECT_NE(visible_text({"run", "--show-args"}).find("sh -c exec sleep 60 --password=tiger"),
             std::string::npos);
   EXPECT_NE(visible_text({"once"}, {{"LOCKD_SHOW_ARGS", "1"}}).find("tiger"), std::string::npos);

@@ -27,7 +27,7 @@ TEST(TimeZone, IgnoresTheLeapSecondsOfARightZone) {
   EXPECT_EQ(zone.offset(kBerlinSpring + 10 * 365 * 86'400 + 90 * 86'400), 7'200);
 }
 
-TEST(TimeZone, IsAZoneFileInTheSystemsFolder) {
+TEST(TimeZone, IsAZoneFileInTheSystemsDirectory) {
   for (const char* name :
        {"Europe", "zone.tab", "../zoneinfo/CET", "/etc/localtime", "CET-1CEST,M3.5.0,M10.5.0/3"})
     EXPECT_FALSE(find_zone(name).ok()) << name;

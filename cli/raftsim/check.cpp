@@ -67,9 +67,10 @@ int check(const CheckAsked& asked) {
   const auto order = asked.groups ? ::check::TokenOrder::of_each_name : ::check::TokenOrder::of_cluster;
   const auto report = ::check::check_file(asked.file, model, format, budget, write, order);
   if (!report.ok()) return complain(report.error()), kUsage;
-  for (const auto& line : report->lines) std::printf("%s\n", line.c_str());
+  for (const auto& line : report->lines) print_out("%s\n", line.c_str());
   if (report->fits_groups)
-    std::puts("each name's own tokens rise: if the cluster had several groups, judge it with --groups");
+    print_out(
+        "tokens increase for each name separately; if the cluster had several Raft groups, use --groups\n");
   switch (report->answer) {
     case ::check::Answer::pass:
       return kPass;

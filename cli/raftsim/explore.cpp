@@ -30,37 +30,36 @@ std::string per_second(std::uint64_t count, Clock::duration duration) {
 }
 
 void print_figures(const explore::Report& report, Clock::duration took) {
-  std::printf("%s states, %s steps between them, %u steps deep, in %s (%s states/s, %zu MiB)\n",
-              sim::short_number(report.states).c_str(), sim::short_number(report.transitions).c_str(),
-              report.depth, seconds(took).c_str(), per_second(report.states, took).c_str(),
-              report.bytes >> 20);
-  std::printf("the core ran %s times: %s distinct servers, %s distinct messages\n",
-              sim::short_number(report.distinct_steps).c_str(),
-              sim::short_number(report.distinct_servers).c_str(),
-              sim::short_number(report.distinct_letters).c_str());
+  print_out("%s states, %s transitions, depth %u, in %s (%s states/s, %zu MiB)\n",
+            sim::short_number(report.states).c_str(), sim::short_number(report.transitions).c_str(),
+            report.depth, seconds(took).c_str(), per_second(report.states, took).c_str(), report.bytes >> 20);
+  print_out("the Raft core ran %s times: %s distinct server states, %s distinct messages\n",
+            sim::short_number(report.distinct_steps).c_str(),
+            sim::short_number(report.distinct_servers).c_str(),
+            sim::short_number(report.distinct_letters).c_str());
 }
 
 int inconclusive(const explore::Report& report, const char* why) {
-  std::printf("inconclusive: %s; no violation within %u steps; %s states were not expanded\n", why,
-              report.depth, sim::short_number(report.waiting).c_str());
+  print_out("inconclusive: %s; no violation within %u steps; %s states were not expanded\n", why,
+            report.depth, sim::short_number(report.waiting).c_str());
   return kInconclusive;
 }
 
 int verdict(explore::World& world, const explore::Report& report) {
   switch (report.end) {
     case explore::End::searched:
-      std::printf("the whole space within these bounds was searched: no violation\n");
+      print_out("the whole state space within these limits was searched: no violation\n");
       return kPass;
     case explore::End::violation:
-      for (const auto& line : explore::tell(world, report.path)) std::printf("%s\n", line.c_str());
-      std::printf("violation after %zu steps: %s\n", report.path.size(), report.violation->check.c_str());
+      for (const auto& line : explore::tell(world, report.path)) print_out("%s\n", line.c_str());
+      print_out("violation after %zu steps: %s\n", report.path.size(), report.violation->check.c_str());
       return kViolation;
     case explore::End::memory:
-      return inconclusive(report, "the memory is used up (--memory)");
+      return inconclusive(report, "memory limit reached (--memory)");
     case explore::End::depth:
-      return inconclusive(report, "the depth is reached (--depth)");
+      return inconclusive(report, "depth limit reached (--depth)");
     case explore::End::stopped:
-      return inconclusive(report, interrupted() ? "interrupted" : "the time is used up (--budget)");
+      return inconclusive(report, interrupted() ? "interrupted" : "time limit reached (--budget)");
   }
   return kInternal;
 }
@@ -79,20 +78,20 @@ bool set_duplicates(explore::Bounds& bounds, const std::string& text) {
 int explore(const ExploreAsked& asked) {
   explore::Bounds bounds = asked.bounds;
   if (!set_duplicates(bounds, asked.duplicates))
-    return complain("--duplicates " + asked.duplicates + ": expected a number below 256, or any"), kUsage;
+    return complain("--duplicates " + asked.duplicates + ": expected a number from 0 to 255, or any"), kUsage;
   const auto budget = base::parse_duration(asked.budget);
   if (!budget.ok()) return complain("--budget: " + budget.error()), kUsage;
   bounds.instant_disk = asked.disk == "instant";
-  if (bounds.voters > bounds.servers) return complain("--voters: there are fewer --servers"), kUsage;
+  if (bounds.voters > bounds.servers) return complain("--voters must not exceed --servers"), kUsage;
   if (!asked.from.empty()) {
     if ((bounds.servers != 3 && bounds.servers != 5) || bounds.voters % bounds.servers != 0)
-      return complain("--from figure-8: of three servers or five, all voters"), kUsage;
+      return complain("--from figure-8 requires 3 or 5 servers, all of them voters"), kUsage;
     bounds.start = explore::figure_8(bounds.servers);
     unsigned newest = 0;
     for (const auto& server : bounds.start) newest = std::max(newest, server.term);
     if (bounds.terms < newest)
-      return complain("--terms " + std::to_string(bounds.terms) + ": the servers of --from " + asked.from +
-                      " are in term " + std::to_string(newest) + ": expected at least that"),
+      return complain("--terms " + std::to_string(bounds.terms) + ": too low for --from " + asked.from +
+                      ", which starts in term " + std::to_string(newest) + "; use at least that term"),
              kUsage;
   }
   bounds.memory_bytes = asked.memory_mib << 20;
@@ -104,7 +103,7 @@ int explore(const ExploreAsked& asked) {
     const auto now = Clock::now();
     if (terminal && now - shown > std::chrono::milliseconds(200)) {
       shown = now;
-      std::fprintf(stderr, "\r\033[K%u steps deep, %s states, %zu MiB", so_far.depth,
+      std::fprintf(stderr, "\r\033[Kdepth %u, %s states, %zu MiB", so_far.depth,
                    sim::short_number(so_far.states).c_str(), so_far.bytes >> 20);
     }
     return now - start < budget.value() && !interrupted();

@@ -58,7 +58,7 @@ std::optional<std::string> examine_in_child(FailureGroup& group, const Examine& 
     return answer.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
   };
   const auto answer = sim::each_in_a_process(1, 1, work).front();
-  if (answer.died) return "the process that examined it died with " + *answer.died;
+  if (answer.died) return "the analysis process died with " + *answer.died;
   const auto fields = bounded_json::parse(answer.text, bounded_json::kOwnValuesMax).value();
   if (fields.contains("error")) return fields.at("error").get<std::string>();
   group.why = fields.at("why");
@@ -83,12 +83,12 @@ void examine(FailureGroup& group, unsigned jobs, Clock::duration time) {
   // A failure that cannot be shrunk is shown unchanged.
   const auto as_it_is = [&] { return sim::examine_as_it_is(*text, seed, scenario.swarm); };
   if (const auto wrong = examine_in_child(group, as_it_is))
-    complain("the page shows no picture of " + scenario.name + ", seed " + std::to_string(seed) + ": " +
+    complain("cannot draw a timeline for " + scenario.name + ", seed " + std::to_string(seed) + ": " +
              *wrong);
 }
 
 std::string seeds_text(const FailureGroup::Member& member) {
-  if (member.results->scenario.schedule) return "which is one run";
+  if (member.results->scenario.schedule) return "fixed schedule";
   const auto& seeds = member.cause->seeds;
   std::string text = seeds.size() == 1 ? "seed " : "seeds ";
   for (std::size_t i = 0; i < seeds.size(); ++i) text += (i == 0 ? "" : ", ") + std::to_string(seeds[i]);
@@ -106,17 +106,18 @@ std::string saved_with_the_page(const std::string& text, const std::string& name
     std::snprintf(code, sizeof code, "%%%02X", static_cast<unsigned char>(c));
     coded += std::isalnum(static_cast<unsigned char>(c)) ? std::string(1, c) : std::string(code);
   }
-  return " (<a download=\"" + name + "\" href=\"data:application/json," + coded + "\">save " + name + "</a>)";
+  return " (<a download=\"" + name + "\" href=\"data:application/json," + coded + "\">download " + name +
+         "</a>)";
 }
 
 std::string replays(const FailureGroup& group, const std::string& folder, const std::string& file) {
   const auto& [results, cause] = group.members.front();
-  std::string text = "<h4>To replay it</h4>\n";
+  std::string text = "<h4>Reproduce</h4>\n";
   if (!group.scenario.empty())
-    text += "<p>The run above" + saved_with_the_page(group.scenario, file) +
+    text += "<p>Replay the run shown above" + saved_with_the_page(group.scenario, file) +
             ":</p>\n<pre class=\"command\">" +
             markup("raftsim replay " + cli::shell_word(folder + "/" + file)) +
-            "</pre>\n<p>The run in which it was found:</p>\n";
+            "</pre>\n<p>Replay the original run:</p>\n";
   return text + "<pre class=\"command\">" + markup(replay_command(results->scenario, cause->seeds.front())) +
          "</pre>\n";
 }
@@ -139,7 +140,7 @@ std::string article(const FailureGroup& group, const std::string& folder, const 
   return "<article class=\"failure\">\n<h3 class=\"why\">" +
          markup(group.why.empty() ? cause_of(cause->violation) : group.why) + "</h3>\n" +
          (about.empty() ? "" : "<p class=\"story\">" + markup(about) + "</p>\n") + detail + group.html +
-         "<p class=\"key\">Found by the check <code>" + markup(cause->violation.check) + "</code> in " +
+         "<p class=\"key\">Detected by the check <code>" + markup(cause->violation.check) + "</code> in " +
          std::to_string(group.failures) + (group.failures == 1 ? " run" : " runs") + ":</p>\n<ul>" + where +
          "</ul>\n" + replays(group, folder, file) + "</article>\n";
 }
@@ -166,7 +167,7 @@ void examine(std::vector<FailureGroup>& groups, unsigned jobs) {
   const auto began = Clock::now();
   const auto count = std::min(groups.size(), kExaminedMax);
   for (std::size_t i = 0; i < count; ++i) {
-    if (terminal) std::fprintf(stderr, "\r\033[Kexamining failure %zu of %zu", i + 1, count);
+    if (terminal) std::fprintf(stderr, "\r\033[Kanalyzing failure %zu of %zu", i + 1, count);
     const auto left = kTimeOfAll - (Clock::now() - began);
     examine(groups[i], jobs,
             std::max<Clock::duration>(std::chrono::seconds(1), std::min<Clock::duration>(kTimeOfOne, left)));

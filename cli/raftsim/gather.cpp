@@ -46,7 +46,7 @@ void run_again(const Gathering& how, sim::Results& results, std::uint64_t seed) 
   };
   const auto answer = sim::each_in_a_process(1, 1, work, how.stop).front();
   const auto different =
-      answer.died ? "it ended once, and once more it died with " + *answer.died : answer.text;
+      answer.died ? "the first run finished, but the second died with " + *answer.died : answer.text;
   if (!different.empty()) results.not_deterministic = "seed " + std::to_string(seed) + ": " + different;
 }
 

@@ -37,7 +37,8 @@ std::string suite(const sim::Results& results, std::size_t& tests, std::size_t& 
   } else if (summary.failures > 0) {
     const auto which = std::to_string(summary.failures) + " of " + std::to_string(summary.seeds) +
                        (summary.seeds == 1 ? " seed" : " seeds") + " failed";
-    why = wrong("failure", "violation", which, which + "; the first have a case of their own\n" + missing);
+    why = wrong("failure", "violation", which,
+                which + "; the first five are listed as separate test cases\n" + missing);
   } else if (!missing.empty()) {
     why = wrong("error", "inconclusive", summary.inconclusive.front(), missing);
   }

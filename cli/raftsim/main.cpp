@@ -3,6 +3,7 @@
 #include <exception>
 #include <iostream>
 
+#include "cli/common/help_formatter.hpp"
 #include "cli/common/inherited.hpp"
 #include "cli/common/nearest.hpp"
 #include "cli/raftsim/interruption.hpp"
@@ -18,9 +19,9 @@ CLI::Validator within(std::int64_t least, std::int64_t greatest) {
   const auto check = [=](const std::string& text) {
     const auto value = base::parse_integer<std::int64_t>(text);
     const bool fits = value && *value >= least && *value <= greatest;
-    return fits ? std::string() : "expected a whole number from " + range + ", not '" + text + "'";
+    return fits ? std::string() : "expected an integer from " + range + ", not '" + text + "'";
   };
-  return CLI::Validator(check, range);
+  return CLI::Validator(check, "");
 }
 
 CLI::Validator one_of(const std::vector<std::string>& words) {
@@ -30,57 +31,94 @@ CLI::Validator one_of(const std::vector<std::string>& words) {
     const bool is_known = std::ranges::find(words, text) != words.end();
     return is_known ? std::string() : "expected " + list + ", not '" + text + "'";
   };
-  return CLI::Validator(check, list);
+  return CLI::Validator(check, "");
 }
 
-constexpr const char* kExploreFooter =
-    "A breadth-first search over the real consensus core with disks in memory. Messages come in any order or "
-    "never; a write "
-    "becomes durable in its turn, at any time; election timers fire at any time. What is counted above is "
-    "bounded; a path "
-    "beyond it isn't searched. Time is not searched: leases by clock are off.\n"
-    "Exit status: 0 the whole space was searched without a violation, 1 a violation (the shortest path to "
-    "one is told), "
-    "2 time, memory or depth ran out first, 64 usage, 70 internal error, 130 after Ctrl-C, 143 after "
-    "SIGTERM.";
+constexpr const char* kSimulationCommands = "Simulation commands";
+constexpr const char* kSearchCommands = "Search commands";
+constexpr const char* kOtherCommands = "Other commands";
+
+CLI::Option* add_jobs(CLI::App& verb, unsigned& jobs) {
+  return verb.add_option("--jobs", jobs, "Number of parallel processes, 1 to 1024 (default: one per CPU)")
+      ->check(within(1, 1024));
+}
+
+void add_time_limit(CLI::App& verb, std::string& budget) {
+  verb.add_option("--budget", budget, "Wall-clock time limit")->type_name("DURATION")->capture_default_str();
+}
+
+constexpr const char* kExploreFooter = R"(
+Runs a breadth-first search over the real Raft core with in-memory disks, and prints the shortest
+path to a violation. Messages arrive in any order or are lost, writes become durable in order but
+at any time, and election timers fire at any time. Paths that exceed the limits above are not
+searched. Time is not modeled, so leader leases are off.
+
+Examples:
+  # Search all elections of three servers in one term
+  raftsim explore --terms 1
+
+  # Add a command and a crash
+  raftsim explore --terms 1 --entries 1 --crashes 1
+
+Exit codes:
+  0    The whole state space was searched without a violation
+  1    A violation was found
+  2    The time, memory or depth limit was reached first
+  64   Usage error
+  70   Internal error
+  130  Interrupted by Ctrl-C (143 for SIGTERM)
+)";
 
 void add_explore(CLI::App& app, ExploreAsked& asked, int& code) {
-  auto* verb = app.add_subcommand("explore", "every interleaving within bounds, on the real core");
+  auto* verb =
+      app.add_subcommand("explore", "Model-check the Raft core within given limits")->group(kSearchCommands);
   auto& bounds = asked.bounds;
-  const auto bound = [&](const char* name, unsigned& value, unsigned low, unsigned high, const char* what) {
-    verb->add_option(name, value, what)->check(within(low, high))->capture_default_str();
+  const auto bound = [&](const char* name, unsigned& value, unsigned low, unsigned high,
+                         const std::string& what, const std::string& remark = "") {
+    const auto range = ", " + std::to_string(low) + " to " + std::to_string(high);
+    return verb->add_option(name, value, what + range + (remark.empty() ? "" : "; " + remark))
+        ->check(within(low, high))
+        ->capture_default_str();
   };
-  bound("--servers", bounds.servers, 1, explore::kServersMax, "servers");
-  bound("--terms", bounds.terms, 1, explore::kTermsMax, "no election beyond this term");
-  bound("--elections", bounds.elections, 0, 100,
-        "election timers that fire, in all; 0: as many as the terms allow");
-  bound("--entries", bounds.entries, 0, 100, "commands proposed, beside the first entry of each leader");
-  bound("--crashes", bounds.crashes, 0, 100, "crashes; the disk keeps any prefix of the writes that wait");
-  bound("--rounds", bounds.rounds, 0, 100, "rounds of heartbeats a leader; those of later rounds are lost");
-  bound("--reads", bounds.reads, 0, 100, "linearizable reads");
-  bound("--cut-offs", bounds.cut_offs, 0, 100, "leaders that step down because no quorum answers");
-  bound("--voters", bounds.voters, 0, explore::kServersMax,
-        "servers of the first configuration; the others have yet to join; 0: all");
-  bound("--changes", bounds.changes, 0, 100, "servers removed, or added and let vote");
-  bound("--snapshots", bounds.snapshots, 0, 100, "servers that compact their log up to what is committed");
-  bound("--transfers", bounds.transfers, 0, 100, "leaders asked to hand over");
-  bound("--batch", bounds.batch, 1, 1024, "entries of one Append at most");
-  bound("--depth", bounds.depth, 0, 1000000, "steps; 0: any number");
-  verb->add_option("--duplicates", asked.duplicates,
-                   "messages that come once more; or `any`: each any number of times")
-      ->capture_default_str();
-  verb->add_option("--disk", asked.disk, "slow: a write may wait; instant: it doesn't")
+  verb->option_defaults()->group("Model options");
+  bound("--servers", bounds.servers, 1, explore::kServersMax, "Number of servers");
+  bound("--voters", bounds.voters, 0, explore::kServersMax, "Servers in the initial configuration",
+        "the others join later, and 0 means all");
+  verb->add_option("--disk", asked.disk, "Disk model: slow (writes can be delayed) or instant")
+      ->type_name("MODEL")
       ->check(one_of({"slow", "instant"}))
       ->capture_default_str();
   verb->add_option("--from", asked.from,
-                   "figure-8: begin with the logs of Raft's figure 8 (b), of three servers or five")
+                   "Initial state: figure-8 starts from the logs in figure 8 (b) of the Raft paper, with 3 "
+                   "or 5 servers")
+      ->type_name("STATE")
       ->check(one_of({"figure-8"}));
   verb->add_flag("--pre-vote", bounds.pre_vote,
-                 "pre-votes are messages; otherwise every one is supposed granted");
+                 "Model pre-vote messages instead of assuming that every pre-vote is granted");
+  bound("--batch", bounds.batch, 1, 1024, "Maximum entries per Append message");
+
+  verb->option_defaults()->group("Limits per path");
+  bound("--terms", bounds.terms, 1, explore::kTermsMax, "Highest term");
+  bound("--elections", bounds.elections, 0, 100, "Election timeouts", "0 means as many as --terms allows");
+  bound("--entries", bounds.entries, 0, 100, "Proposed commands", "a leader's first entry does not count");
+  bound("--crashes", bounds.crashes, 0, 100, "Crashes", "the disk keeps any prefix of its pending writes");
+  bound("--rounds", bounds.rounds, 0, 100, "Heartbeat rounds per leader", "later heartbeats are lost");
+  bound("--reads", bounds.reads, 0, 100, "Linearizable reads");
+  bound("--cut-offs", bounds.cut_offs, 0, 100, "Leaders that lose the majority and step down");
+  bound("--changes", bounds.changes, 0, 100, "Servers removed, or added and promoted");
+  bound("--snapshots", bounds.snapshots, 0, 100, "Log compactions up to the commit index");
+  bound("--transfers", bounds.transfers, 0, 100, "Leadership transfers");
+  verb->add_option("--duplicates", asked.duplicates,
+                   "Duplicated messages, 0 to 255; `any` delivers each message any number of times")
+      ->type_name("N|any")
+      ->capture_default_str();
+  bound("--depth", bounds.depth, 0, 1000000, "Steps", "0 means no limit");
+
+  verb->option_defaults()->group("Search options");
   verb->add_flag("!--no-symmetry", bounds.symmetry,
-                 "tell states apart that differ by the servers' names only");
-  verb->add_option("--budget", asked.budget, "wall time")->capture_default_str();
-  verb->add_option("--memory", asked.memory_mib, "MiB")
+                 "Treat states that differ only in server names as distinct");
+  add_time_limit(*verb, asked.budget);
+  verb->add_option("--memory", asked.memory_mib, "Memory limit in MiB, 16 to 1048576")
       ->check(within(16, std::int64_t{1} << 20))
       ->capture_default_str();
   verb->footer(kExploreFooter);
@@ -91,114 +129,183 @@ void add_seed(CLI::App& verb, std::optional<std::uint64_t>& seed, const char* wh
   const auto check = [](const std::string& text) {
     const bool number =
         !text.empty() && text.size() <= 19 && text.find_first_not_of("0123456789") == text.npos;
-    return number ? std::string() : "'" + text + "' is not a seed: give a whole number, such as 7";
+    return number ? std::string() : "expected a non-negative integer such as 7, not '" + text + "'";
   };
-  verb.add_option("--seed", seed, what)->check(CLI::Validator(check, "N"));
+  verb.add_option("--seed", seed, what)->type_name("N")->check(CLI::Validator(check, ""));
 }
 
+constexpr const char* kSwarmSeed = "Use swarm mode, for a seed from `run --budget` or `run --swarm`";
+
+constexpr const char* kShrinkFooter = R"(
+Removes faults, clients, servers and time for as long as the run violates the same check. The
+result is a scenario with a fixed schedule instead of seeds. It fails until the bug is fixed, so
+you can keep it as a test in scenarios/regressions. Ctrl-C writes the smallest run found so far.
+
+Examples:
+  # Minimize a failing seed
+  raftsim shrink my-scenario.json --seed 4711 -o small.json
+
+Exit codes:
+  0    The result was written, and it fails the same way twice
+  3    The result is not deterministic
+  64   Usage error, a file cannot be read or written, or the run does not fail
+  70   Internal error
+  130  Interrupted by Ctrl-C (143 for SIGTERM)
+)";
+
 void add_shrink(CLI::App& app, ShrinkAsked& asked, int& code) {
-  auto* verb = app.add_subcommand("shrink", "the least faults, clients, servers and time that still fail");
-  verb->add_option("FILE", asked.file, "the scenario")->required();
-  add_seed(*verb, asked.seed, "a seed that fails; none where the scenario has a schedule");
-  verb->add_flag("--swarm", asked.swarm, "the seed as `run --budget` and `run --swarm` play it");
-  verb->add_option("-o,--out", asked.out, "write the smaller scenario to this file")->required();
-  verb->add_option("--budget", asked.budget, "wall time")->capture_default_str();
-  verb->add_option("--jobs", asked.jobs, "processes; otherwise one a processor")->check(within(1, 1024));
-  verb->footer(
-      "What is written is one run, with a schedule instead of seeds: it fails by itself, by the same check, "
-      "and passes once the bug is mended; keep it in scenarios/regressions.\n"
-      "Ctrl-C writes the smallest run until then.\n"
-      "Exit status: 0 written, and it fails twice the same way, 64 usage, or the run does not fail, 130 "
-      "after "
-      "Ctrl-C, 143 after SIGTERM.");
+  auto* verb =
+      app.add_subcommand("shrink", "Reduce a failing run to a minimal scenario")->group(kSearchCommands);
+  verb->add_option("FILE", asked.file, "Scenario file")->required();
+  add_seed(*verb, asked.seed, "Failing seed; omit it if the scenario has a schedule");
+  verb->add_flag("--swarm", asked.swarm, kSwarmSeed);
+  verb->add_option("-o,--out", asked.out, "Write the reduced scenario to this file")
+      ->type_name("FILE")
+      ->required();
+  add_time_limit(*verb, asked.budget);
+  add_jobs(*verb, asked.jobs);
+  verb->footer(kShrinkFooter);
   verb->callback([&] { code = shrink(asked); });
 }
 
+constexpr const char* kSweepFooter = R"(
+Finds every point in one run at which a fault can be injected, then repeats the run once for each
+point with only that fault added.
+
+Faults:
+  messages  Drop, duplicate or delay a message, or flip a bit in it
+  crashes   Crash a server just before or just after it learns that its writes are durable
+  disk      Inject those crashes, and fail each disk operation
+  timers    Delay a timer by 0.5s to 5s
+
+Examples:
+  # Try every tenth crash point, and save the failing runs
+  raftsim sweep scenarios/short-day.json --what crashes --every 10 -o failures
+
+Exit codes:
+  0    All selected points were tried, and no run failed
+  1    A violation was found
+  2    Inconclusive, for example because the time limit was reached first
+  64   Usage error or invalid file
+  130  Interrupted by Ctrl-C (143 for SIGTERM)
+)";
+
 void add_sweep(CLI::App& app, SweepAsked& asked, int& code) {
-  auto* verb = app.add_subcommand("sweep", "one fault at every k-th disk operation, message or timer");
-  verb->add_option("FILE", asked.file, "the scenario")->required();
-  verb->add_option("--what", asked.what, "where faults strike")
+  auto* verb = app.add_subcommand("sweep", "Inject a fault at each disk operation, message or timer of a run")
+                   ->group(kSearchCommands);
+  verb->add_option("FILE", asked.file, "Scenario file")->required();
+  verb->add_option("--what", asked.what, "Faults to inject: all, disk, messages, timers or crashes")
+      ->type_name("FAULTS")
       ->check(one_of({"all", "disk", "messages", "timers", "crashes"}))
       ->capture_default_str();
-  add_seed(*verb, asked.seed, "the run; otherwise the scenario's first seed, or its schedule");
-  verb->add_option("--every", asked.every, "only every so many-th place")
+  add_seed(*verb, asked.seed, "Seed of the run (default: the scenario's first seed, or its schedule)");
+  verb->add_option("--every", asked.every, "Try only every Nth injection point")
       ->check(within(1, std::int64_t{1} << 40))
       ->capture_default_str();
-  verb->add_option("--budget", asked.budget, "wall time")->capture_default_str();
-  verb->add_option("--jobs", asked.jobs, "processes; otherwise one a processor")->check(within(1, 1024));
-  verb->add_option("-o,--out", asked.out, "write failing runs as scenarios into this directory");
-  verb->footer(
-      "messages: each lost, doubled, held up or with a flipped bit; crashes: of a server, just before and "
-      "just "
-      "after it hears that its writes are safe; disk: these, and each operation failing; timers: each late "
-      "by "
-      "0.5 s to 5 s.\n"
-      "Exit status: 0 every place was tried, and no run failed, 1 a violation, 2 the time ran out first, 64 "
-      "usage, 130 after Ctrl-C, 143 after SIGTERM.");
+  add_time_limit(*verb, asked.budget);
+  add_jobs(*verb, asked.jobs);
+  verb->add_option("-o,--out", asked.out, "Save failing runs as scenarios in this directory")
+      ->type_name("DIR");
+  verb->footer(kSweepFooter);
   verb->callback([&] { code = sweep(asked); });
 }
 
-constexpr const char* kRunFooter =
-    "Examples:\n"
-    "  raftsim run scenarios/*.json                      each scenario with its own seeds\n"
-    "  raftsim run scenarios/split.json --seeds 1..1000  other seeds\n"
-    "  raftsim run scenarios/*.json --budget 10m         ten minutes, where new states still appear\n"
-    "  raftsim run scenarios/*.json --shard 2/8 --report part-2\n"
-    "                                                    the second of eight machines' share\n"
-    "  raftsim run scenarios/*.json --junit junit.xml --github\n"
-    "With --budget every seed plays a random part of its scenario's faults under a random tuning (--swarm); "
-    "what scenarios require is not judged then, and those that must fail are left out.\n"
-    "Ctrl-C or SIGTERM ends the run, tells what it has found and writes every file that was asked for; a "
-    "second one "
-    "ends it at once.\n"
-    "Exit status: 0 pass, 1 violation, 2 inconclusive, 3 not deterministic, 64 usage or a bad file, 70 "
-    "internal error, "
-    "or a file that could not be written, 130 after Ctrl-C, 143 after SIGTERM.";
+constexpr const char* kRunFooter = R"(
+A seed determines a run completely, so `raftsim replay` can reproduce any failure. In swarm mode
+(--swarm or --budget), `require` is not checked, and scenarios that are expected to fail or have a
+schedule are skipped.
+
+Ctrl-C or SIGTERM stops the run, prints the results so far and writes all requested files. A second
+signal exits immediately.
+
+Examples:
+  # Run each scenario with its own seeds
+  raftsim run scenarios/*.json
+
+  # Run one scenario with a thousand seeds, and write an HTML report
+  raftsim run scenarios/split.json --seeds 1..1000 --report out
+
+  # Search for ten minutes
+  raftsim run scenarios/*.json --budget 10m
+
+  # Run the second of eight shards; merge them with `raftsim report`
+  raftsim run scenarios/*.json --shard 2/8 --report part-2
+
+  # Run in GitHub Actions
+  raftsim run scenarios/*.json --junit junit.xml --github
+
+Exit codes:
+  0    Pass
+  1    Violation
+  2    Inconclusive, for example because a required fault never occurred
+  3    Not deterministic: two runs of one seed differ
+  64   Usage error or invalid file
+  70   Internal error, or an output file could not be written
+  130  Interrupted by Ctrl-C (143 for SIGTERM)
+
+Environment:
+  GITHUB_STEP_SUMMARY  With --github, the file to which the Markdown summary is appended
+
+JSON output:
+  One object per line for each seed, and one at the end of each scenario.
+)";
+
+constexpr const char* kReportDirectory = "Write results.jsonl, index.html and summary.md to this directory";
 
 void add_outlets(CLI::App& verb, Outlets& outlets) {
-  verb.add_option("--junit", outlets.junit, "write JUnit's XML to this file");
-  verb.add_option("--markdown", outlets.markdown, "write a summary in Markdown to this file");
+  verb.add_option("--junit", outlets.junit, "Write JUnit XML to this file")->type_name("FILE");
+  verb.add_option("--markdown", outlets.markdown, "Write a Markdown summary to this file")->type_name("FILE");
   verb.add_flag("--github", outlets.github,
-                "annotations for GitHub Actions, and the summary into $GITHUB_STEP_SUMMARY");
+                "Print GitHub Actions annotations, and append the summary to $GITHUB_STEP_SUMMARY");
 }
 
 void add_run(CLI::App& app, RunAsked& asked, int& code) {
-  auto* verb = app.add_subcommand("run", "run scenarios over many seeds");
-  verb->add_option("FILE", asked.files, "scenario files")->required();
-  verb->add_option("--seeds", asked.seeds, "A..B, or one seed; otherwise those of the scenario");
-  auto* jobs =
-      verb->add_option("--jobs", asked.jobs, "processes; otherwise one a processor")->check(within(1, 1024));
-  auto* budget =
-      verb->add_option("--budget", asked.budget,
-                       "wall time, such as 60s: seed after seed from the first on, where new states appear");
+  auto* verb = app.add_subcommand("run", "Run scenarios with many seeds")->group(kSimulationCommands);
+  verb->add_option("FILE", asked.files, "Scenario files")->required();
+  verb->add_option("--seeds", asked.seeds, "Range of seeds, or one seed (default: the scenario's seeds)")
+      ->type_name("A..B");
+  auto* jobs = add_jobs(*verb, asked.jobs);
+  auto* budget = verb->add_option("--budget", asked.budget,
+                                  "Run consecutive seeds in swarm mode for this long, such as 60s, favoring "
+                                  "the scenarios that still reach new states")
+                     ->type_name("DURATION");
   auto* swarm = verb->add_flag("--swarm", asked.swarm,
-                               "each seed plays a random part of the faults, under another tuning");
-  auto* shard = verb->add_option("--shard", asked.shard, "i/n: the i-th of n shares of the seeds");
-  verb->add_option("--report", asked.outlets.report,
-                   "write results.jsonl, index.html and summary.md into this folder");
+                               "Use swarm mode: give each seed a random subset of the faults and random "
+                               "tuning");
+  auto* shard =
+      verb->add_option("--shard", asked.shard, "Run only shard I of N of the seeds")->type_name("I/N");
+
+  verb->option_defaults()->group("Output options");
+  verb->add_option("--report", asked.outlets.report, kReportDirectory)->type_name("DIR");
   add_outlets(*verb, asked.outlets);
-  verb->add_option(
-      "--trace", asked.trace,
-      "draw the first seed that failed, or else the first of all, for ui.perfetto.dev, in this file");
+  verb->add_option("--trace", asked.trace,
+                   "Write a trace for ui.perfetto.dev of the first failing seed, or else of the first seed")
+      ->type_name("FILE");
   verb->add_option_function<std::string>(
-          "--output", [&asked](const std::string& output) { asked.json = output == "json"; },
-          "text, or json: a line for each seed and each scenario")
+          "-o,--output", [&asked](const std::string& output) { asked.json = output == "json"; },
+          "Output format: text or json (default: text)")
+      ->type_name("FORMAT")
       ->check(one_of({"text", "json"}));
+
+  verb->option_defaults()->group("Options for real processes");
   auto* real = verb->add_flag("--real", asked.real,
-                              "against lockd processes on this machine: the first seed, in as much time "
-                              "as the story takes; then compared with the simulator's run");
+                              "Run the first seed (or --seeds) in real time against lockd processes on this "
+                              "machine, and compare it with the simulation. Cannot be combined with --jobs, "
+                              "--budget, --swarm, --shard, --report, --junit, --markdown or --github");
   for (auto* other : {jobs, budget, swarm, shard, verb->get_option("--report"), verb->get_option("--junit"),
                       verb->get_option("--markdown"), verb->get_option("--github")})
     real->excludes(other);
-  verb->add_option("--lockd", asked.lockd, "with --real: the program; otherwise beside raftsim, or on PATH")
+  verb->add_option("--lockd", asked.lockd, "The lockd executable (default: next to raftsim, or in PATH)")
+      ->type_name("FILE")
       ->needs(real);
-  verb->add_option("--released", asked.released,
-                   "with --real: the lockd of 83c91c0, for stories that upgrade it")
+  verb->add_option("--released", asked.released, "The lockd 0.1.0 executable, for upgrade scenarios")
+      ->type_name("FILE")
       ->needs(real);
-  verb->add_option("--until", asked.until, "with --real: everything heals at this time, such as 20s")
+  verb->add_option("--until", asked.until, "Heal all faults at this time, such as 20s")
+      ->type_name("DURATION")
       ->needs(real);
   verb->add_flag("--allow-unplayed", asked.allow_unplayed,
-                 "with --real: a pass also where a part of the story can't be played")
+                 "Allow a pass even if parts of the scenario cannot run with real processes (NOT PLAYED)")
       ->needs(real);
   verb->footer(kRunFooter);
   verb->callback([&] {
@@ -208,48 +315,153 @@ void add_run(CLI::App& app, RunAsked& asked, int& code) {
   });
 }
 
+constexpr const char* kReplayFooter = R"(
+Prints each event with its simulated time. The seed is run twice to verify that it is deterministic.
+
+Examples:
+  # Replay a seed
+  raftsim replay scenarios/split.json --seed 7
+
+  # Show the state of the cluster after 12.5 simulated seconds
+  raftsim replay scenarios/split.json --seed 7 --until 12.5s
+
+Exit codes:
+  0   Pass
+  1   Violation
+  2   Inconclusive, for example because --until stopped the run early
+  3   Not deterministic: the two runs differ
+  64  Usage error, or a file cannot be read or written
+)";
+
 void add_replay(CLI::App& app, ReplayAsked& asked, int& code) {
-  auto* verb = app.add_subcommand("replay", "run one seed again, told step by step");
-  verb->add_option("FILE", asked.file, "the scenario")->required();
-  add_seed(*verb, asked.seed, "the seed; none where the scenario has a schedule");
-  verb->add_flag("--swarm", asked.swarm, "as `run --budget` and `run --swarm` play it");
-  verb->add_option("--until", asked.until,
-                   "stop at this time of the simulated world, such as 12.5s, and show the state");
+  auto* verb =
+      app.add_subcommand("replay", "Rerun one seed and print its events")->group(kSimulationCommands);
+  verb->add_option("FILE", asked.file, "Scenario file")->required();
+  add_seed(*verb, asked.seed, "Seed to replay; omit it if the scenario has a schedule");
+  verb->add_flag("--swarm", asked.swarm, kSwarmSeed);
+  verb->add_option("--until", asked.until, "Stop at this simulated time, such as 12.5s; implies --state")
+      ->type_name("DURATION");
   verb->add_flag("--state", asked.state,
-                 "at the end show every server and its disk, every client, and what is on its way");
-  verb->add_flag("--messages", asked.messages, "tell every message between servers, too");
-  verb->add_option("--trace", asked.trace, "draw the run, for ui.perfetto.dev, in this file");
-  verb->add_option("--history", asked.history,
-                   "write what the clients saw to this file, for `raftsim check`");
-  verb->footer(
-      "Exit status: 0 pass, 1 violation, 2 inconclusive, 3 not deterministic, 64 usage, or a file that can't "
-      "be read "
-      "or written.");
+                 "Print the final state of the servers, disks, clients and in-flight messages");
+  verb->add_flag("--messages", asked.messages, "Also print every message between servers");
+  verb->add_option("--trace", asked.trace, "Write a trace for ui.perfetto.dev to this file")
+      ->type_name("FILE");
+  verb->add_option("--history", asked.history, "Write the client history to this file, for `raftsim check`")
+      ->type_name("FILE");
+  verb->footer(kReplayFooter);
   verb->callback([&] { code = replay(asked); });
 }
 
+constexpr const char* kReportFooter = R"(
+Checks all seeds as if they had been one run. `require` is counted over all of them. A scenario is
+not deterministic if a seed has two different digests, and inconclusive if a seed is missing.
+
+Examples:
+  # Merge shards into one report
+  raftsim report part-* -o whole
+
+Exit codes:
+  0   Pass
+  1   Violation
+  2   Inconclusive
+  3   Not deterministic
+  64  Usage error, or a file cannot be read or written
+)";
+
 void add_report(CLI::App& app, ReportAsked& asked, int& code) {
-  auto* verb = app.add_subcommand("report", "one page from one run or many: shards merge here");
-  verb->add_option("RUN", asked.runs, "folders that `run --report` has written")->required();
-  verb->add_option("-o,--output", asked.outlets.report,
-                   "write results.jsonl, index.html and summary.md into this folder");
+  auto* verb = app.add_subcommand("report", "Merge the results of runs or shards into one report")
+                   ->group(kSimulationCommands);
+  verb->add_option("RUN", asked.runs, "Directories written by `run --report`, or their results.jsonl")
+      ->required();
+  verb->add_option("-o,--output", asked.outlets.report, kReportDirectory)->type_name("DIR");
   add_outlets(*verb, asked.outlets);
-  verb->footer(
-      "Judges all seeds together as one run would have: what a scenario requires is counted over all of "
-      "them, a "
-      "seed that came to two digests is not deterministic, and a seed that nobody ran leaves it "
-      "inconclusive.\n"
-      "Example: raftsim report part-* -o whole\n"
-      "Exit status: as of `run`.");
+  verb->footer(kReportFooter);
   verb->callback([&] { code = report(asked); });
 }
 
+constexpr const char* kCheckFooter = R"(
+Reads a history from `raftsim replay --history`, `lockctl --history` or Jepsen, and prints a
+counterexample if it is not linearizable. Transactions are checked for strict serializability.
+
+Examples:
+  # Record a history, then check it
+  raftsim replay scenarios/split.json --seed 1 --history history.jsonl
+  raftsim check history.jsonl
+
+Exit codes:
+  0   The history is linearizable
+  1   The history is not linearizable
+  2   The checker could not decide, or there was nothing to check
+  64  Usage error or invalid file
+)";
+
+void add_check(CLI::App& app, CheckAsked& asked, int& code) {
+  auto* verb =
+      app.add_subcommand("check", "Check a recorded history for linearizability")->group(kOtherCommands);
+  verb->add_option("HISTORY", asked.file, "History file")->required();
+  verb->add_option("--model", asked.model,
+                   "Model: lock, status, once, register, register-zero, kv or txn (default: detected from "
+                   "the operations)")
+      ->type_name("MODEL");
+  verb->add_option("--format", asked.format,
+                   "File format: json, jepsen-etcd, edn or binary (default: detected from the content)")
+      ->type_name("FORMAT");
+  verb->add_flag(
+      "--groups", asked.groups,
+      "Require fencing tokens to increase only per name, as in a cluster with several Raft groups");
+  verb->add_option("--budget", asked.budget, "Give up after this long, such as 30s (default: no time limit)")
+      ->type_name("DURATION");
+  verb->add_option("--write", asked.write,
+                   "Also save the history in the binary format, which is about an eighth of the size and "
+                   "loads faster")
+      ->type_name("FILE");
+  verb->footer(kCheckFooter);
+  verb->callback([&] { code = check(asked); });
+}
+
+constexpr const char* kSelftestFooter = R"(
+Runs ten seeds twice and compares their digests. Then injects a known failure, which raftsim must
+detect and shrink.
+
+Examples:
+  # Verify a new build
+  raftsim selftest
+
+Exit codes:
+  0   Pass
+  1   The known failure was missed, or a correct run was reported as a violation
+  3   Not deterministic
+  70  Internal error
+)";
+
+constexpr const char* kSchemaFooter = R"(
+Examples:
+  # Save the schema for an editor; refer to it with "$schema" in a scenario
+  raftsim schema > scenario.jsonschema
+)";
+
 constexpr auto kEvery = [](const CLI::App*) { return true; };
+
+std::string unknown_subcommand(const CLI::App& app, const std::string& word) {
+  std::vector<std::string> known;
+  for (const auto* verb : app.get_subcommands(kEvery)) known.push_back(verb->get_name());
+  return "unknown subcommand '" + word + "'" + cli::did_you_mean(word, known);
+}
+
+// `topic` is a subcommand, or empty for the main page.
+int help(const CLI::App& app, const std::string& topic) {
+  const auto named = app.get_subcommands([&](const CLI::App* verb) { return verb->get_name() == topic; });
+  if (!topic.empty() && named.empty()) return complain(unknown_subcommand(app, topic)), kUsage;
+  const auto page =
+      topic.empty() ? cli::help_page(app, "raftsim") : cli::help_page(*named.front(), "raftsim " + topic);
+  write_console(stdout, page.text());
+  return kPass;
+}
 
 // An unset variable of a script, more likely than a wish.
 void refuse_nothing(CLI::App& app) {
   const auto check = [](const std::string& value) {
-    return value.empty() ? std::string("it is empty: give it a value or leave it out") : std::string();
+    return value.empty() ? std::string("must not be empty") : std::string();
   };
   for (auto* verb : app.get_subcommands(kEvery)) {
     for (auto* option : verb->get_options()) {
@@ -258,54 +470,75 @@ void refuse_nothing(CLI::App& app) {
   }
 }
 
+std::string see_help(const CLI::App& app) {
+  const auto given = app.get_subcommands();
+  return "; see raftsim" + (given.empty() ? "" : " " + given.front()->get_name()) + " --help";
+}
+
 // The first word that is none of ours, with the one that was meant; nothing: there is none.
 std::string unknown_word(const CLI::App& app) {
   const auto extra = app.remaining(true);
   if (extra.empty()) return "";
   const auto& word = extra.front();
   const auto given = app.get_subcommands();
+  if (!word.starts_with('-'))
+    return given.empty() ? unknown_subcommand(app, word)
+                         : "unexpected argument '" + word + "'" + see_help(app);
   std::vector<std::string> known;
-  if (!word.starts_with('-')) {
-    for (const auto* verb : app.get_subcommands(kEvery)) known.push_back(verb->get_name());
-    if (given.empty()) return "there is no verb '" + word + "'" + cli::did_you_mean(word, known);
-    return "'" + word + "' is one word too many";
-  }
   const auto* verb = given.empty() ? &app : given.front();
   for (const auto* option : verb->get_options()) {
     for (const auto& name : option->get_lnames()) known.push_back("--" + name);
   }
   const auto flag = word.substr(0, word.find('='));
   const auto meant = cli::nearest(flag, known);
-  return "there is no option " + flag +
-         (meant ? "; did you mean " + *meant + "?"
-                : "; see raftsim" + (given.empty() ? "" : " " + verb->get_name()) + " --help");
+  return "unknown option " + flag + (meant ? "; did you mean " + *meant + "?" : see_help(app));
 }
 
 // What is missing, with what it is for; nothing: something else is wrong.
 std::string missing(const CLI::App& app, const CLI::ParseError& error) {
   const auto given = app.get_subcommands();
-  if (given.empty()) return "say what to do, such as raftsim run FILE; see raftsim --help";
+  if (given.empty()) return "missing subcommand, such as `raftsim run FILE`" + see_help(app);
   const std::string what = error.what();
   const bool lacks_option = error.get_name() == "RequiredError";
   for (const auto* option : given.front()->get_options()) {
     const auto name = option->get_name();
     if (lacks_option && option->get_required() && option->count() == 0)
-      return given.front()->get_name() + " needs " + name + ": " + option->get_description();
+      return given.front()->get_name() + " requires " + name + see_help(app);
     if (error.get_name() == "ArgumentMismatch" && what.starts_with(name + ":"))
-      return name + " needs a value: " + option->get_description();
+      return name + " requires a value" + see_help(app);
   }
   return "";
 }
 
+constexpr const char* kMainFooter = R"(
+raftsim runs lockd's servers and clients in a deterministic simulation, injects network, disk, clock
+and process faults, and checks the results. A scenario is a JSON file that describes the cluster,
+the workload, the faults and the checks.
+
+Examples:
+  # Run a scenario
+  raftsim run scenarios/leader-crash.json
+
+  # Print the events of one seed
+  raftsim replay scenarios/leader-crash.json --seed 1
+
+  # Show the options of a subcommand
+  raftsim help run
+
+Exit codes:
+  0   Pass
+  1   Violation
+  2   Inconclusive
+  3   Not deterministic
+  64  Usage error or invalid file
+  70  Internal error
+)";
+
 int main(int argc, char** argv) {
-  CLI::App app{
-      "Runs lockd's servers and clients in a simulated world with faults, and judges what the clients saw.",
-      "raftsim"};
+  CLI::App app{"raftsim: deterministic fault simulator and history checker for lockd", "raftsim"};
+  cli::use_help_formatter(app);
   app.require_subcommand(1);
-  app.set_version_flag("--version", "raftsim " LOCKD_VERSION);
-  app.footer(
-      "Exit status: 0 pass, 1 violation, 2 inconclusive, 3 not deterministic, 64 usage or a bad file, 70 "
-      "internal error.");
+  app.set_version_flag("-V,--version", "raftsim " LOCKD_VERSION);
   int code = kPass;
 
   RunAsked run_asked;
@@ -319,33 +552,29 @@ int main(int argc, char** argv) {
   add_shrink(app, shrink_asked, code);
   SweepAsked sweep_asked;
   add_sweep(app, sweep_asked, code);
-
-  CheckAsked check_asked;
-  auto* check_verb = app.add_subcommand("check", "judge a recorded history");
-  check_verb->add_option("HISTORY", check_asked.file, "the history")->required();
-  check_verb->add_option(
-      "--model", check_asked.model,
-      "lock, status, once, register, register-zero, kv or txn; otherwise by its operations");
-  check_verb->add_option("--format", check_asked.format,
-                         "json, jepsen-etcd, edn or binary; otherwise by its content");
-  check_verb->add_flag("--groups", check_asked.groups,
-                       "the cluster had several Raft groups: tokens rise for each name, not across names");
-  check_verb->add_option("--budget", check_asked.budget,
-                         "undecided after so much time, such as 30s (no bound but that of memory)");
-  check_verb->add_option(
-      "--write", check_asked.write,
-      "write the same history to this file, too, in an eighth of the space, and read far sooner");
-  check_verb->footer(
-      "Exit status: 0 linearizable, 1 it is not, 2 it could not be judged, 64 usage or a bad file.");
-  check_verb->callback([&] { code = check(check_asked); });
-
   ExploreAsked explore_asked;
   add_explore(app, explore_asked, code);
 
-  app.add_subcommand("selftest",
-                     "the same seed twice, and a planted failure that must be found and made small")
+  CheckAsked check_asked;
+  add_check(app, check_asked, code);
+  app.add_subcommand("selftest", "Verify that the simulator is deterministic and detects a known failure")
+      ->group(kOtherCommands)
+      ->footer(kSelftestFooter)
       ->callback([&] { code = selftest(); });
-  app.add_subcommand("schema", "print the JSON Schema of a scenario")->callback([&] { code = schema(); });
+  app.add_subcommand("schema", "Print the JSON Schema of scenario files")
+      ->group(kOtherCommands)
+      ->footer(kSchemaFooter)
+      ->callback([&] { code = schema(); });
+  std::string topic;
+  app.add_subcommand("help", "Show help for a subcommand")
+      ->group(kOtherCommands)
+      ->callback([&] { code = help(app, topic); })
+      ->add_option("SUBCOMMAND", topic, "Subcommand to describe");
+  app.add_subcommand("version", "Print the version")->group(kOtherCommands)->callback([] {
+    print_out("raftsim " LOCKD_VERSION "\n");
+  });
+  // Subcommands would inherit an earlier footer.
+  app.footer(kMainFooter);
 
   refuse_nothing(app);
   try {
@@ -355,12 +584,12 @@ int main(int argc, char** argv) {
   } catch (const CLI::ParseError& error) {
     auto wrong = unknown_word(app);
     if (wrong.empty()) wrong = missing(app, error);
-    complain(wrong.empty() ? std::string(error.what()) + "; see raftsim --help" : wrong);
+    complain(wrong.empty() ? error.what() + see_help(app) : wrong);
     return kUsage;
   }
   // What nobody could read is no pass.
   if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0 || !std::cout.flush()) {
-    complain("standard output can't be written");
+    complain("cannot write to standard output");
     if (code == kPass) return kInternal;
   }
   return code;

@@ -52,7 +52,7 @@ std::string failures_of(const sim::Results& results) {
   }
   const auto more = results.summary.failures - results.summary.failed.size();
   if (more > 0)
-    text += "and " + std::to_string(more) + " more seeds of " + plain(results.scenario.name) + "\n\n";
+    text += "and " + std::to_string(more) + " more failed seeds of " + plain(results.scenario.name) + "\n\n";
   return text;
 }
 
@@ -88,8 +88,8 @@ std::string markdown(const std::vector<sim::Results>& all) {
   std::string text = "## raftsim: " + std::string(name_of(worst(all))) + "\n\n";
   if (const auto ended = ended_line(all); !ended.empty()) text += "**" + ended + "**\n\n";
   text +=
-      "| scenario | verdict | seeds | states | new in the next seed | operations | CPU s |\n"
-      "|---|---|---|---:|---:|---:|---:|\n";
+      "| scenario | verdict | seeds | states | new states per seed | operations | CPU s "
+      "|\n|---|---|---|---:|---:|---:|---:|\n";
   for (const auto& results : all) {
     text += "| " + plain(results.scenario.name) + " | " + name_of(results.verdict()) + " | " +
             plain(seeds_line(results)) + " | " + std::to_string(results.growth.states()) + " | " +
@@ -105,7 +105,7 @@ std::string markdown(const std::vector<sim::Results>& all) {
     for (const auto& why : results.summary.inconclusive)
       text += name + " is inconclusive: " + plain(why) + "\n";
     for (const auto& path : results.summary.idle.value_or(std::vector<std::string>()))
-      text += name + ": never struck: " + plain(path) + "\n";
+      text += name + ": fault never injected: " + plain(path) + "\n";
   }
   text += "\n";
   for (const auto& results : all) text += failures_of(results);

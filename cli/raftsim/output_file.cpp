@@ -6,13 +6,19 @@
 #include <unistd.h>
 #include <utility>
 
+#include "cli/common/printable.hpp"
+#include "cli/common/write_all.hpp"
+
 namespace raftsim {
 
-OutputFile::OutputFile(std::string path)
+OutputFile::OutputFile(std::string path, Mode mode)
     : path_(std::move(path)),
-      fd_(::open(path_.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666)),
+      fd_(::open(path_.c_str(),
+                 O_WRONLY | O_CREAT | O_CLOEXEC | O_NOCTTY | (mode == Mode::append ? O_APPEND : O_TRUNC),
+                 0666)),
       stream_(this) {
   if (fd_ < 0) error_ = errno;
+  is_terminal_ = ::isatty(fd_) != 0;
   setp(buffer_, buffer_ + sizeof buffer_);
 }
 
@@ -24,7 +30,7 @@ OutputFile::~OutputFile() {
 base::Status OutputFile::flush() {
   (void)sync();
   if (error_ != 0)
-    return base::Error{path_ + ": can't be written: " + std::strerror(error_), base::ErrorCode::system};
+    return base::Error{"cannot write " + path_ + ": " + std::strerror(error_), base::ErrorCode::system};
   return base::Done{};
 }
 
@@ -35,11 +41,10 @@ OutputFile::int_type OutputFile::overflow(int_type next) {
 }
 
 int OutputFile::sync() {
-  for (const char* at = pbase(); error_ == 0 && at < pptr();) {
-    const auto written = ::write(fd_, at, static_cast<std::size_t>(pptr() - at));
-    if (written > 0) at += written;
-    if (written < 0 && errno != EINTR) error_ = errno;
-  }
+  const std::string_view text(pbase(), pptr());
+  if (error_ == 0 &&
+      !(is_terminal_ ? cli::write_all(fd_, cli::terminal_safe(text)) : cli::write_all(fd_, text)))
+    error_ = errno;
   setp(buffer_, buffer_ + sizeof buffer_);
   return error_ == 0 ? 0 : -1;
 }

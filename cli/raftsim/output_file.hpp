@@ -11,8 +11,10 @@ namespace raftsim {
 
 class OutputFile : private std::streambuf {
  public:
-  // Creates or truncates the file.
-  explicit OutputFile(std::string path);
+  enum class Mode { truncate, append };
+
+  // Creates the file if necessary. A pipe or device is written into, and text for a terminal is escaped.
+  explicit OutputFile(std::string path, Mode mode = Mode::truncate);
   ~OutputFile() override;
   OutputFile(const OutputFile&) = delete;
   OutputFile& operator=(const OutputFile&) = delete;
@@ -20,7 +22,7 @@ class OutputFile : private std::streambuf {
   const std::string& path() const { return path_; }
   // After an error the stream silently discards its input.
   std::ostream& stream() { return stream_; }
-  // Fails if any write so far has failed, with a message such as "PATH: can't be written: No space left on
+  // Fails if any write so far has failed, with a message such as "cannot write PATH: No space left on
   // device".
   base::Status flush();
 
@@ -30,6 +32,7 @@ class OutputFile : private std::streambuf {
 
   std::string path_;
   int fd_;
+  bool is_terminal_ = false;
   int error_ = 0;  // the errno of the first failed call
   char buffer_[65536];
   std::ostream stream_;

@@ -41,7 +41,7 @@ std::string head_of(const std::vector<sim::Results>& all) {
   return "<header>\n<h1>raftsim " + badge(worst(all)) + "</h1>\n<div class=\"figures\">\n" +
          figure(std::to_string(all.size()), "scenarios") + figure(sim::short_number(seeds), "seeds") +
          figure(sim::short_number(failures), "failed") +
-         figure(sim::short_number(operations), "operations of clients") +
+         figure(sim::short_number(operations), "client operations") +
          figure(sim::short_number(states.all().size()), "abstract states") +
          figure(tenths(node_s * 1000 / 3600), "simulated node-hours") +
          figure(tenths(cpu_ns / 1'000'000), "CPU seconds") + "</div>\n</header>\n";
@@ -62,9 +62,10 @@ std::string overview(const std::vector<sim::Results>& all) {
             "</td><td class=\"n share\"><i style=\"width:" + std::to_string(percent) + "%\"></i>" +
             tenths(results.load.cpu_ns / 1'000'000) + "</td></tr>\n";
   }
-  return "<section>\n<h2>Scenarios</h2>\n<div class=\"wide\"><table>\n<thead><tr><th>scenario</th><th>verdict"
-         "</th><th>seeds</th><th class=\"n\">states</th><th class=\"n\">new in the next seed</th>"
-         "<th class=\"n\">operations</th><th class=\"n\">CPU s</th></tr></thead>\n<tbody>\n" +
+  return "<section>\n<h2>Scenarios</h2>\n<div "
+         "class=\"wide\"><table>\n<thead><tr><th>scenario</th><th>verdict</th><th>seeds</th><th "
+         "class=\"n\">states</th><th class=\"n\">new states per seed</th><th class=\"n\">operations</th><th "
+         "class=\"n\">CPU s</th></tr></thead>\n<tbody>\n" +
          rows + "</tbody></table></div>\n</section>\n";
 }
 
@@ -86,7 +87,7 @@ std::string troubles(const std::vector<sim::Results>& all, const std::string& fa
   if (const auto ended = ended_line(all); !ended.empty())
     text = "<article class=\"open\"><h3>" + cli::markup(ended) + "</h3></article>\n" + text;
   if (text.empty()) return "";
-  return "<section>\n<h2>What is wrong, or open</h2>\n" + text + "</section>\n";
+  return "<section>\n<h2>Failures and inconclusive results</h2>\n" + text + "</section>\n";
 }
 
 // Seeds to the right, states upwards.
@@ -110,9 +111,9 @@ std::string chart(const sim::Growth& growth) {
 
 std::string growth_charts(const std::vector<sim::Results>& all) {
   std::string text =
-      "<section>\n<h2>Growth</h2>\n<p>Abstract states seen, over the seeds in their order. A curve that is "
-      "still "
-      "rising wants more seeds; a flat one wants other faults.</p>\n<div class=\"charts\">\n";
+      "<section>\n<h2>State coverage</h2>\n<p>Distinct abstract states (vertical) by number of seeds "
+      "(horizontal). If a curve is still rising, run more seeds. If it is flat, add other faults.</p>\n<div "
+      "class=\"charts\">\n";
   for (const auto& results : all) {
     text += "<figure>" + chart(results.growth) + "<figcaption><b>" + cli::markup(results.scenario.name) +
             "</b> " + cli::markup(growth_line(results.growth)) + "</figcaption></figure>\n";
@@ -143,7 +144,7 @@ std::string matrix(const Table& table, const std::string& about) {
 std::string never_struck(const sim::Results& results) {
   std::string text;
   for (const auto& path : results.summary.idle.value_or(std::vector<std::string>()))
-    text += (text.empty() ? "; never struck: " : ", ") + cli::markup(path);
+    text += (text.empty() ? "; faults never injected: " : ", ") + cli::markup(path);
   return text;
 }
 
@@ -167,10 +168,12 @@ std::string details(const sim::Results& results) {
   return "<details id=\"s-" + cli::markup(scenario.name) + "\"><summary>" + cli::markup(scenario.name) + " " +
          badge(results.verdict()) + "</summary>\n<p>" + cli::markup(scenario.about) + "</p>\n<p><code>" +
          cli::markup(scenario.file) + "</code>, " + cli::markup(seeds_line(results)) +
-         (scenario.swarm ? ", each with a part of the faults (nothing is required of these)" : "") +
+         (scenario.swarm ? ", in swarm mode (each seed injects a random subset of the faults; required "
+                           "counts are not checked)"
+                         : "") +
          never_struck(results) +
-         "</p>\n<div class=\"wide\"><table>\n<thead><tr><th>counter</th><th class=\"n\">happened</th>"
-         "<th class=\"n\">required</th></tr></thead>\n<tbody>\n" +
+         "</p>\n<div class=\"wide\"><table>\n<thead><tr><th>counter</th><th class=\"n\">count</th><th "
+         "class=\"n\">required</th></tr></thead>\n<tbody>\n" +
          rows + "</tbody></table></div>\n<details><summary>" + std::to_string(results.growth.states()) +
          " abstract states</summary><pre>" + states + "</pre></details>\n</details>\n";
 }
@@ -188,11 +191,11 @@ std::string html_page(const std::vector<sim::Results>& all, const std::vector<Fa
       "</style>\n</head>\n<body>\n<main>\n" + head_of(all) + troubles(all, failures_html(failures, folder)) +
       overview(all) + growth_charts(all) +
       matrix(fault_by_meeting(all),
-             "How often each fault struck, and how often while something else was going on: operations of "
-             "clients under way, a server standing for election or leading without a committed entry of its "
-             "term, a change of the members, a snapshot on its way, a transfer of leadership, another fault "
-             "in force.") +
-      matrix(fault_by_scenario(all), "All seeds together.") + "<section>\n<h2>Coverage</h2>\n";
+             "How often each fault was injected in total (struck), and how often it coincided with client "
+             "operations, an election (until the new leader commits an entry), a membership change (joint), "
+             "a snapshot transfer, a leadership transfer, or another fault.") +
+      matrix(fault_by_scenario(all), "Number of injected faults, summed over all seeds.") +
+      "<section>\n<h2>Coverage</h2>\n";
   for (const auto& results : all) text += details(results);
   return text + "</section>\n<footer>raftsim " LOCKD_VERSION "</footer>\n</main>\n" +
          (has_runs ? "<script>" + std::string(kPageScript) + "</script>\n" : "") + "</body>\n</html>\n";

@@ -7,6 +7,7 @@
 
 #include "cli/raftsim/tables.hpp"
 #include "cli/raftsim/verbs.hpp"
+#include "core/base/hex.hpp"
 
 namespace raftsim {
 
@@ -14,19 +15,13 @@ namespace {
 
 using nlohmann::ordered_json;
 
-std::string hex(std::uint64_t value) {
-  char text[17];
-  std::snprintf(text, sizeof text, "%016" PRIx64, value);
-  return text;
-}
-
 // So many of `count` in so many nanoseconds, a second.
 std::uint64_t per_second(std::uint64_t count, std::uint64_t ns) {
   return ns == 0 ? 0 : static_cast<std::uint64_t>(static_cast<double>(count) * 1e9 / static_cast<double>(ns));
 }
 
 void print(const ordered_json& line) {
-  std::printf("%s\n", line.dump(-1, ' ', false, ordered_json::error_handler_t::replace).c_str());
+  print_out("%s\n", line.dump(-1, ' ', is_terminal(stdout), ordered_json::error_handler_t::replace).c_str());
   std::fflush(stdout);
 }
 
@@ -66,12 +61,12 @@ void Totals::add(const sim::Results& results) {
 
 void print_text(const sim::Scenario& scenario, const sim::RunResult& failed) {
   const auto& violation = *failed.violation;
-  std::printf("  seed %" PRIu64 " violates %s: %s\n", failed.seed, violation.check.c_str(),
-              violation.what.c_str());
+  print_out("  seed %" PRIu64 " violates %s: %s\n", failed.seed, violation.check.c_str(),
+            violation.what.c_str());
   for (const auto& line : violation.lines) {
-    if (line != violation.what) std::printf("    %s\n", line.c_str());
+    if (line != violation.what) print_out("    %s\n", line.c_str());
   }
-  std::printf("  to see it: %s\n", replay_command(scenario, failed.seed).c_str());
+  print_out("  to see it: %s\n", replay_command(scenario, failed.seed).c_str());
 }
 
 void print_text(const sim::Results& results) {
@@ -79,42 +74,42 @@ void print_text(const sim::Results& results) {
   const auto& summary = results.summary;
   const auto cpu_ns = results.load.cpu_ns;
   const auto simulated_s = static_cast<std::uint64_t>(summary.simulated.count()) / 1'000'000'000;
-  std::printf("%-13s %-22s %s; %s events/s, %s simulated seconds per CPU-second\n",
-              name_of(results.verdict()), scenario.name.c_str(), seeds_line(results).c_str(),
-              sim::short_number(per_second(summary.events, cpu_ns)).c_str(),
-              sim::short_number(per_second(simulated_s, cpu_ns)).c_str());
-  std::printf("              %s\n", coverage_line(scenario, summary.coverage).c_str());
-  std::printf("              %s\n", growth_line(results.growth).c_str());
+  print_out("%-13s %-22s %s; %s events/s, %s simulated seconds per CPU-second\n", name_of(results.verdict()),
+            scenario.name.c_str(), seeds_line(results).c_str(),
+            sim::short_number(per_second(summary.events, cpu_ns)).c_str(),
+            sim::short_number(per_second(simulated_s, cpu_ns)).c_str());
+  print_out("              %s\n", coverage_line(scenario, summary.coverage).c_str());
+  print_out("              %s\n", growth_line(results.growth).c_str());
   if (results.not_deterministic)
     complain(scenario.file + ": not deterministic: " + *results.not_deterministic);
   for (const auto& failed : summary.failed) print_text(scenario, failed);
   if (summary.failures > summary.failed.size()) {
-    std::printf("  and %" PRIu64 " more\n", summary.failures - summary.failed.size());
+    print_out("  and %" PRIu64 " more\n", summary.failures - summary.failed.size());
   }
   for (std::size_t i = 0; i < std::min<std::size_t>(5, summary.inconclusive.size()); ++i) {
-    std::printf("  inconclusive: %s\n", summary.inconclusive[i].c_str());
+    print_out("  inconclusive: %s\n", summary.inconclusive[i].c_str());
   }
   const auto idle = summary.idle.value_or(std::vector<std::string>());
   for (std::size_t i = 0; i < std::min<std::size_t>(5, idle.size()); ++i)
-    std::printf("  never struck: %s\n", idle[i].c_str());
-  if (idle.size() > 5) std::printf("  and %zu more never struck\n", idle.size() - 5);
+    print_out("  never struck: %s\n", idle[i].c_str());
+  if (idle.size() > 5) print_out("  and %zu more never struck\n", idle.size() - 5);
   std::fflush(stdout);
 }
 
 void print_text(const Totals& totals) {
   const auto node_seconds = totals.node_ns / 1'000'000'000;
   const auto hundredths = per_second(node_seconds, totals.load.cpu_ns) * 100 / 3600;
-  std::printf("%" PRIu64 " seeds in %" PRIu64 ".%" PRIu64 "s: %s seeds/min, %" PRIu64 ".%02" PRIu64
-              " simulated node-hours per CPU-second, %s events/s\n",
-              totals.seeds, totals.load.wall_ns / 1'000'000'000, totals.load.wall_ns / 100'000'000 % 10,
-              sim::short_number(per_second(totals.seeds * 60, totals.load.wall_ns)).c_str(), hundredths / 100,
-              hundredths % 100, sim::short_number(per_second(totals.events, totals.load.wall_ns)).c_str());
+  print_out("%" PRIu64 " seeds in %" PRIu64 ".%" PRIu64 "s: %s seeds/min, %" PRIu64 ".%02" PRIu64
+            " simulated node-hours per CPU-second, %s events/s\n",
+            totals.seeds, totals.load.wall_ns / 1'000'000'000, totals.load.wall_ns / 100'000'000 % 10,
+            sim::short_number(per_second(totals.seeds * 60, totals.load.wall_ns)).c_str(), hundredths / 100,
+            hundredths % 100, sim::short_number(per_second(totals.events, totals.load.wall_ns)).c_str());
 }
 
 void print_json(const sim::Scenario& scenario, const sim::RunResult& outcome, std::size_t new_states) {
   ordered_json line{{"scenario", scenario.name},
                     {"seed", outcome.seed},
-                    {"digest", hex(outcome.digest)},
+                    {"digest", base::hex(outcome.digest)},
                     {"events", outcome.events},
                     {"ops", outcome.operations},
                     {"sim_ns", outcome.simulated.count()},

@@ -3,6 +3,8 @@
 #include <cstdio>
 #include <unistd.h>
 
+#include "cli/common/printable.hpp"
+
 namespace raftsim {
 
 Progress::Progress() : on_(isatty(STDERR_FILENO)) {}
@@ -17,7 +19,7 @@ bool Progress::due() const {
 
 void Progress::show(const std::string& text) {
   shown_ = std::chrono::steady_clock::now();
-  std::fprintf(stderr, "\r\033[K%s", text.c_str());
+  std::fprintf(stderr, "\r\033[K%s", cli::terminal_safe(text).c_str());
   std::fflush(stderr);
 }
 

@@ -3,21 +3,26 @@
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
-#include <fstream>
 
+#include "cli/raftsim/output_file.hpp"
 #include "cli/raftsim/render.hpp"
+#include "cli/raftsim/verbs.hpp"
 
 namespace raftsim {
 
 namespace {
 
 base::Status write(const std::string& path, const std::string& text,
-                   std::ios::openmode mode = std::ios::trunc) {
-  std::ofstream out(path, mode);
-  out << text;
-  out.close();
-  if (!out) return base::Error{path + ": can't be written"};
-  return base::Done{};
+                   OutputFile::Mode mode = OutputFile::Mode::truncate) {
+  OutputFile out(path, mode);
+  out.stream() << text;
+  return out.flush();
+}
+
+// Keeps a pipe or device, which the new report is written into.
+void remove_old_page(const std::string& path) {
+  std::error_code ignored;
+  if (!std::filesystem::is_other(path, ignored)) std::filesystem::remove(path, ignored);
 }
 
 }  // namespace
@@ -28,17 +33,16 @@ base::Status prepare(const Outlets& outlets) {
     std::filesystem::create_directories(outlets.report, error);
     std::error_code unseen;
     if (!std::filesystem::is_directory(outlets.report, unseen))
-      return base::Error{outlets.report +
-                         ": the folder can't be made: " + (error ? error : unseen).message()};
+      return base::Error{"cannot create directory " + outlets.report + ": " +
+                         (error ? error : unseen).message()};
     // What a run before this one came to is not what this one will come to.
-    for (const auto* page : {"/index.html", "/summary.md"})
-      std::filesystem::remove(outlets.report + page, error);
-    for (std::size_t i = 0; i < kExaminedMax; ++i)
-      std::filesystem::remove(outlets.report + "/" + failure_file(i), error);
+    for (const auto* page : {"/index.html", "/summary.md"}) remove_old_page(outlets.report + page);
+    for (std::size_t i = 0; i < kExaminedMax; ++i) remove_old_page(outlets.report + "/" + failure_file(i));
   }
   for (const auto& path : {outlets.junit, outlets.markdown}) {
-    if (path.empty()) continue;
-    const auto writable = write(path, "", std::ios::app);
+    // Opening and closing a named pipe would end the input of its reader.
+    if (std::error_code ignored; path.empty() || std::filesystem::is_fifo(path, ignored)) continue;
+    const auto writable = write(path, "", OutputFile::Mode::append);
     if (!writable.ok()) return writable;
   }
   return base::Done{};
@@ -63,9 +67,9 @@ base::Status publish(const Outlets& outlets, const std::vector<sim::Results>& al
     if (!written.ok()) return written;
   }
   if (!outlets.github) return base::Done{};
-  std::fputs(github_annotations(all).c_str(), outlets.aside ? stderr : stdout);
+  write_console(outlets.aside ? stderr : stdout, github_annotations(all));
   const char* summary = std::getenv("GITHUB_STEP_SUMMARY");
-  if (summary && *summary) return write(summary, markdown(all), std::ios::app);
+  if (summary && *summary) return write(summary, markdown(all), OutputFile::Mode::append);
   return base::Done{};
 }
 

@@ -1,7 +1,7 @@
 #include <cinttypes>
 #include <cstdio>
-#include <iostream>
 #include <optional>
+#include <ostream>
 
 #include "cli/raftsim/output_file.hpp"
 #include "cli/raftsim/print.hpp"
@@ -33,7 +33,7 @@ bool end(std::optional<OutputFile>& file) {
 int tell(const sim::Scenario& scenario, const sim::RunResult& outcome) {
   if (outcome.violation) return print_text(scenario, outcome), kViolation;
   if (outcome.inconclusive) return complain(*outcome.inconclusive), kInconclusive;
-  for (const auto& check : outcome.unjudged) complain("nothing was judged: " + check);
+  for (const auto& check : outcome.unjudged) complain("nothing to check: " + check);
   return outcome.unjudged.empty() ? kPass : kInconclusive;
 }
 
@@ -43,9 +43,9 @@ int replay(const ReplayAsked& asked) {
   auto scenario = sim::read_scenario(asked.file);
   if (!scenario.ok()) return complain(scenario.error()), kUsage;
   if (!scenario->schedule && !asked.seed)
-    return complain(asked.file + " has no schedule: name a seed with --seed"), kUsage;
+    return complain(asked.file + " has no schedule; choose a seed with --seed"), kUsage;
   if (scenario->schedule && asked.seed)
-    return complain(asked.file + " has a schedule, and no seeds: leave --seed out"), kUsage;
+    return complain(asked.file + " has a fixed schedule and takes no seed; remove --seed"), kUsage;
   const auto seed = asked.seed.value_or(scenario->seeds.front());
   sim::RunOptions options;
   options.state = asked.state || !asked.until.empty();
@@ -54,7 +54,7 @@ int replay(const ReplayAsked& asked) {
     if (!until.ok()) return complain("--until: " + until.error()), kUsage;
     options.until = until.value();
   }
-  options.trace = &std::cout;
+  options.trace = &out_stream();
   options.trace_messages = asked.messages;
   scenario->swarm = asked.swarm;
   std::optional<OutputFile> trace, history;
@@ -63,8 +63,10 @@ int replay(const ReplayAsked& asked) {
   std::vector<sim::SeenEvent> events;
   options.events = &events;
   const auto outcome = sim::run_seed(scenario.value(), seed, options);
-  std::cout << outcome.state << std::flush;
-  if (outcome.picture_cut_short) complain(asked.trace + ": cut short: the run is too long to be drawn whole");
+  out_stream() << outcome.state << std::flush;
+  std::fflush(stdout);
+  if (outcome.picture_cut_short)
+    complain(asked.trace + ": the trace was truncated because the run is too long");
   std::vector<sim::SeenEvent> again;
   sim::RunOptions quiet;
   quiet.until = options.until;
@@ -73,11 +75,10 @@ int replay(const ReplayAsked& asked) {
   if (history) history->stream() << outcome.history << sim::transaction_lines(outcome.transactions);
   const bool unknown = outcome.inconclusive || !outcome.unjudged.empty();
   const char* verdict = outcome.violation ? "violation" : unknown ? "inconclusive" : "pass";
-  std::printf("seed %" PRIu64 ": %s, digest %016" PRIx64 ", %s events, %s operations, %s simulated\n",
-              outcome.seed, verdict, outcome.digest, sim::short_number(outcome.events).c_str(),
-              sim::short_number(outcome.operations).c_str(),
-              base::format_duration(outcome.simulated).c_str());
-  for (const auto& path : outcome.idle) std::printf("  never struck: %s\n", path.c_str());
+  print_out("seed %" PRIu64 ": %s, digest %016" PRIx64 ", %s events, %s operations, %s simulated\n",
+            outcome.seed, verdict, outcome.digest, sim::short_number(outcome.events).c_str(),
+            sim::short_number(outcome.operations).c_str(), base::format_duration(outcome.simulated).c_str());
+  for (const auto& path : outcome.idle) print_out("  never struck: %s\n", path.c_str());
   if (const auto different = sim::difference(scenario.value(), events, again))
     return complain("not deterministic: " + *different), kNotDeterministic;
   const int code = tell(scenario.value(), outcome);

@@ -31,28 +31,30 @@ std::optional<int> read_scenarios(const RunAsked& asked, Plan& plan) {
     auto scenario = sim::read_scenario(file);
     if (!scenario.ok()) return complain(scenario.error()), kUsage;
     if (!asked.seeds.empty() && scenario->schedule)
-      return complain(file + " has a schedule, and no seeds: leave --seeds out"), kUsage;
+      return complain(file + " has a fixed schedule and takes no seeds; remove --seeds"), kUsage;
     if (!asked.seeds.empty()) {
       auto seeds = parse_seeds(asked.seeds);
       if (!seeds)
-        return complain("--seeds " + asked.seeds + ": expected A..B with A <= B, such as 1..1000"), kUsage;
+        return complain("--seeds " + asked.seeds +
+                        ": expected a seed or a range A..B with A <= B, such as 1..1000"),
+               kUsage;
       if (plan.budget && seeds->size() > 1)
-        return complain("--seeds " + asked.seeds + ": with --budget give the first seed alone, such as " +
+        return complain("--seeds " + asked.seeds + ": --budget takes only the first seed, such as " +
                         std::to_string(seeds->front())),
                kUsage;
       scenario->seeds = std::move(*seeds);
     }
     const bool swarm = plan.budget || asked.swarm;
     if (swarm && (scenario->expect_fail || scenario->schedule)) {
-      complain(file + ": left out: " +
-               (scenario->schedule ? "it has a schedule of its own"
-                                   : "it must fail, and part of its faults may not suffice"));
+      complain(file + ": skipped in swarm mode: " +
+               (scenario->schedule ? "it has a fixed schedule"
+                                   : "it is expected to fail, which may need all of its faults"));
       continue;
     }
     for (const auto& other : plan.all) {
       if (other.scenario.name == scenario->name)
-        return complain(file + ": the name '" + scenario->name + "' is that of " + other.scenario.file +
-                        ", too: give each scenario its own"),
+        return complain(file + ": the scenario name '" + scenario->name + "' is already used by " +
+                        other.scenario.file + "; give each scenario a unique name"),
                kUsage;
     }
     scenario->swarm = swarm;
@@ -62,7 +64,7 @@ std::optional<int> read_scenarios(const RunAsked& asked, Plan& plan) {
     }
     plan.all.emplace_back().scenario = std::move(scenario).value();
   }
-  if (plan.all.empty()) return complain("no scenario is left to run"), kUsage;
+  if (plan.all.empty()) return complain("no scenario to run: all were skipped"), kUsage;
   return std::nullopt;
 }
 
@@ -87,7 +89,7 @@ void note_interruption(sim::Results& results, std::size_t seeds) {
   results.cut_short = true;
   results.summary.inconclusive.push_back("interrupted: " + std::to_string(results.summary.seeds) + " of " +
                                          std::to_string(seeds) + (seeds == 1 ? " seed" : " seeds") +
-                                         " ended");
+                                         " finished");
 }
 
 void run_all(Gathering how, const RunAsked& asked, Plan& plan) {
@@ -136,11 +138,11 @@ void tell_where_time_went(const std::vector<sim::Results>& all) {
     return a->load.cpu_ns > b->load.cpu_ns;
   });
   constexpr std::size_t kTold = 5;
-  std::printf("where the time went:");
+  print_out("where the time went:");
   for (std::size_t i = 0; i < std::min(order.size(), kTold); ++i)
-    std::printf("%s %s %d %%", i == 0 ? "" : ",", order[i]->scenario.name.c_str(),
-                static_cast<int>(order[i]->load.cpu_ns * 100 / cpu_ns));
-  std::printf("%s\n", order.size() > kTold ? ", …" : "");
+    print_out("%s %s %d %%", i == 0 ? "" : ",", order[i]->scenario.name.c_str(),
+              static_cast<int>(order[i]->load.cpu_ns * 100 / cpu_ns));
+  print_out("%s\n", order.size() > kTold ? ", …" : "");
 }
 
 void run_for(const Gathering& how, const RunAsked& asked, Plan& plan) {
@@ -159,10 +161,11 @@ void run_for(const Gathering& how, const RunAsked& asked, Plan& plan) {
 
 // Why fewer seeds than were asked for have run; nothing: as many have.
 std::string cut_short(const Plan& plan, const Totals& totals) {
-  if (interrupted() && plan.budget) return "interrupted before the time was used up";
+  if (interrupted() && plan.budget) return "interrupted before --budget was used up";
   if (const auto ended = ended_line(plan.all); !ended.empty()) return ended;
   if (totals.seeds > 0) return "";
-  return plan.budget ? "the time was used up before a seed had run" : "this share of the seeds is empty";
+  return plan.budget ? "no seed finished in time; increase --budget"
+                     : "this shard has no seeds; use more --seeds or fewer shards";
 }
 
 int run(const RunAsked& asked) {
@@ -201,9 +204,9 @@ int run(const RunAsked& asked) {
   if (!asked.json) print_text(totals);
   if (!asked.json && plan.budget) tell_where_time_went(plan.all);
   if (!asked.json && plan.all.front().scenario.swarm)
-    std::printf("each seed played a part of the faults: what scenarios require was not judged\n");
+    print_out("swarm mode: each seed injected a subset of the faults, so `require` was not checked\n");
   if (!asked.json && plan.sharded && !plan.all.front().scenario.swarm)
-    std::printf("a part of the seeds: what scenarios require is judged by `raftsim report` of all parts\n");
+    print_out("this is one shard; run `raftsim report` on all shards to check `require`\n");
   std::fflush(stdout);
   const auto code = code_of(worst(plan.all));
   if (const auto published = publish(asked.outlets, plan.all); !published.ok())
@@ -211,7 +214,7 @@ int run(const RunAsked& asked) {
   if (trace) {
     const auto drawn = draw_one(*trace, plan.all);
     if (!drawn.ok()) return complain(drawn.error()), code == kPass ? kInternal : code;
-    if (!asked.json) std::printf("%s\n", drawn.value().c_str());
+    if (!asked.json) print_out("%s\n", drawn.value().c_str());
   }
   if (const auto why = cut_short(plan, totals); !why.empty()) complain(why);
   return totals.seeds == 0 && plan.budget ? kInconclusive : code;

@@ -1,7 +1,9 @@
 // raftsim run --real: scenarios against lockd processes, and the same in the simulator.
+#include <cerrno>
 #include <cinttypes>
 #include <cstdio>
 #include <cstdlib>
+#include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
@@ -28,7 +30,8 @@ class Folder {
  public:
   Folder() {
     auto name = (fs::temp_directory_path() / "raftsim-XXXXXX").string();
-    if (::mkdtemp(name.data()) == nullptr) throw std::runtime_error(name + ": can't be made");
+    if (::mkdtemp(name.data()) == nullptr)
+      throw std::runtime_error("cannot create directory " + name + ": " + std::strerror(errno));
     path_ = name;
   }
   ~Folder() {
@@ -73,8 +76,8 @@ void print_unplayed(const std::vector<real::Unplayed>& list) {
   for (const bool weighs : {true, false}) {
     for (const auto& one : list) {
       if (one.weighs == weighs)
-        std::printf("  %s for real: %s: %s\n", weighs ? "NOT PLAYED" : "otherwise", one.path.c_str(),
-                    one.why.c_str());
+        print_out("  %s for real: %s: %s\n", weighs ? "NOT PLAYED" : "otherwise", one.path.c_str(),
+                  one.why.c_str());
     }
   }
   std::fflush(stdout);
@@ -82,21 +85,20 @@ void print_unplayed(const std::vector<real::Unplayed>& list) {
 
 void print_real(const sim::Scenario& scenario, const Judged& judged, const Judged* simulated) {
   const auto& outcome = judged.outcome;
-  std::printf(
-      "%-13s %-22s for real, seed %" PRIu64 ": %s operations in %s\n", name_of(judged.verdict),
+  print_out(
+      "%-13s %-22s real processes, seed %" PRIu64 ": %s operations in %s\n", name_of(judged.verdict),
       scenario.name.c_str(), outcome.seed, sim::short_number(outcome.operations).c_str(),
       base::format_duration(outcome.simulated - outcome.simulated % std::chrono::milliseconds(100)).c_str());
   if (outcome.violation) {
-    std::printf("  violates %s%s: %s\n", outcome.violation->check.c_str(),
-                scenario.expect_fail == outcome.violation->check ? ", as expected" : "",
-                outcome.violation->what.c_str());
-    for (const auto& line : outcome.violation->lines) std::printf("    %s\n", line.c_str());
+    print_out("  violates %s%s: %s\n", outcome.violation->check.c_str(),
+              scenario.expect_fail == outcome.violation->check ? ", as expected" : "",
+              outcome.violation->what.c_str());
+    for (const auto& line : outcome.violation->lines) print_out("    %s\n", line.c_str());
   }
-  for (const auto& why : judged.missing) std::printf("  inconclusive: %s\n", why.c_str());
+  for (const auto& why : judged.missing) print_out("  inconclusive: %s\n", why.c_str());
   if (simulated)
-    std::fputs(compare({name_of(judged.verdict), outcome}, {name_of(simulated->verdict), simulated->outcome})
-                   .c_str(),
-               stdout);
+    write_console(stdout, compare({name_of(judged.verdict), outcome},
+                                  {name_of(simulated->verdict), simulated->outcome}));
 }
 
 void print_json(const sim::Scenario& scenario, const char* world, const Judged& judged,
@@ -115,7 +117,9 @@ void print_json(const sim::Scenario& scenario, const char* world, const Judged& 
     unplayed.push_back({{"path", one.path}, {"why", one.why}, {"weighs", one.weighs}});
   line["unplayed"] = unplayed;
   line["coverage"] = judged.outcome.coverage;
-  std::printf("%s\n", line.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace).c_str());
+  print_out(
+      "%s\n",
+      line.dump(-1, ' ', is_terminal(stdout), nlohmann::ordered_json::error_handler_t::replace).c_str());
   std::fflush(stdout);
 }
 
@@ -123,7 +127,7 @@ Judged play(const sim::Scenario& scenario, std::uint64_t seed, const real::Optio
             const std::vector<real::Unplayed>& list, bool allow_unplayed) {
   auto judged = judge(of_one_seed(scenario), real::run_seed(scenario, seed, options));
   for (const auto& one : list) {
-    if (one.weighs && !allow_unplayed) judged.missing.push_back("not played: " + one.path);
+    if (one.weighs && !allow_unplayed) judged.missing.push_back("not supported with --real: " + one.path);
   }
   if (judged.verdict == sim::Verdict::pass && !judged.missing.empty())
     judged.verdict = sim::Verdict::inconclusive;
@@ -142,10 +146,10 @@ int run_one(const sim::Scenario& scenario, std::uint64_t seed, const RunAsked& a
                         .interrupted = &interrupting_signal()};
   const auto list = real::unplayed(scenario, options.skewed, !programs.released.empty());
   if (!asked.json) {
-    std::printf("%s for real, up to %s\n", scenario.name.c_str(),
-                base::format_duration(scenario.timeline_ends() + scenario.calm +
-                                      scenario.checks.converge_within.value_or(sim::Duration(0)))
-                    .c_str());
+    print_out("%s with real processes, up to %s\n", scenario.name.c_str(),
+              base::format_duration(scenario.timeline_ends() + scenario.calm +
+                                    scenario.checks.converge_within.value_or(sim::Duration(0)))
+                  .c_str());
     print_unplayed(list);
   }
   const auto judged = play(scenario, seed, options, list, asked.allow_unplayed);
@@ -162,7 +166,7 @@ int run_one(const sim::Scenario& scenario, std::uint64_t seed, const RunAsked& a
     std::ofstream(folder.path() + "/history.jsonl")
         << judged.outcome.history << sim::transaction_lines(judged.outcome.transactions);
     folder.keep();
-    complain("the servers' folders and logs, and the history, are kept in " + folder.path());
+    complain("the data directories, server logs and history were kept in " + folder.path());
   }
   return code_of(judged.verdict);
 }

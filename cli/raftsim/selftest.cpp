@@ -42,13 +42,13 @@ int shrink_planted(const std::string& text, std::uint64_t seed) {
   if (!small.ok()) return complain("shrink: " + small.error()), kInternal;
   const auto outcome = sim::run_seed(small.value(), 0);
   if (!outcome.violation || outcome.violation->check != "linearizable")
-    return complain("shrink: what it leaves does not fail"), kViolation;
+    return complain("shrink: the shrunk scenario does not fail"), kViolation;
   if (const auto different = sim::rerun(small.value(), 0, outcome.digest))
-    return complain("shrink: what it leaves is not deterministic: " + *different), kNotDeterministic;
-  std::printf("seed %llu shrunk: %zu steps to %zu, %zu clients to %zu, %s events to %s\n",
-              static_cast<unsigned long long>(seed), shrunk->before.steps, shrunk->after.steps,
-              shrunk->before.clients, shrunk->after.clients, sim::short_number(shrunk->before.events).c_str(),
-              sim::short_number(shrunk->after.events).c_str());
+    return complain("shrink: the shrunk scenario is not deterministic: " + *different), kNotDeterministic;
+  print_out("seed %llu shrunk: %zu steps to %zu, %zu clients to %zu, %s events to %s\n",
+            static_cast<unsigned long long>(seed), shrunk->before.steps, shrunk->after.steps,
+            shrunk->before.clients, shrunk->after.clients, sim::short_number(shrunk->before.events).c_str(),
+            sim::short_number(shrunk->after.events).c_str());
   return kPass;
 }
 
@@ -68,15 +68,15 @@ int selftest() {
              kNotDeterministic;
     }
     if (outcome.violation)
-      return complain("a false alarm: " + outcome.violation->check + ": " + outcome.violation->what),
+      return complain("false positive: " + outcome.violation->check + ": " + outcome.violation->what),
              kViolation;
     const auto bad = sim::run_seed(planted.value(), seed);
     if (!bad.violation || bad.violation->check != "linearizable") continue;
     if (found++ == 0) found_first = seed;
   }
-  std::printf("%d seeds twice: the same digests, no violation\n", static_cast<int>(kSeeds));
-  std::printf("a planted failure (clocks far beyond their bound) found in %d of %d seeds\n",
-              static_cast<int>(found), static_cast<int>(kSeeds));
+  print_out("%d seeds run twice: identical digests, no violation\n", static_cast<int>(kSeeds));
+  print_out("injected failure (clock drift far above the limit) detected in %d of %d seeds\n",
+            static_cast<int>(found), static_cast<int>(kSeeds));
   return found > 0 ? shrink_planted(planted_text, found_first) : kViolation;
 }
 

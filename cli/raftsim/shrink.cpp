@@ -32,21 +32,21 @@ void print(const char* when, const sim::Size& size) {
   const auto many = [](std::size_t count, const char* what) {
     return std::to_string(count) + " " + what + (count == 1 ? "" : "s");
   };
-  std::printf("%-7s %s, %s, %s, %s drawn, %s operations, %s events, %s simulated\n", when,
-              many(size.steps, "step").c_str(), many(size.servers, "server").c_str(),
-              many(size.clients, "client").c_str(), sim::short_number(size.draws).c_str(),
-              sim::short_number(size.operations).c_str(), sim::short_number(size.events).c_str(),
-              base::format_duration(size.simulated).c_str());
+  print_out("%-7s %s, %s, %s, %s random draws, %s operations, %s events, %s simulated\n", when,
+            many(size.steps, "step").c_str(), many(size.servers, "server").c_str(),
+            many(size.clients, "client").c_str(), sim::short_number(size.draws).c_str(),
+            sim::short_number(size.operations).c_str(), sim::short_number(size.events).c_str(),
+            base::format_duration(size.simulated).c_str());
 }
 
-// The file fails by itself, the same way twice.
+// The file fails by itself, the same way twice. It is not read back, because it may be a pipe or device.
 int verify(const std::string& path, const sim::Shrunk& shrunk) {
-  const auto scenario = sim::read_scenario(path);
-  if (!scenario.ok()) return complain("what was written can't be read: " + scenario.error()), kInternal;
+  const auto scenario = sim::parse_scenario(shrunk.text, path);
+  if (!scenario.ok()) return complain("cannot read the shrunk scenario back: " + scenario.error()), kInternal;
   const auto tried = sim::try_each({scenario.value(), scenario.value()}, 2);
   for (const auto& one : tried) {
     if (!one.violation || sim::signature(*one.violation) != sim::signature(shrunk.violation))
-      return complain(path + " does not fail as it should"), kInternal;
+      return complain(path + " does not reproduce the failure"), kInternal;
   }
   if (tried[0].digest != tried[1].digest) return complain(path + " is not deterministic"), kNotDeterministic;
   return kPass;
@@ -60,13 +60,13 @@ int shrink(const ShrinkAsked& asked) {
   const auto scenario = sim::parse_scenario(text.value(), asked.file);
   if (!scenario.ok()) return complain(scenario.error()), kUsage;
   if (!scenario->schedule && !asked.seed)
-    return complain(asked.file + " has no schedule: name a seed that fails with --seed"), kUsage;
+    return complain(asked.file + " has no schedule; choose a failing seed with --seed"), kUsage;
   if (scenario->schedule && asked.seed)
-    return complain(asked.file + " has a schedule, and no seeds: leave --seed out"), kUsage;
+    return complain(asked.file + " has a fixed schedule and takes no seed; remove --seed"), kUsage;
   // Before a minute's work, and without touching the file.
   const auto folder = std::filesystem::path(asked.out).parent_path();
   if (std::error_code unseen; !folder.empty() && !std::filesystem::is_directory(folder, unseen))
-    return complain("--out " + asked.out + ": there is no folder " + folder.string()), kUsage;
+    return complain("--out " + asked.out + ": no such directory: " + folder.string()), kUsage;
   const auto budget = base::parse_duration(asked.budget);
   if (!budget.ok()) return complain("--budget: " + budget.error()), kUsage;
   sim::ShrinkOptions options;
@@ -88,25 +88,24 @@ int shrink(const ShrinkAsked& asked) {
   if (terminal) std::fprintf(stderr, "\r\033[K");
   if (!shrunk.ok()) {
     const bool hunted = !interrupted() && asked.seed && !asked.swarm;
-    return complain(
-               asked.file + ": " + shrunk.error() +
-               (hunted ? "; a seed that `run --budget` or `--swarm` has found needs --swarm here, too" : "")),
+    return complain(asked.file + ": " + shrunk.error() +
+                    (hunted ? "; add --swarm if the seed came from `run --budget` or `run --swarm`" : "")),
            kUsage;
   }
   OutputFile out(asked.out);
   out.stream() << shrunk->text;
   if (const auto written = out.flush(); !written.ok()) {
-    complain(written.error() + "; standard output has it instead");
-    return std::printf("%s", shrunk->text.c_str()), kUsage;
+    complain(written.error() + "; printing the scenario to standard output instead");
+    return print_out("%s", shrunk->text.c_str()), kUsage;
   }
   print("before:", shrunk->before);
   print("after:", shrunk->after);
-  std::printf("%s runs; %s\n", sim::short_number(shrunk->runs).c_str(),
-              shrunk->finished ? "nothing more was left to try"
-              : interrupted()  ? "interrupted: this is the smallest until then"
-                               : "the time was used up (--budget)");
-  std::printf("fails by %s: %s\n", shrunk->violation.check.c_str(), shrunk->violation.what.c_str());
-  std::printf("to see it: raftsim replay %s\n", asked.out.c_str());
+  print_out("%s runs; %s\n", sim::short_number(shrunk->runs).c_str(),
+            shrunk->finished ? "no further reduction found"
+            : interrupted()  ? "interrupted; wrote the smallest run so far"
+                             : "time limit reached (--budget)");
+  print_out("fails by %s: %s\n", shrunk->violation.check.c_str(), shrunk->violation.what.c_str());
+  print_out("to see it: raftsim replay %s\n", asked.out.c_str());
   return interrupted() ? kPass : verify(asked.out, shrunk.value());
 }
 

@@ -53,17 +53,17 @@ int tell_failures(const SweepAsked& asked, const std::string& text, const sim::S
     const auto& flip = failure.flip;
     const auto& violation = failure.violation;
     if (++told[sim::signature(violation)] > kTold) continue;
-    std::printf("  %s, %s number %llu, violates %s: %s\n", flip.stream.c_str(), sim::name_of(flip.site),
-                static_cast<unsigned long long>(flip.k), violation.check.c_str(), violation.what.c_str());
+    print_out("  %s, %s number %llu, violates %s: %s\n", flip.stream.c_str(), sim::name_of(flip.site),
+              static_cast<unsigned long long>(flip.k), violation.check.c_str(), violation.what.c_str());
     if (asked.out.empty()) continue;
     const auto path = write_one(asked, text, scenario, flip, ++number);
     if (path.empty()) return kViolation;
-    std::printf("  to see it: raftsim replay %s\n", path.c_str());
+    print_out("  to see it: raftsim replay %s\n", path.c_str());
   }
   for (const auto& [kind, times] : told) {
-    if (times > kTold) std::printf("  and %d more like it: %s\n", times - kTold, kind.c_str());
+    if (times > kTold) print_out("  and %d more like it: %s\n", times - kTold, kind.c_str());
   }
-  if (asked.out.empty()) std::printf("  -o DIR writes each as a scenario of its own\n");
+  if (asked.out.empty()) print_out("  use -o DIR to save each failure as a scenario\n");
   return kViolation;
 }
 
@@ -75,23 +75,24 @@ int sweep(const SweepAsked& asked) {
   auto scenario = sim::parse_scenario(text.value(), asked.file);
   if (!scenario.ok()) return complain(scenario.error()), kUsage;
   if (scenario->schedule && asked.seed)
-    return complain(asked.file + " has a schedule, and no seeds: leave --seed out"), kUsage;
+    return complain(asked.file + " has a fixed schedule and takes no seed; remove --seed"), kUsage;
   if (asked.seed) scenario->seeds = {*asked.seed};
   const auto budget = base::parse_duration(asked.budget);
   if (!budget.ok()) return complain("--budget: " + budget.error()), kUsage;
   if (!asked.out.empty()) {
     std::error_code failed;
     std::filesystem::create_directories(asked.out, failed);
-    if (!std::filesystem::is_directory(asked.out, failed))
-      return complain(asked.out + ": can't be made a folder"), kUsage;
+    if (std::error_code unseen; !std::filesystem::is_directory(asked.out, unseen))
+      return complain("cannot create directory " + asked.out + ": " + (failed ? failed : unseen).message()),
+             kUsage;
   }
   const Interruption interruption;
   const auto counted = sim::trace_one(scenario.value(), &interrupted);
-  if (counted.tried.stopped) return complain("interrupted before the run had ended once"), kInconclusive;
+  if (counted.tried.stopped) return complain("interrupted before the first run finished"), kInconclusive;
   if (counted.tried.violation) {
     const auto& violation = *counted.tried.violation;
-    std::printf("violation: the run fails by itself: %s: %s\n", violation.check.c_str(),
-                violation.what.c_str());
+    print_out("violation: the run fails without an added fault: %s: %s\n", violation.check.c_str(),
+              violation.what.c_str());
     return kViolation;
   }
   sim::SweepOptions options;
@@ -111,15 +112,16 @@ int sweep(const SweepAsked& asked) {
   const char* verdict = !swept.failures.empty()                               ? "violation"
                         : !all || swept.inconclusive > 0 || swept.places == 0 ? "inconclusive"
                                                                               : "pass";
-  std::printf(
-      "%-13s %s: %zu of %zu places for a fault, one run each; %zu of them fail, %zu are inconclusive\n",
-      verdict, scenario->name.c_str(), swept.runs, swept.places, swept.failures.size(), swept.inconclusive);
-  if (interrupted()) complain("interrupted before every place was tried");
+  print_out("%-13s %s: %zu of %zu injection points tried, one run each; %zu failed, %zu inconclusive\n",
+            verdict, scenario->name.c_str(), swept.runs, swept.places, swept.failures.size(),
+            swept.inconclusive);
+  if (interrupted()) complain("interrupted before all injection points were tried");
   if (!swept.failures.empty()) return tell_failures(asked, text.value(), scenario.value(), swept);
-  if (swept.places == 0) return complain("the run has no place for such a fault"), kInconclusive;
+  if (swept.places == 0)
+    return complain("the run has no injection point for these faults; change --what"), kInconclusive;
   if (interrupted()) return kInconclusive;
   if (!all)
-    return complain("the time was used up: give more with --budget, or take fewer with --every"),
+    return complain("time limit reached; increase --budget, or try fewer injection points with --every"),
            kInconclusive;
   return swept.inconclusive > 0 ? kInconclusive : kPass;
 }

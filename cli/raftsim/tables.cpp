@@ -27,7 +27,7 @@ std::string cell(std::uint64_t value) {
 }  // namespace
 
 Table fault_by_meeting(const std::vector<sim::Results>& all) {
-  Table table{"Faults, and what they met", {"fault", "struck"}, {}};
+  Table table{"Faults by concurrent activity", {"fault", "struck"}, {}};
   table.columns.insert(table.columns.end(), sim::meetings().begin(), sim::meetings().end());
   for (const auto& fault : sim::fault_counters()) {
     const auto struck = sum_of(all, fault);
@@ -40,7 +40,7 @@ Table fault_by_meeting(const std::vector<sim::Results>& all) {
 }
 
 Table fault_by_scenario(const std::vector<sim::Results>& all) {
-  Table table{"Which scenario fires which fault", {"scenario"}, {}};
+  Table table{"Faults by scenario", {"scenario"}, {}};
   for (const auto& fault : sim::fault_counters()) {
     if (sum_of(all, fault) > 0) table.columns.push_back(fault);
   }
@@ -82,8 +82,8 @@ std::string tenths(std::uint64_t thousandths) {
 
 std::string growth_line(const sim::Growth& growth) {
   return std::to_string(growth.states()) + " states, " + std::to_string(growth.once()) +
-         " of them in one seed only: the next seed would show about " + tenths(growth.next_thousandths()) +
-         " new ones";
+         " of them seen in only one seed; about " + tenths(growth.next_thousandths()) +
+         " new states expected from the next seed";
 }
 
 std::string replay_command(const sim::Scenario& scenario, std::uint64_t seed) {
@@ -96,7 +96,7 @@ std::string seeds_line(const sim::Results& results) {
   const auto& summary = results.summary;
   const auto all = " of " + std::to_string(summary.seeds) + " seeds ";
   if (results.scenario.expect_fail)
-    return std::to_string(summary.as_expected) + all + "fail by " + *results.scenario.expect_fail +
+    return std::to_string(summary.as_expected) + all + "violate " + *results.scenario.expect_fail +
            ", as expected";
   const auto undecided = std::min<std::uint64_t>(summary.undecided, summary.seeds - summary.failures);
   return std::to_string(summary.seeds - summary.failures - undecided) + all + "passed" +
@@ -106,8 +106,8 @@ std::string seeds_line(const sim::Results& results) {
 std::string ended_line(const std::vector<sim::Results>& all) {
   const auto ended = std::ranges::count_if(all, [](const auto& results) { return !results.cut_short; });
   if (static_cast<std::size_t>(ended) == all.size()) return "";
-  return "the run was stopped: " + std::to_string(ended) + " of " + std::to_string(all.size()) +
-         " scenarios ended";
+  return "the run was interrupted: " + std::to_string(ended) + " of " + std::to_string(all.size()) +
+         " scenarios finished";
 }
 
 sim::Verdict worst(const std::vector<sim::Results>& all) {

@@ -28,13 +28,13 @@ std::string text_of(const Table& table);
 
 // 1234 thousandths as "1.2".
 std::string tenths(std::uint64_t thousandths);
-// "412 states, 31 of them in one seed only; the next seed would show 0.7 new ones".
+// "412 states, 31 of them seen in only one seed; about 0.7 new states expected from the next seed".
 std::string growth_line(const sim::Growth& growth);
 // The command that shows the failure of a seed.
 std::string replay_command(const sim::Scenario& scenario, std::uint64_t seed);
 // "40 of 40 seeds passed", or what is expected of a story that must fail.
 std::string seeds_line(const sim::Results& results);
-// "12 of 40 scenarios ended" where files end before their runs did; else nothing.
+// "12 of 40 scenarios finished" where files end before their runs did; else nothing.
 std::string ended_line(const std::vector<sim::Results>& all);
 // The worst of them: not deterministic, violation, inconclusive, pass.
 sim::Verdict worst(const std::vector<sim::Results>& all);

@@ -45,16 +45,17 @@ base::Result<std::string> draw_one(OutputFile& file, const std::vector<sim::Resu
   if (!drawn.scenario) {
     file.stream() << "{\"traceEvents\": []}\n";
     if (const auto written = file.flush(); !written.ok()) return written.failure();
-    return file.path() + ": nothing is drawn: no seed has run";
+    return file.path() + ": the trace is empty because no seed ran";
   }
   // The run may crash, so it gets a child process.
   const auto answer = sim::each_in_a_process(1, 1, [&](std::size_t) { return draw(drawn, file); }).front();
-  if (answer.died) return base::Error{file.path() + ": ends where its run died with " + *answer.died};
+  if (answer.died)
+    return base::Error{file.path() + ": the trace is incomplete because the run died with " + *answer.died};
   const bool cut_short = answer.text == kCutShort;
   if (!answer.text.empty() && !cut_short) return base::Error{answer.text};
-  return "drawn in " + file.path() + ": " + drawn.scenario->name +
+  return "trace written to " + file.path() + ": " + drawn.scenario->name +
          (drawn.scenario->schedule ? "" : ", seed " + std::to_string(drawn.seed)) + drawn.how +
-         (cut_short ? "; cut short, since the run is too long to be drawn whole" : "");
+         (cut_short ? "; truncated because the run is too long" : "");
 }
 
 }  // namespace raftsim

@@ -3,6 +3,8 @@
 #pragma once
 
 #include <cstdint>
+#include <cstdio>
+#include <iosfwd>
 #include <optional>
 #include <string>
 #include <vector>
@@ -104,6 +106,12 @@ int schema();
 
 int code_of(sim::Verdict verdict);
 
+// Console output, escaped on a terminal. `stream` is stdout or stderr.
+bool is_terminal(std::FILE* stream);
+void write_console(std::FILE* stream, const std::string& text);
+// These write to standard output.
+[[gnu::format(printf, 1, 2)]] void print_out(const char* format, ...);
+std::ostream& out_stream();
 // One line on standard error.
 void complain(const std::string& line);
 

@@ -57,13 +57,14 @@ void Summary::close(const Scenario& scenario) {
     const auto at = coverage.find(counter);
     const auto seen = at == coverage.end() ? 0 : at->second;
     if (seen < least)
-      inconclusive.push_back(counter + " happened " + std::to_string(seen) + " times, required " +
+      inconclusive.push_back(counter + " occurred " + std::to_string(seen) + " times, required " +
                              std::to_string(least));
   }
   for (const auto& check : unjudged.value_or(std::vector<std::string>()))
-    inconclusive.push_back("nothing was judged: " + check);
+    inconclusive.push_back("nothing to check: " + check);
   if (scenario.expect_fail && as_expected == 0)
-    inconclusive.push_back("no seed failed by " + *scenario.expect_fail + ", as was expected");
+    inconclusive.push_back("no seed violated " + *scenario.expect_fail +
+                           ", although the scenario expects it");
 }
 
 Verdict verdict_of(const Summary& summary) {

@@ -9,7 +9,7 @@ namespace sim {
 namespace {
 
 std::string tell(const Scenario& scenario, const std::vector<SeenEvent>& events, std::size_t at) {
-  if (at >= events.size()) return "the run is over";
+  if (at >= events.size()) return "the end of the run";
   const auto& event = events[at];
   return "at " + base::format_duration(event.at) + " " + name_of(event.kind) +
          (event.actor == kNobody ? "" : " of " + Faults::name_of(event.actor, scenario.machines())) + " (" +
@@ -26,8 +26,8 @@ std::optional<std::string> difference(const Scenario& scenario, const std::vecto
   const auto at = static_cast<std::size_t>(parted - one.begin());
   const auto first = tell(scenario, one, at);
   const auto second = tell(scenario, other, at);
-  const auto number = "the runs part at event " + std::to_string(at + 1) + ": ";
-  if (first == second) return number + first + " brings other bytes";
+  const auto number = "the runs diverge at event " + std::to_string(at + 1) + ": ";
+  if (first == second) return number + first + " has a different payload";
   return number + "first " + first + ", then " + second;
 }
 
@@ -42,8 +42,8 @@ std::optional<std::string> rerun(const Scenario& scenario, std::uint64_t seed, s
   options.events = &second;
   const auto other = run_seed(scenario, seed, options);
   if (const auto different = difference(scenario, first, second)) return different;
-  if (one.digest != other.digest) return "the same events, but the clients' histories differ";
-  return "two more runs are the same, but another one than the first";
+  if (one.digest != other.digest) return "the events are identical, but the client histories differ";
+  return "two more runs match each other but differ from the first run";
 }
 
 }  // namespace sim

@@ -87,16 +87,17 @@ std::optional<std::string> take(const nlohmann::json& line, std::vector<Results>
     // A merge copies the known seeds.
     seeds_read +=
         std::max<std::uint64_t>(count_seeds(line.at("seeds")), known ? known->scenario.seeds.size() : 0);
-    if (seeds_read > kSeedsMax) return "the file names more than " + std::to_string(kSeedsMax) + " seeds";
+    if (seeds_read > kSeedsMax) return "the file lists more than " + std::to_string(kSeedsMax) + " seeds";
     auto scenario = scenario_of(line);
     if (!known) {
       if (all.size() >= kScenariosMax)
-        return "the results name more than " + std::to_string(kScenariosMax) + " scenarios";
+        return "the results list more than " + std::to_string(kScenariosMax) + " scenarios";
       all.emplace_back().scenario = std::move(scenario);
       return std::nullopt;
     }
     if (known->scenario.text_digest != scenario.text_digest || known->scenario.swarm != scenario.swarm)
-      return "these are results of another text of '" + scenario.name + "', or of another way to run it";
+      return "cannot merge results of '" + scenario.name +
+             "': the scenario file or the swarm mode differs between the runs";
     auto& seeds = known->scenario.seeds;
     std::vector<std::uint64_t> both;
     std::set_union(seeds.begin(), seeds.end(), scenario.seeds.begin(), scenario.seeds.end(),
@@ -106,7 +107,7 @@ std::optional<std::string> take(const nlohmann::json& line, std::vector<Results>
   }
   const std::string name = line.at(line.contains("of") ? "of" : "end");
   auto* results = find(all, name);
-  if (!results) return "no line before it tells of the scenario '" + name + "'";
+  if (!results) return "result for the undeclared scenario '" + name + "'";
   if (line.contains("of")) {
     (void)results->add(outcome_of(line));
     return std::nullopt;
@@ -125,11 +126,12 @@ std::vector<State> Results::add(const RunResult& outcome) {
   if (!is_new) {
     // A process that died or was stopped has none.
     if (at->second != 0 && outcome.digest != 0 && at->second != outcome.digest)
-      not_deterministic = "seed " + std::to_string(outcome.seed) + " came to the digests " +
-                          base::hex(at->second) + " and " + base::hex(outcome.digest);
+      not_deterministic = "seed " + std::to_string(outcome.seed) +
+                          " produced different digests: " + base::hex(at->second) + " and " +
+                          base::hex(outcome.digest);
     if (at->second != 0 && outcome.digest == 0 && outcome.violation)
       not_deterministic = "seed " + std::to_string(outcome.seed) +
-                          " ended once, and once more it didn't: " + outcome.violation->what;
+                          " finished in one run but not in another: " + outcome.violation->what;
     return {};
   }
   summary.add(scenario, outcome);
@@ -202,16 +204,17 @@ base::Status read_results(std::string_view text, const std::string& file, std::v
     const auto json = bounded_json::parse(line, bounded_json::kFileValuesMax);
     if (!json) {
       const auto exceeded = bounded_json::check_limits(line, bounded_json::kFileValuesMax);
-      return base::Error{where + "no results of raftsim: " +
-                         (exceeded ? exceeded->message : "expected what `raftsim run --report` writes")};
+      return base::Error{where + "not a raftsim results file: " +
+                         (exceeded ? exceeded->message : "expected the output of `raftsim run --report`")};
     }
     const auto& parsed = json.value();
     try {
       if (number == 1) {
         if (!parsed.is_object() || !parsed.contains("raftsim_results"))
-          return base::Error{where + "no results of raftsim: expected what `raftsim run --report` writes"};
+          return base::Error{where +
+                             "not a raftsim results file: expected the output of `raftsim run --report`"};
         if (parsed.at("raftsim_results") != kVersion)
-          return base::Error{where + "results of another version of raftsim: expected format " +
+          return base::Error{where + "unsupported results format; this raftsim reads format " +
                              std::to_string(kVersion)};
         continue;
       }
@@ -219,10 +222,11 @@ base::Status read_results(std::string_view text, const std::string& file, std::v
       if (parsed.contains("scenario")) begun.insert(parsed.at("scenario").get<std::string>());
       if (parsed.contains("end")) begun.erase(parsed.at("end").get<std::string>());
     } catch (const std::exception& wrong) {
-      return base::Error{where + "no results of raftsim: " + wrong.what()};
+      return base::Error{where + "not a raftsim results file: " + wrong.what()};
     }
   }
-  if (number == 0) return base::Error{file + ": empty: expected what `raftsim run --report` writes"};
+  if (number == 0)
+    return base::Error{file + ": the file is empty; expected the output of `raftsim run --report`"};
   for (const auto& name : begun) {
     auto& results = *find(all, name);
     results.cut_short = true;

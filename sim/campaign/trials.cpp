@@ -37,7 +37,7 @@ Tried tried_of(const nlohmann::json& line) {
 
 Tried death(const std::string& how) {
   Tried tried;
-  tried.violation = Violation{"core_check", "the process that ran it died with " + how, {}};
+  tried.violation = Violation{"core_check", "the simulation process died with " + how, {}};
   return tried;
 }
 

@@ -91,14 +91,14 @@ int look_at_clock(std::vector<Worker>& workers, const std::optional<Duration>& l
 RunResult death(std::uint64_t seed, const std::string& how) {
   RunResult outcome;
   outcome.seed = seed;
-  outcome.violation = Violation{"core_check", "the process that ran it died with " + how, {}};
+  outcome.violation = Violation{"core_check", "the simulation process died with " + how, {}};
   return outcome;
 }
 
 RunResult too_slow(std::uint64_t seed, Duration limit) {
   RunResult outcome;
   outcome.seed = seed;
-  outcome.inconclusive = "it took longer than limits.wall, " + base::format_duration(limit);
+  outcome.inconclusive = "the run exceeded limits.wall of " + base::format_duration(limit);
   return outcome;
 }
 

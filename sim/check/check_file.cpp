@@ -147,7 +147,7 @@ base::Result<Report> check_history(const History& history, std::optional<Model> 
   auto its = check_one_model(transactions, Model::txn, budget, order);
   if (others.empty()) return its;
   report = check_one_model(others, model, budget, order);
-  if (!report.ok()) return base::Error{"beside the transactions, " + report.error()};
+  if (!report.ok()) return base::Error{"in the operations other than transactions: " + report.error()};
   return together(std::move(report).value(), std::move(its).value());
 }
 
@@ -163,7 +163,7 @@ base::Result<Report> check_file(const std::string& path, std::optional<Model> mo
       *format == Format::binary ? parse_binary(text, path, true) : parse_history(*format, text, path);
   if (!history.ok()) return history.failure();
   if (history.value().empty() && text.find_first_not_of(" \t\r\n") != std::string::npos)
-    return base::Error{path + ": no line of it is an operation in that format"};
+    return base::Error{path + ": no line is an operation in this format; check --format"};
   if (!model && *format == Format::binary) model = model_in_binary(text);
   if (!model && *format == Format::edn && is_one_register(history.value())) model = Model::register_zero;
   if (on_read) {
@@ -173,7 +173,7 @@ base::Result<Report> check_file(const std::string& path, std::optional<Model> mo
                            [](const Operation& operation) { return operation.ret.has_value(); })) {
     Report nothing;
     nothing.answer = Answer::undecided;
-    nothing.lines = {"nothing to judge: no operation of " + path + " has an outcome"};
+    nothing.lines = {"nothing to check: no operation in " + path + " has a known outcome"};
     return nothing;
   }
   auto report = check_history(history.value(), model, budget, order);

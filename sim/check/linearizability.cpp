@@ -162,7 +162,7 @@ std::map<std::string, std::string> entered_in_part(const History& history) {
     for (const auto& name : names)
       unclear[name] = name + ": the hold with token " + std::to_string(granted->token) + " has " +
                       std::to_string(names.size()) + " names, and " + operation.key +
-                      " was entered without the others: such a history can't be judged";
+                      " was re-acquired without the others; the checker does not support such a history";
   }
   return unclear;
 }
@@ -175,7 +175,7 @@ bool is_once(std::span<const Item> items) {
 std::optional<std::string> misfit_of(std::span<const Item> items, Model model) {
   for (const auto& item : items) {
     if (kind_of(model).fits(*item.operation)) continue;
-    return describe(item.operation->op) + ": " + describe(item.operation->ret) + " is none of model \"" +
+    return describe(item.operation->op) + ": " + describe(item.operation->ret) + " is not valid in model \"" +
            name_of(model) + "\"";
   }
   return std::nullopt;
@@ -197,7 +197,7 @@ KeyVerdict judge_key(const std::string& key, std::span<const Item> items, bool a
   auto judged = judge(items, one, budget);
   const auto cost = std::to_string(judged.configurations);
   return {std::move(judged), one,
-          key + ": undecided after " + cost + " configurations; a larger budget may decide"};
+          key + ": undecided after " + cost + " configurations; a larger budget may decide it"};
 }
 
 }  // namespace
@@ -222,11 +222,9 @@ base::Result<Model> model_for(const History& history) {
     if (std::ranges::all_of(history, kind_of(model).fits)) return model;
   }
   return base::Error{
-      "the operations belong to no one model; expected those of a lock and its status (acquire, release, "
-      "renew, "
-      "check, status_set, status_clear, status_get, leave, downgrade, break, once, "
-      "once_finish, expire), of a register (read, write, cas) or of kv (get, "
-      "put, append), or txn"};
+      "the operations do not fit a single model; expected lock and status operations (acquire, release, "
+      "renew, check, status_set, status_clear, status_get, leave, downgrade, break, once, once_finish, "
+      "expire), register operations (read, write, cas), kv operations (get, put, append), or txn"};
 }
 
 std::optional<std::string> misfit(const History& history, Model model) {
@@ -234,7 +232,7 @@ std::optional<std::string> misfit(const History& history, Model model) {
   for (std::size_t i = 0; i < history.size(); ++i) {
     if (fits(history[i])) continue;
     return "operation " + std::to_string(i + 1) + " (" + describe(history[i].op) + ": " +
-           describe(history[i].ret) + ") is none of model \"" + name_of(model) + "\"";
+           describe(history[i].ret) + ") is not valid in model \"" + name_of(model) + "\"";
   }
   return std::nullopt;
 }

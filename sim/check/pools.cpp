@@ -92,19 +92,19 @@ std::optional<NotLinearizable> check_grant(const PoolGrant& grant, const FreeNam
   for (const auto& [key, operation] : grant) core.push_back(*operation);
   const auto client = "client " + std::to_string(first.client);
   if (grant.size() != acquire.any) {
-    return violation(std::move(core), client + " asks for any " + std::to_string(acquire.any) +
-                                          " of a pool and gets " + std::to_string(grant.size()));
+    return violation(std::move(core), client + " requested any " + std::to_string(acquire.any) +
+                                          " of a pool but was granted " + std::to_string(grant.size()));
   }
   for (const auto& [key, operation] : grant) {
     if (std::ranges::find(acquire.of, key) == acquire.of.end())
-      return violation(std::move(core), client + " gets " + key + ", which is not in its pool");
+      return violation(std::move(core), client + " was granted " + key + ", which is not in its pool");
   }
   if (outcome<Granted>(first)->entries() > 1) return std::nullopt;
   const std::string* passed_over = nullptr;
   for (const auto& name : acquire.of) {
     if (passed_over && grant.contains(name)) {
-      return violation(std::move(core), client + " gets " + name + ", though " + *passed_over +
-                                            " stands before it in its pool and was free all the time");
+      return violation(std::move(core), client + " was granted " + name + ", although " + *passed_over +
+                                            " comes earlier in its pool and was free the whole time");
     }
     if (!passed_over && !grant.contains(name) && names.was_free(name, first)) passed_over = &name;
   }
@@ -158,7 +158,8 @@ std::optional<NotLinearizable> check_slots(const History& history) {
     if (*granted->slot() >= get<Acquire>(operation.op).limit) {
       return violation({operation}, "client " + std::to_string(operation.client) + " has slot " +
                                         std::to_string(*granted->slot()) + " of " + operation.key +
-                                        ", which has " + std::to_string(get<Acquire>(operation.op).limit));
+                                        ", whose limit is " +
+                                        std::to_string(get<Acquire>(operation.op).limit));
     }
     const auto end = may_end.find(granted->token);
     const auto until = end == may_end.end() ? kNever : end->second;
@@ -171,8 +172,8 @@ std::optional<NotLinearizable> check_slots(const History& history) {
       if (last && last->until > use.from && use.until > use.from &&
           outcome<Granted>(*last->grant)->token != outcome<Granted>(*use.grant)->token) {
         return violation({*last->grant, *use.grant},
-                         "slot " + std::to_string(slot.second) + " of " + slot.first + " belongs to client " +
-                             std::to_string(last->grant->client) + " and to client " +
+                         "slot " + std::to_string(slot.second) + " of " + slot.first + " is held by client " +
+                             std::to_string(last->grant->client) + " and by client " +
                              std::to_string(use.grant->client) + " at the same time");
       }
       if (!last || use.until > last->until) last = &use;

@@ -16,15 +16,15 @@ std::optional<std::string> judge_stale_reads(const History& history, const Histo
     if (!seen) continue;
     const auto& possible = by_name[read.key];
     if (possible.moment_of(*seen, *read.end)) continue;
-    const char* why = "it never looked so at one time";
+    const char* why = "that state never existed";
     if (seen->record && !possible.explains(*seen->record, *read.end)) {
-      why = "nobody had written that until then";
+      why = "that record had not been written yet";
     } else if (!std::ranges::all_of(seen->holders,
                                     [&](Token t) { return possible.explains(t, *read.end); })) {
-      why = "nobody had taken it until then";
+      why = "that hold had not been granted yet";
     }
-    return "client " + std::to_string(read.client) + " reads " + describe(read.ret) + " of " + read.key +
-           " by a stale read; " + why;
+    return "client " + std::to_string(read.client) + " got " + describe(read.ret) + " for " + read.key +
+           " from a stale read, but " + why;
   }
   return std::nullopt;
 }

@@ -50,11 +50,11 @@ std::optional<NotLinearizable> check_superseded(const History& history) {
       continue;
     History core{rejected};
     auto drawing = draw(core);
-    return NotLinearizable{rejected.key,
-                           "client " + std::to_string(rejected.client) + " on " + rejected.key +
-                               " is sent away for a newer request; nobody asked for just the same names, "
-                               "as the newest, meanwhile",
-                           std::move(core), std::move(drawing)};
+    return NotLinearizable{
+        rejected.key,
+        "client " + std::to_string(rejected.client) + " on " + rejected.key +
+            " was superseded, but no newer request with `newest` for the same names overlapped it",
+        std::move(core), std::move(drawing)};
   }
   return std::nullopt;
 }

@@ -76,9 +76,9 @@ std::optional<NotLinearizable> check_order(const std::vector<Grant>& grants) {
       const Operation& late = *grants[j].operation;
       if (grants[j].token == grants[i].token || !stands_behind(late, early)) continue;
       return complaint(early, late,
-                       "token " + std::to_string(grants[j].token) + " of " + who(late) + " is below token " +
-                           std::to_string(grants[i].token) + " of " + who(early) +
-                           ", which stood in the queue before it came");
+                       "token " + std::to_string(grants[j].token) + " of " + who(late) +
+                           " is lower than token " + std::to_string(grants[i].token) + " of " + who(early) +
+                           ", which was already in the wait queue");
     }
     latest = std::max(latest, early.start);
   }
@@ -96,7 +96,7 @@ std::optional<NotLinearizable> check_tokens(const History& history, TokenOrder o
     if (are_one_request(first, operation)) continue;
     return complaint(first, operation,
                      "token " + std::to_string(grants[i].token) + " was granted twice: to " + who(first) +
-                         ", and to " + who(operation));
+                         " and to " + who(operation));
   }
   // From the highest token down: none of those above may have returned before this one was asked for.
   std::map<std::string_view, const Grant*> earliest_of;
@@ -108,8 +108,8 @@ std::optional<NotLinearizable> check_tokens(const History& history, TokenOrder o
       const Operation& operation = *grant->operation;
       return complaint(*earliest->operation, operation,
                        "token " + std::to_string(grant->token) + " of " + who(operation) +
-                           " was asked for after token " + std::to_string(earliest->token) + " of " +
-                           who(*earliest->operation) + " had been granted; it should be the higher one");
+                           " was requested after token " + std::to_string(earliest->token) + " of " +
+                           who(*earliest->operation) + " had been granted, so it must be higher");
     }
     if (!earliest || grant->end < earliest->end) earliest = &*grant;
   }

@@ -83,7 +83,7 @@ Verdict check_transactions(const History& transactions, const Budget& budget) {
       return explain(name, items, *clash, Model::txn);
     if (base::holds_alternative<GaveUp>(checked[i]->found) && !undecided) {
       undecided = Undecided{name, name + ": undecided after " + std::to_string(checked[i]->configurations) +
-                                      " configurations; a larger budget may decide"};
+                                      " configurations; a larger budget may decide it"};
     }
   }
   if (undecided) return *undecided;

@@ -99,8 +99,8 @@ std::vector<lock::SessionId> Agent::runs_below() const {
 std::string Agent::doing() const {
   if (!is_up()) return "is down";
   if (!calls_.empty()) return "waits for " + calls_.describe_oldest();
-  if (!holds_.empty()) return "holds " + holds_.describe() + " and asks for nothing";
-  return task_.done() ? "has finished" : "asks for nothing";
+  if (!holds_.empty()) return "holds " + holds_.describe() + " and has no pending request";
+  return task_.done() ? "has finished" : "has no pending request";
 }
 
 client::CallId Agent::begin(client::Question request, std::optional<Duration> timeout,

@@ -13,9 +13,9 @@ namespace {
 const char* request_name(const client::Question& request) {
   return base::visit(base::Overload{[](const lock::Operation& o) -> const char* { return lock::name_of(o); },
                                     [](const lock::Query&) { return "a query"; },
-                                    [](const client::CloseSession&) { return "the end of its session"; },
-                                    [](const client::RenewSession&) { return "a session"; },
-                                    [](const lock::Admin&) { return "an operator's request"; }},
+                                    [](const client::CloseSession&) { return "session close"; },
+                                    [](const client::RenewSession&) { return "session open or renewal"; },
+                                    [](const lock::Admin&) { return "an admin request"; }},
                      request);
 }
 
@@ -207,7 +207,7 @@ std::optional<CallTracker::Unanswered> CallTracker::unanswered() const {
 
 std::string CallTracker::describe_oldest() const {
   const auto& call = pending_.begin()->second;
-  return request_name(call.request) + (", asked at " + told(call.begun));
+  return request_name(call.request) + (", sent at " + told(call.begun));
 }
 
 }  // namespace sim

@@ -42,8 +42,8 @@ Task GroupOperator::move_names(Agent& agent, const Order& order, Time until) {
     move.names.first = one_of(agent, names);
     if (const auto& end = one_of(agent, names); end > move.names.first) move.names.end = end;
   }
-  site_.log("the operator moves names from '" + move.names.first + "' to before '" + move.names.end +
-            "' to group " + std::to_string(move.to.value));
+  site_.log("the operator moves the range ['" + move.names.first + "', '" + move.names.end + "') to group " +
+            std::to_string(move.to.value));
   const client::Question request = lock::Admin(std::move(move));
   co_await send_request(agent, site_, request, reply);
   if (base::holds_alternative<lock::NamesMoved>(reply)) count(coverage_, "names_moved");
@@ -64,7 +64,7 @@ Task GroupOperator::move_replica(Agent& agent) {
   if (place.servers.empty() || std::ranges::count(place.servers, to) != 0) co_return;
   place.servers[agent.random().below(place.servers.size())] = to;
   std::ranges::sort(place.servers);
-  site_.log("the operator puts group " + std::to_string(view.id.value) + " on " +
+  site_.log("the operator places group " + std::to_string(view.id.value) + " on " +
             lock::list_of(place.servers));
   const client::Question request = lock::Admin(lock::ChangeMap{std::move(place)});
   co_await send_request(agent, site_, request, reply);
@@ -109,7 +109,7 @@ Task GroupOperator::arrange(Agent& agent, const Order& order) {
         {{begins[part], part + 1 < begins.size() ? begins[part + 1] : ""}, base::GroupId(first + part)});
   co_await move_all(agent, moves);
   co_await retry_until_done(agent, final_policy, reply);
-  site_.log("the operator has arranged the groups");
+  site_.log("the operator has finished setting up the groups");
 }
 
 Task GroupOperator::move_all(Agent& agent, std::vector<lock::MoveNames>& moves) {

@@ -21,11 +21,11 @@ bool ObjectStore::begin(const std::string& name, lock::Token token, Time read_at
   if (object.known_done && *object.known_done < read_at) {
     violate("each_once",
             name + " is uploaded again with token " + std::to_string(token.value) +
-                " though its client asked for the record after another had been told that it is done");
+                ", although its client read the record after another client had seen it as done");
   }
   if (token == object.highest) {
     violate("fence_monotonic_at_store",
-            "two uploads of " + name + " carry token " + std::to_string(token.value));
+            "two uploads of " + name + " use token " + std::to_string(token.value));
   }
   object.highest = token;
   return true;
@@ -36,7 +36,7 @@ bool ObjectStore::commit(const std::string& name, lock::Token token) {
   if (token < object.highest) return refuse();
   if (!object.copies.empty() && object.copies.back() >= token) {
     violate("fence_monotonic_at_store", "the copy of " + name + " with token " + std::to_string(token.value) +
-                                            " follows that with token " +
+                                            " was written after the copy with token " +
                                             std::to_string(object.copies.back().value));
   }
   object.copies.push_back(token);
@@ -57,10 +57,11 @@ void ObjectStore::stop_believing_records() {
 std::optional<Violation> ObjectStore::check_each_once() const {
   for (const auto& [name, object] : objects_) {
     if (object.known_done && object.copies.empty()) {
-      return Violation{"each_once", "the record of " + name + " says done, but the store has no copy"};
+      return Violation{"each_once",
+                       "the status record of " + name + " is done, but the object store has no copy"};
     }
     if (std::adjacent_find(object.copies.begin(), object.copies.end()) != object.copies.end()) {
-      return Violation{"each_once", name + " was uploaded twice with one token"};
+      return Violation{"each_once", name + " was uploaded twice with the same token"};
     }
   }
   return std::nullopt;

@@ -16,7 +16,7 @@ Task send_request(Agent& agent, Site& site, client::Question request, lock::Repl
   const auto* known = base::get_if<lock::Reply>(&agent.finished(call)->outcome);
   if (known != nullptr) reply = *known;
   if (const auto* refused = base::get_if<lock::Refused>(&reply))
-    site.log("the operator is refused: " + refused->text());
+    site.log("the operator's request is refused: " + refused->text());
 }
 
 // A coroutine must own its arguments.

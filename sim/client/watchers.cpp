@@ -37,8 +37,8 @@ void Watchers::received(Number watch, const lock::Reply& reply) {
   const auto through = changes->positions.empty() ? changes->through : changes->positions.begin()->second;
   const auto current = open_.at(watch).find(lock::group_at(through));
   if (current == open_.at(watch).end()) {
-    error_ =
-        error_.value_or("a watch goes on at " + std::to_string(through) + ", in a log where it hasn't begun");
+    error_ = error_.value_or("a watch resumes at index " + std::to_string(through) +
+                             " in a log that it did not start in");
     return;
   }
   auto& range = ranges_[current->second];
@@ -58,8 +58,8 @@ std::optional<std::string> Watchers::missed() const {
       for (const auto& [text, name] : at->second) {
         if (!watched.empty() && name != watched) continue;
         if (range.received.contains(std::to_string(at->first) + " " + text)) continue;
-        return "a watch is told what happened up to index " + std::to_string(range.through) +
-               ", and not of index " + std::to_string(at->first) + ": " + text + "; another was";
+        return "a watch received the events up to index " + std::to_string(range.through) +
+               " but missed index " + std::to_string(at->first) + ": " + text + "; another watch received it";
       }
     }
   }

@@ -5,6 +5,7 @@
 #include "sim/check/history/history_file.hpp"
 #include "sim/explain/conflict.hpp"
 #include "sim/world/checks/history_checks.hpp"
+#include "sim/world/checks/lock_checks.hpp"
 
 namespace sim {
 
@@ -18,12 +19,11 @@ constexpr auto kAfter = std::chrono::milliseconds(200);
 // A run with more events is too expensive to compare with its variants.
 constexpr std::uint64_t kEventsCompared = 300'000;
 
-// Finds the hold that the violation names: "lock/0: at 3685ms client 2 counts on its hold with token 2, …".
+// Finds the hold that the violation names: "lock/0: at 3685ms client 2 still relies on its hold …".
 std::optional<RecordedHold> outlived_by(const RunRecord& record, const Violation& violation) {
   for (const auto& held : record.believed) {
     if (violation.what.starts_with(held.name + ": at ") &&
-        violation.what.find(" counts on its hold with token " + std::to_string(held.token) + ",") !=
-            std::string::npos)
+        violation.what.find(relies_on_hold(held.token) + ",") != std::string::npos)
       return held;
   }
   return std::nullopt;

@@ -30,12 +30,12 @@ std::string decided_by(const std::string& stream) {
   const auto arrow = what.find('>');
   if (kind == "network" && arrow != std::string::npos)
     return "if a message from " + place_in(what.substr(0, arrow)) + " to " +
-           place_in(what.substr(arrow + 1)) + " took another time";
-  if (kind == "disk") return "if a write to the disk of server " + what + " took another time";
-  if (kind == "timer") return "if a timer of server " + what + " fired at another time";
-  if (kind == "elections") return "with another election timeout of server " + what;
-  if (kind == "client") return "if client " + what + " chose otherwise once";
-  return "if chance decided otherwise once in \"" + stream + "\"";
+           place_in(what.substr(arrow + 1)) + " has a different delay";
+  if (kind == "disk") return "if a disk write on server " + what + " has a different delay";
+  if (kind == "timer") return "if a timer on server " + what + " fires at a different time";
+  if (kind == "elections") return "with a different election timeout on server " + what;
+  if (kind == "client") return "if client " + what + " makes one different choice";
+  return "if one random draw differs in the stream \"" + stream + "\"";
 }
 
 void add_steps(const Story& story, std::vector<Variant>& variants) {
@@ -56,12 +56,12 @@ void add_steps(const Story& story, std::vector<Variant>& variants) {
 // Describes the absence of a field whose name is not self-explanatory.
 std::string describe_absence(const std::string& field) {
   static const std::map<std::string, std::string> kDescriptions = {
-      {"clock.client_drift_ppm", "if the clocks of clients ran right"},
-      {"clock.drift_ppm", "if the clocks of servers ran right"},
-      {"network.loss", "if no message were lost"},
-      {"network.dup", "if no message came twice"},
-      {"network.reorder", "if messages came in their order"},
-      {"network.corrupt", "if no message were damaged"},
+      {"clock.client_drift_ppm", "if the client clocks do not drift"},
+      {"clock.drift_ppm", "if the server clocks do not drift"},
+      {"network.loss", "if no message is lost"},
+      {"network.dup", "if no message is duplicated"},
+      {"network.reorder", "if no message is reordered"},
+      {"network.corrupt", "if no message is corrupted"},
   };
   const auto at = kDescriptions.find(field);
   return at == kDescriptions.end() ? "" : at->second;
@@ -80,7 +80,7 @@ std::string changes(const ordered_json& doc, const ordered_json& other) {
     const auto description = at == now.end() ? describe_absence(name) : "";
     text += text.empty() ? "" : ", and ";
     text += description.empty() ? "without " + name + " " + value.dump() : description;
-    if (at != now.end()) text += " (but " + at->dump() + ")";
+    if (at != now.end()) text += " (using " + at->dump() + ")";
   }
   return text;
 }

@@ -29,9 +29,11 @@ std::string details(const raft::Message& message) {
       base::Overload{
           [](const raft::PreVote& m) { return ", last " + place(m.last); },
           [](const raft::PreVoteGranted&) { return std::string(); },
-          [](const raft::PreVoteRefused& m) { return m.removed ? ", for it has left" : std::string(); },
+          [](const raft::PreVoteRefused& m) {
+            return m.removed ? ", because the sender was removed" : std::string();
+          },
           [](const raft::RequestVote& m) {
-            return ", last " + place(m.last) + (m.transfer ? ", as its leader wants" : "");
+            return ", last " + place(m.last) + (m.transfer ? ", for a leadership transfer" : "");
           },
           [](const raft::VoteGranted&) { return std::string(); },
           [](const raft::VoteRefused&) { return std::string(); },
@@ -61,10 +63,10 @@ std::string details(const raft::Message& message) {
 }
 
 std::string role_of(const raft::Raft& raft) {
-  return base::visit(base::Overload{[](const raft::Follower&) { return "follows in"; },
-                                    [](const raft::PreCandidate&) { return "asks round in"; },
-                                    [](const raft::Candidate&) { return "stands in"; },
-                                    [](const raft::Leader&) { return "leads"; }},
+  return base::visit(base::Overload{[](const raft::Follower&) { return "is follower in"; },
+                                    [](const raft::PreCandidate&) { return "is pre-candidate in"; },
+                                    [](const raft::Candidate&) { return "is candidate in"; },
+                                    [](const raft::Leader&) { return "is leader in"; }},
                      raft.role());
 }
 
@@ -76,10 +78,10 @@ std::string members_of(const raft::Configuration& configuration) {
   std::string text;
   for (const auto& member : configuration.members) {
     text += " " + number(member.id.value);
-    if (member.suffrage == raft::Suffrage::learner) text += " (learns)";
-    if (member.suffrage == raft::Suffrage::leaving) text += " (leaves)";
+    if (member.suffrage == raft::Suffrage::learner) text += " (learner)";
+    if (member.suffrage == raft::Suffrage::leaving) text += " (leaving)";
     if (member.suffrage == raft::Suffrage::voter && configuration.is_joint() && !member.outgoing)
-      text += " (comes)";
+      text += " (joining)";
   }
   return text.empty() ? " none" : text;
 }
@@ -97,8 +99,8 @@ std::string standing(const Server& server) {
       snapshot_of(server.disk.snapshot) + ", log" + places(server.disk.entries);
   if (raft.log().configuration_index() > raft::Index(1) || !raft.configuration().is_voter(raft.self()))
     text += " | members:" + members_of(raft.configuration());
-  if (!server.pending.empty()) text += " | writes waiting: " + number(server.pending.size());
-  if (!server.reads.empty()) text += " | reads waiting: " + number(server.reads.size());
+  if (!server.pending.empty()) text += " | pending writes: " + number(server.pending.size());
+  if (!server.reads.empty()) text += " | pending reads: " + number(server.reads.size());
   return text;
 }
 
@@ -109,30 +111,30 @@ std::string sentence(const World& world, const Server& server, Action action) {
       const Letter& letter = world.letter(action.what);
       return who + " receives from server " + number(letter.from.value) + ": " +
              raft::name_of(letter.message) + " of term " + number(raft::term_of(letter.message).value) +
-             details(letter.message) + (action.copy ? " (a copy may come again)" : "");
+             details(letter.message) + (action.copy ? " (may be delivered again)" : "");
     }
     case Kind::election_timer:
       return who + "'s election timer fires";
     case Kind::round:
-      return who + " starts a round of heartbeats";
+      return who + " starts a heartbeat round";
     case Kind::cut_off:
-      return who + " finds that no quorum answers";
+      return who + " loses contact with the majority";
     case Kind::finish_write:
       return who + "'s oldest write becomes durable";
     case Kind::crash:
-      return who + " crashes and starts again; of " + number(server.pending.size()) +
-             " writes waiting its disk keeps " + number(action.what);
+      return who + " crashes and restarts; of " + number(server.pending.size()) +
+             " pending writes, its disk keeps " + number(action.what);
     case Kind::propose:
-      return who + " is given command c" + number(action.what);
+      return who + " receives command c" + number(action.what);
     case Kind::read:
-      return who + " is asked for a linearizable read";
+      return who + " receives a linearizable read";
     case Kind::change:
-      if (action.what == kAddOne) return who + " is asked to add a server";
-      return who + " is asked to remove server " + number(action.what);
+      if (action.what == kAddOne) return who + " receives a request to add a server";
+      return who + " receives a request to remove server " + number(action.what);
     case Kind::compact:
-      return who + " takes a snapshot; its log keeps " + number(action.what) + " of the entries before";
+      return who + " takes a snapshot; its log keeps " + number(action.what) + " earlier entries";
     case Kind::transfer:
-      return who + " is asked to hand over to server " + number(action.what);
+      return who + " receives a request to transfer leadership to server " + number(action.what);
   }
   return who;
 }
@@ -158,7 +160,7 @@ std::vector<std::string> tell(World& world, const std::vector<Action>& path) {
     for (unsigned k = 0; k < world.bounds().servers; ++k) lines.push_back(standing(world.server(state, k)));
   }
   if (broken) lines.push_back(broken->check + ": " + broken->what);
-  if (other) lines.push_back("raft_invariants, over the same steps: " + other->check + ": " + other->what);
+  if (other) lines.push_back("raft_invariants on the same steps: " + other->check + ": " + other->what);
   return lines;
 }
 

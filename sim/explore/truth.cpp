@@ -27,13 +27,14 @@ Verdict judge_disk(const Server& before, const Server& after) {
   const auto& was = before.disk.hard_state;
   const auto& is = after.disk.hard_state;
   if (is.term < was.term)
-    return Violation{"term_falls", name(after) + "'s disk goes from term " + std::to_string(was.term.value) +
-                                       " back to " + std::to_string(is.term.value)};
+    return Violation{"term_falls", name(after) + "'s term on disk decreases from " +
+                                       std::to_string(was.term.value) + " to " +
+                                       std::to_string(is.term.value)};
   if (is.term == was.term && was.vote && is.vote != was.vote)
-    return Violation{"one_vote", name(after) + " changes its vote of term " + std::to_string(is.term.value) +
+    return Violation{"one_vote", name(after) + " changes its vote in term " + std::to_string(is.term.value) +
                                      " on disk (Raft §5.2)"};
   if (after.disk.snapshot.at.index < before.disk.snapshot.at.index)
-    return Violation{"snapshot_falls", name(after) + "'s disk goes back to an older snapshot"};
+    return Violation{"snapshot_falls", name(after) + "'s disk reverts to an older snapshot"};
   return std::nullopt;
 }
 
@@ -73,7 +74,7 @@ Verdict judge_step(const Server& before, const Server& after, bool restarted,
   for (const auto& send : sends) {
     if (const auto missing = check::missing_promise(send.message, send.to, after.raft, after.disk))
       return Violation{"persist_before_send", name(after) + " sends " + raft::name_of(send.message) +
-                                                  ", and its disk lacks " + *missing};
+                                                  ", but its disk lacks " + *missing};
   }
   if (restarted) return std::nullopt;
   raft::check_delta(raft::vitals(before.raft), raft::vitals(after.raft));
@@ -91,13 +92,14 @@ Verdict judge_leader(Truth& truth, const Server& server) {
   if (leader == server.raft.self().value) return std::nullopt;
   if (leader != 0)
     return Violation{"election_safety", "server " + std::to_string(leader) + " and " + name(server) +
-                                            " both led term " + std::to_string(term) + " (Raft §5.2)"};
+                                            " were both leader in term " + std::to_string(term) +
+                                            " (Raft §5.2)"};
   leader = static_cast<std::uint8_t>(server.raft.self().value);
   // A candidate of an old term may win it late, and can do nothing with it.
   for (std::size_t i = 0; i < truth.committed.size(); ++i) {
     const auto& entry = truth.committed[i];
     if (entry.known_in >= term || term_at(server, raft::Index(i + 1)) == raft::Term(entry.term)) continue;
-    return Violation{"leader_completeness", name(server) + " leads term " + std::to_string(term) +
+    return Violation{"leader_completeness", name(server) + " is leader in term " + std::to_string(term) +
                                                 " without the committed entry at index " +
                                                 std::to_string(i + 1) + " of term " +
                                                 std::to_string(entry.term) + " (Raft §5.4)"};
@@ -117,7 +119,7 @@ Verdict judge_matching(const Server& one, const Server& other) {
     if (same && !equal)
       return Violation{"log_matching", name(one) + " and " + name(other) + " differ at index " +
                                            std::to_string(index.value) +
-                                           " though they agree on an entry there or behind it (Raft §5.3)"};
+                                           " although they agree on an entry at or after it (Raft §5.3)"};
   }
   return std::nullopt;
 }
@@ -145,9 +147,10 @@ Verdict judge_quorum(const std::vector<const Server*>& servers, const Server& wh
   const auto in_force = in_force_meanwhile(before, who.raft);
   const auto is_quorum = [&](const raft::Configuration& one) { return raft::is_quorum(one, whose); };
   if (std::any_of(in_force.begin(), in_force.end(), is_quorum)) return std::nullopt;
-  return Violation{"durability", name(who) + " counts index " + std::to_string(at.index.value) + " of term " +
-                                     std::to_string(at.term.value) + " as committed; it is on the disk of " +
-                                     std::to_string(durable) + " of " + std::to_string(servers.size())};
+  return Violation{"durability", name(who) + " considers index " + std::to_string(at.index.value) +
+                                     " of term " + std::to_string(at.term.value) +
+                                     " committed, but it is on the disks of only " + std::to_string(durable) +
+                                     " of " + std::to_string(servers.size())};
 }
 
 Verdict judge_commit(Truth& truth, const std::vector<const Server*>& servers, const Server& who,
@@ -163,7 +166,7 @@ Verdict judge_commit(Truth& truth, const std::vector<const Server*>& servers, co
     } else if (const auto known = truth.committed[index.value - 1].term; known != at.term.value) {
       return Violation{"state_machine_safety",
                        name(who) + " commits an entry of term " + std::to_string(at.term.value) +
-                           " at index " + std::to_string(index.value) + "; one of term " +
+                           " at index " + std::to_string(index.value) + ", but an entry of term " +
                            std::to_string(known) + " is committed there (Raft §5.4.3)"};
     }
   }
@@ -187,10 +190,10 @@ Verdict judge_reads(Truth& truth, std::size_t who, const Effects& effects) {
   auto& floors = truth.floors[who];
   for (const auto& served : effects.served) {
     if (served.index.value >= floors.at(served.place)) continue;
-    return Violation{"linearizable_read",
-                     "server " + std::to_string(who + 1) + " answers a read as of index " +
-                         std::to_string(served.index.value) + "; when it was asked, " +
-                         std::to_string(floors[served.place]) + " was committed (Ongaro §6.4)"};
+    return Violation{"linearizable_read", "server " + std::to_string(who + 1) + " serves a read at index " +
+                                              std::to_string(served.index.value) + ", but index " +
+                                              std::to_string(floors[served.place]) +
+                                              " was committed when the read arrived (Ongaro §6.4)"};
   }
   std::vector<std::uint8_t> open;
   for (std::size_t i = 0; i < floors.size() && !effects.reads_failed; ++i) {

@@ -39,31 +39,31 @@ bool is_joint(const raft::Configuration& configuration) {
 }
 
 std::optional<std::string> illegal_step(const raft::Configuration& before, const raft::Configuration& after) {
-  if (after.last_id < before.last_id) return "the highest id falls";
+  if (after.last_id < before.last_id) return "the highest assigned id decreases";
   for (const auto& member : after.members) {
     const auto id = std::to_string(member.id.value);
     const auto* former = find(before, member.id);
-    if (!former && member.id <= before.last_id) return "id " + id + " is given out again";
+    if (!former && member.id <= before.last_id) return "id " + id + " is reused";
     // A founder is given one when the level rises.
     const bool is_named = former && former->incarnation == 0 && after.level > base::kLevelFirst;
     // It has moved, or an operator knows better where it is; 83c91c0 has no such change.
     const bool may_move = after.level > base::kLevelFirst;
     if (former && ((former->address != member.address && !may_move) ||
                    (former->incarnation != member.incarnation && !is_named)))
-      return "id " + id + " becomes another server's";
-    if (member.id > after.last_id) return "id " + id + " is beyond the highest";
+      return "id " + id + " is reassigned to another server";
+    if (member.id > after.last_id) return "id " + id + " is above the highest assigned id";
   }
-  if (voters(after).empty()) return "nobody votes";
+  if (voters(after).empty()) return "there are no voters";
   if (is_joint(before)) {
-    if (is_joint(after)) return "one joint change follows another";
-    if (voters(after) != voters(before)) return "a joint change ends with other voters than it was to";
+    if (is_joint(after)) return "a joint configuration follows another joint configuration";
+    if (voters(after) != voters(before)) return "a joint change ends with voters other than the planned ones";
     return std::nullopt;
   }
   if (!is_joint(after)) {
-    if (voters(after) != voters(before)) return "votes change without a joint configuration";
+    if (voters(after) != voters(before)) return "the voters change without a joint configuration";
     return std::nullopt;
   }
-  if (outgoing(after) != voters(before)) return "a joint change begins from other voters than there were";
+  if (outgoing(after) != voters(before)) return "a joint change does not start from the current voters";
   return std::nullopt;
 }
 

@@ -63,19 +63,19 @@ std::optional<std::string> Permissions::check_reply(const lock::Command& command
     if (denial.counter) ++tried_[denial.counter];
     const bool is_right =
         denial.is_of_session ? base::holds_alternative<lock::SessionExpired>(reply) : is_denied(reply);
-    if (!is_right) return denial.why + ", and was answered " + answer;
+    if (!is_right) return denial.why + ", but the reply was " + answer;
     return std::nullopt;
   }
   // Cancel reports the outcome of another request unchanged.
   if (sequenced && base::holds_alternative<lock::Cancel>(sequenced->operation)) return std::nullopt;
   if (session && base::holds_alternative<lock::SessionExpired>(reply))
-    return "session " + std::to_string(session.value) + " stands, and its owner is told that it doesn't";
+    return "session " + std::to_string(session.value) + " is open, but its owner received session_expired";
   if (is_for_want_of_a_right(reply))
-    return "this is allowed, and was refused: " + base::get<lock::Refused>(reply).text();
+    return "an allowed request was refused: " + base::get<lock::Refused>(reply).text();
   if (is_for_a_quota(reply)) {
     ++tried_["quotas_refused"];
     if (!sequenced || !is_over_quota(sequenced->operation, before))
-      return "there is room, and it was refused: " + base::get<lock::Refused>(reply).text();
+      return "a request within the quota was refused: " + base::get<lock::Refused>(reply).text();
   }
   return std::nullopt;
 }
@@ -134,7 +134,7 @@ std::optional<std::string> Permissions::check_grants(const lock::Applied& applie
     tokens_[granted->token] = owner;
     takers_[granted->token] = granted->session;
     if (const auto denial = lacks(owner, lock::Right::lock, granted->name); !denial.why.empty())
-      return denial.why + ", and is granted it";
+      return denial.why + ", but was granted the lock";
   }
   return std::nullopt;
 }
@@ -146,7 +146,7 @@ std::optional<std::string> Permissions::check_reentry(const lock::Sequenced& com
   const auto owner = granted ? tokens_.find(granted->token) : tokens_.end();
   if (owner == tokens_.end() || owner->second.empty() || owner->second == owner_of(command.session))
     return std::nullopt;
-  return display_name(owner_of(command.session)) + " enters the hold with token " +
+  return display_name(owner_of(command.session)) + " re-acquired the hold with token " +
          std::to_string(granted->token.value) + ", which is " + owner->second + "'s";
 }
 

@@ -54,18 +54,18 @@ std::optional<lock::Token> token_in(const lock::Operation& operation) {
 }  // namespace
 
 std::string display_name(const std::string& account) {
-  return account.empty() ? "somebody without an account" : account;
+  return account.empty() ? "an unauthenticated client" : account;
 }
 
 Permissions::Denial Permissions::denial_for_key(const std::string& digest) const {
-  return {"the access key that was shown opens nothing", false,
+  return {"the presented access key is not valid", false,
           rules_->revoked().contains(digest) ? "revoked_keys_refused" : nullptr};
 }
 
 Permissions::Denial Permissions::lacks(const std::string& account, lock::Right right,
                                        const std::string& names) const {
   if (rules_->may(account, right, names)) return {};
-  return {display_name(account) + " lacks the right '" + lock::name_of(right) + "' on " + names, false,
+  return {display_name(account) + " lacks the permission '" + lock::name_of(right) + "' on " + names, false,
           "rights_refused"};
 }
 
@@ -98,7 +98,7 @@ Permissions::Denial Permissions::denial_for_opener(const lock::OpenSession& comm
   const auto account = rules_->account_of(command.by, now_);
   if (!account) return denial_for_key(command.by.key);
   if (!rules_->may_anything(*account))
-    return {display_name(*account) + " may do nothing at all", false, "rights_refused"};
+    return {display_name(*account) + " has no permissions", false, "rights_refused"};
   auto above = command.ancestors;
   above.push_back(command.parent);
   for (const auto session : above) {

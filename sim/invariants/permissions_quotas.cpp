@@ -30,10 +30,10 @@ struct Measure {
   std::uint64_t lock::Usage::*used;
 };
 constexpr std::array<Measure, 4> kMeasures = {{
-    {"names in use", &lock::Quota::locks, &lock::Usage::locks},
-    {"places in line", &lock::Quota::waiters, &lock::Usage::waiters},
+    {"locks", &lock::Quota::locks, &lock::Usage::locks},
+    {"waiters", &lock::Quota::waiters, &lock::Usage::waiters},
     {"records", &lock::Quota::records, &lock::Usage::records},
-    {"bytes of records", &lock::Quota::bytes, &lock::Usage::bytes},
+    {"record bytes", &lock::Quota::bytes, &lock::Usage::bytes},
 }};
 
 // Returns the usage that the operation would add under the pattern if it were granted or queued.
@@ -92,7 +92,7 @@ std::optional<std::string> Permissions::check_usage(const lock::Machine& before,
       const auto limit = quota.*measure.limit;
       if (limit && is.*measure.used > *limit && is.*measure.used > was.*measure.used)
         return "there are " + std::to_string(is.*measure.used) + " " + measure.what + " under " + pattern +
-               ", and its quota is " + std::to_string(*limit);
+               ", but the quota is " + std::to_string(*limit);
     }
   }
   return std::nullopt;

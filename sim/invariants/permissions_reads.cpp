@@ -67,20 +67,20 @@ bool is_a_command(const lock::Request& requested) {
 }
 
 Wrong check_view(const PermissionRules& rules, const std::string& account, const lock::PolicyView& view) {
-  if (view.account != account) return "is taken for '" + view.account + "'";
+  if (view.account != account) return "was identified as '" + view.account + "'";
   if (rules.may_administer_all(account)) return std::nullopt;
   for (const auto& [who, names] : view.rules) {
-    if (!rules.is_about(who, account)) return "is shown the rules of " + who;
+    if (!rules.is_about(who, account)) return "received the rules of " + who;
   }
   for (const auto& [group, accounts] : view.groups) {
     if (!rules.is_about("@" + group, account) || accounts != std::vector{account})
-      return "is shown who is in @" + group;
+      return "received the members of @" + group;
   }
   for (const auto& key : view.keys) {
-    if (!rules.has_key(key.number, account)) return "is shown an access key of " + key.account;
+    if (!rules.has_key(key.number, account)) return "received an access key of " + key.account;
   }
   for (const auto& [names, used] : view.quotas) {
-    if (!rules.may_see(account, names)) return "is shown the quota of " + names;
+    if (!rules.may_see(account, names)) return "received the quota of " + names;
   }
   return std::nullopt;
 }
@@ -93,12 +93,11 @@ Wrong check_query(const PermissionRules& rules, const std::string& account, cons
       needs_any_right ? rules.may_anything(account) : !requested || rules.may_see(account, *requested);
   if (base::holds_alternative<lock::Refused>(reply)) {
     if (!may || !is_for_want_of_a_right(reply)) return std::nullopt;
-    return "may ask this, and is refused: " + base::get<lock::Refused>(reply).text();
+    return "has permission for this request, but was refused: " + base::get<lock::Refused>(reply).text();
   }
-  if (!may)
-    return "may not see " + requested.value_or("anything") + ", and is answered " + lock::name_of(reply);
+  if (!may) return "may not see " + requested.value_or("anything") + ", but received " + lock::name_of(reply);
   for (const auto& name : names_shown(reply)) {
-    if (!rules.may_see(account, name)) return "is shown " + name + ", which is not for him";
+    if (!rules.may_see(account, name)) return "received the name " + name + ", which it may not see";
   }
   const auto* view = base::get_if<lock::PolicyView>(&reply);
   return view ? check_view(rules, account, *view) : std::nullopt;
@@ -108,10 +107,10 @@ Wrong check_admin(const PermissionRules& rules, const std::string& account, cons
   const bool may = rules.may_administer_all(account);
   if (base::holds_alternative<lock::Refused>(reply)) {
     if (!may || !is_for_want_of_a_right(reply)) return std::nullopt;
-    return "may ask this, and is refused: " + base::get<lock::Refused>(reply).text();
+    return "has permission for this request, but was refused: " + base::get<lock::Refused>(reply).text();
   }
   if (may) return std::nullopt;
-  return std::string("doesn't administer the cluster, and is answered ") + lock::name_of(reply);
+  return std::string("is not a cluster administrator, but received ") + lock::name_of(reply);
 }
 
 }  // namespace
@@ -128,8 +127,7 @@ Wrong check_read(const PermissionRules& rules, lock::LogTime now, const lock::Id
   const auto account = rules.account_of(by, now);
   if (!account) {
     if (base::holds_alternative<lock::Refused>(reply)) return std::nullopt;
-    return std::string("somebody shows an access key that opens nothing, and is answered ") +
-           lock::name_of(reply);
+    return std::string("a client presented an invalid access key, but received ") + lock::name_of(reply);
   }
   // Reads use the current time, which is ahead of the last entry. An idle cluster writes one entry a minute.
   constexpr lock::Millis kAheadMax{70'000};

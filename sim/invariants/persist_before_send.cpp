@@ -10,7 +10,7 @@ using Missing = std::optional<std::string>;
 
 Missing term(const raft::HardState& kept, raft::Term term) {
   if (kept.term >= term) return std::nullopt;
-  return "term " + std::to_string(term.value) + "; the disk knows term " + std::to_string(kept.term.value);
+  return "term " + std::to_string(term.value) + "; the disk has term " + std::to_string(kept.term.value);
 }
 
 Missing vote(const raft::HardState& kept, raft::Term in, raft::NodeId whom) {

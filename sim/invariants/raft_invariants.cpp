@@ -95,8 +95,8 @@ void RaftInvariants::look_at_vitals(base::NodeId id, const raft::Raft& raft, con
            server(id) + " went from commit " + at(before.commit) + " back to " + at(raft.commit()));
   }
   if (raft.commit() > raft.log().last_index()) {
-    broken("commit_beyond_log", server(id) + " says that " + at(raft.commit()) +
-                                    " is committed, and its log ends at " + at(raft.log().last_index()));
+    broken("commit_beyond_log", server(id) + " reports that " + at(raft.commit()) +
+                                    " is committed, but its log ends at " + at(raft.log().last_index()));
   }
 }
 
@@ -119,8 +119,8 @@ void RaftInvariants::look_at_leadership(base::NodeId id, const raft::Raft& raft,
   if (!raft.is_leader()) return look_at_following(id, raft);
   const auto [leader, fresh] = leaders_.try_emplace(raft.term(), id);
   if (leader->second != id) {
-    broken("election_safety",
-           server(leader->second) + " and " + server(id) + " both lead " + in(raft.term()) + " (Raft §5.2)");
+    broken("election_safety", server(leader->second) + " and " + server(id) + " are both leader in " +
+                                  in(raft.term()) + " (Raft §5.2)");
   }
   if (fresh) look_at_election(id, raft.term(), seen);
   if (fresh) look_at_completeness(id, raft.term(), seen);
@@ -133,7 +133,7 @@ void RaftInvariants::look_at_following(base::NodeId id, const raft::Raft& raft) 
   const auto leader = leaders_.find(raft.term());
   if (!followed || leader == leaders_.end() || leader->second == *followed) return;
   broken("follows_another", server(id) + " follows " + server(*followed) + " in " + in(raft.term()) +
-                                ", which " + server(leader->second) + " leads (Raft §5.2)");
+                                ", but " + server(leader->second) + " is the leader (Raft §5.2)");
 }
 
 // By the votes that left their servers, whatever the candidate has counted.
@@ -147,8 +147,9 @@ void RaftInvariants::look_at_election(base::NodeId id, raft::Term term, const Se
     return vote != votes_.end() && vote->second == id;
   });
   if (elected) return;
-  broken("elected_without_quorum", server(id) + " leads " + in(term) + " without the votes of a quorum of [" +
-                                       describe(configuration) + "] (Raft §5.2, §6)");
+  broken("elected_without_quorum", server(id) + " is leader in " + in(term) +
+                                       " without the votes of a majority of [" + describe(configuration) +
+                                       "] (Raft §5.2, §6)");
 }
 
 // Binds leaders of later terms only: a candidate of an old term may win it late, and can do nothing with it.
@@ -157,7 +158,8 @@ void RaftInvariants::look_at_completeness(base::NodeId id, raft::Term term, cons
     if (committed_[i].known_in >= term) continue;
     const raft::Index index(i + 1);
     if (term_in(seen.terms, index) == committed_[i].term) continue;
-    broken("leader_completeness", server(id) + " leads " + in(term) + " without the committed entry at " +
+    broken("leader_completeness", server(id) + " is leader in " + in(term) +
+                                      " without the committed entry at " +
                                       place({index, committed_[i].term}) + " (Raft §5.4)");
   }
 }
@@ -175,9 +177,9 @@ void RaftInvariants::look_at_check_quorum(base::NodeId id, const raft::Raft& raf
     return voter == id || (peer != leader.peers.end() && round - peer->second.heard < patience);
   });
   if (heard) return;
-  broken("leads_without_quorum", server(id) + " goes on leading " + in(raft.term()) +
-                                     " though no quorum of [" + describe(raft.configuration()) +
-                                     "] has answered it (Ongaro §6.2)");
+  broken("leads_without_quorum", server(id) + " remains leader in " + in(raft.term()) +
+                                     " although no majority of [" + describe(raft.configuration()) +
+                                     "] has replied (Ongaro §6.2)");
 }
 
 void RaftInvariants::look_at_machine(base::NodeId id, const node::Node& node) {
@@ -185,7 +187,7 @@ void RaftInvariants::look_at_machine(base::NodeId id, const node::Node& node) {
   const auto applied = node.applied();
   if (applied > node.raft().commit()) {
     broken("applied_beyond_commit",
-           server(id) + " applied " + at(applied) + "; committed is " + at(node.raft().commit()));
+           server(id) + " applied " + at(applied) + ", but has only committed " + at(node.raft().commit()));
   }
   if (applied < seen.applied) {
     broken("applied_falls",
@@ -200,8 +202,8 @@ void RaftInvariants::look_at_machine(base::NodeId id, const node::Node& node) {
 void RaftInvariants::look_at_digest(base::NodeId id, raft::Index applied, std::uint64_t digest) {
   const auto [known, fresh] = digests_.try_emplace(applied, digest);
   if (!fresh && known->second != digest) {
-    broken("state_divergence",
-           server(id) + " has another state after " + at(applied) + " than the first server that got there");
+    broken("state_divergence", server(id) + " has a different state after " + at(applied) +
+                                   " than the first server that applied it");
   }
 }
 

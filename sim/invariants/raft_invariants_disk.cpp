@@ -22,13 +22,13 @@ std::uint64_t digest_of(const std::vector<base::Bytes>& pieces) {
 void RaftInvariants::look_at_disk(base::NodeId id, const raft::Raft& raft) const {
   const auto promised = promised_terms_.find(id);
   if (promised != promised_terms_.end() && raft.term() < promised->second) {
-    broken("term_forgotten", server(id) + " came back in " + in(raft.term()) + " after it had spoken in " +
+    broken("term_forgotten", server(id) + " restarted in " + in(raft.term()) + " after sending messages in " +
                                  in(promised->second));
   }
   const auto vote = votes_.find({id, raft.term()});
   if (vote != votes_.end() && raft.vote() != vote->second) {
     broken("vote_forgotten",
-           server(id) + " came back in " + in(raft.term()) + " without its vote for " + server(vote->second));
+           server(id) + " restarted in " + in(raft.term()) + " without its vote for " + server(vote->second));
   }
   const auto before = seen_.find(id);
   if (before == seen_.end()) return;
@@ -37,9 +37,9 @@ void RaftInvariants::look_at_disk(base::NodeId id, const raft::Raft& raft) const
     // What its snapshot stands for is there; look_at_snapshot says whether it is the same.
     if (index <= raft.log().snapshot().at.index) return;
     if (raft.log().term_at(index) == term_in(seen.terms, index)) continue;
-    broken("durable_entry_lost", server(id) + " came back without " +
+    broken("durable_entry_lost", server(id) + " restarted without " +
                                      place({index, term_in(seen.terms, index)}) +
-                                     ", which was durable there");
+                                     ", which was durable on its disk");
   }
 }
 
@@ -49,8 +49,8 @@ std::optional<Violation> RaftInvariants::snapshot_kept(base::NodeId id, const ra
     const auto index = disk.snapshot.at.index;
     const auto [known, fresh] = snapshots_.try_emplace(index, digest_of(disk.pieces));
     if (!fresh && known->second != digest_of(disk.pieces)) {
-      broken("snapshot_bytes", server(id) + " keeps other bytes for the snapshot at " + at(index) +
-                                   " than the first server that took one there");
+      broken("snapshot_bytes", server(id) + " has different bytes for the snapshot at " + at(index) +
+                                   " than the first server that took it");
     }
     if (fresh) look_at_state(id, disk);
   });
@@ -62,22 +62,23 @@ void RaftInvariants::look_at_meta(base::NodeId id, const raft::SnapshotMeta& met
   if (!index) return;
   if (index > committed()) {
     broken("snapshot_beyond_commit",
-           server(id) + " has a snapshot at " + at(index) + "; committed is " + at(committed()));
+           server(id) + " has a snapshot at " + at(index) + ", but the commit point is " + at(committed()));
   }
   if (meta.at.term != committed_[index.value - 1].term) {
     broken("snapshot_position", server(id) + " has a snapshot at " + place(meta.at) +
-                                    "; committed there is " +
+                                    ", but the committed entry is " +
                                     place({index, committed_[index.value - 1].term}));
   }
   const auto truth = entries_.find({index, meta.at.term});
   if (truth != entries_.end() && truth->second.entry.stamp != meta.stamp) {
-    broken("snapshot_position", server(id) + " has a snapshot at " + place(meta.at) + " with another stamp");
+    broken("snapshot_position",
+           server(id) + " has a snapshot at " + place(meta.at) + " with the wrong log time");
   }
   const auto* configuration = configuration_as_of(index);
   if (configuration && *configuration != meta.configuration) {
-    broken("snapshot_configuration", server(id) + " has a snapshot at " + at(index) + " with [" +
-                                         describe(meta.configuration) + "]; as of that index it is [" +
-                                         describe(*configuration) + "]");
+    broken("snapshot_configuration",
+           server(id) + " has a snapshot at " + at(index) + " with [" + describe(meta.configuration) +
+               "], but the configuration at that index is [" + describe(*configuration) + "]");
   }
 }
 
@@ -90,18 +91,18 @@ const raft::Configuration* RaftInvariants::configuration_as_of(raft::Index index
 void RaftInvariants::look_at_state(base::NodeId id, const raft::Recovered& disk) const {
   const auto index = disk.snapshot.at.index;
   const auto found = node::recovered(disk, lock::Limits());
-  if (!found.ok()) broken("snapshot_bytes", server(id) + " can't read its own snapshot: " + found.error());
+  if (!found.ok()) broken("snapshot_bytes", server(id) + " cannot read its own snapshot: " + found.error());
   const auto& machine = found->machine;
   machine.check();
   const auto expiry = machine.next_expiry();
   if (expiry && *expiry <= disk.snapshot.stamp) {
     broken("snapshot_expired",
-           server(id) + " has a snapshot at " + at(index) + " with something in it that has expired");
+           server(id) + " has a snapshot at " + at(index) + " that contains expired state");
   }
   const auto known = digests_.find(index);
   if (known != digests_.end() && known->second != machine.digest()) {
-    broken("state_divergence", server(id) + " has a snapshot of another state at " + at(index) +
-                                   " than the first server that got there");
+    broken("state_divergence", server(id) + " has a snapshot with a different state at " + at(index) +
+                                   " than the first server that applied it");
   }
 }
 

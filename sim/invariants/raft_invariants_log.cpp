@@ -17,13 +17,13 @@ void RaftInvariants::look_at_log(base::NodeId id, const raft::Raft& raft, Seen& 
   while (same > seen.snapshot && log.term_at(same) != term_in(seen.terms, same)) same = same.previous();
   const bool cut = same.value < seen.terms.size();
   if (cut && seen.vitals.leads && seen.vitals.term == raft.term()) {
-    broken("leader_append_only", server(id) + " leads " + in(raft.term()) +
-                                     " and changed its own log after " + at(same) + ", which reached " +
+    broken("leader_append_only", server(id) + " is leader in " + in(raft.term()) +
+                                     " and changed its own log after " + at(same) + "; the log ended at " +
                                      at(raft::Index(seen.terms.size())) + " (Raft §5.3)");
   }
   if (cut && same < seen.vitals.commit) {
-    broken("committed_entry_removed", server(id) + " cut its log after " + at(same) + "; " +
-                                          at(seen.vitals.commit) + " was committed there");
+    broken("committed_entry_removed", server(id) + " truncated its log after " + at(same) + "; " +
+                                          at(seen.vitals.commit) + " was already committed");
   }
   if (!compacted && !cut && same == log.last_index()) return;
   seen.terms.resize(same.value);
@@ -34,8 +34,8 @@ void RaftInvariants::look_at_log(base::NodeId id, const raft::Raft& raft, Seen& 
     seen.terms.push_back(log.at(index).at.term);
   }
   if (*seen.configurations.back().second != raft.configuration()) {
-    broken("configuration_of_the_log", server(id) + " goes by [" + describe(raft.configuration()) +
-                                           "]; the newest in its log is [" +
+    broken("configuration_of_the_log", server(id) + " uses configuration [" + describe(raft.configuration()) +
+                                           "], but the latest in its log is [" +
                                            describe(*seen.configurations.back().second) + "] (Raft §6)");
   }
 }
@@ -51,15 +51,15 @@ void RaftInvariants::look_at_snapshot(base::NodeId id, const raft::Raft& raft, S
     // A step may commit, apply and compact: look_at_commit says whether it may.
     if (index > committed() && index.value <= seen.terms.size()) continue;
     if (index > committed()) {
-      broken("snapshot_beyond_commit",
-             server(id) + " has a snapshot at " + at(meta.at.index) + "; committed is " + at(committed()));
+      broken("snapshot_beyond_commit", server(id) + " has a snapshot at " + at(meta.at.index) +
+                                           ", but the commit point is " + at(committed()));
     }
     const auto term = committed_[index.value - 1].term;
     if (index.value > seen.terms.size()) seen.terms.resize(index.value);
     const auto its = seen.terms[index.value - 1];
     if (its && its != term && index <= seen.vitals.commit) {
-      broken("committed_entry_removed",
-             server(id) + " takes a snapshot for " + place({index, its}) + ", which was committed there");
+      broken("committed_entry_removed", server(id) + " installs a snapshot that conflicts with " +
+                                            place({index, its}) + ", which it had committed");
     }
     // What lies behind an entry of another log is of that log.
     if (its && its != term) seen.terms.resize(meta.at.index.value);
@@ -82,13 +82,13 @@ void RaftInvariants::look_at_entry(base::NodeId id, const raft::Log& log, raft::
   const raft::Index before = index.previous();
   const auto previous = log.term_at(before);
   if (entry.at.index != index) {
-    broken("log_position", server(id) + " keeps " + place(entry.at) + " at " + at(index));
+    broken("log_position", server(id) + " stores " + place(entry.at) + " at " + at(index));
   }
   if (previous && entry.at.term < *previous) {
     broken("log_terms_fall", server(id) + " has " + place(entry.at) + " after an entry of " + in(*previous));
   }
   if (before >= log.first_index() && entry.stamp < log.at(before).stamp) {
-    broken("log_clock_falls", server(id) + ": the log clock falls from " +
+    broken("log_clock_falls", server(id) + ": the log clock decreases from " +
                                   std::to_string(log.at(before).stamp.ms) + " ms to " +
                                   std::to_string(entry.stamp.ms) + " ms at " + at(index));
   }
@@ -97,13 +97,14 @@ void RaftInvariants::look_at_entry(base::NodeId id, const raft::Log& log, raft::
   Truth& truth = known->second;
   if (fresh) return;
   if (truth.entry != entry) {
-    broken("log_matching", server(id) + " has another entry at " + place(entry.at) +
+    broken("log_matching", server(id) + " has a different entry at " + place(entry.at) +
                                " than was first seen there (Raft §5.3)");
   }
   if (!truth.previous) truth.previous = previous;
   if (previous && truth.previous != previous) {
     broken("log_matching", server(id) + " has " + place(entry.at) + " after an entry of " + in(*previous) +
-                               "; elsewhere it comes after one of " + in(*truth.previous) + " (Raft §5.3)");
+                               "; in another log it follows an entry of " + in(*truth.previous) +
+                               " (Raft §5.3)");
   }
 }
 
@@ -129,15 +130,15 @@ void RaftInvariants::look_at_changes(base::NodeId id, const raft::Raft& raft, Se
   const auto& configurations = seen.configurations;
   if (forced_.contains(configurations.back().first)) return;
   if (configurations.size() > 1 && configurations[configurations.size() - 2].first > committed()) {
-    broken("one_change_at_a_time", server(id) + " has a change of the members at " +
-                                       at(configurations.back().first) + " before that at " +
+    broken("one_change_at_a_time", server(id) + " has a membership change at " +
+                                       at(configurations.back().first) + " before the change at " +
                                        at(configurations[configurations.size() - 2].first) + " is committed");
   }
   const auto newest = configurations.back().first;
   if (!raft.is_leader() || newest <= seen.snapshot || term_in(seen.terms, newest) != raft.term()) return;
   const auto start = base::get<raft::Leader>(raft.role()).term_start;
   if (newest <= start || (start <= committed() && start <= raft.commit())) return;
-  broken("change_in_a_new_term", server(id) + " changes the members at " + at(newest) +
+  broken("change_in_a_new_term", server(id) + " changes the membership at " + at(newest) +
                                      " before an entry of its own " + in(raft.term()) + " is committed");
 }
 
@@ -154,7 +155,7 @@ void RaftInvariants::look_at_commit(base::NodeId id, const raft::Raft& raft, See
       }
     } else if (committed_[index.value - 1].term != term) {
       broken("state_machine_safety", server(id) + " committed an entry of " + in(term) + " at " + at(index) +
-                                         "; elsewhere one of " + in(committed_[index.value - 1].term) +
+                                         ", but an entry of " + in(committed_[index.value - 1].term) +
                                          " is committed there (Raft §5.4.3)");
     }
     seen.commit = index;
@@ -187,8 +188,8 @@ void RaftInvariants::look_at_quorum(base::NodeId id, raft::Index index) const {
   for (const auto& member : in_force.front()->members) {
     if (has(member.id)) where += (where.empty() ? "" : ", ") + std::to_string(member.id.value);
   }
-  broken("durability", server(id) + " counts " + at(index) + " as committed; it is durable on " +
-                           (where.empty() ? "nobody" : where) + " of [" + describe(*in_force.front()) + "]");
+  broken("durability", server(id) + " considers " + at(index) + " committed, but it is durable only on " +
+                           (where.empty() ? "none" : where) + " of [" + describe(*in_force.front()) + "]");
 }
 
 }  // namespace check

@@ -101,9 +101,9 @@ void RaftRules::take_stamp(const raft::Raft& before, const raft::Append& m, raft
   if (!leases_hold_ || !at_most || m.term < before.term() || m.entries.empty()) return;
   const auto stamp = m.entries.back().stamp;
   if (stamp <= *at_most) return;
-  run.clock_ahead = server(before.self()) + " takes the log clock for " + std::to_string(at_most->ms) +
-                    " ms at most; the leader of " + in(m.term) + " has come to " + std::to_string(stamp.ms) +
-                    " ms";
+  run.clock_ahead = server(before.self()) + " assumes that the log clock is at most " +
+                    std::to_string(at_most->ms) + " ms, but the leader of " + in(m.term) + " has reached " +
+                    std::to_string(stamp.ms) + " ms";
 }
 
 void RaftRules::take_vote_request(const raft::Raft& before, base::NodeId from, const raft::RequestVote& m,

@@ -34,15 +34,16 @@ void RaftRules::look_at_answer(const raft::Raft& raft, base::NodeId to, const ra
   } else if (const auto* rejected = base::get_if<raft::AppendRejected>(&message)) {
     if (!rejected->previous) return;
     if (run.refusable.contains({rejected->term, to, rejected->previous})) return;
-    broken("refuses_what_is_committed", server(raft.self()) + " tells " + server(to) +
-                                            " that its log doesn't match at " + at(rejected->previous) +
-                                            ", where its own was committed when it was asked (Raft §5.4)");
+    broken("refuses_what_is_committed",
+           server(raft.self()) + " reports to " + server(to) + " that its log does not match at " +
+               at(rejected->previous) +
+               ", although that entry was committed when the request arrived (Raft §5.4)");
   } else if (const auto* answer = base::get_if<raft::ReadIndexAnswer>(&message)) {
     const auto question = run.questions.find({to, answer->read});
     if (!answer->index || question == run.questions.end() || *answer->index >= question->second) return;
-    broken("stale_read_index", server(raft.self()) + " lets " + server(to) + " read as of " +
+    broken("stale_read_index", server(raft.self()) + " lets " + server(to) + " read at " +
                                    at(*answer->index) + "; " + at(question->second) +
-                                   " was committed when it was asked (Ongaro §6.4)");
+                                   " was committed when the request arrived (Ongaro §6.4)");
   }
 }
 
@@ -50,25 +51,26 @@ void RaftRules::look_at_acceptance(const raft::Raft& raft, raft::Term term, raft
                                    const Run& run) const {
   const auto compared = run.compared.find(term);
   if (match <= (compared == run.compared.end() ? raft::Index() : compared->second)) return;
-  broken("accepts_unseen", server(raft.self()) + " tells its leader of " + in(term) +
-                               " that their logs agree up to " + at(match) +
-                               "; no request of that leader has compared so much (Raft §5.3)");
+  broken("accepts_unseen", server(raft.self()) + " reports to the leader of " + in(term) +
+                               " that their logs match up to " + at(match) +
+                               ", but no request of that leader verified so much (Raft §5.3)");
 }
 
 void RaftRules::look_at_vote(const raft::Raft& raft, base::NodeId to, raft::Term term, const Run& run) const {
   const auto asked = run.asked.find({term, to});
   if (asked == run.asked.end())
     broken("vote_unasked", server(raft.self()) + " votes in " + in(term) + " for " + server(to) +
-                               ", which has not asked for it");
+                               ", which did not request the vote");
   const auto any = [&](auto holds) { return std::any_of(asked->second.begin(), asked->second.end(), holds); };
   if (!any([](const Asked& one) { return one.up_to_date; })) {
     broken("vote_for_an_older_log", server(raft.self()) + " votes in " + in(term) + " for " + server(to) +
                                         ", whose log ends at " + place(asked->second.front().last) +
-                                        ", before its own (Raft §5.4.1)");
+                                        ", earlier than its own (Raft §5.4.1)");
   }
   if (!any([](const Asked& one) { return one.up_to_date && one.leader_was_silent; })) {
-    broken("vote_against_a_leader", server(raft.self()) + " votes in " + in(term) + " for " + server(to) +
-                                        " within a time-out of answering a leader (Ongaro §4.2.3, §6.4.1)");
+    broken("vote_against_a_leader",
+           server(raft.self()) + " votes in " + in(term) + " for " + server(to) +
+               " within an election timeout of replying to a leader (Ongaro §4.2.3, §6.4.1)");
   }
 }
 
@@ -85,7 +87,7 @@ void RaftRules::look_at_refusal(const raft::Raft& raft, base::NodeId to, raft::T
   if (!std::ranges::all_of(asked->second, reached)) return;
   broken("vote_refused", server(raft.self()) + " refuses its vote in " + in(term) + " to " + server(to) +
                              ", whose log ends at " + place(asked->second.front().last) +
-                             ", no earlier than its own, and has given it to nobody (Raft §5.2, §5.4.1)");
+                             ", no earlier than its own, although it has not voted yet (Raft §5.2, §5.4.1)");
 }
 
 void RaftRules::look_at_commit(const raft::Raft& raft, const Run& run) const {
@@ -93,19 +95,19 @@ void RaftRules::look_at_commit(const raft::Raft& raft, const Run& run) const {
   if (run.leads) {
     if (!raft.is_leader() || raft.term() != run.term || raft.log().term_at(raft.commit()) == run.term) return;
     broken("commits_an_older_term",
-           server(raft.self()) + " leads " + in(run.term) + " and counts " + at(raft.commit()) +
-               " as committed, which is of another term: only with one of its own (Raft §5.4.2)");
+           server(raft.self()) + " is leader in " + in(run.term) + " and counts " + at(raft.commit()) +
+               " as committed, although that entry is from an earlier term (Raft §5.4.2)");
   }
   const auto compared = greatest_since(run.compared, run.term);
   const auto told = greatest_since(run.told, run.term);
   if (raft.commit() > told) {
     broken("commit_untold", server(raft.self()) + " counts " + at(raft.commit()) +
-                                " as committed; no leader has told it of more than " + at(told));
+                                " as committed, but no leader has sent a commit point beyond " + at(told));
   }
   if (raft.commit() <= compared) return;
   broken("commit_unseen", server(raft.self()) + " counts " + at(raft.commit()) +
-                              " as committed; its log is known to be its leader's up to " + at(compared) +
-                              " only (Raft §5.3)");
+                              " as committed, but its log is known to match the leader's only up to " +
+                              at(compared) + " (Raft §5.3)");
 }
 
 void RaftRules::look_at_peers(const raft::Raft& raft, const Run& run) const {
@@ -115,21 +117,22 @@ void RaftRules::look_at_peers(const raft::Raft& raft, const Run& run) const {
     const auto acknowledged = run.acknowledged.find({raft.term(), peer});
     const auto said = acknowledged == run.acknowledged.end() ? raft::Index() : acknowledged->second;
     if (progress.match > said) {
-      broken("match_unheard", server(raft.self()) + " leads " + in(raft.term()) + " and takes " +
-                                  at(progress.match) + " for durable on " + server(peer) +
-                                  ", which has said so of " + at(said) + " in that term");
+      broken("match_unheard", server(raft.self()) + " is leader in " + in(raft.term()) + " and considers " +
+                                  at(progress.match) + " durable on " + server(peer) +
+                                  ", which acknowledged only " + at(said) + " in that term");
     }
     const auto before = run.match.find(peer);
     if (run.leads && run.term == raft.term() && before != run.match.end() &&
         progress.match < before->second) {
-      broken("match_falls", server(raft.self()) + " leads " + in(raft.term()) +
-                                " and forgets what is durable on " + server(peer) + ": " +
-                                at(before->second) + ", then " + at(progress.match) + " (Raft figure 2)");
+      broken("match_falls", server(raft.self()) + " is leader in " + in(raft.term()) +
+                                " and lowers the match index of " + server(peer) + ": " + at(before->second) +
+                                ", then " + at(progress.match) + " (Raft figure 2)");
     }
     const auto answered = run.rounds.find({raft.term(), peer});
     if (progress.round > (answered == run.rounds.end() ? raft::Round() : answered->second)) {
-      broken("round_unheard", server(raft.self()) + " leads " + in(raft.term()) + " and counts " +
-                                  server(peer) + " as having answered a round that it has not (Ongaro §6.4)");
+      broken("round_unheard", server(raft.self()) + " is leader in " + in(raft.term()) + " and counts " +
+                                  server(peer) +
+                                  " as having replied to a heartbeat round, which it has not (Ongaro §6.4)");
     }
   }
 }
@@ -150,17 +153,18 @@ void RaftRules::look_at_reads(const raft::Raft& raft, const Run& run) const {
       std::count_if(run.reads.begin(), run.reads.end(),
                     [&](const raft::PendingRead& read) { return read.round && confirmed(read.round); }));
   if (answered <= may_be) return;
-  broken("read_unconfirmed", server(raft.self()) + " leads " + in(raft.term()) + " and answers " +
+  broken("read_unconfirmed", server(raft.self()) + " is leader in " + in(raft.term()) + " and serves " +
                                  std::to_string(answered) +
-                                 " reads; a quorum has confirmed its leadership for " +
+                                 " reads, but a majority confirmed its leadership for only " +
                                  std::to_string(may_be) + " of them (Ongaro §6.4)");
 }
 
 void RaftRules::look_at_lease(const raft::Raft& raft, const Run& run) const {
   if (!leases_hold_ || raft.counters().reads_by_lease == run.reads_by_lease) return;
   if (run.term >= newest_leader_) return;
-  broken("lease_outlived", server(raft.self()) + " answers a read by the lease of " + in(run.term) +
-                               "; there is a leader of " + in(newest_leader_) + " (Ongaro §6.4.1)");
+  broken("lease_outlived", server(raft.self()) + " serves a read under its lease of " + in(run.term) +
+                               ", but there is already a leader in " + in(newest_leader_) +
+                               " (Ongaro §6.4.1)");
 }
 
 // Learners wait to be told (Ongaro §4.2.1).
@@ -170,7 +174,8 @@ void RaftRules::look_at_role(const raft::Raft& raft) const {
   if (!stands) return;
   for (const auto& member : raft.configuration().members) {
     if (member.id != raft.self() || member.suffrage != raft::Suffrage::learner || member.outgoing) continue;
-    broken("learner_stands", server(raft.self()) + " stands for election and is a learner (Ongaro §4.2.1)");
+    broken("learner_stands",
+           server(raft.self()) + " starts an election although it is a learner (Ongaro §4.2.1)");
   }
 }
 
@@ -181,14 +186,14 @@ void RaftRules::look_at_change(const raft::Raft& raft, const Run& run) const {
   auto after = raft.configuration();
   for (auto& member : after.members) member.outgoing = false;
   if (!has_quorum(after, [&](base::NodeId voter) { return is_there(raft, voter, run); })) {
-    broken("change_to_the_silent", server(raft.self()) + " begins a change to [" + describe(after) +
-                                       "], a majority of whom it hasn't heard from lately");
+    broken("change_to_the_silent", server(raft.self()) + " starts a change to [" + describe(after) +
+                                       "] without recent contact with a majority of those servers");
   }
   for (const auto& member : raft.configuration().members) {
     const bool is_new = member.suffrage == raft::Suffrage::voter && !member.outgoing;
     if (!is_new || is_there(raft, member.id, run)) continue;
-    broken("vote_to_the_silent", server(raft.self()) + " gives a vote to " + server(member.id) +
-                                     ", which it hasn't heard from lately");
+    broken("vote_to_the_silent",
+           server(raft.self()) + " promotes " + server(member.id) + " without recent contact with it");
   }
 }
 
@@ -203,7 +208,7 @@ void RaftRules::look_at_transfer(const raft::Raft& raft, const Run& run) const {
   const auto to = raft.transfer_target();
   if (!to || to == run.transfer_to || is_there(raft, *to, run)) return;
   broken("transfer_to_the_silent",
-         server(raft.self()) + " hands leadership to " + server(*to) + ", which it hasn't heard from lately");
+         server(raft.self()) + " transfers leadership to " + server(*to) + " without recent contact with it");
 }
 
 }  // namespace check

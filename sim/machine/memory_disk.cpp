@@ -108,13 +108,13 @@ std::optional<store::Failure> MemoryDisk::commit(const std::vector<raft::Write>&
 }
 
 base::Variant<Recovered, store::Failure> MemoryDisk::open() {
-  if (has_mark_)
-    return failure("the disk failed to keep a write: restart the machine", store::Cause::sync_mark);
+  if (has_mark_) return failure("the disk lost a write; restart the machine", store::Cause::sync_mark);
   if (strikes(FaultSite::read_error, made_.faults.read_error, troubles_.fail_reads > 0, "reads_failed"))
     return failure("a read failed");
-  if (is_rotten_) return store::Failure{store::Fault::damaged, "what was kept can't be read"};
+  if (is_rotten_) return store::Failure{store::Fault::damaged, "the stored data is unreadable"};
   settle(0);
-  if (kept_.level() > newest_) return store::Failure{store::Fault::identity, "its log is of a later level"};
+  if (kept_.level() > newest_)
+    return store::Failure{store::Fault::identity, "the log requires a higher feature level"};
   return kept_.all();
 }
 

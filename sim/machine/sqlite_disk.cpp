@@ -28,10 +28,10 @@ raft::Position end_of(const raft::Recovered& disk) {
 std::string difference(const raft::Recovered& found, const raft::Recovered& expected) {
   const auto number = [](auto id) { return std::to_string(id.value); };
   if (found.hard_state != expected.hard_state)
-    return "term " + number(found.hard_state.term) + " or its vote, instead of term " +
+    return "term " + number(found.hard_state.term) + " or a different vote, instead of term " +
            number(expected.hard_state.term);
   if (found.snapshot != expected.snapshot || found.pieces != expected.pieces)
-    return "the snapshot of " + number(found.snapshot.at.index) + " instead of that of " +
+    return "the snapshot at index " + number(found.snapshot.at.index) + " instead of index " +
            number(expected.snapshot.at.index);
   const auto has = end_of(found), had = end_of(expected);
   const char* how = is_before(has, had) ? "only " : "";
@@ -118,7 +118,7 @@ void SqliteDisk::remove_mark() {
 }
 
 std::optional<store::Failure> SqliteDisk::refound(base::ClusterId cluster, const raft::Write& write) {
-  if (!store_) return store::Failure{store::Fault::absent, "the store isn't open"};
+  if (!store_) return store::Failure{store::Fault::absent, "the store is not open"};
   files_->spare(true);
   auto failure = store_->refound(cluster, write);
   files_->spare(false);
@@ -143,7 +143,7 @@ base::Variant<Recovered, store::Failure> SqliteDisk::open() {
   files_->let_rot(true);
   if (auto* failure = base::get_if<store::Failure>(&opened)) {
     // The process is gone with the power, whatever it would have said.
-    if (!files_->is_on()) return store::Failure{store::Fault::disk, "the power is gone"};
+    if (!files_->is_on()) return store::Failure{store::Fault::disk, "power failure"};
     // Nothing but rot makes a store what it must not be.
     const bool too_new = failure->fault == store::Fault::identity && newest_ < base::kLevelNewest;
     if (failure->fault != store::Fault::disk && !too_new && !is_rotten()) flaw_ = failure->message;
@@ -167,7 +167,7 @@ void SqliteDisk::judge(const Recovered& found) {
   }
   settle(0);
   if (const auto expected = kept_.all(); !is_same(found, expected)) {
-    flaw_ = "found other groups than were written";
+    flaw_ = "found different groups than were written";
     for (const auto& [group, log] : expected) {
       if (const auto at = found.find(group); at != found.end() && !is_same(at->second, log))
         flaw_ = "found " + difference(at->second, log);

@@ -18,10 +18,10 @@ namespace fs = std::filesystem;
 base::Result<std::string> find_lockd(const std::string& asked) {
   if (!asked.empty()) {
     if (::access(asked.c_str(), X_OK) == 0 && !fs::is_directory(asked)) return fs::absolute(asked).string();
-    return base::Error{"--lockd " + asked + ": there is no such program"};
+    return base::Error{"--lockd " + asked + ": no such executable"};
   }
   if (const auto found = net::find_program("lockd")) return *found;
-  return base::Error{"lockd is neither beside raftsim nor on PATH: name it with --lockd"};
+  return base::Error{"cannot find lockd next to raftsim or in PATH; use --lockd"};
 }
 
 base::Result<LockdBuild> probe_lockd(const std::string& lockd, const std::string& folder) {
@@ -35,7 +35,7 @@ base::Result<LockdBuild> probe_lockd(const std::string& lockd, const std::string
                          [&](const Exit&) { ended = true; }});
   for (int looks = 0; !ended && looks < 100; ++looks) io.run_one_for(std::chrono::milliseconds(100));
   if (!said.starts_with("lockd "))
-    return base::Error{"--lockd " + lockd + ": this is no lockd: with --version it says " +
+    return base::Error{"--lockd " + lockd + ": not a lockd executable: --version printed " +
                        (said.empty() ? "nothing" : "'" + said + "'")};
   return LockdBuild{skew.is_seen(), !said.starts_with("lockd 0.1.") && !said.starts_with("lockd 0.2.")};
 }

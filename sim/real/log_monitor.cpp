@@ -37,9 +37,8 @@ void LogMonitor::on_event(Place place, const LogEvent& event) {
   } else if (name == "members") {
     return on_members(place, event.members);
   } else if (name == "snapshot_refused") {
-    return run_.status.fail(
-        {"core_check",
-         sim::server_name(place) + " can't read the snapshot that its leader sent: " + event.reason});
+    return run_.status.fail({"core_check", sim::server_name(place) +
+                                               " cannot read the snapshot from its leader: " + event.reason});
   } else if (name == "leader_elected") {
     on_elected(place, event.term);
   } else if (name == "stepped_down") {

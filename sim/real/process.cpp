@@ -93,13 +93,14 @@ Process::Process(boost::asio::io_context& io, const std::vector<std::string>& wo
   const auto pairs = pointers_to(settings);
   int ends[2];
   log_ = ::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
-  if (log_ < 0 || ::pipe2(ends, O_CLOEXEC) != 0) throw std::runtime_error(log + ": can't be written");
+  if (log_ < 0 || ::pipe2(ends, O_CLOEXEC) != 0)
+    throw std::runtime_error(log + ": cannot write the log file");
   const pid_t self = ::getpid();
   pid_ = ::fork();
   if (pid_ == 0) become(arguments.data(), pairs.data(), ends[1], self);
   ::close(ends[1]);
   output_ = std::make_shared<Output>(io, ends[0], *this);
-  if (pid_ < 0) throw std::runtime_error("no process can be started");
+  if (pid_ < 0) throw std::runtime_error("cannot start a process");
   output_->read();
 }
 

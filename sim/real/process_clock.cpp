@@ -13,7 +13,7 @@ Skew::Skew(const std::string& path) {
   void* at =
       made ? ::mmap(nullptr, sizeof(ClockOffsets), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0) : MAP_FAILED;
   if (fd >= 0) ::close(fd);
-  if (at == MAP_FAILED) throw std::runtime_error(path + ": can't be made");
+  if (at == MAP_FAILED) throw std::runtime_error(path + ": cannot create the clock file");
   offsets_ = static_cast<ClockOffsets*>(at);
 }
 

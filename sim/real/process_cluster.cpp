@@ -14,7 +14,7 @@ void ProcessCluster::on_exit(Place place, const Exit& exit) {
     run_.count("programs_too_old");
     return sim::order_upgrade(orders_, place);
   }
-  const auto what = sim::server_name(place) + " ended by itself with " + exit.text + "; see its log";
+  const auto what = sim::server_name(place) + " exited unexpectedly with " + exit.text + "; see its log";
   // A port that another program has taken, or a missing program, is not a fault of lockd.
   if (exit.code == EX_UNAVAILABLE || exit.code == kNotExecutable) return run_.status.set_inconclusive(what);
   run_.status.fail({"core_check", what});
@@ -22,7 +22,7 @@ void ProcessCluster::on_exit(Place place, const Exit& exit) {
 
 void ProcessCluster::retire(Place place, base::NodeId id) {
   if (servers_.id(place) != id || membership().find(id)) return;
-  log(sim::server_name(place) + " is no member any more, and stops");
+  log(sim::server_name(place) + " is no longer a member and stops");
   run_.count("servers_retired");
   servers_.crash(place);
   servers_.move_out(place);
@@ -53,7 +53,8 @@ void ProcessCluster::restart(Place place) {
 }
 
 void ProcessCluster::install(Place place, const sim::InstalledProgram& program) {
-  log(sim::server_name(place) + " gets a program that knows level " + std::to_string(program.newest.value));
+  log(sim::server_name(place) + " now runs a version with feature level " +
+      std::to_string(program.newest.value));
   servers_.install(place, program);
 }
 
@@ -105,7 +106,7 @@ base::NodeId ProcessCluster::resident(Place place) const {
 
 void ProcessCluster::move_in(Place place, base::NodeId id, std::uint64_t incarnation) {
   if (servers_.id(place)) return;
-  log(sim::server_name(place) + " joins as number " + std::to_string(id.value));
+  log(sim::server_name(place) + " joins as server id " + std::to_string(id.value));
   servers_.move_in(place, id, incarnation);
 }
 

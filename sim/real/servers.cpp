@@ -155,7 +155,8 @@ void Servers::move_in(Place place, base::NodeId id, std::uint64_t incarnation) {
   server.joined = true;
   fs::create_directories(data_of(place));
   std::ofstream file(data_of(place) + "/incarnation");
-  if (!(file << incarnation << "\n")) throw std::runtime_error(data_of(place) + ": can't be written");
+  if (!(file << incarnation << "\n"))
+    throw std::runtime_error(data_of(place) + ": cannot write to the data directory");
   file.close();
   start(place);
 }

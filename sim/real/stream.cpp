@@ -149,7 +149,7 @@ std::uint16_t free_port() {
     acceptor.bind(loopback(port), error);
     if (!error) return port;
   }
-  throw std::runtime_error("no port of 127.0.0.1 between 20000 and 31999 is free");
+  throw std::runtime_error("no free port on 127.0.0.1 between 20000 and 31999");
 }
 
 }  // namespace real

@@ -33,16 +33,17 @@ bool acts_on_servers(Selector selector) {
 void look_at_network(const sim::Scenario& scenario, List& list) {
   const auto& network = scenario.network;
   if (may_be(network.loss))
-    list.otherwise("network.loss", "what is lost comes 200 ms later, as TCP sends it again");
-  if (may_be(network.dup)) list.otherwise("network.dup", "TCP hides it");
-  if (may_be(network.reorder)) list.otherwise("network.reorder", "TCP hides it");
+    list.otherwise("network.loss", "lost data arrives 200 ms later, as after a TCP retransmission");
+  if (may_be(network.dup)) list.otherwise("network.dup", "has no effect over TCP");
+  if (may_be(network.reorder)) list.otherwise("network.reorder", "has no effect over TCP");
 }
 
 void look_at_tuning(const sim::Scenario& scenario, List& list) {
   const raft::Tuning usual;
   const auto& tuning = scenario.tuning;
   const auto flagless = [&](const char* key, auto value, auto its_usual) {
-    if (value != its_usual) list.never(std::string("cluster.tuning.") + key, "lockd has no flag for it");
+    if (value != its_usual)
+      list.never(std::string("cluster.tuning.") + key, "lockd has no option for this setting");
   };
   flagless("append_bytes_max", tuning.append_bytes_max, usual.append_bytes_max);
   flagless("append_entries_max", tuning.append_entries_max, usual.append_entries_max);
@@ -52,31 +53,31 @@ void look_at_tuning(const sim::Scenario& scenario, List& list) {
   flagless("clock_drift_ppm", tuning.clock_drift_ppm, usual.clock_drift_ppm);
   flagless("piece_bytes", scenario.snapshots.piece_bytes, node::SnapshotPolicy{}.piece_bytes);
   const bool usual_priorities = std::ranges::all_of(scenario.priorities, [](auto p) { return p == 1; });
-  if (!usual_priorities) list.never("cluster.priorities", "servers that make a cluster have priority 1");
+  if (!usual_priorities) list.never("cluster.priorities", "bootstrap servers always have priority 1");
 }
 
 void look_at_step(const sim::Step& step, const std::string& path, bool skewed, List& list) {
   if (base::holds_alternative<sim::ClockJump>(step.action) && !skewed &&
       acts_on_servers(step.select.selector))
-    list.never(path, "the clock of this lockd can't be set: --lockd names a test build");
+    list.never(path, "cannot set the clock of this lockd; pass a test build with --lockd");
   const auto* crash = base::get_if<sim::Crash>(&step.action);
-  if (crash && crash->elsewhere) list.never(path, "servers are moved by the simulator alone");
+  if (crash && crash->elsewhere) list.never(path, "only the simulator can move a server");
   if (base::holds_alternative<sim::DiskAction>(step.action))
-    list.never(path, "the disk is this machine's own");
+    list.never(path, "cannot inject faults into the real disk");
   if (base::holds_alternative<sim::Recovery>(step.action))
-    list.never(path, "a forced recovery is played by the simulator alone");
+    list.never(path, "only the simulator supports forced recovery");
   if (base::holds_alternative<sim::Bootstrap>(step.action))
-    list.never(path, "servers of another cluster are played by the simulator alone");
+    list.never(path, "only the simulator supports servers of another cluster");
   if (base::holds_alternative<sim::Restoration>(step.action))
-    list.never(path, "a restore is played by the simulator alone");
+    list.never(path, "only the simulator supports restoring a backup");
   const auto* when = base::get_if<sim::When>(&step.trigger);
   for (const char* unseen :
        {"vote_granted", "append_rejected", "piece_sent", "heir_called", "config_appended", "page_rotten"}) {
-    if (when && when->event == unseen) list.never(path, "lockd's log does not tell of it");
+    if (when && when->event == unseen) list.never(path, "lockd does not log this event");
   }
   if (!when || when->event != "status_persisted") return;
   if (step.select.selector == Selector::event_client || when->where.contains("client"))
-    list.never(path, "lockd's log does not say whose status it is");
+    list.never(path, "lockd does not log which client wrote a status record");
 }
 
 }  // namespace
@@ -161,34 +162,37 @@ bool is_counted(const std::string& counter) {
 std::vector<Unplayed> unplayed(const sim::Scenario& scenario, bool skewed, bool released) {
   List list;
   look_at_network(scenario, list);
-  list.otherwise("disk", "this machine's own; what is written survives SIGKILL, synced or not");
+  list.otherwise("disk", "the real disk is used; written data survives SIGKILL even if it was not synced");
   look_at_tuning(scenario, list);
-  if (scenario.schedule) list.never("schedule", "draws come from it, but not at the same moments");
+  if (scenario.schedule) list.never("schedule", "its random draws are used, but at different times");
   const bool is_old = scenario.program.newest == base::kLevelFirst;
-  if (is_old && !released)
-    list.never("cluster.program", "the lockd of 83c91c0 is not there: name it with --released");
+  if (is_old && !released) list.never("cluster.program", "requires lockd 0.1.0; pass it with --released");
   if (scenario.program.newest == base::kLevelSecond)
-    list.otherwise("cluster.program", "the lockd of this version runs in the place of 0.2.0");
+    list.otherwise("cluster.program", "the current lockd is used instead of 0.2.0");
   if (scenario.has_accounts())
-    list.never("workload.account", "servers are started without certificates, and take everybody for nobody");
-  if (scenario.cpu.takes_time()) list.never("cluster.cpu", "the processor is this machine's own");
-  if (scenario.loops > 1) list.otherwise("cluster.loops", "lockd takes one for each core of this machine");
-  if (scenario.servers > lock::kVotersMax) list.never("cluster.servers", "at most 9 make a cluster");
+    list.never("workload.account",
+               "the servers run without certificates, so all clients are unauthenticated");
+  if (scenario.cpu.takes_time()) list.never("cluster.cpu", "cannot set the speed of the real CPU");
+  if (scenario.loops > 1)
+    list.otherwise("cluster.loops", "lockd uses one event loop per core of this machine");
+  if (scenario.servers > lock::kVotersMax)
+    list.never("cluster.servers", "at most 9 servers can bootstrap a cluster");
   for (const auto& [place, clock] : scenario.own_clocks) {
     if (place >= scenario.machines() || skewed || !clock.drift_ppm) continue;
-    list.never("clock.nodes", "of servers: the clock of this lockd can't be set: --lockd names a test build");
+    list.never("clock.nodes", "cannot set the server clocks of this lockd; pass a test build with --lockd");
     break;
   }
   if (may_be(scenario.drift_ppm) && !skewed)
     list.never("clock.drift_ppm",
-               "of servers: the clock of this lockd can't be set: --lockd names a test build");
+               "cannot set the server clocks of this lockd; pass a test build with --lockd");
   for (const auto& step : scenario.timeline) look_at_step(step, step.path, skewed, list);
   if (scenario.checks.raft_invariants)
-    list.otherwise("checks.raft_invariants", "nobody looks into a process: judged in the simulator only");
+    list.otherwise("checks.raft_invariants",
+                   "needs the servers' internal state; checked only in the simulator");
   for (const auto* require : {&scenario.require, &scenario.require_per_seed}) {
     for (const auto& [counter, least] : *require) {
       if (!is_counted(counter))
-        list.otherwise("require." + counter, "can't be counted from outside: not judged");
+        list.otherwise("require." + counter, "cannot be counted from outside the process; not checked");
     }
   }
   return list.take();

@@ -137,7 +137,7 @@ void World::start() {
 
 bool World::is_running() {
   auto& status = run_.status;
-  if (*options_.interrupted && !status.inconclusive()) status.set_inconclusive("it was interrupted");
+  if (*options_.interrupted && !status.inconclusive()) status.set_inconclusive("the run was interrupted");
   return !over_ && !status.failed() && !status.inconclusive();
 }
 

@@ -21,11 +21,11 @@ const char* verb_of(DiskAction::How how) {
     case DiskAction::How::fail_syncs:
       return "fail the syncs of";
     case DiskAction::How::rot:
-      return "let rot something on the disk of";
+      return "corrupt data on the disk of";
     case DiskAction::How::torn:
-      return "tear what a crash catches on the disk of";
+      return "tear unsynced writes at a crash on the disk of";
     case DiskAction::How::lost:
-      return "lose what a crash catches on the disk of";
+      return "lose unsynced writes at a crash on the disk of";
   }
   return "?";
 }
@@ -39,11 +39,11 @@ const char* verb_of(const Partition& partition) {
     case Partition::Shape::oneway:
       return "silence";
     case Partition::Shape::bridge:
-      return "two halves meet only at";
+      return "bridge two partitions through";
     case Partition::Shape::ring:
-      return "a ring of majorities of";
+      return "form a ring of majorities from";
     case Partition::Shape::chain:
-      return "a chain of";
+      return "form a chain from";
     case Partition::Shape::swizzle:
       return "swizzle";
     case Partition::Shape::links:
@@ -58,9 +58,10 @@ const char* verb_of(const Action& action) {
   return base::visit(
       Overload{[](const Partition& p) { return verb_of(p); }, [](const Crash&) { return "crash"; },
                [](const Restart&) { return "restart"; }, [](const Pause&) { return "pause"; },
-               [](const Suspend&) { return "suspend"; }, [](const ClockJump&) { return "move the clock of"; },
-               [](const ResetConnections&) { return "break the connections of"; },
-               [](const Flood&) { return "overload"; }, [](const Bootstrap&) { return "bootstrap alone"; },
+               [](const Suspend&) { return "suspend"; }, [](const ClockJump&) { return "step the clock of"; },
+               [](const ResetConnections&) { return "reset the connections of"; },
+               [](const Flood&) { return "overload"; },
+               [](const Bootstrap&) { return "bootstrap a separate cluster on"; },
                [](const Wipe&) { return "wipe the disk of"; },
                [](const DiskAction& d) { return verb_of(d.how); }, [](const Order&) { return "order"; },
                [](const Recovery&) { return "recover"; }, [](const Restoration&) { return "restore"; },

@@ -7,7 +7,7 @@ namespace {
 using How = DiskAction::How;
 
 constexpr const char* kNeedsSqlite =
-    "needs \"store\": \"sqlite\": in memory a write is there whole or not at all";
+    "requires \"store\": \"sqlite\", because writes to the memory store are atomic";
 constexpr std::int64_t kLeastBytes = 256 << 10, kMostBytes = std::int64_t{1} << 40;
 
 const std::vector<std::pair<std::string, How>>& ways() {
@@ -54,7 +54,7 @@ DiskAction read_disk_action(const Field& field, std::vector<std::string>& keys) 
   for (const auto& way : ways()) names.push_back(way.first);
   const auto f = field.need("how");
   if (!f) return action;
-  const auto name = f->name("way of failing", names);
+  const auto name = f->name("disk fault", names);
   for (const auto& way : ways()) {
     if (way.first == name) action.how = way.second;
   }
@@ -64,8 +64,9 @@ DiskAction read_disk_action(const Field& field, std::vector<std::string>& keys) 
 void check_disk_action(const Field& field, StoreKind store, const DiskAction& action) {
   if (action.how == How::torn && store == StoreKind::memory) return field.find("how")->fail(kNeedsSqlite);
   const auto lasts = field.find("for");
-  if (action.how == How::rot && lasts) lasts->fail("what has rotted stays so: 'for' says nothing here");
-  if (action.how != How::rot && !lasts) field.fail("'for' is missing: a disk's trouble ends");
+  if (action.how == How::rot && lasts)
+    lasts->fail("'for' is not allowed with 'rot', because corruption is permanent");
+  if (action.how != How::rot && !lasts) field.fail("'for' is missing: a disk fault needs a duration");
 }
 
 }  // namespace sim

@@ -107,7 +107,7 @@ std::string suggestion(std::string_view written, const std::vector<std::string>&
     }
   }
   if (best) return ", did you mean '" + *best + "'?";
-  std::string all = "; known: ";
+  std::string all = "; valid values: ";
   for (const auto& name : known) all += (&name == &known.front() ? "" : ", ") + name;
   return all;
 }
@@ -120,7 +120,7 @@ std::string Field::shown() const {
 
 std::string Field::text() const {
   if (const auto* text = base::get_if<std::string>(&json_->value)) return *text;
-  fail("expected a text in double quotes, not " + shown());
+  fail("expected a string in double quotes, not " + shown());
   return {};
 }
 
@@ -129,7 +129,7 @@ std::int64_t Field::integer(std::int64_t least, std::int64_t greatest) const {
   const auto value = number ? base::parse_integer<std::int64_t>(number->text) : std::nullopt;
   if (value && *value >= least && *value <= greatest) return *value;
   const auto range = std::to_string(least) + " to " + std::to_string(greatest);
-  fail("expected a whole number from " + range + ", not " + shown());
+  fail("expected an integer from " + range + ", not " + shown());
   return least;
 }
 
@@ -149,7 +149,7 @@ bool Field::truth() const {
 
 void Field::only_true() const {
   const auto* truth = base::get_if<bool>(&json_->value);
-  if (!truth || !*truth) fail("expected true, or leave it out");
+  if (!truth || !*truth) fail("expected true; omit the key to turn it off");
 }
 
 Duration Field::interval() const {
@@ -184,7 +184,7 @@ Distribution Field::distribution(Read read, bool logarithmic) const {
     if (ends.size() != 2) return uniform->fail("expected [lowest, highest]"), Distribution();
     const auto low = read(ends[0]);
     const auto high = read(ends[1]);
-    if (low > high) return uniform->fail("the lowest comes first"), Distribution();
+    if (low > high) return uniform->fail("the lower limit must come first"), Distribution();
     return Distribution::uniform(low, high);
   }
   if (!logarithmic) return only({"uniform"}), (void)need("uniform"), Distribution();
@@ -197,7 +197,7 @@ Distribution Field::distribution(Read read, bool logarithmic) const {
   const auto median = read(*p50);
   const auto high = read(*p99);
   if (median > 0 && median <= high && high / 1000 < median) return Distribution::lognormal(median, high);
-  p99->fail("expected p50 <= p99 <= 1000 p50, and p50 above 0");
+  p99->fail("expected 0 < p50 <= p99 <= 1000 * p50");
   return Distribution();
 }
 
@@ -228,7 +228,7 @@ std::string Field::name(const char* what, const std::vector<std::string>& known)
 std::vector<Field> Field::elements() const {
   std::vector<Field> fields;
   const auto* array = base::get_if<Json::Array>(&json_->value);
-  if (!array) return fail("expected a list in [ ], not " + shown()), fields;
+  if (!array) return fail("expected an array, not " + shown()), fields;
   for (std::size_t i = 0; i < array->size(); ++i) {
     fields.emplace_back(*reading_, (*array)[i], path_ + "[" + std::to_string(i) + "]");
   }
@@ -239,8 +239,7 @@ const Json::Object* Field::object() const {
   const auto* object = base::get_if<Json::Object>(&json_->value);
   if (object) return object;
   const auto example = example_of(std::string_view(path_).substr(path_.rfind('.') + 1));
-  fail("expected " + (example.empty() ? "an object in { }" : "an object such as " + example) + ", not " +
-       shown());
+  fail("expected " + (example.empty() ? "an object" : "an object such as " + example) + ", not " + shown());
   return nullptr;
 }
 
@@ -250,11 +249,11 @@ void Field::only(const std::vector<std::string>& known, const std::vector<std::s
   for (const auto& member : *members) {
     const auto twice =
         std::count_if(members->begin(), members->end(), [&](const auto& m) { return m.key == member.key; });
-    if (twice > 1) reading_->fail(member.offset, path_of(member.key), "this key stands here twice");
+    if (twice > 1) reading_->fail(member.offset, path_of(member.key), "duplicate key");
     if (std::find(known.begin(), known.end(), member.key) != known.end()) continue;
     const bool comes = std::find(later.begin(), later.end(), member.key) != later.end();
     reading_->fail(member.offset, path_of(member.key),
-                   comes ? "not simulated in this version" : "unknown key" + suggestion(member.key, known));
+                   comes ? "not supported by this version" : "unknown key" + suggestion(member.key, known));
   }
 }
 
@@ -272,8 +271,7 @@ std::optional<Field> Field::need(std::string_view key) const {
   if (field || !is_object()) return field;
   const auto example = example_of(key);
   const auto name = std::string(key);
-  fail("'" + name + "' is missing" +
-       (example.empty() ? "" : "; it is written as in \"" + name + "\": " + example));
+  fail("'" + name + "' is missing" + (example.empty() ? "" : "; example: \"" + name + "\": " + example));
   return field;
 }
 

@@ -46,23 +46,23 @@ class Builder : public nlohmann::json::json_sax_t {
   // In the words of who writes a file; from what the parser says where it is none of the usual slips.
   std::string explain(const std::string& parser) {
     const auto says = [&](const char* what) { return parser.find(what) != std::string::npos; };
-    if (says("ill-formed UTF-8")) return "a character that is not UTF-8; save the file as UTF-8";
-    if (says("control character")) return "a line end or a tab within a text; write \\n or \\t";
+    if (says("ill-formed UTF-8")) return "invalid UTF-8; save the file as UTF-8";
+    if (says("control character")) return "newline or tab inside a string; write \\n or \\t";
     const auto last = cursor_;
     const auto begin = skip();
     const bool behind_comma = text_.substr(last, begin - last).find(',') != std::string_view::npos;
     if (!says("invalid string")) error_at_ = begin;
     const auto found = begin < text_.size() ? text_[begin] : '\0';
-    if (found == '\0') return "the text ends too early; a } or ] is missing, or all of it";
-    if (found == '\'') return "a text stands in double quotes, not in single ones";
-    if (found == '/' || found == '#') return "JSON has no comments; \"about\" takes a sentence";
-    if ((found == '}' || found == ']') && behind_comma) return "a comma with nothing behind it";
-    if (says("expected end of input")) return "something follows the end of the object";
-    if (says("expected ':'")) return "a colon is missing before this";
-    if (says("expected '}'") || says("expected ']'")) return "a comma is missing before this";
+    if (found == '\0') return "unexpected end of file; the file is blank, or a } or ] is missing";
+    if (found == '\'') return "strings need double quotes, not single quotes";
+    if (found == '/' || found == '#') return "JSON does not allow comments; put the text in \"about\"";
+    if ((found == '}' || found == ']') && behind_comma) return "trailing comma";
+    if (says("expected end of input")) return "unexpected text after the end of the object";
+    if (says("expected ':'")) return "missing colon before this token";
+    if (says("expected '}'") || says("expected ']'")) return "missing comma before this token";
     const auto word = text_.substr(begin, text_.find_first_of(" \t\r\n,:{}[]\"", begin) - begin);
     if (says("invalid literal"))
-      return "expected a text in double quotes, a number, true, false or null, not " +
+      return "expected a string in double quotes, a number, true, false or null, not " +
              std::string(word.substr(0, 40));
     // Without the library's own numbers and places.
     const auto at = parser.find(": ", parser.find("column"));
@@ -139,7 +139,7 @@ class Builder : public nlohmann::json::json_sax_t {
 
 const char* Json::kind() const {
   static constexpr const char* kKinds[] = {"null",     "true or false", "a number",
-                                           "a string", "a list",        "an object"};
+                                           "a string", "an array",      "an object"};
   return kKinds[value.index()];
 }
 
@@ -149,7 +149,7 @@ base::Result<Json> parse_json_tree(std::string_view text, const std::string& fil
   Builder builder(text);
   if (!nlohmann::json::sax_parse(text, &builder)) {
     return base::Error{file + ":" + line_and_column(text, builder.error_at()) +
-                       ": not JSON: " + builder.error()};
+                       ": invalid JSON: " + builder.error()};
   }
   return builder.take();
 }

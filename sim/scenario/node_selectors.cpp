@@ -31,7 +31,7 @@ std::vector<Place> read_zone(const Field& field, const std::string& text, const 
   if (zone != scenario.zones.end()) return zone->second;
   std::vector<std::string> known;
   for (const auto& [other, places] : scenario.zones) known.push_back(other);
-  field.fail(known.empty() ? "there are no zones; cluster.zones names them"
+  field.fail(known.empty() ? "no zones are defined; add them in cluster.zones"
                            : "unknown zone '" + name + "'" + suggestion(name, known));
   return {};
 }
@@ -49,7 +49,7 @@ std::vector<Place> read_places(const Field& field, const std::string& text, cons
                   : range(machines, machines + scenario.clients);
   }
   if (text.rfind("zone:", 0) == 0) return read_zone(field, text, scenario);
-  field.fail("unknown place '" + text + "'" +
+  field.fail("unknown machine '" + text + "'" +
              suggestion(text, {"server:N", "server:any", "client:N", "client:any", "zone:Z", "any"}));
   return {};
 }

@@ -80,7 +80,7 @@ void read_cluster(const Field& field, Scenario& scenario) {
   if (const auto f = field.find("priorities")) {
     for (const auto& one : f->elements())
       scenario.priorities.push_back(static_cast<std::uint8_t>(one.integer(0, 255)));
-    if (scenario.priorities.size() > scenario.servers) f->fail("expected at most one a server");
+    if (scenario.priorities.size() > scenario.servers) f->fail("expected at most one priority per server");
   }
   if (const auto f = field.find("clients"))
     scenario.clients = static_cast<std::uint32_t>(f->integer(1, 1000));
@@ -105,7 +105,7 @@ void read_cluster(const Field& field, Scenario& scenario) {
   const bool begins_at_first_level =
       scenario.store == StoreKind::sqlite || scenario.program.newest == base::kLevelFirst;
   if (scenario.servers > lock::kVotersMax && begins_at_first_level)
-    field.find("servers")->fail("more than 9 begin only with the store 'memory' and the newest program");
+    field.find("servers")->fail("more than 9 servers require the store 'memory' and the newest program");
 }
 
 const std::vector<std::string> kAlone = {"raft_invariants", "stale_reads", "fence_monotonic_at_store",
@@ -158,7 +158,7 @@ void read_limits(const Field& field, Scenario& scenario) {
   if (const auto f = field.find("sim")) scenario.sim_limit = f->duration();
   if (const auto f = field.find("wall")) {
     scenario.wall_limit = f->duration();
-    if (*scenario.wall_limit <= Duration(0)) f->fail("expected more than 0s");
+    if (*scenario.wall_limit <= Duration(0)) f->fail("expected a duration above 0s");
   }
   if (const auto f = field.find("events"))
     scenario.events_limit = static_cast<std::uint64_t>(f->integer(1, kSeedMax));
@@ -186,14 +186,14 @@ void read_head(const Field& root, Scenario& scenario) {
   if (const auto f = root.find("about")) scenario.about = f->text();
   if (const auto f = root.find("seeds")) read_seeds(*f, scenario);
   if (const auto f = root.find("schedule")) {
-    if (root.find("seeds")) f->fail("stands instead of 'seeds', not beside it");
+    if (root.find("seeds")) f->fail("cannot be combined with 'seeds'");
     scenario.schedule = read_schedule(*f);
     scenario.seeds = {scenario.schedule->seed.value_or(0)};
   }
   if (const auto f = root.find("calm")) scenario.calm = f->duration();
   if (const auto f = root.find("swarm")) {
     scenario.steps_a_seed = static_cast<std::uint32_t>(f->integer(1, 1000));
-    if (scenario.schedule) f->fail("stands beside 'seeds' only: a schedule is one run");
+    if (scenario.schedule) f->fail("cannot be combined with 'schedule', which describes a single run");
   }
 }
 
@@ -204,7 +204,7 @@ void check_programs(const Field& field, const std::vector<Workload>& workload) {
                                [&](const Workload& load) { return load.tuning.program == program; });
   };
   if (has("upload") && has("upload_once"))
-    field.fail("'upload' and 'upload_once' share the names of their objects: take one of them");
+    field.fail("'upload' and 'upload_once' use the same object names; keep only one of them");
 }
 
 void read_lists(const Field& root, Scenario& scenario) {
@@ -230,8 +230,8 @@ void read_lists(const Field& root, Scenario& scenario) {
 void check_times(const Field& root, const Scenario& scenario) {
   const auto ends = scenario.timeline_ends();
   const auto late = [&](const Field& when, const char* what) {
-    when.fail(std::string(what) + " the end of the timeline, " + base::format_duration(ends) +
-              ": this never happens; 'heal' with a time, or 'limits.sim', says when that is");
+    when.fail(std::string(what) + " the end of the timeline at " + base::format_duration(ends) +
+              ", so this step never runs; extend the timeline with a later 'heal' step or 'limits.sim'");
   };
   const auto list = root.find("timeline");
   if (!list) return;
@@ -240,8 +240,8 @@ void check_times(const Field& root, const Scenario& scenario) {
     const auto& trigger = scenario.timeline[i].trigger;
     const auto* at = base::get_if<At>(&trigger);
     const auto* every = base::get_if<Every>(&trigger);
-    if (at && Time(at->time_ns.least()) > ends) late(*steps[i].find("at"), "comes behind");
-    if (every && Time(every->period_ns.least()) > ends) late(*steps[i].find("every"), "is longer than until");
+    if (at && Time(at->time_ns.least()) > ends) late(*steps[i].find("at"), "is after");
+    if (every && Time(every->period_ns.least()) > ends) late(*steps[i].find("every"), "first fires after");
   }
 }
 

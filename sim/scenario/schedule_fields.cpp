@@ -29,7 +29,7 @@ std::uint64_t read_value(const Field& field) {
     if (value > (~std::uint64_t{0} - digit) / 10) return field.fail("expected at most 2^64 - 1"), value;
     value = value * 10 + digit;
   }
-  if (!digits) field.fail("expected a whole number, not '" + text + "'");
+  if (!digits) field.fail("expected an integer, not '" + text + "'");
   return value;
 }
 
@@ -38,10 +38,10 @@ Overrides read_draws(const Field& field) {
   Overrides overrides;
   for (const auto& run : field.elements()) {
     const auto numbers = run.elements();
-    if (numbers.size() < 2) return run.fail("expected [number of the draw, value, …]"), overrides;
+    if (numbers.size() < 2) return run.fail("expected [draw number, value, …]"), overrides;
     auto number = read_number(numbers[0]);
     if (!overrides.empty() && number <= overrides.back().first)
-      return run.fail("draws come in the order of their numbers"), overrides;
+      return run.fail("draws must be sorted by number"), overrides;
     for (std::size_t i = 1; i < numbers.size(); ++i) overrides.emplace_back(number++, read_value(numbers[i]));
   }
   return overrides;
@@ -114,7 +114,7 @@ std::string unknown_stream(const std::string& name, const std::map<std::string, 
   std::vector<std::string> known;
   for (const auto& [stream, sites] : streams) known.push_back(stream);
   auto meant = suggestion(name, known);
-  if (!meant.starts_with(", did")) meant = "; streams are such as 'network s1>c2', 'disk 1', 'client 1'";
+  if (!meant.starts_with(", did")) meant = "; examples: 'network s1>c2', 'disk 1', 'client 1'";
   return "this scenario has no stream '" + name + "'" + meant;
 }
 
@@ -172,8 +172,8 @@ void check_schedule(const Field& field, const Scenario& scenario) {
     if (has_site(at->second, read.site)) continue;
     std::string known;
     for (const auto site : at->second) known += (known.empty() ? "" : ", ") + std::string(name_of(site));
-    return flip.fail("no " + std::string(name_of(read.site)) + " strikes in the stream '" + read.stream +
-                     "'" + (known.empty() ? "" : ": there strike " + known));
+    return flip.fail("no " + std::string(name_of(read.site)) + " fault exists in the stream '" + read.stream +
+                     "'" + (known.empty() ? "" : "; valid faults: " + known));
   }
 }
 

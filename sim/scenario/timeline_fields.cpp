@@ -52,7 +52,7 @@ void check_condition(const Field& field, const std::string& key, const std::stri
   const auto tells = told_by(when.event);
   const bool told = key == "server" || (key == "lock" && tells.lock) || (key == "state" && tells.state) ||
                     (key == "client" && tells.client) || (key == "reason" && !tells.reasons.empty());
-  if (!told) return field.fail("the event '" + when.event + "' tells no " + key);
+  if (!told) return field.fail("the event '" + when.event + "' has no " + key);
   if (key == "reason" && std::ranges::find(tells.reasons, value) == tells.reasons.end())
     return field.fail("unknown reason '" + value + "'" + suggestion(value, tells.reasons));
   if (key != "client" && key != "server") return;
@@ -94,8 +94,8 @@ Trigger read_trigger(const Field& field, const Scenario& scenario) {
   }
   if (const auto f = field.find("when")) ++found, trigger = read_when(*f, scenario);
   if (found != 1)
-    field.fail(std::string(found == 0 ? "nothing says when" : "several keys say when") +
-               ": expected one of at, every, random and when, such as \"at\": \"5s\"");
+    field.fail(std::string(found == 0 ? "the step has no trigger" : "the step has several triggers") +
+               "; expected exactly one of at, every, random or when, such as \"at\": \"5s\"");
   return trigger;
 }
 
@@ -258,7 +258,7 @@ ClockJump read_jump(const Field& field) {
   if (const auto f = field.find("of"))
     jump.monotonic = f->name("clock", {"monotonic", "wall"}) == "monotonic";
   if (jump.monotonic && jump.by_ns.least() < 0)
-    field.find("by")->fail("a monotonic clock jumps only forward");
+    field.find("by")->fail("a monotonic clock can only jump forward");
   return jump;
 }
 
@@ -329,15 +329,18 @@ std::optional<Selector> usual_targets(const Action& action) {
 
 void read_duration(const Field& field, Step& step) {
   if (const auto f = field.find("heal")) {
-    (void)f->name("end of a fault", {"never"});
+    (void)f->name("heal mode", {"never"});
     step.forever = true;
   }
   if (const auto f = field.find("for")) step.duration_ns = f->durations();
-  if (step.forever && step.duration_ns) field.find("for")->fail("what is never healed lasts for ever");
+  if (step.forever && step.duration_ns)
+    field.find("for")->fail("'for' cannot be combined with \"heal\": \"never\"");
   if (step.duration_ns || step.forever) return;
-  if (base::holds_alternative<Pause>(step.action)) field.fail("'for' is missing: a pause ends");
-  if (base::holds_alternative<Suspend>(step.action)) field.fail("'for' is missing: a sleep ends");
-  if (base::holds_alternative<Flood>(step.action)) field.fail("'for' is missing: an overload ends");
+  if (base::holds_alternative<Pause>(step.action)) field.fail("'for' is missing: a pause needs a duration");
+  if (base::holds_alternative<Suspend>(step.action))
+    field.fail("'for' is missing: a suspend needs a duration");
+  if (base::holds_alternative<Flood>(step.action))
+    field.fail("'for' is missing: an overload needs a duration");
 }
 
 bool is_swizzle(const Action& action) {
@@ -368,9 +371,9 @@ void check_event(const Field& field, const Step& step) {
   const auto selector = step.select.selector;
   if (selector != Selector::event_node && selector != Selector::event_client) return;
   const auto* when = base::get_if<When>(&step.trigger);
-  if (!when) return field.find("select")->fail("only a step with 'when' has an event");
+  if (!when) return field.find("select")->fail("this selector requires a 'when' trigger");
   if (selector == Selector::event_client && !told_by(when->event).client)
-    field.find("select")->fail("the event '" + when->event + "' tells no client");
+    field.find("select")->fail("the event '" + when->event + "' has no client");
 }
 
 }  // namespace
@@ -397,13 +400,14 @@ Step read_step(const Field& field, const Scenario& scenario) {
     step.select = read_selection(*f, scenario);
   check_event(field, step);
   if (is_about_servers(step.action) && may_be_client(step.select, scenario.machines()))
-    field.find("select")->fail("expected servers: this is nothing that can be done to a client");
+    field.find("select")->fail("this action applies only to servers; select servers");
   if (step.select.selector == Selector::event_peer && !is_a_message(step.trigger))
-    field.find("select")->fail("expected a 'when' of a message, such as " + kMessages.front() +
-                               ": nothing else is for anybody");
+    field.find("select")->fail("this selector requires a 'when' trigger on a message, such as " +
+                               kMessages.front() + ", because only a message has a recipient");
   read_duration(field, step);
   if (is_swizzle(step.action) && !step.duration_ns)
-    field.fail("'for' is missing: it says within what time all are cut off and healed again");
+    field.fail(
+        "'for' is missing: a swizzle needs the time in which all machines are cut off and reconnected");
   return step;
 }
 
@@ -417,7 +421,7 @@ std::vector<Step> read_jumps(const Field& field) {
     step.action = read_jump(jump);
     step.select.selector = Selector::any;
     if (const auto f = jump.find("who")) {
-      const auto who = f->name("choice of clocks", {"servers", "clients", "all"});
+      const auto who = f->name("clock selection", {"servers", "clients", "all"});
       if (who == "servers") step.select.selector = Selector::one;
       if (who == "clients") step.select.selector = Selector::client;
     }

@@ -11,7 +11,7 @@ namespace {
 
 void read_clients(const Field& field, const Scenario& scenario, Workload& workload) {
   if (field.is_string() && field.text() != "all")
-    return field.fail("expected \"all\" or a list of clients such as [1, 2], not " + field.shown());
+    return field.fail("expected \"all\" or an array of clients such as [1, 2], not " + field.shown());
   if (field.is_string()) return;
   for (const auto& number : field.elements()) {
     workload.clients.push_back(static_cast<std::uint32_t>(number.integer(1, scenario.clients)));
@@ -38,7 +38,7 @@ Mix read_mix(const Field& field, const std::string& program) {
     mix.push_back({what, static_cast<std::uint32_t>(weight.integer(0, 1'000'000))});
     sum += mix.back().weight;
   }
-  if (sum == 0) return field.fail("expected one weight above 0 at least"), usual;
+  if (sum == 0) return field.fail("expected at least one weight above 0"), usual;
   return mix;
 }
 
@@ -97,8 +97,8 @@ void refuse_ignored(const Field& field, const std::string& program) {
     if (!ignored || std::ranges::find(known, key) != known.end()) continue;
     std::string list;
     for (const auto& one : known) list += (list.empty() ? "" : ", ") + one;
-    return ignored->fail("the program '" + program + "' has no such key; it has " +
-                         (list.empty() ? "no keys of its own" : list));
+    return ignored->fail("the program '" + program + "' does not take this key; it takes " +
+                         (list.empty() ? "no program-specific keys" : list));
   }
 }
 
@@ -130,24 +130,28 @@ void read_session(const Field& field, const Scenario& scenario, Workload& worklo
   const auto under = field.find("under");
   for (const auto& f : {session, under}) {
     if (f && !works_in_rounds(workload.tuning.program))
-      f->fail("the program '" + workload.tuning.program + "' does not work in rounds");
+      f->fail("the program '" + workload.tuning.program + "' does not run in rounds");
   }
-  const auto lasts = session ? session->name("life of a session", {"client", "round"}) : "client";
+  const auto lasts = session ? session->name("session lifetime", {"client", "round"}) : "client";
   workload.tuning.session_a_round = under || lasts == "round";
   if (!under) return;
-  if (session && lasts != "round") return session->fail("who runs under another has a session a round");
+  if (session && lasts != "round")
+    return session->fail(
+        "must be \"round\" with 'under', because a nested client opens one session per round");
   // The servers count the entries of a hold, but the checker counts those of a name.
   if (workload.tuning.program == "multi" || workload.tuning.program == "pools")
-    return under->fail("what is entered in the hold of another can't be judged where it has several names");
+    return under->fail(
+        "not supported with 'multi' and 'pools': the checker cannot verify nested holds of several names");
   // A client that stops waiting may have re-acquired the hold of a related session without knowing it. The
   // history would then show a grant of its own.
   if (workload.tuning.program == "locks" || workload.tuning.program == "detached")
-    return under->fail("the program '" + workload.tuning.program +
-                       "' gives up waiting; expected reenter, modes, once, register or status");
+    return under->fail(
+        "the program '" + workload.tuning.program +
+        "' can stop waiting, so it cannot be nested; expected reenter, modes, once, register or status");
   workload.under = static_cast<std::uint32_t>(under->integer(1, scenario.clients));
   const auto& who = workload.clients;
   if (who.empty() || std::find(who.begin(), who.end(), *workload.under) != who.end())
-    under->fail("no client runs under itself");
+    under->fail("a client cannot be nested in itself");
 }
 
 void read_account(const Field& field, Workload& workload) {
@@ -158,9 +162,10 @@ void read_account(const Field& field, Workload& workload) {
     if (const auto status = lock::check_account(workload.account); !status) account->fail(status.error());
   }
   if (key) key->only_true(), workload.shows_key = true;
-  if (key && !account) key->fail("is that of an 'account', which is not named");
+  if (key && !account) key->fail("requires 'account'");
   if (!account && workload.tuning.program == "administrator")
-    field.fail("an administrator has an 'account': without one it could not go on once there is a rule");
+    field.fail(
+        "the program 'administrator' requires 'account', because its own rules would lock it out otherwise");
 }
 
 }  // namespace
@@ -186,7 +191,7 @@ Workload read_workload(const Field& field, const Scenario& scenario) {
     tuning.of = f->name("names", kAll);
     const bool takes_locks = tuning.program != "reader";
     if (takes_locks && std::ranges::find(kAll, tuning.of) - kAll.begin() > 3)
-      f->fail("expected those of a program that takes locks: detached, lock, modes or multi");
+      f->fail("expected the names of a program that acquires locks: detached, lock, modes or multi");
   }
   if (const auto f = field.find("reads")) tuning.reads = read_consistency(*f);
   if (const auto f = field.find("hold")) tuning.hold_ns = f->durations();

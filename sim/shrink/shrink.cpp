@@ -17,8 +17,8 @@ class Shrinker {
   // Nothing: it fails; otherwise why there is nothing to shrink.
   std::optional<std::string> begin() {
     const auto traced = trace();
-    if (traced.tried.stopped) return "stopped before the run had ended once";
-    if (!traced.tried.violation) return "the run does not fail: there is nothing to shrink";
+    if (traced.tried.stopped) return "interrupted before the first run finished";
+    if (!traced.tried.violation) return "the run does not fail, so there is nothing to shrink";
     shrunk_.violation = *traced.tried.violation;
     signature_ = signature(shrunk_.violation);
     tried_ = traced.tried;
@@ -334,7 +334,7 @@ base::Result<Shrunk> shrink(const std::string& text, std::uint64_t seed, const s
   if (!scenario.ok()) return scenario.failure();
   auto story = story_of(text, seed, options.swarm);
   const auto from = scenario->name + (scenario->schedule ? "" : ", seed " + std::to_string(seed)) +
-                    (options.swarm && !scenario->schedule ? " of a swarm" : "");
+                    (options.swarm && !scenario->schedule ? " in swarm mode" : "");
   story.doc["name"] = name;
   story.doc["about"] = "";
   Shrinker shrinker(std::move(story), options);
@@ -342,7 +342,7 @@ base::Result<Shrunk> shrink(const std::string& text, std::uint64_t seed, const s
   shrinker.work();
   auto shrunk = shrinker.result();
   shrinker.best().doc["about"] =
-      "Shrunk from " + from + ", which failed by " + shrunk.violation.check + ": " + shrunk.violation.what;
+      "Shrunk from " + from + ", which violated " + shrunk.violation.check + ": " + shrunk.violation.what;
   shrunk.text = text_of(shrinker.best());
   return shrunk;
 }

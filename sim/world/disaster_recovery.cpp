@@ -89,7 +89,7 @@ bool DisasterRecovery::recover() {
     cluster_.schedule_repair(survivor->place());
     return false;
   }
-  run_.log(server_name(survivor->place()) + " goes on alone, as another cluster");
+  run_.log(server_name(survivor->place()) + " recovers alone as a new cluster");
   run_.count("recoveries");
   begin_cluster(*survivor, *remains);
   cluster_.start(*survivor);
@@ -104,15 +104,15 @@ void DisasterRecovery::end_backup(std::string file) {
   if (backup->head.source.cluster != deployment_.servers.at(0).config().cluster.value) return;
   const raft::Index index(backup->head.source.index);
   const auto entry = std::to_string(index.value);
-  run_.log("a backup holds everything up to entry " + entry);
+  run_.log("a backup covers the log up to entry " + entry);
   if (index < backup_must_cover_) {
-    return fail("backup_incomplete: a backup ends with entry " + entry + "; when it was asked for, entry " +
-                std::to_string(backup_must_cover_.value) + " was committed");
+    return fail("backup_incomplete: a backup ends with entry " + entry + ", but entry " +
+                std::to_string(backup_must_cover_.value) + " was committed when it was requested");
   }
   // A backup that was merged from several groups has a state that no server ever had.
   if (backup->machine.placement() == nullptr && checks_.raft.contradicts(index, backup->machine)) {
     return fail("backup_state: a backup that ends with entry " + entry +
-                " holds another state than the servers had there");
+                " differs from the state of the servers at that entry");
   }
   backup_ = std::move(file);
   backup_was_restored_ = false;
@@ -125,7 +125,7 @@ bool DisasterRecovery::restore() {
   const auto backup = read_backup(backup_);
   CHECK(backup.ok());
   auto& server = deployment_.servers.at(places[run_.streams.stream("membership").below(places.size())]);
-  run_.log(server_name(server.place()) + " begins with the backup, as another cluster");
+  run_.log(server_name(server.place()) + " restores the backup as a new cluster");
   run_.count("restores");
   if (std::exchange(backup_was_restored_, true)) run_.count("restores_again");
   const auto remains = node::remains_of(backup.value(), deployment_.network.address_of(server.place()));

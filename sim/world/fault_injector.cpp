@@ -38,7 +38,7 @@ void FaultInjector::restart(Place place) {
 void FaultInjector::give_another_address(Place place) {
   if (!deployment_.is_server(place) || is_up(place)) return;
   deployment_.network.give_another_address(place);
-  run_.log(server_name(place) + " is at " + deployment_.network.address_of(place) + " from now on");
+  run_.log(server_name(place) + " moves to " + deployment_.network.address_of(place));
 }
 
 std::optional<Place> FaultInjector::bootstrap_alone() {
@@ -47,7 +47,7 @@ std::optional<Place> FaultInjector::bootstrap_alone() {
   std::erase_if(places, [&](Place place) { return strays.is_up(place); });
   if (places.empty()) return std::nullopt;
   const auto place = strays.choose(places);
-  run_.log(server_name(place) + " is a cluster of its own");
+  run_.log(server_name(place) + " bootstraps a separate cluster");
   strays.start(place);
   return place;
 }

@@ -152,7 +152,7 @@ void ServerMonitor::sent(Place from, host::NodeId to, const std::string& frame) 
   CHECK(message.ok());
   if (recorder_) recorder_->sent(from, deployment_.servers.place_of(to), message.value(), payload);
   if (traces_messages_) {
-    run_.log(server_name(from) + " -> number " + std::to_string(to.value) + "  " +
+    run_.log(server_name(from) + " -> server id " + std::to_string(to.value) + "  " +
              raft::name_of(message.value()));
   }
   if (const auto* event = trigger_name(message.value()))
@@ -209,13 +209,13 @@ void ServerMonitor::on_first_group_note(const Server& server, const node::Note& 
           // A delayed message causes this note too. Real connections have no such messages.
           [](const node::PeerForgot&) {},
           [&](const node::Halted& n) {
-            run_.status.fail({"raft_invariants", "unknown_entry: " + server_name(place) +
-                                                     " was given entry " + std::to_string(n.at.value) +
-                                                     ", which its program doesn't know: " + n.why});
+            run_.status.fail({"raft_invariants", "unknown_entry: " + server_name(place) + " received entry " +
+                                                     std::to_string(n.at.value) +
+                                                     ", which its version does not support: " + n.why});
           },
           [&](const node::SnapshotRefused& n) {
             run_.status.fail({"raft_invariants", "snapshot_refused: " + server_name(place) +
-                                                     " can't read what its leader sent: " + n.why});
+                                                     " cannot read the snapshot from its leader: " + n.why});
           },
           [&](const node::DiskStalled&) { run_.count("disks_stalled"); },
           [](const node::DiskResumed&) {},
@@ -264,7 +264,8 @@ void ServerMonitor::on_elected(const Server& server) {
 void ServerMonitor::on_reconfigured(const Server& server, const raft::Configuration& configuration) {
   const auto place = server.place();
   deployment_.membership.set_logged(place, configuration);
-  if (run_.trace.on()) run_.log(server_name(place) + " goes by [" + check::describe(configuration) + "]");
+  if (run_.trace.on())
+    run_.log(server_name(place) + " uses configuration [" + check::describe(configuration) + "]");
   if (!server.node().raft().is_leader()) return;
   run_.publish(place, "config_appended", place);
   if (check::is_joint(configuration)) run_.publish(place, "joint", place);

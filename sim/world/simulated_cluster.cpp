@@ -154,10 +154,10 @@ void SimulatedCluster::join(Place place, host::NodeId id) {
   auto& server = deployment_.servers.at(place);
   if (server.id()) return;
   const auto number = std::to_string(id.value);
-  run_.log(server_name(place) + " joins as number " + number);
+  run_.log(server_name(place) + " joins as server id " + number);
   if (!deployment_.membership.claim_id(id)) {
-    return run_.status.fail({"raft_invariants", "id_reused: a server joins under the number " + number +
-                                                    ", which another has had"});
+    return run_.status.fail(
+        {"raft_invariants", "id_reused: a server joins with id " + number + ", which was used before"});
   }
   server.provision(id, {});
   checks_.on_new_disk(place);
@@ -175,7 +175,7 @@ void SimulatedCluster::retire(const Event& event) {
   // Every second server keeps running until it has learned of its removal.
   if (id.value % 2 == 0 && !membership.recovered_at() && membership.may_learn_that_it_left(server))
     return run_.queue.push(run_.queue.now() + std::chrono::seconds(1), event);
-  run_.log(server_name(place) + " is no member any more, and stops");
+  run_.log(server_name(place) + " is no longer a member and stops");
   run_.count("servers_retired");
   stop(place, Disk::End::power_lost);
   membership.forget_unreadable(id);
@@ -185,7 +185,8 @@ void SimulatedCluster::retire(const Event& event) {
 void SimulatedCluster::install(Place place, const InstalledProgram& program) {
   auto& server = deployment_.servers.at(place);
   if (server.is_up()) return;
-  run_.log(server_name(place) + " gets a program that knows level " + std::to_string(program.newest.value));
+  run_.log(server_name(place) + " now runs a version with feature level " +
+           std::to_string(program.newest.value));
   server.install(program);
   checks_.on_install(place, program);
 }
@@ -212,7 +213,7 @@ bool SimulatedCluster::corrupt_disk(Place place) {
 }
 
 void SimulatedCluster::on_start_failure(Server& server, const store::Failure& failure) {
-  run_.log(server_name(server.place()) + " doesn't start: " + failure.message);
+  run_.log(server_name(server.place()) + " cannot start: " + failure.message);
   if (failure.fault == store::Fault::disk) {
     run_.count("starts_failed");
     if (failure.cause == store::Cause::sync_mark) run_.count("mark_refused");

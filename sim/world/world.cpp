@@ -23,7 +23,7 @@ namespace {
 
 Violation violation_of(const std::exception& thrown) {
   const bool check = dynamic_cast<const base::CheckFailed*>(&thrown) != nullptr;
-  return {"core_check", (check ? "" : "an exception left the core: ") + std::string(thrown.what()), {}};
+  return {"core_check", (check ? "" : "uncaught exception in the core: ") + std::string(thrown.what()), {}};
 }
 
 // Appends the entries of a schedule that refer to draws that the run never made.
@@ -33,7 +33,7 @@ void add_unused_entries(const Schedule& schedule, const Recording& recording, st
     const auto stream = streams.find(name);
     const auto drawn = stream == streams.end() ? 0 : stream->second.draws.size();
     if (!overrides.empty() && overrides.back().first >= drawn)
-      out.push_back("schedule.draws." + name + " (" + std::to_string(drawn) + " were drawn)");
+      out.push_back("schedule.draws." + name + " (" + std::to_string(drawn) + " draws were made)");
   }
   for (std::size_t i = 0; i < schedule.flips.size(); ++i) {
     const auto& flip = schedule.flips[i];
@@ -42,7 +42,7 @@ void add_unused_entries(const Schedule& schedule, const Recording& recording, st
         stream == streams.end() ? 0 : stream->second.sites[static_cast<std::size_t>(flip.site)];
     if (flip.k > chances)
       out.push_back("schedule.flips[" + std::to_string(i) + "] (there were " + std::to_string(chances) +
-                    " chances)");
+                    " injection points)");
   }
 }
 
@@ -272,9 +272,8 @@ void World::finish(RunResult& result) {
       result.unjudged.push_back(std::move(line));
   }
   if (stopped_early_ && !run_.status.failed()) {
-    run_.status.set_inconclusive(
-        "stopped at " + base::format_duration(*options_.until) +
-        ", before its end: nothing was wrong until then, and what comes later is not known");
+    run_.status.set_inconclusive("stopped at " + base::format_duration(*options_.until) +
+                                 " before the end of the run; no violation up to that time");
   }
 }
 

@@ -33,25 +33,24 @@ TEST(DiskFields, AreReadAsPartsPerMillionAndBytes) {
 }
 
 TEST(DiskFields, SayWhatNeedsFiles) {
-  EXPECT_EQ(
-      disk_error(",\n\"disk\": {\"torn\": 0.1}"),
-      "s.json:2:18: disk.torn: needs \"store\": \"sqlite\": in memory a write is there whole or not at all");
-  EXPECT_EQ(
-      disk_error(with_disk_step("\"how\": \"torn\", \"for\": \"1s\"")),
-      "s.json:2:65: timeline[0].how: needs \"store\": \"sqlite\": in memory a write is there whole or not at "
-      "all");
+  EXPECT_EQ(disk_error(",\n\"disk\": {\"torn\": 0.1}"),
+            "s.json:2:18: disk.torn: requires \"store\": \"sqlite\", because writes to the memory store are "
+            "atomic");
+  EXPECT_EQ(disk_error(with_disk_step("\"how\": \"torn\", \"for\": \"1s\"")),
+            "s.json:2:65: timeline[0].how: requires \"store\": \"sqlite\", because writes to the memory "
+            "store are atomic");
 }
 
 TEST(DiskFields, NameTheNearestWayOfFailing) {
   EXPECT_EQ(disk_error(with_disk_step("\"how\": \"fail_sync\", \"for\": \"1s\"")),
-            "s.json:2:65: timeline[0].how: unknown way of failing 'fail_sync', did you mean 'fail_syncs'?");
+            "s.json:2:65: timeline[0].how: unknown disk fault 'fail_sync', did you mean 'fail_syncs'?");
 }
 
 TEST(DiskFields, AskHowLongATroubleLastsButForRot) {
   EXPECT_EQ(disk_error(with_disk_step("\"how\": \"full\"")),
-            "s.json:2:14: timeline[0]: 'for' is missing: a disk's trouble ends");
+            "s.json:2:14: timeline[0]: 'for' is missing: a disk fault needs a duration");
   EXPECT_EQ(disk_error(with_disk_step("\"how\": \"rot\", \"for\": \"1s\"")),
-            "s.json:2:79: timeline[0].for: what has rotted stays so: 'for' says nothing here");
+            "s.json:2:79: timeline[0].for: 'for' is not allowed with 'rot', because corruption is permanent");
   EXPECT_EQ(disk_error(with_disk_step("\"how\": \"rot\"")), "none");
 }
 

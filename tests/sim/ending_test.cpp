@@ -71,7 +71,7 @@ TEST(Ending, PassesASafeStopOnlyWhereRotMayGoBeyondTheBudget) {
   const auto within = run_seed(unreadable(""), 1);
   EXPECT_EQ(within.coverage.at("safe_stops"), 1u);
   ASSERT_TRUE(within.inconclusive);
-  EXPECT_NE(within.inconclusive->find("no majority can be read any more"), std::string::npos);
+  EXPECT_NE(within.inconclusive->find("no majority of readable disks is left"), std::string::npos);
 }
 
 // Clocks err far beyond their bound until a majority of the disks rots.

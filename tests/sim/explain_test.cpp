@@ -71,7 +71,7 @@ TEST(PassingRuns, NameWhatTheFailureNeeds) {
   std::string changes;
   for (const auto& run : runs) changes += run.change + "\n";
   EXPECT_NE(changes.find("without \"isolate client "), std::string::npos) << changes;
-  EXPECT_NE(changes.find("clocks of clients ran right"), std::string::npos) << changes;
+  EXPECT_NE(changes.find("client clocks do not drift"), std::string::npos) << changes;
   for (std::size_t i = 1; i < runs.size(); ++i) EXPECT_LE(runs[i].diverges, runs[i - 1].diverges);
   EXPECT_NE(runs.front().failing, runs.front().passing);
 }
@@ -79,11 +79,11 @@ TEST(PassingRuns, NameWhatTheFailureNeeds) {
 TEST(Causes, AreTheSameWhereOnlyNumbersDiffer) {
   const auto key = [](const char* check, const char* what) { return cause_key({check, what, {}}); };
   EXPECT_EQ(key("linearizable",
-                "lock/0: client 2's acquire returned \"token 10\" at 5, which fits no order "
-                "together with 1 other operation"),
+                "lock/0: client 2's acquire returned \"token 10\" at 5, which cannot be linearized with 1 "
+                "other operation"),
             key("linearizable",
-                "lock/17: client 12's acquire returned \"token 9\" at 77, which fits no order "
-                "together with 3 other operations"));
+                "lock/17: client 12's acquire returned \"token 9\" at 77, which cannot be linearized with 3 "
+                "other operations"));
   EXPECT_EQ(key("raft_invariants", "one_vote: server 1 …"),
             key("raft_invariants", "one_vote: server 2 votes"));
   EXPECT_NE(key("raft_invariants", "one_vote: …"), key("raft_invariants", "durability: …"));

@@ -44,7 +44,7 @@ TEST(InputLimits, RefuseADeepScenario) {
 // Comparing each key with each other would take minutes.
 TEST(InputLimits, StopAtTheFirstErrorOfAScenario) {
   EXPECT_EQ(sim::scenario_error("{" + repeated(R"("name": 1,)", 500'000) + R"("name": 1})"),
-            "s.json:1:2: name: this key stands here twice");
+            "s.json:1:2: name: duplicate key");
 }
 
 TEST(InputLimits, ShortenALongKeyInAPath) {
@@ -80,11 +80,11 @@ TEST(InputLimits, RefuseABinaryHistoryThatRepeatsAHugeKey) {
 
 TEST(InputLimits, RefuseResultsThatAreTooLarge) {
   EXPECT_EQ(report_error(deep_list() + "\n"),
-            "r:2: no results of raftsim: the JSON is nested more than 256 levels deep");
+            "r:2: not a raftsim results file: the JSON is nested more than 256 levels deep");
   EXPECT_EQ(report_error(scenario_line(0, "[[0, 18446744073709551615]]")),
-            "r:2: the file names more than 100000000 seeds");
+            "r:2: the file lists more than 100000000 seeds");
   EXPECT_EQ(report_error(scenario_line(0, "[]") + scenario_line(1, "[]"), 9'999),
-            "r:3: the results name more than 10000 scenarios");
+            "r:3: the results list more than 10000 scenarios");
 }
 
 }  // namespace

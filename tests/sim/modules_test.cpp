@@ -80,7 +80,7 @@ TEST_F(RunModules, RestartNoServerOnADeadMachine) {
 
 TEST_F(RunModules, ReportACommittedEntryThatIsOnNoDisk) {
   checks_.raft.check_durability(deployment_.servers.at(0), {raft::Index(9), raft::Term(1)});
-  EXPECT_THAT(violation(), testing::StartsWith("durability: server 1 counts index 9"));
+  EXPECT_THAT(violation(), testing::StartsWith("durability: server 1 considers index 9"));
 }
 
 TEST_F(RunModules, NeitherRecoverAMajorityNorRestoreAnUnreadableBackup) {

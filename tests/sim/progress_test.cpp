@@ -43,7 +43,7 @@ TEST(Holds, OfClientsMustExistOnTheServers) {
     {"at": "6s", "do": "heal"}], "checks": [{"linearizable": "*"}])");
   ASSERT_TRUE(outcome.violation);
   EXPECT_EQ(outcome.violation->check, "linearizable");
-  EXPECT_NE(outcome.violation->what.find("counts on its hold with token"), std::string::npos)
+  EXPECT_NE(outcome.violation->what.find("still relies on its hold with token"), std::string::npos)
       << outcome.violation->what;
 }
 

@@ -92,7 +92,7 @@ TEST(Results, AreNotDeterministicWhereASeedCameToTwoDigests) {
   const auto all = read({file_of({1, 2, 3, 4, 5}), other});
   EXPECT_EQ(all.front().verdict(), Verdict::not_deterministic);
   EXPECT_EQ(all.front().not_deterministic,
-            "seed 3 came to the digests 0000000000000bb8 and 0000000000000bb9");
+            "seed 3 produced different digests: 0000000000000bb8 and 0000000000000bb9");
 }
 
 TEST(Results, OfARunThatWasStoppedAreInconclusive) {
@@ -138,21 +138,23 @@ TEST(Results, KnowWhatStruckInNoneOfTheSeedsThatPassed) {
 }
 
 TEST(Results, SayWhatIsWrongWithAFile) {
-  EXPECT_EQ(results_error(""), "r.jsonl: empty: expected what `raftsim run --report` writes");
+  EXPECT_EQ(results_error(""), "r.jsonl: the file is empty; expected the output of `raftsim run --report`");
   EXPECT_EQ(results_error("{}\n"),
-            "r.jsonl:1: no results of raftsim: expected what `raftsim run --report` writes");
+            "r.jsonl:1: not a raftsim results file: expected the output of `raftsim run --report`");
   EXPECT_EQ(results_error("{\"raftsim_results\": 2}\n"),
-            "r.jsonl:1: results of another version of raftsim: expected format 1");
+            "r.jsonl:1: unsupported results format; this raftsim reads format 1");
   EXPECT_EQ(results_error("{\"raftsim_results\": 1}\n{\"of\": \"story\"}\n"),
-            "r.jsonl:2: no line before it tells of the scenario 'story'");
-  EXPECT_EQ(results_error("{\"raftsim_results\": 1}\noops\n").rfind("r.jsonl:2: no results of raftsim: ", 0),
-            0u);
+            "r.jsonl:2: result for the undeclared scenario 'story'");
+  EXPECT_EQ(
+      results_error("{\"raftsim_results\": 1}\noops\n").rfind("r.jsonl:2: not a raftsim results file: ", 0),
+      0u);
   auto scenario = story();
   scenario.text_digest = 1;
   std::vector<Results> all;
   EXPECT_TRUE(read_results(file_of({1}), "a.jsonl", all).ok());
   EXPECT_EQ(read_results(file_of({2}, scenario), "b.jsonl", all).error(),
-            "b.jsonl:2: these are results of another text of 'story', or of another way to run it");
+            "b.jsonl:2: cannot merge results of 'story': the scenario file or the swarm mode differs between "
+            "the runs");
 }
 
 }  // namespace

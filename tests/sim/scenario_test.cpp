@@ -24,12 +24,11 @@ TEST(Scenario, PointsAtAnUnknownKey) {
 
 TEST(Scenario, RefusesAWrongType) {
   EXPECT_EQ(scenario_error(scenario_with(",\n\"cluster\": {\"servers\": \"five\"}")),
-            "s.json:2:24: cluster.servers: expected a whole number from 1 to 200, not \"five\"");
+            "s.json:2:24: cluster.servers: expected an integer from 1 to 200, not \"five\"");
 }
 
 TEST(Scenario, RefusesAKeyThatStandsTwice) {
-  EXPECT_EQ(scenario_error(scenario_with(",\n\"name\": \"y\"")),
-            "s.json:1:16: name: this key stands here twice");
+  EXPECT_EQ(scenario_error(scenario_with(",\n\"name\": \"y\"")), "s.json:1:16: name: duplicate key");
 }
 
 TEST(Scenario, RefusesAProbabilityBeyondMillionths) {
@@ -44,33 +43,33 @@ std::string error_of_workload(const std::string& load) {
 }
 
 TEST(Scenario, RefusesWhatAProgramDoesNotDo) {
-  EXPECT_EQ(
-      error_of_workload(R"({"program": "locks", "lease": "1s"})"),
-      "s.json:2:44: workload[0].lease: the program 'locks' has no such key; it has keys, of, hold, mix, "
-      "pause, rate");
+  EXPECT_EQ(error_of_workload(R"({"program": "locks", "lease": "1s"})"),
+            "s.json:2:44: workload[0].lease: the program 'locks' does not take this key; it takes keys, of, "
+            "hold, mix, pause, rate");
   EXPECT_EQ(error_of_workload(R"({"program": "detached", "max_hold": "50ms"})"),
             "s.json:2:50: workload[0].max_hold: expected 100ms to 8760h");
   EXPECT_EQ(error_of_workload(R"({"program": "locks", "max_hold": "1s"})"),
-            "s.json:2:47: workload[0].max_hold: the program 'locks' has no such key; it has keys, of, hold, "
-            "mix, pause, rate");
+            "s.json:2:47: workload[0].max_hold: the program 'locks' does not take this key; it takes keys, "
+            "of, hold, mix, pause, rate");
   EXPECT_EQ(error_of_workload(R"({"program": "upload", "session": "round"})"),
-            "s.json:2:47: workload[0].session: the program 'upload' does not work in rounds");
+            "s.json:2:47: workload[0].session: the program 'upload' does not run in rounds");
   EXPECT_EQ(error_of_workload(R"({"program": "detached", "mix": {"lapse": 0}})"),
-            "s.json:2:45: workload[0].mix: expected one weight above 0 at least");
+            "s.json:2:45: workload[0].mix: expected at least one weight above 0");
 }
 
 TEST(Scenario, RefusesARunUnderItself) {
   EXPECT_EQ(error_of_workload(R"({"program": "reenter", "under": 1})"),
-            "s.json:2:46: workload[0].under: no client runs under itself");
+            "s.json:2:46: workload[0].under: a client cannot be nested in itself");
   EXPECT_EQ(error_of_workload(R"({"clients": [2], "program": "reenter", "under": 4})"),
-            "s.json:2:62: workload[0].under: expected a whole number from 1 to 3, not 4");
+            "s.json:2:62: workload[0].under: expected an integer from 1 to 3, not 4");
   EXPECT_EQ(error_of_workload(R"({"clients": [2], "program": "reenter", "under": 1, "session": "client"})"),
-            "s.json:2:76: workload[0].session: who runs under another has a session a round");
+            "s.json:2:76: workload[0].session: must be \"round\" with 'under', because a nested client opens "
+            "one session per round");
   EXPECT_EQ(error_of_workload(R"({"clients": [2, 3], "program": "reenter", "under": 1})"), "none");
   EXPECT_NE(error_of_workload(R"({"clients": [2, 3], "program": "multi", "under": 1})").find("several names"),
             std::string::npos);
   EXPECT_NE(
-      error_of_workload(R"({"clients": [2, 3], "program": "locks", "under": 1})").find("gives up waiting"),
+      error_of_workload(R"({"clients": [2, 3], "program": "locks", "under": 1})").find("can stop waiting"),
       std::string::npos);
 }
 
@@ -81,7 +80,7 @@ TEST(Scenario, ReadsARateAsPartsPerMillion) {
 }
 
 TEST(Scenario, SaysWhereTheJsonBreaks) {
-  EXPECT_EQ(scenario_error("{\"raftsim\": 1,\n  oops}").rfind("s.json:2:3: not JSON", 0), 0u)
+  EXPECT_EQ(scenario_error("{\"raftsim\": 1,\n  oops}").rfind("s.json:2:3: invalid JSON", 0), 0u)
       << scenario_error("{\"raftsim\": 1,\n  oops}");
 }
 
@@ -152,20 +151,19 @@ TEST(Scenario, RefusesAStepBehindTheEndOfItsTimeline) {
     return scenario_error(
         scenario_with(",\n\"timeline\": [" + step + ", {\"at\": \"60s\", \"do\": \"heal\"}]"));
   };
-  EXPECT_EQ(
-      steps(R"({"at": "70s", "do": "crash", "select": "one"})"),
-      "s.json:2:21: timeline[0].at: comes behind the end of the timeline, 1m: this never happens; 'heal' "
-      "with a time, or 'limits.sim', says when that is");
-  EXPECT_NE(steps(R"({"every": "61s", "do": "crash", "select": "one"})").find("longer than until the end"),
+  EXPECT_EQ(steps(R"({"at": "70s", "do": "crash", "select": "one"})"),
+            "s.json:2:21: timeline[0].at: is after the end of the timeline at 1m, so this step never runs; "
+            "extend the timeline with a later 'heal' step or 'limits.sim'");
+  EXPECT_NE(steps(R"({"every": "61s", "do": "crash", "select": "one"})").find("first fires after the end"),
             std::string::npos);
   EXPECT_EQ(steps(R"({"at": {"uniform": ["50s", "70s"]}, "do": "crash", "select": "one"})"), "none");
 }
 
 TEST(Scenario, RefusesTwoProgramsThatWouldUploadUnderTheSameNames) {
-  EXPECT_EQ(scenario_error(R"({"raftsim": 1, "name": "x", "checks": [],
+  EXPECT_EQ(
+      scenario_error(R"({"raftsim": 1, "name": "x", "checks": [],
 "workload": [{"program": "upload"}, {"program": "upload_once"}]})"),
-            "s.json:2:13: workload: 'upload' and 'upload_once' share the names of their objects: take one of "
-            "them");
+      "s.json:2:13: workload: 'upload' and 'upload_once' use the same object names; keep only one of them");
 }
 
 TEST(Scenario, SaysHowACheckIsWritten) {
@@ -219,7 +217,7 @@ TEST(ScenarioErrors, SayWhatWouldBeRight) {
       {R"("timeline": [{"at": "1s", "do": "crash", "select": "holder"}])", "did you mean 'holder:LOCK'?"},
       {R"("timeline": [{"at": "1s", "do": "pause"}])",
        R"('select' is missing; it is written as in "select": "leader")"},
-      {R"("timeline": [{"do": "recover"}])", "nothing says when"},
+      {R"("timeline": [{"do": "recover"}])", "the step has no trigger"},
       {R"("timeline": [{"random": "6/m", "do": "recover"}])",
        R"(expected an object such as {"rate": "6/m"}, not "6/m")"},
       {R"("network": {"loss": "5%"})", "not \"5%\""}};
@@ -231,15 +229,15 @@ TEST(ScenarioErrors, SayWhatWouldBeRight) {
 
 TEST(ScenarioErrors, NameTheSlipsOfJson) {
   const std::pair<const char*, const char*> kSlips[] = {
-      {R"({"raftsim": 1,})", "s.json:1:15: not JSON: a comma with nothing behind it"},
-      {"{\"raftsim\": 1\n \"name\": 2}", "s.json:2:2: not JSON: a comma is missing before this"},
-      {"{'raftsim': 1}", "s.json:1:2: not JSON: a text stands in double quotes"},
-      {"{\"raftsim\": 1, // x\n}", "s.json:1:16: not JSON: JSON has no comments"},
-      {R"({"raftsim": 1)", "the text ends too early"},
+      {R"({"raftsim": 1,})", "s.json:1:15: invalid JSON: trailing comma"},
+      {"{\"raftsim\": 1\n \"name\": 2}", "s.json:2:2: invalid JSON: missing comma before this token"},
+      {"{'raftsim': 1}", "s.json:1:2: invalid JSON: strings need double quotes"},
+      {"{\"raftsim\": 1, // x\n}", "s.json:1:16: invalid JSON: JSON does not allow comments"},
+      {R"({"raftsim": 1)", "unexpected end of file"},
       {R"({"raftsim": True})",
-       "s.json:1:13: not JSON: expected a text in double quotes, a number, true, false"},
+       "s.json:1:13: invalid JSON: expected a string in double quotes, a number, true, false"},
       {"{\"name\": \"caf\xE9\"}", "save the file as UTF-8"},
-      {R"({"raftsim": 1} {})", "something follows the end"}};
+      {R"({"raftsim": 1} {})", "unexpected text after the end"}};
   for (const auto& [slip, expected] : kSlips)
     EXPECT_NE(scenario_error(slip).find(expected), std::string::npos) << scenario_error(slip);
 }

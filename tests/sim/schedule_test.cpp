@@ -24,7 +24,7 @@ TEST(Schedule, IsReadAsItIsWritten) {
 
 TEST(Schedule, StandsInsteadOfSeeds) {
   EXPECT_EQ(scenario_error(scenario_with(",\n\"seeds\": [1], \"schedule\": {\"plain\": true}")),
-            "s.json:2:27: schedule: stands instead of 'seeds', not beside it");
+            "s.json:2:27: schedule: cannot be combined with 'seeds'");
 }
 
 TEST(Schedule, IsPlainOrOfASeed) {
@@ -32,7 +32,7 @@ TEST(Schedule, IsPlainOrOfASeed) {
   EXPECT_EQ(scenario_error(scenario_with(",\n\"schedule\": {}")), either);
   EXPECT_EQ(scenario_error(scenario_with(",\n\"schedule\": {\"plain\": true, \"seed\": 1}")), either);
   EXPECT_EQ(scenario_error(scenario_with(",\n\"schedule\": {\"plain\": false}")),
-            "s.json:2:23: schedule.plain: expected true, or leave it out");
+            "s.json:2:23: schedule.plain: expected true; omit the key to turn it off");
 }
 
 TEST(Schedule, NamesWhatIsWrongWithDraws) {
@@ -40,11 +40,11 @@ TEST(Schedule, NamesWhatIsWrongWithDraws) {
     return scenario_error(
         scenario_with(",\n\"schedule\": {\"plain\": true, \"draws\": {\"faults\": " + text + "}}"));
   };
-  EXPECT_EQ(draws("[[3]]"), "s.json:2:50: schedule.draws.faults[0]: expected [number of the draw, value, …]");
+  EXPECT_EQ(draws("[[3]]"), "s.json:2:50: schedule.draws.faults[0]: expected [draw number, value, …]");
   EXPECT_EQ(draws("[[3, 1, 1], [4, 1]]"),
-            "s.json:2:61: schedule.draws.faults[1]: draws come in the order of their numbers");
+            "s.json:2:61: schedule.draws.faults[1]: draws must be sorted by number");
   EXPECT_NE(draws("[[3, \"18446744073709551616\"]]").find("expected at most 2^64 - 1"), std::string::npos);
-  EXPECT_NE(draws("[[3, \"many\"]]").find("expected a whole number"), std::string::npos);
+  EXPECT_NE(draws("[[3, \"many\"]]").find("expected an integer"), std::string::npos);
 }
 
 TEST(Schedule, NamesTheNearestSite) {
@@ -90,9 +90,9 @@ TEST(Schedule, RefusesStreamsAndSitesThatTheScenarioDoesNotHave) {
   EXPECT_NE(schedule(R"("flips": [["network s1>c9", "loss", 1]])").find("has no stream 'network s1>c9'"),
             std::string::npos);
   EXPECT_NE(schedule(R"("flips": [["disk 1", "loss", 1]])")
-                .find("no loss strikes in the stream 'disk 1': there strike crash_before"),
+                .find("no loss fault exists in the stream 'disk 1'; valid faults: crash_before"),
             std::string::npos);
-  EXPECT_NE(schedule(R"("flips": [["disk 1", "torn", 1]])").find("no torn strikes"), std::string::npos)
+  EXPECT_NE(schedule(R"("flips": [["disk 1", "torn", 1]])").find("no torn fault exists"), std::string::npos)
       << "in memory";
   EXPECT_EQ(schedule(R"("flips": [["timer 3", "late_timer", 1]], "draws": {"faults": [[0, 1]]})"), "none");
 }

@@ -150,7 +150,7 @@ TEST(Shrink, IsStoppedWithWhatItHas) {
   EXPECT_FALSE(shrunk->finished);
   EXPECT_TRUE(run_seed(parse_scenario(shrunk->text, "small").value(), 0).violation);
   options.stop = [] { return true; };
-  EXPECT_NE(shrink(kPlanted, seed, "small", options).error().find("stopped before"), std::string::npos);
+  EXPECT_NE(shrink(kPlanted, seed, "small", options).error().find("interrupted before"), std::string::npos);
 }
 
 TEST(Regressions, PassAsLongAsTheirBugIsMended) {

@@ -38,7 +38,7 @@ TEST(WorldFields, NamesTheNearestZone) {
   EXPECT_EQ(world_error(kZones + R"("network": {"links": [{"from": "zone:bb", "to": "any"}]})"),
             "s.json:2:119: network.links[0].from: unknown zone 'bb', did you mean 'b'?");
   EXPECT_NE(
-      world_error(R"("network": {"links": [{"from": "zone:a", "to": "any"}]})").find("there are no zones"),
+      world_error(R"("network": {"links": [{"from": "zone:a", "to": "any"}]})").find("no zones are defined"),
       std::string::npos);
 }
 
@@ -59,7 +59,7 @@ TEST(WorldFields, TurnsClockJumpsIntoStepsOfTheTimeline) {
   EXPECT_EQ(scenario->timeline[0].select.selector, Selector::client);
   EXPECT_EQ(base::get<ClockJump>(scenario->timeline[0].action).by_ns.least(), -1'000'000'000);
   EXPECT_NE(world_error(R"("clock": {"jumps": {"rate": "2/m", "by": "-1s", "of": "monotonic"}})")
-                .find("only forward"),
+                .find("only jump forward"),
             std::string::npos);
 }
 
@@ -75,7 +75,8 @@ TEST(WorldFields, GivesAMachineAClockOfItsOwn) {
 TEST(TimelineFields, RefusesAPeerOfWhatIsNoMessage) {
   EXPECT_NE(
       world_error(R"("timeline": [{"when": {"event": "joint"}, "do": "crash", "select": "event.peer"}])")
-          .find("expected a 'when' of a message, such as vote_granted: nothing else is for anybody"),
+          .find("this selector requires a 'when' trigger on a message, such as vote_granted, because only a "
+                "message has a recipient"),
       std::string::npos);
   EXPECT_NE(
       world_error(R"("timeline": [{"at": "1s", "do": "crash", "select": "event.peer"}])").find("a message"),
@@ -100,7 +101,7 @@ TEST(TimelineFields, AnUpgradeBeginsWithTheFirstReleaseUnlessTheClusterSaysOther
 TEST(TimelineFields, AFaultThatIsNeverHealedHasNoEnd) {
   EXPECT_NE(world_error(
                 R"("timeline": [{"at": "1s", "do": "crash", "select": "one", "heal": "never", "for": "1s"}])")
-                .find("lasts for ever"),
+                .find("'for' cannot be combined with \"heal\": \"never\""),
             std::string::npos);
   const auto scenario =
       parse(R"("timeline": [{"at": "1s", "do": "pause", "select": "one", "heal": "never"}])");
@@ -130,7 +131,7 @@ TEST(WorkloadFields, MixesOnlyWhatTheProgramDoes) {
   EXPECT_EQ(workload_error(R"({"program": "status", "mix": {"read": 1, "write": 2}})"), "none");
   EXPECT_NE(workload_error(R"({"program": "status", "mix": {"reed": 1}})").find("did you mean 'read'?"),
             std::string::npos);
-  EXPECT_NE(workload_error(R"({"program": "upload", "mix": {"read": 1}})").find("has no such key"),
+  EXPECT_NE(workload_error(R"({"program": "upload", "mix": {"read": 1}})").find("does not take this key"),
             std::string::npos);
   EXPECT_NE(workload_error(R"({"program": "locks", "mix": {"try": 0}})").find("above 0"), std::string::npos);
 }
@@ -147,16 +148,16 @@ std::string step_error(const std::string& step) {
 
 TEST(TimelineFields, RefusesWhatAnEventNeverTells) {
   EXPECT_NE(step_error(R"({"at": "1s", "do": "crash", "select": "event.node"})")
-                .find("timeline[0].select: only a step with 'when' has an event"),
+                .find("timeline[0].select: this selector requires a 'when' trigger"),
             std::string::npos);
   const auto when = [](const std::string& event, const std::string& where, const std::string& select) {
     return step_error(R"({"when": {"event": ")" + event + R"(", "where": {)" + where +
                       R"(}}, "do": "pause", "for": "1s", "select": ")" + select + "\"}");
   };
   EXPECT_NE(when("leader_elected", R"("lock": "lock/1")", "leader")
-                .find("where.lock: the event 'leader_elected' tells no lock"),
+                .find("where.lock: the event 'leader_elected' has no lock"),
             std::string::npos);
-  EXPECT_NE(when("leader_elected", "", "event.client").find("the event 'leader_elected' tells no client"),
+  EXPECT_NE(when("leader_elected", "", "event.client").find("the event 'leader_elected' has no client"),
             std::string::npos);
   EXPECT_NE(when("hold_ended", R"("reason": "broke")", "leader").find("did you mean 'broken'?"),
             std::string::npos);

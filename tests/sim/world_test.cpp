@@ -32,11 +32,11 @@ TEST(World, TellsTheFirstEventThatTwoRunsDoNotShare) {
   other[3].kind = EventKind::disk_done;
   other[3].actor = 4;
   const auto told = difference(scenario, one, other).value_or("");
-  EXPECT_EQ(told.rfind("the runs part at event 4: first at ", 0), 0u) << told;
+  EXPECT_EQ(told.rfind("the runs diverge at event 4: first at ", 0), 0u) << told;
   EXPECT_NE(told.find("disk_done of server 5"), std::string::npos) << told;
   other = one;
   other.resize(4);
-  EXPECT_NE(difference(scenario, one, other).value_or("").find("then the run is over"), std::string::npos);
+  EXPECT_NE(difference(scenario, one, other).value_or("").find("then the end of the run"), std::string::npos);
 }
 
 TEST(World, RunsAnotherSeedAnotherWay) {
@@ -100,10 +100,10 @@ TEST(World, TellsWhichChecksHadNothingToJudge) {
   };
   using Checks = std::vector<std::string>;
   EXPECT_EQ(judged(R"(["raft_invariants", {"linearizable": "lock/*"}])"), Checks{});
-  EXPECT_EQ(judged("[]"), Checks{"\"checks\" names none"});
-  EXPECT_EQ(judged("[{}]"), Checks{"\"checks\" names none"});
+  EXPECT_EQ(judged("[]"), Checks{"\"checks\" lists no check"});
+  EXPECT_EQ(judged("[{}]"), Checks{"\"checks\" lists no check"});
   EXPECT_EQ(judged(R"([{"linearizable": "lock/*"}, {"linearizable": "nightly*"}])"),
-            Checks{"linearizable: no client took or wrote a name that matches \"nightly*\""});
+            Checks{"linearizable: no client acquired or wrote a name that matches \"nightly*\""});
   EXPECT_EQ(judged(R"(["each_once", "fence_monotonic_at_store"])").size(), 2u);
 }
 

@@ -16,52 +16,51 @@ namespace {
 // The keys are names of checks, or of the invariants that follow `raft_invariants:` (sim/checks.md).
 const std::map<std::string, const char*>& meanings() {
   static const std::map<std::string, const char*> kMeanings = {
-      {"linearizable", "What clients were answered can't all be true of one lock service."},
-      {"stale_reads", "A client read something that was never so at any one time."},
-      {"fence_monotonic_at_store",
-       "The store accepted a write of a client whose lock somebody else had since had."},
-      {"each_once", "Something that was to happen once happened twice, or not at all."},
-      {"converge_within", "After all faults were over the cluster did not come to rest."},
-      {"progress", "Somebody waits in vain although nothing is broken."},
-      {"availability_min", "Clients were answered too seldom."},
-      {"store_recovered", "A server's disk did not give back what it had acknowledged."},
-      {"core_check", "The program itself noticed a state that must not be."},
-      {"waits_in_vain", "Somebody waits for a lock that is free for him."},
-      {"election_safety", "Two servers led in the same term."},
+      {"linearizable", "The replies to the clients are not linearizable."},
+      {"stale_reads", "A stale read returned a state that never existed."},
+      {"fence_monotonic_at_store", "The object store accepted a write with an outdated fencing token."},
+      {"each_once", "An upload that must happen exactly once happened twice or not at all."},
+      {"converge_within", "The cluster did not converge after all faults had ended."},
+      {"progress", "A client or server made no progress although a healthy majority was reachable."},
+      {"availability_min", "Availability was below the required minimum."},
+      {"store_recovered", "A server's store lost acknowledged data."},
+      {"core_check", "An internal consistency check failed."},
+      {"waits_in_vain", "A waiter was not granted a lock that is available."},
+      {"election_safety", "Two servers were leader in the same term."},
       {"one_vote", "A server voted for two candidates in the same term."},
-      {"follows_another", "A server followed somebody who doesn't lead its term."},
-      {"leader_append_only", "A leader changed what already stood in its log."},
-      {"log_matching", "Two logs have the same entry, but differ before it."},
-      {"leader_completeness", "A new leader lacks an entry that was committed."},
-      {"state_machine_safety", "Two servers applied different entries at the same place of the log."},
-      {"state_divergence", "Two servers applied the same entries and came to different states."},
-      {"term_falls", "A server went back to an earlier term."},
-      {"commit_falls", "A server took back what it had called committed."},
-      {"applied_falls", "A server took back what it had applied."},
+      {"follows_another", "A server followed a server that is not the leader of its term."},
+      {"leader_append_only", "A leader overwrote or removed entries of its own log."},
+      {"log_matching", "Two logs contain the same entry but differ before it."},
+      {"leader_completeness", "A new leader lacks a committed entry."},
+      {"state_machine_safety", "Two servers applied different entries at the same log index."},
+      {"state_divergence", "Two servers applied the same entries but reached different states."},
+      {"term_falls", "A server's term decreased."},
+      {"commit_falls", "A server's commit index decreased."},
+      {"applied_falls", "A server's applied index decreased."},
       {"applied_beyond_commit", "A server applied an entry that was not committed."},
-      {"commit_beyond_log", "A server calls entries committed that it doesn't have."},
-      {"committed_entry_removed", "A committed entry is gone from a log."},
-      {"elected_without_quorum", "A server leads without the votes of a majority."},
-      {"leads_without_quorum", "A server goes on leading though no majority answers it."},
-      {"vote_unasked", "A vote was given that nobody had asked for."},
-      {"vote_for_an_older_log", "A server voted for a candidate that lacks some of its entries."},
-      {"vote_against_a_leader", "A server voted for a new leader while it heard from the old one."},
-      {"vote_refused", "A server refused a vote that it had to give."},
-      {"commits_an_older_term", "A leader committed an entry of an earlier term by counting copies."},
-      {"commit_untold", "A server calls more committed than its leader told it."},
-      {"commit_unseen", "A server calls entries committed that it never compared with its leader's."},
-      {"accepts_unseen", "A server acknowledged entries that it never compared with its leader's."},
-      {"refuses_what_is_committed", "A server refused committed entries of its leader."},
-      {"match_unheard", "A leader counts copies that nobody has confirmed."},
-      {"persist_before_send", "A server promised something before it was on its disk."},
-      {"vote_forgotten", "After a crash a server has forgotten its vote."},
-      {"term_forgotten", "After a crash a server has forgotten its term."},
-      {"durable_entry_lost", "After a crash an acknowledged entry is gone."},
-      {"durability", "An entry counts as committed that is not on the disks of a majority."},
-      {"read_unconfirmed", "A leader answered a read without making sure that it still leads."},
-      {"stale_read_index", "A read was answered with a state older than what was committed."},
-      {"lease_outlived", "An old leader answered reads though a new one was elected."},
-      {"log_clock_ahead", "The cluster's clock ran ahead, so that leases end too early."},
+      {"commit_beyond_log", "A server's commit index is beyond the end of its log."},
+      {"committed_entry_removed", "A committed entry was removed from a log."},
+      {"elected_without_quorum", "A server became leader without the votes of a majority."},
+      {"leads_without_quorum", "A leader did not step down after losing contact with the majority."},
+      {"vote_unasked", "A server granted a vote that was not requested."},
+      {"vote_for_an_older_log", "A server voted for a candidate whose log is less up to date than its own."},
+      {"vote_against_a_leader", "A server voted for a candidate while it was in contact with a leader."},
+      {"vote_refused", "A server refused a vote that it had to grant."},
+      {"commits_an_older_term", "A leader committed an entry of an earlier term by counting replicas."},
+      {"commit_untold", "A follower's commit index is ahead of what its leader sent."},
+      {"commit_unseen", "A follower committed entries that it had not matched against the leader's log."},
+      {"accepts_unseen", "A follower acknowledged entries that it had not matched against the leader's log."},
+      {"refuses_what_is_committed", "A follower rejected committed entries from its leader."},
+      {"match_unheard", "A leader counted replicas that were never acknowledged."},
+      {"persist_before_send", "A server sent a message before the state that it depends on was on disk."},
+      {"vote_forgotten", "A server lost its vote in a crash."},
+      {"term_forgotten", "A server lost its term in a crash."},
+      {"durable_entry_lost", "A server lost an acknowledged entry in a crash."},
+      {"durability", "A committed entry is not on the disks of a majority."},
+      {"read_unconfirmed", "A leader served a read without confirming its leadership."},
+      {"stale_read_index", "A read returned a state older than the commit index."},
+      {"lease_outlived", "A former leader served reads after a new leader was elected."},
+      {"log_clock_ahead", "The log clock ran ahead, so leases can expire too early."},
   };
   return kMeanings;
 }
@@ -107,13 +106,13 @@ std::string grants_in_conflict(const sim::Examined& run, const check::Operation&
   const auto token = std::to_string(*token_of(first));
   const auto late_token = std::to_string(*token_of(second));
   if (token == late_token)
-    return who + " and " + late + " were both given " + first.key + " with token " + token + ".";
+    return who + " and " + late + " were both granted " + first.key + " with token " + token + ".";
   if (*token_of(second) < *token_of(first) && second.start > *first.end)
-    return late + " was given token " + late_token + " after " + who + " had token " + token +
-           ": tokens must rise.";
-  return late + " was given " + second.key + " at " + time_text(Time(*second.end)) + " (token " + late_token +
-         ") while " + who + " still held it (token " + token + ", since " + time_text(Time(*first.end)) +
-         ").";
+    return late + " was granted token " + late_token + " after " + who + " had received token " + token +
+           ", but fencing tokens must increase.";
+  return late + " was granted " + second.key + " at " + time_text(Time(*second.end)) + " (token " +
+         late_token + ") while " + who + " still held it (token " + token + ", since " +
+         time_text(Time(*first.end)) + ").";
 }
 
 // Describes a re-acquisition of another client's hold. Returns nullopt if the hold is the client's own or its
@@ -127,12 +126,14 @@ std::optional<std::string> entry_in_conflict(const sim::Examined& run, const che
   });
   if (first == run.operations.end() || first->client == entered.client) return std::nullopt;
   const auto holder = client_name(run, first->client);
-  auto text = client_name(run, entered.client) + " was let into " + holder + "'s hold of " + entered.key +
+  auto text = client_name(run, entered.client) + " re-acquired " + holder + "'s hold of " + entered.key +
               " (token " + std::to_string(granted->token) + ") at " + time_text(Time(*entered.end));
   if (!entered.asker || !first->asker) return text + ".";
   const bool under = std::ranges::count(entered.asker->under, first->asker->session) > 0;
   const bool shown = std::ranges::count(entered.asker->shown, granted->token) > 0;
-  return text + (under || shown ? "." : ", though it neither runs under " + holder + " nor shows its token.");
+  return text + (under || shown ? "."
+                                : ", although its session is not nested in that of " + holder +
+                                      " and it did not present the token.");
 }
 
 // Describes a read of a value that was replaced before the read began. Returns nullopt for other conflicts.
@@ -143,9 +144,9 @@ std::optional<std::string> old_read_in_conflict(const sim::Examined& run, const 
   for (const auto& operation : run.conflict->core) {
     const auto* written = check::outcome<check::StatusWritten>(operation);
     if (!written || written->revision <= revision || *operation.end > read.start) continue;
-    return client_name(run, read.client) + " read an old state of " + read.key + " at " +
+    return client_name(run, read.client) + " read a stale state of " + read.key + " at " +
            time_text(Time(*read.end)) + " (revision " + std::to_string(revision) +
-           "): " + client_name(run, operation.client) + " had been told at " +
+           "): " + client_name(run, operation.client) + " had received confirmation at " +
            time_text(Time(*operation.end)) + " that it was replaced (revision " +
            std::to_string(written->revision) + ").";
   }
@@ -164,11 +165,11 @@ std::string cause_of_conflict(const sim::Examined& run) {
   if (const auto entry = entry_in_conflict(run, *last)) return *entry;
   if (const auto old = old_read_in_conflict(run, *last)) return *old;
   const auto others = core.size() - 1;
-  return client_name(run, last->client) + " asked for \"" + request_text(*last) + "\" on " + last->key +
-         " and was answered \"" + reply_text(*last) + "\" at " + time_text(Time(*last->end)) +
-         (others == 0 ? ". That can't be."
-                      : ". That can't be, given the " + std::to_string(others) + " other answer" +
-                            (others == 1 ? "" : "s") + " in red.");
+  return client_name(run, last->client) + " sent \"" + request_text(*last) + "\" for " + last->key +
+         " and received \"" + reply_text(*last) + "\" at " + time_text(Time(*last->end)) +
+         (others == 0 ? ". No valid history allows this reply."
+                      : ". This contradicts the " + std::to_string(others) + " other operation" +
+                            (others == 1 ? "" : "s") + " shown in red.");
 }
 
 std::string cause_in_words(const sim::Examined& run) {
@@ -177,9 +178,9 @@ std::string cause_in_words(const sim::Examined& run) {
   const auto& held = *run.outlived;
   for (const auto& granted : run.record.granted) {
     if (granted.token != held.token || granted.name != held.name || !granted.to) continue;
-    return name_of(run, held.client) + " still counted on " + held.name + " (token " +
+    return name_of(run, held.client) + " still relied on " + held.name + " (token " +
            std::to_string(held.token) + ") until " + time_text(held.to.value_or(run.record.end)) +
-           "; the servers had ended that hold at " + time_text(*granted.to) + ".";
+           ", but the servers had ended that hold at " + time_text(*granted.to) + ".";
   }
   return cause_of(run.violation);
 }

@@ -25,13 +25,13 @@ std::string request_text(const check::Operation& operation) {
 }
 
 std::string reply_text(const check::Operation& operation) {
-  return operation.ret ? check::describe(operation.ret) : "no answer";
+  return operation.ret ? check::describe(operation.ret) : "no reply";
 }
 
 std::string role_text(const sim::ServerState& state) {
-  if (!state.lives) return "no server yet";
+  if (!state.lives) return "not started";
   const std::string role =
-      state.part == sim::Part::pre_candidate ? "asks whether to stand" : sim::name_of(state.part);
+      state.part == sim::Part::pre_candidate ? "pre-candidate" : sim::name_of(state.part);
   return (state.paused ? "paused " : "") + role +
          (state.part == sim::Part::down ? "" : ", term " + std::to_string(state.term));
 }

@@ -27,14 +27,14 @@ constexpr int kLane = 46;  // the height of a server's lane, with space for mess
 constexpr std::size_t kRolesMax = 60;
 constexpr int kMargin = 110;  // space for labels at the right edge
 constexpr std::size_t kVotesNamed = 24;
-const std::string kCounts = "counts on it: token ";
-const std::string kOver = "still, but it is over";
+const std::string kCounts = "local lease: token ";
+const std::string kOver = "ended on the servers";
 
-// Clients and terms use different colours.
-std::string term_colour(std::uint64_t term) {
+// Clients and terms use different colors.
+std::string term_color(std::uint64_t term) {
   return " hue" + std::to_string(term % 3);
 }
-std::string client_colour(Place client) {
+std::string client_color(Place client) {
   return " hue" + std::to_string(3 + client % 3);
 }
 
@@ -44,12 +44,12 @@ std::string role_class(const sim::ServerState& state) {
   const std::string paused = state.paused ? " paused" : "";
   switch (state.part) {
     case sim::Part::leader:
-      return "leader" + term_colour(state.term) + paused;
+      return "leader" + term_color(state.term) + paused;
     case sim::Part::candidate:
     case sim::Part::pre_candidate:
-      return "candidate" + term_colour(state.term) + paused;
+      return "candidate" + term_color(state.term) + paused;
     default:
-      return "follower" + term_colour(state.term) + paused;
+      return "follower" + term_color(state.term) + paused;
   }
 }
 
@@ -86,7 +86,7 @@ class Drawing {
     };
     return {"<svg class=\"names\"" + size(kNamesWidth) + " aria-hidden=\"true\">" + names_ + "</svg>",
             "<svg class=\"lanes\"" + size(axis_.width() + kMargin) + " role=\"img\" aria-label=\"" +
-                "the run from " + time_text(axis_.from()) + " to " + time_text(axis_.to()) + "\">" + under_ +
+                "timeline from " + time_text(axis_.from()) + " to " + time_text(axis_.to()) + "\">" + under_ +
                 lanes_ + "<line class=\"now\" x1=\"0\" y1=\"0\" x2=\"0\" y2=\"" + std::to_string(y_) +
                 "\"/></svg>",
             axis_};
@@ -207,7 +207,7 @@ class Drawing {
       lanes_ += cli::svg::bar(place, kind + (operation->end ? "" : " open"), label_of(*operation),
                               name_of(run_, client) + ", " + operation->key + ": " +
                                   request_text(*operation) + " at " + time_text(Time(operation->start)) +
-                                  "; answer: " + reply_text(*operation) +
+                                  "; reply: " + reply_text(*operation) +
                                   (operation->end ? " at " + time_text(Time(*operation->end)) : ""));
     }
     y_ += static_cast<int>(ends.size()) * kRow;
@@ -230,14 +230,13 @@ class Drawing {
       const auto to = hold.to.value_or(axis_.to());
       const auto over = ended(hold);
       const auto token = "token " + std::to_string(hold.token);
-      const auto title = name_of(run_, client) + " counts on " + hold.name + " (" + token + ") from " +
+      const auto title = name_of(run_, client) + " relies on " + hold.name + " (" + token + ") from " +
                          time_text(hold.from) + " to " + time_text(to);
-      lanes_ +=
-          cli::svg::bar(box(hold.from, over ? std::min(*over, to) : to, y_, kBar),
-                        "believes" + client_colour(client), kCounts + std::to_string(hold.token), title);
+      lanes_ += cli::svg::bar(box(hold.from, over ? std::min(*over, to) : to, y_, kBar),
+                              "believes" + client_color(client), kCounts + std::to_string(hold.token), title);
       if (over && *over < to)
         lanes_ += cli::svg::bar(box(*over, to, y_, kBar), "wrong", kOver,
-                                title + "; the servers ended it at " + time_text(*over));
+                                title + "; the servers ended the hold at " + time_text(*over));
     }
     y_ += kRow;
   }
@@ -245,18 +244,18 @@ class Drawing {
   void draw_granted() {
     if (!selection_.has_holds()) return;
     under_ += lane(y_ - 2);
-    name(y_, "held by");
-    name(y_ + 13, "as servers know", "name soft");
+    name(y_, "holder");
+    name(y_ + 13, "on the servers", "name soft");
     std::vector<int> ends;
     for (const auto& hold : run_.record.granted) {
       if (!selection_.has(hold)) continue;
-      const auto who = hold.client == sim::kNobody ? "somebody" : name_of(run_, hold.client);
+      const auto who = hold.client == sim::kNobody ? "unknown client" : name_of(run_, hold.client);
       const auto to = hold.to.value_or(axis_.to());
       auto place = box(hold.from, to, 0, kBar);
       (void)put_in_row(place, ends);
       lanes_ += cli::svg::bar(
-          place, "granted" + client_colour(hold.client), who + ": token " + std::to_string(hold.token),
-          "the servers have " + hold.name + " held by " + who + " (token " + std::to_string(hold.token) +
+          place, "granted" + client_color(hold.client), who + ": token " + std::to_string(hold.token),
+          "the servers record " + hold.name + " held by " + who + " (token " + std::to_string(hold.token) +
               ") from " + time_text(hold.from) + " to " + time_text(to));
     }
     y_ += std::max(34, static_cast<int>(ends.size()) * kRow + 8);
@@ -297,9 +296,9 @@ class Drawing {
                        (message.entries > 0 ? " with " + std::to_string(message.entries) + " entries" : "") +
                        " from " + name_of(run_, message.from) + " to " + name_of(run_, message.to) +
                        ", sent at " + time_text(message.sent) +
-                       (message.arrived ? ", there at " + time_text(*message.arrived)
+                       (message.arrived ? ", received at " + time_text(*message.arrived)
                         : lost          ? ", lost"
-                                        : ", on its way");
+                                        : ", in flight");
     // The message that caused a violation was sent at the time of the violation.
     const bool wrong = !run_.conflict && !message.arrived && message.sent == run_.last;
     const std::string kind = wrong ? "message culprit" : weight(message) == 3 ? "message vote" : "message";
@@ -318,10 +317,10 @@ class Drawing {
 
   // A message that one server sends to several at the same time is labelled once.
   void name_vote(const sim::RecordedMessage& message, int x, int y) {
-    static const std::map<std::string, std::string> kWords = {{"RequestVote", "vote for me"},
-                                                              {"VoteGranted", "my vote"},
-                                                              {"VoteRefused", "no vote"},
-                                                              {"TimeoutNow", "lead now"}};
+    static const std::map<std::string, std::string> kWords = {{"RequestVote", "vote request"},
+                                                              {"VoteGranted", "vote granted"},
+                                                              {"VoteRefused", "vote refused"},
+                                                              {"TimeoutNow", "transfer"}};
     const auto word = kWords.find(message.kind);
     if (word == kWords.end() || votes_named_.size() >= kVotesNamed) return;
     if (votes_named_.emplace(message.from, x / 8, message.kind).second)

@@ -45,17 +45,17 @@ for (const run of document.querySelectorAll('.run')) {
   };
   const ahead = us => {
     const s = us / 1e6;
-    return Math.abs(s) < 0.0005 ? 'right' : Math.abs(s).toFixed(3) + 's ' + (s < 0 ? 'behind' : 'ahead');
+    return Math.abs(s) < 0.0005 ? 'exact' : Math.abs(s).toFixed(3) + 's ' + (s < 0 ? 'behind' : 'ahead');
   };
   const on_disk = s => {
-    if (!s.disk_log.length) return s.snapshot ? 'snapshot ' + s.snapshot : 'nothing';
-    const wait = s.unsynced > 1 ? ', ' + s.unsynced + ' writes wait' : s.unsynced ? ', 1 write waits' : '';
+    if (!s.disk_log.length) return s.snapshot ? 'snapshot ' + s.snapshot : 'empty';
+    const wait = s.unsynced > 1 ? ', ' + s.unsynced + ' unsynced writes' : s.unsynced ? ', 1 unsynced write' : '';
     return 'up to ' + s.disk_log.at(-1)[1] + wait;
   };
-  const cells = s => s.role === undefined ? [['is', 'no server yet']] : [
-    ['is', s.role],
+  const cells = s => s.role === undefined ? [['role', 'not started']] : [
+    ['role', s.role],
     ['term', s.up ? s.term : s.disk_term],
-    ['voted for', (s.up ? s.vote : s.disk_vote) || 'nobody'],
+    ['voted for', (s.up ? s.vote : s.disk_vote) || 'none'],
     ['log', s.up ? s.log : s.disk_log],
     ['committed', s.up ? 'up to ' + s.committed : '–'],
     ['on disk', on_disk(s)],

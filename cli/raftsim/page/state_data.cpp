@@ -23,7 +23,7 @@ json entries_of(const std::vector<sim::ServerState::Entries>& log) {
 json node_name(const sim::Examined& run, const std::optional<std::uint64_t>& node) {
   if (!node || *node == 0) return nullptr;
   const auto at = std::ranges::find(run.record.nodes, *node);
-  if (at == run.record.nodes.end()) return "number " + std::to_string(*node);
+  if (at == run.record.nodes.end()) return "server id " + std::to_string(*node);
   return name_of(run, static_cast<sim::Place>(at - run.record.nodes.begin()));
 }
 

@@ -487,22 +487,22 @@ std::string to_binary(const History& history, std::optional<Model> model) {
 base::Result<History> parse_binary(std::string_view bytes, const std::string& file, bool borrows) {
   constexpr std::size_t kSum = 4;
   if (!bytes.starts_with(kMagic) || bytes.size() < kMagic.size() + 2 + kSum)
-    return base::Error{file + ": a binary history that is broken at its beginning; copy it again, as bytes"};
+    return base::Error{file + ": invalid binary history header; copy the file again in binary mode"};
   const auto version = static_cast<std::uint8_t>(bytes[kMagic.size()]);
   if (version != kVersion)
-    return base::Error{file + ": a binary history of format " + std::to_string(version) +
+    return base::Error{file + ": unsupported binary history format " + std::to_string(version) +
                        "; this raftsim reads format " + std::to_string(kVersion)};
   const auto body = bytes.substr(0, bytes.size() - kSum);
   if (base::Decoder(bytes.substr(body.size())).u32_fixed() != base::crc32c(body))
     return base::Error{file +
-                       ": a binary history that was cut off or changed: its checksum differs; copy it again"};
+                       ": checksum mismatch: the binary history is truncated or corrupt; copy it again"};
   if (static_cast<std::uint8_t>(body[kMagic.size() + 1]) > std::size(kModelsByNumber))
-    return base::Error{file + ": this binary history is of a model that raftsim doesn't know"};
+    return base::Error{file + ": the binary history uses an unknown model"};
   base::Decoder in(body.substr(kMagic.size() + 2));
   const auto count = in.varint();
   // An operation takes at least six bytes in the file and far more in memory.
   if (count > in.rest().size() / 6)
-    return base::Error{file + ": this binary history has room for fewer operations than it tells of"};
+    return base::Error{file + ": the binary history is too short for its operation count"};
   History history;
   history.reserve(count);
   Reader reader(in, borrows);
@@ -516,10 +516,11 @@ base::Result<History> parse_binary(std::string_view bytes, const std::string& fi
                          " repeats a key of more than " + std::to_string(kRepeatedKeyBytesMax) + " bytes"};
     if (!is_read || !in.ok())
       return base::Error{file + ": operation " + std::to_string(history.size()) +
-                         " of this binary history is none that raftsim writes"};
+                         " of the binary history is invalid"};
     before = operation.start;
   }
-  if (!in.finished()) return base::Error{file + ": bytes follow the last operation of this binary history"};
+  if (!in.finished())
+    return base::Error{file + ": unexpected data after the last operation of the binary history"};
   return history;
 }
 

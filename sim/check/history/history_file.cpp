@@ -24,7 +24,7 @@ base::Result<History> parse_history(Format format, std::string_view text, const 
     case Format::binary:
       return parse_binary(text, file);
   }
-  return base::Error{file + ": no such format"};
+  return base::Error{file + ": unknown format"};
 }
 
 base::Result<History> read_history(const std::string& path, Format format) {

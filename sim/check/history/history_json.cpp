@@ -38,16 +38,16 @@ class Members {
   }
 
   std::uint64_t number(const char* key) {
-    const Json* found = find(key, "a whole number of at least 0");
+    const Json* found = find(key, "a non-negative integer");
     if (!found) return 0;
     if (found->IsUint64()) return found->GetUint64();
-    return mistyped(key, "a whole number of at least 0"), 0;
+    return mistyped(key, "a non-negative integer"), 0;
   }
   std::int64_t integer(const char* key) {
-    const Json* found = find(key, "a whole number");
+    const Json* found = find(key, "an integer");
     if (!found) return 0;
     if (found->IsInt64()) return found->GetInt64();
-    return mistyped(key, "a whole number of 64 bits"), 0;
+    return mistyped(key, "a 64-bit integer"), 0;
   }
   bool boolean(const char* key) {
     const Json* found = find(key, "true or false");
@@ -57,43 +57,43 @@ class Members {
   }
   // As long as the object.
   std::string_view view(const char* key) {
-    const Json* found = find(key, "a text");
+    const Json* found = find(key, "a string");
     if (!found) return {};
     if (found->IsString()) return text_of(*found);
-    return mistyped(key, "a text"), std::string_view();
+    return mistyped(key, "a string"), std::string_view();
   }
   std::string text(const char* key) { return std::string(view(key)); }
   // A text, a whole number or null.
   Value value(const char* key) {
-    const Json* found = find(key, "a text, a whole number or null");
+    const Json* found = find(key, "a string, an integer or null");
     if (!found || found->IsNull()) return std::nullopt;
     if (found->IsString()) return text_of(*found);
     if (found->IsUint64() || found->IsInt64()) return written(*found);
-    return mistyped(key, "a text, a whole number or null"), std::nullopt;
+    return mistyped(key, "a string, an integer or null"), std::nullopt;
   }
   Token token(const char* key) {
     const auto v = number(key);
-    if (v == 0 && error_.empty()) fail(member(key) + " is 0; tokens begin at 1");
+    if (v == 0 && error_.empty()) fail(member(key) + " is 0; tokens start at 1");
     return v;
   }
   std::vector<Token> tokens(const char* key) {
     std::vector<Token> tokens;
-    const Json* found = find(key, "a list of tokens");
+    const Json* found = find(key, "an array of tokens");
     if (!found) return tokens;
-    if (!found->IsArray()) return mistyped(key, "a list of tokens"), tokens;
+    if (!found->IsArray()) return mistyped(key, "an array of tokens"), tokens;
     for (const auto& one : found->GetArray()) {
-      if (!one.IsUint64()) return mistyped(key, "a list of tokens"), tokens;
+      if (!one.IsUint64()) return mistyped(key, "an array of tokens"), tokens;
       tokens.push_back(one.GetUint64());
     }
     return tokens;
   }
   std::vector<std::string> texts(const char* key) {
     std::vector<std::string> texts;
-    const Json* found = find(key, "a list of texts");
+    const Json* found = find(key, "an array of strings");
     if (!found) return texts;
-    if (!found->IsArray()) return mistyped(key, "a list of texts"), texts;
+    if (!found->IsArray()) return mistyped(key, "an array of strings"), texts;
     for (const auto& one : found->GetArray()) {
-      if (!one.IsString()) return mistyped(key, "a list of texts"), texts;
+      if (!one.IsString()) return mistyped(key, "an array of strings"), texts;
       texts.emplace_back(text_of(one));
     }
     return texts;
@@ -101,15 +101,15 @@ class Members {
   // Of a transaction.
   MicroOps micro_ops(const char* key) {
     constexpr auto expected =
-        "a list of [\"r\", KEY], [\"r\", KEY, VALUE], [\"w\", KEY, VALUE] and "
-        "[\"add\", KEY, NUMBER], a VALUE being a text or null";
+        "an array of [\"r\", KEY], [\"r\", KEY, VALUE], [\"w\", KEY, VALUE] or [\"add\", KEY, NUMBER], where "
+        "VALUE is a string or null";
     const Json* found = find(key, expected);
     auto ops = found ? read_micro_ops(*found) : MicroOps();
     if (!ops) mistyped(key, expected);
     return ops ? *std::move(ops) : MicroOps();
   }
   ValueDiffers key_and_value(const char* key) {
-    constexpr auto expected = "[KEY, VALUE], a VALUE being a text or null";
+    constexpr auto expected = "[KEY, VALUE], where VALUE is a string or null";
     const Json* found = find(key, expected);
     auto pair = found ? read_key_and_value(*found) : ValueDiffers();
     if (!pair) mistyped(key, expected);
@@ -135,7 +135,7 @@ class Members {
       if (std::ranges::find(keys, key) != keys.end()) continue;
       std::string all;
       for (const auto& one : keys) all += (all.empty() ? "" : ", ") + std::string(one);
-      return fail("unknown key " + member(key) + "; known here: " + (all.empty() ? "nothing" : all));
+      return fail("unknown key " + member(key) + "; valid keys: " + (all.empty() ? "none" : all));
     }
   }
   void fail(std::string what) {
@@ -207,8 +207,7 @@ Op read_acquire(Members& args) {
   if (args.has("level")) acquire.level = args.integer("level");
   acquire.any = args.maybe_number("any").value_or(0);
   if (args.has("of")) acquire.of = args.texts("of");
-  if (acquire.any > 0 && acquire.of.empty())
-    args.fail("\"args.any\" is of no pool; expected \"args.of\" as well");
+  if (acquire.any > 0 && acquire.of.empty()) args.fail("\"args.any\" requires a pool in \"args.of\"");
   return acquire;
 }
 
@@ -378,13 +377,14 @@ const std::map<std::string_view, Shape>& shapes() {
 
 void read_outcome(Members& line, std::string_view name, const Shape& shape, Operation& operation) {
   if (!line.has("end"))
-    return line.fail("missing \"end\"; expected a time, or null where the outcome is unknown");
+    return line.fail("missing \"end\"; expected a time, or null if the outcome is unknown");
   if (line.is_null("end")) {
-    if (line.has("ret")) line.fail("\"ret\" beside \"end\": null; an unknown outcome has no \"ret\"");
+    if (line.has("ret"))
+      line.fail("\"ret\" is not allowed with \"end\": null, which marks an unknown outcome");
     return;
   }
   if (!shape.ret)
-    return line.fail("\"end\" of an operation \"" + std::string(name) + "\" is a time; expected null");
+    return line.fail("\"end\" of operation \"" + std::string(name) + "\" is a time; expected null");
   operation.end = line.integer("end");
   if (*operation.end < operation.start)
     line.fail("\"end\" is before \"start\"; expected a time at or after it");
@@ -394,7 +394,7 @@ void read_outcome(Members& line, std::string_view name, const Shape& shape, Oper
   operation.ret = shape.ret(ret);
   ret.finish();
   if (const auto* txn = get_if<Txn>(&operation.op); txn && !is_outcome(*txn, *operation.ret))
-    line.fail("\"ret.txn\" is not what became of \"args.txn\"; expected the same steps, each with its value");
+    line.fail("\"ret.txn\" does not match \"args.txn\"; expected the same steps, each with its value");
 }
 
 void read_line(const Json& json, Operation& operation, CallerCache& callers, std::string& error) {
@@ -415,7 +415,7 @@ void read_line(const Json& json, Operation& operation, CallerCache& callers, std
   // A transaction has its keys in its steps.
   if (name != "txn") line.view("key");
   if (name == "txn" && !operation.key.empty())
-    line.fail("\"key\" of a txn is \"" + std::string(operation.key) + "\"; expected none, or \"\"");
+    line.fail("\"key\" of a txn is \"" + std::string(operation.key) + "\"; omit it or use \"\"");
   if (!error.empty()) return;
   const auto found = shapes().find(name);
   if (found == shapes().end()) {
@@ -457,7 +457,8 @@ base::Result<History> parse_json(std::string_view text, const std::string& file)
     if (line.find_first_not_of(" \t\r") == std::string_view::npos) continue;
     const auto where = [&] { return file + ":" + std::to_string(line_number) + ": "; };
     if (history.empty() && line[line.find_first_not_of(" \t\r")] == '[')
-      return base::Error{where() + "a JSON list; expected one object a line, as `jq -c '.[]'` writes it"};
+      return base::Error{where() +
+                         "found a JSON array; expected one object per line (convert it with `jq -c '.[]'`)"};
     if (const auto exceeded = bounded_json::check_limits(line, bounded_json::kFileValuesMax))
       return base::Error{where() + exceeded->message};
     json.SetNull();
@@ -466,8 +467,8 @@ base::Result<History> parse_json(std::string_view text, const std::string& file)
     json.ParseInsitu<rapidjson::kParseValidateEncodingFlag>(copy.data());
     if (json.HasParseError() || !json.IsObject()) {
       return base::Error{where() +
-                         "not a JSON object; expected one operation a line, as {\"client\": …, \"key\": …, "
-                         "\"op\": …, \"args\": {…}, \"start\": …, \"end\": …, \"ret\": {…}}"};
+                         "not a JSON object; expected one operation per line, such as {\"client\": …, "
+                         "\"key\": …, \"op\": …, \"args\": {…}, \"start\": …, \"end\": …, \"ret\": {…}}"};
     }
     read_line(json, history.emplace_back(), callers, error);
     if (error.empty()) continue;

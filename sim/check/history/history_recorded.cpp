@@ -36,7 +36,7 @@ class Pairing {
     const auto open = open_.find(event.process);
     if (open == open_.end()) {
       return ":" + event.type + " of process " + std::to_string(event.process) +
-             ", which has nothing open; expected :invoke first";
+             ", which has no pending operation; expected :invoke first";
     }
     const std::size_t at = open->second;
     open_.erase(open);
@@ -57,7 +57,7 @@ class Pairing {
   std::optional<std::string> call(const RecordedEvent& event) {
     if (open_.count(event.process)) {
       return ":invoke of process " + std::to_string(event.process) +
-             ", which has one open; expected its outcome first";
+             ", which has a pending operation; expected its outcome first";
     }
     const auto value = [&](std::size_t i) { return i < event.values.size() ? event.values[i] : Value(); };
     const auto text = [&] { return value(0).value_or(""); };
@@ -68,7 +68,7 @@ class Pairing {
     if (event.f == "append") operation.op = Append{text()};
     if (event.f == "txn") operation.op = Txn{event.ops};
     if (event.f == "cas") {
-      if (event.values.size() != 2) return "a :cas without two values; expected [from to]";
+      if (event.values.size() != 2) return ":cas needs two values; expected [from to]";
       operation.op = Cas{value(0), value(1)};
     }
     open_[event.process] = history_.size();
@@ -92,7 +92,7 @@ class Pairing {
     } else if (event.f == "txn") {
       operation.ret = Committed{event.ops};
       if (!is_outcome(get<Txn>(operation.op), *operation.ret))
-        return "an :ok of another :txn than was called; expected the same steps";
+        return ":ok does not match the invoked :txn; expected the same steps";
     } else {
       operation.ret = Done{};
     }
@@ -201,12 +201,13 @@ base::Result<History> parse_edn(std::string_view text, const std::string& file) 
     if (!in.exceeded().empty()) return base::Error{where() + in.exceeded()};
     if (!map || !map->is_list)
       return base::Error{where() +
-                         "expected { and an event, as {:process 0, :type :invoke, :f :read, :value nil}"};
+                         "expected an event such as {:process 0, :type :invoke, :f :read, :value nil}"};
     const Edn* process = find(*map, ":process");
     // The fault injector is a process, too, with a name.
     if (process && process->atom.starts_with(':')) continue;
     const auto number = parse_process(process ? process->atom : "");
-    if (!number) return base::Error{where() + "no :process with a number; expected as in {:process 0, …}"};
+    if (!number)
+      return base::Error{where() + "missing numeric :process; expected an event such as {:process 0, …}"};
     RecordedEvent event;
     event.process = *number;
     event.type = word_at(*map, ":type");
@@ -223,9 +224,8 @@ base::Result<History> parse_edn(std::string_view text, const std::string& file) 
     if (event.f == "txn") {
       if (const auto read = read_ops(value, event); !read) return base::Error{where() + read.error()};
     } else if (value && !read_values(*value, event))
-      return base::Error{
-          where() + "a :value that :" + event.f +
-          " can't have; expected one value, [key value], or of :cas [from to] or [key [from to]]"};
+      return base::Error{where() + "invalid :value for :" + event.f +
+                         "; expected a value or [key value], or for :cas [from to] or [key [from to]]"};
     if (const auto wrong = pairing.add(event)) return base::Error{where() + *wrong};
   }
   return pairing.finish();
@@ -256,7 +256,8 @@ base::Result<History> parse_jepsen_etcd(std::string_view text, const std::string
     if (!in.exceeded().empty()) return base::Error{where + in.exceeded()};
     if (!process || !known_type(event.type) || !known_function(event.f) || !value ||
         !read_values(*value, event)) {
-      return base::Error{where + "not an event; expected as in `INFO  jepsen.util - 0 :invoke :read nil`"};
+      return base::Error{where +
+                         "not an event; expected a line such as `INFO  jepsen.util - 0 :invoke :read nil`"};
     }
     event.process = *process;
     if (const auto wrong = pairing.add(event)) return base::Error{where + *wrong};

@@ -3,7 +3,7 @@
 namespace check {
 
 base::Result<MicroOps> read_micro_ops(const Edn& value, bool has_happened) {
-  const base::Error unknown{"a :value that :txn can't have; expected as in [[:r 1 nil] [:w 2 3]]"};
+  const base::Error unknown{"invalid :value for :txn; expected steps such as [[:r 1 nil] [:w 2 3]]"};
   if (!value.is_list) return unknown;
   MicroOps ops;
   for (const auto& one : value.items) {
@@ -11,7 +11,7 @@ base::Result<MicroOps> read_micro_ops(const Edn& value, bool has_happened) {
     const auto& name = one.items[0].atom;
     const auto& its = one.items[2];
     if (name == ":append" || (name == ":r" && its.is_list))
-      return base::Error{"a :txn on lists, which can't be judged; expected one of :r and :w on registers"};
+      return base::Error{":txn on lists is not supported; expected :r and :w on registers"};
     if ((name != ":r" && name != ":w") || its.is_list) return unknown;
     MicroOp op{name == ":w" ? MicroOp::What::write : MicroOp::What::read, one.items[1].atom};
     if (has_happened || name == ":w") op.value = its.is_nil() ? Value() : Value(its.atom);

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
+#include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <optional>
@@ -65,7 +67,7 @@ base::Result<std::string> plain_text(std::string bytes) {
   if (const auto little = is_little_utf16(bytes)) {
     const auto text = from_utf16(bytes, *little);
     if (!text || text->find('\0') != std::string::npos)
-      return base::Error{"is neither UTF-8 nor sound UTF-16; save it as UTF-8"};
+      return base::Error{"is not valid UTF-8 or UTF-16; save it as UTF-8"};
     bytes = *text;
   }
   if (bytes.starts_with(kMark)) bytes.erase(0, kMark.size());
@@ -77,9 +79,9 @@ base::Result<std::string> plain_text(std::string bytes) {
 base::Result<std::string> read_text(const std::string& path, const std::string& what) {
   std::error_code ignored;
   if (std::filesystem::is_directory(path, ignored))
-    return base::Error{path + ": is a folder; expected " + what};
+    return base::Error{path + ": is a directory; expected " + what};
   std::ifstream file(path, std::ios::binary);
-  if (!file) return base::Error{path + ": can't be read; expected " + what};
+  if (!file) return base::Error{"cannot read " + path + ": " + std::strerror(errno) + "; expected " + what};
   std::string bytes;
   const auto size = std::filesystem::file_size(path, ignored);
   // Of a pipe it can't be told, and /proc tells 0.
@@ -88,7 +90,7 @@ base::Result<std::string> read_text(const std::string& path, const std::string& 
     file.read(block.data(), block.size());
     bytes.append(block.data(), static_cast<std::size_t>(file.gcount()));
   }
-  if (file.bad()) return base::Error{path + ": can't be read to its end"};
+  if (file.bad()) return base::Error{"cannot read " + path + ": " + std::strerror(errno)};
   if (bytes.empty()) return base::Error{path + ": is empty; expected " + what};
   auto text = plain_text(std::move(bytes));
   if (!text.ok()) return base::Error{path + ": " + text.error()};

@@ -50,11 +50,11 @@ NotLinearizable contradiction(const std::string& key, const Operation& stuck, Hi
     if (!(operation == stuck)) others.push_back(&operation);
   }
   if (others.empty()) {
-    why += ", which no order of the operations allows";
+    why += ", which no linearization allows";
   } else if (others.size() == 1) {
-    why += ", which contradicts that " + describe_call(*others.front());
+    why += ", which conflicts with: " + describe_call(*others.front());
   } else {
-    why += ", which fits no order together with " + std::to_string(others.size()) + " other operations";
+    why += ", which cannot be linearized with " + std::to_string(others.size()) + " other operations";
   }
   auto drawing = draw(core);
   return {key, std::move(why), std::move(core), std::move(drawing)};

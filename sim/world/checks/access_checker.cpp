@@ -49,7 +49,7 @@ void AccessChecker::on_commit(const raft::Entry& entry) {
           machine_.level() > base::kLevelFirst && !base::holds_alternative<lock::Recover>(command);
       if (is_signed && !submitted_.contains(wire::encode(std::vector{command})))
         fail("entry " + std::to_string(entry.at.index.value) +
-             " has a command in the name of somebody who hasn't asked for it");
+             " contains a command that its account did not send");
       apply(entry.stamp, &command);
     }
   }
@@ -86,8 +86,8 @@ std::optional<std::string> AccessChecker::after_step(Place server, const node::N
   if (error_ || now != applied() || now.value < compared_.value + kInterval) return error_;
   compared_ = now;
   if (node.machine().digest() == machine_.digest()) return std::nullopt;
-  return server_name(server) + " has another state after entry " + std::to_string(now.value) +
-         " than its log makes";
+  return server_name(server) + " has a state after entry " + std::to_string(now.value) +
+         " that differs from a replay of its log";
 }
 
 // A reply is correct if it was correct at any index during the step. An admin request may also be checked by

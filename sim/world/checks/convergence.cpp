@@ -26,7 +26,7 @@ bool Convergence::on_phase() {
   auto& queue = surroundings_.queue;
   const auto now = queue.now();
   if (!std::exchange(healed_, true)) {
-    surviving_.tell("the timeline is over: everything heals");
+    surviving_.tell("end of the timeline: all faults are healed");
     surviving_.heal();
     if (scenario_.calm > Duration(0))
       return queue.push(now + scenario_.calm, {.kind = EventKind::phase}), false;
@@ -64,7 +64,7 @@ void Convergence::demand(Time now) {
   if (demanded_.empty()) return;
   demanded_since_ = now;
   if (demanded_.size() == agents_.size()) return;
-  surviving_.tell("liveness is demanded of " + std::to_string(demanded_.size()) + " of " +
+  surviving_.tell("liveness is required of " + std::to_string(demanded_.size()) + " of " +
                   std::to_string(agents_.size()) + " clients");
   count(surroundings_.coverage, "clients_excused", agents_.size() - demanded_.size());
 }
@@ -83,9 +83,9 @@ std::optional<Violation> Convergence::judge() const {
   if (!scenario_.checks.converge_within || all_done()) return std::nullopt;
   if (demanded_.empty() || (surviving_.faults_go_on() && surviving_.core().empty()))
     return count(surroundings_.coverage, "liveness_not_demanded"), std::nullopt;
-  Violation violation{"converge_within", "not every client came to an end after everything had healed", {}};
+  Violation violation{"converge_within", "not all clients finished after the faults were healed", {}};
   if (clients_are_done())
-    violation = {"converge_within", "the servers came to no rest after everything had healed",
+    violation = {"converge_within", "the servers did not converge after the faults were healed",
                  surviving_.unsettled()};
   for (const auto& agent : agents_) {
     if (!agent->done() && demanded_.contains(agent->place()))
@@ -101,8 +101,8 @@ std::optional<Violation> judge_availability(const Scenario& scenario, const Avai
   const auto share = availability.share_ppm(std::chrono::seconds(1), scenario.timeline_ends());
   if (share >= *least) return std::nullopt;
   return Violation{"availability_min",
-                   "somebody was answered in " + decimal(share) + " of the slots of 100ms; at least " +
-                       decimal(*least) + " was asked for",
+                   "the share of 100ms slots with a reply was " + decimal(share) + "; at least " +
+                       decimal(*least) + " is required",
                    {}};
 }
 

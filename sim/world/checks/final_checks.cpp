@@ -65,10 +65,10 @@ std::vector<std::string> checks_without_input(const Checks& checks, const Object
   const bool any = checks.raft_invariants || checks.stale_reads || !checks.linearizable.empty() ||
                    checks.fence_monotonic_at_store || checks.each_once || checks.converge_within ||
                    checks.availability_min_ppm;
-  if (!any) return {"\"checks\" names none"};
+  if (!any) return {"\"checks\" lists no check"};
   if (store.objects() > 0) return {};
   std::vector<std::string> lines;
-  const std::string why = " judges uploads, and there was none (programs upload and upload_once)";
+  const std::string why = " checks uploads, but there were none (use the program upload or upload_once)";
   if (checks.each_once) lines.push_back("each_once" + why);
   if (checks.fence_monotonic_at_store) lines.push_back("fence_monotonic_at_store" + why);
   return lines;

@@ -44,7 +44,7 @@ std::optional<Violation> GroupChecks::sent(const Server& from, std::string_view 
   if (!missing) return std::nullopt;
   return in_group(group, {{"persist_before_send", "server " + std::to_string(from.place() + 1) + " sends " +
                                                       raft::name_of(message.value()) +
-                                                      " without having on its disk " + *missing}});
+                                                      ", but its disk lacks " + *missing}});
 }
 
 // Frames that the server drops are ignored here too.
@@ -87,7 +87,7 @@ std::optional<Violation> GroupChecks::erased(const Server& server, host::GroupId
                                              host::NodeId replica) {
   if (rules_of(group).members.find(replica) == nullptr) return std::nullopt;
   return in_group(group, {{"member_erased", "server " + std::to_string(server.place() + 1) +
-                                                " erases its replica, which is still a member"}});
+                                                " erases its replica while it is still a member"}});
 }
 
 std::map<host::GroupId, const node::Node*> newest_nodes(const Servers& servers) {
@@ -112,13 +112,14 @@ std::vector<std::string> owed_by_groups(const Servers& servers, const raft::Conf
     return place && servers.at(*place).is_up();
   };
   for (const auto& [group, replicas] : map.groups) {
-    if (!nodes.contains(group)) lines.push_back(group_named(group) + " is on no server");
+    if (!nodes.contains(group)) lines.push_back(group_named(group) + " has no replica on any server");
     if (!replicas.is_placed && std::ranges::all_of(replicas.servers(), is_up))
-      lines.push_back(group_named(group) + " has not come to servers " + lock::list_of(replicas.servers()));
+      lines.push_back(group_named(group) + " has not been placed on servers " +
+                      lock::list_of(replicas.servers()));
     for (const auto server : replicas.servers()) {
       if (members.find(server) == nullptr)
         lines.push_back(group_named(group) + " is on server " + std::to_string(server.value) +
-                        ", which is no member");
+                        ", which is not a member");
     }
   }
   for (const auto& server : servers) {
@@ -126,9 +127,9 @@ std::vector<std::string> owed_by_groups(const Servers& servers, const raft::Conf
     for (const auto& [group, replica] : server->replicas()) {
       const auto where = group_named(group) + " on server " + std::to_string(server->place() + 1);
       if (group && (!map.groups.contains(group) || map.groups.at(group).on(server->id()) != replica->id()))
-        lines.push_back(where + " is not erased");
+        lines.push_back(where + " has not been erased");
       if (const auto owed = replica->node().answers_owed(); owed != 0 && group)
-        lines.push_back(where + " owes " + std::to_string(owed) + " answers");
+        lines.push_back(where + " has " + std::to_string(owed) + " unanswered requests");
     }
   }
   if (map.groups.empty() || !lines.empty()) return lines;
@@ -139,10 +140,10 @@ std::vector<std::string> owed_by_groups(const Servers& servers, const raft::Conf
     if (placement == nullptr) return {group_named(group) + " has no state on any server"};
     for (const auto& [to, outbox] : placement->outboxes) {
       if (!outbox.waiting.empty())
-        lines.push_back(group_named(group) + " has letters for " + group_named(to));
+        lines.push_back(group_named(group) + " has undelivered messages for " + group_named(to));
     }
     if (node->machine().shards().owned({}) != listed[group])
-      lines.push_back(group_named(group) + " has other names than the directory says");
+      lines.push_back(group_named(group) + " owns different names than the group map lists");
   }
   return lines;
 }

@@ -79,7 +79,7 @@ void check_linearizability(const Checks& checks, const History& seen, check::His
   });
   for (const auto& pattern : checks.linearizable) {
     if (!matched.contains(pattern))
-      result.without_input.push_back("linearizable: no client took or wrote a name that matches \"" +
+      result.without_input.push_back("linearizable: no client acquired or wrote a name that matches \"" +
                                      pattern + "\"");
   }
   auto report = check::check_history(history, check::Model::lock, {}, token_order(checks));
@@ -89,7 +89,7 @@ void check_linearizability(const Checks& checks, const History& seen, check::His
   if (report->answer == check::Answer::violation)
     result.violation = Violation{"linearizable", first.value_or(report->check), report->lines};
   if (report->answer == check::Answer::undecided)
-    result.inconclusive = first.value_or("the history could not be judged");
+    result.inconclusive = first.value_or("the checker could not decide the history");
 }
 
 }  // namespace
@@ -117,7 +117,7 @@ HistoryResult check_client_history(const Checks& checks, const History& seen, st
       std::erase_if(reads.value(), [](const check::Operation& read) { return !read.ret; });
     }
     result.stale_reads = reads->size();
-    if (reads->empty()) result.without_input.push_back("stale_reads: no client read so");
+    if (reads->empty()) result.without_input.push_back("stale_reads: no client made a stale read");
     if (const auto found = check::judge_stale_reads(history.value(), reads.value()))
       result.violation = Violation{"stale_reads", in_trace_terms(*found, seen), {}};
   }

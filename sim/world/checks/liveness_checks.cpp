@@ -116,18 +116,18 @@ void LivenessChecks::check_convergence() {
   const auto longest_wait = run_.scenario.longest_wait();
   if (longest_wait < *within || std::ranges::all_of(deployment_.clients.agents(), &Agent::done))
     return run_.status.fail(std::move(*found));
-  run_.status.set_inconclusive("clients may keep a lock for " + base::format_duration(longest_wait) +
-                               ", so not all need come to an end within " + base::format_duration(*within));
+  run_.status.set_inconclusive("clients may hold a lock for " + base::format_duration(longest_wait) +
+                               ", so they need not all finish within " + base::format_duration(*within));
 }
 
 // No majority has readable disks. That is a violation only if the scenario promises to keep one.
 void LivenessChecks::check_safe_stop() {
   run_.count("safe_stops");
   if (!run_.scenario.disk.recoverable) return;
-  const std::string what = "no majority can be read any more, in spite of \"budget\": \"recoverable\"";
+  const std::string what = "no majority of readable disks is left, despite \"budget\": \"recoverable\"";
   if (!removes_members(run_.scenario)) return run_.status.fail({"converge_within", what});
   // Corruption stays within its budget, but the operator may remove the members that are readable.
-  run_.status.set_inconclusive(what + ": members left while others had rotten disks");
+  run_.status.set_inconclusive(what + ": members left while the disks of others were corrupt");
 }
 
 }  // namespace sim

@@ -40,10 +40,9 @@ void LockChecks::find_lost_hold(const lock::Machine& machine) {
     if (machine.shards().other_owner(name) || machine.holds().contains(token)) return;
     if (lost_hold_ && lost_hold_->location.place != agent.place()) return;
     const auto now = run_.queue.now();
-    lost_hold_ = {
-        {"linearizable", name + ": at " + told(now) + " " + agent.name() + " counts on its hold with token " +
-                             std::to_string(token.value) + ", which the servers have ended"},
-        {now, agent.place()}};
+    lost_hold_ = {{"linearizable", name + ": at " + told(now) + " " + agent.name() +
+                                       relies_on_hold(token.value) + ", which the servers have ended"},
+                  {now, agent.place()}};
   });
 }
 
@@ -51,7 +50,7 @@ void LockChecks::check_token(const lock::LockGranted& grant) {
   if (tokens_.accept(grant.token)) return;
   run_.status.fail({"core_check", "token_twice: a server grants " + grant.name + " with token " +
                                       std::to_string(grant.token.value) +
-                                      ", and a former cluster has given out newer ones"});
+                                      ", but a former cluster already issued higher tokens"});
 }
 
 void LockChecks::check_grant(const lock::Machine& machine, const lock::LockGranted& grant) {
@@ -59,8 +58,8 @@ void LockChecks::check_grant(const lock::Machine& machine, const lock::LockGrant
   for_each_hold([&](const Agent& agent, const std::string& name, lock::Token token) {
     if (name != grant.name || token >= grant.token || machine.holds().contains(token)) return;
     run_.status.fail({"core_check", "granted_too_soon: a server grants " + name + " with token " +
-                                        std::to_string(grant.token.value) + ", while " + agent.name() +
-                                        " counts on its hold with token " + std::to_string(token.value)});
+                                        std::to_string(grant.token.value) + " while " + agent.name() +
+                                        relies_on_hold(token.value)});
   });
 }
 
@@ -70,7 +69,7 @@ void LockChecks::check_listing(const lock::Listing& listing) {
     const bool is_listed = std::ranges::count(listing.names, hold.first, &lock::NameView::name) == 1;
     if (is_listed || !held_at_listing_.contains(hold)) continue;
     run_.status.fail({"core_check", "missing_in_listing: " + hold.first +
-                                        " was held all the while, with token " +
+                                        " was held during the whole listing, with token " +
                                         std::to_string(hold.second.value)});
   }
 }

@@ -12,6 +12,11 @@
 
 namespace sim {
 
+// Returns the part of a violation's text that identifies a hold which a client relies on.
+inline std::string relies_on_hold(std::uint64_t token) {
+  return " still relies on its hold with token " + std::to_string(token);
+}
+
 // Reports violations to the run's status, except for lost_hold().
 class LockChecks {
  public:

@@ -23,8 +23,8 @@ std::vector<std::string> owed_to(const Agent& agent, const lock::Machine& machin
   for (const auto& [since, wait] : agent.calls().status_waits()) {
     const auto record = machine.records().find(wait.name);
     if (record != machine.records().end() && ends_wait(record->second, wait))
-      all.push_back("has asked for news of " + wait.name + " at " + told(since) +
-                    ", and not been told that the record is another one");
+      all.push_back("started to wait for a change of " + wait.name + " at " + told(since) +
+                    " and has not been notified of the changed record");
   }
   const auto session = agent.session();
   const auto state = session ? machine.sessions().find(*session) : machine.sessions().end();
@@ -33,7 +33,7 @@ std::vector<std::string> owed_to(const Agent& agent, const lock::Machine& machin
   for (const auto& [acquire, token] : state->second.entries) ++entries[token];
   for (const auto& [token, count] : entries) {
     if (count > agent.holds().entries_of(token))
-      all.push_back("has the hold with token " + std::to_string(token.value) + " and doesn't know of it");
+      all.push_back("has had the hold with token " + std::to_string(token.value) + " without knowing it");
   }
   return all;
 }
@@ -42,7 +42,7 @@ std::vector<std::string> owed_between_servers(const Deployment& deployment, cons
                                               raft::Index to_reach) {
   std::vector<std::string> lines;
   if (!core.empty() && check::is_joint(deployment.membership.configuration()))
-    lines.push_back("a change of the members is not done: [" +
+    lines.push_back("a membership change is still in progress: [" +
                     check::describe(deployment.membership.configuration()) + "]");
   for (const auto& server : deployment.servers) {
     const auto place = server->place();
@@ -54,10 +54,10 @@ std::vector<std::string> owed_between_servers(const Deployment& deployment, cons
         lines.push_back(name + " has applied " + std::to_string(node.applied().value) + " of " +
                         std::to_string(to_reach.value));
     } else if (deployment.membership.may_learn_that_it_left(*server)) {
-      lines.push_back(name + " was removed and has not learnt it");
+      lines.push_back(name + " was removed but has not learned of it");
     }
     if (const auto owed = node.answers_owed())
-      lines.push_back(name + " owes " + std::to_string(owed) + " answers");
+      lines.push_back(name + " has " + std::to_string(owed) + " unanswered requests");
   }
   return lines;
 }
@@ -79,24 +79,25 @@ std::vector<std::string> leftovers_in(const Scenario& scenario, const Deployment
     const bool may_remain = is_kept(id) || session.ttl > within / 2;
     kept |= may_remain;
     if (!may_remain)
-      lines.push_back("session " + std::to_string(id.value) + " stands, and its client is gone");
+      lines.push_back("session " + std::to_string(id.value) + " is still open although its client is gone");
   }
   if (kept) return lines;
   for (const auto& [token, hold] : machine.holds()) {
     const bool detached = std::ranges::all_of(hold.entries, &lock::HoldEntry::detached);
     if (!detached || scenario.longest_lease() <= within / 2)
-      lines.push_back("the hold with token " + std::to_string(token.value) + " stands, and nobody has it");
+      lines.push_back("the hold with token " + std::to_string(token.value) +
+                      " still exists although no client owns it");
   }
   for (const auto& [token, block] : machine.blocks()) {
     if (scenario.longest_lease() <= within / 2)
-      lines.push_back(block.names.front() + " is kept blocked by the hold with token " +
+      lines.push_back(block.names.front() + " is still blocked by the hold with token " +
                       std::to_string(token.value));
   }
   for (const auto& [name, written] : deployment.surroundings.written) {
     const auto record = machine.records().find(name);
     if (record == machine.records().end() || record->second.revision != written.revision) continue;
     if (written.ttl > within / 2) continue;
-    lines.push_back("the record of " + name + " stands, which was to be kept for " +
+    lines.push_back("the status record of " + name + " still exists after its TTL of " +
                     base::format_duration(written.ttl));
   }
   return lines;

@@ -10,7 +10,7 @@ namespace {
 constexpr unsigned kObservationsMin = 8;
 
 Violation stalled(const Agent& agent, const std::string& what) {
-  return {"progress", agent.name() + " " + what + "; it reaches a majority that works undisturbed", {}};
+  return {"progress", agent.name() + " " + what + ", although it can reach a healthy majority", {}};
 }
 
 std::string ms_since(Time since, Time now) {
@@ -20,8 +20,8 @@ std::string ms_since(Time since, Time now) {
 }  // namespace
 
 Violation Progress::unanswered(const Agent& agent, const CallTracker::Unanswered& request, Time now) {
-  return stalled(agent, "has had no answer for " + ms_since(request.since, now) + ", and waits for one to " +
-                            request.what + ", which depends on no other client");
+  return stalled(agent, "has received no reply for " + ms_since(request.since, now) + " to its request (" +
+                            request.what + "), which depends on no other client");
 }
 
 std::optional<Violation> Progress::check_owed(const Agent& agent, const std::vector<std::string>& owed,
@@ -51,7 +51,7 @@ std::optional<Violation> Progress::check_servers(Time now, raft::Index committed
     return Violation{"progress",
                      lagging->first + " has applied " + std::to_string(lagging->second.value) + " of the " +
                          std::to_string(mark_->committed.value) + " entries that were committed " +
-                         ms_since(mark_->since, now) + " ago; it reaches a majority that works undisturbed",
+                         ms_since(mark_->since, now) + " ago, although it can reach a healthy majority",
                      {}};
   }
   return std::nullopt;

@@ -89,10 +89,10 @@ void RaftChecks::check_durability(const Server& server, raft::Position position)
   for (const auto& member : configurations.front()->members) {
     if (has_entry(member.id)) ids += (ids.empty() ? "" : ", ") + std::to_string(member.id.value);
   }
-  run_.status.fail({"raft_invariants", "durability: " + server_name(server.place()) + " counts index " +
+  run_.status.fail({"raft_invariants", "durability: " + server_name(server.place()) + " considers index " +
                                            std::to_string(position.index.value) +
-                                           " as committed; it is on the disks of " +
-                                           (ids.empty() ? "nobody" : ids) + " of [" +
+                                           " committed, but it is on the disks of only " +
+                                           (ids.empty() ? "none" : ids) + " of [" +
                                            check::describe(*configurations.front()) + "]"});
 }
 
@@ -108,9 +108,10 @@ void RaftChecks::check_level(const Server& server, base::Level level) {
   for (const auto& member : server.node().raft().configuration().members) {
     const auto place = address_in(member.address).place;
     if (newest_levels_[place] >= level) continue;
-    run_.status.fail({"raft_invariants", "level_unknown: " + server_name(server.place()) + " begins level " +
-                                             std::to_string(level.value) + ", and no program of " +
-                                             server_name(place) + " has ever known it"});
+    run_.status.fail({"raft_invariants", "level_unknown: " + server_name(server.place()) +
+                                             " activates feature level " + std::to_string(level.value) +
+                                             ", but no version on " + server_name(place) +
+                                             " has ever supported it"});
   }
 }
 
@@ -134,8 +135,8 @@ void RaftChecks::on_send(const Server& from, host::NodeId to, const raft::Messag
   const auto missing = check::missing_promise(message, to, from.node().raft(), from.disk().kept());
   if (!missing) return;
   run_.status.fail({"raft_invariants", "persist_before_send: " + server_name(from.place()) + " sends " +
-                                           raft::name_of(message) + " to number " + std::to_string(to.value) +
-                                           " without having on its disk " + *missing});
+                                           raft::name_of(message) + " to server id " +
+                                           std::to_string(to.value) + ", but its disk lacks " + *missing});
 }
 
 void RaftChecks::on_group_send(const Server& from, const std::string& frame) {

@@ -124,7 +124,7 @@ bool Faults::strike(std::uint64_t number) {
   for (const auto place : active.targets)
     names += (names.empty() ? " " : ", ") + name_of(place, stage_.machines());
   active.told = verb_of(step.action) + names;
-  stage_.tell("FAULT " + active.told + (active.forever ? ", for ever" : ""));
+  stage_.tell("FAULT " + active.told + (active.forever ? ", permanently" : ""));
   const auto* partition = base::get_if<Partition>(&step.action);
   const bool swizzles = partition && partition->shape == Partition::Shape::swizzle;
   const bool struck = swizzles || carry_out(active);

@@ -54,7 +54,7 @@ std::string role_of(const raft::Raft& raft) {
 
 Row server_row(const Server& server, const std::string& up) {
   const auto place = std::to_string(server.place() + 1);
-  if (!server.id()) return {place, "-", "nobody lives here"};
+  if (!server.id()) return {place, "-", "not started"};
   if (!server.is_up()) return {place, number(server.id()), up};
   const auto& raft = server.node().raft();
   const auto& log = raft.log();
@@ -120,13 +120,13 @@ std::string describe_queue(const WorldView& world) {
                         ? std::string()
                         : " to " + Faults::name_of(event.actor, world.machines());
     if (event.kind == EventKind::peer_frame)
-      ++on_their_way["a frame of " + Faults::name_of(static_cast<Place>(event.id), world.machines()) + to];
+      ++on_their_way["a frame from " + Faults::name_of(static_cast<Place>(event.id), world.machines()) + to];
     if (event.kind == EventKind::segment) ++on_their_way["a segment" + to];
     if (event.kind == EventKind::reset) ++on_their_way["a reset" + to];
   });
   for (Place place = 0; place < world.machines() + world.scenario.clients; ++place) {
     if (world.deployment.pauses.held_back(place) > 0)
-      on_their_way["held back, as it is paused, for " + Faults::name_of(place, world.machines())] =
+      on_their_way["delayed by the pause of " + Faults::name_of(place, world.machines())] =
           world.deployment.pauses.held_back(place);
   }
   std::string text;

@@ -86,7 +86,7 @@ void Perfetto::close(Time now) {
   for (const auto& [key, open] : open_)
     event('e', now, open.first, bar_fields(key.first, key.second, open.second), true);
   if (cut_short_)
-    event('i', now, 0, {{"tid", 0}, {"s", "g"}, {"name", "the trace is cut short here: too large"}}, true);
+    event('i', now, 0, {{"tid", 0}, {"s", "g"}, {"name", "trace truncated: size limit reached"}}, true);
   out_ << "\n]}\n";
   closed_ = true;
 }

@@ -38,13 +38,13 @@ std::uint32_t group_of(Place place) {
 }  // namespace
 
 RunPicture::RunPicture(std::ostream& out, const WorldView& world) : picture_(out), world_(world) {
-  picture_.name_group(0, "the world");
+  picture_.name_group(0, "cluster");
   for (Place place = 0; place < world_.machines(); ++place) {
     const auto group = group_of(place);
     picture_.name_group(group, Faults::name_of(place, world_.machines()));
     picture_.name_row(group, kRoleRow, "role");
-    picture_.name_row(group, kPhaseRow, "in the midst of");
-    picture_.name_row(group, kTroubleRow, "touched by");
+    picture_.name_row(group, kPhaseRow, "activity");
+    picture_.name_row(group, kTroubleRow, "faults");
     picture_.name_row(group, kWriteRow, "writes");
   }
   for (const auto& agent : world_.deployment.clients.agents()) {
@@ -73,7 +73,7 @@ void RunPicture::draw_server(const Server& server) {
   show(kRoleRow, std::string(name_of(part_of(state))) + ", term " + std::to_string(raft.term().value));
   show(kPhaseRow, text_between(name, ": ", "; "));
   show(kTroubleRow, text_between(name, "; ", ""));
-  show(kWriteRow, raft.writes_under_way() > 0 ? "to the disk" : "");
+  show(kWriteRow, raft.writes_under_way() > 0 ? "writing to disk" : "");
 }
 
 void RunPicture::draw_client(const Agent& agent) {

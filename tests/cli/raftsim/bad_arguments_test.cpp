@@ -27,16 +27,16 @@ std::string output_of(const std::string& arguments, int code) {
 const std::string kScenario = LOCKD_SOURCE_DIR "/scenarios/short-day.json";
 
 TEST(BadArguments, GetAnErrorWithTheRemedy) {
-  EXPECT_THAT(output_of("", 64), HasSubstr("say what to do, such as raftsim run FILE"));
-  EXPECT_THAT(output_of("run", 64), HasSubstr("run needs FILE: scenario files"));
+  EXPECT_THAT(output_of("", 64), HasSubstr("missing subcommand, such as `raftsim run FILE`"));
+  EXPECT_THAT(output_of("run", 64), HasSubstr("run requires FILE; see raftsim run --help"));
   EXPECT_THAT(output_of("run x.json --budget", 64),
-              HasSubstr("--budget needs a value: wall time, such as 60s"));
+              HasSubstr("--budget requires a value; see raftsim run --help"));
   EXPECT_THAT(output_of("run x.json --jobs 0", 64),
-              HasSubstr("--jobs: expected a whole number from 1 to 1024, not '0'"));
+              HasSubstr("--jobs: expected an integer from 1 to 1024, not '0'"));
   EXPECT_THAT(output_of("run x.json --output xml", 64),
               HasSubstr("--output: expected text or json, not 'xml'"));
   EXPECT_THAT(output_of("shrink " + kScenario + " --seed 1 -o /no/where/x.json", 64),
-              HasSubstr("there is no folder /no/where"));
+              HasSubstr("no such directory: /no/where"));
 }
 
 TEST(Check, WritesWhatItReads) {
@@ -55,7 +55,7 @@ TEST(AHistoryOfSeveralGroups, IsCheckedAsSuchWithTheGroupsFlag) {
   const auto path = std::filesystem::temp_directory_path() / ("groups-" + std::to_string(::getpid()));
   (void)output_of(
       "replay " LOCKD_SOURCE_DIR "/scenarios/names-on-the-move.json --seed 1 --history " + path.string(), 0);
-  EXPECT_THAT(output_of("check " + path.string(), 1), HasSubstr("judge it with --groups"));
+  EXPECT_THAT(output_of("check " + path.string(), 1), HasSubstr("use --groups"));
   EXPECT_THAT(output_of("check --groups " + path.string(), 0), HasSubstr("linearizable"));
   std::filesystem::remove(path);
 }

@@ -101,11 +101,11 @@ TEST_F(Interrupted, RunsReportAndWriteTheirResults) {
   EXPECT_EQ(WTERMSIG(status), SIGINT) << "so that a shell stops its loop, too";
   EXPECT_THAT(text("said"), HasSubstr("violates linearizable"));
   EXPECT_THAT(text("said"), HasSubstr("of 100000 seeds ended"));
-  EXPECT_THAT(text("said"), HasSubstr("the run was stopped: 0 of 1 scenarios ended"));
+  EXPECT_THAT(text("said"), HasSubstr("the run was interrupted: 0 of 1 scenarios finished"));
   EXPECT_THAT(text("junit.xml"), HasSubstr("<failure type=\"linearizable\""));
   EXPECT_EQ(raftsim::wrong_tags(text("junit.xml")), "");
   EXPECT_THAT(text("report/index.html"), HasSubstr("</html>"));
-  EXPECT_THAT(text("report/summary.md"), HasSubstr("the run was stopped"));
+  EXPECT_THAT(text("report/summary.md"), HasSubstr("the run was interrupted"));
   std::istringstream lines(text("report/results.jsonl"));
   for (std::string line; std::getline(lines, line);) EXPECT_TRUE(nlohmann::json::accept(line)) << line;
   EXPECT_THAT(text("trace.json"), HasSubstr("violates linearizable"));
@@ -116,7 +116,7 @@ TEST_F(Interrupted, BudgetedRunsDoSoOnTerm) {
   const auto status = run("run planted.json --budget 10m --report report", SIGTERM, seeds(4));
   ASSERT_TRUE(WIFSIGNALED(status));
   EXPECT_EQ(WTERMSIG(status), SIGTERM);
-  EXPECT_THAT(text("said"), HasSubstr("interrupted before the time was used up"));
+  EXPECT_THAT(text("said"), HasSubstr("interrupted before --budget was used up"));
   EXPECT_THAT(text("report/index.html"), HasSubstr("</html>"));
 }
 
@@ -147,7 +147,7 @@ TEST_F(Interrupted, ShrinksKeepTheSmallestRun) {
   const auto status = run(arguments + " 2>" + ptsname(terminal), SIGINT, reports_progress);
   close(terminal);
   ASSERT_TRUE(WIFSIGNALED(status));
-  EXPECT_THAT(text("said"), HasSubstr("interrupted: this is the smallest until then"));
+  EXPECT_THAT(text("said"), HasSubstr("interrupted; wrote the smallest run so far"));
   EXPECT_TRUE(nlohmann::json::accept(text("small.json")));
 }
 
@@ -156,9 +156,9 @@ TEST_F(Interrupted, ARunThatWouldNeverEndIsAbandoned) {
       << R"({"raftsim": 1, "name": "long", "workload": [{"program": "locks"}], "checks": ["raft_invariants"],
              "limits": {"sim": "1000h", "events": 9000000000000000}})";
   EXPECT_TRUE(WIFSIGNALED(run("sweep long.json", SIGINT, handles_signals)));
-  EXPECT_THAT(text("said"), HasSubstr("interrupted before the run had ended once"));
+  EXPECT_THAT(text("said"), HasSubstr("interrupted before the first run finished"));
   EXPECT_TRUE(WIFSIGNALED(run("run long.json", SIGINT, handles_signals)));
-  EXPECT_THAT(text("said"), HasSubstr("the run was stopped"));
+  EXPECT_THAT(text("said"), HasSubstr("the run was interrupted"));
 }
 
 // A signal right after the first one counts as the same, so the second is repeated until it has an effect.

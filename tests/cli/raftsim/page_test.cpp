@@ -71,10 +71,10 @@ class PageOfAFailure : public testing::Test {
 
 TEST_F(PageOfAFailure, SaysWhyItWentWrongAndHowToSeeIt) {
   EXPECT_EQ(code(), kViolation);
-  EXPECT_THAT(text(), HasSubstr("still counted on lock/0"));
+  EXPECT_THAT(text(), HasSubstr("still relied on lock/0"));
   EXPECT_THAT(text(), HasSubstr("isolate client "));
   EXPECT_THAT(text(), HasSubstr("report/failure-1.json"));
-  EXPECT_THAT(text(), HasSubstr("The same run would pass"));
+  EXPECT_THAT(text(), HasSubstr("The same run passes"));
   EXPECT_TRUE(std::filesystem::exists(folder() / "report/failure-1.json"));
 }
 
@@ -105,7 +105,7 @@ TEST_F(PageOfAFailure, ShowsTheServersInABrowser) {
   ASSERT_THAT(dom, HasSubstr("</html>")) << ::check::read_text(folder() / "log", "a log").value();
   EXPECT_THAT(dom, HasSubstr("<title>raftsim: violation</title>"));
   // The script generates these from the run's data.
-  EXPECT_THAT(dom, HasSubstr("<th scope=\"row\">server 1</th><td data-title=\"is\""));
+  EXPECT_THAT(dom, HasSubstr("<th scope=\"row\">server 1</th><td data-title=\"role\""));
   EXPECT_THAT(dom, HasSubstr("class=\"chip hue"));
   EXPECT_THAT(dom, HasSubstr("<div class=\"states\">"));
 }

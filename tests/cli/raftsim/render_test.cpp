@@ -84,7 +84,7 @@ TEST(Junit, HasACaseForAllSeedsAndOneForEachThatFailed) {
   undecided.back().summary.failed.clear();
   undecided.back().summary.failures = 0;
   EXPECT_THAT(junit(undecided),
-              HasSubstr("<error type=\"inconclusive\" message=\"wipes happened 0 times, required 1\">"));
+              HasSubstr("<error type=\"inconclusive\" message=\"wipes occurred 0 times, required 1\">"));
 }
 
 TEST(Github, EscapesWhatPartsPropertiesAndLines) {
@@ -93,7 +93,7 @@ TEST(Github, EscapesWhatPartsPropertiesAndLines) {
       text,
       HasSubstr("::error file=scenarios/50%25%2Ca%3Ab.json,title=a|b <c> seed 2 violates linearizable::"));
   EXPECT_THAT(text, HasSubstr("%0Araftsim replay scenarios/50%25,a:b.json --seed 2\n"));
-  EXPECT_THAT(text, HasSubstr("title=a|b <c> is inconclusive::wipes happened 0 times, required 1\n"));
+  EXPECT_THAT(text, HasSubstr("title=a|b <c> is inconclusive::wipes occurred 0 times, required 1\n"));
   EXPECT_EQ(std::count(text.begin(), text.end(), '\n'), 2);
 }
 
@@ -123,9 +123,8 @@ TEST(Page, IsWholeAndNeedsNothingElse) {
 TEST(Tables, AreAlignedInText) {
   const auto text = text_of(fault_by_meeting(all()));
   EXPECT_EQ(text,
-            "Faults, and what they met\n"
-            "fault   struck  operations  election  joint  snapshot  transfer  fault\n"
-            "pauses      12           8         .      .         .         .      .\n");
+            "Faults by concurrent activity\nfault   struck  operations  election  joint  snapshot  transfer  "
+            "fault\npauses      12           8         .      .         .         .      .\n");
 }
 
 TEST(Tables, TellWhichScenarioFiresWhichFault) {

@@ -43,7 +43,7 @@ TEST(RunReal, SaysWhatItCannotPlayAndPassesNothingThatItLeftOut) {
   const auto ran = raftsim("run --real --until 500ms --lockd " LOCKD_BINARY_DIR "/lockd " + kEveryFault);
   EXPECT_EQ(ran.code, 2) << ran.said;
   EXPECT_THAT(ran.said, HasSubstr("NOT PLAYED for real: clock.drift_ppm"));
-  EXPECT_THAT(ran.said, HasSubstr("inconclusive: not played: clock.drift_ppm"));
+  EXPECT_THAT(ran.said, HasSubstr("inconclusive: not supported with --real: clock.drift_ppm"));
 }
 
 TEST(RunReal, ServersFindAllTheirGroupsAgainAfterARestart) {
@@ -57,13 +57,13 @@ TEST(RunReal, RefusesWhatMakesNoSense) {
   EXPECT_EQ(raftsim("run --until 2s " + kEveryFault).code, 64);
   const auto nowhere = raftsim("run --real --lockd ./nowhere " + kEveryFault);
   EXPECT_EQ(nowhere.code, 64);
-  EXPECT_THAT(nowhere.said, HasSubstr("there is no such program"));
+  EXPECT_THAT(nowhere.said, HasSubstr("no such executable"));
 }
 
 TEST(RunReal, RefusesAProgramThatIsNoLockd) {
   const auto ran = raftsim("run --real --lockd /bin/true " + kEveryFault);
   EXPECT_EQ(ran.code, 64) << ran.said;
-  EXPECT_THAT(ran.said, HasSubstr("--lockd /bin/true: this is no lockd: with --version it says 'true"));
+  EXPECT_THAT(ran.said, HasSubstr("--lockd /bin/true: not a lockd executable: --version printed 'true"));
 }
 
 // Left over: folders and processes that carry this one's mark.
@@ -92,8 +92,8 @@ TEST(Raftsim, NamesTheNearestWord) {
     EXPECT_EQ(ran.code, 64) << ran.said;
     return ran.said;
   };
-  EXPECT_THAT(said("rnu x.json"), HasSubstr("there is no verb 'rnu'; did you mean run?"));
-  EXPECT_THAT(said("run x.json --sedes 1"), HasSubstr("there is no option --sedes; did you mean --seeds?"));
+  EXPECT_THAT(said("rnu x.json"), HasSubstr("unknown subcommand 'rnu'; did you mean run?"));
+  EXPECT_THAT(said("run x.json --sedes 1"), HasSubstr("unknown option --sedes; did you mean --seeds?"));
 }
 
 TEST(Raftsim, RefusesAnEmptyValueInOneLine) {
@@ -101,7 +101,7 @@ TEST(Raftsim, RefusesAnEmptyValueInOneLine) {
                             "explore --budget ''", "check ''"}) {
     const auto ran = raftsim(words);
     EXPECT_EQ(ran.code, 64) << words << ": " << ran.said;
-    EXPECT_THAT(ran.said, HasSubstr("it is empty: give it a value or leave it out")) << words;
+    EXPECT_THAT(ran.said, HasSubstr("must not be empty")) << words;
     EXPECT_EQ(std::ranges::count(ran.said, '\n'), 1) << ran.said;
   }
 }
@@ -109,7 +109,7 @@ TEST(Raftsim, RefusesAnEmptyValueInOneLine) {
 TEST(Raftsim, ExploresNoTermsBelowThoseOfItsLogs) {
   const auto ran = raftsim("explore --from figure-8 --terms 2");
   EXPECT_EQ(ran.code, 64) << ran.said;
-  EXPECT_THAT(ran.said, HasSubstr("--terms 2: the servers of --from figure-8 are in term 3"));
+  EXPECT_THAT(ran.said, HasSubstr("--terms 2: too low for --from figure-8, which starts in term 3"));
 }
 
 }  // namespace

@@ -191,8 +191,8 @@ TEST_F(Runs, ThatAreStoppedSayHowMuchOfThemEnded) {
   Outlets outlets;
   outlets.report = at("page");
   EXPECT_EQ(report({{at("killed.jsonl")}, outlets}), kInconclusive);
-  EXPECT_THAT(text("page/summary.md"), HasSubstr("the run was stopped: 1 of 2 scenarios ended"));
-  EXPECT_THAT(text("page/index.html"), HasSubstr("the run was stopped: 1 of 2 scenarios ended"));
+  EXPECT_THAT(text("page/summary.md"), HasSubstr("the run was interrupted: 1 of 2 scenarios finished"));
+  EXPECT_THAT(text("page/index.html"), HasSubstr("the run was interrupted: 1 of 2 scenarios finished"));
   EXPECT_THAT(text("page/summary.md"), HasSubstr("other is inconclusive: 6 seeds are missing"));
 }
 

@@ -36,9 +36,9 @@ TEST(HistoryFile, ReadsBackWhatItWrites) {
 }
 
 TEST(HistoryFile, SaysWhichLineIsNoJson) {
-  EXPECT_EQ(
-      error_of("\n{\"client\": 1,\n").rfind("h.json:2: not a JSON object; expected one operation a line", 0),
-      0u);
+  EXPECT_EQ(error_of("\n{\"client\": 1,\n")
+                .rfind("h.json:2: not a JSON object; expected one operation per line", 0),
+            0u);
 }
 
 TEST(HistoryFile, RefusesWhatItDoesNotKnow) {
@@ -47,7 +47,7 @@ TEST(HistoryFile, RefusesWhatItDoesNotKnow) {
             0u);
   EXPECT_EQ(
       error_of(R"({"client":1,"key":"k","op":"release","args":{"token":1,"tokn":2},"start":0,"end":null})"),
-      "h.json:1: unknown key \"args.tokn\"; known here: token");
+      "h.json:1: unknown key \"args.tokn\"; valid keys: token");
   EXPECT_EQ(error_of(R"({"client":1,"key":"k","op":"status_get","start":0,"end":null,"note":1})")
                 .rfind("h.json:1: unknown key \"note\"", 0),
             0u);
@@ -65,12 +65,12 @@ TEST(HistoryFile, RefusesImpossibleOutcomes) {
   EXPECT_NE(
       error_of(
           R"({"client":1,"key":"k","op":"release","args":{"token":1},"start":9,"end":null,"ret":{"released":true}})")
-          .find("an unknown outcome has no \"ret\""),
+          .find("which marks an unknown outcome"),
       std::string::npos);
   EXPECT_EQ(error_of(R"({"client":1,"key":"k","op":"release","args":{"token":1},"start":9,"end":10})"),
             "h.json:1: missing \"ret\"; expected an object");
   EXPECT_NE(error_of(R"({"client":1,"key":"k","op":"release","args":{"token":-1},"start":9,"end":null})")
-                .find("\"args.token\" is -1; expected a whole number of at least 0"),
+                .find("\"args.token\" is -1; expected a non-negative integer"),
             std::string::npos);
   EXPECT_NE(error_of(R"({"client":1,"key":"k","op":"expire","args":{"token":1},"start":9,"end":10,"ret":{}})")
                 .find("expected null"),
@@ -109,7 +109,7 @@ TEST(HistoryFile, EdnOfManyKeysNamesTheKeyBeforeTheValue) {
   EXPECT_EQ(parsed.value()[2].ret, Ret(ValueSeen{}));
   EXPECT_NE(parse_edn("{:type :invoke, :f :read, :value [1 2 3], :process 0}", "h.edn")
                 .error()
-                .find(":value that :read"),
+                .find("invalid :value for :read"),
             std::string::npos);
 }
 
@@ -138,17 +138,17 @@ TEST(HistoryFile, RefusesTransactionsThatCannotBe) {
   };
   for (const char* steps :
        {R"(["x", "a"])", R"(["w", "a"])", R"(["add", "a", "1"])", R"(["r", "a", [1]])", R"(["r"])", "7"}) {
-    EXPECT_NE(error(steps, "{}").find("expected a list of [\"r\", KEY]"), std::string::npos) << steps;
+    EXPECT_NE(error(steps, "{}").find("expected an array of [\"r\", KEY]"), std::string::npos) << steps;
   }
   for (const char* ret : {R"({"txn": [["r", "a"]]})", R"({"txn": [["r", "b", "1"]]})", R"({"txn": []})"}) {
-    EXPECT_EQ(error(R"(["r", "a"])", ret),
-              "h.json:1: \"ret.txn\" is not what became of \"args.txn\"; expected the same steps, each with "
-              "its value");
+    EXPECT_EQ(
+        error(R"(["r", "a"])", ret),
+        "h.json:1: \"ret.txn\" does not match \"args.txn\"; expected the same steps, each with its value");
   }
   EXPECT_EQ(error(R"(["r", "a"])", R"({"txn": [["r", "a", "1"]], "x": 1})"),
-            "h.json:1: unknown key \"ret.x\"; known here: differs, txn");
+            "h.json:1: unknown key \"ret.x\"; valid keys: differs, txn");
   EXPECT_EQ(error(R"(["r", "a"])", R"({"txn": [["r", "a", "1"]]})", R"("key": "a", )"),
-            "h.json:1: \"key\" of a txn is \"a\"; expected none, or \"\"");
+            "h.json:1: \"key\" of a txn is \"a\"; omit it or use \"\"");
 }
 
 TEST(HistoryFile, EdnHasTransactionsOnRegisters) {
@@ -169,8 +169,8 @@ TEST(HistoryFile, EdnHasTransactionsOnRegisters) {
     return parse_edn("{:type :invoke, :f :txn, :value " + value + ", :process 0}", "h.edn").error();
   };
   EXPECT_EQ(wrong("[[:append 1 2]]"),
-            "h.edn:1: a :txn on lists, which can't be judged; expected one of :r and :w on registers");
-  EXPECT_EQ(wrong("7"), "h.edn:1: a :value that :txn can't have; expected as in [[:r 1 nil] [:w 2 3]]");
+            "h.edn:1: :txn on lists is not supported; expected :r and :w on registers");
+  EXPECT_EQ(wrong("7"), "h.edn:1: invalid :value for :txn; expected steps such as [[:r 1 nil] [:w 2 3]]");
 }
 
 TEST(HistoryFile, EdnSaysWhereItIsBroken) {
@@ -180,7 +180,7 @@ TEST(HistoryFile, EdnSaysWhereItIsBroken) {
       "h.edn:2: unknown :type :oops; expected :invoke, :ok, :fail or :info");
   EXPECT_NE(parse_edn("[{:process 1, :type :ok, :f :read, :value 1}]", "h.edn")
                 .error()
-                .find("which has nothing open"),
+                .find("which has no pending operation"),
             std::string::npos);
   EXPECT_FALSE(parse_edn("[{:process 1", "h.edn").ok());
 }
@@ -200,7 +200,7 @@ TEST(HistoryFile, AFailedSwapInAnEtcdLogFoundAnotherValue) {
 
 TEST(CheckFile, SaysWhichFileCannotBeRead) {
   EXPECT_EQ(check_file("no/such/file", std::nullopt, std::nullopt).error(),
-            "no/such/file: can't be read; expected a history file");
+            "cannot read no/such/file: No such file or directory; expected a history file");
 }
 
 TEST(CheckFile, RefusesAHistoryOfTwoModels) {
@@ -221,7 +221,7 @@ TEST(CheckFile, ReportsWhichCheckFailed) {
 TEST(HistoryFile, SaysThatAFolderIsNoHistory) {
   const auto report = check_file(LOCKD_SOURCE_DIR, std::nullopt, std::nullopt);
   ASSERT_FALSE(report.ok());
-  EXPECT_EQ(report.error(), std::string(LOCKD_SOURCE_DIR) + ": is a folder; expected a history file");
+  EXPECT_EQ(report.error(), std::string(LOCKD_SOURCE_DIR) + ": is a directory; expected a history file");
 }
 
 TEST(HistoryFile, ComplainsInOneLine) {
@@ -231,7 +231,7 @@ TEST(HistoryFile, ComplainsInOneLine) {
 }
 
 TEST(HistoryFile, SaysThatAListIsNoSetOfLines) {
-  EXPECT_NE(error_of("[\n{\"client\": 1},\n").find("expected one object a line"), std::string::npos);
+  EXPECT_NE(error_of("[\n{\"client\": 1},\n").find("expected one object per line"), std::string::npos);
 }
 
 TEST(HistoryFile, SaysThatThereIsNothingInAFile) {

@@ -23,15 +23,15 @@ std::string why(const std::optional<NotLinearizable>& found) {
 TEST(Pools, GrantSoManyOfTheirNames) {
   EXPECT_EQ(why(check_pools({granted(1, "a", 0, 1, {"a", "b"})})), "");
   EXPECT_EQ(why(check_pools({granted(1, "c", 0, 1, {"a", "b"})})),
-            "client 1 gets c, which is not in its pool");
+            "client 1 was granted c, which is not in its pool");
   EXPECT_EQ(why(check_pools({granted(1, "a", 0, 1, {"a", "b", "c"}, 2)})),
-            "client 1 asks for any 2 of a pool and gets 1");
+            "client 1 requested any 2 of a pool but was granted 1");
 }
 
 TEST(Pools, PassOverNoNameThatWasFree) {
   const auto second = granted(2, "b", 100, 2, {"a", "b"});
   EXPECT_EQ(why(check_pools({second})),
-            "client 2 gets b, though a stands before it in its pool and was free all the time");
+            "client 2 was granted b, although a comes earlier in its pool and was free the whole time");
   const auto first = granted(1, "a", 0, 1, {"a", "b"});
   EXPECT_EQ(why(check_pools({first, second})), "");
   EXPECT_EQ(why(check_pools({first, second, released(1, "a", 105, 1)})), "");
@@ -52,7 +52,7 @@ TEST(Slots, BelongToOneAtATime) {
   const auto first = slot(1, 0, 1, 0);
   EXPECT_EQ(why(check_slots({first, slot(2, 20, 2, 1)})), "");
   EXPECT_EQ(why(check_slots({first, slot(2, 20, 2, 0)})),
-            "slot 0 of a belongs to client 1 and to client 2 at the same time");
+            "slot 0 of a is held by client 1 and by client 2 at the same time");
   EXPECT_EQ(why(check_slots({first, released(1, "a", 15, 1), slot(2, 20, 2, 0)})), "");
   EXPECT_EQ(why(check_slots({slot(1, 0, 1, 2)})), "client 1 has slot 2 of a, which has 2");
 }

@@ -48,7 +48,7 @@ TEST(Transactions, NeverLoseAnUpdate) {
   const auto found =
       violation_in({txn(1, 0, 10, {r("a", nil), w("a", "7")}), txn(2, 5, 15, {r("a", nil), w("a", "8")})});
   EXPECT_EQ(found.why,
-            "transactions: client 2's txn r a=nil, w a=8 returned \"a=nil\" at 15, which contradicts that "
+            "transactions: client 2's txn r a=nil, w a=8 returned \"a=nil\" at 15, which conflicts with: "
             "client 1's txn r a=nil, w a=7 returned \"a=nil\" at 10");
   EXPECT_EQ(found.core.size(), 2u);
 }

@@ -173,14 +173,13 @@ TEST(Search, TellsTheShortestPathToAPlantedFailure) {
   const auto lines = tell(world, report.path);
   ASSERT_EQ(lines.size(), 2 * 4 + 1u);
   EXPECT_EQ(lines[0], "1. server 1's election timer fires");
-  EXPECT_EQ(
-      lines[1],
-      "      server 1 stands in term 1, vote 1, log none, commit 0 | disk: term 0, vote none, log none | "
-      "writes waiting: 1");
+  EXPECT_EQ(lines[1],
+            "      server 1 is candidate in term 1, vote 1, log none, commit 0 | disk: term 0, vote none, "
+            "log none | pending writes: 1");
   EXPECT_EQ(lines[4], "2. server 1's oldest write becomes durable");
   EXPECT_EQ(
       lines[8],
-      "persist_before_send: server 1 sends RequestVote, and its disk lacks term 1; the disk knows term 0");
+      "persist_before_send: server 1 sends RequestVote, but its disk lacks term 1; the disk has term 0");
 }
 
 }  // namespace

@@ -79,7 +79,7 @@ TEST(Lines, FindAReaderWhoWaitsBehindReaders) {
   line.ask(reader, line.acquire(lock::Shared{}));
   EXPECT_EQ(waits_in_vain(held_as(line.machine, lock::Exclusive{})), std::nullopt);
   EXPECT_EQ(waits_in_vain(held_as(line.machine, lock::Shared{})),
-            "session 2 stands first in line for 'name', and nobody is in its way");
+            "session 2 is first in the wait queue of 'name', and nothing blocks it");
 }
 
 TEST(Lines, FindAPermitThatNobodyGetsThoughOneIsLeft) {

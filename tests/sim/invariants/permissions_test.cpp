@@ -62,22 +62,22 @@ TEST_F(PermissionsTest, SeesAGrantThatNoRuleAllows) {
   const auto session = open("ci");
   only_the_checker_knows({administered, lock::Allow{"ci", "a", {Right::lock}}});
   EXPECT_EQ(send("ci", session, acquire("a")), "");
-  EXPECT_THAT(send("ci", session, acquire("b")), HasSubstr("ci lacks the right 'lock' on b"));
+  EXPECT_THAT(send("ci", session, acquire("b")), HasSubstr("ci lacks the permission 'lock' on b"));
 }
 
 TEST_F(PermissionsTest, SeesARefusalOfWhatIsAllowed) {
   const auto session = open("ci");
   only_the_servers_know({administered});
-  EXPECT_THAT(send("ci", session, acquire("a")), HasSubstr("this is allowed, and was refused"));
+  EXPECT_THAT(send("ci", session, acquire("a")), HasSubstr("an allowed request was refused"));
 }
 
 TEST_F(PermissionsTest, SeesAQuotaThatIsOverrunAndOneThatHasRoom) {
   const auto session = open("ci");
   only_the_checker_knows({lock::SetQuota{"a/*", {.locks = 1}}});
   EXPECT_EQ(send("ci", session, acquire("a/1")), "");
-  EXPECT_THAT(send("ci", session, acquire("a/2")), HasSubstr("2 names in use under a/*, and its quota is 1"));
+  EXPECT_THAT(send("ci", session, acquire("a/2")), HasSubstr("2 locks under a/*, but the quota is 1"));
   only_the_servers_know({lock::SetQuota{"b/*", {.locks = 0}}});
-  EXPECT_THAT(send("ci", session, acquire("b/1")), HasSubstr("there is room, and it was refused"));
+  EXPECT_THAT(send("ci", session, acquire("b/1")), HasSubstr("a request within the quota was refused"));
 }
 
 TEST_F(PermissionsTest, SeesWhoseSessionAndTokenItIs) {
@@ -94,7 +94,7 @@ TEST_F(PermissionsTest, SeesWhoseSessionAndTokenItIs) {
   lock::Applied applied;
   applied.answers.push_back({0, session, {}, lock::SessionClosed{}});
   EXPECT_THAT(checker.check_applied(kNow, &close, applied, machine, machine).value_or(""),
-              HasSubstr("is ci's, not eve's, and was answered session_closed"));
+              HasSubstr("is ci's, not eve's, but the reply was session_closed"));
 }
 
 TEST_F(PermissionsTest, KnowsWhichAccessKeysOpen) {
@@ -103,7 +103,7 @@ TEST_F(PermissionsTest, KnowsWhichAccessKeysOpen) {
   const lock::OpenSession open{lock::Millis(10'000), "", {}, {}, {}, {"", digest}};
   EXPECT_EQ(apply(open), "");
   only_the_checker_knows({lock::RevokeKey{1}});
-  EXPECT_THAT(apply(open), HasSubstr("the access key that was shown opens nothing"));
+  EXPECT_THAT(apply(open), HasSubstr("the presented access key is not valid"));
 }
 
 TEST_F(PermissionsTest, SeesWhatEachAccountIsShown) {
@@ -116,16 +116,16 @@ TEST_F(PermissionsTest, SeesWhatEachAccountIsShown) {
   other.name = "b";
   const lock::Listing both{{one, other}};
   EXPECT_EQ(read("root", lock::List{}, both), "");
-  EXPECT_THAT(read("ci", lock::List{}, both), HasSubstr("ci is shown b"));
+  EXPECT_THAT(read("ci", lock::List{}, both), HasSubstr("ci received the name b"));
   EXPECT_THAT(read("eve", lock::GetStatus{"a/1", {}}, one), HasSubstr("may not see a/1"));
   EXPECT_THAT(read("ci", lock::GetStatus{"a/1", {}}, refusal(lock::Code::lacks_right, "ci", "see", "a/1")),
-              HasSubstr("may ask this, and is refused"));
+              HasSubstr("has permission for this request, but was refused"));
   lock::PolicyView view;
   view.account = "ci";
   view.rules["@staff"];
   EXPECT_EQ(read("ci", lock::GetPolicy{}, view), "");
   view.rules["root"];
-  EXPECT_THAT(read("ci", lock::GetPolicy{}, view), HasSubstr("is shown the rules of root"));
+  EXPECT_THAT(read("ci", lock::GetPolicy{}, view), HasSubstr("received the rules of root"));
 }
 
 }  // namespace

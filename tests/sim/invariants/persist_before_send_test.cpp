@@ -32,8 +32,7 @@ std::string missing_for(const raft::Message& message, const raft::Recovered& dis
 TEST(PersistBeforeSend, WantsTheVoteOnDiskBeforeItIsGranted) {
   EXPECT_EQ(missing_for(raft::VoteGranted{Term(2)}, disk_with(2, NodeId(2))), "");
   EXPECT_EQ(missing_for(raft::VoteGranted{Term(2)}, disk_with(3, {})), "");
-  EXPECT_EQ(missing_for(raft::VoteGranted{Term(2)}, disk_with(1, NodeId(2))),
-            "term 2; the disk knows term 1");
+  EXPECT_EQ(missing_for(raft::VoteGranted{Term(2)}, disk_with(1, NodeId(2))), "term 2; the disk has term 1");
   EXPECT_EQ(missing_for(raft::VoteGranted{Term(2)}, disk_with(2, NodeId(3))),
             "the vote for server 2 in term 2");
 }
@@ -73,7 +72,7 @@ TEST(PersistBeforeSend, WantsTheTermOfWhateverElseIsSent) {
       raft::ReadIndexAnswer{Term(2), raft::ReadId(1), Index(1)}};
   for (const auto& message : messages) {
     EXPECT_EQ(missing_for(message, disk_with(2, {})), "");
-    EXPECT_EQ(missing_for(message, disk_with(1, {})), "term 2; the disk knows term 1")
+    EXPECT_EQ(missing_for(message, disk_with(1, {})), "term 2; the disk has term 1")
         << raft::name_of(message);
   }
 }

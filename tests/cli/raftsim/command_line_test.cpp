@@ -1,0 +1,125 @@
+// Tests the help of raftsim, and its output to pipes and terminals.
+#include <array>
+#include <cstdio>
+#include <filesystem>
+#include <fstream>
+#include <gmock/gmock.h>
+#include <sstream>
+#include <string>
+#include <sys/wait.h>
+#include <unistd.h>
+
+namespace raftsim::command_line {
+namespace {
+
+using testing::HasSubstr;
+using testing::Not;
+using testing::StartsWith;
+
+// The name contains an escape sequence that sets the title of a terminal.
+constexpr const char* kPassing = R"({"raftsim": 1, "name": "a\u001b]0;x\u0007b\u009b", "seeds": [1],
+ "cluster": {"servers": 1, "clients": 1}, "workload": [{"program": "locks", "hold": "10ms"}],
+ "timeline": [{"at": "1s", "do": "heal"}], "checks": [{"linearizable": "*"}], "limits": {"sim": "20s"}})";
+
+// No cluster can reach this availability while its only server is down.
+constexpr const char* kFailing = R"({"raftsim": 1, "name": "down", "seeds": [1],
+ "cluster": {"servers": 1, "clients": 1}, "workload": [{"program": "locks"}],
+ "timeline": [{"at": "1s", "do": "crash", "select": "server:1"}, {"at": "2s", "do": "heal"}],
+ "checks": [{"availability_min": 0.99}], "limits": {"sim": "20s"}})";
+
+class CommandLine : public testing::Test {
+ protected:
+  void SetUp() override {
+    std::filesystem::create_directories(directory_);
+    write("passing.json", kPassing);
+    write("failing.json", kFailing);
+  }
+  void TearDown() override { std::filesystem::remove_all(directory_); }
+
+  void write(const std::string& name, const std::string& text) const {
+    std::ofstream(directory_ / name) << text;
+  }
+
+  // Runs a shell script in which `raftsim` is the program under test. Returns its output and errors.
+  std::string shell(const std::string& script, int code = 0) const {
+    const auto command = "cd '" + directory_.string() + "'; PATH='" LOCKD_BINARY_DIR "':$PATH; { " + script +
+                         "; } </dev/null 2>&1";
+    FILE* const out = ::popen(command.c_str(), "r");
+    std::string text;
+    std::array<char, 4096> chunk{};
+    for (std::size_t got; (got = std::fread(chunk.data(), 1, chunk.size(), out)) > 0;)
+      text.append(chunk.data(), got);
+    const int status = ::pclose(out);
+    EXPECT_TRUE(WIFEXITED(status) && WEXITSTATUS(status) == code) << script << ": " << text;
+    return text;
+  }
+
+  std::string on_terminal(const std::string& arguments, int code) const {
+    return shell("script -qec 'raftsim " + arguments + "' /dev/null", code);
+  }
+
+  // Returns what a reader of the named pipe `pipe` receives. The timeouts only end a hung test.
+  std::string through_pipe(const std::string& pipe, const std::string& arguments) const {
+    return shell("mkfifo " + pipe + "; timeout -s KILL 60 raftsim " + arguments +
+                 " >/dev/null & timeout 60 cat " + pipe + "; wait $! && test -p " + pipe);
+  }
+
+ private:
+  std::filesystem::path directory_ =
+      std::filesystem::temp_directory_path() / ("raftsim-command-line-" + std::to_string(::getpid()));
+};
+
+TEST_F(CommandLine, HelpAndVersionAreAlsoSubcommands) {
+  EXPECT_EQ(shell("raftsim help"), shell("raftsim --help"));
+  EXPECT_EQ(shell("raftsim help run"), shell("raftsim run --help"));
+  EXPECT_THAT(shell("raftsim help rnu", 64), HasSubstr("unknown subcommand 'rnu'; did you mean run?"));
+  EXPECT_EQ(shell("raftsim version"), shell("raftsim --version"));
+  EXPECT_EQ(shell("raftsim -V"), shell("raftsim --version"));
+}
+
+TEST_F(CommandLine, AScenarioFileCanBeNamedLikeASubcommand) {
+  EXPECT_THAT(shell("cp passing.json help; raftsim run help -o json"), HasSubstr(R"("verdict":"pass")"));
+}
+
+TEST_F(CommandLine, EveryHelpPageHasExamplesAndFitsIn100Columns) {
+  for (const std::string name :
+       {"", "run", "replay", "report", "shrink", "sweep", "explore", "check", "selftest", "schema"}) {
+    const auto page = shell("raftsim " + name + " --help");
+    EXPECT_THAT(page, HasSubstr("\nExamples:\n  # ")) << name;
+    std::istringstream lines(page);
+    for (std::string line; std::getline(lines, line);) EXPECT_LE(line.size(), 100u) << line;
+  }
+}
+
+TEST_F(CommandLine, ReportsAreWrittenIntoNamedPipes) {
+  EXPECT_THAT(through_pipe("junit", "run passing.json --junit junit"), HasSubstr("</testsuites>"));
+  EXPECT_THAT(through_pipe("summary", "run passing.json --markdown summary"), StartsWith("## raftsim: pass"));
+  EXPECT_THAT(through_pipe("index.html", "run passing.json --report ."), HasSubstr("</html>"));
+}
+
+TEST_F(CommandLine, ShrinkDoesNotReadItsOutputBack) {
+  EXPECT_THAT(shell("raftsim shrink failing.json --seed 1 --budget 1ms -o /dev/null"),
+              HasSubstr("fails by availability_min"));
+}
+
+TEST_F(CommandLine, TextFromFilesIsEscapedOnATerminal) {
+  write("unknown.json", R"({"raftsim": 1, "name": "s", "b\u009b": 1})");
+  write("history.jsonl",
+        R"({"client": 1, "key": "a\u001b]0;x\u0007b\u009b", "op": "read", "start": 0, "end": 1,)"
+        R"( "ret": {"value": "never written"}})");
+  const std::pair<const char*, int> runs[] = {{"run passing.json", 0},
+                                              {"run passing.json --markdown /dev/tty", 0},
+                                              {"run unknown.json", 64},
+                                              {"check history.jsonl", 1}};
+  for (const auto& [arguments, code] : runs) {
+    const auto shown = on_terminal(arguments, code);
+    EXPECT_THAT(shown, HasSubstr("b?")) << arguments;
+    EXPECT_THAT(shown, Not(HasSubstr("\x1b]"))) << arguments;
+    EXPECT_THAT(shown, Not(HasSubstr("\xc2\x9b"))) << arguments;
+  }
+  EXPECT_THAT(on_terminal("run passing.json --output json", 0), HasSubstr(R"(b\u009b")"));
+  EXPECT_THAT(shell("raftsim run passing.json"), HasSubstr("a\x1b]0;x")) << "a pipe gets the exact bytes";
+}
+
+}  // namespace
+}  // namespace raftsim::command_line

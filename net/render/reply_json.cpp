@@ -73,6 +73,7 @@ json json_of(const lock::Health& health) {
   json out = json_of_fields(health, {{"other_groups", Show::never}});
   // A cluster id uses all 64 bits, which is more than many JSON readers preserve.
   out["cluster"] = std::to_string(health.cluster);
+  out["cluster_hex"] = base::hex(health.cluster);
   return out;
 }
 

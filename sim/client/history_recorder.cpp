@@ -32,6 +32,12 @@ void History::queued(OperationNumber operation, Time now) {
   queued_.try_emplace(operation, now);
 }
 
+void History::withdrawn(lock::SessionId session) {
+  for (const auto& [number, recorded] : open_) {
+    if (recorded.asker && recorded.asker->session == session) queued_[number].reset();
+  }
+}
+
 bool History::finish(OperationNumber number, const client::Finished& finished, Time now, Unwanted unwanted) {
   const auto node = open_.extract(number);
   CHECK(node);
@@ -47,7 +53,7 @@ bool History::finish(OperationNumber number, const client::Finished& finished, T
                           recorded.end_ns = now.count();
                           recorded.reply = reply;
                           if (!stale) {
-                            if (stood) recorded.queued_ns = stood.mapped().count();
+                            if (stood && stood.mapped()) recorded.queued_ns = stood.mapped()->count();
                             add(recorded);
                           } else if (const auto line = client::history_line(recorded)) {
                             stale_lines_ += *line + "\n";

@@ -31,6 +31,8 @@ class History {
   void asked_by(OperationNumber operation, const client::Asker& asker);
   // It stands in a queue.
   void queued(OperationNumber operation, Time now);
+  // The open requests of the session may lose their places, so the history omits when they were queued.
+  void withdrawn(lock::SessionId session);
   // Of a grant that nobody wanted any more: when its client heard of it, and whether somebody may have ended
   // it before.
   struct Unwanted {
@@ -64,7 +66,7 @@ class History {
   std::vector<std::string> names_;  // of the clients, by their numbers from 1
   std::map<OperationNumber, client::Recorded> open_;
   std::set<OperationNumber> stale_;  // of those that are open
-  std::map<OperationNumber, Time> queued_;
+  std::map<OperationNumber, std::optional<Time>> queued_;  // nullopt: withdrawn
   OperationNumber last_ = 0;
   std::string lines_;
   std::uint64_t line_count_ = 0;

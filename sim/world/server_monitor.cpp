@@ -106,8 +106,6 @@ void ServerMonitor::collect_counters(const Server& server) {
   add("pieces_resent", counters.pieces_sent_again);
   add("reads_via_followers", counters.reads_forwarded - server.node().counters().clock_readings);
   add("lease_reads", counters.reads_by_lease);
-  for (const auto& [group, replica] : server.replicas())
-    add("waiters_withdrawn", replica->node().counters().waiters_withdrawn);
 }
 
 void ServerMonitor::erased(Place server, host::GroupId group, host::NodeId replica) {
@@ -176,6 +174,10 @@ void ServerMonitor::sent_reply(Place at, ConnectionNumber to, const std::string&
 }
 
 void ServerMonitor::noted(Place server, host::GroupId group, const node::Note& note) {
+  if (const auto* disconnected = base::get_if<node::WaiterDisconnected>(&note)) {
+    run_.count("waiters_withdrawn");
+    deployment_.history.withdrawn(disconnected->session);
+  }
   if (group) return on_other_group_note(server, group, note);
   on_first_group_note(deployment_.servers.at(server), note);
 }
@@ -219,6 +221,7 @@ void ServerMonitor::on_first_group_note(const Server& server, const node::Note& 
           },
           [&](const node::DiskStalled&) { run_.count("disks_stalled"); },
           [](const node::DiskResumed&) {},
+          [](const node::WaiterDisconnected&) {},
           [&](const lock::Event& event) { on_lock_event(place, {}, event); },
       },
       note);

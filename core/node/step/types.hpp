@@ -172,9 +172,13 @@ struct DiskStalled {
 };
 // The stalled write has finished.
 struct DiskResumed {};
+// This leader proposes to withdraw a queued request of the session, whose client has disconnected.
+struct WaiterDisconnected {
+  lock::SessionId session;
+};
 using Note = base::Variant<DisksFull, BecameLeader, SteppedDown, Reconfigured, LevelChanged, Removed,
                            PeerTooOld, MessageTooLarge, PeerForgot, Halted, SnapshotSaved, SnapshotInstalled,
-                           SnapshotRefused, DiskStalled, DiskResumed, lock::Event>;
+                           SnapshotRefused, DiskStalled, DiskResumed, WaiterDisconnected, lock::Event>;
 
 // The host sends these messages to the leader of `to`, and reports the result with MessagesDelivered.
 struct Delivery {

@@ -63,6 +63,7 @@ void Proposals::withdraw_disconnected() {
         !session->second.waiting.contains(request->second))
       continue;
     ++context_.counters().waiters_withdrawn;
+    context_.note(WaiterDisconnected{request->first});
     add({}, {}, lock::WithdrawWaiter{request->first, request->second});
   }
 }

@@ -189,9 +189,9 @@ void ServerProcess::noted(host::GroupId group, const node::Note& note) {
     if (const auto removed = std::exchange(handlers_.removed, {})) removed();
     return;
   }
-  if (const auto* event = base::get_if<lock::Event>(&note)) {
+  if (base::holds_alternative<lock::Event>(note) || base::holds_alternative<node::WaiterDisconnected>(note)) {
     // A busy server has thousands of events a second, so a line is formatted only if it is logged.
-    if (log_.detailed()) log_.detail(to_line(*event), log_fields(group, note));
+    if (log_.detailed()) log_.detail(to_line(note), log_fields(group, note));
     return;
   }
   log_.event((group ? "group " + std::to_string(group.value) + ": " : "") + to_line(note),

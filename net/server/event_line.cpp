@@ -105,6 +105,10 @@ std::string to_line(const node::Note& note) {
           },
           [](const node::DiskResumed&) { return std::string("the disk has done what it hung at"); },
           [](const lock::Event& event) { return to_line(event); },
+          [](const node::WaiterDisconnected& n) {
+            return "withdrawing a queued request of session " + std::to_string(n.session.value) +
+                   ": its client has disconnected";
+          },
       },
       note);
 }

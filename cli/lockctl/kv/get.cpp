@@ -38,7 +38,7 @@ JSON output:
   left_ms     Time until the key expires, or null
   session     Session with which the key is deleted, or null)";
 
-constexpr const char* kListHelp = R"(
+constexpr const char* kKvListHelp = R"(
 List keys in byte order. On a terminal, control characters are shown as ?.
 
 Examples:
@@ -157,7 +157,7 @@ struct GetFlags {
   }
 };
 
-struct ListFlags {
+struct KvListFlags {
   std::string prefix;
   bool is_long = false, is_prefix = false;
   ConsistencyFlags consistency;
@@ -185,8 +185,8 @@ Verb kv_get_verb() {
 Verb kv_ls_verb() {
   return {.name = "ls",
           .about = "List keys",
-          .help = std::string(kListHelp) + "\n" + kConsistencyHelp,
-          .declare = declare<ListFlags>,
+          .help = std::string(kKvListHelp) + "\n" + kConsistencyHelp,
+          .declare = declare<KvListFlags>,
           .aliases = {"list"}};
 }
 

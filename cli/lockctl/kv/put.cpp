@@ -41,7 +41,7 @@ Exit codes:
 JSON output:
   key, index)";
 
-constexpr const char* kRemoveHelp = R"(
+constexpr const char* kKvRemoveHelp = R"(
 Delete the given keys atomically. With --prefix or --below, delete every key that begins with a
 text, in batches of 256 that are each atomic. The prefix must not be empty.
 
@@ -210,7 +210,7 @@ struct PutFlags {
   }
 };
 
-struct RemoveFlags {
+struct KvRemoveFlags {
   std::vector<std::string> keys;
   std::string if_index, below;
   bool is_prefix = false;
@@ -275,8 +275,8 @@ Verb kv_put_verb() {
 Verb kv_rm_verb() {
   return {.name = "rm",
           .about = "Delete keys",
-          .help = kRemoveHelp,
-          .declare = declare<RemoveFlags>,
+          .help = kKvRemoveHelp,
+          .declare = declare<KvRemoveFlags>,
           .aliases = {"del", "delete"}};
 }
 

@@ -49,15 +49,16 @@ Exit codes:
 
 JSON output:
   name, holder_count, waiters (a count), and:
-  holders         token, who, note, mode (exclusive, shared or counted), limit and slot (if
-                  counted), detached, entries, with (its other names), held_for_ms, left_ms
-  holder          The first holder, or null
-  line            The first waiters, if there are any: who, note, mode
-  blocked_for_ms  Time until the lock can be granted again, or null
-  blocks          Ended holds that still block the lock, if there are any: token, broken, left_ms
-  record          null, or state, code, value, cut, writer, token, attempt, index, age_ms, left_ms,
-                  once (null, or attempts, on_fail, input), and late (results that arrived too
-                  late: token, code, who, age_ms)
+  holders          token, who, note, mode (exclusive, shared or counted), limit and slot (if
+                   counted), detached, entries, with (its other names), held_for_ms, left_ms
+  holder           The first holder, or null
+  line             The first waiters, if there are any: who, note, mode, with (if any)
+  blocked_for_ms   Time until the lock can be granted again, or null
+  blocks           Ended holds that still block the lock, if there are any: token, broken, left_ms
+  grace_period_ms  Time left of the grace period after a recovery, if there is one
+  record           null, or state, code, value, cut, writer, token, attempt, index, age_ms, left_ms,
+                   once (null, or attempts, on_fail, input), and late (results that arrived too
+                   late: token, code, who, age_ms)
   --set prints name and index; --clear prints name and existed.)";
 
 struct ReadStatus {

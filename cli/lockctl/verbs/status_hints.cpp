@@ -58,7 +58,8 @@ class Hints {
     for (const auto token : releasable) command("release", {token_flag(token)});
     if (!unreleasable.empty()) hint("if its job has ended, to free a re-entered hold or another account's:");
     for (const auto token : unreleasable) break_now(token);
-    if (view_.holder_count > view_.holders.size()) hint("after that, this command shows the other holders");
+    if (view_.holder_count > view_.holders.size())
+      hint("more holders exist; `lockctl status` shows them once these have ended");
   }
 
   bool is_once_running() const {
@@ -96,8 +97,7 @@ class Hints {
     const auto& record = view_.record;
     if (!record || !record->once || record->state == "running" || record->state == "pending") return;
     hint(std::string("callers get this stored result") +
-         (record->once->period ? " until the next period" : "") +
-         "; to let the next caller execute the job again:");
+         (record->once->period ? " until the next period" : "") + "; to allow a new attempt:");
     command("status", {"--clear", "--if-index=" + std::to_string(record->revision.value)});
   }
 

@@ -9,6 +9,7 @@
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/output/view_text.hpp"
+#include "cli/lockctl/output/wait_progress.hpp"
 #include "core/base/duration.hpp"
 
 namespace lockctl {
@@ -76,8 +77,14 @@ int execute(const Global& global, const WaitStatus& wait) {
   const OneShot probe{"status " + wait.name, lock::Query(lock::GetStatus{global.full_name(wait.name)}),
                       wait.wait ? std::optional(std::min(*wait.wait, global.timeout)) : std::nullopt,
                       wait.consistency};
-  const int reached = request_once(global, probe, [](const lock::Reply&) -> int { return cli::kYes; });
+  bool is_finished = false;
+  const int reached = request_once(global, probe, [&](const lock::Reply& reply) -> int {
+    const auto* view = base::get_if<lock::NameView>(&reply);
+    is_finished = view != nullptr && has_outcome(*view);
+    return cli::kYes;
+  });
   if (reached != cli::kYes) return reached;
+  if (!wait.wait && !is_finished) hint_if_timeout_mistaken(global);
   return await_outcome(global, wait);
 }
 

@@ -4,6 +4,7 @@
 #include <fstream>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <nlohmann/json.hpp>
 #include <sys/stat.h>
 
 #include "tests/cli/lockctl_world.hpp"
@@ -22,17 +23,17 @@ class BackupAndRestore : public testing::Test {
   BackupAndRestore() {
     std::string pattern = (fs::temp_directory_path() / "lockd-backup-XXXXXX").string();
     EXPECT_NE(::mkdtemp(pattern.data()), nullptr);
-    folder_ = pattern;
+    directory_ = pattern;
   }
-  ~BackupAndRestore() override { fs::remove_all(folder_); }
+  ~BackupAndRestore() override { fs::remove_all(directory_); }
 
-  std::string in(const std::string& name) const { return (folder_ / name).string(); }
+  std::string in(const std::string& name) const { return (directory_ / name).string(); }
   std::string at(int server) const {
     return testing_net::own_loopback_address() + ":" + std::to_string(7400 + server);
   }
   world::Outcome sh(const std::string& line) {
-    const std::string path = "PATH=" LOCKD_BINARY_DIR ":$PATH; cd " + folder_.string() + "; ";
-    return world::Running({"/bin/sh", "-c", path + line}, {}, folder_.string()).wait();
+    const std::string path = "PATH=" LOCKD_BINARY_DIR ":$PATH; cd " + directory_.string() + "; ";
+    return world::Running({"/bin/sh", "-c", path + line}, {}, directory_.string()).wait();
   }
   world::Outcome ctl(int server, const std::string& arguments) {
     return sh("exec lockctl --endpoints " + at(server) + " " + arguments);
@@ -50,14 +51,14 @@ class BackupAndRestore : public testing::Test {
     EXPECT_EQ(ctl(1, "status report --set done --value 42").code, 0);
     const auto taken = ctl(1, "backup one.backup");
     EXPECT_EQ(taken.code, 0) << taken.err;
-    EXPECT_THAT(taken.err, HasSubstr("one.backup holds everything up to entry"));
+    EXPECT_THAT(taken.err, HasSubstr("wrote one.backup: "));
     return token;
   }
   world::Outcome restore(const std::string& data, const std::string& arguments = "--grant-after now") {
     return sh("lockd restore one.backup --data " + data + " --listen " + at(2) + " " + arguments);
   }
 
-  fs::path folder_;
+  fs::path directory_;
 };
 
 TEST_F(BackupAndRestore, BringsBackWhatWasAcknowledged) {
@@ -68,7 +69,7 @@ TEST_F(BackupAndRestore, BringsBackWhatWasAcknowledged) {
   EXPECT_THAT(checked.out, HasSubstr("1 names held or waited for, 1 records"));
   const auto restored = restore("new");
   ASSERT_EQ(restored.code, 0) << restored.err;
-  EXPECT_THAT(restored.out, HasSubstr("Locks are granted as soon as the server runs"));
+  EXPECT_THAT(restored.out, HasSubstr("Locks are granted as soon as the server starts"));
 
   Program alone(Arguments{"--data", in("new")});
   ASSERT_TRUE(alone.says("leader of term")) << alone.output();
@@ -78,7 +79,7 @@ TEST_F(BackupAndRestore, BringsBackWhatWasAcknowledged) {
   EXPECT_THAT(ctl(2, "status lockd/recovered").out, HasSubstr("from a backup of cluster"));
 }
 
-TEST_F(BackupAndRestore, GivesNoTokenTwiceWhereOneBackupIsRestoredTwice) {
+TEST_F(BackupAndRestore, GivesNoTokenTwiceIfOneBackupIsRestoredTwice) {
   take();
   std::vector<std::uint64_t> first;
   for (const std::string data : {"a", "b"}) {
@@ -92,7 +93,7 @@ TEST_F(BackupAndRestore, GivesNoTokenTwiceWhereOneBackupIsRestoredTwice) {
   EXPECT_GT(first[1], first[0] + 10'000);
 }
 
-TEST_F(BackupAndRestore, MakesAClusterThatOthersJoinAndOldServersDont) {
+TEST_F(BackupAndRestore, MakesAClusterThatNewServersJoinButOldOnesDoNot) {
   take();
   ASSERT_EQ(restore("new").code, 0);
   Program alone(Arguments{"--data", in("new")});
@@ -112,15 +113,17 @@ TEST_F(BackupAndRestore, GrantsNothingForTheLongestLeaseByDefault) {
   take();
   const auto restored = restore("new", "");
   ASSERT_EQ(restored.code, 0) << restored.err;
-  EXPECT_THAT(restored.out, HasSubstr("Nothing is granted for 1d once the server runs"));
+  EXPECT_THAT(restored.out, HasSubstr("No lock is granted for 1d after the server starts"));
   Program alone(Arguments{"--data", in("new")});
   ASSERT_TRUE(alone.says("leader of term")) << alone.output();
   const auto refused = ctl(2, "acquire -n free");
   EXPECT_NE(refused.code, 0);
-  EXPECT_THAT(refused.err, HasSubstr("after a forced recovery, for another 23h"));
+  EXPECT_THAT(refused.err, HasSubstr("blocked for another 23h"));
+  EXPECT_THAT(ctl(2, "status free").out,
+              HasSubstr("grace period after a recovery or restore expires in 23h"));
 }
 
-TEST_F(BackupAndRestore, RefusesADamagedFileAndAFolderInUse) {
+TEST_F(BackupAndRestore, RefusesADamagedFileAndADirectoryInUse) {
   take();
   EXPECT_EQ(sh("head -c 300 one.backup >short; lockd check short").code, 65);
   EXPECT_EQ(
@@ -131,7 +134,7 @@ TEST_F(BackupAndRestore, RefusesADamagedFileAndAFolderInUse) {
   EXPECT_FALSE(fs::exists(in("new"))) << "nothing is left behind";
   const auto used = restore("old");
   EXPECT_EQ(used.code, 78) << used.err;
-  EXPECT_THAT(used.err, HasSubstr("already holds a store"));
+  EXPECT_THAT(used.err, HasSubstr("already contains a lockd database"));
   EXPECT_EQ(sh("lockd restore one.backup --data new").code, 64);
   EXPECT_EQ(restore("new", "--grant-after soon").code, 64);
 }
@@ -153,8 +156,46 @@ TEST_F(BackupAndRestore, ReplacesNoFileByDefaultAndLeavesNoPartialOne) {
   lockd.signal(SIGKILL);
   lockd.exit_code();
   EXPECT_EQ(ctl(1, "--timeout 300ms backup late").code, 124);
-  for (const auto& file : fs::directory_iterator(folder_))
+  for (const auto& file : fs::directory_iterator(directory_))
     EXPECT_EQ(file.path().filename().string().find("late"), std::string::npos) << file.path();
+}
+
+TEST_F(BackupAndRestore, WritesIntoPipesAndDescriptorsWithoutReplacingThem) {
+  Program lockd(Arguments{"--data", in("old"), "--listen", at(1), "--bootstrap", at(1)});
+  ASSERT_TRUE(lockd.says("leader of term")) << lockd.output();
+  ASSERT_EQ(sh("mkfifo pipe && ln -s pipe link && ln -s /proc/self/fd/1 stdout").code, 0);
+  const auto backup = "lockctl --endpoints " + at(1) + " --output json backup ";
+  for (const std::string arguments : {"pipe", "--replace pipe", "--force link"}) {
+    world::Running reader({"cat", "pipe"}, {}, directory_.string());
+    const auto written = sh(backup + arguments);
+    ASSERT_EQ(written.code, 0) << arguments << ": " << written.err;
+    ASSERT_TRUE(fs::is_fifo(in("pipe")) && fs::is_symlink(in("link"))) << arguments;
+    std::ofstream(in("copy")) << reader.wait().out;
+    EXPECT_EQ(sh("lockd check copy").code, 0) << arguments;
+  }
+  // The JSON summary must not follow a backup on standard output, and >> must keep what the file has.
+  for (const std::string rest :
+       {"/dev/stdout | lockd check -", "stdout >out && lockd check out",
+        "/dev/fd/3 3>three && lockd check three",
+        "/dev/fd/3 3>>out && tail -c $(wc -c <three) out | lockd check - && ! cmp -s out three"}) {
+    const auto end = sh(backup + rest);
+    EXPECT_EQ(end.code, 0) << rest << ": " << end.err;
+  }
+  EXPECT_EQ(sh(backup + "/dev/fd/3 3>/dev/full").code, 125);
+  EXPECT_EQ(sh(backup + "/dev/fd/7").code, 125) << "it is not open";
+  EXPECT_EQ(sh(backup + "--replace old").code, 2) << "it is a directory";
+}
+
+TEST_F(BackupAndRestore, PrintsTheClusterIdInTheFormThatLockdUses) {
+  Program lockd(Arguments{"--data", in("old"), "--listen", at(1), "--bootstrap", at(1)});
+  ASSERT_TRUE(lockd.says("leader of term")) << lockd.output();
+  const auto summary = nlohmann::json::parse(ctl(1, "--output json backup one.backup").out);
+  const std::string hex = summary.value("cluster_hex", "missing"), decimal = summary["cluster"];
+  ASSERT_THAT(lockd.output(), HasSubstr(hex));
+  EXPECT_THAT(sh("lockd check one.backup").out, HasSubstr(hex));
+  EXPECT_EQ(std::to_string(std::stoull(hex, nullptr, 16)), decimal);
+  EXPECT_THAT(ctl(1, "--output json health").out, HasSubstr(hex));
+  EXPECT_THAT(ctl(1, "-v health").err, HasSubstr(hex + " (decimal " + decimal + ")"));
 }
 
 }  // namespace

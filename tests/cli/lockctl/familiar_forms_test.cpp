@@ -1,0 +1,117 @@
+// Tests the spellings that users of etcdctl and other tools expect: aliases, --prefix, and synonymous flags.
+#include <gmock/gmock.h>
+#include <regex>
+
+#include "tests/cli/lockctl_world.hpp"
+
+namespace familiar_forms_test {
+namespace {
+
+using testing::HasSubstr;
+using testing::Not;
+using Arguments = std::vector<std::string>;
+
+class FamiliarForms : public testing::Test {
+ protected:
+  Arguments in_ns(Arguments arguments) const {
+    arguments.insert(arguments.begin(), {"--ns", ns_});
+    return arguments;
+  }
+  world::Outcome ctl(const Arguments& arguments) const { return world::ctl(in_ns(arguments)); }
+  std::string out(const Arguments& arguments) const {
+    const auto end = ctl(arguments);
+    EXPECT_EQ(end.code, 0) << end.err;
+    return end.out;
+  }
+  world::Running start(const Arguments& arguments) const {
+    return {world::ctl_words(in_ns(arguments)), {}, world::folder()};
+  }
+  static bool prints(const world::Running& running, const std::string& text) {
+    return world::eventually([&] { return running.out().find(text) != std::string::npos; });
+  }
+  void put_keys() const {
+    for (const std::string key : {"ap", "app", "app/a", "apple", "b"}) out({"kv", "put", key, "of " + key});
+  }
+
+  std::string ns_ = world::fresh_name();
+};
+
+TEST_F(FamiliarForms, AliasesDoWhatTheirSubcommandsDo) {
+  for (const char* alias : {"del", "delete"}) {
+    out({"kv", "set", "color", "blue"});
+    EXPECT_EQ(out({"kv", "list"}), "color\n");
+    out({"kv", alias, "color"});
+    EXPECT_EQ(out({"kv", "list"}), "");
+  }
+  for (const auto& list : {Arguments{"members", "list"}, {"members", "ls"}, {"member", "list"}})
+    EXPECT_THAT(out(list), testing::StartsWith("ID  ADDRESS"));
+  EXPECT_EQ(ctl({"members", "rm", "77"}).code, 1);
+  out({"status", "job", "--set", "done", "--new", "--keep", "1h"});
+  EXPECT_EQ(ctl({"status", "job", "--set", "done", "--new"}).code, 1);
+  EXPECT_THAT(out({"list", "--prefix", "jo"}), HasSubstr("\njob "));
+}
+
+TEST_F(FamiliarForms, PrefixReadsKeysAsEtcdctlDoes) {
+  put_keys();
+  EXPECT_EQ(out({"kv", "get", "app", "--prefix"}), "app\nof app\napp/a\nof app/a\napple\nof apple\n");
+  EXPECT_EQ(out({"kv", "ls", "--prefix", "app/"}), "app/a\n");
+  EXPECT_THAT(out({"kv", "get", "--prefix", ""}), testing::EndsWith("b\nof b\n"));
+  EXPECT_EQ(ctl({"kv", "get", "--prefix", "c"}).code, 1);
+}
+
+TEST_F(FamiliarForms, PrefixDeletesNoMoreThanRequested) {
+  put_keys();
+  for (const auto& refused : {Arguments{"--prefix"},
+                              {"--prefix", ""},
+                              {"--below", ""},
+                              {"--prefix", "a", "b"},
+                              {"--prefix", "a", "--below", "b"},
+                              {"--prefix", "a", "--if-index", "1"}}) {
+    Arguments arguments{"kv", "del"};
+    arguments.insert(arguments.end(), refused.begin(), refused.end());
+    EXPECT_EQ(ctl(arguments).code, 2) << testing::PrintToString(refused);
+  }
+  EXPECT_EQ(ctl({"kv", "del", "app/"}).code, 1) << "a final slash alone makes no prefix";
+  out({"kv", "del", "--prefix", "app/"});
+  EXPECT_EQ(out({"kv", "ls"}), "ap\napp\napple\nb\n");
+  out({"kv", "del", "app", "--prefix"});
+  EXPECT_EQ(out({"kv", "ls"}), "ap\nb\n");
+}
+
+TEST_F(FamiliarForms, KeyWatchOfAPrefixPrintsTheIndexForIfIndex) {
+  out({"kv", "put", "ap", "outside"});
+  const auto first = out({"kv", "put", "app", "1"});
+  const auto watch = start({"kv", "watch", "--prefix", "app"});
+  ASSERT_TRUE(prints(watch, "app is: 1, index " + first)) << watch.out();
+  out({"kv", "put", "ap", "outside"});
+  const auto second = out({"kv", "put", "apple", "2"});
+  out({"kv", "rm", "app"});
+  ASSERT_TRUE(prints(watch, "app erased, index 0\n")) << watch.out();
+  EXPECT_EQ(std::regex_replace(watch.out(), std::regex("[0-9]+  "), ""),
+            "app is: 1, index " + first + "apple written: 2, index " + second + "app erased, index 0\n");
+  const auto resumed = start({"kv", "watch", "--after", std::to_string(std::stoull(watch.out()))});
+  EXPECT_TRUE(prints(resumed, "apple written: 2")) << resumed.out();
+}
+
+TEST_F(FamiliarForms, WatchAndAuditTakeAPrefixAndBothSpellingsOfTheirFlags) {
+  for (const char* name : {"other", "deploy-eu"}) out({"acquire", name});
+  const auto watch = start({"watch", "--prefix", "deploy-", "--after", "99999999"});
+  const auto status = start({"status", "deploy-us", "--follow"});
+  const auto audit = start({"audit", "--prefix", "deploy-", "--watch", "--since", "0"});
+  ASSERT_TRUE(prints(watch, "deploy-eu") && prints(status, "deploy-us"));
+  for (const char* name : {"other-2", "deploy-us"}) out({"acquire", name});
+  EXPECT_TRUE(prints(status, "deploy-us granted"));
+  EXPECT_TRUE(prints(watch, "deploy-us") && prints(audit, "deploy-us"));
+  for (const auto& shown : {watch.out(), audit.out(), out({"audit", "deploy-", "--prefix"})}) {
+    EXPECT_THAT(shown, HasSubstr("deploy-eu"));
+    EXPECT_THAT(shown, Not(HasSubstr("other")));
+  }
+}
+
+TEST_F(FamiliarForms, StatusWaitPointsFromTimeoutToItsOwnLimit) {
+  const auto waiting = start({"status", "job", "--wait", "--timeout", "30s"});
+  EXPECT_TRUE(world::eventually([&] { return waiting.err().find(" -w") != std::string::npos; }));
+}
+
+}  // namespace
+}  // namespace familiar_forms_test

@@ -60,7 +60,7 @@ void in_own_network(const std::string& resolv_conf, const std::function<void()>&
   if (child == 0) {
     if (!enter_own_network(resolv_conf)) {
       const bool not_allowed = errno == EPERM || errno == EACCES || errno == ENOSPC;
-      std::perror("a network of its own");
+      std::perror("cannot create a network namespace");
       ::_exit(not_allowed ? kNotAllowed : 1);
     }
     test();
@@ -69,7 +69,7 @@ void in_own_network(const std::string& resolv_conf, const std::function<void()>&
   int status = 0;
   ::waitpid(child, &status, 0);
   if (WIFEXITED(status) && WEXITSTATUS(status) == kNotAllowed)
-    GTEST_SKIP() << "this user may not make a network of his own";
+    GTEST_SKIP() << "this user may not create a network namespace";
   EXPECT_EQ(status, 0);
 }
 
@@ -95,7 +95,7 @@ class Servers {
   std::thread thread_;
 };
 
-std::string folder_of(const std::string& server) {
+std::string data_directory_of(const std::string& server) {
   return world::folder() + "/names-" + server + "-" + std::to_string(::getpid());
 }
 
@@ -112,7 +112,7 @@ world::Outcome run_lockctl(std::vector<std::string> arguments) {
   return world::Running(arguments, {}, world::folder()).wait();
 }
 
-TEST(NamesOfServers, WithoutAnAnswerDoNotHoldLockctlUp) {
+TEST(NamesOfServers, ThatDoNotResolveDoNotDelayLockctl) {
   in_own_network("nameserver 127.0.0.53\n" + kSlowOptions, [] {
     const Servers servers;
     const Stopwatch stopwatch;
@@ -125,21 +125,22 @@ TEST(NamesOfServers, WithoutAnAnswerDoNotHoldLockctlUp) {
 TEST(NamesOfServers, AreFoundWhenTheFirstNameServerIsDown) {
   in_own_network("nameserver 127.0.0.54\nnameserver 127.0.0.53\n" + kSlowOptions, [] {
     const Servers servers;
-    Program lockd({"--data", folder_of("one"), "--bootstrap", "one.test:7101", "--listen", "one.test:7101"});
+    Program lockd(
+        {"--data", data_directory_of("one"), "--bootstrap", "one.test:7101", "--listen", "one.test:7101"});
     ASSERT_TRUE(lockd.says("serving on")) << lockd.output();
     const auto end = run_lockctl({"--endpoints", "one.test:7101", "--timeout", "15s", "ls"});
     EXPECT_EQ(end.code, 0) << end.err;
   });
 }
 
-TEST(NamesOfServers, WithoutAnAnswerKeepNoOthersFromTheirLeader) {
+TEST(NamesOfServers, ThatDoNotResolveDoNotPreventAnElection) {
   in_own_network("nameserver 127.0.0.53\n" + kSlowOptions, [] {
     const Servers servers;
     const std::string members = "slow.test:7101,two.test:7101,three.test:7101";
-    Program two(
-        {"--data", folder_of("two"), "--bootstrap", members, "--id", "2", "--listen", "127.0.0.2:7101"});
-    Program three(
-        {"--data", folder_of("three"), "--bootstrap", members, "--id", "3", "--listen", "127.0.0.3:7101"});
+    Program two({"--data", data_directory_of("two"), "--bootstrap", members, "--id", "2", "--listen",
+                 "127.0.0.2:7101"});
+    Program three({"--data", data_directory_of("three"), "--bootstrap", members, "--id", "3", "--listen",
+                   "127.0.0.3:7101"});
     const auto end = run_lockctl({"--endpoints", members, "--timeout", "15s", "ls"});
     EXPECT_EQ(end.code, 0) << end.err;
     const Stopwatch stopwatch;

@@ -77,7 +77,7 @@ TEST_F(LockctlMembers, AreRemovedWhileTheOthersServe) {
   const auto gone = ids("voter").front();
   const auto removed = run({"members", "remove", std::to_string(gone)});
   EXPECT_EQ(removed.code, 0) << removed.err;
-  EXPECT_EQ(removed.err, "lockctl: server " + std::to_string(gone) + " is removed\n");
+  EXPECT_EQ(removed.err, "lockctl: server " + std::to_string(gone) + " was removed\n");
   EXPECT_EQ(members().size(), 2u);
   EXPECT_EQ(run({"members", "remove", std::to_string(gone)}).code, 0) << "it is so already";
   EXPECT_TRUE(serves());
@@ -106,14 +106,14 @@ TEST_F(LockctlMembers, AreRefusedInTheServersWords) {
 TEST_F(LockctlMembers, AreLookedForOnlyWhereTheyAnswer) {
   const auto here = members();
   const auto move = [&](const std::string& to) { return run({"members", "address", "1", to}); };
-  const std::string unseen = "; --unseen where only the other servers reach it\n";
+  const std::string unseen = ", or use --unseen if only the other servers can reach it\n";
   const auto nobody = move("127.0.0.1:1");
   EXPECT_EQ(nobody.code, 1);
-  EXPECT_EQ(nobody.err, "lockctl: server 1 does not answer at 127.0.0.1:1: start it there first" + unseen);
+  EXPECT_EQ(nobody.err, "lockctl: server 1 does not reply at 127.0.0.1:1; start it there first" + unseen);
   const std::string second = here[1]["address"];
   const auto another = move(second);
   EXPECT_EQ(another.code, 1);
-  EXPECT_EQ(another.err, "lockctl: at " + second + " answers server 2, not server 1" + unseen);
+  EXPECT_EQ(another.err, "lockctl: " + second + " is server 2, not server 1; check the address" + unseen);
   EXPECT_EQ(move(here[0]["address"]).code, 0) << "it is so already";
 }
 
@@ -153,7 +153,7 @@ TEST_F(LockctlMembers, HandLeadershipOver) {
     end = run({"transfer", std::to_string(to)});
     return end.code == 0;
   })) << end.err;
-  EXPECT_EQ(end.err, "lockctl: server " + std::to_string(to) + " leads\n");
+  EXPECT_EQ(end.err, "lockctl: server " + std::to_string(to) + " is the leader\n");
   EXPECT_EQ(leader(), to);
   EXPECT_TRUE(world::eventually([&] { return run({"transfer"}).code == 0; }));
   EXPECT_NE(leader(), to);

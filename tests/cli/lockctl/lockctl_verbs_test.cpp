@@ -246,7 +246,7 @@ TEST(LockctlUsage, SaysInOneLineWhatIsWrong) {
       {{"ls", "--output", "xml"}, 2, "json"},
       {{"ls", "--output", "jsn"}, 2, "did you mean json?"},
       {{"status", "x", "--set", "done", "--code", "256"}, 2, "--code: give 0 to 255, not 256"},
-      {{"status", "x", "--set", "done", "--stale"}, 2, "--stale goes with reading only"},
+      {{"status", "x", "--set", "done", "--stale"}, 2, "--stale cannot be used with --set"},
       {{"status", "x", "--stale", "--consistency", "lease"}, 2, "contradict"},
       {{"ls", "--consistency", "linearisable"}, 2, "did you mean linearizable?"},
       {{"acquire", "x", "-t"}, 2, "--ttl wants a value: TTL"},

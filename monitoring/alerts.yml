@@ -1,50 +1,50 @@
-# Rules for Prometheus, over the job that scrapes /metrics of every server. docs/alerts.md has a section for each.
+# Prometheus alerting rules. They expect one job per cluster that scrapes every server. The runbook is docs/alerts.md.
 groups:
   - name: lockd
     rules:
       - alert: LockdNoLeader
-        # The second part: no server answers, so there is nothing to add up.
+        # The second operand covers the case in which every server is down and the sum is empty.
         expr: >-
           sum by (job) (lockd_raft_leads) != 1
           or 0 * (count by (job) (last_over_time(lockd_raft_term[1h])) unless count by (job) (lockd_raft_term))
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.job }}: {{ $value }} servers lead, and nobody gets a lock unless it is one"
+          summary: "{{ $labels.job }}: the cluster has {{ $value }} leaders instead of 1; locks may be unavailable"
           runbook: docs/alerts.md#lockdnoleader
       - alert: LockdGroupWithoutLeader
         expr: sum by (job) (lockd_groups_led) < (max by (job) (lockd_groups_in_cluster) > 1)
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.job }}: only {{ $value }} of its Raft groups have a leader"
+          summary: "{{ $labels.job }}: a Raft group has no leader (groups with a leader: {{ $value }})"
           runbook: docs/alerts.md#lockdgroupwithoutleader
       - alert: LockdServerDown
         expr: count by (job) (lockd_raft_term) < max by (job) (lockd_raft_members)
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }}: only {{ $value }} of its servers answer"
+          summary: "{{ $labels.job }}: a server is down (servers up: {{ $value }})"
           runbook: docs/alerts.md#lockdserverdown
       - alert: LockdDiskFull
         expr: lockd_disk_is_full == 1 or lockd_disk_free_bytes < 1e9
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }}: its disk has no room for much longer"
+          summary: "{{ $labels.instance }}: the data disk is full or has less than 1 GB free"
           runbook: docs/alerts.md#lockddiskfull
       - alert: LockdSlowDisk
         expr: histogram_quantile(0.9, sum by (job, instance, le) (rate(lockd_disk_sync_seconds_bucket[5m]))) > 0.1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: one write in ten takes {{ $value | humanizeDuration }} or more"
+          summary: "{{ $labels.instance }}: p90 disk sync latency is {{ $value | humanizeDuration }}"
           runbook: docs/alerts.md#lockdslowdisk
       - alert: LockdManyElections
         expr: sum by (job) (increase(lockd_raft_elections_won_total[1h])) > 5
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }}: another server has begun to lead {{ $value | humanize }} times in an hour"
+          summary: "{{ $labels.job }}: {{ $value | humanize }} leader elections in the last hour"
           runbook: docs/alerts.md#lockdmanyelections
       - alert: LockdNearLimit
         expr: >-
@@ -53,11 +53,11 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: {{ $value | humanizePercentage }} of a bound are used"
+          summary: "{{ $labels.instance }}: usage is at {{ $value | humanizePercentage }} of a cluster limit"
           runbook: docs/alerts.md#lockdnearlimit
       - alert: LockdCertificateEnds
         expr: lockd_certificate_expiry_seconds < 14 * 86400 or lockd_authority_expiry_seconds < 14 * 86400
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: a certificate ends in {{ $value | humanizeDuration }}"
+          summary: "{{ $labels.instance }}: the server or CA certificate expires in {{ $value | humanizeDuration }}"
           runbook: docs/alerts.md#lockdcertificateends

@@ -2,7 +2,7 @@
 rule_files: [alerts.yml]
 evaluation_interval: 30s
 tests:
-  - name: a cluster that is well
+  - name: a healthy cluster fires no alert
     interval: 30s
     input_series:
       - {series: 'lockd_raft_leads{job="lockd",instance="a"}', values: "1x240"}
@@ -32,7 +32,7 @@ tests:
       - {eval_time: 1h, alertname: LockdManyElections}
       - {eval_time: 1h, alertname: LockdNearLimit}
       - {eval_time: 1h, alertname: LockdCertificateEnds}
-  - name: a cluster with every trouble at once
+  - name: every alert fires
     interval: 30s
     input_series:
       - {series: 'lockd_raft_leads{job="lockd",instance="a"}', values: "0x240"}
@@ -60,7 +60,7 @@ tests:
           - {labels: '{alertname="LockdManyElections"}', value: 1}
           - {labels: '{alertname="LockdNearLimit"}', value: 1}
           - {labels: '{alertname="LockdCertificateEnds"}', value: 1}
-  - name: no server answers any more
+  - name: every server is down
     interval: 30s
     input_series:
       - {series: 'lockd_raft_leads{job="lockd",instance="a"}', values: "1x10 stale"}
@@ -71,5 +71,5 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: lockd}
             exp_annotations:
-              summary: "lockd: 0 servers lead, and nobody gets a lock unless it is one"
+              summary: "lockd: the cluster has 0 leaders instead of 1; locks may be unavailable"
               runbook: docs/alerts.md#lockdnoleader

@@ -38,16 +38,16 @@ bool is_name_of_loopback(std::string_view host) {
 
 base::Result<std::string> access_key_of(std::string_view authorization) {
   if (authorization.empty()) return std::string();
-  const auto blank = std::min(authorization.find(' '), authorization.size());
-  const auto scheme = authorization.substr(0, blank);
-  const auto rest = trimmed(authorization.substr(blank));
+  const auto space = std::min(authorization.find(' '), authorization.size());
+  const auto scheme = authorization.substr(0, space);
+  const auto rest = trimmed(authorization.substr(space));
   if (equals_ignoring_case(scheme, "bearer") && !rest.empty()) return std::string(rest);
   if (equals_ignoring_case(scheme, "basic")) {
     const auto pair = from_base64(rest);
     const auto colon = pair ? pair->find(':') : std::string::npos;
     if (colon != std::string::npos && colon + 1 < pair->size()) return pair->substr(colon + 1);
   }
-  return base::Error{"show an access key as 'Authorization: Bearer KEY'"};
+  return base::Error{"invalid Authorization header; send the access key as 'Authorization: Bearer KEY'"};
 }
 
 base::Status check_origin(std::string_view origin, std::string_view host, bool is_loopback) {
@@ -55,11 +55,11 @@ base::Status check_origin(std::string_view origin, std::string_view host, bool i
     const auto scheme = origin.find("://");
     const auto origin_host = scheme == std::string_view::npos ? origin : origin.substr(scheme + 3);
     if (!equals_ignoring_case(origin_host, host))
-      return base::Error{"a page of " + std::string(origin) + " may not ask this server"};
+      return base::Error{"cross-origin request from " + std::string(origin) + " is not allowed"};
   }
   if (is_loopback && !host.empty() && !is_name_of_loopback(host_of(host)))
-    return base::Error{"this port is for its own machine: ask it as 127.0.0.1 or localhost, not as " +
-                       std::string(host)};
+    return base::Error{"host " + std::string(host) +
+                       " is not allowed on a loopback port; use 127.0.0.1 or localhost"};
   return base::Done{};
 }
 

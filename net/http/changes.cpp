@@ -98,7 +98,7 @@ void follow_changes(const ExchangePtr& exchange, const std::string&) {
   // A browser sends this header when it reconnects.
   if (const auto& last = exchange->request().header("last-event-id"); !last.empty()) {
     watch.since = base::parse_integer<std::uint64_t>(last);
-    if (!watch.since) fields.refuse("Last-Event-ID is the id of an event that came from here");
+    if (!watch.since) fields.refuse("header Last-Event-ID must be the numeric id of an earlier event");
   }
   if (!accept_request(exchange, fields)) return;
   std::make_shared<EventStream>(exchange, exchange->io())->begin(std::move(watch));

@@ -32,7 +32,7 @@ Connection::Connection(Socket socket, Protection protection, ConnectionLimits li
 
 void Connection::start(Handlers handlers) {
   handlers_ = std::move(handlers);
-  close_after(limits_.handshake_timeout, "no request in time");
+  close_after(limits_.handshake_timeout, "timed out waiting for the first request");
   if (!stream_.needs_handshake()) return read();
   stream_.handshake(
       [self = shared_from_this()](const std::optional<HandshakeFailure>& f) { self->on_handshake(f); });
@@ -49,7 +49,7 @@ void Connection::check_certificate_expiry() {
   const auto ends = stream_.trusted_until();
   if (!ends || !is_open_) return;
   const auto left = *ends - pki::wall_now();
-  if (left <= left.zero()) return close("the certificate that it was accepted by has expired");
+  if (left <= left.zero()) return close("the client's certificate or its CA has expired");
   expiry_.start(std::min<std::chrono::seconds>(left, kCertificateCheckInterval),
                 [this] { check_certificate_expiry(); });
 }
@@ -71,7 +71,7 @@ void Connection::on_read(const boost::system::error_code& error, std::size_t byt
   if (closes_after_flush_) return read();
   const bool begins = !has_request_ && !reader_.has_begun();
   reader_.feed(std::string_view(input_).substr(0, bytes));
-  if (begins) close_after(limits_.request_timeout, "its request didn't arrive in time");
+  if (begins) close_after(limits_.request_timeout, "timed out reading the request");
   dispatch();
   read();
 }
@@ -106,7 +106,7 @@ void Connection::respond(const Response& response) {
   // A stream ends with its connection.
   if (response.is_stream || closes_after_flush_) return;
   has_request_ = false;
-  close_after(reader_.has_begun() ? limits_.request_timeout : limits_.idle_timeout, "idle");
+  close_after(reader_.has_begun() ? limits_.request_timeout : limits_.idle_timeout, "idle timeout");
   // The next request must not start inside the caller of this function.
   boost::asio::post(stream_.executor(), [self = shared_from_this()] {
     self->dispatch();
@@ -116,7 +116,7 @@ void Connection::respond(const Response& response) {
 
 void Connection::push(std::string_view text) {
   if (queued_.size() + writing_.size() > limits_.unsent_bytes_max)
-    return close("it does not read its answer");
+    return close("the client is not reading the event stream");
   write(text);
 }
 
@@ -135,7 +135,7 @@ void Connection::write(std::string_view text) {
 void Connection::flush() {
   if (!writing_.empty() || queued_.empty()) return;
   std::swap(queued_, writing_);
-  write_deadline_.start(limits_.write_timeout, [this] { close("it does not read its answer"); });
+  write_deadline_.start(limits_.write_timeout, [this] { close("timed out writing the response"); });
   stream_.write(boost::asio::buffer(writing_),
                 [self = shared_from_this()](const boost::system::error_code& error, std::size_t) {
                   self->on_written(error);
@@ -151,7 +151,7 @@ void Connection::on_written(const boost::system::error_code& error) {
   if (!closes_after_flush_) return;
   has_request_ = false;
   stream_.end_output();
-  close_after(kLingerTime, "answered");
+  close_after(kLingerTime, "response sent");
 }
 
 void Connection::close_after(base::Duration timeout, const char* why) {

@@ -1,4 +1,4 @@
-// Static documents. Each is a file of this folder that is compiled in.
+// Static documents. Each is a file of this directory that is compiled in.
 #include <algorithm>
 #include <iterator>
 

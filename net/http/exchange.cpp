@@ -82,7 +82,7 @@ void Exchange::respond(const Response& response) {
   close_session();
 }
 
-// A request in the client's own session is not cancelled, because a retry must find its result.
+// A request in the client's own session is not canceled, because a retry must find its result.
 void Exchange::on_disconnect() {
   if (std::exchange(is_disconnected_, true)) return;
   if (config_.resumed) return client_.reset();

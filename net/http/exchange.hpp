@@ -47,7 +47,7 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   void call(client::Question request, base::Duration timeout, Then then);
   // Like call(), but a disconnect does not cancel it. It undoes a grant to a client that has disconnected.
   void undo(lock::Operation operation, base::Duration timeout, Then then);
-  // Watches until the watch is cancelled or refused. `on_update` receives the replies meanwhile.
+  // Watches until the watch is canceled or refused. `on_update` receives the replies meanwhile.
   void watch(lock::Watch watch, ClientDriver::OnNoticed on_update, Then then);
   ClientDriver& client();
   boost::asio::io_context& io() { return io_; }

@@ -35,7 +35,7 @@ struct Fields::Impl {
       if (const auto number = base::parse_integer<std::int64_t>(value.get_ref<const std::string&>()))
         return number;
     }
-    refuse("'" + name + "' is a whole number");
+    refuse("field '" + name + "' must be an integer");
     return std::nullopt;
   }
 };
@@ -45,12 +45,13 @@ Fields::Fields(const Target& target, const std::string& body) : impl_(std::make_
   if (body.find_first_not_of(" \t\r\n") == std::string::npos) return;
   auto given = bounded_json::parse(body, bounded_json::kRequestValuesMax);
   if (!given || !given->is_object()) {
-    impl_->refuse("the body is no JSON object, such as {\"lease\": \"60s\"}" +
-                  (given ? "" : ": " + given.error()));
+    impl_->refuse("invalid request body: " + (given ? "" : given.error() + "; ") +
+                  R"(expected a JSON object, such as {"lease": "60s"})");
     return;
   }
   for (auto& [name, value] : given->get_ref<json::object_t&>()) {
-    if (impl_->remaining.contains(name)) impl_->refuse("'" + name + "' is given twice");
+    if (impl_->remaining.contains(name))
+      impl_->refuse("field '" + name + "' is in both the query and the body");
     impl_->remaining[name] = std::move(value);
   }
 }
@@ -61,7 +62,7 @@ std::optional<std::string> Fields::text(const std::string& name) {
   const auto value = impl_->take(name);
   if (value.is_null()) return std::nullopt;
   if (value.is_string()) return value.get<std::string>();
-  impl_->refuse("'" + name + "' is a text");
+  impl_->refuse("field '" + name + "' must be a string");
   return std::nullopt;
 }
 
@@ -73,7 +74,7 @@ std::optional<std::vector<std::string>> Fields::texts(const std::string& name) {
     if (one.is_string()) texts.push_back(one.get<std::string>());
   }
   if (!value.is_array() || texts.size() != value.size()) {
-    impl_->refuse("'" + name + "' is a list of texts");
+    impl_->refuse("field '" + name + "' must be an array of strings");
     return std::nullopt;
   }
   return texts;
@@ -84,7 +85,7 @@ std::optional<lock::Millis> Fields::duration(const std::string& name) {
   if (!given) return std::nullopt;
   const auto duration = base::parse_duration(*given);
   if (duration) return std::chrono::ceil<lock::Millis>(duration.value());
-  impl_->refuse("'" + name + "': " + duration.error());
+  impl_->refuse("invalid field '" + name + "': " + duration.error());
   return std::nullopt;
 }
 
@@ -94,7 +95,7 @@ std::optional<std::int64_t> Fields::integer(const std::string& name) {
 
 std::optional<std::uint64_t> Fields::number(const std::string& name) {
   const auto value = impl_->integer(name);
-  if (value && *value < 0) impl_->refuse("'" + name + "' is not below 0");
+  if (value && *value < 0) impl_->refuse("field '" + name + "' must not be negative");
   return value ? std::optional(static_cast<std::uint64_t>(*value)) : std::nullopt;
 }
 
@@ -103,7 +104,7 @@ bool Fields::flag(const std::string& name) {
   if (value.is_null()) return false;
   if (value.is_boolean()) return value.get<bool>();
   if (value == "true" || value == "false" || value == "") return value != "false";
-  impl_->refuse("'" + name + "' is true or false");
+  impl_->refuse("field '" + name + "' must be true or false");
   return false;
 }
 
@@ -114,7 +115,7 @@ void Fields::refuse(const std::string& why) {
 base::Status Fields::check() {
   if (!impl_->first_error.empty()) return base::Error{impl_->first_error};
   if (!impl_->remaining.empty())
-    return base::Error{"there is no field '" + impl_->remaining.begin().key() + "' here"};
+    return base::Error{"unknown field '" + impl_->remaining.begin().key() + "'; see /openapi.json"};
   return base::Done{};
 }
 

@@ -13,7 +13,7 @@
 namespace net::http {
 
 // Each accessor consumes one field. check() reports the first invalid field, and any field that was not
-// consumed, so a misspelt field is never treated as absent.
+// consumed, so a misspelled field is never treated as absent.
 class Fields {
  public:
   Fields(const Target& target, const std::string& body);

@@ -30,7 +30,9 @@ void respond_with_health(const ExchangePtr& exchange, bool needs_leader) {
                  [exchange, needs_leader](const client::Finished& finished) {
                    const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
                    const auto* health = reply ? base::get_if<lock::Health>(reply) : nullptr;
-                   if (!health) return exchange->respond(problem(503, "stuck", "this server doesn't answer"));
+                   if (!health)
+                     return exchange->respond(
+                         problem(ErrorCode::stuck, "the health check timed out; see the server's log"));
                    auto body = json_of(*health);
                    const bool is_ready = health->leader != 0;
                    body["ready"] = is_ready;

@@ -29,7 +29,8 @@ void read_key(const ExchangePtr& exchange, const std::string& key) {
                    [key](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
                      const auto* found = base::get_if<lock::Keys>(&reply);
                      if (!found) return std::nullopt;
-                     if (found->keys.empty()) return problem(404, "no_key", "there is no key " + key);
+                     if (found->keys.empty())
+                       return problem(ErrorCode::no_key, "key '" + key + "' not found");
                      return json_response(json_of(found->keys.front(), key));
                    });
 }
@@ -57,8 +58,9 @@ void write_key(const ExchangePtr& exchange, const std::string& key) {
   put.key = key;
   const auto value = fields.text("value"), encoded = fields.text("value_base64");
   const auto bytes = encoded ? from_base64(*encoded) : value;
-  if (value.has_value() == encoded.has_value()) fields.refuse("give 'value', or 'value_base64'");
-  if (encoded && !bytes) fields.refuse("'value_base64' is no base64");
+  if (value.has_value() == encoded.has_value())
+    fields.refuse("exactly one of the fields 'value' and 'value_base64' is required");
+  if (encoded && !bytes) fields.refuse("field 'value_base64' is not valid base64");
   put.value = base::Bytes(bytes.value_or(""));
   put.ttl = fields.duration("ttl");
   lock::Transaction transaction;
@@ -80,7 +82,7 @@ void erase_key(const ExchangePtr& exchange, const std::string& key) {
 void commit(const ExchangePtr& exchange, const std::string&) {
   Fields fields(exchange->target(), "");
   auto transaction = read_transaction(exchange->request().body, [](const std::string& key) { return key; });
-  if (!transaction) fields.refuse("the transaction: " + transaction.error());
+  if (!transaction) fields.refuse("invalid transaction: " + transaction.error());
   if (!accept_request(exchange, fields)) return;
   transact(exchange, std::move(transaction).value());
 }

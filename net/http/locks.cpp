@@ -17,13 +17,14 @@ lock::Mode mode_of(Fields& fields) {
   const auto mode = fields.text("mode").value_or("");
   const auto limit = fields.number("limit");
   if (limit) {
-    if (!mode.empty() && mode != "counted") fields.refuse("'limit' is that of a counted lock");
-    if (*limit > UINT32_MAX) fields.refuse("'limit' is too large");
+    if (!mode.empty() && mode != "counted")
+      fields.refuse("field 'limit' is only for counted locks; omit 'mode'");
+    if (*limit > UINT32_MAX) fields.refuse("field 'limit' is too large");
     return lock::Counted{static_cast<std::uint32_t>(*limit)};
   }
   if (mode == "shared") return lock::Shared{};
   if (!mode.empty() && mode != "exclusive")
-    fields.refuse("'mode' is exclusive or shared, or there is a 'limit'");
+    fields.refuse("field 'mode' must be exclusive or shared; for a counted lock, set 'limit'");
   return lock::Exclusive{};
 }
 
@@ -65,8 +66,7 @@ void acquire_lock(const ExchangePtr& exchange, const std::string& name) {
   request.note = fields.text("note").value_or("");
   request.max_hold = fields.duration("max_hold");
   request.lock_delay = fields.duration("lock_delay").value_or(lock::Millis(0));
-  const auto wait = fields.duration("wait").value_or(lock::Millis(0));
-  if (wait > kWaitMax) fields.refuse("'wait' is at most 1h: ask again");
+  const auto wait = wait_of(fields).value_or(lock::Millis(0));
   if (!accept_request(exchange, fields)) return;
   request.wait = wait > lock::Millis(0);
   const auto timeout = request.wait ? base::Duration(wait) : kReplyTimeout;
@@ -92,7 +92,7 @@ void release_lock(const ExchangePtr& exchange, const std::string& name) {
   const auto token = token_of(fields);
   const auto reason = fields.text("reason");
   const bool at_once = fields.flag("now");
-  if (at_once && !reason) fields.refuse("'now' goes with a 'reason' for breaking somebody's hold");
+  if (at_once && !reason) fields.refuse("field 'now' is only for breaking a hold; add a 'reason'");
   if (!accept_request(exchange, fields)) return;
   const auto operation = reason ? lock::Operation(lock::Break{name, token, *reason, at_once})
                                 : lock::Operation(lock::Release{name, token});

@@ -22,7 +22,7 @@ void take_period(Fields& fields, lock::Once& request) {
   const auto every = fields.text("every");
   if (!every) return;
   const auto schedule = client::Schedule::parse(*every, {"UTC", [](client::WallSeconds) { return 0; }});
-  if (!schedule) return fields.refuse("'every': " + schedule.error());
+  if (!schedule) return fields.refuse("invalid field 'every': " + schedule.error());
   request.period = schedule->period_at(std::time(nullptr));
   const lock::Millis length(request.period->ends - request.period->begins);
   request.keep = std::min(kKeptForPeriods * length, lock::Limits{}.record_ttl_max);
@@ -33,13 +33,14 @@ lock::Once once_of(Fields& fields, const std::string& name) {
   request.name = name;
   take_period(fields, request);
   if (const auto keep = fields.duration("keep")) {
-    if (request.period) fields.refuse("'keep' doesn't go with 'every': the outcome is that of its period");
+    if (request.period)
+      fields.refuse("fields 'keep' and 'every' cannot be combined: the period sets the retention");
     request.keep = *keep;
   }
   if (const auto retries = fields.number("retries"))
     request.attempts = static_cast<std::uint32_t>(std::min<std::uint64_t>(*retries, 1'000'000)) + 1;
   const auto on_fail = fields.text("on_fail").value_or("replay");
-  if (on_fail != "replay" && on_fail != "next") fields.refuse("'on_fail' is replay or next");
+  if (on_fail != "replay" && on_fail != "next") fields.refuse("field 'on_fail' must be replay or next");
   request.on_fail = on_fail == "next" ? lock::OnFail::next : lock::OnFail::replay;
   request.input = fields.text("input").value_or("");
   request.note = fields.text("note").value_or("");
@@ -69,8 +70,7 @@ void start_once(const ExchangePtr& exchange, const std::string& name) {
   Fields fields(exchange->target(), exchange->request().body);
   auto request = once_of(fields, name);
   exchange->set_session_ttl(fields.duration("lease").value_or(kRunnersLease));
-  const auto wait = fields.duration("wait").value_or(lock::Millis(0));
-  if (wait > kWaitMax) fields.refuse("'wait' is at most 1h: ask again");
+  const auto wait = wait_of(fields).value_or(lock::Millis(0));
   if (!accept_request(exchange, fields)) return;
   request.wait = wait > lock::Millis(0);
   const auto timeout = request.wait ? base::Duration(wait) : kReplyTimeout;

@@ -26,7 +26,7 @@ std::string random_key() {
 }
 
 Response malformed(const std::string& why) {
-  return problem(400, "malformed", why);
+  return problem(ErrorCode::malformed, why);
 }
 
 std::optional<std::uint64_t> parse_number(const std::string& text) {
@@ -47,11 +47,10 @@ bool accept_request(const ExchangePtr& exchange, Fields& fields) {
   if (session.empty()) {
     if (key.empty()) return true;
     return refuse(
-        "an Idempotency-Key counts within a session: name it in the header Lockd-Session; "
-        "POST /v1/sessions opens one");
+        "header Idempotency-Key requires header Lockd-Session; open a session with POST /v1/sessions");
   }
   const auto id = parse_number(session);
-  if (!id) return refuse("the header Lockd-Session has the number that POST /v1/sessions has answered");
+  if (!id) return refuse("header Lockd-Session must be a session id returned by POST /v1/sessions");
   const auto& request = exchange->request();
   // The method and the path count, or a key that is reused for another request would get an unrelated reply.
   const auto whole =
@@ -62,8 +61,15 @@ bool accept_request(const ExchangePtr& exchange, Fields& fields) {
 
 lock::Token token_of(Fields& fields) {
   const auto token = fields.number("token");
-  if (!token) fields.refuse("'token' is missing: the one that the lock was answered with");
+  if (!token) fields.refuse("field 'token' is required; use the token that was returned with the lock");
   return lock::Token(token.value_or(0));
+}
+
+std::optional<lock::Millis> wait_of(Fields& fields) {
+  const auto wait = fields.duration("wait");
+  if (wait > std::chrono::hours(1))
+    fields.refuse("field 'wait' must be at most 1h; repeat the request to wait longer");
+  return wait;
 }
 
 Response unless_acquired(const ExchangePtr& exchange, const client::Finished& finished) {

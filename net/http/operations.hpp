@@ -14,8 +14,6 @@ namespace net::http {
 
 // A majority of the servers must reply within this time.
 inline constexpr std::chrono::seconds kReplyTimeout{10};
-// A request may wait this long for a lock or an outcome.
-inline constexpr std::chrono::hours kWaitMax{1};
 
 // Returns false after responding with an error. Call it when all fields have been consumed.
 //
@@ -29,6 +27,9 @@ lock::Sequence sequence_of(std::string_view key);
 
 // Consumes the field `token`, which names a hold.
 lock::Token token_of(Fields& fields);
+
+// Consumes the field `wait`: how long the request may wait for a lock or an outcome, at most an hour.
+std::optional<lock::Millis> wait_of(Fields& fields);
 
 // Returns the response to a request for a lock or a run that was not granted. It names the holder if the
 // request timed out in the wait queue.

@@ -14,28 +14,26 @@ using nlohmann::json;
 std::optional<Response> record_in(const lock::Reply& reply) {
   const auto* view = base::get_if<lock::NameView>(&reply);
   if (!view) return std::nullopt;
-  if (!view->record) return problem(404, "no_record", view->name + " has no record");
+  if (!view->record) return problem(ErrorCode::no_record, view->name + " has no status record");
   return json_response(net::json_of(*view->record));
 }
 
 // With `wait`, the response comes when the record has an outcome: done, failed or lost.
 void read_record(const ExchangePtr& exchange, const std::string& name) {
   Fields fields(exchange->target(), exchange->request().body);
-  const auto wait = fields.duration("wait");
-  if (wait > kWaitMax) fields.refuse("'wait' is at most 1h: ask again");
+  const auto wait = wait_of(fields);
   if (!accept_request(exchange, fields)) return;
   const auto query = wait ? lock::Query(lock::WaitStatus{name, {}}) : lock::Query(lock::GetStatus{name});
   const auto timeout = wait ? base::Duration(*wait) : kReplyTimeout;
-  exchange->call(query, timeout,
-                 [exchange, name, waits = wait.has_value()](const client::Finished& finished) {
-                   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-                   if (auto response = reply ? record_in(*reply) : std::nullopt)
-                     return exchange->respond(*response);
-                   if (waits && base::holds_alternative<client::TimedOut>(finished.outcome))
-                     return exchange->respond(
-                         problem(408, "no_outcome", name + " had no outcome in that time: ask again"));
-                   exchange->respond(problem_of(finished.outcome));
-                 });
+  exchange->call(
+      query, timeout, [exchange, name, waits = wait.has_value()](const client::Finished& finished) {
+        const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+        if (auto response = reply ? record_in(*reply) : std::nullopt) return exchange->respond(*response);
+        if (waits && base::holds_alternative<client::TimedOut>(finished.outcome))
+          return exchange->respond(problem(ErrorCode::no_outcome, "timed out waiting for an outcome of " +
+                                                                      name + "; retry to keep waiting"));
+        exchange->respond(problem_of(finished.outcome));
+      });
 }
 
 void write_record(const ExchangePtr& exchange, const std::string& name) {
@@ -43,7 +41,7 @@ void write_record(const ExchangePtr& exchange, const std::string& name) {
   lock::SetStatus request;
   request.name = name;
   request.state = fields.text("state").value_or("");
-  if (request.state.empty()) fields.refuse("'state' is missing, such as running, done or failed");
+  if (request.state.empty()) fields.refuse("field 'state' is required, such as running, done or failed");
   request.code = fields.integer("code");
   request.value = fields.text("value").value_or("");
   if (const auto token = fields.number("token")) request.token = lock::Token(*token);

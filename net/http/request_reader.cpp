@@ -21,10 +21,10 @@ std::string lower(std::string_view text) {
 
 RequestReader::Malformed malformed(const boost::system::error_code& error, const RequestLimits& limits) {
   if (error == beast::error::header_limit)
-    return {431, "the request's headers have more than " + std::to_string(limits.header_bytes) + " bytes"};
+    return {431, "request headers too large: the limit is " + std::to_string(limits.header_bytes) + " bytes"};
   if (error == beast::error::body_limit)
-    return {413, "the request's body has more than " + std::to_string(limits.body_bytes) + " bytes"};
-  return {400, "this is no HTTP request: " + error.message()};
+    return {413, "request body too large: the limit is " + std::to_string(limits.body_bytes) + " bytes"};
+  return {400, "invalid HTTP request: " + error.message()};
 }
 
 }  // namespace
@@ -65,7 +65,7 @@ std::optional<RequestReader::Next> RequestReader::await_headers() {
   for (auto at = searched_; at < input_.size() && !has_request_line_; ++at) {
     has_request_line_ = input_[at] == '\r' || input_[at] == '\n';
     if (!has_request_line_ && static_cast<unsigned char>(input_[at]) < ' ')
-      return Malformed{400, "this is no HTTP request"};
+      return Malformed{400, "invalid HTTP request"};
   }
   // The empty line may have begun in the bytes that were searched before.
   const auto end = input_.find("\r\n\r\n", searched_ - std::min<std::size_t>(searched_, 3));
@@ -82,15 +82,17 @@ std::optional<RequestReader::Malformed> RequestReader::parse() {
   const auto taken = parser_->http.put(boost::asio::buffer(input_), error);
   input_.erase(0, taken);
   if (error && error != beast::error::need_more) return malformed(error, limits_);
-  return taken > 0 ? std::nullopt : std::optional(Malformed{400, "this is no HTTP request"});
+  return taken > 0 ? std::nullopt : std::optional(Malformed{400, "invalid HTTP request"});
 }
 
 std::optional<RequestReader::Malformed> RequestReader::check_headers() const {
   const auto count = std::distance(parser_->http.get().begin(), parser_->http.get().end());
   if (static_cast<std::size_t>(count) > limits_.headers)
-    return Malformed{431, "the request has more than " + std::to_string(limits_.headers) + " headers"};
+    return Malformed{
+        431, "too many request headers: the limit is " + std::to_string(limits_.headers) + " headers"};
   // Beast 1.81 ends the process on some chunked bodies that are split at the wrong byte.
-  if (parser_->http.chunked()) return Malformed{411, "send the length of the request's body, not its chunks"};
+  if (parser_->http.chunked())
+    return Malformed{411, "chunked request bodies are not supported; send a Content-Length header"};
   return std::nullopt;
 }
 

@@ -17,92 +17,107 @@ Response json_response(const json& body, unsigned status) {
   return {.status = status, .type = "application/json", .body = json_line(body)};
 }
 
-Response problem(unsigned status, const std::string& code, const std::string& message) {
-  auto response = json_response({{"code", code}, {"message", redact(message)}}, status);
+namespace {
+
+// `body` is an object with any fields besides the code and the message.
+Response error_response(unsigned status, const char* code, const std::string& message, json body) {
+  body["code"] = code;
+  body["message"] = redact(message);
+  auto response = json_response(body, status);
   if (status == 401) response.headers.emplace_back("WWW-Authenticate", "Bearer");
   return response;
 }
 
-namespace {
+Response problem_with(ErrorCode code, const std::string& message, json details) {
+  const auto& error = definition_of(code);
+  return error_response(error.status, error.name, message, std::move(details));
+}
 
 Response response_to(const lock::Refused& refused) {
   const auto& its = lock::class_of(refused);
   // An HTTP client cannot acknowledge replies, so it gets other advice.
-  const auto message = its.kind == lock::RefusalKind::session_full
-                           ? "this session has answered all the requests that it can: open another"
-                           : redact(refused.text());
-  auto response = json_response(
-      {{"code", its.http_code}, {"message", message}, {"refusal", name_of(refused.code)}}, its.http_status);
-  if (its.http_status == 401) response.headers.emplace_back("WWW-Authenticate", "Bearer");
-  return response;
+  const auto message =
+      its.kind == lock::RefusalKind::session_full
+          ? "the session has reached its request limit; open a new one with POST /v1/sessions"
+          : refused.text();
+  return error_response(its.http_status, its.http_code, message, {{"refusal", name_of(refused.code)}});
 }
 
-Response cycle_of(const lock::Deadlock& deadlock) {
+Response response_to(const lock::Deadlock& deadlock) {
   auto cycle = json::array();
   for (const auto& [who, waits_for] : deadlock.cycle)
     cycle.push_back({{"who", who}, {"waits_for", waits_for}});
-  return json_response({{"code", "deadlock"}, {"message", "it would wait for itself"}, {"cycle", cycle}},
-                       409);
+  return problem_with(ErrorCode::deadlock, "waiting would cause a deadlock; release your locks and retry",
+                      {{"cycle", cycle}});
 }
 
-Response unhoped(const lock::Reply& reply) {
+Response problem_of_reply(const lock::Reply& reply) {
   return base::visit(
       base::Overload{
           [](const lock::Refused& r) { return response_to(r); },
-          [](const lock::Deadlock& r) { return cycle_of(r); },
+          [](const lock::Deadlock& r) { return response_to(r); },
           [](const lock::Held& r) {
-            return json_response(
-                {{"code", "held"},
-                 {"message", r.holder.empty() ? client::Blocked::kMessage : "it is held by " + r.holder},
-                 {"holder", r.holder},
-                 {"held_for_ms", r.held_for.count()}},
-                409);
+            return problem_with(
+                ErrorCode::held,
+                r.holder.empty() ? client::Blocked::kMessage : "the lock is held by " + r.holder,
+                {{"holder", r.holder}, {"held_for_ms", r.held_for.count()}});
           },
-          [](const lock::Cancelled&) { return problem(409, "given_up", "this request was given up"); },
+          [](const lock::Cancelled&) { return problem(ErrorCode::given_up, "the request was canceled"); },
           [](const lock::Superseded& r) {
-            return problem(409, "superseded", "a newer request took its place: " + r.by);
+            return problem(ErrorCode::superseded, "the request was superseded by a newer one from " + r.by);
           },
           [](const lock::NotHeld&) {
-            return problem(404, "not_held", "no hold of this name has this token, or not any more");
+            return problem(ErrorCode::not_held,
+                           "the lock is not held with this token: the hold has ended, or the token is wrong");
           },
           [](const lock::StaleToken&) {
-            return problem(409, "stale_token", "this token does not hold the lock any more");
+            return problem(ErrorCode::stale_token,
+                           "stale token: it no longer holds the lock; acquire the lock again");
           },
           [](const lock::RevisionMismatch& r) {
-            return json_response(
-                {{"code", "changed"}, {"message", "the record has another index"}, {"index", r.actual.value}},
-                412);
+            return problem_with(
+                ErrorCode::changed,
+                "the status record's index does not match 'if_index'; read it again and retry",
+                {{"index", r.actual.value}});
           },
           [](const lock::Conflict& r) {
-            json conflict = {{"code", "conflict"},
-                             {"message", "a key is not as the transaction says: nothing was written"},
-                             {"index", r.actual.value}};
-            add_bytes(conflict, "key", r.key);
-            return json_response(conflict, 412);
+            json details = {{"index", r.actual.value}};
+            add_bytes(details, "key", r.key);
+            return problem_with(ErrorCode::conflict, "a condition on a key failed; nothing was written",
+                                std::move(details));
           },
           [](const lock::SessionExpired&) {
-            return problem(410, "session_expired", "this session is over, or was never yours");
+            return problem(ErrorCode::session_expired,
+                           "the session has ended or belongs to another account; open a new one");
           },
           // A server of another version might send a reply that does not fit the request.
-          [](const auto&) { return problem(502, "unexpected", "the cluster has answered something else"); },
+          [](const auto&) {
+            return problem(ErrorCode::unexpected,
+                           "unexpected reply from the cluster; check the servers' versions");
+          },
       },
       reply);
 }
 
 }  // namespace
 
+Response problem(ErrorCode code, const std::string& message) {
+  return problem_with(code, message, json::object());
+}
+
 Response problem_of(const client::Outcome& outcome) {
   return base::visit(
       base::Overload{
-          [](const lock::Reply& reply) { return unhoped(reply); },
+          [](const lock::Reply& reply) { return problem_of_reply(reply); },
           [](const client::TimedOut& timed_out) {
             if (timed_out.why) return response_to(*timed_out.why);
-            return problem(503, "unavailable",
-                           "no majority of the servers answered in time; nothing was done");
+            return problem(ErrorCode::unavailable,
+                           "timed out waiting for a majority of the servers; the request was not applied");
           },
           [](const client::Unknown&) {
-            return problem(504, "unknown",
-                           "no majority of the servers answered in time: it was done, will be, or never is");
+            return problem(ErrorCode::unknown,
+                           "outcome unknown: timed out waiting for a majority of the servers; "
+                           "the request may or may not have been applied");
           },
       },
       outcome);

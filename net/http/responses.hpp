@@ -5,14 +5,15 @@
 #include <string>
 
 #include "core/client/types.hpp"
+#include "net/http/error_codes.hpp"
 #include "net/http/message.hpp"
 
 namespace net::http {
 
 Response json_response(const nlohmann::json& body, unsigned status = 200);
 
-// `code` is for programs and never changes; `message` is a sentence for people.
-Response problem(unsigned status, const std::string& code, const std::string& message);
+// Returns an error response. Programs decide by the code; `message` is for people and may be reworded.
+Response problem(ErrorCode code, const std::string& message);
 
 // Returns the error response for an outcome other than success. An unknown outcome is 504 with `unknown`.
 Response problem_of(const client::Outcome& outcome);

@@ -38,8 +38,11 @@ void serve(const ExchangePtr& exchange) {
       allowed += (allowed.empty() ? "" : ", ") + std::string(route.method);
     }
   }
-  if (allowed.empty()) return exchange->respond(problem(404, "no_such_path", "there is nothing at " + path));
-  auto refusal = problem(405, "wrong_method", path + " is for " + allowed);
+  if (allowed.empty())
+    return exchange->respond(
+        problem(ErrorCode::no_such_path, "no route for " + path + "; see /openapi.json"));
+  auto refusal =
+      problem(ErrorCode::wrong_method, "method " + sent + " is not allowed for " + path + "; use " + allowed);
   refusal.headers.emplace_back("Allow", allowed);
   exchange->respond(refusal);
 }

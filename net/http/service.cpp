@@ -87,7 +87,7 @@ bool Service::Impl::evict_idle() {
   const auto idle =
       std::find_if(opened.begin(), opened.end(), [](const Open& open) { return open.connection->is_idle(); });
   if (idle == opened.end()) return false;
-  idle->connection->close("idle, and others need its place");
+  idle->connection->close("evicted while idle: connection limit reached");
   return true;
 }
 
@@ -95,21 +95,21 @@ void Service::Impl::serve(Open& open, Request request) {
   const auto& connection = open.connection;
   const auto& stream = connection->stream();
   if (open.is_over_limit)
-    return connection->respond(problem(503, "no_room", "this server has no room for another connection"));
-  if (security.credentials && !security.plain_too && !stream.is_tls())
     return connection->respond(
-        problem(400, "plain_http", "this port speaks HTTPS alone: ask it by https://"));
+        problem(ErrorCode::no_room, "too many connections; retry later or use another server"));
+  if (security.credentials && !security.plain_too && !stream.is_tls())
+    return connection->respond(problem(ErrorCode::plain_http, "this port requires TLS; use https://"));
   auto target = parse_target(request.target);
-  if (!target) return connection->respond(problem(400, "malformed", target.error()));
+  if (!target) return connection->respond(problem(ErrorCode::malformed, target.error()));
   const bool is_open_to_pages = open.is_loopback && !stream.is_tls();
   if (auto own = check_origin(request.header("origin"), request.header("host"), is_open_to_pages); !own)
-    return connection->respond(problem(403, "foreign_page", own.error()));
+    return connection->respond(problem(ErrorCode::foreign_page, own.error()));
   const auto key = access_key_of(request.header("authorization"));
-  if (!key) return connection->respond(problem(401, "unknown_caller", key.error()));
+  if (!key) return connection->respond(problem(ErrorCode::unknown_caller, key.error()));
   auto identity = identity_of(stream, key.value());
   if (!identity) {
     refusals.add(open.remote, identity.error());
-    return connection->respond(problem(403, "unknown_caller", identity.error()));
+    return connection->respond(problem(ErrorCode::rejected_credentials, identity.error()));
   }
   const auto exchange = std::make_shared<Exchange>(
       thread.io(), admission, connection, std::move(request), std::move(target).value(),
@@ -121,7 +121,7 @@ void Service::Impl::serve(Open& open, Request request) {
 }
 
 void Service::Impl::closed(Opened::iterator open, const std::string& why) {
-  log.detail("HTTP from " + open->remote + " closed: " + why);
+  log.detail("HTTP connection from " + open->remote + " closed: " + why);
   const auto exchange = open->exchange.lock();
   opened.erase(open);
   if (exchange) exchange->on_disconnect();

@@ -22,7 +22,7 @@ void open_session(const ExchangePtr& exchange, const std::string&) {
   Fields fields(exchange->target(), exchange->request().body);
   exchange->set_session_ttl(fields.duration("lease").value_or(kSessionLease));
   if (const auto status = fields.check(); !status)
-    return exchange->respond(problem(400, "malformed", status.error()));
+    return exchange->respond(problem(ErrorCode::malformed, status.error()));
   exchange->keep_session();
   call_and_respond(
       exchange, client::RenewSession{}, kReplyTimeout,
@@ -37,9 +37,9 @@ void open_session(const ExchangePtr& exchange, const std::string&) {
 bool resume_session(const ExchangePtr& exchange, const std::string& name) {
   const auto number = base::parse_integer<std::uint64_t>(name);
   Fields fields(exchange->target(), exchange->request().body);
-  if (!number) fields.refuse("a session is named by the number that POST /v1/sessions has answered");
+  if (!number) fields.refuse("invalid session id in the path; use the id returned by POST /v1/sessions");
   if (const auto status = fields.check(); !status) {
-    exchange->respond(problem(400, "malformed", status.error()));
+    exchange->respond(problem(ErrorCode::malformed, status.error()));
     return false;
   }
   exchange->resume({lock::SessionId(*number), lock::Sequence(1)});

@@ -16,13 +16,13 @@ base::Result<Target> parse_target(std::string_view text) {
     escaped += c == '%' || kUnescaped(c) ? std::string(1, c) : urls::encode({&c, 1}, kUnescaped);
   }
   const auto url = urls::parse_origin_form(escaped);
-  if (!url) return base::Error{"a '%' in the path or query is not followed by two hexadecimal digits"};
+  if (!url) return base::Error{"invalid URL: '%' must be followed by two hexadecimal digits"};
   Target target{url->path().substr(1), {}};
-  if (!target.path.starts_with('/')) return base::Error{"the path has to begin with '/'"};
+  if (!target.path.starts_with('/')) return base::Error{"invalid URL: the path must begin with '/'"};
   for (const auto& parameter : url->params(urls::encoding_opts(/*space_as_plus=*/true))) {
     if (parameter.key.empty() && !parameter.has_value) continue;
     if (!target.query.emplace(parameter.key, parameter.value).second)
-      return base::Error{"the query names '" + parameter.key + "' twice"};
+      return base::Error{"duplicate query parameter '" + parameter.key + "'"};
   }
   return target;
 }

@@ -38,7 +38,7 @@ std::string id_in(const std::string& note) {
 base::Result<TerraformLock> terraform_lock_of(const std::string& body) {
   if (body.empty()) return TerraformLock{};
   const auto parsed = bounded_json::parse(body, bounded_json::kRequestValuesMax);
-  if (!parsed) return base::Error{"the body is no lock info of Terraform's: " + parsed.error()};
+  if (!parsed) return base::Error{"invalid Terraform lock info: " + parsed.error()};
   const auto& info = parsed.value();
   const auto field = [&](const char* name) {
     const auto found = info.is_object() ? info.find(name) : info.end();
@@ -49,13 +49,16 @@ base::Result<TerraformLock> terraform_lock_of(const std::string& body) {
     return text.size() <= kInfoFieldBytesMax && text.find(' ') == std::string::npos;
   };
   if (lock.id.empty() || !is_valid(lock.id) || !is_valid(lock.operation))
-    return base::Error{"the body is no lock info of Terraform's"};
+    return base::Error{
+        "invalid Terraform lock info: 'ID' is required, and 'ID' and 'Operation' must each have at most " +
+        std::to_string(kInfoFieldBytesMax) + " bytes and no spaces"};
   return lock;
 }
 
 // Describes the holder of the name in Terraform's format.
 Response locked_by(const lock::NameView& view) {
-  if (view.holders.empty()) return problem(409, "held", view.name + " was held a moment ago: try again");
+  if (view.holders.empty())
+    return problem(ErrorCode::held, view.name + " was held when the request arrived; retry");
   const auto& holder = view.holders.front();
   const auto id = id_in(holder.note);
   const auto begun =
@@ -90,7 +93,7 @@ void read_status(const ExchangePtr& exchange, const std::string& name, OnView th
 bool take_terraform_lock(const ExchangePtr& exchange, TerraformLock& lock) {
   auto given = terraform_lock_of(exchange->request().body);
   if (!given) {
-    exchange->respond(problem(400, "malformed", given.error()));
+    exchange->respond(problem(ErrorCode::malformed, given.error()));
     return false;
   }
   lock = std::move(given).value();
@@ -102,7 +105,8 @@ void lock_state(const ExchangePtr& exchange, const std::string& name) {
   TerraformLock request;
   if (!take_terraform_lock(exchange, request)) return;
   if (request.id.empty())
-    return exchange->respond(problem(400, "malformed", "the body lacks the lock's info"));
+    return exchange->respond(
+        problem(ErrorCode::malformed, "the request body must contain Terraform lock info"));
   if (!request.who.empty() && request.who.size() <= kInfoFieldBytesMax)
     exchange->set_display_name(request.who);
   lock::Acquire acquire;
@@ -140,9 +144,9 @@ void unlock_state(const ExchangePtr& exchange, const std::string& name) {
                   : lock::Operation(lock::Release{name, holder->token});
     call_and_respond(exchange, operation, kReplyTimeout,
                      [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-                       const bool is_over = base::holds_alternative<lock::Released>(reply) ||
-                                            base::holds_alternative<lock::Broken>(reply);
-                       return is_over ? std::optional(json_response(json::object())) : std::nullopt;
+                       const bool has_ended = base::holds_alternative<lock::Released>(reply) ||
+                                              base::holds_alternative<lock::Broken>(reply);
+                       return has_ended ? std::optional(json_response(json::object())) : std::nullopt;
                      });
   });
 }
@@ -151,8 +155,8 @@ void unlock_state(const ExchangePtr& exchange, const std::string& name) {
 // "no state yet".
 void refuse_state(const ExchangePtr& exchange, const std::string&) {
   exchange->respond(
-      problem(501, "only_locks",
-              "this is for lock_address and unlock_address alone: let address name another server"));
+      problem(ErrorCode::only_locks,
+              "lockd does not store Terraform state; use this URL only for lock_address and unlock_address"));
 }
 
 constexpr Route kTerraformRoutes[] = {

@@ -106,7 +106,7 @@ json Browser::call(const std::string& method, const json& parameters) {
   for (;;) {
     const auto message = read_message();
     if (message.empty()) {
-      ADD_FAILURE() << "Chromium doesn't answer " << method;
+      ADD_FAILURE() << "Chromium did not reply to " << method;
       return json::object();
     }
     const auto reply = json::parse(message);

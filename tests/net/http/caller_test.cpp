@@ -18,7 +18,7 @@ const std::string kKey = "lockd_for-the-tests-alone";
 class Callers : public testing::Test {
  protected:
   void SetUp() override {
-    if (run("command -v curl").empty()) GTEST_SKIP() << "no curl here";
+    if (run("command -v curl").empty()) GTEST_SKIP() << "curl is not installed";
     std::string pattern = (std::filesystem::temp_directory_path() / "lockd-callers-XXXXXX").string();
     ASSERT_NE(::mkdtemp(pattern.data()), nullptr);
     folder_ = pattern;
@@ -110,7 +110,8 @@ TEST_F(Callers, WithoutTlsGetAnErrorThatNamesHttps) {
 TEST(PlainCallers, ThatSendAnAccessKeyAreRefused) {
   const auto response = server().call("GET", "/metrics", "", {{"Authorization", "Bearer " + kKey}});
   EXPECT_EQ(response.status, 403u);
-  EXPECT_THAT(response.body, HasSubstr("where others may have read it"));
+  EXPECT_EQ(response.code(), "unknown_caller");
+  EXPECT_THAT(response.body, HasSubstr("its access key"));
 }
 
 TEST(WebPages, AreRefusedUnlessTheyHaveTheSameOrigin) {

@@ -51,7 +51,7 @@ class Events {
   std::string head_, last_id_;
 };
 
-TEST(HttpChanges, BeginWithTheNamesAsTheyAre) {
+TEST(HttpChanges, BeginWithTheCurrentState) {
   const auto name = fresh_name();
   server().call("POST", "/v1/locks/" + name, R"({"note": "two\nlines"})");
   Events events("/v1/changes?name=" + name);

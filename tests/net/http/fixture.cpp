@@ -55,7 +55,7 @@ void Wire::send(const std::string& bytes) const {
 bool Wire::read_more() {
   pollfd ready{.fd = fd_, .events = POLLIN, .revents = 0};
   if (::poll(&ready, 1, kTimeoutMs) <= 0) {
-    ADD_FAILURE() << "nothing came behind: " << input_;
+    ADD_FAILURE() << "timed out after receiving: " << input_;
     return false;
   }
   char bytes[16384];
@@ -162,7 +162,7 @@ int Servers::leader() {
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(5));
   }
-  ADD_FAILURE() << "nobody leads";
+  ADD_FAILURE() << "no leader was elected";
   return 0;
 }
 

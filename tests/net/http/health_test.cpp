@@ -11,7 +11,7 @@ namespace {
 using testing::HasSubstr;
 using testing::Not;
 
-TEST(Metrics, AreInBaseUnitsAndBesideTheirLimits) {
+TEST(Metrics, UseBaseUnitsAndIncludeTheLimits) {
   const auto response = server().call("GET", "/metrics");
   EXPECT_EQ(response.status, 200u);
   EXPECT_EQ(response.headers.at("content-type"), "text/plain; version=0.0.4; charset=utf-8");
@@ -26,8 +26,8 @@ TEST(Metrics, AreInBaseUnitsAndBesideTheirLimits) {
   EXPECT_THAT(response.body, HasSubstr("\nlockd_disk_free_bytes "));
 }
 
-TEST(Metrics, HaveNothingThatPromtoolWouldComplainOf) {
-  if (run("command -v promtool").empty()) GTEST_SKIP() << "no promtool here";
+TEST(Metrics, PassPromtoolsCheck) {
+  if (run("command -v promtool").empty()) GTEST_SKIP() << "promtool is not installed";
   const auto file = std::filesystem::temp_directory_path() / ("lockd-metrics-" + std::to_string(::getpid()));
   const auto metrics = server().call("GET", "/metrics").body;
   ASSERT_THAT(metrics, HasSubstr("# TYPE "));

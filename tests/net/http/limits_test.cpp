@@ -30,10 +30,10 @@ TEST(HttpLimits, AreReportedBeforeTheConnectionCloses) {
   expect(request("GET", "/health", "", many), 431, "100 headers");
   expect(request("PUT", "/v1/records/a", std::string((1u << 20) + 1, 'a')), 413, "1048576 bytes");
   expect(request("PUT", "/v1/records/a", "", {{"Transfer-Encoding", "chunked"}}) + "1\r\na\r\n", 411,
-         "length");
-  expect("\x16\x03\x01 nothing of HTTP\r\n\r\n", 400, "no HTTP request");
+         "Content-Length");
+  expect("\x16\x03\x01 not HTTP\r\n\r\n", 400, "invalid HTTP request");
   // A client of the native protocol waits for a reply and sends no line end.
-  expect("LKD\x01\x02", 400, "no HTTP request");
+  expect("LKD\x01\x02", 400, "invalid HTTP request");
 }
 
 void expect_refused_json(const std::string& value, const std::string& limit) {
@@ -56,11 +56,12 @@ TEST(HttpLimits, RefuseJsonWithTooManyValues) {
   expect_refused_json(list + "0]", "100000 values");
 }
 
-TEST(HttpLimits, RefuseARequestThatFitsIntoNoFrame) {
+TEST(HttpLimits, RefuseARequestThatIsLargerThanAFrame) {
   const auto response =
       server().call("POST", "/v1/locks/a", R"({"note": ")" + std::string(900'000, 'a') + "\"}");
   EXPECT_EQ(response.status, 422u);
-  EXPECT_THAT(response.body, HasSubstr("655360 bytes"));
+  EXPECT_EQ(response.json()["refusal"], "frame_too_large");
+  EXPECT_THAT(response.body, HasSubstr("655360"));
 }
 
 TEST(HttpLimits, LetRequestsArriveByteByByte) {
@@ -112,21 +113,21 @@ struct Pair {
 TEST(HttpTimeouts, CloseAConnectionWithoutARequest) {
   Pair pair({.handshake_timeout = 5ms});
   pair.io.run();
-  EXPECT_EQ(pair.why, "no request in time");
+  EXPECT_EQ(pair.why, "timed out waiting for the first request");
 }
 
 TEST(HttpTimeouts, CloseAConnectionWithHalfARequest) {
   Pair pair({.request_timeout = 5ms});
   pair.send("GET / HTTP/1.1\r\n");
   pair.io.run();
-  EXPECT_EQ(pair.why, "its request didn't arrive in time");
+  EXPECT_EQ(pair.why, "timed out reading the request");
 }
 
 TEST(HttpTimeouts, CloseAnIdleConnection) {
   Pair pair({.idle_timeout = 5ms});
   pair.send("GET / HTTP/1.1\r\n\r\n");
   pair.io.run();
-  EXPECT_EQ(pair.why, "idle");
+  EXPECT_EQ(pair.why, "idle timeout");
 }
 
 }  // namespace

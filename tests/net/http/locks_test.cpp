@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 #include <thread>
 
+#include "core/client/acquire_result.hpp"
 #include "net/http/responses.hpp"
 #include "tests/net/http/fixture.hpp"
 
@@ -28,7 +29,7 @@ Headers keyed(const std::string& key, const Servers& servers = server(), int at 
 TEST(HttpLocks, ThatAreBlockedWithoutAHolderNameNoHolder) {
   const auto response = net::http::problem_of(lock::Reply(lock::Held{}));
   EXPECT_EQ(response.status, 409u);
-  EXPECT_THAT(response.body, HasSubstr("nobody gets it yet"));
+  EXPECT_THAT(response.body, HasSubstr(client::Blocked::kMessage));
 }
 
 TEST(HttpLocks, OutliveTheConnectionAndAreReleasedByTheirToken) {
@@ -90,7 +91,7 @@ TEST(HttpLocks, AreNotGrantedToADisconnectedClient) {
   EXPECT_EQ(server().call("POST", lock_path(name)).status, 200u);
 }
 
-TEST(HttpLocks, AreTakenTogetherOrAnyOfThem) {
+TEST(HttpLocks, AreAcquiredTogetherOrFromAPool) {
   const auto one = fresh_name(), two = fresh_name();
   const auto names = R"([")" + one + R"(", ")" + two + R"("])";
   const auto any = server().call("POST", "/v1/locks", R"({"any": 1, "names": )" + names + "}");
@@ -126,9 +127,9 @@ TEST(HttpRequests, ThatAreInvalidGetTheReason) {
     EXPECT_EQ(response.status, 400u) << body;
     EXPECT_THAT(response.json().value("message", ""), HasSubstr(what)) << body;
   };
-  expect("lease=60s", "no JSON object");
-  expect(R"({"leese": "60s"})", "no field 'leese'");
-  expect(R"({"lease": 60})", "'lease' is a text");
+  expect("lease=60s", "expected a JSON object");
+  expect(R"({"leese": "60s"})", "unknown field 'leese'");
+  expect(R"({"lease": 60})", "'lease' must be a string");
   expect(R"({"wait": "2h"})", "at most 1h");
   expect(R"({"mode": "mine"})", "exclusive or shared");
   EXPECT_EQ(server().call("POST", "/v1/locks/a%20b").code(), "invalid");
@@ -169,10 +170,10 @@ TEST(HttpRecords, AreWaitedFor) {
 }
 
 // The first response is lost together with its server.
-TEST(HttpKeys, MakeARequestActOnceThroughWhicheverServer) {
+TEST(HttpKeys, ApplyARequestOnceAtAnyServer) {
   Servers three(3);
   const auto leader = three.leader(), other = (leader + 1) % 3;
-  const auto key = keyed("take it", three, leader);
+  const auto key = keyed("acquire", three, leader);
   const auto first = three.call("POST", lock_path("a"), R"({"lease": "50s"})", key, leader);
   ASSERT_EQ(first.status, 200u) << first.body;
   three.kill(leader);
@@ -183,7 +184,7 @@ TEST(HttpKeys, MakeARequestActOnceThroughWhicheverServer) {
   // The remaining lease is that of the first grant.
   EXPECT_LE(again.json()["left_ms"], first.json()["left_ms"]);
   auto second_key = key;
-  second_key["Idempotency-Key"] = "give it back";
+  second_key["Idempotency-Key"] = "release";
   for (int i = 0; i < 2; ++i)
     EXPECT_EQ(three.call("DELETE", held_as("a", first), "", second_key, other).status, 200u) << i;
   EXPECT_EQ(three.call("GET", lock_path("a"), "", {}, other).json()["holder_count"], 0);
@@ -205,7 +206,7 @@ TEST(HttpKeys, LetARequestBeWaitedForAgainAfterItsConnectionIsLost) {
   EXPECT_EQ(server().call("GET", lock_path(name)).json()["waiters"], 0);
 }
 
-TEST(HttpKeys, CountForOneMethodAndPath) {
+TEST(HttpKeys, AreScopedToOneMethodAndPath) {
   const auto key = keyed("one for all");
   const auto first = server().call("POST", lock_path(fresh_name()), "", key);
   const auto second = server().call("POST", lock_path(fresh_name()), "", key);
@@ -213,7 +214,7 @@ TEST(HttpKeys, CountForOneMethodAndPath) {
   EXPECT_EQ(server().call("DELETE", "/v1/records/" + fresh_name(), "", key).json()["existed"], false);
 }
 
-TEST(HttpSessions, AreRenewedAndClosedAndThenOver) {
+TEST(HttpSessions, CanBeRenewedUntilTheyAreClosed) {
   const auto opened = server().call("POST", "/v1/sessions", R"({"lease": "20s"})");
   ASSERT_EQ(opened.status, 200u) << opened.body;
   const auto path = "/v1/sessions/" + std::to_string(opened.json()["session"].get<std::uint64_t>());
@@ -224,7 +225,7 @@ TEST(HttpSessions, AreRenewedAndClosedAndThenOver) {
   EXPECT_EQ(over.code(), "session_expired");
 }
 
-TEST(HttpSessions, ThatAreFullSaySo) {
+TEST(HttpSessions, ThatAreFullRefuseNewRequests) {
   auto key = keyed("");
   const auto name = fresh_name();
   Response last;

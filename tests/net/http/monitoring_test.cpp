@@ -1,36 +1,20 @@
 // The alert rules and the dashboard use metrics that exist, and each alert has a runbook section.
-#include <fstream>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <regex>
-#include <set>
-#include <sstream>
 
 #include "tests/net/http/fixture.hpp"
+#include "tests/net/http/source_text.hpp"
 
 namespace http_test {
 namespace {
 
 using testing::HasSubstr;
 
-std::string source(const std::string& path) {
-  std::ifstream file(std::filesystem::path(LOCKD_SOURCE_DIR) / path);
-  std::stringstream text;
-  text << file.rdbuf();
-  return text.str();
-}
-
-std::set<std::string> all_in(const std::string& text, const std::string& pattern) {
-  const std::regex regex(pattern);
-  std::set<std::string> all;
-  for (std::sregex_iterator at(text.begin(), text.end(), regex), end; at != end; ++at) all.insert((*at)[1]);
-  return all;
-}
-
 TEST(Monitoring, UsesOnlyMetricsThatExist) {
   const auto reported = server().call("GET", "/metrics").body;
-  const auto named = all_in(source("monitoring/alerts.yml") + source("monitoring/dashboard.json"),
-                            R"((lockd_[a-z_]+?)(?:_bucket)?\b)");
+  const auto named =
+      all_matches(source_file("monitoring/alerts.yml") + source_file("monitoring/dashboard.json"),
+                  R"((lockd_[a-z_]+?)(?:_bucket)?\b)");
   EXPECT_GT(named.size(), 15u);
   for (const auto& name : named) {
     // A server without certificates has no expiry metric.
@@ -40,9 +24,9 @@ TEST(Monitoring, UsesOnlyMetricsThatExist) {
 }
 
 TEST(Monitoring, HasASectionForEachAlert) {
-  const auto rules = source("monitoring/alerts.yml");
-  const auto page = source("docs/alerts.md");
-  const auto alerts = all_in(rules, "alert: (\\w+)");
+  const auto rules = source_file("monitoring/alerts.yml");
+  const auto page = source_file("docs/alerts.md");
+  const auto alerts = all_matches(rules, "alert: (\\w+)");
   ASSERT_FALSE(alerts.empty());
   for (const auto& alert : alerts) {
     EXPECT_THAT(page, HasSubstr("\n## " + alert + "\n"));
@@ -53,7 +37,7 @@ TEST(Monitoring, HasASectionForEachAlert) {
 }
 
 TEST(Monitoring, HasRulesThatFireWhenTheyShould) {
-  if (run("command -v promtool").empty()) GTEST_SKIP() << "no promtool here";
+  if (run("command -v promtool").empty()) GTEST_SKIP() << "promtool is not installed";
   EXPECT_THAT(
       run("cd '" LOCKD_SOURCE_DIR "/monitoring' && promtool test rules alerts_test.yml 2>&1; echo $?"),
       testing::AllOf(HasSubstr("SUCCESS"), testing::EndsWith("\n0\n")));

@@ -35,7 +35,7 @@ TEST(HttpOnce, GivesTheRunToTheFirstAndItsOutcomeToTheOthers) {
   }
 }
 
-TEST(HttpOnce, GoesToTheNextWhenTheRunnersSessionIsOver) {
+TEST(HttpOnce, PassesToTheNextCallerWhenTheRunnersSessionEnds) {
   const auto path = "/v1/once/" + fresh_name();
   const auto first = server().call("POST", path);
   Wire waiting(server().http_port());
@@ -46,7 +46,7 @@ TEST(HttpOnce, GoesToTheNextWhenTheRunnersSessionIsOver) {
   EXPECT_EQ(late.code(), "stale_token") << late.body;
 }
 
-TEST(HttpOnce, RunsOnceAPeriodOfUtc) {
+TEST(HttpOnce, RunsOncePerUtcPeriod) {
   const auto path = "/v1/once/" + fresh_name();
   const auto run = server().call("POST", path, R"({"every": "year"})");
   ASSERT_EQ(run.status, 200u) << run.body;
@@ -76,7 +76,7 @@ TEST(Terraform, ReceivesTheHolderOfTheLock) {
   EXPECT_EQ(server().call("LOCK", path, kInfo).status, 200u);
 }
 
-TEST(Terraform, FindsNoStateHereAndDoesNotTakeThatForANewOne) {
+TEST(Terraform, GetsAnErrorOtherThan404ForItsState) {
   const auto response = server().call("GET", "/v1/terraform/" + fresh_name());
   EXPECT_EQ(response.status, 501u);
   EXPECT_THAT(response.body, HasSubstr("lock_address"));

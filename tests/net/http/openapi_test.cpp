@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 #include <set>
 
+#include "net/http/error_codes.hpp"
 #include "net/http/routes.hpp"
 #include "tests/net/http/fixture.hpp"
 
@@ -26,13 +27,13 @@ class Document {
     if (schema.contains("oneOf")) {
       const auto& all = schema["oneOf"];
       const bool fits = std::ranges::any_of(all, [&](const json& one) { return fault(one, value).empty(); });
-      return fits ? "" : place + " is none of its kinds: " + value.dump();
+      return fits ? "" : place + " matches no alternative: " + value.dump();
     }
-    if (schema.contains("const") && schema["const"] != value) return place + " is another value";
+    if (schema.contains("const") && schema["const"] != value) return place + " differs from the constant";
     if (schema.contains("enum") && std::ranges::find(schema["enum"], value) == schema["enum"].end())
-      return place + " is none of its words";
+      return place + " is not in the enum";
     if (schema.contains("type") && !is_a(schema["type"], value))
-      return place + " is of another type: " + value.dump();
+      return place + " has the wrong type: " + value.dump();
     for (const auto& name : schema.value("required", json::array())) {
       if (!value.contains(name.get<std::string>())) return place + " lacks " + name.dump();
     }
@@ -53,7 +54,7 @@ class Document {
       const auto property = schema["properties"].find(name);
       if (property == schema["properties"].end()) {
         if (schema.value("additionalProperties", true)) continue;
-        return place + " has '" + name + "', of which nothing is said";
+        return place + " has the undocumented field '" + name + "'";
       }
       if (auto invalid = fault(*property, part, place + "." + name); !invalid.empty()) return invalid;
     }
@@ -73,7 +74,7 @@ std::string path_of(const Document& document, std::string pattern) {
   return pattern;
 }
 
-TEST(OpenApi, NamesWhatIsServedAndNothingElse) {
+TEST(OpenApi, ListsExactlyTheRoutes) {
   const Document document;
   std::set<std::string> served, described;
   for (const auto& routes : net::http::all_routes()) {
@@ -88,6 +89,14 @@ TEST(OpenApi, NamesWhatIsServedAndNothingElse) {
     for (const auto& [method, operation] : item.items()) described.insert(method + " " + path);
   }
   EXPECT_EQ(served, described);
+}
+
+TEST(OpenApi, ListsExactlyTheErrorCodes) {
+  std::set<std::string> defined;
+  for (const auto& error : net::http::all_errors()) defined.insert(error.name);
+  const Document document;
+  const auto& code = document.at({{"$ref", "#/components/schemas/Problem/properties/code"}});
+  EXPECT_EQ(code.value("enum", std::set<std::string>()), defined);
 }
 
 class Responses : public testing::Test {

@@ -12,7 +12,7 @@ namespace {
 using testing::HasSubstr;
 using testing::Not;
 
-TEST(Page, LoadsNothingAndRunsNothingButItsOwn) {
+TEST(Page, LoadsAndRunsOnlyItsOwnContent) {
   const auto page = server().call("GET", "/");
   EXPECT_EQ(page.status, 200u);
   EXPECT_EQ(page.headers.at("content-type"), "text/html; charset=utf-8");
@@ -26,8 +26,8 @@ TEST(Page, LoadsNothingAndRunsNothingButItsOwn) {
     EXPECT_THAT(page.body, Not(HasSubstr(markup)));
 }
 
-TEST(Page, ShowsWhoHoldsAndWhoWaitsAndBreaksAHold) {
-  if (Browser::program().empty()) GTEST_SKIP() << "no Chromium is installed: the page was not tried";
+TEST(Page, ShowsHoldersAndWaitersAndBreaksAHold) {
+  if (Browser::program().empty()) GTEST_SKIP() << "Chromium is not installed";
   const Servers servers;
   const std::string name = "<img/onerror>";
   const std::string path = "/v1/locks/%3Cimg%2Fonerror%3E";
@@ -40,13 +40,13 @@ TEST(Page, ShowsWhoHoldsAndWhoWaitsAndBreaksAHold) {
   Browser browser("http://" + testing_net::own_loopback_address() + ":" +
                   std::to_string(servers.http_port()) + "/");
   const std::string first = "document.querySelector('#locks > li')";
-  EXPECT_TRUE(browser.becomes_true(first + "?.textContent.includes('1 waits for ')"));
+  EXPECT_TRUE(browser.becomes_true(first + "?.textContent.includes('1 waiter')"));
   EXPECT_TRUE(browser.becomes_true(first + "?.textContent.includes(': the next')"));
   EXPECT_EQ(browser.evaluate(first + ".querySelector('.name').textContent"), name);
   EXPECT_THAT(browser.evaluate(first + ".textContent").get<std::string>(),
               HasSubstr("<img src=x onerror=alert(1)>"));
   EXPECT_EQ(browser.evaluate("document.querySelectorAll('img').length"), 0);
-  EXPECT_TRUE(browser.becomes_true("document.querySelector('#state').textContent == 'The server answers'"));
+  EXPECT_TRUE(browser.becomes_true("document.querySelector('#state').textContent == 'The server is up'"));
   EXPECT_TRUE(browser.becomes_true("document.querySelectorAll('#events > li').length >= 2"));
 
   const auto search = [&](const std::string& text) {
@@ -60,7 +60,7 @@ TEST(Page, ShowsWhoHoldsAndWhoWaitsAndBreaksAHold) {
 
   browser.evaluate(first + ".querySelector('button').click()");
   EXPECT_EQ(browser.evaluate("document.querySelector('#break-title').textContent"),
-            "Break the hold of " + name + "?");
+            "Break the hold on " + name + "?");
   // Without a reason nothing is sent.
   browser.evaluate("document.querySelector('#break-dialog .act').click()");
   EXPECT_EQ(browser.evaluate("document.querySelector('#reason').matches(':invalid')"), true);

@@ -1,6 +1,8 @@
+#include <algorithm>
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
+#include "core/api/refusal_class.hpp"
 #include "net/http/responses.hpp"
 
 namespace net::http {
@@ -17,6 +19,16 @@ TEST(HttpRefusal, BlamesAQuotaOnTheClientAndAFullClusterOnTheServer) {
             "429 over_quota quota_locks");
   EXPECT_EQ(status_and_codes(lock::Reply(refusal(lock::Code::too_many_locks, 1))),
             "503 no_room too_many_locks");
+}
+
+TEST(HttpRefusal, AlwaysHasAStatusAndACodeFromTheErrorTable) {
+  for (std::size_t number = 0; number < lock::kCodeCount; ++number) {
+    const auto& its = lock::class_of({static_cast<lock::Code>(number)});
+    const auto is_same = [&](const ErrorDefinition& error) {
+      return error.status == its.http_status && std::string_view(error.name) == its.http_code;
+    };
+    ASSERT_TRUE(std::ranges::any_of(all_errors(), is_same)) << its.http_status << " " << its.http_code;
+  }
 }
 
 TEST(HttpRefusal, DoesNotReportPacingAsAQuota) {

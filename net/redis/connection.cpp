@@ -38,7 +38,7 @@ Connection::Connection(Socket socket, Protection protection, Shared& shared, boo
 void Connection::start(Closed closed) {
   closed_ = std::move(closed);
   if (!stream_.needs_handshake()) return open_session();
-  deadline_.start(kHandshakeTimeout, [this] { close("no handshake in time"); });
+  deadline_.start(kHandshakeTimeout, [this] { close("TLS handshake timed out"); });
   stream_.handshake([self = shared_from_this()](const std::optional<HandshakeFailure>& failure) {
     if (!self->is_open_) return;
     failure ? self->close(failure->why) : self->open_session();
@@ -50,7 +50,7 @@ void Connection::open_session() {
   boost::system::error_code endpoint_error;
   const auto remote = stream_.socket().remote_endpoint(endpoint_error);
   const auto local = endpoint_error ? remote : stream_.socket().local_endpoint(endpoint_error);
-  if (endpoint_error) return close("it has gone");
+  if (endpoint_error) return close("the client disconnected");
   const auto [host, port] = host_and_port(local);
   const auto [remote_host, remote_port] = host_and_port(remote);
   remote_ = remote_host + ":" + remote_port;
@@ -62,9 +62,9 @@ void Connection::open_session() {
       {host, port},
       [weak](const std::string& key) -> base::Result<lock::Identity> {
         const auto self = weak.lock();
-        if (!self) return base::Error{"it has gone"};
+        if (!self) return base::Error{"the client disconnected"};
         if (!key.empty() && !self->stream_.is_tls())
-          return base::Error{"no password is needed here: access keys are taken over TLS alone"};
+          return base::Error{"access keys are accepted only over TLS; use TLS or omit the password"};
         return identity_of(self->stream_, key);
       },
       [weak](const Reply& reply, int protocol) {
@@ -75,7 +75,7 @@ void Connection::open_session() {
         return self && !self->is_input_closed_;
       }});
   std::string rejection;
-  if (!stream_.is_tls() && !allows_plain_) rejection = "this port speaks TLS alone";
+  if (!stream_.is_tls() && !allows_plain_) rejection = "this port requires TLS";
   if (const auto status = session_->begin(); !status) rejection = status.error();
   if (!rejection.empty()) {
     closes_after_flush_ = true;
@@ -144,7 +144,7 @@ void Connection::write(const Reply& reply, int protocol) {
   if (!is_open_ || is_output_closed_) return;
   const bool is_push = base::holds_alternative<Push>(reply.value);
   if (is_push && queued_.size() + writing_.size() > kUnsentBytesMax)
-    return close("it does not read its messages");
+    return close("the client is not reading its pub/sub messages");
   redis::write(reply, protocol, queued_);
   flush();
 }
@@ -152,11 +152,11 @@ void Connection::write(const Reply& reply, int protocol) {
 void Connection::flush() {
   if (!is_open_ || !writing_.empty()) return;
   if (queued_.empty()) {
-    if (closes_after_flush_ && !has_command_) close("it has said goodbye");
+    if (closes_after_flush_ && !has_command_) close("last reply sent");
     return;
   }
   std::swap(queued_, writing_);
-  deadline_.start(kWriteTimeout, [this] { close("it does not read its answers"); });
+  deadline_.start(kWriteTimeout, [this] { close("timed out writing a reply"); });
   stream_.write(boost::asio::buffer(writing_),
                 [self = shared_from_this()](const boost::system::error_code& error, std::size_t) {
                   self->writing_.clear();

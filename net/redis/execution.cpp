@@ -18,15 +18,17 @@ Reply failure_of(const client::Outcome& outcome) {
       base::Overload{
           [&](const lock::Reply& reply) -> Reply {
             if (const auto* refused = base::get_if<lock::Refused>(&reply)) return of_refusal(*refused);
-            return error(std::string("the cluster answered something else: ") + lock::name_of(reply));
+            return error(std::string("unexpected reply from the cluster: ") + lock::name_of(reply));
           },
           [&](const client::TimedOut& timed_out) -> Reply {
             if (timed_out.why) return of_refusal(*timed_out.why);
-            return {Failure{"CLUSTERDOWN no majority of the servers answered in time; nothing was done"}};
+            return {
+                Failure{"CLUSTERDOWN timed out waiting for a majority of the servers; nothing was written"}};
           },
           [](const client::Unknown&) -> Reply {
-            return {Failure{
-                "UNKNOWN no majority of the servers answered in time: it was done, will be, or never is"}};
+            return {
+                Failure{"UNKNOWN timed out waiting for a majority of the servers; "
+                        "the command may or may not have been applied"}};
           },
       },
       outcome);
@@ -105,8 +107,8 @@ void Execution::read(std::vector<std::string> keys) {
   if (keys.empty()) return run();
   const bool is_first = request_.database_prefix.empty();
   if (is_first && std::ranges::any_of(keys, [](const auto& key) { return key.starts_with(kDatabasePrefix); }))
-    return end(
-        error("keys that begin with " + std::string(kDatabasePrefix) + " are those of other databases"));
+    return end(error("the key prefix " + std::string(kDatabasePrefix) +
+                     " is reserved for other databases; use SELECT"));
   if (buffer_.names().size() + keys.size() > lock::kTransactionPartsMax) return end(transaction_too_large());
   unread_ = keys.size();
   for (const auto& key : keys) {

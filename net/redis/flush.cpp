@@ -10,7 +10,8 @@ namespace {
 Reply unfinished(const client::Outcome& outcome) {
   const auto* timed_out = base::get_if<client::TimedOut>(&outcome);
   if (!timed_out || timed_out->why) return failure_of(outcome);
-  return {Failure{"UNKNOWN no majority answered in time: some keys may be gone"}};
+  return {
+      Failure{"UNKNOWN timed out waiting for a majority of the servers; some keys may have been deleted"}};
 }
 
 void erase_page(ClientDriver& driver, const lock::Keys& page, const std::vector<lock::KeyRange>& ranges,

@@ -1,10 +1,14 @@
 #include "net/redis/interpreter.hpp"
 
+#include <algorithm>
+
 namespace net::redis {
 namespace {
 
+constexpr const char* kScriptCommands[] = {"EVAL", "EVALSHA", "EVAL_RO", "EVALSHA_RO"};
+
 bool is_script(const std::string& name) {
-  return name == "EVAL" || name == "EVALSHA" || name == "EVAL_RO" || name == "EVALSHA_RO";
+  return std::ranges::find(kScriptCommands, name) != std::end(kScriptCommands);
 }
 
 // The keys of a script follow their count.
@@ -19,6 +23,13 @@ Reply no_script() {
 }
 
 }  // namespace
+
+std::vector<std::string> Interpreter::command_names() {
+  auto names = data_command_names();
+  names.insert(names.end(), std::begin(kScriptCommands), std::end(kScriptCommands));
+  names.emplace_back("PUBLISH");
+  return names;
+}
 
 bool Interpreter::knows(const std::string& name) {
   return find_command(name) || is_script(name) || name == "PUBLISH";
@@ -85,8 +96,7 @@ Reply Interpreter::script(const Arguments& args) {
     scripts_ = {};
     return ok();
   }
-  return error(
-      "unknown subcommand or wrong number of arguments for 'script': there are LOAD, EXISTS and FLUSH");
+  return error("unknown subcommand or wrong number of arguments for 'script'; use LOAD, EXISTS or FLUSH");
 }
 
 }  // namespace net::redis

@@ -16,7 +16,8 @@ class Interpreter {
   Interpreter(ScriptCache& scripts, const SubscriberCounts& subscribers)
       : scripts_(scripts), subscribers_(subscribers) {}
 
-  // `name` is in upper case.
+  // Command names are in upper case.
+  static std::vector<std::string> command_names();
   static bool knows(const std::string& name);
   // Returns Redis's error for a known command, or nullopt if the command may run.
   std::optional<Reply> check(const Arguments& args) const;

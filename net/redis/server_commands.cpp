@@ -38,7 +38,7 @@ Reply command_reply(const Arguments& args, std::size_t commands) {
   return subcommand == "COUNT" ? Reply{static_cast<std::int64_t>(commands)} : Reply{Array{}};
 }
 
-// The settings describe lockd's behaviour in Redis's terms.
+// The settings describe lockd's behavior in Redis's terms.
 Reply config_reply(const Arguments& args) {
   static const std::map<std::string, std::string> kSettings = {{"appendfsync", "always"},
                                                                {"appendonly", "yes"},
@@ -49,7 +49,7 @@ Reply config_reply(const Arguments& args) {
                                                                {"save", ""}};
   const auto subcommand = args.size() > 2 ? subcommand_of(args) : "";
   if (subcommand == "SET" && args.size() == 4 && args[2] == "notify-keyspace-events") return ok();
-  if (subcommand != "GET") return error("settings can't be changed here: `lockctl limits` does");
+  if (subcommand != "GET") return error("only CONFIG GET is supported; change limits with `lockctl limits`");
   Map found;
   for (const auto& setting : kSettings) {
     const auto selects = [&](const std::string& pattern) {

@@ -19,7 +19,8 @@ struct Service::Impl {
   void accept(Socket socket) {
     // A rejected client reconnects, perhaps to another server.
     if (opened.size() >= connections_max)
-      return log.event("a client of Redis was turned away: there are " + std::to_string(opened.size()));
+      return log.event("Redis connection refused: the limit is " + std::to_string(connections_max) +
+                       " connections");
     set_no_delay(socket);
     Protection protection = Plain{};
     if (security.credentials) protection = TlsServer{security.credentials->current(), security.plain_too};
@@ -28,7 +29,7 @@ struct Service::Impl {
                                                          thread.io(), allows_plain);
     opened.insert(connection);
     connection->start([this, raw = std::weak_ptr(connection)](const std::string& why) {
-      log.detail("a client of Redis has left: " + why);
+      log.detail("Redis connection closed: " + why);
       opened.erase(raw.lock());
     });
   }
@@ -46,7 +47,7 @@ base::Result<std::unique_ptr<Service>> Service::open(const Log& log, const Endpo
                                                      std::size_t connections_max) {
   auto impl = std::make_unique<Impl>(log, security, std::move(admission), connections_max);
   const auto started =
-      impl->thread.start(log, "clients of Redis", endpoint, security,
+      impl->thread.start(log, "Redis", endpoint, security,
                          [service = impl.get()](Socket socket) { service->accept(std::move(socket)); });
   if (!started) return started.failure();
   return std::unique_ptr<Service>(new Service(std::move(impl)));

@@ -55,6 +55,12 @@ const std::map<std::string, Session::Handler>& Session::handlers() {
   return all;
 }
 
+std::vector<std::string> Session::command_names() {
+  auto names = Interpreter::command_names();
+  for (const auto& [name, handler] : handlers()) names.push_back(name);
+  return names;
+}
+
 Session::Session(Context context)
     : context_(std::move(context)), interpreter_(context_.shared.scripts, context_.shared.subscribers) {
   ++context_.shared.sessions;
@@ -144,7 +150,7 @@ void Session::handle(Arguments args, std::function<void()> done) {
   // A web page can send an HTTP request to this port, and its lines would run as commands.
   if (name == "POST" || name == "HOST:") {
     is_over_ = true;
-    return respond(error("this is no HTTP: the port of --http speaks that"));
+    return respond(error("HTTP request on the Redis port; use the address of lockd --http"));
   }
   const auto handler = handlers().find(name);
   const bool has_handler = handler != handlers().end();
@@ -297,7 +303,8 @@ void Session::reset(const Arguments&) {
 void Session::select(const Arguments& args) {
   const auto number = args.size() == 2 ? integer_of(args[1]) : std::nullopt;
   if (!number || *number < 0 || *number >= kDatabases)
-    return respond(error("DB index is out of range: there are 0 to " + std::to_string(kDatabases - 1)));
+    return respond(
+        error("DB index is out of range: the databases are 0 to " + std::to_string(kDatabases - 1)));
   database_prefix_ = prefix_of_database(static_cast<int>(*number));
   cache_ = {};
   respond(ok());

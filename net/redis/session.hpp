@@ -52,12 +52,15 @@ class Session : public std::enable_shared_from_this<Session> {
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;
 
+  // Returns every supported command, in upper case.
+  static std::vector<std::string> command_names();
+
   // Fails if the client may not connect.
   base::Status begin() { return authenticate({}); }
   // The caller passes the next command only after `done` has been called.
   void handle(Arguments args, std::function<void()> done);
   bool is_over() const { return is_over_; }
-  // Returns true while a command such as BLPOP waits, possibly for ever.
+  // Returns true while a command such as BLPOP waits, possibly forever.
   bool is_blocked() const { return blocked_ != nullptr; }
   // Closes the cluster session after the client has disconnected. Shared::closing owns this object meanwhile.
   void end();
@@ -91,7 +94,7 @@ class Session : public std::enable_shared_from_this<Session> {
   void reset(const Arguments& args);
   void select(const Arguments& args);
   void client(const Arguments& args);
-  void command(const Arguments& args) { respond(command_reply(args, handlers().size() + command_count())); }
+  void command(const Arguments& args) { respond(command_reply(args, command_names().size())); }
   void config(const Arguments& args) { respond(config_reply(args)); }
   void info(const Arguments&) { respond(info_reply(context_.shared.sessions)); }
   void role(const Arguments&) { respond(role_reply()); }

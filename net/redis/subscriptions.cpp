@@ -37,6 +37,10 @@ const char* event_of(const lock::Change& change) {
   return change.what == "written" ? "set" : change.what == "erased" ? "del" : "expired";
 }
 
+Reply too_many_subscriptions() {
+  return error("too many subscriptions: the limit is " + std::to_string(kSubscriptionsMax) + " per client");
+}
+
 }  // namespace
 
 void SubscriberCounts::remove(const std::string& channel, bool is_pattern) {
@@ -83,7 +87,7 @@ Reply pubsub_reply(const Arguments& args, const SubscriberCounts& subscribers) {
   if (auto invalid = check_pattern(pattern)) return *invalid;
   if (subcommand == "CHANNELS" && args.size() < 4) return texts(subscribers.channels(pattern));
   return error(
-      "unknown subcommand or wrong number of arguments for 'pubsub': there are CHANNELS, NUMSUB and NUMPAT");
+      "unknown subcommand or wrong number of arguments for 'pubsub'; use CHANNELS, NUMSUB or NUMPAT");
 }
 
 Subscriptions::~Subscriptions() {
@@ -93,7 +97,7 @@ Subscriptions::~Subscriptions() {
 
 void Subscriptions::subscribe(const Arguments& args, const Done& done) {
   if (args.size() < 2) return done(error("wrong number of arguments for 'subscribe' command"));
-  if (args.size() > kSubscriptionsMax) return done(error("that are too many subscriptions"));
+  if (args.size() > kSubscriptionsMax) return done(too_many_subscriptions());
   subscribe_from(std::make_shared<const Arguments>(args), 1, done);
 }
 
@@ -101,7 +105,7 @@ void Subscriptions::subscribe(const Arguments& args, const Done& done) {
 void Subscriptions::subscribe_from(const std::shared_ptr<const Arguments>& args, std::size_t at,
                                    const Done& done) {
   if (at == args->size()) return done(std::nullopt);
-  if (active_.size() >= kSubscriptionsMax) return done(error("that are too many subscriptions"));
+  if (active_.size() >= kSubscriptionsMax) return done(too_many_subscriptions());
   if (const auto invalid = check_pattern((*args)[at])) return done(invalid);
   const bool is_pattern = to_upper(args->front()) == "PSUBSCRIBE";
   add({(*args)[at], is_pattern}, [this, args, at, is_pattern, done](bool is_active) {

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Gives the same commands, chosen at random, to lockd --redis and to a Redis, and tells where their answers differ.
+"""Sends the same random commands to lockd --redis and to Redis, and reports the replies that differ.
 
-beside.py LOCKD_PORT REDIS_PORT [SEED [COMMANDS]]     both on 127.0.0.1; their keys are erased
-Exit status 0: no difference; 1: one, told with the commands on its keys before it.
+beside.py LOCKD_PORT REDIS_PORT [SEED [COMMANDS]]     both on 127.0.0.1; all their keys are deleted
+Exit code: 0 if all replies match, 1 otherwise. Each difference is printed with the earlier commands on its keys.
 """
 import random
 import sys
@@ -16,8 +16,8 @@ SCORES = ["0", "1", "2", "-1.5", "3.25", "inf", "-inf", "1e3", "nan", "x", "+2"]
 BOUNDS = ["-inf", "+inf", "(1", "(2", "1", "2", "-1.5", "x", "(inf"]
 LEXICAL = ["-", "+", "[x", "(x", "[y", "(z", "x"]
 
-# A word in capitals stands for one of a list, `WORD?` for such a word or none, `WORD*` for up to two and
-# `WORD+` for one to three; all else is meant so.
+# In a template, an upper-case word is replaced by a value from its list: `WORD?` by zero or one, `WORD*` by up to
+# two, and `WORD+` by one to three. Other words are literal.
 KINDS = {
     "KEY": KEYS, "TEXT": TEXTS, "NUMBER": NUMBERS, "SCORE": SCORES, "BOUND": BOUNDS, "LEXICAL": LEXICAL,
     "SIDE": ["left", "right", "LEFT", "up"],
@@ -63,7 +63,7 @@ UNORDERED = {"hkeys", "hvals", "smembers", "sunion", "sinter", "sdiff", "keys"}
 SCANS = {"scan", "sscan", "hscan", "zscan"}
 
 
-# What scripts say with the libraries that Redis gives them, each told as a text.
+# Lua expressions that use the libraries of Redis. Their results are compared as strings.
 EXPRESSIONS = """
 cjson.encode({1, 2.5, 'a/b', true, {x = cjson.null}})|cjson.encode({})|cjson.encode({[1] = 1, [3] = 3})|cjson.encode({[100] = 1})
 cjson.encode({a = {b = {1e15, 0.1, -0}}})|cjson.encode('\\n\\0\\127é')|cjson.encode(print)|cjson.encode(0/0)|cjson.encode({[true] = 1})
@@ -81,7 +81,7 @@ redis.sha1hex('x')|redis.call('time')[3]|type(redis.call('zscore', 'equal', 'non
 """
 
 
-def chosen(dice, template):
+def expand(rng, template):
     words = []
     for word in template.split(" "):
         name = word.rstrip("?*+")
@@ -89,31 +89,31 @@ def chosen(dice, template):
             words.append(word)
             continue
         least, most = {"?": (0, 1), "*": (0, 2), "+": (1, 3)}.get(word[-1], (1, 1))
-        count = dice.randint(least, most)
-        for one in dice.sample(KINDS[name], count):
+        count = rng.randint(least, most)
+        for one in rng.sample(KINDS[name], count):
             words += one.split(" ") if name in ("ENDING", "RANGING", "LIMIT") else [one]
     return words
 
 
-def told(connection, words):
+def reply_to(connection, words):
     connection.send_command(*words)
     try:
-        answer = connection.read_response()
+        reply = connection.read_response()
     except redis.ResponseError:
-        return "a failure"  # of several mistakes in one command each may tell another
+        return "a failure"  # if a command has several errors, each server may report a different one
     name = words[0]
-    if name in UNORDERED and isinstance(answer, list):
-        return sorted(answer)
-    if name in SCANS and isinstance(answer, list):
-        items = answer[1]
+    if name in UNORDERED and isinstance(reply, list):
+        return sorted(reply)
+    if name in SCANS and isinstance(reply, list):
+        items = reply[1]
         pairs = [items] if name in ("scan", "sscan") else [list(zip(items[::2], items[1::2]))]
-        return [answer[0], sorted(pairs[0])]
-    if name == "hgetall" and isinstance(answer, list):
-        return sorted(zip(answer[::2], answer[1::2]))
-    # Between the two a second may begin.
-    if name in ("ttl", "expiretime") and isinstance(answer, int) and answer > 0:
-        return round(answer, -1) if name == "ttl" else answer // 100
-    return answer
+        return [reply[0], sorted(pairs[0])]
+    if name == "hgetall" and isinstance(reply, list):
+        return sorted(zip(reply[::2], reply[1::2]))
+    # The clock may advance to the next second between the two requests.
+    if name in ("ttl", "expiretime") and isinstance(reply, int) and reply > 0:
+        return round(reply, -1) if name == "ttl" else reply // 100
+    return reply
 
 
 def main():
@@ -122,35 +122,35 @@ def main():
     count = int(sys.argv[4]) if len(sys.argv) > 4 else 10_000
     ours, theirs = (redis.Connection(host="127.0.0.1", port=port) for port in ports)
     for connection in (ours, theirs):
-        told(connection, ["flushall"])
-    dice = random.Random(seed)
+        reply_to(connection, ["flushall"])
+    rng = random.Random(seed)
     templates = [one for line in COMMANDS.split("\n") for one in line.split("|") if one]
     before, differences = [], 0
     for expression in (one for line in EXPRESSIONS.split("\n") for one in line.split("|") if one):
         words = ["eval", f"return tostring({expression})", "0"]
-        mine, its = told(ours, words), told(theirs, words)
+        mine, its = reply_to(ours, words), reply_to(theirs, words)
         if mine != its:
             differences += 1
             print(f"{expression}\n  lockd: {mine!r}\n  Redis: {its!r}")
     for number in range(count):
-        if dice.random() < 0.01:
+        if rng.random() < 0.01:
             words = ["del", *KEYS]
         else:
-            words = chosen(dice, dice.choice(templates))
-        mine, its = told(ours, words), told(theirs, words)
+            words = expand(rng, rng.choice(templates))
+        mine, its = reply_to(ours, words), reply_to(theirs, words)
         before.append((words, its))
         if mine == its:
             continue
         differences += 1
         touched = set(words) & set(KEYS)
-        story = [one for one in before[:-1] if touched & set(one[0])][-6:]
-        for past, answer in story:
-            print(f"  {' '.join(map(repr, past))} -> {answer!r}")
+        history = [one for one in before[:-1] if touched & set(one[0])][-6:]
+        for past, reply in history:
+            print(f"  {' '.join(map(repr, past))} -> {reply!r}")
         print(f"{number}: {' '.join(map(repr, words))}\n  lockd: {mine!r}\n  Redis: {its!r}")
         if differences == 10:
             break
         for connection in (ours, theirs):
-            told(connection, ["flushall"])
+            reply_to(connection, ["flushall"])
     print(f"seed {seed}: {number + 1} commands, {differences} differences")
     return 1 if differences else 0
 

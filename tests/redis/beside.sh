@@ -1,27 +1,27 @@
 #!/usr/bin/env bash
-# The same commands and scripts for lockd and for a Redis: beside.py tells where the answers differ.
+# Runs beside.py, which compares the replies of lockd and Redis to the same commands and scripts.
 #
-#   tests/redis/beside.sh [SEEDS]     10 unless given, 10,000 commands each; lockd and lockctl on PATH, redis-server and
-#                                     python3-redis
+#   tests/redis/beside.sh [SEEDS]     default: 10 seeds of 10,000 commands each
 #
-# Exit status: 0 no answer differs; 1 one does.
+# Requires lockd and lockctl on PATH, redis-server and python3-redis.
+# Exit code: 0 if all replies match, 1 otherwise.
 set -euo pipefail
 here=$(cd "$(dirname "$(readlink -f "$0")")" && pwd)
 seeds=${1:-10}
-[[ $seeds =~ ^[1-9][0-9]*$ ]] || { echo "beside: '$seeds' is no number of seeds" >&2; exit 64; }
-folder=$(mktemp -d "${TMPDIR:-/tmp}/redis-beside.XXXXXX")
+[[ $seeds =~ ^[1-9][0-9]*$ ]] || { echo "beside: SEEDS must be a positive integer, not '$seeds'" >&2; exit 64; }
+directory=$(mktemp -d "${TMPDIR:-/tmp}/redis-beside.XXXXXX")
 redis=
 cleanup() {
-  lockctl -q dev down --dir "$folder" 2>/dev/null || :
+  lockctl -q dev down --dir "$directory" 2>/dev/null || :
   [ -z "$redis" ] || kill "$redis" 2>/dev/null || :
   wait 2>/dev/null || :
-  rm -rf "$folder"
+  rm -rf "$directory"
 }
 trap cleanup EXIT
 trap 'exit 130' INT
 trap 'exit 143' TERM
 unset "${!LOCKD_@}"
-cd "$folder"
+cd "$directory"
 lockctl -q dev up --servers 3 --redis >/dev/null
 port=$(grep -o '"redis": *"[^"]*"' .lockd-dev/cluster.json | head -n 1 | grep -o '[0-9]*"$' | tr -d '"')
 redis-server --bind 127.0.0.1 --port 7393 --save "" --appendonly no >redis.log &

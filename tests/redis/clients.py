@@ -1,9 +1,9 @@
-"""Clients of python3-redis that take a few locks and give them back, as `SET NX PX` and the usual script do.
+"""Runs python3-redis clients that acquire a few locks with `SET NX PX` and release them with the usual script.
 
     clients.py SECONDS HISTORY PORT...
 
-What each of them saw becomes a history of registers for `raftsim check`: a lock is free where the register is null,
-taking it is a compare-and-set from null to one's own mark, giving it back one to null. A call without an answer stays open.
+Writes a register history for `raftsim check`. A free lock is null, an acquire is a compare-and-set from null to the
+client's mark, and a release is the reverse. A call without a reply stays open.
 """
 import json
 import random
@@ -23,7 +23,7 @@ lines, pairs, gaps = [], [0], []
 
 
 class Unknown(Exception):
-    """Nobody knows whether it was done."""
+    """The command may or may not have been applied."""
 
 
 class Client:
@@ -37,7 +37,7 @@ class Client:
         with guard:
             self.number = next(numbers)
 
-    # Asks one server after the other until one has surely not refused, or nobody knows.
+    # Tries the servers in turn until one accepts the command or the outcome is unknown.
     def call(self, *words):
         while True:
             try:
@@ -45,32 +45,32 @@ class Client:
                     self.client = redis.Redis(port=ports[self.port], socket_timeout=3, socket_connect_timeout=1)
                     self.client.ping()
             except redis.RedisError:
-                self.turn()
+                self.next_server()
                 continue
             try:
                 return self.client.execute_command(*words)
             except redis.exceptions.ReadOnlyError:
-                self.turn()
+                self.next_server()
             except redis.exceptions.ResponseError as error:
                 if str(error).startswith("UNKNOWN"):
                     raise Unknown from error
-                self.turn()
+                self.next_server()
             except redis.RedisError as error:
-                self.turn()
+                self.next_server()
                 raise Unknown from error
 
-    def turn(self):
+    def next_server(self):
         self.client = None
         self.port = (self.port + 1) % len(ports)
         time.sleep(0.01)
 
-    def record(self, key, op, args, ask, ret):
+    def record(self, key, op, args, send, ret):
         line = {"client": self.number, "key": key, "op": op, "args": args, "start": time.monotonic_ns(), "end": None}
         try:
-            answer = ask()
+            reply = send()
             line["end"] = time.monotonic_ns()
-            line["ret"] = ret(answer)
-            return answer
+            line["ret"] = ret(reply)
+            return reply
         except Unknown:
             self.renew()
             raise
@@ -81,14 +81,14 @@ class Client:
 
     def swap(self, key, old, new, *words):
         return self.record(key, "cas", {"from": old, "to": new}, lambda: self.call(*words),
-                           lambda answer: {"swapped": answer not in (None, 0)})
+                           lambda reply: {"swapped": reply not in (None, 0)})
 
-    # After an unknown outcome: whether the lock is its own.
+    # Returns whether this client holds the lock. Resolves an unknown outcome.
     def holds(self, key, mark):
         while True:
             try:
                 value = self.record(key, "read", {}, lambda: self.call("GET", key),
-                                    lambda answer: {"value": answer.decode() if answer else None})
+                                    lambda reply: {"value": reply.decode() if reply else None})
                 return value is not None and value.decode() == mark
             except Unknown:
                 pass
@@ -123,4 +123,4 @@ for thread in threads:
 with open(path, "w", encoding="utf-8") as file:
     file.write("\n".join(lines) + "\n")
 longest = max((later - sooner for sooner, later in zip(gaps, gaps[1:])), default=0)
-print(f"{pairs[0]} locks taken and given back, {longest * 1000:.0f} ms at most without one")
+print(f"{pairs[0]} acquire/release pairs, longest gap between acquires {longest * 1000:.0f} ms")

@@ -1,41 +1,43 @@
 #!/usr/bin/env bash
-# Clients of python3-redis take locks while the server that leads is killed, again and again: lockd's, then those of a Redis
-# with one replica that takes over by hand. `raftsim check` judges what the clients saw of both.
+# Runs python3-redis lock clients while the leader is killed repeatedly: first against lockd, then against a Redis
+# primary whose replica is promoted by this script. `raftsim check` checks both histories.
 #
-#   tests/redis/failover.sh [KILLS]     20 unless given; lockd, lockctl and raftsim on PATH, redis-server and python3-redis
+#   tests/redis/failover.sh [KILLS]     default: 20
 #
-# Exit status: 0 lockd's history is right, whatever Redis' is; 1 it isn't, or nobody can say.
+# Requires lockd, lockctl and raftsim on PATH, redis-server and python3-redis.
+# Exit code: 0 if lockd's history is linearizable, 1 if it is not or the check is inconclusive. The result for Redis
+# does not affect it.
 set -euo pipefail
 here=$(cd "$(dirname "$(readlink -f "$0")")" && pwd)
 kills=${1:-20}
-[[ $kills =~ ^[1-9][0-9]*$ ]] || { echo "failover: '$kills' is no number of kills" >&2; exit 64; }
-folder=$(mktemp -d "${TMPDIR:-/tmp}/redis-failover.XXXXXX")
+[[ $kills =~ ^[1-9][0-9]*$ ]] || { echo "failover: KILLS must be a positive integer, not '$kills'" >&2; exit 64; }
+directory=$(mktemp -d "${TMPDIR:-/tmp}/redis-failover.XXXXXX")
 declare -A redis=()
 cleanup() {
-  lockctl -q dev down --dir "$folder" 2>/dev/null || :
+  lockctl -q dev down --dir "$directory" 2>/dev/null || :
   for port in "${!redis[@]}"; do kill -9 "${redis[$port]}" 2>/dev/null || :; done
   wait 2>/dev/null || :
-  rm -rf "$folder"
+  rm -rf "$directory"
 }
 trap cleanup EXIT
 trap 'exit 130' INT
 trap 'exit 143' TERM
 unset "${!LOCKD_@}"
-cd "$folder"
+cd "$directory"
 
-# NAME KILL PORT…: clients for as long as the kills take, and the verdict.
-judged() {
+# NAME KILL PORT…: runs the clients during the kills, then checks their history.
+run_and_check() {
   local name=$1 kill=$2 clients code=0
-  /usr/bin/python3 "$here/clients.py" $((kills * 13 / 10 + 2)) "$folder/$name" "${@:3}" >"$folder/$name.load" &
+  /usr/bin/python3 "$here/clients.py" $((kills * 13 / 10 + 2)) "$directory/$name" "${@:3}" >"$directory/$name.load" &
   clients=$!
   for ((i = 0; i < kills; ++i)); do
     sleep 0.9
     "$kill"
   done
   wait "$clients"
-  printf '%-6s %s\n' "$name" "$(cat "$folder/$name.load")"
-  raftsim check "$folder/$name" >"$folder/verdict" || code=$?
-  sed -n '1s/^/       /p' "$folder/verdict"
+  printf '%-6s %s\n' "$name" "$(cat "$directory/$name.load")"
+  raftsim check "$directory/$name" >"$directory/verdict" || code=$?
+  sed -n '1s/^/       /p' "$directory/verdict"
   return $code
 }
 
@@ -47,16 +49,16 @@ kill_leader() {
 
 ports=(7391 7392)
 for port in "${ports[@]}"; do
-  ! (exec 3<>"/dev/tcp/127.0.0.1/$port") 2>/dev/null || { echo "failover: somebody already listens at port $port" >&2; exit 69; }
+  ! (exec 3<>"/dev/tcp/127.0.0.1/$port") 2>/dev/null || { echo "failover: port $port is already in use" >&2; exit 69; }
 done
 start_redis() { # PORT FLAG…
-  mkdir -p "$folder/$1"
-  redis-server --bind 127.0.0.1 --port "$1" --dir "$folder/$1" --save "" --appendonly yes --appendfsync always "${@:2}" \
+  mkdir -p "$directory/$1"
+  redis-server --bind 127.0.0.1 --port "$1" --dir "$directory/$1" --save "" --appendonly yes --appendfsync always "${@:2}" \
     >/dev/null &
   redis[$1]=$!
   disown
 }
-# The replica becomes the primary, and what was that one comes back as its replica.
+# Promotes the replica, and restarts the former primary as its replica.
 kill_primary() {
   kill -9 "${redis[${ports[0]}]}"
   redis-cli -p "${ports[1]}" replicaof no one >/dev/null
@@ -66,14 +68,14 @@ kill_primary() {
 }
 
 lockctl -q dev up --servers 3 --redis >/dev/null
-mapfile -t places < <(grep -o '"redis": *"[^"]*"' .lockd-dev/cluster.json | grep -o '[0-9]*"$' | tr -d '"')
+mapfile -t lockd_ports < <(grep -o '"redis": *"[^"]*"' .lockd-dev/cluster.json | grep -o '[0-9]*"$' | tr -d '"')
 code=0
-judged lockd kill_leader "${places[@]}" || code=1
+run_and_check lockd kill_leader "${lockd_ports[@]}" || code=1
 lockctl -q dev down
 if command -v redis-server >/dev/null; then
   start_redis "${ports[0]}"
   start_redis "${ports[1]}" --replicaof 127.0.0.1 "${ports[0]}"
   sleep 1
-  judged redis kill_primary "${ports[@]}" || :
+  run_and_check redis kill_primary "${ports[@]}" || :
 fi
 exit $code

@@ -31,8 +31,10 @@ const Command* find_command(const std::string& name) {
   return at == all_commands().end() ? nullptr : at->second;
 }
 
-std::size_t command_count() {
-  return all_commands().size();
+std::vector<std::string> data_command_names() {
+  std::vector<std::string> names;
+  for (const auto& [name, command] : all_commands()) names.push_back(name);
+  return names;
 }
 
 std::string to_upper(std::string text) {
@@ -107,12 +109,13 @@ Reply invalid_expire_time(const std::string& command, std::int64_t time, bool in
 void ReplySize::add(std::size_t bytes) {
   bytes_ += bytes;
   if (bytes_ > kReplyBytesMax)
-    throw LimitExceeded{{Failure{"OOM a reply has at most " + std::to_string(kReplyBytesMax) + " bytes"}}};
+    throw LimitExceeded{
+        {Failure{"OOM reply too large: the limit is " + std::to_string(kReplyBytesMax) + " bytes"}}};
 }
 
 std::optional<Reply> check_pattern(const std::string& pattern) {
   if (pattern.size() <= lock::kKeyBytesMax) return std::nullopt;
-  return error("a pattern has at most " + std::to_string(lock::kKeyBytesMax) + " bytes");
+  return error("pattern too long: the limit is " + std::to_string(lock::kKeyBytesMax) + " bytes");
 }
 
 Reply scanned(const Arguments& args, std::size_t at, const std::vector<Scanned>& items) {

@@ -46,7 +46,7 @@ std::span<const Command> keyspace_commands();
 
 // `name` is in upper case. Returns nullptr for an unknown command.
 const Command* find_command(const std::string& name);
-std::size_t command_count();
+std::vector<std::string> data_command_names();
 std::string to_upper(std::string text);
 // Returns Redis's error, or nullopt if the number of arguments is right.
 std::optional<Reply> check_arity(const Command& command, const Arguments& args);

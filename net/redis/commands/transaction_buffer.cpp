@@ -8,7 +8,7 @@
 namespace net::redis {
 
 Reply transaction_too_large() {
-  return {Failure{"OOM that is too much at once: at most " + std::to_string(lock::kTransactionPartsMax) +
+  return {Failure{"OOM transaction too large: the limit is " + std::to_string(lock::kTransactionPartsMax) +
                   " keys and " + std::to_string(lock::kTransactionBytesMax / 1'024) + " KiB"}};
 }
 
@@ -59,7 +59,7 @@ void TransactionBuffer::publish(const std::string& channel, const std::string& m
     throw LimitExceeded{transaction_too_large()};
   // The commit would refuse it too, but only after the name was matched against every subscribed pattern.
   if (channel.size() > lock::kKeyBytesMax) {
-    throw LimitExceeded{{Failure{"OOM a channel name is part of a key, and a key has at most " +
+    throw LimitExceeded{{Failure{"OOM channel name too long: it is stored in a key, whose limit is " +
                                  std::to_string(lock::kKeyBytesMax) + " bytes"}}};
   }
   ++changes_;

@@ -65,7 +65,7 @@ void push_field(lua_State* lua, const char* field, const std::string& text) {
 
 // Converts as https://redis.io/docs/interact/programmability/lua-api describes for RESP2.
 void push(lua_State* lua, const Reply& reply) {
-  luaL_checkstack(lua, 3, "an answer is nested too deep");
+  luaL_checkstack(lua, 3, "reply nested too deeply");
   const auto push_items = [&](const std::vector<Reply>& items) {
     lua_createtable(lua, static_cast<int>(items.size()), 0);
     for (std::size_t i = 0; i < items.size(); ++i) {
@@ -118,7 +118,7 @@ std::string counted(lua_State* lua, std::string text) {
   auto& bytes = run_of(lua).reply_bytes;
   bytes += text.size();
   if (bytes > kReplyBytesMax)
-    stop_script(lua, "its reply is too large: the limit is " + std::to_string(kReplyBytesMax) + " bytes");
+    stop_script(lua, "reply too large: the limit is " + std::to_string(kReplyBytesMax) + " bytes");
   return text;
 }
 
@@ -141,9 +141,8 @@ Reply reply_at(lua_State* lua, int at, int depth = 0) {
       return {Nil{}};
   }
   if (depth > kReplyDepthMax)
-    stop_script(lua,
-                "its reply is nested too deep: the limit is " + std::to_string(kReplyDepthMax) + " levels");
-  luaL_checkstack(lua, 3, "an answer is nested too deep");
+    stop_script(lua, "reply nested too deeply: the limit is " + std::to_string(kReplyDepthMax) + " levels");
+  luaL_checkstack(lua, 3, "reply nested too deeply");
   if (auto text = field_at(lua, at, "err")) return {Failure{counted(lua, *text)}};
   if (auto text = field_at(lua, at, "ok")) return {Status{counted(lua, *text)}};
   Array array;
@@ -152,8 +151,7 @@ Reply reply_at(lua_State* lua, int at, int depth = 0) {
     const bool is_end = lua_isnil(lua, -1);
     if (!is_end) array.items.push_back(reply_at(lua, lua_gettop(lua), depth + 1));
     if (++run_of(lua).reply_elements > kReplyElementsMax)
-      stop_script(lua,
-                  "its reply is too large: the limit is " + std::to_string(kReplyElementsMax) + " elements");
+      stop_script(lua, "reply too large: the limit is " + std::to_string(kReplyElementsMax) + " elements");
     lua_pop(lua, 1);
     if (is_end) return {std::move(array)};
   }
@@ -167,8 +165,7 @@ Reply call_command(lua_State* lua, Run& run) {
     args.push_back(argument_at(lua, i));
     bytes += args.back().size();
     if (bytes > kArgumentBytesMax)
-      stop_script(lua,
-                  "a command is too large: the limit is " + std::to_string(kArgumentBytesMax) + " bytes");
+      stop_script(lua, "command too large: the limit is " + std::to_string(kArgumentBytesMax) + " bytes");
   }
   if (args.empty()) return error("Please specify at least one argument for this redis.call()");
   const auto name = to_upper(args.front());
@@ -182,7 +179,7 @@ Reply call_command(lua_State* lua, Run& run) {
     auto reply = command->run(*run.buffer, args, *run.timing);
     // A script cannot see a result that exists only after its commit.
     if (base::holds_alternative<PendingToken>(reply.value))
-      return error("a token is known once the script has ended: ask for LOCKD.TOKEN KEY VALUE then");
+      return error("the token is assigned when the script commits; call LOCKD.TOKEN KEY VALUE after it");
     return reply;
   } catch (...) {
     // LimitExceeded or TransactionBuffer::Missing, which a pcall would otherwise swallow.
@@ -345,7 +342,7 @@ struct ScriptEngine::Impl {
     lua_pop(lua, 1);
     // Only precompiled bytecode begins with this byte.
     if (source.starts_with('\x1b')) {
-      lua_pushstring(lua, "it is compiled already");
+      lua_pushstring(lua, "precompiled bytecode is not supported");
       return false;
     }
     if (luaL_loadbuffer(lua, source.data(), source.size(), "@user_script") != 0) return false;

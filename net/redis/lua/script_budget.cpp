@@ -79,9 +79,9 @@ bool ScriptBudget::may_continue() {
   next_cpu_reading_ = now + left;
   if (left > left.zero()) return true;
   record(script_limit(cpu_allowed_ < limits_.time
-                          ? "it takes too long: the scripts of one command have used up their processor time"
-                          : "it takes too long: the limit is " + std::to_string(limits_.time.count()) +
-                                " ms of processor time"));
+                          ? "script took too long: the scripts of this command exceeded their CPU time limit"
+                          : "script took too long: the limit is " + std::to_string(limits_.time.count()) +
+                                " ms of CPU time"));
   return false;
 }
 
@@ -109,7 +109,7 @@ void ScriptBudget::hook(lua_State* lua, lua_Debug* event) {
   auto& self = of(lua);
   if (event->event == LUA_HOOKCOUNT) self.instructions_left_ -= kInstructionsPerHook;
   if (self.is_running_ && self.instructions_left_ < 0) {
-    stop_script(lua, "it takes too long: the limit is " + std::to_string(self.limits_.instructions) +
+    stop_script(lua, "script took too long: the limit is " + std::to_string(self.limits_.instructions) +
                          " instructions");
   }
   self.check();

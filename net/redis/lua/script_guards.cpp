@@ -53,7 +53,7 @@ int guarded_match(lua_State* lua) {
   if (name == "find" && lua_toboolean(lua, 4)) {
     is_slow = positions * static_cast<double>(pattern.size()) > kCopiesMax;
   } else if (pattern.size() > kPatternBytesMax) {
-    stop_script(lua, "a pattern is too long: the limit is " + std::to_string(kPatternBytesMax) + " bytes");
+    stop_script(lua, "pattern too long: the limit is " + std::to_string(kPatternBytesMax) + " bytes");
   } else {
     const auto cost = match_cost(pattern, positions);
     is_slow = cost.paths > kPathsMax || cost.steps > kStepsMax;
@@ -62,7 +62,7 @@ int guarded_match(lua_State* lua) {
   if (name == "gsub" && lua_type(lua, 3) == LUA_TSTRING)
     is_slow |= positions * static_cast<double>(std::ranges::count(bytes_at(lua, 3), '%')) > kCopiesMax;
   if (is_slow) {
-    stop_script(lua, "the pattern may take too long for a text of " + std::to_string(subject.size()) +
+    stop_script(lua, "pattern could take too long on a string of " + std::to_string(subject.size()) +
                          " bytes: its worst case exceeds the limit on matching steps");
   }
   return call_original(lua);
@@ -78,7 +78,7 @@ int guarded_unpack(lua_State* lua) {
   // This is Lua's own limit, so it is an ordinary error of the script.
   if (!(last - first < LUAI_MAXCSTACK) || !lua_checkstack(lua, static_cast<int>(last - first) + 2))
     return luaL_error(lua, "too many results to unpack");
-  if (first <= -1e9 || last >= 1e9) stop_script(lua, "an index of unpack is too large: the limit is 10^9");
+  if (first <= -1e9 || last >= 1e9) stop_script(lua, "unpack index too large: the limit is 10^9");
   for (int i = static_cast<int>(first); i <= static_cast<int>(last); ++i) lua_rawgeti(lua, 1, i);
   return static_cast<int>(last) - static_cast<int>(first) + 1;
 }
@@ -89,7 +89,7 @@ int guarded_shift(lua_State* lua, bool has_position) {
   constexpr std::int64_t kShiftedMax = 1 << 20;
   luaL_checktype(lua, 1, LUA_TTABLE);
   if (has_position && static_cast<std::int64_t>(lua_objlen(lua, 1)) - luaL_checkint(lua, 2) > kShiftedMax)
-    stop_script(lua, "it shifts too many elements of a table: the limit is " + std::to_string(kShiftedMax));
+    stop_script(lua, "too many table elements to shift: the limit is " + std::to_string(kShiftedMax));
   return call_original(lua);
 }
 

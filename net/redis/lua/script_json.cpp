@@ -53,7 +53,7 @@ void write_json(lua_State* lua, std::string& out, int depth);
 
 void write_table(lua_State* lua, std::string& out, int depth) {
   if (depth > kNestedMax) luaL_error(lua, "Cannot serialise, excessive depth (%d)", depth);
-  luaL_checkstack(lua, 4, "a table is nested too deep");
+  luaL_checkstack(lua, 4, "table nested too deeply");
   const auto keys = keys_of_table(lua);
   if (keys.are_indexes && keys.count > 0) {
     constexpr int kSparse = 10;
@@ -148,7 +148,7 @@ class JsonTables : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, JsonTa
   bool open(int last) {
     if (open_.size() >= static_cast<std::size_t>(kNestedMax))
       luaL_error(lua_, "Found too many nested data structures (%d)", kNestedMax + 1);
-    luaL_checkstack(lua_, 4, "a text is nested too deep");
+    luaL_checkstack(lua_, 4, "JSON nested too deeply");
     lua_newtable(lua_);
     open_.push_back(last);
     return true;

@@ -51,7 +51,7 @@ void pack_number(std::string& out, double number) {
 void pack(lua_State* lua, std::string& out, int depth);
 
 void pack_table(lua_State* lua, std::string& out, int depth) {
-  luaL_checkstack(lua, 4, "a table is nested too deep");
+  luaL_checkstack(lua, 4, "table nested too deeply");
   const auto keys = keys_of_table(lua);
   const auto count = static_cast<std::size_t>(keys.count);
   const bool is_list = keys.are_indexes && keys.greatest == keys.count;
@@ -129,9 +129,9 @@ class Unpacker {
   void value(int depth = 0) {
     ScriptBudget::of(lua_).check();
     if (depth > kNestedMax)
-      stop_script(lua_,
-                  "a packed text is nested too deep: the limit is " + std::to_string(kNestedMax) + " levels");
-    luaL_checkstack(lua_, 4, "a packed text is nested too deep");
+      stop_script(
+          lua_, "MessagePack data nested too deeply: the limit is " + std::to_string(kNestedMax) + " levels");
+    luaL_checkstack(lua_, 4, "MessagePack data nested too deeply");
     const auto head = static_cast<std::uint8_t>(take(1).front());
     if (head < 0x80 || head >= 0xE0) return lua_pushnumber(lua_, static_cast<std::int8_t>(head));
     if (head < 0x90) return map(head & 15, depth);

@@ -77,7 +77,7 @@ class Format {
       case 'i':
       case 'I': {
         const auto size = number().value_or(4);
-        if (size == 0 || size > 8) luaL_error(lua_, "an integer has 1 to 8 bytes");
+        if (size == 0 || size > 8) luaL_error(lua_, "integer size must be 1 to 8 bytes");
         return size;
       }
       default:

@@ -18,7 +18,7 @@ inline constexpr int kNestedMax = 1'000;
 // Stops the script if the text that it encodes has grown past kWrittenMax.
 inline void check_written(lua_State* lua, std::size_t bytes) {
   if (bytes > kWrittenMax)
-    stop_script(lua, "an encoded text is too long: the limit is " + std::to_string(kWrittenMax) + " bytes");
+    stop_script(lua, "encoded string too long: the limit is " + std::to_string(kWrittenMax) + " bytes");
 }
 
 inline std::string_view bytes_at(lua_State* lua, int at) {

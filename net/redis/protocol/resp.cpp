@@ -55,7 +55,7 @@ std::optional<Arguments> split(std::string_view text) {
 }
 
 CommandReader::Malformed too_long(std::size_t bytes_max) {
-  return {"Protocol error: a command has at most " + std::to_string(bytes_max) + " bytes"};
+  return {"Protocol error: command too large: the limit is " + std::to_string(bytes_max) + " bytes"};
 }
 
 }  // namespace
@@ -187,8 +187,8 @@ std::optional<CommandReader::Next> CommandReader::take_argument() {
       return Malformed{"Protocol error: expected '$', got '" + std::string(line->substr(0, 1)) + "'"};
     const auto size = integer_of(line->substr(1));
     if (!size || *size < 0 || static_cast<std::size_t>(*size) > bytes_max_) {
-      return Malformed{"Protocol error: invalid bulk length: a command has at most " +
-                       std::to_string(bytes_max_) + " bytes"};
+      return Malformed{"Protocol error: invalid bulk length: the limit is " + std::to_string(bytes_max_) +
+                       " bytes"};
     }
     argument_bytes_ = static_cast<std::size_t>(*size);
   }
@@ -210,7 +210,7 @@ CommandReader::Next CommandReader::next() {
     }
     const auto count = integer_of(line->substr(1));
     if (!count || *count > static_cast<std::int64_t>(kArgumentsMax)) {
-      return Malformed{"Protocol error: invalid multibulk length: a command has at most " +
+      return Malformed{"Protocol error: invalid multibulk length: the limit is " +
                        std::to_string(kArgumentsMax) + " arguments"};
     }
     arguments_missing_ = static_cast<std::size_t>(std::max<std::int64_t>(*count, 0));

@@ -93,7 +93,7 @@ TEST(RedisCommands, AcquireALockAndReleaseOnlyTheirOwn) {
   EXPECT_EQ(keys({"PTTL", "lock"}), number(5'000));
   EXPECT_EQ(keys({"LOCKD.TOKEN", "lock"}), number(1));
   EXPECT_TRUE(fails(keys.eval("redis.call('set', 'a', 'b') return redis.call('lockd.token', 'a')"),
-                    "once the script has ended"));
+                    "assigned when the script commits"));
   keys({"DEL", "a"});
   EXPECT_EQ(keys.eval(release, {"lock"}, {"you"}), kNo);
   EXPECT_EQ(keys.eval(release, {"lock"}, {"me"}), kYes);
@@ -120,7 +120,7 @@ TEST(RedisCommands, SetWithEveryOption) {
   EXPECT_EQ(keys({"GET", "a"}), Reply{"4"});
 }
 
-TEST(RedisCommands, CountAndRefuseWhatIsNoNumber) {
+TEST(RedisCommands, IncrementOnlyNumbers) {
   Keys keys;
   EXPECT_EQ(keys({"INCR", "n"}), kYes);
   EXPECT_EQ(keys({"DECRBY", "n", "5"}), number(-4));
@@ -199,8 +199,8 @@ TEST(RedisCommands, LimitAReplyThatRepeatsAString) {
   keys({"SADD", "s", std::string(50'000, 'x')});
   Arguments args{"HMGET", "h"};
   args.resize(1'000, "f");
-  EXPECT_TRUE(fails(keys(args), "a reply has at most"));
-  EXPECT_TRUE(fails(keys({"SRANDMEMBER", "s", "-1000"}), "a reply has at most"));
+  EXPECT_TRUE(fails(keys(args), "reply too large"));
+  EXPECT_TRUE(fails(keys({"SRANDMEMBER", "s", "-1000"}), "reply too large"));
 }
 
 TEST(RedisCommands, RefuseWithTheMessagesOfRedis) {
@@ -250,7 +250,7 @@ TEST(RedisScripts, HaveTheLibrariesOfRedis) {
   EXPECT_TRUE(
       fails(keys.eval("local t = {} for i = 1, 60 do t = {t, t} end return cjson.encode(t)"), "too long"));
   EXPECT_TRUE(fails(keys.eval("return cjson.decode(string.rep('[', 5000))"), "too many nested"));
-  EXPECT_TRUE(fails(keys.eval("return cmsgpack.unpack(string.rep('\\145', 5000))"), "nested too deep"));
+  EXPECT_TRUE(fails(keys.eval("return cmsgpack.unpack(string.rep('\\145', 5000))"), "nested too deeply"));
   EXPECT_TRUE(fails(keys.eval("return struct.unpack('c4294967296', 'x')"), "overflow"));
 }
 
@@ -286,9 +286,8 @@ TEST(RedisScripts, StopASingleSlowInstruction) {
 
 TEST(RedisScripts, StopAtTheirLimits) {
   Keys keys;
-  EXPECT_TRUE(fails(keys.eval("while true do end"), "takes too long"));
-  EXPECT_TRUE(
-      fails(keys.eval("while true do pcall(function() while true do end end) end"), "takes too long"));
+  EXPECT_TRUE(fails(keys.eval("while true do end"), "took too long"));
+  EXPECT_TRUE(fails(keys.eval("while true do pcall(function() while true do end end) end"), "took too long"));
   EXPECT_TRUE(fails(keys.eval("return string.rep(string.rep('x', 1e5), 1e3)"), "memory"));
   EXPECT_TRUE(
       fails(keys.eval("return string.find(string.rep('a', 5e5), string.rep('a?', 5e5))"), "too long"));
@@ -298,11 +297,12 @@ TEST(RedisScripts, StopAtTheirLimits) {
             (Reply{Array{{{std::int64_t{2}}, {"a-b"}, {std::int64_t{2}}, {std::int64_t{2}}}}}));
   EXPECT_TRUE(fails(keys.eval("return coroutine.create"), "nonexistent global variable 'coroutine'"));
   EXPECT_TRUE(fails(keys.eval("local t = {} for i = 1, 1000 do t[i] = t end return t"), "too "));
-  EXPECT_TRUE(fails(keys.eval("for i = 1, 1000 do redis.call('publish', 'a', 'b') end"), "too much at once"));
+  EXPECT_TRUE(
+      fails(keys.eval("for i = 1, 1000 do redis.call('publish', 'a', 'b') end"), "transaction too large"));
   EXPECT_TRUE(fails(
       keys.eval(
           "redis.call('set', 'a', 'x') while true do redis.call('append', 'a', redis.call('get', 'a')) end"),
-      "too much at once"));
+      "transaction too large"));
   EXPECT_EQ(keys.eval("return 1"), kYes) << "the next one runs";
 }
 

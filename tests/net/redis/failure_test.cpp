@@ -1,4 +1,4 @@
-// What clients of Redis are told where the cluster refuses something.
+// The errors that Redis clients receive when the cluster refuses a request.
 #include <gtest/gtest.h>
 
 #include "net/redis/execution.hpp"
@@ -6,19 +6,22 @@
 namespace net::redis {
 namespace {
 
-std::string told(const lock::Refused& refused) {
-  return base::get<Failure>(failure_of(lock::Reply(refused)).value).text;
+std::string error_text(const client::Outcome& outcome) {
+  return base::get<Failure>(failure_of(outcome).value).text;
 }
 
-TEST(RedisFailure, SaysWhetherItIsTheRightThatLacks) {
-  EXPECT_EQ(told(refusal(lock::Code::foreign_token, 7)), "NOPERM token 7 is another account's");
-  EXPECT_EQ(told(refusal(lock::Code::key_written_twice)), "ERR a transaction writes each key once");
+TEST(RedisFailure, IsNopermOnlyForAMissingPermission) {
+  const auto forbidden = refusal(lock::Code::foreign_token, 7);
+  EXPECT_EQ(error_text(lock::Reply(forbidden)), "NOPERM " + forbidden.text());
+  const auto invalid = refusal(lock::Code::key_written_twice);
+  EXPECT_EQ(error_text(lock::Reply(invalid)), "ERR " + invalid.text());
 }
 
 TEST(RedisFailure, IsOomForAQuotaAndBusyForARate) {
-  EXPECT_TRUE(told(refusal(lock::Code::quota_keys, "kv:*", 1)).starts_with("OOM the quota"));
-  const client::TimedOut throttled{refusal(lock::Code::quota_requests, "kv:*", 1)};
-  EXPECT_TRUE(base::get<Failure>(failure_of(throttled).value).text.starts_with("BUSY the quota"));
+  const auto quota = refusal(lock::Code::quota_keys, "kv:*", 1);
+  EXPECT_EQ(error_text(lock::Reply(quota)), "OOM " + quota.text());
+  const auto rate = refusal(lock::Code::quota_requests, "kv:*", 1);
+  EXPECT_EQ(error_text(client::TimedOut{rate}), "BUSY " + rate.text());
 }
 
 }  // namespace

@@ -33,7 +33,8 @@ TEST(Resp, KeepsItsPlaceInTheLargestCommand) {
   }
   EXPECT_EQ(base::get<Arguments>(reader.next()), args);
   reader.feed("*100001\r\n");
-  EXPECT_TRUE(base::get<CommandReader::Malformed>(reader.next()).why.ends_with("at most 100000 arguments"));
+  EXPECT_TRUE(
+      base::get<CommandReader::Malformed>(reader.next()).why.ends_with("the limit is 100000 arguments"));
 }
 
 TEST(Resp, RefusesACommandOverTheLimitThatArrivesAtOnce) {
@@ -47,7 +48,7 @@ TEST(Resp, RefusesACommandOverTheLimitThatArrivesAtOnce) {
   }
 }
 
-TEST(Resp, RefusesWhatIsNoCommandInOneLine) {
+TEST(Resp, RefusesMalformedInputWithAOneLineError) {
   for (const std::string bytes :
        {"*x\r\n", "*1\r\nx\r\n", "*1\r\n$-2\r\n", "*1\r\n$99999\r\n", "GET \"a\r\n"}) {
     CommandReader reader(100);
@@ -59,7 +60,7 @@ TEST(Resp, RefusesWhatIsNoCommandInOneLine) {
   }
 }
 
-TEST(Resp, SpeaksBothVersions) {
+TEST(Resp, WritesBothProtocolVersions) {
   const Reply reply{Map{{{"a"}, {Array{{{Nil{}}, {std::int64_t{-1}}, {Status{"x\r\ny"}}}}}}}};
   std::string two, three;
   write(reply, 2, two);
@@ -68,7 +69,7 @@ TEST(Resp, SpeaksBothVersions) {
   EXPECT_EQ(three, "%1\r\n$1\r\na\r\n*3\r\n_\r\n:-1\r\n+x  y\r\n");
 }
 
-TEST(Patterns, MatchAsThoseOfRedis) {
+TEST(Patterns, MatchAsInRedis) {
   EXPECT_TRUE(matches("*", ""));
   EXPECT_TRUE(matches("h?llo*", "hello world"));
   EXPECT_TRUE(matches("h[a-e]llo", "hello"));

@@ -92,7 +92,7 @@ TEST_F(RedisLimits, StopWhatRunsFewInstructions) {
   for (const char* source :
        {"local function spin() while true do end end xpcall(spin, spin)",
         "local s, t = ('a'):rep(1e3):rep(2e3), {} for i = 1, 1e5 do t[i] = s end table.sort(t)"}) {
-    EXPECT_THAT(write_then(source), HasSubstr("takes too long"));
+    EXPECT_THAT(write_then(source), HasSubstr("took too long"));
     EXPECT_FALSE(was_written()) << source;
   }
 }

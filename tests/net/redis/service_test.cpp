@@ -1,7 +1,9 @@
 // Real servers with Redis clients.
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <thread>
 
+#include "core/api/refusal.hpp"
 #include "tests/net/http/fixture.hpp"
 
 namespace redis_test {
@@ -9,6 +11,9 @@ namespace {
 
 using http_test::Servers;
 using http_test::Wire;
+using testing::AllOf;
+using testing::HasSubstr;
+using testing::StartsWith;
 
 const char* const kRelease =
     "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end";
@@ -174,7 +179,7 @@ TEST(RedisService, RepliesToTheHandshakesOfClientLibraries) {
   Client client(three().redis_port(0));
   EXPECT_EQ(client.call("PING"), "+PONG");
   EXPECT_EQ(client.call("HELLO 3"), "%7");
-  EXPECT_TRUE(client.call("HELLO 4").starts_with("server")) << "the rest of the first answer";
+  EXPECT_TRUE(client.call("HELLO 4").starts_with("server")) << "the rest of the first reply";
   EXPECT_EQ(Client(three().redis_port(0)).call("CLIENT SETNAME x"), "+OK");
   EXPECT_EQ(Client(three().redis_port(0)).call("SELECT 16").substr(0, 4), "-ERR");
   EXPECT_EQ(Client(three().redis_port(0)).call("WAIT 1 0"), ":1");
@@ -183,21 +188,22 @@ TEST(RedisService, RepliesToTheHandshakesOfClientLibraries) {
   EXPECT_TRUE(Client(three().redis_port(0)).call("PTTL far").starts_with(":3153"));
 }
 
-TEST(RedisService, RefusesWhatNoTransactionCarries) {
+TEST(RedisService, RefusesCommandsOverTheTransactionLimits) {
   Client client(three().redis_port(0));
   const std::string large(900'000, 'x');
-  EXPECT_TRUE(client.call("SET big " + large).starts_with("-OOM ")) << "more than any value";
+  EXPECT_TRUE(client.call("SET big " + large).starts_with("-OOM ")) << "larger than the value limit";
   client.call("MULTI");
   for (int i = 0; i < 12; ++i) client.call("SET big" + std::to_string(i) + " " + large);
   EXPECT_TRUE(client.call("EXEC").starts_with("-EXECABORT"));
   EXPECT_EQ(client.call("RPUSH long " + std::string(300'000, 'x')), ":1");
-  EXPECT_TRUE(client.call("RPUSH long " + std::string(300'000, 'x')).starts_with("-OOM a value has at most"));
+  EXPECT_THAT(client.call("RPUSH long " + std::string(300'000, 'x')),
+              AllOf(StartsWith("-OOM "), HasSubstr("520192")));
   EXPECT_EQ(client.call("DEL long"), ":1");
   std::string keys;
   for (int i = 0; i < 300; ++i) keys += " k" + std::to_string(i);
-  EXPECT_TRUE(client.call("DEL" + keys).starts_with("-OOM that is too much at once"));
-  EXPECT_TRUE(
-      client.call("SET " + std::string(2'000, 'k') + " v").starts_with("-ERR a key has at most 1024 bytes"));
+  EXPECT_TRUE(client.call("DEL" + keys).starts_with("-OOM transaction too large"));
+  EXPECT_TRUE(client.call("SET " + std::string(2'000, 'k') + " v")
+                  .starts_with("-ERR " + refusal(lock::Code::key_too_long, 1'024).text()));
   EXPECT_EQ(client.call("PING"), "+PONG");
 }
 
@@ -262,7 +268,7 @@ TEST(RedisService, RunsPipelinedCommandsInOrder) {
 TEST(RedisService, DisconnectsAnHttpClient) {
   Wire wire(three().redis_port(0));
   wire.send("POST / HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\nSET stolen 1\r\n");
-  EXPECT_EQ(wire.rest(), "-ERR this is no HTTP: the port of --http speaks that\r\n");
+  EXPECT_EQ(wire.rest(), "-ERR HTTP request on the Redis port; use the address of lockd --http\r\n");
   EXPECT_EQ(Client(three().redis_port(0)).call("EXISTS stolen"), ":0");
 }
 

@@ -54,6 +54,11 @@ std::optional<Arguments> split(std::string_view text) {
   return args;
 }
 
+// A frame of lockd's own protocol begins with "LKD" and a feature level (core/wire/frame.hpp).
+bool is_native_frame(std::string_view input) {
+  return input.size() > 3 && input.starts_with("LKD") && input[3] >= 1 && input[3] <= 8;
+}
+
 CommandReader::Malformed too_long(std::size_t bytes_max) {
   return {"Protocol error: command too large: the limit is " + std::to_string(bytes_max) + " bytes"};
 }
@@ -201,6 +206,9 @@ std::optional<CommandReader::Next> CommandReader::take_argument() {
 
 CommandReader::Next CommandReader::next() {
   if (arguments_missing_ == 0) {
+    // Such a client sends no line end, so it would wait for a reply until its timeout.
+    if (is_native_frame(std::string_view(input_).substr(parsed_)))
+      return Malformed{"Protocol error: this is the Redis port; use the address of lockd --listen"};
     const auto line = take_line();
     if (!line) return incomplete();
     if (!line->starts_with('*')) {

@@ -60,6 +60,14 @@ TEST(Resp, RefusesMalformedInputWithAOneLineError) {
   }
 }
 
+TEST(Resp, RefusesTheNativeProtocolWithoutWaitingForALineEnd) {
+  CommandReader reader(100);
+  reader.feed("LKD");
+  EXPECT_TRUE(base::holds_alternative<CommandReader::Incomplete>(reader.next()));
+  reader.feed("\x01");
+  EXPECT_TRUE(base::holds_alternative<CommandReader::Malformed>(reader.next()));
+}
+
 TEST(Resp, WritesBothProtocolVersions) {
   const Reply reply{Map{{{"a"}, {Array{{{Nil{}}, {std::int64_t{-1}}, {Status{"x\r\ny"}}}}}}}};
   std::string two, three;

@@ -61,11 +61,11 @@ base::Result<CertificateAuthority> CertificateAuthority::open(const PemFile& cer
     return EVP_PKEY_eq(X509_get0_pubkey(one.get()), ca.key_.get()) == 1;
   });
   if (own == ca.trusted_.end()) {
-    return base::Error{key_file.path + " does not belong to " + certificates.path +
-                       ": both have to be of the same authority"};
+    return base::Error{key_file.path + " does not match " + certificates.path +
+                       "; use the key and certificate of the same CA"};
   }
   if (X509_check_ca(own->get()) == 0)
-    return base::Error{certificates.path + " is no authority's certificate: it may issue none"};
+    return base::Error{certificates.path + " is not a CA certificate and cannot sign others"};
   ca.certificate_ = *own;
   ca.file_ = certificates;
   ca.now_ = now;
@@ -78,10 +78,10 @@ Time CertificateAuthority::ends() const {
 
 base::Status CertificateAuthority::check_valid() const {
   const auto begins = period_of(*certificate_).not_before;
-  if (ends() <= now_) return base::Error{"the authority of " + file_.path + " ended on " + date_of(ends())};
+  if (ends() <= now_) return base::Error{"the CA in " + file_.path + " expired on " + date_of(ends())};
   if (begins <= now_) return base::Done{};
-  return base::Error{"the authority of " + file_.path + " begins on " + date_of(begins) +
-                     ": is this machine's clock right?"};
+  return base::Error{"the CA in " + file_.path + " is not valid before " + date_of(begins) +
+                     "; check the system clock"};
 }
 
 Period CertificateAuthority::period(days lifetime) const {
@@ -114,15 +114,15 @@ base::Result<std::string> CertificateAuthority::renew(const PemFile& file, days 
   auto& certificate = *certificates.value().front();
   const bool ours =
       std::ranges::any_of(trusted_, [&](const auto& issuer) { return is_issued_by(certificate, *issuer); });
-  if (!ours) return base::Error{file.path + " was not issued by the authority of " + file_.path};
-  if (X509_check_ca(&certificate) != 0) return base::Error{file.path + " is an authority's certificate"};
+  if (!ours) return base::Error{file.path + " was not signed by the CA in " + file_.path};
+  if (X509_check_ca(&certificate) != 0) return base::Error{file.path + " is a CA certificate"};
   return pem_of(*reissue(certificate, period(lifetime), {certificate_.get(), key_.get()}));
 }
 
 base::Result<std::string> CertificateAuthority::renew_itself(days lifetime) const {
   if (!is_issued_by(*certificate_, *certificate_)) {
-    return base::Error{"the authority of " + file_.path + " was issued by another, " +
-                       shown_name(X509_get_issuer_name(certificate_.get())) + ": only that can renew it"};
+    return base::Error{"the CA in " + file_.path + " is an intermediate CA; only its issuer, " +
+                       shown_name(X509_get_issuer_name(certificate_.get())) + ", can renew it"};
   }
   std::string text;
   for (const auto& one : trusted_) {

@@ -16,26 +16,26 @@ std::string without_zone(const std::string& host) {
 }
 
 base::Status check_client_name(std::string_view name) {
-  const auto wrong = [&](const std::string& why) {
-    return base::Error{"a client can't be called '" + std::string(name) + "': " + why};
+  const auto invalid = [&](const std::string& why) {
+    return base::Error{"invalid client name '" + std::string(name) + "': " + why};
   };
-  if (name.empty()) return wrong("give it a name, such as ci or alice");
+  if (name.empty()) return invalid("it is empty; use a name such as ci or alice");
   if (name.size() > kCommonNameMax) {
-    return wrong("that has " + std::to_string(name.size()) + " bytes, and a common name " +
-                 std::to_string(kCommonNameMax) + " at most");
+    return invalid("it has " + std::to_string(name.size()) + " bytes; a common name (CN) can have at most " +
+                   std::to_string(kCommonNameMax));
   }
   if (name.find(':') != std::string_view::npos)
-    return wrong("':' marks the users of a server's own machine, such as unix:alice");
+    return invalid("':' is reserved for the local users of a server, such as unix:alice");
   if (name.front() == '@' || name.front() == '*' || name == "everybody")
-    return wrong("rules take that for a group, or for everybody");
-  if (name.front() == ' ' || name.back() == ' ') return wrong("it begins or ends with a space");
+    return invalid("'everybody' and names that start with '@' or '*' are reserved in access rules");
+  if (name.front() == ' ' || name.back() == ' ') return invalid("it starts or ends with a space");
   for (auto rest = name; !rest.empty();) {
     unsigned long character = 0;
     const auto length = UTF8_getc(reinterpret_cast<const unsigned char*>(rest.data()),
                                   static_cast<int>(rest.size()), &character);
-    if (length <= 0) return wrong("it is not valid UTF-8");
+    if (length <= 0) return invalid("it is not valid UTF-8");
     if (character < 0x20 || (character >= 0x7F && character < 0xA0))
-      return wrong("it has a control character");
+      return invalid("it contains a control character");
     rest.remove_prefix(static_cast<std::size_t>(length));
   }
   return base::Done{};

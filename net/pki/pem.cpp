@@ -52,9 +52,11 @@ KeyHandle read_key(BIO* reader, OSSL_LIB_CTX* library) {
 
 std::string without_certificate(const PemFile& file) {
   if (file.text.find("PRIVATE KEY-----") != std::string::npos)
-    return " holds a private key, where a certificate is wanted";
-  return " holds no certificate: PEM begins with -----BEGIN CERTIFICATE-----, and `openssl x509 -inform DER` "
-         "makes it of DER";
+    return " contains a private key, not a certificate";
+  if (file.text.find("CERTIFICATE REQUEST-----") != std::string::npos)
+    return " contains a certificate signing request (CSR), not a certificate; have your CA sign it";
+  return " contains no PEM certificate (-----BEGIN CERTIFICATE-----); "
+         "convert DER with `openssl x509 -inform DER`";
 }
 
 }  // namespace
@@ -77,8 +79,8 @@ base::Result<std::vector<X509Handle>> parse_certificates(const PemFile& file, OS
     certificates.push_back(std::move(owned));
   }
   if (ERR_GET_REASON(ERR_peek_last_error()) != PEM_R_NO_START_LINE) {
-    return base::Error{file.path + " has a damaged certificate, its number " +
-                       std::to_string(certificates.size() + 1) + " (" + last_reason() + "): copy it again"};
+    return base::Error{file.path + ": certificate " + std::to_string(certificates.size() + 1) +
+                       " is corrupt (" + last_reason() + "); copy the file again"};
   }
   ERR_clear_error();
   if (certificates.empty()) return base::Error{file.path + without_certificate(file)};
@@ -94,14 +96,13 @@ base::Result<KeyHandle> parse_key(const PemFile& file, OSSL_LIB_CTX* library) {
   if (key) return key;
   // This matches "BEGIN ENCRYPTED PRIVATE KEY" and "Proc-Type: 4,ENCRYPTED" (RFC 1421).
   if (file.text.find("ENCRYPTED") != std::string::npos) {
-    return base::Error{file.path +
-                       " is encrypted, and nobody is there to type its passphrase: `openssl pkey "
-                       "-in " +
-                       file.path + "` writes it without one"};
+    return base::Error{
+        file.path +
+        " is encrypted, and passphrases are not supported; decrypt it with `openssl pkey -in FILE`"};
   }
   if (file.text.find("PRIVATE KEY-----") == std::string::npos)
-    return base::Error{file.path + " holds no private key: PEM has -----BEGIN PRIVATE KEY-----"};
-  return base::Error{file.path + " has a damaged private key (" + reason + "): copy it again"};
+    return base::Error{file.path + " contains no PEM private key (-----BEGIN PRIVATE KEY-----)"};
+  return base::Error{file.path + ": the private key is corrupt (" + reason + "); copy the file again"};
 }
 
 std::string pem_of(X509& certificate) {

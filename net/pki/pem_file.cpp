@@ -36,7 +36,7 @@ base::Result<PemFile> read_pem_file(const std::string& path, const std::string& 
     text.append(part, read);
   if (std::ferror(file.get()) != 0) return failed();
   if (text.size() > kPemBytesMax)
-    return base::Error{name + " is longer than 1 MiB: no file of certificates is"};
+    return base::Error{name + " is larger than 1 MiB, the limit for a PEM file"};
   return PemFile{name, as_ascii(std::move(text))};
 }
 

@@ -123,13 +123,14 @@ Period period_of(const X509& certificate) {
 
 base::Result<std::string> name_of(const X509& certificate) {
   auto name = unchecked_name_of(certificate);
-  if (name.empty()) return base::Error{"its certificate names nobody"};
+  if (name.empty()) return base::Error{"its certificate has no common name or SAN"};
   const bool is_printable =
       std::ranges::none_of(name, [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; });
   if (!is_printable || name.size() > kShownNameBytesMax)
-    return base::Error{"the name in its certificate is longer than 256 bytes, or can't be printed"};
+    return base::Error{
+        "the name in its certificate is longer than 256 bytes or contains a control character"};
   if (name.starts_with("unix:"))
-    return base::Error{"the name in its certificate begins with unix:, as those of this machine's users do"};
+    return base::Error{"the name in its certificate starts with unix:, which is reserved for local users"};
   return name;
 }
 

@@ -26,19 +26,34 @@ std::string variable(const char* name) {
 
 // Returns "" if the file does not exist.
 std::string config_file(const std::string& name) {
-  const auto folder = home_folder();
+  const auto directory = home_folder();
   std::error_code error;
-  return folder && fs::exists(folder.value() + "/" + name, error) ? folder.value() + "/" + name : "";
+  return directory && fs::exists(directory.value() + "/" + name, error) ? directory.value() + "/" + name : "";
+}
+
+// Returns where `value` came from: `origin` if the caller knows it, else the variable that has this value,
+// else "" for a flag.
+std::string origin_of(const std::string& value, const std::string& origin, const char* name) {
+  return origin.empty() && !value.empty() && value == variable(name) ? name : origin;
 }
 
 base::Result<CredentialFiles> find_files(const ClientFiles& given) {
-  CredentialFiles files{given.certificate, given.key, given.authorities};
-  if (files.certificate.empty() != files.key.empty())
-    return base::Error{"--cert and --key belong together: give both"};
+  CredentialFiles files{given.certificate,
+                        given.key,
+                        given.authorities,
+                        {origin_of(given.certificate, given.origins.certificate, "LOCKD_CERT"),
+                         origin_of(given.key, given.origins.key, "LOCKD_KEY"),
+                         origin_of(given.authorities, given.origins.authorities, "LOCKD_CA")}};
+  const auto certificate = with_origin("a client certificate", files.origins.certificate);
+  if (!files.certificate.empty() && files.key.empty())
+    return base::Error{certificate + " needs its private key; set --key or LOCKD_KEY"};
+  if (files.certificate.empty() && !files.key.empty())
+    return base::Error{with_origin("a private key", files.origins.key) +
+                       " needs its certificate; set --cert or LOCKD_CERT"};
   if (files.authorities.empty()) files.authorities = config_file("ca.crt");
   if (!files.certificate.empty() && files.authorities.empty())
-    return base::Error{
-        "--ca: missing: who vouches for the servers? Give that file, or `none` to speak plainly"};
+    return base::Error{certificate +
+                       " needs the servers' CA; set --ca or LOCKD_CA, or use `--ca none` for plaintext"};
   if (files.certificate.empty()) {
     files.certificate = config_file("client.crt");
     files.key = config_file("client.key");
@@ -47,12 +62,12 @@ base::Result<CredentialFiles> find_files(const ClientFiles& given) {
   return files;
 }
 
-base::Result<std::string> read_access_key(const std::string& path) {
+base::Result<std::string> read_access_key(const std::string& path, const std::string& name) {
   std::ifstream file(path, std::ios::binary);
   std::string key(std::istreambuf_iterator<char>(file), {});
   if (!file)
-    return base::Error{name_of_secret_file(path, "--access-key-file or LOCKD_ACCESS_KEY_FILE") +
-                       ": this access key can't be read; the key itself belongs in LOCKD_ACCESS_KEY"};
+    return base::Error{"cannot read an access key from " + name +
+                       "; to pass the key itself, use LOCKD_ACCESS_KEY"};
   return key;
 }
 
@@ -74,14 +89,19 @@ base::Status find_access_key(const ClientFiles& given, ClientSecurity& result) {
                     : set.empty()             ? config_file("access-key")
                                               : "";
   warn_if_readable(result, path);
-  auto key = path.empty() ? base::Result<std::string>(set) : read_access_key(path);
+  const auto source =
+      path.empty()
+          ? "LOCKD_ACCESS_KEY"
+          : with_origin(name_of_secret_file(path, "--access-key-file or LOCKD_ACCESS_KEY_FILE"),
+                        origin_of(given.access_key, given.origins.access_key, "LOCKD_ACCESS_KEY_FILE"));
+  auto key = path.empty() ? base::Result<std::string>(set) : read_access_key(path, source);
   if (!key) return key.failure();
   const auto text = trimmed_key(key.value());
-  const auto source = path.empty() ? std::string("LOCKD_ACCESS_KEY") : path;
   if (text.empty() && !(path.empty() && set.empty()))
-    return base::Error{source + ": this access key is empty"};
+    return base::Error{source + ": the access key is empty"};
   if (text.size() > kAccessKeyBytesMax)
-    return base::Error{source + ": this is no access key: it is too long"};
+    return base::Error{source + ": not an access key: longer than " + std::to_string(kAccessKeyBytesMax) +
+                       " bytes"};
   result.security.access_key = text;
   return base::Done{};
 }
@@ -92,7 +112,8 @@ base::Result<std::string> home_folder() {
   const auto configuration = variable("XDG_CONFIG_HOME");
   if (!configuration.empty()) return configuration + "/lockd";
   const auto home = variable("HOME");
-  if (home.empty()) return base::Error{"neither XDG_CONFIG_HOME nor HOME says where your configuration is"};
+  if (home.empty())
+    return base::Error{"cannot find the configuration directory; set HOME or XDG_CONFIG_HOME"};
   return home + "/.config/lockd";
 }
 
@@ -107,9 +128,7 @@ base::Result<ClientSecurity> open_client_security(const ClientFiles& given,
       std::ranges::all_of(endpoints, [](const auto& endpoint) { return endpoint.starts_with("unix:"); });
   const bool names_key = !given.access_key.empty() || !variable("LOCKD_ACCESS_KEY").empty();
   if (files->authorities.empty() && names_key && !is_local) {
-    return base::Error{
-        "an access key is shown over TLS only: give the authority of the servers' certificates with --ca "
-        "FILE"};
+    return base::Error{"an access key requires TLS; set --ca or LOCKD_CA to the servers' CA certificate"};
   }
   if (files->authorities.empty()) return result;
   auto source = CredentialSource::open(files.value(), Credentials::Role::client);

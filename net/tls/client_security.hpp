@@ -14,6 +14,12 @@ struct ClientFiles {
   std::string certificate, key;
   std::string authorities;  // `none` turns TLS off
   std::string access_key;   // a file name; the key itself is accepted only in LOCKD_ACCESS_KEY
+
+  // The configuration line that each value came from, for error messages. Variables are detected without it.
+  struct Origins {
+    std::string certificate, key, authorities, access_key;
+  };
+  Origins origins = {};
 };
 inline constexpr const char* kNoAuthorities = "none";
 
@@ -22,8 +28,8 @@ struct ClientSecurity {
   std::vector<std::string> warnings;
 };
 
-// Returns the folder that is searched for ca.crt, client.crt, client.key and access-key. Fails if the user
-// has no configuration folder.
+// Returns the directory that is searched for ca.crt, client.crt, client.key and access-key. Fails if the user
+// has no configuration directory.
 base::Result<std::string> home_folder();
 
 // Uses the given files and LOCKD_ACCESS_KEY, or else the files in ${XDG_CONFIG_HOME:-~/.config}/lockd. A

@@ -30,20 +30,22 @@ struct PemSettings {
 };
 
 PemSettings settings_in(const CredentialFiles& files) {
-  const auto setting = [](const std::string& value, const std::string& given_by,
+  const auto setting = [](const std::string& value, const std::string& origin, const char* given_by,
                           const std::string& file_name) {
-    return PemSetting{value, is_pem_text(value) ? "the PEM text of " + given_by : file_name};
+    if (!is_pem_text(value)) return PemSetting{value, with_origin(file_name, origin)};
+    return PemSetting{value, "the PEM text of " + (origin.empty() ? given_by : origin)};
   };
-  const std::string key = "--key or LOCKD_KEY";
-  return {setting(files.certificate, "--cert or LOCKD_CERT", files.certificate),
-          setting(files.key, key, name_of_secret_file(files.key, key)),
-          setting(files.authorities, "--ca or LOCKD_CA", files.authorities)};
+  const char* const key = "--key or LOCKD_KEY";
+  const auto& origins = files.origins;
+  return {setting(files.certificate, origins.certificate, "--cert or LOCKD_CERT", files.certificate),
+          setting(files.key, origins.key, key, name_of_secret_file(files.key, key)),
+          setting(files.authorities, origins.authorities, "--ca or LOCKD_CA", files.authorities)};
 }
 
 base::Result<pki::PemFile> read_pem(const PemSetting& setting) {
   if (!is_pem_text(setting.value)) return pki::read_pem_file(setting.value, setting.name);
   if (setting.value.find('\n') == std::string::npos)
-    return base::Error{setting.name + " has lost its line breaks: give it unchanged, as in \"$(cat FILE)\""};
+    return base::Error{setting.name + " has no line breaks; pass it unchanged, as in \"$(cat FILE)\""};
   return pki::PemFile{setting.name, setting.value};
 }
 
@@ -61,9 +63,9 @@ base::Result<pki::KeyHandle> read_key(const PemSetting& setting) {
 
 base::Status check_time(const std::string& path, const X509& certificate) {
   const auto [begins, ends] = pki::period_of(certificate);
-  if (ends <= pki::wall_now()) return base::Error{path + ": the certificate has expired: give a new one"};
+  if (ends <= pki::wall_now()) return base::Error{path + ": the certificate has expired; renew it"};
   if (begins > pki::wall_now())
-    return base::Error{path + ": the certificate is not valid yet: is this machine's clock right?"};
+    return base::Error{path + ": the certificate is not valid yet; check the system clock"};
   return base::Done{};
 }
 
@@ -82,8 +84,8 @@ base::Status check_chain(const PemSettings& files, SSL_CTX* context) {
   X509_VERIFY_PARAM_set_flags(X509_STORE_CTX_get0_param(check.get()), X509_V_FLAG_PARTIAL_CHAIN);
   if (X509_verify_cert(check.get()) == 1) return base::Done{};
   ERR_clear_error();
-  return base::Error{files.certificate.name + ": no authority in " + files.authorities.name +
-                     " vouches for it (" +
+  return base::Error{files.certificate.name + ": the certificate is not signed by a CA in " +
+                     files.authorities.name + " (" +
                      X509_verify_cert_error_string(X509_STORE_CTX_get_error(check.get())) + ")"};
 }
 
@@ -96,8 +98,7 @@ base::Status use_certificate(const PemSettings& files, SSL_CTX* context, std::ve
   if (!key) return key.failure();
   if (X509_check_private_key(&own, key->get()) != 1) {
     ERR_clear_error();
-    return base::Error{files.key.name + ": it is the key of another certificate than " +
-                       files.certificate.name};
+    return base::Error{files.key.name + ": the key does not match " + files.certificate.name};
   }
   bool is_accepted = SSL_CTX_use_certificate(context, chain->front().get()) == 1 &&
                      SSL_CTX_use_PrivateKey(context, key->get()) == 1;
@@ -105,7 +106,8 @@ base::Status use_certificate(const PemSettings& files, SSL_CTX* context, std::ve
     is_accepted = is_accepted && SSL_CTX_add1_chain_cert(context, chain->at(i).get()) == 1;
   ERR_clear_error();
   if (!is_accepted)
-    return base::Error{files.certificate.name + ": its key is too weak for TLS 1.3: make a new one"};
+    return base::Error{files.certificate.name +
+                       ": the key is too weak for TLS 1.3; issue a new certificate and key"};
   expiries.push_back(expiry_of(own, false));
   return base::Done{};
 }
@@ -152,10 +154,14 @@ bool is_pem_text(const std::string& value) {
   return value.find("-----BEGIN") != std::string::npos;
 }
 
+std::string with_origin(const std::string& name, const std::string& origin) {
+  return origin.empty() ? name : name + " (from " + origin + ")";
+}
+
 std::string warning_of_readers(const std::string& key) {
   struct stat found {};
   if (key.empty() || ::stat(key.c_str(), &found) != 0 || (found.st_mode & S_IROTH) == 0) return "";
-  return key + ": every user of this machine can read this key: chmod 600 it";
+  return key + " is readable by all users; restrict it with chmod 600";
 }
 
 void SslDeleter::operator()(SSL* ssl) const {
@@ -177,7 +183,7 @@ base::Result<std::shared_ptr<const Credentials>> Credentials::load(const Credent
   if (role == Role::server) {
     if (!pki::is_for_servers(*SSL_CTX_get0_certificate(context)))
       return base::Error{files.certificate.name +
-                         ": this certificate is not for servers: it lacks the extended key usage serverAuth"};
+                         ": not a server certificate: it lacks the extended key usage serverAuth"};
     if (auto verified = check_chain(files, context); !verified) return verified.failure();
   }
   credentials->warning_ = warning_of_readers(given.key);

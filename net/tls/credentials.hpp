@@ -17,11 +17,22 @@ struct CredentialFiles {
   std::string key;
   std::string authorities;  // one or more CAs, so that a new CA can be added beside the old one
 
+  // The variable or configuration line that each value came from, for error messages. Empty for a flag.
+  struct Origins {
+    std::string certificate, key, authorities;
+
+    bool operator==(const Origins&) const = default;
+  };
+  Origins origins = {};
+
   bool operator==(const CredentialFiles&) const = default;
 };
 
 // Whether one of these values is PEM text rather than a file name.
 bool is_pem_text(const std::string& value);
+
+// Returns how a message refers to a file: by `name`, followed by `origin` unless that is empty.
+std::string with_origin(const std::string& name, const std::string& origin);
 
 // Returns a warning if all users can read the secret file `key`, and "" otherwise.
 std::string warning_of_readers(const std::string& key);

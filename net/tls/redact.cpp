@@ -113,7 +113,7 @@ std::string name_of_secret_file(const std::string& path, std::string_view settin
                             path.starts_with("~/") || path.ends_with(".key") || path.ends_with("-key") ||
                             path.ends_with(".pem") || ::access(path.c_str(), F_OK) == 0;
   if (is_file_name) return path;
-  return "the file named by " + std::string(setting) + " (the value is not shown: it may be a secret)";
+  return "the file named by " + std::string(setting) + " (value hidden: it may be a secret)";
 }
 
 }  // namespace net

@@ -40,7 +40,7 @@ class TlsSession {
   // Writes the whole buffer.
   Outcome write(boost::asio::const_buffer from);
 
-  // Returns whether received input is still unread. If so, waiting for the socket could block for ever.
+  // Returns whether received input is still unread. If so, waiting for the socket could block forever.
   bool has_input() const;
   // Returns the buffer for the next receive. Requires that all earlier input has been consumed.
   boost::asio::mutable_buffer input_buffer();

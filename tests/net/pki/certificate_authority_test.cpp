@@ -52,7 +52,7 @@ TEST(CertificateAuthority, IssuesServersForAnAddressWhateverItsZone) {
   EXPECT_FALSE(pki::is_valid_for(*server, "fe80::2%eth0"));
 }
 
-TEST(CertificateAuthority, IssuesServersForTheirHostsAlone) {
+TEST(CertificateAuthority, IssuesServersOnlyForTheirHosts) {
   const Issuer issuer;
   const auto server =
       issuer.ca.issue_server({"10.0.0.1", "fd00::1", "lock1.example", "*.lockd.example"}, days(365))
@@ -72,7 +72,7 @@ TEST(CertificateAuthority, IssuesServersForTheirHostsAlone) {
   EXPECT_EQ(verdict_of(issuer, server, purpose_client()), "ok");
 }
 
-TEST(CertificateAuthority, IssuesClientsThatAreNoServers) {
+TEST(CertificateAuthority, IssuesClientsThatCannotActAsServers) {
   const Issuer issuer;
   const auto client = issuer.ca.issue_client("Zoë's laptop", days(365)).certificate;
   EXPECT_EQ(verdict_of(issuer, client, purpose_client()), "ok");
@@ -99,13 +99,13 @@ TEST(DescriptionOfACertificate, ShowsItsRole) {
   EXPECT_TRUE(!described.for_servers && described.for_clients);
 }
 
-TEST(CertificateAuthority, LetsNothingThatItIssuesIssueAnything) {
+TEST(CertificateAuthority, IssuesCertificatesThatCannotSignOthers) {
   const Issuer issuer;
   const auto server = issuer.ca.issue_server({"a"}, days(365));
   const auto opened =
       pki::CertificateAuthority::open({"a.crt", server.certificate}, {"a.key", server.key}, kNow);
   ASSERT_FALSE(opened);
-  EXPECT_EQ(opened.error(), "a.crt is no authority's certificate: it may issue none");
+  EXPECT_EQ(opened.error(), "a.crt is not a CA certificate and cannot sign others");
   // The path length forbids intermediate CAs too.
   EXPECT_EQ(X509_get_pathlen(parsed(issuer.certificate()).get()), 0);
 }
@@ -127,7 +127,7 @@ TEST(CertificateAuthority, MarksWhatMustBeUnderstoodAsCritical) {
   }
 }
 
-TEST(CertificateAuthority, GivesEveryCertificateAndKeyItsOwn) {
+TEST(CertificateAuthority, GeneratesUniqueSerialsAndKeys) {
   const Issuer issuer;
   const auto one = issuer.ca.issue_client("a", days(1));
   const auto other = issuer.ca.issue_client("a", days(1));
@@ -139,7 +139,7 @@ TEST(CertificateAuthority, GivesEveryCertificateAndKeyItsOwn) {
             pki::describe({"", Issuer().certificate()})->front().name);
 }
 
-TEST(CertificateAuthority, IsForgivingTowardsClocksThatAreBehind) {
+TEST(CertificateAuthority, AllowsForClockSkew) {
   const Issuer issuer;
   const auto client = issuer.ca.issue_client("a", days(365)).certificate;
   const auto at = [&](pki::Time time) { return verdict_of(issuer, client, purpose_client(), "", "", time); };
@@ -157,13 +157,11 @@ TEST(CertificateAuthority, IssuesNothingThatOutlivesIt) {
   EXPECT_EQ(issuer.ca.ends(), kNow + days(100));
 }
 
-TEST(CertificateAuthority, SaysThatItIsOverOrHasNotBegun) {
+TEST(CertificateAuthority, ReportsThatItHasExpiredOrIsNotYetValid) {
   const Issuer issuer(kNow, days(10));
   EXPECT_TRUE(issuer.ca.check_valid());
-  EXPECT_EQ(issuer.open("", kNow + days(10)).check_valid().error(),
-            "the authority of ca.crt ended on 2030-06-11");
-  EXPECT_THAT(issuer.open("", kNow - days(1)).check_valid().error(),
-              HasSubstr("is this machine's clock right?"));
+  EXPECT_EQ(issuer.open("", kNow + days(10)).check_valid().error(), "the CA in ca.crt expired on 2030-06-11");
+  EXPECT_THAT(issuer.open("", kNow - days(1)).check_valid().error(), HasSubstr("check the system clock"));
 }
 
 TEST(CertificateAuthority, RenewsWithTheSameKeyNamesAndUses) {
@@ -183,7 +181,7 @@ TEST(CertificateAuthority, RenewsNothingOfAnotherCa) {
   const Issuer issuer, other_issuer;
   const auto client = other_issuer.ca.issue_client("a", days(1));
   EXPECT_EQ(issuer.ca.renew({"a.crt", client.certificate}, days(1)).error(),
-            "a.crt was not issued by the authority of ca.crt");
+            "a.crt was not signed by the CA in ca.crt");
   EXPECT_FALSE(issuer.ca.renew({"ca.crt", issuer.certificate()}, days(1)));
 }
 

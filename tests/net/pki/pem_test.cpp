@@ -59,18 +59,20 @@ TEST(Pem, IsReadAsWindowsSavesIt) {
   }
 }
 
-TEST(Pem, MayHaveOtherThingsBesides) {
+TEST(Pem, MayContainOtherText) {
   const auto both = "issued for a\n" + ca().key + ca().certificate + ca().certificate;
   EXPECT_EQ(pki::parse_certificates({"a.crt", both})->size(), 2u);
   EXPECT_EQ(fault_of_key(ca().certificate + ca().key), "");
 }
 
-TEST(Pem, SaysWhatIsWrongWithACertificate) {
-  EXPECT_THAT(fault_of_certificate(""), HasSubstr("a.crt holds no certificate: PEM begins with"));
-  EXPECT_THAT(fault_of_certificate(ca().key), HasSubstr("a.crt holds a private key"));
+TEST(Pem, ReportsAnInvalidCertificate) {
+  EXPECT_THAT(fault_of_certificate(""), HasSubstr("a.crt contains no PEM certificate"));
+  EXPECT_THAT(fault_of_certificate(ca().key), HasSubstr("a.crt contains a private key"));
+  EXPECT_THAT(fault_of_certificate(replaced(ca().certificate, "CERTIFICATE", "CERTIFICATE REQUEST")),
+              HasSubstr("a.crt contains a certificate signing request (CSR)"));
   const auto cut = ca().certificate.substr(0, 300);
-  EXPECT_THAT(fault_of_certificate(cut), HasSubstr("a.crt has a damaged certificate, its number 1"));
-  EXPECT_THAT(fault_of_certificate(ca().certificate + cut), HasSubstr("its number 2"));
+  EXPECT_THAT(fault_of_certificate(cut), HasSubstr("a.crt: certificate 1 is corrupt"));
+  EXPECT_THAT(fault_of_certificate(ca().certificate + cut), HasSubstr("certificate 2 is corrupt"));
 }
 
 std::string encrypted(bool traditional) {
@@ -82,22 +84,22 @@ std::string encrypted(bool traditional) {
   return pki::written(memory);
 }
 
-TEST(Pem, SaysWhatIsWrongWithAKey) {
+TEST(Pem, ReportsAnInvalidKey) {
   EXPECT_THAT(fault_of_key(encrypted(false)), HasSubstr("a.key is encrypted"));
   EXPECT_THAT(fault_of_key(encrypted(true)), HasSubstr("a.key is encrypted"));
-  EXPECT_THAT(fault_of_key(ca().certificate), HasSubstr("a.key holds no private key"));
-  EXPECT_THAT(fault_of_key(ca().key.substr(0, 100)), HasSubstr("a.key has a damaged private key"));
+  EXPECT_THAT(fault_of_key(ca().certificate), HasSubstr("a.key contains no PEM private key"));
+  EXPECT_THAT(fault_of_key(ca().key.substr(0, 100)), HasSubstr("a.key: the private key is corrupt"));
   const auto other = pki::make_ca(pki::Time(), pki::days(1));
   const auto opened =
       pki::CertificateAuthority::open({"ca.crt", ca().certificate}, {"ca.key", other.key}, {});
   ASSERT_FALSE(opened);
-  EXPECT_THAT(opened.error(), HasSubstr("ca.key does not belong to ca.crt"));
+  EXPECT_THAT(opened.error(), HasSubstr("ca.key does not match ca.crt"));
 }
 
-TEST(Pem, IsNotReadWithoutEnd) {
+TEST(Pem, HasASizeLimit) {
   const auto endless = pki::read_pem_file("/dev/zero");
   ASSERT_FALSE(endless);
-  EXPECT_THAT(endless.error(), HasSubstr("/dev/zero is longer than 1 MiB"));
+  EXPECT_THAT(endless.error(), HasSubstr("/dev/zero is larger than 1 MiB"));
   EXPECT_THAT(pki::read_pem_file("/nonexistent").error(), HasSubstr("No such file"));
   EXPECT_THAT(pki::read_pem_file("/").error(), HasSubstr("cannot read /: Is a directory"));
 }

@@ -12,29 +12,49 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kAccessHelp = R"(
-  lockctl access                                    who you are to the cluster, and what you may do
-  lockctl access allow alice to administer          the first rule; from then on rules decide
-  lockctl access allow ci to lock,write deploy/
-  lockctl access test ci lock deploy/web            may it, and by which rule
+Access control is RBAC-like: a rule grants permissions on lock names or keys to an account, a group
+of accounts or everybody. Without rules, every client may do everything. Without a subcommand, this
+shows your account and permissions. A cluster administrator sees all rules, groups, access keys and
+quotas. The local root user may do everything through a server's Unix socket (lockd --socket),
+regardless of the rules.
 
-Whoever administers the cluster is shown everything. The user root of a server's machine may do everything
-through its socket (`lockd --socket`), whatever the rules say. As JSON one object: account, open (there is no
-rule), whole, rules (who, names, rights), groups, keys (number, account, note, age_ms, left_ms), quotas.)";
+Examples:
+  # Show your account and permissions
+  lockctl access
+
+  # Add the first rule, which turns access control on
+  lockctl access allow alice to administer
+
+  # Let ci acquire locks and write status records under deploy/
+  lockctl access allow ci to lock,write deploy/
+
+  # Check a permission and show the rule that grants it
+  lockctl access test ci lock deploy/web
+
+JSON output:
+  One object: account, open (true if there are no rules), whole (true if everything is shown),
+  rules (who, names, rights), groups, keys (number, account, note, age_ms, left_ms), quotas.)";
+
+constexpr const char* kAccessListHelp = R"(
+This is the same as `lockctl access` without a subcommand, and has the same JSON output.
+
+Examples:
+  # Show your account and permissions; as a cluster administrator, show those of all accounts
+  lockctl access list)";
 
 std::string left_of(const std::optional<lock::Millis>& left) {
   if (!left) return "-";
-  return *left == lock::Millis(0) ? "over" : format_rounded(*left);
+  return *left == lock::Millis(0) ? "expired" : format_rounded(*left);
 }
 
-std::string shown(const std::optional<std::uint64_t>& limit, std::uint64_t used) {
+std::string usage_text(const std::optional<std::uint64_t>& limit, std::uint64_t used) {
   return limit ? std::to_string(used) + " of " + std::to_string(*limit) : "-";
 }
 
 void print_policy(const lock::PolicyView& policy) {
-  std::string text = policy.account.empty()
-                         ? "you are nobody to the cluster: no certificate and no access key\n"
-                         : "you are " + policy.account + "\n";
-  if (policy.is_open) text += "there is no rule: everybody may do everything\n";
+  std::string text = policy.account.empty() ? "you are not authenticated: no certificate and no access key\n"
+                                            : "you are " + policy.account + "\n";
+  if (policy.is_open) text += "no access rules: every client may do everything\n";
   std::vector<std::vector<std::string>> rules, keys, quotas, groups;
   for (const auto& [who, names] : policy.rules) {
     for (const auto& [pattern, rights] : names)
@@ -46,10 +66,10 @@ void print_policy(const lock::PolicyView& policy) {
     keys.push_back({std::to_string(key.number), key.account, format_rounded(key.age) + " ago",
                     left_of(key.left), key.note.empty() ? "-" : key.note});
   }
-  for (const auto& [names, its] : policy.quotas) {
-    const auto& [quota, usage] = its;
-    quotas.push_back({names, shown(quota.locks, usage.locks), shown(quota.waiters, usage.waiters),
-                      shown(quota.records, usage.records), shown(quota.bytes, usage.bytes),
+  for (const auto& [names, entry] : policy.quotas) {
+    const auto& [quota, usage] = entry;
+    quotas.push_back({names, usage_text(quota.locks, usage.locks), usage_text(quota.waiters, usage.waiters),
+                      usage_text(quota.records, usage.records), usage_text(quota.bytes, usage.bytes),
                       quota.requests ? std::to_string(*quota.requests) + "/s" : "-"});
   }
   if (!rules.empty()) text += "\n" + cli::table({"WHO", "MAY", "NAMES"}, rules);
@@ -77,15 +97,24 @@ struct AccessFlags {
   }
 };
 
+Verb access_list_verb() {
+  return {.name = "list",
+          .about = "Show your account, and the rules, groups, access keys and quotas",
+          .help = kAccessListHelp,
+          .declare = declare<AccessFlags>,
+          .aliases = {"ls", "whoami"}};
+}
+
 }  // namespace
 
 Verb access_verb() {
   return {.name = "access",
-          .about = "Who may do what with which names, and how much of it",
+          .about = "Manage access rules (RBAC), access keys and quotas",
           .help = kAccessHelp,
           .declare = declare<AccessFlags>,
-          .below = {access_allow_verb(), access_disallow_verb(), access_join_verb(), access_leave_verb(),
-                    access_key_verb(), access_revoke_verb(), access_quota_verb(), access_test_verb()}};
+          .below = {access_list_verb(), access_allow_verb(), access_disallow_verb(), access_join_verb(),
+                    access_leave_verb(), access_key_verb(), access_revoke_verb(), access_quota_verb(),
+                    access_test_verb()}};
 }
 
 }  // namespace lockctl

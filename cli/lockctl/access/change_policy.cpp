@@ -19,18 +19,30 @@ std::string read_principal(const std::string& text) {
   if (text == "everybody") return std::string(lock::kEverybody);
   const auto account = text.starts_with('@') ? text.substr(1) : text;
   if (const auto status = lock::check_account(account); !status)
-    throw UsageError("'" + text + "': " + status.error() + "; write ci, @ops or everybody");
+    throw UsageError("invalid account '" + text + "': " + status.error() +
+                     "; use an account (ci), a group (@ops) or everybody");
   return text;
 }
 
-std::string principal_text(const std::string& who) {
-  return who == lock::kEverybody ? "everybody" : who;
+std::string principal_text(const std::string& principal) {
+  return principal == lock::kEverybody ? "everybody" : principal;
 }
 
 lock::Right read_right(const std::string& word) {
   const auto right = lock::right_of(word);
-  if (!right) throw UsageError("'" + word + "' is no right: write see, lock, write, break or administer");
+  if (!right)
+    throw UsageError("unknown permission '" + word + "'; use see, lock, write, break or administer");
   return *right;
+}
+
+std::string with_change_exit_codes(const char* help) {
+  return std::string(help) + R"(
+
+Exit codes:
+  0    The change was applied, or was already in effect
+  1    The servers refused the change
+  120  Outcome unknown: the change may or may not have been applied
+  124  Timed out)";
 }
 
 int change_policy(const Global& global, const std::vector<lock::PolicyChange>& changes,

@@ -1,4 +1,4 @@
-// Helpers for the verbs that change the access rules.
+// Helpers for the subcommands that change the access rules.
 #pragma once
 
 #include <functional>
@@ -16,9 +16,12 @@ namespace lockctl {
 std::string read_pattern(const std::string& text, const Global& global);
 // Parses an account, a @group or `everybody`. Throws UsageError.
 std::string read_principal(const std::string& text);
-std::string principal_text(const std::string& who);
+std::string principal_text(const std::string& principal);
 // Throws UsageError.
 lock::Right read_right(const std::string& word);
+
+// Returns `help` followed by the exit codes of a change.
+std::string with_change_exit_codes(const char* help);
 
 struct PolicyRequest {
   std::vector<lock::PolicyChange> changes;

@@ -9,50 +9,60 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kJoinHelp = R"(
-  lockctl access join ops alice bob       alice and bob have the rights of @ops
-  lockctl access leave ops bob
+An account group works like an RBAC role: its members have all permissions granted to @GROUP. A
+group exists as long as it has a member. (For Raft groups, see `lockctl groups`.)
 
-A group is there as long as somebody is in it. Exit 1: refused.)";
+Examples:
+  # Give alice and bob the permissions of @ops
+  lockctl access join ops alice bob
+
+  # Remove bob from @ops
+  lockctl access leave ops bob)";
 
 struct GroupFlags {
   std::string group;
   std::vector<std::string> accounts;
 
   void declare(Flags& flags) {
-    flags.operand("GROUP", group, "Its name");
-    flags.operand("ACCOUNT", accounts, "Who");
+    flags.operand("GROUP", group, "Account group, with or without the leading @");
+    flags.operand("ACCOUNT", accounts, "One or more accounts");
   }
 
   template <class Change>
-  Action read_as(const Global& global, const char* verb) const {
+  Action read_as(const Global& global, const char* result) const {
     const auto name = group.starts_with('@') ? group.substr(1) : group;
     std::vector<lock::PolicyChange> changes;
     for (const auto& account : accounts) {
       if (account == "everybody" || account.starts_with('@'))
-        throw UsageError("'" + account + "' is no account, and only accounts belong to a group");
+        throw UsageError("'" + account + "' is not an account; a group can contain only accounts");
       changes.push_back(Change{name, read_principal(account)});
     }
-    const auto done = cli::join(accounts, ", ") + " " + verb + " @" + read_principal(name);
+    const auto done = std::string(result) + " @" + read_principal(name) + ": " + cli::join(accounts, ", ");
     return action_for(global, PolicyRequest{changes, done});
   }
 };
 
 struct JoinFlags : GroupFlags {
-  Action read(const Global& global) const { return read_as<lock::JoinGroup>(global, "in"); }
+  Action read(const Global& global) const { return read_as<lock::JoinGroup>(global, "added to"); }
 };
 struct LeaveFlags : GroupFlags {
-  Action read(const Global& global) const { return read_as<lock::LeaveGroup>(global, "not in"); }
+  Action read(const Global& global) const { return read_as<lock::LeaveGroup>(global, "removed from"); }
 };
 
 }  // namespace
 
 Verb access_join_verb() {
-  return {
-      .name = "join", .about = "Put accounts into a group", .help = kJoinHelp, .declare = declare<JoinFlags>};
+  return {.name = "join",
+          .about = "Add accounts to a group",
+          .help = with_change_exit_codes(kJoinHelp),
+          .declare = declare<JoinFlags>};
 }
 
 Verb access_leave_verb() {
-  return {.name = "leave", .about = "Take them out of it", .help = kJoinHelp, .declare = declare<LeaveFlags>};
+  return {.name = "leave",
+          .about = "Remove accounts from a group",
+          .help = with_change_exit_codes(kJoinHelp),
+          .declare = declare<LeaveFlags>};
 }
 
 }  // namespace lockctl

@@ -2,6 +2,7 @@
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/access/change_policy.hpp"
 #include "cli/lockctl/access/verbs.hpp"
+#include "cli/lockctl/args/lifetime_flags.hpp"
 #include "cli/lockctl/args/lock_flags.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
@@ -12,17 +13,27 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kKeyHelp = R"(
+An access key is a bearer token: a client that presents it is authenticated as ACCOUNT. The key is
+printed only once, because the cluster stores only its SHA-256 hash. `lockctl access` lists keys by
+number, and `lockctl access revoke` revokes one. Time during which the whole cluster is down does
+not count toward the lifetime.
+
+Examples:
+  # Create a key for the account ci that expires in 90 days
   lockctl access key ci --lasts 90d --note GitLab > ci.access-key
+
+  # Use the key
   LOCKD_ACCESS_KEY=$(cat ci.access-key) lockctl run deploy -- ./deploy.sh
 
-Whoever shows it is ci. It is printed now and never again: the cluster keeps its SHA-256. `lockctl access`
-lists keys by their numbers, `lockctl access revoke` ends one at once. Outages of the whole cluster are added
-to --lasts. Exit 1: refused. As JSON: key, number, account.)";
+JSON output:
+  One object: key, number, account.)";
 
 constexpr const char* kRevokeHelp = R"(
-  lockctl access revoke 3        the number is that of `lockctl access`
+All servers reject the key immediately. Locks held with it are released when their leases expire.
 
-From then on no server lets it in; what it holds ends with its lease. Exit 1: refused.)";
+Examples:
+  # Revoke the key that `lockctl access` lists as number 3
+  lockctl access revoke 3)";
 
 struct NewKey {
   std::string account;
@@ -41,32 +52,30 @@ int execute(const Global& global, const NewKey& wanted) {
 }
 
 struct KeyFlags {
-  std::string account, lasts, note;
+  std::string account, note;
+  LifetimeFlags lifetime;
 
   void declare(Flags& flags) {
-    flags.operand("ACCOUNT", account, "Who shows it");
-    flags.value("--lasts", lasts, "DUR", "Such as 90d (until it is revoked)");
-    flags.value("--note", note, "TEXT", "What it is for, shown with its number");
+    flags.operand("ACCOUNT", account, "Account that the key authenticates as");
+    lifetime.declare(flags, "Expire the key after N days (default: never)");
+    flags.value("--note", note, "TEXT", "Description, shown by `lockctl access`");
   }
   Action read(const Global& global) const {
     if (account == "everybody" || account.starts_with('@'))
-      throw UsageError("'" + account + "' is no account, and a key is somebody's");
+      throw UsageError("'" + account + "' is not an account; an access key belongs to one account");
     check_text("--note", note);
-    const auto given = read_maybe_duration("--lasts", lasts);
-    const auto time = given ? std::optional(std::chrono::duration_cast<lock::Millis>(*given)) : std::nullopt;
-    if (time && *time <= lock::Millis(0)) throw UsageError("--lasts: give more than 0");
-    const auto who = read_principal(account);
-    return action_for(global, NewKey{who, time, note});
+    const auto lasts = lifetime.read();
+    return action_for(global, NewKey{read_principal(account), lasts, note});
   }
 };
 
 struct RevokeFlags {
   std::string number;
 
-  void declare(Flags& flags) { flags.operand("NUMBER", number, "As `lockctl access` shows it"); }
+  void declare(Flags& flags) { flags.operand("NUMBER", number, "Key number, as listed by `lockctl access`"); }
   Action read(const Global& global) const {
     const auto which = read_number<std::uint64_t>("NUMBER", number);
-    const auto done = "access key " + number + " opens nothing any more";
+    const auto done = "revoked access key " + number;
     return action_for(global, PolicyRequest{{lock::RevokeKey{which}}, done});
   }
 };
@@ -75,13 +84,16 @@ struct RevokeFlags {
 
 Verb access_key_verb() {
   return {.name = "key",
-          .about = "Make an access key for a machine without a certificate",
-          .help = kKeyHelp,
+          .about = "Create an access key for a client without a certificate",
+          .help = with_change_exit_codes(kKeyHelp),
           .declare = declare<KeyFlags>};
 }
 
 Verb access_revoke_verb() {
-  return {.name = "revoke", .about = "End one", .help = kRevokeHelp, .declare = declare<RevokeFlags>};
+  return {.name = "revoke",
+          .about = "Revoke an access key",
+          .help = with_change_exit_codes(kRevokeHelp),
+          .declare = declare<RevokeFlags>};
 }
 
 }  // namespace lockctl

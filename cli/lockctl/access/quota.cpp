@@ -8,14 +8,26 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kQuotaHelp = R"(
-  lockctl access quota team-a/ locks=50 waiters=500 records=1000 bytes=10000000
-  lockctl access quota team-a/ requests=200       a second, at each server
-  lockctl access quota team-a/                    none any more
+The given limits replace the pattern's previous quota. A request that would exceed the quota is
+refused with an error that names it; existing locks and records are kept. `lockctl access` shows
+the current usage.
 
-locks are names that are held or waited for, waiters places in their lines, bytes those of records with their
-names.
-What is given replaces the quota that was there. Who is over it is refused, with the quota named; what is
-there already stays. `lockctl access` shows how much is used. Exit 1: refused.)";
+Limits:
+  locks=N     Names that are held or waited for
+  waiters=N   Entries in their wait queues
+  records=N   Status records
+  bytes=N     Total size of the records, including their names
+  requests=N  Requests per second at each server (rate limit); excess requests are delayed
+
+Examples:
+  # Limit the names under team-a/
+  lockctl access quota team-a/ locks=50 waiters=500 records=1000 bytes=10000000
+
+  # Replace that quota with a rate limit
+  lockctl access quota team-a/ requests=200
+
+  # Remove the quota
+  lockctl access quota team-a/)";
 
 struct QuotaField {
   const char* name;
@@ -34,7 +46,8 @@ void read_limit(lock::Quota& quota, const std::string& argument) {
     quota.*limit.field = read_number<std::uint64_t>(limit.name, argument.substr(equals + 1));
     return;
   }
-  throw UsageError("'" + argument + "': write locks=, waiters=, records=, bytes= or requests= and a number");
+  throw UsageError("invalid limit '" + argument +
+                   "'; use locks=N, waiters=N, records=N, bytes=N or requests=N");
 }
 
 struct QuotaFlags {
@@ -42,14 +55,14 @@ struct QuotaFlags {
   std::vector<std::string> limits;
 
   void declare(Flags& flags) {
-    flags.operand("NAMES", names, "team-a/ is all below it, '*' every name");
-    flags.optional_operand("WHAT=NUMBER", limits, "See above");
+    flags.operand("NAMES", names, "Name pattern: team-a/ for all names under it, '*' for every name");
+    flags.optional_operand("LIMIT=N", limits, "Limits to set; omit them to remove the quota");
   }
   Action read(const Global& global) const {
     lock::Quota quota;
     for (const auto& argument : limits) read_limit(quota, argument);
     const auto pattern = read_pattern(names, global);
-    const auto done = pattern + (limits.empty() ? " has no quota any more" : " has its quota");
+    const auto done = (limits.empty() ? "removed the quota of " : "set the quota of ") + pattern;
     return action_for(global, PolicyRequest{{lock::SetQuota{pattern, quota}}, done});
   }
 };
@@ -58,8 +71,8 @@ struct QuotaFlags {
 
 Verb access_quota_verb() {
   return {.name = "quota",
-          .about = "How much there may be of some names",
-          .help = kQuotaHelp,
+          .about = "Set or remove the quota of a name pattern",
+          .help = with_change_exit_codes(kQuotaHelp),
           .declare = declare<QuotaFlags>};
 }
 

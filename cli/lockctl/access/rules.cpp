@@ -9,20 +9,39 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kAllowHelp = R"(
-  lockctl access allow alice to administer        everything; the first rule has to be of this kind
-  lockctl access allow ci to lock,write deploy/   all names below deploy/
-  lockctl access allow @ops to break gpu1 gpu2
-  lockctl access allow everybody to see           also who shows no certificate and no key
+Once a rule exists, everything that no rule allows is denied. The first rule must therefore grant
+administer on all names. The word `to` before the permissions is optional.
 
-Once there is a rule, nothing is allowed that no rule allows. Rights: see; lock (also: run a job once);
-write (records); break (somebody's hold); administer (all of these, and giving rights on the names away;
-of all names: the cluster, too). Each lets its owner see the names. Exit 1: refused.)";
+Permissions:
+  see         Read locks, records, keys and the audit log; every other permission includes it
+  lock        Acquire locks and run jobs with `lockctl once`
+  write       Write status records and keys
+  break       Break another client's hold
+  administer  All of the above, and grant permissions on the names; on all names, manage the cluster
+
+Examples:
+  # Make alice a cluster administrator
+  lockctl access allow alice to administer
+
+  # Let ci acquire locks and write status records under deploy/
+  lockctl access allow ci to lock,write deploy/
+
+  # Let the group ops break two locks
+  lockctl access allow @ops to break gpu1 gpu2
+
+  # Give read access to all clients, including unauthenticated ones
+  lockctl access allow everybody to see)";
 
 constexpr const char* kDisallowHelp = R"(
-  lockctl access disallow ci to write deploy/     what an `allow` of the same names gave
-  lockctl access disallow ci                      all that ci was given for every name
+This undoes `lockctl access allow` for the same name pattern; there are no deny rules. Without
+PERMISSIONS, it removes all permissions. A client that holds a lock keeps it and can release it.
 
-Who holds a lock keeps it, and can still give it back. Exit 1: refused.)";
+Examples:
+  # Remove one permission from the rule for deploy/
+  lockctl access disallow ci to write deploy/
+
+  # Remove the rule of ci for all names ('*'); its rules for other patterns stay
+  lockctl access disallow ci)";
 
 lock::Rights read_rights(const std::string& text) {
   lock::Rights rights;
@@ -35,50 +54,51 @@ lock::Rights read_rights(const std::string& text) {
 }
 
 struct RuleFlags {
-  std::string who, rights;
+  std::string account, rights;
   std::vector<std::string> names;
 
   void declare(Flags& flags) {
-    flags.operand("WHO", who, "An account, a @group, or everybody");
-    flags.optional_operand("RIGHTS", rights, "With commas between them");
-    flags.optional_operand("NAMES", names, "deploy/ is all below it, gpu* all that begin so");
+    flags.operand("ACCOUNT", account, "An account, a @group, or everybody");
+    flags.optional_operand("PERMISSIONS", rights, "Comma-separated: see, lock, write, break, administer");
+    flags.optional_operand(
+        "NAMES", names,
+        "Names or patterns: deploy/ for all names under it, 'gpu*' for a prefix (default: all names)");
   }
 
   // `otherwise` is the default if no rights are given.
   template <class Change>
-  PolicyRequest read_changes(const Global& global, lock::Rights otherwise, const char* verb) const {
-    // The operands are RIGHTS NAMES…, optionally preceded by `to`.
+  PolicyRequest read_changes(const Global& global, lock::Rights otherwise, const char* result) const {
+    // The operands are PERMISSIONS NAMES…, optionally preceded by `to`.
     std::vector<std::string> operands = names;
     if (rights != "to") operands.insert(operands.begin(), rights);
     if (operands.empty()) operands.emplace_back();
     if (operands.front().empty() && otherwise.empty())
-      throw UsageError("say what " + who + " may do: see, lock, write, break or administer");
+      throw UsageError("missing permission for " + account + "; use see, lock, write, break or administer");
     const auto given = operands.front().empty() ? otherwise : read_rights(operands.front());
     operands.erase(operands.begin());
     if (operands.empty()) operands.emplace_back();
-    const auto principal = read_principal(who);
+    const auto principal = read_principal(account);
     std::vector<lock::PolicyChange> changes;
     std::vector<std::string> patterns;
     for (const auto& name : operands) {
       patterns.push_back(read_pattern(name, global));
       changes.push_back(Change{principal, patterns.back(), given});
     }
-    return {changes, principal_text(principal) + " " + verb + " " + lock::to_string(given) + " " +
-                         cli::join(patterns)};
+    return {changes, std::string(result) + " " + principal_text(principal) + ": " + lock::to_string(given) +
+                         " on " + cli::join(patterns)};
   }
 };
 
 struct AllowFlags : RuleFlags {
   Action read(const Global& global) const {
-    return action_for(global, read_changes<lock::Allow>(global, {}, "may"));
+    return action_for(global, read_changes<lock::Allow>(global, {}, "granted to"));
   }
 };
 
 struct DisallowFlags : RuleFlags {
   Action read(const Global& global) const {
     constexpr lock::Rights all(0b11111);
-    return action_for(global,
-                      read_changes<lock::Disallow>(global, all, "has no rule any more that allows to"));
+    return action_for(global, read_changes<lock::Disallow>(global, all, "revoked from"));
   }
 };
 
@@ -86,15 +106,16 @@ struct DisallowFlags : RuleFlags {
 
 Verb access_allow_verb() {
   return {.name = "allow",
-          .about = "Let somebody do something",
-          .help = kAllowHelp,
-          .declare = declare<AllowFlags>};
+          .about = "Grant permissions to an account or group",
+          .help = with_change_exit_codes(kAllowHelp),
+          .declare = declare<AllowFlags>,
+          .aliases = {"grant"}};
 }
 
 Verb access_disallow_verb() {
   return {.name = "disallow",
-          .about = "Take that back",
-          .help = kDisallowHelp,
+          .about = "Revoke permissions from an account or group",
+          .help = with_change_exit_codes(kDisallowHelp),
           .declare = declare<DisallowFlags>};
 }
 

@@ -1,4 +1,4 @@
-// lockctl access test: shows whether an account has a right, and by which rule.
+// lockctl access test: shows whether an account has a permission, and by which rule.
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/access/change_policy.hpp"
 #include "cli/lockctl/access/verbs.hpp"
@@ -11,13 +11,21 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kTestHelp = R"(
+Only a cluster administrator can test an account other than their own.
+
+Examples:
+  # Check whether ci can acquire deploy/web
   lockctl access test ci lock deploy/web
 
-Exit 0: it may, and by which rule; 1: it may not, and what would let it. Of others than oneself only whoever
-administers the cluster may ask. As JSON: allowed, why.)";
+JSON output:
+  One object: allowed, why.
+
+Exit codes:
+  0  Allowed; the output names the rule
+  1  Denied)";
 
 struct TestAccess {
-  std::string who;
+  std::string account;
   lock::Right right = lock::Right::see;
   std::string names;
 };
@@ -29,44 +37,48 @@ struct Verdict {
 
 Verdict evaluate_access(const TestAccess& test, const lock::PolicyView& view) {
   const std::string what = std::string(lock::name_of(test.right)) + " " + test.names;
-  if (view.is_open) return {true, "there is no rule: everybody may " + what};
-  if (test.who == lock::kLocalRoot) return {true, test.who + " may do everything, whatever the rules say"};
+  if (view.is_open) return {true, "every client may " + what + ": there are no access rules"};
+  if (test.account == lock::kLocalRoot)
+    return {true, test.account + " may do everything, regardless of the rules"};
   lock::Policy::State state;
   state.rules = view.rules;
   state.groups = view.groups;
-  const auto rule = lock::Policy(state).rule_for(test.who, test.right, test.names);
+  const auto rule = lock::Policy(state).rule_for(test.account, test.right, test.names);
   if (!rule)
-    return {false, test.who + " may not " + what + ": no rule of it, its groups or everybody says so"};
-  return {true, test.who + " may " + what + ": " + principal_text(rule->who) + " may " +
+    return {false, test.account + " may not " + what +
+                       ": no rule for the account, its groups or everybody allows it"};
+  return {true, test.account + " may " + what + ": " + principal_text(rule->who) + " may " +
                     lock::to_string(rule->rights) + " " + rule->names};
 }
 
 int execute(const Global& global, const TestAccess& test) {
-  return request_once(
-      global, {"access test", lock::Query(lock::GetPolicy{})}, [&](const lock::Reply& reply) -> int {
-        const auto* view = base::get_if<lock::PolicyView>(&reply);
-        if (!view) return unexpected(reply);
-        if (!view->is_whole && test.who != view->account)
-          return fail("only whoever administers the cluster may ask about others than oneself");
-        const auto verdict = evaluate_access(test, *view);
-        print(global.output == Output::json
-                  ? json_object({{"allowed", verdict.allowed}, {"why", verdict.why}})
-                  : verdict.why + "\n");
-        return verdict.allowed ? cli::kYes : cli::kNo;
-      });
+  return request_once(global, {"access test", lock::Query(lock::GetPolicy{})},
+                      [&](const lock::Reply& reply) -> int {
+                        const auto* view = base::get_if<lock::PolicyView>(&reply);
+                        if (!view) return unexpected(reply);
+                        if (!view->is_whole && test.account != view->account)
+                          return fail("cannot test " + test.account +
+                                      ": only a cluster administrator can test other accounts");
+                        const auto verdict = evaluate_access(test, *view);
+                        print(global.output == Output::json
+                                  ? json_object({{"allowed", verdict.allowed}, {"why", verdict.why}})
+                                  : verdict.why + "\n");
+                        return verdict.allowed ? cli::kYes : cli::kNo;
+                      });
 }
 
 struct TestFlags {
-  std::string who, right, names;
+  std::string principal, right, names;
 
   void declare(Flags& flags) {
-    flags.operand("WHO", who, "An account");
-    flags.operand("RIGHT", right, "see, lock, write, break or administer");
-    flags.optional_operand("NAME", names, "A name; deploy/ is all below it; without one, all there are");
+    flags.operand("ACCOUNT", principal, "Account to test");
+    flags.operand("PERMISSION", right, "One of see, lock, write, break or administer");
+    flags.optional_operand("NAME", names,
+                           "Name or pattern: deploy/ for all names under it (default: all names)");
   }
   Action read(const Global& global) const {
     const auto wanted = read_right(right);
-    const auto account = read_principal(who);
+    const auto account = read_principal(principal);
     const auto pattern = read_pattern(names, global);
     return action_for(global, TestAccess{account, wanted, pattern});
   }
@@ -76,9 +88,10 @@ struct TestFlags {
 
 Verb access_test_verb() {
   return {.name = "test",
-          .about = "Whether somebody may do something, and why",
+          .about = "Check whether an account has a permission",
           .help = kTestHelp,
-          .declare = declare<TestFlags>};
+          .declare = declare<TestFlags>,
+          .aliases = {"check"}};
 }
 
 }  // namespace lockctl

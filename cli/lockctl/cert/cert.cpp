@@ -6,26 +6,44 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kCertHelp = R"(
-  lockctl cert ca                                     a private authority: ca.crt and ca.key
-  lockctl cert server 10.0.0.1 10.0.0.2 10.0.0.3      a key and a certificate for each machine
-  lockctl cert client alice --install                 one for you, where lockctl finds it by itself
-  lockctl cert show                                   whose they are, and until when
-  lockctl cert renew                                  a year later: another year, the keys stay
+These subcommands run a private certificate authority (CA) for mutual TLS (mTLS). They generate each
+private key locally and sign its X.509 certificate directly, so no CSR is needed. Each prints the
+commands to run next. Servers and clients trust every certificate that the CA signs, so keep ca.key
+on this machine; ca.crt is public. Files go to the current directory or to --dir. Private keys are
+readable only by their owner, and no key is overwritten without --force.
 
-Each prints the commands that come next. Servers and clients trust whoever has a certificate of this
-authority, so ca.key stays where it is made; ca.crt is no secret. Files are written to this folder, or that
-of --dir; keys can be read by their owner only, and nothing is overwritten without --force.
+Examples:
+  # Create a CA: ca.crt and ca.key
+  lockctl cert ca
 
-Exit codes: 0 done; 1 `show` found one that is not valid; 2 usage; 125 failed. As JSON, a line for each
-certificate: file, key, use (authority, server, client or other), name, names (the hosts of a server),
-issuer, not_before, not_after, left_ms, serial, sha256.)";
+  # Issue a certificate and key for each server
+  lockctl cert server 10.0.0.1 10.0.0.2 10.0.0.3
+
+  # Issue your own client certificate and install it for lockctl
+  lockctl cert client alice --install
+
+  # List the certificates with their subjects and expiry dates
+  lockctl cert show
+
+  # Renew them for another year, with the same keys
+  lockctl cert renew
+
+JSON output:
+  One object per certificate: file, key, use (authority, server, client or other), name, names (a
+  server's SANs), issuer, not_before, not_after, left_ms, serial, sha256.
+
+Exit codes:
+  0    Success
+  1    `cert show` found an unusable certificate or key
+  2    Usage error
+  125  Failed)";
 
 }  // namespace
 
 Verb cert_verb() {
   return {
       .name = "cert",
-      .about = "Certificates for servers and clients, and an authority for them",
+      .about = "Create a CA and issue TLS certificates for servers and clients",
       .help = kCertHelp,
       .below = {cert_ca_verb(), cert_server_verb(), cert_client_verb(), cert_renew_verb(), cert_show_verb()}};
 }

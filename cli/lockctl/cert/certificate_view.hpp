@@ -7,7 +7,7 @@
 
 namespace lockctl {
 
-// Returns `ca`, `server`, `client` or `other`.
+// Returns `authority`, `server`, `client` or `other`.
 std::string use_of(const pki::Description& certificate);
 // Returns the certificate's account, else its hosts, else its name.
 std::string subject_of(const pki::Description& certificate);

@@ -3,11 +3,11 @@
 #include <filesystem>
 
 #include "cli/common/exit_code.hpp"
+#include "cli/lockctl/args/lifetime_flags.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/cert/cert.hpp"
-#include "cli/lockctl/cert/folder.hpp"
+#include "cli/lockctl/cert/directory.hpp"
 #include "cli/lockctl/cert/issued.hpp"
-#include "cli/lockctl/cert/new_files.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "net/pki/certificate.hpp"
 #include "net/pki/names.hpp"
@@ -17,26 +17,30 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kCertClientHelp = R"(
-  lockctl cert client alice --install     yours: into ~/.config/lockd, where lockctl finds it by itself
-  lockctl cert client ci                  for another machine: ci.crt and ci.key, to be copied there
+NAME becomes the certificate's common name (CN), which the servers use as the client's account. Use
+a separate name for each person or machine that needs its own permissions or audit entries.
 
-NAME is who the servers take the client for: 1 to 64 bytes without ':'. Give everybody who is to be told
-from others, a person or a machine, one of his own.)";
+Examples:
+  # Issue your own certificate and install it in ~/.config/lockd, where lockctl finds it
+  lockctl cert client alice --install
+
+  # Write ci.crt and ci.key, to be copied to another machine
+  lockctl cert client ci)";
 
 struct ClientOptions {
-  CertFolder folder;
+  CertDirectory directory;
   std::string name;
   pki::days lifetime;
   bool install, force;
 };
 
 std::string copy_steps(const ClientOptions& options, const IssuedFiles& issued) {
-  const std::string folder = ".config/lockd/";
-  return "# To the machine that is to have it, where lockctl finds it by itself:\n"
+  const std::string directory = ".config/lockd/";
+  return "# Copy the files to the client machine, where lockctl finds them automatically:\n"
          "ssh HOST mkdir -p .config/lockd\n" +
-         copy_line({options.folder.ca_certificate()}, "HOST", folder + "ca.crt") +
-         copy_line({issued.certificate_path}, "HOST", folder + "client.crt") +
-         copy_line({issued.key_path}, "HOST", folder + "client.key");
+         copy_line({options.directory.ca_certificate()}, "HOST", directory + "ca.crt") +
+         copy_line({issued.certificate_path}, "HOST", directory + "client.crt") +
+         copy_line({issued.key_path}, "HOST", directory + "client.key");
 }
 
 // Fails if replacing the file at `path` by `authorities` would drop a trusted CA.
@@ -49,37 +53,37 @@ base::Status check_installed_ca(const std::string& path, const std::string& auth
   const auto instead = pki::describe({path, authorities}).value();
   for (const auto& one : trusted.value()) {
     if (std::ranges::find(instead, one.name, &pki::Description::name) == instead.end()) {
-      return base::Error{path + " is there already, for servers of " + one.name +
-                         ", which this client would not trust any more: --force overwrites it"};
+      return base::Error{path + " already exists and trusts another CA, " + one.name +
+                         "; use --force to overwrite it and stop trusting that CA"};
     }
   }
   return base::Done{};
 }
 
 base::Status install_client(const ClientOptions& options, const IssuedFiles& issued) {
-  const auto folder = std::filesystem::path(issued.certificate_path).parent_path();
-  const auto authorities = pki::read_pem_file(options.folder.ca_certificate());
+  const auto directory = std::filesystem::path(issued.certificate_path).parent_path();
+  const auto authorities = pki::read_pem_file(options.directory.ca_certificate());
   if (!authorities) return authorities.failure();
-  const auto path = (folder / "ca.crt").string();
+  const auto path = (directory / "ca.crt").string();
   const auto trusted = check_installed_ca(path, authorities->text);
   if (!trusted && !options.force) return trusted;
   std::error_code error;
-  std::filesystem::create_directories(folder, error);
+  std::filesystem::create_directories(directory, error);
   if (error)
-    return base::Error{"cannot make the folder " + folder.string() + ": " + error.message(),
+    return base::Error{"cannot create directory " + directory.string() + ": " + error.message(),
                        base::ErrorCode::system};
   if (const auto written = write_issued({issued}, options.force); !written) return written;
   return write_files({{path, authorities->text}}, true);
 }
 
 int execute(const Global& global, const ClientOptions& options) {
-  const auto ca = options.folder.valid_ca();
+  const auto ca = options.directory.valid_ca();
   if (!ca) return fail(ca.failure());
-  auto stem = options.folder.file(file_stem(options.name));
+  auto stem = options.directory.file(file_stem(options.name));
   if (options.install) {
-    const auto folder = net::home_folder();
-    if (!folder) return fail(folder.failure());
-    stem = folder.value() + "/client";
+    const auto directory = net::home_folder();
+    if (!directory) return fail(directory.failure());
+    stem = directory.value() + "/client";
   }
   const IssuedFiles issued{stem + ".crt", stem + ".key", ca->issue_client(options.name, options.lifetime)};
   const auto written =
@@ -88,27 +92,28 @@ int execute(const Global& global, const ClientOptions& options) {
   print_notices(global, ca.value(), {issued}, options.lifetime);
   print_issued(global, {issued},
                options.install
-                   ? "# lockctl shows it to the servers from now on. What it may do there:\nlockctl access\n"
+                   ? "# lockctl now uses this certificate. To show its permissions:\nlockctl access\n"
                    : copy_steps(options, issued));
   return cli::kYes;
 }
 
 struct ClientFlags {
   std::string name;
-  CertFolder folder;
-  LifetimeFlag days;
+  CertDirectory directory;
+  LifetimeFlags lifetime;
   bool install = false, force = false;
 
   void declare(Flags& flags) {
-    flags.operand("NAME", name, "Whom the servers take the client for");
-    flags.toggle("--install", install, "For this user on this machine");
-    days.declare(flags, "How long it is valid (365)");
-    folder.declare(flags);
-    flags.toggle("--force", force, "Overwrite what is there, with a new key");
+    flags.operand("NAME", name, "Account name: 1 to 64 bytes, without ':'");
+    flags.toggle("--install", install, "Install it for the current user in ~/.config/lockd");
+    lifetime.declare(flags, "Validity period in days (default: 365)");
+    directory.declare(flags);
+    flags.toggle("--force,--replace", force, "Overwrite existing files, with a new key");
   }
   Action read(const Global& global) const {
     if (const auto checked = pki::check_client_name(name); !checked) throw UsageError(checked.error());
-    return action_for(global, ClientOptions{folder, name, days.read(kIssuedDays), install, force});
+    return action_for(global,
+                      ClientOptions{directory, name, lifetime.read_days(kIssuedDays), install, force});
   }
 };
 
@@ -116,7 +121,7 @@ struct ClientFlags {
 
 Verb cert_client_verb() {
   return {.name = "client",
-          .about = "A key and a certificate for a client",
+          .about = "Issue a client certificate and key",
           .help = kCertClientHelp,
           .declare = declare<ClientFlags>};
 }

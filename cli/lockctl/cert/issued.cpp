@@ -2,8 +2,7 @@
 
 #include "cli/common/shell_word.hpp"
 #include "cli/lockctl/cert/certificate_view.hpp"
-#include "cli/lockctl/cert/folder.hpp"
-#include "cli/lockctl/cert/new_files.hpp"
+#include "cli/lockctl/cert/directory.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 
 namespace lockctl {
@@ -17,18 +16,16 @@ pki::Description description_of(const std::string& path, const std::string& cert
 base::Status check_unused(const IssuedFiles& issued) {
   if (file_exists(issued.certificate_path)) {
     const auto file = pki::read_pem_file(issued.certificate_path);
-    const auto there = file ? pki::describe(file.value()) : file.failure();
-    const auto what = there ? ", for " + subject_of(there->front()) + " until " +
-                                  pki::date_of(there->front().period.not_after)
-                            : "";
-    return base::Error{issued.certificate_path + " is there already" + what +
-                       ": `lockctl cert renew` gives it another lifetime; --force makes a new one with a new "
-                       "key, and what uses the old key needs both"};
+    const auto existing = file ? pki::describe(file.value()) : file.failure();
+    const auto what = existing ? " (" + subject_of(existing->front()) + ", valid until " +
+                                     pki::date_of(existing->front().period.not_after) + ")"
+                               : "";
+    return base::Error{
+        issued.certificate_path + " already exists" + what +
+        "; extend it with `lockctl cert renew`, or use --force to replace both it and its key"};
   }
   if (!file_exists(issued.key_path)) return base::Done{};
-  return base::Error{issued.key_path +
-                     " is there already: with --force it is overwritten, and nothing brings a "
-                     "lost key back"};
+  return base::Error{issued.key_path + " already exists; use --force to overwrite the key permanently"};
 }
 
 }  // namespace
@@ -76,12 +73,13 @@ void print_notices(const Global& global, const pki::CertificateAuthority& ca,
   for (const auto& one : issued) {
     const auto certificate = description_of(one.certificate_path, one.credentials.certificate);
     print_notice(global.quiet, one.certificate_path + ": " + use_of(certificate) + " " +
-                                   subject_of(certificate) + ", until " +
+                                   subject_of(certificate) + ", valid until " +
                                    pki::date_of(certificate.period.not_after));
   }
   if (ca.ends() < pki::wall_now() + lifetime) {
-    print_notice(global.quiet, "the authority itself ends on " + pki::date_of(ca.ends()) +
-                                   ": `lockctl cert ca --renew` gives it another lifetime");
+    print_notice(global.quiet,
+                 "the CA expires on " + pki::date_of(ca.ends()) +
+                     ", which shortens these certificates; renew it with `lockctl cert ca --renew`");
   }
 }
 

@@ -18,7 +18,7 @@ struct IssuedFiles {
 // Returns the file name for a host or a client, without characters that are special in a path or to `scp`.
 std::string file_stem(const std::string& name);
 
-// Returns a command that copies files to the home folder on `host`, or to the path `as` below it.
+// Returns a command that copies files to the home directory on `host`, or to the path `as` below it.
 std::string copy_line(const std::vector<std::string>& files, const std::string& host,
                       const std::string& as = "");
 

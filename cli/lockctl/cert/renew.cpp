@@ -1,9 +1,9 @@
 // lockctl cert renew: extends the lifetime of issued certificates.
 #include "cli/common/exit_code.hpp"
+#include "cli/lockctl/args/lifetime_flags.hpp"
 #include "cli/lockctl/cert/cert.hpp"
-#include "cli/lockctl/cert/folder.hpp"
+#include "cli/lockctl/cert/directory.hpp"
 #include "cli/lockctl/cert/issued.hpp"
-#include "cli/lockctl/cert/new_files.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "net/pki/certificate.hpp"
 #include "net/tls/client_security.hpp"
@@ -12,14 +12,19 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kCertRenewHelp = R"(
-  lockctl cert renew                      all in this folder, and your own that --install has put in place
-  lockctl cert renew 10.0.0.1.crt         this one
+A renewed certificate keeps its subject, SANs and key, so only the .crt file has to be copied, and
+its private key does not have to be on this machine. To replace a compromised key, issue a new
+certificate instead: lockctl cert server HOST --force.
 
-For the same names, and with the same key: only the certificates have to be copied, and the keys need not
-be here. Where a key may have been read by others, make a new one: lockctl cert server HOST --force.)";
+Examples:
+  # Renew all certificates in this directory, and the one installed with --install
+  lockctl cert renew
+
+  # Renew one certificate
+  lockctl cert renew 10.0.0.1.crt)";
 
 struct RenewOptions {
-  CertFolder folder;
+  CertDirectory directory;
   std::vector<std::string> files;
   pki::days lifetime;
 };
@@ -37,12 +42,12 @@ base::Result<IssuedFiles> renewed_certificate(const pki::CertificateAuthority& c
 std::vector<IssuedFiles> renew_all(const Global& global, const pki::CertificateAuthority& ca,
                                    const RenewOptions& options) {
   std::vector<IssuedFiles> issued;
-  for (const auto& path : options.folder.issued()) {
+  for (const auto& path : options.directory.issued()) {
     auto one = renewed_certificate(ca, path, options.lifetime);
     if (one) {
       issued.push_back(std::move(one).value());
     } else {
-      print_notice(global.quiet, "left alone: " + one.error());
+      print_notice(global.quiet, "skipped: " + one.error());
     }
   }
   const auto own = net::home_folder();
@@ -65,48 +70,49 @@ base::Result<std::vector<IssuedFiles>> renew_given(const pki::CertificateAuthori
 }
 
 // Prints copy commands for servers only: the name of a client does not say where its certificate goes.
-std::string renewal_steps(const CertFolder& folder, const std::vector<IssuedFiles>& issued) {
-  std::string steps = "# The keys are the same. Copy each over the old one; nothing has to be restarted:\n";
+std::string renewal_steps(const CertDirectory& directory, const std::vector<IssuedFiles>& issued) {
+  std::string steps =
+      "# Copy each certificate over the old one. The keys are unchanged, and no restart is needed:\n";
   for (const auto& one : issued) {
     const auto certificate = pki::describe({one.certificate_path, one.credentials.certificate})->front();
     if (certificate.for_servers && !certificate.hosts.empty() && !certificate.hosts.front().starts_with('*'))
       steps += copy_line({one.certificate_path}, certificate.hosts.front());
   }
-  const auto trusted = pki::read_pem_file(folder.ca_certificate());
+  const auto trusted = pki::read_pem_file(directory.ca_certificate());
   const auto authorities = trusted ? pki::describe(trusted.value()) : trusted.failure();
   if (authorities && authorities->size() > 1)
-    steps += "# Once all are there, nobody needs the old authority:\nlockctl cert ca" + folder.flag() +
+    steps += "# After copying all of them, remove the old CA:\nlockctl cert ca" + directory.flag() +
              " --forget-old\n";
   return steps;
 }
 
 int execute(const Global& global, const RenewOptions& options) {
-  const auto ca = options.folder.valid_ca();
+  const auto ca = options.directory.valid_ca();
   if (!ca) return fail(ca.failure());
   const auto issued =
       options.files.empty() ? renew_all(global, ca.value(), options) : renew_given(ca.value(), options);
   if (!issued) return fail(issued.failure());
-  if (issued->empty()) return fail("there is nothing to renew: no certificate of this authority is here");
+  if (issued->empty()) return fail("nothing to renew: found no certificate signed by this CA");
   std::vector<NewFile> files;
   for (const auto& one : issued.value()) files.push_back({one.certificate_path, one.credentials.certificate});
   if (const auto written = write_files(files, true); !written) return fail(written.failure());
   print_notices(global, ca.value(), issued.value(), options.lifetime);
-  print_issued(global, issued.value(), renewal_steps(options.folder, issued.value()));
+  print_issued(global, issued.value(), renewal_steps(options.directory, issued.value()));
   return cli::kYes;
 }
 
 struct RenewCertificateFlags {
   std::vector<std::string> files;
-  CertFolder folder;
-  LifetimeFlag days;
+  CertDirectory directory;
+  LifetimeFlags lifetime;
 
   void declare(Flags& flags) {
-    flags.optional_operand("FILE", files, "Certificates; all if none is given");
-    days.declare(flags, "How long they are valid from now on (365)");
-    folder.declare(flags);
+    flags.optional_operand("FILE", files, "Certificates to renew (default: all)");
+    lifetime.declare(flags, "Validity period in days, from now (default: 365)");
+    directory.declare(flags);
   }
   Action read(const Global& global) const {
-    return action_for(global, RenewOptions{folder, files, days.read(kIssuedDays)});
+    return action_for(global, RenewOptions{directory, files, lifetime.read_days(kIssuedDays)});
   }
 };
 
@@ -114,7 +120,7 @@ struct RenewCertificateFlags {
 
 Verb cert_renew_verb() {
   return {.name = "renew",
-          .about = "Another lifetime for certificates, with their names and keys",
+          .about = "Renew certificates, keeping their names and keys",
           .help = kCertRenewHelp,
           .declare = declare<RenewCertificateFlags>};
 }

@@ -4,9 +4,10 @@
 #include "cli/common/exit_code.hpp"
 #include "cli/common/join.hpp"
 #include "cli/common/shell_word.hpp"
+#include "cli/lockctl/args/lifetime_flags.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/cert/cert.hpp"
-#include "cli/lockctl/cert/folder.hpp"
+#include "cli/lockctl/cert/directory.hpp"
 #include "cli/lockctl/cert/issued.hpp"
 #include "cli/lockctl/cert/server_host.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
@@ -15,41 +16,45 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kCertServerHelp = R"(
-  lockctl cert server 10.0.0.1 10.0.0.2 10.0.0.3        three machines, each with a key of its own
-  lockctl cert server --one lock1.example 10.0.0.1      one machine that is known by both
+Each HOST becomes a subject alternative name (SAN). Use the names or addresses that appear in
+--bootstrap, --join and --endpoints; a port may follow. A certificate is valid only for its SANs, so
+add localhost or 127.0.0.1 if local clients connect that way. A wildcard such as *.lockd.example
+matches one DNS label. The files are named after the host: 10.0.0.1.crt and 10.0.0.1.key.
 
-HOST is what others call the machine: what stands in --bootstrap, --join and --endpoints, where a port
-may follow. A certificate is for these alone, so name localhost or 127.0.0.1 too if clients on the
-machine itself use that. *.lockd.example is for every name with one word in the star's place.
+Examples:
+  # Issue a certificate and key for each of three servers
+  lockctl cert server 10.0.0.1 10.0.0.2 10.0.0.3
 
-The files are called after the host: 10.0.0.1.crt and 10.0.0.1.key.)";
+  # Issue one certificate with two SANs
+  lockctl cert server --one lock1.example 10.0.0.1)";
 
-constexpr std::uint16_t kUsualPort = 7101;
+constexpr std::uint16_t kExamplePort = 7101;
 
 struct ServerOptions {
-  CertFolder folder;
+  CertDirectory directory;
   std::vector<net::Endpoint> servers;
   pki::days lifetime;
   bool is_one, force;
 };
 
 // For a wildcard the user has to fill in the host.
-net::Endpoint place_of(const net::Endpoint& server) {
-  return {server.host.starts_with('*') ? "HOST" : server.host, server.port == 0 ? kUsualPort : server.port};
+net::Endpoint listen_address(const net::Endpoint& server) {
+  return {server.host.starts_with('*') ? "HOST" : server.host, server.port == 0 ? kExamplePort : server.port};
 }
 
 std::string next_steps(const ServerOptions& options, const std::vector<IssuedFiles>& issued) {
   const bool is_cluster = issued.size() > 1;
   std::vector<std::string> members;
-  for (const auto& server : options.servers) members.push_back(net::to_string(place_of(server)));
+  for (const auto& server : options.servers) members.push_back(net::to_string(listen_address(server)));
   const auto cluster =
       is_cluster ? " --bootstrap " + cli::shell_word(cli::join(members, ",")) : " --join HOST:PORT";
-  std::string copy = "# To each machine its own:\n";
-  std::string start = is_cluster ? "# Then, on each:\n" : "# Then, with any server of the cluster:\n";
+  std::string copy = "# Copy the files to each server:\n";
+  std::string start = is_cluster ? "# Then start lockd on each server:\n"
+                                 : "# Then start lockd; HOST:PORT is any server of the cluster:\n";
   for (std::size_t i = 0; i < issued.size(); ++i) {
     const auto stem = file_stem(options.servers[i].host);
-    copy += copy_line({options.folder.ca_certificate(), issued[i].certificate_path, issued[i].key_path},
-                      place_of(options.servers[i]).host);
+    copy += copy_line({options.directory.ca_certificate(), issued[i].certificate_path, issued[i].key_path},
+                      listen_address(options.servers[i]).host);
     start += "lockd --cert " + stem + ".crt --key " + stem +
              ".key --ca ca.crt --data /var/lib/lockd --listen " + cli::shell_word(members[i]) + cluster +
              "\n";
@@ -64,7 +69,7 @@ std::vector<IssuedFiles> issue_servers(const pki::CertificateAuthority& ca, cons
   for (const auto& server : options.servers) {
     hosts.push_back(server.host);
     if (options.is_one && hosts.size() < options.servers.size()) continue;
-    const auto stem = options.folder.file(file_stem(hosts.front()));
+    const auto stem = options.directory.file(file_stem(hosts.front()));
     issued.push_back({stem + ".crt", stem + ".key", ca.issue_server(hosts, options.lifetime)});
     hosts.clear();
   }
@@ -72,7 +77,7 @@ std::vector<IssuedFiles> issue_servers(const pki::CertificateAuthority& ca, cons
 }
 
 int execute(const Global& global, const ServerOptions& options) {
-  const auto ca = options.folder.valid_ca();
+  const auto ca = options.directory.valid_ca();
   if (!ca) return fail(ca.failure());
   const auto issued = issue_servers(ca.value(), options);
   if (const auto written = write_issued(issued, options.force); !written) return fail(written.failure());
@@ -99,20 +104,20 @@ std::vector<net::Endpoint> read_servers(const std::vector<std::string>& argument
 
 struct ServerCertificateFlags {
   std::vector<std::string> hosts;
-  CertFolder folder;
-  LifetimeFlag days;
+  CertDirectory directory;
+  LifetimeFlags lifetime;
   bool is_one = false, force = false;
 
   void declare(Flags& flags) {
-    flags.operand("HOST", hosts, "What others call the machine: a name or an address");
-    flags.toggle("--one", is_one, "All of them are one machine: one certificate");
-    days.declare(flags, "How long it is valid (365)");
-    folder.declare(flags);
-    flags.toggle("--force", force, "Overwrite what is there, with a new key");
+    flags.operand("HOST", hosts, "DNS name or IP address that clients and other servers connect to");
+    flags.toggle("--one", is_one, "Issue one certificate with all hosts as SANs");
+    lifetime.declare(flags, "Validity period in days (default: 365)");
+    directory.declare(flags);
+    flags.toggle("--force,--replace", force, "Overwrite existing files, with a new key");
   }
   Action read(const Global& global) const {
-    return action_for(global,
-                      ServerOptions{folder, read_servers(hosts), days.read(kIssuedDays), is_one, force});
+    return action_for(global, ServerOptions{directory, read_servers(hosts), lifetime.read_days(kIssuedDays),
+                                            is_one, force});
   }
 };
 
@@ -120,7 +125,7 @@ struct ServerCertificateFlags {
 
 Verb cert_server_verb() {
   return {.name = "server",
-          .about = "A key and a certificate for each server",
+          .about = "Issue a certificate and key for each server",
           .help = kCertServerHelp,
           .declare = declare<ServerCertificateFlags>};
 }

@@ -9,9 +9,9 @@ namespace {
 
 constexpr std::size_t kLabelBytesMax = 63;  // RFC 1035 §2.3.4
 
-base::Error no_host(std::string_view text, const std::string& why) {
-  return {"'" + std::string(text) + "' " + why +
-          ": give a host as the others know it, such as lock1.example or 10.0.0.1"};
+base::Error invalid_host(std::string_view text, const std::string& why) {
+  return {"invalid host '" + std::string(text) + "': " + why +
+          "; use a host that clients connect to, such as lock1.example or 10.0.0.1"};
 }
 
 bool is_label(std::string_view label) {
@@ -28,7 +28,7 @@ bool has_labels_only(std::string_view name) {
 }
 
 // Also accepts hosts without a port, such as `10.0.0.1`, `[::1]` and `::1`.
-base::Result<net::Endpoint> parse_place(const std::string& text) {
+base::Result<net::Endpoint> parse_host_and_port(const std::string& text) {
   if (auto endpoint = net::parse_endpoint(text)) return endpoint;
   for (const auto& completed : {text + ":1", "[" + text + "]:1"}) {
     if (const auto endpoint = net::parse_endpoint(completed)) return net::Endpoint{endpoint->host, 0};
@@ -40,23 +40,23 @@ base::Result<net::Endpoint> parse_place(const std::string& text) {
 
 base::Result<net::Endpoint> parse_server_host(std::string_view text) {
   if (std::ranges::any_of(text, [](char c) { return static_cast<unsigned char>(c) >= 0x80; })) {
-    return no_host(text,
-                   "has letters beyond ASCII, which a certificate has in the form that DNS knows, xn--…");
+    return invalid_host(text, "a non-ASCII name must be written in Punycode (xn--...)");
   }
   const bool wildcard = text.starts_with("*.");
-  auto place = parse_place(std::string(wildcard ? text.substr(2) : text));
-  if (!place) return no_host(text, "is no host");
-  auto& host = place->host;
+  auto endpoint = parse_host_and_port(std::string(wildcard ? text.substr(2) : text));
+  if (!endpoint) return invalid_host(text, "not a DNS name or IP address");
+  auto& host = endpoint->host;
   if (host == "0.0.0.0" || host == "::")
-    return no_host(text, "is every address of a machine, and none that others call");
-  if (pki::is_address(host)) return wildcard ? no_host(text, "has a wildcard before an address") : place;
+    return invalid_host(text, "the unspecified address is only for listening");
+  if (pki::is_address(host))
+    return wildcard ? invalid_host(text, "an IP address cannot have a wildcard") : endpoint;
   if (host.ends_with('.')) host.pop_back();
-  if (!has_labels_only(host)) return no_host(text, "is no name that DNS can have");
-  if (!wildcard) return place;
+  if (!has_labels_only(host)) return invalid_host(text, "not a valid DNS name");
+  if (!wildcard) return endpoint;
   if (host.find('.') == std::string::npos)
-    return no_host(text, "would be every name below " + host + ", which no client accepts");
+    return invalid_host(text, "TLS clients reject a wildcard for a top-level domain");
   host = "*." + host;
-  return place;
+  return endpoint;
 }
 
 }  // namespace lockctl

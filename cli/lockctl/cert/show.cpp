@@ -2,21 +2,31 @@
 #include <sys/stat.h>
 
 #include "cli/common/exit_code.hpp"
+#include "cli/common/shell_word.hpp"
 #include "cli/common/table.hpp"
 #include "cli/lockctl/cert/cert.hpp"
 #include "cli/lockctl/cert/certificate_view.hpp"
-#include "cli/lockctl/cert/folder.hpp"
+#include "cli/lockctl/cert/directory.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 
 namespace lockctl {
 namespace {
 
 constexpr const char* kCertShowHelp = R"(
-  lockctl cert show                          all in this folder
-  lockctl cert show /etc/lockd/server.crt    this one, whoever issued it
+This warns about certificates that expire within 30 days and have less than a third of their
+lifetime left. It also checks that the key next to a certificate (ci.key for ci.crt) matches it and
+is readable only by its owner.
 
-Says which end within a month, or are over, and which key beside its certificate, such as ci.key beside
-ci.crt, belongs to another or can be read by others. Exit 1: one of them is of no use now.)";
+Examples:
+  # List all certificates in this directory
+  lockctl cert show
+
+  # Show one certificate, from any CA
+  lockctl cert show /etc/lockd/server.crt
+
+Exit codes:
+  0  All certificates are valid
+  1  A certificate has expired, is not yet valid, or does not match its key)";
 
 struct ShownCertificate {
   std::string file;
@@ -33,24 +43,25 @@ std::string key_beside(const std::string& path) {
 bool check_key(const Global& global, const pki::PemFile& file, const std::string& path) {
   struct stat status {};
   if (::stat(path.c_str(), &status) == 0 && (status.st_mode & 077) != 0)
-    print_notice(global.quiet, path + " can be read by others: chmod 600 " + path);
+    print_notice(global.quiet,
+                 path + " is readable by other users; run `chmod 600 " + cli::shell_word(path) + "`");
   const auto key = pki::read_pem_file(path);
-  const auto belongs = key ? pki::is_key_of(key.value(), file) : key.failure();
-  if (belongs && belongs.value()) return true;
-  print_error(belongs ? path + " does not belong to " + file.path : belongs.error());
+  const auto matches = key ? pki::is_key_of(key.value(), file) : key.failure();
+  if (matches && matches.value()) return true;
+  print_error(matches ? path + " does not match " + file.path : matches.error());
   return false;
 }
 
 // Returns false if the certificate is not valid now.
 bool check_period(const Global& global, const ShownCertificate& shown, pki::Time now) {
   const auto [from, until] = shown.certificate.period;
-  const auto whole = shown.file + " (" + subject_of(shown.certificate) + ")";
-  if (until <= now) print_error(whole + " ended on " + pki::date_of(until));
+  const auto label = shown.file + " (" + subject_of(shown.certificate) + ")";
+  if (until <= now) print_error(label + " expired on " + pki::date_of(until));
   if (from > now)
-    print_error(whole + " begins on " + pki::date_of(from) + ": is this machine's clock right?");
+    print_error(label + " is not valid before " + pki::date_of(from) + "; check the system clock");
   if (ends_soon(shown.certificate, now)) {
-    print_notice(global.quiet, whole + " ends in " + std::to_string((until - now) / pki::days(1)) +
-                                   " days: `lockctl cert " +
+    print_notice(global.quiet, label + " expires in " + std::to_string((until - now) / pki::days(1)) +
+                                   " days; run `lockctl cert " +
                                    (shown.certificate.is_authority ? "ca --renew`" : "renew`"));
   }
   return from <= now && now < until;
@@ -70,7 +81,7 @@ void print_certificates(const Global& global, const std::vector<ShownCertificate
 int show_certificates(const Global& global, const std::vector<std::string>& paths) {
   const auto now = pki::wall_now();
   std::vector<ShownCertificate> all;
-  bool is_fit = true;
+  bool all_usable = true;
   for (const auto& path : paths) {
     const auto file = pki::read_pem_file(path);
     if (!file) return fail(file.failure());
@@ -78,29 +89,29 @@ int show_certificates(const Global& global, const std::vector<std::string>& path
     if (!certificates) return fail(certificates.failure());
     for (const auto& one : certificates.value()) all.push_back({path, one});
     const auto key = key_beside(path);
-    if (!key.empty()) is_fit &= check_key(global, file.value(), key);
+    if (!key.empty()) all_usable &= check_key(global, file.value(), key);
   }
   print_certificates(global, all, now);
-  for (const auto& one : all) is_fit &= check_period(global, one, now);
-  return is_fit ? cli::kYes : cli::kNo;
+  for (const auto& one : all) all_usable &= check_period(global, one, now);
+  return all_usable ? cli::kYes : cli::kNo;
 }
 
 struct ShowFlags {
   std::vector<std::string> files;
-  CertFolder folder;
+  CertDirectory directory;
 
   void declare(Flags& flags) {
     flags.optional_operand("FILE", files,
-                           "Certificates, or chains of them; all in the folder if none is given");
-    folder.declare(flags);
+                           "Certificates or certificate chains (default: all in the directory)");
+    directory.declare(flags);
   }
   Action read(const Global& global) const {
     return [global, *this] {
       auto paths = files;
-      if (paths.empty()) paths = folder.issued();
-      if (files.empty() && file_exists(folder.ca_certificate()))
-        paths.insert(paths.begin(), folder.ca_certificate());
-      if (paths.empty()) return fail("there is no certificate here: give a FILE, or --dir DIR");
+      if (paths.empty()) paths = directory.issued();
+      if (files.empty() && file_exists(directory.ca_certificate()))
+        paths.insert(paths.begin(), directory.ca_certificate());
+      if (paths.empty()) return fail("no certificates found; specify a FILE or --dir DIR");
       return show_certificates(global, paths);
     };
   }
@@ -110,9 +121,10 @@ struct ShowFlags {
 
 Verb cert_show_verb() {
   return {.name = "show",
-          .about = "Whose certificates these are, and until when",
+          .about = "Show the subject, expiry date and issuer of certificates",
           .help = kCertShowHelp,
-          .declare = declare<ShowFlags>};
+          .declare = declare<ShowFlags>,
+          .aliases = {"list", "ls"}};
 }
 
 }  // namespace lockctl

@@ -95,6 +95,32 @@ TEST_F(AccessVerb, MakesAKeyThatActsForItsAccountUntilItIsRevoked) {
   EXPECT_THAT(pool.err, HasSubstr("was revoked"));
 }
 
+TEST_F(AccessVerb, AcceptsAliasesOfItsSubcommandsAndFlags) {
+  administer("grant alias to lock alias/");
+  administer("check alias lock alias/a");
+  administer("key alias --days 2");
+  administer("key alias --ttl 48h");
+  const auto keys = json::parse(as("alice", "--output json access ls").out)["keys"];
+  EXPECT_EQ(std::ranges::count_if(keys,
+                                  [](const json& key) {
+                                    return key["account"] == "alias" &&
+                                           std::abs(key["left_ms"].get<double>() - 2 * 86400e3) < 600e3;
+                                  }),
+            2)
+      << keys;
+}
+
+TEST_F(AccessVerb, NamesTheVariableOfAnUnreadableCredential) {
+  for (const std::string variable : {"LOCKD_CERT", "LOCKD_KEY", "LOCKD_CA", "LOCKD_ACCESS_KEY_FILE"}) {
+    world::Environment variables = {
+        {"LOCKD_CERT", "ci.crt"}, {"LOCKD_KEY", "ci.key"}, {"LOCKD_CA", "ca.crt"}};
+    variables[variable] = "./missing";
+    EXPECT_THAT(shell("lockctl access", variables).err, HasSubstr("./missing (from " + variable + ")"));
+  }
+  EXPECT_THAT(shell("lockctl --ca ./missing access", {{"LOCKD_CA", "ca.crt"}}).err,
+              HasSubstr("cannot read ./missing: "));
+}
+
 TEST_F(AccessVerb, KnowsTheUserOfASocket) {
   const world::Environment by_socket = {{"LOCKD_ENDPOINTS", "unix:" + (place_ / "socket").string()}};
   const auto who = json::parse(shell("lockctl --output json access", by_socket).out);
@@ -124,7 +150,7 @@ TEST_F(AccessVerb, EnforcesAQuota) {
   EXPECT_EQ(as("ci", "acquire few/b").code, 0);
 }
 
-TEST_F(AccessVerb, AnothersTokenIsOfNoUse) {
+TEST_F(AccessVerb, RefusesTheTokenOfAnotherAccount) {
   administer("allow ci to lock shared/");
   administer("allow eve to lock,write,break shared/");
   const auto token = as("ci", "acquire shared/a").out;
@@ -187,12 +213,12 @@ TEST_F(AccessVerb, ReportsInvalidArguments) {
     EXPECT_THAT(end.err, HasSubstr(line));
     EXPECT_EQ(std::ranges::count(end.err, '\n'), 1) << end.err;
   };
-  expect("allow ci", "say what ci may do");
-  expect("allow ci to fly x", "'fly' is no right");
+  expect("allow ci", "missing permission for ci");
+  expect("allow ci to fly x", "unknown permission 'fly'");
   expect("allow '@' to see", "'@': an account has 1 to 128 bytes");
   expect("allow ci to see a//b", "empty part");
-  expect("key everybody", "is no account");
-  expect("quota few/ foo=2", "'foo=2': write locks=");
+  expect("key everybody", "is not an account");
+  expect("quota few/ foo=2", "invalid limit 'foo=2'");
   expect("revoke x", "'x' is not a number");
 }
 

@@ -1,4 +1,4 @@
-// Tests lockctl cert. Each test has its own folder.
+// Tests lockctl cert. Each test has its own directory.
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
@@ -100,7 +100,7 @@ TEST_F(Cert, IssuesOnePerServerAndPrintsTheNextSteps) {
   EXPECT_FALSE(fs::exists(at("10.0.0.9.crt")));
 }
 
-TEST_F(Cert, IsFoundGoodByOpensslToo) {
+TEST_F(Cert, IssuesCertificatesThatOpensslAccepts) {
   if (!world::installed_or_skip("openssl")) return;
   done("lockctl cert ca; lockctl cert server --one 10.0.0.1 lock1.example; lockctl cert client alice");
   const std::string verify = "openssl verify -x509_strict -CAfile ca.crt ";
@@ -114,11 +114,11 @@ TEST_F(Cert, IsFoundGoodByOpensslToo) {
 TEST_F(Cert, OverwritesNothingUnlessForced) {
   done("lockctl cert ca; lockctl cert server a b; lockctl cert client c");
   const auto before = text("ca.key") + text("a.key") + text("a.crt") + text("c.key");
-  EXPECT_THAT(refused("lockctl cert ca"), HasSubstr("ca.crt is there already: --renew gives it another"));
+  EXPECT_THAT(refused("lockctl cert ca"), HasSubstr("ca.crt already exists; use --renew"));
   EXPECT_THAT(refused("lockctl cert server new a"),
-              AllOf(HasSubstr("a.crt is there already, for a until 20"), HasSubstr("lockctl cert renew")));
+              AllOf(HasSubstr("a.crt already exists (a, valid until 20"), HasSubstr("lockctl cert renew")));
   EXPECT_FALSE(fs::exists(at("new.crt")));
-  EXPECT_THAT(refused("rm c.crt; lockctl cert client c"), HasSubstr("c.key is there already"));
+  EXPECT_THAT(refused("rm c.crt; lockctl cert client c"), HasSubstr("c.key already exists"));
   EXPECT_EQ(text("ca.key") + text("a.key") + text("a.crt") + text("c.key"), before);
   done("lockctl cert server a --force");
   EXPECT_THAT(before, testing::Not(HasSubstr(text("a.key"))));
@@ -144,8 +144,8 @@ TEST_F(Cert, ReplacesTheCaInThreeSteps) {
   ASSERT_EQ(trusted().size(), 2u);
   EXPECT_EQ(issuer(), trusted()[1].name);
   EXPECT_EQ(mode("ca.key.old"), 0600u);
-  EXPECT_THAT(refused("lockctl cert ca --replace"), HasSubstr("another replacement is under way"));
-  EXPECT_THAT(refused("lockctl cert ca --forget-old"), HasSubstr("a.crt is still of lockd authority"));
+  EXPECT_THAT(refused("lockctl cert ca --replace"), HasSubstr("a CA rotation is already in progress"));
+  EXPECT_THAT(refused("lockctl cert ca --forget-old"), HasSubstr("a.crt is still signed by lockd authority"));
   EXPECT_THAT(done("lockctl cert renew"), HasSubstr("\nlockctl cert ca --forget-old\n"));
   done("lockctl cert ca --forget-old");
   ASSERT_EQ(trusted().size(), 1u);
@@ -157,7 +157,7 @@ TEST_F(Cert, ReplacesTheCaInThreeSteps) {
 TEST_F(Cert, RenewsAnExpiredCa) {
   write_ca(pki::days(11), pki::days(10));
   EXPECT_THAT(refused("lockctl cert server a"),
-              AllOf(HasSubstr("the authority of ca.crt ended on"), HasSubstr("`lockctl cert ca --renew`")));
+              AllOf(HasSubstr("the CA in ca.crt expired on"), HasSubstr("`lockctl cert ca --renew`")));
   done("lockctl cert ca --renew; lockctl cert server a; lockctl cert show");
 }
 
@@ -166,20 +166,18 @@ TEST_F(Cert, InstallsAClientWhereLockctlFindsIt) {
   EXPECT_EQ(mode("config/lockd/client.key"), 0600u);
   EXPECT_EQ(text("config/lockd/ca.crt"), text("one/ca.crt"));
   EXPECT_THAT(refused("lockctl cert client alice --install --dir one"),
-              HasSubstr("client.crt is there already"));
+              HasSubstr("client.crt already exists"));
   // A successor CA may be installed too, but not the CA of another cluster.
-  done(
-      "rm config/lockd/client.*; lockctl cert ca --replace --dir one; lockctl cert client bob --install "
-      "--dir "
-      "one");
+  done("rm config/lockd/client.*; lockctl cert ca --replace --dir one");
+  done("lockctl cert client bob --install --dir one");
   EXPECT_EQ(text("config/lockd/ca.crt"), text("one/ca.crt"));
   done("rm config/lockd/client.*; lockctl cert ca --dir two");
   EXPECT_THAT(refused("lockctl cert client bob --install --dir two"),
-              HasSubstr("config/lockd/ca.crt is there already, for servers of lockd authority"));
+              HasSubstr("config/lockd/ca.crt already exists and trusts another CA, lockd authority"));
   EXPECT_FALSE(fs::exists(at("config/lockd/client.key")));
 }
 
-TEST_F(Cert, ShowsWhoseTheyAreAndWhatIsWrong) {
+TEST_F(Cert, ShowsSubjectsAndProblems) {
   write_ca(pki::days(0), pki::days(3650));
   done("lockctl cert server a b; lockctl cert client c --days 100");
   const auto json = nlohmann::json::parse(done("lockctl cert show a.crt --output json"));
@@ -192,32 +190,41 @@ TEST_F(Cert, ShowsWhoseTheyAreAndWhatIsWrong) {
                                                    now() - 80 * 24h - 1h);
   write("c.crt", old->issue_client("c", pki::days(100)).certificate);
   EXPECT_THAT(shell("lockctl cert show c.crt").err,
-              HasSubstr("c.crt (c) ends in 19 days: `lockctl cert renew`"));
+              HasSubstr("c.crt (c) expires in 19 days; run `lockctl cert renew`"));
   write("c.crt", old->issue_client("c", pki::days(79)).certificate);
-  EXPECT_THAT(refused("rm c.key; lockctl cert show c.crt", 1), HasSubstr("c.crt (c) ended on"));
-  EXPECT_THAT(refused("cp b.key a.key; lockctl cert show a.crt", 1),
-              HasSubstr("a.key does not belong to a.crt"));
+  EXPECT_THAT(refused("rm c.key; lockctl cert show c.crt", 1), HasSubstr("c.crt (c) expired on"));
+  EXPECT_THAT(refused("cp b.key a.key; lockctl cert show a.crt", 1), HasSubstr("a.key does not match a.crt"));
   EXPECT_THAT(shell("chmod 644 b.key; lockctl cert show b.crt").err,
-              HasSubstr("b.key can be read by others"));
+              HasSubstr("b.key is readable by other users"));
 }
 
-TEST_F(Cert, SaysInOneLineWhatIsWrong) {
-  EXPECT_THAT(refused("lockctl cert server a"), HasSubstr("there is no ca.crt: `lockctl cert ca` makes"));
-  EXPECT_THAT(refused("lockctl cert show"), HasSubstr("there is no certificate here"));
+TEST_F(Cert, ReportsEachErrorInOneLine) {
+  EXPECT_THAT(refused("lockctl cert server a"),
+              HasSubstr("ca.crt does not exist; create one with `lockctl cert ca`"));
+  EXPECT_THAT(refused("lockctl cert show"), HasSubstr("no certificates found"));
   done("lockctl cert ca");
   EXPECT_THAT(refused("lockctl cert server bücher.example", 2), HasSubstr("xn--"));
-  EXPECT_THAT(refused("lockctl cert server \"$unset\"", 2), HasSubstr("'' is no host"));
-  EXPECT_THAT(refused("lockctl cert server a,,b", 2), HasSubstr("'' is no host"));
+  EXPECT_THAT(refused("lockctl cert server \"$unset\"", 2), HasSubstr("invalid host ''"));
+  EXPECT_THAT(refused("lockctl cert server a,,b", 2), HasSubstr("invalid host ''"));
   EXPECT_THAT(refused("lockctl cert server", 2), HasSubstr("HOST is missing"));
-  EXPECT_THAT(refused("lockctl cert client unix:alice", 2), HasSubstr("':' marks the users"));
+  EXPECT_THAT(refused("lockctl cert client unix:alice", 2), HasSubstr("':' is reserved"));
   EXPECT_THAT(refused("lockctl cert client a --days 0", 2), HasSubstr("--days: give 1 to 36500, not 0"));
-  EXPECT_THAT(refused("lockctl cert ca --renew --replace", 2), HasSubstr("contradict each other"));
+  EXPECT_THAT(refused("lockctl cert ca --renew --replace", 2), HasSubstr("cannot be used together"));
   EXPECT_THAT(refused("lockctl cert", 2), HasSubstr("which of ca, server, client, renew and show?"));
-  EXPECT_THAT(refused("lockctl cert show ca.key"), HasSubstr("ca.key holds a private key"));
-  EXPECT_THAT(refused("lockctl cert ca --dir /proc/none"), HasSubstr("cannot make the folder /proc/none"));
+  EXPECT_THAT(refused("lockctl cert show ca.key"), HasSubstr("ca.key contains a private key"));
+  EXPECT_THAT(refused("lockctl cert ca --dir /proc/none"), HasSubstr("cannot create directory /proc/none"));
 }
 
-TEST_F(Cert, LeavesNothingBehindOnAFullDisk) {
+TEST_F(Cert, AcceptsTheFlagNamesOfOtherSubcommands) {
+  done("lockctl cert ca && lockctl cert client a && lockctl cert client a --replace --ttl 40d");
+  const auto shown = nlohmann::json::parse(done("lockctl cert ls a.crt --output json"));
+  EXPECT_NEAR(shown["left_ms"].get<double>(), 40 * 86400e3, 600e3);
+  EXPECT_THAT(refused("lockctl cert client b --lasts 36h", 2), HasSubstr("whole number of days"));
+  EXPECT_THAT(refused("lockctl cert client b --lasts 36501d", 2), HasSubstr("from 1d to 36500d"));
+  EXPECT_THAT(refused("lockctl cert client b --lasts 1d --days 1", 2), HasSubstr("cannot be used together"));
+}
+
+TEST_F(Cert, LeavesNoFilesOnAFullDisk) {
   fs::create_directory(at("disk"));
   if (::mount("tmpfs", at("disk").c_str(), "tmpfs", 0, "size=16k") != 0)
     GTEST_SKIP() << "mounting needs root";

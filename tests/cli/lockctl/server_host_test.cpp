@@ -13,7 +13,7 @@ std::string host_of(const std::string& text) {
   return host ? host->host : host.error();
 }
 
-TEST(ServerHost, IsTakenFromWhatPeoplePaste) {
+TEST(ServerHost, IsExtractedFromEndpointsAndUrls) {
   EXPECT_EQ(host_of("10.0.0.1"), "10.0.0.1");
   EXPECT_EQ(host_of("10.0.0.1:7101"), "10.0.0.1");
   EXPECT_EQ(host_of(" http://Lock1.Example:7101/"), "lock1.example");
@@ -28,21 +28,21 @@ TEST(ServerHost, IsTakenFromWhatPeoplePaste) {
 
 TEST(ServerHost, IsRefusedWithAReason) {
   EXPECT_THAT(host_of(""),
-              HasSubstr("'' is no host: give a host as the others know it, such as lock1.example"));
+              HasSubstr("invalid host '': not a DNS name or IP address; use a host that clients connect to"));
   EXPECT_THAT(host_of("bücher.example"), HasSubstr("xn--"));
-  EXPECT_THAT(host_of("10.0.0.300"), HasSubstr("is no host"));
-  EXPECT_THAT(host_of("0.0.0.0:7101"), HasSubstr("is every address of a machine"));
-  EXPECT_THAT(host_of("[::]:7101"), HasSubstr("is every address of a machine"));
-  EXPECT_THAT(host_of("a b"), HasSubstr("is no host"));
-  EXPECT_THAT(host_of("a/b"), HasSubstr("is no host"));
-  EXPECT_THAT(host_of("a..b"), HasSubstr("is no name that DNS can have"));
-  EXPECT_THAT(host_of("a-.example"), HasSubstr("is no name that DNS can have"));
-  EXPECT_THAT(host_of(std::string(64, 'a') + ".example"), HasSubstr("is no name that DNS can have"));
-  EXPECT_THAT(host_of("*"), HasSubstr("is no host"));
-  EXPECT_THAT(host_of("*.com"), HasSubstr("would be every name below com"));
-  EXPECT_THAT(host_of("*.10.0.0.1"), HasSubstr("has a wildcard before an address"));
-  EXPECT_THAT(host_of("a*.lockd.example"), HasSubstr("is no host"));
-  EXPECT_THAT(host_of("a,DNS:b"), HasSubstr("is no host"));
+  EXPECT_THAT(host_of("10.0.0.300"), HasSubstr("not a DNS name or IP address"));
+  EXPECT_THAT(host_of("0.0.0.0:7101"), HasSubstr("the unspecified address"));
+  EXPECT_THAT(host_of("[::]:7101"), HasSubstr("the unspecified address"));
+  EXPECT_THAT(host_of("a b"), HasSubstr("not a DNS name or IP address"));
+  EXPECT_THAT(host_of("a/b"), HasSubstr("not a DNS name or IP address"));
+  EXPECT_THAT(host_of("a..b"), HasSubstr("not a valid DNS name"));
+  EXPECT_THAT(host_of("a-.example"), HasSubstr("not a valid DNS name"));
+  EXPECT_THAT(host_of(std::string(64, 'a') + ".example"), HasSubstr("not a valid DNS name"));
+  EXPECT_THAT(host_of("*"), HasSubstr("not a DNS name or IP address"));
+  EXPECT_THAT(host_of("*.com"), HasSubstr("wildcard for a top-level domain"));
+  EXPECT_THAT(host_of("*.10.0.0.1"), HasSubstr("an IP address cannot have a wildcard"));
+  EXPECT_THAT(host_of("a*.lockd.example"), HasSubstr("not a DNS name or IP address"));
+  EXPECT_THAT(host_of("a,DNS:b"), HasSubstr("not a DNS name or IP address"));
 }
 
 }  // namespace

@@ -1,8 +1,6 @@
-// The folder that holds a CA and the certificates that it has issued.
+// Finds and writes the files of a CA and of the certificates that it has issued.
 #pragma once
 
-#include <chrono>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -11,8 +9,8 @@
 
 namespace lockctl {
 
-struct CertFolder {
-  std::string path;  // empty for the current folder
+struct CertDirectory {
+  std::string path;  // empty for the current directory
 
   void declare(Flags& flags);
   std::string file(const std::string& name) const;
@@ -28,17 +26,21 @@ struct CertFolder {
   std::vector<std::string> issued() const;
 };
 
-// The flag --days.
-struct LifetimeFlag {
-  std::optional<std::uint32_t> given;
-
-  void declare(Flags& flags, const char* about);
-  // Throws UsageError.
-  pki::days read(int otherwise) const;
-};
 constexpr int kCaDays = 3650;
 constexpr int kIssuedDays = 365;
 
 bool file_exists(const std::string& path);
+
+enum class Access { all, owner };
+
+struct NewFile {
+  std::string path;
+  std::string text;
+  Access access = Access::all;
+};
+
+// Each file is staged with its access mode and synced, and only then are all renamed, so an earlier failure
+// changes nothing. Unless `replace` is set, a file that has appeared meanwhile is kept and the call fails.
+base::Status write_files(const std::vector<NewFile>& files, bool replace);
 
 }  // namespace lockctl

@@ -71,9 +71,9 @@ int add_groups(const Global& global, std::uint32_t count, Within within) {
   const auto last = added.group.value, first = last + 1 - count;
   for (auto group = first; group <= last && global.output == Output::json; ++group)
     print(json_object({{"group", group}}));
-  print_notice(global.quiet,
-               count == 1 ? group_named(added.group) + " is there"
-                          : "groups " + std::to_string(first) + " to " + std::to_string(last) + " are there");
+  print_notice(global.quiet, count == 1
+                                 ? "added " + group_named(added.group)
+                                 : "added groups " + std::to_string(first) + " to " + std::to_string(last));
   return cli::kYes;
 }
 
@@ -90,9 +90,8 @@ int spread_names(const Global& global, std::uint32_t parts, Within within) {
   if (const int code = list_names(global, names); code != cli::kYes) return code;
   auto begins = lock::split_points(names, parts, kLeewayPercent);
   if (begins.size() + 1 < parts) {
-    return fail("there are too few names for " + std::to_string(parts) +
-                    " groups: " + std::to_string(names.size()) +
-                    " are in use; `lockctl groups move` takes names that are still to come",
+    return fail("too few names for " + std::to_string(parts) + " groups: " + std::to_string(names.size()) +
+                    " in use; to assign future names, use `lockctl groups add` and `lockctl groups move`",
                 cli::kNo);
   }
   if (now.groups.size() < spared + parts) {
@@ -106,8 +105,8 @@ int spread_names(const Global& global, std::uint32_t parts, Within within) {
     const lock::MoveNames move{{begins[part], begins[part + 1]}, now.groups.at(spared + part).id};
     if (const int code = move_names(global, move, within); code != cli::kYes) return code;
   }
-  print_notice(global.quiet, parts == 1 ? "all names live in one group"
-                                        : "names live in " + std::to_string(parts) + " groups");
+  print_notice(global.quiet, parts == 1 ? "moved all names to one group"
+                                        : "spread the names over " + std::to_string(parts) + " groups");
   return cli::kYes;
 }
 
@@ -116,24 +115,25 @@ int split_group(const Global& global, const std::string& name, Within within) {
   if (const int code = list_groups(global, now); code != cli::kYes) return code;
   const auto has_it = [&](const lock::KeyRange& names) { return lock::contains(names, name); };
   const auto from = std::ranges::find_if(
-      now.groups, [&](const auto& its) { return std::ranges::any_of(its.names, has_it); });
-  if (from == now.groups.end()) return fail(name + " is on its way to another group; try again", cli::kNo);
+      now.groups, [&](const auto& view) { return std::ranges::any_of(view.names, has_it); });
+  if (from == now.groups.end())
+    return fail("cannot split at " + name + ": it is being moved to another group; try again", cli::kNo);
   if (from->names.front().first == name) {
-    print_notice(global.quiet, group_named(from->id) + " begins there already");
+    print_notice(global.quiet, group_named(from->id) + " already starts at that name");
     return cli::kYes;
   }
   std::vector<lock::KeyRange> ranges(std::ranges::find_if(from->names, has_it), from->names.end());
   ranges.front().first = name;
   const auto empty = std::ranges::find_if(
-      now.groups, [](const auto& its) { return its.id && its.names.empty() && !its.leader.empty(); });
+      now.groups, [](const auto& view) { return view.id && view.names.empty() && !view.leader.empty(); });
   lock::GroupAdded to{empty == now.groups.end() ? base::GroupId() : empty->id};
   if (const int code = to.group ? cli::kYes : send_admin(global, lock::AddGroup{}, within, &to);
       code != cli::kYes)
     return code;
   if (const int code = move_ranges(global, ranges, to.group, within); code != cli::kYes) return code;
   if (global.output == Output::json) print(json_object({{"group", to.group.value}}));
-  print_notice(global.quiet, group_named(to.group) + " has the names of " + group_named(from->id) + " from " +
-                                 name + " on");
+  print_notice(global.quiet, "split " + group_named(from->id) + " at " + name + "; the upper part is now " +
+                                 group_named(to.group));
   return cli::kYes;
 }
 
@@ -142,12 +142,12 @@ int merge_groups(const Global& global, base::GroupId from, base::GroupId into, W
   if (const int code = list_groups(global, now); code != cli::kYes) return code;
   for (const auto group : {from, into}) {
     if (std::ranges::count(now.groups, group, &lock::GroupView::id) == 0)
-      return fail("there is no " + group_named(group), cli::kNo);
+      return fail(group_named(group) + " does not exist; see `lockctl groups`", cli::kNo);
   }
   const auto& names = std::ranges::find(now.groups, from, &lock::GroupView::id)->names;
   if (const int code = move_ranges(global, names, into, within); code != cli::kYes) return code;
   print_notice(global.quiet, names.empty() ? group_named(from) + " has no names"
-                                           : group_named(into) + " has the names of " + group_named(from));
+                                           : "merged " + group_named(from) + " into " + group_named(into));
   return cli::kYes;
 }
 
@@ -163,22 +163,24 @@ int place_group(const Global& global, const lock::PlaceReplicas& place, Within w
     const auto view = std::ranges::find(now.groups, place.group, &lock::GroupView::id);
     if (!now.moving.contains(place.group) && view != now.groups.end()) {
       if (view->servers == place.servers) break;
-      return fail(group_named(place.group) + " was placed anew meanwhile, on servers " +
-                      lock::list_of(view->servers) + ": lockctl audit --all says why",
+      return fail(group_named(place.group) + " was meanwhile moved to servers " +
+                      lock::list_of(view->servers) + "; see `lockctl audit --all` for the reason",
                   cli::kNo);
     }
     if (net::now() >= until)
-      return fail(group_named(place.group) + " is still on its way to" + where, cli::kNotInTime);
+      return fail("timed out: " + group_named(place.group) + " is still moving to" + where +
+                      "; check with `lockctl groups`",
+                  cli::kNotInTime);
   }
-  print_notice(global.quiet, group_named(place.group) + " is on" + where);
+  print_notice(global.quiet, group_named(place.group) + " is now on" + where);
   return cli::kYes;
 }
 
 int lead_group(const Global& global, const lock::TransferLeadership& transfer, Within within) {
   if (const int code = send_admin<lock::Transferred>(global, transfer, within); code != cli::kYes)
     return code;
-  print_notice(global.quiet,
-               "server " + std::to_string(transfer.to.value) + " leads " + group_named(transfer.group));
+  print_notice(global.quiet, "server " + std::to_string(transfer.to.value) + " is now the leader of " +
+                                 group_named(transfer.group));
   return cli::kYes;
 }
 

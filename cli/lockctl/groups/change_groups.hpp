@@ -10,6 +10,15 @@
 
 namespace lockctl {
 
+// Ends the help of each subcommand that changes the groups.
+inline constexpr const char* kGroupChangeExitCodes = R"(
+
+Exit codes:
+  0    The change was applied, or was already in effect
+  1    The servers refused the change
+  120  Outcome unknown: the change may or may not have been applied
+  124  Timed out)";
+
 // The timeout of each step. nullopt means Global::timeout.
 using Within = std::optional<base::Duration>;
 

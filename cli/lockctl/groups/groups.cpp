@@ -15,25 +15,94 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kGroupsHelp = R"(
-  lockctl groups                    which groups there are, where each is, and which names it has
-  lockctl groups set --max 8        the cluster may split into 8 by itself; see lockctl groups set --help
-  lockctl groups spread 8           names live in 8 groups from now on, about as many in each
-  lockctl groups spread 1           all names live in one group again
-  lockctl groups split m            what its group has from m on goes to another
-  lockctl groups merge 3 2          group 2 gets all names of group 3
-  lockctl groups add [COUNT]        one more, or so many, without names yet
-  lockctl groups move builds/ 2     names that begin with builds/ live in group 2 from now on
-  lockctl groups place 2 4 5 6      group 2 is on servers 4, 5 and 6 from now on
-  lockctl groups lead 2 5           server 5 leads group 2
+Sharding divides the names into ranges, each owned by one Raft group (shard) with its own log and
+leader. One group is enough until its leader is CPU-bound; see docs/groups.md. Holds, wait queues
+and status records move with their names while they are in use. Without a subcommand, this lists
+the groups.
 
-One group is enough until its leader's processor is busy: docs/groups.md. Holds, queues and records go along
-while they are in use. All keys of `lockctl kv` stay together: lockctl groups move kv: 2
+Examples:
+  # List the groups with their leaders, servers and name ranges
+  lockctl groups
 
-Exit codes: 0 done, or so already; 1 refused by the servers, who say why; 120 nobody knows whether it was
-done (ask again: but for `add`, nothing is done twice); 124 not in time. As JSON `groups` prints a line
-for each: group, leader (its address), servers, sessions, locks (held or waited for), records (and keys; all
-three null where it doesn't answer), names (a list of first and end: from the one on and before the other;
-empty: from the beginning, to the end). `add` and `split` print group, the others nothing.)";
+  # Let the cluster split and merge automatically, up to 8 groups
+  lockctl groups set --max 8
+
+  # Spread the existing names evenly over 8 groups
+  lockctl groups spread 8
+
+JSON output:
+  One object per group: group, leader (its address), servers, sessions, locks (held or waited for),
+  records (including keys), names. The three counts are null if the group does not respond. Each
+  range in names has first (inclusive) and end (exclusive); an empty string means unbounded.)";
+
+constexpr const char* kGroupsListHelp = R"(
+This is the same as `lockctl groups` without a subcommand, and has the same JSON output.
+
+Examples:
+  # List the groups with their leaders, servers and name ranges
+  lockctl groups list)";
+
+constexpr const char* kGroupsSpreadHelp = R"(
+This adds groups as needed and gives each about the same number of the names that are in use.
+
+Examples:
+  # Shard the names over 8 groups
+  lockctl groups spread 8
+
+  # Go back to a single group
+  lockctl groups spread 1)";
+
+constexpr const char* kGroupsSplitHelp = R"(
+The names from NAME on move from their group to an empty group, which is added if there is none.
+
+Examples:
+  # Split the group that owns the name m
+  lockctl groups split m
+
+JSON output:
+  One object: group (the group that received the names).)";
+
+constexpr const char* kGroupsMergeHelp = R"(
+The emptied group stays idle until a split reuses it.
+
+Examples:
+  # Move all names of group 3 to group 2
+  lockctl groups merge 3 2)";
+
+constexpr const char* kGroupsAddHelp = R"(
+A new group owns no names until `lockctl groups move` assigns some. Repeating this command adds more
+groups, so check `lockctl groups` after exit code 120. The other subcommands are safe to repeat.
+
+Examples:
+  # Add one group
+  lockctl groups add
+
+JSON output:
+  One object per new group: group.)";
+
+constexpr const char* kGroupsMoveHelp = R"(
+The move also applies to names that are created later. All keys of `lockctl kv` stay in one group.
+
+Examples:
+  # Move the names that start with builds/ to group 2
+  lockctl groups move builds/ 2
+
+  # Move the key-value store to group 2
+  lockctl groups move kv: 2)";
+
+constexpr const char* kGroupsPlaceHelp = R"(
+By default every group is on all voting servers; change that with `lockctl groups set --replicas`.
+
+Examples:
+  # Put the replicas of group 2 on servers 4, 5 and 6
+  lockctl groups place 2 4 5 6)";
+
+constexpr const char* kGroupsLeadHelp = R"(
+The cluster may rebalance leaders later, unless `lockctl groups set --manual` is in effect.
+
+Examples:
+  # Make server 5 the leader of group 2
+  lockctl groups lead 2 5)";
 
 std::vector<std::string> row_of(const lock::GroupView& group, const lock::Groups& all) {
   std::string names;
@@ -75,7 +144,7 @@ int execute(const Global& global, const ListGroups& list) {
 constexpr auto kGroupsMax = static_cast<std::uint32_t>(lock::kGroups);
 
 base::GroupId read_group(const std::string& text) {
-  return base::GroupId(read_number<std::uint32_t>("the group", text, 0, kGroupsMax - 1));
+  return base::GroupId(read_number<std::uint32_t>("GROUP", text, 0, kGroupsMax - 1));
 }
 
 // Parses a name or a prefix. The servers validate boundaries among keys.
@@ -100,7 +169,7 @@ struct WaitFlag {
   std::string wait;
 
   void declare_wait(Flags& flags) {
-    flags.value("-w,--wait", wait, "DUR", "At most so long for each step (--timeout)");
+    flags.value("-w,--wait", wait, "DURATION", "Timeout for each step (default: the value of --timeout)");
   }
   std::optional<base::Duration> read_wait() const { return read_maybe_duration("-w", wait); }
 };
@@ -109,14 +178,13 @@ struct AddFlags : WaitFlag {
   std::string count;
 
   void declare(Flags& flags) {
-    flags.optional_operand("COUNT", count, "How many; 1 unless given");
+    flags.optional_operand("COUNT", count, "Number of groups to add (default: 1)");
     declare_wait(flags);
   }
   Action read(const Global& global) const {
-    const auto at_most = read_wait();
-    const auto how_many =
-        count.empty() ? 1 : read_number<std::uint32_t>("the count", count, 1, kGroupsMax - 1);
-    return [global, how_many, at_most] { return add_groups(global, how_many, at_most); };
+    const auto timeout = read_wait();
+    const auto number = count.empty() ? 1 : read_number<std::uint32_t>("COUNT", count, 1, kGroupsMax - 1);
+    return [global, number, timeout] { return add_groups(global, number, timeout); };
   }
 };
 
@@ -124,18 +192,18 @@ struct MoveFlags : WaitFlag {
   std::string prefix, group;
 
   void declare(Flags& flags) {
-    flags.operand("PREFIX", prefix, "Names that begin with it; '' for all");
-    flags.operand("GROUP", group, "As `lockctl groups` shows it");
+    flags.operand("PREFIX", prefix, "Name prefix; '' for all names, kv: for all keys");
+    flags.operand("GROUP", group, "Group id, as listed by `lockctl groups`");
     declare_wait(flags);
   }
   Action read(const Global& global) const {
-    const auto at_most = read_wait();
+    const auto timeout = read_wait();
     const auto to = read_group(group);
     const lock::MoveNames move{lock::beginning_with(read_boundary(global, prefix)), to};
-    return [global, move, at_most] {
-      const int code = move_names(global, move, at_most);
+    return [global, move, timeout] {
+      const int code = move_names(global, move, timeout);
       if (code == cli::kYes)
-        print_notice(global.quiet, "group " + std::to_string(move.to.value) + " has these names");
+        print_notice(global.quiet, "moved the names to group " + std::to_string(move.to.value));
       return code;
     };
   }
@@ -145,13 +213,13 @@ struct SpreadFlags : WaitFlag {
   std::string count;
 
   void declare(Flags& flags) {
-    flags.operand("COUNT", count, "In how many groups");
+    flags.operand("COUNT", count, "Number of groups");
     declare_wait(flags);
   }
   Action read(const Global& global) const {
-    const auto at_most = read_wait();
-    const auto parts = read_number<std::uint32_t>("the count", count, 1, kGroupsMax);
-    return [global, parts, at_most] { return spread_names(global, parts, at_most); };
+    const auto timeout = read_wait();
+    const auto parts = read_number<std::uint32_t>("COUNT", count, 1, kGroupsMax);
+    return [global, parts, timeout] { return spread_names(global, parts, timeout); };
   }
 };
 
@@ -159,12 +227,12 @@ struct SplitFlags : WaitFlag {
   std::string name;
 
   void declare(Flags& flags) {
-    flags.operand("NAME", name, "The first that goes, or what it begins with");
+    flags.operand("NAME", name, "Split point: the first name or prefix to move");
     declare_wait(flags);
   }
   Action read(const Global& global) const {
     const auto first = read_boundary(global, name);
-    return [global, first, at_most = read_wait()] { return split_group(global, first, at_most); };
+    return [global, first, timeout = read_wait()] { return split_group(global, first, timeout); };
   }
 };
 
@@ -172,14 +240,14 @@ struct MergeFlags : WaitFlag {
   std::string from, into;
 
   void declare(Flags& flags) {
-    flags.operand("GROUP", from, "That gives its names away");
-    flags.operand("INTO", into, "The group that gets them");
+    flags.operand("GROUP", from, "Source group");
+    flags.operand("INTO", into, "Destination group");
     declare_wait(flags);
   }
   Action read(const Global& global) const {
     const auto one = read_group(from), other = read_group(into);
-    if (one == other) throw UsageError("give two groups, not group " + from + " twice");
-    return [global, one, other, at_most = read_wait()] { return merge_groups(global, one, other, at_most); };
+    if (one == other) throw UsageError("cannot merge group " + from + " into itself");
+    return [global, one, other, timeout = read_wait()] { return merge_groups(global, one, other, timeout); };
   }
 };
 
@@ -188,8 +256,8 @@ struct PlaceFlags : WaitFlag {
   std::vector<std::string> servers;
 
   void declare(Flags& flags) {
-    flags.operand("GROUP", group, "As `lockctl groups` shows it");
-    flags.operand("SERVER", servers, "Each as `lockctl members` shows it");
+    flags.operand("GROUP", group, "Group id, as listed by `lockctl groups`");
+    flags.operand("SERVER", servers, "Server ids, as listed by `lockctl members`");
     declare_wait(flags);
   }
   Action read(const Global& global) const {
@@ -197,8 +265,8 @@ struct PlaceFlags : WaitFlag {
     for (const auto& server : servers) place.servers.push_back(read_server_id(server));
     std::ranges::sort(place.servers);
     if (const auto twice = std::ranges::adjacent_find(place.servers); twice != place.servers.end())
-      throw UsageError("server " + std::to_string(twice->value) + " is given twice");
-    return [global, place, at_most = read_wait()] { return place_group(global, place, at_most); };
+      throw UsageError("server " + std::to_string(twice->value) + " is listed twice");
+    return [global, place, timeout = read_wait()] { return place_group(global, place, timeout); };
   }
 };
 
@@ -206,36 +274,49 @@ struct LeadFlags : WaitFlag {
   std::string group, server;
 
   void declare(Flags& flags) {
-    flags.operand("GROUP", group, "As `lockctl groups` shows it");
-    flags.operand("SERVER", server, "One of its servers");
+    flags.operand("GROUP", group, "Group id, as listed by `lockctl groups`");
+    flags.operand("SERVER", server, "Id of a server that has a replica of the group");
     declare_wait(flags);
   }
   Action read(const Global& global) const {
     const lock::TransferLeadership transfer{read_server_id(server), read_group(group)};
-    return [global, transfer, at_most = read_wait()] { return lead_group(global, transfer, at_most); };
+    return [global, transfer, timeout = read_wait()] { return lead_group(global, transfer, timeout); };
   }
 };
 
 template <class GivenFlags>
-Verb below_groups(const char* name, const char* about) {
-  return {.name = name, .about = about, .help = kGroupsHelp, .declare = declare<GivenFlags>};
+Verb change_verb(const char* name, const char* about, const char* help) {
+  return {.name = name,
+          .about = about,
+          .help = std::string(help) + kGroupChangeExitCodes,
+          .declare = declare<GivenFlags>};
+}
+
+Verb groups_list_verb() {
+  return {.name = "list",
+          .about = "List the groups with their leaders, servers and name ranges",
+          .help = std::string(kGroupsListHelp) + "\n" + kConsistencyHelp,
+          .declare = declare<GroupsFlags>,
+          .aliases = {"ls"}};
 }
 
 }  // namespace
 
 Verb groups_verb() {
-  return {
-      .name = "groups",
-      .about = "Which Raft group has which names, and moving them",
-      .help = std::string(kGroupsHelp) + "\n" + kConsistencyHelp,
-      .declare = declare<GroupsFlags>,
-      .below = {groups_set_verb(), below_groups<SpreadFlags>("spread", "Let names live in so many groups"),
-                below_groups<SplitFlags>("split", "Cut a group in two"),
-                below_groups<MergeFlags>("merge", "Give all names of a group to another"),
-                below_groups<AddFlags>("add", "More groups, without names"),
-                below_groups<MoveFlags>("move", "Let names live in another group"),
-                below_groups<PlaceFlags>("place", "Put a group on other servers"),
-                below_groups<LeadFlags>("lead", "Let another server lead a group")}};
+  return {.name = "groups",
+          .about = "List, split, merge and move Raft groups (sharding)",
+          .help = std::string(kGroupsHelp) + "\n" + kConsistencyHelp,
+          .declare = declare<GroupsFlags>,
+          .below = {
+              groups_list_verb(), groups_set_verb(),
+              change_verb<SpreadFlags>("spread", "Spread the names evenly over a number of groups",
+                                       kGroupsSpreadHelp),
+              change_verb<SplitFlags>("split", "Split a group in two at a name", kGroupsSplitHelp),
+              change_verb<MergeFlags>("merge", "Merge a group into another", kGroupsMergeHelp),
+              change_verb<AddFlags>("add", "Add empty groups", kGroupsAddHelp),
+              change_verb<MoveFlags>("move", "Move the names with a prefix to a group", kGroupsMoveHelp),
+              change_verb<PlaceFlags>("place", "Move a group's replicas to other servers", kGroupsPlaceHelp),
+              change_verb<LeadFlags>("lead", "Transfer the leadership of a group", kGroupsLeadHelp)}};
 }
 
 }  // namespace lockctl

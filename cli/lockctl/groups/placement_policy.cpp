@@ -14,42 +14,51 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kPlacementHelp = R"(
-  lockctl groups set                        what is set
-  lockctl groups set --max 8                hot groups are split, into 8 at most, and cold ones merged
-  lockctl groups set --replicas 3           each group is on 3 servers; one that is gone for 5m is replaced
-  lockctl groups set --manual               nothing is split, merged, moved or handed over by itself
+Without options, this shows the placement policy. Every automatic decision appears in
+`lockctl audit --all` with its reason. Even with --manual, groups move off a server before it is
+removed, and each group keeps at least --replicas replicas (by default, one on every voting server).
 
-Every decision stands in `lockctl audit --all` with its reason. Also with --manual the groups leave a server
-before it is removed, and are on at least --replicas servers; without that on every server that votes.
+Examples:
+  # Show the placement policy
+  lockctl groups set
 
-Exit codes: 0 done, or so already; 1 refused by the servers, who say why; 120 nobody knows whether it was
-done (ask again); 124 not in time. As JSON: manual, replicas (0: all), max, split_above, split_after_ms,
-merge_below, merge_after_ms, replace_after_ms, version (of the map).)";
+  # Split hot groups, up to 8, and merge cold ones
+  lockctl groups set --max 8
+
+  # Keep 3 replicas of each group, and replace those of a server that is down for 5m
+  lockctl groups set --replicas 3
+
+  # Stop automatic splits, merges, moves and leadership transfers
+  lockctl groups set --manual
+
+JSON output:
+  One object: manual, replicas (0 means all), max, split_above, split_after_ms, merge_below,
+  merge_after_ms, replace_after_ms, version (of the group map).)";
 
 void print_placement_policy(const Global& global, const lock::Groups& all) {
-  const auto& its = all.placement_policy;
+  const auto& policy = all.placement_policy;
   if (global.output == Output::json) {
     const auto ms = [](lock::Millis time) { return static_cast<std::uint64_t>(time.count()); };
-    print(json_object({{"manual", its.is_manual},
-                       {"replicas", std::uint64_t{its.replicas}},
-                       {"max", std::uint64_t{its.groups_max}},
-                       {"split_above", std::uint64_t{its.split_above}},
-                       {"split_after_ms", ms(its.split_after)},
-                       {"merge_below", std::uint64_t{its.merge_below}},
-                       {"merge_after_ms", ms(its.merge_after)},
-                       {"replace_after_ms", ms(its.replace_after)},
+    print(json_object({{"manual", policy.is_manual},
+                       {"replicas", std::uint64_t{policy.replicas}},
+                       {"max", std::uint64_t{policy.groups_max}},
+                       {"split_above", std::uint64_t{policy.split_above}},
+                       {"split_after_ms", ms(policy.split_after)},
+                       {"merge_below", std::uint64_t{policy.merge_below}},
+                       {"merge_after_ms", ms(policy.merge_after)},
+                       {"replace_after_ms", ms(policy.replace_after)},
                        {"version", all.version}}));
     return;
   }
   print(cli::table({"SETTING", "VALUE"},
-                   {{"manual", its.is_manual ? "yes" : "no"},
-                    {"replicas", its.replicas == 0 ? "all" : std::to_string(its.replicas)},
-                    {"max", std::to_string(its.groups_max)},
-                    {"split-above", std::to_string(its.split_above)},
-                    {"split-after", base::format_duration(its.split_after)},
-                    {"merge-below", std::to_string(its.merge_below)},
-                    {"merge-after", base::format_duration(its.merge_after)},
-                    {"replace-after", base::format_duration(its.replace_after)}}));
+                   {{"manual", policy.is_manual ? "yes" : "no"},
+                    {"replicas", policy.replicas == 0 ? "all" : std::to_string(policy.replicas)},
+                    {"max", std::to_string(policy.groups_max)},
+                    {"split-above", std::to_string(policy.split_above)},
+                    {"split-after", base::format_duration(policy.split_after)},
+                    {"merge-below", std::to_string(policy.merge_below)},
+                    {"merge-after", base::format_duration(policy.merge_after)},
+                    {"replace-after", base::format_duration(policy.replace_after)}}));
 }
 
 int set_placement_policy(const Global& global, const lock::SetPlacementPolicy& change) {
@@ -72,19 +81,26 @@ struct PlacementFlags {
   std::string replicas, max, split_above, split_after, merge_below, merge_after, replace_after;
 
   void declare(Flags& flags) {
-    flags.toggle("--manual", manual, "The cluster decides nothing by itself");
-    flags.toggle("--auto", automatic, "It does again");
-    flags.value("--replicas", replicas, "N", "Servers of each group; all (the default): those that vote");
-    flags.value("--max", max, "N",
-                "It may split into so many groups; 1 (the default): it neither splits nor merges");
-    flags.value("--split-above", split_above, "RATE", "Requests a second of a group that is hot (10000)");
-    flags.value("--split-after", split_after, "DUR", "Hot for so long (10s)");
-    flags.value("--merge-below", merge_below, "RATE", "Requests a second of a group that is cold (100)");
-    flags.value("--merge-after", merge_after, "DUR", "Cold for so long (10m)");
-    flags.value("--replace-after", replace_after, "DUR", "A server is silent for so long (5m)");
+    flags.toggle("--manual", manual, "Turn automatic sharding and rebalancing off");
+    flags.toggle("--auto", automatic, "Turn them on again (the default)");
+    flags.section("Split and merge options");
+    flags.value("--max", max, "N", "Maximum number of groups; 1 disables splits and merges (default: 1)");
+    flags.value("--split-above", split_above, "RATE",
+                "Split a group above this many requests per second (default: 10000)");
+    flags.value("--split-after", split_after, "DURATION",
+                "Time above that rate before a split (default: 10s)");
+    flags.value("--merge-below", merge_below, "RATE",
+                "Merge groups below this many requests per second (default: 100)");
+    flags.value("--merge-after", merge_after, "DURATION",
+                "Time below that rate before a merge (default: 10m)");
+    flags.section("Replication options");
+    flags.value("--replicas", replicas, "N",
+                "Replicas per group, or all for every voting server (default: all)");
+    flags.value("--replace-after", replace_after, "DURATION",
+                "Replace the replicas of a server that is down this long (default: 5m)");
   }
   Action read(const Global& global) const {
-    if (manual && automatic) throw UsageError("--auto contradicts --manual: give one of them");
+    if (manual && automatic) throw UsageError("--auto and --manual cannot be used together");
     const auto number = [](const char* flag, const std::string& text, std::uint64_t least,
                            std::uint64_t most) {
       return text.empty() ? std::nullopt
@@ -94,7 +110,7 @@ struct PlacementFlags {
     const auto time = [](const char* flag, const std::string& text) {
       const auto duration = read_maybe_duration(flag, text);
       if (duration && *duration < std::chrono::seconds(1))
-        throw UsageError(std::string(flag) + ": give 1s or more, not " + text);
+        throw UsageError(std::string(flag) + ": must be at least 1s, not " + text);
       return duration ? std::optional(std::chrono::ceil<lock::Millis>(*duration)) : std::nullopt;
     };
     constexpr std::uint64_t kRateMax = 1'000'000'000;
@@ -115,8 +131,8 @@ struct PlacementFlags {
 
 Verb groups_set_verb() {
   return {.name = "set",
-          .about = "How far the cluster splits, merges and moves groups by itself",
-          .help = kPlacementHelp,
+          .about = "Show or set the policy for automatic splits, merges and replica placement",
+          .help = std::string(kPlacementHelp) + kGroupChangeExitCodes,
           .declare = declare<PlacementFlags>};
 }
 

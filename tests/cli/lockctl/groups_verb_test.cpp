@@ -50,6 +50,7 @@ class LockctlGroups : public testing::Test {
 
 TEST_F(LockctlGroups, AreOneUntilNamesAreSpreadAndOneAgain) {
   EXPECT_THAT(run({"groups"}).out, HasSubstr("all"));
+  EXPECT_THAT(run({"groups", "ls"}).out, HasSubstr("all"));
   const auto refused = run({"groups", "spread", "3"});
   EXPECT_EQ(refused.code, 1);
   EXPECT_THAT(refused.err, HasSubstr("too few names"));
@@ -114,7 +115,7 @@ TEST_F(LockctlGroups, WithoutAMajorityAreNamedByHealth) {
   EXPECT_EQ(run({"--timeout", "1s", "watch", "n/"}).code, 124);
 }
 
-TEST_F(LockctlGroups, AreAddedAndTakeNamesThatAreStillToCome) {
+TEST_F(LockctlGroups, AreAddedAndTakeFutureNames) {
   const auto nowhere = run({"groups", "move", "builds/", "1"});
   EXPECT_EQ(nowhere.code, 1);
   EXPECT_THAT(nowhere.err, HasSubstr("there is no group 1"));
@@ -128,7 +129,7 @@ TEST_F(LockctlGroups, AreAddedAndTakeNamesThatAreStillToCome) {
   EXPECT_THAT(run({"groups"}).out, HasSubstr("from builds/ before builds0"));
 }
 
-TEST_F(LockctlGroups, AreSplitMergedPlacedAndLedByHand) {
+TEST_F(LockctlGroups, AreSplitMergedPlacedAndLedManually) {
   does({"status", "n/x", "--set", "ready"});
   does({"groups", "split", "m"});
   EXPECT_THAT(run({"groups", "place", "1", "1", "2"}).err, HasSubstr("groups set --replicas"));
@@ -177,7 +178,7 @@ TEST_F(LockctlGroups, AreAllInABackup) {
               HasSubstr("3 records"));
 }
 
-TEST_F(LockctlGroups, AreRecoveredFromTheFoldersThatHaveThem) {
+TEST_F(LockctlGroups, AreRecoveredFromTheDirectoriesThatHaveThem) {
   for (const char* name : {"a/x", "n/x"}) does({"status", name, "--set", "ready"});
   does({"groups", "set", "--manual", "--replicas", "1"});
   does({"groups", "split", "m"});

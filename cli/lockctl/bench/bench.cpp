@@ -1,8 +1,10 @@
 // lockctl bench: many clients in one process, each with its own session and connection, as fast as they are
 // answered.
 #include <boost/asio/io_context.hpp>
+#include <cerrno>
 #include <charconv>
 #include <cstdio>
+#include <cstring>
 #include <fstream>
 #include <memory>
 #include <unistd.h>
@@ -27,14 +29,37 @@ namespace lockctl {
 namespace {
 
 constexpr const char* kBenchHelp = R"(
-  lockctl bench --clients 64 --secs 10
-  lockctl bench --workload contended --clients 16
+Each client has its own session and connection, and sends one request at a time. The output shows
+the throughput (operations per second) and the median (p50), p90, p99 and maximum latency. In the
+lock workloads, one operation is an acquire and its release.
 
-Workloads: uncontended (a lock for each client), contended (one for all), status (writes), read
-(linearizable), mixed (locks, statuses written under them and read, compare-and-set). With mixed,
---history FILE keeps what every client saw; `raftsim check FILE` judges it. --report FILE draws throughput
-and latency over time, and changes of the leader, as a page for a browser. --output result prints one
-line `RESULT {json}`; the CPU of the servers is in it for --pids, or a local cluster.)";
+Workloads:
+  uncontended  Each client acquires and releases its own lock
+  contended    All clients acquire and release the same lock
+  status       Each client writes a status record
+  read         Each client does linearizable reads
+  mixed        Clients share locks, write and read status records under them, and compare-and-set
+
+Examples:
+  # Measure lock throughput and latency with 64 clients for 10 seconds
+  lockctl bench --clients 64 --secs 10
+
+  # Measure one contended lock, and chart the run
+  lockctl bench --workload contended --clients 16 --report bench.html
+
+  # Record a history and check it for linearizability
+  lockctl bench --workload mixed --history history.jsonl
+  raftsim check history.jsonl
+
+JSON output:
+  One object with the counts, latencies and CPU usage. Server CPU usage is measured for --pids, or
+  for the cluster of `lockctl dev up`. --output result prints the object as one line: RESULT {json}
+
+Exit codes:
+  0    No request failed
+  1    Some requests failed
+  2    Usage error
+  125  No server was reached, or a file could not be written)";
 
 struct Bench {
   std::uint32_t clients = 16;
@@ -196,10 +221,10 @@ bool write_report(const Bench& bench, Measured& m) {
   const std::vector<Measurement> figures = {
       {std::to_string(bench.clients), "clients"},
       {std::to_string(static_cast<std::uint64_t>(static_cast<double>(s.pair.count()) / m.seconds)),
-       "rounds a second"},
-      {ms(cli::percentile(s.pair.kept(), 50)), "ms, half of them at most"},
-      {ms(cli::percentile(s.pair.kept(), 99)), "ms, 99 of 100 at most"},
-      {std::to_string(s.failed), "failed"},
+       "operations per second"},
+      {ms(cli::percentile(s.pair.kept(), 50)), "median latency (ms)"},
+      {ms(cli::percentile(s.pair.kept(), 99)), "p99 latency (ms)"},
+      {std::to_string(s.failed), "failed requests"},
   };
   std::ofstream out(bench.report);
   out << bench_page("lockctl bench: " + bench.workload, figures, m.samples.course, m.leaders) << std::flush;
@@ -216,8 +241,10 @@ int execute(const Global& global, const Bench& bench) {
     history = std::move(created).value();
   }
   const auto no_report = "--report: cannot write " + bench.report;
-  if (!bench.report.empty() && !std::ofstream(bench.report, std::ios::app))
-    return fail(no_report, cli::kUsage);
+  // This stays open until the report is written, so that the reader of a named pipe does not see its end.
+  std::ofstream probe;
+  if (!bench.report.empty()) probe.open(bench.report, std::ios::app);
+  if (!probe) return fail(no_report + ": " + std::strerror(errno), cli::kUsage);
   auto measured = measure(bench, endpoints.value(), pids_of(bench), history.get());
   if (history) {
     if (const auto closed = history->close(); !closed) return fail(closed.failure(), cli::kFailed);
@@ -240,7 +267,7 @@ int execute(const Global& global, const Bench& bench) {
       break;
   }
   if (samples.failed == 0) return cli::kYes;
-  print_error(std::to_string(samples.failed) + " requests failed, the last with: " + samples.failure);
+  print_error(std::to_string(samples.failed) + " requests failed; last error: " + samples.failure);
   return cli::kNo;
 }
 
@@ -249,26 +276,29 @@ struct BenchFlags {
   std::string seconds = "5s", warmup = "1s", workload = "uncontended", history, report, pids, label = "lockd";
 
   void declare(Flags& flags) {
-    flags.value("--clients", clients, "N", "Each with its own session (16)");
-    flags.value("--secs", seconds, "DUR", "Measured (5s)");
-    flags.value("--warmup", warmup, "DUR", "Before that (1s)");
-    flags.value("--workload", workload, "W", "uncontended, contended, status, read or mixed");
-    flags.value("--names", names, "N", "With mixed: how many locks the clients share (8)");
-    flags.value("--history", history, "FILE", "With mixed: what each client saw, for `raftsim check`");
-    flags.value("--report", report, "FILE", "Throughput and latency over time, as a page");
-    flags.value("--pids", pids, "PID,...", "Of the servers, to account their CPU");
-    flags.value("--label", label, "TEXT", "Of a RESULT line");
+    flags.section("Load options");
+    flags.value("--workload", workload, "NAME", "One of the workloads below (default: uncontended)");
+    flags.value("--clients", clients, "N", "Number of concurrent clients, 1 to 4096 (default: 16)");
+    flags.value("--secs,--duration", seconds, "DURATION", "How long to measure, at most 1h (default: 5s)");
+    flags.value("--warmup", warmup, "DURATION", "Warm-up time before the measurement (default: 1s)");
+    flags.value("--names", names, "N", "Number of locks in the mixed workload, 1 to 1000 (default: 8)");
+    flags.section("Output options");
+    flags.value("--report", report, "FILE", "Write an HTML report of throughput, latency and leader changes");
+    flags.value("--history", history, "FILE", "Record the mixed workload's operations for `raftsim check`");
+    flags.value("--pids", pids, "PID,...", "Server processes whose CPU usage is measured");
+    flags.value("--label", label, "TEXT", "Value of `label` in JSON and RESULT output (default: lockd)");
   }
 
   Action read(const Global& global) const {
     read_one_of("--workload", workload, {"uncontended", "contended", "status", "read", "mixed"});
-    if (clients < 1 || clients > 4096) throw UsageError("--clients: give 1 to 4096");
+    if (clients < 1 || clients > 4096) throw UsageError("--clients: must be from 1 to 4096");
     const auto measured = read_duration("--secs", seconds), before = read_duration("--warmup", warmup);
-    if (measured <= base::Duration(0) || measured > std::chrono::hours(1) || before > std::chrono::hours(1))
-      throw UsageError("--secs and --warmup: give at most 1h");
-    if (names < 1 || names > 1000) throw UsageError("--names: give 1 to 1000");
+    if (measured <= base::Duration(0) || measured > std::chrono::hours(1))
+      throw UsageError("--secs: must be more than 0 and at most 1h");
+    if (before > std::chrono::hours(1)) throw UsageError("--warmup: must be at most 1h");
+    if (names < 1 || names > 1000) throw UsageError("--names: must be from 1 to 1000");
     if (!history.empty() && workload != "mixed")
-      throw UsageError("--history goes with --workload mixed only");
+      throw UsageError("--history requires --workload mixed");
     return action_for(global,
                       Bench{clients, measured, before, workload, pids, label, names, history, report});
   }
@@ -278,7 +308,7 @@ struct BenchFlags {
 
 Verb bench_verb() {
   return {.name = "bench",
-          .about = "Load the cluster and measure",
+          .about = "Benchmark throughput and latency",
           .help = kBenchHelp,
           .declare = declare<BenchFlags>,
           .has_result_line = true};

@@ -32,7 +32,7 @@ base::Status HistoryFile::close() {
   const bool wrote = std::ferror(file_.get()) == 0;
   errno = EIO;
   if (std::fclose(file_.release()) == 0 && wrote) return base::Done{};
-  return base::Error{"--history: cannot write all of " + path_ + ": " + std::strerror(errno),
+  return base::Error{"--history: cannot finish writing " + path_ + ": " + std::strerror(errno),
                      base::ErrorCode::system};
 }
 

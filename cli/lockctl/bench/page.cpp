@@ -18,7 +18,7 @@ constexpr int kTop = 20;
 
 constexpr const char* kStyle = R"css(svg { font: 12px system-ui, sans-serif; fill: var(--ink); }
 svg polyline { stroke-width: 2; } svg .high { stroke: var(--violation); }
-rect.nobody { fill: var(--violation); opacity: .18; }
+rect.leaderless { fill: var(--violation); opacity: .18; }
 line.change { stroke: var(--inconclusive); stroke-width: 2; }
 line.grid { stroke: var(--line); } .picture { min-width: 44rem; }
 b.p50 { color: var(--mark); } b.p99 { color: var(--violation); }
@@ -41,14 +41,14 @@ class Chart {
 
   std::string draw(const std::vector<Line>& lines, const std::vector<LeaderWatch::Leader>& leaders,
                    const std::string& label) const {
-    double most = 0;
-    for (const auto& line : lines) most = std::max(most, *std::ranges::max_element(line.values));
+    double maximum = 0;
+    for (const auto& line : lines) maximum = std::max(maximum, *std::ranges::max_element(line.values));
     std::string text = shade(leaders);
     constexpr int kSteps = 4;
     for (int step = 0; step <= kSteps; ++step) {
       const auto y = kTop + kHeight - kHeight * step / kSteps;
       text += cli::svg::line(kLeft, y, kLeft + kWidth, y, "grid") +
-              cli::svg::text(2, y + 4, "value", number(most * step / kSteps));
+              cli::svg::text(2, y + 4, "value", number(maximum * step / kSteps));
       const auto seconds = std::chrono::duration<double>(length_).count() * step / kSteps;
       text += cli::svg::text(kLeft + kWidth * step / kSteps - 12, kTop + kHeight + 16, "value",
                              number(seconds) + "s");
@@ -59,7 +59,7 @@ class Chart {
         const auto x =
             kLeft + kWidth * static_cast<int>(2 * i + 1) / static_cast<int>(2 * line.values.size());
         points.emplace_back(
-            x, kTop + kHeight - static_cast<int>(line.values[i] / std::max(most, 1e-9) * kHeight));
+            x, kTop + kHeight - static_cast<int>(line.values[i] / std::max(maximum, 1e-9) * kHeight));
       }
       text += cli::svg::curve(points, line.classes);
     }
@@ -83,10 +83,10 @@ class Chart {
       if (to == kLeft) continue;
       const auto& endpoint = leaders[i].endpoint;
       if (endpoint.empty()) {
-        text += cli::svg::rect({from, kTop, to - from, kHeight}, "nobody", "no leader");
+        text += cli::svg::rect({from, kTop, to - from, kHeight}, "leaderless", "no leader");
         continue;
       }
-      const auto title = endpoint + " leads, term " + std::to_string(leaders[i].term);
+      const auto title = "leader " + endpoint + ", term " + std::to_string(leaders[i].term);
       if (from > kLeft) text += cli::svg::line(from, kTop, from, kTop + kHeight, "change", title);
       if (to - from > cli::svg::width_of(title)) text += cli::svg::text(from + 4, 14, "leader", title);
     }
@@ -116,18 +116,16 @@ std::string bench_page(const std::string& title, const std::vector<Measurement>&
   for (const auto& [value, what] : measurements)
     head += "<div class=\"figure\"><b>" + cli::markup(value) + "</b><span>" + cli::markup(what) +
             "</span></div>\n";
-  return "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n<meta name=\"viewport\" "
-         "content=\"width=device-width, initial-scale=1\">\n<meta name=\"color-scheme\" content=\"light "
-         "dark\">\n"
-         "<title>" +
+  return "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
+         "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
+         "<meta name=\"color-scheme\" content=\"light dark\">\n<title>" +
          cli::markup(title) + "</title>\n<style>\n" + cli::kPageStyle + kStyle +
          "</style>\n</head>\n<body>\n<main>\n<h1>" + cli::markup(title) + "</h1>\n<div class=\"figures\">\n" +
-         head + "</div>\n<h2>Rounds a second</h2>\n" +
-         chart.draw({per_second}, leaders, "rounds a second over time") +
-         "<h2>Latency in ms</h2>\n<p><b class=\"p50\">half</b> of the rounds took at most so long, <b "
-         "class=\"p99\">99 of 100</b> at most so long.</p>\n" +
+         head + "</div>\n<h2>Throughput (operations per second)</h2>\n" +
+         chart.draw({per_second}, leaders, "throughput over time") +
+         "<h2>Latency (ms)</h2>\n<p><b class=\"p50\">Median (p50)</b> and <b class=\"p99\">p99</b></p>\n" +
          chart.draw({p50, p99}, leaders, "latency over time") +
-         "<p>A vertical line: another server leads from there on. Shaded: no server says that it leads.</p>\n"
+         "<p>A vertical line marks a leader change. A shaded area marks a period without a leader.</p>\n"
          "<footer>lockctl " LOCKD_VERSION "</footer>\n</main>\n</body>\n</html>\n";
 }
 

@@ -63,7 +63,7 @@ class Repeating : public LoadClient {
     ++samples_.failed;
     const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
     const auto* refused = reply ? base::get_if<lock::Refused>(reply) : nullptr;
-    samples_.failure = refused ? refused->text() : reply ? lock::name_of(*reply) : "no answer";
+    samples_.failure = refused ? refused->text() : reply ? lock::name_of(*reply) : "no reply";
     samples_.reached = samples_.reached || refused;
     // What the servers refuse once, they refuse again: this client has nothing more to give.
     if (reply) {

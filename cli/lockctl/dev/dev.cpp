@@ -4,31 +4,36 @@
 
 namespace lockctl {
 
-const char* const kDevHelp = R"(
-  lockctl dev up --servers 3     start one here, or start again what is down
-  lockctl dev status
-  lockctl dev kill leader        SIGKILL; or: kill 2 --signal TERM
-  lockctl dev pause leader       as if its machine slept; lockctl dev resume all
-  lockctl dev add                one more, which joins; the cluster goes on meanwhile
-  lockctl dev remove 4           out of the cluster, then stopped and forgotten
-  lockctl dev restart            one after the other, the leader last; or: restart 2
-  lockctl dev down               stop all and remove .lockd-dev/, or --keep it
+namespace {
 
-A paused server is cut off from all others; cutting single links takes rights that this has not, and
-is what raftsim is for. In this folder and below, lockctl finds that cluster by itself.
-As JSON: of up and add endpoints and folder, with --http http, with --redis redis; of status, a line for
-each, node, endpoint, pid, running, role.)";
+constexpr const char* kDevHelp = R"(
+A development cluster runs on loopback without TLS and keeps its data and logs in .lockd-dev/.
+lockctl finds it automatically in that directory and its subdirectories, unless endpoints are
+configured. To test partitions of single network links, which need privileges, use raftsim.
+
+Examples:
+  # Start three servers in the current directory
+  lockctl dev up --servers 3
+
+  # Kill the leader, then start it again
+  lockctl dev kill leader
+  lockctl dev up
+
+  # Stop the cluster and delete its data
+  lockctl dev down)";
+
+}  // namespace
 
 void DirFlags::declare(Flags& flags) {
-  flags.value("--dir", folder, "DIR", "The folder that holds .lockd-dev/ (this one)");
+  flags.value("--dir", folder, "DIR", "Directory that contains .lockd-dev/ (default: current directory)");
 }
 
 Verb dev_verb() {
   return {.name = "dev",
-          .about = "A local cluster to play with",
+          .about = "Run a local cluster for development and testing",
           .help = kDevHelp,
           .below = {dev_up_verb(), dev_status_verb(), dev_add_verb(), dev_remove_verb(), dev_restart_verb(),
-                    dev_kill_verb(), dev_pause_verb(), dev_resume_verb(), dev_down_verb()}};
+                    dev_kill_verb(), dev_pause_verb(), dev_resume_verb(), dev_stop_verb(), dev_down_verb()}};
 }
 
 }  // namespace lockctl

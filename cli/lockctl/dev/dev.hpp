@@ -1,4 +1,4 @@
-// The subcommands of `lockctl dev`, which manage a local test cluster in the current folder.
+// The subcommands of `lockctl dev`, which manage a local test cluster in the current directory.
 #pragma once
 
 #include <string>
@@ -6,9 +6,6 @@
 #include "cli/lockctl/args/verb.hpp"
 
 namespace lockctl {
-
-// All subcommands share this help text.
-extern const char* const kDevHelp;
 
 // The flag --dir, which all subcommands accept.
 struct DirFlags {
@@ -25,6 +22,7 @@ Verb dev_restart_verb();
 Verb dev_kill_verb();
 Verb dev_pause_verb();
 Verb dev_resume_verb();
+Verb dev_stop_verb();
 Verb dev_down_verb();
 
 }  // namespace lockctl

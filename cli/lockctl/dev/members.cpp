@@ -17,6 +17,22 @@
 namespace lockctl {
 namespace {
 
+constexpr const char* kDevAddHelp = R"(
+The cluster keeps serving while the server joins. This waits until the new server is a voter or, if
+the cluster already has nine voters, a learner.
+
+Examples:
+  # Add a server
+  lockctl dev add
+
+JSON output:
+  One object: node, endpoint, folder.)";
+
+constexpr const char* kDevRemoveHelp = R"(
+Examples:
+  # Remove server 4 from the cluster, stop it, and delete its data and log
+  lockctl dev remove 4)";
+
 using namespace std::chrono_literals;
 namespace fs = std::filesystem;
 
@@ -24,7 +40,8 @@ bool votes(const lock::MemberView& member) {
   return member.role == "voter" || member.role == "leader";
 }
 
-// Returns the member at `address` once it votes or, if there is no room for another voter, has caught up.
+// Returns the member at `address` once it votes or, if the cluster has the maximum number of voters, has
+// caught up.
 std::optional<lock::MemberView> member_at(ClusterClient& client, const std::string& address) {
   const auto outcome = client.ask(lock::Admin(lock::GetMembers{}), 1s).outcome;
   const auto* reply = base::get_if<lock::Reply>(&outcome);
@@ -45,13 +62,13 @@ base::Result<lock::MemberView> await_member(const DevCluster& cluster, const Dev
   const auto end = net::now() + kServerTimeout;
   while (net::now() < end) {
     if (auto member = member_at(client, server.endpoint)) return std::move(*member);
-    if (!server.running()) return base::Error{"the new server ended: " + last_log_line(cluster, server)};
+    if (!server.running()) return base::Error{"the new server exited: " + last_log_line(cluster, server)};
     std::this_thread::sleep_for(20ms);
   }
-  return base::Error{"the new server runs, but does not vote yet; see " + cluster.log_of(server)};
+  return base::Error{"the new server is running but is not a voter yet; see " + cluster.log_of(server)};
 }
 
-void forget(DevCluster& cluster, std::vector<DevServer>::iterator server) {
+void delete_server(DevCluster& cluster, std::vector<DevServer>::iterator server) {
   std::error_code ignored;
   fs::remove_all(cluster.data_of(*server), ignored);
   fs::remove(cluster.log_of(*server), ignored);
@@ -81,14 +98,14 @@ int add_server(const Global& global, const std::string& folder) {
     server.node = joined->id.value;
     cluster.last_node = std::max(cluster.last_node, server.node);
   } else if (!server.running()) {
-    forget(cluster, std::prev(cluster.servers.end()));
+    delete_server(cluster, std::prev(cluster.servers.end()));
   }
   const auto noted = save_dev_cluster(cluster);
   if (!joined || !noted) return fail(joined ? noted.error() : joined.error(), cli::kFailed);
   if (global.output == Output::json)
     print(json_object({{"node", server.node}, {"endpoint", server.endpoint}, {"folder", cluster.folder}}));
-  print_notice(global.quiet, title_of(server) + " has joined, on " + server.endpoint +
-                                 (votes(joined.value()) ? ", and votes" : ", as a learner"));
+  print_notice(global.quiet, title_of(server) + " joined on " + server.endpoint +
+                                 (votes(joined.value()) ? " as a voter" : " as a learner"));
   return cli::kYes;
 }
 
@@ -104,8 +121,9 @@ int execute(const Global& global, const DevRemove& remove) {
   const auto server = find_server(cluster, remove.node);
   if (!server) return fail(server.failure(), cli::kUsage);
   if (cluster.servers.size() == 1)
-    return fail(title_of(*server.value()) + " is the last one here: `lockctl dev down` ends the cluster",
-                cli::kNo);
+    return fail(
+        "cannot remove " + title_of(*server.value()) + ": it is the last server; use `lockctl dev down`",
+        cli::kNo);
   ClusterClient client(cluster.endpoints(), kSessionTtl, "dev remove");
   const auto outcome =
       client.ask(lock::Admin(lock::ChangeMembers{{}, {base::NodeId(remove.node)}, {}}), kServerTimeout)
@@ -115,8 +133,8 @@ int execute(const Global& global, const DevRemove& remove) {
   if (const auto* refused = base::get_if<lock::Refused>(reply)) return fail(*refused, cli::kNo);
   // A server that learns of its removal exits by itself.
   if (!await_end_of(*server.value(), 3s)) stop_servers({*server.value()});
-  const auto notice = title_of(*server.value()) + " is removed, and its data";
-  forget(cluster, server.value());
+  const auto notice = "removed " + title_of(*server.value()) + " and its data";
+  delete_server(cluster, server.value());
   const auto saved = save_dev_cluster(cluster);
   if (!saved) return fail(saved.failure(), cli::kFailed);
   print_notice(global.quiet, notice);
@@ -133,7 +151,7 @@ struct DevRemoveFlags : DirFlags {
   std::string node;
 
   void declare(Flags& flags) {
-    flags.operand("N", node, "Its number");
+    flags.operand("SERVER", node, "Server id, as listed by `lockctl dev status`");
     DirFlags::declare(flags);
   }
   Action read(const Global& global) const {
@@ -145,16 +163,17 @@ struct DevRemoveFlags : DirFlags {
 
 Verb dev_add_verb() {
   return {.name = "add",
-          .about = "Start one more server, which joins",
-          .help = kDevHelp,
+          .about = "Start another server and add it to the cluster",
+          .help = kDevAddHelp,
           .declare = declare<DevAddFlags>};
 }
 
 Verb dev_remove_verb() {
   return {.name = "remove",
-          .about = "Take a server out of the cluster, and stop it",
-          .help = kDevHelp,
-          .declare = declare<DevRemoveFlags>};
+          .about = "Remove a server from the cluster and delete its data",
+          .help = kDevRemoveHelp,
+          .declare = declare<DevRemoveFlags>,
+          .aliases = {"rm", "delete"}};
 }
 
 }  // namespace lockctl

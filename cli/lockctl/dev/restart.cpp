@@ -13,19 +13,30 @@
 namespace lockctl {
 namespace {
 
+constexpr const char* kDevRestartHelp = R"(
+A rolling restart restarts one server at a time, the leader last, and waits for each to catch up.
+
+Examples:
+  # Restart all servers
+  lockctl dev restart
+
+  # Restart server 2
+  lockctl dev restart 2)";
+
 using namespace std::chrono_literals;
 
 // Waits until the server reports that it knows a leader and has committed up to `commit`.
-base::Status await_back(const DevCluster& cluster, const DevServer& server, std::uint64_t commit) {
+base::Status await_caught_up(const DevCluster& cluster, const DevServer& server, std::uint64_t commit) {
   const auto end = net::now() + kServerTimeout;
   while (net::now() < end) {
     const auto servers = health_of_cluster({server.endpoint}, 500ms);
     const auto& health = servers.front().health;
     if (health && health->leader != 0 && health->commit >= commit && leader_of(servers)) return base::Done{};
-    if (!server.running()) return base::Error{title_of(server) + " ended: " + last_log_line(cluster, server)};
+    if (!server.running())
+      return base::Error{title_of(server) + " exited: " + last_log_line(cluster, server)};
     std::this_thread::sleep_for(20ms);
   }
-  return base::Error{title_of(server) + " runs, but has not caught up; see " + cluster.log_of(server)};
+  return base::Error{title_of(server) + " is running but has not caught up; see " + cluster.log_of(server)};
 }
 
 base::Status restart(const std::string& lockd, DevCluster& cluster, DevServer& server, std::uint64_t commit) {
@@ -33,11 +44,11 @@ base::Status restart(const std::string& lockd, DevCluster& cluster, DevServer& s
   const auto started = start_server(lockd, cluster, server);
   const auto saved = save_dev_cluster(cluster);
   if (!started) return started;
-  return saved ? await_back(cluster, server, commit) : saved;
+  return saved ? await_caught_up(cluster, server, commit) : saved;
 }
 
 // Returns the servers that were removed from the cluster, which would never catch up.
-std::vector<std::uint64_t> no_members(const Global& global, const DevCluster& cluster) {
+std::vector<std::uint64_t> removed_servers(const Global& global, const DevCluster& cluster) {
   ClusterClient client(cluster.endpoints(), kSessionTtl, "dev restart");
   const auto outcome = client.ask(lock::Admin(lock::GetMembers{}), kServerTimeout).outcome;
   const auto* reply = base::get_if<lock::Reply>(&outcome);
@@ -48,9 +59,10 @@ std::vector<std::uint64_t> no_members(const Global& global, const DevCluster& cl
     if (std::ranges::find(members->members, server.endpoint, &lock::MemberView::address) !=
         members->members.end())
       continue;
-    print_notice(global.quiet, title_of(server) +
-                                   " is no member any more and left alone; `lockctl dev remove " +
-                                   std::to_string(server.node) + "` forgets it");
+    print_notice(global.quiet,
+                 title_of(server) +
+                     " is no longer a member and was skipped; delete it with `lockctl dev remove " +
+                     std::to_string(server.node) + "`");
     out.push_back(server.node);
   }
   return out;
@@ -83,17 +95,18 @@ int execute(const Global& global, const DevRestart& wanted) {
       return fail(known.failure(), cli::kUsage);
   }
   const std::size_t count = wanted.node != 0 ? 1 : cluster.servers.size();
-  auto done = wanted.node != 0 ? std::vector<std::uint64_t>() : no_members(global, cluster);
+  auto done = wanted.node != 0 ? std::vector<std::uint64_t>() : removed_servers(global, cluster);
   while (done.size() < count) {
     const auto health = health_of_cluster(cluster.endpoints(), 2s);
     const auto* leader = leader_of(health);
     auto server = wanted.node != 0 ? find_server(cluster, wanted.node).value()
                                    : next_of(cluster, done, leader ? leader->node : 0);
     if (wanted.node == 0 && !leader)
-      return fail("no leader that a majority follows: see `lockctl dev status`", cli::kFailed);
+      return fail("cannot do a rolling restart: the cluster has no leader; see `lockctl dev status`",
+                  cli::kFailed);
     const auto back = restart(lockd.value(), cluster, *server, leader ? leader->commit : 0);
     if (!back) return fail(back.failure(), cli::kFailed);
-    print_notice(global.quiet, title_of(*server) + " is back, and has caught up");
+    print_notice(global.quiet, title_of(*server) + " restarted and caught up");
     done.push_back(server->node);
   }
   return cli::kYes;
@@ -103,7 +116,7 @@ struct DevRestartFlags : DirFlags {
   std::string node;
 
   void declare(Flags& flags) {
-    flags.optional_operand("N", node, "Its number, or all (all)");
+    flags.optional_operand("SERVER", node, "Server id, or all (default: all)");
     DirFlags::declare(flags);
   }
   Action read(const Global& global) const {
@@ -116,8 +129,8 @@ struct DevRestartFlags : DirFlags {
 
 Verb dev_restart_verb() {
   return {.name = "restart",
-          .about = "Restart one, or all of them one after the other",
-          .help = kDevHelp,
+          .about = "Restart one server, or do a rolling restart of all",
+          .help = kDevRestartHelp,
           .declare = declare<DevRestartFlags>};
 }
 

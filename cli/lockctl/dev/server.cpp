@@ -103,12 +103,12 @@ std::string title_of(const DevServer& server) {
 base::Result<std::vector<DevServer>::iterator> find_server(DevCluster& cluster, std::uint64_t node) {
   const auto found = std::ranges::find(cluster.servers, node, &DevServer::node);
   if (found != cluster.servers.end()) return found;
-  return base::Error{std::to_string(node) + " is no server: `lockctl dev status` shows them"};
+  return base::Error{"unknown server " + std::to_string(node) + "; see `lockctl dev status`"};
 }
 
 base::Result<std::string> find_lockd() {
   if (const auto found = net::find_program("lockd")) return *found;
-  return base::Error{"lockd is neither beside lockctl nor on PATH: put it there"};
+  return base::Error{"cannot find lockd; install it next to lockctl or on PATH"};
 }
 
 base::Result<std::vector<std::uint16_t>> free_ports(std::size_t count) {
@@ -124,7 +124,7 @@ base::Result<std::vector<std::uint16_t>> free_ports(std::size_t count) {
     taken.push_back(fd);
   }
   for (const int fd : taken) ::close(fd);
-  if (ports.size() < count) return base::Error{"found no free ports on 127.0.0.1 between 20000 and 31999"};
+  if (ports.size() < count) return base::Error{"not enough free ports on 127.0.0.1 between 20000 and 31999"};
   return ports;
 }
 
@@ -133,7 +133,7 @@ base::Status start_server(const std::string& lockd, const DevCluster& cluster, D
                                    .environment = variables_of_lockd(),
                                    .in_child = [log = cluster.log_of(server)] { be_a_server(log); }});
   if (spawned.error != 0)
-    return base::Error{std::string("cannot start a process: ") + std::strerror(spawned.error),
+    return base::Error{std::string("cannot start lockd: ") + std::strerror(spawned.error),
                        base::ErrorCode::system};
   const auto process = cli::find_process(spawned.pid);
   server.pid = spawned.pid;
@@ -159,7 +159,7 @@ void stop_servers(const std::vector<DevServer>& servers) {
 
 std::string last_log_line(const DevCluster& cluster, const DevServer& server) {
   std::ifstream log(cluster.log_of(server));
-  std::string line, last = "it said nothing";
+  std::string line, last = "its log is empty";
   while (std::getline(log, line)) {
     if (!line.empty()) last = line;
   }

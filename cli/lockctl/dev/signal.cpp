@@ -15,17 +15,40 @@
 namespace lockctl {
 namespace {
 
+constexpr const char* kDevKillHelp = R"(
+`lockctl dev up` starts killed servers again.
+
+Examples:
+  # Crash the leader with SIGKILL to test failover
+  lockctl dev kill leader
+
+  # Shut server 2 down gracefully
+  lockctl dev kill 2 --signal TERM)";
+
+constexpr const char* kDevPauseHelp = R"(
+To the rest of the cluster, a paused server looks like a suspended or partitioned machine.
+
+Examples:
+  # Pause the leader, then resume it
+  lockctl dev pause leader
+  lockctl dev resume all)";
+
+constexpr const char* kDevResumeHelp = R"(
+Examples:
+  # Resume all paused servers
+  lockctl dev resume all)";
+
 using namespace std::chrono_literals;
 
 struct DevKill {
   std::string folder;
-  std::string target;  // a node's number, or "leader"
+  std::string target;  // a server id, or "leader"
   std::string signal = "KILL";
 };
 
-std::string what_next(int signal, std::uint64_t node) {
-  if (signal == SIGSTOP) return "; `lockctl dev resume " + std::to_string(node) + "` lets it go on";
-  return signal == SIGKILL || signal == SIGTERM ? "; `lockctl dev up` starts what is down" : "";
+std::string undo_hint(int signal, std::uint64_t node) {
+  if (signal == SIGSTOP) return "; resume it with `lockctl dev resume " + std::to_string(node) + "`";
+  return signal == SIGKILL || signal == SIGTERM ? "; start it again with `lockctl dev up`" : "";
 }
 
 // Returns nullopt if the server is not running.
@@ -46,47 +69,46 @@ int execute(const Global& global, const DevKill& kill) {
   if (!cluster) return fail(cluster.failure(), cli::kNo);
   const auto signal = parse_signal(kill.signal);
   if (!signal)
-    return fail("--signal: '" + kill.signal + "' is no signal: give a name such as KILL, TERM, STOP or CONT",
+    return fail("--signal: unknown signal '" + kill.signal + "'; use a name such as KILL, TERM, STOP or CONT",
                 cli::kUsage);
   std::uint64_t node = 0;
   if (kill.target == "leader") {
     const auto health = health_of_cluster(cluster->endpoints(), 2s);
     const auto* leader = leader_of(health);
-    if (!leader) return fail("there is no leader now", cli::kNo);
+    if (!leader) return fail("the cluster has no leader; see `lockctl dev status`", cli::kNo);
     node = leader->node;
   } else {
     std::from_chars(kill.target.data(), kill.target.data() + kill.target.size(), node);
   }
   const auto server = std::ranges::find(cluster->servers, node, &DevServer::node);
   if (server == cluster->servers.end()) {
-    return fail("'" + kill.target +
-                    "' is no server: give `leader` or one of the numbers that `lockctl dev status` shows",
+    return fail("unknown server '" + kill.target + "'; use `leader` or an id from `lockctl dev status`",
                 cli::kUsage);
   }
   const auto process = cli::find_process(server->pid);
   if (!server->running() || cli::send_signal(*process, *signal) != cli::Signalled::yes) {
-    return fail("server " + std::to_string(node) + " does not run", cli::kNo);
+    return fail("server " + std::to_string(node) + " is not running", cli::kNo);
   }
   if (*signal == SIGSTOP) await_stop(*server);
   // Otherwise `lockctl dev up` could take the dying server for a running one.
   if (*signal == SIGKILL) await_end_of(*server, kServerTimeout);
   print_notice(global.quiet, "sent " + kill.signal + " to server " + std::to_string(node) + " (pid " +
                                  std::to_string(server->pid) + ", " + server->endpoint + ")" +
-                                 what_next(*signal, node));
+                                 undo_hint(*signal, node));
   return cli::kYes;
 }
 
 struct DevResume {
   std::string folder;
-  std::string target;  // a node's number, or "all"
+  std::string target;  // a server id, or "all"
 };
 
 int resume(const Global& global, const DevServer& server) {
   const auto title = "server " + std::to_string(server.node);
   const auto state = state_of(server);
-  if (!state) return fail(title + " does not run: `lockctl dev up` starts it", cli::kNo);
+  if (!state) return fail(title + " is not running; start it with `lockctl dev up`", cli::kNo);
   cli::send_signal(*cli::find_process(server.pid), SIGCONT);
-  print_notice(global.quiet, title + (*state == 'T' ? " goes on" : " was not paused"));
+  print_notice(global.quiet, title + (*state == 'T' ? " resumed" : " was not paused"));
   return cli::kYes;
 }
 
@@ -110,8 +132,7 @@ int execute(const Global& global, const DevResume& wanted) {
   for (const auto& server : cluster->servers) {
     if (server.node == node && node != 0) return resume(global, server);
   }
-  return fail("'" + wanted.target +
-                  "' is no server: give `all` or one of the numbers that `lockctl dev status` shows",
+  return fail("unknown server '" + wanted.target + "'; use `all` or an id from `lockctl dev status`",
               cli::kUsage);
 }
 
@@ -119,8 +140,8 @@ struct DevKillFlags : DirFlags {
   std::string target, signal = "KILL";
 
   void declare(Flags& flags) {
-    flags.operand("WHOM", target, "A server's number, or leader");
-    flags.value("--signal", signal, "SIG", "KILL unless given");
+    flags.operand("SERVER", target, "Server id, or leader");
+    flags.value("-s,--signal", signal, "SIGNAL", "Signal name or number (default: KILL)");
     DirFlags::declare(flags);
   }
   Action read(const Global& global) const { return action_for(global, DevKill{folder, target, signal}); }
@@ -130,7 +151,7 @@ struct DevPauseFlags : DirFlags {
   std::string target;
 
   void declare(Flags& flags) {
-    flags.operand("WHOM", target, "A server's number, or leader");
+    flags.operand("SERVER", target, "Server id, or leader");
     DirFlags::declare(flags);
   }
   Action read(const Global& global) const { return action_for(global, DevKill{folder, target, "STOP"}); }
@@ -140,7 +161,7 @@ struct DevResumeFlags : DirFlags {
   std::string target;
 
   void declare(Flags& flags) {
-    flags.operand("WHOM", target, "A server's number, or all");
+    flags.operand("SERVER", target, "Server id, or all");
     DirFlags::declare(flags);
   }
   Action read(const Global& global) const { return action_for(global, DevResume{folder, target}); }
@@ -150,20 +171,23 @@ struct DevResumeFlags : DirFlags {
 
 Verb dev_kill_verb() {
   return {.name = "kill",
-          .about = "Send a signal to a server",
-          .help = kDevHelp,
+          .about = "Kill a server, or send it another signal",
+          .help = kDevKillHelp,
           .declare = declare<DevKillFlags>};
 }
 
 Verb dev_pause_verb() {
   return {.name = "pause",
-          .about = "Stop a server for a while: as if its machine slept",
-          .help = kDevHelp,
+          .about = "Pause a server with SIGSTOP",
+          .help = kDevPauseHelp,
           .declare = declare<DevPauseFlags>};
 }
 
 Verb dev_resume_verb() {
-  return {.name = "resume", .about = "Let it go on", .help = kDevHelp, .declare = declare<DevResumeFlags>};
+  return {.name = "resume",
+          .about = "Resume a paused server",
+          .help = kDevResumeHelp,
+          .declare = declare<DevResumeFlags>};
 }
 
 }  // namespace lockctl

@@ -10,6 +10,18 @@
 namespace lockctl {
 namespace {
 
+constexpr const char* kDevStatusHelp = R"(
+Examples:
+  # Show each server's address, process id, role and log file
+  lockctl dev status
+
+JSON output:
+  One object per server: node, endpoint, pid, running, role.
+
+Exit codes:
+  0  The cluster has a leader
+  1  It has no leader, or there is no local cluster)";
+
 using namespace std::chrono_literals;
 
 int print_servers(const Global& global, const std::string& folder) {
@@ -46,7 +58,11 @@ struct DevStatusFlags : DirFlags {
 }  // namespace
 
 Verb dev_status_verb() {
-  return {.name = "status", .about = "Its servers", .help = kDevHelp, .declare = declare<DevStatusFlags>};
+  return {.name = "status",
+          .about = "List the servers and their roles",
+          .help = kDevStatusHelp,
+          .declare = declare<DevStatusFlags>,
+          .aliases = {"list", "ls"}};
 }
 
 }  // namespace lockctl

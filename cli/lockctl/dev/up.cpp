@@ -16,6 +16,20 @@
 namespace lockctl {
 namespace {
 
+constexpr const char* kDevUpHelp = R"(
+This starts a cluster on free loopback ports, waits for a leader and prints the endpoints. If the
+cluster already exists, it starts the servers that are down.
+
+Examples:
+  # Start five servers in the current directory
+  lockctl dev up
+
+  # Start three servers and use them from any directory
+  export LOCKD_ENDPOINTS=$(lockctl -q dev up --servers 3)
+
+JSON output:
+  One object: endpoints, folder, and, if those ports are enabled, http and redis.)";
+
 struct DevUp {
   std::uint32_t servers = 0;  // 0 means the existing number, or else 5
   bool http = false;
@@ -26,8 +40,8 @@ struct DevUp {
 using namespace std::chrono_literals;
 namespace fs = std::filesystem;
 
-// Returns a non-empty server folder of a cluster whose cluster.json is gone.
-std::optional<std::string> left_behind(const std::string& folder) {
+// Returns a non-empty data directory of a cluster whose cluster.json is gone.
+std::optional<std::string> orphaned_data(const std::string& folder) {
   std::error_code error;
   for (fs::directory_iterator entry(folder, error), end; !error && entry != end; entry.increment(error)) {
     std::error_code unknown;
@@ -37,23 +51,25 @@ std::optional<std::string> left_behind(const std::string& folder) {
 }
 
 base::Result<DevCluster> create(const std::string& folder, std::uint32_t servers, const DevUp& up) {
-  if (const auto other = left_behind(folder)) {
-    return base::Error{*other + " is left of another cluster, whose cluster.json is gone: remove " + folder +
-                       " if nobody needs it, or start in another folder (--dir)"};
+  if (const auto other = orphaned_data(folder)) {
+    return base::Error{*other + " belongs to an earlier cluster whose cluster.json is missing; remove " +
+                       folder + " if it is not needed, or use --dir"};
   }
   const auto ports = free_ports(servers * (1u + (up.http ? 1u : 0u) + (up.redis ? 1u : 0u)));
   if (!ports) return ports.failure();
   std::error_code error;
   fs::create_directories(folder, error);
   if (error)
-    return base::Error{"cannot make the folder " + folder + ": " + error.message(), base::ErrorCode::system};
+    return base::Error{"cannot create directory " + folder + ": " + error.message(), base::ErrorCode::system};
   DevCluster cluster{folder, "dev-" + std::to_string(std::random_device()()), {}, 0, false};
-  const auto place = [&](std::size_t port) { return "127.0.0.1:" + std::to_string(ports.value().at(port)); };
+  const auto address = [&](std::size_t port) {
+    return "127.0.0.1:" + std::to_string(ports.value().at(port));
+  };
   for (std::uint32_t i = 0; i < servers; ++i) {
     const auto node = ++cluster.last_node;
-    cluster.servers.push_back({node, place(i), 0, 0, false, "node" + std::to_string(node)});
-    if (up.http) cluster.servers.back().http = place(servers + i);
-    if (up.redis) cluster.servers.back().redis = place((up.http ? 2 : 1) * servers + i);
+    cluster.servers.push_back({node, address(i), 0, 0, false, "node" + std::to_string(node)});
+    if (up.http) cluster.servers.back().http = address(servers + i);
+    if (up.redis) cluster.servers.back().redis = address((up.http ? 2 : 1) * servers + i);
   }
   return cluster;
 }
@@ -65,9 +81,9 @@ const DevServer* first_dead(const DevCluster& cluster) {
   return nullptr;
 }
 
-base::Error ended(const DevCluster& cluster, const DevServer& server) {
+base::Error exit_error(const DevCluster& cluster, const DevServer& server) {
   return {"server " + std::to_string(server.node) + " on " + server.endpoint +
-          " ended: " + last_log_line(cluster, server)};
+          " exited: " + last_log_line(cluster, server)};
 }
 
 // Waits until a leader serves a read that needs a majority. A cluster that has run before may lack some
@@ -81,19 +97,19 @@ base::Status await_service(const DevCluster& cluster, base::Duration within) {
     const auto running =
         static_cast<std::size_t>(std::ranges::count_if(cluster.servers, &DevServer::running));
     if (cluster.begun && 2 * running > cluster.servers.size()) continue;
-    if (const auto* dead = first_dead(cluster)) return ended(cluster, *dead);
+    if (const auto* dead = first_dead(cluster)) return exit_error(cluster, *dead);
   }
-  return base::Error{"the servers run, but no leader answers; see " + cluster.folder + "/node*.log"};
+  return base::Error{"the servers are running but no leader responds; see " + cluster.folder + "/node*.log"};
 }
 
 void print_welcome(const Global& global, const DevCluster& cluster) {
   const auto endpoints = cli::join(cluster.endpoints(), ",");
   const auto& http = cluster.servers.front().http;
-  std::vector<std::string> places;
+  std::vector<std::string> redis_addresses;
   for (const auto& server : cluster.servers) {
-    if (!server.redis.empty()) places.push_back(server.redis);
+    if (!server.redis.empty()) redis_addresses.push_back(server.redis);
   }
-  const auto redis = cli::join(places, ",");
+  const auto redis = cli::join(redis_addresses, ",");
   if (global.output == Output::json) {
     std::map<std::string, Field> fields{{"endpoints", endpoints}, {"folder", cluster.folder}};
     if (!http.empty()) fields.emplace("http", "http://" + http);
@@ -102,31 +118,32 @@ void print_welcome(const Global& global, const DevCluster& cluster) {
     return;
   }
   print((!redis.empty() ? redis : http.empty() ? endpoints : "http://" + http) + "\n");
-  print_notice(global.quiet, "a cluster of " + std::to_string(cluster.servers.size()) +
-                                 " runs; its data is in " + cluster.folder);
-  print_notice(
-      global.quiet,
-      "in this folder and below, type: lockctl run hello -- sh -c 'echo I hold it, token $LOCKD_TOKEN'");
-  print_notice(global.quiet, "elsewhere: export LOCKD_ENDPOINTS=" + endpoints);
+  print_notice(global.quiet, "a " + std::to_string(cluster.servers.size()) +
+                                 "-server cluster is running; its data is in " + cluster.folder);
   print_notice(global.quiet,
-               "then: lockctl dev kill leader; lockctl health; lockctl dev up; lockctl dev down");
+               "try it in this directory: lockctl run hello -- sh -c 'echo got token $LOCKD_TOKEN'");
+  print_notice(global.quiet, "in other directories: export LOCKD_ENDPOINTS=" + endpoints);
+  print_notice(global.quiet, "test failover: lockctl dev kill leader; lockctl health; lockctl dev up");
+  print_notice(global.quiet, "stop and delete it: lockctl dev down");
 }
 
 int bring_up(const Global& global, const DevUp& up, const std::string& folder) {
   const auto found = load_dev_cluster(folder);
   if (!found) return fail(found.failure(), cli::kFailed);
   if (found.value() && up.servers != 0 && found.value()->servers.size() != up.servers) {
-    return fail("there is a cluster of " + std::to_string(found.value()->servers.size()) + " in " + folder +
-                    ": `lockctl dev down` removes it",
+    return fail("a " + std::to_string(found.value()->servers.size()) + "-server cluster already exists in " +
+                    folder + "; omit --servers, or remove it with `lockctl dev down`",
                 cli::kUsage);
   }
   if (found.value() && up.http && found.value()->servers.front().http.empty()) {
-    return fail("the cluster in " + folder + " was started without --http: `lockctl dev down` removes it",
-                cli::kUsage);
+    return fail(
+        "the cluster in " + folder + " was started without --http; remove it first with `lockctl dev down`",
+        cli::kUsage);
   }
   if (found.value() && up.redis && found.value()->servers.front().redis.empty()) {
-    return fail("the cluster in " + folder + " was started without --redis: `lockctl dev down` removes it",
-                cli::kUsage);
+    return fail(
+        "the cluster in " + folder + " was started without --redis; remove it first with `lockctl dev down`",
+        cli::kUsage);
   }
   const auto lockd = find_lockd();
   if (!lockd) return fail(lockd.failure(), cli::kFailed);
@@ -152,7 +169,7 @@ int bring_up(const Global& global, const DevUp& up, const std::string& folder) {
   print_welcome(global, cluster);
   // Stopped servers only get a notice, since a majority is serving.
   for (const auto& server : cluster.servers) {
-    if (!server.running()) print_notice(global.quiet, ended(cluster, server).message);
+    if (!server.running()) print_notice(global.quiet, exit_error(cluster, server).message);
   }
   return cli::kYes;
 }
@@ -162,9 +179,9 @@ int execute(const Global& global, const DevUp& up) {
   std::error_code ignored;
   const bool new_here = !fs::exists(folder, ignored);
   fs::create_directories(folder, ignored);
-  const DevLock only_one(folder);
+  const DevLock lock(folder);
   const auto code = bring_up(global, up, folder);
-  // If nothing was started, no folder is left.
+  // If nothing was started, no directory is left.
   if (new_here && code != cli::kYes && !fs::exists(fs::path(folder) / "cluster.json", ignored))
     fs::remove_all(folder, ignored);
   return code;
@@ -175,13 +192,13 @@ struct DevUpFlags : DirFlags {
   bool http = false, redis = false;
 
   void declare(Flags& flags) {
-    flags.value("--servers", servers, "N", "How many (5)");
-    flags.toggle("--http", http, "Serve HTTP, too, and print its address instead");
-    flags.toggle("--redis", redis, "Serve clients of Redis, too, and print those addresses");
+    flags.value("--servers", servers, "N", "Number of servers, 1 to 9 (default: 5)");
+    flags.toggle("--http", http, "Also serve HTTP, and print its URL instead of the endpoints");
+    flags.toggle("--redis", redis, "Also serve the Redis protocol, and print its addresses instead");
     DirFlags::declare(flags);
   }
   Action read(const Global& global) const {
-    if (servers && (*servers < 1 || *servers > 9)) throw UsageError("--servers: give 1 to 9");
+    if (servers && (*servers < 1 || *servers > 9)) throw UsageError("--servers: must be from 1 to 9");
     return action_for(global, DevUp{servers.value_or(0), http, redis, folder});
   }
 };
@@ -190,9 +207,10 @@ struct DevUpFlags : DirFlags {
 
 Verb dev_up_verb() {
   return {.name = "up",
-          .about = "Start a cluster here, or what of it is down",
-          .help = kDevHelp,
-          .declare = declare<DevUpFlags>};
+          .about = "Start a local cluster, or its servers that are down",
+          .help = kDevUpHelp,
+          .declare = declare<DevUpFlags>,
+          .aliases = {"start"}};
 }
 
 }  // namespace lockctl

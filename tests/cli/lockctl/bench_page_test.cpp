@@ -23,11 +23,11 @@ TEST(BenchPage, ShowsTheLeadersAndPeriodsWithoutOne) {
                                {{at(9s), "127.0.0.1:1", 1}, {at(15s), "", 0}, {at(16s), "<i>", 2}});
   EXPECT_THAT(page, HasSubstr("a &lt;b&gt;"));
   EXPECT_THAT(page, HasSubstr("x &amp; y"));
-  EXPECT_THAT(page, HasSubstr("127.0.0.1:1 leads, term 1"));
-  EXPECT_THAT(page, HasSubstr("&lt;i&gt; leads, term 2"));
+  EXPECT_THAT(page, HasSubstr("leader 127.0.0.1:1, term 1"));
+  EXPECT_THAT(page, HasSubstr("leader &lt;i&gt;, term 2"));
   // The rectangle covers a tenth of the width in each of the two charts.
-  EXPECT_THAT(page, HasSubstr("<rect class=\"nobody\" x=\"506\" y=\"20\" width=\"90\""));
-  EXPECT_THAT(page, HasSubstr(">100</text>"));  // rounds per second
+  EXPECT_THAT(page, HasSubstr("<rect class=\"leaderless\" x=\"506\" y=\"20\" width=\"90\""));
+  EXPECT_THAT(page, HasSubstr(">100</text>"));  // operations per second
   for (const auto* foreign : {"http://", "https://", "<script", "<link", "url("})
     EXPECT_THAT(page, Not(HasSubstr(foreign)));
 }

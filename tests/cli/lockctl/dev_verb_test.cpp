@@ -1,0 +1,45 @@
+// Tests lockctl dev and lockctl bench on a local cluster of one server.
+#include <filesystem>
+#include <fstream>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/cli/lockctl_world.hpp"
+
+namespace dev_verb_test {
+namespace {
+
+namespace fs = std::filesystem;
+using testing::HasSubstr;
+
+class DevVerb : public testing::Test {
+ protected:
+  DevVerb() { fs::create_directories(directory_); }
+  ~DevVerb() override { static_cast<void>(shell("lockctl dev down")); }
+
+  world::Outcome shell(const std::string& command, world::Environment environment = {}) const {
+    environment["PATH"] = LOCKD_BINARY_DIR ":" + std::string(std::getenv("PATH"));
+    environment.try_emplace("LOCKD_ENDPOINTS", "");
+    environment.try_emplace("LOCKCTL_CONFIG", "none");
+    return world::Running({"sh", "-ec", command}, environment, directory_.string()).wait();
+  }
+
+  const fs::path directory_ = fs::path(world::folder()) / world::fresh_name();
+};
+
+TEST_F(DevVerb, StopKeepsTheDataForTheNextStart) {
+  ASSERT_EQ(shell("lockctl dev start --servers 1; lockctl kv put a kept; lockctl dev stop").code, 0);
+  EXPECT_THAT(shell("lockctl dev ls").out, HasSubstr(" down "));
+  EXPECT_EQ(shell("lockctl dev start >/dev/null; lockctl kv get a").out, "kept");
+  EXPECT_THAT(shell("lockctl dev rm 1").err, HasSubstr("it is the last server"));
+}
+
+TEST_F(DevVerb, BenchWritesItsReportIntoANamedPipe) {
+  ASSERT_EQ(shell("lockctl dev up --servers 1; mkfifo pipe").code, 0);
+  world::Running reader({"cat", "pipe"}, {}, directory_.string());
+  EXPECT_EQ(shell("exec lockctl bench --clients 1 --warmup 0s --duration 1s --report pipe").code, 0);
+  EXPECT_THAT(reader.wait().out, HasSubstr("p99 latency"));
+}
+
+}  // namespace
+}  // namespace dev_verb_test

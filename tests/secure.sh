@@ -17,46 +17,46 @@ if [ "${1:-}" != inside ]; then
   own=(unshare --net --mount --pid --fork --kill-child --mount-proc)
   [ "$(id -u)" = 0 ] || own+=(--user --map-root-user)
   "${own[@]}" ip link add probe type bridge 2>/dev/null ||
-    { echo "secure: skipped: this user may not make network namespaces" >&2; exit 77; }
-  folder=$(mktemp -d "${TMPDIR:-/tmp}/secure.XXXXXX")
-  trap 'rm -rf "$folder"' EXIT
+    { echo "secure: skipped: this user cannot create network namespaces" >&2; exit 77; }
+  directory=$(mktemp -d "${TMPDIR:-/tmp}/secure.XXXXXX")
+  trap 'rm -rf "$directory"' EXIT
   code=0
-  timeout --foreground 300 "${own[@]}" "$(readlink -f "$0")" inside "$folder" || code=$?
-  [ $code != 124 ] || echo "secure: not done within five minutes" >&2
+  timeout --foreground 300 "${own[@]}" "$(readlink -f "$0")" inside "$directory" || code=$?
+  [ $code != 124 ] || echo "secure: timed out after five minutes" >&2
   exit $code
 fi
 
-folder=$2
+directory=$2
 servers=(10.0.0.1 10.0.0.2 10.0.0.3) alice=10.0.0.11 ci=10.0.0.12
 unset "${!LOCKD_@}" XDG_CONFIG_HOME
-export LOCKD_ENDPOINTS=10.0.0.1:7101,10.0.0.2:7101,10.0.0.3:7101
+export LOCKCTL_CONFIG=none LOCKD_ENDPOINTS=10.0.0.1:7101,10.0.0.2:7101,10.0.0.3:7101
 declare -A pids lines
 failures=0 worker=
 
 say() { printf '%s\n' "$*"; }
 failed() {
   say "FAILED  $1"
-  sed 's/^/        /' "$folder/out"
+  sed 's/^/        /' "$directory/out"
   failures=$((failures + 1))
 }
 # WHAT COMMAND…: the command must succeed.
-holds() {
+succeeds() {
   local what=$1
   shift
-  if "$@" >"$folder/out" 2>&1; then say "ok      $what"; else failed "$what"; fi
+  if "$@" >"$directory/out" 2>&1; then say "ok      $what"; else failed "$what"; fi
 }
 # WHAT TEXT COMMAND…: the command must fail and print TEXT.
 refused() {
   local what=$1 text=$2
   shift 2
-  if "$@" >"$folder/out" 2>&1 || ! grep -q -- "$text" "$folder/out"; then failed "$what"; else
-    say "ok      $what: $(tail -n 1 "$folder/out" | cut -c1-100)"
+  if "$@" >"$directory/out" 2>&1 || ! grep -q -- "$text" "$directory/out"; then failed "$what"; else
+    say "ok      $what: $(tail -n 1 "$directory/out" | cut -c1-100)"
   fi
 }
 
-# A machine is a network namespace and a home folder.
+# A machine is a network namespace and a home directory.
 machine() {
-  mkdir "$folder/$1"
+  mkdir "$directory/$1"
   ip netns add "$1"
   ip link add "to-${1##*.}" type veth peer name eth0 netns "$1"
   ip link set "to-${1##*.}" master lan up
@@ -68,8 +68,8 @@ machine() {
 enter() {
   local machine=$1
   shift
-  cd "$folder/$machine"
-  HOME=$folder/$machine exec ip netns exec "$machine" "$@"
+  cd "$directory/$machine"
+  HOME=$directory/$machine exec ip netns exec "$machine" "$@"
 }
 on() { (enter "$@"); }
 
@@ -77,7 +77,7 @@ on() { (enter "$@"); }
 ssh() { on "$@"; }
 scp() {
   local to=${!#}
-  cp "${@:1:$#-1}" "$folder/${to%%:*}/${to#*:}"
+  cp "${@:1:$#-1}" "$directory/${to%%:*}/${to#*:}"
 }
 lockd() {
   local line=$* listen
@@ -88,9 +88,9 @@ lockd() {
 }
 
 start() {
-  local words
-  read -ra words <<<"${lines[$1]}"
-  enter "$1" lockd "${words[@]}" >>"$folder/$1.log" 2>&1 &
+  local arguments
+  read -ra arguments <<<"${lines[$1]}"
+  enter "$1" lockd "${arguments[@]}" >>"$directory/$1.log" 2>&1 &
   pids[$1]=$!
 }
 stop() {
@@ -104,7 +104,7 @@ all_follow() {
     sleep 0.2
   done
   on $alice lockctl health
-  tail -n 3 "$folder"/*.log
+  tail -n 3 "$directory"/*.log
   return 1
 }
 restart_each() {
@@ -116,7 +116,7 @@ restart_each() {
   done
 }
 # Succeeds if, within ten seconds, every server's health report matches (-v: does not match) the certificate pattern.
-taken_over() {
+reloaded() {
   local i
   for ((i = 0; i < 50; ++i)); do
     [ "$(on $alice lockctl health --output json | grep -o '"certificates".*' | grep -c "$@")" != 3 ] || return 0
@@ -125,8 +125,8 @@ taken_over() {
   on $alice lockctl health --output json
   return 1
 }
-# Servers keep ca.crt in their home folder, and clients in their configuration folder.
-copy_authorities() {
+# Servers keep ca.crt in their home directory, and clients in their configuration directory.
+copy_cas() {
   local machine
   for machine in "${servers[@]}"; do put "$alice/ca.crt" "$machine/ca.crt"; done
   for machine in $alice $ci; do put "$alice/ca.crt" "$machine/.config/lockd/ca.crt"; done
@@ -138,34 +138,34 @@ copy_certificates() {
 }
 # The copy is atomic, because a command may be reading the file.
 put() {
-  cp "$folder/$1" "$folder/$2.new"
-  mv "$folder/$2.new" "$folder/$2"
+  cp "$directory/$1" "$directory/$2.new"
+  mv "$directory/$2.new" "$directory/$2"
 }
 # ci takes a lock repeatedly until worked() stops it.
 work() {
-  rm -f "$folder/enough"
+  rm -f "$directory/enough"
   (
-    until [ -e "$folder/enough" ]; do
-      on $ci lockctl -q run -w 20s --timeout 20s work -- true || echo "ended with $?"
-      echo once >>"$folder/worked"
+    until [ -e "$directory/enough" ]; do
+      on $ci lockctl -q run -w 20s --timeout 20s work -- true || echo "exited with $?"
+      echo once >>"$directory/worked"
     done
-  ) >"$folder/refused" 2>&1 &
+  ) >"$directory/refused" 2>&1 &
   worker=$!
 }
 worked() {
-  touch "$folder/enough"
+  touch "$directory/enough"
   wait "$worker"
-  holds "nobody was refused meanwhile, in $(wc -l <"$folder/worked") commands" cmp "$folder/refused" /dev/null
-  rm "$folder/worked"
+  succeeds "none of $(wc -l <"$directory/worked") concurrent commands failed" cmp "$directory/refused" /dev/null
+  rm "$directory/worked"
 }
 
 mount -t tmpfs tmpfs /run
 ip link add lan type bridge
 ip link set lan up
 for one in "${servers[@]}" $alice $ci; do machine "$one"; done
-cd "$folder/$alice"
+cd "$directory/$alice"
 
-say "From nothing to three machines that trust each other"
+say "Set up mutual TLS"
 began=$SECONDS
 {
   on $alice lockctl cert ca
@@ -176,66 +176,66 @@ began=$SECONDS
 . ./servers.sh
 sed "s/HOST/$ci/" client.sh >client-there.sh
 . ./client-there.sh
-holds "three servers follow one of them" all_follow
+succeeds "three servers elect a leader" all_follow
 [ $failures = 0 ] || exit 1
-holds "alice runs a command under a lock" on $alice lockctl run deploy -- true
-holds "so does ci" on $ci lockctl run deploy -- true
+succeeds "alice runs a command under a lock" on $alice lockctl run deploy -- true
+succeeds "ci runs a command under a lock" on $ci lockctl run deploy -- true
 say "        after $((SECONDS - began)) s"
-mv "$folder/$ci/.config" "$folder/$ci/aside"
-refused "plainly nobody is heard" "speaks TLS alone" on $ci lockctl --timeout 2s run deploy -- true
+mv "$directory/$ci/.config" "$directory/$ci/aside"
+refused "a plaintext client is refused" "speaks TLS alone" on $ci lockctl --timeout 2s run deploy -- true
 on $ci lockctl -q cert ca --dir other
 on $ci lockctl -q cert client ci --dir other
-refused "nor with a certificate of another authority" "refuses this one's certificate" \
+refused "a certificate from another CA is refused" "refuses this one's certificate" \
   on $ci lockctl --timeout 2s --cert other/ci.crt --key other/ci.key --ca aside/lockd/ca.crt run deploy -- true
-refused "nor does a client take strangers for the servers" "unknown authority" \
+refused "a client refuses servers from another CA" "unknown authority" \
   on $ci lockctl --timeout 2s --ca other/ca.crt run deploy -- true
-refused "nor whoever shows none" "show them a certificate" \
+refused "a client without a certificate is refused" "show them a certificate" \
   on $ci lockctl --timeout 2s --ca aside/lockd/ca.crt run deploy -- true
-mv "$folder/$ci/aside" "$folder/$ci/.config"
-holds "alice gives the first rule" on $alice lockctl access allow alice to administer
-refused "which keeps ci out" "ci has no right here" on $ci lockctl run deploy -- true
-holds "and another, which lets it in" on $alice lockctl access allow ci to lock
+mv "$directory/$ci/aside" "$directory/$ci/.config"
+succeeds "alice adds the first rule" on $alice lockctl access allow alice to administer
+refused "ci is denied" "ci has no right here" on $ci lockctl run deploy -- true
+succeeds "alice adds a rule for ci" on $alice lockctl access allow ci to lock
 
-say "A year later"
+say "Renew certificates"
 old=$(on $alice lockctl cert show ca.crt | grep -o 'lockd authority [0-9a-f]*')
 work
 on $alice lockctl -q cert renew --days 500
 copy_certificates
-holds "the servers have taken their new certificates over" taken_over '"is_authority":false,"left_ms":43[0-9]\{9\},'
+succeeds "the servers reload their certificates" reloaded '"is_authority":false,"left_ms":43[0-9]\{9\},'
 
-say "Another authority"
+say "Rotate the CA"
 on $alice lockctl -q cert ca --replace
-copy_authorities
+copy_cas
 new=$(on $alice lockctl cert show ca.crt | grep -o 'lockd authority [0-9a-f]*' | head -n 1)
-holds "is trusted beside the old one" taken_over "$new.*$old\|$old.*$new"
+succeeds "both CAs are trusted" reloaded "$new.*$old\|$old.*$new"
 on $alice lockctl -q cert renew
 copy_certificates
-holds "has issued what all use" taken_over '"is_authority":false,"left_ms":31[0-9]\{9\},'
+succeeds "all servers use certificates from the new CA" reloaded '"is_authority":false,"left_ms":31[0-9]\{9\},'
 on $alice lockctl -q cert ca --forget-old
-copy_authorities
-holds "is trusted alone" taken_over -v "$old"
-holds "servers that start again find each other" restart_each
+copy_cas
+succeeds "only the new CA is trusted" reloaded -v "$old"
+succeeds "restarted servers reconnect" restart_each
 worked
 
-say "A cluster that runs plainly"
+say "Enable TLS on a running cluster"
 for server in "${servers[@]}"; do
   stop "$server"
-  rm -r "$folder/$server/data"
+  rm -r "$directory/$server/data"
   lines[$server]="--insecure ${lines[$server]#*--ca ca.crt }"
 done
-mv "$folder/$alice/.config" "$folder/$alice/aside"
-mv "$folder/$ci/.config" "$folder/$ci/aside"
+mv "$directory/$alice/.config" "$directory/$alice/aside"
+mv "$directory/$ci/.config" "$directory/$ci/aside"
 for server in "${servers[@]}"; do start "$server"; done
-holds "three servers follow one of them" all_follow
+succeeds "three servers elect a leader" all_follow
 work
 for server in "${servers[@]}"; do lines[$server]="--cert $server.crt --key $server.key --ca ca.crt ${lines[$server]}"; done
-holds "gets certificates, one server after the other" restart_each
-mv "$folder/$alice/aside" "$folder/$alice/.config"
-mv "$folder/$ci/aside" "$folder/$ci/.config"
+succeeds "a rolling restart adds certificates" restart_each
+mv "$directory/$alice/aside" "$directory/$alice/.config"
+mv "$directory/$ci/aside" "$directory/$ci/.config"
 for server in "${servers[@]}"; do lines[$server]=${lines[$server]/--insecure /}; done
-holds "then does without plain connections" restart_each
+succeeds "a rolling restart turns plaintext off" restart_each
 worked
-refused "after which plainly nobody is heard" "speaks TLS alone" on $ci lockctl --ca none --timeout 2s run deploy -- true
+refused "a plaintext client is refused" "speaks TLS alone" on $ci lockctl --ca none --timeout 2s run deploy -- true
 
 for server in "${servers[@]}"; do stop "$server"; done
 [ $failures = 0 ]

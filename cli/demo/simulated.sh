@@ -7,16 +7,16 @@ bold=$(tput bold 2>/dev/null || true) plain=$(tput sgr0 2>/dev/null || true)
 [ -t 1 ] || bold='' plain=''
 headline() { printf '\n%s%s%s\n' "$bold" "$*" "$plain"; }
 
-headline "The same story in the simulator, twenty times, with worse luck"
+headline "The same scenario in the simulator, with 20 seeds and more faults"
 raftsim run "$scenarios/upload-coordination.json" --seeds 1..20
 
-headline "What to type next"
+headline "Next steps"
 cat <<TEXT
   export PATH=$(dirname "$(command -v lockctl)"):\$PATH
-  lockctl dev up                             a cluster of your own, in this folder
-  lockctl run build -- make                  a command that only one machine runs at a time
-  lockctl once nightly -- ./job.sh           a job that runs once for all who ask
-  lockctl dev kill leader; lockctl health    break it
-  lockctl dev down
-  raftsim run scenarios/leader-crash.json    or let the simulator break it
+  lockctl dev up                             # start a local cluster in this directory
+  lockctl run build -- make                  # run a command on one machine at a time
+  lockctl once nightly -- ./job.sh           # run a job once and share its result
+  lockctl dev kill leader; lockctl health    # test failover
+  lockctl dev down                           # stop and delete the cluster
+  raftsim run scenarios/leader-crash.json    # inject faults in the simulator
 TEXT

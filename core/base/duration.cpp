@@ -21,15 +21,15 @@ constexpr std::int64_t kMax = std::int64_t{36'500} * 86'400'000'000'000;
 
 Error wrong(std::string_view text) {
   return Error{"'" + std::string(text) +
-               "' is not a duration: write a number and a unit, such as 500ms, 15s, 2m, 1m30s or 24h"};
+               "' is not a duration: use a number and a unit, such as 500ms, 15s, 2m, 1m30s or 24h"};
 }
 
 Error too_long(std::string_view text) {
-  return Error{"'" + std::string(text) + "' is too long: at most 36500d"};
+  return Error{"'" + std::string(text) + "' is too long: the maximum is 36500d"};
 }
 
 Error too_fine(std::string_view text) {
-  return Error{"'" + std::string(text) + "' is finer than a nanosecond"};
+  return Error{"'" + std::string(text) + "' is too precise: the resolution is 1ns"};
 }
 
 // `15`, `1.5` or `.5`: whole + fraction / scale.

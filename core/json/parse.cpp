@@ -42,15 +42,15 @@ class TreeBuilder {
       slot_ = &members[name];
     }
     if (members.size() > count || duplicates_ == DuplicateKeys::last_wins) return true;
-    error_ = "it says '" + name + "' twice in one place";
+    error_ = "duplicate key '" + name + "'";
     return false;
   }
 
   bool parse_error(std::size_t position, const std::string&, const typename Json::exception& error) {
     const auto line = std::ranges::count(text_.substr(0, position == 0 ? 0 : position - 1), '\n') + 1;
     error_ = dynamic_cast<const typename Json::out_of_range*>(&error)
-                 ? "it has a number that is out of range"
-                 : "it is no JSON in UTF-8 from line " + std::to_string(line) + " on";
+                 ? "a number is out of range"
+                 : "invalid JSON or UTF-8 at line " + std::to_string(line);
     return false;
   }
 

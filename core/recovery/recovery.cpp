@@ -99,9 +99,7 @@ base::Result<Remains> look_at(base::NodeId self, const std::string& address,
     if (const auto* members = base::get_if<raft::Configuration>(&entry.payload)) remains.members = *members;
   }
   if (remains.members.members.empty() && !remains.last.index)
-    return base::Error{
-        "this server was to join a cluster and has never been sent anything of it: there is nothing to go on "
-        "from"};
+    return base::Error{"nothing to recover: this server joined a cluster but never received any of its data"};
   if (machine.placement() != nullptr) {
     auto machines = replay_others(std::move(recovered));
     if (!machines.ok()) return machines.failure();

@@ -12,6 +12,8 @@ namespace {
 constexpr const char* kIdentityName = "identity";
 // The last line of a mark that was left before there was a store.
 constexpr const char* kNoStoreYet = "no store was here yet";
+constexpr const char* kReplaceServer =
+    "run `lockctl members remove ID`, then `lockd --join` with an empty data directory";
 
 std::string identity_text(const Identity& identity) {
   const auto cluster = base::hex(identity.cluster.value);
@@ -38,8 +40,8 @@ std::optional<Failure> synced(Files& files, const std::string& folder, const std
 Failure left_of_another(const std::string& path) {
   return {Fault::identity,
           path +
-              " is left of another store, whose lockd.db is gone: give an empty folder; the server that "
-              "worked here has forgotten its votes: `lockctl members remove ID`, then `lockd --join`"};
+              " is left over from a database whose lockd.db is missing, so this server has lost its votes; " +
+              kReplaceServer};
 }
 
 std::string line_of(const std::string& text, int number) {
@@ -52,10 +54,10 @@ std::string line_of(const std::string& text, int number) {
 std::optional<Failure> refusal_by(Files& files, const std::string& folder, const std::string& mark) {
   const auto marked = line_of(mark, 0), why = line_of(mark, 1), boot_id = files.boot_id();
   if (!marked.empty() && !boot_id.empty() && marked != boot_id) return std::nullopt;
-  return Failure{Fault::disk, "the disk failed to keep a write to " + folder +
-                                  (why.empty() ? "" : " (" + why + ")") +
-                                  ": restart the machine, or remove " + mark_path(folder) +
-                                  " if you know that the disk is sound",
+  return Failure{Fault::disk,
+                 "an earlier write or sync failed in " + folder + (why.empty() ? "" : " (" + why + ")") +
+                     "; reboot the machine, or remove " + mark_path(folder) +
+                     " if you are sure that the disk is healthy",
                  Cause::sync_mark};
 }
 
@@ -75,9 +77,9 @@ Failure disk_failure(const std::string& what, const std::string& path, int error
 }
 
 Failure damage_failure(const std::string& path, const std::string& what) {
-  return {Fault::damaged, path + " is damaged: " + what +
-                              "; keep the folder for inspection, and replace the server: `lockctl members "
-                              "remove ID`, then `lockd --join` with an empty folder"};
+  return {Fault::damaged,
+          path + " is corrupt: " + what +
+              "; keep the directory for inspection and replace the server: " + kReplaceServer};
 }
 
 base::Variant<FolderLock, Failure> lock_folder(Files& files, const std::string& folder) {
@@ -85,14 +87,15 @@ base::Variant<FolderLock, Failure> lock_folder(Files& files, const std::string& 
   auto locked = files.lock(path);
   if (auto* lock = base::get_if<FolderLock>(&locked)) return std::move(*lock);
   const int error = base::get<int>(locked);
-  if (error == EWOULDBLOCK) return Failure{Fault::busy, folder + " is in use by another lockd"};
+  if (error == EWOULDBLOCK)
+    return Failure{Fault::busy, folder + " is in use by another lockd; stop it, or use another directory"};
   return disk_failure("lock", path, error);
 }
 
 std::optional<Failure> make_folder(Files& files, const std::string& folder) {
   const int error = files.make_folder(folder);
   if (error == ENOTDIR && files.exists(folder)) return Failure{Fault::disk, folder + " is not a directory"};
-  if (error != 0) return disk_failure("make", folder, error);
+  if (error != 0) return disk_failure("create", folder, error);
   // Also where it was there: whoever made it may have ended before this.
   const auto parent = folder + "/..";
   return synced(files, folder, parent, files.sync_folder(parent));
@@ -139,12 +142,10 @@ std::optional<Failure> leave_identity(Files& files, const std::string& folder, c
 std::optional<Failure> check_no_trace(Files& files, const std::string& folder) {
   const auto identity = folder + "/" + kIdentityName;
   if (files.exists(identity)) {
-    return Failure{Fault::identity, database_path(folder) +
-                                        " is gone, and with it this server's votes: it must not come back "
-                                        "under its old id (" +
-                                        identity +
-                                        " says which); `lockctl members "
-                                        "remove ID`, then `lockd --join` with an empty folder"};
+    return Failure{Fault::identity,
+                   database_path(folder) +
+                       " is missing: this server has lost its votes and must not reuse its id (see " +
+                       identity + "); " + kReplaceServer};
   }
   for (const char* suffix : {"-wal", "-journal", "-shm"}) {
     const auto path = database_path(folder) + suffix;

@@ -29,20 +29,20 @@ base::Status check_snapshot(const Snapshot& snapshot, const State& state) {
   const auto& meta = snapshot.meta;
   const bool none = snapshot.generation == 0;
   if (none != !meta.at.index || none != (snapshot.pieces == 0)) {
-    return base::Error{"the snapshot's description contradicts itself"};
+    return base::Error{"the snapshot metadata is inconsistent"};
   }
   const bool may_be_empty = none && meta.configuration.members.empty();
   if (!may_be_empty && !is_sound(meta.configuration)) {
-    return base::Error{"the snapshot's list of members can't be"};
+    return base::Error{"the snapshot's member list is invalid"};
   }
   if (meta.at.term > state.hard_state.term) return base::Error{"the term of the snapshot is out of order"};
   if (state.first_index > meta.at.index.next()) {
     return base::Error{"the log begins at " + std::to_string(state.first_index.value) +
-                       ", too late for a snapshot of " + std::to_string(meta.at.index.value)};
+                       ", leaving a gap after the snapshot at " + std::to_string(meta.at.index.value)};
   }
   if (state.last_index >= meta.at.index) return base::Done{};
   return base::Error{"the log ends at " + std::to_string(state.last_index.value) +
-                     ", before the snapshot of " + std::to_string(meta.at.index.value)};
+                     ", before the snapshot at " + std::to_string(meta.at.index.value)};
 }
 
 // Reads the log's rows one by one, each against what came before it.
@@ -81,18 +81,18 @@ class EntryReader {
 
  private:
   base::Status check(const raft::Entry& entry, raft::Index index, const std::string& what) const {
-    if (entry.at.index != index) return base::Error{what + " is kept in another's place"};
+    if (entry.at.index != index) return base::Error{what + " is stored under the wrong index"};
     if (entry.at.term < last_.term || entry.at.term > state_.hard_state.term) {
       return base::Error{"the term of " + what + " is out of order"};
     }
-    if (entry.stamp < stamp_) return base::Error{"the stamp of " + what + " is out of order"};
+    if (entry.stamp < stamp_) return base::Error{"the timestamp of " + what + " is out of order"};
     const auto* configuration = base::get_if<raft::Configuration>(&entry.payload);
     if (configuration && !is_sound(*configuration)) {
-      return base::Error{"the list of members in " + what + " can't be"};
+      return base::Error{"the member list in " + what + " is invalid"};
     }
     if (index != snapshot_.at.index) return base::Done{};
     if (entry.at.term == snapshot_.at.term && entry.stamp == snapshot_.stamp) return base::Done{};
-    return base::Error{what + " is not the one that the snapshot ends with"};
+    return base::Error{what + " does not match the last entry of the snapshot"};
   }
 
   const State& state_;
@@ -148,7 +148,7 @@ base::Result<std::uint64_t> load_shared_entries(Database& database, Contents& co
     const auto name = "group " + std::to_string(shared->group.value);
     const auto log = contents.logs.find(shared->group);
     if (!shared->group || log == contents.logs.end())
-      return base::Error{"an entry of " + name + ", which isn't there"};
+      return base::Error{"a log entry belongs to " + name + ", which does not exist"};
     const auto index = shared->entry.at.index;
     if (index < log->second.shelf.state.first_index) {
       contents.shared.left_over.push_back(row.integer(0));
@@ -171,7 +171,7 @@ base::Result<std::vector<base::Bytes>> load_pieces(Database& database, const Sna
   while (row.step()) {
     const auto key = row.integer(0);
     const auto number = static_cast<std::uint64_t>(key - piece_key(snapshot.generation, 0));
-    const auto what = "piece " + std::to_string(number) + " of the snapshot";
+    const auto what = "chunk " + std::to_string(number) + " of the snapshot";
     if (number != pieces.size()) return missing("piece", pieces.size(), what);
     const auto piece = row.bytes(1);
     if (piece_checksum(key, piece) != row.integer(2)) {
@@ -181,7 +181,7 @@ base::Result<std::vector<base::Bytes>> load_pieces(Database& database, const Sna
     pieces.push_back(base::Bytes(std::string(piece)));
   }
   if (pieces.size() == snapshot.pieces && bytes == snapshot.bytes) return pieces;
-  return base::Error{"the snapshot has " + std::to_string(pieces.size()) + " pieces of " +
+  return base::Error{"the snapshot has " + std::to_string(pieces.size()) + " chunks of " +
                      std::to_string(bytes) + " bytes instead of " + std::to_string(snapshot.pieces) + " of " +
                      std::to_string(snapshot.bytes)};
 }
@@ -202,7 +202,7 @@ int read_error_in(std::string_view flaw) {
 std::optional<std::string> flaw_in_structures(Database& database) {
   auto flaw = database.ask("PRAGMA quick_check(1)");
   if (flaw == "ok") return std::nullopt;
-  const SqliteError error(read_error_in(flaw), "a page can't be read");
+  const SqliteError error(read_error_in(flaw), "cannot read a page");
   if (error.is_of_the_disk()) throw error;
   std::replace(flaw.begin(), flaw.end(), '\n', ' ');
   return flaw;
@@ -212,24 +212,24 @@ std::optional<std::string> flaw_in_structures(Database& database) {
 base::Variant<base::Level, Failure> check_format(Database& database, const std::string& folder,
                                                  base::Level newest) {
   if (database.ask("PRAGMA application_id") != std::to_string(kApplicationId)) {
-    return Failure{Fault::identity, database_path(folder) + " is not a store of lockd"};
+    return Failure{Fault::identity, database_path(folder) + " is not a lockd database"};
   }
   const auto format = database.ask("PRAGMA user_version");
   for (auto level = base::kLevelFirst; level <= newest; level = level.next()) {
     if (format == std::to_string(format_of(level))) return level;
   }
   const auto first = std::to_string(format_of(base::kLevelFirst)), last = std::to_string(format_of(newest));
-  return Failure{Fault::identity,
-                 folder + " has the format " + format + ", this program reads " +
-                     (first == last ? first : first + " to " + last) +
-                     ": start it with the version of lockd that made it, or make a new cluster"};
+  return Failure{Fault::identity, folder + " has storage format " + format +
+                                      ", but this version reads only " +
+                                      (first == last ? first : first + " to " + last) +
+                                      "; use the version of lockd that wrote it, or create a new cluster"};
 }
 
 base::Result<Shelf> load_first_shelf(Database& database) {
   const auto state = load_one(database, "SELECT state, crc FROM state", "the term and vote", decode_state);
   if (!state.ok()) return state.failure();
   auto snapshot =
-      load_one(database, "SELECT snapshot, crc FROM snapshot", "the snapshot's description", decode_snapshot);
+      load_one(database, "SELECT snapshot, crc FROM snapshot", "the snapshot metadata", decode_snapshot);
   if (!snapshot.ok()) return snapshot.failure();
   return Shelf{state.value(), std::move(snapshot).value()};
 }
@@ -322,7 +322,7 @@ base::Variant<Contents, Failure> load(Database& database, const std::string& fol
   if (!contents.ok()) return damaged(contents.error());
   const auto& first = contents->logs.at(base::GroupId(0));
   if (raft::level_of(first.shelf.snapshot.meta, first.entries) != base::get<base::Level>(level))
-    return damaged("its format is not that of its log");
+    return damaged("its storage format does not match the feature level of its log");
   return std::move(contents).value();
 }
 

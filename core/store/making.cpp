@@ -71,7 +71,7 @@ Failure failure_of(Files& files, const SqliteError& error, const std::string& fo
   if (error.is_full()) {
     const int refusal = error.system_error();
     return {Fault::disk,
-            "disk full: " + path + " can't grow" +
+            "disk full: " + path + " cannot grow" +
                 (refusal == 0 || refusal == ENOSPC ? "" : std::string(": ") + std::strerror(refusal)),
             Cause::no_space};
   }
@@ -83,12 +83,12 @@ Failure failure_of(Files& files, const SqliteError& error, const std::string& fo
       return damage_failure(path, why);
     case SQLITE_CANTOPEN:
       if (const int refusal = error_of_making_a_file(files, folder))
-        return disk_failure("make a file in", folder, refusal);
+        return disk_failure("create a file in", folder, refusal);
       break;
     default:
       break;
   }
-  return {Fault::disk, "the disk under " + path + " fails: " + why};
+  return {Fault::disk, "I/O error on " + path + ": " + why};
 }
 
 std::optional<Failure> make_database(Files& files, const std::string& folder, const Meta& meta) {
@@ -132,10 +132,10 @@ std::optional<std::string> flaw_in_tables(Database& database) {
   };
   for (const auto& table : kTables) {
     if (!rows.step() || !is_it(table))
-      return std::string("the table ") + table.name + " is not as it was made";
+      return std::string("table ") + table.name + " has an unexpected schema";
   }
   if (!rows.step()) return std::nullopt;
-  if (!is_it(kGroups) || rows.step()) return "it has more tables than it was made with";
+  if (!is_it(kGroups) || rows.step()) return "it has unexpected tables";
   return std::nullopt;
 }
 
@@ -144,7 +144,7 @@ std::optional<std::string> flaw_in_tables(Database& database) {
 void prepare_for_writing(Database& database) {
   const auto demand = [&](const std::string& pragma, const std::string& expected) {
     if (database.ask("PRAGMA " + pragma) != expected)
-      throw SqliteError(SQLITE_ERROR, "SQLite refuses " + pragma);
+      throw SqliteError(SQLITE_ERROR, "SQLite rejected " + pragma);
   };
   demand("locking_mode=EXCLUSIVE", "exclusive");
   demand("journal_mode=WAL", "wal");

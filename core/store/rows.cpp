@@ -70,7 +70,7 @@ base::Result<Snapshot> decode_snapshot(std::string_view bytes) {
   snapshot.bytes = in.varint();
   auto meta = wire::decode_snapshot_meta(in.text());
   if (!in.finished() || !meta || snapshot.pieces > kPiecesMax || snapshot.generation > kGenerationsMax) {
-    return base::Error{"the snapshot's description is malformed"};
+    return base::Error{"the snapshot metadata is malformed"};
   }
   snapshot.meta = std::move(meta).value();
   return snapshot;

@@ -81,7 +81,7 @@ void SharedEntries::forget_all() {
 
 void SharedEntries::remove(std::int64_t key) {
   remove_.bind(1, key).run();
-  if (database_.changes() != 1) throw SqliteError(SQLITE_CORRUPT, "a row has vanished");
+  if (database_.changes() != 1) throw SqliteError(SQLITE_CORRUPT, "a row is missing");
   --count_;
   is_changed_ = true;
 }

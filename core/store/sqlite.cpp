@@ -117,7 +117,7 @@ Database::Database(const std::string& path, Mode mode, const std::string& vfs)
       SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX | (mode == Mode::create ? SQLITE_OPEN_CREATE : 0);
   const int code = sqlite3_open_v2(path.c_str(), &database, flags, vfs.empty() ? nullptr : vfs.c_str());
   handle_.reset(database);
-  if (!database) throw SqliteError(code, "no memory");
+  if (!database) throw SqliteError(code, "out of memory");
   if (code != SQLITE_OK) fail(database);
   sqlite3_extended_result_codes(database, 1);
   // In the place of SQLite's own hook, so it never checkpoints by itself.

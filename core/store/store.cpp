@@ -146,7 +146,8 @@ bool Store::exists(const std::string& folder, const Options& options) {
 }
 
 std::optional<Failure> Store::check_unused(const std::string& folder, const Options& options) {
-  if (exists(folder, options)) return Failure{Fault::identity, folder + " already holds a store"};
+  if (exists(folder, options))
+    return Failure{Fault::identity, folder + " already contains a lockd database; use an empty directory"};
   return check_no_trace(*options.files, folder);
 }
 
@@ -173,7 +174,8 @@ base::Variant<std::unique_ptr<Store>, Failure> Store::open(const std::string& fo
                                                            const Options& options) {
   auto& files = *options.files;
   if (!exists(folder, options))
-    return check_unused(folder, options).value_or(Failure{Fault::absent, folder + " holds no store"});
+    return check_unused(folder, options)
+        .value_or(Failure{Fault::absent, folder + " contains no lockd database"});
   auto lock = lock_folder(files, folder);
   if (auto* failure = base::get_if<Failure>(&lock)) return std::move(*failure);
   if (auto failure = check_mark(files, folder)) return *failure;

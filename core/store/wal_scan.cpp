@@ -155,14 +155,14 @@ std::optional<std::string> rot_of_wal(std::string_view bytes) {
   if (bytes.size() <= kHeaderBytes) return std::nullopt;
   const Wal wal(bytes);
   // SQLite syncs the header before it writes the first frame, so anything behind a bad one is rot.
-  if (!wal.header_is_whole()) return "its header is damaged";
+  if (!wal.header_is_whole()) return "its header is invalid";
   Checksum sum = wal.header_sum();
   std::size_t begin = 0;  // of the transaction that the frame belongs to
   for (std::size_t frame = 0; frame < wal.frames(); ++frame) {
     if (!wal.continues(frame, sum)) {
       if (!is_rot(wal, begin, frame, sum)) return std::nullopt;
       return "frame " + std::to_string(frame + 1) + " of " + std::to_string(wal.frames()) +
-             " is damaged, and transactions that were acknowledged lie behind it";
+             " is invalid, and acknowledged transactions follow it";
     }
     sum = wal.stored_sum(frame);
     if (wal.commits(frame)) begin = frame + 1;

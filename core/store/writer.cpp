@@ -245,7 +245,7 @@ void Writer::sweep() {
 void Writer::put(Statement& statement, std::string_view bytes) {
   statement.bind(1, bytes).bind(2, std::int64_t{base::crc32c(bytes)}).run();
   // The row was there.
-  if (database_.changes() != 1) throw SqliteError(SQLITE_CORRUPT, "a row has vanished");
+  if (database_.changes() != 1) throw SqliteError(SQLITE_CORRUPT, "a row is missing");
 }
 
 bool Writer::sweep_entries(std::uint64_t rows) {

@@ -153,11 +153,11 @@ class Reader {
   // What is wrong, nothing when all was well and all was read.
   const char* flaw() const {
     if (const char* flaw = flaw_so_far()) return flaw;
-    return in_.rest().empty() ? nullptr : "there are bytes behind its end";
+    return in_.rest().empty() ? nullptr : "trailing bytes";
   }
   const char* flaw_so_far() const {
     if (flaw_) return flaw_;
-    return in_.ok() ? nullptr : "it is cut short, or a number in it is malformed";
+    return in_.ok() ? nullptr : "truncated data or a malformed number";
   }
   std::uint8_t tag() { return in_.u8(); }
   base::Level level() const { return level_; }
@@ -180,38 +180,37 @@ class Reader {
   requires std::is_enum_v<T>
   void get(T& v) {
     const auto number = in_.u8();
-    if (number == 0 || number > static_cast<std::uint8_t>(max_value(v))) return refuse("a value is unknown");
+    if (number == 0 || number > static_cast<std::uint8_t>(max_value(v))) return refuse("unknown value");
     v = static_cast<T>(number);
   }
   void get(std::uint32_t& v) {
-    v = static_cast<std::uint32_t>(
-        bounded(std::numeric_limits<std::uint32_t>::max(), "a number is out of range"));
+    v = static_cast<std::uint32_t>(bounded(std::numeric_limits<std::uint32_t>::max(), "number out of range"));
   }
   void get(std::uint64_t& v) { v = in_.varint(); }
   void get(std::int32_t& v) {
     const auto wide = in_.svarint();
     v = static_cast<std::int32_t>(wide);
-    if (v != wide) refuse("a number is out of range");
+    if (v != wide) refuse("number out of range");
   }
   void get(std::int64_t& v) { v = in_.svarint(); }
   void get(std::string& v) { v = in_.text(); }
   void get(base::Bytes& v) { v = base::Bytes(std::string(in_.text())); }
   void get(lock::Millis& v) {
-    v = lock::Millis(static_cast<std::int64_t>(bounded(kMillisMax, "a duration is longer than 100 years")));
+    v = lock::Millis(static_cast<std::int64_t>(bounded(kMillisMax, "duration longer than 100 years")));
   }
-  void get(base::LogTime& v) { v = {bounded(kLogTimeReadMax, "a time is out of range")}; }
+  void get(base::LogTime& v) { v = {bounded(kLogTimeReadMax, "time out of range")}; }
   void get(lock::Refused& v) {
     if (level_ < base::kLevelThird) {
       v = lock::from_released_text(in_.text());
     } else {
-      v.code = static_cast<lock::Code>(bounded(lock::kCodeCount - 1, "a refusal's code is unknown"));
+      v.code = static_cast<lock::Code>(bounded(lock::kCodeCount - 1, "unknown error code"));
       get(v.arguments);
     }
   }
   void get(lock::Rights& v) { v = lock::Rights(in_.u8()); }
   template <class Kind>
   void get(base::Id<Kind>& v) {
-    v = base::Id<Kind>(bounded(kIdLimits<Kind>.read, "a number is out of range"));
+    v = base::Id<Kind>(bounded(kIdLimits<Kind>.read, "number out of range"));
   }
   template <class T>
   void get(std::optional<T>& v) {
@@ -237,14 +236,14 @@ class Reader {
     for (std::uint64_t i = 0; i < count && in_.ok(); ++i) {
       K key{};
       get(key);
-      if (!v.empty() && !(v.rbegin()->first < key)) return refuse("the keys of a map don't rise");
+      if (!v.empty() && !(v.rbegin()->first < key)) return refuse("map keys are not in ascending order");
       get(v.emplace_hint(v.end(), std::move(key), V{})->second);
     }
   }
   template <class... Ts>
   void get(base::Variant<Ts...>& v) {
     const auto tag = in_.u8();
-    if (!(get_if_tagged<Ts>(tag, v) || ...)) refuse("a tag is unknown");
+    if (!(get_if_tagged<Ts>(tag, v) || ...)) refuse("unknown tag");
   }
   template <class T>
   bool get_if_tagged(std::uint8_t tag, auto& variant) {
@@ -275,7 +274,8 @@ base::Result<T> read(std::string_view bytes, const char* what, base::Level level
   Reader reader(bytes, level);
   T value{};
   reader(value);
-  if (const char* flaw = reader.flaw()) return base::Error{std::string(what) + " can't be read: " + flaw};
+  if (const char* flaw = reader.flaw())
+    return base::Error{std::string("cannot decode ") + what + ": " + flaw};
   return value;
 }
 

@@ -41,18 +41,19 @@ base::Result<T> read_hello(std::string_view bytes, const char* whose) {
   Reader reader(bytes);
   reader(hello);
   if (const char* flaw = reader.flaw_so_far())
-    return base::Error{std::string(whose) + " hello can't be read: " + flaw};
+    return base::Error{std::string("cannot decode ") + whose + " hello: " + flaw};
   return hello;
 }
 
 }  // namespace
 
 base::Result<ClientHello> decode_client_hello(std::string_view bytes) {
-  return read_hello<ClientHello>(bytes, "a client's");
+  return read_hello<ClientHello>(bytes, "a client");
 }
 base::Result<ServerHello> decode_server_hello(std::string_view bytes) {
-  auto hello = read_hello<ServerHello>(bytes, "a server's");
-  if (hello.ok() && !hello->newest) return base::Error{"a server's hello can't be read: it knows no level"};
+  auto hello = read_hello<ServerHello>(bytes, "a server");
+  if (hello.ok() && !hello->newest)
+    return base::Error{"cannot decode a server hello: it has no feature level"};
   return hello;
 }
 

@@ -13,16 +13,16 @@ const char* flaw_of_clients(const lock::Command& command) {
   using Flaw = const char*;
   return base::visit(
       base::Overload{
-          [](const lock::Recover&) -> Flaw { return "a recovery is no client's to ask for"; },
-          [](const lock::FullDisks&) -> Flaw { return "what disks have room for is no client's to say"; },
-          [](const lock::Configure&) -> Flaw { return "settings are an operator's request, not a command"; },
-          [](const lock::ChangePolicy&) -> Flaw { return "rules are an operator's request, not a command"; },
-          [](const lock::AddGroup&) -> Flaw { return "groups are an operator's request, not a command"; },
-          [](const lock::MoveNames&) -> Flaw { return "groups are an operator's request, not a command"; },
-          [](const lock::ChangeMap&) -> Flaw { return "groups are an operator's request, not a command"; },
-          [](const lock::RegisterSession&) -> Flaw { return "groups ask that of each other"; },
-          [](const lock::ReceiveMessages&) -> Flaw { return "groups ask that of each other"; },
-          [](const lock::AcknowledgeMessages&) -> Flaw { return "groups ask that of each other"; },
+          [](const lock::Recover&) -> Flaw { return "clients cannot request a recovery"; },
+          [](const lock::FullDisks&) -> Flaw { return "clients cannot report free disk space"; },
+          [](const lock::Configure&) -> Flaw { return "changing settings requires an admin request"; },
+          [](const lock::ChangePolicy&) -> Flaw { return "changing permissions requires an admin request"; },
+          [](const lock::AddGroup&) -> Flaw { return "changing groups requires an admin request"; },
+          [](const lock::MoveNames&) -> Flaw { return "changing groups requires an admin request"; },
+          [](const lock::ChangeMap&) -> Flaw { return "changing groups requires an admin request"; },
+          [](const lock::RegisterSession&) -> Flaw { return "clients cannot send inter-group messages"; },
+          [](const lock::ReceiveMessages&) -> Flaw { return "clients cannot send inter-group messages"; },
+          [](const lock::AcknowledgeMessages&) -> Flaw { return "clients cannot send inter-group messages"; },
           [](const lock::WithdrawWaiter&) -> Flaw { return "only a leader may withdraw a waiter"; },
           [](const auto&) -> Flaw { return nullptr; },
       },
@@ -33,7 +33,7 @@ const char* flaw_of_clients(const lock::Request& request) {
   if (const auto* command = base::get_if<lock::Command>(&request)) return flaw_of_clients(*command);
   const auto* change = base::get_if<lock::ChangeMap>(base::get_if<lock::Admin>(&request));
   const bool is_a_groups = change != nullptr && base::holds_alternative<lock::ReplicasPlaced>(change->change);
-  return is_a_groups ? "a group says itself where it is" : nullptr;
+  return is_a_groups ? "clients cannot report the placement of a group" : nullptr;
 }
 
 }  // namespace
@@ -58,7 +58,7 @@ base::Level level_needed(const lock::Command& command) {
 base::Result<ClientRequest> decode_request(std::string_view bytes, base::Level level) {
   auto request = decode_relayed_request(bytes, level);
   const char* flaw = request ? flaw_of_clients(request->request) : nullptr;
-  if (flaw != nullptr) return base::Error{std::string("a request can't be read: ") + flaw};
+  if (flaw != nullptr) return base::Error{std::string("cannot decode a request: ") + flaw};
   return request;
 }
 base::Result<ClientRequest> decode_relayed_request(std::string_view bytes, base::Level level) {

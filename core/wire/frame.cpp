@@ -86,7 +86,7 @@ base::Result<GroupFrame> out_of_group(std::string_view payload) {
   const base::NodeId from(in.varint());
   const base::NodeId to(in.varint());
   if (!in.ok() || !group || from.value > std::numeric_limits<std::uint32_t>::max())
-    return base::Error{"a group's frame can't be read"};
+    return base::Error{"cannot decode a group frame"};
   return GroupFrame{group, from, to, in.rest()};
 }
 
@@ -138,7 +138,7 @@ base::Result<std::optional<Frame>> FrameReader::next_frame() {
   // The header is read for the last time, so its place may be overwritten.
   const std::string covered(header + kTypeAt, kCoveredBytes);
   if (checksum(header + kHeaderBytes - kCoveredBytes, covered, length, level) != expected) {
-    broken_ = "a frame of " + std::to_string(length) + " bytes was damaged on its way: its checksum is wrong";
+    broken_ = "checksum mismatch in a frame of " + std::to_string(length) + " bytes";
     return base::Error{*broken_};
   }
   Frame frame{type, std::string(header + kHeaderBytes, length), level};
@@ -152,24 +152,24 @@ std::optional<std::string> FrameReader::flaw() const {
   if (header.size() <= kLevelAt) return std::nullopt;
   const base::Level level(static_cast<std::uint8_t>(header[kLevelAt]));
   if (level < base::kLevelFirst || level > newest_) {
-    return "the other end speaks at level " + std::to_string(level.value) + ", this program knows 1 to " +
-           std::to_string(newest_.value);
+    return "the remote end uses feature level " + std::to_string(level.value) +
+           ", but this version supports 1 to " + std::to_string(newest_.value);
   }
   if (header.size() <= kTypeAt) return std::nullopt;
   if (const auto type = static_cast<std::uint8_t>(header[kTypeAt]); !is_known(type)) {
-    return "a frame of the unknown type " + std::to_string(type);
+    return "unknown frame type " + std::to_string(type);
   } else if (is_hello(static_cast<FrameType>(type)) && level != base::kLevelFirst) {
-    return "a hello of level " + std::to_string(level.value) + ", where all are of the first";
+    return "a hello must use feature level 1, not " + std::to_string(level.value);
   }
   if (header.size() < kChecksumAt) return std::nullopt;
   const std::size_t length = u32_at(header.data() + kLengthAt);
   if (const auto most = std::min(payload_max_, kPayloadBytesMax); length > most)
-    return "a frame of " + std::to_string(length) + " bytes, at most " + std::to_string(most) + " are allowed";
+    return "a frame of " + std::to_string(length) + " bytes exceeds the limit of " + std::to_string(most);
   if (fragments_.size() + length > payload_max_)
-    return "a message of more than " + std::to_string(payload_max_) + " bytes";
+    return "a message exceeds the limit of " + std::to_string(payload_max_) + " bytes";
   if (static_cast<FrameType>(header[kTypeAt]) == FrameType::fragment &&
       (length != kPayloadBytesMax || level < base::kLevelThird))
-    return "a fragment that is not a full frame of level 3 or later";
+    return "a fragment must be a full-size frame of feature level 3 or later";
   return std::nullopt;
 }
 

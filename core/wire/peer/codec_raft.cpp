@@ -21,17 +21,17 @@ void irregular_fields(Reader& reader, raft::Configuration& v) {
   reader(v.members, number);
   v.level = base::Level((number >> 32) + 1);
   v.last_id = base::NodeId(number & 0xFFFF'FFFFu);
-  if (v.level > reader.level()) return reader.refuse("it is of a later level");
-  if (v.last_id.value > kIdLimits<base::NodeKind>.read) reader.refuse("a number is out of range");
+  if (v.level > reader.level()) return reader.refuse("it requires a newer feature level");
+  if (v.last_id.value > kIdLimits<base::NodeKind>.read) reader.refuse("number out of range");
 }
 
 std::string encode(const PeerHello& m) {
   return write(m, m.incarnation == 0 ? base::kLevelFirst : base::Level(2));
 }
 base::Result<PeerHello> decode_peer_hello(std::string_view bytes) {
-  auto hello = read<PeerHello>(bytes, "a peer's hello", base::kLevelFirst);
+  auto hello = read<PeerHello>(bytes, "a peer hello", base::kLevelFirst);
   if (hello.ok()) return hello;
-  auto longer = read<PeerHello>(bytes, "a peer's hello", base::Level(2));
+  auto longer = read<PeerHello>(bytes, "a peer hello", base::Level(2));
   return longer.ok() && longer->incarnation != 0 ? longer : hello;
 }
 
@@ -43,13 +43,13 @@ std::string encode(const raft::Entry& entry) {
 }
 
 base::Result<raft::Message> decode_message(std::string_view bytes, base::Level level) {
-  return read<raft::Message>(bytes, "a server's message", level);
+  return read<raft::Message>(bytes, "a Raft message", level);
 }
 std::string encode(const raft::SnapshotMeta& meta) {
   return write(meta);
 }
 base::Result<raft::SnapshotMeta> decode_snapshot_meta(std::string_view bytes) {
-  return read<raft::SnapshotMeta>(bytes, "a snapshot's description");
+  return read<raft::SnapshotMeta>(bytes, "snapshot metadata");
 }
 base::Result<raft::Entry> decode_entry(std::string_view bytes) {
   return read<raft::Entry>(bytes, "a log entry");

@@ -8,14 +8,14 @@ std::string encode(const Report& m) {
   return write(m);
 }
 base::Result<Report> decode_report(std::string_view bytes) {
-  return read<Report>(bytes, "a server's report", base::kLevelNewest);
+  return read<Report>(bytes, "a load report", base::kLevelNewest);
 }
 
 std::string encode(const RelayMessage& m) {
   return write(m);
 }
 base::Result<RelayMessage> decode_relay(std::string_view bytes) {
-  return read<RelayMessage>(bytes, "a server's relay", base::kLevelNewest);
+  return read<RelayMessage>(bytes, "a forwarded message", base::kLevelNewest);
 }
 
 }  // namespace wire

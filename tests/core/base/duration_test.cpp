@@ -47,11 +47,11 @@ TEST(Duration, IsRefusedWithOneLineOtherwise) {
   }
   for (const char* text : {"36501d", "99999999999999999999s", "9999999999h", "36500d1s", "36499d25h", "36500.5d"}) {
     ASSERT_FALSE(parse_duration(text).ok()) << text;
-    EXPECT_NE(parse_duration(text).error().find("at most 36500d"), std::string::npos);
+    EXPECT_NE(parse_duration(text).error().find("the maximum is 36500d"), std::string::npos);
   }
   for (const char* text : {"0.5ns", "0.0000000001s", "1.0000000000s"}) {
     ASSERT_FALSE(parse_duration(text).ok()) << text;
-    EXPECT_NE(parse_duration(text).error().find("finer than a nanosecond"), std::string::npos);
+    EXPECT_NE(parse_duration(text).error().find("the resolution is 1ns"), std::string::npos);
   }
 }
 

@@ -46,9 +46,9 @@ TEST(BoundedJson, RefusesAnExponentThatOverflows) {
 }
 
 TEST(BoundedJson, SaysWhatIsWrongWithTheSyntax) {
-  EXPECT_EQ(error_of("{\n\n]"), "it is no JSON in UTF-8 from line 3 on");
-  EXPECT_EQ(error_of("1e999"), "it has a number that is out of range");
-  EXPECT_EQ(error_of(R"({"a": {"a": 1}, "a": 2})"), "it says 'a' twice in one place");
+  EXPECT_EQ(error_of("{\n\n]"), "invalid JSON or UTF-8 at line 3");
+  EXPECT_EQ(error_of("1e999"), "a number is out of range");
+  EXPECT_EQ(error_of(R"({"a": {"a": 1}, "a": 2})"), "duplicate key 'a'");
 }
 
 }  // namespace

@@ -31,7 +31,7 @@ TEST(Recovery, ContinuesAtTheNewestLevelBecauseItIsTheOnlyMember) {
 TEST(Recovery, FailsForAServerThatNeverReceivedAnything) {
   const auto remains = look_at(base::NodeId(4), "d:4", {{base::GroupId(0), raft::Recovered()}});
   ASSERT_FALSE(remains.ok());
-  EXPECT_NE(remains.error().find("has never been sent anything"), std::string::npos);
+  EXPECT_NE(remains.error().find("never received any of its data"), std::string::npos);
 }
 
 // The cluster of a backup may have had other groups, without names.

@@ -49,10 +49,10 @@ class ChangedStore : public testing::Test {
   }
   std::string damage() {
     const auto line = refusal(Store::open(scratch_.folder()), Fault::damaged);
-    const auto begin = scratch_.folder() + "/lockd.db is damaged: ";
+    const auto begin = scratch_.folder() + "/lockd.db is corrupt: ";
     const std::string end =
-        "; keep the folder for inspection, and replace the server: `lockctl members remove ID`, then `lockd "
-        "--join` with an empty folder";
+        "; keep the directory for inspection and replace the server: run `lockctl members remove ID`, then "
+        "`lockd --join` with an empty data directory";
     EXPECT_EQ(line.substr(0, begin.size()), begin);
     EXPECT_TRUE(line.ends_with(end)) << line;
     if (line.size() < begin.size() + end.size()) return line;
@@ -93,12 +93,12 @@ TEST_F(ChangedStore, IsRefusedWhenTheLastEntryIsMissing) {
 }
 TEST_F(ChangedStore, IsRefusedWhenItHoldsAnEntryTooMany) {
   EXPECT_EQ(damage_after("INSERT INTO entries SELECT 6, entry, crc FROM entries WHERE idx = 5"),
-            "log entry 6 is kept in another's place");
+            "log entry 6 is stored under the wrong index");
 }
 TEST_F(ChangedStore, IsRefusedWhenAnEntryTookAnothersPlace) {
   EXPECT_EQ(damage_after("UPDATE entries SET (entry, crc) = (SELECT entry, crc FROM entries WHERE idx = 3) "
                          "WHERE idx = 2"),
-            "log entry 2 is kept in another's place");
+            "log entry 2 is stored under the wrong index");
 }
 TEST_F(ChangedStore, IsRefusedWhenTermsOrStampsFall) {
   auto entry = an_entry(4, 3);
@@ -107,13 +107,13 @@ TEST_F(ChangedStore, IsRefusedWhenTermsOrStampsFall) {
   entry = an_entry(4);
   entry.stamp.ms = 29;
   replace_entry(entry);
-  EXPECT_EQ(damage(), "the stamp of log entry 4 is out of order");
+  EXPECT_EQ(damage(), "the timestamp of log entry 4 is out of order");
 }
 TEST_F(ChangedStore, IsRefusedWhenAListOfMembersCanNotBe) {
   auto entry = an_entry(4);
   entry.payload = raft::Configuration{};
   replace_entry(entry);
-  EXPECT_EQ(damage(), "the list of members in log entry 4 can't be");
+  EXPECT_EQ(damage(), "the member list in log entry 4 is invalid");
 }
 
 TEST_F(ChangedStore, IsRefusedWhenTheVoteChanged) {
@@ -128,7 +128,7 @@ TEST_F(ChangedStore, IsRefusedWhenTheIdentityChanged) {
 
 TEST_F(ChangedStore, IsRefusedWhenTheSnapshotsDescriptionChanged) {
   EXPECT_EQ(damage_after("UPDATE snapshot SET crc = crc + 1"),
-            "the checksum of the snapshot's description is wrong");
+            "the checksum of the snapshot metadata is wrong");
 }
 TEST_F(ChangedStore, IsRefusedWhenTheSnapshotsDescriptionIsMissing) {
   EXPECT_EQ(damage_after("DELETE FROM snapshot"), "the snapshot's description is missing");
@@ -137,13 +137,13 @@ TEST_F(ChangedStore, IsRefusedWhenTheSnapshotsDescriptionContradictsItself) {
   auto snapshot = snapshot_;
   snapshot.meta.at.index = raft::Index(0);
   replace("snapshot", "snapshot", encode(snapshot));
-  EXPECT_EQ(damage(), "the snapshot's description contradicts itself");
+  EXPECT_EQ(damage(), "the snapshot metadata is inconsistent");
 }
 TEST_F(ChangedStore, IsRefusedWhenTheSnapshotsMembersCanNotBe) {
   auto snapshot = snapshot_;
   snapshot.meta.configuration = {};
   replace("snapshot", "snapshot", encode(snapshot));
-  EXPECT_EQ(damage(), "the snapshot's list of members can't be");
+  EXPECT_EQ(damage(), "the snapshot's member list is invalid");
 }
 TEST_F(ChangedStore, IsRefusedWhenTheSnapshotIsOfATermToCome) {
   auto snapshot = snapshot_;
@@ -155,19 +155,19 @@ TEST_F(ChangedStore, IsRefusedWhenTheSnapshotIsOfAnotherLog) {
   auto snapshot = snapshot_;
   snapshot.meta.at.term = raft::Term(2);
   replace("snapshot", "snapshot", encode(snapshot));
-  EXPECT_EQ(damage(), "log entry 3 is not the one that the snapshot ends with");
+  EXPECT_EQ(damage(), "log entry 3 does not match the last entry of the snapshot");
 }
 TEST_F(ChangedStore, IsRefusedWhenTheLogBeginsBehindTheSnapshot) {
   auto state = state_;
   state.first_index = raft::Index(5);
   replace("state", "state", encode(state));
-  EXPECT_EQ(damage(), "the log begins at 5, too late for a snapshot of 3");
+  EXPECT_EQ(damage(), "the log begins at 5, leaving a gap after the snapshot at 3");
 }
 TEST_F(ChangedStore, IsRefusedWhenTheLogEndsBeforeTheSnapshot) {
   auto state = state_;
   state.last_index = raft::Index(2);
   replace("state", "state", encode(state));
-  EXPECT_EQ(damage(), "the log ends at 2, before the snapshot of 3");
+  EXPECT_EQ(damage(), "the log ends at 2, before the snapshot at 3");
 }
 TEST_F(ChangedStore, IsRefusedWhenTheEntryBehindTheSnapshotIsOfAnEarlierTerm) {
   auto snapshot = snapshot_;
@@ -181,37 +181,37 @@ TEST_F(ChangedStore, IsRefusedWhenTheEntryBehindTheSnapshotIsOfAnEarlierTerm) {
 
 TEST_F(ChangedStore, IsRefusedWhenAPieceChanged) {
   EXPECT_EQ(damage_after("UPDATE pieces SET piece = x'01' WHERE key & 1 = 1"),
-            "the checksum of piece 1 of the snapshot is wrong");
+            "the checksum of chunk 1 of the snapshot is wrong");
 }
 TEST_F(ChangedStore, IsRefusedWhenAPieceIsMissing) {
   EXPECT_EQ(damage_after("DELETE FROM pieces WHERE key & 3 = 1"),
-            "piece 1 is missing before piece 2 of the snapshot");
+            "chunk 1 is missing before chunk 2 of the snapshot");
 }
 TEST_F(ChangedStore, IsRefusedWhenTheLastPieceIsMissing) {
   EXPECT_EQ(damage_after("DELETE FROM pieces WHERE key & 3 = 2"),
-            "the snapshot has 2 pieces of 6 bytes instead of 3 of 11");
+            "the snapshot has 2 chunks of 6 bytes instead of 3 of 11");
 }
 TEST_F(ChangedStore, IsRefusedWhenAPieceTookAnothersPlace) {
   EXPECT_EQ(damage_after("UPDATE pieces SET (piece, crc) = (SELECT piece, crc FROM pieces WHERE key & 3 = 0) "
                          "WHERE key & 3 = 1"),
-            "the checksum of piece 1 of the snapshot is wrong");
+            "the checksum of chunk 1 of the snapshot is wrong");
 }
 
 TEST_F(ChangedStore, IsRefusedWhenItHasAnotherFormat) {
   change("PRAGMA user_version = 1");
   EXPECT_EQ(refusal(Store::open(scratch_.folder()), Fault::identity),
             scratch_.folder() +
-                " has the format 1, this program reads 2 to 4: start it with the version of lockd "
-                "that made it, or make a new cluster");
+                " has storage format 1, but this version reads only 2 to 4; use the version of lockd that "
+                "wrote it, or create a new cluster");
 }
 TEST_F(ChangedStore, IsRefusedWhenItsFormatIsNotThatOfItsLog) {
   change("PRAGMA user_version = 3");
-  EXPECT_EQ(damage(), "its format is not that of its log");
+  EXPECT_EQ(damage(), "its storage format does not match the feature level of its log");
 }
 TEST_F(ChangedStore, IsRefusedWhenItIsAnotherProgramsDatabase) {
   change("PRAGMA application_id = 1");
   EXPECT_EQ(refusal(Store::open(scratch_.folder()), Fault::identity),
-            scratch_.folder() + "/lockd.db is not a store of lockd");
+            scratch_.folder() + "/lockd.db is not a lockd database");
 }
 
 // SQLite reads "PRIMARI KEY" as the name of a type, and from then on no row has that key.

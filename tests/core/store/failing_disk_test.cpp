@@ -41,7 +41,7 @@ TEST_F(StoreOnAFailingDisk, RefusesEverythingAfterAFailedSync) {
   const auto failure = write_one(*store_, appending({an_entry(1)}));
   ASSERT_TRUE(failure);
   EXPECT_EQ(static_cast<int>(failure->fault), static_cast<int>(Fault::disk));
-  EXPECT_EQ(failure->message, "the disk under " + scratch_.folder() + "/lockd.db fails: disk I/O error");
+  EXPECT_EQ(failure->message, "I/O error on " + scratch_.folder() + "/lockd.db: disk I/O error");
   failing_vfs::set(Trouble::none);
   EXPECT_TRUE(write_one(*store_, appending({an_entry(1)})));
   EXPECT_TRUE(store_->checkpoint());
@@ -51,9 +51,9 @@ TEST_F(StoreOnAFailingDisk, IsNotOpenedAgainInTheSameBoot) {
   fail_a_sync();
   store_.reset();
   EXPECT_EQ(refusal(Store::open(scratch_.folder(), options_), Fault::disk),
-            "the disk failed to keep a write to " + scratch_.folder() + " (the disk under " +
-                scratch_.folder() + "/lockd.db fails: disk I/O error): restart the machine, or remove " +
-                mark() + " if you know that the disk is sound");
+            "an earlier write or sync failed in " + scratch_.folder() + " (I/O error on " +
+                scratch_.folder() + "/lockd.db: disk I/O error); reboot the machine, or remove " + mark() +
+                " if you are sure that the disk is healthy");
 }
 
 TEST_F(StoreOnAFailingDisk, IsOpenedAfterTheMachineHasRestarted) {
@@ -90,7 +90,7 @@ TEST_F(StoreOnAFailingDisk, LeavesNoMarkWhenTheDiskIsFull) {
   const auto failure = write_one(*store_, appending({an_entry(1)}));
   failing_vfs::set(Trouble::none);
   ASSERT_TRUE(failure);
-  EXPECT_EQ(failure->message, "disk full: " + scratch_.folder() + "/lockd.db can't grow");
+  EXPECT_EQ(failure->message, "disk full: " + scratch_.folder() + "/lockd.db cannot grow");
   EXPECT_TRUE(write_one(*store_, appending({an_entry(1)})));
   store_.reset();
   EXPECT_FALSE(std::filesystem::exists(mark()));
@@ -102,8 +102,7 @@ TEST_F(StoreOnAFailingDisk, LeavesTheMarkWhenASyncFailsWhileItIsOpened) {
   failing_vfs::set(Trouble::sync_fails);
   refusal(Store::open(crashed, options_), Fault::disk);
   failing_vfs::set(Trouble::none);
-  EXPECT_THAT(refusal(Store::open(crashed, options_), Fault::disk),
-              testing::HasSubstr("restart the machine"));
+  EXPECT_THAT(refusal(Store::open(crashed, options_), Fault::disk), testing::HasSubstr("reboot the machine"));
   files_->boot = "second-boot";
   EXPECT_EQ(reopened(crashed, options_).hard_state.term, raft::Term(1));
 }
@@ -125,7 +124,7 @@ TEST_F(StoreOnAFailingDisk, IsNotOpenedWhereItsFolderCanNotBeSynced) {
             "cannot sync " + scratch_.folder() + ": Input/output error");
   files_->folder_sync_error = 0;
   EXPECT_THAT(refusal(Store::open(scratch_.folder(), options_), Fault::disk),
-              testing::HasSubstr("restart the machine"));
+              testing::HasSubstr("reboot the machine"));
 }
 
 TEST_F(StoreOnAFailingDisk, IsNotMadeWhereItsNameIsNotDurableAndIsAfterARestart) {
@@ -136,7 +135,7 @@ TEST_F(StoreOnAFailingDisk, IsNotMadeWhereItsNameIsNotDurableAndIsAfterARestart)
   files_->folder_sync_error = 0;
   EXPECT_FALSE(Store::exists(folder, options_));
   EXPECT_THAT(refusal(Store::create(folder, some_identity(), some_members(), options_), Fault::disk),
-              testing::HasSubstr("restart the machine"));
+              testing::HasSubstr("reboot the machine"));
   files_->boot = "second-boot";
   EXPECT_TRUE(must(Store::create(folder, some_identity(), some_members(), options_)));
 }

@@ -87,7 +87,8 @@ TEST_F(StoreOfGroups, IsRefusedWhenAnEntryChanged) {
       std::string::npos);
 }
 TEST_F(StoreOfGroups, IsRefusedWhenAGroupIsMissing) {
-  EXPECT_NE(refusal_after("DELETE FROM groups WHERE id = 2").find("an entry of group 2, which isn't there"),
+  EXPECT_NE(refusal_after("DELETE FROM groups WHERE id = 2")
+                .find("a log entry belongs to group 2, which does not exist"),
             std::string::npos);
 }
 

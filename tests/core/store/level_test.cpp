@@ -32,8 +32,8 @@ TEST_F(LevelOfStore, IsOpenToOldProgramsUntilItRises) {
   EXPECT_EQ(reopened(scratch.folder(), old).entries.size(), 2u);
   write(raising(3));
   EXPECT_EQ(refused(), scratch.folder() +
-                           " has the format 3, this program reads 2: start it with the version of "
-                           "lockd that made it, or make a new cluster");
+                           " has storage format 3, but this version reads only 2; use the version of lockd "
+                           "that wrote it, or create a new cluster");
   EXPECT_EQ(reopened(scratch.folder()).entries.size(), 3u);
 }
 

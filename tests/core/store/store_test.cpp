@@ -64,7 +64,8 @@ TEST(Store, ChecksThatEntriesFollowOneAnother) {
 
 TEST(Opening, SaysThatNothingIsThere) {
   const Scratch scratch;
-  EXPECT_EQ(refusal(Store::open(scratch.folder()), Fault::absent), scratch.folder() + " holds no store");
+  EXPECT_EQ(refusal(Store::open(scratch.folder()), Fault::absent),
+            scratch.folder() + " contains no lockd database");
 }
 
 TEST(Opening, TakesAnInterruptedMakingForNoStore) {
@@ -79,22 +80,23 @@ TEST(Creating, RefusesAFolderThatHoldsAStore) {
   const Scratch scratch;
   must(Store::create(scratch.folder(), some_identity(), some_members()));
   EXPECT_EQ(refusal(Store::create(scratch.folder(), some_identity(), some_members()), Fault::identity),
-            scratch.folder() + " already holds a store");
+            scratch.folder() + " already contains a lockd database; use an empty directory");
 }
 
 TEST(Creating, RefusesAFolderWhoseDatabaseAloneWasDeleted) {
   const Scratch scratch;
   must(Store::create(scratch.folder(), some_identity(), some_members()));
-  EXPECT_EQ(Store::check_unused(scratch.folder())->message, scratch.folder() + " already holds a store");
+  EXPECT_EQ(Store::check_unused(scratch.folder())->message,
+            scratch.folder() + " already contains a lockd database; use an empty directory");
   std::filesystem::remove(scratch.folder() + "/lockd.db");
   const auto line =
       refusal(Store::create(scratch.folder(), some_identity(), some_members()), Fault::identity);
-  EXPECT_EQ(line, scratch.folder() +
-                      "/lockd.db is gone, and with it this server's votes: it must not come "
-                      "back under its old id (" +
-                      scratch.folder() +
-                      "/identity says which); `lockctl members remove ID`, then `lockd --join` with an empty "
-                      "folder");
+  EXPECT_EQ(
+      line,
+      scratch.folder() +
+          "/lockd.db is missing: this server has lost its votes and must not reuse its id (see " +
+          scratch.folder() +
+          "/identity); run `lockctl members remove ID`, then `lockd --join` with an empty data directory");
   EXPECT_EQ(Store::check_unused(scratch.folder())->message, line);
   std::filesystem::remove_all(scratch.folder());
   EXPECT_FALSE(Store::check_unused(scratch.folder()));
@@ -122,8 +124,8 @@ class Remains : public testing::TestWithParam<std::string> {
 TEST_P(Remains, OfAnotherStoreAreInTheWayOfANewOne) {
   const auto line =
       trace() +
-      " is left of another store, whose lockd.db is gone: give an empty folder; the server that "
-      "worked here has forgotten its votes: `lockctl members remove ID`, then `lockd --join`";
+      " is left over from a database whose lockd.db is missing, so this server has lost its votes; run "
+      "`lockctl members remove ID`, then `lockd --join` with an empty data directory";
   const Identity newcomer{base::ClusterId(78), base::NodeId(1), "a:1"};
   EXPECT_EQ(refusal(Store::create(scratch_.folder(), newcomer, some_members()), Fault::identity), line);
   EXPECT_EQ(refusal(Store::open(scratch_.folder()), Fault::identity), line);
@@ -165,14 +167,14 @@ TEST(Creating, TakesNoMembersForAServerThatIsToJoin) {
 
 TEST(Creating, SaysThatItsFolderCanNotBeMade) {
   EXPECT_EQ(refusal(Store::create("/proc/nowhere/store", some_identity(), some_members()), Fault::disk),
-            "cannot make /proc/nowhere/store: No such file or directory");
+            "cannot create /proc/nowhere/store: No such file or directory");
 }
 
 TEST(Opening, RefusesAStoreThatIsOpen) {
   const Scratch scratch;
   const auto store = must(Store::create(scratch.folder(), some_identity(), some_members()));
   EXPECT_EQ(refusal(Store::open(scratch.folder()), Fault::busy),
-            scratch.folder() + " is in use by another lockd");
+            scratch.folder() + " is in use by another lockd; stop it, or use another directory");
 }
 
 TEST(Opening, RefusesAStoreThatAnotherProcessHasOpen) {

@@ -142,10 +142,10 @@ TEST_F(WalOfATransactionSeries, IsRefusedWithALineThatSaysWhatToDo) {
   auto damaged = wal_;
   damaged[kHeaderBytes + 100] ^= 1;
   EXPECT_EQ(refusal(opened_with(damaged), Fault::damaged),
-            wal_path_in(copy_) + " is damaged: frame 1 of " + std::to_string(frames()) +
-                " is damaged, and transactions that were acknowledged lie behind it; keep the folder for "
-                "inspection, and replace the server: `lockctl members remove ID`, then `lockd --join` with "
-                "an empty folder");
+            wal_path_in(copy_) + " is corrupt: frame 1 of " + std::to_string(frames()) +
+                " is invalid, and acknowledged transactions follow it; keep the directory for inspection and "
+                "replace the server: run `lockctl members remove ID`, then `lockd --join` with an empty data "
+                "directory");
 }
 
 TEST_F(WalOfATransactionSeries, LosesOnlyTheTailWhenItIsCutAnywhereInTheLastTransaction) {

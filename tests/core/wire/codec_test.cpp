@@ -184,7 +184,7 @@ TEST(WireLayout, OfARequestIsAsDocumented) {
 TEST(Decoding, RefusesARecoveryFromAClientButNotFromTheLog) {
   const lock::Command recover(lock::Recover{5, lock::Millis(1'000), "node 2 was lost"});
   EXPECT_EQ(decode_request(encode(ClientRequest{1, lock::Consistency::linearizable, recover})).error(),
-            "a request can't be read: a recovery is no client's to ask for");
+            "cannot decode a request: clients cannot request a recovery");
   EXPECT_EQ(decode_commands(encode(std::vector{recover})).value(), std::vector{recover});
 }
 
@@ -192,7 +192,7 @@ TEST(Decoding, RefusesSettingsFromAClientUnlessAsAnOperator) {
   const lock::Configure configure{{{"waiters", 5}}};
   const auto as_command = ClientRequest{1, lock::Consistency::linearizable, lock::Command(configure)};
   EXPECT_EQ(decode_request(encode(as_command)).error(),
-            "a request can't be read: settings are an operator's request, not a command");
+            "cannot decode a request: changing settings requires an admin request");
   const auto as_operator = ClientRequest{1, lock::Consistency::linearizable, lock::Admin(configure)};
   EXPECT_EQ(decode_request(encode(as_operator)).value(), as_operator);
   EXPECT_TRUE(decode_commands(encode(std::vector{lock::Command(configure)})).ok());
@@ -202,7 +202,7 @@ TEST(Decoding, RefusesRulesFromAClientUnlessAsAnOperator) {
   const lock::ChangePolicy change{{lock::RevokeKey{5}}, {}};
   const auto as_command = ClientRequest{1, lock::Consistency::linearizable, lock::Command(change)};
   EXPECT_EQ(decode_request(encode(as_command)).error(),
-            "a request can't be read: rules are an operator's request, not a command");
+            "cannot decode a request: changing permissions requires an admin request");
   const auto as_operator = ClientRequest{1, lock::Consistency::linearizable, lock::Admin(change)};
   EXPECT_EQ(decode_request(encode(as_operator)).value(), as_operator);
 }
@@ -221,26 +221,25 @@ TEST(Decoding, RefusesADurationAboveAHundredYears) {
   EXPECT_TRUE(decode_request(renewal(kCentury)).ok());
   const auto refused = decode_request(renewal(kCentury + 1));
   ASSERT_FALSE(refused.ok());
-  EXPECT_EQ(refused.error(), "a request can't be read: a duration is longer than 100 years");
+  EXPECT_EQ(refused.error(), "cannot decode a request: duration longer than 100 years");
 }
 
 TEST(Decoding, RefusesAStampThatSumsCouldOverflow) {
   std::string bytes("\x01\x01", 2);
   base::Encoder(bytes).varint((std::uint64_t{1} << 53) + 1);
   bytes += '\x01';
-  EXPECT_EQ(decode_entry(bytes).error(), "a log entry can't be read: a time is out of range");
+  EXPECT_EQ(decode_entry(bytes).error(), "cannot decode a log entry: time out of range");
 }
 
 TEST(Decoding, RefusesATermOrAnIndexThatCouldNotBeCountedOn) {
   std::string bytes("\x02", 1);
   base::Encoder(bytes).varint(std::uint64_t{1} << 63);
-  EXPECT_EQ(decode_message(bytes).error(), "a server's message can't be read: a number is out of range");
+  EXPECT_EQ(decode_message(bytes).error(), "cannot decode a Raft message: number out of range");
 }
 
 TEST(Decoding, SaysThatATagIsUnknown) {
-  EXPECT_EQ(decode_message(std::string(1, '\x00')).error(),
-            "a server's message can't be read: a tag is unknown");
-  EXPECT_EQ(decode_message("\x20").error(), "a server's message can't be read: a tag is unknown");
+  EXPECT_EQ(decode_message(std::string(1, '\x00')).error(), "cannot decode a Raft message: unknown tag");
+  EXPECT_EQ(decode_message("\x20").error(), "cannot decode a Raft message: unknown tag");
 }
 
 TEST(Decoding, DoesNotMakeRoomForACountThatTheInputCanNotHold) {

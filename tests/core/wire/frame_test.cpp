@@ -98,7 +98,7 @@ TEST(FrameReader, KnowsAStrangerByTheFirstByte) {
 }
 
 TEST(FrameReader, NamesTheLevelThatItDoesNotKnow) {
-  EXPECT_EQ(error_for("LKD\x09"), "the other end speaks at level 9, this program knows 1 to 3");
+  EXPECT_EQ(error_for("LKD\x09"), "the remote end uses feature level 9, but this version supports 1 to 3");
   EXPECT_EQ(error_for("LKD\x02"), "");
   FrameReader old(kPayloadBytesMax, base::kLevelFirst);
   old.feed("LKD\x02");
@@ -116,19 +116,19 @@ TEST(FrameReader, TellsTheLevelOfAFrameAndHellosAreOfTheFirst) {
 }
 
 TEST(FrameReader, RefusesAnUnknownType) {
-  EXPECT_EQ(error_for(std::string("LKD\x01\x00", 5)), "a frame of the unknown type 0");
-  EXPECT_EQ(error_for("LKD\x01\x0C"), "a frame of the unknown type 12");
+  EXPECT_EQ(error_for(std::string("LKD\x01\x00", 5)), "unknown frame type 0");
+  EXPECT_EQ(error_for("LKD\x01\x0C"), "unknown frame type 12");
 }
 
 TEST(FrameReader, SaysThatAFrameWasDamaged) {
   auto frame = encode_frame(FrameType::request, "hello");
   frame.back() ^= 1;
-  EXPECT_EQ(error_for(frame), "a frame of 5 bytes was damaged on its way: its checksum is wrong");
+  EXPECT_EQ(error_for(frame), "checksum mismatch in a frame of 5 bytes");
 }
 
 TEST(FrameReader, RefusesAFrameThatIsTooLongBeforeItsPayloadArrives) {
   const auto header = encode_frame(FrameType::request, std::string(101, 'x')).substr(0, 9);
-  EXPECT_EQ(error_for(header, 100), "a frame of 101 bytes, at most 100 are allowed");
+  EXPECT_EQ(error_for(header, 100), "a frame of 101 bytes exceeds the limit of 100");
   EXPECT_EQ(error_for(header, 101), "");
 }
 
@@ -175,9 +175,10 @@ TEST(Fragments, AreJoinedIntoTheMessageThatWasSent) {
 
 TEST(Fragments, AreRefusedPastTheLimitOfTheReaderAndWhenTheyAreShort) {
   const auto bytes = encode_frame(FrameType::peer, std::string(kPayloadBytesMax + 2, 'x'));
-  EXPECT_EQ(error_for(bytes, kPayloadBytesMax + 1), "a message of more than 8388609 bytes");
-  EXPECT_EQ(error_for(bytes, kClientPayloadBytesMax), "a frame of 8388608 bytes, at most 655360 are allowed");
-  EXPECT_EQ(error_for(encode_frame(FrameType::fragment, "")), "a fragment that is not a full frame of level 3 or later");
+  EXPECT_EQ(error_for(bytes, kPayloadBytesMax + 1), "a message exceeds the limit of 8388609 bytes");
+  EXPECT_EQ(error_for(bytes, kClientPayloadBytesMax), "a frame of 8388608 bytes exceeds the limit of 655360");
+  EXPECT_EQ(error_for(encode_frame(FrameType::fragment, "")),
+            "a fragment must be a full-size frame of feature level 3 or later");
 }
 
 }  // namespace

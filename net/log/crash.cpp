@@ -45,10 +45,9 @@ void on_out_of_memory() {
   reserve.reset();
   rusage usage{};
   ::getrusage(RUSAGE_SELF, &usage);
-  log_last_line(
-      "out of memory, with " + std::to_string(usage.ru_maxrss / 1024) +
-      " MiB in use: nothing acknowledged is lost; start this server again where it may have more (ulimit "
-      "-v), or lower the bounds of lockctl limits first");
+  log_last_line("out of memory with " + std::to_string(usage.ru_maxrss / 1024) +
+                " MiB in use; no acknowledged write is lost; restart with more memory (ulimit -v), or first "
+                "lower the limits with `lockctl limits`");
   ::_exit(EX_OSERR);
 }
 

@@ -15,7 +15,7 @@ void end_on_bug(F f) {
   try {
     f();
   } catch (const base::CheckFailed& bug) {
-    log_last_line(std::string("stopped by a bug of its own, please report it: ") + bug.what());
+    log_last_line(std::string("internal error, please report this bug: ") + bug.what());
     std::abort();
   }
 }

@@ -7,6 +7,7 @@
 
 #include "core/base/overload.hpp"
 #include "core/base/utc.hpp"
+#include "core/base/utf8.hpp"
 #include "core/json/quote.hpp"
 
 namespace net {
@@ -78,8 +79,21 @@ LogFormat format_for(int fd) {
   return S_ISREG(file.st_mode) || ::isatty(fd) == 1 ? LogFormat::text : LogFormat::plain;
 }
 
+std::string escape_line(std::string_view text) {
+  std::string line;
+  while (!text.empty()) {
+    const auto point = base::first_code_point(text);
+    const auto character = text.substr(0, point.bytes == 0 ? 1 : point.bytes);
+    const bool is_safe =
+        point.bytes != 0 && !base::is_control(point.value) && !base::is_layout_control(point.value);
+    line += is_safe ? character : "?";
+    text.remove_prefix(character.size());
+  }
+  return line;
+}
+
 std::string format_line(LogFormat format, const LogLine& line, std::chrono::system_clock::time_point at) {
-  const auto plain = [&] { return std::string(line.source) + ": " + std::string(line.text) + '\n'; };
+  const auto plain = [&] { return std::string(line.source) + ": " + escape_line(line.text) + '\n'; };
   switch (format) {
     case LogFormat::plain:
       return plain();

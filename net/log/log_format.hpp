@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <string>
+#include <string_view>
 
 #include "net/log/log.hpp"
 
@@ -19,7 +20,11 @@ enum class LogFormat {
 // of a pipe may add them, and the journal does.
 LogFormat format_for(int fd);
 
-// The result includes the newline.
+// Replaces with `?` whatever could end a line or control a terminal: invalid UTF-8, control characters and
+// characters that reorder text.
+std::string escape_line(std::string_view text);
+
+// The result includes the newline. JSON keeps the text as it is; the other formats apply escape_line().
 std::string format_line(LogFormat format, const LogLine& line, std::chrono::system_clock::time_point at);
 
 }  // namespace net

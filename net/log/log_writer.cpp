@@ -80,7 +80,8 @@ void LogWriter::work() {
 }
 
 std::string LogWriter::line_of(std::uint64_t lost) const {
-  const auto text = std::to_string(lost) + (lost == 1 ? " line" : " lines") + " lost: nobody read them";
+  const auto text = std::to_string(lost) + (lost == 1 ? " log line" : " log lines") +
+                    " dropped: the log reader is too slow";
   return format_line(format_, {Severity::error, "lockd", text}, std::chrono::system_clock::now());
 }
 

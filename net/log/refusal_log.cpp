@@ -24,7 +24,7 @@ void RefusalLog::add(const std::string& remote, const std::string& why) {
     return;
   }
   reasons_.emplace(why, Repeated{});
-  log_.event("closed " + remote + ": " + why);
+  log_.event("closed connection from " + remote + ": " + why);
 }
 
 void RefusalLog::schedule_summary() {
@@ -35,7 +35,7 @@ void RefusalLog::schedule_summary() {
 void RefusalLog::log_summary() {
   std::erase_if(reasons_, [](const auto& entry) { return entry.second.count == 0; });
   for (auto& [why, repeated] : reasons_) {
-    log_.event("closed " + std::to_string(repeated.count) + " more within 10 s, the last from " +
+    log_.event("closed " + std::to_string(repeated.count) + " more in the last 10s, most recently from " +
                repeated.last + ": " + why);
     repeated = {};
   }

@@ -76,14 +76,14 @@ JoinAnswer ask_to_join(const Log& log, const std::vector<std::string>& endpoints
   const auto until = now() + within;
   const auto [reply, mixture] = ask(endpoints, security, lock::Admin(request), within, [&] {
     const auto left = std::chrono::round<std::chrono::seconds>(std::max(until - now(), base::Duration()));
-    log.event("asking to join: no leader of the cluster answers at " + in_one_line(endpoints) +
-              " yet; trying for another " + base::format_duration(left));
+    log.event("waiting to join: no reply from a leader at " + in_one_line(endpoints) +
+              "; retrying for another " + base::format_duration(left));
   });
   if (!mixture.empty()) return JoinMixture{mixture};
   if (!reply) return NoAnswer{};
   if (const auto* added = base::get_if<lock::MemberAdded>(&*reply)) return *added;
   if (const auto* refused = base::get_if<lock::Refused>(&*reply)) return JoinRefused{refused->text()};
-  return JoinRefused{std::string("an answer of another kind: ") + lock::name_of(*reply)};
+  return JoinRefused{std::string("unexpected reply: ") + lock::name_of(*reply)};
 }
 
 std::optional<base::ClusterId> cluster_at(const std::vector<std::string>& endpoints, const Security& security,

@@ -56,8 +56,8 @@ base::Status PeerAdmission::check(base::NodeId peer, const lock::Identity& certi
   if (applied >= rules_known_at_ && policy.allows(certificate.name, lock::Right::administer, "*"))
     return base::Done{};
   return base::Error{"its certificate names the client account '" + certificate.name +
-                     "', which this server does not know to have the administer right: give it a certificate "
-                     "made by `lockctl cert server`"};
+                     "', which is not known to have the administer permission; issue it a certificate with "
+                     "`lockctl cert server`"};
 }
 
 }  // namespace net

@@ -91,7 +91,7 @@ void PeerLink::look_at(const std::string& address) {
   if (endpoint.value() == config_.endpoint) {
     const bool was_elsewhere = std::exchange(is_elsewhere_, false);
     elsewhere_.reset();
-    if (was_elsewhere && connection_) connection_->close("it calls from its own address again");
+    if (was_elsewhere && connection_) connection_->close("it is back at its member address");
     return;
   }
   if (is_elsewhere_) return;
@@ -125,13 +125,11 @@ void PeerLink::on_connected(Socket socket) {
   connection_->count_in(counters_.traffic);
   connection_->send(hello(base::holds_alternative<TlsClient>(protection)));
   timer_.start(kHandshakeMax, [this] {
-    if (connection_) connection_->close("no TLS handshake in time");
+    if (connection_) connection_->close("TLS handshake timed out");
   });
   connection_->start({
       .frame =
-          [this](const wire::Frame&) {
-            connection_->close("it answers on a connection that carries no answers");
-          },
+          [this](const wire::Frame&) { connection_->close("unexpected frame on a send-only connection"); },
       .ready = [this] { on_ready(); },
       .closed = [this](Connection::Ended ended, const std::string& why) { on_closed(ended, why); },
   });
@@ -156,9 +154,9 @@ void PeerLink::tell_reachable() {
     // With certificates it has proved which one it is, and the cluster takes its address over.
     const auto advice = config_.security.credentials
                             ? ""
-                            : ": lockctl members address " + std::to_string(config_.peer.value) + " " + found +
-                                  " tells the cluster";
-    log_.event(name_ + " is found at " + found + " instead" + advice);
+                            : "; to record that, run `lockctl members address " +
+                                  std::to_string(config_.peer.value) + " " + found + "`";
+    log_.event(name_ + " was found at " + found + " instead" + advice);
     config_.found_elsewhere(found);
   } else if (seen_ != Seen::reachable) {
     log_.event("connected to " + name_);

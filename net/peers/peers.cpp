@@ -81,13 +81,13 @@ std::uint64_t Peers::proof() const {
 void Peers::found_elsewhere(host::NodeId peer, const std::string& address) {
   auto& way = ways_.at(peer);
   if (!way.member || !way.has_proved) return;
-  way.former = std::make_unique<AddressProbe>(
-      io_, parse_endpoint(way.address).value(), limits_.vacant_for,
-      [this, peer, from = way.address, address] {
-        log_.event("server " + std::to_string(peer.value) + " has moved from " + from + " to " + address +
-                   ": telling the cluster");
-        moved_(peer, address);
-      });
+  way.former = std::make_unique<AddressProbe>(io_, parse_endpoint(way.address).value(), limits_.vacant_for,
+                                              [this, peer, from = way.address, address] {
+                                                log_.event("server " + std::to_string(peer.value) +
+                                                           " has moved from " + from + " to " + address +
+                                                           "; updating its member address");
+                                                moved_(peer, address);
+                                              });
 }
 
 bool Peers::is_reached(host::NodeId peer) const {
@@ -108,7 +108,8 @@ std::size_t Peers::guests() const {
 base::Status Peers::called(host::NodeId peer, const std::string& address, bool has_proved) {
   auto known = ways_.find(peer);
   if (known == ways_.end()) {
-    if (guests() >= limits_.guests_max) return base::Error{"too many servers call that are no members"};
+    if (guests() >= limits_.guests_max)
+      return base::Error{"too many connections from servers that are not members"};
     if (auto endpoint = parse_endpoint(address); !endpoint) return endpoint.failure();
     known = ways_.try_emplace(peer).first;
   }
@@ -123,7 +124,7 @@ base::Status Peers::called(host::NodeId peer, const std::string& address, bool h
   // It was down when that happened, and doesn't know.
   if (!again && peer <= configuration_.last_id) {
     log_.event("server " + std::to_string(peer.value) + " at " + address +
-               " calls, which was removed from the cluster: stop it, its folder is of no use");
+               " was removed from the cluster but is still running; stop it and delete its data directory");
   }
   if (!way.link || way.address != address) lead_to(peer, way, address);
   sweep_later();
@@ -150,7 +151,7 @@ void Peers::sweep() {
   std::erase_if(ways_, [&](const auto& entry) {
     const auto& [id, way] = entry;
     if (way.member || way.calls || way.used > forgotten) return false;
-    log_.detail("server " + std::to_string(id.value) + " is no member: no longer connected to it");
+    log_.detail("server " + std::to_string(id.value) + " is not a member: disconnected from it");
     announced_(id, std::nullopt);
     return true;
   });

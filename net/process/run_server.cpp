@@ -31,10 +31,12 @@ std::uint64_t random_seed() {
 std::string serving_line(const store::Identity& identity, const std::string& known_as,
                          const ServeOptions& options) {
   const auto& security = options.security;
-  const auto transport = !security.credentials ? "" : security.plain_too ? " by TLS and plainly" : " by TLS";
+  const auto transport = !security.credentials ? ""
+                         : security.plain_too  ? " with TLS and plaintext"
+                                               : " with TLS";
   auto addresses = options.listen ? to_string(*options.listen) + transport : "";
   if (!options.socket.empty()) addresses += (addresses.empty() ? "" : " and ") + options.socket;
-  return "serving on " + addresses + ", cluster " + base::hex(identity.cluster.value) + ", known as " +
+  return "serving on " + addresses + ", cluster " + base::hex(identity.cluster.value) + ", member address " +
          known_as + ", data in " + options.data;
 }
 
@@ -132,7 +134,8 @@ End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeO
     for (const auto group : store->groups()) {
       auto recovered = node::recovered(store->recover(group), {});
       if (!recovered)
-        return store::Failure{store::Fault::damaged, options.data + ": its snapshot: " + recovered.error()};
+        return store::Failure{store::Fault::damaged,
+                              options.data + ": cannot load the snapshot: " + recovered.error()};
       groups.emplace(group, std::move(recovered).value());
     }
   }
@@ -141,13 +144,13 @@ End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeO
   std::vector<Acceptor> acceptors;
   if (options.listen) {
     auto acceptor = listen(io, *options.listen, options.security.credentials || options.security.plain_too);
-    if (!acceptor) return CannotListen{acceptor.error()};
+    if (!acceptor) return CannotListen{CannotListen::On::port, acceptor.error()};
     acceptors.push_back(std::move(acceptor).value());
   }
   std::optional<SocketFile> socket;
   if (!options.socket.empty()) {
     auto file = SocketFile::listen(io, options.socket);
-    if (!file) return CannotListen{file.error()};
+    if (!file) return CannotListen{CannotListen::On::socket, file.error()};
     acceptors.push_back(file->take_acceptor());
     socket.emplace(std::move(file).value());
   }
@@ -173,7 +176,7 @@ End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeO
     std::shared_ptr<void> services;
     if (options.services) {
       auto started = options.services(log, server.admission(), connections);
-      if (!started) return void(end = CannotListen{started.error()});
+      if (!started) return void(end = CannotListen{CannotListen::On::service, started.error()});
       services = std::move(started).value();
     }
     shutdown.watch(server);
@@ -183,14 +186,15 @@ End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeO
     if (reached_at != known_as) {
       const auto advice = options.security.credentials
                               ? std::string()
-                              : ": where this server has moved, lockctl members address " +
-                                    std::to_string(identity.node.value) + " " + reached_at + " tells them";
-      log.event("known as " + known_as + ", but reached at " + reached_at + advice);
+                              : "; if this server has moved, run `lockctl members address " +
+                                    std::to_string(identity.node.value) + " " + reached_at + "`";
+      log.event("the member address is " + known_as + ", but this server is reachable at " + reached_at +
+                advice);
     }
     if (limits.clients_max < kFewClients)
-      log.event("there is room for " + std::to_string(limits.clients_max) +
-                " clients: this process may have " + std::to_string(open_files) +
-                " files open (ulimit -n; LimitNOFILE= of a systemd unit)");
+      log.event("accepting at most " + std::to_string(limits.clients_max) +
+                " clients: the limit of open files is " + std::to_string(open_files) +
+                "; raise it with ulimit -n, or LimitNOFILE= in the systemd unit");
     io.run();
   });
   return end;

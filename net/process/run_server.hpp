@@ -40,8 +40,10 @@ struct ServeOptions {
 struct Stopped {};
 // The cluster has removed this server.
 struct Removed {};
-// The server cannot listen on the port, and has served nothing.
+// The server cannot open one of its listeners, and has served nothing.
 struct CannotListen {
+  enum class On { port, socket, service };
+  On on = On::port;
   std::string message;
 };
 using End = base::Variant<Stopped, Removed, CannotListen, store::Failure>;

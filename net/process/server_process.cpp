@@ -87,7 +87,7 @@ ServerProcess::ServerProcess(boost::asio::io_context& io, const Log& log, std::u
               },
           .full =
               [this](const store::Failure& failure) {
-                log_.error(failure.message + "; this server writes nothing until there is");
+                log_.error(failure.message + "; writes are paused until space is freed");
               },
           .failed =
               [this](const store::Failure& failure) {
@@ -143,8 +143,8 @@ void ServerProcess::retire(std::function<void()> ready) {
     if (replica->status().is_leader && replica->status().voters > 1) led_.insert(group);
   }
   if (led_.empty()) return retired({});
-  log_.event("handing leadership over");
-  retirement_.start(transfer_timeout_, [this] { retired("leadership wasn't taken over in time"); });
+  log_.event("transferring leadership");
+  retirement_.start(transfer_timeout_, [this] { retired("leadership transfer timed out"); });
   host_->hand_over();
 }
 
@@ -157,10 +157,10 @@ void ServerProcess::follow_retirement() {
     const auto& status = replica->status();
     if (status.is_leader) {
       if (status.is_transferring || replica->is_stepping() || replica->has_inputs()) return;
-      message = "leadership wasn't taken over";
+      message = "leadership transfer failed";
     } else {
       if (!status.leader) return;
-      if (message.empty()) message = "server " + std::to_string(status.leader->value) + " leads now";
+      if (message.empty()) message = "server " + std::to_string(status.leader->value) + " is now the leader";
     }
   }
   retired(message);
@@ -191,15 +191,15 @@ void ServerProcess::noted(host::GroupId group, const node::Note& note) {
   }
   if (base::holds_alternative<lock::Event>(note) || base::holds_alternative<node::WaiterDisconnected>(note)) {
     // A busy server has thousands of events a second, so a line is formatted only if it is logged.
-    if (log_.detailed()) log_.detail(to_line(note), log_fields(group, note));
+    if (log_.detailed()) log_.detail(to_line(group, note), log_fields(group, note));
     return;
   }
-  log_.event((group ? "group " + std::to_string(group.value) + ": " : "") + to_line(note),
+  log_.event((group ? "group " + std::to_string(group.value) + ": " : "") + to_line(group, note),
              log_fields(group, note));
 }
 
 void ServerProcess::erased(host::GroupId group, host::NodeId) {
-  log_.event("group " + std::to_string(group.value) + " has left this server");
+  log_.event("group " + std::to_string(group.value) + " was removed from this server");
 }
 
 std::vector<lock::Metric> ServerProcess::metrics() const {

@@ -41,8 +41,9 @@ void CredentialWatch::schedule_refresh() {
 void CredentialWatch::refresh() {
   const auto changed = source_->refresh();
   if (!changed) return;
-  if (!*changed) return log_.error("the former certificate stays in use: " + changed->error());
-  log_.event("new certificates are in use for new connections");
+  if (!*changed)
+    return log_.error("cannot reload the certificates, keeping the previous ones: " + changed->error());
+  log_.event("reloaded the certificates; new connections use them");
   log_warning();
 }
 

@@ -1,6 +1,7 @@
 #include "net/server/event_line.hpp"
 
 #include "core/api/end_reason.hpp"
+#include "core/api/group_map.hpp"
 #include "core/base/overload.hpp"
 
 namespace net {
@@ -28,82 +29,91 @@ std::string key_of(const std::string& name) {
   return key;
 }
 
-std::string with_verb(const std::vector<base::NodeId>& ids, const std::string& verb) {
-  return in_words(ids) + " " + verb + (ids.size() == 1 ? "s" : "");
+std::string with_role(const std::vector<base::NodeId>& ids, const std::string& role) {
+  return role + (ids.size() == 1 ? " " : "s ") + in_words(ids);
+}
+
+std::string members_line(base::GroupId group, const raft::Configuration& configuration) {
+  std::vector<base::NodeId> voters, learners, leaving, former;
+  for (const auto& member : configuration.members) {
+    const auto server = lock::server_of(group, member.id);
+    if (member.suffrage == raft::Suffrage::voter) voters.push_back(server);
+    if (member.suffrage == raft::Suffrage::learner) learners.push_back(server);
+    if (member.suffrage == raft::Suffrage::leaving) leaving.push_back(server);
+    if (member.outgoing) former.push_back(server);
+  }
+  if (configuration.members.empty()) return "members: none known yet";
+  std::string line = "members: " + with_role(voters, "voter");
+  if (!learners.empty()) line += "; " + with_role(learners, "learner");
+  if (!leaving.empty()) line += "; leaving " + in_words(leaving);
+  // Until the change is done every decision also needs a majority of these.
+  if (configuration.is_joint()) line += "; change in progress from " + with_role(former, "voter");
+  return line;
 }
 
 }  // namespace
 
-std::string to_line(const raft::Configuration& configuration) {
-  std::vector<base::NodeId> voters, learners, leaving, former;
-  for (const auto& member : configuration.members) {
-    if (member.suffrage == raft::Suffrage::voter) voters.push_back(member.id);
-    if (member.suffrage == raft::Suffrage::learner) learners.push_back(member.id);
-    if (member.suffrage == raft::Suffrage::leaving) leaving.push_back(member.id);
-    if (member.outgoing) former.push_back(member.id);
-  }
-  if (configuration.members.empty()) return "members: none known yet";
-  std::string line = "members: " + with_verb(voters, "vote");
-  if (!learners.empty()) line += ", " + with_verb(learners, "learn");
-  if (!leaving.empty()) line += ", " + with_verb(leaving, "leave");
-  // Until the change is done every decision also needs a majority of these.
-  if (configuration.is_joint()) line += "; under way from " + in_words(former);
-  return line;
-}
-
-std::string to_line(const node::Note& note) {
+std::string to_line(base::GroupId group, const node::Note& note) {
+  const auto server = [&](base::NodeId replica) {
+    return std::to_string(lock::server_of(group, replica).value);
+  };
   const auto at = [](const raft::SnapshotMeta& meta) {
     return "at index " + std::to_string(meta.at.index.value);
   };
   return base::visit(
       base::Overload{
-          [](const node::DisksFull& n) {
-            return n.members.empty() ? std::string("every disk has room again")
-                                     : "the disk of server " + in_words(n.members) +
-                                           " is full: nothing new is taken or written until it has room";
+          [&](const node::DisksFull& n) {
+            auto servers = n.members;
+            for (auto& id : servers) id = lock::server_of(group, id);
+            return servers.empty() ? std::string("all disks have free space again")
+                                   : "the disk of server " + in_words(servers) +
+                                         " is full: new locks and writes are refused until space is freed";
           },
           [](const node::BecameLeader& n) { return "leader of term " + std::to_string(n.term.value); },
           [](const node::SteppedDown& n) {
             return "no longer leader of term " + std::to_string(n.term.value);
           },
-          [](const node::Reconfigured& n) { return to_line(n.configuration); },
-          [](const node::Removed&) { return std::string("no member of the cluster any more"); },
+          [&](const node::Reconfigured& n) { return members_line(group, n.configuration); },
+          [](const node::Removed&) { return std::string("no longer a member of the cluster"); },
           [](const node::LevelChanged& n) {
-            return "level " + std::to_string(n.level.value) +
-                   ": earlier versions of lockd can't open this folder any more";
+            return "feature level is now " + std::to_string(n.level.value) +
+                   ": older versions of lockd can no longer open this data directory";
           },
-          [](const node::PeerTooOld& n) {
-            return "server " + std::to_string(n.peer.value) + " runs lockd " + n.version +
-                   ", which knows level " + std::to_string(n.knows.value) +
-                   " only, and the cluster runs level " + std::to_string(n.needed.value) +
-                   ": it gets nothing until it is started with the lockd of the others";
+          [&](const node::PeerTooOld& n) {
+            return "server " + server(n.peer) + " runs lockd " + n.version +
+                   ", which supports only feature level " + std::to_string(n.knows.value) +
+                   ", but the cluster is at level " + std::to_string(n.needed.value) +
+                   "; replication to it is paused until it is upgraded";
           },
           [](const node::MessageTooLarge& n) {
             return "server " + std::to_string(n.server.value) + " cannot catch up: it needs a message of " +
-                   std::to_string(n.bytes) + " bytes and reads at most " + std::to_string(n.bytes_max) +
+                   std::to_string(n.bytes) + " bytes but accepts at most " + std::to_string(n.bytes_max) +
                    "; upgrade its lockd";
           },
-          [](const node::PeerForgot& n) {
-            const auto id = std::to_string(n.peer.value);
-            return "server " + id + " lacks entries that it had acknowledged: its folder is an older copy, " +
-                   "or its disk has lost them. It gets nothing more: lockctl members remove " + id +
-                   ", and let it join with an empty folder";
+          [&](const node::PeerForgot& n) {
+            const auto id = server(n.peer);
+            return "server " + id +
+                   " is missing entries that it had acknowledged: its data directory is an old copy, or its "
+                   "disk lost them; replication to it has stopped; run `lockctl members remove " +
+                   id + "`, then `lockd --join` with an empty data directory";
           },
           [](const node::Halted& n) {
-            return "entry " + std::to_string(n.at.value) + " is of a newer lockd (" + n.why +
-                   "): this server applies nothing more until it is started with that one";
+            return "cannot apply entry " + std::to_string(n.at.value) +
+                   ": a newer version of lockd wrote it (" + n.why + "); upgrade this server to continue";
           },
           [&](const node::SnapshotSaved& n) {
             return "snapshot saved " + at(n.meta) + ", " + std::to_string(n.bytes) + " bytes";
           },
-          [&](const node::SnapshotInstalled& n) { return "snapshot of the leader installed " + at(n.meta); },
-          [](const node::SnapshotRefused& n) { return "snapshot of the leader refused: " + n.why; },
+          [&](const node::SnapshotInstalled& n) { return "installed the leader's snapshot " + at(n.meta); },
+          [](const node::SnapshotRefused& n) { return "rejected the leader's snapshot: " + n.why; },
           [](const node::DiskStalled& n) {
             const auto seconds = std::chrono::floor<std::chrono::seconds>(n.since).count();
-            return "the disk has been at one write for " + std::to_string(seconds) + "s" +
-                   (n.leads ? ": another server is to lead" : "");
+            return "disk stalled: a write has been pending for " + std::to_string(seconds) + "s" +
+                   (n.leads ? "; transferring leadership" : "");
           },
-          [](const node::DiskResumed&) { return std::string("the disk has done what it hung at"); },
+          [](const node::DiskResumed&) {
+            return std::string("disk recovered: the stalled write has completed");
+          },
           [](const lock::Event& event) { return to_line(event); },
           [](const node::WaiterDisconnected& n) {
             return "withdrawing a queued request of session " + std::to_string(n.session.value) +
@@ -118,21 +128,23 @@ std::string to_line(const lock::Event& event) {
       base::Overload{
           [](const lock::LockGranted& e) { return "granted " + e.name + with_token(e.token, e.session); },
           [](const lock::HoldEnded& e) {
-            return "ended " + e.name + with_token(e.token, e.session) + ": " + lock::text_of(e.reason).logged;
+            return "ended hold on " + e.name + with_token(e.token, e.session) + ": " +
+                   lock::text_of(e.reason).logged;
           },
           [](const lock::HoldDowngraded& e) {
-            return "downgraded " + e.name + with_token(e.token, e.session) + ": it is shared now";
+            return "downgraded " + e.name + with_token(e.token, e.session) + ": now shared";
           },
           [](const lock::RequestSuperseded& e) {
             return "a request for " + e.name + " by session " + std::to_string(e.session.value) +
                    " was superseded by " + e.by;
           },
           [](const lock::StatusChanged& e) {
-            return "status of " + e.name + (e.state.empty() ? " is gone" : " is " + e.state) + ", index " +
+            return "status of " + e.name + (e.state.empty() ? " deleted" : " is " + e.state) + ", index " +
                    std::to_string(e.revision.value);
           },
           [](const lock::StaleTokenRefused& e) {
-            return "refused a status of " + e.name + with_token(e.token, e.session) + ": that hold has ended";
+            return "refused a status update of " + e.name + with_token(e.token, e.session) +
+                   ": stale fencing token";
           },
           [](const lock::KeyWritten& e) {
             return "key " + key_of(e.name) + " written, index " +
@@ -140,7 +152,7 @@ std::string to_line(const lock::Event& event) {
           },
           [](const lock::KeyErased& e) {
             return "key " + key_of(e.name) +
-                   (e.reason == lock::KeyErased::Reason::erased ? " erased" : " expired");
+                   (e.reason == lock::KeyErased::Reason::erased ? " deleted" : " expired");
           },
           [](const lock::SessionEnded& e) {
             return "session " + std::to_string(e.session.value) + (e.expired ? " expired" : " closed");

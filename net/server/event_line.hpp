@@ -8,8 +8,7 @@
 namespace net {
 
 std::string to_line(const lock::Event& event);
-std::string to_line(const node::Note& note);
-// "1, 2 and 3 vote, 4 learns", and what is under way.
-std::string to_line(const raft::Configuration& configuration);
+// Names servers by their ids in `lockctl members`, not by the ids of their replicas in `group`.
+std::string to_line(base::GroupId group, const node::Note& note);
 
 }  // namespace net

@@ -38,7 +38,7 @@ void Listener::accept() {
 
 void Listener::pause(const std::string& why) {
   if (!logged_at_ || now() - *logged_at_ >= kFailureLogInterval) {
-    log_.error("can't accept connections for now: " + why);
+    log_.error("cannot accept connections: " + why + "; retrying");
     logged_at_ = now();
   }
   pause_.start(kAcceptPause, [this] { accept(); });

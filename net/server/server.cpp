@@ -68,7 +68,8 @@ void Server::welcome(Socket socket, std::optional<lock::Identity> known_as) {
   if (strangers_.size() >= limits_.strangers_max) {
     const auto oldest = *strangers_.begin();
     strangers_.erase(oldest);
-    close(oldest, "no hello yet, and " + std::to_string(limits_.strangers_max) + " others are to say theirs");
+    close(oldest,
+          "too many connections without a hello (limit: " + std::to_string(limits_.strangers_max) + ")");
   }
   set_no_delay(socket);
   set_keep_alive(socket, kClientSilentSecondsMax, kAskedEverySeconds);
@@ -79,7 +80,7 @@ void Server::welcome(Socket socket, std::optional<lock::Identity> known_as) {
   connection->take_in(&slices_);
   ++counters_.accepted;
   auto patience = std::make_unique<Timer>(io_);
-  patience->start(limits_.hello_within, [connection] { connection->close("no hello in time"); });
+  patience->start(limits_.hello_within, [connection] { connection->close("timed out waiting for a hello"); });
   callers_.emplace(id, Caller{connection, Stranger{std::move(patience), std::move(known_as)}});
   strangers_.insert(id);
   connection->start({
@@ -97,7 +98,7 @@ void Server::on_frame(host::ConnectionId id, const wire::Frame& frame) {
                    if (frame.type != wire::FrameType::peer && frame.type != wire::FrameType::relay &&
                        frame.type != wire::FrameType::group && frame.type != wire::FrameType::alive &&
                        frame.type != wire::FrameType::report)
-                     return caller.connection->close("not a peer's frame");
+                     return caller.connection->close("unexpected frame type from a peer");
                    const auto connection = caller.connection;
                    if (auto status = handlers_.peer_frame(peer.id, frame); !status)
                      connection->close(status.error());
@@ -122,7 +123,7 @@ void Server::on_hello(Caller& caller, host::ConnectionId id, const wire::Frame& 
     case wire::FrameType::alive:
     case wire::FrameType::report:
     case wire::FrameType::fragment:
-      return caller.connection->close("its first frame is not a hello");
+      return caller.connection->close("the first frame is not a hello");
   }
 }
 
@@ -133,15 +134,16 @@ void Server::on_peer_hello(Caller& caller, host::ConnectionId id, const wire::Fr
   const auto from = std::to_string(hello.from.value);
   const auto self = handlers_.hello();
   if (hello.cluster != self.cluster) {
-    return caller.connection->close("server " + from +
-                                    " of another cluster calls: check its list of members");
+    return caller.connection->close("server " + from + " belongs to another cluster; check its member list");
   }
   if (hello.to != self.node) {
-    return caller.connection->close("server " + from + " takes this one for server " +
-                                    std::to_string(hello.to.value) + ": check its list of members");
+    return caller.connection->close("server " + from + " expected to reach server " +
+                                    std::to_string(hello.to.value) +
+                                    " at this address; check its member list");
   }
   if (!hello.from || hello.from == self.node) {
-    return caller.connection->close("a server calls itself " + from + ", and that is no other server's id");
+    return caller.connection->close("a peer claims server id " + from +
+                                    ", which is invalid or this server's own");
   }
   const auto member = handlers_.member(hello.from);
   const auto& stream = caller.connection->stream();
@@ -156,10 +158,9 @@ void Server::on_peer_hello(Caller& caller, host::ConnectionId id, const wire::Fr
   if (!proved && has_proved && !handlers_.is_reached(hello.from))
     proved = check_server(stream, hello.address);
   if (!proved) {
-    const auto advice = known_at == hello.address
-                            ? ""
-                            : "; where it has moved, lockctl members address " + from + " " + hello.address +
-                                  " tells the cluster";
+    const auto advice = known_at == hello.address ? ""
+                                                  : "; if it has moved, run `lockctl members address " +
+                                                        from + " " + hello.address + "`";
     return caller.connection->close("server " + from + ": " + proved.error() + advice);
   }
   if (const auto admitted = check_admitted(peer); !admitted)
@@ -192,14 +193,14 @@ void Server::make_peer(Caller& caller, host::ConnectionId id, const wire::PeerHe
   strangers_.erase(id);
   // It dialled again: what may still come on the former connection is older than what comes now.
   if (const auto former = peers_.find(peer); former != peers_.end())
-    close(former->second, "it has called again");
+    close(former->second, "replaced by a new connection from the same server");
   peers_[peer] = id;
   caller.as = std::move(admitted);
   caller.connection->limit_payload(wire::kMessageBytesMax);
   caller.connection->keep_buffers();
   caller.connection->count_in(counters_.peers);
   caller.connection->take_in(nullptr);
-  log_.detail("server " + std::to_string(peer.value) + " calls from " + caller.connection->remote());
+  log_.detail("server " + std::to_string(peer.value) + " connected from " + caller.connection->remote());
 }
 
 void Server::on_client_hello(Caller& caller, host::ConnectionId id, const wire::Frame& frame) {
@@ -232,7 +233,8 @@ void Server::let_visit(host::ConnectionId id) {
 }
 
 void Server::on_request(Caller& caller, host::ConnectionId id, const wire::Frame& frame) {
-  if (frame.type != wire::FrameType::request) return caller.connection->close("not a request");
+  if (frame.type != wire::FrameType::request)
+    return caller.connection->close("unexpected frame type from a client");
   const auto& client = base::get<Client>(caller.as);
   if (client.is_visitor && !is_asked_in_passing(frame)) return caller.connection->close(full_of_clients());
   if (!client.identity.is_server || may_join(caller, frame))
@@ -253,7 +255,7 @@ bool Server::may_join(const Caller& caller, const wire::Frame& request) const {
 }
 
 std::string Server::full_of_clients() const {
-  return "there are " + std::to_string(clients_) + " clients already";
+  return "too many clients (" + std::to_string(clients_) + " connected)";
 }
 
 void Server::on_closed(host::ConnectionId id, Connection::Ended ended, const std::string& why) {
@@ -264,7 +266,7 @@ void Server::on_closed(host::ConnectionId id, Connection::Ended ended, const std
     ++counters_.refused;
     refusals_.add(remote, why);
   } else {
-    log_.detail("closed " + remote + ": " + why);
+    log_.detail("connection from " + remote + " ended: " + why);
   }
   base::visit(base::Overload{
                  [&](const Stranger&) { strangers_.erase(id); },
@@ -287,7 +289,7 @@ void Server::send(host::ConnectionId to, std::string frame) {
   if (caller == callers_.end()) return;
   auto& connection = *caller->second.connection;
   if (connection.unsent() > limits_.client_unsent_bytes_max)
-    return connection.close("it does not read its replies");
+    return connection.close("the client is not reading its replies");
   connection.send(frame);
 }
 

@@ -35,8 +35,8 @@ void SlowStart::watch(base::Duration delay) {
   std::unique_lock lock(mutex_);
   auto elapsed = delay;
   for (auto left = delay; !ended_.wait_for(lock, left, [this] { return is_done_; }); elapsed *= 2) {
-    log_.event("still reading the store in " + folder_ + ", " + mebibytes_in(folder_) + ", after " +
-               base::format_duration(elapsed) + ": nobody is served yet");
+    log_.event("still loading " + folder_ + " (" + mebibytes_in(folder_) + ") after " +
+               base::format_duration(elapsed) + "; not serving yet");
     left = elapsed;
   }
 }

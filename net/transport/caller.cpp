@@ -13,7 +13,7 @@ base::Result<std::string> account_in(const X509& certificate) {
   auto name = pki::name_of(certificate);
   if (!name) return name;
   const auto account = lock::check_account(name.value());
-  if (!account) return base::Error{"the name in its certificate: " + account.error()};
+  if (!account) return base::Error{"invalid account name in its certificate: " + account.error()};
   return name;
 }
 
@@ -27,7 +27,7 @@ base::Result<lock::Identity> identity_of(const Stream& stream, const std::string
   } else if (const auto* certificate = stream.certificate()) {
     const bool is_for_servers = pki::is_for_servers(*certificate);
     if (!is_for_servers && !pki::is_for_clients(*certificate))
-      return base::Error{"its certificate is neither for clients nor for servers"};
+      return base::Error{"its certificate is valid for neither client nor server authentication"};
     auto account = account_in(*certificate);
     // A member's version probe must be answered whatever name its certificate has.
     if (!account && !is_for_servers) return account.failure();
@@ -35,7 +35,7 @@ base::Result<lock::Identity> identity_of(const Stream& stream, const std::string
     is_unnamed = !account && !identity.is_server;
     if (account) identity.name = std::move(account).value();
   } else if (!access_key.empty() && !stream.is_tls()) {
-    return base::Error{"it has shown its access key where others may have read it: make a new one"};
+    return base::Error{"the client sent its access key in plaintext; replace the key"};
   } else {
     is_unnamed = stream.is_tls();
   }
@@ -51,16 +51,15 @@ std::optional<lock::Identity> certificate_identity_of(const Stream& stream) {
 }
 
 base::Status check_server(const Stream& stream, const std::string& address) {
-  if (is_local(stream.socket()))
-    return base::Error{"servers call each other over the network, not by a machine's socket"};
+  if (is_local(stream.socket())) return base::Error{"servers must connect over TCP, not a Unix socket"};
   if (!stream.is_tls()) return base::Done{};
   const auto* certificate = stream.certificate();
-  if (!certificate) return base::Error{"it shows no certificate"};
-  if (!pki::is_for_servers(*certificate)) return base::Error{"its certificate is not for servers"};
+  if (!certificate) return base::Error{"it presented no certificate"};
+  if (!pki::is_for_servers(*certificate)) return base::Error{"its certificate is not a server certificate"};
   const auto endpoint = parse_endpoint(address);
   if (!endpoint) return endpoint.failure();
   if (!pki::is_valid_for(*certificate, endpoint->host))
-    return base::Error{"its certificate is not that of " + endpoint->host + ", where it is known"};
+    return base::Error{"its certificate is not valid for " + endpoint->host + ", its member address"};
   return base::Done{};
 }
 

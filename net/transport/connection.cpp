@@ -31,13 +31,16 @@ constexpr std::chrono::minutes kExpiryLookEvery{10};
 
 constexpr std::string_view kNoHttpHere =
     "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n\r\n"
-    "lockctl speaks to this port. HTTP is served where lockd --http says.\n";
+    "This port is for lockctl. For HTTP, use the address of lockd --http.\n";
+
+constexpr std::string_view kNoRedisHere =
+    "-ERR this is the --listen port of lockd; use the port of --redis\r\n";
 
 std::string remote_of(const Socket& socket) {
   if (is_local(socket)) return user_of(socket);
   boost::system::error_code failed;
   const auto remote = socket.remote_endpoint(failed);
-  if (failed) return "an address that is gone";
+  if (failed) return "an unknown address";
   boost::asio::ip::tcp::endpoint endpoint;
   std::memcpy(endpoint.data(), remote.data(), remote.size());
   std::ostringstream text;
@@ -83,8 +86,8 @@ void Connection::count_held(std::size_t bytes) {
 void Connection::follow_held() {
   count_held(reader_.buffered() + unsent());
   if (traffic_ && traffic_->held > traffic_->held_max && held_ > kHeldAlways)
-    close("all that wait here hold " + std::to_string(traffic_->held >> 20) + " MiB, and it " +
-          std::to_string(held_ >> 10) + " KiB of them");
+    close("buffer limit exceeded: all connections use " + std::to_string(traffic_->held >> 20) +
+          " MiB, this one " + std::to_string(held_ >> 10) + " KiB");
 }
 
 void Connection::start(Handlers handlers) {
@@ -115,7 +118,7 @@ void Connection::begin() {
 void Connection::end_with_certificate(pki::Time ends) {
   // In seconds: some certificates end in the year 9999, which is no number of nanoseconds.
   const auto left = ends - pki::wall_now();
-  if (left <= left.zero()) return close("the certificate that it was accepted by has expired");
+  if (left <= left.zero()) return close("the certificate that authenticated this connection has expired");
   if (!expiry_) expiry_ = std::make_unique<Timer>(stream_.executor());
   expiry_->start(std::min<std::chrono::seconds>(left, kExpiryLookEvery),
                  [this, ends] { end_with_certificate(ends); });
@@ -155,11 +158,17 @@ void Connection::refuse(const std::string& why) {
   const std::string_view said(input_);
   if (is_tls_alert(said)) return close(kDemandsTls);
   if (said.starts_with("HTTP/")) return close(kSpeaksHttp);
+  if (said.starts_with("-ERR"))
+    return close("it is a Redis port; use the port of lockd --listen, not --redis");
+  if (said.starts_with('*') && said[1] >= '0' && said[1] <= '9') {
+    send(kNoRedisHere);
+    return close_when_sent("Redis command on the port of --listen");
+  }
   constexpr std::string_view kMethods[] = {"GET ", "HEAD ", "POST ", "PUT ", "DELETE ", "OPTIONS ", "PATCH "};
   if (std::ranges::none_of(kMethods, [&](std::string_view method) { return said.starts_with(method); }))
     return close(why);
   send(kNoHttpHere);
-  close_when_sent("it speaks HTTP");
+  close_when_sent("HTTP request on the port of --listen");
 }
 
 void Connection::send(std::string_view frame) {

@@ -81,7 +81,7 @@ void Dial::advance() {
   if (!attempts_.empty() || may_find_more()) return;
   if (tried_.empty() && !endpoint_.is_path()) {
     const auto& why = NameLookup::of(io_).known(endpoint_.host).why;
-    why_ = "its name can't be resolved: " + (why.empty() ? "no name server has answered yet" : why);
+    why_ = "cannot resolve the host name: " + (why.empty() ? "no reply from a name server yet" : why);
   }
   finish(base::Error{why_});
 }
@@ -95,7 +95,7 @@ void Dial::attempt(const boost::asio::ip::address& address) {
 
 void Dial::connect(std::size_t number, const Socket::endpoint_type& to) {
   auto& attempt = attempts_.emplace(number, Attempt{Socket(io_), Timer(io_)}).first->second;
-  attempt.timer.start(timeouts_.address, [this, number] { failed(number, "no answer in time"); });
+  attempt.timer.start(timeouts_.address, [this, number] { failed(number, "connection timed out"); });
   attempt.socket.async_connect(to, lifeline_.guard([this, number](const boost::system::error_code& error) {
     error ? failed(number, error.message()) : succeeded(number);
   }));

@@ -34,16 +34,15 @@ base::Result<tcp::endpoint> address_to_listen_on(const Endpoint& endpoint) {
   const auto& known = lookup.known(endpoint.host);
   // Half an answer could be the other family's address the next time.
   while (known.in_progress) io.run_one();
-  if (known.addresses.empty()) return base::Error{"can't resolve " + to_string(endpoint) + ": " + known.why};
+  if (known.addresses.empty()) return base::Error{"cannot resolve " + to_string(endpoint) + ": " + known.why};
   const auto own = std::ranges::find_if(known.addresses, [&](const auto& each) { return is_own(io, each); });
   return tcp::endpoint(own != known.addresses.end() ? *own : known.addresses.front(), endpoint.port);
 }
 
 base::Error not_loopback(const Endpoint& endpoint) {
-  return {
-      to_string(endpoint) +
-      " is not a loopback address, and nothing on the wire is encrypted or authenticated: give --cert, --key "
-      "and --ca, listen on 127.0.0.1 or [::1], or accept the risk with --insecure"};
+  return {to_string(endpoint) +
+          " is not a loopback address, and traffic would be neither encrypted nor authenticated; set --cert, "
+          "--key and --ca, listen on 127.0.0.1 or [::1], or accept the risk with --insecure"};
 }
 
 base::Result<boost::asio::ip::tcp::acceptor> listen(boost::asio::io_context& io, const Endpoint& endpoint,
@@ -58,10 +57,12 @@ base::Result<boost::asio::ip::tcp::acceptor> listen(boost::asio::io_context& io,
   if (!error) acceptor.set_option(tcp::acceptor::reuse_address(true), error);
   if (!error) acceptor.bind(address, error);
   if (!error) acceptor.listen(boost::asio::socket_base::max_listen_connections, error);
-  if (error)
-    return base::Error{"can't listen on " + to_string(endpoint) + ": " + error.message(),
-                       base::ErrorCode::system};
-  return acceptor;
+  if (!error) return acceptor;
+  auto why = error.message();
+  if (error == boost::system::errc::address_in_use)
+    why += "; stop the process that uses it, or change the port";
+  if (error == boost::system::errc::address_not_available) why += "; use an address of this machine";
+  return base::Error{"cannot listen on " + to_string(endpoint) + ": " + why, base::ErrorCode::system};
 }
 
 }  // namespace net

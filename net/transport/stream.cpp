@@ -19,7 +19,7 @@ constexpr char kHandshakeRecord = 0x16;
 constexpr std::string_view kAlertRecord("\x15\x03\x03", 3);
 constexpr std::string_view kProtocolVersionAlert("\x15\x03\x03\x00\x02\x02\x46", 7);
 
-constexpr const char* kNotForServers = "its certificate is not for servers";
+constexpr const char* kNotForServers = "its certificate is not a server certificate";
 
 bool is_ssl(const boost::system::error_code& error) {
   return error.category() == boost::asio::error::get_ssl_category();
@@ -34,17 +34,17 @@ bool has_hung_up(int socket) {
 std::string describe_alert(const boost::system::error_code& error) {
   switch (ERR_GET_REASON(static_cast<unsigned long>(error.value()))) {
     case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED:
-      return "the other side refuses this one's certificate: it has expired";
+      return "the remote end rejected the local certificate: it has expired";
     case SSL_R_TLSV1_ALERT_UNKNOWN_CA:
-      return "the other side refuses this one's certificate: it doesn't know the authority";
+      return "the remote end rejected the local certificate: unknown CA";
     case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE:
     case SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN:
     case SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE:
     case SSL_R_SSLV3_ALERT_CERTIFICATE_REVOKED:
-      return "the other side refuses this one's certificate";
+      return "the remote end rejected the local certificate";
     case SSL_R_TLSV1_ALERT_PROTOCOL_VERSION:
     case SSL_R_UNSUPPORTED_PROTOCOL:
-      return "it speaks no TLS 1.3";
+      return "it does not support TLS 1.3";
     case SSL_R_WRONG_VERSION_NUMBER:
     case SSL_R_HTTP_REQUEST:
     case SSL_R_HTTPS_PROXY_REQUEST:
@@ -58,12 +58,12 @@ std::string describe_alert(const boost::system::error_code& error) {
 std::string describe_verify_error(long verdict, const std::string& host) {
   switch (verdict) {
     case X509_V_ERR_CERT_HAS_EXPIRED:
-      return "its certificate has expired, or one that vouches for it";
+      return "its certificate or a CA certificate in its chain has expired";
     case X509_V_ERR_CERT_NOT_YET_VALID:
-      return "its certificate is not valid yet: are both clocks right?";
+      return "its certificate is not valid yet; check the clocks of both machines";
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
-      return "its certificate is another host's, not that of " + host;
+      return "its certificate is not valid for " + host;
     case X509_V_ERR_INVALID_PURPOSE:
       return kNotForServers;
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
@@ -72,9 +72,9 @@ std::string describe_verify_error(long verdict, const std::string& host) {
     case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
     case X509_V_ERR_CERT_SIGNATURE_FAILURE:
-      return "its certificate is by an unknown authority";
+      return "its certificate is signed by an unknown CA";
     default:
-      return std::string("its certificate can't be verified: ") + X509_verify_cert_error_string(verdict);
+      return std::string("cannot verify its certificate: ") + X509_verify_cert_error_string(verdict);
   }
 }
 

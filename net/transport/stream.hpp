@@ -125,10 +125,10 @@ class Stream {
 
 // Returns whether the reply on a plaintext connection comes from a server that requires TLS.
 bool is_tls_alert(std::string_view bytes);
-inline constexpr const char* kDemandsTls = "it speaks TLS alone: name the authority of its certificate";
-inline constexpr const char* kSpeaksNoTls = "it speaks no TLS";
-inline constexpr const char* kSpeaksHttp = "it speaks HTTP: name the port of --listen, not that of --http";
+inline constexpr const char* kDemandsTls = "it requires TLS; set --ca to the CA certificate";
+inline constexpr const char* kSpeaksNoTls = "it does not use TLS";
+inline constexpr const char* kSpeaksHttp = "it is an HTTP port; use the port of lockd --listen, not --http";
 // The reason when the peer closes the connection without giving one.
-inline constexpr const char* kClosedByThem = "closed by the other side";
+inline constexpr const char* kClosedByThem = "connection closed by the remote end";
 
 }  // namespace net

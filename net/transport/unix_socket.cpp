@@ -41,11 +41,12 @@ ino_t inode_of(const std::string& path) {
 base::Status remove_stale_socket(boost::asio::io_context& io, const std::string& path) {
   struct stat found {};
   if (::lstat(path.c_str(), &found) != 0) return base::Done{};
-  if (!S_ISSOCK(found.st_mode)) return base::Error{"--socket: " + path + " is there, and no socket"};
+  if (!S_ISSOCK(found.st_mode))
+    return base::Error{"cannot listen on " + path + ": the file exists and is not a socket"};
   boost::system::error_code error;
   Local::socket(io).connect(Local::endpoint(path), error);
   if (error != boost::asio::error::connection_refused)
-    return base::Error{"--socket: somebody listens on " + path + " already"};
+    return base::Error{"cannot listen on " + path + ": another process is listening there"};
   ::unlink(path.c_str());
   return base::Done{};
 }
@@ -75,8 +76,7 @@ base::Result<SocketFile> SocketFile::listen(boost::asio::io_context& io, const s
   // No client can connect before listen().
   if (!error && ::chmod(path.c_str(), 0666) != 0) error.assign(errno, boost::system::system_category());
   if (!error) acceptor.listen(boost::asio::socket_base::max_listen_connections, error);
-  if (error)
-    return base::Error{"--socket: can't listen on " + path + ": " + error.message(), base::ErrorCode::system};
+  if (error) return base::Error{"cannot listen on " + path + ": " + error.message(), base::ErrorCode::system};
   return SocketFile(path, std::move(acceptor));
 }
 

@@ -44,10 +44,10 @@ TEST_F(CredentialFiles, ThatAreMissingOrHoldSomethingElseAreNamed) {
   EXPECT_SAYS(problem(files), "cannot read " + files.certificate + ": No such file");
   files = good_;
   files.key = good_.certificate;
-  EXPECT_SAYS(problem(files), "holds no private key");
+  EXPECT_SAYS(problem(files), "contains no PEM private key");
   files = good_;
   files.authorities = good_.key;
-  EXPECT_SAYS(problem(files), files.authorities + " holds a private key, where a certificate is wanted");
+  EXPECT_SAYS(problem(files), files.authorities + " contains a private key, not a certificate");
 }
 
 TEST_F(CredentialFiles, AreTakenAsWindowsSavesThem) {
@@ -73,13 +73,13 @@ TEST_F(CredentialFiles, AreNamedWhereTheyWantAPassphrase) {
       good_.key,
       "-----BEGIN EC PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\n"
       "DEK-Info: AES-128-CBC,BD95BA012D084CEE80A37F0CE8506035\n\nAAAA\n-----END EC PRIVATE KEY-----\n");
-  EXPECT_SAYS(problem(good_), "is encrypted, and nobody is there to type its passphrase");
+  EXPECT_SAYS(problem(good_), "is encrypted, and passphrases are not supported");
 }
 
 TEST_F(CredentialFiles, OfTwoCertificatesAreRefused) {
   auto files = good_;
   files.key = write_files(folder_ / "other", ca_.issue(kServer), "").key;
-  EXPECT_SAYS(problem(files), "it is the key of another certificate than");
+  EXPECT_SAYS(problem(files), "the key does not match");
 }
 
 TEST_F(CredentialFiles, AreRefusedOutOfTheirTime) {
@@ -95,14 +95,14 @@ TEST_F(CredentialFiles, OfAClientMakeNoServer) {
   auto spec = kServer;
   for (const auto* usage : {"clientAuth", ""}) {
     spec.usage = usage;
-    EXPECT_SAYS(problem(spec), "this certificate is not for servers");
+    EXPECT_SAYS(problem(spec), "not a server certificate");
   }
 }
 
 TEST_F(CredentialFiles, WithoutATrustedCaAreRefused) {
   const TestCa other("other");
   write_file(good_.authorities, other.certificate());
-  EXPECT_SAYS(problem(good_), "vouches for it");
+  EXPECT_SAYS(problem(good_), "is not signed by a CA in");
   write_file(good_.authorities, other.certificate() + ca_.certificate());
   EXPECT_EQ(problem(good_), "");
 }
@@ -160,7 +160,7 @@ TEST_F(CredentialFiles, ThatStayInvalidAreReportedOnceAndNotLoaded) {
   EXPECT_FALSE(source->refresh());
   const auto wrong = source->refresh();
   ASSERT_TRUE(wrong);
-  EXPECT_SAYS(wrong->error(), "holds no certificate");
+  EXPECT_SAYS(wrong->error(), "contains no PEM certificate");
   EXPECT_FALSE(source->refresh());
   EXPECT_EQ(source->current(), previous);
 }

@@ -233,7 +233,7 @@ TEST_F(Names, ThatMoveAreFollowed) {
 TEST_F(Names, WithoutAReplyEndADialButNotTheLookup) {
   server.silence("slow.test");
   const Dial::Timeouts none{.lookup = 0ms, .address = testing_net::kPatience};
-  EXPECT_EQ(dialled("slow.test", 1, none), "its name can't be resolved: no name server has answered yet");
+  EXPECT_EQ(dialled("slow.test", 1, none), "cannot resolve the host name: no reply from a name server yet");
   EXPECT_TRUE(NameLookup::of(io).known("slow.test").in_progress);
 }
 

@@ -54,7 +54,7 @@ TEST(Listeners, LogIntermittentAcceptFailuresOnce) {
     held.clear();
   }
   EXPECT_EQ(accepted, kClients);
-  EXPECT_EQ(lines.count("can't accept connections for now: Too many open files"), 1u);
+  EXPECT_EQ(lines.count("cannot accept connections: Too many open files"), 1u);
 }
 
 }  // namespace

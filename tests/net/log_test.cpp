@@ -64,6 +64,11 @@ TEST(LogFormats, HaveTimeAndLevelWhereTheyAreAskedFor) {
             "\n");
 }
 
+TEST(LogFormats, EscapeWhatCouldForgeALineOrControlATerminal) {
+  EXPECT_EQ(format_line(LogFormat::plain, line("caf\u00e9\n\x1b[2J\u009b\xe2\x80\xae\xff"), {}),
+            "lockd[1]: caf\u00e9??[2J???\n");
+}
+
 TEST(LogFormats, KeepJsonWhatItIsWhateverOthersSay) {
   const auto message = [](std::string_view text) {
     const auto whole = format_line(LogFormat::json, line(text), {});
@@ -106,7 +111,7 @@ TEST(LogWriters, NeverBlockAndCountDroppedLines) {
   std::size_t next = 0, lost = 0;
   while (next < all) {
     const auto read = pipe.read_line();
-    if (read.ends_with(" lost: nobody read them")) {
+    if (read.ends_with(" dropped: the log reader is too slow")) {
       ASSERT_TRUE(read.starts_with("lockd: "));
       const auto count = std::strtoul(read.c_str() + 7, nullptr, 10);
       lost += count;
@@ -176,7 +181,7 @@ TEST(Crashes, ForWantOfMemorySayWhatToDo) {
     std::vector<std::unique_ptr<char[]>> all;
     for (;;) all.push_back(std::make_unique_for_overwrite<char[]>(100'000));
   };
-  EXPECT_EXIT(use_all_memory(), testing::ExitedWithCode(71), "line 4999(.|\n)*lockd: out of memory, with");
+  EXPECT_EXIT(use_all_memory(), testing::ExitedWithCode(71), "line 4999(.|\n)*lockd: out of memory with");
 }
 #endif
 
@@ -185,8 +190,8 @@ TEST(SlowStarts, AreLogged) {
   const Log log("lockd", Verbosity::events, lines.sink());
   const testing_net::TemporaryFolder folder;
   const SlowStart slow(log, folder / "", std::chrono::milliseconds(10));
-  EXPECT_TRUE(lines.wait_for("still reading the store in " + (folder / "")));
-  EXPECT_TRUE(lines.wait_for("after 20ms: nobody is served yet"));
+  EXPECT_TRUE(lines.wait_for("still loading " + (folder / "")));
+  EXPECT_TRUE(lines.wait_for("after 20ms; not serving yet"));
 }
 
 }  // namespace

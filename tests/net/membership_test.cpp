@@ -40,7 +40,7 @@ TEST(Membership, AServerThatJoinsLearnsTheLogAndThenVotes) {
   Cluster cluster(3);
   ASSERT_TRUE(ask_leader(cluster, kFounders, open_session()));
   cluster.join(3);
-  ASSERT_TRUE(cluster.lines().wait_for("lockd[4]: members: 1, 2, 3 and 4 vote"));
+  ASSERT_TRUE(cluster.lines().wait_for("lockd[4]: members: voters 1, 2, 3 and 4"));
   EXPECT_EQ(cluster.lines().count("lockd[4]: removed"), 0u);
   // Four vote, so without one of the founders the newcomer is needed.
   cluster.kill(0);
@@ -50,7 +50,7 @@ TEST(Membership, AServerThatJoinsLearnsTheLogAndThenVotes) {
 TEST(Membership, AServerThatJoinedIsThereAgainAfterACrash) {
   Cluster cluster(3);
   cluster.join(3);
-  ASSERT_TRUE(cluster.lines().wait_for("lockd[4]: members: 1, 2, 3 and 4 vote"));
+  ASSERT_TRUE(cluster.lines().wait_for("lockd[4]: members: voters 1, 2, 3 and 4"));
   cluster.kill(3);
   cluster.start(3);
   cluster.kill(0);
@@ -75,7 +75,7 @@ TEST(Membership, AServerThatMissedItsRemovalIsMadeOutByTheOthers) {
   ASSERT_TRUE(ask_leader(cluster, kFounders, remove(follower + 1)));
   cluster.start(follower);
   const auto line = "server " + std::to_string(follower + 1) + " at " + cluster.addresses()[follower] +
-                    " calls, which was removed";
+                    " was removed from the cluster but is still running";
   EXPECT_TRUE(cluster.lines().wait_for(line, 2));
 }
 
@@ -97,7 +97,7 @@ TEST(Membership, NobodyKeepsACallOpenToAServerThatHasGone) {
   cluster.stop(follower);
   // At both of the others.
   EXPECT_TRUE(cluster.lines().wait_for(
-      "server " + std::to_string(follower + 1) + " is no member: no longer connected to it", 2));
+      "server " + std::to_string(follower + 1) + " is not a member: disconnected from it", 2));
 }
 
 TEST(Membership, ALeaderThatRetiresHandsLeadershipOverFirst) {
@@ -105,7 +105,7 @@ TEST(Membership, ALeaderThatRetiresHandsLeadershipOverFirst) {
   const auto leader = leader_of(cluster);
   cluster.retire(leader);
   EXPECT_FALSE(cluster.leads(leader));
-  EXPECT_EQ(cluster.lines().count("leads now"), 1u);
+  EXPECT_EQ(cluster.lines().count("is now the leader"), 1u);
 }
 
 TEST(Membership, ALeaderThatNobodyCanFollowRetiresAllTheSame) {
@@ -115,7 +115,7 @@ TEST(Membership, ALeaderThatNobodyCanFollowRetiresAllTheSame) {
     if (server != leader) cluster.kill(server);
   }
   cluster.retire(leader);
-  EXPECT_EQ(cluster.lines().count("leads now"), 0u);
+  EXPECT_EQ(cluster.lines().count("is now the leader"), 0u);
 }
 
 TEST(Membership, FiguresOfSocketsAndDiskAreToldWithTheNodes) {

@@ -78,19 +78,21 @@ class Strangers : public testing::Test {
 
 TEST_F(Strangers, WhoSpeakAnotherProtocolAreClosed) {
   expect_closed("SSH-2.0-OpenSSH_9.2\r\n", "not a lockd connection");
-  expect_closed("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n", "it speaks HTTP");
+  expect_closed("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n", "HTTP request on the port of --listen");
+  expect_closed("*1\r\n$4\r\nPING\r\n", "Redis command on the port of --listen");
+  expect_closed("-ERR Protocol error\r\n", "it is a Redis port");
 }
 
 TEST_F(Strangers, OfALaterLevelAreClosed) {
   auto frame = hello_;
   frame[3] = 9;
-  expect_closed(frame, "speaks at level 9");
+  expect_closed(frame, "uses feature level 9");
 }
 
 TEST_F(Strangers, WhoAnnounceTooMuchAreClosedBeforeTheySendIt) {
   const auto large = encode_frame(FrameType::client_hello, std::string(100'000, 'x'));
   expect_closed(std::string_view(large).substr(0, wire::kHeaderBytes),
-                "a frame of 100000 bytes, at most 320");
+                "a frame of 100000 bytes exceeds the limit of 320");
 }
 
 TEST_F(Strangers, WhoseBitsWereFlippedAreClosed) {
@@ -106,24 +108,24 @@ TEST_F(Strangers, WhoDoNotSayHelloFirstAreClosed) {
 }
 
 TEST_F(Strangers, WhoSayNothingAreClosedAfterAWhile) {
-  expect_closed("", "no hello in time");
+  expect_closed("", "timed out waiting for a hello");
 }
 
 TEST_F(Strangers, WhoSayNothingAreOneLineTogether) {
   std::vector<std::unique_ptr<RawClient>> all;
   for (int i = 0; i < 8; ++i) all.push_back(std::make_unique<RawClient>(cluster_.endpoint(0)));
   for (const auto& stranger : all) EXPECT_TRUE(stranger->is_closed());
-  EXPECT_TRUE(cluster_.lines().wait_for("no hello in time"));
+  EXPECT_TRUE(cluster_.lines().wait_for("timed out waiting for a hello"));
   // The second one tells how many more they were.
-  EXPECT_LE(cluster_.lines().count("no hello in time"), 2u);
+  EXPECT_LE(cluster_.lines().count("timed out waiting for a hello"), 2u);
 }
 
 TEST_F(Strangers, WhoseRequestCannotBeReadAreClosed) {
-  expect_closed(hello_ + encode_frame(FrameType::request, "\xff\xff\xff"), "closed 127.");
+  expect_closed(hello_ + encode_frame(FrameType::request, "\xff\xff\xff"), "closed connection from 127.");
 }
 
 TEST_F(Strangers, WhoSendAPeersFrameAsClientsAreClosed) {
-  expect_closed(hello_ + encode_frame(FrameType::peer, "x"), "not a request");
+  expect_closed(hello_ + encode_frame(FrameType::peer, "x"), "unexpected frame type from a client");
 }
 
 TEST_F(Strangers, OfAnotherClusterAreClosed) {
@@ -131,12 +133,12 @@ TEST_F(Strangers, OfAnotherClusterAreClosed) {
 }
 
 TEST_F(Strangers, WhoMeantAnotherServerAreClosed) {
-  expect_closed(peer_hello(7, 2, 3), "takes this one for server 3");
+  expect_closed(peer_hello(7, 2, 3), "expected to reach server 3");
 }
 
 TEST_F(Strangers, WhoBearThisServersIdOrNoneAreClosed) {
-  expect_closed(peer_hello(7, 1, 1), "calls itself 1, and that is no other server's id");
-  expect_closed(peer_hello(7, 0, 1), "calls itself 0, and that is no other server's id");
+  expect_closed(peer_hello(7, 1, 1), "claims server id 1, which is invalid or this server's own");
+  expect_closed(peer_hello(7, 0, 1), "claims server id 0, which is invalid or this server's own");
 }
 
 TEST_F(Strangers, WhoAreNoMembersAndSayNoAddressAreClosed) {
@@ -171,13 +173,13 @@ TEST_F(Strangers, OfThisClusterAreBounded) {
   for (std::uint64_t id = 4; id < 4 + net::Peers::Limits{}.guests_max; ++id) {
     callers.push_back(std::make_unique<RawClient>(cluster_.endpoint(0)));
     callers.back()->send(peer_hello(7, id, 1));
-    ASSERT_TRUE(cluster_.lines().wait_for("server " + std::to_string(id) + " calls from"));
+    ASSERT_TRUE(cluster_.lines().wait_for("server " + std::to_string(id) + " connected from"));
   }
-  expect_closed(peer_hello(7, 999, 1), "server 999: too many servers call that are no members");
+  expect_closed(peer_hello(7, 999, 1), "server 999: too many connections from servers that are not members");
 }
 
 TEST_F(Strangers, WhosePeerMessageCannotBeReadAreClosed) {
-  expect_closed(peer_hello(7, 2, 1) + encode_frame(FrameType::peer, "\xff"), "closed 127.");
+  expect_closed(peer_hello(7, 2, 1) + encode_frame(FrameType::peer, "\xff"), "closed connection from 127.");
 }
 
 TEST_F(Strangers, BeyondTheNumberOfClientsAreAnsweredInPassingOnly) {
@@ -194,7 +196,7 @@ TEST_F(Strangers, BeyondTheNumberOfClientsAreAnsweredInPassingOnly) {
   const auto wait = encode_frame(
       FrameType::request, wire::encode(wire::ClientRequest{1, lock::Consistency::linearizable,
                                                            lock::Query(lock::WaitStatus{"build", {}})}));
-  expect_closed(hello_ + wait, "there are 2 clients already");
+  expect_closed(hello_ + wait, "too many clients (2 connected)");
 }
 
 TEST_F(Strangers, AreToldThatAServerIsFull) {
@@ -232,7 +234,7 @@ TEST_F(Strangers, WhoDoNotReadTheirRepliesAreClosed) {
                                                               lock::Query(lock::GetHealth{})}));
   }
   stranger.send(requests);
-  EXPECT_TRUE(cluster_.lines().wait_for("does not read its replies"));
+  EXPECT_TRUE(cluster_.lines().wait_for("is not reading its replies"));
   EXPECT_TRUE(neighbour_is_served());
 }
 
@@ -250,7 +252,7 @@ TEST(CrowdedMemory, IsKeptFreeOfWhoeverHoldsMostOfIt) {
     ASSERT_TRUE(clients.back()->receive());
     clients.back()->send(std::string_view(large).substr(0, 100u << 10));
   }
-  EXPECT_TRUE(cluster.lines().wait_for("all that wait here hold"));
+  EXPECT_TRUE(cluster.lines().wait_for("buffer limit exceeded"));
   EXPECT_TRUE(neighbour.ask(lock::Query(lock::GetHealth{})));
 }
 

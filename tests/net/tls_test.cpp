@@ -187,7 +187,7 @@ TEST_F(Tls, AnAccessKeyIsNeverShownPlainly) {
   EXPECT_EQ(caller(server, server.at(), {.access_key = "abc"}), lock::Identity{});
   RawClient careless(server.place);
   careless.send(wire::encode_frame(wire::FrameType::client_hello, wire::encode(wire::ClientHello{"abc"})));
-  EXPECT_TRUE(run_until([&] { return server.lines.count("make a new one") == 1; }));
+  EXPECT_TRUE(run_until([&] { return server.lines.count("replace the key") == 1; }));
 }
 
 TEST_F(Tls, AtAUnixSocketTheCallersUserIsKnown) {
@@ -198,7 +198,8 @@ TEST_F(Tls, AtAUnixSocketTheCallersUserIsKnown) {
     server.accept_at(file.take_acceptor());
     EXPECT_EQ(caller(server, "unix:" + path, client_security(kAlice)).name,
               "unix:" + std::string(::getpwuid(::getuid())->pw_name));
-    EXPECT_NE(net::SocketFile::listen(io_, path).error().find("somebody listens on"), std::string::npos);
+    EXPECT_NE(net::SocketFile::listen(io_, path).error().find("another process is listening"),
+              std::string::npos);
   }
   EXPECT_FALSE(std::filesystem::exists(path));
 }
@@ -214,7 +215,7 @@ TEST_F(Tls, NoPeerIsAcceptedAtAUnixSocket) {
   const wire::PeerHello hello{base::ClusterId(7), base::NodeId(2), base::NodeId(1), "127.0.0.1:7102"};
   boost::asio::write(
       user, boost::asio::buffer(wire::encode_frame(wire::FrameType::peer_hello, wire::encode(hello))));
-  EXPECT_TRUE(run_until([&] { return server.lines.count("not by a machine's socket") > 0; }));
+  EXPECT_TRUE(run_until([&] { return server.lines.count("not a Unix socket") > 0; }));
 }
 
 TEST_F(Tls, AUnixSocketReplacesAStaleOneAndNothingElse) {
@@ -227,7 +228,7 @@ TEST_F(Tls, AUnixSocketReplacesAStaleOneAndNothingElse) {
     ASSERT_TRUE(replaced.ok()) << replaced.error();
   }
   write_file(path, "precious");
-  EXPECT_NE(net::SocketFile::listen(io_, path).error().find("is there, and no socket"), std::string::npos);
+  EXPECT_NE(net::SocketFile::listen(io_, path).error().find("exists and is not a socket"), std::string::npos);
 }
 
 TEST_F(Tls, AClientRefusesAnUnverifiedServer) {
@@ -239,12 +240,12 @@ TEST_F(Tls, AClientRefusesAnUnverifiedServer) {
   };
   auto spec = server_spec_;
   spec.alternatives = "IP:127.0.0.1,DNS:lock1.example";
-  says(spec, "its certificate is another host's");
+  says(spec, "its certificate is not valid for");
   spec = server_spec_;
   spec.usage = "clientAuth";
-  says(spec, "its certificate is not for servers");
+  says(spec, "its certificate is not a server certificate");
   spec.usage = "";
-  says(spec, "its certificate is not for servers");
+  says(spec, "its certificate is not a server certificate");
 }
 
 TEST_F(Tls, AnotherClustersCaIsUnknownToEitherSide) {
@@ -252,15 +253,15 @@ TEST_F(Tls, AnotherClustersCaIsUnknownToEitherSide) {
   const TestCa other("other");
   const auto foreign = security_of(
       write_files(folder_ / "stranger", other.issue(kAlice), other.certificate()), Credentials::Role::client);
-  EXPECT_EQ(refusal(server.at(), foreign), "its certificate is by an unknown authority");
-  EXPECT_TRUE(run_until([&] { return server.lines.count("it doesn't know the authority") == 1; }));
+  EXPECT_EQ(refusal(server.at(), foreign), "its certificate is signed by an unknown CA");
+  EXPECT_TRUE(
+      run_until([&] { return server.lines.count("rejected the local certificate: unknown CA") == 1; }));
   // This client trusts the server, but the server does not trust it.
   const auto untrusted = security_of(write_files(folder_ / "guest", other.issue(kAlice), ca_.certificate()),
                                      Credentials::Role::client);
-  EXPECT_EQ(refusal(server.at(), untrusted),
-            "the other side refuses this one's certificate: it doesn't know the authority");
+  EXPECT_EQ(refusal(server.at(), untrusted), "the remote end rejected the local certificate: unknown CA");
   EXPECT_TRUE(
-      run_until([&] { return server.lines.count("its certificate is by an unknown authority") == 1; }));
+      run_until([&] { return server.lines.count("its certificate is signed by an unknown CA") == 1; }));
 }
 
 TEST_F(Tls, ANewCaIsAddedBesideTheOldOne) {
@@ -278,8 +279,8 @@ TEST_F(Tls, ANewCaIsAddedBesideTheOldOne) {
 
 TEST_F(Tls, APlaintextClientIsRefusedWithAReason) {
   GuardedServer server(io_, server_security(server_spec_));
-  EXPECT_NE(refusal(server.at(), {}).find("it speaks TLS alone"), std::string::npos);
-  EXPECT_TRUE(run_until([&] { return server.lines.count("it speaks no TLS") == 1; }));
+  EXPECT_NE(refusal(server.at(), {}).find("it requires TLS"), std::string::npos);
+  EXPECT_TRUE(run_until([&] { return server.lines.count("it does not use TLS") == 1; }));
 }
 
 TEST_F(Tls, BesideItPlainCallersAreServedWhereTheOperatorSaysSo) {
@@ -293,7 +294,7 @@ TEST_F(Tls, BesideItPlainCallersAreServedWhereTheOperatorSaysSo) {
 TEST_F(Tls, AServerWithoutItIsFoundOutAndSpokenWithPlainlyOnlyWhereThatIsAllowed) {
   GuardedServer server(io_, {});
   auto security = client_security(kAlice);
-  EXPECT_EQ(refusal(server.at(), security), "it speaks no TLS");
+  EXPECT_EQ(refusal(server.at(), security), "it does not use TLS");
   security.plain_too = true;
   EXPECT_EQ(caller(server, server.at(), security), lock::Identity{});
 }
@@ -305,7 +306,7 @@ TEST_F(Tls, ChangedFilesCountForNewConnectionsAndCutNoOldOne) {
   const TestCa next("next");
   write_files(folder_ / "server", next.issue(server_spec_), next.certificate());
   ASSERT_TRUE(security.credentials->refresh()->ok());
-  EXPECT_EQ(refusal(server.at(), client_security(kAlice)), "its certificate is by an unknown authority");
+  EXPECT_EQ(refusal(server.at(), client_security(kAlice)), "its certificate is signed by an unknown CA");
   (void)old->connection->send({.call = 1, .request = lock::Query(lock::GetHealth{})});
   EXPECT_TRUE(run_until([&] { return server.callers.size() == 1; }));
   EXPECT_FALSE(old->ended);
@@ -318,7 +319,7 @@ TEST_F(Tls, AConnectionEndsWithTheCertificateThatItWasAcceptedBy) {
   const auto made = call(server.at(), client_security(brief));
   ASSERT_TRUE(made->connected);
   EXPECT_TRUE(run_until([&] { return made->ended.has_value(); }));
-  EXPECT_EQ(server.lines.count("the certificate that it was accepted by has expired"), 1u);
+  EXPECT_EQ(server.lines.count("the certificate that authenticated this connection has expired"), 1u);
 }
 
 // RFC 5280 §4.1.2.5 uses that year for certificates without a defined expiry.
@@ -352,31 +353,31 @@ class PeerHello : public Tls {
 };
 
 TEST_F(PeerHello, IsTakenFromAServerAtTheAddressWhereTheClusterKnowsIt) {
-  expect(server_spec_, "server 2 calls from");
+  expect(server_spec_, "server 2 connected from");
 }
 
 TEST_F(PeerHello, IsRefusedFromAClientAndFromAnotherHost) {
   auto spec = server_spec_;
   spec.usage = "clientAuth";
-  expect(spec, "server 2: its certificate is not for servers");
+  expect(spec, "server 2: its certificate is not a server certificate");
   spec = server_spec_;
   spec.alternatives = "DNS:elsewhere";
-  expect(spec, "server 2: its certificate is not that of " + own_loopback_address());
+  expect(spec, "server 2: its certificate is not valid for " + own_loopback_address());
 }
 
 TEST_F(PeerHello, IsTakenFromAServerThatHasMovedByItsIncarnationAndItsCertificateThere) {
   auto spec = server_spec_;
   spec.alternatives = "DNS:elsewhere";
-  expect(spec, "server 2 calls from", kIncarnation);
-  expect(spec, "server 2: its certificate is not that of " + own_loopback_address(), kIncarnation + 1);
-  expect(server_spec_, "server 2 calls from", kIncarnation);
+  expect(spec, "server 2 connected from", kIncarnation);
+  expect(spec, "server 2: its certificate is not valid for " + own_loopback_address(), kIncarnation + 1);
+  expect(server_spec_, "server 2 connected from", kIncarnation);
 }
 
 // A copy of the server's folder would be able to cast the same votes.
 TEST_F(PeerHello, IsRefusedFromACopyOfAServerThatIsWhereItIsKnown) {
   auto spec = server_spec_;
   spec.alternatives = "DNS:elsewhere";
-  expect(spec, "server 2: its certificate is not that of " + own_loopback_address(), kIncarnation, true);
+  expect(spec, "server 2: its certificate is not valid for " + own_loopback_address(), kIncarnation, true);
 }
 
 TEST_F(Tls, HalfOpenHandshakesAreEvictedForARealClient) {
@@ -388,8 +389,8 @@ TEST_F(Tls, HalfOpenHandshakesAreEvictedForARealClient) {
   }
   EXPECT_EQ(caller(server, server.at(), client_security(kAlice)).name, "alice");
   // All evicted connections share one log line.
-  EXPECT_TRUE(run_until([&] { return server.lines.count("no hello yet") >= 1; }));
-  EXPECT_EQ(server.lines.count("no hello yet"), 1u);
+  EXPECT_TRUE(run_until([&] { return server.lines.count("too many connections without a hello") >= 1; }));
+  EXPECT_EQ(server.lines.count("too many connections without a hello"), 1u);
 }
 
 // Three servers that authenticate each other only by their certificates.
@@ -419,8 +420,7 @@ class TlsCluster : public Tls {
 TEST_F(TlsCluster, ServesOnlyTlsClients) {
   Cluster cluster(3, {}, signed_by_ca());
   EXPECT_TRUE(serves(cluster, client_security(kAlice)));
-  EXPECT_EQ(refusal(cluster.addresses()[0], {}),
-            "it speaks TLS alone: name the authority of its certificate");
+  EXPECT_EQ(refusal(cluster.addresses()[0], {}), "it requires TLS; set --ca to the CA certificate");
 }
 
 // Each server has a certificate only for its current address.
@@ -430,7 +430,7 @@ TEST_F(TlsCluster, FindsAMajorityThatHasMovedAndTakesItsAddressesOver) {
     return security_of(files("server" + std::to_string(server), spec), Credentials::Role::server);
   });
   ASSERT_TRUE(serves(cluster, client_security(kAlice)));
-  ASSERT_TRUE(cluster.lines().wait_for("level 3", 3));
+  ASSERT_TRUE(cluster.lines().wait_for("feature level is now 3", 3));
   const auto elsewhere = own_loopback_address(1);
   spec.alternatives = "IP:" + elsewhere;
   for (const std::size_t server : {1, 2}) cluster.move(server, {elsewhere, cluster.endpoint(server).port});

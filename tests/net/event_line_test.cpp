@@ -1,0 +1,24 @@
+// Tests the log messages for a node's events.
+#include "net/server/event_line.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "core/api/group_map.hpp"
+
+namespace net {
+namespace {
+
+TEST(EventLine, NamesServersAndNotTheirReplicas) {
+  const base::GroupId group(1);
+  const base::NodeId replica(lock::kServerNumbers + 2);
+  raft::Configuration configuration;
+  configuration.members.emplace_back().id = replica;
+  configuration.members.back().suffrage = raft::Suffrage::voter;
+  EXPECT_EQ(to_line(group, node::Reconfigured{configuration}), "members: voter 2");
+  EXPECT_THAT(to_line(group, node::PeerForgot{replica}), testing::HasSubstr("`lockctl members remove 2`"));
+  EXPECT_THAT(to_line(group, node::DisksFull{{replica}}), testing::StartsWith("the disk of server 2 "));
+}
+
+}  // namespace
+}  // namespace net

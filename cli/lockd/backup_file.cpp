@@ -10,6 +10,7 @@
 #include "cli/lockd/recovery_command.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/hex.hpp"
+#include "net/log/log_format.hpp"
 
 namespace lockd {
 namespace {
@@ -72,10 +73,10 @@ std::string describe_backup(const wire::BackupHead& head) {
   text += "\nmembers    ";
   const char* separator = "";
   for (const auto& member : source.members) {
-    text += separator + member;
+    text += separator + net::escape_line(member);
     separator = ", ";
   }
-  return text + "\nversion    " + source.version + "\n";
+  return text + "\nversion    " + net::escape_line(source.version) + "\n";
 }
 
 }  // namespace lockd

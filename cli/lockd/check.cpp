@@ -6,30 +6,38 @@
 
 #include "cli/lockd/backup_file.hpp"
 #include "cli/lockd/recovery_command.hpp"
+#include "cli/lockd/subcommands.hpp"
 
 namespace lockd {
 namespace {
 
-constexpr const char* kCheckAbout =
-    "lockd check: whether a file of lockctl backup is whole, and what it holds. It asks no server.";
-constexpr const char* kCheckFooter = R"(
-Exit codes: 0 whole; 64 wrong usage; 65 damaged, cut short, no backup or one of a later version; 74 it can't
-be read.
+constexpr const char* kCheckFooter =
+    R"(Verifies every checksum in a file written by lockctl backup. No server is contacted.
+
+Examples:
+  # Verify a backup
+  lockd check cluster.backup
+
+Exit codes:
+  0   The backup is intact
+  64  Usage error
+  65  The file is corrupt, truncated, not a backup, or from a newer version
+  74  Cannot read the file
 )";
 
 }  // namespace
 
 int check(int argc, char** argv) {
-  CLI::App app(kCheckAbout, "lockd check");
+  CLI::App app(kCheckSummary, "lockd check");
   std::string file;
   app.footer(kCheckFooter);
-  app.add_option("FILE", file, "The backup; -: standard input")->required();
+  app.add_option("FILE", file, "Backup file, or - for standard input")->required();
   if (const auto code = parse(app, argc, argv)) return *code;
   const auto read = read_backup(file);
   if (const auto* failure = base::get_if<Failed>(&read)) return fail("check", *failure);
   const auto& backup = base::get<node::Backup>(read);
   const auto remains = node::remains_of({}, {}, {}, backup.machine);
-  std::printf("%sstate      %s\nbackup     whole: %llu bytes of state, format %llu\n",
+  std::printf("%sstate      %s\nbackup     intact: %llu bytes of state, format %llu\n",
               describe_backup(backup.head).c_str(), describe_state(remains).c_str(),
               static_cast<unsigned long long>(backup.bytes),
               static_cast<unsigned long long>(backup.head.format));

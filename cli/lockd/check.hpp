@@ -3,6 +3,8 @@
 
 namespace lockd {
 
+inline constexpr const char* kCheckSummary = "Verify a backup and show what it contains";
+
 // `argv` starts with "check". Returns the exit code.
 int check(int argc, char** argv);
 

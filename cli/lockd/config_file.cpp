@@ -2,9 +2,9 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <memory>
 #include <optional>
 #include <sstream>
-#include <utility>
 
 #include "cli/common/config_text.hpp"
 #include "cli/common/nearest.hpp"
@@ -16,8 +16,8 @@ namespace {
 using cli::Setting;
 using cli::TomlError;
 
-constexpr const char* kRight =
-    "; write lines such as listen = \"127.0.0.1:7101\" or join = [\"a:7101\", \"b:7101\"]";
+constexpr const char* kSyntaxHint =
+    "; expected lines such as listen = \"127.0.0.1:7101\" or join = [\"a:7101\", \"b:7101\"]";
 
 // Finds the option as CLI11 does: by a flag's name, with or without dashes.
 const CLI::Option* option_of(const CLI::App& app, const std::string& name) {
@@ -69,22 +69,19 @@ std::optional<TomlError> find_malformed_list(const std::string& text) {
     if (value.starts_with('[')) opened = number;
     if (opened != 0 && line.ends_with(']')) opened = 0;
     if (opened != 0 && value.find("]:") != std::string::npos)
-      return TomlError{number, "an address such as [::1]:7101 belongs in quotes"};
+      return TomlError{number, "an address such as [::1]:7101 must be in quotes"};
     if (line.starts_with("bootstrap") && value.ends_with(',') && opened == 0)
-      return TomlError{number, "bootstrap: a server is missing behind the last comma"};
+      return TomlError{number, "bootstrap: a server is missing after the last comma"};
   }
-  if (opened != 0) return TomlError{opened, "a list begins here that no ] ends"};
+  if (opened != 0) return TomlError{opened, "this list has no closing ]"};
   return std::nullopt;
 }
 
-}  // namespace
-
-class ConfigFile::Format : public CLI::ConfigBase {
+class ConfigReader : public CLI::ConfigBase {
  public:
-  Format(const CLI::App& app, std::shared_ptr<Place> place) : app_(app), place_(std::move(place)) {}
+  ConfigReader(const CLI::App& app, Origins& origins) : app_(app), origins_(origins) {}
 
   std::vector<CLI::ConfigItem> from_config(std::istream& input) const override {
-    place_->path = app_.get_config_ptr()->as<std::string>();
     const auto file = cli::read_config_text(input);
     if (const auto* exceeded = base::get_if<TomlError>(&file))
       throw CLI::ConfigError(at(exceeded->line) + exceeded->message);
@@ -92,10 +89,10 @@ class ConfigFile::Format : public CLI::ConfigBase {
     const auto parsed = cli::parse_toml(text);
     const auto* wrong = base::get_if<TomlError>(&parsed);
     if (const auto malformed = wrong ? find_malformed_list(text) : std::nullopt)
-      throw CLI::ConfigError(at(malformed->line) + malformed->message + kRight);
+      throw CLI::ConfigError(at(malformed->line) + malformed->message + kSyntaxHint);
     const auto settings =
         wrong ? settings_of_first_release(text) : std::optional(base::get<std::vector<Setting>>(parsed));
-    if (!settings) throw CLI::ConfigError(at(wrong->line) + wrong->message + kRight);
+    if (!settings) throw CLI::ConfigError(at(wrong->line) + wrong->message + kSyntaxHint);
     std::vector<CLI::ConfigItem> known;
     for (const auto& setting : *settings) {
       if (!setting.values.empty()) known.push_back(item_of(setting));
@@ -104,19 +101,19 @@ class ConfigFile::Format : public CLI::ConfigBase {
   }
 
  private:
-  std::string at(std::size_t line) const { return place_->path + ":" + std::to_string(line) + ": "; }
+  std::string path() const { return app_.get_config_ptr()->as<std::string>(); }
+  std::string at(std::size_t line) const { return path() + ":" + std::to_string(line) + ": "; }
 
   CLI::ConfigItem item_of(const Setting& setting) const {
     const auto* option = option_of(app_, setting.name);
     if (!option) throw CLI::ConfigError(at(setting.line) + unknown(setting.name));
     if (!option->get_configurable())
-      throw CLI::ConfigError(at(setting.line) + setting.name + " goes with the command only");
+      throw CLI::ConfigError(at(setting.line) + setting.name + " is allowed only on the command line");
     if (setting.values.size() > 1 && !is_list(*option)) {
-      throw CLI::ConfigError(at(setting.line) + setting.name + " has " +
-                             std::to_string(setting.values.size()) +
-                             " values where one belongs: put a text with blanks in quotes");
+      throw CLI::ConfigError(at(setting.line) + setting.name + " takes one value, not " +
+                             std::to_string(setting.values.size()) + "; quote a value that contains spaces");
     }
-    if (option->empty()) place_->lines.emplace(option->get_lnames().front(), setting.line);
+    if (option->empty()) origins_.set_line(option->get_lnames().front(), path(), setting.line);
     CLI::ConfigItem item;
     item.name = setting.name;
     item.inputs = setting.values;
@@ -134,7 +131,7 @@ class ConfigFile::Format : public CLI::ConfigBase {
         names.push_back(option->get_lnames().front());
     }
     const auto suggestion = cli::nearest(name, names);
-    return "there is no setting '" + name + "'" + (suggestion ? "; did you mean " + *suggestion + "?" : "");
+    return "unknown setting '" + name + "'" + (suggestion ? "; did you mean " + *suggestion + "?" : "");
   }
 
   // Uses CLI11's reader, as the first release did. It accepts unquoted strings, lists without brackets, a
@@ -153,21 +150,13 @@ class ConfigFile::Format : public CLI::ConfigBase {
   }
 
   const CLI::App& app_;
-  std::shared_ptr<Place> place_;
+  Origins& origins_;
 };
 
-ConfigFile::ConfigFile(CLI::App& app) : place_(std::make_shared<Place>()) {
-  app.config_formatter(std::make_shared<Format>(app, place_));
-}
+}  // namespace
 
-std::string ConfigFile::located(const std::string& message) const {
-  for (auto at = message.find("--"); at != std::string::npos; at = message.find("--", at + 2)) {
-    const auto end = std::min(message.find_first_not_of("abcdefghijklmnopqrstuvwxyz-", at), message.size());
-    const auto found = place_->lines.find(message.substr(at + 2, end - at - 2));
-    if (found == place_->lines.end()) continue;
-    return place_->path + ":" + std::to_string(found->second) + ": " + message.substr(at == 0 ? 2 : 0);
-  }
-  return message;
+void use_config_reader(CLI::App& app, Origins& origins) {
+  app.config_formatter(std::make_shared<ConfigReader>(app, origins));
 }
 
 }  // namespace lockd

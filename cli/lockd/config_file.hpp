@@ -1,9 +1,7 @@
 // Reads the file of lockd's --config: TOML, or the looser syntax that the first release accepted.
 #pragma once
 
-#include <map>
-#include <memory>
-#include <string>
+#include "cli/lockd/origins.hpp"
 
 namespace CLI {
 class App;
@@ -11,22 +9,8 @@ class App;
 
 namespace lockd {
 
-class ConfigFile {
- public:
-  // Installs this reader in `app`, which must have the flag --config.
-  explicit ConfigFile(CLI::App& app);
-
-  // Prefixes the message with file and line if it names a flag that was set in the file. Requires that `app`
-  // has parsed.
-  std::string located(const std::string& message) const;
-
- private:
-  class Format;
-  struct Place {
-    std::string path;
-    std::map<std::string, std::size_t> lines;  // by long flag, without dashes
-  };
-  std::shared_ptr<Place> place_;
-};
+// Installs the reader in `app`, which must have the flag --config. While `app` parses, the reader records in
+// `origins` the line of each setting that no flag or variable overrides.
+void use_config_reader(CLI::App& app, Origins& origins);
 
 }  // namespace lockd

@@ -11,6 +11,7 @@ namespace lockd {
 struct Failed {
   std::string message;
   int code = EX_SOFTWARE;
+  std::string setting = {};  // whose value caused it, if any; see Origins
 };
 
 Failed failed(const store::Failure& failure);

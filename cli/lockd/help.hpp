@@ -3,59 +3,64 @@
 
 namespace lockd {
 
-inline constexpr const char* kHelpAbout =
-    "lockd: one server of a replicated lock service. Clients talk to it through lockctl.";
+inline constexpr const char* kVersionLine = "lockd " LOCKD_VERSION;
 
-inline constexpr const char* kHelpFooter = R"(
-A cluster of three on one machine:
+inline constexpr const char* kHelpAbout = "Run one server of a replicated lock service";
 
+inline constexpr const char* kHelpFooter =
+    R"(The first start needs --bootstrap to create a cluster, or --join to enter an existing one. To
+restart a server, repeat its command line or pass only --data. Clients connect with lockctl.
+
+A flag overrides its environment variable, which overrides the configuration file. The keys of the
+file are the long flags without the dashes, as in listen = "127.0.0.1:7101". A DURATION is a number
+and a unit (ms, s, m, h, d), and a SIZE a number and a unit (B, KiB, MiB, GiB). A number without a
+unit means seconds or bytes.
+
+A server that has lost its data directory has lost its votes and must not reuse its id. Remove it
+with lockctl members remove, then start it with --join and an empty directory.
+
+To turn on TLS in a running cluster, restart each server with --cert, --key, --ca and --insecure,
+then restart each again without --insecure.
+
+Examples:
+  # Start a cluster of three servers on one machine, and run a command under a lock
   members=127.0.0.1:7101,127.0.0.1:7102,127.0.0.1:7103
   lockd --data one   --listen 127.0.0.1:7101 --bootstrap $members &
   lockd --data two   --listen 127.0.0.1:7102 --bootstrap $members &
   lockd --data three --listen 127.0.0.1:7103 --bootstrap $members &
   lockctl --endpoints $members run build -- make
 
-Later each is started by the same words, or just by its folder:
-
+  # Restart a server
   lockd --data one
 
-One more server; it gets an id, learns what the others know, and votes from then on:
-
+  # Add a server; it becomes a voter once it has caught up
   lockd --data four --listen 127.0.0.1:7104 --join $members &
   lockctl --endpoints $members members
 
-Replace server 2, whose machine is gone for good:
-
+  # Replace server 2, whose machine is lost, with a new server 5
   lockd --data five --listen 127.0.0.1:7105 --join $members &
   lockctl --endpoints $members members replace 2 5
 
-A server that lost its folder has forgotten its votes: it never comes back as who it was. Remove it with
-lockctl members remove, then --join with an empty folder.
+  # Read the settings from a file
+  lockd --config /etc/lockd/lockd.toml
 
-The same as a file, lockd --config one.toml, and as an environment, LOCKD_DATA=one lockd:
-
-  data = "one"
-  listen = "127.0.0.1:7101"
-  bootstrap = ["127.0.0.1:7101", "127.0.0.1:7102", "127.0.0.1:7103"]
-
-Over TLS, and for users of this machine at a Unix socket:
-
+  # Require TLS, and also serve local users on a Unix socket
   lockd --data one --cert one.crt --key one.key --ca ca.crt --socket /run/lockd.sock
 
-A running cluster gets it by restarting each server with these and --insecure, then each without --insecure.
+Signals:
+  TERM, INT  Stop. A leader first transfers leadership, for at most two election timeouts.
+             A second signal skips that wait.
+  HUP        Reload the configuration file. The log shows which changes require a restart.
 
-When a majority of the servers is gone for good, lockd recover makes a new cluster of the one that is left;
-lockd recover --help says how. What lockctl backup has saved, lockd check looks at, and lockd restore makes a
-new cluster of.
-
-TERM or INT end it: a leader first hands leadership over, for at most two election time-outs; the second
-signal doesn't wait. HUP reads the file again: the log tells what is taken over, and what needs a restart.
-
-Exit codes: 0 stopped by TERM or INT, or removed from its cluster; 64 wrong usage; 65 the store is damaged;
-69 the address can't be listened on, or no cluster to join answers; 71 no memory or no threads; 74 the disk
-refuses, or another server is at work in the folder; 78 the folder belongs to another server, or to none yet,
-or to one that was removed, or the cluster won't have this one, or a certificate, key or authority can't be
-used.
+Exit codes:
+  0   Stopped by TERM or INT, or removed from the cluster
+  64  Usage error
+  65  The database is corrupt
+  69  Cannot listen on an address, or no reply from the cluster to join
+  71  Out of memory or threads
+  74  I/O error, or another server is using the data directory
+  78  The data directory has no database or belongs to another or a removed server, the cluster
+      refused the join, or a certificate, key or CA is unusable
 )";
 
 }  // namespace lockd

@@ -21,7 +21,7 @@ constexpr const char* kIncarnationName = "incarnation";
 base::Result<std::uint64_t> parse_incarnation(const std::string& path, const std::string& text) {
   const auto digits = text.ends_with('\n') ? text.substr(0, text.size() - 1) : "";
   const auto incarnation = base::parse_integer<std::uint64_t>(digits).value_or(0);
-  if (incarnation == 0) return base::Error{path + " is damaged: give an empty folder"};
+  if (incarnation == 0) return base::Error{path + " is corrupt; use an empty data directory"};
   return incarnation;
 }
 
@@ -52,9 +52,9 @@ std::vector<std::string> asked(const Join& join) {
 std::optional<Failed> check_can_serve(const Options& options) {
   const auto listen = options.listen.value_or(options.join->address);
   if (auto allowed = net::check_allowed(listen, options.serves_everywhere()); !allowed)
-    return Failed{allowed.error(), EX_USAGE};
+    return Failed{allowed.error(), EX_USAGE, options.listen_setting()};
   if (auto possible = net::check_listen(listen, options.serves_everywhere()); !possible)
-    return Failed{possible.error(), EX_UNAVAILABLE};
+    return Failed{possible.error(), EX_UNAVAILABLE, options.listen_setting()};
   return std::nullopt;
 }
 
@@ -66,22 +66,23 @@ base::Variant<lock::MemberAdded, Failed> ask(const net::Log& log, const Join& jo
                                 .priority = join.priority,
                                 .newest = base::kLevelNewest};
   using Answer = base::Variant<lock::MemberAdded, Failed>;
-  return base::visit(base::Overload{
-                        [](const lock::MemberAdded& added) { return Answer(added); },
-                        [](const net::JoinRefused& refused) {
-                          return Answer(Failed{"the cluster refuses: " + refused.why, EX_CONFIG});
-                        },
-                        [](const net::JoinMixture& mixture) {
-                          return Answer(Failed{"--join: " + mixture.why, EX_CONFIG});
-                        },
-                        [](const net::NoAnswer&) {
-                          return Answer(Failed{
-                              "--join: no leader of the cluster has answered; check the addresses, and that "
-                              "a majority of its servers runs, then start this one again by the same words",
-                              EX_UNAVAILABLE});
-                        },
-                    },
-                    net::ask_to_join(log, asked(join), security, request, join.within));
+  return base::visit(
+      base::Overload{
+          [](const lock::MemberAdded& added) { return Answer(added); },
+          [](const net::JoinRefused& refused) {
+            return Answer(Failed{"the cluster refused this server: " + refused.why, EX_CONFIG, "join"});
+          },
+          [](const net::JoinMixture& mixture) {
+            return Answer(Failed{mixture.why, EX_CONFIG, "join"});
+          },
+          [](const net::NoAnswer&) {
+            return Answer(
+                Failed{"no reply from a leader of the cluster; check the addresses and that a majority of "
+                       "its servers is running, then retry with the same settings",
+                       EX_UNAVAILABLE, "join"});
+          },
+      },
+      net::ask_to_join(log, asked(join), security, request, join.within));
 }
 
 }  // namespace
@@ -110,8 +111,9 @@ std::optional<Failed> check_not_joining(const Options& options) {
   store::OsFiles files;
   if (!files.exists(options.data + "/" + kIncarnationName)) return std::nullopt;
   return Failed{options.data +
-                    " is of a server that was about to join its cluster: start it with --join, or give "
-                    "--bootstrap an empty folder",
+                    " belongs to a server that has not finished joining; start it with --join, or use an "
+                    "empty data directory for " +
+                    options.origins.name("bootstrap"),
                 EX_CONFIG};
 }
 
@@ -120,15 +122,15 @@ std::optional<Failed> check_joined(const Options& options, const net::Security& 
   store::OsFiles files;
   if (auto kept = store::remove_file(files, options.data, kIncarnationName)) return failed(*kept);
   if (!options.join) return std::nullopt;
-  const auto instead = ": start it without --join, or give another folder with --data";
+  const auto instead = "; start without " + options.origins.name("join") + ", or use another data directory";
   if (!store.origin().configuration.members.empty()) {
-    return Failed{options.data + " holds the store of server " + std::to_string(store.identity().node.value) +
-                      " of a cluster that it helped to bootstrap" + instead,
+    return Failed{options.data + " belongs to server " + std::to_string(store.identity().node.value) +
+                      ", which was created with --bootstrap" + instead,
                   EX_CONFIG};
   }
   const auto cluster = net::cluster_at(asked(*options.join), security, kCheckFor);
   if (!cluster || *cluster == store.identity().cluster) return std::nullopt;
-  return Failed{options.data + " holds the store of a server of another cluster" + instead, EX_CONFIG};
+  return Failed{options.data + " belongs to a server of another cluster" + instead, EX_CONFIG};
 }
 
 }  // namespace lockd

@@ -1,19 +1,18 @@
 #include <chrono>
 #include <cstdio>
 #include <string>
-#include <string_view>
 #include <system_error>
+#include <utility>
 
 #include "cli/common/inherited.hpp"
-#include "cli/lockd/check.hpp"
 #include "cli/lockd/failed.hpp"
 #include "cli/lockd/join.hpp"
 #include "cli/lockd/open_store.hpp"
 #include "cli/lockd/options.hpp"
-#include "cli/lockd/recover.hpp"
 #include "cli/lockd/reload.hpp"
 #include "cli/lockd/removed.hpp"
-#include "cli/lockd/restore.hpp"
+#include "cli/lockd/subcommands.hpp"
+#include "cli/lockd/usage_error.hpp"
 #include "core/base/overload.hpp"
 #include "net/http/service.hpp"
 #include "net/log/crash.hpp"
@@ -24,7 +23,6 @@
 #include "net/server/reload_signal.hpp"
 #include "net/server/slow_start.hpp"
 #include "net/tls/credential_source.hpp"
-#include "net/tls/redact.hpp"
 
 namespace {
 
@@ -35,15 +33,20 @@ constexpr std::chrono::seconds kLastLinesWithin{1};
 
 using StoreOrNot = base::Variant<std::unique_ptr<store::Store>, Failed>;
 
+std::string line_of(const lockd::Options& options, const Failed& failure) {
+  return failure.setting.empty() ? failure.message
+                                 : options.origins.message(failure.setting, failure.message);
+}
+
 // Before anything is made that would have to be undone.
 std::optional<Failed> check_bootstrap(const lockd::Options& options) {
   if (auto joining = lockd::check_not_joining(options)) return joining;
   if (options.no_port) return std::nullopt;
   const auto& self = options.bootstrap->members.at(options.bootstrap->self.value - 1);
   const auto allowed = net::check_allowed(options.listen.value_or(self), options.serves_everywhere());
-  if (!allowed) return Failed{allowed.error(), EX_USAGE};
+  if (!allowed) return Failed{allowed.error(), EX_USAGE, options.listen_setting()};
   const auto status = net::check_listen(options.listen.value_or(self), options.serves_everywhere());
-  if (!status) return Failed{status.error(), EX_UNAVAILABLE};
+  if (!status) return Failed{status.error(), EX_UNAVAILABLE, options.listen_setting()};
   return std::nullopt;
 }
 
@@ -61,9 +64,8 @@ StoreOrNot prepare(const net::Log& log, const lockd::Options& options, const net
   const bool exists = store::Store::exists(options.data);
   if (options.join && !exists) return lockd::join(log, options, security);
   if (options.advertise && !options.bootstrap && !exists)
-    return Failed{
-        "--advertise goes with --bootstrap or --join only where " + options.data + " holds no store",
-        EX_USAGE};
+    return Failed{"requires --bootstrap or --join, because " + options.data + " contains no lockd database",
+                  EX_USAGE, "advertise"};
   if (options.bootstrap && !exists) {
     if (auto failure = check_bootstrap(options)) return *failure;
   }
@@ -77,15 +79,19 @@ StoreOrNot prepare(const net::Log& log, const lockd::Options& options, const net
   return std::move(store);
 }
 
-std::optional<Failed> run(const net::Log& log, std::unique_ptr<store::Store> store,
-                          const net::ServeOptions& serving) {
+std::optional<Failed> run(const net::Log& log, const lockd::Options& options,
+                          std::unique_ptr<store::Store> store, const net::ServeOptions& serving) {
   const auto identity = store->identity();
   return base::visit(
       base::Overload{
           [](const net::Stopped&) { return std::optional<Failed>(); },
           [&](const net::Removed&) { return lockd::leave_removed_mark(log, serving.data, identity); },
-          [](const net::CannotListen& e) {
-            return std::optional(Failed{e.message, EX_UNAVAILABLE});
+          [&](const net::CannotListen& e) {
+            // The message of a service has its origin already.
+            Failed failure{e.message, EX_UNAVAILABLE};
+            if (e.on == net::CannotListen::On::port) failure.setting = options.listen_setting();
+            if (e.on == net::CannotListen::On::socket) failure.setting = "socket";
+            return std::optional(failure);
           },
           [](const store::Failure& e) { return std::optional(lockd::failed(e)); },
       },
@@ -109,7 +115,7 @@ struct Services {
 
 net::StartServices extra_services(const lockd::Options& options, const net::Security& security) {
   if (!options.http && !options.redis) return {};
-  return [http = options.http, redis = options.redis, security](
+  return [http = options.http, redis = options.redis, origins = options.origins, security](
              const net::Log& log, const net::Admission& admission,
              std::size_t connections) -> base::Result<std::shared_ptr<void>> {
     const auto services = std::make_shared<Services>();
@@ -117,12 +123,12 @@ net::StartServices extra_services(const lockd::Options& options, const net::Secu
     if (http) {
       auto service =
           net::http::Service::open(log, *http, security, admission, {.connections_max = connections});
-      if (!service) return service.failure();
+      if (!service) return base::Error{origins.message("http", service.error())};
       services->http = std::move(service).value();
     }
     if (redis) {
       auto service = net::redis::Service::open(log, *redis, security, admission, connections);
-      if (!service) return service.failure();
+      if (!service) return base::Error{origins.message("redis", service.error())};
       services->redis = std::move(service).value();
     }
     return std::shared_ptr<void>(services);
@@ -135,7 +141,10 @@ std::optional<Failed> serve(const net::Log& start, const lockd::Options& options
   if (const auto* failure = base::get_if<Failed>(&opened)) return *failure;
   const auto& security = base::get<net::Security>(opened);
   auto prepared = prepare(start, options, security);
-  if (const auto* failure = base::get_if<Failed>(&prepared)) return *failure;
+  if (auto* failure = base::get_if<Failed>(&prepared)) {
+    if (failure->setting.empty()) failure->setting = "data";
+    return *failure;
+  }
   auto& store = base::get<std::unique_ptr<store::Store>>(prepared);
   const auto self = net::parse_endpoint(store->address());
   if (!self) return Failed{self.error(), EX_DATAERR};
@@ -152,13 +161,15 @@ std::optional<Failed> serve(const net::Log& start, const lockd::Options& options
                                   .reload = lockd::Reload(read, options, log, security.credentials),
                                   .services = extra_services(options, security),
                                   .loops = options.loops};
-  for (const auto& each : {place, options.http, options.redis}) {
+  const std::pair<std::string, std::optional<net::Endpoint>> ports[] = {
+      {options.listen_setting(), place}, {"http", options.http}, {"redis", options.redis}};
+  for (const auto& [setting, each] : ports) {
     const auto allowed =
         each ? net::check_allowed(*each, options.serves_everywhere()) : base::Status(base::Done{});
-    if (!allowed) return Failed{allowed.error(), EX_USAGE};
+    if (!allowed) return Failed{allowed.error(), EX_USAGE, setting};
   }
-  const auto failure = run(log, std::move(store), serving);
-  if (failure) log.error(failure->message);
+  const auto failure = run(log, options, std::move(store), serving);
+  if (failure) log.error(line_of(options, *failure));
   // Said already, with the server's name.
   return failure ? std::optional(Failed{{}, failure->code}) : std::nullopt;
 }
@@ -169,8 +180,8 @@ std::optional<Failed> serve_if_possible(const net::Log& log, const lockd::Option
   try {
     return serve(log, options, read);
   } catch (const std::system_error& refused) {
-    return Failed{std::string("the operating system refuses: ") + refused.what() +
-                      "; raise the limits of threads and memory (TasksMax=, ulimit -u, ulimit -v)",
+    return Failed{std::string("out of system resources: ") + refused.what() +
+                      "; raise the limits on threads and memory (TasksMax=, ulimit -u, ulimit -v)",
                   EX_OSERR};
   }
 }
@@ -181,8 +192,9 @@ int serve(const lockd::Options& options, const lockd::Reload::Read& read) {
   auto& standard_error = net::LogWriter::standard_error();
   if (options.log_format) standard_error.use(*options.log_format);
   const net::Log log("lockd", options.verbosity);
+  for (const auto& warning : options.warnings) log.error(warning);
   const auto failure = serve_if_possible(log, options, read);
-  if (failure && !failure->message.empty()) log.error(failure->message);
+  if (failure && !failure->message.empty()) log.error(line_of(options, *failure));
   standard_error.flush(kLastLinesWithin);
   return failure ? failure->code : EX_OK;
 }
@@ -191,22 +203,17 @@ int serve(const lockd::Options& options, const lockd::Reload::Read& read) {
 
 int main(int argc, char** argv) {
   cli::take_over_process();
-  const std::string_view doing = argc > 1 ? argv[1] : "";
-  if (doing == "recover") return lockd::recover(argc - 1, argv + 1);
-  if (doing == "restore") return lockd::restore(argc - 1, argv + 1);
-  if (doing == "check") return lockd::check(argc - 1, argv + 1);
+  if (const auto* subcommand = lockd::find_subcommand(argc > 1 ? argv[1] : ""))
+    return subcommand->run(argc - 1, argv + 1);
   const auto read = [=] { return lockd::parse_options(argc, argv); };
-  return base::visit(base::Overload{
-                        [&](const lockd::Options& options) { return serve(options, read); },
-                        [](const lockd::Answer& answer) {
-                          std::fputs(answer.text.c_str(), stdout);
-                          return EX_OK;
-                        },
-                        [](const lockd::UsageError& error) {
-                          std::fprintf(stderr, "lockd: %s; lockd --help shows how\n",
-                                       net::redact(error.message).c_str());
-                          return EX_USAGE;
-                        },
-                    },
-                    read());
+  return base::visit(
+      base::Overload{
+          [&](const lockd::Options& options) { return serve(options, read); },
+          [](const lockd::Answer& answer) {
+            std::fputs(answer.text.c_str(), stdout);
+            return EX_OK;
+          },
+          [](const lockd::UsageError& error) { return lockd::print_usage_error("lockd", error.message); },
+      },
+      read());
 }

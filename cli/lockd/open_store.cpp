@@ -41,19 +41,21 @@ std::string list_of(const raft::Configuration& configuration) {
 }
 
 // Compared with what made the store: the members of today may be others.
-std::optional<std::string> other_than(const Founding& wanted, const store::Store& store) {
+std::optional<std::string> other_than(const Founding& wanted, const store::Store& store,
+                                      const Origins& origins) {
   const auto& has = store.origin();
-  if (has.configuration.members.empty()) return "the store of a server that has joined its cluster";
+  if (has.configuration.members.empty()) return "a server that was added with --join";
   if (has.configuration != wanted.members) {
-    return "the store of a cluster of other members (" + list_of(has.configuration) + ")";
+    return "a cluster with other initial members (" + list_of(has.configuration) + ")";
   }
-  if (has.cluster != wanted.identity.cluster) return "the store of a cluster of another name";
+  if (has.cluster != wanted.identity.cluster)
+    return "a cluster with another name than that in " + origins.name("cluster");
   if (store.identity().node != wanted.identity.node) {
-    return "the store of server " + std::to_string(store.identity().node.value) + ", not of server " +
+    return "server " + std::to_string(store.identity().node.value) + ", not server " +
            std::to_string(wanted.identity.node.value);
   }
   if (store.identity().cluster == has.cluster) return std::nullopt;
-  return "the store of the cluster that lockd recover has made of it";
+  return "a cluster created by lockd recover";
 }
 
 }  // namespace
@@ -81,19 +83,19 @@ base::Variant<std::unique_ptr<store::Store>, store::Failure> open_store(const Op
       return store::Store::create(options.data, founding.identity, founding.members);
     }
     if (auto failure = store::Store::check_unused(options.data)) return *failure;
-    return store::Failure{store::Fault::absent, options.data +
-                                                    " holds no store: make a new cluster with --bootstrap "
-                                                    "HOST:PORT,…, join one with --join, or give the "
-                                                    "folder of an existing server with --data"};
+    return store::Failure{store::Fault::absent,
+                          options.data +
+                              " contains no lockd database; create a cluster with --bootstrap, join one with "
+                              "--join, or use the data directory of an existing server"};
   }
   auto opened = open_patiently(options.data);
   if (!options.bootstrap || base::holds_alternative<store::Failure>(opened)) return opened;
-  const auto what =
-      other_than(founding_of(*options.bootstrap), *base::get<std::unique_ptr<store::Store>>(opened));
+  const auto what = other_than(founding_of(*options.bootstrap),
+                               *base::get<std::unique_ptr<store::Store>>(opened), options.origins);
   if (!what) return opened;
-  return store::Failure{store::Fault::identity,
-                        options.data + " holds " + *what +
-                            ": start it without --bootstrap, or give another folder with --data"};
+  return store::Failure{store::Fault::identity, options.data + " belongs to " + *what + "; start without " +
+                                                    options.origins.name("bootstrap") +
+                                                    ", or use another data directory"};
 }
 
 }  // namespace lockd

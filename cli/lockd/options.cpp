@@ -2,20 +2,22 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <cctype>
 #include <charconv>
 #include <cstdlib>
-#include <cstring>
-#include <filesystem>
 #include <limits>
 #include <sched.h>
 #include <set>
-#include <unistd.h>
+#include <type_traits>
 #include <utility>
 
-#include "cli/common/nearest.hpp"
+#include "cli/common/help_formatter.hpp"
 #include "cli/lockd/config_file.hpp"
 #include "cli/lockd/help.hpp"
 #include "cli/lockd/settings.hpp"
+#include "cli/lockd/subcommands.hpp"
+#include "cli/lockd/unit_hint.hpp"
+#include "cli/lockd/usage_error.hpp"
 #include "core/base/duration.hpp"
 
 namespace lockd {
@@ -63,119 +65,124 @@ struct Words {
   bool verbose = false;
   bool quiet = false;
   std::string log_format;
+  Origins origins;
 };
 
+// Declares options in one section of the help. Each has the variable LOCKD_ and its name in upper case.
+struct Section {
+  CLI::App& app;
+  const char* heading;
+
+  static std::string variable_of(const std::string& flag) {
+    std::string variable = "LOCKD_";
+    for (const char c : flag.substr(2)) variable += c == '-' ? '_' : static_cast<char>(std::toupper(c));
+    return variable;
+  }
+  // `computed_default` describes a default that is not the initial value of `word`.
+  void value(const char* flag, auto& word, const char* type, std::string about,
+             const char* computed_default = nullptr) const {
+    if (computed_default) about += std::string(" (default: ") + computed_default + ")";
+    auto* option = app.add_option(flag, word, about);
+    option->type_name(type)->envname(variable_of(flag))->group(heading);
+    if (word != std::remove_cvref_t<decltype(word)>{}) option->capture_default_str();
+  }
+  void flag(const char* flag, bool& word, const char* about) const {
+    app.add_flag(flag, word, about)->envname(variable_of(flag))->group(heading);
+  }
+};
+
+void describe_common(CLI::App& app, Words& words) {
+  const Section section{app, "Common options"};
+  section.value("--data", words.data, "DIR", "Data directory for the server's log and identity; required");
+  section.value("--listen", words.listen, "HOST:PORT",
+                "Address for clients and other servers; `none` serves only --socket",
+                "the server's member address");
+  section.value("--bootstrap", words.bootstrap, "HOST:PORT,...",
+                "Create a cluster of these 1 to 9 members; safe to repeat on restart");
+  section.value("--join", words.join, "HOST:PORT,...",
+                "Join the existing cluster of these servers; safe to repeat on restart");
+  app.set_config("--config", "", "Read settings from this TOML file")
+      ->type_name("FILE")
+      ->envname("LOCKD_CONFIG")
+      ->group(section.heading);
+  section.value("--http", words.http, "HOST:PORT",
+                "Also serve the HTTP API, /metrics and /health; secured like --listen");
+  section.value("--redis", words.redis, "HOST:PORT",
+                "Also serve the Redis protocol, with the keys of `lockctl kv`; secured like --listen");
+  section.value("--socket", words.socket, "PATH",
+                "Also serve local clients on this Unix socket, and identify them by their Unix user");
+}
+
 void describe_cluster(CLI::App& app, Words& words) {
-  app.add_option("--bootstrap", words.bootstrap,
-                 "Make a new cluster of these members, 1 to 9; the same words again just start")
-      ->type_name("HOST:PORT,…")
-      ->envname("LOCKD_BOOTSTRAP");
-  app.add_option("--id", words.id, "With --bootstrap: which member this server is, by its place from 1")
-      ->type_name("N")
-      ->envname("LOCKD_ID");
-  app.add_option("--cluster", words.cluster, "With --bootstrap: tells clusters of the same members apart")
-      ->type_name("NAME")
-      ->capture_default_str()
-      ->envname("LOCKD_CLUSTER");
-  app.add_option("--join", words.join,
-                 "Become one more member of the cluster of these servers; the same words again just start")
-      ->type_name("HOST:PORT,…")
-      ->envname("LOCKD_JOIN");
-  app.add_flag("--learner", words.learner,
-               "With --join: never vote, unless lockctl members promote says so later")
-      ->envname("LOCKD_LEARNER");
-  app.add_option("--priority", words.priority,
-                 "With --join: 0 to 255; the higher one stands for election sooner; default: 1")
-      ->type_name("N")
-      ->envname("LOCKD_PRIORITY");
-  app.add_option("--join-within", words.join_within, "With --join: give up where the cluster doesn't answer")
-      ->type_name("DUR")
-      ->capture_default_str()
-      ->envname("LOCKD_JOIN_WITHIN");
-  app.add_option("--advertise", words.advertise,
-                 "The address at which the other servers reach this one, where --listen differs")
-      ->type_name("HOST:PORT")
-      ->envname("LOCKD_ADVERTISE");
+  const Section section{app, "Cluster options"};
+  section.value("--advertise", words.advertise, "HOST:PORT",
+                "Address at which other servers reach this one, if it differs from --listen");
+  section.value("--id", words.id, "N", "Position of this server in --bootstrap, counted from 1",
+                "that of its address");
+  section.value("--cluster", words.cluster, "NAME",
+                "With --bootstrap: name that distinguishes clusters with the same members");
+  section.flag("--learner", words.learner, "With --join: do not vote until `lockctl members promote`");
+  section.value("--priority", words.priority, "N",
+                "With --join: election priority from 0 to 255; a higher one campaigns sooner", "1");
+  section.value("--join-within", words.join_within, "DURATION",
+                "With --join: give up if no leader replies within this time");
+  section.flag("--hold-level", words.hold_level,
+               "Keep the feature level after an upgrade, so that a downgrade is possible until "
+               "`lockctl members raise-level`");
 }
 
 void describe_security(CLI::App& app, Words& words) {
+  const Section section{app, "Security options"};
   auto& files = words.credentials;
-  app.add_option("--cert", files.certificate,
-                 "Speak TLS alone, and be known by this certificate (PEM); changed files are taken over")
-      ->type_name("FILE")
-      ->envname("LOCKD_CERT");
-  app.add_option("--key", files.key,
-                 "With --cert: its private key. --cert, --key and --ca also take PEM text")
-      ->type_name("FILE")
-      ->envname("LOCKD_KEY");
-  app.add_option("--ca", files.authorities,
-                 "With --cert: who vouches for servers and clients; a new authority goes beside the old one")
-      ->type_name("FILE")
-      ->envname("LOCKD_CA");
-  app.add_flag("--insecure", words.insecure,
-               "Serve plainly at an address that is not loopback; with --cert also whoever speaks no TLS")
-      ->envname("LOCKD_INSECURE");
-  app.add_option("--socket", words.socket,
-                 "Serve this machine's clients at a Unix socket, too: each is known by its user")
-      ->type_name("PATH")
-      ->envname("LOCKD_SOCKET");
-  app.add_option("--http", words.http,
-                 "Serve HTTP here, too: /metrics, /health, and locks as JSON; secured like --listen")
-      ->type_name("HOST:PORT")
-      ->envname("LOCKD_HTTP");
-  app.add_option("--redis", words.redis,
-                 "Serve clients of Redis here, too, with the keys of `lockctl kv`; secured like --listen")
-      ->type_name("HOST:PORT")
-      ->envname("LOCKD_REDIS");
+  section.value("--cert", files.certificate, "FILE",
+                "Require TLS, with this server certificate. --cert, --key and --ca take a PEM file, which is "
+                "reloaded when it changes, or PEM text");
+  section.value("--key", files.key, "FILE", "Private key of --cert");
+  section.value("--ca", files.authorities, "FILE",
+                "CA certificates that verify servers and clients; list both CAs during a rotation");
+  section.flag(
+      "--insecure", words.insecure,
+      "Allow plaintext on addresses other than loopback; with --cert, accept plaintext as well as TLS");
+}
+
+void describe_output(CLI::App& app, Words& words) {
+  const Section section{app, "Output options"};
+  app.add_flag("-v,--verbose", words.verbose, "Also log every grant, release, status change and connection")
+      ->group(section.heading);
+  app.add_flag("-q,--quiet", words.quiet, "Log only errors and warnings")->group(section.heading);
+  section.value("--log-format", words.log_format, "FORMAT",
+                "Log format: plain, text (adds time and level) or json",
+                "text for a terminal or file, otherwise plain");
 }
 
 void describe_tuning(CLI::App& app, Words& words) {
-  const auto option = [&](const char* flag, auto& word, const char* type, const char* variable,
-                          const char* about) {
-    app.add_option(flag, word, about)->type_name(type)->capture_default_str()->envname(variable);
-  };
-  option("--heartbeat", words.heartbeat, "DUR", "LOCKD_HEARTBEAT", "Between two heartbeats of the leader");
-  option("--election-min", words.election_min, "DUR", "LOCKD_ELECTION_MIN",
-         "The shortest silence after which a server stands for election");
-  option("--election-max", words.election_max, "DUR", "LOCKD_ELECTION_MAX", "The longest");
-  option("--snapshot-entries", words.snapshot_entries, "N", "LOCKD_SNAPSHOT_ENTRIES",
-         "Take a snapshot after so many entries of the log; by default after more where the last one was large …");
-  option("--snapshot-bytes", words.snapshot_bytes, "BYTES", "LOCKD_SNAPSHOT_BYTES",
-         "… or so many bytes of them, such as 512KiB, 32MiB, 1GiB");
-  option("--keep-entries", words.keep_entries, "N", "LOCKD_KEEP_ENTRIES",
-         "Of the log behind a snapshot, for servers that lag: at most so many entries …");
-  option("--keep-bytes", words.keep_bytes, "BYTES", "LOCKD_KEEP_BYTES", "… and so many bytes");
+  const Section section{app, "Tuning options"};
+  section.value("--heartbeat", words.heartbeat, "DURATION", "Interval between the leader's heartbeats");
+  section.value("--election-min", words.election_min, "DURATION",
+                "Minimum election timeout; at least twice --heartbeat");
+  section.value("--election-max", words.election_max, "DURATION",
+                "Maximum election timeout; longer than --election-min");
+  section.value("--snapshot-entries", words.snapshot_entries, "N",
+                "Take a snapshot after this many log entries. While this and --snapshot-bytes have their "
+                "defaults, both grow with snapshots over 64MiB");
+  section.value("--snapshot-bytes", words.snapshot_bytes, "SIZE",
+                "Take a snapshot after this many bytes of log entries");
+  section.value("--keep-entries", words.keep_entries, "N",
+                "Keep at most this many log entries before a snapshot, for slow followers");
+  section.value("--keep-bytes", words.keep_bytes, "SIZE",
+                "Keep at most this many bytes of log entries before a snapshot");
+  section.value("--loops", words.loops, "N", "Number of threads that run Raft groups, from 1 to 64",
+                "one per core");
 }
 
 void describe(CLI::App& app, Words& words) {
-  app.set_version_flag("--version", "lockd " LOCKD_VERSION);
+  app.set_version_flag("-V,--version", kVersionLine);
   app.footer(kHelpFooter);
-  app.add_option("--data", words.data, "The server's folder: its log, and who it is")
-      ->type_name("DIR")
-      ->envname("LOCKD_DATA");
-  app.add_option("--listen", words.listen,
-                 "Serve peers and clients here; default: the server's own address; none: only --socket")
-      ->type_name("HOST:PORT")
-      ->envname("LOCKD_LISTEN");
+  describe_common(app, words);
   describe_cluster(app, words);
   describe_security(app, words);
-  app.add_flag("--hold-level", words.hold_level,
-               "After an upgrade keep what the former lockd can read, until lockctl members raise-level")
-      ->envname("LOCKD_HOLD_LEVEL");
-  app.add_option("--loops", words.loops, "Threads on which several groups work; default: one for each core")
-      ->type_name("N")
-      ->envname("LOCKD_LOOPS");
   describe_tuning(app, words);
-  app.add_flag("-v,--verbose", words.verbose, "Say more: every grant, end of a hold, status and connection");
-  app.add_flag("-q,--quiet", words.quiet, "Say nothing but errors");
-  app.add_option("--log-format", words.log_format,
-                 "Of what it says: plain; text, with time and level; json; default: text to a terminal or a "
-                 "file, else plain")
-      ->type_name("FORMAT")
-      ->envname("LOCKD_LOG_FORMAT");
-  app.set_config("--config", "", "Read flags from this TOML file: lines such as listen = \"127.0.0.1:7101\"")
-      ->type_name("FILE")
-      ->envname("LOCKD_CONFIG");
+  describe_output(app, words);
   app.allow_config_extras(CLI::config_extras_mode::error);
 }
 
@@ -190,62 +197,33 @@ bool is_given(const CLI::Option& option, const std::vector<std::string>& argumen
 
 // CLI11 lets a file win over the environment. A variable that is put before the arguments, where no flag
 // overrides it, wins.
-std::vector<std::string> with_environment(CLI::App& app, std::vector<std::string> arguments) {
+std::vector<std::string> with_environment(CLI::App& app, std::vector<std::string> arguments,
+                                          Origins& origins) {
   std::vector<std::string> all;
   for (const auto* option : app.get_options()) {
     if (option->get_envname().empty() || is_given(*option, arguments)) continue;
     const char* found = std::getenv(option->get_envname().c_str());
     std::string value = found ? found : "";
     while (value.ends_with('\r')) value.pop_back();  // of an environment file with Windows' line ends
-    if (!value.empty()) all.push_back("--" + option->get_lnames().front() + "=" + value);
+    if (value.empty()) continue;
+    all.push_back("--" + option->get_lnames().front() + "=" + value);
+    origins.set_variable(option->get_lnames().front(), option->get_envname());
   }
   all.insert(all.end(), arguments.begin(), arguments.end());
   return all;
 }
 
-UsageError usage(const std::string& flag, const std::string& what) {
-  return {flag + ": " + what};
+UsageError usage(const Words& words, const std::string& setting, const std::string& what) {
+  return {words.origins.message(setting, what)};
 }
 
-// What CLI11 complains about: on one line, and a value that is of another kind in our words.
-std::string reworded(std::string line) {
-  std::ranges::replace(line, '\n', ' ');
-  const std::string convert = "Could not convert: ";
-  const auto equals = line.find(" = ");
-  if (!line.starts_with(convert) || equals == std::string::npos) return line;
-  const auto flag = line.substr(convert.size(), equals - convert.size());
-  const bool is_number =
-      flag == "--id" || flag == "--priority" || flag == "--loops" || flag.ends_with("-entries");
-  return flag + ": '" + line.substr(equals + 3) + "' is not " + (is_number ? "a number" : "true or false");
-}
-
-// The first word that is no flag, and the one that was meant.
-std::string unknown_word(const CLI::App& app) {
-  const auto word = app.remaining().front();
-  if (!word.starts_with('-')) return "'" + word + "' is one word too many: lockd takes flags alone";
-  std::vector<std::string> known;
-  for (const auto* option : app.get_options()) {
-    for (const auto& name : option->get_lnames()) known.push_back("--" + name);
-  }
-  const auto flag = word.substr(0, word.find('='));
-  const auto meant = cli::nearest(flag, known);
-  return "there is no flag " + flag + (meant ? ", perhaps " + *meant + " is meant" : "");
-}
-
-std::string why_unreadable(const std::string& file) {
-  std::error_code unknown;
-  if (std::filesystem::is_directory(file, unknown)) return "--config: " + file + " is a folder";
-  return "--config: " + file + ": " +
-         (::access(file.c_str(), R_OK) == 0 ? "can't be read" : std::strerror(errno));
-}
-
-std::optional<UsageError> check_members(const std::vector<net::Endpoint>& members) {
+std::optional<UsageError> check_members(const Words& words, const std::vector<net::Endpoint>& members) {
   if (members.size() > kMembersMax) {
-    return usage("--bootstrap", std::to_string(members.size()) + " members are too many: give 1 to 9");
+    return usage(words, "bootstrap", std::to_string(members.size()) + " members are too many; list 1 to 9");
   }
   std::set<net::Endpoint> seen;
   for (const auto& member : members) {
-    if (!seen.insert(member).second) return usage("--bootstrap", to_string(member) + " is named twice");
+    if (!seen.insert(member).second) return usage(words, "bootstrap", to_string(member) + " is listed twice");
   }
   return std::nullopt;
 }
@@ -256,29 +234,34 @@ base::Variant<base::NodeId, UsageError> find_self(const Words& words,
                                                   const std::optional<net::Endpoint>& known_as) {
   if (words.id != 0) {
     if (words.id <= members.size()) return base::NodeId(words.id);
-    return usage("--id", std::to_string(words.id) + " is not the place of one of the " +
-                             std::to_string(members.size()) + " members: give 1 to " +
-                             std::to_string(members.size()));
+    return usage(words, "id",
+                 std::to_string(words.id) + " is out of range; use a position in " +
+                     words.origins.name("bootstrap") + ", from 1 to " + std::to_string(members.size()));
   }
   if (words.listen == kNoPort && members.size() > 1)
-    return usage("--listen", "none: the other members couldn't reach this one");
+    return usage(
+        words, "listen",
+        "'none' makes this server unreachable for the other members in " + words.origins.name("bootstrap"));
   if (words.listen == kNoPort) return base::NodeId(1);
   if (!known_as)
-    return usage("--bootstrap", "which member is this server? Give --listen, --advertise or --id");
+    return usage(words, "bootstrap",
+                 "cannot determine which member this server is; set --listen, --advertise or --id");
   const auto place = std::ranges::find(members, *known_as);
   if (place != members.end()) return base::NodeId(static_cast<std::uint64_t>(place - members.begin()) + 1);
-  return usage("--bootstrap", to_string(*known_as) +
-                                  " is none of the members: name it there, or say which one it is with "
-                                  "--advertise or --id; a server that has its folder needs no --bootstrap");
+  return usage(
+      words, "bootstrap",
+      "the list does not contain " + to_string(*known_as) + " from " +
+          words.origins.name(words.advertise.empty() ? "listen" : "advertise") +
+          "; add it, or select a member with --advertise or --id; an existing server needs no --bootstrap");
 }
 
 // A file may give an array.
-base::Variant<std::vector<net::Endpoint>, UsageError> read_endpoints(const char* flag,
-                                                                     const std::vector<std::string>& words) {
+base::Variant<std::vector<net::Endpoint>, UsageError> read_endpoints(const Words& words, const char* setting,
+                                                                     const std::vector<std::string>& lists) {
   std::vector<net::Endpoint> endpoints;
-  for (const auto& word : words) {
+  for (const auto& word : lists) {
     const auto some = net::parse_endpoints(word);
-    if (!some) return usage(flag, some.error());
+    if (!some) return usage(words, setting, some.error());
     endpoints.insert(endpoints.end(), some.value().begin(), some.value().end());
   }
   return endpoints;
@@ -287,18 +270,20 @@ base::Variant<std::vector<net::Endpoint>, UsageError> read_endpoints(const char*
 base::Variant<std::optional<Bootstrap>, UsageError> read_bootstrap(
     const Words& words, const std::optional<net::Endpoint>& known_as) {
   if (words.bootstrap.empty()) {
-    if (words.id != 0) return usage("--id", "goes with --bootstrap only; an existing store knows who it is");
+    if (words.id != 0)
+      return usage(words, "id",
+                   "requires --bootstrap; an existing server reads its id from its data directory");
     return std::optional<Bootstrap>();
   }
   // A variable that was not set, more likely than a habit; and a cluster's first members are for good.
   const auto& last = words.bootstrap.back();
   if (const auto end = last.find_last_not_of(" \t\r\n\"'"); end != std::string::npos && last[end] == ',')
-    return usage("--bootstrap",
-                 "'" + last + "' ends in a comma: add the member that is missing, or take the comma away");
-  const auto named = read_endpoints("--bootstrap", words.bootstrap);
+    return usage(words, "bootstrap",
+                 "'" + last + "' ends in a comma; add the missing member or remove the comma");
+  const auto named = read_endpoints(words, "bootstrap", words.bootstrap);
   if (const auto* wrong = base::get_if<UsageError>(&named)) return *wrong;
   auto members = base::get<std::vector<net::Endpoint>>(named);
-  if (auto wrong = check_members(members)) return *wrong;
+  if (auto wrong = check_members(words, members)) return *wrong;
   auto self = find_self(words, members, known_as);
   if (const auto* wrong = base::get_if<UsageError>(&self)) return *wrong;
   return std::optional<Bootstrap>({std::move(members), base::get<base::NodeId>(self), words.cluster});
@@ -308,29 +293,37 @@ bool is_everywhere(const net::Endpoint& endpoint) {
   return endpoint.host == "0.0.0.0" || endpoint.host == "::";
 }
 
-base::Variant<net::Endpoint, UsageError> read_own_address(const std::optional<net::Endpoint>& known_as) {
-  if (!known_as) return usage("--join", "where is this server reached? Give --listen or --advertise");
+base::Variant<net::Endpoint, UsageError> read_own_address(const Words& words,
+                                                          const std::optional<net::Endpoint>& known_as) {
+  if (!known_as) return usage(words, "join", "this server's address is unknown; set --listen or --advertise");
   if (!is_everywhere(*known_as)) return *known_as;
-  return usage("--join", "nobody reaches this server at " + to_string(*known_as) + ": give --advertise");
+  return usage(words, "listen",
+               "other servers cannot connect to the wildcard address " + to_string(*known_as) +
+                   "; set --advertise for " + words.origins.name("join"));
 }
 
 base::Variant<std::optional<Join>, UsageError> read_join(const Words& words,
                                                          const std::optional<net::Endpoint>& known_as) {
   if (words.join.empty()) {
-    if (words.learner) return usage("--learner", "goes with --join only");
-    if (words.priority) return usage("--priority", "goes with --join only; later: lockctl members priority");
+    if (words.learner) return usage(words, "learner", "requires --join");
+    if (words.priority)
+      return usage(words, "priority",
+                   "requires --join; for an existing member, use `lockctl members priority`");
     return std::optional<Join>();
   }
   if (!words.bootstrap.empty())
-    return usage("--join", "contradicts --bootstrap: a server makes a cluster or joins one");
-  const auto cluster = read_endpoints("--join", words.join);
+    return usage(words, "join",
+                 "cannot be combined with " + words.origins.name("bootstrap") +
+                     "; either join a cluster or create one");
+  const auto cluster = read_endpoints(words, "join", words.join);
   if (const auto* wrong = base::get_if<UsageError>(&cluster)) return *wrong;
-  const auto address = read_own_address(known_as);
+  const auto address = read_own_address(words, known_as);
   if (const auto* wrong = base::get_if<UsageError>(&address)) return *wrong;
   const auto priority = words.priority.value_or(1);
-  if (priority > 255) return usage("--priority", std::to_string(priority) + " is not from 0 to 255");
+  if (priority > 255)
+    return usage(words, "priority", std::to_string(priority) + " is out of range; use 0 to 255");
   const auto within = base::parse_duration(words.join_within);
-  if (!within) return usage("--join-within", within.error());
+  if (!within) return usage(words, "join-within", within.error());
   return std::optional<Join>({base::get<std::vector<net::Endpoint>>(cluster),
                               base::get<net::Endpoint>(address), words.learner,
                               static_cast<std::uint8_t>(priority), within.value()});
@@ -353,22 +346,24 @@ std::optional<std::uint64_t> parse_bytes(std::string_view text) {
 base::Variant<node::SnapshotPolicy, UsageError> read_snapshots(const Words& words) {
   node::SnapshotPolicy policy;
   const std::pair<const std::string*, std::pair<const char*, std::uint64_t*>> given[] = {
-      {&words.snapshot_bytes, {"--snapshot-bytes", &policy.bytes}},
-      {&words.keep_bytes, {"--keep-bytes", &policy.keep_bytes}},
+      {&words.snapshot_bytes, {"snapshot-bytes", &policy.bytes}},
+      {&words.keep_bytes, {"keep-bytes", &policy.keep_bytes}},
   };
   for (const auto& [word, place] : given) {
     const auto bytes = parse_bytes(*word);
     if (!bytes)
-      return usage(place.first, "'" + *word + "' is no number of bytes: give such as 512KiB or 32MiB");
+      return usage(
+          words, place.first,
+          "'" + *word + "' is not a size: use a number and a unit, such as 512KiB or 32MiB, up to 1024GiB");
     *place.second = *bytes;
   }
   // A sign would be taken for a number beyond all bounds.
   constexpr std::uint64_t kEntriesMax = 1'000'000'000;
   if (words.snapshot_entries == 0 || words.snapshot_entries > kEntriesMax)
-    return usage("--snapshot-entries", "is a whole number from 1 to 1000000000");
+    return usage(words, "snapshot-entries", "must be a whole number from 1 to 1000000000");
   if (words.keep_entries > kEntriesMax)
-    return usage("--keep-entries", "is a whole number from 0 to 1000000000");
-  if (policy.bytes == 0) return usage("--snapshot-bytes", "must be at least 1");
+    return usage(words, "keep-entries", "must be a whole number from 0 to 1000000000");
+  if (policy.bytes == 0) return usage(words, "snapshot-bytes", "must be at least 1");
   // Bounds that somebody chose hold for a snapshot of any size.
   if (words.snapshot_entries != policy.entries || words.snapshot_bytes != Words().snapshot_bytes)
     policy.light_bytes = std::numeric_limits<std::uint64_t>::max();
@@ -377,77 +372,113 @@ base::Variant<node::SnapshotPolicy, UsageError> read_snapshots(const Words& word
   return policy;
 }
 
+struct Timing {
+  std::string setting;
+  const std::string& word;
+  bool is_default = false;
+};
+
+// `longer` must be `relation` `shorter`. The error is about one that the operator has set, and a missing unit
+// is the likeliest cause.
+UsageError out_of_order(const Words& words, const Timing& longer, const char* relation,
+                        const Timing& shorter) {
+  const auto with_value = [&](const Timing& timing) {
+    return words.origins.name(timing.setting) + " = " + timing.word +
+           (timing.is_default ? " (the default)" : "");
+  };
+  auto what = longer.is_default
+                  ? shorter.word + " is too long: " + with_value(longer) + " must be " + relation + " this"
+                  : longer.word + " is too short: it must be " + relation + " " + with_value(shorter);
+  if (const auto hint = unit_hint(shorter.setting, shorter.word)) what += "; " + *hint;
+  return usage(words, longer.is_default ? shorter.setting : longer.setting, what);
+}
+
 base::Variant<raft::Tuning, UsageError> read_tuning(const Words& words) {
   raft::Tuning tuning;
-  const std::pair<const std::string*, std::pair<const char*, base::Duration*>> given[] = {
-      {&words.heartbeat, {"--heartbeat", &tuning.heartbeat}},
-      {&words.election_min, {"--election-min", &tuning.election_min}},
-      {&words.election_max, {"--election-max", &tuning.election_max}},
+  const Words defaults;
+  const Timing heartbeat{"heartbeat", words.heartbeat, words.heartbeat == defaults.heartbeat},
+      election_min{"election-min", words.election_min, words.election_min == defaults.election_min},
+      election_max{"election-max", words.election_max, words.election_max == defaults.election_max};
+  const std::pair<const Timing*, base::Duration*> given[] = {
+      {&heartbeat, &tuning.heartbeat},
+      {&election_min, &tuning.election_min},
+      {&election_max, &tuning.election_max},
   };
-  for (const auto& [word, place] : given) {
-    auto duration = base::parse_duration(*word);
-    if (!duration) return usage(place.first, duration.error());
-    *place.second = duration.value();
+  for (const auto& [timing, place] : given) {
+    auto duration = base::parse_duration(timing->word);
+    if (!duration) return usage(words, timing->setting, duration.error());
+    *place = duration.value();
   }
-  if (tuning.heartbeat < std::chrono::milliseconds(1)) return usage("--heartbeat", "must be at least 1ms");
+  if (tuning.heartbeat < std::chrono::milliseconds(1))
+    return usage(words, "heartbeat", "must be at least 1ms");
   if (tuning.election_min < 2 * tuning.heartbeat)
-    return usage("--election-min", "must be at least twice --heartbeat");
+    return out_of_order(words, election_min, "at least twice", heartbeat);
   if (tuning.election_max <= tuning.election_min)
-    return usage("--election-max", "must be longer than --election-min");
+    return out_of_order(words, election_max, "longer than", election_min);
   return tuning;
 }
 
 std::optional<UsageError> read_security(const Words& words, Options& options) {
   const auto& files = words.credentials;
   const std::pair<const char*, const std::string*> all[] = {
-      {"--cert", &files.certificate}, {"--key", &files.key}, {"--ca", &files.authorities}};
-  for (const auto& [flag, file] : all) {
-    if (files == net::CredentialFiles{}) break;
-    if (file->empty()) return usage(flag, "missing: --cert, --key and --ca belong together");
+      {"cert", &files.certificate}, {"key", &files.key}, {"ca", &files.authorities}};
+  std::string given, missing;
+  for (const auto& [setting, file] : all) {
+    if (file->empty()) missing += (missing.empty() ? "--" : " and --") + std::string(setting);
+    if (!file->empty() && given.empty()) given = setting;
   }
-  if (!files.certificate.empty()) options.credentials = files;
+  if (!given.empty() && !missing.empty()) return usage(words, given, "TLS also requires " + missing);
+  if (!given.empty()) {
+    options.credentials = files;
+    options.credentials->origins = {words.origins.place("cert"), words.origins.place("key"),
+                                    words.origins.place("ca")};
+  }
   options.insecure = words.insecure;
   if (words.socket.empty()) return std::nullopt;
-  if (auto usable = net::check_socket_path(words.socket); !usable) return usage("--socket", usable.error());
+  if (auto usable = net::check_socket_path(words.socket); !usable)
+    return usage(words, "socket", usable.error());
   options.socket = words.socket;
   return std::nullopt;
 }
 
-base::Variant<std::optional<net::LogFormat>, UsageError> read_log_format(const std::string& word) {
+base::Variant<std::optional<net::LogFormat>, UsageError> read_log_format(const Words& words) {
+  const auto& word = words.log_format;
   if (word.empty()) return std::nullopt;
   if (word == "plain") return net::LogFormat::plain;
   if (word == "text") return net::LogFormat::text;
   if (word == "json") return net::LogFormat::json;
-  return usage("--log-format", "'" + word + "' is none of plain, text and json");
+  return usage(words, "log-format", "unknown format '" + word + "'; use plain, text or json");
 }
 
 base::Variant<Options, Answer, UsageError> read(const Words& words) {
   Options options;
-  if (words.data.empty()) return usage("--data", "missing: give the server's folder");
+  if (words.data.empty()) return usage(words, "data", "missing; specify the server's data directory");
   options.data = words.data;
   options.no_port = words.listen == kNoPort;
   if (options.no_port && words.socket.empty())
-    return usage("--listen", "none: then nobody could call; give --socket, too");
+    return usage(words, "listen", "'none' requires --socket, or no client could connect");
   if (!words.listen.empty() && !options.no_port) {
     auto listen = net::parse_endpoint(words.listen);
-    if (!listen) return usage("--listen", listen.error());
+    if (!listen) return usage(words, "listen", listen.error());
     options.listen = listen.value();
   }
   if (!words.http.empty()) {
     auto http = net::parse_endpoint(words.http);
-    if (!http) return usage("--http", http.error());
+    if (!http) return usage(words, "http", http.error());
     options.http = http.value();
   }
   if (!words.redis.empty()) {
     auto redis = net::parse_endpoint(words.redis);
-    if (!redis) return usage("--redis", redis.error());
+    if (!redis) return usage(words, "redis", redis.error());
     options.redis = redis.value();
   }
   if (!words.advertise.empty()) {
     auto advertise = net::parse_endpoint(words.advertise);
-    if (!advertise) return usage("--advertise", advertise.error());
+    if (!advertise) return usage(words, "advertise", advertise.error());
     if (is_everywhere(advertise.value()))
-      return usage("--advertise", "nobody reaches this server at " + words.advertise);
+      return usage(words, "advertise",
+                   "other servers cannot connect to the wildcard address " + words.advertise +
+                       "; use an address of this machine");
     options.advertise = advertise.value();
   }
   const auto& known_as = options.advertise ? options.advertise : options.listen;
@@ -463,15 +494,16 @@ base::Variant<Options, Answer, UsageError> read(const Words& words) {
   const auto tuning = read_tuning(words);
   if (const auto* wrong = base::get_if<UsageError>(&tuning)) return *wrong;
   options.tuning = base::get<raft::Tuning>(tuning);
-  if (words.verbose && words.quiet) return usage("-q", "contradicts -v: give one of them");
-  const auto log_format = read_log_format(words.log_format);
+  if (words.verbose && words.quiet)
+    return usage(words, "quiet", "cannot be combined with " + words.origins.name("verbose"));
+  const auto log_format = read_log_format(words);
   if (const auto* wrong = base::get_if<UsageError>(&log_format)) return *wrong;
   options.log_format = base::get<std::optional<net::LogFormat>>(log_format);
   if (auto wrong = read_security(words, options)) return *wrong;
   options.holds_level = words.hold_level;
   options.loops = words.loops.value_or(std::min(usable_cores(), kLoopsMax));
   if (options.loops == 0 || options.loops > kLoopsMax)
-    return usage("--loops", "is a whole number from 1 to " + std::to_string(kLoopsMax));
+    return usage(words, "loops", "must be a whole number from 1 to " + std::to_string(kLoopsMax));
   if (words.quiet) options.verbosity = net::Verbosity::errors;
   if (words.verbose) options.verbosity = net::Verbosity::details;
   return options;
@@ -479,30 +511,51 @@ base::Variant<Options, Answer, UsageError> read(const Words& words) {
 
 }  // namespace
 
-base::Variant<Options, Answer, UsageError> parse_options(int argc, char** argv) {
+std::string help_text() {
   CLI::App app(kHelpAbout, "lockd");
   Words words;
   describe(app, words);
-  const ConfigFile file(app);
-  auto arguments = with_environment(app, std::vector<std::string>(argv + 1, argv + argc));
+  auto page = cli::help_page(app, "lockd");
+  page.usage = "lockd [OPTIONS | SUBCOMMAND [ARG...]]";
+  cli::HelpSection commands{"Commands", {}};
+  for (const auto& subcommand : subcommands())
+    commands.entries.push_back({subcommand.name, subcommand.summary});
+  page.sections.insert(page.sections.begin(), commands);
+  return page.text();
+}
+
+base::Variant<Options, Answer, UsageError> parse_options(int argc, char** argv) {
+  Words words;
+  CLI::App app(kHelpAbout, "lockd");
+  describe(app, words);
+  use_config_reader(app, words.origins);
+  auto arguments = with_environment(app, std::vector<std::string>(argv + 1, argv + argc), words.origins);
   std::ranges::reverse(arguments);  // as CLI11 wants a vector
   try {
     app.parse(std::move(arguments));
   } catch (const CLI::CallForHelp&) {
-    return Answer{app.help()};
+    return Answer{help_text()};
   } catch (const CLI::CallForVersion& version) {
     return Answer{std::string(version.what()) + "\n"};
-  } catch (const CLI::ExtrasError&) {
-    return UsageError{unknown_word(app)};
-  } catch (const CLI::FileError&) {
-    return UsageError{why_unreadable(app.get_config_ptr()->as<std::string>())};
   } catch (const CLI::Error& error) {
-    return UsageError{file.located(reworded(error.what()))};
+    return UsageError{explain(app, error, words.origins)};
   }
-  auto options = read(words);
-  if (auto* wrong = base::get_if<UsageError>(&options)) wrong->message = file.located(wrong->message);
-  if (auto* right = base::get_if<Options>(&options)) right->settings = settings_of(app);
-  return options;
+  auto result = read(words);
+  if (auto* options = base::get_if<Options>(&result)) {
+    options->settings = settings_of(app);
+    options->origins = words.origins;
+    for (const auto& [setting, value] : options->settings) {
+      if (const auto hint = unit_hint(setting, value))
+        options->warnings.push_back("warning: " + words.origins.message(setting, *hint));
+    }
+    if (words.origins.is_in_file("key") && net::is_pem_text(words.credentials.key)) {
+      const auto readable = net::warning_of_readers(app.get_config_ptr()->as<std::string>());
+      if (!readable.empty())
+        options->warnings.push_back("warning: " +
+                                    words.origins.message("key", "this is a private key, and " + readable));
+    }
+  }
+  return result;
 }
 
 }  // namespace lockd

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/lockd/origins.hpp"
 #include "core/base/variant.hpp"
 #include "core/node/step/types.hpp"
 #include "net/dns/endpoint.hpp"
@@ -50,9 +51,15 @@ struct Options {
   std::optional<net::LogFormat> log_format;  // else what suits whoever reads standard error
   // What each long flag stands at, wherever it was set: to tell what a reload changes.
   std::map<std::string, std::string> settings;
+  Origins origins;
+  std::vector<std::string> warnings;  // about values that are valid but probably not intended
 
   // Else at loopback addresses only.
   bool serves_everywhere() const { return insecure || credentials; }
+  // Returns the setting that supplies the address to listen on, or "" if only the store does.
+  std::string listen_setting() const {
+    return listen ? "listen" : bootstrap ? "bootstrap" : join ? "advertise" : "";
+  }
 };
 
 // Print this and leave with exit code 0.
@@ -63,6 +70,8 @@ struct Answer {
 struct UsageError {
   std::string message;
 };
+
+std::string help_text();
 
 // Flags win over the environment, the environment over the file.
 base::Variant<Options, Answer, UsageError> parse_options(int argc, char** argv);

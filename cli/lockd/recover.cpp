@@ -12,30 +12,43 @@
 
 #include "cli/lockd/recovery_command.hpp"
 #include "cli/lockd/removed.hpp"
+#include "cli/lockd/subcommands.hpp"
+#include "cli/lockd/usage_error.hpp"
 #include "core/base/hex.hpp"
 #include "core/store/store.hpp"
+#include "net/log/log_format.hpp"
 
 namespace lockd {
 namespace {
 
 using node::Remains;
 
-constexpr const char* kAbout =
-    "lockd recover: makes a new cluster of one server's folder, when a majority of its cluster is gone for "
-    "good.";
-constexpr const char* kFooter = R"(
-Stop every server of the old cluster that still runs. Choose the survivor whose log is the newest: run
-`lockd recover --data DIR` on each and compare term and last entry; without --yes nothing is changed. Then,
-for the one that was chosen:
+constexpr const char* kFooter =
+    R"(Use this only if a majority of the servers is permanently lost. It turns the data directory of one
+surviving server into a new cluster with that server as its only member.
 
+Stop every remaining server of the old cluster first. Then choose the survivor with the newest log:
+the last entry with the highest term, and among those the highest index. Afterwards, add the other
+servers with lockd --join and empty data directories.
+
+Examples:
+  # Show a survivor's last entry; nothing changes unless you confirm
+  lockd recover --data three
+
+  # Recover from that survivor and start it
   lockd recover --data three --yes
   lockd --data three
 
-The others come back with empty folders: lockd --join. Where names lived in several groups, give copies of all
-folders that are left: --with four --with five.
+  # With several Raft groups, also pass copies of all other surviving data directories
+  lockd recover --data three --with four --with five --yes
 
-Exit codes: 0 done; 1 not confirmed, nothing was changed; 64 wrong usage; 65 the store is damaged; 74 the disk
-refuses, or a server works in the folder; 78 the folder holds nothing to go on from.
+Exit codes:
+  0   Recovered
+  1   Not confirmed; nothing was changed
+  64  Usage error
+  65  The database is corrupt
+  74  I/O error, or a server is using the data directory
+  78  The data directory contains nothing to recover
 )";
 
 constexpr int kNotConfirmed = 1;
@@ -54,15 +67,15 @@ std::string role_of(const raft::Member& member) {
 
 std::string describe(base::ClusterId cluster, const Remains& remains) {
   std::string text = "cluster    " + base::hex(cluster.value) + "\nserver     " +
-                     std::to_string(remains.self.value) + " at " + remains.address + "\nterm       " +
-                     std::to_string(remains.hard_state.term.value) + "\nsnapshot   " +
+                     std::to_string(remains.self.value) + " at " + net::escape_line(remains.address) +
+                     "\nterm       " + std::to_string(remains.hard_state.term.value) + "\nsnapshot   " +
                      (remains.snapshot ? "up to entry " + std::to_string(remains.snapshot.value) : "none") +
                      "\nlast entry " + std::to_string(remains.last.index.value) + " of term " +
                      std::to_string(remains.last.term.value) + "\n";
   const char* title = "members    ";
   for (const auto& member : remains.members.members) {
-    text += title + std::to_string(member.id.value) + " at " + member.address + ", " + role_of(member) +
-            (member.id == remains.self ? ", this one" : "") + "\n";
+    text += title + std::to_string(member.id.value) + " at " + net::escape_line(member.address) + ", " +
+            role_of(member) + (member.id == remains.self ? ", this server" : "") + "\n";
     title = "           ";
   }
   return text + "state      " + describe_state(remains) + "\n";
@@ -75,24 +88,25 @@ std::string warn(const Remains& remains, lock::Token epoch, lock::Millis grant_a
     others += (others.empty() ? "" : ", ") + std::to_string(member.id.value);
   }
   std::string text =
-      "\nFrom here this server goes on alone, as a new cluster:\n"
-      "* Everything that was acknowledged after entry " +
+      "\nRecovery makes this server the only member of a new cluster:\n"
+      "* Writes acknowledged after entry " +
       std::to_string(remains.last.index.value) +
-      " is lost: grants, releases, outcomes, statuses.\n"
-      "  If another server's folder is left, look there first: a higher term of the last entry wins, then a\n"
-      "  higher last entry. What nobody had acknowledged yet may count from now on.\n";
+      " are lost: grants, releases, outcomes, statuses.\n"
+      "  If another data directory survives, check it first: prefer the last entry with the higher term, "
+      "then\n"
+      "  the higher index. Writes that were never acknowledged may take effect.\n";
   if (!others.empty()) {
     text += "* The other servers (" + others +
-            ") must never be started again: they would go on as the old cluster and grant the\n"
-            "  same locks. Delete their folders; they come back empty, by lockd --join.\n";
+            ") must never be started again: they would continue as the old cluster and\n"
+            "  grant the same locks. Delete their data directories, and add them again with lockd --join.\n";
   }
   for (const auto& [group, servers] : remains.missing) {
     text += "* The names of group " + std::to_string(group.value) + " are lost: it was on servers " +
-            lock::list_of(servers) + ". Give --with and the folder of one of them.\n";
+            lock::list_of(servers) + ". Pass the data directory of one of them to --with.\n";
   }
-  text += "* Tokens go on above " + std::to_string(epoch.value) +
-          ", so that fencing refuses whoever still works under an old one.\n";
-  return text + describe_grants(remains, grant_after, "behind the log's end");
+  text += "* Fencing tokens continue above " + std::to_string(epoch.value) +
+          ", so fencing rejects holders of old tokens.\n";
+  return text + describe_grants(remains, grant_after, "after the last entry");
 }
 
 std::string note_for(base::ClusterId cluster, const Remains& remains) {
@@ -110,7 +124,7 @@ int fail(const Failed& why) {
 }
 
 bool is_confirmed() {
-  std::fputs("\nType yes to go on: ", stdout);
+  std::fputs("\nType yes to continue: ", stdout);
   std::fflush(stdout);
   std::string answer;
   std::getline(std::cin, answer);
@@ -123,8 +137,10 @@ int carry_out(store::Store& store, const Remains& remains, const NewCluster& clu
       cluster.id,
       node::refounding(remains, cluster.epoch, grant_after, note_for(store.identity().cluster, remains)));
   if (failure) return fail(failed(*failure));
-  std::printf("\nDone: cluster %s of this server alone. Start it: lockd --data DIR, without --bootstrap.\n",
-              base::hex(cluster.id.value).c_str());
+  std::printf(
+      "\nDone: this server is the only member of the new cluster %s.\n"
+      "Start it with lockd --data DIR, without --bootstrap.\n",
+      base::hex(cluster.id.value).c_str());
   return EX_OK;
 }
 
@@ -134,7 +150,7 @@ std::optional<Failed> take_groups_of(const std::string& folder, base::ClusterId 
   if (const auto* failure = base::get_if<store::Failure>(&opened)) return failed(*failure);
   auto& store = *base::get<std::unique_ptr<store::Store>>(opened);
   if (store.identity().cluster != cluster)
-    return Failed{folder + " is of another cluster: give folders of the same one", EX_CONFIG};
+    return Failed{"--with: " + folder + " belongs to another cluster than --data", EX_CONFIG};
   for (const auto group : store.groups()) node::take_newer(groups, group, store.recover(group));
   return std::nullopt;
 }
@@ -152,7 +168,7 @@ int run(const RecoverWords& words, std::optional<lock::Millis> told) {
   const auto remains = node::look_at(store.identity().node, store.identity().address, std::move(groups));
   if (!remains) return fail(words.data + ": " + remains.error(), EX_DATAERR);
   if (remains->members.members.empty()) {
-    return fail(words.data + " holds nothing to go on from: this server has never heard from its cluster",
+    return fail(words.data + ": nothing to recover: this server never received any data from its cluster",
                 EX_CONFIG);
   }
   // Nobody's lease is longer, unless the bound was raised behind the end of this log.
@@ -167,7 +183,7 @@ int run(const RecoverWords& words, std::optional<lock::Millis> told) {
   if (words.yes) return carry_out(store, remains.value(), cluster, grant_after);
   if (::isatty(STDIN_FILENO) == 0) {
     std::fflush(stdout);
-    return fail("nothing was changed: give --yes to go on", kNotConfirmed);
+    return fail("nothing was changed; pass --yes to confirm", kNotConfirmed);
   }
   if (is_confirmed()) return carry_out(store, remains.value(), cluster, grant_after);
   return fail("nothing was changed", kNotConfirmed);
@@ -176,18 +192,21 @@ int run(const RecoverWords& words, std::optional<lock::Millis> told) {
 }  // namespace
 
 int recover(int argc, char** argv) {
-  CLI::App app(kAbout, "lockd recover");
+  CLI::App app(kRecoverSummary, "lockd recover");
   RecoverWords words;
   app.footer(kFooter);
-  app.add_option("--data", words.data, "The survivor's folder")->type_name("DIR")->required();
+  app.add_option("--data", words.data, "Data directory of the surviving server")
+      ->type_name("DIR")
+      ->required();
   app.add_option("--with", words.with,
-                 "Another survivor's: of each group but the first the newest log counts")
+                 "Data directory of another survivor; repeatable. For each Raft group except the first, the "
+                 "newest log is used")
       ->type_name("DIR");
-  app.add_flag("--yes", words.yes, "Do it; else it is asked for on a terminal");
+  app.add_flag("--yes", words.yes, "Do not prompt for confirmation; required without a terminal");
   describe_grant_after(app, words.grant_after);
   if (const auto code = parse(app, argc, argv)) return *code;
-  const auto grant_after = read_grant_after(words.grant_after);
-  if (!grant_after) return fail(grant_after.error(), EX_USAGE);
+  const auto grant_after = read_grant_after("recover", words.grant_after);
+  if (!grant_after) return print_usage_error(app.get_name(), grant_after.error());
   return run(words, grant_after.value());
 }
 

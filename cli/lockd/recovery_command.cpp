@@ -1,14 +1,15 @@
 #include "cli/lockd/recovery_command.hpp"
 
 #include <CLI/CLI.hpp>
-#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <sys/random.h>
 
+#include "cli/lockd/unit_hint.hpp"
 #include "core/api/limits.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/utc.hpp"
+#include "net/log/log_format.hpp"
 #include "net/tls/redact.hpp"
 
 namespace lockd {
@@ -28,64 +29,52 @@ std::string duration_text(lock::Millis duration) {
   return base::format_duration(duration);
 }
 
+void print_line(const std::string& subcommand, const std::string& line) {
+  std::fprintf(stderr, "lockd %s: %s\n", subcommand.c_str(), net::escape_line(net::redact(line)).c_str());
+}
+
 }  // namespace
 
-std::optional<int> parse(CLI::App& app, int argc, char** argv) {
-  try {
-    app.parse(argc, argv);
-    return std::nullopt;
-  } catch (const CLI::CallForHelp&) {
-    std::fputs(app.help().c_str(), stdout);
-    return EX_OK;
-  } catch (const CLI::Error& error) {
-    auto line = net::redact(error.what());
-    std::ranges::replace(line, '\n', ' ');
-    std::fprintf(stderr, "%s: %s; %s --help shows how\n", app.get_name().c_str(), line.c_str(),
-                 app.get_name().c_str());
-    return EX_USAGE;
-  }
-}
-
 void describe_grant_after(CLI::App& app, std::string& argument) {
-  app.add_option(
-         "--grant-after", argument,
-         "Grant nothing for so long, or grant from now on, instead of after the longest lease there can "
-         "be: risks two holders")
-      ->type_name("DUR|now");
+  app.add_option("--grant-after", argument,
+                 "Grant no locks for this long after the start, or grant at once with `now`; a time shorter "
+                 "than the default risks two holders (default: the longest allowed lease)")
+      ->type_name("DURATION|now");
 }
 
-int fail(const std::string& doing, const std::string& line, int code) {
-  std::fprintf(stderr, "lockd %s: %s\n", doing.c_str(), net::redact(line).c_str());
+int fail(const std::string& subcommand, const std::string& line, int code) {
+  print_line(subcommand, line);
   return code;
 }
 
-int fail(const std::string& doing, const Failed& why) {
-  return fail(doing, why.message, why.code);
+int fail(const std::string& subcommand, const Failed& why) {
+  return fail(subcommand, why.message, why.code);
 }
 
-base::Result<std::optional<lock::Millis>> read_grant_after(const std::string& argument) {
+base::Result<std::optional<lock::Millis>> read_grant_after(const std::string& subcommand,
+                                                           const std::string& argument) {
   if (argument.empty()) return std::optional<lock::Millis>();
   if (argument == "now") return std::optional(lock::Millis(0));
   const auto duration = base::parse_duration(argument);
-  if (!duration) return base::Error{"--grant-after: " + duration.error() + "; or now"};
+  if (!duration) return base::Error{"--grant-after: " + duration.error() + ", or now"};
   const auto grant_after = std::chrono::ceil<lock::Millis>(duration.value());
+  if (const auto hint = unit_hint("grant-after", argument))
+    print_line(subcommand, "warning: --grant-after: " + *hint);
   if (grant_after <= longest_lease_ever()) return std::optional(grant_after);
-  return base::Error{"--grant-after: no lease is longer than " + duration_text(longest_lease_ever()) +
-                     ": give that or less"};
+  return base::Error{"--grant-after: must be at most " + duration_text(longest_lease_ever()) +
+                     ", the longest possible lease"};
 }
 
 std::string describe_grants(const node::Remains& remains, lock::Millis grant_after, const std::string& lost) {
-  const auto longest = duration_text(remains.longest_lease);
-  if (grant_after >= remains.longest_lease) {
-    return "* Nothing is granted for " + duration_text(grant_after) +
-           " once the server runs: no lock that was granted " + lost +
-           "\n  has a longer lease. --grant-after shortens it.\n";
-  }
-  const std::string when =
-      grant_after == 0ms ? "Locks are granted as soon as the server runs"
-                         : "Nothing is granted for " + duration_text(grant_after) + " once the server runs";
-  return "* " + when + ". A lock that was granted " + lost + ", with a\n  longer lease (at most " + longest +
-         "), may then have two holders: only fencing tells them apart.\n";
+  const auto start = grant_after == 0ms ? "* Locks are granted as soon as the server starts.\n"
+                                        : "* No lock is granted for " + duration_text(grant_after) +
+                                              " after the server starts.\n";
+  if (grant_after >= remains.longest_lease)
+    return start + "  By then every lease granted " + lost +
+           " has expired. --grant-after shortens the wait.\n";
+  return start + "  A lock granted " + lost + " with a longer lease (up to " +
+         duration_text(remains.longest_lease) +
+         ") may then have\n  two holders, which only fencing tokens can tell apart.\n";
 }
 
 // The id comes from the operating system's random source.
@@ -93,7 +82,7 @@ base::Variant<NewCluster, Failed> draw_cluster(lock::Token last) {
   std::uint64_t id = 0;
   while (id == 0) {
     if (::getrandom(&id, sizeof id, 0) != sizeof id)
-      return Failed{"the operating system gives no random numbers", EX_OSERR};
+      return Failed{"cannot generate a cluster id: getrandom failed", EX_OSERR};
   }
   const auto epoch = node::epoch_at(last, std::chrono::system_clock::now() - k2020);
   if (!epoch) return Failed{epoch.error(), EX_CONFIG};

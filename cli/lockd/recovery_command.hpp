@@ -14,17 +14,15 @@ class App;
 
 namespace lockd {
 
-// Returns nullopt if the command should continue. Otherwise it prints help or an error and returns the exit
-// code.
-std::optional<int> parse(CLI::App& app, int argc, char** argv);
-
 // Prints one line, prefixed with the program and the subcommand, such as `restore`.
-int fail(const std::string& doing, const std::string& line, int code);
-int fail(const std::string& doing, const Failed& why);
+int fail(const std::string& subcommand, const std::string& line, int code);
+int fail(const std::string& subcommand, const Failed& why);
 
 void describe_grant_after(CLI::App& app, std::string& argument);
 // Parses --grant-after, the grace period in which nothing is granted. Returns nullopt if it was not given.
-base::Result<std::optional<lock::Millis>> read_grant_after(const std::string& argument);
+// Prints a warning if the value seems to lack its unit.
+base::Result<std::optional<lock::Millis>> read_grant_after(const std::string& subcommand,
+                                                           const std::string& argument);
 // Explains to the operator when grants resume and what that risks. `lost` describes the grants that the new
 // cluster does not know, such as "after the backup".
 std::string describe_grants(const node::Remains& remains, lock::Millis grant_after, const std::string& lost);

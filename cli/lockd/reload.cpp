@@ -12,7 +12,6 @@ namespace lockd {
 
 namespace {
 
-// These settings apply only while the server's folder is empty.
 constexpr std::array<std::string_view, 7> kFirstStartOnly{"bootstrap",   "id",      "cluster", "join",
                                                           "join-within", "learner", "priority"};
 
@@ -22,21 +21,24 @@ void append(std::string& list, const std::string& name) {
 
 }  // namespace
 
+OnReload on_reload(std::string_view setting) {
+  if (setting == "verbose" || setting == "quiet" || setting == "log-format") return OnReload::applied;
+  if (setting == "cert" || setting == "key" || setting == "ca") return OnReload::applied_if_tls;
+  const bool is_first_start_only = std::ranges::find(kFirstStartOnly, setting) != kFirstStartOnly.end();
+  return is_first_start_only ? OnReload::first_start_only : OnReload::needs_restart;
+}
+
 Reload::Reload(Read read, const Options& in_force, net::Log& log,
                std::shared_ptr<net::CredentialSource> credentials)
     : read_(std::move(read)), in_force_(in_force.settings), log_(log), credentials_(std::move(credentials)) {}
 
 bool Reload::apply(const std::string& name, const Options& wanted) {
-  if (name == "verbose" || name == "quiet") {
+  if (on_reload(name) == OnReload::applied) {
     log_.use(wanted.verbosity);
-    return true;
-  }
-  if (name == "log-format") {
     net::LogWriter::standard_error().use(wanted.log_format.value_or(net::format_for(STDERR_FILENO)));
     return true;
   }
-  const bool is_of_tls = name == "cert" || name == "key" || name == "ca";
-  if (!is_of_tls || !credentials_ || !wanted.credentials) return false;
+  if (on_reload(name) != OnReload::applied_if_tls || !credentials_ || !wanted.credentials) return false;
   credentials_->follow(*wanted.credentials);
   return true;
 }
@@ -46,12 +48,14 @@ void Reload::operator()() {
   const auto* wanted = base::get_if<Options>(&read);
   if (!wanted) {
     const auto* wrong = base::get_if<UsageError>(&read);
-    return log_.error("HUP: the former settings stay: " + (wrong ? wrong->message : "these start no server"));
+    return log_.error("cannot reload the configuration, keeping the current settings: " +
+                      (wrong ? wrong->message : "the new ones do not start a server"));
   }
+  for (const auto& warning : wanted->warnings) log_.error(warning);
   std::string taken, later, first_start_only;
   for (const auto& [name, value] : wanted->settings) {
     if (in_force_[name] == value) continue;
-    if (std::ranges::find(kFirstStartOnly, name) != kFirstStartOnly.end()) {
+    if (on_reload(name) == OnReload::first_start_only) {
       append(first_start_only, name);
     } else if (apply(name, *wanted)) {
       in_force_[name] = value;
@@ -60,10 +64,10 @@ void Reload::operator()() {
       append(later, name);
     }
   }
-  std::string summary = taken.empty() ? "" : "; taken over: " + taken;
-  if (!later.empty()) summary += "; not before a restart: " + later;
-  if (!first_start_only.empty()) summary += "; only with an empty folder: " + first_start_only;
-  log_.event("HUP: " + (summary.empty() ? "no setting has changed" : summary.substr(2)));
+  std::string summary = taken.empty() ? "" : "; applied: " + taken;
+  if (!later.empty()) summary += "; requires a restart: " + later;
+  if (!first_start_only.empty()) summary += "; used only with an empty data directory: " + first_start_only;
+  log_.event("reloaded the configuration" + (summary.empty() ? "; no changes" : summary));
 }
 
 }  // namespace lockd

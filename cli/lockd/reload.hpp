@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <memory>
+#include <string_view>
 
 #include "cli/lockd/options.hpp"
 #include "core/base/variant.hpp"
@@ -10,6 +11,16 @@
 #include "net/tls/credential_source.hpp"
 
 namespace lockd {
+
+// What a reload does with a setting that has changed.
+enum class OnReload {
+  applied,
+  applied_if_tls,  // if the server uses TLS both before and after; otherwise it needs a restart
+  needs_restart,
+  first_start_only,  // matters only while the data directory is empty
+};
+// `setting` is a long flag without the dashes.
+OnReload on_reload(std::string_view setting);
 
 class Reload {
  public:
@@ -20,7 +31,8 @@ class Reload {
   Reload(Read read, const Options& in_force, net::Log& log,
          std::shared_ptr<net::CredentialSource> credentials);
 
-  // Reads the settings again and logs the result in one line. After any error all settings stay unchanged.
+  // Reads the settings again and logs any warnings and the result. After any error all settings stay
+  // unchanged.
   void operator()();
 
  private:

@@ -15,8 +15,8 @@ std::optional<Failed> leave_removed_mark(const net::Log& log, const std::string&
   const auto who = "server " + std::to_string(identity.node.value);
   store::OsFiles files;
   if (auto failure = store::write_file(files, folder, kMarkName, who + "\n")) return failed(*failure);
-  log.event(who + " has been removed from its cluster and stops for good; " + folder +
-            " may be deleted, and a new server started in its place with --join and an empty folder");
+  log.event(who + " was removed from the cluster and is stopping; you can delete " + folder +
+            ", and add a new server with --join and an empty data directory");
   return std::nullopt;
 }
 
@@ -27,10 +27,10 @@ std::optional<Failed> check_not_removed(const std::string& folder) {
   const auto mark = store::read_file(files, path);
   if (const auto* failure = base::get_if<store::Failure>(&mark)) return failed(*failure);
   const auto& text = base::get<std::string>(mark);
-  return Failed{folder + " is of " + text.substr(0, text.find('\n')) +
-                    ", which has been removed from its cluster: start a new server with --join and an empty "
-                    "folder",
-                EX_CONFIG};
+  return Failed{
+      folder + " belongs to " + text.substr(0, text.find('\n')) +
+          ", which was removed from the cluster; start a new server with --join and an empty data directory",
+      EX_CONFIG};
 }
 
 }  // namespace lockd

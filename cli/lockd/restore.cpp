@@ -9,30 +9,39 @@
 
 #include "cli/lockd/backup_file.hpp"
 #include "cli/lockd/recovery_command.hpp"
+#include "cli/lockd/subcommands.hpp"
+#include "cli/lockd/usage_error.hpp"
 #include "core/base/hex.hpp"
 #include "core/store/folder.hpp"
 #include "core/store/store.hpp"
 #include "net/dns/endpoint.hpp"
+#include "net/log/log_format.hpp"
 
 namespace lockd {
 namespace {
 
-constexpr const char* kRestoreAbout =
-    "lockd restore: makes the first server of a new cluster, which begins with what a backup holds.";
-constexpr const char* kRestoreFooter = R"(
-Stop every server of the old cluster: it would go on granting the same locks. Then
+constexpr const char* kRestoreFooter =
+    R"(Creates the data directory of the first server. Stop every server of the old cluster first, or both
+clusters will grant the same locks. The new cluster has a new id, so it rejects the old servers, and
+its fencing tokens are higher than all that the old cluster issued.
 
-  lockd restore cluster.backup --data one --listen 10.0.0.1:7101
-  lockd --data one
+Examples:
+  # Restore a backup and start the first server
+  lockd restore cluster.backup --data one --listen 127.0.0.1:7101
+  lockd --data one &
 
-The others join it with empty folders: lockd --join. The new cluster has an id of its own, which servers of
-the old one are not let into, and tokens above all that the old one has given out.
+  # Add each other server with an empty data directory
+  lockd --data two --listen 127.0.0.1:7102 --join 127.0.0.1:7101 &
 
-Exit codes: 0 done; 64 wrong usage; 65 the backup is damaged, or of a later version; 74 it can't be read, or
-the disk refuses; 78 the folder holds a store, or what is left of one.
+Exit codes:
+  0   Restored
+  64  Usage error
+  65  The backup is corrupt or from a newer version
+  74  Cannot read the backup or write the data directory
+  78  The data directory already contains a database, or files left over from one
 )";
 
-// The store is built in this subfolder until it is complete.
+// The store is built in this subdirectory until it is complete.
 constexpr const char* kDraftName = "/restoring";
 
 struct RestoreArguments {
@@ -64,27 +73,27 @@ std::optional<store::Failure> make_draft(const std::string& draft, const store::
   std::error_code absent;
   const auto left = std::filesystem::file_size(store::wal_path(draft), absent);
   if (absent || left == 0) return std::nullopt;
-  return store::Failure{store::Fault::disk, "the disk under " + draft + " fails: the store can't be closed"};
+  return store::Failure{store::Fault::disk, "I/O error on " + draft + ": cannot close the database"};
 }
 
-// Afterwards the folder holds either a complete store or none.
-std::optional<store::Failure> make_store(const std::string& folder, const store::Identity& identity,
+// Afterwards the directory holds either a complete store or none.
+std::optional<store::Failure> make_store(const std::string& directory, const store::Identity& identity,
                                          const raft::Configuration& alone,
                                          const std::vector<raft::Write>& writes) {
   store::OsFiles files;
-  if (auto failure = store::make_folder(files, folder)) return failure;
-  auto lock = store::lock_folder(files, folder);
+  if (auto failure = store::make_folder(files, directory)) return failure;
+  auto lock = store::lock_folder(files, directory);
   if (auto* failure = base::get_if<store::Failure>(&lock)) return std::move(*failure);
-  if (auto failure = store::Store::check_unused(folder)) return failure;
-  const auto draft = folder + kDraftName;
+  if (auto failure = store::Store::check_unused(directory)) return failure;
+  const auto draft = directory + kDraftName;
   std::error_code ignored;
   std::filesystem::remove_all(draft, ignored);
   auto failure = make_draft(draft, identity, alone, writes);
-  const auto from = store::database_path(draft), to = store::database_path(folder);
+  const auto from = store::database_path(draft), to = store::database_path(directory);
   const int error = failure ? 0 : files.rename(from, to);
   if (error != 0) failure = store::disk_failure("rename", from, error);
   std::filesystem::remove_all(draft, ignored);
-  return failure ? failure : store::sync_folder(files, folder);
+  return failure ? failure : store::sync_folder(files, directory);
 }
 
 int carry_out(const RestoreArguments& arguments, const std::string& address,
@@ -103,15 +112,16 @@ int carry_out(const RestoreArguments& arguments, const std::string& address,
   const auto failure =
       make_store(arguments.data, {cluster.id, node::kFirstServer, address}, remains.members, writes);
   if (failure) return fail("restore", failed(*failure));
+  const auto data = net::escape_line(arguments.data);
   std::printf(
-      "%sstate      %s\n\n%s holds the first server of a new cluster, %s. Start it: lockd --data %s\n"
-      "* What was acknowledged after entry %llu is lost: grants, releases, outcomes, statuses.\n"
-      "* Servers of the old cluster must not run any more: they would grant the same locks. They come back "
+      "%sstate      %s\n\nCreated the first server of the new cluster %s. Start it with: lockd --data %s\n"
+      "* Writes acknowledged after entry %llu are lost: grants, releases, outcomes, statuses.\n"
+      "* Servers of the old cluster must stay stopped, or they will grant the same locks. Add them again "
       "with\n"
-      "  empty folders, by lockd --join.\n"
-      "* Tokens go on above %llu, so that fencing refuses whoever still works under an old one.\n%s",
-      describe_backup(backup.head).c_str(), describe_state(remains).c_str(), arguments.data.c_str(),
-      base::hex(cluster.id.value).c_str(), arguments.data.c_str(),
+      "  lockd --join and an empty data directory.\n"
+      "* Fencing tokens continue above %llu, so fencing rejects holders of old tokens.\n%s",
+      describe_backup(backup.head).c_str(), describe_state(remains).c_str(),
+      base::hex(cluster.id.value).c_str(), data.c_str(),
       static_cast<unsigned long long>(backup.head.source.index),
       static_cast<unsigned long long>(cluster.epoch.value),
       describe_grants(remains, grant_after, "after the backup").c_str());
@@ -121,22 +131,23 @@ int carry_out(const RestoreArguments& arguments, const std::string& address,
 }  // namespace
 
 int restore(int argc, char** argv) {
-  CLI::App app(kRestoreAbout, "lockd restore");
+  CLI::App app(kRestoreSummary, "lockd restore");
   RestoreArguments arguments;
   app.footer(kRestoreFooter);
-  app.add_option("FILE", arguments.file, "What lockctl backup has written; -: standard input")->required();
-  app.add_option("--data", arguments.data, "The new server's folder, which holds no store yet")
+  app.add_option("FILE", arguments.file, "File written by lockctl backup, or - for standard input")
+      ->required();
+  app.add_option("--data", arguments.data, "Data directory of the new server; it must not contain a database")
       ->type_name("DIR")
       ->required();
-  app.add_option("--listen", arguments.listen, "Its address, at which the other servers will reach it")
+  app.add_option("--listen", arguments.listen, "Address at which other servers will reach the new server")
       ->type_name("HOST:PORT")
       ->required();
   describe_grant_after(app, arguments.grant_after);
   if (const auto code = parse(app, argc, argv)) return *code;
   const auto address = net::parse_endpoint(arguments.listen);
-  if (!address) return fail("restore", "--listen: " + address.error(), EX_USAGE);
-  const auto grant_after = read_grant_after(arguments.grant_after);
-  if (!grant_after) return fail("restore", grant_after.error(), EX_USAGE);
+  if (!address) return print_usage_error(app.get_name(), "--listen: " + address.error());
+  const auto grant_after = read_grant_after("restore", arguments.grant_after);
+  if (!grant_after) return print_usage_error(app.get_name(), grant_after.error());
   return carry_out(arguments, net::to_string(address.value()), grant_after.value());
 }
 

@@ -89,11 +89,10 @@ TEST(ConfigFile, MayBeSavedByWindows) {
 // The first release bootstrapped permanent clusters from the truncated remains of such lists.
 TEST(ConfigFile, HasNoListThatIsTorn) {
   const std::string begin = "data = d\nlisten = 127.0.0.1:7101\n";
-  expect_wrong(begin + "bootstrap = [127.0.0.1:7101, 127.0.0.1:7102\n", "3", "no ] ends");
-  expect_wrong("data = \"d\"\nbootstrap = [\"127.0.0.1:7101\",", "2", "no ] ends");
-  expect_wrong("data = [d\nlisten = 127.0.0.1:7101\n", "1", "no ] ends");
-  expect_wrong(begin + "bootstrap = 127.0.0.1:7101, # 127.0.0.1:7102\n", "3",
-               "missing behind the last comma");
+  expect_wrong(begin + "bootstrap = [127.0.0.1:7101, 127.0.0.1:7102\n", "3", "has no closing ]");
+  expect_wrong("data = \"d\"\nbootstrap = [\"127.0.0.1:7101\",", "2", "has no closing ]");
+  expect_wrong("data = [d\nlisten = 127.0.0.1:7101\n", "1", "has no closing ]");
+  expect_wrong(begin + "bootstrap = 127.0.0.1:7101, # 127.0.0.1:7102\n", "3", "missing after the last comma");
   expect_wrong("data = d\nlisten = [::1]:7101\nbootstrap = [::1]:7101\n", "2", "quotes");
 }
 
@@ -121,23 +120,24 @@ TEST(ConfigFile, LeavesANameThatLooksLikeANumberAsItIsWritten) {
 
 TEST(ConfigFile, IsRefusedWithTheLineWhatIsWrongAndWhatWouldBeRight) {
   expect_wrong("data = \"d\"\n\nlisen = \"127.0.0.1:7101\"\n", "3",
-               "there is no setting 'lisen'; did you mean listen?");
+               "unknown setting 'lisen'; did you mean listen?");
   expect_wrong("data = \"d\"\nlisten = \"127.0.0.1\"\n", "2",
                "listen: '127.0.0.1' has no port: give HOST:PORT");
   expect_wrong("data = d\nlisten = 127.0.0.1\n", "2", "has no port");
   expect_wrong("data = \"d\"\nheartbeat = \"fast\"\n", "2",
-               "heartbeat: 'fast' is not a duration: write a number");
+               "heartbeat: 'fast' is not a duration: use a number");
   expect_wrong("data = \"d\nlisten = \"127.0.0.1:7101\"\n", "1",
-               "a text has no closing quote; write lines such as");
+               "a text has no closing quote; expected lines such as");
   expect_wrong("data = \"d\"\nbootstrap = [\n  \"127.0.0.1:7101\"\n  \"127.0.0.1:7102\"\n]\n", "4",
                "expected comma or closing ']'");
-  expect_wrong("data = \u201cd\u201d\n", "1", "write lines such as listen = \"127.0.0.1:7101\"");
+  expect_wrong("data = \u201cd\u201d\n", "1", "expected lines such as listen = \"127.0.0.1:7101\"");
   expect_wrong("[server]\ndata = \"d\"\n", "1", "there is no table [server]");
-  expect_wrong("data = \"d\"\nheartbeat = \"200ms\"\n", "2",
-               "--election-min: must be at least twice --heartbeat");
+  expect_wrong(
+      "data = \"d\"\nheartbeat = \"200ms\"\n", "2",
+      "heartbeat: 200ms is too long: --election-min = 300ms (the default) must be at least twice this");
   expect_wrong("data = \"d\"\nid = \"two\"\n", "2", "id: 'two' is not a number");
   expect_wrong("data = /srv/my data\n", "1",
-               "data has 2 values where one belongs: put a text with blanks in quotes");
+               "data takes one value, not 2; quote a value that contains spaces");
   expect_wrong("data = \"d\"\nbootstrap = [::1]:7101\n", "2", "in quotes");
 }
 

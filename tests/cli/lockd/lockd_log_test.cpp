@@ -58,7 +58,7 @@ TEST_F(LockdLog, IsJsonOnRequest) {
 TEST_F(LockdLog, HasNoOtherFormats) {
   Program lockd(alone({"--log-format", "xml"}));
   EXPECT_EQ(lockd.exit_code(), 64);
-  EXPECT_THAT(lockd.output(), HasSubstr("--log-format: 'xml' is none of plain, text and json"));
+  EXPECT_THAT(lockd.output(), HasSubstr("--log-format: unknown format 'xml'; use plain, text or json"));
 }
 
 // The server's standard error is a pipe that is open for reading but already full.
@@ -82,18 +82,19 @@ TEST_F(LockdLog, ReportsWhatHupHasReloaded) {
   Program lockd({"--config", file_});
   ASSERT_TRUE(lockd.says("leader of term"));
   lockd.signal(SIGHUP);
-  ASSERT_TRUE(lockd.says("lockd[1]: HUP: no setting has changed\n"));
+  ASSERT_TRUE(lockd.says("lockd[1]: reloaded the configuration; no changes\n"));
   write_file("verbose = true\nheartbeat = \"40ms\"\ncluster = \"other\"\n");
   lockd.signal(SIGHUP);
   ASSERT_TRUE(
-      lockd.says("HUP: taken over: verbose; not before a restart: heartbeat; only with an empty "
-                 "folder: cluster\n"));
+      lockd.says("reloaded the configuration; applied: verbose; requires a restart: heartbeat; used only "
+                 "with an empty data directory: cluster\n"));
   write_file("log-format = \"json\"\nheartbeat = \"50ms\"\n");
   lockd.signal(SIGHUP);
-  ASSERT_TRUE(lockd.says("\"message\":\"HUP: taken over: log-format, verbose\"}\n")) << lockd.output();
+  ASSERT_TRUE(lockd.says("\"message\":\"reloaded the configuration; applied: log-format, verbose\"}\n"))
+      << lockd.output();
   write_file("lisen = 1\n");
   lockd.signal(SIGHUP);
-  ASSERT_TRUE(lockd.says("HUP: the former settings stay: " + file_ + ":4: there is no setting 'lisen'"));
+  ASSERT_TRUE(lockd.says("keeping the current settings: " + file_ + ":4: unknown setting 'lisen'"));
   lockd.signal(SIGTERM);
   EXPECT_EQ(lockd.exit_code(), 0);
 }
@@ -102,7 +103,7 @@ TEST_F(LockdLog, SaysWhereTheLimitOfOpenFilesIsLow) {
   std::string line = "ulimit -n 500; exec " LOCKD_BINARY_DIR "/lockd";
   for (const auto& argument : alone({})) line += " " + argument;
   Program lockd({"-c", line}, {}, "/bin/sh");
-  EXPECT_TRUE(lockd.says("this process may have 500 files open")) << lockd.output();
+  EXPECT_TRUE(lockd.says("the limit of open files is 500")) << lockd.output();
 }
 
 }  // namespace

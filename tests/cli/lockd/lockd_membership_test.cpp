@@ -93,7 +93,7 @@ class LockdMembers : public testing::Test {
 
 TEST_F(LockdMembers, JoinAndVoteAndGoOnByTheSameWordsOrTheirFolder) {
   found_three();
-  ASSERT_TRUE(join(4).says("lockd[4]: members: 1, 2, 3 and 4 vote\n")) << servers_[4]->output();
+  ASSERT_TRUE(join(4).says("lockd[4]: members: voters 1, 2, 3 and 4\n")) << servers_[4]->output();
   servers_[4]->signal(SIGTERM);
   EXPECT_EQ(servers_[4]->exit_code(), 0) << servers_[4]->output();
   EXPECT_FALSE(fs::exists(data(4) + "/incarnation"));
@@ -116,7 +116,8 @@ TEST_F(LockdMembers, ThatHaveMovedAreFoundAndKeepTheirNewAddress) {
   for (const auto& [server, address] : moved) {
     servers_[server] =
         std::make_unique<Program>(std::vector<std::string>{"--data", data(server), "--listen", address});
-    EXPECT_TRUE(servers_[server]->says("known as " + at(server) + ", but reached at " + address));
+    EXPECT_TRUE(servers_[server]->says("the member address is " + at(server) +
+                                       ", but this server is reachable at " + address));
   }
   lock::ChangeMembers change;
   for (const auto& [server, address] : moved)
@@ -136,7 +137,7 @@ TEST_F(LockdMembers, ThatHaveMovedAreFoundAndKeepTheirNewAddress) {
 TEST_F(LockdMembers, JoinAsLearnersForGoodWithAPriority) {
   found_three();
   auto& learner = join(4, {"--learner", "--priority", "7"});
-  ASSERT_TRUE(learner.says("members: 1, 2 and 3 vote, 4 learns\n")) << learner.output();
+  ASSERT_TRUE(learner.says("members: voters 1, 2 and 3; learner 4\n")) << learner.output();
   const auto members = base::get<lock::Members>(ask(lock::GetMembers{}));
   ASSERT_EQ(members.members.size(), 4u);
   EXPECT_EQ(members.members[3].role, "learner");
@@ -150,27 +151,27 @@ TEST_F(LockdMembers, ThatWereKilledBeforeTheirStoreWasMadeGetTheSameId) {
   std::ofstream(data(4) + "/incarnation") << "12345\n";
   const auto first = ask(lock::AddMember{at(4), 12345, true, 1, base::kLevelNewest});
   ASSERT_EQ(base::get<lock::MemberAdded>(first).id, base::NodeId(4));
-  EXPECT_TRUE(join(4).says("lockd[4]: members: 1, 2, 3 and 4 vote")) << servers_[4]->output();
+  EXPECT_TRUE(join(4).says("lockd[4]: members: voters 1, 2, 3 and 4")) << servers_[4]->output();
 }
 
 TEST_F(LockdMembers, ThatAreRemovedStopWith0AndStayDownWith78) {
   found_three();
   remove(3);
-  expect_end(*servers_[3], 0, "server 3 has been removed from its cluster and stops for good");
-  expect_end(found(3), 78, "is of server 3, which has been removed from its cluster");
-  expect_end(run(3, {}), 78, "is of server 3, which has been removed from its cluster");
+  expect_end(*servers_[3], 0, "server 3 was removed from the cluster and is stopping");
+  expect_end(found(3), 78, "belongs to server 3, which was removed from the cluster");
+  expect_end(run(3, {}), 78, "belongs to server 3, which was removed from the cluster");
 }
 
 TEST_F(LockdMembers, ThatDiedAreReplaced) {
   found_three();
   servers_[2]->signal(SIGKILL);
   servers_[2]->exit_code();
-  ASSERT_TRUE(join(4).says("members: 1, 2, 3 and 4 vote\n")) << servers_[4]->output();
+  ASSERT_TRUE(join(4).says("members: voters 1, 2, 3 and 4\n")) << servers_[4]->output();
   remove(2);
-  EXPECT_TRUE(servers_[4]->says("members: 1, 3 and 4 vote\n")) << servers_[4]->output();
+  EXPECT_TRUE(servers_[4]->says("members: voters 1, 3 and 4\n")) << servers_[4]->output();
   // Its address is free for a newcomer, who is somebody else.
   fs::remove_all(data(2));
-  EXPECT_TRUE(join(2).says("lockd[5]: members: 1, 3, 4 and 5 vote\n")) << servers_[2]->output();
+  EXPECT_TRUE(join(2).says("lockd[5]: members: voters 1, 3, 4 and 5\n")) << servers_[2]->output();
 }
 
 TEST_F(LockdMembers, CannotJoinAtAnAddressThatAMemberHas) {
@@ -178,25 +179,24 @@ TEST_F(LockdMembers, CannotJoinAtAnAddressThatAMemberHas) {
   servers_[2]->signal(SIGKILL);
   servers_[2]->exit_code();
   fs::remove_all(data(2));
-  expect_end(join(2), 78, "the cluster refuses: server 2 has the address " + at(2));
+  expect_end(join(2), 78, "--join: the cluster refused this server: server 2 has the address " + at(2));
   EXPECT_FALSE(fs::exists(data(2) + "/lockd.db"));
 }
 
 TEST_F(LockdMembers, CannotJoinAClusterThatIsNotThere) {
-  expect_end(join(4, {"--join-within", "300ms"}), 69, "--join: no leader of the cluster has answered");
+  expect_end(join(4, {"--join-within", "300ms"}), 69, "--join: no reply from a leader of the cluster");
 }
 
 TEST_F(LockdMembers, CannotJoinWithTheFolderOfAFounderOrOfAnotherCluster) {
   found_three();
   servers_[3]->signal(SIGTERM);
   EXPECT_EQ(servers_[3]->exit_code(), 0);
-  expect_end(run(3, {"--join", at(1)}), 78,
-             "of a cluster that it helped to bootstrap: start it without --join");
-  ASSERT_TRUE(join(4).says("lockd[4]: members: 1, 2, 3 and 4 vote"));
+  expect_end(run(3, {"--join", at(1)}), 78, "which was created with --bootstrap; start without --join");
+  ASSERT_TRUE(join(4).says("lockd[4]: members: voters 1, 2, 3 and 4"));
   servers_[4]->signal(SIGTERM);
   EXPECT_EQ(servers_[4]->exit_code(), 0);
   ASSERT_TRUE(run(5, {"--bootstrap", at(5)}).says("leader of term"));
-  expect_end(run(4, {"--join", at(5)}), 78, "holds the store of a server of another cluster");
+  expect_end(run(4, {"--join", at(5)}), 78, "belongs to a server of another cluster");
 }
 
 TEST_F(LockdMembers, ALeaderThatIsToldToStopHandsLeadershipOver) {
@@ -208,7 +208,7 @@ TEST_F(LockdMembers, ALeaderThatIsToldToStopHandsLeadershipOver) {
   auto& leader = *servers_.at(static_cast<int>(member->id.value));
   leader.signal(SIGTERM);
   EXPECT_EQ(leader.exit_code(), 0);
-  EXPECT_THAT(leader.output(), HasSubstr(" leads now\n"));
+  EXPECT_THAT(leader.output(), HasSubstr(" is now the leader\n"));
 }
 
 // Two rounds, the second by kill -9: no acknowledged write is lost.

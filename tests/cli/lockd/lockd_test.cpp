@@ -68,28 +68,34 @@ TEST_F(Lockd, RefusesWrongUsageWith64) {
   expect_end({}, 64, "--data: missing");
   expect_end({"--dat", "x"}, 64, "--dat");
   expect_end({"--data", data(), "--listen", "7101"}, 64, "--listen: '7101' has no port");
-  expect_end({"--data", data(), "--bootstrap", a + "," + a, "--id", "1"}, 64, "named twice");
+  expect_end({"--data", data(), "--bootstrap", a + "," + a, "--id", "1"}, 64, "listed twice");
   expect_end({"--data", data(), "--bootstrap", a + ",", "--id", "1"}, 64,
-             "--bootstrap: '" + a + ",' ends in a comma: add the member that is missing");
-  expect_end({"--data", data(), "--bootstrap", a + "," + b}, 64, "which member is this server?");
-  expect_end({"--data", data(), "--bootstrap", a, "--listen", b}, 64, "is none of the members");
-  expect_end({"--data", data(), "--bootstrap", a, "--id", "2"}, 64, "--id: 2 is not the place");
-  expect_end({"--data", data(), "--id", "2"}, 64, "goes with --bootstrap only");
-  expect_end({"--data", data(), "--advertise", a}, 64, "goes with --bootstrap or --join only");
-  expect_end({"--data", data(), "--listen", a, "--bootstrap", a, "--join", b}, 64, "contradicts --bootstrap");
-  expect_end({"--data", data(), "--join", b}, 64, "where is this server reached?");
-  expect_end({"--data", data(), "--listen", "0.0.0.0:7101", "--join", b}, 64, "give --advertise");
+             "--bootstrap: '" + a + ",' ends in a comma; add the missing member");
+  expect_end({"--data", data(), "--bootstrap", a + "," + b}, 64,
+             "cannot determine which member this server is");
+  expect_end({"--data", data(), "--bootstrap", a, "--listen", b}, 64,
+             "the list does not contain " + b + " from --listen");
+  expect_end({"--data", data(), "--bootstrap", a, "--id", "2"}, 64, "--id: 2 is out of range");
+  expect_end({"--data", data(), "--id", "2"}, 64, "--id: requires --bootstrap");
+  expect_end({"--data", data(), "--advertise", a}, 64, "--advertise: requires --bootstrap or --join");
+  expect_end({"--data", data(), "--listen", a, "--bootstrap", a, "--join", b}, 64,
+             "--join: cannot be combined with --bootstrap");
+  expect_end({"--data", data(), "--join", b}, 64, "this server's address is unknown");
+  expect_end({"--data", data(), "--listen", "0.0.0.0:7101", "--join", b}, 64, "set --advertise");
   expect_end({"--data", data(), "--listen", a, "--join", "b"}, 64, "--join: 'b' has no port");
-  expect_end({"--data", data(), "--listen", a, "--join", b, "--priority", "256"}, 64, "not from 0 to 255");
-  expect_end({"--data", data(), "--learner"}, 64, "--learner: goes with --join only");
-  expect_end({"--data", data(), "--snapshot-bytes", "much"}, 64, "--snapshot-bytes: 'much' is no number");
+  expect_end({"--data", data(), "--listen", a, "--join", b, "--priority", "256"}, 64,
+             "256 is out of range; use 0 to 255");
+  expect_end({"--data", data(), "--learner"}, 64, "--learner: requires --join");
+  expect_end({"--data", data(), "--snapshot-bytes", "much"}, 64, "--snapshot-bytes: 'much' is not a size");
   expect_end({"--data", data(), "--snapshot-entries", "0"}, 64,
-             "--snapshot-entries: is a whole number from 1 to 1000000000");
+             "--snapshot-entries: must be a whole number from 1 to 1000000000");
   expect_end({"--data", data(), "--heartbeat", "fast"}, 64, "--heartbeat");
-  expect_end({"--data", data(), "--heartbeat", "200ms"}, 64,
-             "--election-min: must be at least twice --heartbeat");
-  expect_end({"--data", data(), "--election-max", "300ms"}, 64, "--election-max: must be longer");
-  expect_end({"--data", data(), "-v", "-q"}, 64, "contradicts");
+  expect_end(
+      {"--data", data(), "--heartbeat", "200ms"}, 64,
+      "--heartbeat: 200ms is too long: --election-min = 300ms (the default) must be at least twice this");
+  expect_end({"--data", data(), "--election-max", "300ms"}, 64,
+             "--election-max: 300ms is too short: it must be longer than --election-min");
+  expect_end({"--data", data(), "-v", "-q"}, 64, "--quiet: cannot be combined with --verbose");
   expect_end({"--data", data(), "--config", data("none.toml")}, 64, "none.toml");
   std::string ten = at(7101);
   for (int port = 7102; port <= 7110; ++port) ten += "," + at(port);
@@ -107,11 +113,11 @@ TEST_F(Lockd, SaysWhereItServes) {
   Program lockd(alone());
   ASSERT_TRUE(lockd.says("\n"));
   EXPECT_THAT(lockd.output(), HasSubstr("lockd[1]: serving on " + at(7101) + ", cluster "));
-  EXPECT_THAT(lockd.output(), HasSubstr(", known as " + at(7101) + ", data in " + data()));
+  EXPECT_THAT(lockd.output(), HasSubstr(", member address " + at(7101) + ", data in " + data()));
 }
 
 TEST_F(Lockd, RefusesAFolderWithoutAStoreWith78) {
-  expect_end({"--data", data()}, 78, "holds no store: make a new cluster with --bootstrap");
+  expect_end({"--data", data()}, 78, "contains no lockd database; create a cluster with --bootstrap");
   EXPECT_FALSE(fs::exists(data()));
 }
 
@@ -119,9 +125,9 @@ TEST_F(Lockd, RefusesAnotherIdentityWith78) {
   serve_once(alone());
   const auto other = alone();
   expect_end({"--data", data(), "--bootstrap", at(7101) + "," + at(7102), "--id", "1"}, 78,
-             "of other members");
+             "with other initial members");
   expect_end({"--data", data(), "--bootstrap", at(7101), "--id", "1", "--cluster", "b"}, 78,
-             "of another name");
+             "with another name than that in --cluster");
 }
 
 TEST_F(Lockd, RefusesAStoreOfAnotherNodeWith78) {
@@ -131,14 +137,14 @@ TEST_F(Lockd, RefusesAStoreOfAnotherNodeWith78) {
     ASSERT_TRUE(lockd.says("serving on"));
   }
   expect_end({"--data", data(), "--bootstrap", members, "--id", "2"}, 78,
-             "the store of server 1, not of server 2");
+             "belongs to server 1, not server 2");
 }
 
 TEST_F(Lockd, RefusesAPortInUseWith69AndMakesNothing) {
   Program first(alone());
   ASSERT_TRUE(first.says("serving on"));
   expect_end({"--data", data("two"), "--listen", at(7101), "--bootstrap", at(7101)}, 69,
-             "can't listen on " + at(7101));
+             "--listen: cannot listen on " + at(7101));
   EXPECT_FALSE(fs::exists(data("two")));
 }
 
@@ -152,7 +158,7 @@ TEST_F(Lockd, RefusesAnAddressThatIsNotLoopbackWith64) {
 
 TEST_F(Lockd, RefusesAnAddressThatCannotBeResolvedWith69) {
   expect_end({"--data", data(), "--listen", "nowhere.invalid:7101", "--bootstrap", at(7101), "--id", "1"}, 69,
-             "can't resolve nowhere.invalid:7101");
+             "--listen: cannot resolve nowhere.invalid:7101");
   EXPECT_FALSE(fs::exists(data()));
 }
 
@@ -250,7 +256,7 @@ TEST_F(SmallDisk, ThatIsFullHoldsTheServerUpUntilThereIsRoom) {
   serve_once(words);
   fill();
   Program lockd(words);
-  EXPECT_TRUE(lockd.says("this server writes nothing until there is")) << lockd.output();
+  EXPECT_TRUE(lockd.says("writes are paused until space is freed")) << lockd.output();
   fs::remove(disk_ / "ballast");
   EXPECT_TRUE(lockd.says("leader of term")) << lockd.output();
 }

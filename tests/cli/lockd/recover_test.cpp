@@ -76,14 +76,14 @@ TEST_F(Recover, MakesAClusterOfTheOnlySurvivorOfThree) {
     for (auto* server : {&one, &two, &three}) EXPECT_EQ(server->exit_code(), 128 + SIGKILL);
   }
   const auto asked = recover("--data " + data(3));
-  expect_refusal(asked, 1, "nothing was changed: give --yes");
-  EXPECT_THAT(asked.out, HasSubstr("3 at " + at(3) + ", voter, this one"));
+  expect_refusal(asked, 1, "nothing was changed; pass --yes");
+  EXPECT_THAT(asked.out, HasSubstr("3 at " + at(3) + ", voter, this server"));
   EXPECT_THAT(asked.out, HasSubstr("The other servers (1, 2) must never be started again"));
-  EXPECT_THAT(asked.out, HasSubstr("Nothing is granted for 1d"));
+  EXPECT_THAT(asked.out, HasSubstr("No lock is granted for 1d"));
 
   const auto done = recover("--data " + data(3) + " --yes --grant-after 2s");
   ASSERT_EQ(done.code, 0) << done.err;
-  EXPECT_THAT(done.out, HasSubstr("may then have two holders"));
+  EXPECT_THAT(done.out, HasSubstr("may then have\n  two holders"));
 
   const auto started = std::chrono::steady_clock::now();
   Program alone({"--data", data(3)});
@@ -94,7 +94,7 @@ TEST_F(Recover, MakesAClusterOfTheOnlySurvivorOfThree) {
 
   // What should not be: one of the old servers is started again.
   Program old({"--data", data(1)});
-  EXPECT_TRUE(alone.says("of another cluster")) << alone.output();
+  EXPECT_TRUE(alone.says("belongs to another cluster")) << alone.output();
 }
 
 TEST_F(Recover, LeavesNothingToTheWordsThatBootstrapped) {
@@ -102,7 +102,7 @@ TEST_F(Recover, LeavesNothingToTheWordsThatBootstrapped) {
   ASSERT_EQ(recover("--data " + data(1) + " --yes").code, 0);
   Program lockd(bootstrapping(1, at(1)));
   EXPECT_EQ(lockd.exit_code(), 78) << lockd.output();
-  EXPECT_THAT(lockd.output(), HasSubstr("the cluster that lockd recover has made of it"));
+  EXPECT_THAT(lockd.output(), HasSubstr("belongs to a cluster created by lockd recover"));
 }
 
 TEST_F(Recover, CanBeDoneAgainWithTokensThatAreHigherStill) {
@@ -110,7 +110,7 @@ TEST_F(Recover, CanBeDoneAgainWithTokensThatAreHigherStill) {
   const auto epoch = [&] {
     const auto done = recover("--data " + data(1) + " --yes --grant-after now");
     EXPECT_EQ(done.code, 0) << done.err;
-    const std::string before = "Tokens go on above ";
+    const std::string before = "Fencing tokens continue above ";
     const auto at = done.out.find(before);
     return at == std::string::npos ? 0 : std::stoull(done.out.substr(at + before.size()));
   };
@@ -129,13 +129,13 @@ TEST_F(Recover, RefusesAFolderInWhichAServerWorksWith74) {
 }
 
 TEST_F(Recover, RefusesAFolderWithoutAStoreWith78) {
-  expect_refusal(recover("--data " + data(1) + " --yes"), 78, "holds no store");
+  expect_refusal(recover("--data " + data(1) + " --yes"), 78, "contains no lockd database");
   EXPECT_FALSE(fs::exists(data(1)));
 }
 
 TEST_F(Recover, RefusesWrongUsageWith64) {
   expect_refusal(recover(""), 64, "--data");
-  expect_refusal(recover("--data " + data(1) + " --grant-after 31d"), 64, "no lease is longer than 30d");
+  expect_refusal(recover("--data " + data(1) + " --grant-after 31d"), 64, "must be at most 30d");
   expect_refusal(recover("--data " + data(1) + " --grant-after soon"), 64, "--grant-after: ");
   EXPECT_EQ(recover("--help").code, 0);
 }
@@ -157,7 +157,7 @@ TEST_F(Recover, AsksOnATerminalAndTakesOnlyYesForYes) {
   ASSERT_EQ(::waitpid(child, &status, 0), child);
   ::close(terminal);
   EXPECT_EQ(WEXITSTATUS(status), 1);
-  EXPECT_THAT(said, HasSubstr("Type yes to go on"));
+  EXPECT_THAT(said, HasSubstr("Type yes to continue"));
   EXPECT_THAT(said, HasSubstr("nothing was changed"));
   Program lockd(bootstrapping(1, at(1)));
   EXPECT_TRUE(lockd.says("serving on")) << lockd.output();
@@ -168,7 +168,7 @@ TEST_F(Recover, IsNotWhatADeletedDatabaseNeedsAndNeitherIsBootstrap) {
   fs::remove(data(1) + "/lockd.db");
   Program lockd(bootstrapping(1, at(1)));
   EXPECT_EQ(lockd.exit_code(), 78) << lockd.output();
-  EXPECT_THAT(lockd.output(), HasSubstr("`lockd --join` with an empty folder"));
+  EXPECT_THAT(lockd.output(), HasSubstr("`lockd --join` with an empty data directory"));
   EXPECT_FALSE(fs::exists(data(1) + "/lockd.db"));
   EXPECT_EQ(recover("--data " + data(1) + " --yes").code, 78);
 }

@@ -151,7 +151,7 @@ TEST_F(Upgrade, TlsComesByARollingRestart) {
   const auto plainly = ctl({"--ca", "none", "--timeout", "1s", "status", "build"});
   EXPECT_EQ(plainly.code, 124);
   EXPECT_NE(plainly.err.find("no server was reached"), std::string::npos) << plainly.err;
-  EXPECT_NE(plainly.err.find("it speaks TLS alone"), std::string::npos) << plainly.err;
+  EXPECT_NE(plainly.err.find("it requires TLS"), std::string::npos) << plainly.err;
 }
 
 TEST_F(Upgrade, EitherLockctlWorksWithEitherServers) {

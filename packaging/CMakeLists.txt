@@ -1,6 +1,7 @@
-# `cpack` in a build folder: Debian's packages, or of static programs an archive.
+# `cpack` in a build directory creates Debian packages, or an archive if the programs are static.
 
-# The service and its settings come with the package lockd alone: `cmake --install` writes nothing to /etc.
+# Only the package lockd contains the service and its configuration: `cmake --install` writes nothing to /etc.
+# /etc/lockd is world-readable, because every user's lockctl reads lockctl.toml there. No package installs a secret.
 install(FILES lockd.service DESTINATION /lib/systemd/system COMPONENT lockd EXCLUDE_FROM_ALL)
 install(FILES lockd.toml DESTINATION /etc/lockd COMPONENT lockd EXCLUDE_FROM_ALL)
 
@@ -36,7 +37,7 @@ set(CPACK_GENERATOR DEB)
 set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_COMPONENTS_GROUPING IGNORE)
 set(CPACK_COMPONENTS_ALL lockd lockctl raftsim library development)
-# So that /etc and /lib are those of the package.
+# This makes /etc and /lib relative to the package's root.
 set(CPACK_SET_DESTDIR ON)
 set(CPACK_INSTALL_PREFIX /usr)
 set(CPACK_INSTALL_DEFAULT_DIRECTORY_PERMISSIONS
@@ -45,7 +46,7 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_SECTION admin)
 
-# Each has one of its own.
+# Each package has its own summary.
 set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "")
 
 # package(COMPONENT NAME SUMMARY DESCRIPTION)
@@ -58,15 +59,16 @@ function(package component name summary description)
   install(FILES ${notices} DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/${name} COMPONENT ${component} EXCLUDE_FROM_ALL)
 endfunction()
 set(library liblockd0.2)
-package(lockd lockd "server of a replicated lock service"
-  "Three or five of them agree through Raft, and survive the loss of any minority.")
-package(lockctl lockctl "locks for shell scripts and CI"
-  "Runs a command under a lock of a lockd cluster, or a job once for many machines.")
-package(raftsim raftsim "simulator of lockd clusters"
-  "Runs servers and clients through partitions, crashes and bad disks, and judges what the clients saw.")
-package(library ${library} "locks for C++ programs" "The client of lockd clusters as a library.")
-package(development liblockd-dev "locks for C++ programs: header and CMake package"
-  "The client of lockd clusters as a library: find_package(lockd) gives lockd::client.")
+package(lockd lockd "replicated lock service (server)"
+  "Serves locks and a key-value store. A cluster of three or five servers replicates\nthem with Raft and survives the loss of any minority.")
+package(lockctl lockctl "replicated lock service (command-line client)"
+  "Runs a command under a lock of a lockd cluster, or runs a job once across many\nmachines. For shell scripts, cron and CI.")
+package(raftsim raftsim "deterministic simulator for lockd clusters"
+  "Runs servers and clients through partitions, crashes and disk faults, and checks\nthe results that the clients observed.")
+package(library ${library} "replicated lock service (C++ client library)"
+  "Shared library with which C++ programs acquire locks in a lockd cluster.")
+package(development liblockd-dev "replicated lock service (C++ development files)"
+  "Header and CMake package of the client library. find_package(lockd) provides the\ntarget lockd::client.")
 set(CPACK_DEBIAN_LOCKD_PACKAGE_DEPENDS adduser)
 set(CPACK_DEBIAN_LOCKD_PACKAGE_SUGGESTS lockctl)
 set(CPACK_DEBIAN_LOCKD_PACKAGE_CONTROL_EXTRA

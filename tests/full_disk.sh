@@ -6,6 +6,7 @@
 #
 # Exit status: 0 passed, 1 failed, 77 skipped because this user may not mount.
 set -euo pipefail
+export LOCKCTL_CONFIG=none
 
 if [ "${1:-}" != inside ]; then
   own=(unshare --mount --pid --fork --kill-child --mount-proc)

@@ -5,6 +5,7 @@
 #
 # Exit status: 0 nothing was lost, 1 something was lost, 2 a history was undecided.
 set -euo pipefail
+export LOCKCTL_CONFIG=none
 . "$(dirname "$(readlink -f "$0")")/histories.sh"
 
 trials=${1:-20}

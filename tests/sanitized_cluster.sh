@@ -7,6 +7,7 @@
 # The caller sets the sanitizer's log_path and reads the reports, as tests/sanitize.sh does.
 # Exit status: 0 the load succeeded and its history is linearizable; otherwise that of the failed command.
 set -euo pipefail
+export LOCKCTL_CONFIG=none
 [ -x "${1:-}" ] || { echo "usage: tests/sanitized_cluster.sh LOCKD" >&2; exit 64; }
 folder=$(mktemp -d "${TMPDIR:-/tmp}/sanitized-cluster.XXXXXX")
 load=

@@ -110,13 +110,16 @@ is_so "and so does curl" 'sed -i "s/^#http = /http = /" /etc/lockd/lockd.toml &&
   curl -sf --json "{\"lease\": \"10s\"}" http://127.0.0.1:7180/v1/locks/house | grep token'
 is_so "by a server of its own user" '[ "$(stat -c %U:%a /var/lib/lockd)" = lockd:700 ] &&
   [ "$(stat -c %U "/proc/$(systemctl show lockd -P MainPID)")" = lockd ]'
+is_so "every user finds it through lockctl.toml" '(umask 022 && echo "endpoints = [\"127.0.0.1\"]" >/etc/lockd/lockctl.toml)
+  env -u LOCKD_ENDPOINTS setpriv --reuid nobody --regid nogroup --clear-groups lockctl run deploy -- true
+  rm /etc/lockd/lockctl.toml'
 is_so "which starts with the machine" 'systemctl is-enabled lockd'
 is_so "systemd finds nothing wrong with its unit" '! systemd-analyze verify --man=no lockd.service 2>&1 | grep .'
 is_so "nor much that it could do to the machine" 'systemd-analyze security --threshold=20 lockd.service'
 
 say "What systemd does for it"
 is_so "reads changed settings" 'echo "verbose = true" >>/etc/lockd/lockd.toml && systemctl reload lockd'
-until_so "and the journal says so" 'journalctl -u lockd | grep -q "HUP: taken over: verbose"'
+until_so "and the journal says so" 'journalctl -u lockd | grep -q "reloaded the configuration; applied: verbose"'
 is_so "has a watchdog" 'mkdir -p /run/systemd/system/lockd.service.d
   printf "[Service]\nWatchdogSec=1s\n" >/run/systemd/system/lockd.service.d/test.conf
   systemctl daemon-reload && systemctl restart lockd

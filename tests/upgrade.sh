@@ -9,6 +9,7 @@
 #
 # Exit status: 0 nothing was lost, 1 something was lost, 2 a history was undecided.
 set -euo pipefail
+export LOCKCTL_CONFIG=none
 . "$(dirname "$(readlink -f "$0")")/histories.sh"
 
 released=${1:-} trials=${2:-5} groups=${3:-1}

@@ -186,7 +186,7 @@ TEST(LockctlBreak, FreesAtOnceWhereItIsToldToAndSaysWhatThatRisks) {
   const auto token = acquired_with({"-t", "1h", name});
   const auto broken = ctl({"break", name, "--token", token, "--reason", "now", "--now"});
   EXPECT_EQ(broken.code, 0);
-  EXPECT_NE(broken.err.find("may still act"), std::string::npos) << broken.err;
+  EXPECT_NE(broken.err.find("only fencing tokens protect"), std::string::npos) << broken.err;
   EXPECT_EQ(ctl({"acquire", "-n", name}).code, 0);
 }
 

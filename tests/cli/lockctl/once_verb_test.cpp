@@ -42,7 +42,7 @@ TEST(LockctlOnce, RunsOnceAPeriodOfItsSchedule) {
   EXPECT_EQ(ctl({"ls", "--late", name}).code, 0);
   const auto other = ctl(once({"--every", "0 0 1 jan *", "--zone", "UTC", name}, "echo other"));
   EXPECT_EQ(other.code, 125) << "the same period by another schedule";
-  EXPECT_NE(other.err.find("was begun with schedule 0 0 1 1 *, UTC"), std::string::npos) << other.err;
+  EXPECT_NE(other.err.find("was started with schedule 0 0 1 1 *, UTC"), std::string::npos) << other.err;
 }
 
 TEST(LockctlOnce, SaysWhatIsWrongWithASchedule) {
@@ -98,7 +98,7 @@ TEST(LockctlOnce, RefusesAnInputWhereTheFirstCallerNamedNone) {
   ASSERT_EQ(ctl(once({name}, "true")).code, 0);
   const auto other = ctl(once({"--input-hash", "abc", name}, "true"));
   EXPECT_EQ(other.code, 125);
-  EXPECT_NE(other.err.find("without a word on its input"), std::string::npos) << other.err;
+  EXPECT_NE(other.err.find("started without an input"), std::string::npos) << other.err;
 }
 
 TEST(LockctlOnce, TellsWhoComesLaterTheOutcomeUntilItIsForgotten) {

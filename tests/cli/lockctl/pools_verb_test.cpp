@@ -95,7 +95,7 @@ TEST(AnyOf, ReportsUsageErrorsInOneLine) {
   };
   EXPECT_TRUE(has(why({"--any", "a", "b"}), "--any cannot be used with"));
   EXPECT_TRUE(has(why({"--any", "3/a,b"}), "3 locks from a list of 2"));
-  EXPECT_TRUE(has(why({"--any", "0/a,b"}), "--any: give 1"));
+  EXPECT_TRUE(has(why({"--any", "0/a,b"}), "--any: 0 is out of range; use 1"));
   EXPECT_TRUE(has(why({"--any", "a,a"}), "a appears twice"));
   EXPECT_TRUE(has(why({"--any", "a*,b"}), "a single pattern"));
   EXPECT_TRUE(has(why({"--any", "a,b", "--token", "3"}), "--token cannot be used with"));

@@ -25,7 +25,7 @@ longest_gap() {
 token_faults() {
   cat "$@" | awk '{ printf "%s 1 %s %s\n%s 0 %s %s\n", $2, $3, NR, $1, $3, NR }' | sort -n -k 1,1 -k 2,2 | awk '
     $2 == 1 { if (seen[$3]++) print "token " $3 " was granted twice"; if ($3 > told) told = $3 }
-    $2 == 0 && $3 <= told { print "token " $3 " was asked for after " told " had been granted" }'
+    $2 == 0 && $3 <= told { print "token " $3 " was requested after " told " had been granted" }'
 }
 
 # Prints NAME REVISION VALUE of each name's last acknowledged write, and ? if a later write may have happened.

@@ -195,7 +195,7 @@ std::string html_page(const std::vector<sim::Results>& all, const std::vector<Fa
              "operations, an election (until the new leader commits an entry), a membership change (joint), "
              "a snapshot transfer, a leadership transfer, or another fault.") +
       matrix(fault_by_scenario(all), "Number of injected faults, summed over all seeds.") +
-      "<section>\n<h2>Coverage</h2>\n";
+      "<section>\n<h2>Counters</h2>\n";
   for (const auto& results : all) text += details(results);
   return text + "</section>\n<footer>raftsim " LOCKD_VERSION "</footer>\n</main>\n" +
          (has_runs ? "<script>" + std::string(kPageScript) + "</script>\n" : "") + "</body>\n</html>\n";

@@ -108,7 +108,7 @@ std::optional<store::Failure> MemoryDisk::commit(const std::vector<raft::Write>&
 }
 
 base::Variant<Recovered, store::Failure> MemoryDisk::open() {
-  if (has_mark_) return failure("the disk lost a write; restart the machine", store::Cause::sync_mark);
+  if (has_mark_) return failure("the disk lost a write; reboot the machine", store::Cause::sync_mark);
   if (strikes(FaultSite::read_error, made_.faults.read_error, troubles_.fail_reads > 0, "reads_failed"))
     return failure("a read failed");
   if (is_rotten_) return store::Failure{store::Fault::damaged, "the stored data is unreadable"};

@@ -107,7 +107,7 @@ std::string suggestion(std::string_view written, const std::vector<std::string>&
     }
   }
   if (best) return ", did you mean '" + *best + "'?";
-  std::string all = "; valid values: ";
+  std::string all = "; expected one of: ";
   for (const auto& name : known) all += (&name == &known.front() ? "" : ", ") + name;
   return all;
 }

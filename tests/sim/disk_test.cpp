@@ -100,7 +100,7 @@ TEST_P(AnyDisk, IsNotBelievedAfterAFailedSyncBeforeTheMachineHasRestarted) {
   EXPECT_TRUE(bench.disk->done().failure);
   --bench.disk->troubles().fail_syncs;
   bench.disk->end(Disk::End::failed);
-  EXPECT_NE(bench.refusal().message.find("restart the machine"), std::string::npos);
+  EXPECT_NE(bench.refusal().message.find("reboot the machine"), std::string::npos);
   bench.disk->power_cycle();
   EXPECT_GE(bench.found().entries.size(), 2u);
 }

@@ -136,12 +136,13 @@ class Slots {
   std::map<std::string, std::vector<Slot>> slots_;
 };
 
-// Parses "…; known: a, b", without forms such as server:N.
+// Parses "…; expected one of: a, b", without forms such as server:N.
 Names listed(const std::optional<std::string>& message) {
   Names names;
-  const auto list = message.value_or("").find("; known: ");
+  constexpr std::string_view kList = "; expected one of: ";
+  const auto list = message.value_or("").find(kList);
   if (list == std::string::npos) return names;
-  std::istringstream rest(message->substr(list + 9));
+  std::istringstream rest(message->substr(list + kList.size()));
   for (std::string name; std::getline(rest >> std::ws, name, ',');) {
     if (std::ranges::none_of(name, [](char c) { return c >= 'A' && c <= 'Z'; })) names.insert(name);
   }

@@ -28,7 +28,7 @@ constexpr std::size_t kRolesMax = 60;
 constexpr int kMargin = 110;  // space for labels at the right edge
 constexpr std::size_t kVotesNamed = 24;
 const std::string kCounts = "local lease: token ";
-const std::string kOver = "ended on the servers";
+const std::string kOver = "already ended";
 
 // Clients and terms use different colors.
 std::string term_color(std::uint64_t term) {

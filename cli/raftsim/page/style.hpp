@@ -11,6 +11,7 @@ constexpr const char* kRunStyle =
   --on-fault: #fff;
     --idle: #6b7079; --vote: #c39aee; }
 }
+.matrix th { white-space: nowrap; }
 .hue0 { --hue: 212; } .hue1 { --hue: 150; } .hue2 { --hue: 275; } .hue3 { --hue: 28; } .hue4 { --hue: 185; }
 .hue5 { --hue: 320; }
 .why { font-size: 1.25rem; line-height: 1.35; margin: 0 0 .5rem; }

@@ -182,18 +182,18 @@ succeeds "alice runs a command under a lock" on $alice lockctl run deploy -- tru
 succeeds "ci runs a command under a lock" on $ci lockctl run deploy -- true
 say "        after $((SECONDS - began)) s"
 mv "$directory/$ci/.config" "$directory/$ci/aside"
-refused "a plaintext client is refused" "speaks TLS alone" on $ci lockctl --timeout 2s run deploy -- true
+refused "a plaintext client is refused" "requires TLS" on $ci lockctl --timeout 2s run deploy -- true
 on $ci lockctl -q cert ca --dir other
 on $ci lockctl -q cert client ci --dir other
-refused "a certificate from another CA is refused" "refuses this one's certificate" \
+refused "a certificate from another CA is refused" "rejected the local certificate" \
   on $ci lockctl --timeout 2s --cert other/ci.crt --key other/ci.key --ca aside/lockd/ca.crt run deploy -- true
-refused "a client refuses servers from another CA" "unknown authority" \
+refused "a client refuses servers from another CA" "signed by an unknown CA" \
   on $ci lockctl --timeout 2s --ca other/ca.crt run deploy -- true
-refused "a client without a certificate is refused" "show them a certificate" \
+refused "a client without a certificate is refused" "authentication required" \
   on $ci lockctl --timeout 2s --ca aside/lockd/ca.crt run deploy -- true
 mv "$directory/$ci/aside" "$directory/$ci/.config"
 succeeds "alice adds the first rule" on $alice lockctl access allow alice to administer
-refused "ci is denied" "ci has no right here" on $ci lockctl run deploy -- true
+refused "ci is denied" "ci has no permissions" on $ci lockctl run deploy -- true
 succeeds "alice adds a rule for ci" on $alice lockctl access allow ci to lock
 
 say "Renew certificates"
@@ -228,14 +228,16 @@ mv "$directory/$ci/.config" "$directory/$ci/aside"
 for server in "${servers[@]}"; do start "$server"; done
 succeeds "three servers elect a leader" all_follow
 work
-for server in "${servers[@]}"; do lines[$server]="--cert $server.crt --key $server.key --ca ca.crt ${lines[$server]}"; done
+for server in "${servers[@]}"; do
+  lines[$server]="--cert $server.crt --key $server.key --ca ca.crt ${lines[$server]}"
+done
 succeeds "a rolling restart adds certificates" restart_each
 mv "$directory/$alice/aside" "$directory/$alice/.config"
 mv "$directory/$ci/aside" "$directory/$ci/.config"
 for server in "${servers[@]}"; do lines[$server]=${lines[$server]/--insecure /}; done
 succeeds "a rolling restart turns plaintext off" restart_each
 worked
-refused "a plaintext client is refused" "speaks TLS alone" on $ci lockctl --ca none --timeout 2s run deploy -- true
+refused "a plaintext client is refused" "requires TLS" on $ci lockctl --ca none --timeout 2s run deploy -- true
 
 for server in "${servers[@]}"; do stop "$server"; done
 [ $failures = 0 ]

@@ -64,10 +64,11 @@ TEST_F(AccessVerb, AllowsExactlyWhatTheRulesSay) {
   EXPECT_EQ(as("ci", "run deploy/web -- true").code, 0);
   const auto other = as("ci", "run other -- true");
   EXPECT_EQ(other.code, 125);
-  EXPECT_THAT(other.err, HasSubstr("ci lacks the right to lock other"));
-  EXPECT_THAT(as("eve", "status deploy/web").err, HasSubstr("eve lacks the right to see deploy/web"));
+  EXPECT_THAT(other.err, HasSubstr("ci does not have the lock permission on other"));
+  EXPECT_THAT(as("eve", "status deploy/web").err,
+              HasSubstr("eve does not have the see permission on deploy/web"));
   administer("disallow ci to write deploy/");
-  EXPECT_THAT(as("ci", "status deploy/web --set done").err, HasSubstr("lacks the right to write"));
+  EXPECT_THAT(as("ci", "status deploy/web --set done").err, HasSubstr("does not have the write permission"));
 }
 
 TEST_F(AccessVerb, ShowsTheCallersAccountAndRights) {
@@ -87,12 +88,13 @@ TEST_F(AccessVerb, MakesAKeyThatActsForItsAccountUntilItIsRevoked) {
   const auto made = json::parse(as("alice", "--output json access key robot --lasts 1d --note test").out);
   const world::Environment with_key = {{"LOCKD_CA", "ca.crt"}, {"LOCKD_ACCESS_KEY", made["key"]}};
   EXPECT_EQ(shell("lockctl run robot/a -- true", with_key).code, 0);
-  EXPECT_THAT(shell("lockctl run deploy -- true", with_key).err, HasSubstr("robot lacks the right"));
+  EXPECT_THAT(shell("lockctl run deploy -- true", with_key).err,
+              HasSubstr("robot does not have the lock permission"));
   administer("revoke " + made["number"].dump());
-  EXPECT_THAT(shell("lockctl run robot/a -- true", with_key).err, HasSubstr("was revoked"));
+  EXPECT_THAT(shell("lockctl run robot/a -- true", with_key).err, HasSubstr("unknown, revoked or expired"));
   const auto pool = shell("lockctl acquire --any 'robot/*'", with_key);
   EXPECT_EQ(pool.code, 125);
-  EXPECT_THAT(pool.err, HasSubstr("was revoked"));
+  EXPECT_THAT(pool.err, HasSubstr("unknown, revoked or expired"));
 }
 
 TEST_F(AccessVerb, AcceptsAliasesOfItsSubcommandsAndFlags) {
@@ -135,15 +137,14 @@ TEST_F(AccessVerb, ReportsWhichCertificateIsRefused) {
       shell("lockctl --timeout 1s status a",
             {{"LOCKD_CERT", "other/ci.crt"}, {"LOCKD_KEY", "other/ci.key"}, {"LOCKD_CA", "ca.crt"}});
   EXPECT_EQ(end.code, 124);
-  EXPECT_THAT(end.err,
-              HasSubstr("the other side refuses this one's certificate: it doesn't know the authority"));
+  EXPECT_THAT(end.err, HasSubstr("the remote end rejected the local certificate: unknown CA"));
 }
 
 TEST_F(AccessVerb, EnforcesAQuota) {
   administer("allow ci to lock few/");
   administer("quota few/ locks=1");
   ASSERT_EQ(as("ci", "acquire few/a").code, 0);
-  EXPECT_THAT(as("ci", "acquire few/b").err, HasSubstr("the quota of few/* is 1 locks in use"));
+  EXPECT_THAT(as("ci", "acquire few/b").err, HasSubstr("quota exceeded for few/* (locks in use: at most 1)"));
   const auto quotas = json::parse(as("ci", "--output json access").out)["quotas"];
   EXPECT_EQ(quotas[0]["used"]["locks"], 1);
   administer("quota few/");
@@ -156,7 +157,7 @@ TEST_F(AccessVerb, RefusesTheTokenOfAnotherAccount) {
   const auto token = as("ci", "acquire shared/a").out;
   const auto stolen = as("eve", "release shared/a --token " + token);
   EXPECT_NE(stolen.code, 0);
-  EXPECT_THAT(stolen.err, HasSubstr("is another account's"));
+  EXPECT_THAT(stolen.err, HasSubstr("belongs to another account"));
   EXPECT_EQ(as("ci", "release shared/a --token " + token).code, 0);
 }
 
@@ -178,7 +179,8 @@ TEST_F(AccessVerb, PrintsErrorsAsJsonWithTheirCode) {
   const auto refused = error_of("status secret");
   EXPECT_EQ(refused["code"], "lacks_right");
   EXPECT_EQ(refused["kind"], "forbidden");
-  EXPECT_THAT(refused["message"].get<std::string>(), HasSubstr("eve lacks the right to see secret"));
+  EXPECT_THAT(refused["message"].get<std::string>(),
+              HasSubstr("eve does not have the see permission on secret"));
   EXPECT_EQ(error_of("status --no-such-flag")["code"], "usage");
   EXPECT_EQ(error_of("run")["code"], "usage");
   EXPECT_EQ(error_of("--history /no/such/folder/file status a")["code"], "system");
@@ -215,8 +217,8 @@ TEST_F(AccessVerb, ReportsInvalidArguments) {
   };
   expect("allow ci", "missing permission for ci");
   expect("allow ci to fly x", "unknown permission 'fly'");
-  expect("allow '@' to see", "'@': an account has 1 to 128 bytes");
-  expect("allow ci to see a//b", "empty part");
+  expect("allow '@' to see", "'@': an account name must have 1 to 128 bytes");
+  expect("allow ci to see a//b", "must not contain '//'");
   expect("key everybody", "is not an account");
   expect("quota few/ foo=2", "invalid limit 'foo=2'");
   expect("revoke x", "'x' is not a number");

@@ -206,11 +206,12 @@ TEST_F(Cert, ReportsEachErrorInOneLine) {
   EXPECT_THAT(refused("lockctl cert server bücher.example", 2), HasSubstr("xn--"));
   EXPECT_THAT(refused("lockctl cert server \"$unset\"", 2), HasSubstr("invalid host ''"));
   EXPECT_THAT(refused("lockctl cert server a,,b", 2), HasSubstr("invalid host ''"));
-  EXPECT_THAT(refused("lockctl cert server", 2), HasSubstr("HOST is missing"));
+  EXPECT_THAT(refused("lockctl cert server", 2), HasSubstr("missing HOST"));
   EXPECT_THAT(refused("lockctl cert client unix:alice", 2), HasSubstr("':' is reserved"));
-  EXPECT_THAT(refused("lockctl cert client a --days 0", 2), HasSubstr("--days: give 1 to 36500, not 0"));
+  EXPECT_THAT(refused("lockctl cert client a --days 0", 2),
+              HasSubstr("--days: 0 is out of range; use 1 to 36500"));
   EXPECT_THAT(refused("lockctl cert ca --renew --replace", 2), HasSubstr("cannot be used together"));
-  EXPECT_THAT(refused("lockctl cert", 2), HasSubstr("which of ca, server, client, renew and show?"));
+  EXPECT_THAT(refused("lockctl cert", 2), HasSubstr("missing subcommand (ca, server, client, renew, show)"));
   EXPECT_THAT(refused("lockctl cert show ca.key"), HasSubstr("ca.key contains a private key"));
   EXPECT_THAT(refused("lockctl cert ca --dir /proc/none"), HasSubstr("cannot create directory /proc/none"));
 }

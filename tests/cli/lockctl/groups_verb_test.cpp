@@ -111,14 +111,14 @@ TEST_F(LockctlGroups, WithoutAMajorityAreNamedByHealth) {
   does({"dev", "kill", "3"});
   const auto ill = run({"health"});
   EXPECT_EQ(ill.code, 1);
-  EXPECT_THAT(ill.err, HasSubstr("group 1, on servers 3, has no leader; its names: from n/ before n0"));
+  EXPECT_THAT(ill.err, HasSubstr("group 1 (servers 3) has no leader; affected names: from n/ before n0"));
   EXPECT_EQ(run({"--timeout", "1s", "watch", "n/"}).code, 124);
 }
 
 TEST_F(LockctlGroups, AreAddedAndTakeFutureNames) {
   const auto nowhere = run({"groups", "move", "builds/", "1"});
   EXPECT_EQ(nowhere.code, 1);
-  EXPECT_THAT(nowhere.err, HasSubstr("there is no group 1"));
+  EXPECT_THAT(nowhere.err, HasSubstr("group 1 does not exist"));
   does({"groups", "add"});
   does({"groups", "move", "builds/", "1"});
   does({"groups", "move", "kv:", "1"});
@@ -139,7 +139,7 @@ TEST_F(LockctlGroups, AreSplitMergedPlacedAndLedManually) {
     EXPECT_EQ(groups()[1]["servers"], json::array({server}));
     EXPECT_EQ(groups()[1]["records"], 1);
   }
-  EXPECT_THAT(run({"groups", "lead", "1", "3"}).err, HasSubstr("server 3 doesn't vote in that group"));
+  EXPECT_THAT(run({"groups", "lead", "1", "3"}).err, HasSubstr("server 3 is not a voter in that group"));
   does({"groups", "place", "1", "2", "3"});
   does({"groups", "lead", "1", "3"});
   does({"groups", "merge", "1", "0"});

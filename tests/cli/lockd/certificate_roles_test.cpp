@@ -18,7 +18,8 @@ class CertificateRoles : public CertifiedCluster {
     return start(2, place_of(2) + flags_of(certificate) + Arguments{"--join", address(1)});
   }
   void expect_join_is_refused(const std::string& certificate) {
-    ASSERT_TRUE(join(certificate).says("lacks the right to administer")) << servers_.at(2)->output();
+    ASSERT_TRUE(join(certificate).says("does not have the administer permission"))
+        << servers_.at(2)->output();
     EXPECT_EQ(servers_.at(2)->exit_code(), EX_CONFIG);
   }
   void expect_join_leads_to_a_vote(const std::string& certificate) {
@@ -35,7 +36,7 @@ class CertificateRoles : public CertifiedCluster {
   }
   void start_three(const std::string& certificate = "server") {
     for (const int server : {1, 2, 3}) start_founder(server, certificate);
-    for (const int server : {1, 2, 3}) ASSERT_TRUE(logs(server, "level 3"));
+    for (const int server : {1, 2, 3}) ASSERT_TRUE(logs(server, "feature level is now 3"));
   }
   // It has the id and address of server 3, but not its data.
   void replace_third_by_ci() {
@@ -47,7 +48,7 @@ class CertificateRoles : public CertifiedCluster {
   const std::string refusal_ = "server 3: its certificate names the client account 'ci'";
 };
 
-TEST_F(CertificateRoles, AClientWithBothUsagesJoinsOnlyWithTheAdministerRight) {
+TEST_F(CertificateRoles, AClientWithBothUsagesJoinsOnlyWithTheAdministerPermission) {
   ASSERT_TRUE(start_alone());
   ASSERT_TRUE(add_first_rule());
   expect_join_is_refused("ci");

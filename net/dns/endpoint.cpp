@@ -18,7 +18,7 @@ std::optional<std::uint16_t> parse_port(std::string_view text) {
   return port == 0 ? std::nullopt : port;
 }
 
-// Whatever the case; `words` are in lower case.
+// Ignores case. `words` are in lower case.
 bool is_one_of(std::string_view text, std::initializer_list<std::string_view> words) {
   const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; };
   return std::ranges::any_of(
@@ -46,7 +46,7 @@ std::optional<std::string> normalised_host(std::string_view text, bool bracketed
   return name;
 }
 
-// Quotes and every kind of blank as spaces: docker's --env-file keeps quotes, Windows adds carriage returns.
+// Replaces quotes and all white space by spaces: docker's --env-file keeps quotes, and Windows adds carriage returns.
 std::string with_plain_blanks(std::string_view text) {
   // No-break space, zero-width space, byte-order mark.
   constexpr std::string_view kUnicodeBlanks[] = {"\u00a0", "\u200b", "\ufeff"};
@@ -67,8 +67,7 @@ std::string_view trimmed(std::string_view text) {
   return text.substr(0, text.find_last_not_of(' ') + 1);
 }
 
-// What stands between the brackets of `["a:1", "b:2"]`, a list as JSON and YAML have it. `[::1]` is none: it
-// lacks a port.
+// Removes the brackets of a JSON or YAML list, such as `["a:1", "b:2"]`. `[::1]` is an address, not a list.
 std::string_view without_array(std::string_view text) {
   if (!text.starts_with('[') || text.find_first_of(" ,") == std::string_view::npos) return text;
   std::size_t at = 0, depth = 0;
@@ -84,56 +83,83 @@ base::Error wrong(std::string_view text, const std::string& what) {
   const auto at = text.rfind('@');
   const auto shown =
       at == std::string_view::npos ? std::string(text) : "[hidden]" + std::string(text.substr(at));
-  return {"'" + shown + "' " + what +
-          ": give HOST:PORT, such as 127.0.0.1:7101, [::1]:7101 or "
-          "lock1.example:7101"};
+  return {"'" + shown + "' " + what + "; use HOST:PORT, such as 127.0.0.1:7101, [::1]:7101 or lock1.example:7101"};
 }
 
-}  // namespace
+std::string unsupported_scheme(std::string_view scheme) {
+  const auto begins = "begins with " + std::string(scheme) + "://";
+  if (is_one_of(scheme, {"redis", "rediss"})) return begins + ", but the port of --listen is needed, not of --redis";
+  if (is_one_of(scheme, {"https", "tls"})) return begins + ", but TLS is turned on with --ca";
+  return begins + ", which is not supported";
+}
 
-base::Result<Endpoint> parse_endpoint(std::string_view given) {
-  const auto plain = with_plain_blanks(given);
-  const auto text = trimmed(plain);
-  auto place = text;
-  if (const auto scheme = text.find("://"); scheme != std::string_view::npos) {
-    if (!is_one_of(text.substr(0, scheme), {"http", "tcp"}))
-      return wrong(text,
-                   "begins with " + std::string(text.substr(0, scheme + 3)) + ", which no server speaks");
-    place.remove_prefix(scheme + 3);
-    if (place.ends_with('/')) place.remove_suffix(1);
-  }
-  if (place.find(';') != std::string_view::npos) return wrong(text, "has a ';' where a comma belongs");
-  if (place.find('/') != std::string_view::npos) return wrong(text, "has a path");
+// `::1` is an address, but `::1:7101` could also be `::1` with a port.
+bool is_ipv6_without_port(std::string_view text) {
+  const auto colon = text.rfind(':');
+  return normalised_host(text, true) &&
+         !(normalised_host(text.substr(0, colon), true) && parse_port(text.substr(colon + 1)));
+}
+
+// A key or password that was put into the wrong variable must not be sent to a name server.
+bool may_be_secret(std::string_view host) {
+  const auto has = [&](char first, char last) {
+    return std::ranges::any_of(host, [&](char c) { return c >= first && c <= last; });
+  };
+  return host.size() >= 24 && host.find('.') == std::string_view::npos && has('a', 'z') && has('A', 'Z');
+}
+
+// `place` is `text` without its scheme.
+base::Result<Endpoint> parse_host_and_port(std::string_view text, std::string_view place,
+                                           std::optional<std::uint16_t> default_port) {
+  if (default_port && is_ipv6_without_port(place)) return Endpoint{*normalised_host(place, true), *default_port};
   const bool bracketed = place.starts_with('[');
   const auto bracket = place.find(']');
-  if (bracketed && bracket == std::string_view::npos) return wrong(text, "lacks the closing ]");
+  if (bracketed && bracket == std::string_view::npos) return wrong(text, "has no closing ]");
   const auto host = bracketed ? place.substr(1, bracket - 1) : place.substr(0, place.rfind(':'));
   const auto rest = bracketed ? place.substr(bracket + 1) : place.substr(std::min(place.size(), host.size()));
   if (!bracketed && host.find(':') != std::string_view::npos) {
     const bool is_v6 = host.find_first_not_of("0123456789abcdefABCDEF:.") == std::string_view::npos;
     return wrong(text, is_v6 ? "looks like an IPv6 address, which needs brackets" : "has more than one ':'");
   }
-  if (!rest.starts_with(':')) return wrong(text, "has no port");
+  const bool uses_default = default_port && rest.empty() && !may_be_secret(host);
+  if (!uses_default && !rest.starts_with(':')) return wrong(text, "has no port");
   const auto normalised = normalised_host(host, bracketed);
   if (!normalised) return wrong(text, host.empty() ? "has no host" : "has no valid host");
-  const auto port = parse_port(rest.substr(1));
+  const auto port = uses_default ? default_port : parse_port(rest.substr(1));
   if (!port) return wrong(text, "has no port from 1 to 65535");
   return Endpoint{*normalised, *port};
+}
+
+}  // namespace
+
+base::Result<Endpoint> parse_endpoint(std::string_view given, std::optional<std::uint16_t> default_port) {
+  const auto plain = with_plain_blanks(given);
+  const auto text = trimmed(plain);
+  auto place = text;
+  if (const auto scheme = text.find("://"); scheme != std::string_view::npos) {
+    if (!is_one_of(text.substr(0, scheme), {"http", "tcp"}))
+      return wrong(text, unsupported_scheme(text.substr(0, scheme)));
+    place.remove_prefix(scheme + 3);
+    if (place.ends_with('/')) place.remove_suffix(1);
+  }
+  if (place.find(';') != std::string_view::npos) return wrong(text, "has a ';' instead of a comma");
+  if (place.find('/') != std::string_view::npos) return wrong(text, "has a path");
+  return parse_host_and_port(text, place, default_port);
 }
 
 base::Status check_socket_path(std::string_view path) {
   constexpr std::size_t kBytesMax = sizeof(sockaddr_un::sun_path) - 1;
   const auto quoted = "'" + std::string(path) + "' ";
-  if (!path.starts_with('/')) return base::Error{quoted + "is no path of a socket: let it begin with /"};
+  if (!path.starts_with('/')) return base::Error{quoted + "is not an absolute path; a socket path must begin with /"};
   if (path.size() > kBytesMax)
-    return base::Error{quoted + "is too long for a socket: at most " + std::to_string(kBytesMax) + " bytes"};
+    return base::Error{quoted + "is too long for a socket path; the limit is " + std::to_string(kBytesMax) + " bytes"};
   return base::Done{};
 }
 
 base::Result<Endpoint> parse_client_endpoint(std::string_view given) {
   const auto plain = with_plain_blanks(given);
   auto path = trimmed(plain);
-  if (!path.starts_with("unix:")) return parse_endpoint(given);
+  if (!path.starts_with("unix:")) return parse_endpoint(given, kDefaultPort);
   path.remove_prefix(path.starts_with("unix:///") ? 7 : 5);
   if (auto usable = check_socket_path(path); !usable) return usable.failure();
   return Endpoint{std::string(path), 0};
@@ -141,8 +167,7 @@ base::Result<Endpoint> parse_client_endpoint(std::string_view given) {
 
 namespace {
 
-using ParseOne = base::Result<Endpoint> (*)(std::string_view);
-
+template <class ParseOne>
 base::Result<std::vector<Endpoint>> parse_list(std::string_view given, ParseOne parse_one) {
   const auto plain = with_plain_blanks(given);
   const auto text = trimmed(plain);
@@ -150,8 +175,8 @@ base::Result<std::vector<Endpoint>> parse_list(std::string_view given, ParseOne 
   for (auto rest = without_array(text); !trimmed(rest).empty();) {
     const auto comma = std::min(rest.find(','), rest.size());
     auto words = trimmed(rest.substr(0, comma));
-    // An unset variable of a script, more likely than a wish. Behind the last comma nothing is missing.
-    if (words.empty()) return wrong(text, "lacks a server before a comma");
+    // An empty entry usually comes from an unset shell variable. A trailing comma is allowed.
+    if (words.empty()) return wrong(text, "has an empty entry before a comma");
     while (!words.empty()) {
       const auto blank = std::min(words.find(' '), words.size());
       auto endpoint = parse_one(words.substr(0, blank));
@@ -167,12 +192,20 @@ base::Result<std::vector<Endpoint>> parse_list(std::string_view given, ParseOne 
 
 }  // namespace
 
-base::Result<std::vector<Endpoint>> parse_endpoints(std::string_view text) {
-  return parse_list(text, parse_endpoint);
+base::Result<std::vector<Endpoint>> parse_endpoints(std::string_view text, std::optional<std::uint16_t> default_port) {
+  return parse_list(text, [&](std::string_view one) { return parse_endpoint(one, default_port); });
 }
 
 base::Result<std::vector<Endpoint>> parse_client_endpoints(std::string_view text) {
   return parse_list(text, parse_client_endpoint);
+}
+
+base::Result<std::vector<std::string>> normalize_client_endpoints(std::string_view text) {
+  const auto parsed = parse_client_endpoints(text);
+  if (!parsed) return parsed.failure();
+  std::vector<std::string> endpoints;
+  for (const auto& endpoint : parsed.value()) endpoints.push_back(to_string(endpoint));
+  return endpoints;
 }
 
 std::string to_string(const Endpoint& endpoint) {

@@ -1,9 +1,9 @@
-// Where a server listens: `host:port`, `[::1]:7100`, `name.example:7100`, and for clients on its machine
-// `unix:/run/lockd.sock`.
+// Parses server addresses: `host:port`, `[::1]:7101`, and for clients also `host` and `unix:/run/lockd.sock`.
 #pragma once
 
 #include <compare>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,8 +12,10 @@
 
 namespace net {
 
-// Normalised: names in lower case, addresses in their canonical form, so that equal places compare equal as
-// text.
+// The port that clients use for an endpoint without one. The configuration in packaging/ listens on it.
+inline constexpr std::uint16_t kDefaultPort = 7101;
+
+// Names are in lower case and addresses in their canonical form, so equal endpoints have equal text.
 struct Endpoint {
   std::string host;  // without brackets; or the path of a Unix socket
   std::uint16_t port = 0;
@@ -23,19 +25,20 @@ struct Endpoint {
   auto operator<=>(const Endpoint&) const = default;
 };
 
-// Port 1 to 65535. Blanks and quotes around it count for nothing, nor does `http://` in front. The error
-// quotes the text and says what would be right.
-base::Result<Endpoint> parse_endpoint(std::string_view text);
-// Or a Unix socket, which no server is known by to others.
+// Ignores white space and quotes around the text, and a leading `http://` or `tcp://`. Without `default_port`,
+// the port is required. An error quotes the text and shows the valid form.
+base::Result<Endpoint> parse_endpoint(std::string_view text, std::optional<std::uint16_t> default_port = {});
+// Uses kDefaultPort, and also accepts a Unix socket.
 base::Result<Endpoint> parse_client_endpoint(std::string_view text);
-// As flags, variables and files have them: separated by commas, blanks or lines; one comma may stand at the
-// end. At least one.
-base::Result<std::vector<Endpoint>> parse_endpoints(std::string_view text);
+// These parse one or more endpoints, separated by commas or white space. A trailing comma is allowed.
+base::Result<std::vector<Endpoint>> parse_endpoints(std::string_view text, std::optional<std::uint16_t> default_port = {});
 base::Result<std::vector<Endpoint>> parse_client_endpoints(std::string_view text);
-// Absolute, and no longer than the system takes for a socket.
+// Returns to_string() of each endpoint: the form in which clients compare, cache and pass on endpoints.
+base::Result<std::vector<std::string>> normalize_client_endpoints(std::string_view text);
+// Checks that the path is absolute and short enough for a socket.
 base::Status check_socket_path(std::string_view path);
 
-// As parse_client_endpoint reads it.
+// Returns text that parse_client_endpoint() accepts.
 std::string to_string(const Endpoint& endpoint);
 
 }  // namespace net

@@ -67,16 +67,28 @@ TEST(Endpoint, IsReadAsFilesAndVariablesHaveIt) {
 
 TEST(Endpoint, SaysWhatIsWrongWithOneThatOtherProgramsTake) {
   const std::pair<const char*, const char*> cases[] = {
-      {"https://a:1", "begins with https://, which no server speaks"},
+      {"https://a:1", "begins with https://, but TLS is turned on with --ca"},
+      {"redis://a:1", "the port of --listen is needed"},
       {"http://a:1/v1/lock", "has a path"},
       {"http://a", "has no port"},
       {"lock1:7101:7102", "has more than one ':'"},
-      {"a:1;b:2", "has a ';' where a comma belongs"},
+      {"a:1;b:2", "has a ';' instead of a comma"},
   };
   for (const auto& [text, what] : cases) {
     ASSERT_FALSE(parse_endpoint(text).ok()) << text;
     EXPECT_THAT(parse_endpoint(text).error(), HasSubstr(what)) << text;
   }
+}
+
+TEST(Endpoint, OfAClientGetsTheDefaultPort) {
+  EXPECT_THAT(normalize_client_endpoints("Lock1,10.0.0.1,[::1],fe80::1,http://a/,b:1").value(),
+              testing::ElementsAre("lock1:7101", "10.0.0.1:7101", "[::1]:7101", "[fe80::1]:7101", "a:7101", "b:1"));
+  EXPECT_THAT(normalize_client_endpoints("[::1]").value(), testing::ElementsAre("[::1]:7101"));
+}
+
+TEST(Endpoint, OfAClientGetsNoDefaultPortIfItIsAmbiguousOrMayBeASecret) {
+  for (const char* text : {"", "7101", "a:", "::1:7101", "[::1]7101", "qL8vZt3RkW1nYb6HcJ0xMd5G"})
+    EXPECT_FALSE(parse_client_endpoint(text).ok()) << text;
 }
 
 TEST(Endpoint, ReadsAListSeparatedByCommas) {
@@ -99,7 +111,7 @@ TEST(Endpoint, RefusesAListThatLacksAServer) {
   for (const char* text : {"", " ", ",", "a:1,,b:2", ",a:1"}) {
     ASSERT_FALSE(parse_endpoints(text).ok()) << text;
     EXPECT_THAT(parse_endpoints(text).error(),
-                testing::AnyOf(HasSubstr("names no server"), HasSubstr("lacks a server before a comma")))
+                testing::AnyOf(HasSubstr("names no server"), HasSubstr("has an empty entry before a comma")))
         << text;
   }
 }

@@ -21,7 +21,8 @@ ClusterPoll::ClusterPoll(boost::asio::io_context& io, Turn& turn, const Security
               const auto* health = base::get_if<lock::Health>(&reply.reply);
               add(endpoint, base::ClusterId(health ? health->cluster : 0));
             }),
-            .gone = lifeline_.guard([this, endpoint](const std::string&) { add(endpoint, {}); }),
+            .gone =
+                lifeline_.guard([this, endpoint](const ClientConnection::Failure&) { add(endpoint, {}); }),
         });
     connection->open(endpoint);
   }

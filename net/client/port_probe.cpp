@@ -70,7 +70,7 @@ class PortProbe {
 
 std::vector<PortProbeResult> probe_ports(const std::vector<std::string>& endpoints, const Security& security,
                                          base::Duration timeout) {
-  std::vector<PortProbeResult> results(endpoints.size(), {"no answer"});
+  std::vector<PortProbeResult> results(endpoints.size(), {"no reply"});
   boost::asio::io_context io(1);
   Turn turn(io);
   std::list<PortProbe> probes;

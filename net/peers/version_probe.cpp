@@ -38,7 +38,7 @@ void VersionProbe::connect() {
       ClientConnection::Handlers{
           .connected = lifeline_.guard([this](const wire::ServerHello& hello) { on_hello(hello); }),
           .reply = lifeline_.guard([this](const wire::ServerReply& reply) { on_reply(reply.reply); }),
-          .gone = [](const std::string&) {},
+          .gone = [](const ClientConnection::Failure&) {},
       });
   connection_->open(endpoint_);
   retry_.start(timeout_, [this] { connect(); });

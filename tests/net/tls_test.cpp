@@ -107,7 +107,8 @@ class Tls : public testing::Test {
         net::ClientConnection::Handlers{
             .connected = [call = call.get()](const wire::ServerHello&) { call->connected = true; },
             .reply = [](const wire::ServerReply&) {},
-            .gone = [call = call.get()](const std::string& why) { call->ended = why; }});
+            .gone = [call = call.get()](
+                        const ClientConnection::Failure& failure) { call->ended = failure.why; }});
     call->connection->open(endpoint);
     EXPECT_TRUE(run_until([&] { return call->connected || call->ended; }));
     return call;

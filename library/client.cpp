@@ -28,11 +28,9 @@ T usable(base::Result<T> result, const std::string& what = "") {
 std::vector<std::string> endpoints_of(const ClientOptions& options) {
   const auto text = given_or(options.endpoints, "LOCKD_ENDPOINTS");
   if (text.empty())
-    throw std::invalid_argument("lockd: no cluster: set LOCKD_ENDPOINTS=HOST:PORT,... or give endpoints");
-  std::vector<std::string> endpoints;
-  for (const auto& endpoint : usable(net::parse_client_endpoints(text), "endpoints: "))
-    endpoints.push_back(net::to_string(endpoint));
-  return endpoints;
+    throw std::invalid_argument("lockd: no cluster: set ClientOptions::endpoints or LOCKD_ENDPOINTS");
+  return usable(net::normalize_client_endpoints(text),
+                options.endpoints.empty() ? "LOCKD_ENDPOINTS: " : "endpoints: ");
 }
 
 std::shared_ptr<ClientThread> make_thread(const ClientOptions& options) {
@@ -40,7 +38,7 @@ std::shared_ptr<ClientThread> make_thread(const ClientOptions& options) {
   const auto lease_min = lock::Limits().ttl_min;
   if (options.lease < lease_min) {
     throw std::invalid_argument("lockd: a lease of " + std::to_string(options.lease.count()) +
-                                "ms is too short: give at least " + std::to_string(lease_min.count()) + "ms");
+                                "ms is too short; use at least " + std::to_string(lease_min.count()) + "ms");
   }
   const net::ClientFiles files{given_or(options.certificate, "LOCKD_CERT"),
                                given_or(options.key, "LOCKD_KEY"), given_or(options.authorities, "LOCKD_CA"),

@@ -82,14 +82,14 @@ void ClientThread::acquire(std::string name, LockOptions options, Refusal* refus
   const auto request =
       std::make_shared<Request>(Request{std::move(name), std::move(options), refusal, std::move(done)});
   if (!post([this, request] { begin(request); }))
-    request->done(NotAcquired{Reason::refused, request->name + ": the client has ended"});
+    request->done(NotAcquired{Reason::refused, request->name + ": the client is closed"});
 }
 
 void ClientThread::begin(const RequestPtr& request) {
   const auto refuse = [&](const std::string& why) {
     request->done(NotAcquired{Reason::refused, request->name + ": " + why});
   };
-  if (is_closing_) return refuse("the client has ended");
+  if (is_closing_) return refuse("the client is closed");
   if (const auto checked = lock::check_name(request->name); !checked) {
     report_refusal(checked.failure(), request->refusal);
     return refuse(checked.error());
@@ -97,7 +97,7 @@ void ClientThread::begin(const RequestPtr& request) {
   const auto is_requested = [&](const auto& other) { return other->name == request->name; };
   const auto is_held = [&](const auto& hold) { return hold->name == request->name && !hold->is_released; };
   if (std::ranges::any_of(requests_, is_requested) || std::ranges::any_of(holds_, is_held)) {
-    return refuse("this client holds it or asks for it already; another thread takes a client of its own");
+    return refuse("this client already holds or has requested the lock; use one client per thread");
   }
   requests_.insert(request);
   request->started = net::now();
@@ -127,7 +127,7 @@ Outcome ClientThread::outcome_of(const Request& request, const client::Finished&
     return failure(Reason::refused, refused.text());
   };
   const auto unexpected = [&](const char* kind) {
-    return failure(Reason::refused, std::string("the answer does not belong to the question: ") + kind);
+    return failure(Reason::refused, std::string("unexpected reply from the server: ") + kind);
   };
   return base::visit(
       base::Overload{
@@ -146,16 +146,16 @@ Outcome ClientThread::outcome_of(const Request& request, const client::Finished&
             std::string cycle;
             for (const auto& [who, waits_for] : deadlock.cycle)
               cycle += (cycle.empty() ? "" : ", ") + who + " waits for " + waits_for;
-            return failure(Reason::deadlock, "waiting would never end: " + cycle);
+            return failure(Reason::deadlock, "deadlock: " + cycle);
           },
           [&](const lock::SessionExpired&) {
             return failure(Reason::no_answer,
-                           "the servers have heard nothing of this client for the length of its lease");
+                           "the session expired: no renewal reached the servers within the lease");
           },
           [&](client::Unknown) -> Outcome {
             return OutcomeUnknown{request.name +
-                                  ": whether it was acquired is unknown: the cluster was lost "
-                                  "while asking; a lock that nobody uses ends with its lease"};
+                                  ": outcome unknown: the connection was lost during the request; "
+                                  "if the lock was granted, it expires with its lease"};
           },
           // The library never requests the queueing that lets a later request supersede an earlier one.
           [&](const lock::Superseded& superseded) { return unexpected(name_of(lock::Reply(superseded))); },
@@ -167,7 +167,7 @@ Outcome ClientThread::outcome_of(const Request& request, const client::Finished&
 NotAcquired ClientThread::timed_out(const Request& request, const std::optional<lock::Held>& held) const {
   const auto within = " within " + format_millis(net::now() - request.started);
   if (!has_live_session() && !mismatch_.empty()) return {Reason::refused, request.name + ": " + mismatch_};
-  if (!has_live_session()) return {Reason::no_answer, request.name + ": no server answered" + within};
+  if (!has_live_session()) return {Reason::no_answer, request.name + ": no server replied" + within};
   const auto holder = held && !held->holder.empty() ? ": held by " + held->holder : "";
   return {Reason::held, request.name + " was not acquired" + within + holder};
 }
@@ -233,7 +233,7 @@ void ClientThread::check() {
     if (!until && hold->is_released) {
       finish_release(hold);
     } else if (!until) {
-      lose(*hold, "its lease has ended: no server answered for so long");
+      lose(*hold, "the lease expired: no server replied in time");
     } else if (hold->lease_deadline != 0) {
       hold->lease_deadline = until->since_origin.count();
     }

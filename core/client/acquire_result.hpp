@@ -10,7 +10,8 @@ namespace client {
 
 // The lock has no holder, but the servers grant it to no client yet.
 struct Blocked {
-  static constexpr const char* kMessage = "nobody gets it yet, after an unclean end, a break or a recovery";
+  static constexpr const char* kMessage =
+      "temporarily blocked after an unclean release, a break or a recovery";
 };
 // The timeout passed or the caller gave up, and the request was certainly not granted.
 struct WaitExpired {

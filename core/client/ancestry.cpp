@@ -1,7 +1,6 @@
 #include "core/client/ancestry.hpp"
 
-#include <charconv>
-
+#include "core/base/hex.hpp"
 #include "core/base/parse_integer.hpp"
 
 namespace client {
@@ -12,11 +11,6 @@ std::string_view take_until(std::string_view& text, char end) {
   const auto part = text.substr(0, at);
   text = at == std::string_view::npos ? std::string_view() : text.substr(at + 1);
   return part;
-}
-
-std::string in_hex(base::ClusterId cluster) {
-  char text[16];
-  return {text, std::to_chars(text, text + sizeof text, cluster.value, 16).ptr};
 }
 
 }  // namespace
@@ -49,7 +43,7 @@ std::string to_text(const AncestryMap& ancestries) {
     for (const auto session : ancestry.sessions) list += "," + std::to_string(session.value);
     for (const auto token : ancestry.tokens) list += ",t" + std::to_string(token.value);
     if (!cluster || list.empty()) continue;
-    text += (text.empty() ? "" : " ") + in_hex(cluster) + "=" + list.substr(1);
+    text += (text.empty() ? "" : " ") + base::hex(cluster.value) + "=" + list.substr(1);
   }
   return text;
 }

@@ -21,8 +21,8 @@ std::optional<std::string> describe_mismatch(const std::vector<EndpointCluster>&
     separator = "; ";
   }
   return line +
-         ". Give the endpoints of one; a server that was bootstrapped alone by mistake comes back with an "
-         "empty folder, by lockd --join";
+         "; list the endpoints of one cluster only. If a server was bootstrapped alone by mistake, empty its "
+         "data directory and start it with lockd --join";
 }
 
 // Two kinds of server are exempt. Version 0.1.0 does not report its cluster, and the client itself checks the
@@ -85,10 +85,10 @@ std::string ClusterIdCheck::mismatch_message() const {
     servers.push_back({endpoint, cluster.value_or(base::ClusterId())});
   if (auto mismatch = describe_mismatch(servers)) return *mismatch;
   const auto reached = std::ranges::find(servers, connected_.cluster, &EndpointCluster::cluster);
-  return "of the endpoints only " + reached->endpoint +
-         " answers, and its cluster has never had another server. Are the others down? Give its endpoint "
-         "alone where it is the only one; where it was bootstrapped by mistake, stop it, empty its folder "
-         "and start it with --join";
+  return "only the endpoint " + reached->endpoint +
+         " replies, and its cluster has never had another server; check whether the others are down. If it "
+         "is the only server, list only its endpoint. If it was bootstrapped by mistake, stop it, empty its "
+         "data directory and start it with lockd --join";
 }
 
 }  // namespace client

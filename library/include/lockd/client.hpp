@@ -14,10 +14,11 @@ namespace lockd {
 class ClientThread;
 struct Hold;
 
-// These options locate the cluster and authenticate this program. An empty option gets lockctl's default:
-// LOCKD_ENDPOINTS and the other variables, and for certificates also ~/.config/lockd.
+// These options locate the cluster and authenticate this program. An empty option is taken from
+// LOCKD_ENDPOINTS or lockctl's other variables, and certificates also from ~/.config/lockd. The library does
+// not read lockctl.toml.
 struct ClientOptions {
-  std::string endpoints = {};        // HOST:PORT,... or unix:/PATH
+  std::string endpoints = {};        // HOST[:PORT],... or unix:/PATH; the default port is 7101
   std::string certificate = {};      // a PEM file or PEM text: this program's certificate
   std::string key = {};              // a PEM file or PEM text: its private key
   std::string authorities = {};      // a PEM file or PEM text: the CA of the servers; `none` turns TLS off

@@ -55,7 +55,7 @@ base::Result<std::uint64_t> parse_token(std::string_view text) {
   const auto token = base::parse_integer<std::uint64_t>(text).value_or(0);
   if (token == 0 || token >= kEnd) {
     return base::Error{"'" + std::string(text) +
-                       "' is not a token: give the number that `lockctl acquire` printed"};
+                       "' is not a fencing token; use the number that `lockctl acquire` printed"};
   }
   return token;
 }

@@ -18,10 +18,10 @@ base::Result<KillPlan> kill_plan(base::Duration ttl, std::optional<base::Duratio
   const auto shortest = by_hold ? *max_hold : ttl;
   const base::Duration wanted = kill_after.value_or(std::min<base::Duration>(5s, shortest / 3));
   if (wanted >= shortest / 2) {
-    return base::Error{"-k " + base::format_duration(wanted) + " is half of the " +
-                       (by_hold ? "longest hold (--max-hold " : "lease (-t ") +
+    return base::Error{"-k " + base::format_duration(wanted) + " is at least half of the " +
+                       (by_hold ? "hold limit (--max-hold " : "lease (-t ") +
                        base::format_duration(shortest) +
-                       ") or more: a command would hardly run before it is told to end; give less than " +
+                       "), so the command would be stopped too early; use less than " +
                        base::format_duration(shortest / 2)};
   }
   const auto least = std::min<base::Duration>(250ms, shortest / 10);

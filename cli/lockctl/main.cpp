@@ -15,7 +15,8 @@ namespace {
 int carry_out(const lockctl::Invocation& invocation) {
   if (invocation.global.output == lockctl::Output::json) lockctl::print_errors_as_json();
   if (const auto& file = invocation.global.history; !file.empty()) {
-    if (const auto begun = lockctl::begin_history(file); !begun) return lockctl::fail(begun.failure());
+    const auto begun = lockctl::begin_history(file, invocation.global.origin_of("history").name);
+    if (!begun) return lockctl::fail(begun.failure());
   }
   return lockctl::check_printed(invocation.action());
 }
@@ -28,8 +29,8 @@ int carry_out(int argc, char** argv) {
                          lockctl::print(help.text);
                          return lockctl::check_printed(cli::kYes);
                        },
-                       [&](const lockctl::InvalidUsage& usage) {
-                         if (lockctl::asks_for_json(argc, argv)) lockctl::print_errors_as_json();
+                       [](const lockctl::InvalidUsage& usage) {
+                         if (usage.as_json) lockctl::print_errors_as_json();
                          lockctl::print_error(usage.message, cli::kUsage);
                          return usage.code;
                        }},
@@ -37,7 +38,7 @@ int carry_out(int argc, char** argv) {
   } catch (const lockctl::ClusterMismatch& mixture) {
     return lockctl::fail(mixture.why, cli::kMixture);
   } catch (const std::exception& bug) {
-    return lockctl::fail(std::string("stopped by a bug of its own, please report it: ") + bug.what());
+    return lockctl::fail(std::string("internal error (please report this bug): ") + bug.what());
   }
 }
 

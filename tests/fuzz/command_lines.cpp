@@ -1,9 +1,9 @@
 // Fuzzes the command lines of lockd and lockctl, and lockd's configuration file. No command is executed.
 #include <cstdio>
 
+#include "cli/common/config_text.hpp"
 #include "cli/lockctl/args/command_line.hpp"
 #include "cli/lockctl/verbs.hpp"
-#include "cli/common/config_text.hpp"
 #include "cli/lockd/options.hpp"
 #include "tests/fuzz/targets.hpp"
 
@@ -55,10 +55,10 @@ Inputs config_samples() {
 }
 
 bool lockctl_arguments(std::string_view bytes) {
-  // `@PATH` reads a file, and `-` reads standard input.
+  // `@PATH` and --config read a file, and `-` reads standard input.
   static const bool has_no_input = std::freopen("/dev/null", "r", stdin) != nullptr;
   CHECK(has_no_input);
-  if (bytes.find('@') != bytes.npos) return false;
+  if (bytes.find('@') != bytes.npos || bytes.find("--config") != bytes.npos) return false;
   static const auto verbs = lockctl::all_verbs();
   auto arguments = split("lockctl " + std::string(bytes), ' ');
   auto argv = argv_of(arguments);
@@ -71,7 +71,8 @@ bool lockctl_arguments(std::string_view bytes) {
 Inputs lockctl_samples() {
   return split(
       "--ns team --timeout 5s --output json -q run -t 60s -k 10s -w 2m -E 0 a,b:s -- true|"
-      "run --any 2/gpu* -- true|run -S 3 --queue newest a -c true|run --redis-key k -- true|"
+      "run -nq a -ojson sh -c true|help kv get|run --any 2/gpu* -- true|run -S 3 --queue newest a -c "
+      "true|run --redis-key k -- true|"
       "once --every monday --zone UTC --retries 5 --on-fail next --input-hash h j -- true|elect a -- true|"
       "acquire -t 1h a|renew a --token 41 -t 10m|break a --token 41 --reason r --now|fence f --token 41 -- "
       "true|"

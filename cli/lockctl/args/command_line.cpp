@@ -3,10 +3,14 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cstdlib>
+#include <filesystem>
 
 #include "cli/common/environment.hpp"
 #include "cli/common/exit_code.hpp"
-#include "cli/lockctl/args/declared_verbs.hpp"
+#include "cli/lockctl/args/global_flags.hpp"
+#include "cli/lockctl/args/guesses.hpp"
+#include "cli/lockctl/args/help.hpp"
+#include "cli/lockctl/args/scan.hpp"
 #include "cli/lockctl/args/usage_text.hpp"
 #include "cli/lockctl/args/values.hpp"
 
@@ -17,18 +21,6 @@ const CLI::App* innermost(const CLI::App& app) {
   const auto* at = &app;
   while (!at->get_subcommands().empty()) at = at->get_subcommands().front();
   return at;
-}
-
-// Returns where to store the command after `--` if the first verb on the line runs a command, else nullptr.
-std::vector<std::string>* command_arguments(const CLI::App& app, const DeclaredVerbs& declared,
-                                            const std::vector<std::string>& arguments) {
-  const auto verbs = app.get_subcommands([](const CLI::App*) { return true; });
-  for (const auto& argument : arguments) {
-    if (argument == "--") return nullptr;
-    const auto verb = std::ranges::find(verbs, argument, &CLI::App::get_name);
-    if (verb != verbs.end()) return declared.at(*verb).command;
-  }
-  return nullptr;
 }
 
 // An environment file with Windows line endings leaves a carriage return in each variable.
@@ -61,83 +53,75 @@ std::vector<std::string> reversed(std::vector<std::string> result) {
   return result;
 }
 
-base::Variant<Invocation, HelpText, InvalidUsage> read_flags(const DeclaredVerb& verb,
-                                                             const GlobalFlags& flags, int usage_code) {
-  try {
-    auto forms = std::vector<std::string>{"text", "json"};
-    if (verb.has_result_line) forms.emplace_back("result");
-    const auto global = flags.read(forms);
-    return Invocation{global, verb.read(global)};
-  } catch (const UsageError& error) {
-    return InvalidUsage{error.what(), usage_code};
-  }
+using CommandLine = base::Variant<Invocation, HelpText, InvalidUsage>;
+
+Invocation invocation_of(const DeclaredVerb& verb, const GlobalFlags& flags) {
+  auto formats = std::vector<std::string>{"text", "json"};
+  if (verb.has_result_line) formats.emplace_back("result");
+  const auto global = verb.ignores_settings ? Global() : flags.read(formats);
+  auto action = verb.read(global);
+  return {global, std::move(action)};
 }
 
-base::Variant<Invocation, HelpText, InvalidUsage> read_as(const std::vector<Verb>& verbs,
-                                                          std::vector<std::string> arguments,
-                                                          bool& is_understood) {
-  GlobalFlags global;
-  CLI::App app(usage::kAbout, "lockctl");
-  app.footer(usage::kTop)->require_subcommand(1)->allow_extras();
-  global.describe(app);
-  const auto declared = declare_verbs(app, verbs);
-  drop_carriage_returns(app);
-  if (arguments.empty()) return InvalidUsage{"which verb? `lockctl --help` tells them", cli::kUsage};
-  // The arguments of the command are never parsed as lockctl's flags.
-  auto* command = command_arguments(app, declared, arguments);
-  const int code = command ? int{cli::kFailed} : int{cli::kUsage};
-  const auto dashes = std::ranges::find(arguments, "--");
-  if (command && dashes != arguments.end()) {
-    command->assign(dashes + 1, arguments.end());
-    arguments.erase(dashes, arguments.end());
-  }
+// Throws UsageError.
+CommandLine parse_scanned(CLI::App& app, const GlobalFlags& global, const std::vector<Verb>& verbs,
+                          const Scan& scan) {
   std::string problem;
   try {
-    app.parse(reversed(with_empty_values(arguments)));
+    app.parse(reversed(with_empty_values(scan.own)));
   } catch (const CLI::CallForHelp&) {
-    return HelpText{usage::help(*innermost(app), declared)};
+    return HelpText{help_text(*innermost(app), scan.declared)};
   } catch (const CLI::CallForVersion&) {
-    return HelpText{"lockctl " LOCKD_VERSION "\n"};
+    return HelpText{kVersionLine};
   } catch (const CLI::ParseError& error) {
     problem = usage::reworded(error.what(), *innermost(app));
   }
+  if (const auto& unknown = scan.unknown_verb)
+    throw UsageError(usage::unknown_verb(verbs, *unknown->parent, unknown->word));
+  if (scan.has_flock_close) throw UsageError("-o takes text or json; " + *hint_for_flag("-o", true));
   const auto& sub = *innermost(app);
   auto extra = app.remaining(true);
   std::erase(extra, "--");  // it only marks the end of the flags
-  if (!extra.empty()) return InvalidUsage{usage::unknown_argument(sub, declared, extra.front()), code};
-  if (const auto empty = usage::empty_value(sub); !empty.empty()) return InvalidUsage{empty, code};
-  if (!problem.empty())
-    return InvalidUsage{problem + "; `lockctl " + usage::help_of(sub) + "` shows how", code};
-  is_understood = true;
-  return read_flags(declared.at(&sub), global, code);
+  if (!extra.empty()) throw UsageError(usage::unknown_argument(sub, scan.declared, extra.front()));
+  if (const auto empty = usage::empty_value(sub); !empty.empty()) throw UsageError(empty);
+  if (!problem.empty()) throw UsageError(problem);
+  const auto& verb = scan.declared.at(&sub);
+  if (verb.command) *verb.command = scan.command;
+  return invocation_of(verb, global);
+}
+
+// Finds the output format for the error about an invalid command line.
+bool asks_for_json(const Scan& scan) {
+  const auto given = scan.output.value_or(cli::environment("LOCKD_OUTPUT"));
+  if (!given.empty()) return given == "json";
+  const auto named = scan.config.value_or(cli::environment("LOCKCTL_CONFIG"));
+  // A pipe may have been read already, and opening it again would block.
+  if (std::error_code error; !named.empty() && !std::filesystem::is_regular_file(named, error)) return false;
+  try {
+    for (const auto& file : read_config_files(named, "").files) {
+      if (const auto found = file.find("output"); found != file.end()) return found->second.text == "json";
+    }
+  } catch (const UsageError&) {
+    return false;
+  }
+  return false;
 }
 
 }  // namespace
 
-// For a fast start, only the named verb is declared at first. Errors and help are produced by a second pass
-// with all verbs.
-base::Variant<Invocation, HelpText, InvalidUsage> read_command_line(const std::vector<Verb>& verbs, int argc,
-                                                                    char** argv) {
-  const std::vector<std::string> arguments(argv + 1, argv + argc);
-  const auto named = std::ranges::find_first_of(arguments, verbs, {}, {}, &Verb::name);
-  bool is_understood = false;
-  if (named != arguments.end()) {
-    auto invocation = read_as({*std::ranges::find(verbs, *named, &Verb::name)}, arguments, is_understood);
-    // Input that a flag has consumed, such as standard input, cannot be read again.
-    if (is_understood) return invocation;
+CommandLine read_command_line(const std::vector<Verb>& verbs, int argc, char** argv) {
+  CLI::App app("", "lockctl");
+  app.require_subcommand(1)->allow_extras()->set_help_flag("-h,--help", "Print this help and exit");
+  GlobalFlags global(app);
+  const auto scan = scan_arguments(app, verbs, {argv + 1, argv + argc});
+  drop_carriage_returns(app);
+  try {
+    return parse_scanned(app, global, verbs, scan);
+  } catch (const UsageError& error) {
+    // The exit code 2 could be the command's own.
+    const bool runs_command = scan.verb != &app && scan.declared.at(scan.verb).command;
+    return InvalidUsage{error.what(), runs_command ? cli::kFailed : cli::kUsage, asks_for_json(scan)};
   }
-  return read_as(verbs, arguments, is_understood);
-}
-
-bool asks_for_json(int argc, char** argv) {
-  constexpr std::string_view kJoined = "--output=";
-  std::string output = cli::environment("LOCKD_OUTPUT");
-  for (int i = 1; i < argc && std::string_view(argv[i]) != "--"; ++i) {
-    const std::string_view argument = argv[i];
-    if (argument.starts_with(kJoined)) output = argument.substr(kJoined.size());
-    if (argument == "--output" && i + 1 < argc) output = argv[i + 1];
-  }
-  return output == "json";
 }
 
 }  // namespace lockctl

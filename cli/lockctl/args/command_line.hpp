@@ -1,4 +1,4 @@
-// Parses the command line and the environment into an action.
+// Parses the command line, the environment and the configuration files into an action.
 #pragma once
 
 #include <string>
@@ -21,12 +21,10 @@ struct HelpText {
 struct InvalidUsage {
   std::string message;
   int code;
+  bool as_json;  // the error is to be printed as JSON
 };
 
 base::Variant<Invocation, HelpText, InvalidUsage> read_command_line(const std::vector<Verb>& verbs, int argc,
                                                                     char** argv);
-
-// Finds the output format in a command line that could not be parsed.
-bool asks_for_json(int argc, char** argv);
 
 }  // namespace lockctl

@@ -13,7 +13,8 @@ namespace {
 
 void check_content_size(const std::string& flag, const std::string& content) {
   const auto most = lock::widest_limits(lock::Limits()).value_bytes;
-  if (content.size() > most) throw UsageError(flag + ": too many bytes: at most " + std::to_string(most));
+  if (content.size() > most)
+    throw UsageError(flag + ": the value is too large; the limit is " + std::to_string(most) + " bytes");
 }
 
 // Uses read(2), because a stream reports a read error as end of file.
@@ -32,7 +33,7 @@ std::string read_all(int fd, const std::string& flag, const std::string& what) {
 std::string content_of(const std::string& flag, const std::string& given) {
   if (given == "-") return read_all(STDIN_FILENO, flag, "standard input");
   if (!given.starts_with('@')) return given;
-  const auto what = "the file '" + given.substr(1) + "'";
+  const auto what = "file '" + given.substr(1) + "'";
   const int fd = ::open(given.substr(1).c_str(), O_RDONLY | O_CLOEXEC);
   if (fd < 0) throw UsageError(flag + ": cannot read " + what + ": " + std::strerror(errno));
   try {

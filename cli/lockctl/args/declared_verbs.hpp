@@ -16,14 +16,19 @@ namespace lockctl {
 struct DeclaredVerb {
   std::string name;  // `run`, `dev up`
   ReadFlags read;
-  // Receives the arguments after `--`; nullptr if the verb runs no command.
+  // Receives the user's command; nullptr if the verb runs no command.
   std::vector<std::string>* command;
+  std::vector<const CLI::Option*> replace_operand;  // flags that stand for the operand, such as --any
   bool names_lock;
   bool has_result_line;
+  bool ignores_settings;
 };
 // The entries own the variables that flags are parsed into, so they must live until `app` has parsed.
 using DeclaredVerbs = std::map<const CLI::App*, DeclaredVerb>;
 
 DeclaredVerbs declare_verbs(CLI::App& app, const std::vector<Verb>& verbs);
+
+// Returns the subcommand with this name or alias, or nullptr.
+const CLI::App* subcommand_named(const CLI::App& parent, const std::string& word);
 
 }  // namespace lockctl

@@ -1,6 +1,7 @@
 #include "cli/lockctl/args/flags.hpp"
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 
@@ -38,9 +39,8 @@ template void Flags::optional_operand(const char*, std::vector<std::string>&, co
 void Flags::operand_unless(const std::vector<const char*>& flags, const char* name, std::string& value,
                            const char* about) {
   const auto* operand = verb_.add_option(name, value, about);
-  std::vector<const CLI::Option*> instead;
-  for (const char* flag : flags) instead.push_back(verb_.get_option(flag));
-  verb_.callback([operand, instead] {
+  for (const char* flag : flags) replace_operand_.push_back(verb_.get_option(flag));
+  verb_.callback([operand, instead = replace_operand_] {
     auto given = operand->count();
     for (const auto* option : instead) given += option->count();
     if (given == 0) throw CLI::RequiredError(operand->get_name(true));
@@ -49,6 +49,10 @@ void Flags::operand_unless(const std::vector<const char*>& flags, const char* na
 
 void Flags::command(std::vector<std::string>& arguments) {
   command_ = &arguments;
+}
+
+bool is_on_command_line(const CLI::App& app, const CLI::Option& option) {
+  return std::ranges::count(app.parse_order(), &option) > 0;
 }
 
 }  // namespace lockctl

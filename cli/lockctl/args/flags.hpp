@@ -8,7 +8,8 @@
 
 namespace CLI {
 class App;
-}
+class Option;
+}  // namespace CLI
 
 namespace lockctl {
 
@@ -36,16 +37,22 @@ class Flags {
   // Declares an operand that is required unless one of the previously declared `flags` is given.
   void operand_unless(const std::vector<const char*>& flags, const char* name, std::string& value,
                       const char* about);
-  // Declares the command after `--`, whose arguments are not parsed as flags.
+  // Declares the user's command, which follows `--` or the operand. Its arguments are not parsed as flags.
   void command(std::vector<std::string>& arguments);
 
   // Returns the variable for that command, or nullptr if the verb runs none.
   std::vector<std::string>* command_arguments() const { return command_; }
+  // Returns the flags that were passed to operand_unless().
+  const std::vector<const CLI::Option*>& replace_operand() const { return replace_operand_; }
 
  private:
   CLI::App& verb_;
   const char* section_ = "Options";
   std::vector<std::string>* command_ = nullptr;
+  std::vector<const CLI::Option*> replace_operand_;
 };
+
+// Returns false if the option of `app` was not given, or only by its environment variable.
+bool is_on_command_line(const CLI::App& app, const CLI::Option& option);
 
 }  // namespace lockctl

@@ -1,19 +1,23 @@
-// The flags that all verbs accept.
+// The settings that all subcommands share.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
 #include "core/base/time.hpp"
 #include "net/tls/client_security.hpp"
 
-namespace CLI {
-class App;
-}
-
 namespace lockctl {
 
 enum class Output { text, json, result };
+
+// Where the value of a setting came from.
+struct Origin {
+  enum class Kind { flag, variable, file };
+  Kind kind = Kind::flag;
+  std::string name;  // for errors: `--ns`, `LOCKD_NS` or `/etc/lockd/lockctl.toml:3: ns`
+};
 
 struct Global {
   std::string endpoints;  // as given; if empty, a local cluster is used
@@ -24,22 +28,16 @@ struct Global {
   base::Duration timeout = std::chrono::seconds(10);
   std::string history = {};  // the file that operations are appended to; may be empty
   net::ClientFiles security = {};
-  bool timeout_is_from_flag = false;  // --timeout is on the command line
+  bool timeout_is_from_flag = false;           // --timeout is on the command line
+  std::map<std::string, Origin> origins = {};  // of the settings that were given, by key
+  std::string nested_config = {};              // LOCKCTL_CONFIG for a command; empty: leave it unset
+  std::vector<std::string> unsearched = {};    // why default configuration files could not be looked for
 
+  // `key` is the name of a flag without its dashes. A setting that was not given is attributed to its flag.
+  Origin origin_of(const std::string& key) const;
   std::string full_name(const std::string& name) const;
   // Returns the name without the namespace prefix.
   std::string short_name(const std::string& full) const;
-};
-
-// The raw values from the command line or the environment.
-struct GlobalFlags {
-  std::string endpoints, ns, output = "text", timeout = "10s", history;
-  bool quiet = false, verbose = false;
-  net::ClientFiles security;
-
-  void describe(CLI::App& app);
-  // `forms` lists the valid values of --output. Throws UsageError.
-  Global read(const std::vector<std::string>& forms) const;
 };
 
 }  // namespace lockctl

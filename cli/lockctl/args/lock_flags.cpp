@@ -8,19 +8,21 @@
 namespace lockctl {
 
 const char* const kConsistencyHelp = R"(
---consistency linearizable  what was so when the answer was given; a majority must be reached
-              lease         the same, from the leader alone while a majority has just confirmed it: quicker;
-                            at risk where a machine's clock runs wrong by more than 0.05 %
-              stale         what the asked server knows, without asking anybody: it may lag behind by any
-                            time while it is cut off, so never decide by it who may work)";
+Consistency levels:
+  linearizable  The result is current. A majority of the servers must be reachable.
+  lease         The same, but faster: the leader replies alone while its lease is valid. Unsafe if
+                the rate of a server's clock is off by more than 0.05%.
+  stale         One server replies from its own state, which can be arbitrarily old while it is cut
+                off. Never use this level to decide whether a client may work.)";
 
 void declare_name(Flags& flags, std::string& name) {
-  flags.operand("NAME", name, "The lock's name, such as builds/site");
+  flags.operand("NAME", name, "Lock name, such as builds/site");
 }
 
 std::string read_name(const std::string& name, const Global& global) {
   if (name.find(',') != std::string::npos || name.ends_with(":s")) {
-    throw UsageError("'" + name + "': one name here, without `,` and `:s`; any name of a hold stands for it");
+    throw UsageError("'" + name +
+                     "': expected one lock name, without `,` or `:s`; any one name of a hold identifies it");
   }
   check_name(name, global);
   return name;
@@ -28,13 +30,14 @@ std::string read_name(const std::string& name, const Global& global) {
 
 void check_name(const std::string& name, const Global& global) {
   if (lock::is_scoped(name))
-    throw UsageError("'" + name + "' is a key, and no lock of lockctl's: see `lockctl kv --help`");
+    throw UsageError("'" + name + "' is a key, not a lock name; see `lockctl kv --help`");
   if (const auto checked = lock::check_name(global.full_name(name)); !checked)
     throw UsageError(checked.error());
 }
 
 void declare_token(Flags& flags, std::string& token) {
-  flags.value("--token", token, "T", "The hold's token");
+  flags.value("--token", token, "TOKEN",
+              "Fencing token of the hold (default: from LOCKD_HELD or LOCKD_TOKEN)");
 }
 
 lock::Token read_token(const std::string& token, const std::string& name) {
@@ -43,9 +46,9 @@ lock::Token read_token(const std::string& token, const std::string& name) {
   const auto own = token.empty() ? cli::token_held(cli::environment("LOCKD_HELD"), name) : std::nullopt;
   if (own) return lock::Token(*own);
   const auto text = token.empty() ? cli::environment("LOCKD_TOKEN") : token;
-  if (text.empty()) throw UsageError("which hold? Give --token, or set LOCKD_TOKEN");
+  if (text.empty()) throw UsageError("missing token; pass --token or set LOCKD_TOKEN");
   const auto parsed = cli::parse_token(text);
-  if (!parsed) throw UsageError("--token: " + parsed.error());
+  if (!parsed) throw UsageError((token.empty() ? "LOCKD_TOKEN: " : "--token: ") + parsed.error());
   return lock::Token(parsed.value());
 }
 
@@ -57,7 +60,7 @@ lock::Millis read_ttl(const std::string& ttl, const char* otherwise, lock::Milli
 lock::Millis read_millis(const char* flag, const std::string& text, lock::Millis least, lock::Millis most) {
   const auto length = read_duration(flag, text);
   if (length < least || length > most) {
-    throw UsageError(std::string(flag) + ": " + text + " is out of bounds: give " +
+    throw UsageError(std::string(flag) + ": " + text + " is out of range; use " +
                      base::format_duration(least) + " to " + base::format_duration(most));
   }
   return std::chrono::duration_cast<lock::Millis>(length);
@@ -66,18 +69,19 @@ lock::Millis read_millis(const char* flag, const std::string& text, lock::Millis
 void check_text(const char* flag, const std::string& text) {
   const auto most = lock::widest_limits(lock::Limits()).text_bytes;
   if (text.size() > most)
-    throw UsageError(std::string(flag) + ": at most " + std::to_string(most) + " bytes");
+    throw UsageError(std::string(flag) + ": the text is too long; the limit is " + std::to_string(most) +
+                     " bytes");
 }
 
 void ConsistencyFlags::declare(Flags& flags) {
   flags.value("--consistency", consistency, "linearizable|lease|stale",
-              "What the answer may rest on (linearizable); see below");
-  flags.toggle("--stale", stale, "The same as --consistency stale");
+              "Consistency level of the read, see below (default: linearizable)");
+  flags.toggle("--stale", stale, "Same as --consistency stale");
 }
 
 lock::Consistency ConsistencyFlags::read() const {
   if (stale && !consistency.empty() && consistency != "stale") {
-    throw UsageError("--stale and --consistency " + consistency + " contradict each other: give one of them");
+    throw UsageError("--stale cannot be combined with --consistency " + consistency);
   }
   if (stale) return lock::Consistency::stale;
   if (consistency.empty()) return lock::Consistency::linearizable;

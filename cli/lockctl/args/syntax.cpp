@@ -5,6 +5,7 @@
 #include <cctype>
 
 #include "cli/lockctl/args/declared_verbs.hpp"
+#include "cli/lockctl/args/global_flags.hpp"
 
 namespace lockctl {
 namespace {
@@ -45,7 +46,8 @@ std::vector<FlagSyntax> flags_of(const CLI::App* app) {
 void add_verbs(const CLI::App* app, const DeclaredVerbs& declared, std::vector<VerbSyntax>& verbs) {
   for (const auto* sub : app->get_subcommands([](const CLI::App*) { return true; })) {
     const auto& verb = declared.at(sub);
-    verbs.push_back({verb.name, sub->get_description(), flags_of(sub), verb.names_lock});
+    verbs.push_back({verb.name, sub->get_description(), flags_of(sub), verb.names_lock,
+                     verb.command != nullptr, sub->get_aliases()});
     add_verbs(sub, declared, verbs);
   }
 }
@@ -53,9 +55,9 @@ void add_verbs(const CLI::App* app, const DeclaredVerbs& declared, std::vector<V
 }  // namespace
 
 Syntax syntax_of(const std::vector<Verb>& verbs) {
-  GlobalFlags global;
   CLI::App app("", "lockctl");
-  global.describe(app);
+  app.set_help_flag("-h,--help", "Print this help and exit");
+  GlobalFlags global(app);
   const auto declared = declare_verbs(app, verbs);
   Syntax syntax;
   syntax.global = flags_of(&app);

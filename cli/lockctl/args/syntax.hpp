@@ -19,6 +19,8 @@ struct VerbSyntax {
   std::string about;
   std::vector<FlagSyntax> flags;
   bool names_lock = false;  // completion offers the names in use
+  bool runs_command = false;
+  std::vector<std::string> aliases = {};  // of the last word of the name
 };
 struct Syntax {
   std::vector<VerbSyntax> verbs;

@@ -1,19 +1,16 @@
-// Error messages for an invalid command line.
+// Error messages for an invalid command line. `verb` is the innermost subcommand, or the program itself.
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "cli/lockctl/args/declared_verbs.hpp"
 
 namespace lockctl::usage {
 
-extern const char* const kAbout;
-extern const char* const kTop;
-
-std::string help(const CLI::App& verb, const DeclaredVerbs& declared);
-// Returns the arguments that show the verb's help, such as `run --help`.
-std::string help_of(const CLI::App& verb);
-// Returns the message for an argument that `verb`, the innermost verb, does not accept.
+// Returns the message for a `word` that is no subcommand of `verb`. `verbs` are all of the program's.
+std::string unknown_verb(const std::vector<Verb>& verbs, const CLI::App& verb, const std::string& word);
+// Returns the message for an argument that `verb` does not accept.
 std::string unknown_argument(const CLI::App& verb, const DeclaredVerbs& declared,
                              const std::string& argument);
 // Returns the message for the first option with an empty value, or "" if there is none. Such a value usually

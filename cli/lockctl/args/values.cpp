@@ -21,13 +21,13 @@ std::optional<base::Duration> read_maybe_duration(const std::string& flag, const
 std::string read_one_of(const std::string& flag, const std::string& text,
                         const std::vector<std::string>& valid) {
   if (std::ranges::find(valid, text) != valid.end()) return text;
-  throw UsageError(flag + ": '" + text + "' is not offered" + cli::did_you_mean(text, valid));
+  throw UsageError(flag + ": '" + text + "' is not valid" + cli::did_you_mean(text, valid));
 }
 
 base::NodeId read_server_id(const std::string& text) {
   const auto id = base::parse_integer<std::uint64_t>(text).value_or(0);
   if (id == 0)
-    throw UsageError("'" + text + "' is not the id of a server: `lockctl members` lists them");
+    throw UsageError("'" + text + "' is not a server id; `lockctl members` lists the ids");
   return base::NodeId(id);
 }
 

@@ -36,8 +36,8 @@ template <class T>
 T read_number(const std::string& flag, const std::string& text, T least, T most) {
   const auto value = read_number<T>(flag, text);
   if (value < least || value > most) {
-    throw UsageError(flag + ": give " + std::to_string(least) + " to " + std::to_string(most) + ", not " +
-                     text);
+    throw UsageError(flag + ": " + text + " is out of range; use " + std::to_string(least) + " to " +
+                     std::to_string(most));
   }
   return value;
 }

@@ -25,6 +25,8 @@ struct Verb {
   bool names_lock = false;                        // completion offers the names in use
   bool has_result_line = false;                   // supports --output result
   std::vector<std::string> aliases = {};          // other names, such as `del` for `rm`
+  bool ignores_settings = false;                  // works even if a variable or configuration file is invalid
+  const char* group = "Commands";                 // the heading in the help of the parent
 };
 
 // Implements Verb::declare for a struct of flags with these methods:

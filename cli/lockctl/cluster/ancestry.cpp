@@ -4,9 +4,9 @@
 
 #include "cli/common/environment.hpp"
 #include "cli/common/held.hpp"
-#include "cli/common/join.hpp"
 #include "cli/lockctl/cluster/announced_holds.hpp"
 #include "core/base/parse_integer.hpp"
+#include "net/dns/endpoint.hpp"
 
 namespace lockctl {
 namespace {
@@ -21,7 +21,8 @@ std::vector<lock::SessionId> parent_without_cluster(const std::vector<std::strin
   const bool is_listed = std::ranges::any_of(ancestries, [&](const auto& entry) {
     return std::ranges::find(entry.second.sessions, parent) != entry.second.sessions.end();
   });
-  if (!parent || is_listed || cli::join(endpoints, ",") != cli::environment("LOCKD_ENDPOINTS")) return {};
+  const auto inherited = net::normalize_client_endpoints(cli::environment("LOCKD_ENDPOINTS"));
+  if (!parent || is_listed || !inherited || inherited.value() != endpoints) return {};
   return {parent};
 }
 

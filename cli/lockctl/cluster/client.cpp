@@ -2,6 +2,7 @@
 
 #include <boost/asio/io_context.hpp>
 
+#include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/security.hpp"
 #include "cli/lockctl/cluster/user_cache.hpp"
 
@@ -46,6 +47,7 @@ ClusterClient::ClusterClient(std::vector<std::string> endpoints, lock::Millis se
       ancestry_(ancestry_of_this_process(endpoints_)),
       driver_(*io_, nested_config_of(endpoints_, session_ttl, doing, ancestry_, shown), security()) {
   driver_.on_mismatch(throw_mismatch);
+  driver_.on_incompatible(report_incompatible);
   locations_ = driver_.locations();
 }
 

@@ -1,6 +1,7 @@
 #include "cli/lockctl/cluster/dev_cluster.hpp"
 
 #include <cerrno>
+#include <cstring>
 #include <fcntl.h>
 #include <filesystem>
 #include <fstream>
@@ -92,8 +93,8 @@ base::Result<std::optional<DevCluster>> load_dev_cluster(const std::string& fold
     if (!cluster.servers.empty()) return std::optional(cluster);
   } catch (const nlohmann::json::exception&) {
   }
-  return base::Error{file_of(folder).string() + " is damaged: remove the folder " + folder +
-                     ", after ending its servers"};
+  return base::Error{file_of(folder).string() + " is damaged; stop the servers of that cluster and delete " +
+                     folder};
 }
 
 std::string dev_folder_of(const std::string& folder) {
@@ -104,8 +105,8 @@ base::Result<DevCluster> existing_dev_cluster(const std::string& folder) {
   const auto found = folder.empty() ? find_dev_cluster() : load_dev_cluster(dev_folder_of(folder));
   if (!found) return found.failure();
   if (!found.value()) {
-    return base::Error{"no local cluster in " + (folder.empty() ? "this folder or above" : folder) +
-                       ": start one with `lockctl dev up`"};
+    return base::Error{"no local cluster in " + (folder.empty() ? "this directory or above" : folder) +
+                       "; start one with `lockctl dev up`"};
   }
   return *found.value();
 }
@@ -143,7 +144,8 @@ base::Status save_dev_cluster(const DevCluster& cluster) {
   file.close();
   std::error_code error;
   if (file) fs::rename(next, path, error);
-  if (!file || error) return base::Error{"cannot write " + path.string()};
+  if (!file || error) return base::Error{"cannot write " + path.string() + ": " +
+                                         (error ? error.message() : std::strerror(errno))};
   return base::Done{};
 }
 

@@ -1,10 +1,12 @@
 #include "cli/lockctl/cluster/endpoints.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "cli/common/join.hpp"
 #include "cli/lockctl/cluster/dev_cluster.hpp"
 #include "cli/lockctl/cluster/security.hpp"
+#include "cli/lockctl/output/diagnostics.hpp"
 #include "core/base/duration.hpp"
 #include "net/client/port_probe.hpp"
 #include "net/dns/endpoint.hpp"
@@ -14,41 +16,68 @@ namespace {
 
 constexpr base::Duration kProbeTimeout = std::chrono::milliseconds(300);
 
+// With a timeout this short, the final error gives the same reason soon enough.
+constexpr base::Duration kShortTimeout = std::chrono::seconds(2);
+
+// Whether report_incompatible() prints. find_endpoints() sets it.
+bool reports_incompatible = false;
+
 // Returns whether the endpoints belong to the local cluster of `lockctl dev up`, as when a locked command
 // inherits them in LOCKD_ENDPOINTS. That cluster listens only on loopback.
-bool is_local_cluster(const std::vector<std::string>& endpoints) {
-  const auto local = find_dev_cluster();
-  if (!local || !local.value()) return false;
-  const auto its = local.value()->endpoints();
+bool is_local_cluster(const DevCluster& local, const std::vector<std::string>& endpoints) {
+  const auto its = local.endpoints();
   return std::ranges::all_of(endpoints, [&](const std::string& endpoint) {
     return endpoint.starts_with("127.0.0.1:") && std::ranges::find(its, endpoint) != its.end();
   });
 }
 
+base::Error no_cluster(const Global& global) {
+  const auto notes = cli::join(global.unsearched, "; ");
+  return {
+      "no cluster is configured" + (notes.empty() ? "" : " (" + notes + ")") +
+      "; pass --endpoints HOST[:PORT],..., set LOCKD_ENDPOINTS, set endpoints in /etc/lockd/lockctl.toml, "
+      "or start a local cluster with `lockctl dev up`"};
+}
+
 }  // namespace
 
+std::optional<std::string> dev_cluster_conflict(const Global& global, const DevCluster& local) {
+  const auto origin = global.origin_of("endpoints");
+  if (origin.kind != Origin::Kind::file) return std::nullopt;
+  const auto endpoints = net::normalize_client_endpoints(global.endpoints);
+  if (endpoints && is_local_cluster(local, endpoints.value())) return std::nullopt;
+  return origin.name + ": this names one cluster, and `lockctl dev up` has started another in " +
+         local.folder +
+         "; choose with --endpoints or LOCKD_ENDPOINTS, or set LOCKCTL_CONFIG=none to use the local one";
+}
+
 base::Result<std::vector<std::string>> find_endpoints(const Global& global) {
+  reports_incompatible = !global.quiet && global.timeout > kShortTimeout;
+  const auto local = find_dev_cluster();
+  const auto origin = global.origin_of("endpoints");
+  const bool is_explicit = !global.endpoints.empty() && origin.kind != Origin::Kind::file;
+  if (!local && !is_explicit) return local.failure();
+  const auto* dev = local && local.value() ? &*local.value() : nullptr;
   if (global.endpoints.empty()) {
-    const auto local = find_dev_cluster();
-    if (!local) return local.failure();
-    if (!local.value()) {
-      return base::Error{
-          "no cluster: pass --endpoints HOST:PORT,..., set LOCKD_ENDPOINTS, or start one here with `lockctl "
-          "dev up`"};
-    }
+    if (!dev) return no_cluster(global);
     disable_tls(global);
-    return local.value()->endpoints();
+    return dev->endpoints();
   }
-  const auto parsed = net::parse_client_endpoints(global.endpoints);
-  if (!parsed) return base::Error{"--endpoints: " + parsed.error()};
-  std::vector<std::string> endpoints;
-  for (const auto& endpoint : parsed.value()) endpoints.push_back(net::to_string(endpoint));
-  if (is_local_cluster(endpoints)) {
+  auto endpoints = net::normalize_client_endpoints(global.endpoints);
+  if (!endpoints) return base::Error{origin.name + ": " + endpoints.error()};
+  if (const auto conflict = dev ? dev_cluster_conflict(global, *dev) : std::nullopt)
+    return base::Error{*conflict};
+  if (dev && is_local_cluster(*dev, endpoints.value())) {
     disable_tls(global);
     return endpoints;
   }
-  if (auto opened = open_security(global, endpoints); !opened) return opened.failure();
+  if (auto opened = open_security(global, endpoints.value()); !opened) return opened.failure();
   return endpoints;
+}
+
+void report_incompatible(const std::string& endpoint, const std::string& why) {
+  print_notice(!std::exchange(reports_incompatible, false),
+               "cannot use " + endpoint + " (" + why + "); still trying");
 }
 
 std::string why_not_reached(const std::vector<std::string>& endpoints, base::Duration tried_for) {
@@ -60,13 +89,13 @@ std::string why_not_reached(const std::vector<std::string>& endpoints, base::Dur
     any_listens = any_listens || problem.empty();
     tried.push_back(endpoints[i] + " (" +
                     (!problem.empty() ? problem
-                     : is_full        ? "is full of clients"
-                                      : "listens") +
+                     : is_full        ? "too many clients"
+                                      : "listening") +
                     ")");
   }
-  return std::string(any_listens ? "the cluster did not answer" : "no server was reached") + " within " +
+  return std::string(any_listens ? "the cluster did not reply" : "no server was reached") + " within " +
          base::format_duration(tried_for) + ": tried " + cli::join(tried, ", ") +
-         (any_listens ? "; `lockctl health` tells whether a majority is up" : "");
+         (any_listens ? "; run `lockctl health` to see whether a majority is up" : "");
 }
 
 }  // namespace lockctl

@@ -1,17 +1,26 @@
 // Where the cluster is, and what to say when it is not there.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "cli/lockctl/args/global.hpp"
+#include "cli/lockctl/cluster/dev_cluster.hpp"
 #include "core/base/result.hpp"
 
 namespace lockctl {
 
-// --endpoints, else LOCKD_ENDPOINTS (both in Global::endpoints), else the cluster of `lockctl dev up` in this
-// folder or the nearest above it that has one.
+// Returns the endpoints of a flag, variable or configuration file, or else those of the cluster of
+// `lockctl dev up` in the current directory or above. Fails if there is neither, or if they conflict.
 base::Result<std::vector<std::string>> find_endpoints(const Global& global);
+
+// Returns a message if a configuration file names another cluster than `local`, and no flag or variable
+// chooses between them.
+std::optional<std::string> dev_cluster_conflict(const Global& global, const DevCluster& local);
+
+// For ClientDriver::on_incompatible. Prints one notice per process.
+void report_incompatible(const std::string& endpoint, const std::string& why);
 
 // One line: which endpoints were tried, and why each did not serve, by knocking at each once more (at most
 // 300 ms in all).

@@ -39,12 +39,16 @@ int open_file() {
 
 }  // namespace
 
-base::Status begin_history(const std::string& file) {
+base::Status begin_history(const std::string& file, const std::string& origin) {
   std::error_code error;
   path() = std::filesystem::absolute(file, error).string();
+  // The reader of a named pipe leaves after the first close, and the next open would block while a lock is
+  // held. An inherited pipe, such as /dev/stdout, stays open and has no path of its own.
+  if (std::filesystem::is_fifo(std::filesystem::canonical(file, error), error))
+    return base::Error{origin + ": " + file + " is a named pipe; use a regular file"};
   const int fd = open_file();
   if (fd < 0)
-    return base::Error{"--history: cannot write " + file + ": " + std::strerror(errno),
+    return base::Error{origin + ": cannot write " + file + ": " + std::strerror(errno),
                        base::ErrorCode::system};
   ::close(fd);
   return base::Done{};

@@ -14,7 +14,8 @@
 namespace lockctl {
 
 // From here on every client of this process, and of those it forks, records. The error names the file.
-base::Status begin_history(const std::string& path);
+// `origin` names the flag, variable or file line in errors.
+base::Status begin_history(const std::string& path, const std::string& origin);
 
 // One client's part: which operations it began, and what it holds by them. Without a file it records nothing.
 class HistoryRecorder {

@@ -12,7 +12,7 @@ int handle_reply(const OneShot& request, const lock::Reply& reply,
                  const std::function<int(const lock::Reply&)>& on_reply) {
   if (const auto* refused = base::get_if<lock::Refused>(&reply)) return fail(*refused, request.refused_code);
   if (base::holds_alternative<lock::SessionExpired>(reply)) {
-    return fail("the session expired before the servers carried it out; try again", cli::kFailed);
+    return fail("the session expired before the request was applied; try again", cli::kFailed);
   }
   return on_reply(reply);
 }
@@ -30,7 +30,7 @@ int late(const Global& global, const OneShot& request, const ClusterClient& clus
 }
 
 int unknown(const Global& global, const OneShot& request, const ClusterClient& cluster) {
-  return fail("whether it was done is unknown: " +
+  return fail("outcome unknown: the request may or may not have been applied; " +
                   why_not_reached(cluster.endpoints(), request.within.value_or(global.timeout)),
               cli::kUnknownOutcome);
 }
@@ -61,9 +61,7 @@ int request_once(const Global& global, const OneShot& request,
 }
 
 int unexpected(const lock::Reply& reply) {
-  return fail(
-      std::string("the server gave an answer that does not belong to the question: ") + lock::name_of(reply),
-      cli::kFailed);
+  return fail(std::string("unexpected reply from the server: ") + lock::name_of(reply), cli::kFailed);
 }
 
 }  // namespace lockctl

@@ -21,12 +21,17 @@ Opened& opened() {
   return value;
 }
 
-// Paths are made absolute, because the command may run in another folder.
+// Paths are made absolute, because the command may run in another directory.
 void announce(std::vector<std::string>& environment, const std::string& variable, const std::string& value) {
   if (value.empty()) return;
   std::error_code error;
   environment.push_back(variable + "=" +
                         (net::is_pem_text(value) ? value : fs::absolute(value, error).string()));
+}
+
+std::vector<std::string> config_environment(const Global& global) {
+  if (global.nested_config.empty()) return {};
+  return {"LOCKCTL_CONFIG=" + global.nested_config};
 }
 
 }  // namespace
@@ -39,9 +44,9 @@ std::vector<std::string> security_environment() {
   return opened().environment;
 }
 
-// A command in another folder cannot detect that the cluster is local, so it gets LOCKD_CA=none.
+// A command in another directory cannot detect that the cluster is local, so it gets LOCKD_CA=none.
 void disable_tls(const Global& global) {
-  opened() = {};
+  opened() = {{}, config_environment(global)};
   const auto home = net::home_folder();
   std::error_code error;
   const bool has_authorities = home && fs::exists(home.value() + "/ca.crt", error);
@@ -54,7 +59,7 @@ base::Status open_security(const Global& global, const std::vector<std::string>&
   auto made = net::open_client_security(given, endpoints);
   if (!made) return made.failure();
   for (const auto& warning : made->warnings) print_notice(global.quiet, warning);
-  std::vector<std::string> environment;
+  auto environment = config_environment(global);
   announce(environment, "LOCKD_ACCESS_KEY_FILE", given.access_key);
   if (given.authorities == net::kNoAuthorities) {
     environment.emplace_back("LOCKD_CA=none");

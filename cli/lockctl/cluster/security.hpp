@@ -16,11 +16,12 @@ const net::Security& security();
 // Turns TLS off for a local cluster of `lockctl dev`, whatever credentials exist for other clusters.
 void disable_tls(const Global& global);
 
-// Calls net::open_client_security() with the flags and environment variables.
+// Calls net::open_client_security() with the global settings.
 base::Status open_security(const Global& global, const std::vector<std::string>& endpoints);
 
 // Returns the NAME=value entries that a locked command needs to reach the same servers with the same
-// credentials. A file is passed by name, never by content; PEM text is passed as it was given.
+// credentials and configuration file. A file is passed by name, never by content; PEM text is passed as it
+// was given.
 std::vector<std::string> security_environment();
 
 }  // namespace lockctl

@@ -37,7 +37,7 @@ struct ServerTimeout::Impl : std::enable_shared_from_this<ServerTimeout::Impl> {
     }
     if (now - last_notice >= kNoticeInterval) {
       last_notice = now;
-      print_notice(quiet, "no server has answered for " +
+      print_notice(quiet, "no server has replied for " +
                               format_rounded(std::chrono::floor<std::chrono::seconds>(now - last)) +
                               "; still trying");
     }

@@ -8,6 +8,7 @@
 #include "cli/common/join.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/cluster/client.hpp"
+#include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/dev/dev.hpp"
 #include "cli/lockctl/dev/server.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
@@ -167,6 +168,7 @@ int bring_up(const Global& global, const DevUp& up, const std::string& folder) {
   const auto saved = save_dev_cluster(cluster);
   if (!saved) return fail(saved.failure(), cli::kFailed);
   print_welcome(global, cluster);
+  if (const auto conflict = dev_cluster_conflict(global, cluster)) print_notice(global.quiet, *conflict);
   // Stopped servers only get a notice, since a majority is serving.
   for (const auto& server : cluster.servers) {
     if (!server.running()) print_notice(global.quiet, exit_error(cluster, server).message);

@@ -17,13 +17,14 @@ constexpr base::Duration kClosingMax = 500ms;
 
 }  // namespace
 
-base::Result<std::vector<std::vector<std::string>>> parse_clusters(const std::string& endpoints) {
+base::Result<std::vector<std::vector<std::string>>> parse_clusters(const std::string& endpoints,
+                                                                   const std::string& origin) {
   std::vector<std::vector<std::string>> clusters;
   const auto end = endpoints.find_last_not_of("; \t\r\n\"'") + 1;
   for (std::size_t from = 0; from <= end;) {
     const auto to = std::min(endpoints.find(';', from), end);
-    const auto parsed = net::parse_endpoints(endpoints.substr(from, to - from));
-    if (!parsed) return base::Error{"--endpoints: " + parsed.error()};
+    const auto parsed = net::parse_endpoints(endpoints.substr(from, to - from), net::kDefaultPort);
+    if (!parsed) return base::Error{origin + ": " + parsed.error()};
     auto& cluster = clusters.emplace_back();
     for (const auto& endpoint : parsed.value()) cluster.push_back(net::to_string(endpoint));
     from = to + 1;
@@ -33,7 +34,7 @@ base::Result<std::vector<std::vector<std::string>>> parse_clusters(const std::st
       for (std::size_t k = 0; k < i; ++k) {
         if (std::ranges::find(clusters[k], endpoint) == clusters[k].end()) continue;
         return base::Error{
-            "--endpoints: " + endpoint +
+            origin + ": " + endpoint +
             " is listed in two clusters; --red requires independent clusters"};
       }
     }

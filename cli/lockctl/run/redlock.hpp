@@ -18,7 +18,9 @@ class io_context;
 namespace lockctl {
 
 // `a,b;c,d;e`: the endpoints of each cluster. At least two clusters, and no server in two of them.
-base::Result<std::vector<std::vector<std::string>>> parse_clusters(const std::string& endpoints);
+// `origin` names the flag, variable or file line in errors.
+base::Result<std::vector<std::vector<std::string>>> parse_clusters(const std::string& endpoints,
+                                                                   const std::string& origin);
 
 // What is left of the lease once a majority has granted: its length less the time that took, the drift of two
 // clocks over it and two milliseconds for the clocks' grain.

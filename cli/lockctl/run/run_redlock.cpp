@@ -150,7 +150,7 @@ lock::Acquire request_of(const Global& global, const LockOptions& options) {
 int run_redlock(const Global& global, const LockedCommand& held) {
   if (held.lock.request.max_hold)
     return fail("--max-hold cannot be used with --red: no single cluster knows when the hold started");
-  const auto clusters = parse_clusters(global.endpoints);
+  const auto clusters = parse_clusters(global.endpoints, global.origin_of("endpoints").name);
   if (!clusters) return fail(clusters.failure());
   if (const auto opened = open_security(global, clusters->front()); !opened) return fail(opened.failure());
   const auto plan = cli::kill_plan(held.lock.ttl, held.kill_after);

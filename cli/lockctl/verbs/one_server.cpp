@@ -12,20 +12,23 @@ namespace lockctl {
 using namespace std::chrono_literals;
 
 void ServerFlags::declare(Flags& flags) {
-  flags.value("--server", server, "HOST:PORT",
+  flags.value("--server", server, "HOST[:PORT]",
               "Server to contact (default: the first endpoint that replies)");
 }
 
 std::string ServerFlags::read() const {
   if (server.empty()) return "";
-  const auto parsed = net::parse_endpoint(server);
+  const auto parsed = net::parse_endpoint(server, net::kDefaultPort);
   if (!parsed) throw UsageError("--server: " + parsed.error());
   return net::to_string(parsed.value());
 }
 
 base::Result<std::string> pick_server(const Global& global, const std::string& server) {
   Global there = global;
-  if (!server.empty()) there.endpoints = server;
+  if (!server.empty()) {
+    there.endpoints = server;
+    there.origins["endpoints"] = {Origin::Kind::flag, "--server"};
+  }
   const auto endpoints = find_endpoints(there);
   if (!endpoints) return endpoints.failure();
   const auto within = std::min<base::Duration>(global.timeout, 2s);

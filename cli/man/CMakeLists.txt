@@ -1,11 +1,11 @@
-# The programs, with what they say of themselves: a manual page each, and lockctl's completions. Those are made when a
-# program is installed, so that it takes no more than the program, however it was built.
+# Installs the programs, their manual pages and lockctl's completion scripts. The pages and scripts are generated during
+# installation, so they need only the program itself, however it was built.
 install(CODE "
 if(NOT EXISTS \"$<TARGET_FILE:lockd>\" AND NOT EXISTS \"$<TARGET_FILE:lockctl>\" AND NOT EXISTS \"$<TARGET_FILE:raftsim>\")
-  message(FATAL_ERROR \"nothing is built in ${PROJECT_BINARY_DIR}: ./dev build does\")
+  message(FATAL_ERROR \"nothing is built in ${PROJECT_BINARY_DIR}; run ./dev build first\")
 endif()" ALL_COMPONENTS)
 
-# made_by_program(PROGRAM FILE COMMAND...): the file that the command's output becomes, where there is the program.
+# made_by_program(PROGRAM FILE COMMAND...): writes the command's output to FILE if PROGRAM was built.
 function(made_by_program program file)
   list(JOIN ARGN "\" \"" command)
   install(CODE "
@@ -21,10 +21,10 @@ foreach(program lockd lockctl raftsim)
     COMPONENT ${program} OPTIONAL)
 endforeach()
 
-# completion(SHELL FOLDER NAME)
-function(completion shell folder name)
+# completion(SHELL DIRECTORY NAME)
+function(completion shell directory name)
   made_by_program(lockctl lockctl.${shell} $<TARGET_FILE:lockctl> completion ${shell})
-  install(FILES ${CMAKE_CURRENT_BINARY_DIR}/lockctl.${shell} DESTINATION ${CMAKE_INSTALL_DATADIR}/${folder}
+  install(FILES ${CMAKE_CURRENT_BINARY_DIR}/lockctl.${shell} DESTINATION ${CMAKE_INSTALL_DATADIR}/${directory}
     RENAME ${name} COMPONENT lockctl OPTIONAL)
 endfunction()
 completion(bash bash-completion/completions lockctl)

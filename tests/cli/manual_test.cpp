@@ -34,9 +34,11 @@ TEST(ManualOfLockctl, TellsEveryVerb) {
   const auto text = world::read_file(page("lockctl"));
   for (const char* verb : {"run",     "once",   "acquire", "release", "renew", "check", "downgrade",
                            "break",   "status", "ls",      "watch",   "audit", "elect", "fence",
-                           "members", "limits", "groups",  "bench",   "cert",  "dev",   "completion"}) {
+                           "members", "limits", "groups",  "bench",   "cert",  "dev",   "completion",
+                           "kv get",  "dev up", "members remove"}) {
     EXPECT_NE(text.find(std::string(".SS \"lockctl ") + verb + "\""), std::string::npos) << verb;
   }
+  EXPECT_NE(text.find(".TP\n\\fB\\-w, \\-\\-wait"), std::string::npos) << "options are not a tagged list";
 }
 
 }  // namespace

@@ -122,16 +122,16 @@ TEST(ConfigFile, IsRefusedWithTheLineWhatIsWrongAndWhatWouldBeRight) {
   expect_wrong("data = \"d\"\n\nlisen = \"127.0.0.1:7101\"\n", "3",
                "unknown setting 'lisen'; did you mean listen?");
   expect_wrong("data = \"d\"\nlisten = \"127.0.0.1\"\n", "2",
-               "listen: '127.0.0.1' has no port: give HOST:PORT");
+               "listen: '127.0.0.1' has no port; use HOST:PORT");
   expect_wrong("data = d\nlisten = 127.0.0.1\n", "2", "has no port");
   expect_wrong("data = \"d\"\nheartbeat = \"fast\"\n", "2",
                "heartbeat: 'fast' is not a duration: use a number");
   expect_wrong("data = \"d\nlisten = \"127.0.0.1:7101\"\n", "1",
-               "a text has no closing quote; expected lines such as");
+               "a string has no closing quote; expected lines such as");
   expect_wrong("data = \"d\"\nbootstrap = [\n  \"127.0.0.1:7101\"\n  \"127.0.0.1:7102\"\n]\n", "4",
                "expected comma or closing ']'");
   expect_wrong("data = \u201cd\u201d\n", "1", "expected lines such as listen = \"127.0.0.1:7101\"");
-  expect_wrong("[server]\ndata = \"d\"\n", "1", "there is no table [server]");
+  expect_wrong("[server]\ndata = \"d\"\n", "1", "unknown table [server]");
   expect_wrong(
       "data = \"d\"\nheartbeat = \"200ms\"\n", "2",
       "heartbeat: 200ms is too long: --election-min = 300ms (the default) must be at least twice this");

@@ -179,7 +179,8 @@ TEST_F(LockdMembers, CannotJoinAtAnAddressThatAMemberHas) {
   servers_[2]->signal(SIGKILL);
   servers_[2]->exit_code();
   fs::remove_all(data(2));
-  expect_end(join(2), 78, "--join: the cluster refused this server: server 2 has the address " + at(2));
+  expect_end(join(2), 78,
+             "--join: the cluster refused this server: server 2 already has the address " + at(2));
   EXPECT_FALSE(fs::exists(data(2) + "/lockd.db"));
 }
 

@@ -114,8 +114,9 @@ TEST_F(Upgrade, HeldDownItCanBeTakenBack) {
   replace_all(new_program("lockd"), {"--hold-level"});
   ASSERT_TRUE(reaches(1));
   const auto members = ctl({"members"});
-  EXPECT_NE(members.err.find("the cluster runs level 1 while server 1, 2, 3 run with --hold-level"),
-            std::string::npos)
+  EXPECT_NE(
+      members.err.find("the cluster stays at feature level 1 while server 1, 2, 3 run with --hold-level"),
+      std::string::npos)
       << members.err;
   replace_all(old_program("lockd"));
   EXPECT_NE(ctl({"status", "build"}).out.find("done"), std::string::npos);
@@ -176,8 +177,9 @@ TEST_F(Upgrade, WhatTheServersLackIsRefusedByName) {
   start_all(old_program("lockd"));
   const auto refused = ctl({"members", "raise-level"});
   EXPECT_EQ(refused.code, 1);
-  EXPECT_NE(refused.err.find("this needs level 2, and the servers know level 1 only: upgrade them first"),
-            std::string::npos)
+  EXPECT_NE(
+      refused.err.find("needs feature level 2, but the servers support only level 1; upgrade them first"),
+      std::string::npos)
       << refused.err;
 }
 

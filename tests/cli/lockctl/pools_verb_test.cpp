@@ -99,7 +99,7 @@ TEST(AnyOf, ReportsUsageErrorsInOneLine) {
   EXPECT_TRUE(has(why({"--any", "a,a"}), "a appears twice"));
   EXPECT_TRUE(has(why({"--any", "a*,b"}), "a single pattern"));
   EXPECT_TRUE(has(why({"--any", "a,b", "--token", "3"}), "--token cannot be used with"));
-  EXPECT_TRUE(has(why({}), "NAME is missing"));
+  EXPECT_TRUE(has(why({}), "missing NAME"));
 }
 
 TEST(Slots, DifferBetweenConcurrentHolders) {

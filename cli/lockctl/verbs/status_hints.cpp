@@ -56,7 +56,7 @@ class Hints {
     }
     if (!releasable.empty()) hint("if the job that acquired the lock has ended, to release it:");
     for (const auto token : releasable) command("release", {token_flag(token)});
-    if (!unreleasable.empty()) hint("if its job has ended, to free a re-entered hold or another account's:");
+    if (!unreleasable.empty()) hint("if the job has ended and its hold is re-entered or another account's:");
     for (const auto token : unreleasable) break_now(token);
     if (view_.holder_count > view_.holders.size())
       hint("more holders exist; `lockctl status` shows them once these have ended");

@@ -2,9 +2,9 @@
 
 #include <unistd.h>
 
-#include "cli/common/environment.hpp"
 #include "cli/common/printable.hpp"
 #include "cli/common/shell_word.hpp"
+#include "cli/lockctl/args/config_files.hpp"
 
 namespace lockctl {
 namespace {
@@ -20,20 +20,25 @@ std::string pasteable(const std::string& word) {
   return "\"$(printf '" + escapes + "')\"";
 }
 
+// Variables and configuration files apply to the next command by themselves, except a file that was a pipe.
 std::string connection_options(const Global& global) {
   std::string options;
-  const auto repeat = [&](const std::string& flag, const char* variable, const std::string& value) {
-    if (!value.empty() && value != cli::environment(variable)) options += " " + flag + " " + pasteable(value);
+  const auto repeat = [&](const std::string& key, const std::string& value) {
+    const auto origin = global.origin_of(key).kind;
+    const bool is_needed =
+        origin == Origin::Kind::flag || (origin == Origin::Kind::file && global.nested_config == kNoConfig);
+    if (is_needed && !value.empty()) options += " --" + key + " " + pasteable(value);
   };
   // The value may be the secret itself, so only the name of an existing file is repeated.
-  const auto repeat_file = [&](const std::string& flag, const char* variable, const std::string& value) {
-    if (value == net::kNoAuthorities || ::access(value.c_str(), F_OK) == 0) repeat(flag, variable, value);
+  const auto repeat_file = [&](const std::string& key, const std::string& value) {
+    if (value == net::kNoAuthorities || ::access(value.c_str(), F_OK) == 0) repeat(key, value);
   };
-  repeat("--endpoints", "LOCKD_ENDPOINTS", global.endpoints);
-  repeat_file("--cert", "LOCKD_CERT", global.security.certificate);
-  repeat_file("--key", "LOCKD_KEY", global.security.key);
-  repeat_file("--ca", "LOCKD_CA", global.security.authorities);
-  repeat_file("--access-key-file", "LOCKD_ACCESS_KEY_FILE", global.security.access_key);
+  if (global.origins.contains("config")) repeat("config", global.nested_config);
+  repeat("endpoints", global.endpoints);
+  repeat_file("cert", global.security.certificate);
+  repeat_file("key", global.security.key);
+  repeat_file("ca", global.security.authorities);
+  repeat_file("access-key-file", global.security.access_key);
   return options;
 }
 
@@ -45,8 +50,7 @@ std::string suggested_command(const Global& global, const std::string& subcomman
   const auto name = global.short_name(full_name);
   const bool keeps_ns = global.full_name(name) == full_name && !name.starts_with('-');
   std::string line = "lockctl" + connection_options(global);
-  if (!global.ns.empty() || !cli::environment("LOCKD_NS").empty())
-    line += " --ns " + pasteable(keeps_ns ? global.ns : "");
+  if (global.origins.contains("ns")) line += " --ns " + pasteable(keeps_ns ? global.ns : "");
   line += " " + subcommand + " " + pasteable(keeps_ns ? name : full_name);
   for (const auto& flag : flags) line += " " + pasteable(flag);
   return line;

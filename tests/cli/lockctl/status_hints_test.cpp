@@ -1,5 +1,6 @@
 // Puts a name into each state that blocks it, and runs the commands that `lockctl status` prints.
 #include <csignal>
+#include <fstream>
 #include <gmock/gmock.h>
 #include <sstream>
 
@@ -121,6 +122,9 @@ TEST(StatusHints, ReplaceADeadRunnerAndClearAStoredResult) {
   EXPECT_EQ(once("third"), "second\n");
   follow({"status", name}, 1);
   EXPECT_EQ(once("third"), "third\n");
+  runner.signal(SIGCONT);
+  runner.signal(SIGTERM);
+  EXPECT_NE(runner.wait().code, 0);
 }
 
 TEST(StatusHints, LeadFromTheFirstWaiterToTheLockThatItNeeds) {
@@ -138,6 +142,14 @@ TEST(StatusHints, QuoteNamesAndKeepTheNamespace) {
     follow({"--ns", ns, "status", "--", name}, 1);
     EXPECT_TRUE(is_free(ns + "/" + name)) << name;
   }
+}
+
+TEST(StatusHints, KeepTheConfigurationFileAndAnOverriddenNamespace) {
+  const auto name = world::fresh_name(), file = world::folder() + "/hints.toml";
+  std::ofstream(file) << "ns = 'elsewhere'\n";
+  acquire({name});
+  follow({"--config", file, "--ns", "", "status", name}, 1);
+  EXPECT_TRUE(is_free(name));
 }
 
 }  // namespace

@@ -99,7 +99,7 @@ TEST_F(LockctlMembers, AreRefusedInTheServersWords) {
   EXPECT_EQ(never.out, "");
   const auto all = run({"members", "remove", "1", "2", "3"});
   EXPECT_EQ(all.code, 1);
-  EXPECT_EQ(all.err, "lockctl: no voter would be left\n");
+  EXPECT_EQ(all.err, "lockctl: the cluster would have no voters\n");
   EXPECT_EQ(members().size(), 3u);
 }
 
@@ -124,7 +124,7 @@ TEST_F(LockctlMembers, AreNotRemovedWhereTooFewOfTheOthersAnswer) {
   const auto refused = [&] {
     const auto end = run({"members", "remove", std::to_string(voters[1])});
     return end.code == 1 &&
-           end.err.find("too few of the servers that would vote answer") != std::string::npos;
+           end.err.find("too few of the resulting voters are reachable") != std::string::npos;
   };
   // The leader misses its heartbeats first.
   EXPECT_TRUE(world::eventually([&] {
@@ -254,7 +254,7 @@ TEST_F(LockctlMembers, ARestartLeavesAServerAloneThatIsNoMemberAnyMore) {
   ASSERT_EQ(run({"members", "remove", gone}).code, 0);
   const auto restarted = run({"dev", "restart"});
   EXPECT_EQ(restarted.code, 0) << restarted.err;
-  EXPECT_NE(restarted.err.find("server " + gone + " is no member any more"), std::string::npos)
+  EXPECT_NE(restarted.err.find("server " + gone + " is no longer a member"), std::string::npos)
       << restarted.err;
   EXPECT_EQ(run({"dev", "remove", gone}).code, 0);
   EXPECT_EQ(lines({"dev", "status"}).size(), 2u);

@@ -235,25 +235,25 @@ TEST(LockctlUsage, SaysInOneLineWhatIsWrong) {
       {{"acquire", "a b"}, 2, ""},
       {{"acquire", "/x"}, 2, ""},
       {{"acquire", "-t", "soon", "x"}, 2, "is not a duration"},
-      {{"check", "a,b", "--token", "4"}, 2, "one name here"},
-      {{"acquire", "-n", "-w", "3s", "x"}, 2, "contradict"},
-      {{"run", "x"}, 125, "`--`"},
+      {{"check", "a,b", "--token", "4"}, 2, "expected one lock name"},
+      {{"acquire", "-n", "-w", "3s", "x"}, 2, "-n cannot be used with -w"},
+      {{"run", "x"}, 125, "NAME -- COMMAND"},
       {{"run", "-k", "8s", "x", "--", "true"}, 125, "half of the lease"},
       {{"run", "--frobnicate", "x", "--", "true"}, 125, "--frobnicate"},
-      {{"check", "x", "--token", "many"}, 2, "is not a token"},
+      {{"check", "x", "--token", "many"}, 2, "is not a fencing token"},
       {{"status", "x", "--code", "3"}, 2, "--set"},
       {{"bench", "--workload", "heavy"}, 2, "uncontended"},
       {{"ls", "--output", "xml"}, 2, "json"},
       {{"ls", "--output", "jsn"}, 2, "did you mean json?"},
-      {{"status", "x", "--set", "done", "--code", "256"}, 2, "--code: give 0 to 255, not 256"},
+      {{"status", "x", "--set", "done", "--code", "256"}, 2, "--code: 256 is out of range; use 0 to 255"},
       {{"status", "x", "--set", "done", "--stale"}, 2, "--stale cannot be used with --set"},
-      {{"status", "x", "--stale", "--consistency", "lease"}, 2, "contradict"},
+      {{"status", "x", "--stale", "--consistency", "lease"}, 2, "--stale cannot be combined with"},
       {{"ls", "--consistency", "linearisable"}, 2, "did you mean linearizable?"},
-      {{"acquire", "x", "-t"}, 2, "--ttl wants a value: TTL"},
+      {{"acquire", "x", "-t"}, 2, "--ttl needs a value: DURATION"},
       {{"acquire", "x", "-t", "1s", "-t", "2s"}, 2, "--ttl is given more than once"},
       {{"acquire", "x", "--no-wait=no"}, 2, "--no-wait takes no value"},
-      {{"acquire", "x", "-T", "5"}, 2, "there is no flag -T; `lockctl acquire --help` tells them"},
-      {{"--any", "x", "run", "--", "true"}, 125, "--any goes behind the verb, as `lockctl run --help` tells"},
+      {{"acquire", "x", "-T", "5"}, 2, "unknown option -T; see `lockctl acquire --help`"},
+      {{"--any", "x", "run", "--", "true"}, 125, "--any must come after the subcommand; see `lockctl run --help`"},
       {{"run", "--on-lost", "kil", "x", "--", "true"}, 125, "did you mean kill?"},
   };
   for (const auto& one : cases) {
@@ -290,7 +290,7 @@ TEST(LockctlUsage, SaysNothingButErrorsWhenQuiet) {
 }
 
 TEST(LockctlUsage, ShowsWhereTheCommandGoes) {
-  EXPECT_NE(ctl({"run", "--help"}).out.find("Usage: lockctl run [OPTIONS] [NAME] -- CMD..."),
+  EXPECT_NE(ctl({"run", "--help"}).out.find("Usage: lockctl run [OPTIONS] [NAME] [--] COMMAND [ARG...]"),
             std::string::npos);
 }
 
@@ -358,9 +358,9 @@ TEST(LockctlWaiting, SaysThatNoServerAnswersAndGivesUp) {
   EXPECT_EQ(dev({"pause", "1"}).code, 0);
   const auto end = waiting.wait();
   EXPECT_EQ(end.code, 125) << end.err;
-  EXPECT_NE(end.err.find("no server has answered for 5s; still trying"), std::string::npos) << end.err;
-  EXPECT_NE(end.err.find("did not answer within 7s"), std::string::npos) << end.err;
-  EXPECT_EQ(dev({"resume", "all"}).err, "lockctl: server 1 goes on\n");
+  EXPECT_NE(end.err.find("no server has replied for 5s; still trying"), std::string::npos) << end.err;
+  EXPECT_NE(end.err.find("did not reply within 7s"), std::string::npos) << end.err;
+  EXPECT_EQ(dev({"resume", "all"}).err, "lockctl: server 1 resumed\n");
   EXPECT_EQ(world::Running(words({"status", "x"}), {}, world::folder()).wait().code, 0);
   EXPECT_EQ(dev({"down"}).code, 0);
 }

@@ -20,7 +20,7 @@ END {
   top = step * (int(most / step) + 1)
   print "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 620 350\" font-family=\"sans-serif\" font-size=\"13\">"
   print "<rect width=\"620\" height=\"350\" fill=\"#fff\"/>"
-  text(12, 22, "start", "#222", "Pairs of lock and unlock a second, simulated: a core and ten clients for each server")
+  text(12, 22, "start", "#222", "Simulated acquire-release pairs per second, with one core and ten clients per server")
   for (pairs = 0; pairs <= top; pairs += step) {
     printf "<path d=\"M70 %.1fH590\" stroke=\"#ddd\"/>\n", y(pairs)
     text(62, y(pairs) + 4, "end", "#555", pairs == 0 ? 0 : pairs / 1000 ",000")
@@ -31,7 +31,7 @@ END {
     text(labelled, 318, "middle", "#555", count[i])
   }
   text(330, 340, "middle", "#555", "servers")
-  curve(one, "#b45309", "one group on three, as many clients")
-  curve(several, "#1d4ed8", "a group for each server")
+  curve(one, "#b45309", "one group of three, same clients")
+  curve(several, "#1d4ed8", "one group per server")
   print "</svg>"
 }

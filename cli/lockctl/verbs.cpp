@@ -18,6 +18,7 @@ constexpr const char* kHelpHelp = R"(
 Examples:
   # List all subcommands and the global options
   lockctl help
+
   # The same as `lockctl kv get --help`
   lockctl help kv get)";
 

@@ -44,7 +44,8 @@ roff() {
     /^ / { enter("block"); print "\\&" substr($0, /^  / ? 3 : 2); next }
     !top && /^Global options, / { next }
     { if (top && after_list) print ".SH DESCRIPTION"; after_list = 0; enter("text"); text($0) }
-    END { enter("") }'
+    END { enter("") }' |
+    awk '!($0 == ".PP" && previous ~ /^\.SH/) { print } { previous = $0 }' # a section starts a paragraph itself
 }
 
 # Prints the subcommands in the help on standard input: the first words below a heading that ends in "ommands:".

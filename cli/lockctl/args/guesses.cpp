@@ -47,14 +47,15 @@ std::optional<std::string> hint_for_words(const std::string& words) {
       {{"auth", "acl", "user", "users", "role", "roles"}, "use `lockctl access`"},
       {{"config"},
        "lockctl reads ~/.config/lockd/lockctl.toml and /etc/lockd/lockctl.toml; see `lockctl --help`"},
-      {{"up", "start", "dev start"}, "use `lockctl dev up` to start a local cluster"},
-      {{"down", "stop", "dev stop"}, "use `lockctl dev down` to stop and delete the local cluster"},
+      {{"up", "start"}, "use `lockctl dev up` to start a local cluster"},
+      {{"down", "stop"},
+       "use `lockctl dev stop` to stop the local cluster, or `lockctl dev down` to delete it"},
       {{"dump", "save", "snapshot save"}, "use `lockctl backup FILE`"},
       {{"restore", "snapshot restore"}, "use `lockd restore FILE`"},
       {{"members add", "members join"},
        "a new server adds itself: start it with `lockd --join HOST:PORT --data DIR --listen HOST:PORT`"},
       {{"members update"}, "use `lockctl members address`"},
-      {{"access grant", "access add"}, "use `lockctl access allow`"},
+      {{"access add"}, "use `lockctl access allow`"},
       {{"access deny", "access remove", "access rm"}, "use `lockctl access disallow` to remove a permission"},
   };
   return hint_among(kGuesses, words);

@@ -21,12 +21,16 @@ already reports, such as a held lock, is not printed.
 Examples:
   # Start a five-server cluster on this machine, for experiments
   lockctl dev up
+
   # Run a script on one machine at a time
   lockctl run deploy -- ./deploy.sh
+
   # Do not wait: exit with 124 if the lock is held
   lockctl run -n deploy -- ./deploy.sh
+
   # Run a job once; every other caller gets its output and exit code
   lockctl once nightly -- ./job.sh
+
   # Show the holder and the waiters of a lock
   lockctl status deploy
 

@@ -19,8 +19,10 @@ if a cluster replies within half a second.
 Examples:
   # Install the completion for bash
   lockctl completion bash > ~/.local/share/bash-completion/completions/lockctl
+
   # Install it for zsh
   lockctl completion zsh > "${fpath[1]}/_lockctl"
+
   # Install it for fish
   lockctl completion fish > ~/.config/fish/completions/lockctl.fish)";
 

@@ -108,7 +108,7 @@ class Tls : public testing::Test {
             .connected = [call = call.get()](const wire::ServerHello&) { call->connected = true; },
             .reply = [](const wire::ServerReply&) {},
             .gone = [call = call.get()](
-                        const ClientConnection::Failure& failure) { call->ended = failure.why; }});
+                        const net::ClientConnection::Failure& failure) { call->ended = failure.why; }});
     call->connection->open(endpoint);
     EXPECT_TRUE(run_until([&] { return call->connected || call->ended; }));
     return call;

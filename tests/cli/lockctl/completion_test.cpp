@@ -77,6 +77,17 @@ TEST_F(Completion, OffersCommandsBehindTheDashes) {
   EXPECT_NE(offered({"run", "x", "--", "tru"}).find("true "), std::string::npos);
 }
 
+TEST_F(Completion, OffersNoFlagsOfLockctlInsideACommandWithoutDashes) {
+  EXPECT_EQ(offered({"run", "x", "--max"}), "--max-hold ");
+  EXPECT_EQ(offered({"run", "x", "ls", "--max"}), " ");
+}
+
+TEST_F(Completion, KnowsAliases) {
+  EXPECT_EQ(offered({"kv", "del", "--if-in"}), "--if-index ");
+  EXPECT_EQ(offered({"member", "prom"}), "promote ");
+  EXPECT_EQ(offered({"help", "downg"}), "downgrade ");
+}
+
 TEST(CompletionScripts, AreReadByTheirShells) {
   for (const std::string shell : {"bash", "zsh", "fish"}) {
     if (!world::installed_or_skip(shell)) continue;

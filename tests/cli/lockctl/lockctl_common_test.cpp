@@ -10,6 +10,7 @@
 #include "cli/common/printable.hpp"
 #include "cli/common/process.hpp"
 #include "cli/common/table.hpp"
+#include "core/client/ancestry.hpp"
 
 namespace {
 
@@ -81,6 +82,10 @@ TEST(Held, GrowsWhenNested) {
   EXPECT_EQ(cli::add_held("", "a", 41), "a=41");
   EXPECT_EQ(cli::add_held("a=41", "b", 42), "a=41 b=42");
   EXPECT_EQ(cli::add_held("a=41 b=42", "a", 43), "b=42 a=43");
+}
+
+TEST(InheritedSessions, NameTheirClusterAsEveryProgramDoes) {
+  EXPECT_EQ(client::to_text(client::parse_ancestry("ab=7")), "00000000000000ab=7");
 }
 
 TEST(Token, IsANumberBelowTwoToThe53) {

@@ -61,7 +61,7 @@ TEST_F(TwoClusters, AreShownApartAndNeverGrantOneLockTwice) {
   two_.signal(SIGKILL);
   const auto out_of_reach = ctl(all_, {"acquire", "-n", "z"});
   EXPECT_EQ(out_of_reach.code, 123) << out_of_reach.err;
-  EXPECT_THAT(out_of_reach.err, HasSubstr("only " + at(3) + " answers"));
+  EXPECT_THAT(out_of_reach.err, HasSubstr("only the endpoint " + at(3) + " replies"));
 }
 
 }  // namespace

@@ -9,7 +9,7 @@ set -euo pipefail
 source=$(readlink -f "$(dirname "$0")/../..") build=$(readlink -f "$1")
 folder=$build/tests/library
 unset "${!LOCKD_@}"
-export XDG_CONFIG_HOME=$folder/no-configuration PATH=$build:$PATH
+export LOCKCTL_CONFIG=none XDG_CONFIG_HOME=$folder/no-configuration PATH=$build:$PATH
 rm -rf "$folder"
 mkdir -p "$folder/project"
 cd "$folder"

@@ -47,7 +47,7 @@ void check_options() {
     }
     check(false, "options are refused: " + text);
   };
-  refused({.endpoints = "nowhere"}, "nowhere");
+  refused({.endpoints = "nowhere:0"}, "nowhere:0");
   refused({.authorities = "/no/such/file"}, "/no/such/file");
   refused({.endpoints = "lockd_" + std::string(43, 'K')}, "'[hidden]'");
   refused({.lease = 1ms}, "lease");
@@ -63,7 +63,8 @@ void check_scopes() {
     check(first > 0 && lock.left() > 5s, "it has a token and time left");
     check_none(other.acquire("scope", {.wait = 0ms}), Reason::held, "one", "another client doesn't get it");
     check_none(other.acquire("scope", {.wait = 200ms}), Reason::held, "one", "nor within a time");
-    check_none(one.acquire("scope"), Reason::refused, "this client holds it", "a client holds a name once");
+    check_none(one.acquire("scope"), Reason::refused, "this client already holds",
+               "a client holds a name once");
     other.acquire("scope", {}, [&](lockd::Outcome outcome) { later.set_value(std::move(outcome)); });
   }
   auto lock = held(later.get_future().get());
@@ -99,7 +100,7 @@ void check_a_lost_cluster() {
   std::cout << "end" << std::endl;
   const auto why = watched.lost.get_future().get();
   check(lock.left() == 0ms, "without a server it is lost: " + why);
-  check_none(client.acquire("lost-too"), Reason::no_answer, "no server answered",
+  check_none(client.acquire("lost-too"), Reason::no_answer, "no server replied",
              "an acquire does not wait forever");
 }
 

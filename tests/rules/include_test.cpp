@@ -223,7 +223,7 @@ TEST(Includes, FollowTheArchitecture) {
   const std::regex include(R"re(^\s*#include\s+([<"][^>"]+[>"]))re");
   for (const auto& source : sources_below(kProductFolders)) {
     const auto folder = folder_of(source.path);
-    ASSERT_TRUE(kMayInclude.contains(folder)) << source.path << " lies in no known folder";
+    ASSERT_TRUE(kMayInclude.contains(folder)) << source.path << " is in no known directory";
     auto may = with(kMayInclude.at(folder), {"core/base/", folder});
     if (const auto also = kAlso.find(source.path); also != kAlso.end()) {
       may.insert(may.end(), also->second.begin(), also->second.end());

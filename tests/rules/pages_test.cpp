@@ -1,5 +1,5 @@
 // Runs the console blocks of README.md and docs/. The commands of a page run in order, in one shell and in
-// the page's own folder. The expected lines must appear in the command's output in the same order; `…`
+// the page's own directory. The expected lines must appear in the command's output in the same order; `…`
 // matches anything, and numbers are ignored except for exit codes. If no output is expected, lockctl must
 // print no message.
 //
@@ -50,8 +50,8 @@ std::string page_text(const std::string& page) {
 // README.md is always included, so that its commands cannot be skipped unnoticed.
 std::vector<std::string> pages_with_commands() {
   std::vector<std::string> pages;
-  for (const auto& file : fs::directory_iterator(fs::path(LOCKD_SOURCE_DIR) / "docs")) {
-    const auto page = "docs/" + file.path().filename().string();
+  for (const auto& file : fs::recursive_directory_iterator(fs::path(LOCKD_SOURCE_DIR) / "docs")) {
+    const auto page = fs::relative(file.path(), LOCKD_SOURCE_DIR).generic_string();
     if (file.path().extension() == ".md" && !console_steps(page_text(page)).empty()) pages.push_back(page);
   }
   std::sort(pages.begin(), pages.end());
@@ -107,7 +107,7 @@ std::optional<std::string> missing_line(const Step& step, const std::string& out
 }
 
 // The script prints a mark after each step, and notes the status of each failed command in `.failed-STEP`.
-// After the last step it prints the folder of the cluster that is still running, if there is one.
+// After the last step it prints the directory of the cluster that is still running, if there is one.
 constexpr const char* kStepMark = "=====step=====";
 
 std::string script_of(const std::vector<Step>& steps) {
@@ -159,12 +159,12 @@ std::string differences_in(const std::string& markdown) {
   for (std::size_t i = 0; i < steps.size(); ++i) {
     const auto command = "$ " + steps[i].command + "\n";
     if (const auto missing = missing_line(steps[i], outputs[i]))
-      differences += command + "the page shows: " + *missing + "\nreally: " + outputs[i];
+      differences += command + "the page shows: " + *missing + "\nactual output: " + outputs[i];
     const auto statuses = read(shell.folder() / (".failed-" + std::to_string(i)));
     if (const auto hidden = hidden_status(steps[i], statuses))
       differences += command + "exits with " + *hidden + ", which the page does not show\n" + outputs[i];
   }
-  if (!outputs.back().empty()) differences += "the page doesn't end its cluster\n";
+  if (!outputs.back().empty()) differences += "the page does not stop its cluster\n";
   return differences;
 }
 
@@ -193,6 +193,7 @@ TEST(PageCheck, ReportsAJobWhoseStatusIsLost) {
 
 TEST(PageCheck, FindsThePagesInDocs) {
   EXPECT_THAT(pages_with_commands(), testing::Contains("docs/locks.md"));
+  EXPECT_THAT(pages_with_commands(), testing::Contains("docs/reference/errors.md"));
 }
 
 class Pages : public testing::TestWithParam<std::string> {};
@@ -203,7 +204,8 @@ TEST_P(Pages, CommandsRunAndSayWhatIsShown) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Console, Pages, testing::ValuesIn(pages_with_commands()), [](const auto& page) {
-  auto name = fs::path(page.param).stem().string();
+  auto name = fs::path(page.param).replace_extension().generic_string();
+  if (name.starts_with("docs/")) name.erase(0, name.find('/') + 1);
   std::replace_if(
       name.begin(), name.end(), [](char c) { return !std::isalnum(static_cast<unsigned char>(c)); }, '_');
   return name;

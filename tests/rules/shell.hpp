@@ -1,4 +1,4 @@
-// A temporary folder in which tests run shell scripts.
+// A temporary directory in which tests run shell scripts.
 #pragma once
 
 #include <cstdlib>
@@ -36,11 +36,12 @@ class Shell {
     std::ofstream(folder_ / file) << text;
   }
 
-  // Runs the script with bash in the folder, for at most two minutes. $SOURCE is the root of the repository.
+  // Runs the script with bash in the directory, for at most two minutes. $SOURCE is the root of the
+  // repository, and lockctl reads no configuration file.
   Result run(const std::string& script) const {
     write(".script", script);
     const auto command = "cd '" + folder_.string() +
-                         "' && SOURCE='" LOCKD_SOURCE_DIR
+                         "' && LOCKCTL_CONFIG=none SOURCE='" LOCKD_SOURCE_DIR
                          "' timeout 120 bash .script >.output 2>&1 </dev/null";
     const int status = std::system(command.c_str());
     return {WIFEXITED(status) ? WEXITSTATUS(status) : -1, read(folder_ / ".output")};

@@ -2,10 +2,11 @@ find_package(GTest REQUIRED)
 find_package(rapidcheck REQUIRED)
 include(GoogleTest)
 
-# GoogleTest and rapidcheck cost more than the tests themselves: a folder is one unit.
+# GoogleTest and rapidcheck take longer to compile than the tests themselves, so each directory is one unit.
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
 
 # lockd_tests(core/node WITH ../recovery LINKS core_node) makes test_core_node of tests/core/node and tests/core/recovery.
+# LOCKCTL_CONFIG=none keeps the machine's lockctl configuration out of the tests.
 function(lockd_tests folder)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "WITH;LINKS")
   string(REPLACE "/" "_" name ${folder})
@@ -17,7 +18,8 @@ function(lockd_tests folder)
       LOCKD_SOURCE_DIR="${PROJECT_SOURCE_DIR}" LOCKD_BINARY_DIR="${PROJECT_BINARY_DIR}")
     lockd_optimise_lightly(test_${name})
     target_link_libraries(test_${name} PRIVATE ${arg_LINKS} GTest::gmock GTest::gtest_main rapidcheck rapidcheck_gtest)
-    gtest_discover_tests(test_${name} DISCOVERY_MODE PRE_TEST PROPERTIES TIMEOUT 300)
+    gtest_discover_tests(test_${name} DISCOVERY_MODE PRE_TEST PROPERTIES TIMEOUT 300
+      ENVIRONMENT LOCKCTL_CONFIG=none)
   endif()
 endfunction()
 
@@ -26,7 +28,7 @@ lockd_tests(core/json LINKS core_json)
 lockd_tests(core/raft LINKS core_wire_peer)
 lockd_tests(core/state WITH model ../api LINKS core_state)
 lockd_tests(core/wire LINKS core_state)
-# The stories and worlds whose machines are imaged.
+# These build the state machines whose snapshots are tested.
 target_sources(test_core_wire PRIVATE core/state/story.cpp core/state/world.cpp)
 lockd_tests(released LINKS core_state)
 add_executable(record_log EXCLUDE_FROM_ALL released/record/record_log.cpp released/command_log.cpp core/state/story.cpp)
@@ -56,15 +58,17 @@ lockd_tests(sim/real LINKS sim_real)
 lockd_tests(cli/raftsim LINKS cli_raftsim)
 lockd_tests(packaging LINKS cli_lockd)
 lockd_tests(rules)
-# Each page with commands is a test: the program is linked anew when one has changed, so that ctest asks for their names.
-file(GLOB pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/*.md)
+# Each page with commands is a test. Relinking the program after a page changes makes ctest list the tests again.
+file(GLOB pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/*.md ${PROJECT_SOURCE_DIR}/docs/reference/*.md)
 set_target_properties(test_rules PROPERTIES LINK_DEPENDS "${pages}")
 add_dependencies(test_rules lockd lockctl raftsim)
+lockd_tests(reference LINKS cli_lockctl cli_lockd nlohmann_json::nlohmann_json)
+add_dependencies(test_reference lockd lockctl raftsim)
 if(NOT LOCKD_SANITIZE)
   add_test(NAME library COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/library/build.sh ${PROJECT_BINARY_DIR})
-  set_tests_properties(library PROPERTIES TIMEOUT 600)
+  set_tests_properties(library PROPERTIES TIMEOUT 600 ENVIRONMENT LOCKCTL_CONFIG=none)
 endif()
-# For `./dev lint`: it is built by another project.
+# This target exists for `./dev lint`; the test above builds the file in another project.
 add_executable(library_checks EXCLUDE_FROM_ALL library/checks.cpp)
 target_link_libraries(library_checks PRIVATE lockd::client)
 add_subdirectory(fuzz)

@@ -1,0 +1,99 @@
+// Generates configuration.md from --help and from the environment of real commands.
+#include <algorithm>
+#include <gtest/gtest.h>
+
+#include "cli/lockctl/args/global_flags.hpp"
+#include "cli/lockd/reload.hpp"
+#include "tests/reference/page.hpp"
+#include "tests/reference/product.hpp"
+
+namespace reference {
+namespace {
+
+struct Option {
+  std::string key;  // the first long name, without its dashes
+  Row cells;
+};
+
+// Removes a note such as `(default: 10s)` from a description. Returns its content, or "" if there is none.
+std::string take_note(std::string& description, const std::string& opening, char closing) {
+  const auto begin = description.rfind(opening), end = description.rfind(closing);
+  if (begin == std::string::npos || end == std::string::npos || end < begin) return "";
+  auto content = description.substr(begin + opening.size(), end - begin - opening.size());
+  description.erase(begin, end + 1 - begin);
+  return content;
+}
+
+std::vector<Option> options_of(const std::string& program) {
+  std::vector<Option> options;
+  for (auto [term, description] : items_of(help_of(program), "ptions:")) {
+    const auto name = term.substr(term.find("--") + 2);
+    const auto key = name.substr(0, name.find_first_of(" ,"));
+    const auto variable = take_note(description, " [$", ']');
+    const auto value = take_note(description, " (default: ", ')');
+    options.push_back(
+        {key,
+         {code(key), code(term), variable.empty() ? "" : code(variable), prose(value), prose(description)}});
+  }
+  return options;
+}
+
+const char* reload_text(const std::string& key) {
+  switch (lockd::on_reload(key)) {
+    case lockd::OnReload::applied:
+      return "yes";
+    case lockd::OnReload::applied_if_tls:
+      return "if TLS is on";
+    case lockd::OnReload::first_start_only:
+      return "first start only";
+    case lockd::OnReload::needs_restart:
+      break;
+  }
+  return "no";
+}
+
+Table lockd_settings() {
+  Table table{{"Key", "Flag", "Variable", "Default", "Description", "Reload"}};
+  for (auto& [key, cells] : options_of("lockd")) {
+    if (key == "config" || key == "help" || key == "version") continue;
+    cells.emplace_back(reload_text(key));
+    table.rows.push_back(cells);
+  }
+  return table;
+}
+
+Table lockctl_settings() {
+  Table table{{"Key", "Flag", "Variable", "Default", "Description"}};
+  const auto options = options_of("lockctl");
+  for (const auto& setting : lockctl::global_settings()) {
+    const auto option = std::ranges::find(options, std::string(setting.key), &Option::key);
+    if (option == options.end())
+      throw std::runtime_error("lockctl --help lacks --" + std::string(setting.key));
+    table.rows.push_back(option->cells);
+  }
+  return table;
+}
+
+Table command_variables() {
+  Table table{{"Variable", "Value"}};
+  const auto names = output_with_server(R"(
+    {
+      lockctl -q --ns team run --semaphore 2 lock -- lockctl -q fence file -- env
+      lockctl -q once job --every 1d -- env
+    } | grep -o '^LOCKD_[A-Z_]*' | sort -u)");
+  for (const auto& name : lines_of(names)) table.rows.push_back({code(name)});
+  return table;
+}
+
+TEST(Reference, ListsEverySettingAndVariable) {
+  Page page("configuration.md");
+  page.fill("lockd", lockd_settings());
+  page.fill("lockctl", lockctl_settings());
+  page.fill("commands", command_variables());
+  page.check();
+  for (const auto& name : identifiers_after("\"LOCKD_", {"cli/lockctl", "cli/lockd", "library", "net"}))
+    EXPECT_TRUE(page.mentions("LOCKD_" + name)) << "docs/reference/configuration.md lacks LOCKD_" << name;
+}
+
+}  // namespace
+}  // namespace reference

@@ -1,0 +1,139 @@
+# Requires start_server. Runs every subcommand of lockctl that prints JSON, in states that make it print each
+# optional field. Each line of output is the name of a region of docs/reference/json.md, a space, and an object.
+
+label() { sed "s/^/$1 /"; }
+# sample REGION ARG...: runs lockctl, which must succeed.
+sample() { lockctl --output json "${@:2}" 2>>lockctl.log | label "$1"; }
+# sample_failure REGION ARG...: runs lockctl, which must fail.
+sample_failure() { ! sample "$@"; }
+sample_error() { ! lockctl --output json -q "$@" 2>&1 >/dev/null | label error; }
+quietly() { "$@" >/dev/null 2>>lockctl.log; }
+shows() { lockctl --output json "${@:2}" | grep "$1"; }
+stop() { kill "$1"; wait "$1" || :; }
+
+locks() {
+  local token
+  sample acquire acquire --ttl 1h plain
+  sample acquire acquire --ttl 1h --semaphore 2 counted
+  sample acquire acquire --ttl 1h --any pool/a,pool/b
+  token=$(lockctl acquire --ttl 1h short)
+  sample hold check short --token "$token"
+  sample hold renew short --token "$token" --ttl 1h
+  sample hold downgrade short --token "$token"
+  sample release release short --token "$token"
+  sample_failure hold check short --token "$token"
+  token=$(lockctl acquire --ttl 1h broken)
+  sample break break broken --token "$token" --reason test
+
+  lockctl -q acquire --semaphore 2 plain,other >/dev/null &
+  eventually shows '"line"' status plain
+  sample name status plain
+  stop $!
+}
+
+records() {
+  sample status-set status record --set 'done' --code 0 --value text
+  quietly lockctl status cleared --set 'done'
+  sample status-clear status cleared --clear
+  sample name status record --wait
+  quietly lockctl once job --every 1d -- true
+  # The hold is broken while the job runs, so its result is late.
+  quietly lockctl once late --ttl 1h -- sh -c 'lockctl break late --token $LOCKD_TOKEN --now --reason test' || :
+  sample name ls
+}
+
+keys() {
+  local binary=$'\xff'
+  sample kv-put kv put text value --ttl 1h
+  sample kv-put kv put "$binary" "$binary"
+  sample kv-next kv next counter
+  sample kv-next kv next "counter$binary"
+  sample kv-txn kv txn '{"then": [{"add": "counter"}]}'
+  sample key kv get text
+  sample key kv ls
+  sample kv-rm kv rm counter
+}
+
+watches() {
+  lockctl --output json watch >names.out &
+  eventually grep '"view"' names.out
+  quietly lockctl run watched -- lockctl status watched --set 'done' --code 0
+  eventually grep '"released"' names.out
+  stop $!
+  label watch <names.out
+
+  lockctl --output json kv watch >keys.out &
+  eventually grep '"reset"' keys.out
+  quietly lockctl kv put $'\xff' $'\xfe'
+  quietly lockctl kv put text last
+  eventually grep '"last"' keys.out
+  stop $!
+  grep '"log_index"' keys.out | label kv-watch
+  grep '"reset"' keys.out | label watch
+  grep -v '"log_index"\|"reset"' keys.out | label key
+}
+
+administration() {
+  sample metrics metrics
+  sample health health
+  sample snapshot snapshot --server "$LOCKD_ENDPOINTS"
+  sample backup backup backup.out
+  sample cert-show cert show certs/ca.crt certs/127.0.0.1.crt
+  until shows '"handoff' bench --workload contended --clients 2 --warmup 0s --secs 200ms; do :; done 2>>lockctl.log |
+    label bench
+  sample_error ls --no-such-flag
+}
+
+access() {
+  sample changed access allow admin administer '*'
+  sample changed access join team ci
+  sample changed access quota 'team/*' locks=1
+  sample access-key access key ci --lasts 1h
+  sample access-test access test ci see team/a || :
+  sample access access
+  # This client has only an access key, whose account lacks the permission to lock.
+  quietly lockctl access allow ci see 'team/*'
+  (
+    LOCKD_ACCESS_KEY=$(lockctl -q access key ci)
+    export LOCKD_ACCESS_KEY
+    unset LOCKD_CERT LOCKD_KEY
+    sample_error acquire team/a
+  )
+  sample audit audit --all
+}
+
+recovery() {
+  kill -STOP "$server"
+  sample_failure health --timeout 50ms health
+  kill -CONT "$server"
+  stop "$server"
+  quietly lockd recover --data data --yes
+  start_server
+  sample name status plain
+}
+
+cluster() {
+  unset ${!LOCKD_*}
+  sample dev-up dev up --servers 2 --http --redis
+  sample dev-add dev add
+  sample dev-status dev status
+  sample members members
+  sample changed members priority 2 5
+  sample raise-level members raise-level
+  sample transfer transfer 2
+  sample group-number groups add
+  sample group-number groups split m
+  sample groups groups
+  sample groups-set groups set
+  quietly lockctl dev kill 3
+  sample_failure snapshot snapshot --all --wait 50ms
+}
+
+locks
+records
+keys
+watches
+administration
+access
+recovery
+cluster

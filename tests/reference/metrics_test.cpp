@@ -1,0 +1,40 @@
+// Generates metrics.md from the metrics of a real server.
+#include <algorithm>
+#include <gtest/gtest.h>
+#include <nlohmann/json.hpp>
+
+#include "tests/reference/page.hpp"
+#include "tests/reference/product.hpp"
+
+namespace reference {
+namespace {
+
+// Returns the names without `lockd_`. A metric that the sampled server does not report is found only here.
+std::set<std::string> metrics_in_sources() {
+  auto names = identifiers_after("\"lockd_", {"core", "net"});
+  for (const char* call : {"rows.count(\"", "rows.gauge(\"", "rows.histogram(\""})
+    names.merge(identifiers_after(call, {"core/node"}));
+  return names;
+}
+
+TEST(Reference, ListsEveryMetric) {
+  Table table{{"Metric", "Type", "Help"}};
+  for (const auto& line : lines_of(output_with_server("lockctl --output json metrics"))) {
+    const auto metric = nlohmann::json::parse(line);
+    const auto name = metric.at("name").get<std::string>();
+    const auto stem = split(name, "_nanoseconds").front();
+    table.rows.push_back({stem == name ? code(name) : code(stem + "_seconds") + ", " + code(name),
+                          metric.at("kind").get<std::string>(), prose(metric.at("help").get<std::string>())});
+  }
+  std::ranges::sort(table.rows);
+  Page page("metrics.md");
+  page.fill("metrics", table);
+  page.check();
+  for (const auto& name : metrics_in_sources()) {
+    EXPECT_TRUE(page.mentions("lockd_" + name))
+        << "docs/reference/metrics.md lacks lockd_" << name << "; make start_server enable that metric";
+  }
+}
+
+}  // namespace
+}  // namespace reference

@@ -8,8 +8,9 @@ namespace {
 
 constexpr const char* kDevHelp = R"(
 A development cluster runs on loopback without TLS and keeps its data and logs in .lockd-dev/.
-lockctl finds it automatically in that directory and its subdirectories, unless endpoints are
-configured. To test partitions of single network links, which need privileges, use raftsim.
+lockctl finds it automatically in that directory and its subdirectories, unless --endpoints or
+LOCKD_ENDPOINTS is set. If a lockctl.toml names another cluster, set LOCKCTL_CONFIG=none to use the
+local one. To test partitions of single network links, which need privileges, use raftsim.
 
 Examples:
   # Start three servers in the current directory

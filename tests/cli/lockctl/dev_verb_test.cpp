@@ -34,6 +34,14 @@ TEST_F(DevVerb, StopKeepsTheDataForTheNextStart) {
   EXPECT_THAT(shell("lockctl dev rm 1").err, HasSubstr("it is the last server"));
 }
 
+TEST_F(DevVerb, UpMentionsAConfigurationFileThatNamesAnotherCluster) {
+  std::ofstream(directory_ / "other.toml")
+      << "endpoints = \"unix:" << (directory_ / "socket").string() << "\"\n";
+  const auto up = shell("lockctl dev up --servers 1", {{"LOCKCTL_CONFIG", "other.toml"}});
+  EXPECT_EQ(up.code, 0) << up.err;
+  EXPECT_THAT(up.err, testing::AllOf(HasSubstr("other.toml:1"), HasSubstr("LOCKCTL_CONFIG=none")));
+}
+
 TEST_F(DevVerb, BenchWritesItsReportIntoANamedPipe) {
   ASSERT_EQ(shell("lockctl dev up --servers 1; mkfifo pipe").code, 0);
   world::Running reader({"cat", "pipe"}, {}, directory_.string());

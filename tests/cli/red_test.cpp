@@ -82,7 +82,8 @@ TEST_F(LockctlRed, IsHeldByOneAtATime) {
   EXPECT_EQ(impatient.out, "");
   const auto other = start(run({"elsewhere"}, "echo ran"))->wait();
   EXPECT_EQ(other.out, "ran\n") << other.err;
-  const auto second = start(run({"--timeout", "30", "red"}, "echo in >> " + diary + "; echo out >> " + diary));
+  const auto second =
+      start(run({"--timeout", "30", "red"}, "echo in >> " + diary + "; echo out >> " + diary));
   const auto third = start(run({"red"}, "echo in >> " + diary + "; echo out >> " + diary));
   EXPECT_EQ(start(run({"-w", "300ms", "red"}, "echo in >> " + diary))->wait().code, 124);
   EXPECT_TRUE(eventually([&] { return second->err().find("use -w 30s") != std::string::npos; }));

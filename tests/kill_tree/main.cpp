@@ -105,7 +105,8 @@ class Run {
 
 int usage() {
   std::fprintf(stderr,
-               "usage: kill_tree [TRIALS [FAULT...]]      KILL_TREE_TTL: lease in seconds (default: 2)\nfaults:\n");
+               "usage: kill_tree [TRIALS [FAULT...]]\n"
+               "KILL_TREE_TTL: lease in seconds (default: 2)\nfaults:\n");
   for (const auto& fault : kill_tree::faults())
     std::fprintf(stderr, "  %-28s %s\n", fault.name.c_str(), fault.what.c_str());
   return 64;

@@ -22,7 +22,7 @@ base::Result<std::unique_ptr<OutputCapture>> OutputCapture::begin(std::size_t ke
   int pipe[2], stop[2];
   const int out = ::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, kFirstFree);
   if (out < 0 || ::pipe2(pipe, O_CLOEXEC) != 0 || ::pipe2(stop, O_CLOEXEC) != 0)
-    return base::Error{std::string("cannot capture the standard output of the command: ") + std::strerror(errno),
+    return base::Error{std::string("cannot capture the output of the command: ") + std::strerror(errno),
                        base::ErrorCode::system};
   ::fcntl(pipe[0], F_SETFL, O_NONBLOCK);
   ::dup2(pipe[1], STDOUT_FILENO);

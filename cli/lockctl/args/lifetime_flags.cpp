@@ -28,10 +28,7 @@ std::optional<std::chrono::milliseconds> LifetimeFlags::read() const {
 std::chrono::days LifetimeFlags::read_days(int otherwise) const {
   const auto lifetime = read().value_or(std::chrono::days(otherwise));
   const auto days = std::chrono::floor<std::chrono::days>(lifetime);
-  if (days != lifetime || days.count() > kLifetimeDaysMax) {
-    throw UsageError("--lasts: must be a whole number of days from 1d to " +
-                     std::to_string(kLifetimeDaysMax) + "d, not " + lasts_);
-  }
+  if (days != lifetime) throw UsageError("--lasts: must be a whole number of days, not " + lasts_);
   return days;
 }
 

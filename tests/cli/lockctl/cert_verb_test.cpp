@@ -221,7 +221,7 @@ TEST_F(Cert, AcceptsTheFlagNamesOfOtherSubcommands) {
   const auto shown = nlohmann::json::parse(done("lockctl cert ls a.crt --output json"));
   EXPECT_NEAR(shown["left_ms"].get<double>(), 40 * 86400e3, 600e3);
   EXPECT_THAT(refused("lockctl cert client b --lasts 36h", 2), HasSubstr("whole number of days"));
-  EXPECT_THAT(refused("lockctl cert client b --lasts 36501d", 2), HasSubstr("from 1d to 36500d"));
+  EXPECT_THAT(refused("lockctl cert client b --lasts 36501d", 2), HasSubstr("the maximum is 36500d"));
   EXPECT_THAT(refused("lockctl cert client b --lasts 1d --days 1", 2), HasSubstr("cannot be used together"));
 }
 

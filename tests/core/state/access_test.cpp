@@ -303,12 +303,12 @@ TEST_F(Access, AnAdministratorOfSomeNamesGrantsRightsOnlyOnThem) {
   allow("lead", {Right::administer}, "team/*");
   EXPECT_THAT(change("lead", {Allow{"ci", "team/web", {Right::lock}}}), is<PolicyChanged>());
   EXPECT_THAT(change("lead", {Allow{"ci", "*", {Right::lock}}}),
-              refused_because("to administer the cluster"));
-  EXPECT_THAT(change("lead", {SetQuota{"team/*", {}}}), refused_because("to administer the cluster"));
+              refused_because("administer permission on *;"));
+  EXPECT_THAT(change("lead", {SetQuota{"team/*", {}}}), refused_because("administer permission on *;"));
   EXPECT_THAT(change("ci", {Allow{"ci", "team/web", {Right::write}}}),
               refused_because("administer permission on team/web"));
   EXPECT_THAT(world.apply(Configure{{{"listed", 10}}, {"lead", {}}}),
-              refused_because("administer the cluster"));
+              refused_because("administer permission on *;"));
   EXPECT_THAT(world.apply(Configure{{{"listed", 10}}, {"root", {}}}), is<Settings>());
 }
 

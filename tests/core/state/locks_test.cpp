@@ -189,7 +189,7 @@ TEST(LockBounds, AreSaidToWhoBreaksThem) {
   EXPECT_THAT(world.ask(second, wait_for("a")),
               refused_because("the wait queue of a is full: the limit is 1;"));
   EXPECT_THAT(world.ask(second, wait_for("a b")), refused_because("space"));
-  EXPECT_THAT(world.ask(second, Release{"", token}), refused_because("empty"));
+  EXPECT_THAT(world.ask(second, Release{"", token}), refused_because("must have 1 to 256 bytes"));
   EXPECT_THAT(world.ask(second, Renew{"/", token, Millis(1'000)}), refused_because("'/'"));
   EXPECT_THAT(world.ask(second, detached("b", Millis(99))), refused_because("between 100ms and 1d"));
   EXPECT_THAT(world.ask(second, detached("b", Millis(24 * 3'600'000 + 1))),

@@ -58,7 +58,8 @@ TEST_F(MultiLock, MixesModes) {
 }
 
 TEST_F(MultiLock, AsksForEachNameOnceAndNotForTooMany) {
-  EXPECT_THAT(world.ask(a, acquire({{"x", Shared{}}, {"x", Shared{}}})), refused_because("twice"));
+  EXPECT_THAT(world.ask(a, acquire({{"x", Shared{}}, {"x", Shared{}}})),
+              refused_because("duplicate lock name x"));
   EXPECT_THAT(world.ask(a, acquire({})), refused_because("between 1 and 16"));
   std::vector<Wanted> many;
   for (int i = 0; i < 17; ++i) many.push_back({"n" + std::to_string(i), Shared{}});

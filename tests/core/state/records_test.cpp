@@ -193,7 +193,7 @@ TEST(RecordBounds, AreSaidToWhoBreaksThem) {
   }
   EXPECT_THAT(world.ask(session, write("job", std::string(33, 'x'))), is<Refused>());
   EXPECT_THAT(world.ask(session, write("job name", "done")), refused_because("space"));
-  EXPECT_THAT(world.ask(session, ClearStatus{"", std::nullopt}), refused_because("empty"));
+  EXPECT_THAT(world.ask(session, ClearStatus{"", std::nullopt}), refused_because("must have 1 to 256 bytes"));
   auto request = write("job", "done");
   request.value = std::string(64 * 1024 + 1, 'x');
   EXPECT_THAT(world.ask(session, request), refused_because("65537 bytes, and the limit is 65536"));

@@ -157,7 +157,7 @@ struct Known {
   std::optional<std::int64_t> least, greatest;
 };
 
-// Parses "expected a whole number from 1 to 9, …".
+// Parses "expected an integer from 1 to 9, …".
 void read_limits(const std::string& message, Known& known) {
   const auto at = message.find(" from ");
   std::istringstream bounds(at == std::string::npos ? "" : message.substr(at + 6));

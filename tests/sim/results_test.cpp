@@ -83,7 +83,7 @@ TEST(Results, AreInconclusiveWhileSeedsAreMissing) {
   const auto some = read({file_of({1, 2, 5})}).front();
   EXPECT_EQ(some.verdict(), Verdict::inconclusive);
   EXPECT_EQ(some.summary.inconclusive,
-            (std::vector<std::string>{"pauses happened 8 times, required 10", "2 seeds are missing: 3, 4"}));
+            (std::vector<std::string>{"pauses occurred 8 times, required 10", "2 seeds are missing: 3, 4"}));
 }
 
 TEST(Results, AreNotDeterministicWhereASeedCameToTwoDigests) {

@@ -216,7 +216,7 @@ TEST(ScenarioErrors, SayWhatWouldBeRight) {
       {R"("timeline": [{"at": "1s", "do": "crash", "select": "s2"}])", "did you mean 'server:2'?"},
       {R"("timeline": [{"at": "1s", "do": "crash", "select": "holder"}])", "did you mean 'holder:LOCK'?"},
       {R"("timeline": [{"at": "1s", "do": "pause"}])",
-       R"('select' is missing; it is written as in "select": "leader")"},
+       R"('select' is missing; example: "select": "leader")"},
       {R"("timeline": [{"do": "recover"}])", "the step has no trigger"},
       {R"("timeline": [{"random": "6/m", "do": "recover"}])",
        R"(expected an object such as {"rate": "6/m"}, not "6/m")"},

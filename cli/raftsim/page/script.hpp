@@ -49,7 +49,7 @@ for (const run of document.querySelectorAll('.run')) {
   };
   const on_disk = s => {
     if (!s.disk_log.length) return s.snapshot ? 'snapshot ' + s.snapshot : 'empty';
-    const wait = s.unsynced > 1 ? ', ' + s.unsynced + ' unsynced writes' : s.unsynced ? ', 1 unsynced write' : '';
+    const wait = s.unsynced ? ', ' + s.unsynced + ' unsynced write' + (s.unsynced > 1 ? 's' : '') : '';
     return 'up to ' + s.disk_log.at(-1)[1] + wait;
   };
   const cells = s => s.role === undefined ? [['role', 'not started']] : [

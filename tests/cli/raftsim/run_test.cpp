@@ -98,7 +98,7 @@ TEST_F(Runs, ThatMeetTooLittleAreInconclusive) {
   auto one = asked("one");
   one.seeds = "1";
   EXPECT_EQ(run(one), kInconclusive);
-  EXPECT_THAT(text("one/summary.md"), HasSubstr("small is inconclusive: server\\_crashes happened"));
+  EXPECT_THAT(text("one/summary.md"), HasSubstr("small is inconclusive: server\\_crashes occurred"));
 }
 
 TEST_F(Runs, ForATimeGoOnFromSeedToSeed) {

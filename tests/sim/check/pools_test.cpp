@@ -54,7 +54,7 @@ TEST(Slots, BelongToOneAtATime) {
   EXPECT_EQ(why(check_slots({first, slot(2, 20, 2, 0)})),
             "slot 0 of a is held by client 1 and by client 2 at the same time");
   EXPECT_EQ(why(check_slots({first, released(1, "a", 15, 1), slot(2, 20, 2, 0)})), "");
-  EXPECT_EQ(why(check_slots({slot(1, 0, 1, 2)})), "client 1 has slot 2 of a, which has 2");
+  EXPECT_EQ(why(check_slots({slot(1, 0, 1, 2)})), "client 1 has slot 2 of a, whose limit is 2");
 }
 
 TEST(Slots, StayWithABrokenHolderUntilItLearnsOfTheBreak) {

@@ -11,17 +11,17 @@ namespace net {
 
 namespace {
 
-// After this time the client tries another server, while the lookup continues.
+// Another server is asked meanwhile, and the lookup goes on.
 constexpr base::Duration kLookupMax = std::chrono::milliseconds(250);
 
 }  // namespace
 
 ClientConnection::ClientConnection(boost::asio::io_context& io, Turn& turn, const Security& security,
-                                   base::Duration timeout, Handlers handlers)
+                                   base::Duration patience, Handlers handlers)
     : io_(io),
       turn_(turn),
       security_(security),
-      timeout_(timeout),
+      patience_(patience),
       handlers_(std::move(handlers)),
       hello_timer_(io) {}
 
@@ -29,24 +29,24 @@ void ClientConnection::open(const std::string& text) {
   if (security_.connect_in_process) return enter();
   auto endpoint = parse_client_endpoint(text);
   if (!endpoint)
-    return boost::asio::post(io_, [self = shared_from_this(), why = endpoint.error()] { self->gone({why}); });
+    return boost::asio::post(io_, [self = shared_from_this(), why = endpoint.error()] { self->gone(why); });
   endpoint_ = std::move(endpoint).value();
   dial();
 }
 
 void ClientConnection::dial() {
-  dial_.emplace(io_, endpoint_, Dial::Timeouts{.lookup = kLookupMax, .address = timeout_},
+  dial_.emplace(io_, endpoint_, Dial::Timeouts{.lookup = kLookupMax, .address = patience_},
                 [this](base::Result<Socket> result) {
                   const auto self = shared_from_this();
                   dial_.reset();
-                  result ? connected(std::move(result).value()) : gone({result.error()});
+                  result ? connected(std::move(result).value()) : gone(result.error());
                 });
 }
 
 void ClientConnection::enter() {
   const int socket = security_.connect_in_process();
   boost::asio::post(io_, [self = shared_from_this(), socket] {
-    if (socket < 0) return self->gone({"cannot create a socket"});
+    if (socket < 0) return self->gone("the operating system refuses a socket");
     Socket opened(self->io_, Socket::protocol_type(AF_UNIX, 0), socket);
     if (!self->closed_) self->connected(std::move(opened));
   });
@@ -72,17 +72,16 @@ void ClientConnection::connected(Socket socket) {
   connection_->send(wire::encode_frame(wire::FrameType::client_hello, wire::encode(hello)));
 }
 
-// If a reply is waiting to be read, this process is late and the server is not.
+// Where an answer waits to be read, it is this process that is late.
 void ClientConnection::await_hello() {
-  hello_timer_.start(timeout_, [weak = weak_from_this()] {
+  hello_timer_.start(patience_, [weak = weak_from_this()] {
     const auto self = weak.lock();
-    if (self) self->connection_->has_unread() ? self->await_hello() : self->gone({"timed out"});
+    if (self) self->connection_->has_unread() ? self->await_hello() : self->gone("no answer in time");
   });
 }
 
 void ClientConnection::on_closed(Connection::Ended ended, const std::string& why) {
-  if (closed_ || ended != Connection::Ended::no_tls) return gone({why, !hello_ && ended == Connection::Ended::by_us});
-  if (!security_.plain_too) return gone({why, true, "; --ca none turns TLS off"});
+  if (closed_ || ended != Connection::Ended::no_tls || !security_.plain_too) return gone(why);
   security_ = {};
   dial();
 }
@@ -90,7 +89,7 @@ void ClientConnection::on_closed(Connection::Ended ended, const std::string& why
 void ClientConnection::on_frame(const wire::Frame& frame) {
   if (closed_) return;
   const auto expected = hello_ ? wire::FrameType::reply : wire::FrameType::server_hello;
-  if (frame.type != expected) return connection_->close("unexpected frame type");
+  if (frame.type != expected) return connection_->close("a frame of a type that has no place here");
   if (!hello_) {
     const auto hello = wire::decode_server_hello(frame.payload);
     if (!hello) return connection_->close(hello.error());
@@ -120,18 +119,18 @@ std::optional<base::Level> ClientConnection::send(const wire::ClientRequest& req
   return std::nullopt;
 }
 
-void ClientConnection::gone(const Failure& failure) {
+void ClientConnection::gone(const std::string& why) {
   if (closed_) return;
   const auto handlers = handlers_;
   close();
-  handlers.gone(failure);
+  handlers.gone(why);
 }
 
 void ClientConnection::close() {
   if (std::exchange(closed_, true)) return;
   dial_.reset();
   hello_timer_.cancel();
-  // abandon() is not safe here, because one of the handlers may be the caller.
+  // Not abandon(): one of its handlers may be what runs us.
   if (connection_) connection_->close("no longer needed");
 }
 

@@ -1,4 +1,4 @@
-// A client's connection to one server. It resolves the name, connects, exchanges hellos, then carries requests and replies.
+// One connection of a client to one server: resolves, connects, greets, then carries requests and replies.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -18,30 +18,26 @@ namespace net {
 
 class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
  public:
-  struct Failure {
-    std::string why;
-    // A program listens there, but it uses another protocol, or its TLS settings do not match this client's.
-    bool is_incompatible = false;
-    const char* advice = "";  // completes `why` for a user of lockctl
-  };
-
   struct Handlers {
-    // The hello of the server has arrived.
+    // The server has greeted back, and said what it knows.
     std::function<void(const wire::ServerHello&)> connected;
     std::function<void(wire::ServerReply)> reply;
-    // Called at most once, possibly instead of `connected`.
-    std::function<void(const Failure&)> gone;
+    // At most once, also instead of `connected`: what is wrong with the endpoint, the network, or the bytes
+    // that came.
+    std::function<void(const std::string& why)> gone;
   };
 
-  // `timeout` applies to each of the server's addresses, and then to its hello. `turn` must live until close().
-  ClientConnection(boost::asio::io_context& io, Turn& turn, const Security& security, base::Duration timeout,
+  // `patience` with each of the server's addresses, and then with its hello. `turn` outlives it until
+  // close().
+  ClientConnection(boost::asio::io_context& io, Turn& turn, const Security& security, base::Duration patience,
                    Handlers handlers);
 
-  // Never calls a handler before it returns. With Security::plain_too, it falls back to plaintext if the server does not use TLS.
+  // Never calls back from within. Security::plain_too: plainly where that server speaks no TLS.
   void open(const std::string& endpoint);
-  // Requires a connection. If the server is too old for the request, sends nothing and returns the server's feature level.
+  // Only once connected. A server that knows nothing of such a request isn't asked: answers what it knows
+  // then.
   std::optional<base::Level> send(const wire::ClientRequest& request);
-  // No handler is called afterwards.
+  // Nothing is called back any more.
   void close();
 
  private:
@@ -51,13 +47,13 @@ class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
   void await_hello();
   void on_closed(Connection::Ended ended, const std::string& why);
   void on_frame(const wire::Frame& frame);
-  void gone(const Failure& failure);
+  void gone(const std::string& why);
 
   boost::asio::io_context& io_;
   Turn& turn_;
   Security security_;
   Endpoint endpoint_;
-  base::Duration timeout_;
+  base::Duration patience_;
   Handlers handlers_;
   std::optional<Dial> dial_;
   Timer hello_timer_;

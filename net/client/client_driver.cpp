@@ -21,15 +21,18 @@ using base::Instant;
 
 namespace {
 
-// The timer's clock stops while the machine is suspended, but now() does not, so the time is checked at least this often.
+// The timer's clock stands still while the machine is suspended; ours doesn't. So look again at least so
+// often.
 constexpr Duration kTimerMax = std::chrono::seconds(1);
 
-// The factor by which the timeout of a TLS handshake may grow. A handshake costs both ends a millisecond, so with a fixed timeout a server that is busy with handshakes would cause endless retries.
-constexpr int kTimeoutGrowthMax = 16;
+// How much longer than at first a TLS handshake may take. It costs both ends a millisecond: where all
+// time-outs come too early, because everybody is busy with handshakes, beginning anew would go on for ever.
+constexpr int kPatienceGrowthMax = 16;
 // A session's renewal must have time for other servers.
-constexpr int kTimeoutGrowthOfPlain = 2;
+constexpr int kPatienceGrowthOfPlain = 2;
 
-// ClientConnection has its own timeouts, because a lookup comes first and may return any number of addresses.
+// A connection that is being made ends by itself (ClientConnection): a name's lookup comes before it, and
+// there may be any number of addresses to try.
 client::Config without_connect_timeout(client::Config config) {
   config.connect_timeout = std::chrono::hours(1);
   return config;
@@ -67,7 +70,7 @@ struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
                                                   return each.starts_with("unix:");
                                                 }))),
         connect_timeout(config.connect_timeout),
-        current_timeout(connect_timeout),
+        patience(connect_timeout),
         client(without_connect_timeout(std::move(config))),
         turn(loop),
         timer(loop) {}
@@ -79,35 +82,32 @@ struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
   void input(const client::Input& what);
   enum class Leaves { at_once, with_what_follows };
   void carry_out(client::Effects effects, Leaves sends = Leaves::at_once);
-  void connect(const client::Connect& wanted);
+  void connect(const client::Connect& wish);
   void greeted(const client::Connect& wanted, const wire::ServerHello& hello);
   void conclude(const client::ClusterIdCheck& check);
   void end_poll(client::LinkId link);
-  void note_failure(const std::string& endpoint, const ClientConnection::Failure& failure);
   void lose(client::LinkId link);
   void call_back(const client::Effects& effects);
-  void notify(const client::Effects& effects);
+  void tell_of(const client::Effects& effects);
   void wake_at(std::optional<Instant> when);
   void arm();
 
   boost::asio::io_context& io;
   Security security;
   std::vector<std::string> endpoints;
-  bool is_known_here_alone;  // the identity is valid only on local sockets, so leader hints are ignored
+  bool is_known_here_alone;  // as who it is: the leader has sockets of its own
   Duration connect_timeout;  // of each address, and of the hello
-  Duration current_timeout;  // the same, after it has grown
+  Duration patience;         // the same, now
   client::Client client;
   Turn turn;
   Timer timer;
-  std::optional<Instant> wake_time;       // when the client wants to be woken
-  std::optional<Instant> armed_for;  // when the timer fires; firing early is harmless
+  std::optional<Instant> wish;       // when the client wants to be woken
+  std::optional<Instant> armed_for;  // when the timer fires; earlier than the wish is no harm
   std::map<client::LinkId, std::shared_ptr<ClientConnection>> connections;
   std::map<client::CallId, Call> calls;
   client::CallId last_call;
   OnLost lost;
-  OnMismatch mismatch;
-  OnIncompatible incompatible;  // null once it was called or a server has replied
-  std::map<std::string, ClientConnection::Failure> failures;  // by endpoint, while `incompatible` is set
+  OnMismatch mixture;
   std::unique_ptr<ClusterPoll> poll;  // while a cluster-id check is pending
   bool stopped = false;
 };
@@ -178,8 +178,7 @@ void ClientDriver::Impl::connect(const client::Connect& wanted) {
     const auto self = weak.lock();
     if (!self) return;
     *is_greeted = true;
-    self->incompatible = nullptr;
-    self->current_timeout = self->connect_timeout;
+    self->patience = self->connect_timeout;
     self->greeted(wanted, hello);
   };
   handlers.reply = [weak, link](wire::ServerReply reply) {
@@ -190,19 +189,18 @@ void ClientDriver::Impl::connect(const client::Connect& wanted) {
     if (self->is_known_here_alone) reply.location.reset();
     self->input(client::Received{link, reply.call, std::move(reply.reply), std::move(reply.location)});
   };
-  handlers.gone = [weak, wanted, is_greeted, too_late = now() + current_timeout](const ClientConnection::Failure& failure) {
+  handlers.gone = [weak, link, is_greeted, too_late = now() + patience](const std::string&) {
     const auto self = weak.lock();
     if (!self) return;
-    const int growth = self->security.credentials ? kTimeoutGrowthMax : kTimeoutGrowthOfPlain;
+    const int growth = self->security.credentials ? kPatienceGrowthMax : kPatienceGrowthOfPlain;
     if (!*is_greeted && now() >= too_late)
-      self->current_timeout = std::min(2 * self->current_timeout, growth * self->connect_timeout);
-    self->note_failure(wanted.endpoint, failure);
-    self->lose(wanted.link);
+      self->patience = std::min(2 * self->patience, growth * self->connect_timeout);
+    self->lose(link);
   };
-  // If changed files are invalid, the previous credentials stay in use.
+  // What is wrong with changed files is no reason to end: the former ones stay in use.
   if (security.credentials) (void)security.credentials->refresh();
   const auto connection =
-      std::make_shared<ClientConnection>(io, turn, security, current_timeout, std::move(handlers));
+      std::make_shared<ClientConnection>(io, turn, security, patience, std::move(handlers));
   connections.emplace(link, connection);
   connection->open(wanted.endpoint);
 }
@@ -211,7 +209,7 @@ void ClientDriver::Impl::greeted(const client::Connect& wanted, const wire::Serv
   client::ClusterIdCheck check(
       endpoints, wanted, {hello.cluster, hello.members, hello.is_lone, hello.is_full}, client.cluster());
   if (check.verdict() != client::ClusterIdCheck::Verdict::pending) return conclude(check);
-  poll = std::make_unique<ClusterPoll>(io, turn, security, std::move(check), current_timeout,
+  poll = std::make_unique<ClusterPoll>(io, turn, security, std::move(check), patience,
                                        [this](const client::ClusterIdCheck& decided) { conclude(decided); });
 }
 
@@ -221,9 +219,9 @@ void ClientDriver::Impl::conclude(const client::ClusterIdCheck& check) {
   const auto link = check.connected().link;
   end_poll(link);
   if (verdict == client::ClusterIdCheck::Verdict::accepted) return input(check.connected());
-  if (verdict == client::ClusterIdCheck::Verdict::mismatch && mismatch && !client.session()) {
-    boost::asio::post(io, [self, callback = mismatch, why = check.mismatch_message()] {
-      if (!self->stopped) callback(why);
+  if (verdict == client::ClusterIdCheck::Verdict::mismatch && mixture && !client.session()) {
+    boost::asio::post(io, [self, tell = mixture, why = check.mismatch_message()] {
+      if (!self->stopped) tell(why);
     });
   }
   connections.at(link)->close();
@@ -234,14 +232,6 @@ void ClientDriver::Impl::end_poll(client::LinkId link) {
   if (poll && poll->link() == link) poll.reset();
 }
 
-void ClientDriver::Impl::note_failure(const std::string& endpoint, const ClientConnection::Failure& failure) {
-  if (!incompatible) return;
-  failures[endpoint] = failure;
-  if (!std::ranges::all_of(endpoints, [&](const std::string& one) { return failures.contains(one); })) return;
-  const auto found = std::ranges::find_if(failures, [](const auto& one) { return one.second.is_incompatible; });
-  if (found != failures.end()) std::exchange(incompatible, nullptr)(found->first, found->second.why + found->second.advice);
-}
-
 void ClientDriver::Impl::lose(client::LinkId link) {
   connections.erase(link);
   end_poll(link);
@@ -250,7 +240,7 @@ void ClientDriver::Impl::lose(client::LinkId link) {
 
 void ClientDriver::Impl::call_back(const client::Effects& effects) {
   const auto self = shared_from_this();
-  notify(effects);
+  tell_of(effects);
   for (const auto& finished : effects.finished) {
     if (stopped) return;
     const auto call = calls.extract(finished.call);
@@ -259,11 +249,11 @@ void ClientDriver::Impl::call_back(const client::Effects& effects) {
   }
 }
 
-// Reports the effects that finish no call. A callback may destroy this driver or end any call.
-void ClientDriver::Impl::notify(const client::Effects& effects) {
+// What ends no call. A callback may end this driver, and any call of it.
+void ClientDriver::Impl::tell_of(const client::Effects& effects) {
   for (const auto& [token, why] : effects.lost) {
-    const auto callback = lost;
-    if (!stopped && callback) callback(token, why);
+    const auto tell = lost;
+    if (!stopped && tell) tell(token, why);
   }
   for (const auto& progress : effects.progress) {
     const auto call = calls.find(progress.call);
@@ -275,21 +265,21 @@ void ClientDriver::Impl::notify(const client::Effects& effects) {
   }
 }
 
-// A later time does not restart the timer, because nearly every step requests one and nearly none is reached.
+// A later wish leaves the timer alone: nearly every step has one, and nearly none comes true.
 void ClientDriver::Impl::wake_at(std::optional<Instant> when) {
-  wake_time = when;
-  if (wake_time && (!armed_for || *wake_time < *armed_for)) arm();
+  wish = when;
+  if (wish && (!armed_for || *wish < *armed_for)) arm();
 }
 
 void ClientDriver::Impl::arm() {
   const auto from = now();
-  armed_for = std::min(*wake_time, from + kTimerMax);
+  armed_for = std::min(*wish, from + kTimerMax);
   timer.start(std::max(*armed_for - from, Duration::zero()), [weak = weak_from_this()] {
     const auto self = weak.lock();
     if (!self || self->stopped) return;
     self->armed_for.reset();
-    if (!self->wake_time) return;
-    if (*self->wake_time <= now()) return self->input(client::TimerFired{});
+    if (!self->wish) return;
+    if (*self->wish <= now()) return self->input(client::TimerFired{});
     self->arm();
   });
 }
@@ -312,12 +302,8 @@ void ClientDriver::on_lost(OnLost lost) {
   impl_->lost = std::move(lost);
 }
 
-void ClientDriver::on_mismatch(OnMismatch mismatch) {
-  impl_->mismatch = std::move(mismatch);
-}
-
-void ClientDriver::on_incompatible(OnIncompatible incompatible) {
-  impl_->incompatible = std::move(incompatible);
+void ClientDriver::on_mismatch(OnMismatch mixture) {
+  impl_->mixture = std::move(mixture);
 }
 
 void ClientDriver::give_up(client::CallId call) {

@@ -1,4 +1,4 @@
-// Runs the client protocol over TCP on an io_context, for lockctl and the library.
+// Runs the client protocol over TCP on an io_context: what lockctl and its load generator are made of.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -14,7 +14,7 @@
 
 namespace net {
 
-// Other clients see the host name, the process id and `doing` as the holder.
+// Of this process: its host, number and what it is doing go into what others see as the holder.
 client::Config client_config(const std::vector<std::string>& endpoints, lock::Millis session_ttl,
                              const std::string& doing);
 
@@ -26,7 +26,6 @@ class ClientDriver {
   using OnNoticed = std::function<void(const lock::Reply&)>;  // Reset or Changes
   using OnLost = std::function<void(lock::Token, const std::string& why)>;
   using OnMismatch = std::function<void(const std::string& why)>;
-  using OnIncompatible = std::function<void(const std::string& endpoint, const std::string& why)>;
 
   ClientDriver(boost::asio::io_context& io, client::Config config, Security security = {});
   // Closes every connection; calls that are under way never finish.
@@ -37,15 +36,15 @@ class ClientDriver {
                        OnProgress progress = {},
                        lock::Consistency consistency = lock::Consistency::linearizable,
                        OnNoticed noticed = {});
-  // Sets a callback for a hold that was broken or has expired. It is called at every renewal until the hold is released.
+  // A hold of the session that somebody else or its own time has ended: with every renewal until it is
+  // released.
   void on_lost(OnLost lost);
-  // Sets a callback for when the endpoints belong to several clusters (core/client/cluster_id_check.hpp) and no request has been sent. The loop calls it directly, so it may throw. A driver that knows its cluster keeps using it instead.
-  void on_mismatch(OnMismatch mismatch);
-  // Sets a callback for when every endpoint has failed, no server has ever replied, and one endpoint uses another protocol or other TLS settings. It is called at most once and must not use the driver, which keeps retrying.
-  void on_incompatible(OnIncompatible incompatible);
+  // The endpoints belong to several clusters (core/client/cluster_id_check.hpp), and nothing has been asked of any:
+  // called from the loop itself, so that it may throw. A driver that knows its cluster stays with it instead.
+  void on_mismatch(OnMismatch mixture);
   void give_up(client::CallId call);
 
-  // The remaining methods are those of client::Client.
+  // As of client::Client, like all below.
   base::ClusterId cluster() const;
   const std::string& endpoint() const;
   std::vector<lock::Location> locations() const;

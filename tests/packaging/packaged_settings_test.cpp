@@ -85,7 +85,9 @@ TEST(PackagedSettings, AreThoseOfTheManual) {
   Keys packaged;
   for (const auto& line : packaged_lines()) packaged.insert(line.key);
   std::ifstream file(LOCKD_SOURCE_DIR "/docs/configuration.md");
-  const std::string page(std::istreambuf_iterator<char>(file), {});
+  std::string page(std::istreambuf_iterator<char>(file), {});
+  // The sections before this one describe lockctl's file.
+  page.erase(0, page.find("\n## Configure lockd\n"));
   const std::regex setting("([a-z-]+) = ");
   const std::sregex_iterator first(page.begin(), page.end(), setting), last;
   ASSERT_NE(first, last);

@@ -81,7 +81,8 @@ TEST(ClusterIdCheck, RejectsTheOnlyServerThatRepliesIfItHasAlwaysBeenAlone) {
   };
   const auto check = after_timeout(kNone);
   EXPECT_EQ(check.verdict(), Verdict::mismatch);
-  EXPECT_THAT(check.mismatch_message(), HasSubstr("only a:1 answers, and its cluster has never had another"));
+  EXPECT_THAT(check.mismatch_message(),
+              HasSubstr("only the endpoint a:1 replies, and its cluster has never had another"));
   EXPECT_EQ(after_timeout(kOther).verdict(), Verdict::other_cluster);
   ClusterIdCheck of_two_names({"a:1", "localhost:1"}, connect_to("a:1"), {kOne, {"a:1"}, true}, kNone);
   of_two_names.add({"localhost:1", kOne});

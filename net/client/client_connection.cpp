@@ -29,7 +29,7 @@ void ClientConnection::open(const std::string& text) {
   if (security_.connect_in_process) return enter();
   auto endpoint = parse_client_endpoint(text);
   if (!endpoint)
-    return boost::asio::post(io_, [self = shared_from_this(), why = endpoint.error()] { self->gone(why); });
+    return boost::asio::post(io_, [self = shared_from_this(), why = endpoint.error()] { self->gone({why}); });
   endpoint_ = std::move(endpoint).value();
   dial();
 }
@@ -39,14 +39,14 @@ void ClientConnection::dial() {
                 [this](base::Result<Socket> result) {
                   const auto self = shared_from_this();
                   dial_.reset();
-                  result ? connected(std::move(result).value()) : gone(result.error());
+                  result ? connected(std::move(result).value()) : gone({result.error()});
                 });
 }
 
 void ClientConnection::enter() {
   const int socket = security_.connect_in_process();
   boost::asio::post(io_, [self = shared_from_this(), socket] {
-    if (socket < 0) return self->gone("the operating system refuses a socket");
+    if (socket < 0) return self->gone({"cannot create a socket"});
     Socket opened(self->io_, Socket::protocol_type(AF_UNIX, 0), socket);
     if (!self->closed_) self->connected(std::move(opened));
   });
@@ -76,12 +76,14 @@ void ClientConnection::connected(Socket socket) {
 void ClientConnection::await_hello() {
   hello_timer_.start(patience_, [weak = weak_from_this()] {
     const auto self = weak.lock();
-    if (self) self->connection_->has_unread() ? self->await_hello() : self->gone("no answer in time");
+    if (self) self->connection_->has_unread() ? self->await_hello() : self->gone({"timed out"});
   });
 }
 
 void ClientConnection::on_closed(Connection::Ended ended, const std::string& why) {
-  if (closed_ || ended != Connection::Ended::no_tls || !security_.plain_too) return gone(why);
+  if (closed_ || ended != Connection::Ended::no_tls)
+    return gone({why, !hello_ && ended == Connection::Ended::by_us});
+  if (!security_.plain_too) return gone({why, true, "; --ca none turns TLS off"});
   security_ = {};
   dial();
 }
@@ -89,7 +91,7 @@ void ClientConnection::on_closed(Connection::Ended ended, const std::string& why
 void ClientConnection::on_frame(const wire::Frame& frame) {
   if (closed_) return;
   const auto expected = hello_ ? wire::FrameType::reply : wire::FrameType::server_hello;
-  if (frame.type != expected) return connection_->close("a frame of a type that has no place here");
+  if (frame.type != expected) return connection_->close("unexpected frame type");
   if (!hello_) {
     const auto hello = wire::decode_server_hello(frame.payload);
     if (!hello) return connection_->close(hello.error());
@@ -119,11 +121,11 @@ std::optional<base::Level> ClientConnection::send(const wire::ClientRequest& req
   return std::nullopt;
 }
 
-void ClientConnection::gone(const std::string& why) {
+void ClientConnection::gone(const Failure& failure) {
   if (closed_) return;
   const auto handlers = handlers_;
   close();
-  handlers.gone(why);
+  handlers.gone(failure);
 }
 
 void ClientConnection::close() {

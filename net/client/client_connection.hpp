@@ -18,13 +18,20 @@ namespace net {
 
 class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
  public:
+  struct Failure {
+    std::string why;
+    // A program listens there, but it uses another protocol, or its TLS settings do not match this client's.
+    bool is_incompatible = false;
+    const char* advice = "";  // completes `why` for a user of lockctl
+  };
+
   struct Handlers {
     // The server has greeted back, and said what it knows.
     std::function<void(const wire::ServerHello&)> connected;
     std::function<void(wire::ServerReply)> reply;
     // At most once, also instead of `connected`: what is wrong with the endpoint, the network, or the bytes
     // that came.
-    std::function<void(const std::string& why)> gone;
+    std::function<void(const Failure&)> gone;
   };
 
   // `patience` with each of the server's addresses, and then with its hello. `turn` outlives it until
@@ -47,7 +54,7 @@ class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
   void await_hello();
   void on_closed(Connection::Ended ended, const std::string& why);
   void on_frame(const wire::Frame& frame);
-  void gone(const std::string& why);
+  void gone(const Failure& failure);
 
   boost::asio::io_context& io_;
   Turn& turn_;

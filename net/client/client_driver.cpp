@@ -86,6 +86,7 @@ struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
   void greeted(const client::Connect& wanted, const wire::ServerHello& hello);
   void conclude(const client::ClusterIdCheck& check);
   void end_poll(client::LinkId link);
+  void note_failure(const std::string& endpoint, const ClientConnection::Failure& failure);
   void lose(client::LinkId link);
   void call_back(const client::Effects& effects);
   void tell_of(const client::Effects& effects);
@@ -108,6 +109,8 @@ struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
   client::CallId last_call;
   OnLost lost;
   OnMismatch mixture;
+  OnIncompatible incompatible;  // null once it was called or a server has replied
+  std::map<std::string, ClientConnection::Failure> failures;  // by endpoint, while `incompatible` is set
   std::unique_ptr<ClusterPoll> poll;  // while a cluster-id check is pending
   bool stopped = false;
 };
@@ -178,6 +181,7 @@ void ClientDriver::Impl::connect(const client::Connect& wanted) {
     const auto self = weak.lock();
     if (!self) return;
     *is_greeted = true;
+    self->incompatible = nullptr;
     self->patience = self->connect_timeout;
     self->greeted(wanted, hello);
   };
@@ -189,13 +193,15 @@ void ClientDriver::Impl::connect(const client::Connect& wanted) {
     if (self->is_known_here_alone) reply.location.reset();
     self->input(client::Received{link, reply.call, std::move(reply.reply), std::move(reply.location)});
   };
-  handlers.gone = [weak, link, is_greeted, too_late = now() + patience](const std::string&) {
+  handlers.gone = [weak, wanted, is_greeted,
+                   too_late = now() + patience](const ClientConnection::Failure& failure) {
     const auto self = weak.lock();
     if (!self) return;
     const int growth = self->security.credentials ? kPatienceGrowthMax : kPatienceGrowthOfPlain;
     if (!*is_greeted && now() >= too_late)
       self->patience = std::min(2 * self->patience, growth * self->connect_timeout);
-    self->lose(link);
+    self->note_failure(wanted.endpoint, failure);
+    self->lose(wanted.link);
   };
   // What is wrong with changed files is no reason to end: the former ones stay in use.
   if (security.credentials) (void)security.credentials->refresh();
@@ -230,6 +236,15 @@ void ClientDriver::Impl::conclude(const client::ClusterIdCheck& check) {
 
 void ClientDriver::Impl::end_poll(client::LinkId link) {
   if (poll && poll->link() == link) poll.reset();
+}
+
+void ClientDriver::Impl::note_failure(const std::string& endpoint, const ClientConnection::Failure& failure) {
+  if (!incompatible) return;
+  failures[endpoint] = failure;
+  if (!std::ranges::all_of(endpoints, [&](const std::string& one) { return failures.contains(one); })) return;
+  for (const auto& [tried, its] : failures) {
+    if (its.is_incompatible) return std::exchange(incompatible, nullptr)(tried, its.why + its.advice);
+  }
 }
 
 void ClientDriver::Impl::lose(client::LinkId link) {
@@ -304,6 +319,10 @@ void ClientDriver::on_lost(OnLost lost) {
 
 void ClientDriver::on_mismatch(OnMismatch mixture) {
   impl_->mixture = std::move(mixture);
+}
+
+void ClientDriver::on_incompatible(OnIncompatible incompatible) {
+  impl_->incompatible = std::move(incompatible);
 }
 
 void ClientDriver::give_up(client::CallId call) {

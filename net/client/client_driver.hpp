@@ -26,6 +26,7 @@ class ClientDriver {
   using OnNoticed = std::function<void(const lock::Reply&)>;  // Reset or Changes
   using OnLost = std::function<void(lock::Token, const std::string& why)>;
   using OnMismatch = std::function<void(const std::string& why)>;
+  using OnIncompatible = std::function<void(const std::string& endpoint, const std::string& why)>;
 
   ClientDriver(boost::asio::io_context& io, client::Config config, Security security = {});
   // Closes every connection; calls that are under way never finish.
@@ -39,9 +40,14 @@ class ClientDriver {
   // A hold of the session that somebody else or its own time has ended: with every renewal until it is
   // released.
   void on_lost(OnLost lost);
-  // The endpoints belong to several clusters (core/client/cluster_id_check.hpp), and nothing has been asked of any:
-  // called from the loop itself, so that it may throw. A driver that knows its cluster stays with it instead.
+  // The endpoints belong to several clusters (core/client/cluster_id_check.hpp), and nothing has been asked
+  // of any: called from the loop itself, so that it may throw. A driver that knows its cluster stays with it
+  // instead.
   void on_mismatch(OnMismatch mixture);
+  // Sets a callback for when every endpoint has failed, no server has ever replied, and one endpoint uses
+  // another protocol or other TLS settings. It is called at most once and must not use the driver, which
+  // keeps retrying.
+  void on_incompatible(OnIncompatible incompatible);
   void give_up(client::CallId call);
 
   // As of client::Client, like all below.

@@ -18,7 +18,7 @@ std::optional<std::uint16_t> parse_port(std::string_view text) {
   return port == 0 ? std::nullopt : port;
 }
 
-// Ignores case. `words` are in lower case.
+// Whatever the case; `words` are in lower case.
 bool is_one_of(std::string_view text, std::initializer_list<std::string_view> words) {
   const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; };
   return std::ranges::any_of(
@@ -46,7 +46,7 @@ std::optional<std::string> normalised_host(std::string_view text, bool bracketed
   return name;
 }
 
-// Replaces quotes and all white space by spaces: docker's --env-file keeps quotes, and Windows adds carriage returns.
+// Quotes and every kind of blank as spaces: docker's --env-file keeps quotes, Windows adds carriage returns.
 std::string with_plain_blanks(std::string_view text) {
   // No-break space, zero-width space, byte-order mark.
   constexpr std::string_view kUnicodeBlanks[] = {"\u00a0", "\u200b", "\ufeff"};
@@ -67,7 +67,8 @@ std::string_view trimmed(std::string_view text) {
   return text.substr(0, text.find_last_not_of(' ') + 1);
 }
 
-// Removes the brackets of a JSON or YAML list, such as `["a:1", "b:2"]`. `[::1]` is an address, not a list.
+// What stands between the brackets of `["a:1", "b:2"]`, a list as JSON and YAML have it. `[::1]` is none: it
+// is an address.
 std::string_view without_array(std::string_view text) {
   if (!text.starts_with('[') || text.find_first_of(" ,") == std::string_view::npos) return text;
   std::size_t at = 0, depth = 0;
@@ -83,12 +84,14 @@ base::Error wrong(std::string_view text, const std::string& what) {
   const auto at = text.rfind('@');
   const auto shown =
       at == std::string_view::npos ? std::string(text) : "[hidden]" + std::string(text.substr(at));
-  return {"'" + shown + "' " + what + "; use HOST:PORT, such as 127.0.0.1:7101, [::1]:7101 or lock1.example:7101"};
+  return {"'" + shown + "' " + what +
+          "; use HOST:PORT, such as 127.0.0.1:7101, [::1]:7101 or lock1.example:7101"};
 }
 
 std::string unsupported_scheme(std::string_view scheme) {
   const auto begins = "begins with " + std::string(scheme) + "://";
-  if (is_one_of(scheme, {"redis", "rediss"})) return begins + ", but the port of --listen is needed, not of --redis";
+  if (is_one_of(scheme, {"redis", "rediss"}))
+    return begins + ", but the port of --listen is needed, not of --redis";
   if (is_one_of(scheme, {"https", "tls"})) return begins + ", but TLS is turned on with --ca";
   return begins + ", which is not supported";
 }
@@ -111,7 +114,8 @@ bool may_be_secret(std::string_view host) {
 // `place` is `text` without its scheme.
 base::Result<Endpoint> parse_host_and_port(std::string_view text, std::string_view place,
                                            std::optional<std::uint16_t> default_port) {
-  if (default_port && is_ipv6_without_port(place)) return Endpoint{*normalised_host(place, true), *default_port};
+  if (default_port && is_ipv6_without_port(place))
+    return Endpoint{*normalised_host(place, true), *default_port};
   const bool bracketed = place.starts_with('[');
   const auto bracket = place.find(']');
   if (bracketed && bracket == std::string_view::npos) return wrong(text, "has no closing ]");
@@ -150,9 +154,11 @@ base::Result<Endpoint> parse_endpoint(std::string_view given, std::optional<std:
 base::Status check_socket_path(std::string_view path) {
   constexpr std::size_t kBytesMax = sizeof(sockaddr_un::sun_path) - 1;
   const auto quoted = "'" + std::string(path) + "' ";
-  if (!path.starts_with('/')) return base::Error{quoted + "is not an absolute path; a socket path must begin with /"};
+  if (!path.starts_with('/'))
+    return base::Error{quoted + "is not an absolute path; a socket path must begin with /"};
   if (path.size() > kBytesMax)
-    return base::Error{quoted + "is too long for a socket path; the limit is " + std::to_string(kBytesMax) + " bytes"};
+    return base::Error{quoted + "is too long for a socket path; the limit is " + std::to_string(kBytesMax) +
+                       " bytes"};
   return base::Done{};
 }
 
@@ -175,7 +181,7 @@ base::Result<std::vector<Endpoint>> parse_list(std::string_view given, ParseOne 
   for (auto rest = without_array(text); !trimmed(rest).empty();) {
     const auto comma = std::min(rest.find(','), rest.size());
     auto words = trimmed(rest.substr(0, comma));
-    // An empty entry usually comes from an unset shell variable. A trailing comma is allowed.
+    // An unset variable of a script, more likely than a wish. Behind the last comma nothing is missing.
     if (words.empty()) return wrong(text, "has an empty entry before a comma");
     while (!words.empty()) {
       const auto blank = std::min(words.find(' '), words.size());
@@ -192,7 +198,8 @@ base::Result<std::vector<Endpoint>> parse_list(std::string_view given, ParseOne 
 
 }  // namespace
 
-base::Result<std::vector<Endpoint>> parse_endpoints(std::string_view text, std::optional<std::uint16_t> default_port) {
+base::Result<std::vector<Endpoint>> parse_endpoints(std::string_view text,
+                                                    std::optional<std::uint16_t> default_port) {
   return parse_list(text, [&](std::string_view one) { return parse_endpoint(one, default_port); });
 }
 

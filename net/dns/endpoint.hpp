@@ -25,13 +25,14 @@ struct Endpoint {
   auto operator<=>(const Endpoint&) const = default;
 };
 
-// Ignores white space and quotes around the text, and a leading `http://` or `tcp://`. Without `default_port`,
-// the port is required. An error quotes the text and shows the valid form.
+// Ignores white space and quotes around the text, and a leading `http://` or `tcp://`. Without
+// `default_port`, the port is required. An error quotes the text and shows the valid form.
 base::Result<Endpoint> parse_endpoint(std::string_view text, std::optional<std::uint16_t> default_port = {});
 // Uses kDefaultPort, and also accepts a Unix socket.
 base::Result<Endpoint> parse_client_endpoint(std::string_view text);
 // These parse one or more endpoints, separated by commas or white space. A trailing comma is allowed.
-base::Result<std::vector<Endpoint>> parse_endpoints(std::string_view text, std::optional<std::uint16_t> default_port = {});
+base::Result<std::vector<Endpoint>> parse_endpoints(std::string_view text,
+                                                    std::optional<std::uint16_t> default_port = {});
 base::Result<std::vector<Endpoint>> parse_client_endpoints(std::string_view text);
 // Returns to_string() of each endpoint: the form in which clients compare, cache and pass on endpoints.
 base::Result<std::vector<std::string>> normalize_client_endpoints(std::string_view text);

@@ -159,7 +159,8 @@ TEST_F(WrongInput, OfWords) {
   expect("lockctl kv txn " + std::string(300, '['), "nested more than 256 levels deep", 2);
   expect("lockctl kv txn @/dev/zero", "too large; the limit is 520192 bytes", 2);
   expect({"lockctl", "status", "x", "--set", ""}, "--set", 2);
-  expect("lockctl dev", "missing subcommand .up, status, add, remove, restart, kill, pause, resume, stop, down", 2);
+  expect("lockctl dev",
+         "missing subcommand .up, status, add, remove, restart, kill, pause, resume, stop, down", 2);
   expect("lockctl dev up --servers 10", "--servers: must be from 1 to 9", 2);
   expect("lockctl --endpoints nowhere:0 ls", "--endpoints: 'nowhere:0' has no port .*; use HOST:PORT", 2);
   expect("lockctl --endpoints https://a:1 ls", "--endpoints: 'https://a:1' begins with https://", 2);
@@ -225,7 +226,8 @@ TEST_F(WrongInput, OfAPortInUseAStoreInUseAndAStoreOfAnotherServer) {
   }
   expect(first + " --bootstrap " + here + "," + address(7122) + " --id 2",
          "one belongs to a cluster with other initial members", 78);
-  expect("lockd --data " + at("two"), "two contains no lockd database; create a cluster with --bootstrap", 78);
+  expect("lockd --data " + at("two"), "two contains no lockd database; create a cluster with --bootstrap",
+         78);
   fs::resize_file(at("one/lockd.db"), fs::file_size(at("one/lockd.db")) / 2);
   expect(first, "lockd.db is corrupt: .*; keep the directory", 65);
 }

@@ -81,8 +81,9 @@ TEST(Endpoint, SaysWhatIsWrongWithOneThatOtherProgramsTake) {
 }
 
 TEST(Endpoint, OfAClientGetsTheDefaultPort) {
-  EXPECT_THAT(normalize_client_endpoints("Lock1,10.0.0.1,[::1],fe80::1,http://a/,b:1").value(),
-              testing::ElementsAre("lock1:7101", "10.0.0.1:7101", "[::1]:7101", "[fe80::1]:7101", "a:7101", "b:1"));
+  EXPECT_THAT(
+      normalize_client_endpoints("Lock1,10.0.0.1,[::1],fe80::1,http://a/,b:1").value(),
+      testing::ElementsAre("lock1:7101", "10.0.0.1:7101", "[::1]:7101", "[fe80::1]:7101", "a:7101", "b:1"));
   EXPECT_THAT(normalize_client_endpoints("[::1]").value(), testing::ElementsAre("[::1]:7101"));
 }
 

@@ -20,7 +20,7 @@ const char* kind_of(const std::optional<check::Ret>& ret) {
   return visit(
       base::Overload{[](const check::Granted&) { return "granted"; },
                      [](const check::NotGranted& n) { return n.refused ? "refused" : "not granted"; },
-                     [](const check::Stood& s) { return s.yes ? "stands" : "is over"; },
+                     [](const check::Stood& s) { return s.yes ? "held" : "not held"; },
                      [](const check::StatusWritten&) { return "written"; },
                      [](const check::RevisionDiffers&) { return "revision differs"; },
                      [](const check::StaleToken&) { return "stale token"; },
@@ -29,7 +29,7 @@ const char* kind_of(const std::optional<check::Ret>& ret) {
                      [](const check::ValueSeen&) { return "read"; },
                      [](const check::Swapped& s) { return s.yes ? "swapped" : "not swapped"; },
                      [](const check::Done&) { return "done"; }, [](const check::Run&) { return "runs"; },
-                     [](const check::JobOutcome&) { return "told the outcome"; },
+                     [](const check::JobOutcome&) { return "got the result"; },
                      [](const check::Finished&) { return "finished"; },
                      [](const check::Committed&) { return "committed"; },
                      [](const check::ValueDiffers&) { return "value differs"; }},

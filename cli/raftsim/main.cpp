@@ -305,7 +305,7 @@ void add_run(CLI::App& app, RunAsked& asked, int& code) {
       ->type_name("DURATION")
       ->needs(real);
   verb->add_flag("--allow-unplayed", asked.allow_unplayed,
-                 "Allow a pass even if parts of the scenario cannot run with real processes (NOT PLAYED)")
+                 "Allow a pass even if parts of the scenario cannot run with real processes (NOT RUN)")
       ->needs(real);
   verb->footer(kRunFooter);
   verb->callback([&] {

@@ -91,8 +91,8 @@ void print_text(const sim::Results& results) {
   }
   const auto idle = summary.idle.value_or(std::vector<std::string>());
   for (std::size_t i = 0; i < std::min<std::size_t>(5, idle.size()); ++i)
-    print_out("  never struck: %s\n", idle[i].c_str());
-  if (idle.size() > 5) print_out("  and %zu more never struck\n", idle.size() - 5);
+    print_out("  never applied: %s\n", idle[i].c_str());
+  if (idle.size() > 5) print_out("  and %zu more never applied\n", idle.size() - 5);
   std::fflush(stdout);
 }
 

@@ -78,7 +78,7 @@ int replay(const ReplayAsked& asked) {
   print_out("seed %" PRIu64 ": %s, digest %016" PRIx64 ", %s events, %s operations, %s simulated\n",
             outcome.seed, verdict, outcome.digest, sim::short_number(outcome.events).c_str(),
             sim::short_number(outcome.operations).c_str(), base::format_duration(outcome.simulated).c_str());
-  for (const auto& path : outcome.idle) print_out("  never struck: %s\n", path.c_str());
+  for (const auto& path : outcome.idle) print_out("  never applied: %s\n", path.c_str());
   if (const auto different = sim::difference(scenario.value(), events, again))
     return complain("not deterministic: " + *different), kNotDeterministic;
   const int code = tell(scenario.value(), outcome);

@@ -76,7 +76,7 @@ void print_unplayed(const std::vector<real::Unplayed>& list) {
   for (const bool weighs : {true, false}) {
     for (const auto& one : list) {
       if (one.weighs == weighs)
-        print_out("  %s for real: %s: %s\n", weighs ? "NOT PLAYED" : "otherwise", one.path.c_str(),
+        print_out("  %s with real processes: %s: %s\n", weighs ? "NOT RUN" : "differs", one.path.c_str(),
                   one.why.c_str());
     }
   }

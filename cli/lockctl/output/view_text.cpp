@@ -53,7 +53,7 @@ std::string holders_text(const lock::NameView& view) {
     out += "held      by " + std::to_string(view.holder_count - view.holders.size()) + " more\n";
   if (view.holders.empty() && view.holder_count == 0) out += "held      by nobody\n";
   if (view.blocked_for)
-    out += "blocked   nobody gets it for another " + format_rounded(*view.blocked_for) + "\n";
+    out += "blocked   for another " + format_rounded(*view.blocked_for) + "\n";
   if (view.waiters > 0) out += "waiting   " + std::to_string(view.waiters) + "\n";
   for (const auto& waiter : view.line) {
     const bool is_exclusive = base::holds_alternative<lock::Exclusive>(waiter.mode);

@@ -120,31 +120,30 @@ void PlacementDriver::execute(const Decision& decision) {
   const auto requester = [this, done, group = decision.group](const lock::Admin& request) {
     return [this, done, group, request] { dispatcher_.request(group, request, server_identity(), done); };
   };
-  base::visit(
-      base::Overload{
-          [&](const lock::PlaceReplicas& place) { change_map(place, done); },
-          [&](const lock::ReplicasPlaced& placed) { change_map(placed, done); },
-          [&](const lock::AddGroup&) {
-            dispatcher_.request(GroupId(0), lock::Admin(lock::AddGroup{.why = decision.why}),
-                                server_identity(), done);
-          },
-          [&](const lock::TransferLeadership& transfer) {
-            announce_then(announcement_of(transfer), requester(transfer));
-          },
-          [&](const lock::ChangeMembers& change) {
-            announce_then(
-                {GroupId(0), "server " + lock::list_of(change.promote) +
-                                 " is to vote in the place of server " + lock::list_of(change.demote)},
-                requester(change));
-          },
-          [&](const lock::MoveNames& move) {
-            announce_then(announcement_of(move, decision.group), [this, done, move, from = decision.group] {
-              move_names(dispatcher_, {move.names, move.to, server_identity()}, {from},
-                         MoveSources::listed_only, done);
-            });
-          },
-      },
-      decision.action);
+  base::visit(base::Overload{
+                  [&](const lock::PlaceReplicas& place) { change_map(place, done); },
+                  [&](const lock::ReplicasPlaced& placed) { change_map(placed, done); },
+                  [&](const lock::AddGroup&) {
+                    dispatcher_.request(GroupId(0), lock::Admin(lock::AddGroup{.why = decision.why}),
+                                        server_identity(), done);
+                  },
+                  [&](const lock::TransferLeadership& transfer) {
+                    announce_then(announcement_of(transfer), requester(transfer));
+                  },
+                  [&](const lock::ChangeMembers& change) {
+                    announce_then({GroupId(0), "server " + lock::list_of(change.promote) +
+                                                   " replaces the voter " + lock::list_of(change.demote)},
+                                  requester(change));
+                  },
+                  [&](const lock::MoveNames& move) {
+                    announce_then(announcement_of(move, decision.group),
+                                  [this, done, move, from = decision.group] {
+                                    move_names(dispatcher_, {move.names, move.to, server_identity()}, {from},
+                                               MoveSources::listed_only, done);
+                                  });
+                  },
+              },
+              decision.action);
 }
 
 // This runs under a manual placement policy too, because the waiters would otherwise wait forever.

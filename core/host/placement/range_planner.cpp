@@ -60,8 +60,8 @@ void merge(Round& round, const std::vector<lock::Directory::Range>& ranges, bool
     if ((keeps_first_empty && !to) || !is_cold(to) || !is_cold(from)) continue;
     if (round.groups[to].report.names + round.groups[from].report.names > kNamesMergedMax) continue;
     decide_move(round, from, {{}, to},
-                "both have had fewer than " + std::to_string(policy.merge_below) + " requests a second for " +
-                    base::format_duration(policy.merge_after));
+                "both have had fewer than " + std::to_string(policy.merge_below) +
+                    " requests per second for " + base::format_duration(policy.merge_after));
   }
 }
 
@@ -111,7 +111,7 @@ void RangePlanner::split_and_merge(Round& round) {
     if (!owners.contains(group) || !round.is_ready(group)) continue;
     const auto& report = round.groups[group].report;
     const auto why = group_named(group) + " has " + std::to_string(report.rate) +
-                     " requests a second, and has had more than " + std::to_string(policy.split_above) +
+                     " requests per second, and has had more than " + std::to_string(policy.split_above) +
                      " for " + base::format_duration(policy.split_after);
     if (!split(round, owners, group, report.split_point, why)) break;
     ++groups;

@@ -20,7 +20,7 @@ std::string server_named(NodeId server) {
 }
 
 std::string silence_of(NodeId server, base::Duration silent_for) {
-  return server_named(server) + " has not answered for " +
+  return server_named(server) + " has not replied for " +
          base::format_duration(std::chrono::floor<std::chrono::seconds>(silent_for));
 }
 
@@ -105,11 +105,11 @@ void ReplicaPlanner::repair(Round& round, GroupId group, const lock::Replicas& r
   std::erase_if(servers, [&](NodeId server) {
     if (round.silence.contains(server)) return false;
     const bool stays = is_on_all && round.members.find(server) != nullptr && !round.members.is_voter(server);
-    why = server_named(server) + (stays ? " doesn't vote" : " is being removed");
+    why = server_named(server) + (stays ? " is not a voter" : " is being removed");
     return true;
   });
-  const auto policy_reason = is_on_all ? std::string("groups are on all servers that vote")
-                                       : "groups are to be on " + std::to_string(wanted) + " servers";
+  const auto policy_reason = is_on_all ? std::string("the policy places groups on all voters")
+                                       : "the policy places groups on " + std::to_string(wanted) + " servers";
   // Unresponsive servers are dropped first, then those with the most replicas.
   for (; servers.size() > wanted; why = policy_reason) {
     servers.erase(std::ranges::max_element(servers, {}, [&](NodeId server) {

@@ -21,7 +21,7 @@ Invalid validate_names(const std::vector<Wanted>& locks, std::size_t max) {
 // The names of a pool are in the order of the request.
 Invalid validate_pool(const Waiting& request, const Limits& widest) {
   if (request.any >= request.locks.size() || request.any > widest.names_per_request)
-    return "a request wants too many names of a pool";
+    return "a request needs more names than its pool has";
   auto sorted = request.locks;
   std::ranges::sort(sorted, {}, &Wanted::name);
   return validate_names(sorted, widest.names_per_pool);

@@ -242,7 +242,7 @@ TEST(LockctlMaxHold, EndsTheCommandNearItsEndAndLeavesTheLockDelay) {
   EXPECT_EQ(end.out, "half\n");
   EXPECT_NE(end.err.find("--max-hold 2s reached"), std::string::npos) << end.err;
   EXPECT_TRUE(eventually([&] {
-    return ctl({"status", name}).out.find("nobody gets it for another") != std::string::npos;
+    return ctl({"status", name}).out.find("blocked   for another") != std::string::npos;
   }));
 }
 

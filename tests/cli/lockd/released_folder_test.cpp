@@ -73,6 +73,11 @@ class ReleasedFolder : public testing::TestWithParam<ReleasedData> {
     ASSERT_FALSE(expected.empty());
     auto found = listed({"ls"});
     std::erase_if(found, [](const nlohmann::json& row) { return row.at("name") == "lockd/recovered"; });
+    // The releases did not report why a name is blocked.
+    for (auto& row : found) {
+      row.erase("blocks");
+      row.erase("grace_period_ms");
+    }
     EXPECT_EQ(found, expected);
     if (!GetParam().has_keys) return;
     EXPECT_EQ(listed({"kv", "ls", "-l"}), rows_of(world::read_file(path(".keys.jsonl"))));

@@ -36,13 +36,13 @@ TEST(RunReal, PlaysEveryFaultAndJudgesWhatItsClientsSaw) {
   const auto ran = raftsim("run --real --lockd " LOCKD_BINARY_DIR "/skewed/lockd " + kEveryFault);
   EXPECT_EQ(ran.code, 0) << ran.said;
   EXPECT_THAT(ran.said, HasSubstr("REAL"));
-  EXPECT_THAT(ran.said, Not(HasSubstr("NOT PLAYED"))) << "by a build whose clocks can be set";
+  EXPECT_THAT(ran.said, Not(HasSubstr("NOT RUN"))) << "by a build whose clocks can be set";
 }
 
 TEST(RunReal, SaysWhatItCannotPlayAndPassesNothingThatItLeftOut) {
   const auto ran = raftsim("run --real --until 500ms --lockd " LOCKD_BINARY_DIR "/lockd " + kEveryFault);
   EXPECT_EQ(ran.code, 2) << ran.said;
-  EXPECT_THAT(ran.said, HasSubstr("NOT PLAYED for real: clock.drift_ppm"));
+  EXPECT_THAT(ran.said, HasSubstr("NOT RUN with real processes: clock.drift_ppm"));
   EXPECT_THAT(ran.said, HasSubstr("inconclusive: not supported with --real: clock.drift_ppm"));
 }
 

@@ -82,14 +82,14 @@ TEST_F(Planning, ReplacesAServerAfterTheConfiguredTime) {
   EXPECT_THAT(decisions_within(5s), IsEmpty());
   silence_[NodeId(2)] = 300s;
   silence_[NodeId(4)] = 2s;
-  EXPECT_THAT(decisions_within(1s), ElementsAre("group 1 on 1, 3, 5: server 2 has not answered for 5m"));
+  EXPECT_THAT(decisions_within(1s), ElementsAre("group 1 on 1, 3, 5: server 2 has not replied for 5m"));
 }
 
 TEST_F(Planning, LetsALearnerVoteForAServerThatIsGone) {
   members_.members[3].suffrage = raft::Suffrage::learner;
   map_.groups.clear();
   silence_[NodeId(2)] = 1h;
-  EXPECT_THAT(decisions_within(20s), ElementsAre("4 for 2: server 2 has not answered for 1h"));
+  EXPECT_THAT(decisions_within(20s), ElementsAre("4 for 2: server 2 has not replied for 1h"));
 }
 
 TEST_F(Planning, OnlyDrainsARemovedServerUnderAManualPolicy) {
@@ -105,14 +105,14 @@ TEST_F(Planning, OnlyDrainsARemovedServerUnderAManualPolicy) {
 TEST_F(Planning, AddsMissingReplicasUnderAManualPolicyToo) {
   map_.placement_policy.is_manual = true;
   map_.groups.at(GroupId(1)).wanted.pop_back();
-  EXPECT_THAT(decisions_within(1s), ElementsAre(testing::EndsWith("groups are to be on 3 servers")));
+  EXPECT_THAT(decisions_within(1s), ElementsAre(testing::EndsWith("the policy places groups on 3 servers")));
 }
 
 TEST_F(Planning, PlacesGroupsOnAllVotersByDefault) {
   map_.placement_policy.replicas = 0;
   map_.groups.erase(GroupId(2));
   EXPECT_THAT(decisions_within(1s),
-              ElementsAre("group 1 on 1, 2, 3, 4, 5: groups are on all servers that vote"));
+              ElementsAre("group 1 on 1, 2, 3, 4, 5: the policy places groups on all voters"));
 }
 
 TEST_F(Planning, GivesANewServerItsShare) {
@@ -138,7 +138,7 @@ TEST_F(Planning, SplitsOnlyWhereItIsAllowedTo) {
   map_.placement_policy.groups_max = 2;
   EXPECT_THAT(decisions_within(1min), IsEmpty());
   map_.placement_policy.groups_max = 3;
-  const std::string why = ": group 1 has 20000 requests a second, and has had more than 10000 for 10s";
+  const std::string why = ": group 1 has 20000 requests per second, and has had more than 10000 for 10s";
   EXPECT_THAT(decisions_within(1s), ElementsAre("one more" + why));
   add(3, {2, 4, 5});
   EXPECT_THAT(decisions_within(1s), ElementsAre("names from g of group 1 go to group 3" + why));
@@ -165,7 +165,7 @@ TEST_F(Planning, MergesNeighboursThatAreColdAndSmall) {
   EXPECT_THAT(
       decisions_within(1s),
       ElementsAre(
-          "all names of group 2 go to group 1: both have had fewer than 100 requests a second for 10m"));
+          "all names of group 2 go to group 1: both have had fewer than 100 requests per second for 10m"));
 }
 
 TEST_F(Planning, SpreadsLeadersAmongTheHighestPriority) {

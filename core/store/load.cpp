@@ -172,7 +172,7 @@ base::Result<std::vector<base::Bytes>> load_pieces(Database& database, const Sna
     const auto key = row.integer(0);
     const auto number = static_cast<std::uint64_t>(key - piece_key(snapshot.generation, 0));
     const auto what = "chunk " + std::to_string(number) + " of the snapshot";
-    if (number != pieces.size()) return missing("piece", pieces.size(), what);
+    if (number != pieces.size()) return missing("chunk", pieces.size(), what);
     const auto piece = row.bytes(1);
     if (piece_checksum(key, piece) != row.integer(2)) {
       return base::Error{"the checksum of " + what + " is wrong"};

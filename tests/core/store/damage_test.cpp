@@ -131,7 +131,7 @@ TEST_F(ChangedStore, IsRefusedWhenTheSnapshotsDescriptionChanged) {
             "the checksum of the snapshot metadata is wrong");
 }
 TEST_F(ChangedStore, IsRefusedWhenTheSnapshotsDescriptionIsMissing) {
-  EXPECT_EQ(damage_after("DELETE FROM snapshot"), "the snapshot's description is missing");
+  EXPECT_EQ(damage_after("DELETE FROM snapshot"), "the snapshot metadata is missing");
 }
 TEST_F(ChangedStore, IsRefusedWhenTheSnapshotsDescriptionContradictsItself) {
   auto snapshot = snapshot_;

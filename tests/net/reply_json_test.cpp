@@ -55,7 +55,8 @@ TEST(ReplyJson, ShowsServersAndMembers) {
   lock::Health health;
   health.certificates = {{true, "ca", Millis(5)}};
   EXPECT_EQ(net::json_of(health).dump(),
-            R"({"certificates":[{"is_authority":true,"left_ms":5,"name":"ca"}],"cluster":"0","commit":0,)"
+            R"({"certificates":[{"is_authority":true,"left_ms":5,"name":"ca"}],"cluster":"0",)"
+            R"("cluster_hex":"0000000000000000","commit":0,)"
             R"("last_index":0,"leader":0,"level":0,"members":[],"node":0,"role":"","term":0,"version":""})");
   EXPECT_EQ(net::json_of(lock::Members{}, lock::MemberView{}).dump(),
             R"({"address":"","changing":false,"commit":0,"heard":true,"id":0,"installing":false,"lag":0,)"

@@ -194,8 +194,9 @@ void ServerProcess::noted(host::GroupId group, const node::Note& note) {
     if (log_.detailed()) log_.detail(to_line(group, note), log_fields(group, note));
     return;
   }
-  log_.event((group ? "group " + std::to_string(group.value) + ": " : "") + to_line(group, note),
-             log_fields(group, note));
+  const auto line = (group ? "group " + std::to_string(group.value) + ": " : "") + to_line(group, note);
+  if (needs_action(note)) return log_.error(line);
+  log_.event(line, log_fields(group, note));
 }
 
 void ServerProcess::erased(host::GroupId group, host::NodeId) {

@@ -75,10 +75,7 @@ std::string to_line(base::GroupId group, const node::Note& note) {
           },
           [&](const node::Reconfigured& n) { return members_line(group, n.configuration); },
           [](const node::Removed&) { return std::string("no longer a member of the cluster"); },
-          [](const node::LevelChanged& n) {
-            return "feature level is now " + std::to_string(n.level.value) +
-                   ": older versions of lockd can no longer open this data directory";
-          },
+          [](const node::LevelChanged& n) { return "feature level is now " + std::to_string(n.level.value); },
           [&](const node::PeerTooOld& n) {
             return "server " + server(n.peer) + " runs lockd " + n.version +
                    ", which supports only feature level " + std::to_string(n.knows.value) +
@@ -93,9 +90,10 @@ std::string to_line(base::GroupId group, const node::Note& note) {
           [&](const node::PeerForgot& n) {
             const auto id = server(n.peer);
             return "server " + id +
-                   " is missing entries that it had acknowledged: its data directory is an old copy, or its "
-                   "disk lost them; replication to it has stopped; run `lockctl members remove " +
-                   id + "`, then `lockd --join` with an empty data directory";
+                   " is missing entries that it had acknowledged: its data directory was emptied or is an "
+                   "old copy, or its disk lost them; replication to it has stopped; stop it, run "
+                   "`lockctl members remove " +
+                   id + "`, then start it with --join instead of --bootstrap and an empty data directory";
           },
           [](const node::Halted& n) {
             return "cannot apply entry " + std::to_string(n.at.value) +
@@ -109,7 +107,7 @@ std::string to_line(base::GroupId group, const node::Note& note) {
           [](const node::DiskStalled& n) {
             const auto seconds = std::chrono::floor<std::chrono::seconds>(n.since).count();
             return "disk stalled: a write has been pending for " + std::to_string(seconds) + "s" +
-                   (n.leads ? "; transferring leadership" : "");
+                   (n.leads ? "; transferring leadership" : "") + "; check the disk and its load";
           },
           [](const node::DiskResumed&) {
             return std::string("disk recovered: the stalled write has completed");
@@ -121,6 +119,13 @@ std::string to_line(base::GroupId group, const node::Note& note) {
           },
       },
       note);
+}
+
+bool needs_action(const node::Note& note) {
+  if (const auto* full = base::get_if<node::DisksFull>(&note)) return !full->members.empty();
+  return base::holds_alternative<node::PeerForgot>(note) || base::holds_alternative<node::PeerTooOld>(note) ||
+         base::holds_alternative<node::MessageTooLarge>(note) ||
+         base::holds_alternative<node::Halted>(note) || base::holds_alternative<node::DiskStalled>(note);
 }
 
 std::string to_line(const lock::Event& event) {

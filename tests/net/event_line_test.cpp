@@ -20,5 +20,16 @@ TEST(EventLine, NamesServersAndNotTheirReplicas) {
   EXPECT_THAT(to_line(group, node::DisksFull{{replica}}), testing::StartsWith("the disk of server 2 "));
 }
 
+TEST(EventLine, OnlyFaultsThatAnOperatorMustFixNeedAction) {
+  const base::NodeId server(2);
+  for (const auto& note :
+       std::vector<node::Note>{node::PeerForgot{server}, node::PeerTooOld{}, node::MessageTooLarge{},
+                               node::Halted{}, node::DiskStalled{}, node::DisksFull{{server}}})
+    EXPECT_TRUE(needs_action(note)) << to_line({}, note);
+  for (const auto& note : std::vector<node::Note>{node::DisksFull{}, node::DiskResumed{},
+                                                  node::BecameLeader{}, node::LevelChanged{}})
+    EXPECT_FALSE(needs_action(note)) << to_line({}, note);
+}
+
 }  // namespace
 }  // namespace net

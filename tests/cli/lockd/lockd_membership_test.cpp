@@ -91,6 +91,22 @@ class LockdMembers : public testing::Test {
   std::map<int, std::unique_ptr<Program>> servers_;
 };
 
+TEST_F(LockdMembers, AnEmptiedServerIsLoggedAsAnErrorEvenIfQuiet) {
+  // Only server 1 campaigns, and it remains the leader while server 2 restarts.
+  auto& leader = run(1, {"--bootstrap", founders(), "--quiet", "--log-format", "text"});
+  const std::vector<std::string> follower = {"--bootstrap", founders(), "--election-min", "1m",
+                                             "--election-max", "2m"};
+  run(2, follower);
+  // Without server 3, a reply proves that server 2 has acknowledged an entry.
+  ASSERT_TRUE(base::holds_alternative<lock::Members>(ask(lock::GetMembers{})));
+  ASSERT_TRUE(run(3, follower).says("feature level is now"));
+  servers_.erase(2);
+  fs::remove_all(data(2));
+  run(2, follower);
+  ASSERT_TRUE(leader.says("with --join instead of --bootstrap")) << leader.output();
+  EXPECT_THAT(leader.output(), HasSubstr(" error lockd[1]: server 2 is missing entries"));
+}
+
 TEST_F(LockdMembers, JoinAndVoteAndGoOnByTheSameWordsOrTheirFolder) {
   found_three();
   ASSERT_TRUE(join(4).says("lockd[4]: members: voters 1, 2, 3 and 4\n")) << servers_[4]->output();

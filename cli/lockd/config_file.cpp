@@ -7,8 +7,8 @@
 #include <sstream>
 
 #include "cli/common/config_text.hpp"
-#include "cli/common/nearest.hpp"
 #include "cli/common/toml_settings.hpp"
+#include "cli/lockd/setting_hint.hpp"
 
 namespace lockd {
 namespace {
@@ -130,8 +130,7 @@ class ConfigReader : public CLI::ConfigBase {
       if (option->get_configurable() && !option->get_lnames().empty())
         names.push_back(option->get_lnames().front());
     }
-    const auto suggestion = cli::nearest(name, names);
-    return "unknown setting '" + name + "'" + (suggestion ? "; did you mean " + *suggestion + "?" : "");
+    return "unknown setting '" + name + "'" + setting_hint(name, names);
   }
 
   // Uses CLI11's reader, as the first release did. It accepts unquoted strings, lists without brackets, a

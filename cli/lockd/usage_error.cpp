@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "cli/common/join.hpp"
-#include "cli/common/nearest.hpp"
+#include "cli/lockd/setting_hint.hpp"
 #include "cli/lockd/subcommands.hpp"
 #include "net/log/log_format.hpp"
 #include "net/tls/redact.hpp"
@@ -31,8 +31,7 @@ std::string explain_extra_argument(const CLI::App& app) {
     for (const auto& name : option->get_lnames()) known.push_back("--" + name);
   }
   const auto flag = argument.substr(0, argument.find('='));
-  const auto suggestion = cli::nearest(flag, known);
-  return "unknown option " + flag + (suggestion ? "; did you mean " + *suggestion + "?" : "");
+  return "unknown option " + flag + setting_hint(flag, known);
 }
 
 std::string explain_unreadable_file(const std::string& file) {

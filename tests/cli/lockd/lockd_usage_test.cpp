@@ -81,6 +81,27 @@ class LockdSettings : public testing::Test {
   const std::string file_ = data_ + ".toml";
 };
 
+TEST_F(LockdSettings, OfEtcdAndConsulGetAHintAsFlagsAndAsKeys) {
+  const struct {
+    std::string name, for_flag, for_key;
+  } cases[] = {
+      {"data-dir", "did you mean --data?", "did you mean data?"},
+      {"retry_join", "did you mean --join?", "did you mean join?"},
+      {"name", "servers have no names; --listen", "servers have no names; listen"},
+      {"listen-client-urls", "use --listen with", "use listen with"},
+      {"initial-cluster", "use --bootstrap with", "use bootstrap with"},
+      {"heartbeat-interval", "use --heartbeat with a unit", "use heartbeat with a unit"},
+      {"election-timeout", "--election-min and --election-max", "election-min and election-max"},
+      {"log-level", "use --verbose", "use verbose"},
+  };
+  for (const auto& [name, for_flag, for_key] : cases) {
+    EXPECT_THAT(output_of({"--" + name, "1"}, 64), HasSubstr(for_flag));
+    EXPECT_THAT(output_of(with_file(name + " = 1"), 64), HasSubstr(for_key));
+  }
+  EXPECT_THAT(output_of({"-data-dir=d"}, 64), HasSubstr("did you mean --data?"));
+  EXPECT_THAT(output_of({"check", "file", "--data-dir=d"}, 64), Not(HasSubstr("did you mean")));
+}
+
 TEST_F(LockdSettings, WithABadValueAreReportedUnderTheirFlagVariableOrLine) {
   const struct {
     std::string setting, variable, value;

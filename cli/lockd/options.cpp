@@ -135,8 +135,8 @@ void describe_security(CLI::App& app, Words& words) {
   const Section section{app, "Security options"};
   auto& files = words.credentials;
   section.value("--cert", files.certificate, "FILE",
-                "Require TLS, with this server certificate. --cert, --key and --ca take a PEM file, which is "
-                "reloaded when it changes, or PEM text");
+                "Require TLS, with this server certificate, which needs the extended key usage serverAuth. "
+                "--cert, --key and --ca take a PEM file, which is reloaded when it changes, or PEM text");
   section.value("--key", files.key, "FILE", "Private key of --cert");
   section.value("--ca", files.authorities, "FILE",
                 "CA certificates that verify servers and clients; list both CAs during a rotation");

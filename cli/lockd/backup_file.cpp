@@ -7,6 +7,7 @@
 #include <unistd.h>
 #include <utility>
 
+#include "cli/common/shell_word.hpp"
 #include "cli/lockd/recovery_command.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/hex.hpp"
@@ -16,6 +17,25 @@ namespace lockd {
 namespace {
 
 constexpr std::size_t kReadAtOnce = 1u << 20;
+
+struct Compression {
+  std::string_view magic;
+  const char* program;
+};
+constexpr Compression kCompressions[] = {
+    {"\x1f\x8b", "gzip"}, {"\xfd\x37zXZ", "xz"}, {"\x28\xb5\x2f\xfd", "zstd"}};
+
+// Returns the pipeline to use if `start`, the first bytes of the file, is compressed.
+std::optional<std::string> explain_compression(std::string_view start, const std::string& path,
+                                               const std::string& command) {
+  for (const auto& [magic, program] : kCompressions) {
+    if (!start.starts_with(magic)) continue;
+    const auto decompress = path == "-" ? "... | " + std::string(program) + " -dc"
+                                        : program + (" -dc < " + cli::shell_word(path));
+    return "compressed with " + std::string(program) + "; use: " + decompress + " | " + command;
+  }
+  return std::nullopt;
+}
 
 class InputFile {
  public:
@@ -47,14 +67,16 @@ class InputFile {
 
 }  // namespace
 
-base::Variant<node::Backup, Failed> read_backup(const std::string& path) {
+base::Variant<node::Backup, Failed> read_backup(const std::string& path, const std::string& piped_command) {
   InputFile file(path);
   node::BackupBuilder builder;
   const auto unusable = [&](const std::string& why) { return Failed{path + ": " + why, EX_DATAERR}; };
-  for (;;) {
+  for (bool is_first = true;; is_first = false) {
     const auto bytes = file.read();
     if (!bytes) return Failed{"cannot read " + path + ": " + std::strerror(errno), EX_IOERR};
     if (bytes->empty()) break;
+    if (const auto why = is_first ? explain_compression(*bytes, path, piped_command) : std::nullopt)
+      return unusable(*why);
     if (const auto taken = builder.feed(*bytes); !taken) return unusable(taken.error());
   }
   auto backup = builder.finish();

@@ -10,7 +10,8 @@
 namespace lockd {
 
 // `path` may be - for standard input. All checksums and all invariants of the state are verified.
-base::Variant<node::Backup, Failed> read_backup(const std::string& path);
+// The error for a compressed file suggests a pipe into `piped_command`, such as `lockd check -`.
+base::Variant<node::Backup, Failed> read_backup(const std::string& path, const std::string& piped_command);
 
 // Describes the origin and age of the backup.
 std::string describe_backup(const wire::BackupHead& head);

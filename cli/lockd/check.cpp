@@ -33,7 +33,7 @@ int check(int argc, char** argv) {
   app.footer(kCheckFooter);
   app.add_option("FILE", file, "Backup file, or - for standard input")->required();
   if (const auto code = parse(app, argc, argv)) return *code;
-  const auto read = read_backup(file);
+  const auto read = read_backup(file, "lockd check -");
   if (const auto* failure = base::get_if<Failed>(&read)) return fail("check", *failure);
   const auto& backup = base::get<node::Backup>(read);
   const auto remains = node::remains_of({}, {}, {}, backup.machine);

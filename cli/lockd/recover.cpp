@@ -106,7 +106,9 @@ std::string warn(const Remains& remains, lock::Token epoch, lock::Millis grant_a
   }
   text += "* Fencing tokens continue above " + std::to_string(epoch.value) +
           ", so fencing rejects holders of old tokens.\n";
-  return text + describe_grants(remains, grant_after, "after the last entry");
+  return text + describe_grants(remains, grant_after, "after the last entry",
+                                "To shorten the wait, pass --grant-after before you confirm; "
+                                "it cannot be shortened afterwards.");
 }
 
 std::string note_for(base::ClusterId cluster, const Remains& remains) {

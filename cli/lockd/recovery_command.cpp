@@ -29,6 +29,10 @@ std::string duration_text(lock::Millis duration) {
   return base::format_duration(duration);
 }
 
+std::string count_of(std::uint64_t count, const std::string& noun) {
+  return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
+}
+
 void print_line(const std::string& subcommand, const std::string& line) {
   std::fprintf(stderr, "lockd %s: %s\n", subcommand.c_str(), net::escape_line(net::redact(line)).c_str());
 }
@@ -38,7 +42,9 @@ void print_line(const std::string& subcommand, const std::string& line) {
 void describe_grant_after(CLI::App& app, std::string& argument) {
   app.add_option("--grant-after", argument,
                  "Grant no locks for this long after the start, or grant at once with `now`; a time shorter "
-                 "than the default risks two holders (default: the longest allowed lease)")
+                 "than the default risks two holders (default: " +
+                     duration_text(lock::Limits{}.ttl_max) +
+                     ", or the limit ttl_max if that is longer). It cannot be changed afterwards")
       ->type_name("DURATION|now");
 }
 
@@ -65,13 +71,13 @@ base::Result<std::optional<lock::Millis>> read_grant_after(const std::string& su
                      ", the longest possible lease"};
 }
 
-std::string describe_grants(const node::Remains& remains, lock::Millis grant_after, const std::string& lost) {
+std::string describe_grants(const node::Remains& remains, lock::Millis grant_after, const std::string& lost,
+                            const std::string& how_to_shorten) {
   const auto start = grant_after == 0ms ? "* Locks are granted as soon as the server starts.\n"
                                         : "* No lock is granted for " + duration_text(grant_after) +
                                               " after the server starts.\n";
   if (grant_after >= remains.longest_lease)
-    return start + "  By then every lease granted " + lost +
-           " has expired. --grant-after shortens the wait.\n";
+    return start + "  By then every lease granted " + lost + " has expired.\n  " + how_to_shorten + "\n";
   return start + "  A lock granted " + lost + " with a longer lease (up to " +
          duration_text(remains.longest_lease) +
          ") may then have\n  two holders, which only fencing tokens can tell apart.\n";
@@ -100,8 +106,8 @@ std::int64_t now_ms() {
 }
 
 std::string describe_state(const node::Remains& remains) {
-  return std::to_string(remains.locks) + " names held or waited for, " + std::to_string(remains.records) +
-         " records, " + std::to_string(remains.sessions) + " sessions, tokens up to " +
+  return count_of(remains.locks, "name") + " held or waited for, " + count_of(remains.records, "record") +
+         ", " + count_of(remains.sessions, "session") + ", tokens up to " +
          std::to_string(remains.token.value);
 }
 

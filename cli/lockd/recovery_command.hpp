@@ -24,8 +24,10 @@ void describe_grant_after(CLI::App& app, std::string& argument);
 base::Result<std::optional<lock::Millis>> read_grant_after(const std::string& subcommand,
                                                            const std::string& argument);
 // Explains to the operator when grants resume and what that risks. `lost` describes the grants that the new
-// cluster does not know, such as "after the backup".
-std::string describe_grants(const node::Remains& remains, lock::Millis grant_after, const std::string& lost);
+// cluster does not know, such as "after the backup". `how_to_shorten` is added if the wait outlasts every
+// lease.
+std::string describe_grants(const node::Remains& remains, lock::Millis grant_after, const std::string& lost,
+                            const std::string& how_to_shorten);
 
 // The id is unique, and the epoch is node::epoch_at() for the current time.
 struct NewCluster {

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "cli/common/shell_word.hpp"
 #include "cli/lockd/backup_file.hpp"
 #include "cli/lockd/recovery_command.hpp"
 #include "cli/lockd/subcommands.hpp"
@@ -96,10 +97,16 @@ std::optional<store::Failure> make_store(const std::string& directory, const sto
   return failure ? failure : store::sync_folder(files, directory);
 }
 
+constexpr const char* kHowToShorten =
+    "To shorten the wait, delete the new directory before you use it, and restore again with --grant-after.";
+
 int carry_out(const RestoreArguments& arguments, const std::string& address,
               std::optional<lock::Millis> requested_grace) {
   if (auto used = store::Store::check_unused(arguments.data)) return fail("restore", failed(*used));
-  const auto read = read_backup(arguments.file);
+  auto piped_command = "lockd restore - --data " + cli::shell_word(arguments.data) + " --listen " +
+                       cli::shell_word(arguments.listen);
+  if (requested_grace) piped_command += " --grant-after " + cli::shell_word(arguments.grant_after);
+  const auto read = read_backup(arguments.file, piped_command);
   if (const auto* failure = base::get_if<Failed>(&read)) return fail("restore", *failure);
   const auto& backup = base::get<node::Backup>(read);
   const auto remains = node::remains_of(backup, address);
@@ -124,7 +131,7 @@ int carry_out(const RestoreArguments& arguments, const std::string& address,
       base::hex(cluster.id.value).c_str(), data.c_str(),
       static_cast<unsigned long long>(backup.head.source.index),
       static_cast<unsigned long long>(cluster.epoch.value),
-      describe_grants(remains, grant_after, "after the backup").c_str());
+      describe_grants(remains, grant_after, "after the backup", kHowToShorten).c_str());
   return EX_OK;
 }
 

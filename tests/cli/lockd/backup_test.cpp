@@ -66,7 +66,7 @@ TEST_F(BackupAndRestore, BringsBackWhatWasAcknowledged) {
   const auto checked = sh("lockd check one.backup");
   EXPECT_EQ(checked.code, 0) << checked.err;
   EXPECT_THAT(checked.out, HasSubstr("members    " + at(1)));
-  EXPECT_THAT(checked.out, HasSubstr("1 names held or waited for, 1 records"));
+  EXPECT_THAT(checked.out, HasSubstr("1 name held or waited for, 1 record,"));
   const auto restored = restore("new");
   ASSERT_EQ(restored.code, 0) << restored.err;
   EXPECT_THAT(restored.out, HasSubstr("Locks are granted as soon as the server starts"));
@@ -114,6 +114,7 @@ TEST_F(BackupAndRestore, GrantsNothingForTheLongestLeaseByDefault) {
   const auto restored = restore("new", "");
   ASSERT_EQ(restored.code, 0) << restored.err;
   EXPECT_THAT(restored.out, HasSubstr("No lock is granted for 1d after the server starts"));
+  EXPECT_THAT(restored.out, HasSubstr("delete the new directory before you use it, and restore again"));
   Program alone(Arguments{"--data", in("new")});
   ASSERT_TRUE(alone.says("leader of term")) << alone.output();
   const auto refused = ctl(2, "acquire -n free");
@@ -137,6 +138,24 @@ TEST_F(BackupAndRestore, RefusesADamagedFileAndADirectoryInUse) {
   EXPECT_THAT(used.err, HasSubstr("already contains a lockd database"));
   EXPECT_EQ(sh("lockd restore one.backup --data new").code, 64);
   EXPECT_EQ(restore("new", "--grant-after soon").code, 64);
+}
+
+TEST_F(BackupAndRestore, ShowsThePipeForACompressedFile) {
+  const std::pair<std::string, std::string> formats[] = {
+      {"gzip", "\x1f\x8b\x08"}, {"xz", "\xfd\x37zXZ"}, {"zstd", "\x28\xb5\x2f\xfd"}};
+  for (const auto& [program, magic] : formats) {
+    std::ofstream(in("a b")) << magic << "data";
+    const auto checked = sh("lockd check 'a b'");
+    EXPECT_EQ(checked.code, 65);
+    EXPECT_THAT(checked.err, HasSubstr("use: " + program + " -dc < 'a b' | lockd check -\n"));
+    EXPECT_THAT(sh("lockd check - <'a b'").err, HasSubstr("| " + program + " -dc | lockd check -\n"));
+  }
+  take();
+  ASSERT_EQ(sh("gzip <one.backup >packed && mv packed one.backup").code, 0);
+  const auto refused = restore("new");
+  ASSERT_THAT(refused.err, HasSubstr("use: "));
+  const auto piped = sh(refused.err.substr(refused.err.find("use: ") + 5));
+  EXPECT_THAT(piped.out, HasSubstr("Locks are granted as soon as the server starts")) << piped.err;
 }
 
 TEST_F(BackupAndRestore, ReplacesNoFileByDefaultAndLeavesNoPartialOne) {

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "cli/raftsim/interruption.hpp"
+#include "cli/raftsim/plural.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/parse_integer.hpp"
@@ -30,18 +31,20 @@ std::string per_second(std::uint64_t count, Clock::duration duration) {
 }
 
 void print_figures(const explore::Report& report, Clock::duration took) {
-  print_out("%s states, %s transitions, depth %u, in %s (%s states/s, %zu MiB)\n",
-            sim::short_number(report.states).c_str(), sim::short_number(report.transitions).c_str(),
+  print_out("%s, %s, depth %u, in %s (%s states/s, %zu MiB)\n",
+            short_count_of(report.states, "state").c_str(),
+            short_count_of(report.transitions, "transition").c_str(),
             report.depth, seconds(took).c_str(), per_second(report.states, took).c_str(), report.bytes >> 20);
-  print_out("the Raft core ran %s times: %s distinct server states, %s distinct messages\n",
-            sim::short_number(report.distinct_steps).c_str(),
-            sim::short_number(report.distinct_servers).c_str(),
-            sim::short_number(report.distinct_letters).c_str());
+  print_out("the Raft core ran %s: %s, %s\n",
+            short_count_of(report.distinct_steps, "time").c_str(),
+            short_count_of(report.distinct_servers, "distinct server state").c_str(),
+            short_count_of(report.distinct_letters, "distinct message").c_str());
 }
 
 int inconclusive(const explore::Report& report, const char* why) {
-  print_out("inconclusive: %s; no violation within %u steps; %s states were not expanded\n", why,
-            report.depth, sim::short_number(report.waiting).c_str());
+  print_out("inconclusive: %s; no violation within %s; %s %s not expanded\n", why,
+            count_of(report.depth, "step").c_str(), short_count_of(report.waiting, "state").c_str(),
+            report.waiting == 1 ? "was" : "were");
   return kInconclusive;
 }
 
@@ -52,7 +55,8 @@ int verdict(explore::World& world, const explore::Report& report) {
       return kPass;
     case explore::End::violation:
       for (const auto& line : explore::tell(world, report.path)) print_out("%s\n", line.c_str());
-      print_out("violation after %zu steps: %s\n", report.path.size(), report.violation->check.c_str());
+      print_out("violation after %s: %s\n", count_of(report.path.size(), "step").c_str(),
+                report.violation->check.c_str());
       return kViolation;
     case explore::End::memory:
       return inconclusive(report, "memory limit reached (--memory)");
@@ -103,8 +107,8 @@ int explore(const ExploreAsked& asked) {
     const auto now = Clock::now();
     if (terminal && now - shown > std::chrono::milliseconds(200)) {
       shown = now;
-      std::fprintf(stderr, "\r\033[Kdepth %u, %s states, %zu MiB", so_far.depth,
-                   sim::short_number(so_far.states).c_str(), so_far.bytes >> 20);
+      std::fprintf(stderr, "\r\033[Kdepth %u, %s, %zu MiB", so_far.depth,
+                   short_count_of(so_far.states, "state").c_str(), so_far.bytes >> 20);
     }
     return now - start < budget.value() && !interrupted();
   };

@@ -15,6 +15,7 @@
 #include "cli/common/shell_word.hpp"
 #include "cli/raftsim/page/cause.hpp"
 #include "cli/raftsim/page/failure.hpp"
+#include "cli/raftsim/plural.hpp"
 #include "cli/raftsim/tables.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/json/parse.hpp"
@@ -141,8 +142,8 @@ std::string article(const FailureGroup& group, const std::string& folder, const 
          markup(group.why.empty() ? cause_of(cause->violation) : group.why) + "</h3>\n" +
          (about.empty() ? "" : "<p class=\"story\">" + markup(about) + "</p>\n") + detail + group.html +
          "<p class=\"key\">Detected by the check <code>" + markup(cause->violation.check) + "</code> in " +
-         std::to_string(group.failures) + (group.failures == 1 ? " run" : " runs") + ":</p>\n<ul>" + where +
-         "</ul>\n" + replays(group, folder, file) + "</article>\n";
+         count_of(group.failures, "run") + ":</p>\n<ul>" + where + "</ul>\n" + replays(group, folder, file) +
+         "</article>\n";
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cli/raftsim/plural.hpp"
 #include "cli/raftsim/progress.hpp"
 #include "core/base/duration.hpp"
 #include "sim/campaign/scenario_chooser.hpp"
@@ -38,8 +39,8 @@ std::string line_of(const std::vector<sim::Results>& all, const std::string& nam
     failures += results.summary.failures;
   }
   const auto seconds = std::max<std::int64_t>(0, left.count() / 1'000'000'000);
-  return std::to_string(seconds) + " s left  " + name + "  " + sim::short_number(seeds) + " seeds, " +
-         sim::short_number(states) + " states" +
+  return std::to_string(seconds) + " s left  " + name + "  " + short_count_of(seeds, "seed") + ", " +
+         short_count_of(states, "state") +
          (failures ? ", " + std::to_string(failures) + " failed" : std::string());
 }
 

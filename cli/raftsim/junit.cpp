@@ -1,4 +1,5 @@
 #include "cli/common/markup.hpp"
+#include "cli/raftsim/plural.hpp"
 #include "cli/raftsim/render.hpp"
 #include "cli/raftsim/tables.hpp"
 
@@ -35,8 +36,8 @@ std::string suite(const sim::Results& results, std::size_t& tests, std::size_t& 
   if (results.not_deterministic) {
     why = wrong("error", "not_deterministic", *results.not_deterministic, *results.not_deterministic);
   } else if (summary.failures > 0) {
-    const auto which = std::to_string(summary.failures) + " of " + std::to_string(summary.seeds) +
-                       (summary.seeds == 1 ? " seed" : " seeds") + " failed";
+    const auto which =
+        std::to_string(summary.failures) + " of " + count_of(summary.seeds, "seed") + " failed";
     why = wrong("failure", "violation", which,
                 which + "; the first five are listed as separate test cases\n" + missing);
   } else if (!missing.empty()) {

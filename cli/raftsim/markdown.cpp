@@ -1,6 +1,7 @@
 // What CI systems show: a summary in Markdown, and GitHub's annotations.
 #include <algorithm>
 
+#include "cli/raftsim/plural.hpp"
 #include "cli/raftsim/render.hpp"
 #include "cli/raftsim/tables.hpp"
 
@@ -52,7 +53,7 @@ std::string failures_of(const sim::Results& results) {
   }
   const auto more = results.summary.failures - results.summary.failed.size();
   if (more > 0)
-    text += "and " + std::to_string(more) + " more failed seeds of " + plain(results.scenario.name) + "\n\n";
+    text += "and " + count_of(more, "more failed seed") + " of " + plain(results.scenario.name) + "\n\n";
   return text;
 }
 

@@ -4,6 +4,7 @@
 #include "cli/common/page_style.hpp"
 #include "cli/raftsim/page/script.hpp"
 #include "cli/raftsim/page/style.hpp"
+#include "cli/raftsim/plural.hpp"
 #include "cli/raftsim/render.hpp"
 #include "cli/raftsim/tables.hpp"
 
@@ -39,10 +40,11 @@ std::string head_of(const std::vector<sim::Results>& all) {
     for (const auto state : results.growth.all()) states.add(state);
   }
   return "<header>\n<h1>raftsim " + badge(worst(all)) + "</h1>\n<div class=\"figures\">\n" +
-         figure(std::to_string(all.size()), "scenarios") + figure(sim::short_number(seeds), "seeds") +
+         figure(std::to_string(all.size()), noun_for(all.size(), "scenario")) +
+         figure(sim::short_number(seeds), noun_for(seeds, "seed")) +
          figure(sim::short_number(failures), "failed") +
-         figure(sim::short_number(operations), "client operations") +
-         figure(sim::short_number(states.all().size()), "abstract states") +
+         figure(sim::short_number(operations), noun_for(operations, "client operation")) +
+         figure(sim::short_number(states.all().size()), noun_for(states.all().size(), "abstract state")) +
          figure(tenths(node_s * 1000 / 3600), "simulated node-hours") +
          figure(tenths(cpu_ns / 1'000'000), "CPU seconds") + "</div>\n</header>\n";
 }
@@ -102,8 +104,7 @@ std::string chart(const sim::Growth& growth) {
     line += (line.empty() ? "" : " ") + std::to_string(x * kWidth / seeds) + "," +
             std::to_string(kHeight - y * kHeight / states);
   }
-  const auto label =
-      std::to_string(growth.states()) + " states over " + std::to_string(growth.seeds()) + " seeds";
+  const auto label = count_of(growth.states(), "state") + " over " + count_of(growth.seeds(), "seed");
   return "<svg viewBox=\"-4 -4 248 98\" role=\"img\" aria-label=\"" + label +
          "\"><path class=\"axis\" d=\"M0 0V90H240\"/><polygon points=\"0,90 " + line +
          " 240,90\"/><polyline points=\"" + line + "\"/></svg>";
@@ -174,8 +175,9 @@ std::string details(const sim::Results& results) {
          never_struck(results) +
          "</p>\n<div class=\"wide\"><table>\n<thead><tr><th>counter</th><th class=\"n\">count</th><th "
          "class=\"n\">required</th></tr></thead>\n<tbody>\n" +
-         rows + "</tbody></table></div>\n<details><summary>" + std::to_string(results.growth.states()) +
-         " abstract states</summary><pre>" + states + "</pre></details>\n</details>\n";
+         rows + "</tbody></table></div>\n<details><summary>" +
+         count_of(results.growth.states(), "abstract state") + "</summary><pre>" + states +
+         "</pre></details>\n</details>\n";
 }
 
 }  // namespace

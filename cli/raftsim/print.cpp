@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
+#include "cli/raftsim/plural.hpp"
 #include "cli/raftsim/tables.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/hex.hpp"
@@ -99,9 +100,10 @@ void print_text(const sim::Results& results) {
 void print_text(const Totals& totals) {
   const auto node_seconds = totals.node_ns / 1'000'000'000;
   const auto hundredths = per_second(node_seconds, totals.load.cpu_ns) * 100 / 3600;
-  print_out("%" PRIu64 " seeds in %" PRIu64 ".%" PRIu64 "s: %s seeds/min, %" PRIu64 ".%02" PRIu64
+  print_out("%s in %" PRIu64 ".%" PRIu64 "s: %s seeds/min, %" PRIu64 ".%02" PRIu64
             " simulated node-hours per CPU-second, %s events/s\n",
-            totals.seeds, totals.load.wall_ns / 1'000'000'000, totals.load.wall_ns / 100'000'000 % 10,
+            count_of(totals.seeds, "seed").c_str(), totals.load.wall_ns / 1'000'000'000,
+            totals.load.wall_ns / 100'000'000 % 10,
             sim::short_number(per_second(totals.seeds * 60, totals.load.wall_ns)).c_str(), hundredths / 100,
             hundredths % 100, sim::short_number(per_second(totals.events, totals.load.wall_ns)).c_str());
 }

@@ -66,6 +66,8 @@ base::Status publish(const Outlets& outlets, const std::vector<sim::Results>& al
     const auto written = write(path, text);
     if (!written.ok()) return written;
   }
+  if (!outlets.report.empty())
+    complain("wrote " + (std::filesystem::path(outlets.report) / "index.html").string());
   if (!outlets.github) return base::Done{};
   write_console(outlets.aside ? stderr : stdout, github_annotations(all));
   const char* summary = std::getenv("GITHUB_STEP_SUMMARY");

@@ -4,6 +4,7 @@
 #include <ostream>
 
 #include "cli/raftsim/output_file.hpp"
+#include "cli/raftsim/plural.hpp"
 #include "cli/raftsim/print.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/duration.hpp"
@@ -75,9 +76,10 @@ int replay(const ReplayAsked& asked) {
   if (history) history->stream() << outcome.history << sim::transaction_lines(outcome.transactions);
   const bool unknown = outcome.inconclusive || !outcome.unjudged.empty();
   const char* verdict = outcome.violation ? "violation" : unknown ? "inconclusive" : "pass";
-  print_out("seed %" PRIu64 ": %s, digest %016" PRIx64 ", %s events, %s operations, %s simulated\n",
-            outcome.seed, verdict, outcome.digest, sim::short_number(outcome.events).c_str(),
-            sim::short_number(outcome.operations).c_str(), base::format_duration(outcome.simulated).c_str());
+  print_out("seed %" PRIu64 ": %s, digest %016" PRIx64 ", %s, %s, %s simulated\n",
+            outcome.seed, verdict, outcome.digest, short_count_of(outcome.events, "event").c_str(),
+            short_count_of(outcome.operations, "operation").c_str(),
+            base::format_duration(outcome.simulated).c_str());
   for (const auto& path : outcome.idle) print_out("  never applied: %s\n", path.c_str());
   if (const auto different = sim::difference(scenario.value(), events, again))
     return complain("not deterministic: " + *different), kNotDeterministic;

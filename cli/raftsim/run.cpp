@@ -6,6 +6,7 @@
 #include "cli/raftsim/hunt.hpp"
 #include "cli/raftsim/interruption.hpp"
 #include "cli/raftsim/output_file.hpp"
+#include "cli/raftsim/plural.hpp"
 #include "cli/raftsim/print.hpp"
 #include "cli/raftsim/progress.hpp"
 #include "cli/raftsim/publish.hpp"
@@ -88,8 +89,7 @@ std::optional<int> make_plan(const RunAsked& asked, Plan& plan) {
 void note_interruption(sim::Results& results, std::size_t seeds) {
   results.cut_short = true;
   results.summary.inconclusive.push_back("interrupted: " + std::to_string(results.summary.seeds) + " of " +
-                                         std::to_string(seeds) + (seeds == 1 ? " seed" : " seeds") +
-                                         " finished");
+                                         count_of(seeds, "seed") + " finished");
 }
 
 void run_all(Gathering how, const RunAsked& asked, Plan& plan) {
@@ -106,8 +106,8 @@ void run_all(Gathering how, const RunAsked& asked, Plan& plan) {
         ++done;
         const auto failed = results.summary.failures;
         if (progress.due())
-          progress.show(name + "  " + std::to_string(done) + " of " + std::to_string(seeds.size()) +
-                        " seeds" + (failed ? ", " + std::to_string(failed) + " failed" : std::string()));
+          progress.show(name + "  " + std::to_string(done) + " of " + count_of(seeds.size(), "seed") +
+                        (failed ? ", " + std::to_string(failed) + " failed" : std::string()));
       };
       gather(how, results, seeds);
       run_again(how, results, seeds.front());

@@ -11,6 +11,7 @@
 #include "cli/raftsim/compare_worlds.hpp"
 #include "cli/raftsim/interruption.hpp"
 #include "cli/raftsim/output_file.hpp"
+#include "cli/raftsim/plural.hpp"
 #include "cli/raftsim/print.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/duration.hpp"
@@ -86,8 +87,8 @@ void print_unplayed(const std::vector<real::Unplayed>& list) {
 void print_real(const sim::Scenario& scenario, const Judged& judged, const Judged* simulated) {
   const auto& outcome = judged.outcome;
   print_out(
-      "%-13s %-22s real processes, seed %" PRIu64 ": %s operations in %s\n", name_of(judged.verdict),
-      scenario.name.c_str(), outcome.seed, sim::short_number(outcome.operations).c_str(),
+      "%-13s %-22s real processes, seed %" PRIu64 ": %s in %s\n", name_of(judged.verdict),
+      scenario.name.c_str(), outcome.seed, short_count_of(outcome.operations, "operation").c_str(),
       base::format_duration(outcome.simulated - outcome.simulated % std::chrono::milliseconds(100)).c_str());
   if (outcome.violation) {
     print_out("  violates %s%s: %s\n", outcome.violation->check.c_str(),

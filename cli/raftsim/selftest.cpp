@@ -1,6 +1,7 @@
 #include <cstdio>
 #include <string>
 
+#include "cli/raftsim/plural.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "sim/campaign/report.hpp"
 #include "sim/campaign/rerun.hpp"
@@ -45,9 +46,10 @@ int shrink_planted(const std::string& text, std::uint64_t seed) {
     return complain("shrink: the shrunk scenario does not fail"), kViolation;
   if (const auto different = sim::rerun(small.value(), 0, outcome.digest))
     return complain("shrink: the shrunk scenario is not deterministic: " + *different), kNotDeterministic;
-  print_out("seed %llu shrunk: %zu steps to %zu, %zu clients to %zu, %s events to %s\n",
-            static_cast<unsigned long long>(seed), shrunk->before.steps, shrunk->after.steps,
-            shrunk->before.clients, shrunk->after.clients, sim::short_number(shrunk->before.events).c_str(),
+  print_out("seed %llu shrunk: %s to %zu, %s to %zu, %s events to %s\n",
+            static_cast<unsigned long long>(seed), count_of(shrunk->before.steps, "step").c_str(),
+            shrunk->after.steps, count_of(shrunk->before.clients, "client").c_str(), shrunk->after.clients,
+            sim::short_number(shrunk->before.events).c_str(),
             sim::short_number(shrunk->after.events).c_str());
   return kPass;
 }

@@ -1,3 +1,4 @@
+#include "cli/raftsim/plural.hpp"
 #include "sim/shrink/shrink.hpp"
 
 #include <algorithm>
@@ -29,14 +30,11 @@ std::string name_of_file(const std::string& path) {
 }
 
 void print(const char* when, const sim::Size& size) {
-  const auto many = [](std::size_t count, const char* what) {
-    return std::to_string(count) + " " + what + (count == 1 ? "" : "s");
-  };
-  print_out("%-7s %s, %s, %s, %s random draws, %s operations, %s events, %s simulated\n", when,
-            many(size.steps, "step").c_str(), many(size.servers, "server").c_str(),
-            many(size.clients, "client").c_str(), sim::short_number(size.draws).c_str(),
-            sim::short_number(size.operations).c_str(), sim::short_number(size.events).c_str(),
-            base::format_duration(size.simulated).c_str());
+  print_out("%-7s %s, %s, %s, %s, %s, %s, %s simulated\n", when,
+            count_of(size.steps, "step").c_str(), count_of(size.servers, "server").c_str(),
+            count_of(size.clients, "client").c_str(), short_count_of(size.draws, "random draw").c_str(),
+            short_count_of(size.operations, "operation").c_str(),
+            short_count_of(size.events, "event").c_str(), base::format_duration(size.simulated).c_str());
 }
 
 // The file fails by itself, the same way twice. It is not read back, because it may be a pipe or device.
@@ -100,7 +98,7 @@ int shrink(const ShrinkAsked& asked) {
   }
   print("before:", shrunk->before);
   print("after:", shrunk->after);
-  print_out("%s runs; %s\n", sim::short_number(shrunk->runs).c_str(),
+  print_out("%s; %s\n", short_count_of(shrunk->runs, "run").c_str(),
             shrunk->finished ? "no further reduction found"
             : interrupted()  ? "interrupted; wrote the smallest run so far"
                              : "time limit reached (--budget)");

@@ -1,3 +1,4 @@
+#include "cli/raftsim/plural.hpp"
 #include "sim/shrink/sweep.hpp"
 
 #include <chrono>
@@ -104,7 +105,7 @@ int sweep(const SweepAsked& asked) {
   options.stop = &interrupted;
   const bool terminal = isatty(STDERR_FILENO);
   options.progress = [&](std::size_t done, std::size_t all) {
-    if (terminal) std::fprintf(stderr, "\r\033[K%zu of %zu runs", done, all);
+    if (terminal) std::fprintf(stderr, "\r\033[K%zu of %s", done, count_of(all, "run").c_str());
   };
   const auto swept = sim::sweep(scenario.value(), counted, options);
   if (terminal) std::fprintf(stderr, "\r\033[K");
@@ -112,9 +113,9 @@ int sweep(const SweepAsked& asked) {
   const char* verdict = !swept.failures.empty()                               ? "violation"
                         : !all || swept.inconclusive > 0 || swept.places == 0 ? "inconclusive"
                                                                               : "pass";
-  print_out("%-13s %s: %zu of %zu injection points tried, one run each; %zu failed, %zu inconclusive\n",
-            verdict, scenario->name.c_str(), swept.runs, swept.places, swept.failures.size(),
-            swept.inconclusive);
+  print_out("%-13s %s: %zu of %s tried, one run each; %zu failed, %zu inconclusive\n",
+            verdict, scenario->name.c_str(), swept.runs, count_of(swept.places, "injection point").c_str(),
+            swept.failures.size(), swept.inconclusive);
   if (interrupted()) complain("interrupted before all injection points were tried");
   if (!swept.failures.empty()) return tell_failures(asked, text.value(), scenario.value(), swept);
   if (swept.places == 0)

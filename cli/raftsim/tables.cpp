@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cli/common/shell_word.hpp"
+#include "cli/raftsim/plural.hpp"
 #include "sim/engine/fault_overlaps.hpp"
 
 namespace raftsim {
@@ -81,7 +82,7 @@ std::string tenths(std::uint64_t thousandths) {
 }
 
 std::string growth_line(const sim::Growth& growth) {
-  return std::to_string(growth.states()) + " states, " + std::to_string(growth.once()) +
+  return count_of(growth.states(), "state") + ", " + std::to_string(growth.once()) +
          " of them seen in only one seed; about " + tenths(growth.next_thousandths()) +
          " new states expected from the next seed";
 }
@@ -94,10 +95,10 @@ std::string replay_command(const sim::Scenario& scenario, std::uint64_t seed) {
 
 std::string seeds_line(const sim::Results& results) {
   const auto& summary = results.summary;
-  const auto all = " of " + std::to_string(summary.seeds) + " seeds ";
+  const auto all = " of " + count_of(summary.seeds, "seed") + " ";
   if (results.scenario.expect_fail)
-    return std::to_string(summary.as_expected) + all + "violate " + *results.scenario.expect_fail +
-           ", as expected";
+    return std::to_string(summary.as_expected) + all + (summary.as_expected == 1 ? "violates " : "violate ") +
+           *results.scenario.expect_fail + ", as expected";
   const auto undecided = std::min<std::uint64_t>(summary.undecided, summary.seeds - summary.failures);
   return std::to_string(summary.seeds - summary.failures - undecided) + all + "passed" +
          (undecided == 0 ? "" : ", " + std::to_string(undecided) + " undecided");
@@ -106,8 +107,8 @@ std::string seeds_line(const sim::Results& results) {
 std::string ended_line(const std::vector<sim::Results>& all) {
   const auto ended = std::ranges::count_if(all, [](const auto& results) { return !results.cut_short; });
   if (static_cast<std::size_t>(ended) == all.size()) return "";
-  return "the run was interrupted: " + std::to_string(ended) + " of " + std::to_string(all.size()) +
-         " scenarios finished";
+  return "the run was interrupted: " + std::to_string(ended) + " of " + count_of(all.size(), "scenario") +
+         " finished";
 }
 
 sim::Verdict worst(const std::vector<sim::Results>& all) {

@@ -97,6 +97,19 @@ TEST_F(CommandLine, ReportsAreWrittenIntoNamedPipes) {
   EXPECT_THAT(through_pipe("index.html", "run passing.json --report ."), HasSubstr("</html>"));
 }
 
+TEST_F(CommandLine, ThePathOfTheReportIsPrintedOnStandardError) {
+  EXPECT_EQ(shell("raftsim run passing.json --report r.html >/dev/null"),
+            "raftsim: wrote r.html/index.html\n");
+  EXPECT_EQ(shell("raftsim report r.html -o all/ >/dev/null"), "raftsim: wrote all/index.html\n");
+}
+
+TEST_F(CommandLine, ACountOfOneHasASingularNoun) {
+  const auto text = shell("raftsim run passing.json --report out && cat out/index.html out/summary.md");
+  EXPECT_THAT(text, HasSubstr("\n1 seed in "));
+  for (const auto* wrong : {" 1 seeds", "<b>1</b><span>seeds", "<b>1</b><span>scenarios"})
+    EXPECT_THAT(text, Not(HasSubstr(wrong)));
+}
+
 TEST_F(CommandLine, ShrinkDoesNotReadItsOutputBack) {
   EXPECT_THAT(shell("raftsim shrink failing.json --seed 1 --budget 1ms -o /dev/null"),
               HasSubstr("fails by availability_min"));

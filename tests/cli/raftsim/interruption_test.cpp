@@ -101,7 +101,7 @@ TEST_F(Interrupted, RunsReportAndWriteTheirResults) {
   EXPECT_EQ(WTERMSIG(status), SIGINT) << "so that a shell stops its loop, too";
   EXPECT_THAT(text("said"), HasSubstr("violates linearizable"));
   EXPECT_THAT(text("said"), HasSubstr("of 100000 seeds finished"));
-  EXPECT_THAT(text("said"), HasSubstr("the run was interrupted: 0 of 1 scenarios finished"));
+  EXPECT_THAT(text("said"), HasSubstr("the run was interrupted: 0 of 1 scenario finished"));
   EXPECT_THAT(text("junit.xml"), HasSubstr("<failure type=\"linearizable\""));
   EXPECT_EQ(raftsim::wrong_tags(text("junit.xml")), "");
   EXPECT_THAT(text("report/index.html"), HasSubstr("</html>"));

@@ -143,9 +143,29 @@ class Watcher {
         emit(global_.output == Output::json ? json_of(change, name) : change_line(change, name));
       }
     } else if (const auto* reset = base::get_if<lock::Reset>(&reply)) {
-      print_reset(*reset);
+      const bool is_filtered = watched() != global_.full_name(watch_.name);
+      print_reset(reset->more && is_filtered ? reread_prefix(*reset) : *reset);
     }
     first_ = false;
+  }
+
+  // Other names of the enclosing directory may have filled a truncated reset, so this reads the prefix
+  // itself. The result can be newer than `reset.through`; the changes that follow lead to the same state. A
+  // second client keeps them from being printed first. If the read fails, the reset stays marked as
+  // truncated.
+  lock::Reset reread_prefix(const lock::Reset& reset) const {
+    const auto prefix = global_.full_name(watch_.name);
+    const auto query =
+        is_of_keys() ? lock::Query(lock::GetKeys{lock::beginning_with(prefix.substr(lock::kKeyScope.size()))})
+                     : lock::Query(lock::List{prefix, ""});
+    ClusterClient reader(cluster_.endpoints(), kSessionTtl, "watch " + watch_.name);
+    const auto finished = reader.ask(query, global_.timeout);
+    const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+    if (const auto* page = base::get_if<lock::Keys>(reply))
+      return {reset.through, {}, page->more, page->keys};
+    if (const auto* page = base::get_if<lock::Listing>(reply))
+      return {reset.through, page->names, page->more};
+    return reset;
   }
 
   // The first reset is not a gap, unless --since asked for earlier changes.

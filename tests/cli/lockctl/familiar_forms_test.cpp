@@ -108,6 +108,31 @@ TEST_F(FamiliarForms, WatchAndAuditTakeAPrefixAndBothSpellingsOfTheirFlags) {
   }
 }
 
+TEST_F(FamiliarForms, KeyWatchOfAPrefixShowsItsKeysHoweverFullTheDirectoryIs) {
+  for (int i = 0; i < 20; ++i) out({"kv", "put", "a" + std::to_string(i), std::string(60'000, 'v')});
+  out({"kv", "put", "zz1", "wanted"});
+  const auto all = start({"kv", "watch", "--prefix", "a"});
+  ASSERT_TRUE(world::eventually([&] { return all.err().find("too many keys") != std::string::npos; }));
+  const auto watch = start({"kv", "watch", "--prefix", "zz"});
+  const auto after_gap = start({"kv", "watch", "--prefix", "zz", "--since", "99999999", "-o", "json"});
+  ASSERT_TRUE(prints(watch, "zz1 is: wanted") && prints(after_gap, "wanted"));
+  EXPECT_THAT(after_gap.out(), HasSubstr(R"("more":false)"));
+  out({"kv", "put", "zz2", "later"});
+  EXPECT_TRUE(prints(watch, "zz2 written: later"));
+  EXPECT_EQ(watch.err(), "");
+  out({"kv", "rm", "--prefix", "a"});
+}
+
+TEST_F(FamiliarForms, WatchOfAPrefixShowsItsNamesHoweverFullTheDirectoryIs) {
+  for (int i = 0; i < 20; ++i)
+    out({"status", "a" + std::to_string(i), "--set", "done", "--value", std::string(60'000, 'v')});
+  out({"status", "zz1", "--set", "done"});
+  const auto all = start({"watch", "--prefix", "a"});
+  ASSERT_TRUE(world::eventually([&] { return all.err().find("too many names") != std::string::npos; }));
+  EXPECT_TRUE(prints(start({"watch", "--prefix", "zz"}), "zz1 "));
+  for (int i = 0; i < 20; ++i) out({"status", "a" + std::to_string(i), "--clear"});
+}
+
 TEST_F(FamiliarForms, StatusWaitPointsFromTimeoutToItsOwnLimit) {
   const auto waiting = start({"status", "job", "--wait", "--timeout", "30s"});
   EXPECT_TRUE(world::eventually([&] { return waiting.err().find(" -w") != std::string::npos; }));

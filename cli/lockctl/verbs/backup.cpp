@@ -2,6 +2,7 @@
 #include "core/state/snapshot/backup.hpp"
 
 #include <chrono>
+#include <csignal>
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
@@ -156,6 +157,7 @@ class BackupTransfer {
 int execute(const Global& global, const Backup& backup) {
   const auto endpoints = find_endpoints(global);
   if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
+  ::signal(SIGPIPE, SIG_IGN);  // a reader that closes the pipe early causes a write error
   // Opening a named pipe waits for a reader. That comes first, while a signal still ends the process.
   BackupFile file(backup.file, backup.replace);
   if (const auto opened = file.open(); !opened) {

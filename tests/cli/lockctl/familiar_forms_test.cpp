@@ -133,6 +133,15 @@ TEST_F(FamiliarForms, WatchOfAPrefixShowsItsNamesHoweverFullTheDirectoryIs) {
   for (int i = 0; i < 20; ++i) out({"status", "a" + std::to_string(i), "--clear"});
 }
 
+TEST_F(FamiliarForms, BackupIntoAPipeWithoutAReaderIsAnError) {
+  auto words = world::ctl_words({"backup", "/dev/fd/3"});
+  words.insert(words.begin(), {"sh", "-c", R"(mkfifo "$0" && exec 4<>"$0" 3>"$0" 4<&- && exec "$@")",
+                               world::folder() + "/pipe-without-reader"});
+  const auto end = world::Running(words, {}, world::folder()).wait();
+  EXPECT_EQ(end.code, 125);
+  EXPECT_THAT(end.err, HasSubstr("cannot write to /dev/fd/3: Broken pipe"));
+}
+
 TEST_F(FamiliarForms, StatusWaitPointsFromTimeoutToItsOwnLimit) {
   const auto waiting = start({"status", "job", "--wait", "--timeout", "30s"});
   EXPECT_TRUE(world::eventually([&] { return waiting.err().find(" -w") != std::string::npos; }));

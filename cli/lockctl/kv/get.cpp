@@ -9,6 +9,7 @@
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/output/view_text.hpp"
+#include "cli/lockctl/run/name_hints.hpp"
 
 namespace lockctl {
 namespace {
@@ -115,16 +116,19 @@ int execute(const Global& global, const GetPrefix& get) {
   });
   if (code != cli::kYes || found) return code;
   print_notice(global.quiet, "no key begins with '" + get.prefix + "'");
+  print_wildcard_hint(global, get.prefix);
   return cli::kNo;
 }
 
 int execute(const Global& global, const ListKeys& list) {
   std::vector<std::vector<std::string>> rows;
   std::string lines;
+  bool found = false;
   const bool is_json = global.output == Output::json;
   const lock::GetKeys query{lock::beginning_with(global.full_name(list.prefix)), 0,
                             !list.is_long && !is_json};
   const int code = for_each_key(global, "kv ls", query, list.consistency, [&](const lock::KeyView& view) {
+    found = true;
     const auto key = global.short_name(view.key);
     if (is_json) {
       print(json_of(view, key));
@@ -136,6 +140,7 @@ int execute(const Global& global, const ListKeys& list) {
     }
   });
   if (code != cli::kYes) return code;
+  if (!found) print_wildcard_hint(global, list.prefix);
   print(rows.empty() ? lines : cli::table({"KEY", "INDEX", "WRITES", "LEFT", "BYTES"}, rows));
   return cli::kYes;
 }

@@ -137,9 +137,14 @@ int exec_command(const Fence& fence) {
   return code_of_exec_error(fence.command.front(), errno);
 }
 
-int run_fenced(const Fence& fence) {
+int run_fenced(const Global& global, const Fence& fence) {
+  const bool may_be_lock_name =
+      fence.file.find('/') == std::string::npos && ::access(fence.file.c_str(), F_OK) != 0;
   const int fd = ::open(fence.file.c_str(), O_RDWR | O_CREAT, 0666);
   if (fd < 0) return fail_at(fence, "open");
+  if (may_be_lock_name)
+    print_hint(global.quiet,
+               "created the token file ./" + fence.file + "; fence takes a file, not a lock name");
   if (!lock_file(fd)) return fail_at(fence, "lock");
   const auto seen = read_highest_token(fd);
   if (!seen) return fail("cannot read token file " + fence.file + ": " + seen.error(), cli::kFailed);
@@ -164,10 +169,11 @@ struct FenceFlags {
     declare_token(flags, token);
     command.declare(flags);
   }
-  Action read(const Global&) const {
-    const auto arguments = command.read("fence FILE");
+  Action read(const Global& global) const {
     const auto shown = read_token(token, "");
-    return [fence = Fence{file, shown, token.empty(), arguments}] { return run_fenced(fence); };
+    const auto arguments = command.read("fence FILE");
+    return
+        [global, fence = Fence{file, shown, token.empty(), arguments}] { return run_fenced(global, fence); };
   }
 };
 

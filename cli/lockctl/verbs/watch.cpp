@@ -14,6 +14,7 @@
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/output/view_text.hpp"
 #include "cli/lockctl/process/signals.hpp"
+#include "cli/lockctl/run/name_hints.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
 
 namespace lockctl {
@@ -177,24 +178,30 @@ class Watcher {
       emit(std::to_string(reset.through) +
            "  reset: earlier changes are not available; the current state is:\n");
     }
+    bool found = false;
     for (const auto& view : reset.names) {
       if (!is_wanted(view.name)) continue;
+      const bool is_in_use = !view.holders.empty() || view.record || view.waiters > 0;
+      found = found || is_in_use;
       const auto name = global_.short_name(view.name);
       if (global_.output == Output::json) {
         emit(json_of_reset(reset.through, view, name));
       } else if (watch_.of_status) {
         emit(view_text(view, name));
-      } else if (!view.holders.empty() || view.record || view.waiters > 0) {
+      } else if (is_in_use) {
         emit(std::to_string(reset.through) + "  " + view_line(view, name) + "\n");
       }
     }
     for (const auto& view : reset.keys) {
       if (!is_wanted(lock::scoped(view.key))) continue;
+      found = true;
       const auto key = global_.short_name(view.key);
       emit(global_.output == Output::json
                ? json_of(view, key)
                : key_line(reset.through, key, "is", view.value.view(), view.revision));
     }
+    if (first_ && !found && !watch_.of_status)
+      print_wildcard_hint(global_, watch_.name.substr(is_of_keys() ? lock::kKeyScope.size() : 0), true);
     if (!reset.more) return;
     print_notice(global_.quiet, is_of_keys() ? "too many keys to show; `lockctl kv ls` lists them all"
                                              : "too many names to show; `lockctl ls` lists them all");

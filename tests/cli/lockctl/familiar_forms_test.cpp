@@ -142,6 +142,21 @@ TEST_F(FamiliarForms, BackupIntoAPipeWithoutAReaderIsAnError) {
   EXPECT_THAT(end.err, HasSubstr("cannot write to /dev/fd/3: Broken pipe"));
 }
 
+TEST_F(FamiliarForms, AFinalStarThatMatchesNothingGetsAHint) {
+  for (const auto& list :
+       {Arguments{"ls", "app/*"}, {"kv", "ls", "app/*"}, {"kv", "get", "--prefix", "app/*"}})
+    EXPECT_THAT(ctl(list).err, HasSubstr("not a wildcard here; use app/ "));
+  const std::pair<Arguments, const char*> watches[] = {{{"watch", "app/*"}, "use app/ "},
+                                                       {{"kv", "watch", "app*"}, "use --prefix app "}};
+  for (const auto& one : watches) {
+    const auto watch = start(one.first);
+    EXPECT_TRUE(world::eventually([&] { return watch.err().find(one.second) != std::string::npos; }));
+  }
+  EXPECT_EQ(ctl({"ls", "app/"}).err + ctl({"ls", "-q", "app/*"}).err, "");
+  out({"kv", "put", "app/*", "literal"});
+  EXPECT_EQ(ctl({"kv", "ls", "app/*"}).err, "");
+}
+
 TEST_F(FamiliarForms, StatusWaitPointsFromTimeoutToItsOwnLimit) {
   const auto waiting = start({"status", "job", "--wait", "--timeout", "30s"});
   EXPECT_TRUE(world::eventually([&] { return waiting.err().find(" -w") != std::string::npos; }));

@@ -31,6 +31,17 @@ TEST(LockctlFence, RunsTheCommandWithTheHighestTokenSoFarAndRefusesALower) {
   EXPECT_EQ(world::read_file(file), "100\n");
 }
 
+TEST(LockctlFence, HintsOnlyWhenItCreatesAFileWhoseNameHasNoSlash) {
+  const auto errors_of = [](const std::string& file, const std::string& flag = "--") {
+    const std::vector<std::string> words{world::lockctl(), "fence", file, "--token", "7", flag, "true"};
+    return world::Running(words, {}, world::folder()).wait().err;
+  };
+  EXPECT_NE(errors_of("fence-bare").find("created the token file ./fence-bare"), std::string::npos);
+  EXPECT_EQ(errors_of("fence-bare"), "");
+  EXPECT_EQ(errors_of("./fence-path"), "");
+  EXPECT_EQ(errors_of("fence-quiet", "-q"), "");
+}
+
 TEST(LockctlFence, TakesTheTokenOfTheLockItRunsUnder) {
   const auto file = world::folder() + "/fence2";
   const auto end = ctl({"run", world::fresh_name(), "--", "sh", "-c",

@@ -78,7 +78,8 @@ CommandLine parse_scanned(CLI::App& app, const GlobalFlags& global, const std::v
   }
   if (const auto& unknown = scan.unknown_verb)
     throw UsageError(usage::unknown_verb(verbs, *unknown->parent, unknown->word));
-  if (scan.has_flock_close) throw UsageError("-o takes text or json; " + *hint_for_flag("-o", true));
+  if (scan.has_flock_close)
+    throw UsageError("-o takes text or json; " + *hint_for_flag(scan.verb->get_name(), "-o", true));
   const auto& sub = *innermost(app);
   auto extra = app.remaining(true);
   std::erase(extra, "--");  // it only marks the end of the flags

@@ -31,6 +31,7 @@ std::optional<std::string> hint_for_words(const std::string& words) {
       {{"put", "set"}, "use `lockctl kv put KEY VALUE`"},
       {{"rm", "del", "delete", "remove"},
        "use `lockctl kv rm KEY` for a key, or `lockctl release NAME` for a lock"},
+      {{"cas", "kv cas", "kv compare-and-swap"}, "use `lockctl kv put KEY VALUE --if-index N`"},
       {{"txn"}, "use `lockctl kv txn`"},
       {{"next", "incr", "kv incr", "kv increment"}, "use `lockctl kv next KEY`"},
       {{"key", "keys", "kv keys", "kv scan"}, "use `lockctl kv ls` to list keys"},
@@ -58,10 +59,23 @@ std::optional<std::string> hint_for_words(const std::string& words) {
       {{"access add"}, "use `lockctl access allow`"},
       {{"access deny", "access remove", "access rm"}, "use `lockctl access disallow` to remove a permission"},
   };
-  return hint_among(kGuesses, words);
+  // A path is the lock file of flock(1).
+  return hint_among(kGuesses, words.starts_with('/') ? "flock" : words);
 }
 
-std::optional<std::string> hint_for_flag(const std::string& flag, bool runs_command) {
+std::optional<std::string> hint_for_flag(const std::string& verb, const std::string& flag,
+                                         bool runs_command) {
+  static const std::vector<Guess> kWithoutVerb = {
+      {{"-n", "--nonblock", "--nb", "-w", "--wait", "-x", "-e", "--exclusive", "-s", "--shared", "-E", "-c"},
+       "use `lockctl run [OPTIONS] NAME -- COMMAND`, which takes the options of flock"},
+  };
+  static const std::vector<Guess> kOfAcquire = {
+      {{"--max", "--limit", "-j", "--jobs", "--slots", "--concurrency"},
+       "use `-S N` to allow up to N holders"},
+  };
+  static const std::vector<Guess> kOfRelease = {
+      {{"--force", "-f"}, "use `lockctl break NAME` to end another client's hold"},
+  };
   static const std::vector<Guess> kOfFlock = {
       {{"-o", "--close"}, "flock's -o (--close) is not needed: the command inherits no lock descriptor"},
       {{"-F", "--no-fork"}, "lockctl must keep running beside the command to renew the lease"},
@@ -73,8 +87,23 @@ std::optional<std::string> hint_for_flag(const std::string& flag, bool runs_comm
       {{"--cacert", "--ca-file"}, "did you mean --ca?"},
       {{"--host", "--port", "--server", "--addr", "--address", "--url"}, "use `--endpoints HOST[:PORT]`"},
   };
+  if (const auto hint = hint_among(kWithoutVerb, flag); hint && verb.empty()) return hint;
+  if (const auto hint = hint_among(kOfAcquire, flag); hint && (verb == "run" || verb == "acquire"))
+    return hint;
+  if (const auto hint = hint_among(kOfRelease, flag); hint && verb == "release") return hint;
   if (const auto hint = hint_among(kOfFlock, flag); hint && runs_command) return hint;
   return hint_among(kGuesses, flag);
+}
+
+std::optional<std::string> hint_for_period(const std::string& period) {
+  static const std::vector<Guess> kGuesses = {
+      {{"hourly"}, "use `--every hour`"},
+      {{"daily", "nightly", "midnight"}, "use `--every day`"},
+      {{"weekly"}, "use `--every week`, or a weekday such as `--every sunday`"},
+      {{"monthly"}, "use `--every month`"},
+      {{"yearly", "annually"}, "use `--every year`"},
+  };
+  return hint_among(kGuesses, period.starts_with('@') ? period.substr(1) : period);
 }
 
 }  // namespace lockctl

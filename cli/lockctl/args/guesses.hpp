@@ -1,4 +1,5 @@
-// Hints for subcommands and flags that users know from other programs. A hint completes an error message.
+// Hints for subcommands, flags and values that users know from other programs.
+// A hint completes an error message.
 #pragma once
 
 #include <optional>
@@ -8,6 +9,9 @@ namespace lockctl {
 
 // `words` follow `lockctl`, such as `unlock` or `members add`.
 std::optional<std::string> hint_for_words(const std::string& words);
-std::optional<std::string> hint_for_flag(const std::string& flag, bool runs_command);
+// `verb` is the innermost subcommand, or empty if the line has none.
+std::optional<std::string> hint_for_flag(const std::string& verb, const std::string& flag, bool runs_command);
+// `period` is a value of --every, such as `daily` or `@daily`.
+std::optional<std::string> hint_for_period(const std::string& period);
 
 }  // namespace lockctl

@@ -48,10 +48,20 @@ std::string unknown_flag(const CLI::App& verb, const std::string& argument, bool
   const auto flags = flags_up_from(verb);
   if (std::ranges::count(flags, flag) > 0) return flag + " must come after the subcommand" + see_help(verb);
   const auto message = "unknown option " + (flag.size() > 1 ? flag : argument);
-  if (const auto hint = hint_for_flag(flag, runs_command)) return message + "; " + *hint;
+  const auto name = flag.starts_with("--") ? flag : flag.substr(0, 2);  // -j of -j3
+  if (const auto hint = hint_for_flag(verb.get_parent() ? verb.get_name() : "", name, runs_command))
+    return message + "; " + *hint;
   // A one-letter flag gets no suggestion, since all other letters are equally near.
   const auto suggestion = flag.size() > 2 ? cli::nearest(flag, flags) : std::nullopt;
   return message + (suggestion ? "; did you mean " + *suggestion + "?" : see_help(verb));
+}
+
+// Returns whether the value of --any looks like the start of a list with spaces: `a` or `a,`.
+bool has_unfinished_pool(const CLI::App& verb) {
+  const auto* any = verb.get_option_no_throw("--any");
+  if (!any || any->results().empty()) return false;
+  const auto& names = any->results().front();
+  return names.ends_with(',') || names.find_first_of(",*?[") == std::string::npos;
 }
 
 std::string not_convertible(const CLI::App& verb, const std::string& flag, const std::string& value) {
@@ -101,6 +111,7 @@ std::string unknown_argument(const CLI::App& verb, const DeclaredVerbs& declared
   const bool runs_command = its != declared.end() && its->second.command;
   if (argument.starts_with('-')) return unknown_flag(verb, argument, runs_command);
   const auto message = "unexpected argument '" + argument + "'";
+  if (has_unfinished_pool(verb)) return message + "; separate the names of --any with commas: --any a,b,c";
   if (runs_command) {
     return message + "; put `--` directly before the command (lockctl " + its->second.name + " " +
            first_operand(verb) + " -- COMMAND), and quote a value that contains spaces";

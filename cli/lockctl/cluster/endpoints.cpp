@@ -33,10 +33,10 @@ bool is_local_cluster(const DevCluster& local, const std::vector<std::string>& e
 
 base::Error no_cluster(const Global& global) {
   const auto notes = cli::join(global.unsearched, "; ");
-  return {
-      "no cluster is configured" + (notes.empty() ? "" : " (" + notes + ")") +
-      "; pass --endpoints HOST[:PORT],..., set LOCKD_ENDPOINTS, set endpoints in /etc/lockd/lockctl.toml, "
-      "or start a local cluster with `lockctl dev up`"};
+  return {"no cluster is configured" + (notes.empty() ? "" : " (" + notes + ")") +
+          "; pass --endpoints HOST[:PORT],..., set LOCKD_ENDPOINTS, set endpoints in "
+          "~/.config/lockd/lockctl.toml or /etc/lockd/lockctl.toml, "
+          "or start a local cluster with `lockctl dev up`"};
 }
 
 }  // namespace

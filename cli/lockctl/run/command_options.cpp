@@ -44,10 +44,11 @@ LockedCommand LockedCommandFlags::read(const std::string& verb, const Global& gl
     throw UsageError("missing command: " + lock.name + " is a lock name here, not a file descriptor; " +
                      "to hold a lock until the script exits, use `lockctl acquire --while-pid $$ NAME`");
   }
-  const auto arguments = command.read(verb + " NAME");
   if (exclusive) lock.check_exclusive(exclusive);
   const auto grace = read_maybe_duration("-k", kill_after);
   auto options = lock.read(global, "15s");
+  // The command comes last: it is also missing if a flag took the lock name as its value.
+  const auto arguments = command.read(verb + " NAME");
   options.allow_leftovers = allow_leftovers;
   options.public_command = public_command(arguments, show_args);
   return {verb, options, arguments, grace};

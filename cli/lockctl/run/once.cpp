@@ -5,6 +5,7 @@
 #include <sys/prctl.h>
 
 #include "cli/common/exit_code.hpp"
+#include "cli/lockctl/args/guesses.hpp"
 #include "cli/lockctl/args/lock_flags.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
@@ -229,7 +230,6 @@ struct OnceFlags {
 
   Action read(const Global& global) const {
     const auto limits = lock::widest_limits(lock::Limits());
-    const auto command = run.read("once", global, "a job");
     read_one_of("--on-fail", on_fail, {"next", "replay"});
     if (input_hash.size() > limits.text_bytes)
       throw UsageError(
@@ -239,22 +239,30 @@ struct OnceFlags {
     const auto again =
         retries.empty() ? 3 : read_number<std::uint32_t>("--retries", retries, 0, limits.attempts_max - 1);
     const auto after_failure = on_fail == "next" ? lock::OnFail::next : lock::OnFail::replay;
-    Once once{command, kept, again + 1, after_failure, input_hash};
+    Once once{{}, kept, again + 1, after_failure, input_hash};
     if (every.empty()) {
       if (catch_up || !zone.empty()) throw UsageError("--zone and --catch-up require --every");
       if (keep.empty()) once.fresh = kFresh;
-      return [global, once] { return run_job(global, once); };
+    } else {
+      read_schedule(once);
     }
+    static_cast<LockedCommand&>(once) = run.read("once", global, "a job");
+    return [global, once] { return run_job(global, once); };
+  }
+
+  void read_schedule(Once& once) const {
     if (!keep.empty())
       throw UsageError("--keep cannot be used with --every: the result is kept for its period");
     const auto local = find_zone(zone);
     if (!local.ok()) throw UsageError("--zone: " + local.error());
     auto schedule = client::Schedule::parse(every, local.value());
-    if (!schedule.ok()) throw UsageError("--every: " + schedule.error());
+    if (!schedule.ok()) {
+      const auto hint = hint_for_period(every);
+      throw UsageError("--every: " + (hint ? "invalid period '" + every + "'; " + *hint : schedule.error()));
+    }
     once.zone = local.value();
     once.schedule = std::move(schedule).value();
     once.catch_up = catch_up;
-    return [global, once] { return run_job(global, once); };
   }
 };
 

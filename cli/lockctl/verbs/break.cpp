@@ -1,5 +1,6 @@
 // lockctl break: ends another client's hold and records that in the audit trail.
 #include "cli/common/exit_code.hpp"
+#include "cli/common/shell_word.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
@@ -80,9 +81,12 @@ struct BreakFlags : HoldFlags {
   }
   // The token must be given explicitly. The one in the environment is the caller's own and is never meant.
   Action read(const Global& global) const {
-    if (token.empty()) throw UsageError("--token is required; `lockctl status " + name + "` shows the token");
-    if (reason.find_first_not_of(' ') == std::string::npos)
-      throw UsageError("--reason is required; it is recorded in the audit trail");
+    const bool has_reason = reason.find_first_not_of(' ') != std::string::npos;
+    if (token.empty()) {
+      throw UsageError(std::string(has_reason ? "--token is" : "--token and --reason are") +
+                       " required; `lockctl status " + cli::shell_word(name) + "` prints the whole command");
+    }
+    if (!has_reason) throw UsageError("--reason is required; it is recorded in the audit trail");
     check_text("--reason", reason);
     return action_for(global, Break{HoldFlags::read(global), reason, now});
   }

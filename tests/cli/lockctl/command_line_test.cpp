@@ -139,6 +139,22 @@ TEST(WrongGuess, PointsToWhatWasMeant) {
       {"statsu ls", "did you mean status?"},
       {"ls --json", "-o json"},
       {"ls --cacert f", "--ca?"},
+      {"kv cas k 1 2", "lockctl kv put KEY VALUE --if-index"},
+      {"-n /var/lock/x ./deploy.sh", "lockctl run"},
+      {"/var/lock/x ./deploy.sh", "lockctl run"},
+      {"run --max 3 a -- ls", "-S N"},
+      {"acquire --limit=3 a", "-S N"},
+      {"run -j3 a ls", "-S N"},
+      {"run --any a b c -- ls", "with commas"},
+      {"acquire --any a, b, c", "with commas"},
+      {"run --any a,b --note x y z -- ls", "quote a value"},
+      {"run -w deploy true", "-w: "},
+      {"once --keep job true", "--keep: "},
+      {"fence --token file true", "is not a fencing token"},
+      {"release --force a", "lockctl break"},
+      {"break a", "--token and --reason are required; `lockctl status a` prints the whole command"},
+      {"once --every daily a ls", "`--every day`"},
+      {"once --every @daily a ls", "`--every day`"},
       {"-w 5 run a ls", "-w must come after the subcommand"}};
   for (const auto& [line, hint] : guesses) EXPECT_THAT(text_for_line(line), HasSubstr(hint)) << line;
 }

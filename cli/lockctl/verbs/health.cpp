@@ -1,5 +1,6 @@
-// lockctl health: shows each server's health and whether the cluster can serve requests.
+// lockctl health: shows each server's health and whether every group has a leader.
 #include <algorithm>
+#include <set>
 
 #include "cli/common/exit_code.hpp"
 #include "cli/common/join.hpp"
@@ -18,8 +19,11 @@ constexpr const char* kHealthHelp = R"(
 Contact every server and show its role, term and version. A warning on standard error names each
 certificate that expires within 14 days. With -v, the cluster id is printed there too.
 
+Exit code 0 does not mean that a lock can be granted now: during the grace period after a recovery
+or restore, none is. `lockctl status NAME` shows that period.
+
 Examples:
-  # Check that the cluster can grant locks
+  # Check that the cluster has a leader and a majority
   lockctl health
 
 Exit codes:
@@ -58,6 +62,20 @@ void warn_of_certificates(const Global& global, const ServerHealth& server) {
     const auto when =
         certificate.left == lock::Millis(0) ? "has expired" : "expires in " + days_of(certificate.left);
     print_notice(global.quiet, server.endpoint + ": " + what + "'" + certificate.name + "' " + when);
+  }
+}
+
+// A server that is still joining knows no members, so its reply proves nothing.
+void warn_of_non_members(const Global& global, const std::vector<ServerHealth>& servers) {
+  std::set<std::string> members;
+  for (const auto& server : servers) {
+    if (server.health) members.insert(server.health->members.begin(), server.health->members.end());
+  }
+  if (members.empty()) return;
+  for (const auto& server : servers) {
+    if (server.health || members.contains(server.endpoint)) continue;
+    print_notice(global.quiet,
+                 server.endpoint + " did not reply and is not the address of a member; check the endpoints");
   }
 }
 
@@ -150,6 +168,7 @@ int print_health(const Global& global) {
   for (const auto& server : servers) warn_of_certificates(global, server);
   if (!reached) return fail(why_not_reached(endpoints.value(), within), cli::kNo);
   if (mismatch) return fail(*mismatch, cli::kMixture);
+  warn_of_non_members(global, servers);
   if (global.verbose) print_cluster_id(global, servers);
   if (leader_of(servers)) return check_groups(global, servers);
   if (const auto leader =

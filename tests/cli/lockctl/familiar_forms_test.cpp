@@ -1,6 +1,9 @@
 // Tests the spellings that users of etcdctl and other tools expect: aliases, --prefix, and synonymous flags.
 #include <gmock/gmock.h>
+#include <netinet/in.h>
 #include <regex>
+#include <sys/socket.h>
+#include <unistd.h>
 
 #include "tests/cli/lockctl_world.hpp"
 
@@ -155,6 +158,24 @@ TEST_F(FamiliarForms, AFinalStarThatMatchesNothingGetsAHint) {
   EXPECT_EQ(ctl({"ls", "app/"}).err + ctl({"ls", "-q", "app/*"}).err, "");
   out({"kv", "put", "app/*", "literal"});
   EXPECT_EQ(ctl({"kv", "ls", "app/*"}).err, "");
+}
+
+TEST_F(FamiliarForms, HealthNamesASilentEndpointThatIsNotAMember) {
+  EXPECT_EQ(ctl({"health"}).err, "");
+  // The port is bound, so nothing else can use it, but it does not listen.
+  const int fd = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  sockaddr_in address{};
+  address.sin_family = AF_INET;
+  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  socklen_t size = sizeof address;
+  ASSERT_EQ(::bind(fd, reinterpret_cast<sockaddr*>(&address), size), 0);
+  ASSERT_EQ(::getsockname(fd, reinterpret_cast<sockaddr*>(&address), &size), 0);
+  const auto silent = "127.0.0.1:" + std::to_string(ntohs(address.sin_port));
+  const Arguments words{world::lockctl(), "--endpoints", world::endpoints() + "," + silent, "health"};
+  const auto end = world::Running(words, {}, world::folder()).wait();
+  ::close(fd);
+  EXPECT_EQ(end.code, 0);
+  EXPECT_THAT(end.err, HasSubstr(silent + " did not reply and is not the address of a member"));
 }
 
 TEST_F(FamiliarForms, StatusWaitPointsFromTimeoutToItsOwnLimit) {

@@ -12,10 +12,13 @@ constexpr const char* kAllowHelp = R"(
 Once a rule exists, everything that no rule allows is denied. The first rule must therefore grant
 administer on all names. The word `to` before the permissions is optional.
 
+A pattern for keys starts with kv:, so deploy/ does not match the key deploy/color, but kv:deploy/
+does. The only other pattern that matches keys is '*', which is the default.
+
 Permissions:
   see         Read locks, records, keys and the audit log; every other permission includes it
   lock        Acquire locks and run jobs with `lockctl once`
-  write       Write status records and keys
+  write       Write status records, and keys that the pattern matches
   break       Break another client's hold
   administer  All of the above, and grant permissions on the names; on all names, manage the cluster
 
@@ -25,6 +28,9 @@ Examples:
 
   # Let ci acquire locks and write status records under deploy/
   lockctl access allow ci to lock,write deploy/
+
+  # Let ci write the keys under config/
+  lockctl access allow ci to write kv:config/
 
   # Let the group ops break two locks
   lockctl access allow @ops to break gpu1 gpu2

@@ -24,9 +24,14 @@ std::string value_text(const lock::Record& record) {
          " bytes; --output json prints all of it)" + cut;
 }
 
+std::string mode_phrase(const lock::Mode& mode) {
+  return (base::holds_alternative<lock::Counted>(mode) ? "in a semaphore " : "") + mode_text(mode);
+}
+
 // Of an exclusive hold nothing: it is what one expects.
 std::string held_how(const lock::Holder& holder) {
-  return base::holds_alternative<lock::Exclusive>(holder.mode) ? "by " : mode_text(holder.mode) + " by ";
+  if (base::holds_alternative<lock::Exclusive>(holder.mode)) return "by ";
+  return mode_phrase(holder.mode) + " by ";
 }
 
 std::string holder_text(const lock::Holder& holder) {
@@ -57,7 +62,7 @@ std::string holders_text(const lock::NameView& view) {
   if (view.waiters > 0) out += "waiting   " + std::to_string(view.waiters) + "\n";
   for (const auto& waiter : view.line) {
     const bool is_exclusive = base::holds_alternative<lock::Exclusive>(waiter.mode);
-    const auto mode = is_exclusive ? "" : ", " + mode_text(waiter.mode);
+    const auto mode = is_exclusive ? "" : ", " + mode_phrase(waiter.mode);
     const auto note = waiter.note.empty() ? "" : ": " + printable(waiter.note);
     out += "          " + printable(waiter.who) + mode + note + "\n";
   }

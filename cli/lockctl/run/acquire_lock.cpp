@@ -86,7 +86,7 @@ AcquireResult classify_wait(const QueueWait& waited, ClusterClient& cluster, con
                                       std::min(global.timeout, options.wait.value_or(global.timeout)))};
   };
   const auto not_acquired = [&](const std::string& how) -> AcquireResult {
-    return NotInTime{options.title() + " was not acquired" + how};
+    return NotInTime{options.not_acquired() + how};
   };
   const auto late = [&](bool reached) {
     return not_acquired(

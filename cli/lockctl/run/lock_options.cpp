@@ -98,14 +98,23 @@ lock::Queueing queueing_of(const LockFlags& given) {
   return queue == "newest" ? lock::Queueing(lock::Newest{}) : lock::Queueing(lock::Fifo{});
 }
 
+std::string names_of(const LockOptions& options) {
+  if (!options.pattern.empty()) return options.pattern;
+  std::string out;
+  for (const auto& one : options.locks) out += (out.empty() ? "" : ",") + one.name;
+  return out;
+}
+
 }  // namespace
 
 std::string LockOptions::title() const {
-  std::string out = any == 0 ? "" : any == 1 ? "any of " : "any " + std::to_string(any) + " of ";
-  if (!pattern.empty()) return out + pattern;
-  const auto begin = out.size();
-  for (const auto& one : locks) out += (out.size() == begin ? "" : ",") + one.name;
-  return out;
+  return (any == 0 ? "" : any == 1 ? "any of " : "any " + std::to_string(any) + " of ") + names_of(*this);
+}
+
+std::string LockOptions::not_acquired() const {
+  if (any == 0) return title() + " was not acquired";
+  const auto needed = any == 1 ? "" : " (" + std::to_string(any) + " are needed)";
+  return "none of " + names_of(*this) + needed + " was acquired";
 }
 
 void LockFlags::declare(Flags& flags, const char* ttl_about) {

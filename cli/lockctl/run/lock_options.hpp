@@ -27,6 +27,8 @@ struct LockOptions {
 
   // Returns the text for messages: all names, as in `a,b`, or the request for a pool.
   std::string title() const;
+  // Returns the start of the message for a request that was not granted.
+  std::string not_acquired() const;
 };
 
 struct LockFlags {

@@ -118,7 +118,7 @@ class RedlockRun {
   int not_in_time(std::size_t granted) const {
     print_notice(
         global_.quiet,
-        held_.lock.title() + " was not acquired" +
+        held_.lock.not_acquired() +
             (held_.lock.wait ? " within " + base::format_duration(*held_.lock.wait) : std::string()) + ": " +
             holder() + std::to_string(granted) + " of " + std::to_string(redlock_.clusters()) +
             " clusters granted it, " + std::to_string(redlock_.majority()) + " are needed; see `" +

@@ -65,7 +65,7 @@ int execute(const Global& global, const Break& broken) {
                              {"broken", true},
                              {"blocked_for_ms", std::int64_t{done->blocked_for.count()}}}));
         }
-        print_notice(global.quiet, broken.title() + " is broken: " + consequence_of(*done));
+        print_notice(global.quiet, "ended the hold on " + broken.title() + ": " + consequence_of(*done));
         return cli::kYes;
       });
 }

@@ -22,7 +22,7 @@ Examples:
 
 Exit codes:
   0  The lock was released
-  1  The lock was already released, or was never held with this token
+  1  The lock is not held with this token: already released, expired, broken or never acquired
   2  The hold belongs to another running client, or the usage is invalid
 
 Environment:
@@ -37,7 +37,9 @@ int execute(const Global& global, const Release& release) {
   const lock::Operation operation = lock::Release{global.full_name(release.name), release.token};
   return request_once(global, {"release " + release.name, operation}, [&](const lock::Reply& reply) -> int {
     if (base::holds_alternative<lock::NotHeld>(reply)) {
-      return print_not_held(global, release, release.title() + ": already released, or never held");
+      return print_not_held(
+          global, release,
+          release.title() + " is not held: already released, expired, broken or never acquired");
     }
     if (!base::holds_alternative<lock::Released>(reply)) return unexpected(reply);
     if (global.output == Output::json) {

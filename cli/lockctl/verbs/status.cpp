@@ -22,6 +22,9 @@ blocks the name, the output ends with `hint` lines that explain it and `command`
 -q omits both. Inside `lockctl run NAME`, --set uses the token of that hold, so the write is refused
 once the lock is lost.
 
+Redis clients lock keys, which are separate from lock names and are not shown here. Read such a key
+with `lockctl kv get KEY`, and lock it with `lockctl run --redis-key KEY`.
+
 Examples:
   # Show what holds or blocks a lock, and how to free it
   lockctl status deploy

@@ -48,7 +48,7 @@ class Hints {
       if (holder.detached && holder.entries == 1) releasable.push_back(holder.token);
       if (holder.detached && (holder.entries > 1 || !holder.by.empty())) unreleasable.push_back(holder.token);
     }
-    if (!attached.empty()) hint("to stop a holder and free the lock, at the latest when its lease ends:");
+    if (!attached.empty()) hint("to stop a holder (its hold ends when it exits or its lease expires):");
     for (const auto token : attached) break_hold(token);
     if (is_once_running()) {
       hint("if the runner is dead, to let the next caller start without that delay:");
@@ -78,7 +78,7 @@ class Hints {
     }
     if (view_.grace_period) {
       hint("the grace period after a recovery or restore expires in " + format_rounded(*view_.grace_period) +
-           "; it cannot be shortened");
+           "; to shorten it, restore the backup again with `lockd restore --grant-after`");
     }
     // A server before 0.3.0 does not report the cause.
     if (view_.blocked_for && view_.blocks.empty() && !view_.grace_period) {

@@ -37,8 +37,7 @@ TEST(AnyOf, FailsIfAllNamesAreHeld) {
   world::acquired(pool.b);
   const auto end = ctl({"run", "-n", "--any", pool.a + "," + pool.b, "--", "true"});
   EXPECT_EQ(end.code, 124);
-  EXPECT_NE(end.err.find("any of " + pool.a + "," + pool.b + " was not acquired"), std::string::npos)
-      << end.err;
+  EXPECT_NE(end.err.find("none of " + pool.a + "," + pool.b + " was acquired"), std::string::npos) << end.err;
 }
 
 TEST(AnyOf, GrantsAWaiterTheNextFreeName) {

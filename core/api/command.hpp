@@ -300,7 +300,7 @@ struct FullDisks {
 };
 
 // Removes an Acquire or a Once from its wait queues because its client has disconnected. The leader writes
-// it into the log. It replies Cancelled, or NotHeld if the request is no longer queued; it never ends a hold.
+// it into the log. It replies Cancelled, or NotHeld if it has no effect. It never ends a hold.
 // A client that returns repeats its request, which then goes to the end of the queue.
 struct WithdrawWaiter {
   SessionId session;

@@ -37,6 +37,7 @@ enum class RefusalKind : std::uint8_t {
   session_full,     // The session has too many unacknowledged replies.
   unavailable,      // The obstacle is temporary.
   unsupported,      // A server, the cluster's level or the client is too old.
+  interrupted,      // The request lost its place in a wait queue.
 };
 
 // The reply to a request that was not applied.

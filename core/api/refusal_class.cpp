@@ -20,6 +20,7 @@ const RefusalClass& class_of(const Refused& refused) {
       {"session_full", session_full, false, 125, 125, 409, "session_full", "ERR"},
       {"unavailable", unavailable, true, 124, 124, 503, "unavailable", "BUSY"},
       {"unsupported", unsupported, false, 125, 125, 501, "unsupported", "ERR"},
+      {"interrupted", interrupted, true, 125, 125, 503, "unavailable", "BUSY"},
   };
   const auto* found = std::ranges::find(kClasses, refused.kind(), &RefusalClass::kind);
   CHECK(found != std::end(kClasses));

@@ -198,4 +198,4 @@
   X(bad_grace_period, invalid)                                           \
   X(recovery_note_too_long, invalid)                                     \
   /* Wait queues. */                                                     \
-  X(waiter_disconnected, unavailable)
+  X(waiter_disconnected, interrupted)

@@ -149,6 +149,10 @@ bool Machine::wait_is_over(const WaitStatus& wait) const {
   return record != nullptr && (is_finished(record->state) || (wait.after && record->revision > *wait.after));
 }
 
+bool Machine::would_withdraw(const WithdrawWaiter& request) const {
+  return level() >= base::kLevelThird && is_withdrawable(state_, request);
+}
+
 std::optional<Queued> Machine::waiting(SessionId id, Sequence sequence, LogTime now) const {
   const Session* session = state_.sessions.find(id);
   if (session == nullptr || !session->waiting.contains(sequence)) return std::nullopt;

@@ -59,6 +59,7 @@ class Machine {
   bool wait_is_over(const WaitStatus& wait) const;
   // The place in the queue of a waiting Acquire or Once; nothing when it does not wait.
   std::optional<Queued> waiting(SessionId session, Sequence sequence, LogTime now) const;
+  bool would_withdraw(const WithdrawWaiter& request) const;
   AuditTrail audit(const GetAudit& query, LogTime now) const;
   Settings settings() const { return Settings{settings_of(limits())}; }
   PolicyView policy(const Identity& by, LogTime now) const;

@@ -57,14 +57,11 @@ void Proposals::propose() {
 
 void Proposals::withdraw_disconnected() {
   while (const auto request = disconnected_.take_expired(context_.now())) {
-    const auto& machine = context_.machine();
-    const auto session = machine.sessions().find(request->first);
-    if (machine.level() < base::kLevelThird || session == machine.sessions().end() ||
-        !session->second.waiting.contains(request->second))
-      continue;
+    const lock::WithdrawWaiter withdrawal{request->first, request->second};
+    if (!context_.machine().would_withdraw(withdrawal)) continue;
     ++context_.counters().waiters_withdrawn;
-    context_.note(WaiterDisconnected{request->first});
-    add({}, {}, lock::WithdrawWaiter{request->first, request->second});
+    context_.note(WaiterDisconnected{withdrawal.session});
+    add({}, {}, withdrawal);
   }
 }
 

@@ -127,9 +127,19 @@ Reply apply(Context& ctx, const Sequenced& request) {
   return ctx.store(session, request.sequence, std::move(*outcome));
 }
 
+bool is_withdrawable(const State& state, const WithdrawWaiter& request) {
+  const Session* session = state.sessions.find(request.session);
+  if (session == nullptr || !session->waiting.contains(request.sequence)) return false;
+  const Waiting& waiting = session->waiting.at(request.sequence);
+  if (!waiting.once) return true;
+  // The client can return as long as its session lives. If the result had expired by then, its repeated
+  // request would run the job again.
+  const RecordState* record = state.records.find(waiting.locks.front().name);
+  return record != nullptr && record->once && record->once->keep >= session->ttl;
+}
+
 Reply apply(Context& ctx, const WithdrawWaiter& request) {
-  const Session* session = ctx.sessions.find(request.session);
-  if (session == nullptr || !session->waiting.contains(request.sequence)) return NotHeld{};
+  if (!is_withdrawable(ctx.state, request)) return NotHeld{};
   const auto waiting = ctx.sessions.edit(request.session).waiting.extract(request.sequence);
   withdraw(ctx, waiting.mapped());
   // No outcome is stored for other requests, so a repetition is executed as if it were the first copy.

@@ -1,6 +1,7 @@
 // A leader withdraws a queued request whose client has disconnected.
 #include <gtest/gtest.h>
 
+#include "core/api/refusal_class.hpp"
 #include "core/wire/codec.hpp"
 #include "tests/core/node/servers.hpp"
 
@@ -132,10 +133,28 @@ TEST_F(DisconnectedWaiter, NeverSupersedesARequestThatCameAfterIt) {
   disconnect(enqueue(first_request(waiter, newest)));
   servers.run(2s);
   const Ticket later = enqueue(first_request(next, newest));
-  EXPECT_EQ(base::get<lock::Refused>(servers.ask(1, first_request(waiter, newest))).code,
-            lock::Code::waiter_disconnected);
+  const auto refused = base::get<lock::Refused>(servers.ask(1, first_request(waiter, newest)));
+  EXPECT_EQ(refused.code, lock::Code::waiter_disconnected);
+  EXPECT_EQ(class_of(refused).run_exit_code, 125) << "124 would mean that a newer request exists";
   release_lock();
   EXPECT_TRUE(is_granted(later));
+}
+
+TEST_F(DisconnectedWaiter, GetsTheResultOfAJobWheneverItReturns) {
+  for (const lock::Millis keep : {lock::Millis(1s), lock::Millis(60s)}) {
+    lock::Once job;
+    job.name = "job" + std::to_string(keep.count());
+    job.keep = keep;
+    const auto runner = servers.open(1, 60s), absent = servers.open(1, 60s);
+    const auto run = base::get<lock::Granted>(servers.ask(1, first_request(runner, job)));
+    disconnect(enqueue(first_request(absent, job)));
+    servers.run(2s);
+    EXPECT_EQ(status(job.name).waiters, keep == 1s ? 1u : 0u);
+    servers.ask(1, lock::Command(lock::Sequenced{
+                       runner, lock::Sequence(2), {}, lock::FinishOnce{job.name, run.token, 0, {}}}));
+    servers.run(3s);
+    EXPECT_TRUE(is<lock::OnceEnded>(servers.ask(1, first_request(absent, job)))) << job.name;
+  }
 }
 
 // Its client may need a whole renewal period to find the new leader.

@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <sys/random.h>
 
+#include "cli/common/plural.hpp"
 #include "cli/lockd/unit_hint.hpp"
 #include "core/api/limits.hpp"
 #include "core/base/duration.hpp"
@@ -27,10 +28,6 @@ lock::Millis longest_lease_ever() {
 
 std::string duration_text(lock::Millis duration) {
   return base::format_duration(duration);
-}
-
-std::string count_of(std::uint64_t count, const std::string& noun) {
-  return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
 }
 
 void print_line(const std::string& subcommand, const std::string& line) {
@@ -73,9 +70,10 @@ base::Result<std::optional<lock::Millis>> read_grant_after(const std::string& su
 
 std::string describe_grants(const node::Remains& remains, lock::Millis grant_after, const std::string& lost,
                             const std::string& how_to_shorten) {
-  const auto start = grant_after == 0ms ? "* Locks are granted as soon as the server starts.\n"
-                                        : "* No lock is granted for " + duration_text(grant_after) +
-                                              " after the server starts.\n";
+  const auto start =
+      grant_after == 0ms
+          ? "* Locks are granted as soon as the server starts, or when an earlier grace period ends.\n"
+          : "* No lock is granted for " + duration_text(grant_after) + " after the server starts.\n";
   if (grant_after >= remains.longest_lease)
     return start + "  By then every lease granted " + lost + " has expired.\n  " + how_to_shorten + "\n";
   return start + "  A lock granted " + lost + " with a longer lease (up to " +
@@ -106,9 +104,9 @@ std::int64_t now_ms() {
 }
 
 std::string describe_state(const node::Remains& remains) {
-  return count_of(remains.locks, "name") + " held or waited for, " + count_of(remains.records, "record") +
-         ", " + count_of(remains.sessions, "session") + ", tokens up to " +
-         std::to_string(remains.token.value);
+  return cli::count_of(remains.locks, "name") + " held or waited for, " +
+         cli::count_of(remains.records, "record") + ", " + cli::count_of(remains.sessions, "session") +
+         ", tokens up to " + std::to_string(remains.token.value);
 }
 
 }  // namespace lockd

@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "cli/raftsim/interruption.hpp"
-#include "cli/raftsim/plural.hpp"
+#include "cli/raftsim/print.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/parse_integer.hpp"

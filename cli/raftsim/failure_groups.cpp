@@ -15,7 +15,7 @@
 #include "cli/common/shell_word.hpp"
 #include "cli/raftsim/page/cause.hpp"
 #include "cli/raftsim/page/failure.hpp"
-#include "cli/raftsim/plural.hpp"
+#include "cli/raftsim/print.hpp"
 #include "cli/raftsim/tables.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/json/parse.hpp"

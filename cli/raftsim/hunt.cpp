@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "cli/raftsim/plural.hpp"
+#include "cli/raftsim/print.hpp"
 #include "cli/raftsim/progress.hpp"
 #include "core/base/duration.hpp"
 #include "sim/campaign/scenario_chooser.hpp"

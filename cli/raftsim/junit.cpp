@@ -1,5 +1,5 @@
 #include "cli/common/markup.hpp"
-#include "cli/raftsim/plural.hpp"
+#include "cli/raftsim/print.hpp"
 #include "cli/raftsim/render.hpp"
 #include "cli/raftsim/tables.hpp"
 

@@ -1,7 +1,7 @@
 // What CI systems show: a summary in Markdown, and GitHub's annotations.
 #include <algorithm>
 
-#include "cli/raftsim/plural.hpp"
+#include "cli/raftsim/print.hpp"
 #include "cli/raftsim/render.hpp"
 #include "cli/raftsim/tables.hpp"
 

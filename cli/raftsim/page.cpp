@@ -4,7 +4,7 @@
 #include "cli/common/page_style.hpp"
 #include "cli/raftsim/page/script.hpp"
 #include "cli/raftsim/page/style.hpp"
-#include "cli/raftsim/plural.hpp"
+#include "cli/raftsim/print.hpp"
 #include "cli/raftsim/render.hpp"
 #include "cli/raftsim/tables.hpp"
 

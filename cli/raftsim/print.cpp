@@ -5,7 +5,6 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
-#include "cli/raftsim/plural.hpp"
 #include "cli/raftsim/tables.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/hex.hpp"
@@ -37,6 +36,10 @@ std::string coverage_line(const sim::Scenario& scenario, const sim::Coverage& co
 }
 
 }  // namespace
+
+std::string short_count_of(std::uint64_t count, const std::string& noun) {
+  return sim::short_number(count) + " " + noun_for(count, noun);
+}
 
 int code_of(sim::Verdict verdict) {
   switch (verdict) {

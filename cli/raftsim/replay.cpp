@@ -4,7 +4,6 @@
 #include <ostream>
 
 #include "cli/raftsim/output_file.hpp"
-#include "cli/raftsim/plural.hpp"
 #include "cli/raftsim/print.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/duration.hpp"

@@ -6,7 +6,6 @@
 #include "cli/raftsim/hunt.hpp"
 #include "cli/raftsim/interruption.hpp"
 #include "cli/raftsim/output_file.hpp"
-#include "cli/raftsim/plural.hpp"
 #include "cli/raftsim/print.hpp"
 #include "cli/raftsim/progress.hpp"
 #include "cli/raftsim/publish.hpp"

@@ -11,7 +11,6 @@
 #include "cli/raftsim/compare_worlds.hpp"
 #include "cli/raftsim/interruption.hpp"
 #include "cli/raftsim/output_file.hpp"
-#include "cli/raftsim/plural.hpp"
 #include "cli/raftsim/print.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/duration.hpp"

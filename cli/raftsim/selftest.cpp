@@ -1,7 +1,7 @@
 #include <cstdio>
 #include <string>
 
-#include "cli/raftsim/plural.hpp"
+#include "cli/raftsim/print.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "sim/campaign/report.hpp"
 #include "sim/campaign/rerun.hpp"

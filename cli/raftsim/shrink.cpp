@@ -1,4 +1,4 @@
-#include "cli/raftsim/plural.hpp"
+#include "cli/raftsim/print.hpp"
 #include "sim/shrink/shrink.hpp"
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "cli/common/shell_word.hpp"
-#include "cli/raftsim/plural.hpp"
+#include "cli/raftsim/print.hpp"
 #include "sim/engine/fault_overlaps.hpp"
 
 namespace raftsim {
@@ -95,7 +95,8 @@ std::string replay_command(const sim::Scenario& scenario, std::uint64_t seed) {
 
 std::string seeds_line(const sim::Results& results) {
   const auto& summary = results.summary;
-  const auto all = " of " + count_of(summary.seeds, "seed") + " ";
+  // Scripts match on "seeds passed", so one seed gets the plural too.
+  const auto all = " of " + std::to_string(summary.seeds) + " seeds ";
   if (results.scenario.expect_fail)
     return std::to_string(summary.as_expected) + all + (summary.as_expected == 1 ? "violates " : "violate ") +
            *results.scenario.expect_fail + ", as expected";

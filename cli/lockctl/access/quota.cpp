@@ -15,8 +15,8 @@ the current usage.
 Limits:
   locks=N     Names that are held or waited for
   waiters=N   Entries in their wait queues
-  records=N   Status records
-  bytes=N     Total size of the records, including their names
+  records=N   Status records and keys
+  bytes=N     Total size of the records and keys, including their names
   requests=N  Requests per second at each server (rate limit); excess requests are delayed
 
 Examples:

@@ -16,7 +16,7 @@ A pattern for keys starts with kv:, so deploy/ does not match the key deploy/col
 does. The only other pattern that matches keys is '*', which is the default.
 
 Permissions:
-  see         Read locks, records, keys and the audit log; every other permission includes it
+  see         Read locks, records, keys and the audit trail; every other permission includes it
   lock        Acquire locks and run jobs with `lockctl once`
   write       Write status records, and keys that the pattern matches
   break       Break another client's hold

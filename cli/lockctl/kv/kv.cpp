@@ -6,7 +6,7 @@ namespace {
 
 constexpr const char* kKvHelp = R"(
 Keys and values may contain any bytes, and a key is 1 to 1024 bytes long. Keys are separate from
-lock names. Access rules and quotas (`lockctl access`) write them with kv: in front: kv:config/.
+lock names. In access rules and quotas (`lockctl access`), a key pattern starts with kv:.
 
 Examples:
   # Write a key and read it back

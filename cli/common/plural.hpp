@@ -4,9 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "sim/campaign/report.hpp"
-
-namespace raftsim {
+namespace cli {
 
 // Returns "seed" or "seeds".
 inline std::string noun_for(std::uint64_t count, const std::string& noun) {
@@ -18,9 +16,4 @@ inline std::string count_of(std::uint64_t count, const std::string& noun) {
   return std::to_string(count) + " " + noun_for(count, noun);
 }
 
-// Returns "1 seed" or "1.2k seeds".
-inline std::string short_count_of(std::uint64_t count, const std::string& noun) {
-  return sim::short_number(count) + " " + noun_for(count, noun);
-}
-
-}  // namespace raftsim
+}  // namespace cli

@@ -5,10 +5,10 @@
 #include <cstdio>
 #include <sys/random.h>
 
-#include "cli/common/plural.hpp"
 #include "cli/lockd/unit_hint.hpp"
 #include "core/api/limits.hpp"
 #include "core/base/duration.hpp"
+#include "core/base/plural.hpp"
 #include "core/base/utc.hpp"
 #include "net/log/log_format.hpp"
 #include "net/tls/redact.hpp"
@@ -104,8 +104,8 @@ std::int64_t now_ms() {
 }
 
 std::string describe_state(const node::Remains& remains) {
-  return cli::count_of(remains.locks, "name") + " held or waited for, " +
-         cli::count_of(remains.records, "record") + ", " + cli::count_of(remains.sessions, "session") +
+  return base::count_of(remains.locks, "name") + " held or waited for, " +
+         base::count_of(remains.records, "record") + ", " + base::count_of(remains.sessions, "session") +
          ", tokens up to " + std::to_string(remains.token.value);
 }
 

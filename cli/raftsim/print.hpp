@@ -3,13 +3,13 @@
 
 #include <cstdint>
 
-#include "cli/common/plural.hpp"
+#include "core/base/plural.hpp"
 #include "sim/campaign/results.hpp"
 
 namespace raftsim {
 
-using cli::count_of;
-using cli::noun_for;
+using base::count_of;
+using base::noun_for;
 // Returns "1 seed" or "1.2k seeds".
 std::string short_count_of(std::uint64_t count, const std::string& noun);
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-namespace cli {
+namespace base {
 
 // Returns "seed" or "seeds".
 inline std::string noun_for(std::uint64_t count, const std::string& noun) {
@@ -16,4 +16,4 @@ inline std::string count_of(std::uint64_t count, const std::string& noun) {
   return std::to_string(count) + " " + noun_for(count, noun);
 }
 
-}  // namespace cli
+}  // namespace base

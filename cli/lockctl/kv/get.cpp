@@ -9,7 +9,6 @@
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/output/view_text.hpp"
-#include "cli/lockctl/run/name_hints.hpp"
 
 namespace lockctl {
 namespace {
@@ -116,7 +115,7 @@ int execute(const Global& global, const GetPrefix& get) {
   });
   if (code != cli::kYes || found) return code;
   print_notice(global.quiet, "no key begins with '" + get.prefix + "'");
-  print_wildcard_hint(global, get.prefix);
+  print_wildcard_hint(global.quiet, get.prefix);
   return cli::kNo;
 }
 
@@ -140,7 +139,7 @@ int execute(const Global& global, const ListKeys& list) {
     }
   });
   if (code != cli::kYes) return code;
-  if (!found) print_wildcard_hint(global, list.prefix);
+  if (!found) print_wildcard_hint(global.quiet, list.prefix);
   print(rows.empty() ? lines : cli::table({"KEY", "INDEX", "WRITES", "LEFT", "BYTES"}, rows));
   return cli::kYes;
 }

@@ -12,6 +12,7 @@
 
 #include "cli/common/exit_code.hpp"
 #include "cli/common/printable.hpp"
+#include "cli/common/shell_word.hpp"
 #include "cli/common/write_all.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "core/api/refusal_class.hpp"
@@ -169,6 +170,14 @@ int check_printed(int code) {
   if (stdout_error == 0 || code == cli::kFailed) return code;
   print_error(std::string("cannot write to standard output: ") + std::strerror(stdout_error));
   return cli::kFailed;
+}
+
+void print_wildcard_hint(bool quiet, const std::string& prefix, bool needs_flag) {
+  if (!prefix.ends_with('*')) return;
+  const auto stem = prefix.substr(0, prefix.find_last_not_of('*') + 1);
+  const std::string flag = needs_flag && !stem.ends_with('/') ? "--prefix " : "";
+  print_hint(quiet, "nothing matches '" + prefix + "', because * is not a wildcard here; " +
+                        (stem.empty() ? "remove it" : "use " + flag + cli::shell_word(stem)));
 }
 
 }  // namespace lockctl

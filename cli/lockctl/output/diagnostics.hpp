@@ -47,4 +47,8 @@ bool print_unescaped(const std::string& text);
 // The exit code at the end: an answer that did not get through is none, and complained about.
 int check_printed(int code);
 
+// Prints a hint if `prefix`, which matched nothing, ends in `*`. `needs_flag`: the subcommand needs --prefix
+// for a prefix that does not end in a slash.
+void print_wildcard_hint(bool quiet, const std::string& prefix, bool needs_flag = false);
+
 }  // namespace lockctl

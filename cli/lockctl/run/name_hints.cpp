@@ -49,12 +49,4 @@ void print_name_hints(const Global& global, const LockOptions& options) {
   }
 }
 
-void print_wildcard_hint(const Global& global, const std::string& prefix, bool needs_flag) {
-  if (!prefix.ends_with('*')) return;
-  const auto stem = prefix.substr(0, prefix.find_last_not_of('*') + 1);
-  const std::string flag = needs_flag && !stem.ends_with('/') ? "--prefix " : "";
-  print_hint(global.quiet, "nothing matches '" + prefix + "', because * is not a wildcard here; " +
-                               (stem.empty() ? "remove it" : "use " + flag + cli::shell_word(stem)));
-}
-
 }  // namespace lockctl

@@ -16,8 +16,4 @@ void refuse_absolute_path(const std::string& name);
 // Prints a hint for each suspicious but valid name. Call it before opening any descriptor.
 void print_name_hints(const Global& global, const LockOptions& options);
 
-// Prints a hint if `prefix`, which matched nothing, ends in `*`. `needs_flag`: the subcommand needs --prefix
-// for a prefix that does not end in a slash.
-void print_wildcard_hint(const Global& global, const std::string& prefix, bool needs_flag = false);
-
 }  // namespace lockctl

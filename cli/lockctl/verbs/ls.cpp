@@ -6,7 +6,6 @@
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/output/view_text.hpp"
-#include "cli/lockctl/run/name_hints.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
 
 namespace lockctl {
@@ -65,7 +64,7 @@ int execute(const Global& global, const List& list) {
         request_once(global, {"ls", query, {}, list.consistency}, [&](const lock::Reply& reply) -> int {
           const auto* page = base::get_if<lock::Listing>(&reply);
           if (!page) return unexpected(reply);
-          if (after.empty() && page->names.empty()) print_wildcard_hint(global, list.prefix);
+          if (after.empty() && page->names.empty()) print_wildcard_hint(global.quiet, list.prefix);
           for (const auto& view : page->names) {
             if (list.late && !(view.record && late_by(*view.record))) continue;
             any = true;

@@ -14,7 +14,6 @@
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/output/view_text.hpp"
 #include "cli/lockctl/process/signals.hpp"
-#include "cli/lockctl/run/name_hints.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
 
 namespace lockctl {
@@ -201,7 +200,7 @@ class Watcher {
                : key_line(reset.through, key, "is", view.value.view(), view.revision));
     }
     if (first_ && !found && !watch_.of_status)
-      print_wildcard_hint(global_, watch_.name.substr(is_of_keys() ? lock::kKeyScope.size() : 0), true);
+      print_wildcard_hint(global_.quiet, watch_.name.substr(is_of_keys() ? lock::kKeyScope.size() : 0), true);
     if (!reset.more) return;
     print_notice(global_.quiet, is_of_keys() ? "too many keys to show; `lockctl kv ls` lists them all"
                                              : "too many names to show; `lockctl ls` lists them all");

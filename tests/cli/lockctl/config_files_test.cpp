@@ -91,11 +91,11 @@ TEST_F(LockctlToml, DoesNotMixIdentities) {
 }
 
 TEST_F(LockctlToml, ResolvesPathsAgainstItsOwnDirectory) {
-  const ScopedVariable home("HOME", "/home/me");
+  const ScopedVariable home("HOME", "/users/me");
   write(user_, "ca = 'none'\ncert = 'me.crt'\nkey = '~/me.key'\n");
   EXPECT_EQ(settings().security.authorities, "none");
   EXPECT_EQ(settings().security.certificate, directory_ + "/lockd/me.crt");
-  EXPECT_EQ(settings().security.key, "/home/me/me.key");
+  EXPECT_EQ(settings().security.key, "/users/me/me.key");
 }
 
 TEST_F(LockctlToml, OfTheSystemIsReadWithoutHome) {

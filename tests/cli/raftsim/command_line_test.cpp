@@ -106,7 +106,7 @@ TEST_F(CommandLine, ThePathOfTheReportIsPrintedOnStandardError) {
 TEST_F(CommandLine, ACountOfOneHasASingularNoun) {
   const auto text = shell("raftsim run passing.json --report out && cat out/index.html out/summary.md");
   EXPECT_THAT(text, HasSubstr("\n1 seed in "));
-  for (const auto* wrong : {" 1 seeds", "<b>1</b><span>seeds", "<b>1</b><span>scenarios"})
+  for (const auto* wrong : {"1 seeds in", "<b>1</b><span>seeds", "<b>1</b><span>scenarios"})
     EXPECT_THAT(text, Not(HasSubstr(wrong)));
 }
 

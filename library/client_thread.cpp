@@ -218,7 +218,8 @@ void ClientThread::lose(Hold& hold, const std::string& why) {
 }
 
 std::optional<base::Instant> ClientThread::deadline_of(const Hold& hold) const {
-  const auto until = driver_->session() == hold.session ? driver_->hold_deadline(hold.ends_by) : std::nullopt;
+  const auto until =
+      driver_->session() == hold.session ? driver_->hold_deadline(hold.token, hold.ends_by) : std::nullopt;
   return until && *until > net::now() ? until : std::nullopt;
 }
 

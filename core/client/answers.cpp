@@ -96,7 +96,7 @@ bool Client::answer_sequence(Turn& turn, lock::Sequence sequence, LinkId direct,
     granted_[sequence] = names_granted(numbered->operation, granted->names).front();
     if (granted_.size() > kGrantsKnown) granted_.erase(granted_.begin());
     if (granted->ends_by)
-      session_.note_end({granted->lease.stamp, *granted->ends_by}, *numbered->first_sent);
+      session_.note_end(granted->token, {granted->lease.stamp, *granted->ends_by}, *numbered->first_sent);
   }
   window_.answered(sequence);
   const bool stale = base::holds_alternative<lock::StaleSequence>(reply);

@@ -41,10 +41,10 @@ std::optional<Instant> Client::session_deadline() const {
 std::optional<Instant> Client::when(lock::LogTime time) const {
   return session_.when(time);
 }
-std::optional<Instant> Client::hold_deadline(std::optional<lock::LogTime> ends_by) const {
+std::optional<Instant> Client::hold_deadline(lock::Token token, std::optional<lock::LogTime> ends_by) const {
   const auto deadline = session_.deadline();
   if (!deadline || !ends_by) return deadline;
-  return std::min(*deadline, session_.noted_end(*ends_by).value_or(*deadline));
+  return std::min(*deadline, session_.noted_end(token, *ends_by).value_or(*deadline));
 }
 
 Effects Client::step(Instant now, const Input& input) {

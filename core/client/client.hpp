@@ -52,7 +52,7 @@ class Client {
   std::optional<Instant> when(lock::LogTime time) const;
   // Until when a hold bound to the session certainly stands, where it ends by `ends_by` at the latest
   // (Granted::ends_by). It moves on with every renewal. Nothing without a session.
-  std::optional<Instant> hold_deadline(std::optional<lock::LogTime> ends_by) const;
+  std::optional<Instant> hold_deadline(lock::Token token, std::optional<lock::LogTime> ends_by) const;
 
  private:
   struct Turn {

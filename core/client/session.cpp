@@ -73,16 +73,16 @@ std::optional<Instant> Session::end_of(const lock::Lease& lease, Instant asked) 
   return std::min(least, when(lease.end).value_or(least));
 }
 
-void Session::note_end(const lock::Lease& lease, Instant asked) {
+void Session::note_end(lock::Token token, const lock::Lease& lease, Instant asked) {
   std::erase_if(ends_, [&](const auto& noted) { return noted.second <= asked; });
   const auto end = end_of(lease, asked);
   if (!end) return;
-  const auto [at, is_new] = ends_.try_emplace(lease.end, *end);
+  const auto [at, is_new] = ends_.try_emplace({token, lease.end}, *end);
   if (!is_new) at->second = std::min(at->second, *end);
 }
 
-std::optional<Instant> Session::noted_end(lock::LogTime end) const {
-  const auto at = ends_.find(end);
+std::optional<Instant> Session::noted_end(lock::Token token, lock::LogTime end) const {
+  const auto at = ends_.find({token, end});
   return at == ends_.end() ? when(end) : std::max(when(end), std::optional(at->second));
 }
 

@@ -4,6 +4,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <utility>
 
 #include "core/base/variant.hpp"
 #include "core/client/types.hpp"
@@ -37,8 +38,8 @@ class Session {
   // Until when to believe in a hold whose lease was told to a request that left here at `asked`.
   std::optional<Instant> end_of(const lock::Lease& lease, Instant asked) const;
   // The end of a hold of this session, as told in the same way.
-  void note_end(const lock::Lease& lease, Instant asked);
-  std::optional<Instant> noted_end(lock::LogTime end) const;
+  void note_end(lock::Token token, const lock::Lease& lease, Instant asked);
+  std::optional<Instant> noted_end(lock::Token token, lock::LogTime end) const;
 
   // How often to renew.
   Duration period() const { return period_; }
@@ -81,7 +82,8 @@ class Session {
   base::GroupId home_;  // whose clock that is
   bool has_several_clocks_ = false;
   std::deque<Anchor> recent_;  // by which an end is measured once, when it is told
-  std::map<lock::LogTime, Instant> ends_;
+  // With several clocks, two holds can have the same end at different instants, so the key has the token.
+  std::map<std::pair<lock::Token, lock::LogTime>, Instant> ends_;
   Duration period_;
   std::uint32_t clock_error_ppm_;
 };

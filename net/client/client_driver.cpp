@@ -353,8 +353,9 @@ std::optional<Instant> ClientDriver::session_deadline() const {
 std::optional<Instant> ClientDriver::when(lock::LogTime time) const {
   return impl_->client.when(time);
 }
-std::optional<Instant> ClientDriver::hold_deadline(std::optional<lock::LogTime> ends_by) const {
-  return impl_->client.hold_deadline(ends_by);
+std::optional<Instant> ClientDriver::hold_deadline(lock::Token token,
+                                                   std::optional<lock::LogTime> ends_by) const {
+  return impl_->client.hold_deadline(token, ends_by);
 }
 
 }  // namespace net

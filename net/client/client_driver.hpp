@@ -59,7 +59,7 @@ class ClientDriver {
   client::Ancestry runs_under() const;
   std::optional<base::Instant> session_deadline() const;
   std::optional<base::Instant> when(lock::LogTime time) const;
-  std::optional<base::Instant> hold_deadline(std::optional<lock::LogTime> ends_by) const;
+  std::optional<base::Instant> hold_deadline(lock::Token token, std::optional<lock::LogTime> ends_by) const;
 
  private:
   struct Impl;

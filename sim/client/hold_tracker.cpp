@@ -10,7 +10,7 @@ namespace sim {
 std::optional<Instant> HoldTracker::attached_deadline(const Hold& hold) const {
   if (hold.attached == 0) return std::nullopt;
   const auto& protocol = machine_.protocol;
-  return hold.ends_by && protocol ? protocol->hold_deadline(hold.ends_by) : session_deadline_;
+  return hold.ends_by && protocol ? protocol->hold_deadline(hold.token, hold.ends_by) : session_deadline_;
 }
 
 std::optional<Instant> HoldTracker::deadline_of(const Hold& hold) const {
@@ -138,8 +138,8 @@ void HoldTracker::on_granted(const PendingCall& call, const client::Finished& fi
   grants_[finished.call] = {names, granted.token};
   for (const auto& name : names) machine_.world.last_tokens[name] = granted.token;
   const bool is_detached = finished.holds_until.has_value();
-  const Hold entry{names,           {call.client},       is_detached ? 0u : 1u, is_detached ? 1u : 0u,
-                   granted.ends_by, finished.holds_until};
+  const Hold entry{names,           {call.client},        is_detached ? 0u : 1u, is_detached ? 1u : 0u,
+                   granted.ends_by, finished.holds_until, granted.token};
   const auto deadline = deadline_of(entry);
   const bool is_alive = is_detached || (session_deadline_ && !closing);
   // A hold that is over before the client learns of it has ended at some time since its request.

@@ -61,6 +61,7 @@ class HoldTracker {
     std::uint64_t detached = 0;       // entries with a lease of their own
     std::optional<lock::LogTime> ends_by;
     std::optional<Instant> detached_until;
+    lock::Token token = {};
   };
 
   std::optional<Instant> attached_deadline(const Hold& hold) const;

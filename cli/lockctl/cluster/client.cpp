@@ -78,7 +78,7 @@ client::CallId ClusterClient::begin(client::Question question, std::optional<bas
         if (const auto session = driver_.session()) history_.set_asker({*session, driver_.runs_under()});
         if (!stale) {
           history_.finish(asked, begun, answer,
-                          granted ? driver_.hold_deadline(granted->ends_by) : std::nullopt);
+                          granted ? driver_.hold_deadline(granted->token, granted->ends_by) : std::nullopt);
         }
         finished(answer);
       },

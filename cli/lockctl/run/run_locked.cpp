@@ -121,7 +121,7 @@ RunResult run_locked(const Global& global, const LockedCommand& requested) {
   held.lock = held_of(global, requested.lock, *granted);
   // An outer hold may end before this one's --max-hold, so the grace period must fit into the remaining time.
   auto last_plan = plan.value();
-  const auto ends = cluster.driver().hold_deadline(granted->ends_by);
+  const auto ends = cluster.driver().hold_deadline(granted->token, granted->ends_by);
   if (granted->ends_by && ends) {
     const auto left = std::max<base::Duration>(*ends - net::now(), 1ms);
     if (const auto shorter = cli::kill_plan(held.lock.ttl, std::nullopt, left))
@@ -131,7 +131,7 @@ RunResult run_locked(const Global& global, const LockedCommand& requested) {
   const SupervisorConfig config{held.lock.title(), held.lock.ttl,
                                 last_plan,         held.warn_when_lost,
                                 global.quiet,      held.lock.request.max_hold.value_or(lock::Millis(0))};
-  const auto deadline = [&] { return cluster.driver().hold_deadline(granted->ends_by); };
+  const auto deadline = [&] { return cluster.driver().hold_deadline(granted->token, granted->ends_by); };
   const auto at_longest = [&] { return deadline() < cluster.driver().session_deadline(); };
   Supervisor supervisor({cluster.io(), deadline, at_longest}, signals, guard, config);
   cluster.driver().on_lost([&](lock::Token token, const std::string& why) {

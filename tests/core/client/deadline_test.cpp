@@ -30,7 +30,7 @@ struct ClientDeadline : testing::Test {
 TEST(ClientDeadlineWithoutASession, IsNothing) {
   Script s;
   EXPECT_FALSE(s.client.when({5000}));
-  EXPECT_FALSE(s.client.hold_deadline(std::nullopt));
+  EXPECT_FALSE(s.client.hold_deadline({}, std::nullopt));
 }
 
 TEST_F(ClientDeadline, OfALogTimeIsCountedFromTheSendOfTheOpening) {
@@ -51,18 +51,18 @@ TEST_F(ClientDeadline, OfALogTimeIsCountedFromTheRenewalThatTellsMost) {
 }
 
 TEST_F(ClientDeadline, OfAHoldIsTheEarlierOfItsSessionsEndAndItsOwn) {
-  EXPECT_EQ(s.client.hold_deadline(std::nullopt), s.client.session_deadline());
-  EXPECT_EQ(s.client.hold_deadline(lock::LogTime{4000}), sent + believed(lease(1000, 4000), 500));
-  EXPECT_EQ(s.client.hold_deadline(lock::LogTime{400'000}), s.client.session_deadline());
-  const auto before = s.client.hold_deadline(lock::LogTime{400'000});
+  EXPECT_EQ(s.client.hold_deadline({}, std::nullopt), s.client.session_deadline());
+  EXPECT_EQ(s.client.hold_deadline({}, lock::LogTime{4000}), sent + believed(lease(1000, 4000), 500));
+  EXPECT_EQ(s.client.hold_deadline({}, lock::LogTime{400'000}), s.client.session_deadline());
+  const auto before = s.client.hold_deadline({}, lock::LogTime{400'000});
   renew(6000);
-  EXPECT_GT(s.client.hold_deadline(lock::LogTime{400'000}), before);
+  EXPECT_GT(s.client.hold_deadline({}, lock::LogTime{400'000}), before);
 }
 
 TEST_F(ClientDeadline, OfAHoldIsNothingWithoutItsSession) {
   s.pass(5s);
   s.reply(s.newest<lock::KeepAlive>(), lock::SessionExpired{});
-  EXPECT_FALSE(s.client.hold_deadline(lock::LogTime{400'000}));
+  EXPECT_FALSE(s.client.hold_deadline({}, lock::LogTime{400'000}));
 }
 
 TEST_F(ClientDeadline, OfALogTimeOutlivesTheSession) {
@@ -144,6 +144,7 @@ TEST(ClientDeadlineProperty, OfAHoldOfAnotherGroupIsNeverAfterItsEnd) {
     };
     session.opened(lock::SessionId(1), lease(home, home + 15'000), at(now));
     struct Hold {
+      lock::Token token;
       lock::LogTime told;
       std::int64_t end;
     };
@@ -158,18 +159,33 @@ TEST(ClientDeadlineProperty, OfAHoldOfAnotherGroupIsNeverAfterItsEnd) {
         pass(random.between(0, 1'000));
         const auto left = random.between(1, 60'000);
         const lock::LogTime told{stamp + static_cast<std::uint64_t>(left)};
-        holds.push_back({told, now + left});
+        holds.push_back({lock::Token(holds.size() + 1), told, now + left});
         // Renewals overtake the answer.
         for (auto renewals = random.between(0, 5); renewals > 0; --renewals) {
           const auto before = now;
           pass(random.between(0, 4'000));
           session.kept_alive({lease(home, home + 15'000), {}, {base::GroupId(1)}}, at(before));
         }
-        session.note_end({{stamp}, told}, at(sent));
+        session.note_end(holds.back().token, {{stamp}, told}, at(sent));
       }
-      for (const auto& hold : holds) RC_ASSERT(*session.noted_end(hold.told) <= at(hold.end));
+      for (const auto& hold : holds) RC_ASSERT(*session.noted_end(hold.token, hold.told) <= at(hold.end));
     }
   }));
+}
+
+TEST(ClientDeadlineInGroups, OfAnExpiredHoldIsNotExtendedByALaterHoldWithTheSameEnd) {
+  const auto at = [](std::int64_t seconds) { return Instant{std::chrono::seconds(seconds)}; };
+  const lock::Token first(1), second(2);
+  Session session(config());
+  session.begin_opening();
+  session.opened(lock::SessionId(1), lease(1'000, 16'000), at(1));
+  session.kept_alive({lease(2'000, 17'000), {}, {base::GroupId(1)}}, at(2));
+  session.note_end(first, lease(3'000, 5'000), at(3));
+  // The clock of the session's group has stood still for a minute.
+  session.kept_alive({lease(3'500, 18'500), {}, {base::GroupId(1)}}, at(63));
+  session.note_end(second, lease(4'000, 5'000), at(64));
+  EXPECT_LE(session.noted_end(first, {5'000}), at(5));
+  EXPECT_GT(session.noted_end(second, {5'000}), at(64));
 }
 
 }  // namespace

@@ -78,7 +78,7 @@ class Hints {
     }
     if (view_.grace_period) {
       hint("the grace period after a recovery or restore expires in " + format_rounded(*view_.grace_period) +
-           "; to shorten it, restore the backup again with `lockd restore --grant-after`");
+           "; only a new `lockd restore --grant-after` from a backup can shorten it");
     }
     // A server before 0.3.0 does not report the cause.
     if (view_.blocked_for && view_.blocks.empty() && !view_.grace_period) {

@@ -23,23 +23,32 @@ class Strangers : public testing::Test {
   Strangers() {
     neighbour_.say_hello();
     EXPECT_TRUE(neighbour_is_served());
-    wait_until_servers_know_each_other();
+    wait_until_alone(neighbour_);
   }
 
   // The other servers ask this one what it is as clients do, and these tests count clients.
-  void wait_until_servers_know_each_other() {
+  static void wait_until_alone(RawClient& client) {
     const auto value_of = [](const std::vector<lock::Metric>& metrics, const std::string& name) {
       const auto found = std::ranges::find(metrics, name, &lock::Metric::name);
       return found == metrics.end() ? 0 : found->value;
     };
     for (;;) {
-      const auto reply = neighbour_.ask(lock::Admin(lock::GetMetrics{}));
+      const auto reply = client.ask(lock::Admin(lock::GetMetrics{}));
       ASSERT_TRUE(reply);
       const auto& metrics = base::get<lock::Metrics>(*reply).metrics;
-      // Each of the two others calls and asks; the neighbour is the fifth.
+      // Each of the two others calls and asks; the client is the fifth.
       const bool all_asked = value_of(metrics, "lockd_connections_accepted_total") >= 5;
-      if (all_asked && value_of(metrics, "lockd_connections_clients") == 1) return;
+      const auto over_limit = value_of(metrics, "lockd_connections_visitors");
+      if (all_asked && value_of(metrics, "lockd_connections_clients") + over_limit == 1) return;
     }
+  }
+
+  // While the two version probes fill the limit of clients, a new client is admitted only above the limit.
+  net::Endpoint endpoint_after_probes() {
+    RawClient first(cluster_.endpoint(0));
+    first.say_hello();
+    wait_until_alone(first);
+    return cluster_.endpoint(0);
   }
 
   bool neighbour_is_served() {
@@ -72,7 +81,7 @@ class Strangers : public testing::Test {
                     .hello_within = std::chrono::milliseconds(200),
                     .client_payload_bytes_max = 1024,
                     .client_unsent_bytes_max = 4096}};
-  RawClient neighbour_{cluster_.endpoint(0)};
+  RawClient neighbour_{endpoint_after_probes()};
   const std::string hello_ = encode_frame(FrameType::client_hello, {});
 };
 

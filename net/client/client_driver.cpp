@@ -55,12 +55,6 @@ client::Config client_config(const std::vector<std::string>& endpoints, lock::Mi
 }
 
 struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
-  struct Call {
-    OnFinished finished;
-    OnProgress progress;
-    OnNoticed noticed;
-  };
-
   Impl(boost::asio::io_context& loop, client::Config config, Security how)
       : io(loop),
         security(std::move(how)),
@@ -75,7 +69,7 @@ struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
         turn(loop),
         timer(loop) {}
 
-  client::CallId begin(client::Question question, std::optional<Duration> within, Call call,
+  client::CallId begin(client::Question question, std::optional<Duration> within, Handlers call,
                        lock::Consistency consistency);
   void stop();
 
@@ -89,7 +83,6 @@ struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
   void note_failure(const std::string& endpoint, const ClientConnection::Failure& failure);
   void lose(client::LinkId link);
   void call_back(const client::Effects& effects);
-  void tell_of(const client::Effects& effects);
   void wake_at(std::optional<Instant> when);
   void arm();
 
@@ -105,9 +98,8 @@ struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
   std::optional<Instant> wish;       // when the client wants to be woken
   std::optional<Instant> armed_for;  // when the timer fires; earlier than the wish is no harm
   std::map<client::LinkId, std::shared_ptr<ClientConnection>> connections;
-  std::map<client::CallId, Call> calls;
+  client::Callbacks callbacks;
   client::CallId last_call;
-  OnLost lost;
   OnMismatch mixture;
   OnIncompatible incompatible;  // null once it was called or a server has replied
   std::map<std::string, ClientConnection::Failure> failures;  // by endpoint, while `incompatible` is set
@@ -115,20 +107,14 @@ struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
   bool stopped = false;
 };
 
-client::CallId ClientDriver::Impl::begin(client::Question question, std::optional<Duration> within, Call call,
+client::CallId ClientDriver::Impl::begin(client::Question question, std::optional<Duration> within, Handlers call,
                                          lock::Consistency consistency) {
   last_call = last_call.next();
-  calls.emplace(last_call, std::move(call));
+  callbacks.add(last_call, std::move(call));
   auto effects = client.step(now(), client::Begin{last_call, std::move(question), within, consistency});
-  client::Effects later;
-  std::swap(later.finished, effects.finished);
-  std::swap(later.progress, effects.progress);
-  std::swap(later.noticed, effects.noticed);
-  std::swap(later.lost, effects.lost);
+  auto later = client::Callbacks::extract(effects);
   carry_out(std::move(effects), Leaves::with_what_follows);
-  if (!later.finished.empty() || !later.progress.empty() || !later.noticed.empty() || !later.lost.empty()) {
-    boost::asio::post(io, [self = shared_from_this(), later = std::move(later)] { self->call_back(later); });
-  }
+  if (later) boost::asio::post(io, [self = shared_from_this(), due = std::move(*later)] { self->call_back(due); });
   return last_call;
 }
 
@@ -139,7 +125,7 @@ void ClientDriver::Impl::stop() {
   for (const auto& [link, connection] : connections) connection->close();
   connections.clear();
   // The callback that is running may be one of these.
-  boost::asio::post(io, [kept = std::exchange(calls, {})] {});
+  boost::asio::post(io, [kept = callbacks.stop()] {});
 }
 
 void ClientDriver::Impl::input(const client::Input& what) {
@@ -188,10 +174,9 @@ void ClientDriver::Impl::connect(const client::Connect& wanted) {
   handlers.reply = [weak, link](wire::ServerReply reply) {
     const auto self = weak.lock();
     if (!self) return;
-    auto* elsewhere = base::get_if<lock::NotLeader>(&reply.reply);
-    if (elsewhere && self->is_known_here_alone) elsewhere->leader.clear();
-    if (self->is_known_here_alone) reply.location.reset();
-    self->input(client::Received{link, reply.call, std::move(reply.reply), std::move(reply.location)});
+    client::Received received{link, reply.call, std::move(reply.reply), std::move(reply.location)};
+    if (self->is_known_here_alone) client::remove_redirects(received);
+    self->input(std::move(received));
   };
   handlers.gone = [weak, wanted, is_greeted,
                    too_late = now() + patience](const ClientConnection::Failure& failure) {
@@ -255,29 +240,7 @@ void ClientDriver::Impl::lose(client::LinkId link) {
 
 void ClientDriver::Impl::call_back(const client::Effects& effects) {
   const auto self = shared_from_this();
-  tell_of(effects);
-  for (const auto& finished : effects.finished) {
-    if (stopped) return;
-    const auto call = calls.extract(finished.call);
-    CHECK(!call.empty());
-    call.mapped().finished(finished);
-  }
-}
-
-// What ends no call. A callback may end this driver, and any call of it.
-void ClientDriver::Impl::tell_of(const client::Effects& effects) {
-  for (const auto& [token, why] : effects.lost) {
-    const auto tell = lost;
-    if (!stopped && tell) tell(token, why);
-  }
-  for (const auto& progress : effects.progress) {
-    const auto call = calls.find(progress.call);
-    if (!stopped && call != calls.end() && call->second.progress) call->second.progress(progress.queued);
-  }
-  for (const auto& noticed : effects.noticed) {
-    const auto call = calls.find(noticed.call);
-    if (!stopped && call != calls.end() && call->second.noticed) call->second.noticed(noticed.reply);
-  }
+  callbacks.dispatch(effects);
 }
 
 // A later wish leaves the timer alone: nearly every step has one, and nearly none comes true.
@@ -306,15 +269,13 @@ ClientDriver::~ClientDriver() {
   impl_->stop();
 }
 
-client::CallId ClientDriver::begin(client::Question question, std::optional<Duration> within,
-                                   OnFinished finished, OnProgress progress, lock::Consistency consistency,
-                                   OnNoticed noticed) {
-  return impl_->begin(std::move(question), within,
-                      {std::move(finished), std::move(progress), std::move(noticed)}, consistency);
+client::CallId ClientDriver::start(client::Question question, std::optional<Duration> within,
+                                   lock::Consistency consistency, Handlers handlers) {
+  return impl_->begin(std::move(question), within, std::move(handlers), consistency);
 }
 
 void ClientDriver::on_lost(OnLost lost) {
-  impl_->lost = std::move(lost);
+  impl_->callbacks.set_on_lost(std::move(lost));
 }
 
 void ClientDriver::on_mismatch(OnMismatch mixture) {
@@ -332,30 +293,8 @@ void ClientDriver::give_up(client::CallId call) {
   });
 }
 
-base::ClusterId ClientDriver::cluster() const {
-  return impl_->client.cluster();
-}
-std::optional<lock::SessionId> ClientDriver::session() const {
-  return impl_->client.session();
-}
-client::Ancestry ClientDriver::runs_under() const {
-  return impl_->client.runs_under();
-}
-const std::string& ClientDriver::endpoint() const {
-  return impl_->client.endpoint();
-}
-std::vector<lock::Location> ClientDriver::locations() const {
-  return impl_->client.locations();
-}
-std::optional<Instant> ClientDriver::session_deadline() const {
-  return impl_->client.session_deadline();
-}
-std::optional<Instant> ClientDriver::when(lock::LogTime time) const {
-  return impl_->client.when(time);
-}
-std::optional<Instant> ClientDriver::hold_deadline(lock::Token token,
-                                                   std::optional<lock::LogTime> ends_by) const {
-  return impl_->client.hold_deadline(token, ends_by);
+const client::Client& ClientDriver::protocol() const {
+  return impl_->client;
 }
 
 }  // namespace net

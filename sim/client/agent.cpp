@@ -10,7 +10,7 @@ Agent::Agent(Made made, Surroundings& world, Clock clock, std::unique_ptr<Progra
     : made_(std::move(made)),
       machine_{world, made_.place, std::move(clock), made_.draws},
       calls_(machine_, holds_, made_.name, made_.under.has_value()),
-      links_(machine_, [this](const client::Input& input) { step(input); }),
+      links_(machine_, machine_.protocol, [this](const client::Input& input) { step(input); }),
       program_(std::move(program)) {}
 
 void Agent::start() {
@@ -53,6 +53,8 @@ void Agent::crash() {
   world().open_sessions.erase(place());
   ++machine_.epoch;
   task_ = Task();
+  drivers_.on_crash();
+  loop_.clear();
   waiting_ = {};
   until_ = {};
   alarm_.reset();
@@ -126,6 +128,7 @@ void Agent::step(const client::Input& input) {
   publish_session();
   const auto unsupported = links_.apply(effects);
   calls_.on_effects(effects);
+  drivers_.on_effects(effects);
   wake_at_ = effects.wake_at;
   set_timers();
   resume();
@@ -160,12 +163,18 @@ void Agent::set_timers() {
 
 void Agent::deliver(const Event& event) {
   if (!is_up() || (event.epoch != 0 && event.epoch != machine_.epoch)) return;
+  handle(event);
+  drivers_.sweep();
+}
+
+void Agent::handle(const Event& event) {
   switch (event.kind) {
     case EventKind::segment:
-      if (!raw_.on_segment(event.id, event.bytes)) links_.on_segment(event.id, event.bytes);
-      return;
+      if (raw_.on_segment(event.id, event.bytes) || drivers_.on_segment(event.id, event.bytes)) return;
+      return links_.on_segment(event.id, event.bytes);
     case EventKind::reset:
       raw_.on_reset(event.id);
+      if (drivers_.on_reset(event.id)) return;
       return links_.on_reset(event.id);
     case EventKind::client_wake:
       return event.id != 0 ? links_.on_poll_timeout(client::LinkId(event.id)) : on_wake();
@@ -173,6 +182,7 @@ void Agent::deliver(const Event& event) {
       return on_lease_timer();
     case EventKind::client_alarm:
       holds_.expire();
+      loop_.run_one();
       return resume();
     default:
       CHECK(event.kind == EventKind::store_reply);
@@ -199,7 +209,12 @@ void Agent::on_lease_timer() {
 void Agent::on_clock_jump() {
   lease_timer_.reset();
   wake_timer_.reset();
+  loop_.on_clock_jump();
   step(client::TimerFired{});
+}
+
+Agent::Awaited Agent::until_true(const bool& flag) {
+  return until({.condition = [&flag] { return flag; }});
 }
 
 Agent::Awaited Agent::until(Until until) {
@@ -217,7 +232,8 @@ bool Agent::satisfied() const {
     if (finished(call)) return true;
   }
   return (alarm_ && machine_.clock.now() >= *alarm_) || (until_.lost && !holds_.contains(*until_.lost)) ||
-         (until_.request && store_.accepted(*until_.request).has_value());
+         (until_.request && store_.accepted(*until_.request).has_value()) ||
+         (until_.condition && until_.condition());
 }
 
 void Agent::resume() {

@@ -1,6 +1,7 @@
 // One simulated client: the client protocol of lockctl on a machine of its own, and the program that uses it.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -8,6 +9,7 @@
 #include <vector>
 
 #include "sim/client/call_tracker.hpp"
+#include "sim/client/drivers.hpp"
 #include "sim/client/raw_requests.hpp"
 #include "sim/client/server_links.hpp"
 #include "sim/client/store_requests.hpp"
@@ -44,6 +46,9 @@ class Agent {
   const CallTracker& calls() const { return calls_; }
   RawRequests& raw() { return raw_; }
   StoreRequests& store() { return store_; }
+  // The product's logic above the client protocol runs on these. A crash drops all their callbacks.
+  client::EventLoop& loop() { return loop_; }
+  Drivers& drivers() { return drivers_; }
 
   // Programs use the following.
   client::CallId begin(client::Question request, std::optional<Duration> timeout = {},
@@ -82,6 +87,7 @@ class Agent {
     std::optional<Duration> time = {};
     std::optional<lock::Token> lost = {};
     std::optional<StoreRequests::Number> request = {};
+    std::function<bool()> condition = {};  // is evaluated after every callback of loop()
   };
   struct Awaited {
     Agent& agent;
@@ -91,6 +97,7 @@ class Agent {
   };
   Awaited until(Until until);
   Awaited sleep(Duration time) { return until({.time = time}); }
+  Awaited until_true(const bool& flag);
   Awaited answer(client::CallId call) { return until({.calls = {call}}); }
 
   // The event loop and the checks use the following.
@@ -116,6 +123,7 @@ class Agent {
   std::vector<lock::SessionId> ancestors() const;
   void step(const client::Input& input);
   void publish_session();
+  void handle(const Event& event);
   void set_timers();
   void on_wake();
   void on_lease_timer();
@@ -129,6 +137,8 @@ class Agent {
   ServerLinks links_;
   RawRequests raw_{machine_};
   StoreRequests store_{machine_};
+  ClientLoop loop_{machine_};
+  Drivers drivers_{*this, machine_, loop_};
   std::uint64_t protocols_started_ = 0;
   std::string key_;  // replaces the certificate
 

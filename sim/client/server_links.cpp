@@ -111,9 +111,8 @@ void ServerLinks::on_reset(ConnectionNumber connection) {
 void ServerLinks::on_hello(const client::Connect& wanted, const wire::ServerHello& hello) {
   if (!machine_.world.has_strays)
     return deliver_(client::Connected{wanted.link, hello.cluster, hello.is_full});
-  const client::ClusterIdCheck check(endpoints_, wanted,
-                                     {hello.cluster, hello.members, hello.is_lone, hello.is_full},
-                                     machine_.protocol->cluster());
+  const client::ClusterIdCheck check(
+      endpoints_, wanted, {hello.cluster, hello.members, hello.is_lone, hello.is_full}, protocol_->cluster());
   if (check.verdict() != CheckVerdict::pending) return conclude(check);
   poll_.emplace(ClusterPoll{check, {}});
   for (const auto& endpoint : check.pending()) poll_->probes[connect(endpoint)] = endpoint;

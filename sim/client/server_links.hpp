@@ -17,10 +17,12 @@ namespace sim {
 
 class ServerLinks {
  public:
-  // `deliver` steps the client protocol. It may call apply() before it returns.
-  ServerLinks(ClientMachine& machine, std::function<void(const client::Input&)> deliver)
-      : machine_(machine), deliver_(std::move(deliver)) {}
+  // `deliver` steps `protocol`. It may call apply() before it returns.
+  ServerLinks(ClientMachine& machine, const std::optional<client::Client>& protocol,
+              std::function<void(const client::Input&)> deliver)
+      : machine_(machine), protocol_(protocol), deliver_(std::move(deliver)) {}
 
+  bool has(ConnectionNumber connection) const { return links_.contains(connection); }
   // Closes all links, for a new instance of the protocol that has these endpoints.
   void reset(std::vector<std::string> endpoints);
   // Forgets all links without closing them.
@@ -54,6 +56,7 @@ class ServerLinks {
   void end_poll(client::LinkId link);
 
   ClientMachine& machine_;
+  const std::optional<client::Client>& protocol_;
   std::function<void(const client::Input&)> deliver_;
   std::vector<std::string> endpoints_;
   std::map<ConnectionNumber, Link> links_;

@@ -105,7 +105,7 @@ bool Client::answer_undo(Turn& turn, lock::Sequence acquire, const Numbered& ask
 void Client::give_back(Turn& turn, lock::Sequence acquire, const lock::Granted& granted) {
   auto& undo = undos_.at(acquire);
   if (undo.granted) return;
-  undo.granted = Undone{granted.token, turn.now, granted.names};
+  undo.granted = Undone{granted.token, turn.now, granted.names, granted.entries};
   forget_requests(acquire);
   const auto& names = granted.names.empty() ? undo.names : granted.names;
   undo_waiting_.push_back(Numbered{lock::Leave{acquire, names.front()}, std::nullopt, acquire});

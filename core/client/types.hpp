@@ -152,6 +152,7 @@ struct Undone {
   lock::Token token;
   Instant granted;                      // when the client learnt of the grant
   std::vector<std::string> names = {};  // as lock::Granted tells them
+  std::uint32_t entries = 1;            // above 1: the grant re-acquired a hold
 };
 struct Finished {
   CallId call;

@@ -7,9 +7,9 @@
 #include <memory>
 #include <string>
 
+#include "core/base/lifeline.hpp"
 #include "core/client/cluster_id_check.hpp"
 #include "net/client/client_connection.hpp"
-#include "net/os/lifeline.hpp"
 #include "net/os/timer.hpp"
 #include "net/tls/security.hpp"
 #include "net/transport/turn.hpp"
@@ -36,7 +36,7 @@ class ClusterPoll {
   OnVerdict on_verdict_;
   std::map<std::string, std::shared_ptr<ClientConnection>> probes_;
   Timer timeout_;
-  Lifeline lifeline_;
+  base::Lifeline lifeline_;
 };
 
 }  // namespace net

@@ -10,7 +10,7 @@
 #include <optional>
 #include <utility>
 
-#include "net/os/lifeline.hpp"
+#include "core/base/lifeline.hpp"
 
 namespace net {
 
@@ -64,7 +64,7 @@ class TimeSlices {
   std::optional<std::chrono::steady_clock::time_point> ends_;  // end of the current slice
   std::deque<std::function<void()>> waiting_;
   std::size_t arrived_ = 0;
-  Lifeline lifeline_;
+  base::Lifeline lifeline_;
 };
 
 }  // namespace net

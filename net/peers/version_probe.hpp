@@ -7,10 +7,10 @@
 #include <memory>
 #include <string>
 
+#include "core/base/lifeline.hpp"
 #include "core/node/step/types.hpp"
 #include "core/peers/version_check.hpp"
 #include "net/client/client_connection.hpp"
-#include "net/os/lifeline.hpp"
 #include "net/os/timer.hpp"
 #include "net/tls/security.hpp"
 #include "net/transport/turn.hpp"
@@ -46,7 +46,7 @@ class VersionProbe {
   std::shared_ptr<ClientConnection> connection_;
   base::Duration timeout_;
   Timer retry_;
-  Lifeline lifeline_;
+  base::Lifeline lifeline_;
 };
 
 }  // namespace net

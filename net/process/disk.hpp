@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "core/base/histogram.hpp"
+#include "core/base/lifeline.hpp"
 #include "core/host/ports/ports.hpp"
 #include "core/store/store.hpp"
-#include "net/os/lifeline.hpp"
 
 namespace net {
 
@@ -76,7 +76,7 @@ class Disk final : public host::Disk {
   std::uint64_t room_ = 0;  // as last reported
   std::optional<base::Instant> looked_at_room_;
 
-  Lifeline lifeline_;
+  base::Lifeline lifeline_;
   std::thread worker_;
 };
 

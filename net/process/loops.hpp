@@ -6,8 +6,8 @@
 #include <deque>
 #include <functional>
 
+#include "core/base/lifeline.hpp"
 #include "core/host/ports/ports.hpp"
-#include "net/os/lifeline.hpp"
 
 namespace net {
 
@@ -26,7 +26,7 @@ class Loops final : public host::Loops {
   boost::asio::io_context& io_;
   std::size_t count_;
   std::size_t work_min_;
-  Lifeline lifeline_;
+  base::Lifeline lifeline_;
   std::deque<boost::asio::thread_pool> loops_;
 };
 

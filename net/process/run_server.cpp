@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "core/base/hex.hpp"
+#include "core/base/lifeline.hpp"
 #include "net/log/end_on_bug.hpp"
-#include "net/os/lifeline.hpp"
 #include "net/os/timer.hpp"
 #include "net/process/server_process.hpp"
 #include "net/server/open_files.hpp"
@@ -100,7 +100,7 @@ class Shutdown {
   Timer linger_;
   ServerProcess* server_ = nullptr;
   bool signalled_ = false;
-  Lifeline lifeline_;
+  base::Lifeline lifeline_;
 };
 
 }  // namespace

@@ -100,7 +100,7 @@ class ServerProcess final : private host::Observer {
   std::function<void()> ready_;  // while retiring
   std::set<host::GroupId> led_;  // when that began
   Timer retirement_;
-  Lifeline lifeline_;
+  base::Lifeline lifeline_;
 };
 
 }  // namespace net

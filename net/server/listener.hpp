@@ -6,9 +6,9 @@
 #include <optional>
 #include <string>
 
+#include "core/base/lifeline.hpp"
 #include "core/base/time.hpp"
 #include "net/log/log.hpp"
-#include "net/os/lifeline.hpp"
 #include "net/os/timer.hpp"
 #include "net/transport/listen.hpp"
 #include "net/transport/stream.hpp"
@@ -33,7 +33,7 @@ class Listener {
   OnAccept on_accept_;
   Timer pause_;
   std::optional<base::Instant> logged_at_;  // when a failure was last logged
-  Lifeline lifeline_;
+  base::Lifeline lifeline_;
 };
 
 }  // namespace net

@@ -5,7 +5,7 @@
 #include <boost/asio/signal_set.hpp>
 #include <functional>
 
-#include "net/os/lifeline.hpp"
+#include "core/base/lifeline.hpp"
 
 namespace net {
 
@@ -26,7 +26,7 @@ class ReloadSignal {
 
   boost::asio::signal_set signals_;
   std::function<void()> reload_;
-  Lifeline lifeline_;
+  base::Lifeline lifeline_;
 };
 
 }  // namespace net

@@ -12,12 +12,12 @@
 #include <unordered_map>
 #include <vector>
 
+#include "core/base/lifeline.hpp"
 #include "core/base/variant.hpp"
 #include "core/host/ports/ports.hpp"
 #include "core/wire/peer/codec.hpp"
 #include "net/log/log.hpp"
 #include "net/log/refusal_log.hpp"
-#include "net/os/lifeline.hpp"
 #include "net/os/timer.hpp"
 #include "net/peers/peer_admission.hpp"
 #include "net/server/listener.hpp"
@@ -137,7 +137,7 @@ class Server final : public host::Clients {
   };
   Counters counters_;
   TimeSlices slices_;  // for whoever is no peer
-  Lifeline lifeline_;
+  base::Lifeline lifeline_;
 };
 
 }  // namespace net

@@ -5,8 +5,8 @@
 #include <functional>
 #include <optional>
 
+#include "core/base/lifeline.hpp"
 #include "core/host/ports/ports.hpp"
-#include "net/os/lifeline.hpp"
 #include "net/os/timer.hpp"
 
 namespace net {
@@ -28,7 +28,7 @@ class Wakeups final : public host::Wakeups {
   Timer timer_;
   std::optional<host::Instant> wanted_;
   std::optional<host::Instant> armed_for_;
-  Lifeline lifeline_;
+  base::Lifeline lifeline_;
 };
 
 }  // namespace net

@@ -9,11 +9,11 @@
 #include <optional>
 #include <string>
 
+#include "core/base/lifeline.hpp"
 #include "core/base/result.hpp"
 #include "core/base/time.hpp"
 #include "net/dns/endpoint.hpp"
 #include "net/dns/name_lookup.hpp"
-#include "net/os/lifeline.hpp"
 #include "net/os/timer.hpp"
 #include "net/transport/stream.hpp"
 
@@ -66,7 +66,7 @@ class Dial {
   Addresses tried_;
   std::map<std::size_t, Attempt> attempts_;  // by index in `tried_`
   std::string why_;                          // why the last attempt failed
-  Lifeline lifeline_;
+  base::Lifeline lifeline_;
 };
 
 }  // namespace net

@@ -5,7 +5,7 @@
 #include <memory>
 #include <vector>
 
-#include "net/os/lifeline.hpp"
+#include "core/base/lifeline.hpp"
 
 namespace net {
 
@@ -28,7 +28,7 @@ class Turn {
   std::vector<std::shared_ptr<Connection>> waiting_;
   std::vector<std::shared_ptr<Connection>> flushing_;
   bool under_way_ = false;
-  Lifeline lifeline_;
+  base::Lifeline lifeline_;
 };
 
 }  // namespace net

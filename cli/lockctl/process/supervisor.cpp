@@ -13,9 +13,9 @@
 #include "cli/lockctl/process/kill_tree.hpp"
 #include "cli/lockctl/process/watchdog.hpp"
 #include "core/base/duration.hpp"
+#include "core/base/lifeline.hpp"
 #include "core/base/overload.hpp"
 #include "net/os/clock.hpp"
-#include "net/os/lifeline.hpp"
 #include "net/os/timer.hpp"
 
 namespace lockctl {
@@ -257,7 +257,7 @@ struct Supervisor::Impl {
   bool taken_ = false;
   bool waits_for_stuck_ = false;
   bool over_ = false;
-  net::Lifeline lifeline_;
+  base::Lifeline lifeline_;
 };
 
 Supervisor::Supervisor(Lease lease, Signals& signals, guard::Guard& guard, const SupervisorConfig& config)

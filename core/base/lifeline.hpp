@@ -4,7 +4,7 @@
 #include <memory>
 #include <utility>
 
-namespace net {
+namespace base {
 
 // A member of the object that hands out callbacks. Belongs to one thread, as they do: an event loop may still
 // hold a callback that is due when the object is destroyed.
@@ -25,4 +25,4 @@ class Lifeline {
   std::shared_ptr<const char> token_ = std::make_shared<const char>();
 };
 
-}  // namespace net
+}  // namespace base

@@ -10,6 +10,28 @@
 
 namespace lock {
 
+// The sizes and thresholds of the state machine that no setting changes. They decide what an entry does, so
+// all servers need the same values. lockd uses the defaults, which are also the most that a snapshot may hold;
+// the simulator also draws tiny values.
+struct Tuning {
+  // These keep one step of a move from delaying other entries for long.
+  std::size_t move_names = 512;
+  std::size_t move_bytes = 128u << 10;
+  std::size_t move_sessions = 1'000;
+  std::size_t tied_names = 4'096;  // that must move together
+  // The holders and waiters that deadlock searches may visit in one entry, a few milliseconds' worth.
+  std::size_t deadlock_steps = 20'000;
+  std::size_t deadlock_links = 32;  // A longer cycle is reported with its first and last links.
+  // A request for a pool waits in many queues, so their entries are limited as well as the requests.
+  std::size_t queue_entries_per_waiter = 16;
+  std::size_t ancestors = 64;     // of a session, and also the tokens that it presents
+  std::size_t lost_holds = 64;    // that a session is notified of
+  std::size_t late_results = 4;   // of a once, kept with its record
+  std::size_t holders_shown = 16;
+  std::size_t waiters_shown = 8;
+  std::size_t waiter_names_shown = 16;
+};
+
 // Every server enforces the same bounds, so they are part of what is replicated and never of one server's
 // configuration: a cluster begins with these, and Configure moves those that settings_of() lists. A lower
 // bound ends nothing that is there; it refuses what would be new.
@@ -37,6 +59,7 @@ struct Limits {
   Millis lock_delay_max{3600 * 1000};
   Millis record_ttl_max{365LL * 24 * 3600 * 1000};
   std::uint32_t attempts_max = 1'000;  // of a once
+  Tuning tuning = {};
 };
 
 // One bound by name, such as waiters_per_lock; a time in milliseconds, a switch 0 or 1.

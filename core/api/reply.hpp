@@ -116,7 +116,7 @@ struct Deadlock {
   FIELDS(cycle);
 };
 // As it is told: of a long cycle the first links and the last, so that it fits every frame.
-Deadlock shortened(Deadlock deadlock);
+Deadlock shortened(Deadlock deadlock, std::size_t links_max);
 struct Downgraded {
   bool operator==(const Downgraded&) const = default;
   static constexpr base::Tag kTag{32, "downgraded"};

@@ -64,12 +64,6 @@ bool Client::answer_keep_alive(Turn& turn, const ForKeepAlive& asked, const lock
   return true;
 }
 
-namespace {
-
-constexpr std::size_t kGrantsKnown = 1'000;
-
-}  // namespace
-
 bool Client::answer_sequence(Turn& turn, lock::Sequence sequence, LinkId direct, const lock::Reply& reply) {
   auto* numbered = window_.find(sequence);
   if (!numbered) return true;
@@ -94,7 +88,7 @@ bool Client::answer_sequence(Turn& turn, lock::Sequence sequence, LinkId direct,
   const auto until = holds_until(*numbered, reply);
   if (const auto* granted = base::get_if<lock::Granted>(&reply)) {
     granted_[sequence] = names_granted(numbered->operation, granted->names).front();
-    if (granted_.size() > kGrantsKnown) granted_.erase(granted_.begin());
+    if (granted_.size() > config_.tuning.grants_known) granted_.erase(granted_.begin());
     if (granted->ends_by)
       session_.note_end(granted->token, {granted->lease.stamp, *granted->ends_by}, *numbered->first_sent);
   }

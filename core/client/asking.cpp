@@ -12,14 +12,7 @@ namespace client {
 
 using base::Overload;
 
-namespace {
-
-// Half of what the servers keep, for the user's operations; the other half so that they can always be taken
-// back.
-constexpr std::uint64_t kWindowOfCalls = lock::Limits{}.replies_per_session / 2;
-constexpr std::uint64_t kWindow = lock::Limits{}.replies_per_session;
-
-}  // namespace
+static_assert(Tuning{}.window == lock::Limits{}.replies_per_session);
 
 void Client::ask(Turn& turn) {
   ask_session(turn);
@@ -65,13 +58,10 @@ bool Client::due(const std::optional<Asked>& asked, Instant now) const {
   return !asked || asked->again <= now;
 }
 
-// Asked again on the same link: a plain question's answer may be lost while others keep the link alive. What
-// stands open is kept by the servers until the link or the leader is lost, so there it is a last resort: each
-// asking is one more to answer.
-constexpr Duration kStandingAskedAgain = std::chrono::hours(1);
-
+// A request is repeated on the same link, because its reply may be lost while others keep the link alive.
 Asked Client::asked_now(Instant now, bool final_due, LinkId direct) const {
-  return Asked{now, now + (final_due ? 2 * config_.reply_timeout : kStandingAskedAgain), final_due, direct};
+  const auto wait = final_due ? 2 * config_.reply_timeout : config_.tuning.repeat_blocking_after;
+  return Asked{now, now + wait, final_due, direct};
 }
 
 void Client::ask_session(Turn& turn) {
@@ -97,11 +87,11 @@ void Client::ask_session(Turn& turn) {
 
 // In the order in which they were begun, but taking back goes first.
 void Client::number_operations() {
-  while (!undo_waiting_.empty() && window_.width() <= kWindow) {
+  while (!undo_waiting_.empty() && window_.width() <= config_.tuning.window) {
     window_.add(std::move(undo_waiting_.front()));
     undo_waiting_.pop_front();
   }
-  while (!waiting_.empty() && window_.width() <= kWindowOfCalls) {
+  while (!waiting_.empty() && window_.width() <= config_.tuning.window / 2) {
     const auto id = waiting_.front();
     auto& call = calls_.at(id);
     if (call.after_close || is_taken_back(call)) return;

@@ -114,7 +114,7 @@ void Client::connected(Turn& turn, const Connected& connected) {
   const bool is_another = cluster_ && cluster_ != connected.cluster;
   cluster_ = connected.cluster;
   if (!is_another) return;
-  routes_.ranges() = {};
+  routes_.ranges().clear();
   if (session_.open()) session_gone(turn, false);
   for (auto& [id, call] : calls_) {
     auto* query = base::get_if<lock::Query>(&call.question);

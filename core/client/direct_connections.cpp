@@ -5,11 +5,6 @@
 namespace client {
 namespace {
 
-constexpr std::uint32_t kForwardedMax = 4;
-constexpr std::size_t kDirectConnectionsMax = 32;
-// Forwarded requests further apart than this are not counted together. A link that is idle this long is
-// closed.
-constexpr Duration kIdleMax = std::chrono::seconds(10);
 // The backoff doubles with each consecutive link that received no reply.
 constexpr Duration kPauseMin = std::chrono::milliseconds(200), kPauseMax = std::chrono::minutes(1);
 
@@ -17,10 +12,10 @@ constexpr Duration kPauseMin = std::chrono::milliseconds(200), kPauseMax = std::
 
 bool DirectConnections::is_worth_opening(Instant now, const std::string& server) {
   Server& state = servers_[server];
-  if (now - state.last_forwarded > kIdleMax) state.forwarded = 0;
+  if (now - state.last_forwarded > tuning_.direct_idle) state.forwarded = 0;
   state.last_forwarded = now;
-  if (state.link || now < state.paused_until || open_.size() >= kDirectConnectionsMax) return false;
-  return ++state.forwarded >= kForwardedMax;
+  if (state.link || now < state.paused_until || open_.size() >= tuning_.direct_connections) return false;
+  return ++state.forwarded >= tuning_.forwarded_before_direct;
 }
 
 void DirectConnections::open(Instant now, const std::string& server, LinkId link, Effects& effects) {
@@ -82,7 +77,7 @@ Instant DirectConnections::deadline_of(const DirectConnection& connection, Durat
   if (!connection.is_up) return connection.last_received + connect_timeout_;
   if (!connection.awaited.empty())
     return std::max(connection.last_received, connection.awaited.begin()->second) + reply_timeout;
-  return connection.last_received + (connection.queued.empty() ? kIdleMax : probe_after_);
+  return connection.last_received + (connection.queued.empty() ? tuning_.direct_idle : probe_after_);
 }
 
 DirectConnections::Overdue DirectConnections::overdue(Instant now, Duration reply_timeout) const {

@@ -17,8 +17,8 @@ namespace client {
 class DirectConnections {
  public:
   // `probe_after` is how long a link may be silent while its requests are in wait queues.
-  DirectConnections(Duration connect_timeout, Duration probe_after)
-      : connect_timeout_(connect_timeout), probe_after_(probe_after) {}
+  DirectConnections(const Config& config, Duration probe_after)
+      : tuning_(config.tuning), connect_timeout_(config.connect_timeout), probe_after_(probe_after) {}
 
   // Records that a request was forwarded to `server`, and returns whether to open a link there. A connection
   // costs as much as a few forwarded requests.
@@ -66,6 +66,7 @@ class DirectConnections {
 
   Instant deadline_of(const DirectConnection& connection, Duration reply_timeout) const;
 
+  Tuning tuning_;
   Duration connect_timeout_;
   Duration probe_after_;
   std::map<std::string, Server, std::less<>> servers_;

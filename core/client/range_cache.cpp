@@ -3,12 +3,6 @@
 #include <algorithm>
 
 namespace client {
-namespace {
-
-// A full cache is cleared. Servers soon report the ranges that are in use again.
-constexpr std::size_t kRangesMax = 4'096;
-
-}  // namespace
 
 void RangeCache::note(const lock::Location& location) {
   const auto& names = location.names;
@@ -19,7 +13,7 @@ void RangeCache::note(const lock::Location& location) {
   if (std::any_of(from, to, [&](const auto& known) { return known.second.version > location.version; }))
     return;
   by_first_.erase(from, to);
-  if (by_first_.size() >= kRangesMax) by_first_.clear();
+  if (by_first_.size() >= capacity_) by_first_.clear();
   by_first_.emplace(names.first, location);
 }
 

@@ -13,9 +13,13 @@ namespace client {
 
 class RangeCache {
  public:
+  // A full cache is cleared.
+  explicit RangeCache(std::size_t capacity) : capacity_(capacity) {}
+
   // Replaces the entries that it overlaps, unless one of them is from a later version of the map.
   void note(const lock::Location& location);
   void forget(const std::string& server);
+  void clear() { by_first_.clear(); }
 
   bool empty() const { return by_first_.empty(); }
   // Returns an empty text if the server is unknown.
@@ -24,6 +28,7 @@ class RangeCache {
   std::vector<lock::Location> locations() const;
 
  private:
+  std::size_t capacity_;
   std::map<std::string, lock::Location, std::less<>> by_first_;  // no two overlap
 };
 

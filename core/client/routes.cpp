@@ -6,7 +6,9 @@
 namespace client {
 
 Routes::Routes(const Config& config, Duration probe_after)
-    : has_one_endpoint_(config.endpoints.size() == 1), direct_(config.connect_timeout, probe_after) {
+    : has_one_endpoint_(config.endpoints.size() == 1),
+      ranges_(config.tuning.cached_ranges),
+      direct_(config, probe_after) {
   for (const auto& location : config.locations) ranges_.note(location);
 }
 

@@ -15,8 +15,6 @@ constexpr std::uint64_t kLeaseMsMax = std::uint64_t{1} << 42;
 // A stamp is cut to whole milliseconds, an end is exact: so much later than its stamp may the lease have
 // begun.
 constexpr std::int64_t kStampMs = 1;
-// An answer may be overtaken by so many renewals and still be measured as well as can be.
-constexpr std::size_t kAnchorsKnown = 4;
 
 }  // namespace
 
@@ -31,7 +29,8 @@ Duration believed(const lock::Lease& lease, std::uint32_t clock_error_ppm) {
 
 Session::Session(const Config& config)
     : period_(std::max<Duration>(Duration(config.session_ttl) / 3, std::chrono::milliseconds(1))),
-      clock_error_ppm_(config.clock_error_ppm) {
+      clock_error_ppm_(config.clock_error_ppm),
+      renewals_known_(config.tuning.renewals_known) {
   // Nothing is believed of it, and its length isn't known, until it is renewed: at once.
   if (config.resumed) state_ = Open{config.resumed->session, Instant(), Beat{Instant(), std::nullopt}, true};
 }
@@ -89,7 +88,7 @@ std::optional<Instant> Session::noted_end(lock::Token token, lock::LogTime end) 
 // What is later for one time is later for all that lie behind both stamps: believed() is linear there.
 void Session::note(const Anchor& anchor) {
   recent_.push_back(anchor);
-  if (recent_.size() > kAnchorsKnown) recent_.pop_front();
+  if (recent_.size() > renewals_known_) recent_.pop_front();
   if (anchor_) {
     if (has_several_clocks_) return;
     const lock::LogTime probe{std::max(anchor.stamp.ms, anchor_->stamp.ms) + 1};

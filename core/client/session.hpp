@@ -86,6 +86,7 @@ class Session {
   std::map<std::pair<lock::Token, lock::LogTime>, Instant> ends_;
   Duration period_;
   std::uint32_t clock_error_ppm_;
+  std::size_t renewals_known_;
 };
 
 }  // namespace client

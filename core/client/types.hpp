@@ -39,6 +39,27 @@ struct Resumed {
   lock::Sequence first;  // the number of this client's first operation
 };
 
+// The sizes and thresholds of a client. Programs use the defaults; the simulator also draws tiny values.
+struct Tuning {
+  // At most this many operations are unacknowledged, which is what the servers keep by default. Half of them
+  // are for the user's operations, so that the other half can always undo those.
+  std::uint64_t window = 64;
+  // A reply may be overtaken by this many renewals and still be measured exactly.
+  std::size_t renewals_known = 4;
+  // The client remembers the names of this many grants.
+  std::size_t grants_known = 1'000;
+  // A full range cache is cleared. Servers soon report the ranges that are in use again.
+  std::size_t cached_ranges = 4'096;
+  std::size_t direct_connections = 32;
+  // A direct connection is opened after this many forwarded requests.
+  std::uint32_t forwarded_before_direct = 4;
+  // Forwarded requests further apart are not counted together. A direct connection that is idle this long is
+  // closed.
+  Duration direct_idle = std::chrono::seconds(10);
+  // The servers keep a blocking request until the link or the leader is lost, so a repeat is a last resort.
+  Duration repeat_blocking_after = std::chrono::hours(1);
+};
+
 struct Config {
   std::vector<std::string> endpoints;  // at least one; tried in turn from a random place
   std::string leader = {};             // tried before them: it has led lately; empty: nothing is known
@@ -63,6 +84,7 @@ struct Config {
   Duration backoff_min = std::chrono::milliseconds(10);
   Duration backoff_max = std::chrono::milliseconds(400);
   Duration full_backoff_max = std::chrono::milliseconds(8000);  // where every server is full of clients
+  Tuning tuning = {};
 };
 
 // Ends the session, and with it every hold bound to it. Begin it when the session's operations have finished:

@@ -24,9 +24,9 @@ wire::ServerHello hello_of(const node::Config& config, const raft::Configuration
   return hello;
 }
 
-Host::Host(node::Config config, node::Recovered recovered, Ports ports)
+Host::Host(node::Config config, node::Recovered recovered, Ports ports, const Tuning& tuning)
     : ports_(ports),
-      groups_(std::move(config), std::move(recovered), ports, *this),
+      groups_(std::move(config), tuning, std::move(recovered), ports, *this),
       reconciler_(groups_),
       forwarding_client_(groups_, ports),
       dispatcher_(groups_, forwarding_client_, ports.wakeups),

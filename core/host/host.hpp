@@ -22,7 +22,7 @@ class Router;
 class Host final : private LocalGroups::Listener {
  public:
   // `recovered`: of the first group.
-  Host(node::Config config, node::Recovered recovered, Ports ports);
+  Host(node::Config config, node::Recovered recovered, Ports ports, const Tuning& tuning = {});
   Host(const Host&) = delete;
   Host& operator=(const Host&) = delete;
 

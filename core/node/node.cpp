@@ -9,12 +9,6 @@
 #include "core/wire/codec.hpp"
 
 namespace node {
-namespace {
-
-// A longer backlog continues in the next step, which wake_at() requests at once.
-constexpr std::size_t kCommandsPerStep = 2048;
-
-}  // namespace
 
 base::Result<Recovered> recovered(raft::Recovered raft, const lock::Limits& limits, base::Level newest) {
   const auto chunks = std::exchange(raft.pieces, {});
@@ -123,7 +117,7 @@ void Node::submit(const Submitted& submitted) {
 }
 
 void Node::apply_committed() {
-  for (std::size_t work = 0; has_backlog() && work < kCommandsPerStep;)
+  for (std::size_t work = 0; has_backlog() && work < context_.tuning().commands_per_step;)
     work += apply(raft().log().at(applied().next()));
   if (has_backlog()) ++context_.counters().steps_that_left_a_backlog;
   reads_.serve_confirmed();

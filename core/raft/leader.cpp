@@ -15,10 +15,6 @@ std::uint64_t size_of(const Entry& entry) {
   return 32 + (command ? command->bytes.size() : 0);
 }
 
-// How long voters go on promising after the last read by lease: a promise keeps them from electing another leader at
-// once when this one has died.
-constexpr std::chrono::seconds kPromisesWantedFor{10};
-
 // What was sent ahead is forgotten; the place where the logs agree is looked for from `common`.
 void probe_from(Progress& progress, Index common) {
   progress.stage = Probing{};
@@ -102,7 +98,8 @@ void Raft::start_round(Instant now) {
   leader.round = leader.round.next();
   leader.rounds.emplace_back(leader.round, now);
   leader.next_heartbeat = now + config_.tuning.heartbeat;
-  const bool wants_promise = leader.lease_wanted && now - *leader.lease_wanted < kPromisesWantedFor;
+  const bool wants_promise =
+      leader.lease_wanted && now - *leader.lease_wanted < config_.tuning.promises_wanted_for;
   const bool may_rest = asks_to_rest(now, leader);
   for (auto& [peer, progress] : leader.peers) {
     auto* replicating = base::get_if<Replicating>(&progress.stage);

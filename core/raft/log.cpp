@@ -13,9 +13,6 @@ std::uint64_t payload_size(const Entry& entry) {
   return command ? command->bytes.size() : 0;
 }
 
-// So that no step takes long, nor any transaction of the disk.
-constexpr int kForgottenAtOnce = 4096;
-
 }  // namespace
 
 Log::Log(SnapshotMeta snapshot, std::vector<Entry> recovered) : snapshot_(std::move(snapshot)) {
@@ -139,17 +136,17 @@ void Log::install(const SnapshotMeta& meta) {
 }
 
 // Not what isn't durable yet: once gone, nothing would tell when it was.
-void Log::forget_some() {
-  for (int i = 0; i < kForgottenAtOnce && first_ < keep_from_ && first_ <= durable_; ++i) {
+void Log::forget_some(std::uint32_t entries_max) {
+  for (std::uint32_t i = 0; i < entries_max && first_ < keep_from_ && first_ <= durable_; ++i) {
     bytes_ -= payload_size(slots_.front().entry);
     slots_.pop_front();
     first_ = first_.next();
   }
 }
 
-Log::Changes Log::take_changes(WriteId id) {
+Log::Changes Log::take_changes(WriteId id, std::uint32_t compacted_max) {
   Changes changes;
-  forget_some();
+  forget_some(compacted_max);
   if (unwritten_ <= handed_out_) changes.truncate_from = unwritten_;
   if (compacted_to_ < first_.previous()) changes.compact_to = compacted_to_ = first_.previous();
   if (!snapshot_written_by_) snapshot_written_by_ = id;

@@ -66,7 +66,7 @@ class Log {
     std::vector<Entry> entries;
     bool empty() const { return !truncate_from && !compact_to && entries.empty(); }
   };
-  Changes take_changes(WriteId id);
+  Changes take_changes(WriteId id, std::uint32_t compacted_max = Tuning{}.compacted_at_once);
 
   // The write `id` and all before it are on disk.
   void written(WriteId id);
@@ -82,7 +82,7 @@ class Log {
     Entry entry;
     WriteId written_by;  // 0: came from the disk at start
   };
-  void forget_some();
+  void forget_some(std::uint32_t entries_max);
   Slot& slot(Index index) { return slots_[index.value - first_.value]; }
   const Slot& slot(Index index) const { return slots_[index.value - first_.value]; }
 

@@ -10,9 +10,6 @@
 namespace raft {
 namespace {
 
-// How far behind the commit index a learner may be when it becomes a voter: less than is under way anyhow.
-constexpr std::uint64_t kCaughtUpWithin = 64;
-
 using Reason = Obstacle::Reason;
 
 Obstacle passing(Obstacle obstacle) {
@@ -81,7 +78,7 @@ std::optional<Obstacle> Raft::obstacle(Instant now, const Change& change) const 
   if (next.value() == configuration()) return std::nullopt;
   const auto after = settled(next.value());
   for (const NodeId id : change.promote) {
-    if (!configuration().is_voter(id) && !has_caught_up(now, id, kCaughtUpWithin))
+    if (!configuration().is_voter(id) && !has_caught_up(now, id, config_.tuning.caught_up_within))
       return passing(why_no_vote(now, id));
   }
   if (!is_quorum(after, [&](NodeId id) { return id == config_.self || answers(now, id); }))
@@ -159,7 +156,7 @@ void Raft::follow_change(Instant now) {
 void Raft::promote_learners(Instant now) {
   for (const auto& member : configuration().members) {
     if (member.suffrage != Suffrage::learner || !member.promote || !takes_proposals()) continue;
-    if (!has_caught_up(now, member.id, kCaughtUpWithin)) continue;
+    if (!has_caught_up(now, member.id, config_.tuning.caught_up_within)) continue;
     Change promotion;
     promotion.promote.push_back(member.id);
     // Refused where the cluster could stand still by it: then later.
@@ -175,7 +172,7 @@ NodeId Raft::successor(Instant now) const {
   for (const auto& [id, progress] : base::get<Leader>(role_).peers) {
     const Member* member = configuration().find(id);
     if (!member || member->suffrage != Suffrage::voter || !answers(now, id)) continue;
-    const int priority = has_caught_up(now, id, kCaughtUpWithin) ? member->priority : -1;
+    const int priority = has_caught_up(now, id, config_.tuning.caught_up_within) ? member->priority : -1;
     const std::tuple its(priority, progress.match);
     if (best && its <= reached) continue;
     best = id;

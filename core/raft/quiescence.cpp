@@ -6,12 +6,6 @@
 #include "core/raft/raft.hpp"
 
 namespace raft {
-namespace {
-
-// A group with occasional requests stays awake, so that the next request waits for no round.
-constexpr std::chrono::seconds kQuietFor{1};
-
-}  // namespace
 
 bool Raft::rests() const {
   if (const auto* leader = base::get_if<Leader>(&role_)) return leader->rests;
@@ -45,7 +39,7 @@ void Raft::follow_rest(Instant now) {
 }
 
 bool Raft::asks_to_rest(Instant now, const Leader& leader) const {
-  return leader.quiet_since && now - *leader.quiet_since >= kQuietFor;
+  return leader.quiet_since && now - *leader.quiet_since >= config_.tuning.quiescent_after;
 }
 
 void Raft::wake(Instant now) {

@@ -140,7 +140,7 @@ Output Raft::flush(Instant now) {
 
 void Raft::make_write(Instant now) {
   const WriteId id = last_write_.next();
-  auto changes = log_.take_changes(id);
+  auto changes = log_.take_changes(id, config_.tuning.compacted_at_once);
   if (!hard_changed_ && changes.empty() && parts_.empty()) return;
   last_write_ = id;
   Write write{id,

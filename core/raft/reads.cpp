@@ -8,12 +8,6 @@
 #include "core/raft/raft.hpp"
 
 namespace raft {
-namespace {
-
-// Those of peers beyond it are refused: while nothing commits in a new term, none is answered.
-constexpr std::size_t kReadsWaitingMax = 10'000;
-
-}  // namespace
 
 ReadId Raft::read(Instant now, ReadBy by) {
   last_read_ = last_read_.next();
@@ -137,7 +131,7 @@ void Raft::remember_log_clock(Instant now) {
 
 void Raft::on(Instant, NodeId from, const ReadIndex& m) {
   auto* leader = base::get_if<Leader>(&role_);
-  if (!leader || m.term != hard_.term || leader->reads.size() >= kReadsWaitingMax) {
+  if (!leader || m.term != hard_.term || leader->reads.size() >= config_.tuning.reads_waiting_max) {
     send(from, ReadIndexAnswer{hard_.term, m.read, std::nullopt});
   } else {
     leader->reads.push_back({m.read, from, Index(0), Round(0), leader->clock.time()});

@@ -138,6 +138,17 @@ struct Tuning {
   Duration write_max = std::chrono::seconds(5);
   // The bound on a clock's rate error, for lease reads.
   std::uint32_t clock_drift_ppm = 500;
+  // A learner may be this far behind the commit index when it becomes a voter.
+  std::uint64_t caught_up_within = 64;
+  // Compaction removes this many entries per write, so that no step and no transaction takes long.
+  std::uint32_t compacted_at_once = 4096;
+  // A leader refuses further reads of its peers: it answers none while nothing commits in a new term.
+  std::uint32_t reads_waiting_max = 10'000;
+  // A leader requests promises for this long after a lease read. Without one, its followers can elect another
+  // leader at once when it dies.
+  Duration promises_wanted_for = std::chrono::seconds(10);
+  // A group with occasional requests stays awake for this long, so that the next request waits for no round.
+  Duration quiescent_after = std::chrono::seconds(1);
 };
 
 struct Config {

@@ -49,8 +49,8 @@ struct Replayed {
   lock::Machine machine;
 };
 
-base::Result<Replayed> replay(raft::Recovered recovered) {
-  auto found = node::recovered(std::move(recovered), lock::Limits{});
+base::Result<Replayed> replay(raft::Recovered recovered, const lock::Limits& limits) {
+  auto found = node::recovered(std::move(recovered), limits);
   if (!found) return found.failure();
   for (const auto& entry : found->raft.entries) {
     if (entry.at.index <= found->raft.snapshot.at.index) continue;
@@ -61,10 +61,10 @@ base::Result<Replayed> replay(raft::Recovered recovered) {
 }
 
 base::Result<std::map<base::GroupId, lock::Machine>> replay_others(
-    std::map<base::GroupId, raft::Recovered> recovered) {
+    std::map<base::GroupId, raft::Recovered> recovered, const lock::Limits& limits) {
   std::map<base::GroupId, lock::Machine> machines;
   for (auto& [group, its] : recovered) {
-    auto replayed = replay(std::move(its));
+    auto replayed = replay(std::move(its), limits);
     if (!replayed.ok()) return base::Error{"group " + std::to_string(group.value) + ": " + replayed.error()};
     // One that this server was about to be sent has nothing yet.
     if (replayed->machine.placement() != nullptr) machines.emplace(group, std::move(replayed->machine));
@@ -84,10 +84,10 @@ void take_newer(std::map<base::GroupId, raft::Recovered>& mine, base::GroupId gr
 }
 
 base::Result<Remains> look_at(base::NodeId self, const std::string& address,
-                              std::map<base::GroupId, raft::Recovered> recovered) {
+                              std::map<base::GroupId, raft::Recovered> recovered, const lock::Limits& limits) {
   const auto first = recovered.extract(base::GroupId(0));
   CHECK(first);
-  auto replayed = replay(std::move(first.mapped()));
+  auto replayed = replay(std::move(first.mapped()), limits);
   if (!replayed.ok()) return replayed.failure();
   auto& [raft, machine] = replayed.value();
   auto remains = remains_of(self, address, raft.snapshot, machine);
@@ -101,7 +101,7 @@ base::Result<Remains> look_at(base::NodeId self, const std::string& address,
   if (remains.members.members.empty() && !remains.last.index)
     return base::Error{"nothing to recover: this server joined a cluster but never received any of its data"};
   if (machine.placement() != nullptr) {
-    auto machines = replay_others(std::move(recovered));
+    auto machines = replay_others(std::move(recovered), limits);
     if (!machines.ok()) return machines.failure();
     for (const auto group : machine.map().directory.groups_of({})) {
       const auto its = machine.map().groups.find(group);

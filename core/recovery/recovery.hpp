@@ -38,9 +38,10 @@ struct Remains {
 void take_newer(std::map<base::GroupId, raft::Recovered>& mine, base::GroupId group, raft::Recovered other);
 
 // Reads the whole logs of all groups; error: what is there can't be gone on from. Term, entries and members
-// are those of the first.
+// are those of the first. `limits` are those that the servers were started with.
 base::Result<Remains> look_at(base::NodeId self, const std::string& address,
-                              std::map<base::GroupId, raft::Recovered> recovered);
+                              std::map<base::GroupId, raft::Recovered> recovered,
+                              const lock::Limits& limits = {});
 
 // Of a server that has a snapshot and nothing else, such as one that is made of a backup.
 Remains remains_of(base::NodeId self, const std::string& address, const raft::SnapshotMeta& snapshot,

@@ -10,12 +10,6 @@
 #include "core/state/snapshot/merge.hpp"
 
 namespace node {
-namespace {
-
-// One transaction writes about this much.
-constexpr std::uint64_t kTransactionBytes = 8u << 20;
-
-}  // namespace
 
 base::Status BackupBuilder::feed(std::string_view bytes) {
   reader_.feed(bytes);
@@ -79,7 +73,8 @@ Remains remains_of(const Backup& backup, const std::string& address) {
                     backup.machine);
 }
 
-std::vector<raft::Write> writes_of(const Backup& backup, const Remains& remains, raft::Write refounding) {
+std::vector<raft::Write> writes_of(const Backup& backup, const Remains& remains, raft::Write refounding,
+                                   const Tuning& tuning) {
   CHECK(!backup.pieces.empty());
   std::vector<raft::Write> writes;
   std::vector<raft::SnapshotPart> parts;
@@ -87,7 +82,7 @@ std::vector<raft::Write> writes_of(const Backup& backup, const Remains& remains,
   for (std::size_t i = 0; i + 1 < backup.pieces.size(); ++i) {
     parts.push_back({i, backup.pieces[i], std::nullopt});
     bytes += backup.pieces[i].size();
-    if (bytes < kTransactionBytes) continue;
+    if (bytes < tuning.restore_write_bytes) continue;
     writes.emplace_back().parts = std::exchange(parts, {});
     bytes = 0;
   }

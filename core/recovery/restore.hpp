@@ -9,6 +9,7 @@
 
 #include "core/base/bytes.hpp"
 #include "core/base/result.hpp"
+#include "core/node/step/tuning.hpp"
 #include "core/raft/types.hpp"
 #include "core/recovery/recovery.hpp"
 #include "core/state/machine.hpp"
@@ -48,6 +49,7 @@ Remains remains_of(const Backup& backup, const std::string& address);
 
 // Returns the writes, in order, for a store that was created with `remains.members`. The last chunk, which
 // completes the snapshot, shares a write with the entries that found the new cluster (refounding()).
-std::vector<raft::Write> writes_of(const Backup& backup, const Remains& remains, raft::Write refounding);
+std::vector<raft::Write> writes_of(const Backup& backup, const Remains& remains, raft::Write refounding,
+                                   const Tuning& tuning = {});
 
 }  // namespace node

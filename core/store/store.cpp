@@ -34,9 +34,6 @@ std::uint64_t bytes_for(const raft::Write& write) {
   return bytes;
 }
 
-// Some tenths of a second, for which nothing else is written.
-constexpr std::uint64_t kShrunkAtOnce = 32u << 20;
-
 std::optional<Failure> lack_of_room(const Options& options, const std::string& folder, std::uint64_t bytes) {
   const auto free = options.files->free_bytes(folder), needed = options.reserve_bytes + bytes;
   if (free >= needed) return std::nullopt;
@@ -102,7 +99,7 @@ struct Store::Impl {
     database.checkpoint(true);
     std::map<base::GroupId, Shelf> shelves;
     for (const auto& [group, log] : contents.logs) shelves.emplace(group, log.shelf);
-    writer.emplace(database, shelves, std::move(contents.shared));
+    writer.emplace(database, shelves, std::move(contents.shared), options.sweep);
     writer->tidy();
     meta = std::move(contents.meta);
     for (auto& [group, log] : contents.logs) {
@@ -250,7 +247,7 @@ std::optional<Failure> Store::checkpoint() {
 }
 
 std::optional<Failure> Store::shrink() {
-  return impl_->attempt([&] { impl_->database.shrink(kShrunkAtOnce); });
+  return impl_->attempt([&] { impl_->database.shrink(impl_->options.shrink_bytes); });
 }
 
 }  // namespace store

@@ -56,6 +56,14 @@ struct Failure {
   Cause cause = Cause::other;
 };
 
+// The leftover rows that one transaction deletes. That costs little beside its sync. It always deletes more
+// than it adds, so that the leftovers come to an end.
+struct Sweep {
+  std::uint64_t entries = 1000;
+  std::uint64_t shared_rows = 50;
+  std::uint64_t chunks = 8;
+};
+
 struct Options {
   // A write that would leave less than this free is refused before it is tried.
   std::uint64_t reserve_bytes = 16u << 20;
@@ -64,6 +72,9 @@ struct Options {
   base::Level newest = base::kLevelNewest;
   // checkpoint() does nothing while the write-ahead log is shorter than this.
   int checkpoint_pages = 1000;
+  Sweep sweep = {};
+  // One shrink() frees this much, which blocks writes for some tenths of a second.
+  std::uint64_t shrink_bytes = 32u << 20;
 };
 
 class Store {

@@ -13,15 +13,14 @@
 namespace store {
 namespace {
 
-// What one transaction clears away: little beside the sync that it waits for, and always more than what it
-// adds, so that the leftovers come to an end.
-constexpr std::uint64_t kEntriesSwept = 1000, kSharedSwept = 50, kPiecesSwept = 8;
 constexpr auto kAll = static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max());
 
 }  // namespace
 
-Writer::Writer(Database& database, const std::map<base::GroupId, Shelf>& shelves, SharedEntries::Found shared)
+Writer::Writer(Database& database, const std::map<base::GroupId, Shelf>& shelves, SharedEntries::Found shared,
+               Sweep slice)
     : database_(database),
+      sweep_(slice),
       shared_(database, std::move(shared)),
       begin_(database.prepare("BEGIN IMMEDIATE")),
       commit_(database.prepare("COMMIT")),
@@ -232,9 +231,9 @@ void Writer::put(Log& log) {
 }
 
 void Writer::sweep() {
-  if (!swept_entries_) swept_entries_ = sweep_entries(std::max(kEntriesSwept, 2 * entries_put_));
-  shared_.sweep(kSharedSwept);
-  const auto pieces = std::max(kPiecesSwept, 2 * pieces_put_);
+  if (!swept_entries_) swept_entries_ = sweep_entries(std::max(sweep_.entries, 2 * entries_put_));
+  shared_.sweep(sweep_.shared_rows);
+  const auto pieces = std::max(sweep_.chunks, 2 * pieces_put_);
   while (!swept_.empty()) {
     const auto generation = *swept_.begin();
     if (!sweep_pieces(piece_key(generation, 0), piece_key(generation + 1, 0), pieces)) return;

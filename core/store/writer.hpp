@@ -12,6 +12,7 @@
 #include "core/store/rows.hpp"
 #include "core/store/shared_entries.hpp"
 #include "core/store/sqlite.hpp"
+#include "core/store/store.hpp"
 
 namespace store {
 
@@ -19,7 +20,8 @@ namespace store {
 class Writer {
  public:
   // The database is prepared, loaded and stands still: `shelves` are what it holds.
-  Writer(Database& database, const std::map<base::GroupId, Shelf>& shelves, SharedEntries::Found shared);
+  Writer(Database& database, const std::map<base::GroupId, Shelf>& shelves, SharedEntries::Found shared,
+         Sweep slice);
 
   // Removes what no snapshot and no log counts any more, all at once: unfinished pieces among it.
   void tidy();
@@ -63,6 +65,7 @@ class Writer {
   bool sweep_pieces(std::int64_t from, std::int64_t before, std::uint64_t rows);
 
   Database& database_;
+  Sweep sweep_;
   std::map<base::GroupId, Log> logs_;
   SharedEntries shared_;
   bool swept_entries_ = true;      // of the first group

@@ -60,12 +60,13 @@ std::string one_frame(FrameType type, std::string_view payload, base::Level leve
 
 }  // namespace
 
-std::string encode_frame(FrameType type, std::string_view payload, base::Level level) {
-  if (payload.size() <= kPayloadBytesMax) return one_frame(type, payload, level);
+std::string encode_frame(FrameType type, std::string_view payload, base::Level level,
+                         std::size_t fragment_bytes) {
   CHECK(payload.size() <= message_bytes_max(level));
+  if (payload.size() <= fragment_bytes || level < base::kLevelThird) return one_frame(type, payload, level);
   std::string frames;
-  for (; payload.size() > kPayloadBytesMax; payload.remove_prefix(kPayloadBytesMax))
-    frames += one_frame(FrameType::fragment, payload.substr(0, kPayloadBytesMax), level);
+  for (; payload.size() > fragment_bytes; payload.remove_prefix(fragment_bytes))
+    frames += one_frame(FrameType::fragment, payload.substr(0, fragment_bytes), level);
   frames += one_frame(type, payload, level);
   return frames;
 }
@@ -168,7 +169,7 @@ std::optional<std::string> FrameReader::flaw() const {
   if (fragments_.size() + length > payload_max_)
     return "a message exceeds the limit of " + std::to_string(payload_max_) + " bytes";
   if (static_cast<FrameType>(header[kTypeAt]) == FrameType::fragment &&
-      (length != kPayloadBytesMax || level < base::kLevelThird))
+      (length != fragment_bytes_ || level < base::kLevelThird))
     return "a fragment must be a full-size frame of feature level 3 or later";
   return std::nullopt;
 }

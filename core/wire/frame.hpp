@@ -51,7 +51,8 @@ struct Frame {
 };
 
 // Returns one frame, or several in a row. Requires at most message_bytes_max(level) bytes.
-std::string encode_frame(FrameType type, std::string_view payload, base::Level level = base::kLevelNewest);
+std::string encode_frame(FrameType type, std::string_view payload, base::Level level = base::kLevelNewest,
+                         std::size_t fragment_bytes = kPayloadBytesMax);
 
 // Between two replicas of a group but the first.
 struct GroupFrame {
@@ -72,8 +73,10 @@ FrameType type_of_frame(std::string_view frame);
 class FrameReader {
  public:
   // `payload_max`: of all fragments of a message together. `newest`: the highest level that this end knows.
-  explicit FrameReader(std::size_t payload_max = kMessageBytesMax, base::Level newest = base::kLevelNewest)
-      : payload_max_(payload_max), newest_(newest) {}
+  // `fragment_bytes`: what the sender passes to encode_frame().
+  explicit FrameReader(std::size_t payload_max = kMessageBytesMax, base::Level newest = base::kLevelNewest,
+                       std::size_t fragment_bytes = kPayloadBytesMax)
+      : payload_max_(payload_max), newest_(newest), fragment_bytes_(fragment_bytes) {}
 
   void feed(std::string_view bytes);
   // From the next frame on: a stranger may say less than a peer.
@@ -90,6 +93,7 @@ class FrameReader {
 
   std::size_t payload_max_;
   base::Level newest_;
+  std::size_t fragment_bytes_;
   std::string buffer_;
   std::size_t consumed_ = 0;
   std::string fragments_;  // of the message that is arriving

@@ -106,10 +106,10 @@ Table lock_limits() {
   return table_of({
       {"Lock name", as_size, "core/api/limits.hpp", "name_bytes"},
       {"Names in a pool (`--any`)", as_count, "core/api/limits.hpp", "names_per_pool"},
-      {"Nesting depth of sessions", as_count, "core/state/types/session.hpp", "kAncestorsMax"},
-      {"Links shown of a deadlock", as_count, "core/state/views/deadlock.cpp", "kLinksMax"},
+      {"Nesting depth of sessions", as_count, "core/api/limits.hpp", "ancestors"},
+      {"Links shown of a deadlock", as_count, "core/api/limits.hpp", "deadlock_links"},
       {"State of a status record", as_size, "core/state/types/lock_state.hpp", "kStateBytes"},
-      {"Late results kept with a status record", as_count, "core/state/types/lock_state.hpp", "kLateMax"},
+      {"Late results kept with a status record", as_count, "core/api/limits.hpp", "late_results"},
       {"Output that `once` captures; `value_bytes` also applies", as_size, "cli/lockctl/run/once.cpp",
        "kKeptBytes"},
       {"Missed periods that `once --catch-up` runs", as_count, "cli/lockctl/run/once.cpp", "kMissedMax"},
@@ -149,17 +149,15 @@ Table access_limits() {
 }
 
 Table cluster_limits() {
-  const char* admin = "core/node/admin/admin_queue.cpp";
+  const char *admin = "core/node/admin/admin_queue.cpp", *tuning = "core/node/step/tuning.hpp";
   auto table = table_of({
       {"Voters, and replicas of a Raft group", as_count, "core/api/group_map.hpp", "kVotersMax"},
       {"Raft groups", as_count, "core/api/placement.hpp", "kGroups"},
       {"Address of a server", as_size, admin, "kAddressBytesMax"},
-      {"Administrative requests in progress", as_count, admin, "kPendingMax"},
-      {"Backups in progress on one server", as_count, "core/node/disk/backups.cpp", "kBackupsMax"},
-      {"Names that move to another group together", as_count, "core/state/shards/range_export.cpp",
-       "kTiedMax"},
-      {"Log entry, and therefore one write request", as_size, "core/node/writes/proposals.cpp",
-       "kEntryBytesMax"},
+      {"Administrative requests in progress", as_count, tuning, "admin_requests"},
+      {"Backups in progress on one server", as_count, tuning, "backups"},
+      {"Names that move to another group together", as_count, "core/api/limits.hpp", "tied_names"},
+      {"Log entry, and therefore one write request", as_size, tuning, "entry_bytes"},
   });
   table.rows.insert(table.rows.begin(),
                     {"Servers, including learners", as_count(raft::members_max(base::kLevelNewest))});

@@ -75,7 +75,8 @@ void CallTable::reply(Call& call, lock::Reply reply, std::optional<lock::Locatio
   if (call.level < groups_.config().newest_level && wire::level_needed(reply) > call.level)
     reply = downgrade(reply);
   const auto payload = encode_reply({call.request.call, std::move(reply), std::move(location)}, call.level);
-  ports_.clients.send(call.connection, wire::encode_frame(wire::FrameType::reply, payload, call.level));
+  ports_.clients.send(call.connection, wire::encode_frame(wire::FrameType::reply, payload, call.level,
+                                                          groups_.tuning().fragment_bytes));
 }
 
 lock::Metric CallTable::latency() const {

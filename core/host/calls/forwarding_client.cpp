@@ -14,7 +14,6 @@ constexpr base::Duration kPollInterval = std::chrono::milliseconds(200);
 constexpr base::Duration kLeaderTimeout = std::chrono::seconds(1);
 // A server that has lost leadership has sent its remaining replies after this long.
 constexpr base::Duration kFormerLeaderTimeout = std::chrono::milliseconds(300);
-constexpr std::uint32_t kRedirectsMax = 3;
 
 // A watch must not miss a reply. For a command only the final reply matters.
 bool needs_every_reply(const Submission& submission) {
@@ -41,7 +40,7 @@ void ForwardingClient::send(node::Ticket ticket, Forwarded& forwarded, NodeId to
   routes_.on_request(now, to);
   const auto& [group, request, by, on_reply] = forwarded.submission;
   const auto level = groups_.relay_level_of(to);
-  send_relay(ports_.peers, to, level,
+  send_relay(ports_.peers, groups_.tuning(), to, level,
              {run_, wire::RelayedRequest{forwarded.number, by, wire::encode(request, level), group}});
 }
 
@@ -116,7 +115,8 @@ bool ForwardingClient::follow_redirect(node::Ticket ticket, Forwarded& forwarded
     routes_.skip(group, forwarded.server);
   }
   const auto servers = groups_.other_servers_of(group);
-  if (forwarded.replies != 0 || servers.empty() || ++*forwarded.redirects > kRedirectsMax) return false;
+  if (forwarded.replies != 0 || servers.empty() || ++*forwarded.redirects > groups_.tuning().redirects)
+    return false;
   unlink(forwarded);
   send(ticket, forwarded, routes_.choose(ports_.clock.now(), group, servers));
   return true;
@@ -177,7 +177,7 @@ void ForwardingClient::poll(NodeId to, const Peer& peer) {
     poll.open[number] = needs_every_reply(forwarded.submission) ? forwarded.replies
                                                                 : std::numeric_limits<std::uint32_t>::max();
   }
-  send_relay(ports_.peers, to, groups_.relay_level_of(to), {run_, std::move(poll)});
+  send_relay(ports_.peers, groups_.tuning(), to, groups_.relay_level_of(to), {run_, std::move(poll)});
 }
 
 Instant ForwardingClient::wake_at() const {

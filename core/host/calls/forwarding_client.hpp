@@ -65,7 +65,7 @@ class ForwardingClient {
   std::uint64_t last_number_ = 0;
   std::map<node::Ticket, Forwarded> requests_;
   std::map<NodeId, Peer> peers_;
-  Routes routes_;
+  Routes routes_{groups_.tuning().retry_server_after};
 };
 
 }  // namespace host

@@ -6,12 +6,6 @@
 #include "core/host/calls/reply_encoding.hpp"
 
 namespace host {
-namespace {
-
-// A server that is silent for this long no longer waits for any reply.
-constexpr base::Duration kForwarderTimeout = std::chrono::seconds(5);
-
-}  // namespace
 
 // If the peer has restarted, the requests of its previous run are cancelled.
 ForwardingServer::Peer& ForwardingServer::note_message(NodeId from, std::uint64_t run) {
@@ -54,7 +48,7 @@ void ForwardingServer::reply(NodeId to, std::uint64_t number, lock::Reply reply)
   const auto before = peer.open.at(number).replies++;
   if (!lock::is_interim(reply)) peer.open.erase(number);
   const auto level = groups_.relay_level_of(to);
-  send_relay(ports_.peers, to, level,
+  send_relay(ports_.peers, groups_.tuning(), to, level,
              {peer.run, wire::RelayedReply{number, encode_reply({number, std::move(reply)}, level), before}});
 }
 
@@ -78,20 +72,20 @@ base::Status ForwardingServer::receive(NodeId from, std::uint64_t run, const wir
   for (const auto& [number, replies] : poll.open) {
     if (!peer.open.contains(number)) lost.numbers.push_back(number);
   }
-  send_relay(ports_.peers, from, groups_.relay_level_of(from), {run, std::move(lost)});
+  send_relay(ports_.peers, groups_.tuning(), from, groups_.relay_level_of(from), {run, std::move(lost)});
   return base::Done{};
 }
 
 void ForwardingServer::run(Instant now) {
   for (auto& [server, peer] : peers_) {
-    if (now - peer.last_received >= kForwarderTimeout) cancel_all(peer);
+    if (now - peer.last_received >= groups_.tuning().forwarder_timeout) cancel_all(peer);
   }
 }
 
 Instant ForwardingServer::wake_at() const {
   Instant at = base::kNever;
   for (const auto& [server, peer] : peers_) {
-    if (!peer.open.empty()) at = std::min(at, peer.last_received + kForwarderTimeout);
+    if (!peer.open.empty()) at = std::min(at, peer.last_received + groups_.tuning().forwarder_timeout);
   }
   return at;
 }

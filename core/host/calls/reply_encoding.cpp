@@ -12,10 +12,11 @@ std::string encode_reply(const wire::ServerReply& reply, base::Level level) {
   return wire::encode(wire::ServerReply{reply.call, refusal(lock::Code::reply_too_large)}, level);
 }
 
-void send_relay(Peers& peers, NodeId to, base::Level level, const wire::RelayMessage& message) {
+void send_relay(Peers& peers, const Tuning& tuning, NodeId to, base::Level level,
+                const wire::RelayMessage& message) {
   const auto payload = wire::encode(message);
   if (payload.size() <= wire::message_bytes_max(level))
-    peers.send(to, wire::encode_frame(wire::FrameType::relay, payload, level));
+    peers.send(to, wire::encode_frame(wire::FrameType::relay, payload, level, tuning.fragment_bytes));
 }
 
 }  // namespace host

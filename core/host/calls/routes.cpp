@@ -7,8 +7,6 @@ namespace {
 
 // This is shorter than a client's timeout, so a retry that comes back here takes another route.
 constexpr base::Duration kUnresponsiveAfter = std::chrono::milliseconds(300);
-// A server that gets no requests has no chance to show that it has recovered.
-constexpr base::Duration kRetryServerAfter = std::chrono::seconds(5);
 
 }  // namespace
 
@@ -43,7 +41,7 @@ void Routes::on_disconnect(base::Instant now, base::NodeId server) {
 bool Routes::is_unresponsive(base::Instant now, base::NodeId server) {
   const auto at = waiting_since_.find(server);
   if (at == waiting_since_.end()) return false;
-  if (now - at->second < kRetryServerAfter) return now - at->second >= kUnresponsiveAfter;
+  if (now - at->second < retry_after_) return now - at->second >= kUnresponsiveAfter;
   waiting_since_.erase(at);
   return false;
 }

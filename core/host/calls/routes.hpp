@@ -12,6 +12,8 @@ namespace host {
 
 class Routes {
  public:
+  explicit Routes(base::Duration retry_after) : retry_after_(retry_after) {}
+
   // Returns the known leader, or else each of `servers` in turn. It avoids unresponsive servers while there
   // is a choice. `servers` must not be empty.
   base::NodeId choose(base::Instant now, base::GroupId group, const std::vector<base::NodeId>& servers);
@@ -33,6 +35,7 @@ class Routes {
     bool is_leader = false;
     bool is_skipped = false;
   };
+  base::Duration retry_after_;
   std::map<base::GroupId, Guess> guesses_;
   std::map<base::NodeId, base::Instant> waiting_since_;
 };

@@ -52,7 +52,8 @@ void PlacementDriver::track_leadership(Instant now) {
   const auto& first = groups_.first();
   if (!first.raft().is_leader()) return leader_state_.reset();
   if (!leader_state_ || leader_state_->term != first.raft().term())
-    leader_state_ = std::make_shared<LeaderState>(LeaderState{first.raft().term()});
+    leader_state_ =
+        std::make_shared<LeaderState>(LeaderState{first.raft().term(), Planner(groups_.tuning())});
   const auto members = first.raft().log().configuration_index();
   const bool has_other_members = std::exchange(leader_state_->members, members) != members;
   if (std::exchange(leader_state_->drains, first.drains()) != first.drains() || has_other_members)
@@ -71,7 +72,8 @@ void PlacementDriver::report(Instant now) {
   auto payload = wire::encode(report);
   // The rows of the groups always fit.
   if (payload.size() > wire::message_bytes_max(level)) payload = wire::encode(wire::Report{report.groups});
-  ports_.peers.send(*leader, wire::encode_frame(wire::FrameType::report, payload, level));
+  ports_.peers.send(
+      *leader, wire::encode_frame(wire::FrameType::report, payload, level, groups_.tuning().fragment_bytes));
 }
 
 base::Status PlacementDriver::report_frame(NodeId from, const wire::Frame& frame) {
@@ -151,7 +153,8 @@ void PlacementDriver::resolve_deadlocks(Instant now) {
   std::erase_if(leader_state_->waiting,
                 [&](const auto& entry) { return now - entry.second.reported >= kWaitsLifetime; });
   wire::Waits all;
-  for (const auto& [server, entry] : leader_state_->waiting) add_waits(all, entry.waits);
+  for (const auto& [server, entry] : leader_state_->waiting)
+    add_waits(all, entry.waits, groups_.tuning().reported_waits);
   const auto names = names_in_cycles(std::move(all));
   if (names.empty()) return;
   const auto& directory = groups_.map().directory;

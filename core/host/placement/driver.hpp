@@ -24,7 +24,7 @@ class PlacementDriver {
   // This exists while this server leads the first group, and for one term.
   struct LeaderState {
     raft::Term term;
-    Planner planner = {};
+    Planner planner;
     struct Waiting {
       Instant reported;
       wire::Waits waits;

@@ -29,7 +29,7 @@ void GroupTracker::on_report(Instant now, NodeId from, const wire::Report& repor
 }
 
 void GroupTracker::on_decided(Instant now, const Decision& decision) {
-  const auto until = now + kDecisionTimeout;
+  const auto until = now + decision_timeout_;
   const bool adds_group = base::holds_alternative<lock::AddGroup>(decision.action);
   (adds_group ? adding_until_ : states_[decision.group].busy_until) = until;
   if (const auto* move = base::get_if<lock::MoveNames>(&decision.action))

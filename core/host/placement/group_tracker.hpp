@@ -23,9 +23,6 @@ struct Decision {
   std::string why;
 };
 
-// A decision that takes longer is considered lost, and no longer blocks others.
-inline constexpr base::Duration kDecisionTimeout = std::chrono::seconds(30);
-
 class GroupTracker {
  public:
   struct State {
@@ -37,6 +34,8 @@ class GroupTracker {
     std::optional<Instant> busy_until;
     std::optional<Instant> last_placed;
   };
+
+  explicit GroupTracker(base::Duration decision_timeout) : decision_timeout_(decision_timeout) {}
 
   void on_report(Instant now, NodeId from, const wire::Report& report, const lock::PlacementPolicy& policy);
   void on_decided(Instant now, const Decision& decision);
@@ -50,6 +49,7 @@ class GroupTracker {
   bool is_adding_group(Instant now) const { return adding_until_ > now; }
 
  private:
+  base::Duration decision_timeout_;
   std::map<GroupId, State> states_;
   std::optional<Instant> adding_until_;
 };

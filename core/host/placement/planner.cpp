@@ -6,7 +6,7 @@ namespace host {
 
 // Necessary work comes first, and is done under a manual placement policy too.
 std::vector<Decision> Planner::decide(Instant now, const Cluster& cluster) {
-  Round round{now, cluster.map, cluster.members, groups_};
+  Round round{now, tuning_, cluster.map, cluster.members, groups_};
   for (const auto& [server, silent_for] : cluster.candidates) round.silence[server] = silent_for;
   replicas_.repair(round);
   ranges_.finish_key_move(round);

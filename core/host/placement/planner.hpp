@@ -19,6 +19,8 @@ class Planner {
     std::vector<node::Candidate> candidates;
   };
 
+  explicit Planner(const Tuning& tuning = {}) : tuning_(tuning), groups_(tuning.decision_timeout) {}
+
   void on_report(Instant now, NodeId from, const wire::Report& report, const lock::PlacementPolicy& policy) {
     groups_.on_report(now, from, report, policy);
   }
@@ -28,6 +30,7 @@ class Planner {
   void on_finished(Instant now, const Decision& decision) { groups_.on_finished(now, decision); }
 
  private:
+  Tuning tuning_;
   GroupTracker groups_;
   ReplicaPlanner replicas_;
   RangePlanner ranges_;

@@ -8,9 +8,6 @@
 namespace host {
 namespace {
 
-// This limits the names of two groups together: a merge takes one log entry per 512 names, and the limits of
-// the cluster apply to each group.
-constexpr std::uint64_t kNamesMergedMax = 100'000;
 // A move that takes no step for so long has lost the server that drove it.
 constexpr base::Duration kMoveStalledAfter = std::chrono::seconds(1);
 
@@ -58,7 +55,7 @@ void merge(Round& round, const std::vector<lock::Directory::Range>& ranges, bool
   for (std::size_t i = 1; i < ranges.size(); ++i) {
     const auto [to, from] = std::minmax(ranges[i - 1].group, ranges[i].group);
     if ((keeps_first_empty && !to) || !is_cold(to) || !is_cold(from)) continue;
-    if (round.groups[to].report.names + round.groups[from].report.names > kNamesMergedMax) continue;
+    if (round.groups[to].report.names + round.groups[from].report.names > round.tuning.merged_names) continue;
     decide_move(round, from, {{}, to},
                 "both have had fewer than " + std::to_string(policy.merge_below) +
                     " requests per second for " + base::format_duration(policy.merge_after));

@@ -8,11 +8,6 @@
 namespace host {
 namespace {
 
-// One election or returning server may be followed by more, as in a rolling restart.
-constexpr base::Duration kSteadyAfter = std::chrono::seconds(10);
-// Each placement sends a snapshot. Balancing is less urgent than replacing a missing replica.
-constexpr std::size_t kRepairsAtOnce = 64, kRebalancesAtOnce = 8;
-constexpr std::size_t kTransfersAtOnce = 16;
 constexpr lock::Millis kVoterChangeTimeout{10'000};
 
 std::string server_named(NodeId server) {
@@ -37,7 +32,7 @@ void ReplicaPlanner::repair(Round& round) {
     if (replicas.is_placed) continue;
     if (state.report.placed == replicas.version && !round.is_busy(group)) {
       round.decide(group, lock::ReplicasPlaced{group, replicas.version}, {});
-    } else if (state.last_placed && round.now - *state.last_placed < kDecisionTimeout) {
+    } else if (state.last_placed && round.now - *state.last_placed < round.tuning.decision_timeout) {
       ++moving_;
     }
   }
@@ -64,9 +59,9 @@ void ReplicaPlanner::track_servers(const Round& round) {
   }
 }
 
-bool ReplicaPlanner::is_steady(Instant now, NodeId server) const {
+bool ReplicaPlanner::is_steady(const Round& round, NodeId server) const {
   const auto since = responsive_since_.find(server);
-  return since != responsive_since_.end() && now - since->second >= kSteadyAfter;
+  return since != responsive_since_.end() && round.now - since->second >= round.tuning.steady_after;
 }
 
 // Returns the server with the fewest replicas that has none of this group, or nullopt if there is none.
@@ -94,7 +89,7 @@ void ReplicaPlanner::place(Round& round, GroupId group, std::vector<NodeId> serv
 }
 
 void ReplicaPlanner::repair(Round& round, GroupId group, const lock::Replicas& replicas) {
-  if (moving_ >= kRepairsAtOnce || round.is_busy(group)) return;
+  if (moving_ >= round.tuning.repairs_at_once || round.is_busy(group)) return;
   const auto& policy = round.map.placement_policy;
   const bool is_on_all = policy.replicas == 0;
   auto servers = replicas.servers();
@@ -136,12 +131,12 @@ void ReplicaPlanner::repair(Round& round, GroupId group, const lock::Replicas& r
 
 void ReplicaPlanner::balance_replicas(Round& round) {
   for (const auto& [group, replicas] : round.map.groups) {
-    if (moving_ >= kRebalancesAtOnce) return;
+    if (moving_ >= round.tuning.rebalances_at_once) return;
     if (!replicas.is_placed || !round.is_ready(group)) continue;
     auto servers = replicas.servers();
-    if (!std::ranges::all_of(servers, [&](NodeId server) { return is_steady(round.now, server); })) continue;
+    if (!std::ranges::all_of(servers, [&](NodeId server) { return is_steady(round, server); })) continue;
     const auto to = emptiest(round, replicas, {}, true);
-    if (!to || !is_steady(round.now, *to)) continue;
+    if (!to || !is_steady(round, *to)) continue;
     // The leader keeps its replica if another server has as many.
     NodeId& from =
         *std::ranges::max_element(servers, {}, [&, leader = round.groups[group].leader](NodeId server) {
@@ -163,7 +158,7 @@ void ReplicaPlanner::replace_voter(Round& round) {
   std::optional<NodeId> failed, successor;
   for (const auto& [server, silent_for] : round.silence) {
     if (members.is_voter(server) && silent_for >= round.map.placement_policy.replace_after) failed = server;
-    if (!successor && !members.is_voter(server) && is_steady(round.now, server)) successor = server;
+    if (!successor && !members.is_voter(server) && is_steady(round, server)) successor = server;
   }
   if (!failed || !successor) return;
   round.decide(GroupId(0), lock::ChangeMembers{{*successor}, {}, {}, kVoterChangeTimeout, {}, {*failed}},
@@ -186,12 +181,11 @@ void ReplicaPlanner::spread_leaders(Round& round, bool busy_ones) {
   for (const auto& [group, replicas] : round.map.groups) {
     GroupTracker::State& state = round.groups[group];
     if (!counts(state) || !replicas.is_placed || !round.is_ready(group)) continue;
-    if (round.now - state.leader_since < kSteadyAfter) continue;
+    if (round.now - state.leader_since < round.tuning.steady_after) continue;
     auto servers = replicas.servers();
     const auto highest = priority_of(*std::ranges::max_element(servers, {}, priority_of));
-    std::erase_if(servers, [&](NodeId server) {
-      return priority_of(server) < highest || !is_steady(round.now, server);
-    });
+    std::erase_if(servers,
+                  [&](NodeId server) { return priority_of(server) < highest || !is_steady(round, server); });
     const auto to = std::ranges::min_element(servers, {}, [&](NodeId server) { return led[server]; });
     if (to == servers.end() || led[state.leader] < led[*to] + 2) continue;
     round.decide(group, lock::TransferLeadership{*to, group},
@@ -203,7 +197,7 @@ void ReplicaPlanner::spread_leaders(Round& round, bool busy_ones) {
     // The group's next report corrects this if the transfer fails.
     state.leader = *to;
     state.leader_since = round.now;
-    if (++transfers == kTransfersAtOnce) return;
+    if (++transfers == round.tuning.transfers_at_once) return;
   }
 }
 

@@ -15,7 +15,7 @@ class ReplicaPlanner {
 
  private:
   void track_servers(const Round& round);
-  bool is_steady(Instant now, NodeId server) const;
+  bool is_steady(const Round& round, NodeId server) const;
   void repair(Round& round, GroupId group, const lock::Replicas& replicas);
   std::optional<NodeId> emptiest(const Round& round, const lock::Replicas& replicas,
                                  const std::vector<NodeId>& taken, bool must_respond) const;

@@ -6,12 +6,14 @@
 #include <vector>
 
 #include "core/host/placement/group_tracker.hpp"
+#include "core/host/ports/tuning.hpp"
 #include "core/raft/types.hpp"
 
 namespace host {
 
 struct Round {
   Instant now;
+  const Tuning& tuning;
   const lock::GroupMap& map;
   const raft::Configuration& members;
   GroupTracker& groups;

@@ -8,8 +8,6 @@ namespace {
 
 using lock::SessionId;
 
-constexpr std::size_t kWaitsMax = 10'000;
-
 // A party is a set of sessions that only end together, so all of them wait if one does.
 class Parties {
  public:
@@ -28,7 +26,7 @@ class Parties {
 
 }  // namespace
 
-wire::Waits waits_in(const lock::Machine& machine, Waiters& before) {
+wire::Waits waits_in(const lock::Machine& machine, Waiters& before, std::size_t waits_max) {
   Waiters now;
   wire::Waits found;
   const auto note_party = [&](SessionId id) {
@@ -41,10 +39,10 @@ wire::Waits waits_in(const lock::Machine& machine, Waiters& before) {
     const SessionId* ahead = nullptr;
     for (const auto& waiter : lock.queue) {
       now.emplace(waiter.session, waiter.sequence);
-      if (before.contains({waiter.session, waiter.sequence}) && found.waits.size() < kWaitsMax) {
+      if (before.contains({waiter.session, waiter.sequence}) && found.waits.size() < waits_max) {
         note_party(waiter.owner);
         for (const auto& holding : lock.holders) {
-          if (found.waits.size() >= kWaitsMax) break;
+          if (found.waits.size() >= waits_max) break;
           found.waits.push_back({waiter.owner, holding.owner, name});
           if (found.owners.emplace(holding.token, holding.owner).second) note_party(holding.owner);
         }
@@ -57,8 +55,8 @@ wire::Waits waits_in(const lock::Machine& machine, Waiters& before) {
   return found;
 }
 
-void add_waits(wire::Waits& all, const wire::Waits& more) {
-  if (all.waits.size() >= kWaitsMax) return;
+void add_waits(wire::Waits& all, const wire::Waits& more, std::size_t waits_max) {
+  if (all.waits.size() >= waits_max) return;
   all.waits.insert(all.waits.end(), more.waits.begin(), more.waits.end());
   all.parties.insert(more.parties.begin(), more.parties.end());
   all.owners.insert(more.owners.begin(), more.owners.end());

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/host/ports/tuning.hpp"
 #include "core/state/machine.hpp"
 #include "core/wire/peer/report.hpp"
 
@@ -16,9 +17,10 @@ using Waiters = std::set<std::pair<lock::SessionId, lock::Sequence>>;
 
 // Returns the waits of the waiters that are also in `before`, because most waits end soon. It replaces
 // `before` with the current waiters.
-wire::Waits waits_in(const lock::Machine& machine, Waiters& before);
+wire::Waits waits_in(const lock::Machine& machine, Waiters& before,
+                     std::size_t waits_max = Tuning{}.reported_waits);
 // Adds nothing once `all` has reached a limit.
-void add_waits(wire::Waits& all, const wire::Waits& more);
+void add_waits(wire::Waits& all, const wire::Waits& more, std::size_t waits_max = Tuning{}.reported_waits);
 
 // Returns the names that may be part of a cycle. Once they are in one group, that group decides.
 std::vector<std::string> names_in_cycles(wire::Waits all);

@@ -8,7 +8,6 @@
 namespace host {
 namespace {
 
-constexpr std::size_t kSampledMax = 384;
 // An even stride would keep sampling the same ones of clients that alternate.
 constexpr std::size_t kStrideFactor = 3;
 constexpr std::chrono::milliseconds kIntervalMin{500};
@@ -26,10 +25,10 @@ void Load::count(const lock::Request& request) {
   // All keys stay together.
   if (lock::is_scoped(name)) name = lock::kKeyScope;
   if (lock::check_name(name) || name == lock::kKeyScope) sample_.push_back(std::move(name));
-  if (sample_.size() < kSampledMax) return;
-  for (std::size_t i = 1; i < kSampledMax / kStrideFactor; ++i)
+  if (sample_.size() < samples_max_) return;
+  for (std::size_t i = 1; i < samples_max_ / kStrideFactor; ++i)
     sample_[i] = std::move(sample_[i * kStrideFactor]);
-  sample_.resize(kSampledMax / kStrideFactor);
+  sample_.resize(samples_max_ / kStrideFactor);
   stride_ *= kStrideFactor;
 }
 

@@ -7,6 +7,7 @@
 
 #include "core/api/command.hpp"
 #include "core/base/time.hpp"
+#include "core/host/ports/tuning.hpp"
 
 namespace host {
 
@@ -17,7 +18,8 @@ class Load {
     std::string split_point;  // See wire::GroupReport.
   };
 
-  explicit Load(base::Instant now) : since_(now) {}
+  explicit Load(base::Instant now, std::size_t samples_max = Tuning{}.load_samples)
+      : samples_max_(samples_max), since_(now) {}
 
   void count(const lock::Request& request);
   // Covers the time since the previous measurement, or repeats that one if it is too recent.
@@ -26,6 +28,7 @@ class Load {
  private:
   std::string find_split_point();
 
+  std::size_t samples_max_;
   base::Instant since_;
   std::uint64_t requests_ = 0;
   // It holds the name of every stride_-th request after since_.

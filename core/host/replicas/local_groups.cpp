@@ -8,8 +8,9 @@
 
 namespace host {
 
-LocalGroups::LocalGroups(node::Config config, node::Recovered first, Ports ports, Listener& listener)
-    : ports_(ports), config_(config), listener_(listener), liveness_(config_.raft.tuning) {
+LocalGroups::LocalGroups(node::Config config, const Tuning& tuning, node::Recovered first, Ports ports,
+                         Listener& listener)
+    : ports_(ports), config_(config), tuning_(tuning), listener_(listener), liveness_(config_.raft.tuning) {
   first.raft.replica = self();
   add(GroupId(0), std::move(first));
 }
@@ -21,7 +22,7 @@ void LocalGroups::add(GroupId group, node::Recovered recovered) {
   // Each replica draws its own election timeouts.
   config.raft.seed += group.value << 32;
   CHECK(lock::server_of(group, config.raft.self) == self());
-  replicas_[group] = std::make_unique<Replica>(config, std::move(recovered), ports_.clock.now());
+  replicas_[group] = std::make_unique<Replica>(config, tuning_, std::move(recovered), ports_.clock.now());
   mark_ready(group);
   if (disk_free_bytes_) enqueue(group, node::DiskSpace{*disk_free_bytes_});
 }

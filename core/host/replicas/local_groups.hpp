@@ -31,7 +31,8 @@ class LocalGroups {
   using Replicas = ReplicaMap;
 
   // `first` is the first group's state on disk.
-  LocalGroups(node::Config config, node::Recovered first, Ports ports, Listener& listener);
+  LocalGroups(node::Config config, const Tuning& tuning, node::Recovered first, Ports ports,
+              Listener& listener);
 
   void add(GroupId group, node::Recovered recovered);
   // Adds the replica once `write`, which stores its initial state, is durable.
@@ -58,6 +59,7 @@ class LocalGroups {
 
   NodeId self() const { return config_.raft.self; }
   const node::Config& config() const { return config_; }
+  const Tuning& tuning() const { return tuning_; }
   // The first group steps on the host's loop, so its node may always be read.
   const node::Node& first() const { return replicas_.begin()->second->node(); }
   const lock::GroupMap& map() const { return first().machine().map(); }
@@ -101,6 +103,7 @@ class LocalGroups {
 
   Ports ports_;
   node::Config config_;
+  Tuning tuning_;
   Listener& listener_;
   Replicas replicas_;
   std::map<GroupId, node::Recovered> bootstrapping_;

@@ -13,19 +13,19 @@ namespace {
 
 // A scan visits every lock, so the interval grows with their number.
 constexpr base::Duration kWaitScanInterval = std::chrono::milliseconds(500);
-constexpr std::size_t kLocksPerScanInterval = 5'000;
 // A command takes about this much of a log entry.
 constexpr std::size_t kCommandBytes = 64;
 
 }  // namespace
 
-Replica::Replica(const node::Config& config, node::Recovered recovered, Instant now)
+Replica::Replica(const node::Config& config, const Tuning& tuning, node::Recovered recovered, Instant now)
     : group_(config.group),
       id_(config.raft.self),
       newest_level_(config.newest_level),
+      tuning_(tuning),
       node_(config, std::move(recovered), now),
       now_(now),
-      load_(now) {
+      load_(now, tuning.load_samples) {
   update_status();
 }
 
@@ -78,7 +78,7 @@ void Replica::step() {
     const NodeId server = lock::server_of(group_, to);
     if (payload.size() <= wire::message_bytes_max(level)) {
       const auto type = group_ ? wire::FrameType::group : wire::FrameType::peer;
-      step_.frames.push_back({server, wire::encode_frame(type, payload, level)});
+      step_.frames.push_back({server, wire::encode_frame(type, payload, level, tuning_.fragment_bytes)});
     } else if (too_large_for_.insert(server).second) {
       step_.effects.notes.push_back(
           node::MessageTooLarge{server, payload.size(), wire::message_bytes_max(level)});
@@ -116,15 +116,16 @@ void Replica::update_status() {
     waiters_.clear();
     waits_ = {};
   } else if (now_ >= next_wait_scan_) {
-    waits_ = waits_in(machine, waiters_);
-    next_wait_scan_ = now_ + kWaitScanInterval * (1 + machine.locks().size() / kLocksPerScanInterval);
+    waits_ = waits_in(machine, waiters_, tuning_.reported_waits);
+    next_wait_scan_ =
+        now_ + kWaitScanInterval * (1 + machine.locks().size() / tuning_.locks_per_scan_interval);
   }
 }
 
 void Replica::add_to(wire::Report& report, Instant now) {
   const auto& [rate, split_point] = load_.measure(now);
   report.groups.push_back({group_, status_.placed, rate, names_, split_point});
-  add_waits(report.waits, waits_);
+  add_waits(report.waits, waits_, tuning_.reported_waits);
 }
 
 }  // namespace host

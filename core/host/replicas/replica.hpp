@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "core/host/ports/tuning.hpp"
 #include "core/host/replicas/deadlocks.hpp"
 #include "core/host/replicas/load.hpp"
 #include "core/node/node.hpp"
@@ -42,7 +43,7 @@ class Replica {
     std::vector<Frame> frames;
   };
 
-  Replica(const node::Config& config, node::Recovered recovered, Instant now);
+  Replica(const node::Config& config, const Tuning& tuning, node::Recovered recovered, Instant now);
   Replica(const Replica&) = delete;
   Replica& operator=(const Replica&) = delete;
 
@@ -79,6 +80,7 @@ class Replica {
   GroupId group_;
   NodeId id_;
   base::Level newest_level_;
+  Tuning tuning_;
   node::Node node_;
   std::vector<node::Input> inputs_;
   Instant wake_at_;

@@ -5,10 +5,6 @@
 namespace host {
 namespace {
 
-// These equal the limits of one group in lock::Limits.
-constexpr std::size_t kListedMax = 1'000;
-constexpr std::size_t kListedBytesMax = 1u << 20;
-
 std::size_t size_of(const lock::NameView& view) {
   return view.name.size() + (view.record ? view.record->value.size() : 0);
 }
@@ -19,11 +15,12 @@ std::size_t size_of(const lock::AuditEntry& entry) {
 
 // Keeps the elements before the first that is past the end or over a limit. Returns true if it drops any.
 template <class Element, class IsPastEnd>
-bool truncate(std::vector<Element>& elements, const IsPastEnd& is_past_end) {
+bool truncate(std::vector<Element>& elements, const Tuning& tuning, const IsPastEnd& is_past_end) {
   std::size_t count = 0, bytes = 0;
   for (const auto& element : elements) {
     bytes += size_of(element);
-    if (is_past_end(element) || count >= kListedMax || (count > 0 && bytes > kListedBytesMax)) break;
+    if (is_past_end(element) || count >= tuning.merged_rows || (count > 0 && bytes > tuning.merged_bytes))
+      break;
     ++count;
   }
   const bool is_truncated = count < elements.size();
@@ -32,7 +29,7 @@ bool truncate(std::vector<Element>& elements, const IsPastEnd& is_past_end) {
 }
 
 template <class Names>
-Names merge_names(const GroupReplies& replies) {
+Names merge_names(const GroupReplies& replies, const Tuning& tuning) {
   Names all;
   std::optional<std::string> end;
   for (const auto& [group, reply] : replies) {
@@ -44,21 +41,21 @@ Names merge_names(const GroupReplies& replies) {
   // A moving name may be listed by the group that it left and by the group that it reached.
   const auto is_same = [](const auto& one, const auto& other) { return one.name == other.name; };
   all.names.erase(std::unique(all.names.begin(), all.names.end(), is_same), all.names.end());
-  all.more = truncate(all.names, [&](const auto& view) { return end && view.name > *end; }) || end;
+  all.more = truncate(all.names, tuning, [&](const auto& view) { return end && view.name > *end; }) || end;
   return all;
 }
 
 }  // namespace
 
-lock::Listing merge_listings(const GroupReplies& replies) {
-  return merge_names<lock::Listing>(replies);
+lock::Listing merge_listings(const GroupReplies& replies, const Tuning& tuning) {
+  return merge_names<lock::Listing>(replies, tuning);
 }
 
-lock::Reset merge_resets(const GroupReplies& replies) {
-  return merge_names<lock::Reset>(replies);
+lock::Reset merge_resets(const GroupReplies& replies, const Tuning& tuning) {
+  return merge_names<lock::Reset>(replies, tuning);
 }
 
-lock::AuditTrail merge_audit_trails(const GroupReplies& replies, bool oldest_first) {
+lock::AuditTrail merge_audit_trails(const GroupReplies& replies, bool oldest_first, const Tuning& tuning) {
   lock::AuditTrail all;
   const auto precedes = [&](std::uint64_t a, std::uint64_t b) { return oldest_first ? a < b : a > b; };
   std::optional<std::uint64_t> end;
@@ -69,7 +66,8 @@ lock::AuditTrail merge_audit_trails(const GroupReplies& replies, bool oldest_fir
   }
   std::ranges::sort(all.entries, precedes, &lock::AuditEntry::number);
   all.more =
-      truncate(all.entries, [&](const auto& entry) { return end && precedes(*end, entry.number); }) || end;
+      truncate(all.entries, tuning, [&](const auto& entry) { return end && precedes(*end, entry.number); }) ||
+      end;
   if (!oldest_first || all.entries.empty()) return all;
   for (const auto& [group, reply] : replies) {
     for (const auto& entry : base::get<lock::AuditTrail>(reply).entries) {

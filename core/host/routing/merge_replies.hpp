@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "core/api/reply.hpp"
+#include "core/host/ports/tuning.hpp"
 
 namespace host {
 
@@ -12,10 +13,11 @@ using GroupReplies = std::vector<std::pair<base::GroupId, lock::Reply>>;
 
 // These end at the last element up to which every group's reply is complete, and are no larger than the
 // reply of one group may be.
-lock::Listing merge_listings(const GroupReplies& replies);
-lock::Reset merge_resets(const GroupReplies& replies);
+lock::Listing merge_listings(const GroupReplies& replies, const Tuning& tuning = {});
+lock::Reset merge_resets(const GroupReplies& replies, const Tuning& tuning = {});
 // If `oldest_first`, the result also has the number of each group's last entry in it.
-lock::AuditTrail merge_audit_trails(const GroupReplies& replies, bool oldest_first);
+lock::AuditTrail merge_audit_trails(const GroupReplies& replies, bool oldest_first,
+                                    const Tuning& tuning = {});
 
 lock::Groups merge_group_views(const GroupReplies& replies);
 // Returns the first group's policy. A quota applies to each group separately, so its usage is the highest.

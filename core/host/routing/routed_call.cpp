@@ -6,12 +6,6 @@
 #include "core/host/routing/range_move.hpp"
 
 namespace host {
-namespace {
-
-// A name may be in transit between two groups. After this many retries the client backs off and retries.
-constexpr std::uint32_t kRetriesMax = 12;
-
-}  // namespace
 
 RoutedCall::RoutedCall(const LocalGroups& groups, Dispatcher& dispatcher, CallTable& calls, Call& call)
     : groups_(groups), dispatcher_(dispatcher), calls_(calls), call_(call) {
@@ -33,7 +27,7 @@ void RoutedCall::move(lock::MoveNames move, const std::set<GroupId>& from, Then 
 }
 
 bool RoutedCall::retry() {
-  if (++retries_ <= kRetriesMax) return true;
+  if (++retries_ <= groups_.tuning().routing_retries) return true;
   // The outcome is unknown: the request may be queued for a lock that is in transit.
   reply(lock::LeadershipLost{});
   return false;

@@ -3,11 +3,6 @@
 namespace host {
 namespace {
 
-// Later retries go to all groups, because the directory may lag.
-constexpr std::uint32_t kRetriesByDirectoryMax = 2;
-// A starting watch has capacity for one Changes from each group, and some more.
-constexpr std::size_t kBufferedChangesMax = 2'048;
-
 // An operator needs to see a group most when it does not reply.
 lock::Groups view_from_map(const lock::GroupMap& map, GroupId group) {
   lock::GroupView view{.id = group, .leader = {}, .names = {}, .servers = map.groups.at(group).servers()};
@@ -78,7 +73,7 @@ void ScatterGather::restart_with_reset() {
 // If `names` is empty, the query goes to all groups, including those that own no names.
 void ScatterGather::scatter(const std::vector<lock::KeyRange>& names) {
   const auto& map = call_.groups().map();
-  if (names.empty() || call_.retries() > kRetriesByDirectoryMax) {
+  if (names.empty() || call_.retries() > call_.groups().tuning().directory_retries) {
     attempt_.awaited.emplace(0);
     for (const auto& [group, replicas] : map.groups) attempt_.awaited.insert(group);
   }
@@ -127,7 +122,8 @@ void ScatterGather::on_changes(GroupId group, lock::Changes changes) {
   // without a pause while one group is down.
   attempt_.buffered.emplace_back(group, std::move(changes));
   if (attempt_.awaited.empty()) return flush_changes();
-  if (attempt_.buffered.size() > kBufferedChangesMax) call_.reply(lock::LeadershipLost{});
+  if (attempt_.buffered.size() > call_.groups().tuning().buffered_changes)
+    call_.reply(lock::LeadershipLost{});
 }
 
 void ScatterGather::flush_changes() {
@@ -142,9 +138,10 @@ void ScatterGather::flush_changes() {
 // No name may be missing from the reply because it was in transit.
 void ScatterGather::finish() {
   auto& replies = attempt_.replies;
+  const Tuning& tuning = call_.groups().tuning();
   if (const auto* list = base::get_if<lock::List>(&query())) {
     const auto missing = lock::gaps(lock::beginning_with(list->prefix), covered_by<lock::Listing>(replies));
-    if (missing.empty()) return call_.reply(merge_listings(replies));
+    if (missing.empty()) return call_.reply(merge_listings(replies, tuning));
     if (call_.retry()) scatter(missing);
     return;
   }
@@ -152,10 +149,10 @@ void ScatterGather::finish() {
   if (base::holds_alternative<lock::GetGroups>(query())) return call_.reply(merge_group_views(replies));
   if (base::holds_alternative<lock::GetPolicy>(query())) return call_.reply(merge_policies(replies));
   if (const auto* audit = base::get_if<lock::GetAudit>(&query()))
-    return call_.reply(merge_audit_trails(replies, audit->after.has_value()));
+    return call_.reply(merge_audit_trails(replies, audit->after.has_value(), tuning));
   const auto watched = lock::watched_names(base::get<lock::Watch>(query()).name);
   if (!lock::is_partition(watched, covered_by<lock::Reset>(replies))) return restart();
-  auto reset = merge_resets(std::exchange(replies, {}));
+  auto reset = merge_resets(std::exchange(replies, {}), tuning);
   reset.through = lock::position_of(attempt_.positions);
   if (attempt_.positions.size() > 1) reset.positions = attempt_.positions;
   call_.reset_retries();

@@ -10,7 +10,6 @@
 namespace node {
 namespace {
 
-constexpr std::size_t kPendingMax = 256;
 constexpr std::size_t kAddressBytesMax = 256;
 
 template <class... Requests>
@@ -86,8 +85,8 @@ void AdminQueue::serve(const MetricSource& metrics) {
   // A request stays in the queue while it is handled, because candidates() reads all of them.
   for (std::size_t waiting = 0; waiting < queue_.size();) {
     auto& pending = queue_[waiting];
-    auto reply =
-        waiting < kPendingMax ? advance(pending, metrics) : refusal(lock::Code::too_many_admin_requests);
+    auto reply = waiting < context_.tuning().admin_requests ? advance(pending, metrics)
+                                                            : refusal(lock::Code::too_many_admin_requests);
     if (reply) context_.respond(pending.ticket, std::move(*reply));
     if (reply || pending.is_proposed) {
       queue_.erase(queue_.begin() + static_cast<std::ptrdiff_t>(waiting));

@@ -6,10 +6,6 @@
 namespace node {
 namespace {
 
-// Each backup keeps a second copy of whatever changes while it is read.
-constexpr std::size_t kBackupsMax = 4;
-// A client requests the next chunk at once, so this is enough on any network.
-constexpr base::Duration kBackupTimeout = std::chrono::minutes(1);
 // The lockctl of 0.2.0 reads what it stores, and a backup needs nothing that level 3 adds to the state.
 constexpr base::Level kBackupLevelMax = base::kLevelSecond;
 
@@ -23,8 +19,8 @@ lock::Reply Backups::read(const lock::GetBackup& query) {
   if (query.index == 0 && (applied < log.snapshot().at.index || !applied)) return context_.redirection();
   if (!backups_.contains(index)) {
     if (query.index != 0) return refusal(lock::Code::no_such_backup, index);
-    if (backups_.size() >= kBackupsMax && !evict_one())
-      return refusal(lock::Code::too_many_backups, kBackupsMax);
+    if (backups_.size() >= context_.tuning().backups && !evict_one())
+      return refusal(lock::Code::too_many_backups, context_.tuning().backups);
     backups_.emplace(index, Frozen{log.meta_at(applied), lock::Image(machine, kBackupLevelMax), {}});
   }
   auto& backup = backups_.at(index);
@@ -56,7 +52,7 @@ bool Backups::evict_one() {
 
 void Backups::expire() {
   std::erase_if(backups_, [&](const auto& each) {
-    if (context_.now() - each.second.last_read < kBackupTimeout) return false;
+    if (context_.now() - each.second.last_read < context_.tuning().backup_timeout) return false;
     context_.discard(each.second.state.machine());
     return true;
   });

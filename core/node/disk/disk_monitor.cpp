@@ -6,12 +6,6 @@
 #include "core/wire/codec.hpp"
 
 namespace node {
-namespace {
-
-// The files of a server that is gone no longer grow, so its full disk must not stop the cluster.
-constexpr std::chrono::seconds kSilentMax{10};
-
-}  // namespace
 
 void DiskMonitor::check_space(std::uint64_t bytes_needed) {
   auto& raft = context_.raft();
@@ -38,7 +32,8 @@ std::vector<NodeId> DiskMonitor::full_members() const {
   const auto has_full_disk = [&](NodeId id) {
     if (id == raft.self()) return is_full_;
     const auto peer = peers.find(id);
-    if (peer == peers.end() || context_.now() - peer->second.heard >= kSilentMax) return false;
+    if (peer == peers.end() || context_.now() - peer->second.heard >= context_.tuning().full_disk_silence)
+      return false;
     // A peer keeps its state until it has replied to this leader.
     return peer->second.has_answered() ? peer->second.disk_is_full : std::ranges::count(noted_full_, id) != 0;
   };

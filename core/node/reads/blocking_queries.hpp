@@ -49,7 +49,7 @@ class BlockingQueries {
   Context& context_;
   std::map<Ticket, Blocked> queries_;
   std::map<std::string, std::set<Ticket>> waits_;  // The key is the awaited name.
-  Watches watches_;
+  Watches watches_{context_.tuning().events, context_.tuning().watch_message_bytes};
 };
 
 }  // namespace node

@@ -8,14 +8,9 @@
 
 #include "core/api/event.hpp"
 #include "core/api/reply.hpp"
+#include "core/node/step/tuning.hpp"
 
 namespace node {
-
-struct PastBounds {
-  std::size_t changes = 10'000;
-  std::size_t bytes = 4u << 20;
-  std::size_t moves = 1'000;
-};
 
 class Past {
  public:

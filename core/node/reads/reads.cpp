@@ -9,8 +9,6 @@
 namespace node {
 namespace {
 
-// At the permitted drift, a reading of the leader's log clock errs by 10 ms after this time.
-constexpr base::Duration kClockReadingAgeMax = std::chrono::seconds(10);
 // This interval applies until a leader has reported its clock.
 constexpr base::Duration kClockRetryInterval = std::chrono::seconds(1);
 
@@ -45,7 +43,7 @@ void Reads::read_log_clock() {
   auto& raft = context_.raft();
   const auto now = context_.now();
   if (raft.is_leader() || !raft.leader()) return;
-  const auto age_max = raft.log_time_at_most(now) ? kClockReadingAgeMax : kClockRetryInterval;
+  const auto age_max = raft.log_time_at_most(now) ? context_.tuning().clock_reading_age : kClockRetryInterval;
   if (last_read_ && last_read_->first == raft.term() && now - last_read_->second < age_max) return;
   ++context_.counters().clock_readings;
   last_read_ = {raft.term(), now};

@@ -26,7 +26,7 @@ class Watches {
   };
 
   // `message_bytes`: of one Changes, about.
-  explicit Watches(PastBounds bounds = {}, std::size_t message_bytes = 512u << 10)
+  explicit Watches(PastBounds bounds = {}, std::size_t message_bytes = Tuning{}.watch_message_bytes)
       : past_(bounds), message_bytes_(message_bytes) {}
 
   // A name, or the beginning of names with the slash at its end, or nothing for all. The same of keys, behind

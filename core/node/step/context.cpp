@@ -3,11 +3,6 @@
 #include <algorithm>
 
 namespace node {
-namespace {
-
-constexpr std::size_t kElementsFreedPerStep = 4096;
-
-}  // namespace
 
 Context::Context(Config config, raft::Recovered log, lock::Machine machine, Instant now)
     : config_(config),
@@ -64,7 +59,7 @@ void Context::halt() {
 }
 
 void Context::free_discarded() {
-  if (!discarded_.empty() && discarded_.back().shed(kElementsFreedPerStep)) discarded_.pop_back();
+  if (!discarded_.empty() && discarded_.back().shed(tuning().elements_freed_per_step)) discarded_.pop_back();
 }
 
 }  // namespace node

@@ -41,6 +41,7 @@ class Context {
   Context(Config config, raft::Recovered log, lock::Machine machine, Instant now);
 
   const Config& config() const { return config_; }
+  const Tuning& tuning() const { return config_.tuning; }
   raft::Raft& raft() { return raft_; }
   const raft::Raft& raft() const { return raft_; }
   const lock::Machine& machine() const { return machine_; }

@@ -14,6 +14,7 @@
 #include "core/api/reply.hpp"
 #include "core/base/variant.hpp"
 #include "core/node/step/ticket.hpp"
+#include "core/node/step/tuning.hpp"
 #include "core/raft/raft.hpp"
 
 namespace node {
@@ -49,6 +50,7 @@ struct Config {
   base::GroupId group;
   lock::Limits limits;
   SnapshotPolicy snapshots;
+  Tuning tuning = {};
 };
 
 // What a peer reports about its program.
@@ -165,7 +167,7 @@ struct SnapshotRefused {
 struct DisksFull {
   std::vector<NodeId> members;
 };
-// One write has taken longer than Tuning::write_max. A leader transfers leadership if a peer replies.
+// One write has taken longer than raft::Tuning::write_max. A leader transfers leadership if a peer replies.
 struct DiskStalled {
   base::Duration since;
   bool leads = false;

@@ -3,13 +3,9 @@
 #include <algorithm>
 
 #include "core/wire/codec.hpp"
-#include "core/wire/frame.hpp"
 
 namespace node {
 namespace {
-
-// The remainder is for the headers of the entry and of the messages that carry it.
-constexpr std::size_t kMoveBytesMax = wire::kPayloadBytesMax - 4'096;
 
 const lock::Transaction* transaction_in(const lock::Command& command) {
   const auto* request = base::get_if<lock::Sequenced>(&command);
@@ -18,11 +14,12 @@ const lock::Transaction* transaction_in(const lock::Command& command) {
 
 }  // namespace
 
-std::optional<lock::Refused> refuse_oversized(const lock::Machine& applied, const lock::MoveNames& move) {
+std::optional<lock::Refused> refuse_oversized(const lock::Machine& applied, const lock::MoveNames& move,
+                                              std::size_t bytes_max) {
   const auto message = applied.preview(move);
   const std::size_t bytes = message ? wire::encoded_size(message) : 0;
-  if (bytes <= kMoveBytesMax) return std::nullopt;
-  return refusal(lock::Code::move_too_large, bytes >> 10, kMoveBytesMax >> 10);
+  if (bytes <= bytes_max) return std::nullopt;
+  return refusal(lock::Code::move_too_large, bytes >> 10, bytes_max >> 10);
 }
 
 std::optional<lock::MessagesReceived> reply_to_repeat(const lock::Machine& applied,

@@ -10,13 +10,9 @@
 namespace node {
 namespace {
 
-// A larger batch is split over several entries, so that each fits an AppendEntries.
-constexpr std::size_t kEntryBytesMax = 512 * 1024;
-static_assert(kEntryBytesMax < wire::kClientPayloadBytesMax);
-constexpr std::size_t kGroupMessageBytesMax = wire::kMessageBytesMax - kEntryBytesMax;
-// While anything can expire, the log clock is written at least this often. An election then delays an expiry
-// by at most the outage plus this interval.
-constexpr std::chrono::milliseconds kTickInterval{60'000};
+static_assert(Tuning{}.entry_bytes < wire::kClientPayloadBytesMax);
+static_assert(Tuning{}.move_message_bytes < wire::kPayloadBytesMax);
+constexpr std::size_t kGroupMessageBytesMax = wire::kMessageBytesMax - Tuning{}.entry_bytes;
 
 template <class T>
 bool is_a(const lock::Command& command) {
@@ -89,7 +85,7 @@ bool Proposals::must_wait() const {
   // Messages of other groups may be copies of a large entry.
   for (auto at = applied.next(); at <= log.last_index(); at = at.next()) {
     const auto* command = base::get_if<raft::Command>(&log.at(at).payload);
-    if (command != nullptr && command->bytes.size() > kEntryBytesMax) return true;
+    if (command != nullptr && command->bytes.size() > context_.tuning().entry_bytes) return true;
   }
   return false;
 }
@@ -137,7 +133,7 @@ bool Proposals::admit(Ticket ticket, const lock::Command& command, bool is_shard
   if (const auto* request = base::get_if<lock::Sequenced>(&command); request != nullptr && !reply)
     reply = pacer_.admit(context_.now(), machine, *request);
   if (const auto* move = base::get_if<lock::MoveNames>(&command); move != nullptr && !reply)
-    reply = refuse_oversized(machine, *move);
+    reply = refuse_oversized(machine, *move, context_.tuning().move_message_bytes);
   if (const auto* messages = base::get_if<lock::ReceiveMessages>(&command))
     reply = reply_to_repeat(machine, *messages);
   if (!reply) return true;
@@ -147,14 +143,15 @@ bool Proposals::admit(Ticket ticket, const lock::Command& command, bool is_shard
 
 void Proposals::append(std::vector<lock::Command> commands, std::vector<Ticket> tickets) {
   std::string encoded = wire::encode(commands, context_.raft().configuration().level);
-  if (encoded.size() > kEntryBytesMax && commands.size() > 1) {
+  const Tuning& tuning = context_.tuning();
+  if (encoded.size() > std::min(tuning.batch_bytes, tuning.entry_bytes) && commands.size() > 1) {
     auto later_commands = split_off(commands);
     auto later_tickets = split_off(tickets);
     append(std::move(commands), std::move(tickets));
     return append(std::move(later_commands), std::move(later_tickets));
   }
   const std::size_t bytes_max =
-      is_a<lock::ReceiveMessages>(commands[0]) ? kGroupMessageBytesMax : kEntryBytesMax;
+      is_a<lock::ReceiveMessages>(commands[0]) ? kGroupMessageBytesMax : tuning.entry_bytes;
   // Every server refuses such a command, so its retries get the same reply and it is never applied.
   if (encoded.size() > bytes_max)
     return context_.respond(tickets[0], refusal(lock::Code::request_too_large, bytes_max));
@@ -169,7 +166,7 @@ std::optional<base::LogTime> Proposals::next_tick() const {
   const auto expiry = context_.machine().next_deadline();
   if (!expiry) return std::nullopt;
   const auto stamped = context_.raft().log().last_stamp();
-  const auto interval = stamped + kTickInterval;
+  const auto interval = stamped + context_.tuning().tick_interval;
   // An expiry up to `stamped` needs no tick, because an entry that triggers it is already in the log.
   return *expiry > stamped && *expiry < interval ? *expiry : interval;
 }

@@ -10,11 +10,6 @@
 namespace node {
 namespace {
 
-constexpr std::size_t kRequestMessagesMax = 64;
-// A larger message is sent alone.
-constexpr std::size_t kRequestBytesMax = 512u << 10;
-// After this time the request was lost, or the receiving group has no leader.
-constexpr base::Duration kDeliveryTimeout = std::chrono::seconds(2);
 constexpr base::Duration kDeliveryRetryDelay = std::chrono::milliseconds(50);
 
 bool exports_names(const lock::GroupMessage& message) {
@@ -77,18 +72,20 @@ void ShardOutbox::send() {
     std::size_t bytes = 0;
     for (auto at = destination.delivered - acknowledged; at < outbox.waiting.size(); ++at) {
       bytes += wire::encoded_size(outbox.waiting[at]);
-      if (bytes > kRequestBytesMax && !request.messages.empty()) break;
+      if (bytes > context_.tuning().delivery_bytes && !request.messages.empty()) break;
       request.messages.push_back(outbox.waiting[at]);
       // An export may carry many names, so it ends the request.
-      if (request.messages.size() == kRequestMessagesMax || exports_names(*outbox.waiting[at])) break;
+      if (request.messages.size() == context_.tuning().delivery_messages ||
+          exports_names(*outbox.waiting[at]))
+        break;
     }
     // Sending a large message can cost this server its leadership, so it is never sent a second time
     // unless the receiver says that it lacks it.
     const bool is_current = std::exchange(destination.is_current, false);
     if (!is_current && request.messages.size() == 1 &&
-        wire::encoded_size(request.messages[0]) > kRequestBytesMax)
+        wire::encoded_size(request.messages[0]) > context_.tuning().delivery_bytes)
       request = probe(placement.self);
-    destination.retry_at = context_.now() + kDeliveryTimeout;
+    destination.retry_at = context_.now() + context_.tuning().delivery_timeout;
     context_.effects().deliveries.push_back({to, std::move(request)});
   }
 }

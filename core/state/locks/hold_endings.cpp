@@ -43,7 +43,7 @@ void leave_notice(Context& ctx, const HoldEntry& entry, Token token, const std::
   Session* session = entry.detached || notice.empty() ? nullptr : ctx.sessions.edit_if_present(entry.session);
   if (session == nullptr) return;
   session->taken.push_back({token, entry.acquire, notice});
-  if (session->taken.size() > kTakenMax) session->taken.erase(session->taken.begin());
+  if (session->taken.size() > ctx.head.limits.tuning.lost_holds) session->taken.erase(session->taken.begin());
 }
 
 // Returns null if no entry requested the name.

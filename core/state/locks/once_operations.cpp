@@ -81,7 +81,7 @@ Outcome finish_late(Context& ctx, const Caller& caller, const FinishOnce& reques
   if (ctx.records.find(request.name) && ctx.policy().allows(ctx.account.view(), Right::lock, request.name)) {
     ctx.records.update(request.name, [&](RecordState& record) {
       record.late.push_back({request.token, request.code, caller.session.who, ctx.head.stamp});
-      if (record.late.size() > kLateMax) record.late.erase(record.late.begin());
+      if (record.late.size() > ctx.head.limits.tuning.late_results) record.late.erase(record.late.begin());
     });
   }
   confirm_release(ctx, request.token, caller.id, std::nullopt);

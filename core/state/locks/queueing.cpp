@@ -14,9 +14,6 @@
 namespace lock {
 namespace {
 
-// A request for a pool waits in many queues, so their entries are limited as well as the requests.
-constexpr std::uint64_t kQueueEntriesPerWaiter = 16;
-
 bool are_for_the_same_names(const Waiting& a, const Waiting& b) {
   return a.any == b.any && std::ranges::equal(a.locks, b.locks, {}, &Wanted::name, &Wanted::name);
 }
@@ -50,7 +47,7 @@ std::optional<Refused> refuse_second_wait(const SessionTable& sessions, const Ca
 std::optional<Refused> refuse_full_queues(const Context& ctx, const Waiting& request) {
   const Limits& limits = ctx.head.limits;
   const bool is_too_wide = request.any > 0 && ctx.locks.queue_entries() + request.locks.size() >
-                                                  kQueueEntriesPerWaiter * limits.waiters;
+                                                  limits.tuning.queue_entries_per_waiter * limits.waiters;
   if (ctx.locks.waiters() >= limits.waiters || is_too_wide)
     return refusal(Code::too_many_waiters, limits.waiters);
   for (const Wanted& wanted : request.locks) {

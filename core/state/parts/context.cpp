@@ -50,7 +50,9 @@ Reply Context::to_reply(const Outcome& outcome) const {
                            if (is_kept) ended.output = record->value;
                            return ended;
                          },
-                         [](const Deadlock& stored) -> Reply { return shortened(stored); },
+                         [&](const Deadlock& stored) -> Reply {
+                           return shortened(stored, head.limits.tuning.deadlock_links);
+                         },
                          [](const auto& stored) -> Reply { return stored; },
                      },
                      outcome);

@@ -64,9 +64,9 @@ struct Context {
   std::vector<SentMessage> sent;
   // Names that may have become available. grant_freed() empties it before a command ends.
   std::vector<std::string> freed;
-  // The holders and waiters that deadlock searches may still visit in this entry, a few milliseconds' worth.
+  // The holders and waiters that deadlock searches may still visit in this entry.
   // A request beyond that waits, even if it is in a deadlock. Level 1 has no limit.
-  std::size_t search_steps = 20'000;
+  std::size_t search_steps = head.limits.tuning.deadlock_steps;
 };
 
 }  // namespace lock

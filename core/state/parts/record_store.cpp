@@ -49,7 +49,7 @@ Invalid validate_record(const std::string& name, const RecordState& record, cons
     return "a record has an invalid attempt";
   if (record.token && (!*record.token || *record.token != record.attempt_token))
     return "a record has an invalid token";
-  if (record.late.size() > kLateMax) return "a record has too many late results";
+  if (record.late.size() > Tuning{}.late_results) return "a record has too many late results";
   for (const LateState& late : record.late) {
     if (late.at > head.stamp || !validator.fits(late.who.size()))
       return "a record has an invalid late result";

@@ -205,7 +205,8 @@ Session& SessionTable::import_session(SessionId id, const Session& exported, con
   return session;
 }
 
-void SessionTable::import_replies(SessionId id, const Session& exported, const ClockShift& shift) {
+void SessionTable::import_replies(SessionId id, const Session& exported, const ClockShift& shift,
+                                  std::size_t lost_holds_max) {
   Session& session = rows_.edit(id);
   session.overflowed = std::max(session.overflowed, exported.overflowed);
   for (const auto& [sequence, outcome] : exported.outcomes) {
@@ -225,8 +226,8 @@ void SessionTable::import_replies(SessionId id, const Session& exported, const C
     };
     if (std::ranges::none_of(taken, is_same)) taken.push_back(entry);
   }
-  if (taken.size() > kTakenMax)
-    taken.erase(taken.begin(), taken.end() - static_cast<std::ptrdiff_t>(kTakenMax));
+  if (taken.size() > lost_holds_max)
+    taken.erase(taken.begin(), taken.end() - static_cast<std::ptrdiff_t>(lost_holds_max));
 }
 
 // LockTable validates the waiting requests themselves.
@@ -239,7 +240,7 @@ Invalid SessionTable::validate(SessionId id, const Session& session, Validator& 
   const Session* owner = session.owner == id ? nullptr : find(session.owner);
   if (owner != nullptr && owner->owner != session.owner) return "a session's owner has an owner";
   const auto& ancestors = session.ancestors;
-  if (ancestors.size() > kAncestorsMax || session.shown.size() > kAncestorsMax)
+  if (ancestors.size() > Tuning{}.ancestors || session.shown.size() > Tuning{}.ancestors)
     return "a session has too many ancestors or tokens";
   if (!is_strictly_ascending(session.shown)) return "the tokens of a session are out of order";
   if (!ancestors.empty() &&
@@ -260,7 +261,7 @@ Invalid SessionTable::validate(SessionId id, const Session& session, Validator& 
     if (sequence <= session.acknowledged || session.outcomes.contains(sequence))
       return "a waiting request has a reply";
   }
-  if (session.taken.size() > kTakenMax) return "a session has lost too many holds";
+  if (session.taken.size() > Tuning{}.lost_holds) return "a session has lost too many holds";
   for (const TakenEntry& entry : session.taken) {
     if (!validator.was_issued(entry.token)) return "a token was never issued";
     if (entry.why.size() > 3 * widest.text_bytes) return "a reason is too long";

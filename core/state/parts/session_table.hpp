@@ -65,7 +65,8 @@ class SessionTable {
   void export_replies(const Selection& selection, GroupId group, ExportedState& to) const;
   // Adds the session if it is new.
   Session& import_session(SessionId id, const Session& exported, const ClockShift& shift);
-  void import_replies(SessionId id, const Session& exported, const ClockShift& shift);
+  void import_replies(SessionId id, const Session& exported, const ClockShift& shift,
+                      std::size_t lost_holds_max);
 
   Invalid restore(SessionId id, Session session, Validator& validator);
   void digest(Hasher& hasher) const;

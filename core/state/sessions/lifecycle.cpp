@@ -78,8 +78,8 @@ Reply apply(Context& ctx, const OpenSession& request) {
     return refusal(Code::bad_session_ttl, limits.ttl_min, limits.ttl_max);
   if (session.who.size() > limits.text_bytes) return refusal(Code::description_too_long, limits.text_bytes);
   if (ctx.sessions.rows().size() >= limits.sessions) return refusal(Code::too_many_sessions, limits.sessions);
-  if (session.ancestors.size() > kAncestorsMax || request.shown.size() > kAncestorsMax)
-    return refusal(Code::too_many_ancestors, kAncestorsMax);
+  if (session.ancestors.size() > limits.tuning.ancestors || request.shown.size() > limits.tuning.ancestors)
+    return refusal(Code::too_many_ancestors, limits.tuning.ancestors);
   ctx.head.last.session = id;
   session.end = ctx.head.stamp + session.ttl;
   const Lease lease{ctx.head.stamp, session.end};

@@ -8,11 +8,6 @@
 namespace lock {
 namespace {
 
-// These limits keep one entry from delaying the others for long.
-constexpr std::size_t kNamesAtOnce = 512;
-constexpr std::size_t kBytesAtOnce = 128u << 10;
-constexpr std::size_t kTiedMax = 4'096;
-constexpr std::size_t kSessionsAtOnce = 1'000;
 constexpr std::size_t kWaiterBytes = 256;  // an estimate
 
 RangeExported begin_export(const Header& head) {
@@ -42,7 +37,7 @@ bool send_marks_first(Context& ctx, GroupId to) {
   RangeExported message = begin_export(ctx.head);
   for (const auto& [id, session] : ctx.sessions.rows()) {
     if (!has_newer_mark(session, to)) continue;
-    if (message.part.sessions.size() == kSessionsAtOnce) {
+    if (message.part.sessions.size() == ctx.head.limits.tuning.move_sessions) {
       send_export(ctx, to, std::move(message));
       return true;
     }
@@ -53,6 +48,7 @@ bool send_marks_first(Context& ctx, GroupId to) {
 
 // Returns as much of the start of the range as one message takes.
 KeyRange first_batch(const State& state, KeyRange names) {
+  const Tuning& tuning = state.head.limits.tuning;
   const auto& locks = state.locks.names();
   const auto& records = state.records.rows();
   const auto& keys = state.keys.rows();
@@ -68,7 +64,7 @@ KeyRange first_batch(const State& state, KeyRange names) {
     if (record != records.end()) consider(record->first);
     if (key != keys.end()) consider(scoped(key->first));
     if (!next) return names;
-    if (count >= kNamesAtOnce || bytes >= kBytesAtOnce) return {names.first, std::move(*next)};
+    if (count >= tuning.move_names || bytes >= tuning.move_bytes) return {names.first, std::move(*next)};
     if (lock != locks.end() && lock->first == *next) bytes += kWaiterBytes * (lock++)->second.queue.size();
     if (record != records.end() && record->first == *next) bytes += (record++)->second.value.size();
     if (key != keys.end() && scoped(key->first) == *next) bytes += (key++)->second.value.size();
@@ -114,8 +110,9 @@ Reply apply(Context& ctx, const MoveNames& request) {
   if (!owned) return moved;
   if (send_marks_first(ctx, request.to)) return NamesMoved{false};
   Selection selection{first_batch(ctx.state, *owned)};
-  ctx.locks.select_tied(selection, ctx.sessions, kTiedMax);
-  if (selection.tied.size() > kTiedMax) return refusal(Code::too_many_tied_names, kTiedMax, owned->first);
+  const std::size_t tied_max = ctx.head.limits.tuning.tied_names;
+  ctx.locks.select_tied(selection, ctx.sessions, tied_max);
+  if (selection.tied.size() > tied_max) return refusal(Code::too_many_tied_names, tied_max, owned->first);
   export_selection(ctx, selection, request.to);
   moved.all = !ctx.shards.placement()->places.first_at(self, request.names);
   return moved;

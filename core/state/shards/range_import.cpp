@@ -80,7 +80,7 @@ void receive(Context& ctx, const RangeExported& message) {
   for (const auto& [id, exported] : from.sessions) {
     if (!ctx.shards.is_remote(id) && ctx.sessions.find(id) == nullptr) ended.push_back(id);
     acknowledge(ctx, id, ctx.sessions.import_session(id, exported, shift), exported.acknowledged);
-    ctx.sessions.import_replies(id, exported, shift);
+    ctx.sessions.import_replies(id, exported, shift, ctx.head.limits.tuning.lost_holds);
   }
   ctx.locks.import_names(from, shift, ctx.sessions);
   ctx.records.import_names(from, shift, last.touch);

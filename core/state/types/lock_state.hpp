@@ -160,7 +160,6 @@ struct RecordState {
   FIELDS(state, code, value, writer, token, attempt_token, attempt, revision, written, end, cut, once, late,
          touched, SINCE(2, begun));
 };
-inline constexpr std::size_t kLateMax = 4;
 
 struct KeyState {
   base::Bytes value;

@@ -36,7 +36,6 @@ struct TakenEntry {
   std::string why;
   FIELDS(token, acquire, why);
 };
-inline constexpr std::size_t kTakenMax = 64;
 
 // A group in which a session is registered (api/placement.hpp), and the acknowledged mark sent to it.
 struct SessionRegistration {
@@ -84,8 +83,6 @@ struct Session {
 inline void forget_taken(Session& session, Token token) {
   std::erase_if(session.taken, [&](const TakenEntry& entry) { return entry.token == token; });
 }
-
-inline constexpr std::size_t kAncestorsMax = 64;
 
 // Of a session that others run under, or of an owner whom they act for or acted for and left holds behind.
 struct Family {

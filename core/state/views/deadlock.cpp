@@ -17,18 +17,12 @@
 #include "core/api/modes.hpp"
 
 namespace lock {
-namespace {
 
-// So many links of a cycle are told; of a longer one the first and the last.
-constexpr std::size_t kLinksMax = 32;
-
-}  // namespace
-
-Deadlock shortened(Deadlock deadlock) {
+Deadlock shortened(Deadlock deadlock, std::size_t links_max) {
   auto& links = deadlock.cycle;
-  if (links.size() <= kLinksMax) return deadlock;
-  const auto left_out = static_cast<std::ptrdiff_t>(links.size() - kLinksMax + 1);
-  const auto first = links.begin() + kLinksMax / 2;
+  if (links.size() <= links_max) return deadlock;
+  const auto left_out = static_cast<std::ptrdiff_t>(links.size() - links_max + 1);
+  const auto first = links.begin() + static_cast<std::ptrdiff_t>(links_max / 2);
   *first = {"each of " + std::to_string(left_out) + " others", "the next"};
   links.erase(first + 1, first + left_out);
   return deadlock;
@@ -174,7 +168,8 @@ class WaitsFor {
       at = step.from;
     } while (at != asker_);
     std::reverse(deadlock.cycle.begin(), deadlock.cycle.end());
-    return state_.head.is_first_level() ? deadlock : shortened(std::move(deadlock));
+    if (state_.head.is_first_level()) return deadlock;
+    return shortened(std::move(deadlock), state_.head.limits.tuning.deadlock_links);
   }
 
   bool is_spent() const { return !state_.head.is_first_level() && budget_ == 0; }

@@ -8,10 +8,6 @@
 namespace lock {
 namespace {
 
-constexpr std::size_t kHoldersShown = 16;
-constexpr std::size_t kWaitersShown = 8;
-constexpr std::size_t kWaiterNamesShown = 16;
-
 // Returns an upper bound of the encoded size.
 std::size_t size_of(const NameView& row) {
   std::size_t bytes = row.name.size() + 144 + 24 * row.blocks.size();
@@ -70,10 +66,11 @@ Holder view_holder(const State& state, const Holding& holding, const std::string
   return view;
 }
 
-std::vector<std::string> other_names(const Waiting& request, const std::string& name) {
+std::vector<std::string> other_names(const State& state, const Waiting& request, const std::string& name) {
+  const Tuning& tuning = state.head.limits.tuning;
   std::vector<std::string> names;
   for (const Wanted& lock : request.locks) {
-    if (names.size() == kWaiterNamesShown) break;
+    if (names.size() == tuning.waiter_names_shown) break;
     if (lock.name != name) names.push_back(lock.name);
   }
   return names;
@@ -81,19 +78,20 @@ std::vector<std::string> other_names(const Waiting& request, const std::string& 
 
 NameView view_row(const State& state, const std::string& name, const LockState* lock,
                   const RecordState* record, LogTime now) {
+  const Tuning& tuning = state.head.limits.tuning;
   NameView view;
   view.name = name;
   if (lock != nullptr) {
-    for (std::size_t i = 0; i < std::min(lock->holders.size(), kHoldersShown); ++i)
+    for (std::size_t i = 0; i < std::min(lock->holders.size(), tuning.holders_shown); ++i)
       view.holders.push_back(view_holder(state, lock->holders[i], name, now));
-    for (std::size_t i = 0; i < std::min(lock->queue.size(), kWaitersShown); ++i) {
+    for (std::size_t i = 0; i < std::min(lock->queue.size(), tuning.waiters_shown); ++i) {
       const auto& waiter = lock->queue.begin()[i];
       view.line.push_back({std::string(state.sessions.at(waiter.session).who.view()),
                            state.sessions.request_of(waiter).note, waiter.mode});
     }
     if (!lock->queue.empty())
-      view.line.front().with = other_names(state.sessions.request_of(*lock->queue.begin()), name);
-    for (std::size_t i = 0; i < std::min(lock->blocked_by.size(), kHoldersShown); ++i) {
+      view.line.front().with = other_names(state, state.sessions.request_of(*lock->queue.begin()), name);
+    for (std::size_t i = 0; i < std::min(lock->blocked_by.size(), tuning.holders_shown); ++i) {
       const Token token = lock->blocked_by[i].token;
       const Block& block = state.locks.blocks().at(token);
       view.blocks.push_back({token, time_between(now, block.until), block.confirmable});

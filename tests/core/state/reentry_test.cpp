@@ -141,7 +141,7 @@ TEST_F(Reentry, IsNeverOfAOnce) {
 
 TEST_F(Reentry, IsUnderABoundedNumberOfOthers) {
   std::vector<SessionId> above;
-  for (std::size_t i = 0; i <= kAncestorsMax; ++i) above.push_back(world.open());
+  for (std::size_t i = 0; i <= Tuning{}.ancestors; ++i) above.push_back(world.open());
   EXPECT_THAT(world.apply(OpenSession{Millis(20'000), "deep", {}, above}),
               refused_because("the limit is 64 parent sessions"));
   above.pop_back();

@@ -123,6 +123,12 @@ void Agent::give_up(client::CallId call) {
   if (calls_.is_pending(call)) step(client::GiveUp{call});
 }
 
+void Agent::fail(const std::string& check, const std::string& what) {
+  if (world().program_failure) return;
+  const Violation violation{check, name() + " at " + told(world_now()) + ": " + what};
+  world().program_failure = {violation, world_now(), place()};
+}
+
 void Agent::step(const client::Input& input) {
   auto effects = holds_.step(input);
   publish_session();

@@ -78,6 +78,8 @@ class Agent {
   bool winding_down() const { return machine_.world.winding_down; }
   // Increments a counter of the run's coverage.
   void note(const char* counter) { machine_.count(counter); }
+  // Reports a violation of the named check. It does not count after a forced recovery or a restore.
+  void fail(const std::string& check, const std::string& what);
   Time world_now() const { return machine_.now(); }
   std::string address_of(Place server) const { return machine_.world.network.address_of(server); }
 

@@ -21,6 +21,13 @@
 
 namespace sim {
 
+// A violation that a program has found in the replies that it received.
+struct ProgramFailure {
+  Violation violation;
+  Time at;
+  Place client;
+};
+
 // All clients of a run share this.
 struct Surroundings {
   Queue& queue;
@@ -33,6 +40,7 @@ struct Surroundings {
   std::map<Place, lock::SessionId> open_sessions;  // as their clients know them
   bool winding_down = false;
   Availability availability = {};
+  std::optional<ProgramFailure> program_failure = {};  // the first
   // The ancestors of each session, as its client reports them.
   std::map<lock::SessionId, std::vector<lock::SessionId>> above = {};
   // The last acknowledged write of each record, and its TTL.

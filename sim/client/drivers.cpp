@@ -67,11 +67,12 @@ struct Drivers::Attached : DriverState {
 };
 
 struct Drivers::Pinned : DriverState {
-  Pinned(ClientMachine& its_machine, ClientLoop& its_loop, client::Config config)
+  Pinned(ClientMachine& its_machine, ClientLoop& its_loop, client::Config config, Observer its_observer)
       : DriverState(its_loop),
         machine(its_machine),
         links(machine, protocol, [this](const client::Input& input) { step(input); }),
-        timer(loop.make_timer()) {
+        timer(loop.make_timer()),
+        observer(std::move(its_observer)) {
     links.reset(config.endpoints);
     protocol.emplace(std::move(config));
   }
@@ -88,6 +89,7 @@ struct Drivers::Pinned : DriverState {
     if (callbacks.is_stopped()) return;
     if (auto* received = base::get_if<client::Received>(&input)) client::remove_redirects(*received);
     auto effects = protocol->step(loop.now(), input);
+    if (observer) observer(*protocol, effects);
     const auto session = protocol->session();
     if (session && machine.world.sessions.try_emplace(*session, machine.place).second)
       machine.world.above.try_emplace(*session);
@@ -116,6 +118,7 @@ struct Drivers::Pinned : DriverState {
   std::optional<client::Client> protocol;
   ServerLinks links;
   std::unique_ptr<client::Timer> timer;
+  Observer observer;
   std::optional<Instant> armed_for;
   client::CallId last_call;
 };
@@ -125,10 +128,10 @@ std::unique_ptr<client::Driver> Drivers::attach() {
       attached_.emplace_back(std::make_shared<Attached>(agent_, machine_, loop_)));
 }
 
-std::unique_ptr<client::Driver> Drivers::open(client::Config config, Place server) {
+std::unique_ptr<client::Driver> Drivers::open(client::Config config, Place server, Observer observer) {
   config.endpoints = {agent_.address_of(server)};
-  return std::make_unique<Handle<Pinned>>(
-      pinned_.emplace_back(std::make_shared<Pinned>(machine_, loop_, std::move(config))));
+  return std::make_unique<Handle<Pinned>>(pinned_.emplace_back(
+      std::make_shared<Pinned>(machine_, loop_, std::move(config), std::move(observer))));
 }
 
 void Drivers::on_effects(const client::Effects& effects) {

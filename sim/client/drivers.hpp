@@ -1,6 +1,7 @@
 // The drivers through which the product's logic above the client protocol runs on a simulated client machine.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -21,8 +22,9 @@ class Drivers {
   // its callbacks, but ends neither its calls nor the session.
   std::unique_ptr<client::Driver> attach();
   // Returns a driver with a new client that uses only this server, like a connection to its HTTP or Redis
-  // port. Its calls are not recorded.
-  std::unique_ptr<client::Driver> open(client::Config config, Place server);
+  // port. Its calls are not recorded. `observer` sees each step of that client before its callbacks run.
+  using Observer = std::function<void(const client::Client&, const client::Effects&)>;
+  std::unique_ptr<client::Driver> open(client::Config config, Place server, Observer observer = {});
 
   // Passes on the effects of the agent's own client.
   void on_effects(const client::Effects& effects);

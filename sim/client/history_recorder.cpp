@@ -1,5 +1,6 @@
 #include "sim/client/history_recorder.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/base/check.hpp"
@@ -100,6 +101,11 @@ void History::expire(std::uint64_t client, const std::string& name, lock::Token 
   add(client::expiry_line(client, name, token, from.count(), closed));
 }
 
+void History::expire_at(std::uint64_t client, const std::string& name, lock::Token token, Time deadline) {
+  auto& known = deadlines_[{client, name, token}];
+  known = std::max(known, deadline);
+}
+
 std::string History::text() const {
   std::string text = lines_;
   auto count = line_count_;
@@ -109,6 +115,10 @@ std::string History::text() const {
       text += line + "\n";
       ++count;
     }
+  }
+  for (const auto& [hold, deadline] : deadlines_) {
+    const auto& [client, name, token] = hold;
+    text += client::expiry_line(client, name, token, deadline.count()) + "\n";
   }
   return text;
 }

@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "core/history/history.hpp"
@@ -44,6 +45,8 @@ class History {
   // What is still open stays so: its outcome is unknown.
   void expire(std::uint64_t client, const std::string& name, lock::Token token, Time from,
               bool closed = false);
+  // Like expire(), for a lease that ends in the future. A later call for the same hold can extend it.
+  void expire_at(std::uint64_t client, const std::string& name, lock::Token token, Time deadline);
 
   std::size_t open() const { return open_.size(); }
   const std::map<OperationNumber, client::Recorded>& open_operations() const { return open_; }
@@ -67,6 +70,7 @@ class History {
   std::map<OperationNumber, client::Recorded> open_;
   std::set<OperationNumber> stale_;  // of those that are open
   std::map<OperationNumber, std::optional<Time>> queued_;  // nullopt: withdrawn
+  std::map<std::tuple<std::uint64_t, std::string, lock::Token>, Time> deadlines_;
   OperationNumber last_ = 0;
   std::string lines_;
   std::uint64_t line_count_ = 0;

@@ -44,7 +44,10 @@ std::vector<std::string> check_observations(RunContext& run, Deployment& deploym
   auto result = check_client_history(checks, deployment.history, recovered_at);
   if (result.stale_reads != 0) run.count("stale_reads", result.stale_reads);
   if (const auto changes = watchers.changes()) run.count("changes_watched", changes);
-  if (result.violation && locate) {
+  const auto& failure = deployment.surroundings.program_failure;
+  if (failure && !(recovered_at && failure->at >= *recovered_at)) {
+    run.status.fail(failure->violation, {failure->at, failure->client});
+  } else if (result.violation && locate) {
     run.status.fail(std::move(*result.violation), locate_contradiction(checks, deployment));
   } else if (result.violation) {
     run.status.fail(std::move(*result.violation));

@@ -3,11 +3,11 @@
 #include <stdexcept>
 
 #include "core/api/limits.hpp"
+#include "core/base/redact.hpp"
 #include "core/client/ancestry.hpp"
 #include "library/client_thread.hpp"
 #include "net/dns/endpoint.hpp"
 #include "net/tls/client_security.hpp"
-#include "net/tls/redact.hpp"
 
 namespace lockd {
 
@@ -21,7 +21,7 @@ std::string given_or(const std::string& given, const char* variable) {
 
 template <class T>
 T usable(base::Result<T> result, const std::string& what = "") {
-  if (!result) throw std::invalid_argument("lockd: " + what + net::redact(result.error()));
+  if (!result) throw std::invalid_argument("lockd: " + what + base::redact(result.error()));
   return std::move(result).value();
 }
 

@@ -9,9 +9,9 @@
 #include "core/api/limits.hpp"
 #include "core/base/duration.hpp"
 #include "core/base/plural.hpp"
+#include "core/base/redact.hpp"
 #include "core/base/utc.hpp"
 #include "net/log/log_format.hpp"
-#include "net/tls/redact.hpp"
 
 namespace lockd {
 namespace {
@@ -31,7 +31,7 @@ std::string duration_text(lock::Millis duration) {
 }
 
 void print_line(const std::string& subcommand, const std::string& line) {
-  std::fprintf(stderr, "lockd %s: %s\n", subcommand.c_str(), net::escape_line(net::redact(line)).c_str());
+  std::fprintf(stderr, "lockd %s: %s\n", subcommand.c_str(), net::escape_line(base::redact(line)).c_str());
 }
 
 }  // namespace

@@ -13,8 +13,8 @@
 #include "cli/common/join.hpp"
 #include "cli/lockd/setting_hint.hpp"
 #include "cli/lockd/subcommands.hpp"
+#include "core/base/redact.hpp"
 #include "net/log/log_format.hpp"
-#include "net/tls/redact.hpp"
 
 namespace lockd {
 namespace {
@@ -73,7 +73,7 @@ std::string explain(const CLI::App& app, const CLI::Error& error, const Origins&
 
 int print_usage_error(const std::string& program, const std::string& message) {
   std::fprintf(stderr, "%s: %s (see '%s --help')\n", program.c_str(),
-               net::escape_line(net::redact(message)).c_str(), program.c_str());
+               net::escape_line(base::redact(message)).c_str(), program.c_str());
   return EX_USAGE;
 }
 

@@ -4,10 +4,10 @@
 
 #include "core/api/refusal_class.hpp"
 #include "core/base/overload.hpp"
+#include "core/base/redact.hpp"
 #include "core/client/acquire_result.hpp"
 #include "net/render/key_json.hpp"
 #include "net/render/reply_json.hpp"
-#include "net/tls/redact.hpp"
 
 namespace net::http {
 
@@ -22,7 +22,7 @@ namespace {
 // `body` is an object with any fields besides the code and the message.
 Response error_response(unsigned status, const char* code, const std::string& message, json body) {
   body["code"] = code;
-  body["message"] = redact(message);
+  body["message"] = base::redact(message);
   auto response = json_response(body, status);
   if (status == 401) response.headers.emplace_back("WWW-Authenticate", "Bearer");
   return response;

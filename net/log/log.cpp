@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "net/log/log_writer.hpp"
-#include "net/tls/redact.hpp"
+#include "core/base/redact.hpp"
 
 namespace net {
 
@@ -11,7 +11,7 @@ namespace {
 
 LogFields redacted(LogFields fields) {
   for (auto& field : fields) {
-    if (auto* text = base::get_if<std::string>(&field.value)) *text = redact(*text);
+    if (auto* text = base::get_if<std::string>(&field.value)) *text = base::redact(*text);
   }
   return fields;
 }
@@ -24,17 +24,17 @@ Log::Log(std::string source, Verbosity verbosity, Sink sink)
 }
 
 void Log::error(std::string_view text) const {
-  sink_({Severity::error, source_, redact(text)});
+  sink_({Severity::error, source_, base::redact(text)});
 }
 
 void Log::event(std::string_view text, LogFields fields) const {
   if (verbosity_ >= Verbosity::events)
-    sink_({Severity::info, source_, redact(text), redacted(std::move(fields))});
+    sink_({Severity::info, source_, base::redact(text), redacted(std::move(fields))});
 }
 
 void Log::detail(std::string_view text, LogFields fields) const {
   if (verbosity_ >= Verbosity::details)
-    sink_({Severity::debug, source_, redact(text), redacted(std::move(fields))});
+    sink_({Severity::debug, source_, base::redact(text), redacted(std::move(fields))});
 }
 
 }  // namespace net

@@ -6,6 +6,7 @@
 #include <openssl/rand.h>
 
 #include "core/base/check.hpp"
+#include "core/base/redact.hpp"
 
 namespace net {
 
@@ -19,7 +20,7 @@ std::string make_access_key() {
   // The key uses the URL-safe alphabet (RFC 4648 §5).
   std::ranges::replace(key, '+', '-');
   std::ranges::replace(key, '/', '_');
-  return std::string(kKeyBeginning) + key;
+  return std::string(base::kKeyBeginning) + key;
 }
 
 std::string digest_of_access_key(std::string_view key) {

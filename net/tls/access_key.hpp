@@ -6,9 +6,6 @@
 
 namespace net {
 
-// The prefix lets secret scanners recognize a leaked key.
-inline constexpr std::string_view kKeyBeginning = "lockd_";
-
 // Returns 256 random bits as text that needs no quoting in a shell or a URL.
 std::string make_access_key();
 

@@ -7,7 +7,7 @@
 #include <iterator>
 
 #include "net/tls/credential_source.hpp"
-#include "net/tls/redact.hpp"
+#include "net/tls/secret_file.hpp"
 
 namespace net {
 

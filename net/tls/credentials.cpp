@@ -9,7 +9,7 @@
 #include "net/pki/names.hpp"
 #include "net/pki/pem.hpp"
 #include "net/pki/x509.hpp"
-#include "net/tls/redact.hpp"
+#include "net/tls/secret_file.hpp"
 #include "net/tls/tls_library.hpp"
 
 namespace net {

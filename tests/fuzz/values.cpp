@@ -8,11 +8,11 @@
 #include "core/api/policy.hpp"
 #include "core/api/rights.hpp"
 #include "core/base/duration.hpp"
+#include "core/base/redact.hpp"
 #include "core/client/ancestry.hpp"
 #include "core/schedule/schedule.hpp"
 #include "net/dns/endpoint.hpp"
 #include "net/pki/names.hpp"
-#include "net/tls/redact.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace fuzz {
@@ -111,8 +111,8 @@ Inputs guard_samples() {
 bool message_filters(std::string_view bytes) {
   const auto shown = cli::printable(bytes);
   CHECK(cli::printable(shown) == shown && shown.find_first_of("\n\x1B") == shown.npos);
-  const auto redacted = net::redact(bytes);
-  CHECK(!net::contains_access_key(redacted));
+  const auto redacted = base::redact(bytes);
+  CHECK(!base::contains_access_key(redacted));
   return redacted != bytes;
 }
 

@@ -8,8 +8,8 @@
 #include "cli/lockctl/args/flags.hpp"
 #include "cli/lockctl/args/values.hpp"
 #include "core/api/transaction.hpp"
+#include "core/base/redact.hpp"
 #include "net/dns/endpoint.hpp"
-#include "net/tls/redact.hpp"
 
 namespace lockctl {
 namespace {
@@ -99,7 +99,7 @@ Global validated_global(const GivenValues& given, const std::vector<std::string>
   if (const auto checked = lock::check_name(global.full_name("x")); !checked && !global.ns.empty())
     throw UsageError(name_of("ns") + ": " + checked.error());
   // Other clients see the namespace as part of every name.
-  if (net::contains_access_key(global.ns))
+  if (base::contains_access_key(global.ns))
     throw UsageError(name_of("ns") + ": the value contains an access key, which belongs in LOCKD_ACCESS_KEY");
   return global;
 }

@@ -17,7 +17,7 @@
 #include "cli/lockctl/output/json.hpp"
 #include "core/api/refusal_class.hpp"
 #include "core/base/duration.hpp"
-#include "net/tls/redact.hpp"
+#include "core/base/redact.hpp"
 
 namespace lockctl {
 namespace {
@@ -66,7 +66,7 @@ void write_line(const std::string& line) {
 
 // Returns the text as one line, without secrets and control characters.
 std::string sanitized(const std::string& text) {
-  const auto line = cli::printable(net::redact(text));
+  const auto line = cli::printable(base::redact(text));
   return stderr_is_terminal() ? cli::terminal_safe(line) : line;
 }
 

@@ -7,8 +7,8 @@
 
 #include "core/base/overload.hpp"
 #include "core/base/parse_integer.hpp"
+#include "core/base/redact.hpp"
 #include "net/redis/protocol/limits.hpp"
-#include "net/tls/redact.hpp"
 
 namespace net::redis {
 namespace {
@@ -90,7 +90,7 @@ Reply ok() {
 }
 
 Reply error(const std::string& what) {
-  return {Failure{"ERR " + redact(what)}};
+  return {Failure{"ERR " + base::redact(what)}};
 }
 
 Reply texts(const std::vector<std::string>& items) {

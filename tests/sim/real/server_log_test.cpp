@@ -2,9 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include "core/base/redact.hpp"
 #include "net/log/log_format.hpp"
 #include "net/server/event_fields.hpp"
-#include "net/tls/access_key.hpp"
 #include "sim/real/released_log.hpp"
 
 namespace real {
@@ -93,7 +93,7 @@ TEST(ServerLog, ReportsAJointConfiguration) {
 }
 
 TEST(ServerLog, HidesAnAccessKeyInAField) {
-  const auto key = std::string(net::kKeyBeginning) + std::string(43, 'A');
+  const auto key = std::string(base::kKeyBeginning) + std::string(43, 'A');
   EXPECT_EQ(logged(lock::LockGranted{key, lock::Token(5), lock::SessionId(9), {}}).lock, "[hidden]");
 }
 

@@ -1,11 +1,8 @@
-#include "net/tls/redact.hpp"
+#include "core/base/redact.hpp"
 
 #include <algorithm>
-#include <unistd.h>
 
-#include "net/tls/access_key.hpp"
-
-namespace net {
+namespace base {
 namespace {
 
 constexpr std::string_view kHidden = "[hidden]";
@@ -108,12 +105,4 @@ bool contains_access_key(std::string_view text) {
   return false;
 }
 
-std::string name_of_secret_file(const std::string& path, std::string_view setting) {
-  const bool is_file_name = path.starts_with('/') || path.starts_with("./") || path.starts_with("../") ||
-                            path.starts_with("~/") || path.ends_with(".key") || path.ends_with("-key") ||
-                            path.ends_with(".pem") || ::access(path.c_str(), F_OK) == 0;
-  if (is_file_name) return path;
-  return "the file named by " + std::string(setting) + " (value hidden: it may be a secret)";
-}
-
-}  // namespace net
+}  // namespace base

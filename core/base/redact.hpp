@@ -5,7 +5,10 @@
 #include <string>
 #include <string_view>
 
-namespace net {
+namespace base {
+
+// The prefix of an access key lets secret scanners recognize a leaked key.
+inline constexpr std::string_view kKeyBeginning = "lockd_";
 
 // Replaces access keys and key material by "[hidden]". Key material is 40 or more characters of
 // random-looking base64 and the lines that continue it, so a private key is found with or without its PEM
@@ -14,8 +17,4 @@ std::string redact(std::string_view message);
 
 bool contains_access_key(std::string_view text);
 
-// How a message may refer to a file that should hold a secret: by `path` if that is evidently a file name,
-// else by `setting` alone, because the user may have given the secret in place of the file.
-std::string name_of_secret_file(const std::string& path, std::string_view setting);
-
-}  // namespace net
+}  // namespace base

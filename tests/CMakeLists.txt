@@ -35,6 +35,7 @@ add_executable(record_log EXCLUDE_FROM_ALL released/record/record_log.cpp releas
 target_link_libraries(record_log PRIVATE core_state rapidcheck)
 lockd_tests(core/node WITH ../recovery LINKS core_node)
 lockd_tests(core/client WITH ../history ../peers ../schedule LINKS core_history core_peers core_state)
+lockd_tests(core/redis LINKS core_redis)
 lockd_tests(core/store LINKS core_store)
 lockd_tests(core/host LINKS core_host net_process sim_machine)
 target_sources(test_core_host PRIVATE core/state/world.cpp)

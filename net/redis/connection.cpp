@@ -5,11 +5,13 @@
 #include <cstring>
 #include <utility>
 
-#include "net/redis/protocol/limits.hpp"
+#include "core/redis/protocol/limits.hpp"
 #include "net/transport/caller.hpp"
 
 namespace net::redis {
 namespace {
+
+using ::redis::kCommandBytesMax;
 
 constexpr std::size_t kReadBytes = 16u << 10;
 // The server disconnects a subscriber that leaves this much unread.
@@ -25,10 +27,10 @@ std::pair<std::string, std::string> host_and_port(const Socket::endpoint_type& e
 
 }  // namespace
 
-Connection::Connection(Socket socket, Protection protection, Shared& shared, boost::asio::io_context& io,
+Connection::Connection(Socket socket, Protection protection, Backend& backend, boost::asio::io_context& io,
                        bool allows_plain)
     : stream_(std::move(socket), std::move(protection)),
-      shared_(shared),
+      backend_(backend),
       io_(io),
       allows_plain_(allows_plain),
       reader_(kCommandBytesMax),
@@ -56,8 +58,7 @@ void Connection::open_session() {
   remote_ = remote_host + ":" + remote_port;
   const std::weak_ptr<Connection> weak = weak_from_this();
   session_ = std::make_shared<Session>(Session::Context{
-      io_,
-      shared_,
+      backend_.shared(),
       remote_,
       {host, port},
       [weak](const std::string& key) -> base::Result<lock::Identity> {
@@ -67,6 +68,7 @@ void Connection::open_session() {
           return base::Error{"access keys are accepted only over TLS; use TLS or omit the password"};
         return identity_of(self->stream_, key);
       },
+      std::bind_front(&Backend::open_driver, &backend_),
       [weak](const Reply& reply, int protocol) {
         if (const auto self = weak.lock()) self->write(reply, protocol);
       },
@@ -79,7 +81,7 @@ void Connection::open_session() {
   if (const auto status = session_->begin(); !status) rejection = status.error();
   if (!rejection.empty()) {
     closes_after_flush_ = true;
-    return write({Failure{"NOAUTH " + rejection}}, 2);
+    return write({::redis::Failure{"NOAUTH " + rejection}}, 2);
   }
   read();
 }
@@ -119,21 +121,23 @@ void Connection::dispatch() {
     }
     if (const auto* malformed = base::get_if<CommandReader::Malformed>(&next)) {
       closes_after_flush_ = true;
-      return write(error(malformed->why), 2);
+      return write(::redis::error(malformed->why), 2);
     }
     has_command_ = true;
     // The connection may close during the command, which resets session_.
     const auto session = session_;
     const auto is_synchronous = std::make_shared<bool>(true);
-    session->handle(std::move(base::get<Arguments>(next)), [self = shared_from_this(), is_synchronous] {
-      self->has_command_ = false;
-      if (*is_synchronous) return;
-      // The next command may replace the driver, so it must not run inside this callback of the driver.
-      boost::asio::post(self->io_, [self] {
-        self->dispatch();
-        self->read();
-      });
-    });
+    session->handle(std::move(base::get<::redis::Arguments>(next)),
+                    [self = shared_from_this(), is_synchronous] {
+                      self->has_command_ = false;
+                      if (*is_synchronous) return;
+                      // The next command may replace the driver, so it must not run inside this callback of
+                      // the driver.
+                      boost::asio::post(self->io_, [self] {
+                        self->dispatch();
+                        self->read();
+                      });
+                    });
     *is_synchronous = false;
     if (session->is_over()) closes_after_flush_ = true;
   }
@@ -142,10 +146,10 @@ void Connection::dispatch() {
 
 void Connection::write(const Reply& reply, int protocol) {
   if (!is_open_ || is_output_closed_) return;
-  const bool is_push = base::holds_alternative<Push>(reply.value);
+  const bool is_push = base::holds_alternative<::redis::Push>(reply.value);
   if (is_push && queued_.size() + writing_.size() > kUnsentBytesMax)
     return close("the client is not reading its pub/sub messages");
-  redis::write(reply, protocol, queued_);
+  ::redis::write(reply, protocol, queued_);
   flush();
 }
 

@@ -5,19 +5,23 @@
 #include <memory>
 #include <string>
 
+#include "core/redis/protocol/resp.hpp"
 #include "net/os/timer.hpp"
-#include "net/redis/protocol/resp.hpp"
-#include "net/redis/session.hpp"
+#include "net/redis/backend.hpp"
 #include "net/transport/stream.hpp"
 
 namespace net::redis {
+
+using ::redis::CommandReader;
+using ::redis::Reply;
+using ::redis::Session;
 
 class Connection : public std::enable_shared_from_this<Connection> {
  public:
   using Closed = std::function<void(const std::string& why)>;
 
   // `allows_plain` accepts clients without TLS even if the server has a certificate.
-  Connection(Socket socket, Protection protection, Shared& shared, boost::asio::io_context& io,
+  Connection(Socket socket, Protection protection, Backend& backend, boost::asio::io_context& io,
              bool allows_plain);
 
   // Calls `closed` once, unless the connection is abandoned.
@@ -35,7 +39,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void on_end_of_input(const std::string& why);
 
   Stream stream_;
-  Shared& shared_;
+  Backend& backend_;
   boost::asio::io_context& io_;
   bool allows_plain_;
   CommandReader reader_;

@@ -14,7 +14,7 @@ struct Service::Impl {
       : log(server_log),
         security(std::move(server_security)),
         connections_max(limit),
-        shared{std::move(admission)} {}
+        backend(thread.io(), std::move(admission)) {}
 
   void accept(Socket socket) {
     // A rejected client reconnects, perhaps to another server.
@@ -25,7 +25,7 @@ struct Service::Impl {
     Protection protection = Plain{};
     if (security.credentials) protection = TlsServer{security.credentials->current(), security.plain_too};
     const bool allows_plain = !security.credentials || security.plain_too;
-    const auto connection = std::make_shared<Connection>(std::move(socket), std::move(protection), shared,
+    const auto connection = std::make_shared<Connection>(std::move(socket), std::move(protection), backend,
                                                          thread.io(), allows_plain);
     opened.insert(connection);
     connection->start([this, raw = std::weak_ptr(connection)](const std::string& why) {
@@ -38,7 +38,7 @@ struct Service::Impl {
   const Log& log;
   Security security;
   std::size_t connections_max;
-  Shared shared;
+  Backend backend;
   std::set<std::shared_ptr<Connection>> opened;
 };
 
@@ -58,8 +58,8 @@ Service::Service(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 Service::~Service() {
   impl_->thread.stop();
   for (const auto& connection : std::exchange(impl_->opened, {})) connection->abandon();
-  while (!impl_->shared.closing.empty()) {
-    const auto session = *impl_->shared.closing.begin();
+  while (!impl_->backend.shared().closing.empty()) {
+    const auto session = *impl_->backend.shared().closing.begin();
     session->abandon();
   }
 }

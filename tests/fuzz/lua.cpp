@@ -1,42 +1,44 @@
 // Scripts, and their libraries: cjson, cmsgpack, struct and bit.
-#include "net/redis/lua/script.hpp"
-#include "net/redis/lua/script_tables.hpp"
-#include "net/redis/protocol/limits.hpp"
+#include "core/redis/lua/script.hpp"
+#include "core/redis/lua/script_tables.hpp"
+#include "core/redis/protocol/limits.hpp"
+#include "net/redis/backend.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace fuzz {
 namespace {
 
-using net::redis::Reply;
-using net::redis::ScriptEngine;
+using redis::Reply;
+using redis::ScriptEngine;
 
 // Only instructions and memory limit a script here, so that the result does not depend on the machine's
 // speed.
-constexpr net::redis::ScriptLimits kScriptLimits{.instructions = 100'000, .time = std::chrono::hours(1)};
+constexpr redis::ScriptLimits kScriptLimits{.instructions = 100'000, .time = std::chrono::hours(1)};
 
 // Every key is absent.
-Reply run_script(ScriptEngine& engine, const std::string& source, const net::redis::Arguments& arguments) {
+Reply run_script(ScriptEngine& engine, const std::string& source, const redis::Arguments& arguments) {
   constexpr int kReadsMax = 20;
-  net::redis::TransactionBuffer keys;
+  redis::TransactionBuffer keys;
   for (int reads = 0; reads < kReadsMax; ++reads) {
     const auto before = keys.saved();
     try {
       return engine.run(source, {"k"}, arguments, keys, {});
-    } catch (const net::redis::LimitExceeded& exceeded) {
+    } catch (const redis::LimitExceeded& exceeded) {
       return exceeded.reply;
-    } catch (const net::redis::TransactionBuffer::Missing& missing) {
+    } catch (const redis::TransactionBuffer::Missing& missing) {
       keys.restore(before);
-      missing.is_prefix ? keys.load(missing.key, net::redis::TransactionBuffer::Listing{})
+      missing.is_prefix ? keys.load(missing.key, redis::TransactionBuffer::Listing{})
                         : keys.load(missing.key, nullptr);
     }
   }
-  return net::redis::error("too many keys");
+  return redis::error("too many keys");
 }
 
 // The script raises an error if the library refuses the input, and otherwise returns whether its property
 // holds.
-bool check_library(const char* script, const net::redis::Arguments& arguments) {
-  static ScriptEngine engine(kScriptLimits);
+bool check_library(const char* script, const redis::Arguments& arguments) {
+  static net::redis::ThreadCpuClock clock;
+  static ScriptEngine engine(clock, kScriptLimits);
   const auto reply = run_script(engine, script, arguments);
   if (reply.is_failure()) return false;
   CHECK(reply == Reply{std::int64_t{1}});
@@ -84,10 +86,11 @@ bool lua_bit(std::string_view bytes) {
 
 // A script can change its engine, so each one gets its own.
 bool lua_script(std::string_view bytes) {
-  ScriptEngine engine(kScriptLimits);
+  net::redis::ThreadCpuClock clock;
+  ScriptEngine engine(clock, kScriptLimits);
   const auto reply = run_script(engine, std::string(bytes), {"7", "text"});
   std::string written;
-  net::redis::write(reply, 3, written);
+  redis::write(reply, 3, written);
   return !reply.is_failure();
 }
 
@@ -121,8 +124,8 @@ Inputs struct_samples() {
   return {">bBhHi3I8\n0123456789abcdefgh", "<!4 xfdlLT\n" + repeat("01234567", 6), "Bc0sc2\n\2abcd\0ef"s};
 }
 
-constexpr auto kLuaDepthMax = static_cast<std::size_t>(net::redis::kNestedMax);
-constexpr auto kLuaBytesMax = net::redis::kCommandBytesMax;
+constexpr auto kLuaDepthMax = static_cast<std::size_t>(redis::kNestedMax);
+constexpr auto kLuaBytesMax = redis::kCommandBytesMax;
 
 const Registration kLuaTargets({
     {.name = "lua_cjson",

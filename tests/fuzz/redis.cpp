@@ -1,16 +1,14 @@
 // The Redis front end: RESP, the arguments of each command, a whole session, stored values and glob patterns.
 #include <algorithm>
 
-#include "net/redis/protocol/limits.hpp"
-#include "net/redis/protocol/pattern.hpp"
-#include "net/redis/session.hpp"
+#include "core/redis/protocol/limits.hpp"
+#include "core/redis/protocol/pattern.hpp"
+#include "net/redis/backend.hpp"
 #include "tests/fuzz/local_server.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace fuzz {
 namespace {
-
-namespace redis = net::redis;
 
 struct RespCommands {
   std::vector<redis::Arguments> commands;  // up to the first malformed one
@@ -159,14 +157,14 @@ Inputs redis_command_samples() {
 // The input is inline commands. The client hangs up after the last one, or at one that blocks.
 bool redis_session(std::string_view bytes) {
   LocalServer server;
-  redis::Shared shared{.admission = server.admission()};
+  net::redis::Backend backend(server.io(), server.admission());
   bool is_accepted = true;
   const auto session = std::make_shared<redis::Session>(
-      redis::Session::Context{.io = server.io(),
-                              .shared = shared,
+      redis::Session::Context{.shared = backend.shared(),
                               .remote = "a",
                               .server = {"host", "1"},
                               .identify = [](const std::string&) { return lock::Identity{}; },
+                              .open_driver = std::bind_front(&net::redis::Backend::open_driver, &backend),
                               .send =
                                   [&](const redis::Reply& reply, int protocol) {
                                     std::string written;

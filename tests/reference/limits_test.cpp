@@ -199,19 +199,19 @@ Table http_limits() {
 }
 
 Table redis_limits() {
-  const char *protocol = "net/redis/protocol/limits.hpp", *script = "net/redis/lua/script.cpp";
-  const char *budget = "net/redis/lua/script_budget.hpp", *tables = "net/redis/lua/script_tables.hpp";
-  const char* guards = "net/redis/lua/script_guards.cpp";
+  const char *protocol = "core/redis/protocol/limits.hpp", *script = "core/redis/lua/script.cpp";
+  const char *budget = "core/redis/lua/script_budget.hpp", *tables = "core/redis/lua/script_tables.hpp";
+  const char* guards = "core/redis/lua/script_guards.cpp";
   return table_of({
       {"Command", as_size, protocol, "kCommandBytesMax"},
       {"Arguments of a command", as_count, protocol, "kArgumentsMax"},
       {"Commands in a `MULTI`", as_count, protocol, "kQueuedMax"},
-      {"Reply of a script or `MULTI`", as_size, "net/redis/commands/transaction_buffer.hpp",
+      {"Reply of a script or `MULTI`", as_size, "core/redis/commands/transaction_buffer.hpp",
        "kReplyBytesMax"},
       {"Unread replies and messages of a client", as_size, "net/redis/connection.cpp", "kUnsentBytesMax"},
-      {"Subscriptions of a client", as_count, "net/redis/subscriptions.cpp", "kSubscriptionsMax"},
-      {"Script cache of a server", as_size, "net/redis/lua/script_cache.hpp", "kBytesMax"},
-      {"CPU time of all scripts of one command", as_time, "net/redis/execution.cpp", "kCpuTimeMax"},
+      {"Subscriptions of a client", as_count, "core/redis/subscriptions.cpp", "kSubscriptionsMax"},
+      {"Script cache of a server", as_size, "core/redis/lua/script_cache.hpp", "kBytesMax"},
+      {"CPU time of all scripts of one command", as_time, "core/redis/execution.cpp", "kCpuTimeMax"},
       {"Instructions of a script", as_count, budget, "instructions"},
       {"Memory of a script", as_size, budget, "bytes"},
       {"Elements in the reply of a script", as_count, script, "kReplyElementsMax"},

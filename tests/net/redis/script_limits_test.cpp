@@ -5,7 +5,8 @@
 #include <gtest/gtest.h>
 #include <sys/time.h>
 
-#include "net/redis/lua/script.hpp"
+#include "core/redis/lua/script.hpp"
+#include "net/redis/backend.hpp"
 #include "tests/net/http/fixture.hpp"
 
 namespace script_limits_test {
@@ -17,9 +18,9 @@ using testing::StartsWith;
 class RedisLimits : public testing::Test {
  protected:
   // Returns the first line of the reply.
-  std::string call(const net::redis::Arguments& args) {
+  std::string call(const redis::Arguments& args) {
     std::string command;
-    net::redis::write(net::redis::texts(args), 2, command);
+    redis::write(redis::texts(args), 2, command);
     wire_.send(command);
     return next_line();
   }
@@ -122,8 +123,8 @@ TEST_F(RedisLimits, LetCjsonReadAnyNumber) {
 }
 
 TEST_F(RedisLimits, DiscardAWholeMulti) {
-  for (const auto& last : {net::redis::Arguments{"EVAL", "while true do end", "0"},
-                           net::redis::Arguments{"PEXPIRE", key, "9000000000000"}}) {
+  for (const auto& last : {redis::Arguments{"EVAL", "while true do end", "0"},
+                           redis::Arguments{"PEXPIRE", key, "9000000000000"}}) {
     call({"MULTI"});
     call({"SET", key, "1"});
     call(last);
@@ -149,8 +150,9 @@ void pause_thread(int) {
 }
 
 TEST(RedisScriptTime, DoesNotPassWhileTheProcessIsPaused) {
-  net::redis::ScriptEngine engine;
-  net::redis::TransactionBuffer buffer;
+  net::redis::ThreadCpuClock clock;
+  redis::ScriptEngine engine(clock);
+  redis::TransactionBuffer buffer;
   const auto previous = std::signal(SIGVTALRM, pause_thread);
   // This timer counts processor time, nearly all of which the script uses.
   const itimerval once{.it_interval = {}, .it_value = {0, 5'000}};

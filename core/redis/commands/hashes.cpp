@@ -1,0 +1,151 @@
+// Commands on hashes.
+#include "core/redis/commands/commands.hpp"
+
+namespace redis {
+namespace {
+
+Reply hash_get(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* hash = value_of<Hash>(keys, args[1]);
+  if (!hash) return wrong_type();
+  const auto field = hash->find(args[2]);
+  return field == hash->end() ? Reply{Nil{}} : Reply{field->second};
+}
+
+Reply hash_get_several(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* hash = value_of<Hash>(keys, args[1]);
+  if (!hash) return wrong_type();
+  Array array;
+  ReplySize reply_size;
+  for (std::size_t i = 2; i < args.size(); ++i) {
+    const auto field = hash->find(args[i]);
+    if (field != hash->end()) reply_size.add(field->second.size());
+    array.items.push_back(field == hash->end() ? Reply{Nil{}} : Reply{field->second});
+  }
+  return {std::move(array)};
+}
+
+Reply hash_set(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto name = to_upper(args[0]);
+  if (args.size() % 2 != 0)
+    return error(std::string("wrong number of arguments for '") + (name == "HMSET" ? "hmset" : "hset") +
+                 "' command");
+  const auto* hash = value_of<Hash>(keys, args[1]);
+  if (!hash) return wrong_type();
+  Hash changed = *hash;
+  for (std::size_t i = 2; i < args.size(); i += 2) changed[args[i]] = args[i + 1];
+  const auto added = static_cast<std::int64_t>(changed.size() - hash->size());
+  keys.change(args[1], std::move(changed));
+  return name == "HMSET" ? ok() : Reply{added};
+}
+
+Reply hash_set_new(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* hash = value_of<Hash>(keys, args[1]);
+  if (!hash) return wrong_type();
+  Hash changed = *hash;
+  if (!changed.emplace(args[2], args[3]).second) return {std::int64_t{0}};
+  keys.change(args[1], std::move(changed));
+  return {std::int64_t{1}};
+}
+
+Reply hash_erase(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* hash = value_of<Hash>(keys, args[1]);
+  if (!hash) return wrong_type();
+  Hash changed = *hash;
+  std::int64_t erased = 0;
+  for (std::size_t i = 2; i < args.size(); ++i) erased += static_cast<std::int64_t>(changed.erase(args[i]));
+  if (erased > 0) keys.change(args[1], std::move(changed));
+  return {erased};
+}
+
+Reply hash_exists(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* hash = value_of<Hash>(keys, args[1]);
+  return hash ? Reply{std::int64_t{hash->contains(args[2])}} : wrong_type();
+}
+
+Reply hash_increment(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto by = integer_of(args[3]);
+  if (!by) return not_an_integer();
+  const auto* hash = value_of<Hash>(keys, args[1]);
+  if (!hash) return wrong_type();
+  Hash changed = *hash;
+  const auto [field, is_new] = changed.try_emplace(args[2], "0");
+  const auto before = integer_of(field->second);
+  if (!before) return error("hash value is not an integer");
+  std::int64_t sum = 0;
+  if (__builtin_add_overflow(*before, *by, &sum)) return error("increment or decrement would overflow");
+  field->second = std::to_string(sum);
+  keys.change(args[1], std::move(changed));
+  return {sum};
+}
+
+Reply hash_all(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* hash = value_of<Hash>(keys, args[1]);
+  if (!hash) return wrong_type();
+  const auto name = to_upper(args[0]);
+  std::vector<Reply> items;
+  for (const auto& [field, text] : *hash) {
+    if (name != "HVALS") items.push_back({field});
+    if (name != "HKEYS") items.push_back({text});
+  }
+  if (name == "HGETALL") return {Map{std::move(items)}};
+  return {Array{std::move(items)}};
+}
+
+Reply hash_size(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* hash = value_of<Hash>(keys, args[1]);
+  return hash ? Reply{static_cast<std::int64_t>(hash->size())} : wrong_type();
+}
+
+Reply hash_increment_float(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* hash = value_of<Hash>(keys, args[1]);
+  if (!hash) return wrong_type();
+  if (!number_of(args[3])) return error("value is not a valid float");
+  Hash changed = *hash;
+  auto& text = changed.try_emplace(args[2], "0").first->second;
+  auto sum = sum_of(text, args[3]);
+  if (!sum) return error("hash value is not a float");
+  text = *sum;
+  keys.change(args[1], std::move(changed));
+  return {std::move(*sum)};
+}
+
+Reply hash_length(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* hash = value_of<Hash>(keys, args[1]);
+  if (!hash) return wrong_type();
+  const auto field = hash->find(args[2]);
+  return {field == hash->end() ? std::int64_t{0} : static_cast<std::int64_t>(field->second.size())};
+}
+
+Reply hash_scan(TransactionBuffer& keys, const Arguments& args, const Timing&) {
+  const auto* hash = value_of<Hash>(keys, args[1]);
+  if (!hash) return wrong_type();
+  std::vector<Scanned> items;
+  for (const auto& [field, text] : *hash) items.push_back({field, Reply{text}});
+  return scanned(args, 2, items);
+}
+
+constexpr Command kHashCommands[] = {
+    {"HGET", hash_get, 3},
+    {"HMGET", hash_get_several, -3},
+    {"HSET", hash_set, -4},
+    {"HMSET", hash_set, -4},
+    {"HSETNX", hash_set_new, 4},
+    {"HDEL", hash_erase, -3},
+    {"HEXISTS", hash_exists, 3},
+    {"HINCRBY", hash_increment, 4},
+    {"HGETALL", hash_all, 2},
+    {"HKEYS", hash_all, 2},
+    {"HVALS", hash_all, 2},
+    {"HLEN", hash_size, 2},
+    {"HINCRBYFLOAT", hash_increment_float, 4},
+    {"HSTRLEN", hash_length, 3},
+    {"HSCAN", hash_scan, -3},
+};
+
+}  // namespace
+
+std::span<const Command> hash_commands() {
+  return kHashCommands;
+}
+
+}  // namespace redis

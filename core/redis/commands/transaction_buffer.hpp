@@ -1,0 +1,135 @@
+// The keys that a command, a script or a MULTI has read, with its changes. The buffer becomes one
+// transaction, which commits only if nothing that was read has changed.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "core/api/transaction.hpp"
+#include "core/redis/commands/value.hpp"
+#include "core/redis/protocol/resp.hpp"
+
+namespace redis {
+
+// The limit on the reply of one command, script or MULTI.
+inline constexpr std::size_t kReplyBytesMax = 8u << 20;
+
+// Thrown at a limit that lockd has and Redis does not. It ends the whole command, script or MULTI: the client
+// receives `reply`, and nothing is written. An error that Redis has too is an ordinary Reply.
+struct LimitExceeded {
+  Reply reply;
+};
+
+// The reply to a request that does not fit into one transaction.
+Reply transaction_too_large();
+
+class TransactionBuffer {
+ public:
+  // Thrown on access to a key that has not been read. The caller reads it and runs the command again.
+  struct Missing {
+    std::string key;
+    bool is_prefix = false;  // the names of all keys with this prefix are needed
+  };
+  struct Key {
+    std::optional<Value> value;  // nullopt if the key is absent
+    std::optional<lock::Millis> left = {};
+    lock::Revision created = {};
+    // Only the buffer uses the remaining members.
+    lock::Revision revision = {};
+    bool is_assumed = false;  // it was not read, so the transaction must validate it
+    bool has_changed = false;
+    bool keeps_expiry = true;
+  };
+
+  // Callers name keys without `database_prefix`.
+  explicit TransactionBuffer(std::string database_prefix = {})
+      : database_prefix_(std::move(database_prefix)) {}
+  const std::string& database_prefix() const { return database_prefix_; }
+
+  void load(const std::string& key, const lock::KeyView* view);
+  // The keys that have some prefix.
+  struct Listing {
+    std::vector<std::string> names;  // complete and sorted
+    lock::Revision newest;
+  };
+  void load(const std::string& prefix, Listing listing) { listings_[prefix] = std::move(listing); }
+  // Assumes what this client wrote last, or that the key is absent. `left` and `created` are unknown.
+  void assume(const std::string& key, std::optional<Value> value, lock::Revision revision);
+  bool has(const std::string& key) const { return keys_.contains(key); }
+  void forget(const std::string& key) { keys_.erase(key); }
+  void clear() {
+    restore({});
+    listings_.clear();
+    expected_.clear();
+  }
+
+  const Key& read(const std::string& key);
+  // Returns sorted names that reflect the changes, without messages and keys of other databases.
+  std::vector<std::string> keys_with_prefix(const std::string& prefix) const;
+  // Like read(), but `left` and `created` are valid.
+  const Key& read_with_metadata(const std::string& key);
+  // Keeps the key's expiry.
+  void change(const std::string& key, Value value);
+  // The key does not expire if `ttl` is nullopt.
+  void set(const std::string& key, Value value, std::optional<lock::Millis> ttl);
+  void erase(const std::string& key);
+
+  // Subscribers receive the message when the transaction commits.
+  void publish(const std::string& channel, const std::string& message);
+
+  // A state to which the buffer can be rolled back.
+  struct Saved {
+    std::map<std::string, Key> keys;
+    std::vector<std::pair<std::string, std::string>> messages;
+    std::uint64_t changes = 0;
+  };
+  Saved saved() const { return {keys_, messages_, changes_}; }
+  void restore(Saved saved) {
+    keys_ = std::move(saved.keys);
+    messages_ = std::move(saved.messages);
+    changes_ = saved.changes;
+  }
+  // The transaction commits only if this key, of any database, still has the revision.
+  void expect(const std::string& full_name, lock::Revision revision) { expected_[full_name] = revision; }
+
+  bool has_changes() const;
+  // Counts the attempted writes.
+  std::uint64_t changes() const { return changes_; }
+  // Returns true if the result depends on an assumption, or on several reads at different times.
+  bool needs_validation() const;
+  lock::Transaction transaction() const;
+  // A key's state after the commit.
+  struct Known {
+    std::string key;
+    Value value;
+    lock::Revision revision;
+  };
+  std::vector<Known> known_after(const lock::Committed& committed) const;
+  // Returns the keys that were assumed and not read.
+  std::vector<std::string> assumed() const;
+  // Returns all keys in the buffer, sorted.
+  std::vector<std::string> names() const;
+
+ private:
+  Key& at(const std::string& key);
+  static void check_size(const Value& value);
+
+  std::string database_prefix_;
+  std::map<std::string, Key> keys_;
+  std::map<std::string, Listing> listings_;
+  std::map<std::string, lock::Revision> expected_;  // by full names
+  std::vector<std::pair<std::string, std::string>> messages_;
+  std::uint64_t changes_ = 0;
+};
+
+// A message is a key that expires at once, and subscribers watch it. The key consists of this prefix, the
+// channel, a slash and a number.
+inline constexpr std::string_view kMessagePrefix = "__message__/";
+// Returns nullopt if the key is not a message.
+std::optional<std::string> channel_of(std::string_view key);
+
+}  // namespace redis

@@ -1,0 +1,28 @@
+// The value of a key as Redis clients see it. A string is stored as its own bytes, so `lockctl kv` reads and
+// writes the same value. The other types begin with a zero byte and their name.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "core/base/variant.hpp"
+
+namespace redis {
+
+using Hash = std::map<std::string, std::string>;
+using List = std::deque<std::string>;
+using Set = std::set<std::string>;
+using SortedSet = std::map<std::string, double>;  // each member with its score
+using Value = base::Variant<std::string, Hash, List, Set, SortedSet>;
+
+std::string encode(const Value& value);
+Value decode(std::string_view bytes);
+// Returns string, hash, list, set or zset.
+const char* type_of(const Value& value);
+// Returns true for an empty collection, whose key is erased.
+bool is_empty(const Value& value);
+
+}  // namespace redis

@@ -1,0 +1,95 @@
+// One command in progress. It reads the keys that it needs, runs on them, and commits its changes as one
+// transaction. After a conflict it starts again.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "core/client/driver.hpp"
+#include "core/client/event_loop.hpp"
+#include "core/redis/commands/commands.hpp"
+#include "core/redis/commands/transaction_buffer.hpp"
+#include "core/redis/lua/cpu_clock.hpp"
+#include "core/redis/protocol/resp.hpp"
+#include "core/redis/retry_queues.hpp"
+
+namespace redis {
+
+// A majority of the servers must reply within this time.
+inline constexpr std::chrono::seconds kReplyTimeout{10};
+
+// Returns the cluster's reply if it has this type, and otherwise nullptr.
+template <class Type>
+const Type* reply_as(const client::Finished& finished) {
+  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+  return reply ? base::get_if<Type>(reply) : nullptr;
+}
+
+// The values that a client wrote last. They are usually still current, so the next write need not read them.
+class WriteCache {
+ public:
+  void remember(TransactionBuffer::Known known);
+  void forget(const std::string& key) { keys_.erase(key); }
+  const TransactionBuffer::Known* find(const std::string& key) const;
+
+ private:
+  static constexpr std::size_t kKeysMax = 16, kBytesMax = 1'024;  // of a value
+  std::map<std::string, TransactionBuffer::Known> keys_;
+};
+
+class Execution : public std::enable_shared_from_this<Execution> {
+ public:
+  struct Request {
+    std::vector<std::string> keys = {};  // the command may need more
+    std::string assumed_absent = {};     // one of `keys` that probably does not exist, or empty
+    std::function<Reply(TransactionBuffer&, const Timing&)> run = {};
+    std::string database_prefix = {};
+    // Keys of any database by full name. If one has another revision now, the reply is NilArray.
+    std::map<std::string, lock::Revision> watched = {};
+  };
+  using Done = std::function<void(Reply)>;
+
+  Execution(client::EventLoop& loop, CpuClock& cpu_clock, client::Driver& client, WriteCache& cache,
+            RetryQueues& retry_queues, Request request, Done done);
+  void begin();
+  // The client has disconnected. No callback runs, and the next command in the retry queue proceeds.
+  void abandon();
+
+ private:
+  void begin_attempt();
+  void read(std::vector<std::string> keys);
+  // Lists the keys with this prefix, starting at `from`.
+  void list(const std::string& prefix, const std::string& from, TransactionBuffer::Listing listing);
+  void run();
+  // Runs again with the keys read that were only assumed. Returns false if there are none.
+  bool read_assumed();
+  void commit(Reply result);
+  void committed(const client::Finished& finished, Reply result);
+  void retry_after_conflict(const std::string& key);
+  void end(Reply result);
+  void leave_queue();
+
+  client::EventLoop& loop_;
+  CpuClock& cpu_clock_;
+  client::Driver* client_;
+  WriteCache& cache_;
+  RetryQueues& retry_queues_;
+  Request request_;
+  Done done_;
+  TransactionBuffer buffer_;
+  std::size_t unread_ = 0;
+  std::optional<std::string> queued_at_;
+  Timing timing_;
+  std::chrono::nanoseconds cpu_used_{};  // by runs that had to start again
+  bool is_queue_head_ = false;
+  std::optional<Reply> failure_;
+};
+
+// Returns the error reply for a request that the cluster did not apply.
+Reply failure_of(const client::Outcome& outcome);
+
+}  // namespace redis

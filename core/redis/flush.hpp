@@ -1,0 +1,20 @@
+// FLUSHDB and FLUSHALL. They erase keys in as many transactions as it takes, so they are not atomic.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "core/client/driver.hpp"
+#include "core/redis/protocol/resp.hpp"
+
+namespace redis {
+
+// The key ranges of the database with this prefix.
+std::vector<lock::KeyRange> ranges_of_database(const std::string& database_prefix);
+
+// Erases all keys of the ranges. Calls `done` once, unless `driver` is destroyed first.
+void erase_ranges(client::Driver& driver, std::vector<lock::KeyRange> ranges,
+                  const std::function<void(const Reply&)>& done);
+
+}  // namespace redis

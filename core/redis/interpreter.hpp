@@ -1,0 +1,41 @@
+// Runs what MULTI may queue on a transaction buffer: data commands, scripts and PUBLISH. It does no I/O.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/redis/lua/script.hpp"
+#include "core/redis/lua/script_cache.hpp"
+#include "core/redis/subscriptions.hpp"
+
+namespace redis {
+
+class Interpreter {
+ public:
+  Interpreter(ScriptCache& scripts, const SubscriberCounts& subscribers, CpuClock& clock,
+              ScriptLimits limits = {})
+      : scripts_(scripts), subscribers_(subscribers), engine_(clock, limits) {}
+
+  // Command names are in upper case.
+  static std::vector<std::string> command_names();
+  static bool knows(const std::string& name);
+  // Returns Redis's error for a known command, or nullopt if the command may run.
+  std::optional<Reply> check(const Arguments& args) const;
+
+  // These two require a command that check() has accepted.
+  static std::vector<std::string> keys_needed(const Arguments& args);
+  Reply run(TransactionBuffer& buffer, const Arguments& args, const Timing& timing);
+
+  // Handles SCRIPT.
+  Reply script(const Arguments& args);
+
+ private:
+  Reply run_script(TransactionBuffer& buffer, const Arguments& args, const Timing& timing);
+
+  ScriptCache& scripts_;
+  const SubscriberCounts& subscribers_;
+  ScriptEngine engine_;
+};
+
+}  // namespace redis

@@ -1,0 +1,232 @@
+#include "core/redis/protocol/resp.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+#include <utility>
+
+#include "core/base/overload.hpp"
+#include "core/base/parse_integer.hpp"
+#include "core/base/redact.hpp"
+#include "core/redis/protocol/limits.hpp"
+
+namespace redis {
+namespace {
+
+void line_of(char kind, std::string_view text, std::string& out) {
+  out += kind;
+  // A line must not contain a line end.
+  for (const char c : text) out += c == '\r' || c == '\n' ? ' ' : c;
+  out += "\r\n";
+}
+
+void items_of(char kind, const std::vector<Reply>& items, std::size_t count, int protocol, std::string& out) {
+  line_of(kind, std::to_string(count), out);
+  for (const auto& item : items) write(item, protocol, out);
+}
+
+// Splits an inline command. Double quotes allow backslash escapes, and single quotes are literal.
+std::optional<Arguments> split(std::string_view text) {
+  Arguments args;
+  for (std::size_t i = 0; i < text.size();) {
+    if (text[i] == ' ' || text[i] == '\t') {
+      ++i;
+      continue;
+    }
+    std::string argument;
+    const char quote = text[i] == '"' || text[i] == '\'' ? text[i++] : '\0';
+    for (;; ++i) {
+      if (i == text.size()) {
+        if (quote != '\0') return std::nullopt;
+        break;
+      }
+      if (quote == '\0' ? text[i] == ' ' || text[i] == '\t' : text[i] == quote) break;
+      if (quote == '"' && text[i] == '\\' && i + 1 < text.size()) {
+        const char c = text[++i];
+        argument += c == 'n' ? '\n' : c == 'r' ? '\r' : c == 't' ? '\t' : c;
+      } else {
+        argument += text[i];
+      }
+    }
+    if (quote != '\0') ++i;
+    args.push_back(std::move(argument));
+  }
+  return args;
+}
+
+// A frame of lockd's own protocol begins with "LKD" and a feature level (core/wire/frame.hpp).
+bool is_native_frame(std::string_view input) {
+  return input.size() > 3 && input.starts_with("LKD") && input[3] >= 1 && input[3] <= 8;
+}
+
+CommandReader::Malformed too_long(std::size_t bytes_max) {
+  return {"Protocol error: command too large: the limit is " + std::to_string(bytes_max) + " bytes"};
+}
+
+}  // namespace
+
+std::optional<std::int64_t> integer_of(std::string_view text) {
+  return base::parse_integer<std::int64_t>(text);
+}
+
+std::optional<double> number_of(std::string_view text) {
+  if (text.starts_with('+') && !text.starts_with("+-")) text.remove_prefix(1);
+  double value = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+  const bool is_number = error == std::errc() && end == text.data() + text.size() && !std::isnan(value);
+  return is_number ? std::optional(value) : std::nullopt;
+}
+
+std::string text_of(double number) {
+  constexpr double kExact = 1e15;
+  if (std::trunc(number) == number && std::fabs(number) < kExact)
+    return std::to_string(static_cast<std::int64_t>(number));
+  char text[32];
+  return {text, std::to_chars(std::begin(text), std::end(text), number).ptr};
+}
+
+Reply ok() {
+  return {Status{"OK"}};
+}
+
+Reply error(const std::string& what) {
+  return {Failure{"ERR " + base::redact(what)}};
+}
+
+Reply texts(const std::vector<std::string>& items) {
+  Array array;
+  for (const auto& item : items) array.items.push_back({item});
+  return {std::move(array)};
+}
+
+std::size_t bytes_in(const Reply& reply) {
+  const auto all = [](const std::vector<Reply>& items) {
+    std::size_t bytes = 0;
+    for (const auto& item : items) bytes += bytes_in(item);
+    return bytes;
+  };
+  return base::visit(base::Overload{
+                         [](const std::string& text) { return text.size(); },
+                         [&](const Array& v) { return all(v.items); },
+                         [&](const Map& v) { return all(v.items); },
+                         [&](const Pairs& v) { return all(v.items); },
+                         [&](const Members& v) { return all(v.items); },
+                         [&](const Push& v) { return all(v.items); },
+                         [](const auto&) { return std::size_t{8}; },
+                     },
+                     reply.value);
+}
+
+void write(const Reply& reply, int protocol, std::string& out) {
+  base::visit(
+      base::Overload{
+          [&](const Nil&) { out += protocol == 3 ? "_\r\n" : "$-1\r\n"; },
+          [&](const NilArray&) { out += protocol == 3 ? "_\r\n" : "*-1\r\n"; },
+          [&](const Status& v) { line_of('+', v.text, out); },
+          [&](const Failure& v) { line_of('-', v.text, out); },
+          [&](std::int64_t v) { line_of(':', std::to_string(v), out); },
+          [&](const std::string& v) {
+            line_of('$', std::to_string(v.size()), out);
+            out += v;
+            out += "\r\n";
+          },
+          [&](const Array& v) { items_of('*', v.items, v.items.size(), protocol, out); },
+          [&](const Map& v) {
+            items_of(protocol == 3 ? '%' : '*', v.items, v.items.size() / (protocol == 3 ? 2 : 1), protocol,
+                     out);
+          },
+          [&](const Pairs& v) {
+            if (protocol == 2) return items_of('*', v.items, v.items.size(), protocol, out);
+            line_of('*', std::to_string(v.items.size() / 2), out);
+            for (std::size_t i = 0; i < v.items.size(); ++i) {
+              if (i % 2 == 0) out += "*2\r\n";
+              write(v.items[i], protocol, out);
+            }
+          },
+          [&](const Members& v) {
+            items_of(protocol == 3 ? '~' : '*', v.items, v.items.size(), protocol, out);
+          },
+          [&](const Double& v) {
+            protocol == 3 ? line_of(',', text_of(v.value), out) : write({text_of(v.value)}, protocol, out);
+          },
+          [&](const PendingToken&) { out += protocol == 3 ? "_\r\n" : "$-1\r\n"; },
+          [&](const Push& v) { items_of(protocol == 3 ? '>' : '*', v.items, v.items.size(), protocol, out); },
+      },
+      reply.value);
+}
+
+void CommandReader::feed(std::string_view bytes) {
+  // Moves no more bytes than it frees.
+  if (taken_ >= unread()) {
+    input_.erase(0, taken_);
+    parsed_ -= std::exchange(taken_, 0);
+  }
+  input_ += bytes;
+}
+
+std::optional<std::string_view> CommandReader::take_line() {
+  const auto rest = std::string_view(input_).substr(parsed_);
+  const auto end = rest.find('\n', searched_);
+  searched_ = end == rest.npos ? rest.size() : 0;
+  if (end == rest.npos) return std::nullopt;
+  parsed_ += end + 1;
+  return rest.substr(0, end > 0 && rest[end - 1] == '\r' ? end - 1 : end);
+}
+
+CommandReader::Next CommandReader::incomplete() const {
+  if (unread() > bytes_max_) return too_long(bytes_max_);
+  return Incomplete{};
+}
+
+CommandReader::Next CommandReader::complete(Arguments args) {
+  if (parsed_ - taken_ > bytes_max_) return too_long(bytes_max_);
+  taken_ = parsed_;
+  return args;
+}
+
+std::optional<CommandReader::Next> CommandReader::take_argument() {
+  if (!argument_bytes_) {
+    const auto line = take_line();
+    if (!line) return incomplete();
+    if (!line->starts_with('$'))
+      return Malformed{"Protocol error: expected '$', got '" + std::string(line->substr(0, 1)) + "'"};
+    const auto size = integer_of(line->substr(1));
+    if (!size || *size < 0 || static_cast<std::size_t>(*size) > bytes_max_) {
+      return Malformed{"Protocol error: invalid bulk length: the limit is " + std::to_string(bytes_max_) +
+                       " bytes"};
+    }
+    argument_bytes_ = static_cast<std::size_t>(*size);
+  }
+  if (input_.size() < parsed_ + *argument_bytes_ + 2) return incomplete();
+  arguments_.emplace_back(input_, parsed_, *argument_bytes_);
+  parsed_ += *argument_bytes_ + 2;
+  argument_bytes_.reset();
+  return std::nullopt;
+}
+
+CommandReader::Next CommandReader::next() {
+  if (arguments_missing_ == 0) {
+    // Such a client sends no line end, so it would wait for a reply until its timeout.
+    if (is_native_frame(std::string_view(input_).substr(parsed_)))
+      return Malformed{"Protocol error: this is the Redis port; use the address of lockd --listen"};
+    const auto line = take_line();
+    if (!line) return incomplete();
+    if (!line->starts_with('*')) {
+      auto args = split(*line);
+      if (!args) return Malformed{"Protocol error: unbalanced quotes in request"};
+      return complete(std::move(*args));
+    }
+    const auto count = integer_of(line->substr(1));
+    if (!count || *count > static_cast<std::int64_t>(kArgumentsMax)) {
+      return Malformed{"Protocol error: invalid multibulk length: the limit is " +
+                       std::to_string(kArgumentsMax) + " arguments"};
+    }
+    arguments_missing_ = static_cast<std::size_t>(std::max<std::int64_t>(*count, 0));
+  }
+  for (; arguments_missing_ > 0; --arguments_missing_) {
+    if (auto result = take_argument()) return std::move(*result);
+  }
+  return complete(std::exchange(arguments_, {}));
+}
+
+}  // namespace redis

@@ -1,0 +1,137 @@
+// One Redis client's session. It keeps the client's identity and options, and routes its commands in order.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/client/driver.hpp"
+#include "core/redis/blocked_command.hpp"
+#include "core/redis/execution.hpp"
+#include "core/redis/interpreter.hpp"
+#include "core/redis/multi_queue.hpp"
+#include "core/redis/server_commands.hpp"
+#include "core/redis/subscriptions.hpp"
+
+namespace redis {
+
+class Session;
+
+// The state that all Redis clients of a server share.
+struct Shared {
+  client::EventLoop& loop;
+  CpuClock& cpu_clock;
+  ScriptLimits script_limits = {};
+  RetryQueues retry_queues = {};
+  ScriptCache scripts = {};
+  BlockedQueues blocked_queues = {};
+  std::size_t sessions = 0;
+  SubscriberCounts subscribers = {};
+  std::set<std::shared_ptr<Session>> closing = {};
+};
+
+class Session : public std::enable_shared_from_this<Session> {
+ public:
+  struct Context {
+    Shared& shared;
+    std::string remote;  // the client's address, for display
+    ServerAddress server;
+    // Returns the client's identity with this access key, which may be empty.
+    std::function<base::Result<lock::Identity>(const std::string& key)> identify;
+    // Returns a client of this server that has the identity.
+    std::function<std::unique_ptr<client::Driver>(client::Config, const lock::Identity&)> open_driver;
+    std::function<void(const Reply&, int protocol)> send;
+    std::function<bool()> is_connected;
+  };
+
+  explicit Session(Context context);
+  ~Session();
+  Session(const Session&) = delete;
+  Session& operator=(const Session&) = delete;
+
+  // Returns every supported command, in upper case.
+  static std::vector<std::string> command_names();
+
+  // Fails if the client may not connect.
+  base::Status begin() { return authenticate({}); }
+  // The caller passes the next command only after `done` has been called.
+  void handle(Arguments args, std::function<void()> done);
+  bool is_over() const { return is_over_; }
+  // Returns true while a command such as BLPOP waits, possibly forever.
+  bool is_blocked() const { return blocked_ != nullptr; }
+  // Closes the cluster session after the client has disconnected. Shared::closing owns this object meanwhile.
+  void end();
+  // Stops at once. No callback runs afterwards.
+  void abandon();
+
+ private:
+  using Handler = void (Session::*)(const Arguments&);
+  // Returns the commands that the Interpreter does not run.
+  static const std::map<std::string, Handler>& handlers();
+
+  void respond(const Reply& reply);
+  // Returns a callback that responds if this session still exists.
+  std::function<void(const Reply&)> responder();
+  void finish_command();
+  base::Status authenticate(const std::string& key);
+  void open_driver();
+  void set_name(const std::string& name);
+
+  Execution::Request request_for(Arguments args);
+  void execute(Execution::Request request, Execution::Done done);
+  void run_now(Arguments args);
+  // Runs at the start, and again whenever one of the command's keys may have changed.
+  void run_blocking(const Arguments& args, std::chrono::milliseconds timeout);
+  void on_blocking_result(const Arguments& args, std::chrono::milliseconds timeout, const Reply& reply);
+  void respond_with_members(const std::function<Reply(const std::vector<std::string>&)>& build);
+
+  void hello(const Arguments& args);
+  void auth(const Arguments& args);
+  void quit(const Arguments& args);
+  void reset(const Arguments& args);
+  void select(const Arguments& args);
+  void client(const Arguments& args);
+  void command(const Arguments& args) { respond(command_reply(args, command_names().size())); }
+  void config(const Arguments& args) { respond(config_reply(args)); }
+  void info(const Arguments&) { respond(info_reply(context_.shared.sessions)); }
+  void role(const Arguments&) { respond(role_reply()); }
+  void wait(const Arguments& args);
+  void sentinel(const Arguments& args);
+  void multi(const Arguments& args);
+  void exec(const Arguments& args);
+  void discard(const Arguments& args);
+  void watch(const Arguments& args);
+  void unwatch(const Arguments& args);
+  void script(const Arguments& args) { respond(interpreter_.script(args)); }
+  void subscribe(const Arguments& args);
+  void unsubscribe(const Arguments& args);
+  void pubsub(const Arguments& args) { respond(pubsub_reply(args, context_.shared.subscribers)); }
+  void flush(const Arguments& args);
+
+  Context context_;
+  Interpreter interpreter_;
+  std::unique_ptr<client::Driver> driver_;
+  std::unique_ptr<Subscriptions> subscriptions_;
+  std::shared_ptr<Execution> execution_;
+  std::shared_ptr<BlockedCommand> blocked_;
+  WriteCache cache_;
+  std::function<void()> done_;
+  std::string name_;
+  lock::Identity identity_;
+  std::string access_key_;
+  std::string database_prefix_;
+  std::map<std::string, lock::Revision> watched_;  // by full key name
+  std::optional<MultiQueue> multi_;
+  bool last_lock_was_free_ = true;  // the next SET NX then assumes that its key is absent
+  bool are_replies_on_ = true;
+  int replies_to_skip_ = 0;  // counts the current command too
+  int protocol_ = 2;
+  bool is_over_ = false;
+};
+
+}  // namespace redis

@@ -1,0 +1,62 @@
+// The parts of a Redis session that need no server.
+#include <gtest/gtest.h>
+
+#include "core/redis/interpreter.hpp"
+#include "core/redis/multi_queue.hpp"
+#include "core/redis/server_commands.hpp"
+#include "tests/core/redis/process_cpu_clock.hpp"
+
+namespace redis {
+namespace {
+
+TEST(RedisMultiQueue, AbortsAtOneCommandOverItsLimit) {
+  MultiQueue queue;
+  for (std::size_t i = 0; i < kQueuedMax; ++i) queue.add({"PING"});
+  EXPECT_EQ(MultiQueue(queue).take().value().size(), kQueuedMax);
+  EXPECT_EQ(queue.add({"PING"}), transaction_too_large());
+  EXPECT_FALSE(std::move(queue).take());
+}
+
+TEST(RedisScriptCache, EvictsTheOldestScriptWhenItIsFull) {
+  ScriptCache cache;
+  const auto first = cache.add(std::string(4u << 20, 'a')), second = cache.add(std::string(4u << 20, 'b'));
+  EXPECT_NE(cache.find(first), nullptr);
+  cache.add("c");
+  EXPECT_EQ(cache.find(first), nullptr);
+  EXPECT_NE(cache.find(second), nullptr);
+}
+
+TEST(RedisInterpreter, KnowsAScriptByItsDigestUntilTheCacheIsFlushed) {
+  ScriptCache scripts;
+  const SubscriberCounts subscribers;
+  ProcessCpuClock clock;
+  Interpreter interpreter(scripts, subscribers, clock);
+  const Arguments command{"EVALSHA", digest_of_script("return 1"), "0"};
+  EXPECT_EQ(interpreter.script({"SCRIPT", "load", "return 1"}), Reply{command[1]});
+  EXPECT_FALSE(interpreter.check(command));
+  interpreter.script({"SCRIPT", "FLUSH"});
+  EXPECT_TRUE(interpreter.check(command));
+}
+
+TEST(RedisInterpreter, DiscardsTheWritesOfAReadOnlyScript) {
+  ScriptCache scripts;
+  const SubscriberCounts subscribers;
+  ProcessCpuClock clock;
+  TransactionBuffer buffer;
+  buffer.load("k", nullptr);
+  const Arguments command{"EVAL_RO", "return redis.call('set', KEYS[1], 1)", "1", "k"};
+  EXPECT_TRUE(Interpreter(scripts, subscribers, clock).run(buffer, command, {}).is_failure());
+  EXPECT_FALSE(buffer.has_changes());
+}
+
+TEST(RedisSentinel, ListsTheOtherServersWithThisServersPort) {
+  const auto reply = sentinel_reply({"SENTINEL", "SENTINELS"}, {"a", "6379"}, {"a:7101", "b:7101"});
+  const auto& others = base::get<Array>(reply.value).items;
+  ASSERT_EQ(others.size(), 1u);
+  const auto& fields = base::get<Map>(others[0].value).items;
+  EXPECT_EQ(fields.at(3), Reply{"b"});
+  EXPECT_EQ(fields.at(5), Reply{"6379"});
+}
+
+}  // namespace
+}  // namespace redis

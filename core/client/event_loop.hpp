@@ -1,5 +1,5 @@
 // The port through which logic above the client protocol reads clocks and schedules callbacks.
-// net::EventLoop implements it with Asio, and sim::ClientLoop with simulated time.
+// net::EventLoop implements it with Asio, and sim::EventLoop with simulated time.
 #pragma once
 
 #include <chrono>

@@ -37,21 +37,22 @@ ServerProcess::ServerProcess(boost::asio::io_context& io, const Log& log, std::u
       handlers_(std::move(handlers)),
       turn_(io),
       wakeups_(io, [this] { run(); }),
-      transfer_timeout_(2 * config.tuning.election_max),
-      retirement_(io) {
+      transport_(io, turn_, log, config.security),
+      tuning_(config.tuning) {
   const auto identity = store->identity();
   const auto host_config = node_config(identity, config);
   const auto reached_at = config.reached_at.empty() ? store->address() : config.reached_at;
   if (config.security.credentials) {
     credentials_ = std::make_unique<CredentialWatch>(io, log, config.security.credentials);
-    peer_admission_ = std::make_unique<PeerAdmission>(identity.node, recovered.raft, [this] {
+    peer_admission_ = std::make_unique<peers::PeerAdmission>(identity.node, recovered.raft, [this] {
       const auto& node = host_->node();
-      return PeerAdmission::State{node.machine().policy(), node.raft().configuration(), node.applied()};
+      return peers::PeerAdmission::State{node.machine().policy(), node.raft().configuration(),
+                                         node.applied()};
     });
   }
-  peers_ = std::make_unique<Peers>(
-      io, turn_, log, Peers::Self{identity.cluster, identity.node, reached_at}, config.security,
-      peer_admission_.get(), config.ways,
+  peers_ = std::make_unique<peers::Peers>(
+      transport_, peers::Peers::Self{identity.cluster, identity.node, reached_at}, peer_admission_.get(),
+      config.ways,
       [this](host::NodeId peer, std::optional<node::Announcement> announcement) {
         if (!stopped_) host_->peer_announced(peer, std::move(announcement));
       },
@@ -61,22 +62,17 @@ ServerProcess::ServerProcess(boost::asio::io_context& io, const Log& log, std::u
   server_ = std::make_unique<Server>(
       io, turn_, log, config.security, config.limits,
       Server::Handlers{
-          .member = [this](host::NodeId peer) { return peers_->member(peer); },
-          .is_reached = [this](host::NodeId peer) { return peers_->is_reached(peer); },
           .hello =
               [this, host_config] {
                 return host::hello_of(host_config, host_->node().raft().configuration());
               },
-          .peer_called = [this](host::NodeId peer, const std::string& address,
-                                bool has_proved) { return peers_->called(peer, address, has_proved); },
-          .peer_gone = [this](host::NodeId peer) { peers_->gone(peer); },
           .peer_frame = [this](host::NodeId from,
                                const wire::Frame& frame) { return host_->peer_frame(from, frame); },
           .client_frame = [this](host::ConnectionId from, const wire::Frame& frame,
                                  const lock::Identity& by) { host_->client_frame(from, frame, by); },
           .client_gone = [this](host::ConnectionId connection) { host_->client_gone(connection); },
       },
-      peer_admission_.get());
+      *peers_, peer_admission_.get());
   disk_ = std::make_unique<Disk>(
       io, std::move(store),
       Disk::Handlers{
@@ -128,7 +124,7 @@ void ServerProcess::run() {
   host_->run();
   turn_.end();
   if (!stopped_) server_->recheck_peers();
-  if (ready_) follow_retirement();
+  if (shutdown_) shutdown_->after_run();
 }
 
 void ServerProcess::durable(raft::WriteId write) {
@@ -136,46 +132,19 @@ void ServerProcess::durable(raft::WriteId write) {
 }
 
 void ServerProcess::retire(std::function<void()> ready) {
-  if (stopped_ || ready_) return;
-  ready_ = std::move(ready);
+  if (stopped_ || shutdown_) return;
   server_->stop_accepting();
-  for (const auto& [group, replica] : host_->replicas()) {
-    if (replica->status().is_leader && replica->status().voters > 1) led_.insert(group);
-  }
-  if (led_.empty()) return retired({});
-  log_.event("transferring leadership");
-  retirement_.start(transfer_timeout_, [this] { retired("leadership transfer timed out"); });
-  host_->hand_over();
-}
-
-// Retirement lasts until clients can be redirected to the new leaders.
-void ServerProcess::follow_retirement() {
-  std::string message;
-  for (const auto group : led_) {
-    const auto* replica = host_->replica(group);
-    if (replica == nullptr) continue;
-    const auto& status = replica->status();
-    if (status.is_leader) {
-      if (status.is_transferring || replica->is_stepping() || replica->has_inputs()) return;
-      message = "leadership transfer failed";
-    } else {
-      if (!status.leader) return;
-      if (message.empty()) message = "server " + std::to_string(status.leader->value) + " is now the leader";
-    }
-  }
-  retired(message);
-}
-
-void ServerProcess::retired(const std::string& message) {
-  retirement_.cancel();
-  if (!message.empty()) log_.event(message);
-  if (const auto ready = std::exchange(ready_, {})) ready();
+  shutdown_.emplace(*host_, transport_.loop(), tuning_,
+                    [this, on_ready = std::move(ready)](const host::Shutdown::Result& result) {
+                      if (!result.message.empty()) log_.event(result.message);
+                      on_ready();
+                    });
+  if (shutdown_->is_transferring()) log_.event("transferring leadership");
 }
 
 void ServerProcess::stop() {
   if (std::exchange(stopped_, true)) return;
-  retirement_.cancel();
-  ready_ = {};
+  shutdown_.reset();
   server_.reset();
   peers_.reset();
   loops_.reset();
@@ -206,7 +175,7 @@ void ServerProcess::erased(host::GroupId group, host::NodeId) {
 std::vector<lock::Metric> ServerProcess::metrics() const {
   std::vector<lock::Metric> all;
   append(all, server_->metrics());
-  append(all, peers_->metrics());
+  append(all, transport_.metrics(peers_->counters()));
   append(all, disk_->metrics());
   if (credentials_) append(all, credentials_->metrics());
   return all;

@@ -8,12 +8,12 @@
 #include <optional>
 #include <set>
 
-#include "core/host/host.hpp"
+#include "core/host/shutdown.hpp"
 #include "core/store/store.hpp"
 #include "net/log/log.hpp"
 #include "net/os/clock.hpp"
 #include "net/os/timer.hpp"
-#include "net/peers/peers.hpp"
+#include "net/peers/peer_transport.hpp"
 #include "net/process/disk.hpp"
 #include "net/process/loops.hpp"
 #include "net/server/credential_watch.hpp"
@@ -30,7 +30,7 @@ class ServerProcess final : private host::Observer {
     raft::Tuning tuning;
     node::SnapshotPolicy snapshots;
     ServerLimits limits;
-    Peers::Limits ways;
+    peers::Peers::Limits ways;
     std::uint64_t seed = 0;    // of the election timeouts
     bool holds_level = false;  // see node::Config
     Security security = {};
@@ -62,7 +62,7 @@ class ServerProcess final : private host::Observer {
   Admission admission();
 
   // Makes ready for stop(): nobody new is let in, and a leader hands leadership over, for at most two
-  // election timeouts. `ready` is called once, perhaps from within.
+  // election timeouts. The event loop calls `ready` once.
   void retire(std::function<void()> ready);
   // A clean stop: what was handed to the disk is finished. Nothing happens in this object after it.
   void stop();
@@ -72,8 +72,6 @@ class ServerProcess final : private host::Observer {
  private:
   void run();
   void durable(raft::WriteId write);
-  void follow_retirement();
-  void retired(const std::string& how);
   void noted(host::GroupId group, const node::Note& note) override;
   void erased(host::GroupId group, host::NodeId replica) override;
   std::vector<lock::Metric> metrics() const override;
@@ -89,17 +87,16 @@ class ServerProcess final : private host::Observer {
   Turn turn_;
   Wakeups wakeups_;
   std::unique_ptr<CredentialWatch> credentials_;  // null: it speaks no TLS
-  std::unique_ptr<PeerAdmission> peer_admission_;  // likewise
-  std::unique_ptr<Peers> peers_;
+  std::unique_ptr<peers::PeerAdmission> peer_admission_;  // likewise
+  PeerTransport transport_;
+  std::unique_ptr<peers::Peers> peers_;
   std::unique_ptr<Server> server_;
   std::unique_ptr<Disk> disk_;
   std::unique_ptr<host::Host> host_;
   std::unique_ptr<Loops> loops_;  // null: it has one. They end before the host, whose groups they step
 
-  base::Duration transfer_timeout_;  // of leadership
-  std::function<void()> ready_;  // while retiring
-  std::set<host::GroupId> led_;  // when that began
-  Timer retirement_;
+  raft::Tuning tuning_;
+  std::optional<host::Shutdown> shutdown_;
   base::Lifeline lifeline_;
 };
 

@@ -7,7 +7,6 @@
 
 #include "core/base/overload.hpp"
 #include "core/client/fit.hpp"
-#include "core/peers/move_detector.hpp"
 #include "net/render/metric_rows.hpp"
 #include "net/transport/caller.hpp"
 #include "net/transport/unix_socket.hpp"
@@ -33,7 +32,8 @@ bool is_asked_in_passing(const wire::Frame& frame) {
 }  // namespace
 
 Server::Server(boost::asio::io_context& io, Turn& turn, const Log& log, Security security,
-               ServerLimits limits, Handlers handlers, PeerAdmission* admission)
+               ServerLimits limits, Handlers handlers, peers::Peers& peers,
+               const peers::PeerAdmission* admission)
     : io_(io),
       turn_(turn),
       log_(log),
@@ -41,6 +41,7 @@ Server::Server(boost::asio::io_context& io, Turn& turn, const Log& log, Security
       security_(std::move(security)),
       limits_(limits),
       handlers_(std::move(handlers)),
+      outgoing_(peers),
       admission_(admission),
       slices_(io) {
   counters_.clients.held_max = limits_.clients_held_bytes_max;
@@ -130,77 +131,32 @@ void Server::on_hello(Caller& caller, host::ConnectionId id, const wire::Frame& 
 void Server::on_peer_hello(Caller& caller, host::ConnectionId id, const wire::Frame& frame) {
   auto decoded = wire::decode_peer_hello(frame.payload);
   if (!decoded) return caller.connection->close(decoded.error());
-  const auto& hello = decoded.value();
-  const auto from = std::to_string(hello.from.value);
-  const auto self = handlers_.hello();
-  if (hello.cluster != self.cluster) {
-    return caller.connection->close("server " + from + " belongs to another cluster; check its member list");
-  }
-  if (hello.to != self.node) {
-    return caller.connection->close("server " + from + " expected to reach server " +
-                                    std::to_string(hello.to.value) +
-                                    " at this address; check its member list");
-  }
-  if (!hello.from || hello.from == self.node) {
-    return caller.connection->close("a peer claims server id " + from +
-                                    ", which is invalid or this server's own");
-  }
-  const auto member = handlers_.member(hello.from);
   const auto& stream = caller.connection->stream();
-  const auto known_at = member ? member->address : hello.address;
-  const bool has_proved =
-      stream.is_tls() && peers::proves_identity(member ? &*member : nullptr, hello.incarnation);
-  const Peer peer{hello.from, certificate_identity_of(stream)};
-  auto proved = check_server(stream, known_at);
-  if (proved && has_proved && admission_ && peer.certificate) admission_->proved(peer.id, *peer.certificate);
-  // Its certificate may be that of the place where it is now. A copy of its folder would say the same, so it
-  // is let in only where nobody is known to be at the former one.
-  if (!proved && has_proved && !handlers_.is_reached(hello.from))
-    proved = check_server(stream, hello.address);
-  if (!proved) {
-    const auto advice = known_at == hello.address ? ""
-                                                  : "; if it has moved, run `lockctl members address " +
-                                                        from + " " + hello.address + "`";
-    return caller.connection->close("server " + from + ": " + proved.error() + advice);
-  }
-  if (const auto admitted = check_admitted(peer); !admitted)
+  const peers::Caller proof{stream.is_tls(), certificate_identity_of(stream),
+                            [&](const std::string& address) { return check_server(stream, address); }};
+  if (const auto admitted = outgoing_.admit(decoded.value(), proof); !admitted)
     return caller.connection->close(admitted.error());
-  make_peer(caller, id, hello, has_proved, peer);
-}
-
-base::Status Server::check_admitted(const Peer& peer) const {
-  if (!admission_ || !peer.certificate) return base::Done{};
-  auto admitted = admission_->check(peer.id, *peer.certificate);
-  if (admitted) return admitted;
-  return base::Error{"server " + std::to_string(peer.id.value) + ": " + admitted.error()};
+  const auto peer = decoded->from;
+  strangers_.erase(id);
+  // It dialled again: what may still come on the former connection is older than what comes now.
+  if (const auto former = peers_.find(peer); former != peers_.end())
+    close(former->second, "replaced by a new connection from the same server");
+  peers_[peer] = id;
+  caller.as = Peer{peer, proof.certificate};
+  caller.connection->limit_payload(wire::kMessageBytesMax);
+  caller.connection->keep_buffers();
+  caller.connection->count_in(counters_.peers);
+  caller.connection->take_in(nullptr);
+  log_.detail("server " + std::to_string(peer.value) + " connected from " + caller.connection->remote());
 }
 
 void Server::recheck_peers() {
   if (!admission_) return;
   for (const auto& [peer, id] : peers_) {
     const auto& caller = callers_.at(id);
-    if (const auto admitted = check_admitted(base::get<Peer>(caller.as)); !admitted)
+    if (const auto admitted = outgoing_.check_admitted(peer, base::get<Peer>(caller.as).certificate); !admitted)
       caller.connection->close(admitted.error());
   }
-}
-
-void Server::make_peer(Caller& caller, host::ConnectionId id, const wire::PeerHello& hello,
-                       bool has_proved, Peer admitted) {
-  const auto peer = hello.from;
-  if (auto welcome = handlers_.peer_called(peer, hello.address, has_proved); !welcome) {
-    return caller.connection->close("server " + std::to_string(peer.value) + ": " + welcome.error());
-  }
-  strangers_.erase(id);
-  // It dialled again: what may still come on the former connection is older than what comes now.
-  if (const auto former = peers_.find(peer); former != peers_.end())
-    close(former->second, "replaced by a new connection from the same server");
-  peers_[peer] = id;
-  caller.as = std::move(admitted);
-  caller.connection->limit_payload(wire::kMessageBytesMax);
-  caller.connection->keep_buffers();
-  caller.connection->count_in(counters_.peers);
-  caller.connection->take_in(nullptr);
-  log_.detail("server " + std::to_string(peer.value) + " connected from " + caller.connection->remote());
 }
 
 void Server::on_client_hello(Caller& caller, host::ConnectionId id, const wire::Frame& frame) {
@@ -222,7 +178,7 @@ void Server::on_client_hello(Caller& caller, host::ConnectionId id, const wire::
 }
 
 // A full server stays one that can be asked about: by operators, and by other servers, who want to know what
-// it is (net/peers/version_probe.hpp). Each needs its place for a moment only.
+// it is (core/peers/version_probe.hpp). Each needs its place for a moment only.
 void Server::let_visit(host::ConnectionId id) {
   if (visitors_.size() >= limits_.visitors_max) {
     const auto oldest = callers_.at(*visitors_.begin()).connection;
@@ -274,7 +230,7 @@ void Server::on_closed(host::ConnectionId id, Connection::Ended ended, const std
                    const auto newest = peers_.find(peer.id);
                    if (newest == peers_.end() || newest->second != id) return;
                    peers_.erase(newest);
-                   handlers_.peer_gone(peer.id);
+                   outgoing_.gone(peer.id);
                  },
                  [&](const Client& client) {
                    client.is_visitor ? void(visitors_.erase(id)) : void(--clients_);

@@ -15,11 +15,11 @@
 #include "core/base/lifeline.hpp"
 #include "core/base/variant.hpp"
 #include "core/host/ports/ports.hpp"
+#include "core/peers/peers.hpp"
 #include "core/wire/peer/codec.hpp"
 #include "net/log/log.hpp"
 #include "net/log/refusal_log.hpp"
 #include "net/os/timer.hpp"
-#include "net/peers/peer_admission.hpp"
 #include "net/server/listener.hpp"
 #include "net/tls/security.hpp"
 #include "net/transport/connection.hpp"
@@ -43,27 +43,18 @@ class Server final : public host::Clients {
  public:
   // Frames arrive only after a proper hello.
   struct Handlers {
-    // A server of this cluster as the configuration has it; nothing: it is no member.
-    std::function<std::optional<raft::Member>(host::NodeId)> member;
-    // Whether this server is connected to that one where the configuration has it.
-    std::function<bool(host::NodeId)> is_reached;
     // What this server is; `is_full` is said by this object.
     std::function<wire::ServerHello()> hello;
-    // Another server of this cluster, and where it says that it is reached; an error ends the connection. See
-    // Peers::called.
-    std::function<base::Status(host::NodeId, const std::string& address, bool has_proved)> peer_called;
-    // Once for every peer that called, unless it has called again.
-    std::function<void(host::NodeId)> peer_gone;
     std::function<base::Status(host::NodeId, const wire::Frame&)> peer_frame;
     std::function<void(host::ConnectionId, const wire::Frame&, const lock::Identity&)> client_frame;
     // Once for every client that sent a hello, never from within a call of this object.
     std::function<void(host::ConnectionId)> client_gone;
   };
 
-  // `security` may change: connections keep what they began with. `admission` outlives this object; null
-  // means that no access rules apply to peers.
+  // `security` may change: connections keep what they began with. `peers` and `admission` outlive this object.
+  // Without `admission`, no access rules apply to peers.
   Server(boost::asio::io_context& io, Turn& turn, const Log& log, Security security, ServerLimits limits,
-         Handlers handlers, PeerAdmission* admission = nullptr);
+         Handlers handlers, peers::Peers& peers, const peers::PeerAdmission* admission = nullptr);
   ~Server() override;
 
   void send(host::ConnectionId to, std::string frame) override;
@@ -107,9 +98,6 @@ class Server final : public host::Clients {
   void let_visit(host::ConnectionId id);
   std::string full_of_clients() const;
   void on_request(Caller& caller, host::ConnectionId id, const wire::Frame& frame);
-  void make_peer(Caller& caller, host::ConnectionId id, const wire::PeerHello& hello, bool has_proved,
-                 Peer admitted);
-  base::Status check_admitted(const Peer& peer) const;
   bool may_join(const Caller& caller, const wire::Frame& request) const;
 
   boost::asio::io_context& io_;
@@ -120,7 +108,8 @@ class Server final : public host::Clients {
   Security security_;
   ServerLimits limits_;
   Handlers handlers_;
-  PeerAdmission* admission_;
+  peers::Peers& outgoing_;
+  const peers::PeerAdmission* admission_;
 
   host::ConnectionId last_id_;
   // A client's id here is its ConnectionId; strangers and peers share the numbers. Never walked through to

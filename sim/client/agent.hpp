@@ -139,7 +139,8 @@ class Agent {
   ServerLinks links_;
   RawRequests raw_{machine_};
   StoreRequests store_{machine_};
-  ClientLoop loop_{machine_};
+  EventLoop loop_{machine_.world.queue, machine_.clock, machine_.random,
+                  [this](Time at) { machine_.schedule(at, EventKind::client_alarm); }};
   Drivers drivers_{*this, machine_, loop_};
   std::uint64_t protocols_started_ = 0;
   std::string key_;  // replaces the certificate

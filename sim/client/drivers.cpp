@@ -34,14 +34,14 @@ class Drivers::Handle : public client::Driver {
 namespace {
 
 struct DriverState : std::enable_shared_from_this<DriverState> {
-  explicit DriverState(ClientLoop& its_loop) : loop(its_loop) {}
+  explicit DriverState(EventLoop& its_loop) : loop(its_loop) {}
 
   void dispatch_later(client::Effects& effects) {
     if (auto later = client::Callbacks::extract(effects))
       loop.post([self = shared_from_this(), due = std::move(*later)] { self->callbacks.dispatch(due); });
   }
 
-  ClientLoop& loop;
+  EventLoop& loop;
   client::Callbacks callbacks;
   std::map<client::CallId, client::Driver::Handlers> dropped;  // until no callback can be running
 };
@@ -49,7 +49,7 @@ struct DriverState : std::enable_shared_from_this<DriverState> {
 }  // namespace
 
 struct Drivers::Attached : DriverState {
-  Attached(Agent& its_agent, const ClientMachine& machine, ClientLoop& its_loop)
+  Attached(Agent& its_agent, const ClientMachine& machine, EventLoop& its_loop)
       : DriverState(its_loop), agent(its_agent), protocol(machine.protocol) {}
 
   client::CallId begin(client::Question question, std::optional<Duration> within,
@@ -67,7 +67,7 @@ struct Drivers::Attached : DriverState {
 };
 
 struct Drivers::Pinned : DriverState {
-  Pinned(ClientMachine& its_machine, ClientLoop& its_loop, client::Config config, Observer its_observer)
+  Pinned(ClientMachine& its_machine, EventLoop& its_loop, client::Config config, Observer its_observer)
       : DriverState(its_loop),
         machine(its_machine),
         links(machine, protocol, [this](const client::Input& input) { step(input); }),

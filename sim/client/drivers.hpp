@@ -7,7 +7,8 @@
 #include <vector>
 
 #include "core/client/driver.hpp"
-#include "sim/client/client_loop.hpp"
+#include "sim/client/client_machine.hpp"
+#include "sim/machine/event_loop.hpp"
 
 namespace sim {
 
@@ -15,7 +16,7 @@ class Agent;
 
 class Drivers {
  public:
-  Drivers(Agent& agent, ClientMachine& machine, ClientLoop& loop)
+  Drivers(Agent& agent, ClientMachine& machine, EventLoop& loop)
       : agent_(agent), machine_(machine), loop_(loop) {}
 
   // Returns a driver of the agent's own client, whose calls are recorded in the history. Destroying it drops
@@ -45,7 +46,7 @@ class Drivers {
 
   Agent& agent_;
   ClientMachine& machine_;
-  ClientLoop& loop_;
+  EventLoop& loop_;
   std::vector<std::shared_ptr<Attached>> attached_;
   std::vector<std::shared_ptr<Pinned>> pinned_;
 };

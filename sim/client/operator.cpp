@@ -293,19 +293,26 @@ class Operator : public Program {
     co_await change(agent, request, done);
   }
 
-  // Who leads hands over first, as a polite server does.
+  // Like a service manager, this kills a server that does not exit in time.
+  Task stop(Agent& agent, Place place) {
+    constexpr Duration kExitTimeout = std::chrono::seconds(3), kPollInterval = std::chrono::milliseconds(10);
+    if (site_.shut_down(place)) {
+      const auto deadline = agent.world_now() + kExitTimeout;
+      while (site_.is_up(place) && agent.world_now() < deadline) co_await agent.sleep(kPollInterval);
+    } else if (site_.leader() == place) {
+      const Order anywhere;
+      co_await transfer(agent, anywhere);
+    }
+    site_.stop(place);
+  }
+
   Task restart_all(Agent& agent, Order order) {
     if (order.program && !order.target) {
       for (const auto place : site_.vacant()) site_.install(place, *order.program);
     }
     for (const auto place : order.target ? std::vector<Place>{*order.target} : site_.inhabited()) {
       if (agent.winding_down()) co_return;
-      if (site_.leader() == place) {
-        lock::Reply reply;
-        co_await ask(agent, lock::TransferLeadership{}, reply);
-        if (base::holds_alternative<lock::Transferred>(reply)) count(coverage_, "transfers");
-      }
-      site_.stop(place);
+      co_await stop(agent, place);
       if (order.program) site_.install(place, *order.program);
       co_await agent.sleep(order.down);
       site_.restart(place);

@@ -64,6 +64,9 @@ class Site {
   virtual const raft::Configuration& membership() const = 0;
   // Starts a server with an empty disk, under the id that the cluster gave to this incarnation.
   virtual void move_in(Place place, base::NodeId id, std::uint64_t incarnation) = 0;
+  // Begins a graceful shutdown, unless the server is down. Returns false if the site can only kill servers.
+  virtual bool shut_down(Place) { return false; }
+  virtual bool is_up(Place place) const = 0;
   virtual void stop(Place place) = 0;
   virtual void restart(Place place) = 0;
   // Requires a server that is down.

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/machine/server.hpp"
+#include "sim/machine/peer_transport.hpp"
 
 namespace sim {
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/base/check.hpp"
-#include "sim/machine/server.hpp"
 
 namespace sim {
 
@@ -13,6 +12,10 @@ namespace {
 constexpr Duration kRetransmitAfter = std::chrono::milliseconds(200);
 // … and after so long without an answer the connection is given up.
 constexpr Duration kGiveUpAfter = std::chrono::seconds(10);
+
+// net::PeerTransport sets these timeouts for connections between servers.
+constexpr Duration kPeerGivesUpAfter = std::chrono::seconds(2);
+constexpr Duration kPeerKeepAlive = std::chrono::seconds(5);
 
 std::uint32_t index_of(const std::array<Place, 2>& ends, Place end) {
   CHECK(ends[0] == end || ends[1] == end);
@@ -88,7 +91,7 @@ RandomStream& Network::draws(Place from, Place to) {
 }
 
 void Network::send_datagram(Place from, Place to, std::string frame, std::uint32_t sender,
-                            std::uint32_t receiver, ConnectionNumber connection) {
+                            ConnectionNumber connection) {
   if (is_cut(from, to)) return count(coverage_, "messages_cut");
   const auto& link = this->link(from, to);
   auto& random = draws(from, to);
@@ -96,7 +99,7 @@ void Network::send_datagram(Place from, Place to, std::string frame, std::uint32
   Event event{.kind = EventKind::peer_frame,
               .actor = to,
               .detail = sender,
-              .id = from | std::uint64_t{receiver} << 32,
+              .id = from,
               .bytes = std::move(frame),
               .connection = connection};
   if (random.chance(link.dup, FaultSite::dup)) {
@@ -144,6 +147,10 @@ Place Network::place_at(const std::string& address) const {
 Address Network::now_at(Place server) const {
   const auto moves = moves_.find(server);
   return {server, moves == moves_.end() ? 0 : moves->second};
+}
+
+bool Network::accepts(Place from, const Address& to) const {
+  return listening_.contains(to.place) && now_at(to.place) == to && !is_cut(from, to.place);
 }
 
 std::string to_string(const Address& address) {
@@ -209,6 +216,7 @@ bool Network::arrives(Event& event) {
     if (at != connections_.end()) from = at->second.ends[1 - index_of(at->second.ends, event.actor)];
   }
   if (!from || !is_lost(event, *from)) return true;
+  if (event.kind == EventKind::reset) notice_by_keep_alive(event.id, *from, event.actor);
   count(coverage_, "messages_cut");
   return false;
 }
@@ -259,7 +267,8 @@ void Network::resend(ConnectionNumber number, std::uint32_t which) {
   const auto from = connection.ends[which];
   const auto to = connection.ends[1 - which];
   if (is_cut(from, to) || draws(from, to).chance(link(from, to).loss, FaultSite::loss)) {
-    if (queue_.now() - way.stalled_since >= kGiveUpAfter) return break_both(number, connection);
+    const auto timeout = from < servers_ && to < servers_ ? kPeerGivesUpAfter : kGiveUpAfter;
+    if (queue_.now() - way.stalled_since >= timeout) return break_both(number, connection);
     return stall(number, way, which);
   }
   auto unsent = std::exchange(way.unsent, {});
@@ -328,10 +337,15 @@ void Network::close_end(ConnectionNumber number, Connection& connection, std::ui
 void Network::reset(ConnectionNumber number, Connection& connection, std::uint32_t end) {
   const auto from = connection.ends[1 - end];
   const auto to = connection.ends[end];
-  if (is_cut(from, to)) return;
+  if (is_cut(from, to)) return notice_by_keep_alive(number, from, to);
   const auto arrival = std::max(connection.ways[1 - end].last_arrival, queue_.now() + latency(from, to));
   queue_.push(arrival,
               {.kind = EventKind::reset, .actor = connection.ends[end], .id = number, .sent = queue_.now()});
+}
+
+void Network::notice_by_keep_alive(ConnectionNumber number, Place from, Place to) {
+  if (from >= servers_ || to >= servers_) return;
+  queue_.push(queue_.now() + kPeerKeepAlive, {.kind = EventKind::reset, .actor = to, .detail = 1, .id = number});
 }
 
 void Network::refuse(ConnectionNumber number, Place gone) {

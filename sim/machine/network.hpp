@@ -5,6 +5,7 @@
 #include <array>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -55,9 +56,9 @@ class Network : public Connections, public Links {
           RandomStreams& tape, const std::vector<Override>& overrides = {});
 
   // A frame from server to server (EventKind::peer_frame): may be lost, come twice, late, or with a flipped
-  // bit. `sender` and `receiver` are the names it carries, `connection` is Event's.
+  // bit. `sender` is the id of the server, `connection` is Event's.
   void send_datagram(Place from, Place to, std::string frame, std::uint32_t sender = 0,
-                     std::uint32_t receiver = 0, ConnectionNumber connection = 0);
+                     ConnectionNumber connection = 0);
 
   std::string address_of(Place server) const override;
   // Also by a former address: clients ask the name service anew, and it knows.
@@ -66,6 +67,9 @@ class Network : public Connections, public Links {
   void give_another_address(Place server) { ++moves_[server]; }
   // Where it is now.
   Address now_at(Place server) const;
+  void set_listening(Place server, bool listens) { listens ? void(listening_.insert(server)) : void(listening_.erase(server)); }
+  // Returns whether a server listens at the address, and `from` can send to it.
+  bool accepts(Place from, const Address& to) const;
   ConnectionNumber connect(Place client, Place server) override;
   // What is lost is sent again, later.
   void send(ConnectionNumber connection, Place from, std::string bytes) override;
@@ -125,6 +129,7 @@ class Network : public Connections, public Links {
   void resend_later(ConnectionNumber number, Way& way, std::uint32_t which);
   bool segment_arrives(Event& event);
   void reset(ConnectionNumber number, Connection& connection, std::uint32_t end);
+  void notice_by_keep_alive(ConnectionNumber number, Place from, Place to);
   void close_end(ConnectionNumber number, Connection& connection, std::uint32_t end);
   void break_both(ConnectionNumber number, Connection& connection);
   bool is_lost(const Event& event, Place from) const;
@@ -150,6 +155,7 @@ class Network : public Connections, public Links {
   std::vector<Time> last_arrival_;  // of datagrams, likewise
   std::map<ConnectionNumber, Connection> connections_;
   std::map<Place, std::uint32_t> moves_;  // of those that have moved
+  std::set<Place> listening_;
   ConnectionNumber last_connection_ = 0;
 };
 

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "core/base/check.hpp"
-#include "core/peers/version_check.hpp"
 
 namespace sim {
 
@@ -15,10 +14,8 @@ constexpr std::int64_t kLateMin = 500'000'000;
 constexpr std::int64_t kLateMax = 5'000'000'000;
 // A step takes long enough for messages and writes to arrive meanwhile.
 constexpr std::int64_t kStepOnLoopMax = 2'000'000;
-// A refused probe is retried as soon as the real transport would reconnect. A probe without a reply is
-// retried after the timeout.
-constexpr Duration kProbeRetryDelay = std::chrono::milliseconds(50);
-constexpr Duration kProbeTimeout = std::chrono::seconds(1);
+// The id of a server_wake event for the event loop. The others are for the host.
+constexpr std::uint64_t kLoopWake = 1;
 
 bool is_first(base::Level level) {
   return level == base::kLevelFirst;
@@ -35,7 +32,14 @@ Server::Server(Place place, node::Config config, Queue& queue, Network& network,
       identify_(std::move(identify)),
       clock_(std::move(clock)),
       disk_(std::move(disk)),
-      timers_(timers) {}
+      timers_(timers),
+      loop_(queue, clock_, timers, [this](Time at) {
+        queue_.push(at, {.kind = EventKind::server_wake, .actor = place_, .epoch = epoch_, .id = kLoopWake});
+      }) {}
+
+Server::~Server() {
+  if (transport_) transport_->on_exit();
+}
 
 void Server::provision(host::NodeId id, const raft::Configuration& initial,
                        const std::vector<raft::Write>& writes) {
@@ -73,6 +77,7 @@ std::optional<store::Failure> Server::start() {
     if (group) {
       host_->add(group, std::move(found).value());
     } else {
+      start_peers(found->raft);
       host_.emplace(config, std::move(found).value(),
                     host::Ports{clock_, *this, *this, *this, *disk_, *this,
                                 loops_.empty() ? nullptr : static_cast<host::Loops*>(this)});
@@ -81,67 +86,79 @@ std::optional<store::Failure> Server::start() {
   return std::nullopt;
 }
 
+void Server::start_peers(const raft::Recovered& recovered) {
+  network_.set_listening(place_, true);
+  transport_.emplace(place_, network_, loop_);
+  admission_.emplace(id(), recovered, [this] {
+    return peers::PeerAdmission::State{node().machine().policy(), node().raft().configuration(),
+                                       node().applied()};
+  });
+  peers_.emplace(
+      *transport_,
+      peers::Peers::Self{config_.cluster, id(), network_.address_of(place_), !is_first(config_.newest_level)},
+      &*admission_, peers::Peers::Limits{},
+      [this](host::NodeId peer, std::optional<node::Announcement> announcement) {
+        host_->peer_announced(peer, std::move(announcement));
+      },
+      [this](host::NodeId peer, const std::string& address) { host_->member_moved(peer, address); });
+}
+
+void Server::shut_down() {
+  if (shutdown_) return;
+  network_.set_listening(place_, false);
+  shutdown_.emplace(*host_, loop_, config_.raft.tuning,
+                    [this](const host::Shutdown::Result& result) { shutdown_result_ = result; });
+}
+
 void Server::end(Disk::End how) {
   CHECK(host_);
+  network_.set_listening(place_, false);
+  transport_->on_exit();
+  shutdown_.reset();
+  shutdown_result_.reset();
+  peers_.reset();
+  transport_.reset();
+  loop_.clear();
   host_.reset();
   stepped_.clear();
   for (auto& loop : loops_) loop.clear();
   ++epoch_;
   clients_.clear();
-  routes_.clear();
-  probes_.clear();
-  probed_peers_.clear();
+  peer_connections_.clear();
   network_.close_all(place_);
   disk_->end(how);
 }
 
 wire::ServerHello Server::own_hello() const {
-  return host::hello_of(config_, node().raft().configuration());
-}
-
-// Peers address a server by this number. It includes the cluster, because another cluster may have a server
-// with the same id.
-std::uint32_t Server::peer_number(host::NodeId id) const {
-  CHECK(id.value < 1u << 16);
-  return static_cast<std::uint32_t>((config_.cluster.value - 1) << 16 | id.value);
+  auto hello = host::hello_of(config_, node().raft().configuration());
+  hello.version = "simulated";  // so that the digest of a run does not change with each release
+  return hello;
 }
 
 void Server::on_peer_frame(const Event& event) {
   const host::NodeId from(event.detail);
-  // A server ignores a frame that is addressed to another server.
-  if (event.id >> 32 != peer_number(id())) return;
-  if (event.connection != 0 && !clients_.contains(event.connection))
-    return network_.refuse(event.connection, place_);
+  if (!network_.is_open(event.connection, place_)) return network_.refuse(event.connection, place_);
+  // A frame that has overtaken the hello is lost.
+  const auto admitted = peer_connections_.find(from);
+  if (admitted == peer_connections_.end() || admitted->second != event.connection) return;
   // A damaged frame is dropped, as the real transport would reconnect.
   wire::FrameReader reader(wire::kMessageBytesMax, config_.newest_level);
   reader.feed(event.bytes);
   const auto frame = reader.next();
   if (!frame.ok() || !frame.value()) return;
-  track_address(from, static_cast<Place>(event.id));
   observer_.received(place_, from, *frame.value());
   (void)host_->peer_frame(from, *frame.value()).ok();
 }
 
-// A peer's frame carries its current address. If that is not the listed one, the listed one is vacant.
-void Server::track_address(host::NodeId peer, Place source) {
-  auto& route = routes_[peer];
-  route.current = network_.now_at(source);
-  if (!route.listed || route.listed == route.current) return route.move_detector.on_occupied();
-  // Simulated frames carry no incarnation: a simulated server always has the one that is listed for it.
-  const auto* member = node().raft().configuration().find(peer);
-  if (!peers::proves_identity(member, member ? member->incarnation : 0)) return;
-  if (route.move_detector.on_vacant(Instant{queue_.now()}))
-    host_->member_moved(peer, to_string(route.current));
-}
-
 bool Server::has_route_to(const Server& other) const {
-  const auto route = routes_.find(other.id());
-  return route == routes_.end() || route->second.current == network_.now_at(other.place());
+  const bool is_known = is_up() && node().raft().configuration().find(other.id()) != nullptr;
+  return !is_known || &other == this || peers_->dials(other.id(), network_.address_of(other.place()));
 }
 
 void Server::on_segment(ConnectionNumber connection, const std::string& bytes) {
   if (!network_.is_open(connection, place_)) return network_.refuse(connection, place_);
-  if (probed_peers_.contains(connection)) return on_hello(connection, bytes);
+  if (transport_->on_segment(connection, bytes)) return;
+  if (shutdown_ && !clients_.contains(connection)) return network_.refuse(connection, place_);
   const wire::FrameReader reader(wire::kMessageBytesMax, config_.newest_level);
   clients_.try_emplace(connection, ClientConnection{reader}).first->second.reader.feed(bytes);
   for (;;) {
@@ -150,34 +167,63 @@ void Server::on_segment(ConnectionNumber connection, const std::string& bytes) {
     const auto frame = client->second.reader.next();
     if (!frame.ok()) return drop(connection);
     if (!frame.value()) return;
-    const bool hello = frame.value()->type == wire::FrameType::client_hello;
-    if (hello == client->second.has_sent_hello) return drop(connection);
-    if (hello) {
-      client->second.has_sent_hello = true;
-      client->second.identity = identify_(network_.client_of(connection));
-      // Version 0.1.0 sends an empty hello.
-      const auto payload = is_first(config_.newest_level) ? "" : wire::encode(own_hello());
-      network_.send(connection, place_, wire::encode_frame(wire::FrameType::server_hello, payload));
-    } else {
-      const auto& identity = client->second.identity;
-      observer_.received_request(place_, connection, *frame.value(), identity);
-      host_->client_frame(host::ConnectionId(connection), *frame.value(), identity);
+    if (!std::exchange(client->second.has_sent_hello, true)) {
+      on_hello(connection, *frame.value());
+      continue;
     }
+    const auto& identity = client->second.identity;
+    observer_.received_request(place_, connection, *frame.value(), identity);
+    host_->client_frame(host::ConnectionId(connection), *frame.value(), identity);
   }
+}
+
+void Server::on_hello(ConnectionNumber connection, const wire::Frame& frame) {
+  if (frame.type == wire::FrameType::peer_hello) return on_peer_hello(connection, frame);
+  if (frame.type != wire::FrameType::client_hello) return drop(connection);
+  clients_.at(connection).identity = identify_(network_.client_of(connection));
+  // Version 0.1.0 sends an empty hello.
+  const auto payload = is_first(config_.newest_level) ? "" : wire::encode(own_hello());
+  network_.send(connection, place_, wire::encode_frame(wire::FrameType::server_hello, payload));
+}
+
+void Server::on_peer_hello(ConnectionNumber connection, const wire::Frame& frame) {
+  const auto hello = wire::decode_peer_hello(frame.payload);
+  CHECK(hello.ok());
+  const auto* member = node().raft().configuration().find(hello->from);
+  const bool can_prove = member != nullptr && member->incarnation != 0 && hello->incarnation != 0;
+  const auto caller = PeerTransport::caller(network_, network_.client_of(connection), !can_prove);
+  if (!peers_->admit(hello.value(), caller)) return drop(connection);
+  if (const auto former = std::exchange(peer_connections_[hello->from], connection)) drop(former);
 }
 
 void Server::on_reset(ConnectionNumber connection) {
   network_.on_reset(connection, place_);
-  if (probed_peers_.contains(connection)) return end_probe(connection);
-  if (clients_.erase(connection) != 0) host_->client_gone(host::ConnectionId(connection));
+  if (!transport_->on_reset(connection)) forget(connection);
 }
 
 void Server::drop(ConnectionNumber connection) {
   network_.close(connection, place_);
-  if (clients_.erase(connection) != 0) host_->client_gone(host::ConnectionId(connection));
+  forget(connection);
 }
 
-bool Server::on_wake() {
+void Server::forget(ConnectionNumber connection) {
+  if (clients_.erase(connection) == 0) return;
+  const auto peer =
+      std::ranges::find_if(peer_connections_, [&](const auto& its) { return its.second == connection; });
+  if (peer == peer_connections_.end()) return host_->client_gone(host::ConnectionId(connection));
+  peers_->gone(peer_connections_.extract(peer).key());
+}
+
+void Server::run_host() {
+  host_->run();
+  if (shutdown_) shutdown_->after_run();
+}
+
+bool Server::on_wake(const Event& event) {
+  if (event.id == kLoopWake) {
+    loop_.run_one();
+    return false;
+  }
   // A later wake-up has replaced this one.
   if (armed_ && *armed_ > queue_.now()) return false;
   armed_.reset();
@@ -189,13 +235,13 @@ bool Server::on_wake() {
   constexpr std::uint64_t kWakesAtOneMomentMax = 100'000;
   wakes_at_one_moment_ = std::exchange(woken_, queue_.now()) == queue_.now() ? wakes_at_one_moment_ + 1 : 1;
   CHECK(wakes_at_one_moment_ < kWakesAtOneMomentMax);
-  host_->run();
+  run_host();
   return true;
 }
 
 void Server::on_run() {
   run_soon_ = false;
-  host_->run();
+  run_host();
 }
 
 void Server::run(std::size_t loop, std::function<void()> work, std::function<void()> done) {
@@ -228,6 +274,7 @@ void Server::report_free_space() {
 }
 
 void Server::on_clock_jump() {
+  loop_.on_clock_jump();
   armed_.reset();
   arm();
 }
@@ -251,70 +298,13 @@ void Server::arm() {
   queue_.push(deadline, {.kind = EventKind::server_wake, .actor = place_, .epoch = epoch_});
 }
 
-ConnectionNumber Server::probe_version(host::NodeId peer, Place at) {
-  if (is_first(config_.newest_level)) return 0;
-  auto& probe = probes_[peer];
-  if (probe.has_replied) return probe.connection;
-  if (queue_.now() < probe.retry_at) return 0;
-  if (probe.connection != 0) {
-    network_.close(probe.connection, place_);
-    probed_peers_.erase(probe.connection);
-  }
-  probe.retry_at = queue_.now() + kProbeTimeout;
-  probe.connection = network_.connect(place_, at);
-  probed_peers_[probe.connection] = peer;
-  network_.send(probe.connection, place_, wire::encode_frame(wire::FrameType::client_hello, {}));
-  return 0;
-}
-
-std::optional<wire::ServerHello> decode_hello_frame(const std::string& frame) {
-  wire::FrameReader reader;
-  reader.feed(frame);
-  const auto read = reader.next();
-  if (!read.ok() || !read.value() || read.value()->type != wire::FrameType::server_hello) return std::nullopt;
-  auto hello = wire::decode_server_hello(read.value()->payload);
-  return hello.ok() ? std::optional(std::move(hello).value()) : std::nullopt;
-}
-
-void Server::on_hello(ConnectionNumber connection, const std::string& bytes) {
-  const auto hello = decode_hello_frame(bytes);
-  const auto peer = probed_peers_.at(connection);
-  // Unlike net::VersionProbe, this one accepts an anonymous hello without requesting the server's health.
-  const peers::VersionCheck check(config_.cluster, peer);
-  if (!hello || check.sender_of(*hello) == peers::VersionCheck::Sender::other) {
-    network_.close(connection, place_);
-    return end_probe(connection);
-  }
-  probes_[peer].has_replied = true;
-  host_->peer_announced(peer, node::Announcement{hello->newest, hello->holds_level, "simulated"});
-}
-
-void Server::end_probe(ConnectionNumber connection) {
-  const auto peer = probed_peers_.extract(connection).mapped();
-  const bool has_replied = probes_[peer].has_replied;
-  probes_[peer] = {.retry_at = queue_.now() + (has_replied ? Duration(0) : kProbeRetryDelay)};
-  if (has_replied) host_->peer_announced(peer, std::nullopt);
-}
-
 void Server::send(host::NodeId to, std::string frame) {
   observer_.sent(place_, to, frame);
-  const auto route = routes_.find(to);
-  if (route == routes_.end()) return;
-  const auto& [place, moves] = route->second.current;
-  if (network_.now_at(place).moves != moves) return;
-  const auto connection = probe_version(to, place);
-  network_.send_datagram(place_, place, std::move(frame), static_cast<std::uint32_t>(id().value),
-                         peer_number(to), connection);
+  peers_->send(to, std::move(frame));
 }
 
-// A removed member keeps its route, so that it can learn of its removal.
 void Server::members(const raft::Configuration& configuration) {
-  for (const auto& member : configuration.members) {
-    auto& route = routes_[member.id];
-    const auto listed = address_in(member.address);
-    if (route.listed == listed) continue;
-    route = {listed, listed};
-  }
+  peers_->members(configuration);
 }
 
 void Server::send(host::ConnectionId to, std::string frame) {

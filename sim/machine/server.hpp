@@ -11,13 +11,14 @@
 #include <utility>
 #include <vector>
 
-#include "core/host/host.hpp"
-#include "core/peers/move_detector.hpp"
+#include "core/host/shutdown.hpp"
+#include "core/peers/peers.hpp"
 #include "core/wire/frame.hpp"
 #include "sim/engine/machine_clock.hpp"
 #include "sim/machine/disk.hpp"
+#include "sim/machine/event_loop.hpp"
 #include "sim/machine/installed_program.hpp"
-#include "sim/machine/network.hpp"
+#include "sim/machine/peer_transport.hpp"
 
 namespace sim {
 
@@ -47,6 +48,7 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
   // `config` has no server id.
   Server(Place place, node::Config config, Queue& queue, Network& network, ServerObserver& observer,
          Identify identify, Clock clock, std::unique_ptr<Disk> disk, RandomStream& timers);
+  ~Server() override;
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
 
@@ -83,6 +85,10 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
   // Returns the failure that would keep lockd from starting, if any.
   std::optional<store::Failure> start();
   void end(Disk::End how);
+  // Begins a graceful shutdown, as SIGTERM does. The server must be up.
+  void shut_down();
+  // Is set once the shutdown has finished. The caller must then end the server.
+  const std::optional<host::Shutdown::Result>& shutdown_result() const { return shutdown_result_; }
 
   // Returns whether this server would send to the other's current address. After a move it does so only once
   // the configuration has changed or the other has connected.
@@ -93,7 +99,7 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
   void on_segment(ConnectionNumber connection, const std::string& bytes);
   void on_reset(ConnectionNumber connection);
   // Returns whether the node has stepped.
-  bool on_wake();
+  bool on_wake(const Event& event);
   void on_run();
   void on_loop_done(std::size_t loop);
   // Returns the failure that must stop the server, if any.
@@ -120,16 +126,14 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
   void run(std::size_t loop, std::function<void()> work, std::function<void()> done) override;
 
   wire::ServerHello own_hello() const;
-  std::uint32_t peer_number(host::NodeId id) const;
+  void start_peers(const raft::Recovered& recovered);
+  void run_host();
+  void on_hello(ConnectionNumber connection, const wire::Frame& frame);
+  void on_peer_hello(ConnectionNumber connection, const wire::Frame& frame);
+  void forget(ConnectionNumber connection);
   void drop(ConnectionNumber connection);
   void arm();
   void report_free_space();
-  // Probes a peer's version, as net::VersionProbe does, and keeps the connection to stand for the peer link.
-  // Returns that connection, or 0 until the peer has replied.
-  ConnectionNumber probe_version(host::NodeId peer, Place at);
-  void track_address(host::NodeId peer, Place source);
-  void on_hello(ConnectionNumber connection, const std::string& bytes);
-  void end_probe(ConnectionNumber connection);
 
   Place place_;
   node::Config config_;
@@ -158,24 +162,14 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
     lock::Identity identity = {};
   };
   std::map<ConnectionNumber, ClientConnection> clients_;
-  struct VersionProbe {
-    ConnectionNumber connection = 0;  // 0 if there is none
-    bool has_replied = false;
-    Time retry_at{0};
-  };
-  std::map<host::NodeId, VersionProbe> probes_;
-  std::map<ConnectionNumber, host::NodeId> probed_peers_;  // the peer that each connection probes
-  // As in net::Peers, a peer's messages go to the address that it connects from, which may differ from the
-  // one in the configuration.
-  struct PeerRoute {
-    std::optional<Address> listed;
-    Address current;
-    peers::MoveDetector move_detector = peers::MoveDetector();
-  };
-  std::map<host::NodeId, PeerRoute> routes_;  // of members, and of peers that have connected
+  std::map<host::NodeId, ConnectionNumber> peer_connections_;  // the newest that each peer has opened
+  EventLoop loop_;
+  // These exist while the server is up.
+  std::optional<PeerTransport> transport_;
+  std::optional<peers::PeerAdmission> admission_;
+  std::optional<peers::Peers> peers_;
+  std::optional<host::Shutdown> shutdown_;
+  std::optional<host::Shutdown::Result> shutdown_result_;
 };
-
-// Decodes the hello that a server sends to a client. Returns nullopt for any other frame.
-std::optional<wire::ServerHello> decode_hello_frame(const std::string& frame);
 
 }  // namespace sim

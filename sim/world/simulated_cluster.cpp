@@ -104,7 +104,13 @@ bool SimulatedCluster::deliver(Event& event) {
     monitor_.after_step(server);
   } else {
     CHECK(event.kind == EventKind::server_wake);
-    if (server.on_wake()) monitor_.after_step(server);
+    if (server.on_wake(event)) monitor_.after_step(server);
+  }
+  if (const auto& result = server.shutdown_result()) {
+    if (result->has_transferred) run_.count("transfers");
+    run_.log(server_name(server.place()) + " stops" + (result->message.empty() ? "" : ": ") +
+             result->message);
+    stop(server.place(), Disk::End::stopped);
   }
   return false;
 }
@@ -148,6 +154,11 @@ void SimulatedCluster::stop(Place place, Disk::End how) {
   monitor_.collect_counters(server);
   server.end(how);
   checks_.check_snapshot(server);
+}
+
+void SimulatedCluster::shut_down(Place place) {
+  // A paused process does not react to the signal.
+  if (!deployment_.pauses.is_paused(place)) deployment_.servers.at(place).shut_down();
 }
 
 void SimulatedCluster::join(Place place, host::NodeId id) {

@@ -29,6 +29,7 @@ class SimulatedCluster {
   // Ends the server's process, if there is one.
   void stop(Place place, Disk::End how);
   // Starts a new server with an empty disk, unless the machine has a server.
+  void shut_down(Place place);
   void join(Place place, host::NodeId id);
   // Replaces the program of a server that is down.
   void install(Place place, const InstalledProgram& program);

@@ -10,6 +10,11 @@ std::vector<Place> SimulatedSite::vacant() const {
   return places;
 }
 
+bool SimulatedSite::shut_down(Place place) {
+  if (is_up(place)) cluster_.shut_down(place);
+  return true;
+}
+
 std::vector<std::string> SimulatedSite::names() const {
   std::set<std::string> names;
   for (const auto& [group, node] : newest_nodes(deployment_.servers)) {

@@ -26,6 +26,8 @@ class SimulatedSite : public Site {
   std::optional<Place> leader() const override { return deployment_.servers.leader(); }
   const raft::Configuration& membership() const override { return deployment_.membership.configuration(); }
   void move_in(Place place, host::NodeId id, std::uint64_t) override { cluster_.join(place, id); }
+  bool shut_down(Place place) override;
+  bool is_up(Place place) const override { return deployment_.is_up(place); }
   void stop(Place place) override { cluster_.stop(place, Disk::End::stopped); }
   void restart(Place place) override { cluster_.restart(place); }
   void install(Place place, const InstalledProgram& program) override { cluster_.install(place, program); }

@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "net/client/client_driver.hpp"
-#include "net/peers/peer_link.hpp"
+#include "net/peers/peer_transport.hpp"
 #include "tests/net/name_server.hpp"
 #include "tests/net/support.hpp"
 
@@ -271,14 +271,15 @@ TEST_F(Names, OfServersAreDialledWithADeadAddress) {
   testing_net::Lines lines;
   const Log log("lockd", Verbosity::details, lines.sink());
   Turn turn(io);
-  PeerLink::Counters counters;
-  PeerLink link(io, turn, log,
-                {.peer = base::NodeId(2),
-                 .endpoint = {"one.test", living.port()},
-                 .hello = {},
-                 .announced = [](const auto&) {},
-                 .found_elsewhere = [](const auto&) {}},
-                counters);
+  PeerTransport transport(io, turn, log, {});
+  peers::PeerLink::Counters counters;
+  peers::PeerLink link(transport,
+                       {.peer = base::NodeId(2),
+                        .address = "one.test:" + std::to_string(living.port()),
+                        .hello = {},
+                        .announced = [](const auto&) {},
+                        .found_elsewhere = [](const auto&) {}},
+                       counters);
   EXPECT_TRUE(run_until([&] { return link.is_connected(); }));
 }
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "net/client/port_probe.hpp"
-#include "net/peers/peers.hpp"
+#include "core/peers/peers.hpp"
 #include "net/transport/listen.hpp"
 #include "tests/net/support.hpp"
 
@@ -179,7 +179,7 @@ TEST_F(Strangers, OfThisClusterAreAnsweredWhereTheySayThatTheyAre) {
 
 TEST_F(Strangers, OfThisClusterAreBounded) {
   std::vector<std::unique_ptr<RawClient>> callers;
-  for (std::uint64_t id = 4; id < 4 + net::Peers::Limits{}.guests_max; ++id) {
+  for (std::uint64_t id = 4; id < 4 + peers::Peers::Limits{}.guests_max; ++id) {
     callers.push_back(std::make_unique<RawClient>(cluster_.endpoint(0)));
     callers.back()->send(peer_hello(7, id, 1));
     ASSERT_TRUE(cluster_.lines().wait_for("server " + std::to_string(id) + " connected from"));

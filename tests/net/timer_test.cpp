@@ -7,6 +7,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "net/peers/peer_transport.hpp"
 #include "net/server/server.hpp"
 
 namespace net {
@@ -81,7 +82,9 @@ TEST(HelloTimeout, SparesAClientWhoseHelloWasAcceptedInTheSameTurn) {
     return wire::ServerHello();
   };
   handlers.client_gone = [&](host::ConnectionId) { closed = true; };
-  Server server(io, turn, log, {}, {.hello_within = 0s}, std::move(handlers));
+  PeerTransport transport(io, turn, log, {});
+  peers::Peers peers(transport, {}, nullptr, {}, {}, {});
+  Server server(io, turn, log, {}, {.hello_within = 0s}, std::move(handlers), peers);
   server.admit(Socket(io, Socket::protocol_type(AF_UNIX, 0), ends[0]), {});
   io.poll();
   EXPECT_TRUE(greeted);

@@ -49,7 +49,7 @@ void Strays::deliver(const Event& event) {
   if (event.kind == EventKind::segment) return server.on_segment(event.id, event.bytes);
   if (event.kind == EventKind::reset) return server.on_reset(event.id);
   if (event.kind == EventKind::server_run) return server.on_run();
-  if (event.kind == EventKind::server_wake) return (void)server.on_wake();
+  if (event.kind == EventKind::server_wake) return (void)server.on_wake(event);
   if (event.kind == EventKind::disk_done) CHECK(!server.on_disk_done());
 }
 

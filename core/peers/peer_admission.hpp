@@ -14,7 +14,7 @@ namespace lock {
 class Policy;
 }
 
-namespace net {
+namespace peers {
 
 // A peer can read the whole log and forward requests in any account's name, so no access rule restricts it.
 // A certificate that the rules restrict therefore must not become one.
@@ -45,4 +45,4 @@ class PeerAdmission {
   std::map<base::NodeId, std::string> proved_;  // the name in each member's certificate
 };
 
-}  // namespace net
+}  // namespace peers

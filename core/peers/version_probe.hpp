@@ -2,34 +2,28 @@
 // closes one that carries a request.
 #pragma once
 
-#include <boost/asio/io_context.hpp>
 #include <functional>
 #include <memory>
 #include <string>
 
-#include "core/base/lifeline.hpp"
 #include "core/node/step/types.hpp"
+#include "core/peers/transport.hpp"
 #include "core/peers/version_check.hpp"
-#include "net/client/client_connection.hpp"
-#include "net/os/timer.hpp"
-#include "net/tls/security.hpp"
-#include "net/transport/turn.hpp"
 
-namespace net {
+namespace peers {
 
 class VersionProbe {
  public:
   struct Target {
     base::ClusterId cluster;
     base::NodeId node;
-    std::string endpoint;
+    std::string address;
+    bool is_plaintext = false;
   };
   // The probe calls this once. Until then it retries, even if a different server replies.
   using OnVersion = std::function<void(const node::Announcement&)>;
 
-  VersionProbe(boost::asio::io_context& io, Turn& turn, Security security, Target target,
-               OnVersion on_version);
-  ~VersionProbe();
+  VersionProbe(Transport& transport, Target target, OnVersion on_version);
 
  private:
   void connect();
@@ -37,16 +31,13 @@ class VersionProbe {
   void on_reply(const lock::Reply& reply);
   void finish(const wire::ServerHello& hello);
 
-  boost::asio::io_context& io_;
-  Turn& turn_;
-  Security security_;
-  peers::VersionCheck check_;
-  std::string endpoint_;
+  Transport& transport_;
+  Target target_;
+  VersionCheck check_;
   OnVersion on_version_;
-  std::shared_ptr<ClientConnection> connection_;
+  std::unique_ptr<Transport::ClientConnection> connection_;
   base::Duration timeout_;
-  Timer retry_;
-  base::Lifeline lifeline_;
+  std::unique_ptr<client::Timer> retry_;
 };
 
-}  // namespace net
+}  // namespace peers

@@ -1,4 +1,4 @@
-// The event loop of a process on a simulated client machine.
+// The event loop of a process on a simulated machine.
 #pragma once
 
 #include <map>
@@ -6,15 +6,18 @@
 #include <utility>
 
 #include "core/client/event_loop.hpp"
-#include "sim/client/client_machine.hpp"
+#include "sim/engine/machine_clock.hpp"
+#include "sim/engine/random_streams.hpp"
 
 namespace sim {
 
-class ClientLoop : public client::EventLoop {
+class EventLoop : public client::EventLoop {
  public:
-  explicit ClientLoop(ClientMachine& machine) : machine_(machine) {}
+  // `schedule` must arrange for a call of run_one() at that time.
+  EventLoop(const Queue& queue, const Clock& clock, RandomStream& random, std::function<void(Time)> schedule)
+      : queue_(queue), clock_(clock), random_(random), schedule_(std::move(schedule)) {}
 
-  Instant now() const override { return machine_.clock.now(); }
+  Instant now() const override { return clock_.now(); }
   std::chrono::nanoseconds wall_time() const override;
   std::uint64_t random_seed() override;
   void post(std::function<void()> callback) override { add(Duration(0), std::move(callback)); }
@@ -32,9 +35,11 @@ class ClientLoop : public client::EventLoop {
   using Pending = std::map<Key, std::function<void()>>;
 
   Key add(Duration after, std::function<void()> callback);
-  void schedule(Instant at) const;
 
-  ClientMachine& machine_;
+  const Queue& queue_;
+  const Clock& clock_;
+  RandomStream& random_;
+  std::function<void(Time)> schedule_;
   // Timers have weak references, because a callback that is being destroyed may own one.
   std::shared_ptr<Pending> pending_ = std::make_shared<Pending>();
   std::uint64_t added_ = 0;

@@ -3,7 +3,6 @@
 // others (Raft §6).
 #pragma once
 
-#include <boost/asio/io_context.hpp>
 #include <functional>
 #include <map>
 #include <memory>
@@ -12,11 +11,10 @@
 #include <vector>
 
 #include "core/host/ports/ports.hpp"
-#include "net/os/timer.hpp"
-#include "net/peers/address_probe.hpp"
-#include "net/peers/peer_link.hpp"
+#include "core/peers/address_probe.hpp"
+#include "core/peers/peer_link.hpp"
 
-namespace net {
+namespace peers {
 
 class Peers final : public host::Peers {
  public:
@@ -24,13 +22,14 @@ class Peers final : public host::Peers {
     base::ClusterId cluster;
     base::NodeId id;
     std::string address;  // where the others answer it, as far as they don't know better
+    bool probes_versions = true;  // see PeerLink::Config
   };
   struct Limits {
     // Of servers that are no members. One is forgotten when it no longer calls and nothing was sent to it for
     // so long. To a server that joins, all members are guests at first.
     std::size_t guests_max = 256;
     base::Duration guests_kept = std::chrono::seconds(5);
-    base::Duration vacant_for = peers::kVacantFor;
+    base::Duration vacant_for = kVacantFor;
   };
 
   // What another server's program is, while it is connected to; see host::Host::peer_announced.
@@ -38,22 +37,30 @@ class Peers final : public host::Peers {
   // See host::Host::member_moved.
   using OnMoved = std::function<void(host::NodeId, const std::string& address)>;
 
-  Peers(boost::asio::io_context& io, Turn& turn, const Log& log, Self self, Security security,
-        const PeerAdmission* admission, Limits limits, OnAnnounced announced, OnMoved moved);
+  struct Counters {
+    PeerLink::Counters links;
+    std::uint64_t connected = 0;
+    std::uint64_t guests = 0;
+    std::uint64_t unsent = 0;  // bytes
+  };
+
+  // `admission` outlives this object. Null means that no access rules apply to peers.
+  Peers(Transport& transport, Self self, PeerAdmission* admission, Limits limits, OnAnnounced announced,
+        OnMoved moved);
 
   void send(host::NodeId to, std::string frame) override;
   void members(const raft::Configuration& configuration) override;
 
-  // As the configuration has it; nothing: it is no member.
-  std::optional<raft::Member> member(host::NodeId peer) const;
-  bool is_reached(host::NodeId peer) const;
-  // Another server has just said hello, and says where it is reached. An error: it isn't to be listened to.
-  // `has_proved`: it is that member, wherever it calls from.
-  base::Status called(host::NodeId peer, const std::string& address, bool has_proved);
+  // Decides whether the caller that sent this hello is a peer. An error must end its connection.
+  base::Status admit(const wire::PeerHello& hello, const Caller& caller);
+  // Repeats the part of that decision that changes with the access rules and the membership.
+  base::Status check_admitted(host::NodeId peer, const std::optional<lock::Identity>& certificate) const;
   // The connection that it made has ended.
   void gone(host::NodeId peer);
 
-  std::vector<lock::Metric> metrics() const;
+  // Returns whether this server looks for the peer at this address.
+  bool dials(host::NodeId peer, const std::string& address) const;
+  Counters counters() const;
 
  private:
   struct Way {
@@ -66,6 +73,10 @@ class Peers final : public host::Peers {
     std::unique_ptr<AddressProbe> former;  // where it was, while it is found elsewhere
   };
 
+  base::Status check_hello(const wire::PeerHello& hello) const;
+  bool is_reached(host::NodeId peer) const;
+  // `has_proved`: it is that member, wherever it calls from.
+  base::Status called(host::NodeId peer, const std::string& address, bool has_proved);
   void lead_to(host::NodeId peer, Way& way, const std::string& address);
   void found_elsewhere(host::NodeId peer, const std::string& address);
   std::uint64_t proof() const;
@@ -73,20 +84,17 @@ class Peers final : public host::Peers {
   void sweep_later();
   void sweep();
 
-  boost::asio::io_context& io_;
-  Turn& turn_;
-  const Log& log_;
+  Transport& transport_;
   Self self_;
-  Security security_;
-  const PeerAdmission* admission_;  // see PeerLink::Config
+  PeerAdmission* admission_;
   Limits limits_;
   OnAnnounced announced_;
   OnMoved moved_;
   raft::Configuration configuration_;
   PeerLink::Counters counters_;
   std::map<host::NodeId, Way> ways_;
-  Timer sweeper_;
+  std::unique_ptr<client::Timer> sweeper_;
   bool sweeping_ = false;
 };
 
-}  // namespace net
+}  // namespace peers

@@ -1,12 +1,12 @@
-#include "sim/client/client_loop.hpp"
+#include "sim/machine/event_loop.hpp"
 
 #include <algorithm>
 
 namespace sim {
 
-class ClientLoop::Timer : public client::Timer {
+class EventLoop::Timer : public client::Timer {
  public:
-  explicit Timer(ClientLoop& loop) : loop_(loop) {}
+  explicit Timer(EventLoop& loop) : loop_(loop) {}
   ~Timer() override { Timer::cancel(); }
 
   void start(Duration after, std::function<void()> expired) override {
@@ -20,47 +20,43 @@ class ClientLoop::Timer : public client::Timer {
   }
 
  private:
-  ClientLoop& loop_;
+  EventLoop& loop_;
   std::weak_ptr<Pending> pending_;
   Key key_;
 };
 
-std::chrono::nanoseconds ClientLoop::wall_time() const {
+std::chrono::nanoseconds EventLoop::wall_time() const {
   constexpr std::chrono::seconds kStartOfRun{1'767'225'600};  // 2026-01-01
-  return kStartOfRun + machine_.now();
+  return kStartOfRun + queue_.now();
 }
 
-std::uint64_t ClientLoop::random_seed() {
-  return machine_.random.next();
+std::uint64_t EventLoop::random_seed() {
+  return random_.next();
 }
 
-std::unique_ptr<client::Timer> ClientLoop::make_timer() {
+std::unique_ptr<client::Timer> EventLoop::make_timer() {
   return std::make_unique<Timer>(*this);
 }
 
-ClientLoop::Key ClientLoop::add(Duration after, std::function<void()> callback) {
+EventLoop::Key EventLoop::add(Duration after, std::function<void()> callback) {
   // A longer wait would overflow the conversion to simulated time, and no run lasts that long.
   constexpr Duration kWaitMax = std::chrono::hours(24 * 365 * 50);
   const Key key{now() + std::clamp(after, Duration(0), kWaitMax), ++added_};
   pending_->emplace(key, std::move(callback));
-  schedule(key.first);
+  schedule_(clock_.when(key.first));
   return key;
 }
 
-void ClientLoop::schedule(Instant at) const {
-  machine_.schedule(machine_.clock.when(at), EventKind::client_alarm);
-}
-
-void ClientLoop::run_one() {
+void EventLoop::run_one() {
   if (pending_->empty() || pending_->begin()->first.first > now()) return;
   pending_->extract(pending_->begin()).mapped()();
 }
 
-void ClientLoop::on_clock_jump() {
-  for (const auto& [key, callback] : *pending_) schedule(key.first);
+void EventLoop::on_clock_jump() {
+  for (const auto& [key, callback] : *pending_) schedule_(clock_.when(key.first));
 }
 
-void ClientLoop::clear() {
+void EventLoop::clear() {
   // Destroying a callback may post another.
   while (!pending_->empty()) std::exchange(pending_, std::make_shared<Pending>());
 }

@@ -1,4 +1,4 @@
-#include "net/peers/peer_admission.hpp"
+#include "core/peers/peer_admission.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -6,7 +6,7 @@
 #include "core/api/policy.hpp"
 #include "core/wire/peer/codec.hpp"
 
-namespace net {
+namespace peers {
 namespace {
 
 bool changes_rules(const raft::Command& entry, base::Level level) {
@@ -60,4 +60,4 @@ base::Status PeerAdmission::check(base::NodeId peer, const lock::Identity& certi
                      "`lockctl cert server`"};
 }
 
-}  // namespace net
+}  // namespace peers

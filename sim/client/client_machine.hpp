@@ -52,8 +52,10 @@ struct Surroundings {
   std::set<lock::Token> given_back = {};  // A client has requested the end of these holds, or of an entry.
   std::optional<Time> raised = {};        // when the cluster left its first level
   Watchers watchers = {};
-  std::function<bool(Place)> is_stopped = {};  // empty if no client is ever stopped
-  std::vector<std::string> accounts = {};      // of the clients, without duplicates
+  std::function<bool(Place)> is_stopped = {};        // empty if no client is ever stopped
+  std::vector<std::string> accounts = {};            // of the clients, without duplicates
+  std::optional<std::string> account_with_key = {};  // the first whose clients present access keys
+  std::set<std::string> names_in_use = {};  // the names and scoped keys that have been granted or written
   // The digests of each account's access keys, including revoked ones, oldest first.
   std::map<std::string, std::vector<std::string>> access_keys = {};
   std::map<std::string, lock::Token> last_tokens = {};  // the last that was granted for each name

@@ -17,9 +17,47 @@ std::set<lock::Right> each_of(lock::Rights rights) {
   return all;
 }
 
+// Returns whether every key of the range matches the pattern.
+bool is_range_within(const lock::KeyRange& keys, const std::string& pattern) {
+  if (!is_within("kv:" + keys.first, pattern)) return false;
+  if (pattern.back() != '*') return keys.end == keys.first + '\0';
+  // The first key after those with the prefix has the prefix's last byte increased.
+  auto after = pattern == "*" ? std::string() : pattern.substr(3, pattern.size() - 4);
+  while (!after.empty() && after.back() == '\xFF') after.pop_back();
+  if (after.empty()) return true;
+  ++after.back();
+  return !keys.end.empty() && keys.end <= after;
+}
+
 }  // namespace
 
+PermissionRules::PermissionRules(const lock::Policy::State& policy)
+    : keys_made_(policy.last_key), quotas_(policy.quotas) {
+  for (const auto& [principal, patterns] : policy.rules) {
+    for (const auto& [names, rights] : patterns) rules_.push_back({principal, names, each_of(rights)});
+  }
+  for (const auto& [group, accounts] : policy.groups) {
+    for (const auto& account : accounts) members_.emplace(group, account);
+  }
+  for (const auto& [digest, key] : policy.keys) keys_.push_back({key.number, digest, key.account, key.ends});
+}
+
+// A key keeps its remaining time. From level 3 on, a later message never extends it.
+PermissionRules PermissionRules::as_received(const PermissionRules& known, lock::LogTime sent,
+                                             lock::LogTime now, base::Level level) const {
+  auto received = *this;
+  for (auto& key : received.keys_) {
+    if (!key.ends) continue;
+    key.ends = *key.ends <= sent ? now : lock::LogTime{now.ms + key.ends->ms - sent.ms};
+    const auto former = std::ranges::find(known.keys_, key.number, &Key::number);
+    if (level >= base::kLevelThird && former != known.keys_.end())
+      key.ends = std::min(key.ends, former->ends);
+  }
+  return received;
+}
+
 bool is_within(const std::string& names, const std::string& pattern) {
+  if (pattern != "*" && pattern.starts_with("kv:") != names.starts_with("kv:")) return false;
   if (pattern.empty() || pattern.back() != '*') return names == pattern;
   return names.compare(0, pattern.size() - 1, pattern, 0, pattern.size() - 1) == 0;
 }
@@ -89,6 +127,12 @@ bool PermissionRules::may(const std::string& account, lock::Right right, const s
       return true;
   }
   return false;
+}
+
+bool PermissionRules::may_see(const std::string& account, const lock::KeyRange& keys) const {
+  return is_open() || account == "unix:root" || std::ranges::any_of(rules_, [&](const Rule& rule) {
+           return is_about(rule.principal, account) && is_range_within(keys, rule.names);
+         });
 }
 
 bool PermissionRules::may_anything(const std::string& account) const {

@@ -10,11 +10,21 @@
 #include <vector>
 
 #include "core/api/policy.hpp"
+#include "core/api/transaction.hpp"
+#include "core/base/level.hpp"
 
 namespace check {
 
 class PermissionRules {
  public:
+  PermissionRules() = default;
+  // Begins with the policy of a snapshot.
+  explicit PermissionRules(const lock::Policy::State& policy);
+
+  // Returns these rules as another group holds them, which had `known` and receives them at `now` by its own
+  // clock. `sent` is the time by the sender's clock.
+  PermissionRules as_received(const PermissionRules& known, lock::LogTime sent, lock::LogTime now,
+                              base::Level level) const;
   // Applies a change that the servers have made.
   void follow(const lock::PolicyChange& change, lock::LogTime now);
 
@@ -28,6 +38,8 @@ class PermissionRules {
   bool may_see(const std::string& account, const std::string& names) const {
     return may(account, lock::Right::see, names);
   }
+  // One rule must cover the whole range.
+  bool may_see(const std::string& account, const lock::KeyRange& keys) const;
   bool may_administer_all(const std::string& account) const {
     return may(account, lock::Right::administer, "*");
   }

@@ -23,6 +23,12 @@ bool is_denied(const lock::Reply& reply) {
          base::holds_alternative<lock::Cancelled>(reply);
 }
 
+// A retry gets the reply to its first copy, whatever the rules are by then.
+bool is_retry(const lock::Sequenced& command, const lock::Machine& before) {
+  const auto& session = before.sessions().at(command.session);
+  return session.outcomes.contains(command.sequence) || session.waiting.contains(command.sequence);
+}
+
 }  // namespace
 
 bool is_for_want_of_a_right(const lock::Reply& reply) {
@@ -55,29 +61,112 @@ std::optional<std::string> Permissions::check_reply(const lock::Command& command
   // Any caller may learn that a session does not exist.
   if (session && !before.sessions().contains(session)) return std::nullopt;
   const auto denial = denial_for(command, before);
-  const bool is_retry = sequenced && checked_.contains({sequenced->session, sequenced->sequence});
-  if (is_retry && !denial.is_of_session) return std::nullopt;
-  if (sequenced && !denial.is_of_session) checked_.emplace(sequenced->session, sequenced->sequence);
-  const std::string answer = lock::name_of(reply);
-  if (!denial.why.empty()) {
-    if (denial.counter) ++tried_[denial.counter];
-    const bool is_right =
-        denial.is_of_session ? base::holds_alternative<lock::SessionExpired>(reply) : is_denied(reply);
-    if (!is_right) return denial.why + ", but the reply was " + answer;
-    return std::nullopt;
-  }
+  if (sequenced && !denial.is_of_session && is_retry(*sequenced, before)) return std::nullopt;
+  if (!denial.why.empty()) return check_denied(denial, command, reply);
   // Cancel reports the outcome of another request unchanged.
   if (sequenced && base::holds_alternative<lock::Cancel>(sequenced->operation)) return std::nullopt;
   if (session && base::holds_alternative<lock::SessionExpired>(reply))
     return "session " + std::to_string(session.value) + " is open, but its owner received session_expired";
+  if (sequenced) return check_allowed(*sequenced, reply, before);
+  if (is_for_want_of_a_right(reply) || is_for_a_quota(reply))
+    return "an allowed request was refused: " + base::get<lock::Refused>(reply).text();
+  return std::nullopt;
+}
+
+std::optional<std::string> Permissions::check_denied(const Denial& denial, const lock::Command& command,
+                                                     const lock::Reply& reply) {
+  if (const auto* elsewhere = base::get_if<lock::Elsewhere>(&reply)) {
+    // The group of the first name decides. A redirect for a further name makes the server move that name.
+    const auto* sequenced = base::get_if<lock::Sequenced>(&command);
+    const bool moves_a_name =
+        sequenced && !elsewhere->name.empty() && elsewhere->name != lock::name_in(sequenced->operation);
+    if (!moves_a_name) return std::nullopt;
+  }
+  if (denial.counter) ++tried_[denial.counter];
+  if (denial.is_of_session ? base::holds_alternative<lock::SessionExpired>(reply) : is_denied(reply))
+    return std::nullopt;
+  return denial.why + ", but the reply was " + lock::name_of(reply);
+}
+
+std::optional<std::string> Permissions::check_allowed(const lock::Sequenced& command,
+                                                      const lock::Reply& reply, const lock::Machine& before) {
+  const auto account = *rules_->account_of(command.by, now_);
+  // A key can be bound only to an open session of the same account.
+  bool has_bad_session = false;
+  const auto* transaction = base::get_if<lock::Transaction>(&command.operation);
+  for (std::size_t i = 0; transaction != nullptr && i < transaction->writes.size(); ++i) {
+    const auto* put = base::get_if<lock::PutKey>(&transaction->writes[i]);
+    if (put == nullptr || !put->session || (put->keeps_end && before.keys().contains(put->key))) continue;
+    const bool exists = before.sessions().contains(put->session);
+    const bool is_foreign = exists && !owner_of(put->session).empty() && owner_of(put->session) != account;
+    if (is_foreign) ++tried_["foreign_sessions_refused"];
+    if (is_foreign && base::holds_alternative<lock::Committed>(reply))
+      return display_name(account) + " bound a key to a session of " + owner_of(put->session);
+    has_bad_session |= !exists || is_foreign;
+  }
+  if (has_bad_session && has_code(reply, {lock::Code::key_session_ended, lock::Code::key_session_unknown}))
+    return std::nullopt;
   if (is_for_want_of_a_right(reply))
     return "an allowed request was refused: " + base::get<lock::Refused>(reply).text();
   if (is_for_a_quota(reply)) {
     ++tried_["quotas_refused"];
-    if (!sequenced || !is_over_quota(sequenced->operation, before))
+    if (!is_over_quota(command.operation, before))
       return "a request within the quota was refused: " + base::get<lock::Refused>(reply).text();
   }
+  const auto* deadlock = base::get_if<lock::Deadlock>(&reply);
+  for (std::size_t i = 0; deadlock != nullptr && i < deadlock->cycle.size(); ++i) {
+    // A link that is hidden or left out has a text in place of its name.
+    const auto& name = deadlock->cycle[i].waits_for;
+    if (before.locks().contains(name) && !rules_->may_see(account, name))
+      return display_name(account) + " received the name " + name + " in a deadlock, but may not see it";
+  }
   return std::nullopt;
+}
+
+Permissions::Permissions(const lock::Machine& machine)
+    : rules_(std::make_shared<PermissionRules>(machine.policy().state())) {
+  adopt_owners(machine);
+  for (const auto& [id, session] : machine.sessions()) {
+    for (const auto& [sequence, request] : session.waiting) {
+      for (const auto& wanted : request.locks) unchecked_waiters_.emplace(id, wanted.name);
+    }
+  }
+}
+
+void Permissions::adopt_owners(const lock::Machine& machine) {
+  for (const auto& [id, session] : machine.sessions()) {
+    sessions_[id] = session.by.view();
+    adopted_sessions_.insert(id);
+  }
+  std::erase_if(tokens_, [&](const auto& token) { return token.first > machine.counters().token; });
+  for (const auto& [token, hold] : machine.holds()) {
+    tokens_[token] = hold.by.view();
+    takers_[token] = hold.acquirer;
+  }
+  for (const auto& [token, block] : machine.blocks()) tokens_[token] = block.by.view();
+}
+
+// An owner that was known from the start is taken from the sender's record, and any other from the message.
+void Permissions::import(const lock::ExportedState& part, const Permissions* sender, base::Level level) {
+  for (const auto& [id, session] : part.sessions) {
+    const bool is_known = sender && !sender->adopted_sessions_.contains(id) && !sender->owner_of(id).empty();
+    if (!is_known) adopted_sessions_.insert(id);
+    sessions_.try_emplace(id, is_known ? sender->owner_of(id) : std::string(session.by.view()));
+    for (const auto& [sequence, request] : session.waiting) {
+      for (const auto& wanted : request.locks) {
+        if (level < base::kLevelThird) unchecked_waiters_.emplace(id, wanted.name);
+      }
+    }
+  }
+  const auto owner = [&](lock::Token token, const base::Bytes& stated) {
+    const bool is_known = sender && sender->tokens_.contains(token) && !sender->tokens_.at(token).empty();
+    return is_known ? sender->tokens_.at(token) : std::string(stated.view());
+  };
+  for (const auto& [token, hold] : part.holds) {
+    tokens_[token] = owner(token, hold.by);
+    takers_[token] = hold.acquirer;
+  }
+  for (const auto& [token, block] : part.blocks) tokens_[token] = owner(token, block.by);
 }
 
 // The holds that the session acquired and still has an entry in pass to the account with it.
@@ -96,16 +185,19 @@ void Permissions::follow(const lock::Command& command, const lock::Reply& reply,
                          const lock::Machine& before) {
   const auto adopt = [&](lock::SessionId session, const lock::Identity& by) {
     const auto account = rules_->account_of(by, now_);
-    if (account && !base::holds_alternative<lock::SessionExpired>(reply) && owner_of(session).empty())
-      take_over(session, *account, before);
+    if (!account || !before.sessions().contains(session) || !owner_of(session).empty()) return;
+    adopted_sessions_.insert(session);
+    take_over(session, *account, before);
   };
   base::visit(base::Overload{
                   [&](const lock::OpenSession& c) {
                     const auto* opened = base::get_if<lock::SessionOpened>(&reply);
-                    if (opened) adopt(opened->session, c.by);
+                    if (opened) sessions_[opened->session] = rules_->account_of(c.by, now_).value_or("");
                   },
                   [&](const lock::KeepAlive& c) { adopt(c.session, c.by); },
-                  [&](const lock::CloseSession& c) { adopt(c.session, c.by); },
+                  [&](const lock::CloseSession& c) {
+                    if (!base::holds_alternative<lock::Elsewhere>(reply)) adopt(c.session, c.by);
+                  },
                   [&](const lock::Sequenced& c) {
                     adopt(c.session, c.by);
                     const auto* renew = base::get_if<lock::Renew>(&c.operation);
@@ -133,6 +225,7 @@ std::optional<std::string> Permissions::check_grants(const lock::Applied& applie
     const auto owner = owner_of(granted->session);
     tokens_[granted->token] = owner;
     takers_[granted->token] = granted->session;
+    if (unchecked_waiters_.erase({granted->session, granted->name}) != 0) continue;
     if (const auto denial = lacks(owner, lock::Right::lock, granted->name); !denial.why.empty())
       return denial.why + ", but was granted the lock";
   }
@@ -167,7 +260,9 @@ std::optional<std::string> Permissions::check_applied(lock::LogTime now, const l
   if (!is_checked || wrong) return wrong;
   const auto* sequenced = command ? base::get_if<lock::Sequenced>(command) : nullptr;
   if (sequenced && reply) wrong = check_reentry(*sequenced, *reply);
-  return wrong ? wrong : check_usage(before, after);
+  // Quotas limit neither the names that a group imports nor the record of a recovery.
+  const bool is_exempt = !applied.came.empty() || base::get_if<lock::Recover>(command) != nullptr;
+  return wrong || is_exempt ? wrong : check_usage(before, after);
 }
 
 }  // namespace check

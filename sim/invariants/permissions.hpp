@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/state/machine.hpp"
+#include "core/state/types/group_message.hpp"
 #include "sim/invariants/permission_rules.hpp"
 
 namespace check {
@@ -20,6 +21,17 @@ namespace check {
 // checks verify them. Ownership and rights are tracked here independently.
 class Permissions {
  public:
+  using Counts = std::map<std::string, std::uint64_t>;
+
+  Permissions() = default;
+  // Begins with the rules and the owners of an existing state.
+  explicit Permissions(const lock::Machine& machine);
+  // Takes the owners of all sessions and holds from the state.
+  void adopt_owners(const lock::Machine& machine);
+  // These two precede check_applied() for a message from another group. `sender` may be null.
+  void set_rules(PermissionRules rules) { rules_ = std::make_shared<PermissionRules>(std::move(rules)); }
+  void import(const lock::ExportedState& part, const Permissions* sender, base::Level level);
+
   // Checks the result of a command applied at `now`. A null `command` is the passage of time before the first
   // command of an entry. Returns one sentence if the result is wrong.
   std::optional<std::string> check_applied(lock::LogTime now, const lock::Command* command,
@@ -27,8 +39,8 @@ class Permissions {
                                            const lock::Machine& after);
   // Returns the rules as of the last applied command.
   std::shared_ptr<const PermissionRules> rules() const { return rules_; }
-  // Returns the counts of denied attempts, by counter name.
-  const std::map<std::string, std::uint64_t>& tried() const { return tried_; }
+  // Returns the counts of denied attempts since the last call, by counter name.
+  Counts take_counts() { return std::exchange(tried_, {}); }
 
  private:
   // The reason why a command must be denied. If `why` is empty, it must be allowed.
@@ -45,6 +57,8 @@ class Permissions {
   Denial denial_for_session(lock::SessionId session, const lock::Identity& by);
   Denial denial_for_operation(const std::string& account, const lock::Operation& operation,
                               const lock::Machine& before);
+  Denial denial_for_keys(const std::string& account, const lock::Transaction& transaction) const;
+  Denial denial_for_operator(const lock::Identity& by) const;
   Denial denial_for_change(const lock::ChangePolicy& command);
   Denial denial_for_token(const std::string& account, lock::Token token, const lock::Machine& before) const;
   Denial denial_for_key(const std::string& digest) const;
@@ -53,6 +67,10 @@ class Permissions {
   // permissions.cpp
   std::optional<std::string> check_reply(const lock::Command& command, const lock::Reply& reply,
                                          const lock::Machine& before);
+  std::optional<std::string> check_denied(const Denial& denial, const lock::Command& command,
+                                          const lock::Reply& reply);
+  std::optional<std::string> check_allowed(const lock::Sequenced& command, const lock::Reply& reply,
+                                           const lock::Machine& before);
   void follow(const lock::Command& command, const lock::Reply& reply, const lock::Machine& before);
   void take_over(lock::SessionId session, const std::string& account, const lock::Machine& before);
   std::optional<std::string> check_grants(const lock::Applied& applied);
@@ -68,8 +86,11 @@ class Permissions {
   std::map<lock::SessionId, std::string> sessions_;  // the current or last owner; empty if there is none
   std::map<lock::Token, std::string> tokens_;        // likewise
   std::map<lock::Token, lock::SessionId> takers_;    // the session that each token was first granted to
-  std::set<std::pair<lock::SessionId, lock::Sequence>> checked_;  // a retry gets its first reply
-  std::map<std::string, std::uint64_t> tried_;
+  // These had no owner at first. Groups may differ on them, because each adopts them on its own.
+  std::set<lock::SessionId> adopted_sessions_;
+  // Waiters whose rights nothing checks again: those that level 2 imported, and those of a merged backup.
+  std::set<std::pair<lock::SessionId, std::string>> unchecked_waiters_;
+  Counts tried_;
 };
 
 // Checks the reply to a read-only request against the rules at `now`. Returns what is wrong, if anything.

@@ -31,7 +31,14 @@ Need need_of(const lock::Operation& operation) {
                   [&](const lock::Break& o) {
                     need = {lock::Right::break_holds, {o.name}};
                   },
-                  [](const auto&) {},  // operations on the caller's own holds need no right
+                  [](const lock::Transaction&) {},  // See denial_for_keys().
+                  // Operations on the caller's own holds and requests need no right.
+                  [](const lock::Release&) {},
+                  [](const lock::Renew&) {},
+                  [](const lock::Cancel&) {},
+                  [](const lock::Leave&) {},
+                  [](const lock::Downgrade&) {},
+                  [](const lock::FinishOnce&) {},
               },
               operation);
   return need;
@@ -117,12 +124,38 @@ Permissions::Denial Permissions::denial_for_opener(const lock::OpenSession& comm
 Permissions::Denial Permissions::denial_for_operation(const std::string& account,
                                                       const lock::Operation& operation,
                                                       const lock::Machine& before) {
+  if (const auto* transaction = base::get_if<lock::Transaction>(&operation))
+    return denial_for_keys(account, *transaction);
   const auto need = need_of(operation);
   for (const auto& name : need.names) {
     if (auto denial = lacks(account, need.right, name); !denial.why.empty()) return denial;
   }
   const auto token = token_in(operation);
   return token ? denial_for_token(account, *token, before) : Denial{};
+}
+
+// A condition reveals what it compares, so it needs the right to see.
+Permissions::Denial Permissions::denial_for_keys(const std::string& account,
+                                                 const lock::Transaction& transaction) const {
+  Denial denial;
+  const auto need = [&](lock::Right right, const std::string& key) {
+    if (denial.why.empty()) denial = lacks(account, right, "kv:" + key);
+  };
+  for (const auto& read : transaction.keys) need(lock::Right::see, read.key);
+  for (const auto& value : transaction.values) need(lock::Right::see, value.key);
+  for (const auto& write : transaction.writes)
+    need(lock::Right::write, base::visit([](const auto& one) { return one.key; }, write));
+  for (const auto& read : transaction.ranges) {
+    if (denial.why.empty() && !rules_->may_see(account, read.range))
+      denial.why = display_name(account) + " may not see all keys from '" + read.range.first + "'";
+  }
+  denial.counter = "key_rights_refused";
+  return denial;
+}
+
+Permissions::Denial Permissions::denial_for_operator(const lock::Identity& by) const {
+  const auto account = rules_->account_of(by, now_);
+  return account ? lacks(*account, lock::Right::administer, "*") : denial_for_key(by.key);
 }
 
 Permissions::Denial Permissions::denial_for_change(const lock::ChangePolicy& command) {
@@ -147,18 +180,14 @@ Permissions::Denial Permissions::denial_for(const lock::Command& command, const 
                              return denial;
                            return denial_for_operation(*rules_->account_of(c.by, now_), c.operation, before);
                          },
-                         [&](const lock::Configure& c) {
-                           const auto account = rules_->account_of(c.by, now_);
-                           return account ? lacks(*account, lock::Right::administer, "*")
-                                          : denial_for_key(c.by.key);
-                         },
+                         [&](const lock::Configure& c) { return denial_for_operator(c.by); },
                          [&](const lock::ChangePolicy& c) { return denial_for_change(c); },
                          [](const lock::Recover&) { return Denial{}; },
                          [](const lock::FullDisks&) { return Denial{}; },
                          [](const lock::WithdrawWaiter&) { return Denial{}; },
-                         [](const lock::AddGroup&) { return Denial{}; },
-                         [](const lock::MoveNames&) { return Denial{}; },
-                         [](const lock::ChangeMap&) { return Denial{}; },
+                         [&](const lock::AddGroup& c) { return denial_for_operator(c.by); },
+                         [&](const lock::MoveNames& c) { return denial_for_operator(c.by); },
+                         [&](const lock::ChangeMap& c) { return denial_for_operator(c.by); },
                          [](const lock::RegisterSession&) { return Denial{}; },
                          [](const lock::ReceiveMessages&) { return Denial{}; },
                          [](const lock::AcknowledgeMessages&) { return Denial{}; },

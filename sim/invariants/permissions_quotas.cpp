@@ -1,6 +1,7 @@
 // Checks quotas. Usage is recounted from the state each time.
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 
 #include "core/base/overload.hpp"
 #include "sim/invariants/permissions.hpp"
@@ -21,7 +22,39 @@ lock::Usage count_under(const std::string& pattern, const lock::Machine& machine
     ++usage.records;
     usage.bytes += name.size() + record.value.size();
   }
+  for (const auto& [key, state] : machine.keys()) {
+    if (!is_within("kv:" + key, pattern)) continue;
+    ++usage.records;
+    usage.bytes += key.size() + state.value.size();
+  }
   return usage;
+}
+
+// Returns the net growth of the keys under the pattern. What a transaction erases makes room for its writes.
+lock::Usage added_keys(const lock::Transaction& transaction, const std::string& pattern,
+                       const lock::Machine& machine) {
+  lock::Usage before, after;
+  for (const auto& write : transaction.writes) {
+    const auto& key = lock::key_of(write);
+    if (!is_within("kv:" + key, pattern)) continue;
+    const auto old = machine.keys().find(key);
+    const bool exists = old != machine.keys().end();
+    std::string value = exists ? std::string(old->second.value.view()) : "";
+    before.records += exists ? 1 : 0;
+    before.bytes += exists ? key.size() + value.size() : 0;
+    if (base::holds_alternative<lock::EraseKey>(write)) continue;
+    if (const auto* add = base::get_if<lock::AddToKey>(&write)) {
+      const auto sum = static_cast<std::uint64_t>(std::strtoll(value.c_str(), nullptr, 10)) +
+                       static_cast<std::uint64_t>(add->by);
+      value = std::to_string(static_cast<std::int64_t>(sum));
+    } else {
+      value = base::get<lock::PutKey>(write).value.view();
+    }
+    ++after.records;
+    after.bytes += key.size() + value.size();
+  }
+  return {0, 0, after.records - std::min(after.records, before.records),
+          after.bytes - std::min(after.bytes, before.bytes)};
 }
 
 struct Measure {
@@ -63,6 +96,7 @@ lock::Usage added_usage(const lock::Operation& operation, const std::string& pat
                     write(o.name, 0);
                   },
                   [&](const lock::SetStatus& o) { write(o.name, o.value.size()); },
+                  [&](const lock::Transaction& o) { more = added_keys(o, pattern, machine); },
                   [](const auto&) {},
               },
               operation);

@@ -24,6 +24,10 @@ std::vector<std::string> names_shown(const lock::Reply& reply) {
   }
   if (const auto* reset = base::get_if<lock::Reset>(&reply)) {
     for (const auto& row : reset->names) add_names(row, names);
+    for (const auto& key : reset->keys) names.push_back("kv:" + key.key);
+  }
+  if (const auto* keys = base::get_if<lock::Keys>(&reply)) {
+    for (const auto& key : keys->keys) names.push_back("kv:" + key.key);
   }
   if (const auto* changes = base::get_if<lock::Changes>(&reply)) {
     for (const auto& change : changes->changes) names.push_back(change.name);
@@ -35,27 +39,28 @@ std::vector<std::string> names_shown(const lock::Reply& reply) {
   return names;
 }
 
-// Returns the name or pattern that the query covers, or nullopt if it needs no right.
-std::optional<std::string> names_queried(const lock::Query& query) {
-  using Names = std::optional<std::string>;
+bool may_query(const PermissionRules& rules, const std::string& account, const lock::Query& query) {
+  const auto may_see = [&](const std::string& names) { return rules.may_see(account, names); };
+  // There is no default case, so that a new query does not compile until it is listed.
   return base::visit(base::Overload{
-                         [](const lock::GetStatus& q) { return Names(q.name); },
-                         [](const lock::WaitStatus& q) { return Names(q.name); },
-                         [](const lock::CheckHold& q) { return Names(q.name); },
-                         [](const lock::GetAudit& q) { return Names(q.name.empty() ? "*" : q.name); },
-                         [](const lock::Watch& q) {
-                           const bool are_many = q.name.empty() || q.name.back() == '/';
-                           return Names(are_many ? q.name + "*" : q.name);
+                         [&](const lock::GetStatus& q) { return may_see(q.name); },
+                         [&](const lock::WaitStatus& q) { return may_see(q.name); },
+                         [&](const lock::CheckHold& q) { return may_see(q.name); },
+                         [&](const lock::GetAudit& q) { return may_see(q.name.empty() ? "*" : q.name); },
+                         [&](const lock::Watch& q) {
+                           const bool are_many = q.name.empty() || q.name == "kv:" || q.name.back() == '/';
+                           return may_see(are_many ? q.name + "*" : q.name);
                          },
-                         [](const auto&) { return Names(); },
+                         [&](const lock::GetKeys& q) { return rules.may_see(account, q.range); },
+                         [&](const lock::GetSettings&) { return rules.may_anything(account); },
+                         [&](const lock::GetGroups&) { return rules.may_anything(account); },
+                         [&](const lock::GetBackup&) { return rules.may_administer_all(account); },
+                         [&](const lock::FindRequest&) { return rules.may_administer_all(account); },
+                         [](const lock::List&) { return true; },
+                         [](const lock::GetPolicy&) { return true; },
+                         [](const lock::GetHealth&) { return true; },
                      },
                      query);
-}
-
-bool needs_an_administrator(const lock::Admin& request, const lock::Identity& by) {
-  if (base::holds_alternative<lock::AddMember>(request)) return !by.is_server;
-  return !base::holds_alternative<lock::GetMembers>(request) &&
-         !base::holds_alternative<lock::GetMetrics>(request);
 }
 
 // Commands are checked when they are applied.
@@ -85,17 +90,23 @@ Wrong check_view(const PermissionRules& rules, const std::string& account, const
   return std::nullopt;
 }
 
+// Checks that the request is refused for want of a right exactly if `may` is false.
+Wrong check_decision(bool may, const char* request, const lock::Reply& reply) {
+  if (!base::holds_alternative<lock::Refused>(reply)) {
+    if (may) return std::nullopt;
+    return std::string("has no permission for ") + request + ", but received " + lock::name_of(reply);
+  }
+  if (!may || !is_for_want_of_a_right(reply)) return std::nullopt;
+  return "has permission for this request, but was refused: " + base::get<lock::Refused>(reply).text();
+}
+
 Wrong check_query(const PermissionRules& rules, const std::string& account, const lock::Query& query,
                   const lock::Reply& reply) {
-  const auto requested = names_queried(query);
-  const bool needs_any_right = base::holds_alternative<lock::GetSettings>(query);
-  const bool may =
-      needs_any_right ? rules.may_anything(account) : !requested || rules.may_see(account, *requested);
-  if (base::holds_alternative<lock::Refused>(reply)) {
-    if (!may || !is_for_want_of_a_right(reply)) return std::nullopt;
-    return "has permission for this request, but was refused: " + base::get<lock::Refused>(reply).text();
-  }
-  if (!may) return "may not see " + requested.value_or("anything") + ", but received " + lock::name_of(reply);
+  const bool may = may_query(rules, account, query);
+  if (const auto name = lock::name_in(query);
+      !may && !name.empty() && !base::holds_alternative<lock::Refused>(reply))
+    return "may not see " + name + ", but received " + lock::name_of(reply);
+  if (auto wrong = check_decision(may, base::tag_name(query), reply)) return wrong;
   for (const auto& name : names_shown(reply)) {
     if (!rules.may_see(account, name)) return "received the name " + name + ", which it may not see";
   }
@@ -103,14 +114,12 @@ Wrong check_query(const PermissionRules& rules, const std::string& account, cons
   return view ? check_view(rules, account, *view) : std::nullopt;
 }
 
-Wrong check_admin(const PermissionRules& rules, const std::string& account, const lock::Reply& reply) {
-  const bool may = rules.may_administer_all(account);
-  if (base::holds_alternative<lock::Refused>(reply)) {
-    if (!may || !is_for_want_of_a_right(reply)) return std::nullopt;
-    return "has permission for this request, but was refused: " + base::get<lock::Refused>(reply).text();
-  }
-  if (may) return std::nullopt;
-  return std::string("is not a cluster administrator, but received ") + lock::name_of(reply);
+Wrong check_admin(const PermissionRules& rules, const std::string& account, const lock::Admin& request,
+                  const lock::Reply& reply) {
+  const bool only_reads = base::holds_alternative<lock::GetMembers>(request) ||
+                          base::holds_alternative<lock::GetMetrics>(request);
+  return check_decision(only_reads ? rules.may_anything(account) : rules.may_administer_all(account),
+                        base::tag_name(request), reply);
 }
 
 }  // namespace
@@ -122,19 +131,25 @@ Wrong check_read(const PermissionRules& rules, lock::LogTime now, const lock::Id
                             base::holds_alternative<lock::Busy>(reply) ||
                             base::holds_alternative<lock::Health>(reply);
   const auto* admin = base::get_if<lock::Admin>(&requested);
-  if (says_nothing || is_a_command(requested) || (admin && !needs_an_administrator(*admin, by)))
-    return std::nullopt;
+  const auto* refused = base::get_if<lock::Refused>(&reply);
+  // A server may refuse to open a session without consulting the log.
+  const bool is_refused_session =
+      refused && base::get_if<lock::OpenSession>(base::get_if<lock::Command>(&requested)) != nullptr &&
+      refused->code != lock::Code::foreign_parent_session && refused->code != lock::Code::foreign_token;
+  const bool is_joining = by.is_server && base::get_if<lock::AddMember>(admin) != nullptr;
+  if (says_nothing || is_joining || (is_a_command(requested) && !is_refused_session)) return std::nullopt;
   const auto account = rules.account_of(by, now);
   if (!account) {
-    if (base::holds_alternative<lock::Refused>(reply)) return std::nullopt;
+    if (refused) return std::nullopt;
     return std::string("a client presented an invalid access key, but received ") + lock::name_of(reply);
   }
   // Reads use the current time, which is ahead of the last entry. An idle cluster writes one entry a minute.
   constexpr lock::Millis kAheadMax{70'000};
-  if (base::holds_alternative<lock::Refused>(reply) && !rules.account_of(by, now + kAheadMax))
+  if (refused && refused->code == lock::Code::unknown_access_key && !rules.account_of(by, now + kAheadMax))
     return std::nullopt;
-  auto wrong = admin ? check_admin(rules, *account, reply)
-                     : check_query(rules, *account, base::get<lock::Query>(requested), reply);
+  auto wrong = is_refused_session ? check_decision(rules.may_anything(*account), "a session", reply)
+               : admin            ? check_admin(rules, *account, *admin, reply)
+                                  : check_query(rules, *account, base::get<lock::Query>(requested), reply);
   if (wrong) return display_name(*account) + " " + *wrong;
   return std::nullopt;
 }

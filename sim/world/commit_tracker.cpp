@@ -16,14 +16,10 @@ void CommitTracker::follow(const Server& server) {
       continue;
     }
     checks_.raft.check_durability(server, {index, *term});
-    // With several groups, the access checker would need the logs of all of them.
-    if (server.node().machine().placement() != nullptr) checks_.access.reset();
-    if (checks_.access && !compacted) checks_.access->on_commit(log.at(index));
     if (const auto* configuration = base::get_if<raft::Configuration>(&log.at(index).payload))
       commit_configuration(server, *configuration);
   }
   if (!compacted) return;
-  checks_.access.reset();
   const auto newest = log.meta_at(membership_.committed()).configuration;
   if (newest != membership_.configuration()) commit_configuration(server, newest);
 }

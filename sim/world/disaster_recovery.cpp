@@ -65,7 +65,7 @@ std::optional<node::Remains> DisasterRecovery::recover_disk(Server& survivor) {
 
 void DisasterRecovery::begin_cluster(const Server& first, const node::Remains& remains) {
   checks_.locks.on_new_cluster(remains.token);
-  checks_.access.reset();
+  if (checks_.access) checks_.access->on_new_cluster();
   backup_must_cover_ = raft::Index(0);
   deployment_.store.stop_believing_records();
   const base::ClusterId cluster(first.config().cluster.value + 1);

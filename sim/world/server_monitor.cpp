@@ -86,11 +86,10 @@ void ServerMonitor::after_step(Server& server) {
   states_.look(server);
   checks_.raft.check_invariants(server);
   if (!status.failed()) commits_.follow(server);
-  if (!status.failed() && checks_.access) {
-    if (auto error = checks_.access->after_step(server.place(), server.node()))
-      status.fail({"access", std::move(*error)});
-  }
   const auto stepped = server.take_stepped();
+  if (!status.failed() && checks_.access) {
+    if (auto error = checks_.access->after_step(server, stepped)) status.fail({"access", std::move(*error)});
+  }
   for (const auto group : stepped) {
     const auto* replica = server.replica(group);
     if (replica != nullptr && !status.failed()) checks_.locks.check_state(group, replica->node());
@@ -164,9 +163,9 @@ void ServerMonitor::received(Place at, host::NodeId from, const wire::Frame& fra
   checks_.raft.on_receive(deployment_.servers.at(at), from, frame);
 }
 
-void ServerMonitor::received_request(Place at, ConnectionNumber from, const wire::Frame& frame,
+void ServerMonitor::received_request(Place, ConnectionNumber from, const wire::Frame& frame,
                                      const lock::Identity& by) {
-  if (checks_.access) checks_.access->on_request(at, from, frame, by);
+  if (checks_.access) checks_.access->on_request(from, frame, by);
 }
 
 void ServerMonitor::sent_reply(Place at, ConnectionNumber to, const std::string& frame) {
@@ -249,6 +248,7 @@ void ServerMonitor::on_lock_event(Place server, host::GroupId group, const lock:
     checks_.locks.check_grant(deployment_.servers.at(server).replica(group)->node().machine(), *grant);
   const auto trigger = to_trigger_event(server, event, deployment_.surroundings);
   run_.count(trigger.event);
+  if (!trigger.lock.empty()) deployment_.surroundings.names_in_use.insert(trigger.lock);
   run_.publish(server, trigger);
   if (trigger.reason != "session_expired" && trigger.reason != "lease_expired") return;
   run_.count("lease_ended_while_held");

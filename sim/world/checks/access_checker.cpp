@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "core/base/check.hpp"
-#include "sim/world/cluster/run_context.hpp"
+#include "core/base/overload.hpp"
+#include "core/wire/codec.hpp"
 
 namespace sim {
 
@@ -14,7 +14,7 @@ std::string encode_signed(const lock::Identity& by, lock::Command command) {
   return wire::encode(std::vector{std::move(command)});
 }
 
-// Returns the command that a request adds to the log, or nullopt if it adds none.
+// Returns the command that a request adds to a log, or nullopt if it adds none.
 std::optional<lock::Command> command_of(const lock::Request& request) {
   if (const auto* command = base::get_if<lock::Command>(&request)) return *command;
   const auto* admin = base::get_if<lock::Admin>(&request);
@@ -24,47 +24,64 @@ std::optional<lock::Command> command_of(const lock::Request& request) {
   return std::nullopt;
 }
 
+// Returns the command without the fields that a server changes when it routes it to another group.
+lock::Command as_routed(lock::Command command) {
+  if (auto* renewal = base::get_if<lock::KeepAlive>(&command)) renewal->acknowledged = {};
+  auto* sequenced = base::get_if<lock::Sequenced>(&command);
+  if (sequenced == nullptr) return command;
+  sequenced->refuse_if_apart = false;
+  base::visit(base::Overload{[](lock::Cancel& o) { o.name.clear(); }, [](lock::Leave& o) { o.name.clear(); },
+                             [](lock::Transaction& o) {
+                               for (auto& write : o.writes) {
+                                 if (auto* put = base::get_if<lock::PutKey>(&write)) put->session = {};
+                               }
+                             },
+                             [](auto&) {}},
+              sequenced->operation);
+  return command;
+}
+
+// Returns the sender of a command that a client composes in full. A server composes the others.
+const lock::Identity* client_of(const lock::Command& command) {
+  return base::visit(
+      base::Overload{
+          [](const lock::OpenSession& c) { return &c.by; }, [](const lock::KeepAlive& c) { return &c.by; },
+          [](const lock::CloseSession& c) { return &c.by; }, [](const lock::Sequenced& c) { return &c.by; },
+          [](const lock::Configure& c) { return &c.by; }, [](const lock::ChangePolicy& c) { return &c.by; },
+          [](const auto&) -> const lock::Identity* { return nullptr; }},
+      command);
+}
+
+// Returns the name whose group produces the reply, or an empty name if any group can.
+std::string deciding_name(const lock::Request& request, const lock::Reply& reply) {
+  if (const auto* listing = base::get_if<lock::Listing>(&reply); listing && listing->names.size() == 1)
+    return listing->names.front().name;
+  const auto* query = base::get_if<lock::Query>(&request);
+  if (query == nullptr || base::holds_alternative<lock::GetAudit>(*query)) return "";
+  const auto* watch = base::get_if<lock::Watch>(query);
+  return watch != nullptr && lock::is_of_prefix(*watch) ? "" : lock::name_in(*query);
+}
+
 }  // namespace
 
 void AccessChecker::fail(std::string what) {
   if (!error_) error_ = std::move(what);
 }
 
-void AccessChecker::apply(lock::LogTime stamp, const lock::Command* command) {
-  const auto before = machine_;
-  const auto applied = machine_.apply(stamp, command ? std::vector{*command} : std::vector<lock::Command>());
-  if (auto found = permissions_.check_applied(stamp, command, applied, before, machine_))
-    fail(std::move(*found));
-}
-
-void AccessChecker::on_commit(const raft::Entry& entry) {
-  CHECK(entry.at.index == applied().next());
-  apply(entry.stamp, nullptr);
-  if (const auto* bytes = base::get_if<raft::Command>(&entry.payload)) {
-    const auto commands = wire::decode_commands(bytes->bytes.view(), machine_.level());
-    CHECK(commands.ok());
-    for (const auto& command : commands.value()) {
-      // The log of level 1 does not record the caller.
-      const bool is_signed =
-          machine_.level() > base::kLevelFirst && !base::holds_alternative<lock::Recover>(command);
-      if (is_signed && !submitted_.contains(wire::encode(std::vector{command})))
-        fail("entry " + std::to_string(entry.at.index.value) +
-             " contains a command that its account did not send");
-      apply(entry.stamp, &command);
-    }
-  }
-  const auto* configuration = base::get_if<raft::Configuration>(&entry.payload);
-  if (configuration && configuration->level > machine_.level()) machine_.raise(configuration->level);
-  rules_.push_back({entry.stamp, permissions_.rules()});
-}
-
-void AccessChecker::on_request(Place server, ConnectionNumber from, const wire::Frame& frame,
-                               const lock::Identity& by) {
+void AccessChecker::on_request(ConnectionNumber from, const wire::Frame& frame, const lock::Identity& by) {
   if (frame.type != wire::FrameType::request) return;
   const auto request = wire::decode_request(frame.payload, frame.level);
   if (!request.ok()) return;
-  if (const auto command = command_of(request->request)) submitted_.insert(encode_signed(by, *command));
-  calls_[{from, request->call}] = {by, request->request, applied_[server], request->pass_on};
+  if (const auto command = command_of(request->request)) {
+    submitted_.insert(encode_signed(by, *command));
+    submitted_.insert(encode_signed(by, as_routed(*command)));
+    // A server reads a group's clock for a request by renewing its session there.
+    if (const auto* sequenced = base::get_if<lock::Sequenced>(&*command))
+      submitted_.insert(encode_signed(by, lock::KeepAlive{sequenced->session}));
+  }
+  const auto first = logs_.find({});
+  calls_[{from, request->call}] = {by, request->request, request->consistency, ++tick_,
+                                   first == logs_.end() ? raft::Index() : first->second.last()};
 }
 
 void AccessChecker::on_reply(Place server, ConnectionNumber to, const std::string& frame) {
@@ -77,38 +94,158 @@ void AccessChecker::on_reply(Place server, ConnectionNumber to, const std::strin
   if (!lock::is_interim(reply->reply)) calls_.erase(call);
 }
 
-std::optional<std::string> AccessChecker::after_step(Place server, const node::Node& node) {
-  const auto now = node.applied();
-  const auto before = std::min(std::exchange(applied_[server], now), now);
-  for (const auto& sent : std::exchange(replies_[server], {})) check_reply(sent, before, now);
-  // The checks run on a copy of the state, so the copy is compared with the servers' state at intervals.
-  constexpr std::uint64_t kInterval = 64;
-  if (error_ || now != applied() || now.value < compared_.value + kInterval) return error_;
-  compared_ = now;
-  if (node.machine().digest() == machine_.digest()) return std::nullopt;
-  return server_name(server) + " has a state after entry " + std::to_string(now.value) +
-         " that differs from a replay of its log";
+std::optional<std::string> AccessChecker::after_step(const Server& server,
+                                                     const std::vector<base::GroupId>& stepped) {
+  ++tick_;
+  const auto replies = std::exchange(replies_[server.place()], {});
+  // A reply or a message may come from a step on another loop, which its server has not reported yet.
+  follow_first_group();
+  if (replies.empty()) {
+    for (const auto group : stepped) follow(server, group);
+  } else {
+    follow_other_groups();
+  }
+  for (const auto& [call, reply] : replies) check_reply(server.place(), call, reply);
+  return error_;
 }
 
-// A reply is correct if it was correct at any index during the step. An admin request may also be checked by
-// the rules at the time when it arrived.
-void AccessChecker::check_reply(const SentReply& sent, raft::Index before, raft::Index now) {
-  const bool is_admin = base::holds_alternative<lock::Admin>(sent.call.request);
-  // The reply may come from the leader, which is ahead of this server.
-  if (sent.call.pass_on) now = std::max(now, this->applied());
-  auto at = is_admin ? std::min(sent.call.applied_before, before) : before;
-  std::optional<std::string> error;
-  for (; at <= now; at = at.next()) {
-    const auto then = at == raft::Index(0) ? RulesAtIndex{{}, std::make_shared<check::PermissionRules>()}
-                                           : rules_.at(at.value - 1);
-    error = check::check_read(*then.rules, then.stamp, sent.call.by, sent.call.request, sent.reply);
-    if (!error) return;
+void AccessChecker::follow_first_group() {
+  for (const auto& server : servers_) {
+    if (server->is_up()) follow(*server, {});
   }
-  fail(*error);
+}
+
+void AccessChecker::follow_other_groups() {
+  for (const auto& server : servers_) {
+    if (!server->is_up()) continue;
+    for (const auto& [group, replica] : server->replicas()) {
+      if (group) follow(*server, group);
+    }
+  }
+}
+
+void AccessChecker::follow(const Server& server, base::GroupId group) {
+  const auto* replica = server.replica(group);
+  // A replica that joins a group has no state until it receives a snapshot.
+  if (replica == nullptr || (group && replica->node().machine().placement() == nullptr)) return;
+  const auto& node = replica->node();
+  auto& log = logs_.try_emplace(group, node).first->second;
+  const auto on_command = [&](raft::Index index, const lock::Command& command, const lock::Machine& machine) {
+    check_sender(group, index, command, machine);
+  };
+  const auto on_error = [&](const std::string& what) {
+    fail(group ? "group " + std::to_string(group.value) + ": " + what : what);
+  };
+  if (node.applied() > log.last()) log.follow(node, {logs_, tick_, on_command, on_error, counts_});
+  auto& progress =
+      replicas_.try_emplace({group, server.place()}, Progress{node.applied(), node.applied()}).first->second;
+  // A replica that has restarted was at its former index until then.
+  log.mark_seen(progress.now, progress.now, tick_);
+  progress = {std::min(progress.now, node.applied()), node.applied()};
+  log.mark_seen(progress.before, progress.now, tick_);
+}
+
+void AccessChecker::check_sender(base::GroupId group, raft::Index index, const lock::Command& command,
+                                 const lock::Machine& machine) {
+  const auto* by = client_of(command);
+  // The log of level 1 does not record the caller.
+  if (by == nullptr || machine.level() == base::kLevelFirst) return;
+  const auto encoded = encode_signed(*by, machine.placement() != nullptr ? as_routed(command) : command);
+  if (!submitted_.contains(encoded))
+    fail("entry " + std::to_string(index.value) + " of group " + std::to_string(group.value) +
+         " contains a command that its account did not send");
+  if (base::holds_alternative<lock::ChangePolicy>(command)) policy_changes_[encoded].push_back(index);
+}
+
+void AccessChecker::check_reply(Place server, const Call& call, const lock::Reply& reply) {
+  const auto* change = base::get_if<lock::ChangePolicy>(base::get_if<lock::Admin>(&call.request));
+  if (change != nullptr && base::holds_alternative<lock::PolicyChanged>(reply))
+    check_propagation(call, *change);
+  // The rows of a listing may come from groups with different versions of the rules.
+  const auto* listing = base::get_if<lock::Listing>(&reply);
+  if (logs_.size() > 1 && listing != nullptr && listing->names.size() > 1) {
+    for (const auto& row : listing->names) check_reply(server, call, lock::Listing{{row}});
+    return;
+  }
+  const bool has_groups = logs_.size() > 1 || servers_.at(server).node().machine().placement() != nullptr;
+  const bool is_local = !has_groups && base::holds_alternative<lock::Query>(call.request);
+  if (auto error = is_local ? check_local_reply(server, call, reply) : check_remote_reply(call, reply))
+    fail(std::move(*error));
+}
+
+// The reply is correct if it was correct at any index that the server went through in this step.
+std::optional<std::string> AccessChecker::check_local_reply(Place server, const Call& call,
+                                                            const lock::Reply& reply) const {
+  const auto& log = logs_.begin()->second;
+  const auto [before, now] = replicas_.at({{}, server});
+  if (before < log.first()) return std::nullopt;
+  std::optional<std::string> error;
+  for (auto index = before; index <= now; index = index.next()) {
+    error = check::check_read(*log.at(index).rules, log.at(index).stamp, call.by, call.request, reply);
+    if (!error) break;
+  }
+  return error;
+}
+
+// The reply may have been forwarded. It is correct if it was correct for any replica that can have sent it.
+std::optional<std::string> AccessChecker::check_remote_reply(const Call& call,
+                                                             const lock::Reply& reply) const {
+  const auto name = deciding_name(call.request, reply);
+  const auto* changes = base::get_if<lock::Changes>(&reply);
+  // A watch ends before it reports an entry that withdraws its right.
+  const auto position = changes != nullptr && !changes->changes.empty() ? changes->changes.back().index : 0;
+  std::optional<std::string> error;
+  for (const auto& [group, log] : logs_) {
+    if (position != 0 && lock::group_at(position) != group) continue;
+    const auto oldest = std::max(log.first().value, lock::index_at(position));
+    for (auto index = log.last().value + 1; index-- > oldest;) {
+      const auto& version = log.at(raft::Index(index));
+      if (!may_have_served(group, raft::Index(index), call)) continue;
+      if (!name.empty() && version.shards->other_owner(name)) continue;
+      auto found = check::check_read(*version.rules, version.stamp, call.by, call.request, reply);
+      if (!found) return std::nullopt;
+      if (!error) error = std::move(found);
+    }
+    // The rules of a replica that has not reached the first known index are unknown.
+    if (!is_confirmed(call) && log.lagged_at() > call.arrived_at) return std::nullopt;
+  }
+  return error;
+}
+
+bool AccessChecker::is_confirmed(const Call& call) {
+  return base::holds_alternative<lock::Query>(call.request) &&
+         call.consistency == lock::Consistency::linearizable;
+}
+
+bool AccessChecker::may_have_served(base::GroupId group, raft::Index index, const Call& call) const {
+  const auto& log = logs_.at(group);
+  // A confirmed read sees every entry that was applied before it arrived.
+  if (is_confirmed(call)) return index == log.last() || log.at(index.next()).applied_at > call.arrived_at;
+  return log.at(index).seen_at > call.arrived_at;
+}
+
+// A change of the rules is confirmed only after every group has applied it.
+void AccessChecker::check_propagation(const Call& call, const lock::ChangePolicy& change) {
+  const auto& indexes = policy_changes_[encode_signed(call.by, change)];
+  const auto applied = std::ranges::upper_bound(indexes, call.first_group_at_arrival);
+  if (applied == indexes.end()) return;
+  for (const auto& [group, log] : logs_) {
+    if (log.rules_index() && *log.rules_index() < *applied)
+      fail("the change of the rules in entry " + std::to_string(applied->value) +
+           " was confirmed before group " + std::to_string(group.value) + " had applied it");
+  }
+}
+
+void AccessChecker::on_new_cluster() {
+  logs_.clear();
+  replicas_.clear();
+  policy_changes_.clear();
+  calls_.clear();
+  replies_.clear();
 }
 
 void AccessChecker::count_into(Coverage& coverage) const {
-  for (const auto& [counter, times] : permissions_.tried()) count(coverage, counter.c_str(), times);
+  for (const auto& [counter, times] : counts_) count(coverage, counter, times);
 }
 
 }  // namespace sim

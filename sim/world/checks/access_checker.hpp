@@ -3,66 +3,77 @@
 
 #include <cstdint>
 #include <map>
-#include <memory>
 #include <optional>
 #include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "core/node/node.hpp"
-#include "core/state/machine.hpp"
 #include "core/wire/frame.hpp"
-#include "core/wire/peer/codec.hpp"
 #include "sim/engine/coverage.hpp"
-#include "sim/invariants/permissions.hpp"
 #include "sim/machine/connections.hpp"
+#include "sim/world/checks/access_log.hpp"
+#include "sim/world/cluster/servers.hpp"
 
 namespace sim {
 
-// Replays the committed log on a state machine of its own, one command at a time. A reply that depends only
-// on a server's state is checked against the rules that this server knew.
+// A command is checked when its group's log is replayed. Any other reply is checked against the versions of
+// the rules that the replica which produced it can have had.
 class AccessChecker {
  public:
-  // Requires the entries in log order, beginning with the first.
-  void on_commit(const raft::Entry& entry);
-  void on_request(Place server, ConnectionNumber from, const wire::Frame& frame, const lock::Identity& by);
+  explicit AccessChecker(const Servers& servers) : servers_(servers) {}
+
+  void on_request(ConnectionNumber from, const wire::Frame& frame, const lock::Identity& by);
   void on_reply(Place server, ConnectionNumber to, const std::string& frame);
-  // Requires that on_commit() has seen all that the node has applied. Returns the first error so far.
-  std::optional<std::string> after_step(Place server, const node::Node& node);
+  // `stepped` lists the groups that the server has stepped. Returns the first error so far.
+  std::optional<std::string> after_step(const Server& server, const std::vector<base::GroupId>& stepped);
+  // A recovery or restore has replaced the cluster. The check continues from the state of the new one.
+  void on_new_cluster();
 
   void count_into(Coverage& coverage) const;
 
  private:
-  struct RulesAtIndex {
-    lock::LogTime stamp;
-    std::shared_ptr<const check::PermissionRules> rules;
-  };
   struct Call {
     lock::Identity by;
     lock::Request request;
-    raft::Index applied_before;  // by the server, when the request arrived
-    bool pass_on;
+    lock::Consistency consistency;
+    AccessTick arrived_at;
+    raft::Index first_group_at_arrival;  // its last applied index on any server
   };
   struct SentReply {
     Call call;
     lock::Reply reply;
   };
+  // The indexes that a replica went through in its last step.
+  struct Progress {
+    raft::Index before;
+    raft::Index now;
+  };
 
-  raft::Index applied() const { return raft::Index(rules_.size()); }
-  void apply(lock::LogTime stamp, const lock::Command* command);
-  void check_reply(const SentReply& sent, raft::Index before, raft::Index now);
+  void follow(const Server& server, base::GroupId group);
+  void follow_first_group();
+  void follow_other_groups();
+  void check_sender(base::GroupId group, raft::Index index, const lock::Command& command,
+                    const lock::Machine& machine);
+  void check_reply(Place server, const Call& call, const lock::Reply& reply);
+  std::optional<std::string> check_local_reply(Place server, const Call& call,
+                                               const lock::Reply& reply) const;
+  std::optional<std::string> check_remote_reply(const Call& call, const lock::Reply& reply) const;
+  static bool is_confirmed(const Call& call);
+  bool may_have_served(base::GroupId group, raft::Index index, const Call& call) const;
+  void check_propagation(const Call& call, const lock::ChangePolicy& change);
   void fail(std::string what);
 
-  check::Permissions permissions_;
-  lock::Machine machine_{{}, base::kLevelFirst};
-  std::vector<RulesAtIndex> rules_;  // after each entry, from index 1
-  // The commands that clients have sent, each signed with its sender.
+  const Servers& servers_;
+  std::map<base::GroupId, AccessLog> logs_;
+  std::map<std::pair<base::GroupId, Place>, Progress> replicas_;
+  AccessTick tick_ = 0;
+  // The commands that clients have sent, each signed with its sender, and the parts that a router keeps.
   std::set<std::string> submitted_;
+  std::map<std::string, std::vector<raft::Index>> policy_changes_;  // where each is in the first group's log
   std::map<std::pair<ConnectionNumber, std::uint64_t>, Call> calls_;
-  std::map<Place, raft::Index> applied_;             // by each server, as of its last step
   std::map<Place, std::vector<SentReply>> replies_;  // that each server has sent in its current step
-  raft::Index compared_;                             // when machine_ was last compared with a server
+  check::Permissions::Counts counts_;
   std::optional<std::string> error_;
 };
 

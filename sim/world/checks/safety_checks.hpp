@@ -12,13 +12,12 @@ namespace sim {
 struct SafetyChecks {
   SafetyChecks(RunContext& run, const Deployment& deployment)
       : raft(run, deployment), locks(run, deployment) {
-    if (run.scenario.has_accounts()) access.emplace();
+    if (run.scenario.has_accounts()) access.emplace(deployment.servers);
   }
 
   RaftChecks raft;
   LockChecks locks;
-  // Exists if clients have accounts, and only while a single log explains the whole state.
-  std::optional<AccessChecker> access;
+  std::optional<AccessChecker> access;  // exists if clients have accounts
 };
 
 }  // namespace sim

@@ -83,18 +83,69 @@ TEST_F(PermissionsTest, SeesAQuotaThatIsOverrunAndOneThatHasRoom) {
 TEST_F(PermissionsTest, SeesWhoseSessionAndTokenItIs) {
   const auto session = open("ci");
   EXPECT_EQ(apply(lock::CloseSession{session, {"eve"}}), "") << "it is refused";
-  EXPECT_EQ(checker.tried().at("foreign_sessions_refused"), 1u);
+  EXPECT_EQ(checker.take_counts().at("foreign_sessions_refused"), 1u);
   ASSERT_EQ(send("ci", session, acquire("a")), "");
   const auto token = base::get<lock::Granted>(reply).token;
   const auto eves = open("eve");
   EXPECT_EQ(send("eve", eves, lock::Release{"a", token}), "");
-  EXPECT_EQ(checker.tried().at("foreign_tokens_refused"), 1u);
+  EXPECT_EQ(checker.take_counts().at("foreign_tokens_refused"), 1u);
   // This simulates servers that treat the session as unowned, as at level 1.
   const lock::Command close = lock::CloseSession{session, {"eve"}};
   lock::Applied applied;
   applied.answers.push_back({0, session, {}, lock::SessionClosed{}});
   EXPECT_THAT(checker.check_applied(kNow, &close, applied, machine, machine).value_or(""),
               HasSubstr("is ci's, not eve's, but the reply was session_closed"));
+}
+
+lock::Transaction put_of(const std::string& key, lock::SessionId session = {}) {
+  return {{}, {}, {lock::PutKey{key, base::Bytes("v"), std::nullopt, session}}};
+}
+
+TEST_F(PermissionsTest, SeesATransactionThatNoRuleAllows) {
+  const auto session = open("ci");
+  only_the_checker_knows(
+      {administered, lock::Allow{"ci", "kv:a/*", {Right::write}}, lock::Allow{"ci", "k*", {Right::write}}});
+  EXPECT_EQ(send("ci", session, put_of("a/1")), "");
+  EXPECT_THAT(send("ci", session, put_of("b")), HasSubstr("lacks the permission 'write' on kv:b"));
+  auto compares = put_of("a/1");
+  compares.keys = {{"c", {}}};
+  EXPECT_THAT(send("ci", session, compares), HasSubstr("lacks the permission 'see' on kv:c"));
+  auto scans = put_of("a/1");
+  scans.ranges = {{{"a/", "a0"}, 0, {}}};
+  EXPECT_EQ(send("ci", session, scans), "");
+  scans.ranges = {{{"a/", "a00"}, 0, {}}};
+  EXPECT_THAT(send("ci", session, scans), HasSubstr("may not see all keys from 'a/'"));
+}
+
+TEST_F(PermissionsTest, CountsKeysTowardAQuota) {
+  const auto session = open("ci");
+  both_know({lock::SetQuota{"kv:a/*", {.records = 0}}});
+  EXPECT_EQ(send("ci", session, put_of("a/1")), "");
+  only_the_checker_knows({lock::SetQuota{"kv:b/*", {.bytes = 3}}});
+  EXPECT_THAT(send("ci", session, put_of("b/1")), HasSubstr("4 record bytes under kv:b/*"));
+}
+
+TEST_F(PermissionsTest, SeesAKeyThatIsBoundToTheSessionOfAnotherAccount) {
+  const auto victim = open("ci"), own = open("eve");
+  EXPECT_EQ(send("eve", own, put_of("a", victim)), "");
+  const lock::Command put = lock::Sequenced{own, lock::Sequence(9), {}, put_of("a", victim), {"eve"}};
+  lock::Applied applied;
+  applied.answers.push_back({0, own, {}, lock::Committed{}});
+  EXPECT_THAT(checker.check_applied(kNow, &put, applied, machine, machine).value_or(""),
+              HasSubstr("eve bound a key to a session of ci"));
+}
+
+TEST_F(PermissionsTest, SeesAReadOfKeysGroupsOrABackupThatNoRuleAllows) {
+  both_know({administered, lock::Allow{"ci", "kv:a/*", {Right::see}}});
+  const auto read = [&](const std::string& account, const lock::Query& query, const lock::Reply& shown) {
+    return check_read(*checker.rules(), kNow, {account}, query, shown).value_or("");
+  };
+  EXPECT_EQ(read("ci", lock::GetKeys{lock::beginning_with("a/")}, lock::Keys{}), "");
+  EXPECT_NE(read("ci", lock::GetKeys{lock::beginning_with("a")}, lock::Keys{}), "");
+  EXPECT_NE(read("ci", lock::Watch{"kv:", {}}, lock::Reset{}), "");
+  EXPECT_NE(read("ci", lock::GetBackup{}, lock::BackupPiece{}), "");
+  EXPECT_EQ(read("ci", lock::GetGroups{}, lock::Groups{}), "");
+  EXPECT_NE(read("eve", lock::GetGroups{}, lock::Groups{}), "");
 }
 
 TEST_F(PermissionsTest, KnowsWhichAccessKeysOpen) {

@@ -66,7 +66,12 @@ std::optional<Recorded> ended_in_line(const Recorded& recorded) {
   const auto* operation = base::get_if<lock::Operation>(&recorded.question);
   const auto* acquire = operation ? base::get_if<lock::Acquire>(operation) : nullptr;
   const bool expired = recorded.reply && base::holds_alternative<lock::SessionExpired>(*recorded.reply);
-  if (!acquire || !acquire->detached || !expired || !recorded.end_ns) return std::nullopt;
+  if (!acquire || !recorded.end_ns) return std::nullopt;
+  // A waiter is refused when its account loses the right to the lock. It, too, was in the queue until then.
+  const auto* refused = recorded.reply ? base::get_if<lock::Refused>(&*recorded.reply) : nullptr;
+  const bool lost_right = refused && (refused->code == lock::Code::lacks_right ||
+                                      refused->code == lock::Code::anonymous_lacks_right);
+  if (!lost_right && !(acquire->detached && expired)) return std::nullopt;
   return given_up(recorded, *recorded.end_ns);
 }
 

@@ -76,13 +76,14 @@ void examine(FailureGroup& group, unsigned jobs, Clock::duration time) {
   if (!text) return;
   sim::ShrinkOptions options;
   options.jobs = jobs;
+  options.with = scenario.with_option;
   const auto began = Clock::now();
   options.percent_spent = [&] {
     return static_cast<unsigned>(std::min<std::int64_t>(1000, (Clock::now() - began) * 100 / time));
   };
   if (!scenario.swarm && !examine_in_child(group, [&] { return sim::examine(*text, seed, options); })) return;
   // A failure that cannot be shrunk is shown unchanged.
-  const auto as_it_is = [&] { return sim::examine_as_it_is(*text, seed, scenario.swarm); };
+  const auto as_it_is = [&] { return sim::examine_as_it_is(*text, seed, scenario.swarm, options.with); };
   if (const auto wrong = examine_in_child(group, as_it_is))
     complain("cannot draw a timeline for " + scenario.name + ", seed " + std::to_string(seed) + ": " +
              *wrong);

@@ -8,6 +8,7 @@
 #include "cli/common/nearest.hpp"
 #include "cli/raftsim/interruption.hpp"
 #include "cli/raftsim/verbs.hpp"
+#include "sim/scenario/switches.hpp"
 #include "core/base/parse_integer.hpp"
 
 namespace raftsim {
@@ -134,6 +135,22 @@ void add_seed(CLI::App& verb, std::optional<std::uint64_t>& seed, const char* wh
   verb.add_option("--seed", seed, what)->type_name("N")->check(CLI::Validator(check, ""));
 }
 
+CLI::Option* add_switches(CLI::App& verb, sim::Switches& with) {
+  const auto check = [](const std::string& list) {
+    const auto switches = sim::parse_switches(list);
+    return switches.ok() ? std::string() : switches.error();
+  };
+  std::string names;
+  for (const auto& name : sim::switch_names()) names += name + ", ";
+  return verb
+      .add_option_function<std::string>(
+          "--with", [&with](const std::string& list) { with = sim::parse_switches(list).value(); },
+          "Add these comma-separated features instead of the scenario's `with`: " + names +
+              "swarm (draw them for each seed) or none")
+      ->type_name("SWITCHES")
+      ->check(CLI::Validator(check, ""));
+}
+
 constexpr const char* kSwarmSeed = "Use swarm mode, for a seed from `run --budget` or `run --swarm`";
 
 constexpr const char* kShrinkFooter = R"(
@@ -159,6 +176,7 @@ void add_shrink(CLI::App& app, ShrinkAsked& asked, int& code) {
   verb->add_option("FILE", asked.file, "Scenario file")->required();
   add_seed(*verb, asked.seed, "Failing seed; omit it if the scenario has a schedule");
   verb->add_flag("--swarm", asked.swarm, kSwarmSeed);
+  add_switches(*verb, asked.with);
   verb->add_option("-o,--out", asked.out, "Write the reduced scenario to this file")
       ->type_name("FILE")
       ->required();
@@ -213,7 +231,9 @@ void add_sweep(CLI::App& app, SweepAsked& asked, int& code) {
 constexpr const char* kRunFooter = R"(
 A seed determines a run completely, so `raftsim replay` can reproduce any failure. In swarm mode
 (--swarm or --budget), `require` is not checked, and scenarios that are expected to fail or have a
-schedule are skipped.
+schedule are skipped. --with skips them too, and lists the switches that cannot apply to a scenario.
+
+With fewer seeds than it is meant for, `require` is lowered in proportion.
 
 Ctrl-C or SIGTERM stops the run, prints the results so far and writes all requested files. A second
 signal exits immediately.
@@ -270,8 +290,9 @@ void add_run(CLI::App& app, RunAsked& asked, int& code) {
                                   "the scenarios that still reach new states")
                      ->type_name("DURATION");
   auto* swarm = verb->add_flag("--swarm", asked.swarm,
-                               "Use swarm mode: give each seed a random subset of the faults and random "
-                               "tuning");
+                               "Use swarm mode: give each seed a random subset of the faults, and random "
+                               "tuning and switches");
+  auto* with = add_switches(*verb, asked.with);
   auto* shard =
       verb->add_option("--shard", asked.shard, "Run only shard I of N of the seeds")->type_name("I/N");
 
@@ -291,9 +312,11 @@ void add_run(CLI::App& app, RunAsked& asked, int& code) {
   auto* real = verb->add_flag("--real", asked.real,
                               "Run the first seed (or --seeds) in real time against lockd processes on this "
                               "machine, and compare it with the simulation. Cannot be combined with --jobs, "
-                              "--budget, --swarm, --shard, --report, --junit, --markdown or --github");
-  for (auto* other : {jobs, budget, swarm, shard, verb->get_option("--report"), verb->get_option("--junit"),
-                      verb->get_option("--markdown"), verb->get_option("--github")})
+                              "--budget, --swarm, --with, --shard, --report, --junit, --markdown or "
+                              "--github");
+  for (auto* other : {jobs, budget, swarm, with, shard, verb->get_option("--report"),
+                      verb->get_option("--junit"), verb->get_option("--markdown"),
+                      verb->get_option("--github")})
     real->excludes(other);
   verb->add_option("--lockd", asked.lockd, "The lockd executable (default: next to raftsim, or in PATH)")
       ->type_name("FILE")
@@ -339,6 +362,7 @@ void add_replay(CLI::App& app, ReplayAsked& asked, int& code) {
   verb->add_option("FILE", asked.file, "Scenario file")->required();
   add_seed(*verb, asked.seed, "Seed to replay; omit it if the scenario has a schedule");
   verb->add_flag("--swarm", asked.swarm, kSwarmSeed);
+  add_switches(*verb, asked.with);
   verb->add_option("--until", asked.until, "Stop at this simulated time, such as 12.5s; implies --state")
       ->type_name("DURATION");
   verb->add_flag("--state", asked.state,

@@ -9,6 +9,7 @@
 #include "core/base/duration.hpp"
 #include "sim/campaign/rerun.hpp"
 #include "sim/client/transaction_history.hpp"
+#include "sim/scenario/switches.hpp"
 
 namespace raftsim {
 
@@ -46,6 +47,8 @@ int replay(const ReplayAsked& asked) {
     return complain(asked.file + " has no schedule; choose a seed with --seed"), kUsage;
   if (scenario->schedule && asked.seed)
     return complain(asked.file + " has a fixed schedule and takes no seed; remove --seed"), kUsage;
+  if (scenario->schedule && !asked.with.empty())
+    return complain(asked.file + " has a fixed schedule and takes no switches; remove --with"), kUsage;
   const auto seed = asked.seed.value_or(scenario->seeds.front());
   sim::RunOptions options;
   options.state = asked.state || !asked.until.empty();
@@ -57,6 +60,10 @@ int replay(const ReplayAsked& asked) {
   options.trace = &out_stream();
   options.trace_messages = asked.messages;
   scenario->swarm = asked.swarm;
+  scenario->with_option = asked.with;
+  for (const auto& line : sim::switches_not_applied(scenario.value()))
+    print_out("switch not applied: %s\n", line.c_str());
+  for (const auto& name : sim::switches_of(scenario.value(), seed)) print_out("switch: %s\n", name.c_str());
   std::optional<OutputFile> trace, history;
   if (!begin(trace, asked.trace) || !begin(history, asked.history)) return kUsage;
   if (trace) options.perfetto = &trace->stream();

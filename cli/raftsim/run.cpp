@@ -45,8 +45,8 @@ std::optional<int> read_scenarios(const RunAsked& asked, Plan& plan) {
       scenario->seeds = std::move(*seeds);
     }
     const bool swarm = plan.budget || asked.swarm;
-    if (swarm && (scenario->expect_fail || scenario->schedule)) {
-      complain(file + ": skipped in swarm mode: " +
+    if ((swarm || !asked.with.empty()) && (scenario->expect_fail || scenario->schedule)) {
+      complain(file + (swarm ? ": skipped in swarm mode: " : ": skipped because of --with: ") +
                (scenario->schedule ? "it has a fixed schedule"
                                    : "it is expected to fail, which may need all of its faults"));
       continue;
@@ -58,6 +58,7 @@ std::optional<int> read_scenarios(const RunAsked& asked, Plan& plan) {
                kUsage;
     }
     scenario->swarm = swarm;
+    scenario->with_option = asked.with;
     if (swarm) {
       scenario->require.clear();
       scenario->require_per_seed.clear();

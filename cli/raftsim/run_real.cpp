@@ -68,6 +68,9 @@ sim::Scenario of_one_seed(sim::Scenario scenario) {
   std::erase_if(scenario.require, uncounted);
   std::erase_if(scenario.require_per_seed, uncounted);
   const auto seeds = scenario.seeds.size();
+  // The share is required in full, and the simulation that is compared must run the same scenario.
+  scenario.own_seeds = 0;
+  scenario.with.clear();
   for (auto& [counter, least] : scenario.require) least = (least + seeds - 1) / seeds;
   return scenario;
 }

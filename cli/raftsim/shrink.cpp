@@ -61,6 +61,8 @@ int shrink(const ShrinkAsked& asked) {
     return complain(asked.file + " has no schedule; choose a failing seed with --seed"), kUsage;
   if (scenario->schedule && asked.seed)
     return complain(asked.file + " has a fixed schedule and takes no seed; remove --seed"), kUsage;
+  if (scenario->schedule && !asked.with.empty())
+    return complain(asked.file + " has a fixed schedule and takes no switches; remove --with"), kUsage;
   // Before a minute's work, and without touching the file.
   const auto folder = std::filesystem::path(asked.out).parent_path();
   if (std::error_code unseen; !folder.empty() && !std::filesystem::is_directory(folder, unseen))
@@ -70,6 +72,7 @@ int shrink(const ShrinkAsked& asked) {
   sim::ShrinkOptions options;
   options.jobs = asked.jobs ? asked.jobs : sim::processors();
   options.swarm = asked.swarm;
+  options.with = asked.with;
   options.stop = &interrupted;
   const Interruption interruption;
   const auto began = Clock::now();

@@ -90,7 +90,9 @@ std::string growth_line(const sim::Growth& growth) {
 std::string replay_command(const sim::Scenario& scenario, std::uint64_t seed) {
   const auto replay = "raftsim replay " + cli::shell_word(scenario.file);
   if (scenario.schedule) return replay;
-  return replay + " --seed " + std::to_string(seed) + (scenario.swarm ? " --swarm" : "");
+  std::string with;
+  for (const auto& name : scenario.with_option) with += (with.empty() ? " --with " : ",") + name;
+  return replay + " --seed " + std::to_string(seed) + (scenario.swarm ? " --swarm" : "") + with;
 }
 
 std::string seeds_line(const sim::Results& results) {

@@ -31,6 +31,7 @@ struct RunAsked {
   std::string budget;  // wall time; empty: the seeds that are named, once
   std::string shard;   // i/n; empty: all
   bool swarm = false;
+  sim::Switches with;
   Outlets outlets;
   bool real = false;     // against lockd processes
   std::string lockd;     // the program; empty: beside this one, or on PATH
@@ -51,6 +52,7 @@ struct ReplayAsked {
   std::string history;
   bool messages = false;
   bool swarm = false;
+  sim::Switches with;
 };
 int replay(const ReplayAsked& asked);
 
@@ -87,6 +89,7 @@ struct ShrinkAsked {
   std::string budget = "60s";
   unsigned jobs = 0;  // 0: one a processor
   bool swarm = false;
+  sim::Switches with;
 };
 int shrink(const ShrinkAsked& asked);
 

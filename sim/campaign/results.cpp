@@ -67,6 +67,8 @@ Scenario scenario_of(const nlohmann::json& line) {
   scenario.seeds = seeds_of(line.at("seeds"));
   scenario.servers = line.at("machines");
   scenario.swarm = line.at("swarm");
+  scenario.with_option = line.value("with", Switches());
+  scenario.own_seeds = line.value("own_seeds", std::uint64_t{0});
   scenario.require = coverage_of(line.at("require"));
   scenario.require_per_seed = coverage_of(line.at("require_per_seed"));
   if (line.contains("expect_fail")) scenario.expect_fail = line.at("expect_fail").get<std::string>();
@@ -98,6 +100,8 @@ std::optional<std::string> take(const nlohmann::json& line, std::vector<Results>
     if (known->scenario.text_digest != scenario.text_digest || known->scenario.swarm != scenario.swarm)
       return "cannot merge results of '" + scenario.name +
              "': the scenario file or the swarm mode differs between the runs";
+    if (known->scenario.with_option != scenario.with_option)
+      return "cannot merge results of '" + scenario.name + "': --with differs between the runs";
     auto& seeds = known->scenario.seeds;
     std::vector<std::uint64_t> both;
     std::set_union(seeds.begin(), seeds.end(), scenario.seeds.begin(), scenario.seeds.end(),
@@ -173,6 +177,8 @@ void ResultsFile::scenario(const Scenario& scenario) {
                     {"swarm", scenario.swarm},
                     {"require", scenario.require},
                     {"require_per_seed", scenario.require_per_seed}};
+  if (!scenario.with_option.empty()) line["with"] = scenario.with_option;
+  if (scenario.own_seeds != 0) line["own_seeds"] = scenario.own_seeds;
   if (scenario.expect_fail) line["expect_fail"] = *scenario.expect_fail;
   out_ << line_of(line) << std::flush;
 }

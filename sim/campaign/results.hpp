@@ -3,12 +3,14 @@
 // The file is JSON, one object a line:
 //   {"raftsim_results": 1, "version": …}                    first
 //   {"scenario": NAME, "file", "about", "text", "seeds": [[first, last], …], "machines", "swarm", "require",
-//    "require_per_seed", ["expect_fail"]}                   of each scenario, all of them before the first
+//    "require_per_seed", ["expect_fail"], ["with"],
+//    ["own_seeds"]}                                         of each scenario, all of them before the first
 //                                                           seed, so that what is missing is known wherever
 //                                                           the file ends. `seeds`: all that were asked for,
 //                                                           whichever shard ran them; none: as many as the
 //                                                           time allowed
 //   {"of": NAME, "seed", "digest", "events", "sim_ns", "ops", ["inconclusive"], ["check", "what", "lines"],
+//    ["left_out"],
 //    ["idle"], ["unjudged"], "coverage": {…}, "states": […]} one a seed; `states`: those that fewer than two
 //                                                           seeds before it in this file had shown
 //   {"end": NAME, "cpu_ns", "wall_ns", ["not_deterministic"]}

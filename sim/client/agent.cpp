@@ -37,8 +37,7 @@ void Agent::start_protocol(std::optional<Place> server) {
   config.who = made_.name;
   config.under[base::ClusterId()].sessions = ancestors();
   config.seed = made_.seed + ++protocols_started_;
-  const auto keys = world().access_keys.find(made_.account);
-  if (made_.shows_key && keys != world().access_keys.end()) key_ = keys->second.back();
+  if (made_.shows_key) key_ = newest_key();
   machine_.protocol.emplace(std::move(config));
 }
 
@@ -69,7 +68,12 @@ void Agent::crash() {
 }
 
 lock::Identity Agent::identity() const {
-  return {made_.shows_key ? "" : made_.account, key_};
+  return made_.shows_key ? lock::Identity{"", newest_key()} : lock::Identity{made_.account, key_};
+}
+
+std::string Agent::newest_key() const {
+  const auto keys = machine_.world.access_keys.find(made_.account);
+  return keys == machine_.world.access_keys.end() ? "" : keys->second.back();
 }
 
 std::optional<lock::SessionId> Agent::session() const {
@@ -107,6 +111,9 @@ std::string Agent::doing() const {
 
 client::CallId Agent::begin(client::Question request, std::optional<Duration> timeout,
                             lock::Consistency consistency) {
+  // An open connection keeps its access key, so an idle client restarts when its account has a new one.
+  if (made_.shows_key && key_ != newest_key() && calls_.empty() && holds_.empty() && !session())
+    start_protocol(std::nullopt);
   auto input = calls_.begin(std::move(request), timeout, consistency);
   const auto call = input.call;
   step(std::move(input));

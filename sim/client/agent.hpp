@@ -122,6 +122,7 @@ class Agent {
 
  private:
   void start_protocol(std::optional<Place> server);
+  std::string newest_key() const;
   std::vector<lock::SessionId> ancestors() const;
   void step(const client::Input& input);
   void publish_session();

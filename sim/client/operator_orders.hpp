@@ -76,7 +76,7 @@ class Site {
   // The operator calls these when it requests a backup, and when it has the whole file.
   virtual void begin_backup() = 0;
   virtual void end_backup(std::string file) = 0;
-  // Returns the names that are held or waited for, sorted.
+  // Returns the names that are held or waited for, and the beginning of the keys if there are any, sorted.
   virtual std::vector<std::string> names() const = 0;
   // Returns the names that the clients' programs acquire.
   virtual std::vector<std::string> names_of_programs() const = 0;

@@ -4,6 +4,7 @@
 
 #include "sim/check/history/history_file.hpp"
 #include "sim/explain/conflict.hpp"
+#include "sim/scenario/switches.hpp"
 #include "sim/world/checks/history_checks.hpp"
 #include "sim/world/checks/lock_checks.hpp"
 
@@ -97,7 +98,7 @@ base::Status run_and_record(Examined& examined) {
 
 base::Result<Examined> examine(const std::string& text, std::uint64_t seed, const ShrinkOptions& options) {
   Examined examined;
-  auto story = story_of(text, seed);
+  auto story = story_of(text, seed, false, options.with);
   // The last third of the budget is reserved for the comparison.
   auto shrinking = options;
   shrinking.percent_spent = [&] { return options.percent_spent() * 3 / 2; };
@@ -116,13 +117,17 @@ base::Result<Examined> examine(const std::string& text, std::uint64_t seed, cons
   return examined;
 }
 
-base::Result<Examined> examine_as_it_is(const std::string& text, std::uint64_t seed, bool swarm) {
+base::Result<Examined> examine_as_it_is(const std::string& text, std::uint64_t seed, bool swarm,
+                                        const Switches& with) {
   auto scenario = parse_scenario(text, "scenario");
   if (!scenario.ok()) return scenario.failure();
   Examined examined;
   examined.text = text;
   examined.scenario = std::move(scenario).value();
   examined.scenario.swarm = swarm;
+  examined.scenario.with_option = with;
+  // The page names the machines and the steps, which switches add to.
+  examined.scenario = switched(std::move(examined.scenario), seed);
   if (!examined.scenario.schedule) examined.scenario.seeds = {seed};
   if (const auto recorded = run_and_record(examined); !recorded.ok()) return recorded.failure();
   return examined;

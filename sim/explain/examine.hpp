@@ -37,6 +37,7 @@ struct Examined {
 // The run happens in this process and may crash it.
 base::Result<Examined> examine(const std::string& text, std::uint64_t seed, const ShrinkOptions& options);
 // Examines the run without shrinking it. `swarm` means that the seed selected a part of the scenario.
-base::Result<Examined> examine_as_it_is(const std::string& text, std::uint64_t seed, bool swarm);
+base::Result<Examined> examine_as_it_is(const std::string& text, std::uint64_t seed, bool swarm,
+                                        const Switches& with = {});
 
 }  // namespace sim

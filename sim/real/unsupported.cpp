@@ -172,6 +172,7 @@ std::vector<Unplayed> unplayed(const sim::Scenario& scenario, bool skewed, bool 
   if (scenario.has_accounts())
     list.never("workload.account",
                "the servers run without certificates, so all clients are unauthenticated");
+  if (!scenario.with.empty()) list.never("with", "switches apply only in the simulator");
   if (scenario.cpu.takes_time()) list.never("cluster.cpu", "cannot set the speed of the real CPU");
   if (scenario.loops > 1)
     list.otherwise("cluster.loops", "lockd uses one event loop per core of this machine");

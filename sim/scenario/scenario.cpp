@@ -13,6 +13,7 @@
 #include "sim/scenario/json_fields.hpp"
 #include "sim/scenario/node_selectors.hpp"
 #include "sim/scenario/schedule_fields.hpp"
+#include "sim/scenario/switches.hpp"
 #include "sim/scenario/timeline_fields.hpp"
 #include "sim/scenario/workload_fields.hpp"
 #include "sim/scenario/world_fields.hpp"
@@ -142,6 +143,7 @@ void read_check(const Field& field, Checks& checks) {
 
 void read_require(const Field& field, Coverage& into, Coverage* per_seed) {
   for (const auto& [counter, value] : field.members()) {
+    if (per_seed && counter == "over_seeds") continue;
     if (per_seed && counter == "per_seed") {
       read_require(value, *per_seed, nullptr);
       continue;
@@ -176,8 +178,9 @@ void read_expect(const Field& field, Scenario& scenario) {
 }
 
 void read_head(const Field& root, Scenario& scenario) {
-  root.only({"$schema", "raftsim", "name", "about", "seeds", "schedule", "swarm", "cluster", "network",
-             "disk", "clock", "timeline", "calm", "workload", "checks", "require", "limits", "expect"});
+  root.only({"$schema", "raftsim", "name", "about", "seeds", "schedule", "swarm", "with", "cluster",
+             "network", "disk", "clock", "timeline", "calm", "workload", "checks", "require", "limits",
+             "expect"});
   if (const auto f = root.find("$schema")) (void)f->text();
   if (const auto f = root.need("raftsim")) {
     if (f->shown() != "1") f->fail("expected 1, the only version of this format, not " + f->shown());
@@ -339,6 +342,7 @@ Scenario read_fields(const Json& json, std::string_view text, const std::string&
   Reading reading(text, file);
   Scenario scenario;
   scenario.file = file;
+  scenario.text = text;
   scenario.text_digest = text_digest(text);
   scenario.seeds = {1};
   const Field root(reading, json, "");
@@ -375,6 +379,12 @@ Scenario read_fields(const Json& json, std::string_view text, const std::string&
         " and converge_within " + told(scenario.checks.converge_within.value_or(Duration(0))));
   }
   check_times(root, scenario);
+  confine_intruders(*root.find("workload"), scenario);
+  if (const auto f = root.find("with")) read_switches(*f, scenario);
+  const auto require = root.find("require");
+  const auto over = require ? require->find("over_seeds") : std::nullopt;
+  scenario.own_seeds =
+      over ? static_cast<std::uint64_t>(over->integer(1, 100'000'000)) : scenario.seeds.size();
   return scenario;
 }
 

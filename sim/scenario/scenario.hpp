@@ -108,6 +108,7 @@ struct Step {
   std::optional<Distribution> duration_ns;  // `for`
   bool forever = false;                     // nothing heals it
   std::string path;                         // where it stands in the file, such as timeline[3]
+  std::string added_by = {};                // the switch that added it; empty if it is in the file
 };
 
 struct Workload {
@@ -138,12 +139,17 @@ struct OwnClock {
   std::optional<Distribution> offset_ns;
 };
 
+// Names from switch_names() in sim/scenario/switches.hpp. A request may also contain "swarm" or "none".
+using Switches = std::vector<std::string>;
+
 struct Scenario {
   std::string file;
+  std::string text;  // of the file; empty if no switch can be applied any more
   std::uint64_t text_digest = 0;  // of the file
   std::string name;
   std::string about;
   std::vector<std::uint64_t> seeds;
+  std::uint64_t own_seeds = 0;  // the number of seeds in the file, to which `require` refers; 0: unknown
   std::optional<Schedule> schedule;  // instead of seeds: one run, whatever seed is named
   std::uint32_t servers = 3;         // from the beginning; the first nine vote
   std::uint32_t joiners = 0;         // machines on which none lives yet
@@ -159,6 +165,9 @@ struct Scenario {
   // Each seed plays a part of the faults, or another tuning at least (sim/scenario/swarm.hpp).
   bool swarm = false;
   bool swarm_tuning = false;
+  Switches with;         // as the file requests them
+  Switches with_option;  // from --with; unless it is empty, it replaces `with` and the draws of `swarm`
+  Switches switched_on;  // those that have been applied
   std::optional<std::uint32_t> steps_a_seed;  // at most so many of the timeline, heals apart
   Duration calm{0};                           // how long clients work on after all has healed
   Network::Tuning network;

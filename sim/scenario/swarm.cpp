@@ -4,6 +4,7 @@
 #include <initializer_list>
 
 #include "core/base/random.hpp"
+#include "sim/scenario/switches.hpp"
 
 namespace sim {
 
@@ -40,7 +41,7 @@ void switch_off(Scenario& scenario, base::Random& random) {
   const auto off = [&] { return random.below(2) == 0; };
   const Scenario calm;
   std::erase_if(scenario.timeline, [&](const Step& step) {
-    const bool goes = off();
+    const bool goes = step.added_by.empty() && off();
     return goes && !base::holds_alternative<Heal>(step.action);
   });
   for (auto* rate : {&scenario.network.loss, &scenario.network.dup, &scenario.network.reorder,
@@ -70,7 +71,7 @@ std::vector<std::size_t> played_steps(const Scenario& scenario, std::uint64_t se
     const auto& step = scenario.timeline[i];
     // Those of `clock` stand behind the timeline's own.
     const bool stays = !scenario.steps_a_seed || base::holds_alternative<Heal>(step.action) ||
-                       !step.path.starts_with("timeline");
+                       !step.path.starts_with("timeline") || !step.added_by.empty();
     (stays ? played : others).push_back(i);
   }
   base::Random random(seed, "swarm steps");
@@ -85,6 +86,7 @@ std::vector<std::size_t> played_steps(const Scenario& scenario, std::uint64_t se
 }
 
 Scenario swarmed(Scenario scenario, std::uint64_t seed) {
+  scenario = switched(std::move(scenario), seed);
   if (scenario.steps_a_seed) {
     std::vector<Step> timeline;
     for (const auto step : played_steps(scenario, seed))

@@ -15,6 +15,7 @@ namespace sim {
 // clocks stay or go, by halves; nothing is required. `swarm` and `swarm_tuning`: election timeouts, batches,
 // bounds of what is unanswered, and when snapshots are taken vary. The bound on drift does not: it is a
 // promise. A scenario with a schedule of its own keeps its faults.
+// The switches of the seed (switches.hpp) are applied first, and their steps always stay.
 Scenario swarmed(Scenario scenario, std::uint64_t seed);
 
 // Which steps of the timeline this seed plays where the scenario says how many: from one on, heals always.

@@ -68,6 +68,7 @@ std::vector<std::string> keys_of(const std::string& program) {
       {"reader", {"keys", "of", "reads", "mix"}},
       {"reenter", {"keys", "hold", "lease", "max_hold", "lock_delay"}},
       {"register", {"keys", "reads", "mix"}},
+      {"restrict", {}},
       {"scheduled", {"schedule", "clock_error", "hold"}},
       {"status", {"keys", "reads", "mix"}},
       {"tenant", {"keys", "hold", "lease"}},
@@ -163,12 +164,29 @@ void read_account(const Field& field, Workload& workload) {
   }
   if (key) key->only_true(), workload.shows_key = true;
   if (key && !account) key->fail("requires 'account'");
-  if (!account && workload.tuning.program == "administrator")
-    field.fail(
-        "the program 'administrator' requires 'account', because its own rules would lock it out otherwise");
+  const auto& program = workload.tuning.program;
+  if (!account && (program == "administrator" || program == "restrict"))
+    field.fail("the program '" + program +
+               "' requires 'account', because its own rules would lock it out otherwise");
 }
 
 }  // namespace
+
+void confine_intruders(const Field& workload, Scenario& scenario) {
+  if (scenario.checks.linearizable.empty() && !scenario.checks.stale_reads) return;
+  for (auto& intruder : scenario.workload) {
+    if (intruder.tuning.program != "intruder") continue;
+    intruder.tuning.is_confined = true;
+    const auto is_exposed = [&](const Workload& other) {
+      return other.tuning.program != "intruder" && other.tuning.program != "idle" &&
+             (other.account.empty() || other.account == intruder.account);
+    };
+    if (std::ranges::any_of(scenario.workload, is_exposed))
+      workload.fail(
+          "'linearizable' and 'stale_reads' cannot check clients whose sessions the program 'intruder' may "
+          "use; give each of them an account that differs from the intruder's");
+  }
+}
 
 Workload read_workload(const Field& field, const Scenario& scenario) {
   Workload workload;

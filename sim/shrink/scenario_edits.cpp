@@ -5,6 +5,7 @@
 #include "core/json/parse.hpp"
 #include "sim/scenario/pretty_json.hpp"
 #include "sim/scenario/schedule_fields.hpp"
+#include "sim/scenario/switches.hpp"
 #include "sim/shrink/swarm_variant.hpp"
 #include "sim/shrink/story_text.hpp"
 
@@ -12,16 +13,21 @@ namespace sim {
 
 using nlohmann::ordered_json;
 
-Story story_of(const std::string& text, std::uint64_t seed, bool swarm) {
+Story story_of(const std::string& text, std::uint64_t seed, bool swarm, const Switches& with) {
   Story story;
-  story.doc = bounded_json::parse_ordered(text, bounded_json::kOwnValuesMax).value();
   auto scenario = parse_scenario(text, "scenario");
+  if (scenario.ok()) {
+    scenario->swarm = swarm && !scenario->schedule;
+    scenario->with_option = with;
+  }
+  const auto written = scenario.ok() ? switched_text(scenario.value(), seed) : text;
+  story.doc = bounded_json::parse_ordered(written, bounded_json::kOwnValuesMax).value();
   story.schedule = scenario.ok() && scenario->schedule ? *scenario->schedule : Schedule{seed, {}, {}};
   // "$schema" may say where the schema lies as seen from the file of this text; what is made of it lies
   // elsewhere.
   for (const auto* key : {"$schema", "seeds", "schedule", "require", "expect"}) story.doc.erase(key);
   if (scenario.ok()) {
-    scenario->swarm = swarm && !scenario->schedule;
+    scenario.value() = switched(std::move(scenario).value(), seed);
     const bool plays_a_part = scenario->swarm || scenario->swarm_tuning || scenario->steps_a_seed;
     if (plays_a_part) write_swarm_variant(story.doc, scenario.value(), story.schedule.seed.value_or(0));
     story.doc["cluster"]["servers"] = scenario->servers;

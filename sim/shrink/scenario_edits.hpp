@@ -19,8 +19,8 @@ struct Story {
 };
 
 // `text` is that of a sound scenario; without a schedule of its own the seed is its. `swarm`: the seed plays
-// a part of it, as `run --swarm` has it.
-Story story_of(const std::string& text, std::uint64_t seed, bool swarm = false);
+// a part of it, as `run --swarm` has it. `with` is the value of --with.
+Story story_of(const std::string& text, std::uint64_t seed, bool swarm = false, const Switches& with = {});
 // As its file would say it.
 std::string text_of(const Story& story);
 base::Result<Scenario> scenario_of(const Story& story);

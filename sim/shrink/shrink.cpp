@@ -332,7 +332,7 @@ base::Result<Shrunk> shrink(const std::string& text, std::uint64_t seed, const s
                             const ShrinkOptions& options) {
   const auto scenario = parse_scenario(text, "scenario");
   if (!scenario.ok()) return scenario.failure();
-  auto story = story_of(text, seed, options.swarm);
+  auto story = story_of(text, seed, options.swarm, options.with);
   const auto from = scenario->name + (scenario->schedule ? "" : ", seed " + std::to_string(seed)) +
                     (options.swarm && !scenario->schedule ? " in swarm mode" : "");
   story.doc["name"] = name;

@@ -24,6 +24,7 @@ struct Size {
 struct ShrinkOptions {
   unsigned jobs = 1;
   bool swarm = false;  // the seed plays a part of the scenario, as `run --swarm` has it
+  Switches with;       // the value of --with
   // Of the time there is, how much is used up; from 100 on nothing more is tried.
   std::function<unsigned()> percent_spent = [] { return 0u; };
   // Gives up the runs under way, too. What fails so far is the result.

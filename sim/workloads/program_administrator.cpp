@@ -32,7 +32,8 @@ class Administrator : public Rounds {
   }
   std::string any_pattern(Agent& agent) const {
     const auto name = tuning().name_of(agent.random().below(tuning().keys));
-    const std::string patterns[] = {name, name + "*", name + "/*", tuning().of + "/*", "*"};
+    const std::string patterns[] = {name, name + "*",        name + "/*", tuning().of + "/*",
+                                    "*",  "kv:" + name + "*"};
     return patterns[agent.random().below(std::size(patterns))];
   }
 

@@ -18,7 +18,8 @@ class Intruder : public Rounds {
 
  private:
   Task round(Agent& agent) override {
-    agent.show_key(agent.random().chance(300'000) ? any_key(agent) : "");
+    // A valid key would let it act as another account.
+    agent.show_key(agent.random().chance(300'000) && !tuning().is_confined ? any_key(agent) : "");
     const auto what = agent.random().below(4);
     if (what > 1) co_return co_await use_a_session(agent);
     send_forged(agent, what == 0 ? about_a_session(agent) : any_order(agent));
@@ -82,12 +83,14 @@ class Intruder : public Rounds {
   lock::Operation any_operation(Agent& agent) const {
     const auto name = any_name(agent);
     const auto token = any_token(agent, name);
+    // Requests that need no token can succeed.
+    const auto unguarded = tuning().is_confined ? name + "/intruder" : name;
     lock::Acquire acquire;
     acquire.wait = false;
-    acquire.locks = {{name}};
+    acquire.locks = {{unguarded}};
     lock::Acquire pool = acquire;
     pool.any = 1;
-    pool.locks.push_back({name + "/other"});
+    pool.locks.push_back({unguarded + "/other"});
     lock::SetStatus set;
     set.name = name;
     set.state = "done";
@@ -106,13 +109,30 @@ class Intruder : public Rounds {
                                    lock::Release{name, token},
                                    lock::Renew{name, token, lock::Millis(500)},
                                    lock::Downgrade{name, token},
-                                   lock::Break{name, token, "a test"},
-                                   lock::ClearStatus{name + "/note", {}}};
+                                   lock::Break{unguarded, token, "a test"},
+                                   lock::ClearStatus{unguarded + "/note", {}},
+                                   any_transaction(agent, name)};
     return all[agent.random().below(std::size(all))];
   }
 
+  // Compares and writes keys under that name, and may bind one to another client's session.
+  static lock::Transaction any_transaction(Agent& agent, const std::string& name) {
+    auto& random = agent.random();
+    lock::Transaction transaction;
+    if (random.chance(200'000)) transaction.keys.push_back({name, {}});
+    if (random.chance(200'000)) transaction.ranges.push_back({lock::beginning_with(name + "/other/"), 0, {}});
+    lock::PutKey put{name + "/intruder", base::Bytes("x"), lock::Millis(500), {}};
+    if (random.chance(500'000)) put = {put.key, put.value, std::nullopt, any_session(agent)};
+    transaction.writes.emplace_back(std::move(put));
+    return transaction;
+  }
+
   lock::Request any_order(Agent& agent) const {
-    const auto what = agent.random().below(4);
+    const auto what = agent.random().below(8);
+    if (what == 4) return lock::Query(lock::GetKeys{lock::beginning_with(any_name(agent))});
+    if (what == 5) return lock::Query(lock::GetBackup{});
+    if (what == 6) return lock::Query(lock::GetGroups{});
+    if (what == 7) return lock::Admin(lock::GetMembers{});
     if (what == 0) return lock::Admin(lock::Configure{{{"listed", 1'000}}});
     if (what == 1) return lock::Admin(lock::TransferLeadership{});
     const auto names = what == 2 ? "*" : any_name(agent);

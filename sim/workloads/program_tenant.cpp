@@ -81,6 +81,8 @@ class Tenant : public Rounds {
 
   Task inspect(Agent& agent) {
     const auto name = any_name(agent);
+    const auto& tokens = agent.world().last_tokens;
+    const auto token = tokens.contains(name) ? tokens.at(name) : lock::Token(1);
     const lock::Query queries[] = {lock::GetStatus{name},
                                    lock::List{},
                                    lock::List{tuning().of + "/", {}},
@@ -88,7 +90,7 @@ class Tenant : public Rounds {
                                    lock::GetAudit{},
                                    lock::GetPolicy{},
                                    lock::GetSettings{},
-                                   lock::CheckHold{name, agent.world().last_tokens[name]}};
+                                   lock::CheckHold{name, token}};
     const auto& query = queries[agent.random().below(std::size(queries))];
     const auto call = agent.begin(query, kTimeout, consistency_of(tuning(), agent.random()));
     co_await agent.answer(call);

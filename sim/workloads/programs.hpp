@@ -25,6 +25,7 @@ struct ProgramTuning {
   bool detaches_some = false;                                                 // reenter: every fourth entry
   std::optional<Distribution> max_hold_ns;    // detached, reenter: of every second hold; nothing: of none
   std::optional<Distribution> lock_delay_ns;  // reenter: likewise
+  bool is_confined = false;                   // intruder: it changes nothing that other clients can observe
   std::string schedule = "2s";                // scheduled: when
   Distribution clock_error_ns = Distribution::uniform(-50'000'000, 50'000'000);  // scheduled: wall clocks
   bool session_a_round = false;  // each round, or step of it, is a process of its own
@@ -60,6 +61,7 @@ std::unique_ptr<Program> make_meddle(const ProgramTuning& tuning);
 std::unique_ptr<Program> make_pools(const ProgramTuning& tuning);
 std::unique_ptr<Program> make_pairs(const ProgramTuning& tuning, std::uint32_t number);
 std::unique_ptr<Program> make_reenter(const ProgramTuning& tuning);
+std::unique_ptr<Program> make_restrict(const ProgramTuning& tuning);
 std::unique_ptr<Program> make_scheduled(const ProgramTuning& tuning, std::uint32_t number);
 std::unique_ptr<Program> make_tenant(const ProgramTuning& tuning);
 std::unique_ptr<Program> make_transactions(const ProgramTuning& tuning, std::uint32_t number);

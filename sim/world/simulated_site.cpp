@@ -19,6 +19,7 @@ std::vector<std::string> SimulatedSite::names() const {
   std::set<std::string> names;
   for (const auto& [group, node] : newest_nodes(deployment_.servers)) {
     for (const auto& [name, lock] : node->machine().locks()) names.insert(name);
+    if (!node->machine().keys().empty()) names.emplace(lock::kKeyScope);
   }
   return {names.begin(), names.end()};
 }

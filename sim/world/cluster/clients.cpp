@@ -9,6 +9,30 @@
 
 namespace sim {
 
+namespace {
+
+// Without a key, the client would open an anonymous session, which the rules then leave without rights.
+class AfterFirstKey : public Program {
+ public:
+  explicit AfterFirstKey(std::unique_ptr<Program> program) : program_(std::move(program)) {}
+
+  Task run(Agent& agent) override {
+    while (!agent.world().access_keys.contains(agent.account()) && !agent.winding_down())
+      co_await agent.sleep(std::chrono::milliseconds(100));
+    co_await program_->run(agent);
+  }
+
+ private:
+  std::unique_ptr<Program> program_;
+};
+
+bool has_program(const Scenario& scenario, const char* program) {
+  return std::ranges::any_of(scenario.workload,
+                             [&](const Workload& load) { return load.tuning.program == program; });
+}
+
+}  // namespace
+
 void Clients::build(RandomStreams& streams, Orders& orders, Site& site) {
   const auto machines = scenario_.machines();
   auto& queue = surroundings_.queue;
@@ -25,9 +49,14 @@ void Clients::build(RandomStreams& streams, Orders& orders, Site& site) {
     auto& accounts = surroundings_.accounts;
     if (!workload.account.empty() && std::ranges::count(accounts, workload.account) == 0)
       accounts.push_back(workload.account);
-    agents_.push_back(std::make_unique<Agent>(std::move(made), surroundings_,
-                                              Clock(queue, drawn.offset, drawn.drift_ppm),
-                                              make_program(workload.tuning, number)));
+    auto program = make_program(workload.tuning, number);
+    if (workload.shows_key && !surroundings_.account_with_key)
+      surroundings_.account_with_key = workload.account;
+    if (workload.shows_key && workload.account == surroundings_.account_with_key &&
+        has_program(scenario_, "restrict"))
+      program = std::make_unique<AfterFirstKey>(std::move(program));
+    agents_.push_back(std::make_unique<Agent>(
+        std::move(made), surroundings_, Clock(queue, drawn.offset, drawn.drift_ppm), std::move(program)));
   }
   // Partitions never separate the operator from a server.
   if (scenario_.has_operator()) {

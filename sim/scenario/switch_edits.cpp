@@ -1,0 +1,261 @@
+#include "sim/scenario/switch_edits.hpp"
+
+#include <algorithm>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+namespace sim {
+
+namespace {
+
+using nlohmann::ordered_json;
+
+// The operator retries an action for 12 s, and a request takes up to 3 s more.
+constexpr Duration kOperatorSettles = std::chrono::seconds(20);
+constexpr std::uint32_t kClientsMax = 1'000;
+
+template <class Kind>
+bool has_action(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.timeline,
+                             [](const Step& step) { return base::holds_alternative<Kind>(step.action); });
+}
+
+bool has_order(const Scenario& scenario, std::initializer_list<Order::Kind> kinds) {
+  return std::ranges::any_of(scenario.timeline, [&](const Step& step) {
+    const auto* order = base::get_if<Order>(&step.action);
+    return order != nullptr && std::ranges::count(kinds, order->kind) != 0;
+  });
+}
+
+bool has_upgrade(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.timeline, [](const Step& step) {
+    const auto* order = base::get_if<Order>(&step.action);
+    return order != nullptr && order->program;
+  });
+}
+
+bool has_permanent_fault(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.timeline, &Step::forever);
+}
+
+bool corrupts_disks(const Scenario& scenario) {
+  return scenario.disk.rot > 0 || std::ranges::any_of(scenario.timeline, [](const Step& step) {
+           const auto* disk = base::get_if<DiskAction>(&step.action);
+           return disk != nullptr && disk->how == DiskAction::How::rot;
+         });
+}
+
+bool replaces_cluster(const Scenario& scenario) {
+  return has_action<Recovery>(scenario) || has_action<Restoration>(scenario);
+}
+
+bool stays_at_first_level(const Scenario& scenario) {
+  return scenario.program.newest == base::kLevelFirst || scenario.program.holds_level;
+}
+
+constexpr const char* kHasStrays =
+    "the scenario bootstraps a second cluster, which could receive the requests";
+constexpr const char* kIsAtFirstLevel = "the scenario starts at feature level 1";
+constexpr const char* kHasTooManyServers = "the scenario has more than 9 servers";
+
+const char* obstacle_to_operator(const Scenario& scenario) {
+  if (scenario.has_strays()) return kHasStrays;
+  if (!scenario.has_operator() && scenario.timeline_ends() > std::chrono::hours(1))
+    return "the timeline is longer than 1h, and the operator polls every 50ms";
+  return nullptr;
+}
+
+// For switches whose actions interrupt the service.
+const char* obstacle_to_interruption(const Scenario& scenario) {
+  if (scenario.checks.availability_min_ppm) return "it would lower the availability that the scenario checks";
+  return obstacle_to_operator(scenario);
+}
+
+// For switches whose actions need all servers.
+const char* obstacle_to_maintenance(const Scenario& scenario) {
+  if (has_permanent_fault(scenario)) return "the scenario has a permanent fault";
+  return obstacle_to_interruption(scenario);
+}
+
+std::string in_milliseconds(Duration duration) {
+  return std::to_string(std::max<std::int64_t>(1, duration / std::chrono::milliseconds(1))) + "ms";
+}
+
+ordered_json uniform_between(Duration least, Duration greatest) {
+  ordered_json range;
+  range["uniform"] = ordered_json::array({in_milliseconds(least), in_milliseconds(greatest)});
+  return range;
+}
+
+// Gives the operator time to finish its last action. The end of the timeline does not move.
+void let_operator_settle(SwitchedText& text) {
+  const auto within = text.original.checks.converge_within;
+  if (!within || *within >= kOperatorSettles) return;
+  for (auto& check : text.doc["checks"]) {
+    if (check.contains("converge_within")) check["converge_within"] = in_milliseconds(kOperatorSettles);
+  }
+  const auto limit = text.original.sim_limit + kOperatorSettles - *within;
+  text.doc["limits"]["sim"] = std::to_string(limit.count()) + "ns";
+}
+
+// Adds a step that runs once, between two percentages of the timeline, and returns it. The cost of a switch
+// therefore does not depend on the length of the scenario.
+ordered_json& add_action(SwitchedText& text, const char* action, std::int64_t from, std::int64_t to) {
+  let_operator_settle(text);
+  const auto percent = text.original.timeline_ends() / 100;
+  auto& step = text.doc["timeline"].emplace_back();
+  step["at"] = uniform_between(percent * std::max(from, text.second_level_from), percent * to);
+  step["do"] = action;
+  return step;
+}
+
+const char* obstacle_to_sqlite(const Scenario& scenario) {
+  if (scenario.store == StoreKind::sqlite) return "the scenario already uses SQLite";
+  return scenario.servers > lock::kVotersMax ? kHasTooManyServers : nullptr;
+}
+
+void add_sqlite(SwitchedText& text) {
+  text.doc["cluster"]["store"] = "sqlite";
+}
+
+const char* obstacle_to_levels(const Scenario& scenario) {
+  if (scenario.program.newest != base::kLevelNewest || scenario.program.holds_level || has_upgrade(scenario))
+    return "the scenario chooses its own versions";
+  if (scenario.servers > lock::kVotersMax) return kHasTooManyServers;
+  if (replaces_cluster(scenario)) return "the scenario recovers or restores, which needs the newest version";
+  return obstacle_to_maintenance(scenario);
+}
+
+void add_levels(SwitchedText& text) {
+  const auto& scenario = text.original;
+  const bool needs_second_level =
+      scenario.checks.names_move || scenario.has_accounts() || has_order(scenario, {Order::Kind::backup});
+  const bool is_first = !needs_second_level && text.random.below(2) == 0;
+  text.doc["cluster"]["program"] = is_first ? 1 : 2;
+  add_action(text, "upgrade", 10, 30)["for"] =
+      uniform_between(std::chrono::milliseconds(50), std::chrono::milliseconds(400));
+  if (is_first) text.second_level_from = 31;
+}
+
+const char* obstacle_to_groups(const Scenario& scenario) {
+  if (scenario.checks.names_move) return "the scenario already has groups";
+  return stays_at_first_level(scenario) ? kIsAtFirstLevel : obstacle_to_interruption(scenario);
+}
+
+void add_groups(SwitchedText& text) {
+  const auto groups = 2 + text.random.below(2);
+  // The other runs add their second group under load.
+  if (text.second_level_from == 0 && text.random.below(2) == 0)
+    text.doc["cluster"]["groups"]["spread"] = groups;
+  for (const std::int64_t until : {40, 50, 70, 85, 100})
+    add_action(text, "move_names", 0, until)["groups"] = groups;
+}
+
+const char* obstacle_to_members(const Scenario& scenario) {
+  using enum Order::Kind;
+  if (has_order(scenario, {add, remove, replace, shuffle})) return "the scenario already changes its members";
+  if (corrupts_disks(scenario)) return "it could remove the last servers whose disks are not corrupt";
+  return obstacle_to_maintenance(scenario);
+}
+
+void add_members(SwitchedText& text) {
+  text.doc["cluster"]["joiners"] = std::max(text.original.joiners, 2u);
+  for (const char* change : {"replace", "shuffle"}) {
+    auto& step = add_action(text, "reconfigure", 5, 90);
+    step["change"] = change;
+    step["least"] = std::min<std::uint32_t>(text.original.servers, lock::kVotersMax);
+  }
+}
+
+const char* obstacle_to_backups(const Scenario& scenario) {
+  if (has_order(scenario, {Order::Kind::backup})) return "the scenario already takes backups";
+  return stays_at_first_level(scenario) ? kIsAtFirstLevel : obstacle_to_operator(scenario);
+}
+
+void add_backups(SwitchedText& text) {
+  add_action(text, "backup", 10, 60);
+  add_action(text, "backup", 60, 100);
+}
+
+const char* obstacle_to_restores(const Scenario& scenario) {
+  if (replaces_cluster(scenario)) return "the scenario already recovers or restores";
+  return stays_at_first_level(scenario) ? kIsAtFirstLevel : obstacle_to_maintenance(scenario);
+}
+
+// A restore ends the checks of the history, so it comes late.
+void add_restores(SwitchedText& text) {
+  add_action(text, "backup", 31, 50);
+  add_action(text, "restore", 65, 80);
+  if (text.random.below(2) == 0) add_action(text, "restore", 80, 95);
+}
+
+const char* obstacle_to_accounts(const Scenario& scenario) {
+  if (scenario.has_accounts()) return "the scenario already has accounts";
+  if (scenario.has_strays()) return kHasStrays;
+  if (stays_at_first_level(scenario) && !has_upgrade(scenario)) return kIsAtFirstLevel;
+  return scenario.clients == kClientsMax ? "it needs one more client than a scenario can have" : nullptr;
+}
+
+constexpr const char* kSwitchedAccounts[] = {"ci", "batch", "web"};
+constexpr std::size_t kAccountWithKey = 1;
+
+// A nested client has the account of its parent. Uploads must finish, so they never depend on an access key.
+std::size_t account_of_client(const Scenario& scenario, std::uint32_t client) {
+  // The parents may form a cycle, which the bound ends.
+  for (std::uint32_t depth = 0; depth < scenario.clients && scenario.workload_of(client).under; ++depth)
+    client = *scenario.workload_of(client).under;
+  const std::size_t account = (client - 1) % std::size(kSwitchedAccounts);
+  const bool uploads = scenario.workload_of(client).tuning.program.starts_with("upload");
+  return uploads && account == kAccountWithKey ? 0 : account;
+}
+
+// Splits each entry of the workload by account, and adds a client that changes the rules.
+void add_accounts(SwitchedText& text) {
+  const auto& scenario = text.original;
+  auto entries = std::exchange(text.doc["workload"], ordered_json::array());
+  // The parts of an entry must agree on the number of names.
+  for (std::size_t i = 0; i < entries.size(); ++i) {
+    const auto& load = scenario.workload[i];
+    if (entries[i].contains("keys"))
+      entries[i]["keys"] = text.random.between(load.keys.least(), load.keys.greatest());
+    if (entries[i].contains("objects"))
+      entries[i]["objects"] = text.random.between(load.objects.least(), load.objects.greatest());
+  }
+  std::map<std::pair<std::size_t, std::size_t>, std::vector<std::uint32_t>> parts;
+  for (std::uint32_t client = 1; client <= scenario.clients; ++client) {
+    const auto entry = static_cast<std::size_t>(&scenario.workload_of(client) - scenario.workload.data());
+    parts[{entry, account_of_client(scenario, client)}].push_back(client);
+  }
+  for (const auto& [part, clients] : parts) {
+    auto& entry = text.doc["workload"].emplace_back(entries[part.first]);
+    entry["clients"] = clients;
+    entry["account"] = kSwitchedAccounts[part.second];
+    if (part.second == kAccountWithKey) entry["access_key"] = true;
+  }
+  const auto pause = std::min<Duration>(scenario.timeline_ends() / 12,
+                                        scenario.checks.converge_within.value_or(scenario.sim_limit) / 4);
+  auto& manager = text.doc["workload"].emplace_back();
+  manager["clients"] = ordered_json::array({scenario.clients + 1});
+  manager["program"] = "restrict";
+  manager["account"] = "root";
+  manager["pause"] = uniform_between(pause / 8, pause);
+  text.doc["cluster"]["clients"] = scenario.clients + 1;
+}
+
+// `levels` comes before the switches that must wait for its upgrade.
+constexpr Switch kAllSwitches[] = {{"sqlite", 250'000, obstacle_to_sqlite, add_sqlite},
+                                   {"levels", 250'000, obstacle_to_levels, add_levels},
+                                   {"groups", 500'000, obstacle_to_groups, add_groups},
+                                   {"members", 250'000, obstacle_to_members, add_members},
+                                   {"backups", 250'000, obstacle_to_backups, add_backups},
+                                   {"restores", 150'000, obstacle_to_restores, add_restores},
+                                   {"accounts", 500'000, obstacle_to_accounts, add_accounts}};
+
+}  // namespace
+
+std::span<const Switch> all_switches() {
+  return kAllSwitches;
+}
+
+}  // namespace sim

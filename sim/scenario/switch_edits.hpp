@@ -1,0 +1,33 @@
+// What each switch adds to the text of a scenario, and the scenarios that it cannot apply to.
+#pragma once
+
+#include <cstdint>
+#include <nlohmann/json_fwd.hpp>
+#include <span>
+
+#include "core/base/random.hpp"
+#include "sim/scenario/scenario.hpp"
+
+namespace sim {
+
+// The text of a scenario while switches are applied to it.
+struct SwitchedText {
+  nlohmann::ordered_json& doc;
+  const Scenario& original;
+  base::Random random;  // of the current switch
+  // The cluster is at level 1, which has no groups and no backups, before this percentage of the timeline.
+  std::int64_t second_level_from = 0;
+};
+
+struct Switch {
+  const char* name;
+  std::uint32_t ppm;  // the probability that a swarm draws it
+  // Returns why the switch cannot apply, or null.
+  const char* (*obstacle)(const Scenario& scenario);
+  void (*apply)(SwitchedText& text);
+};
+
+// Returns all switches in the order in which they are applied.
+std::span<const Switch> all_switches();
+
+}  // namespace sim

@@ -151,18 +151,21 @@ std::string never_struck(const sim::Results& results) {
 
 std::string details(const sim::Results& results) {
   const auto& scenario = results.scenario;
+  const auto scaled = [&](std::uint64_t all) {
+    return std::to_string(results.summary.scaled(scenario, all));
+  };
   std::string rows;
   for (const auto& [counter, value] : results.summary.coverage) {
     if (sim::is_overlap(counter)) continue;
     const auto required = scenario.require.find(counter);
     rows += "<tr><th scope=\"row\">" + cli::markup(counter) + "</th><td class=\"n\">" +
             std::to_string(value) + "</td><td class=\"n\">" +
-            (required == scenario.require.end() ? "" : std::to_string(required->second)) + "</td></tr>\n";
+            (required == scenario.require.end() ? "" : scaled(required->second)) + "</td></tr>\n";
   }
   for (const auto& [counter, least] : scenario.require) {
     if (!results.summary.coverage.contains(counter))
       rows += "<tr><th scope=\"row\">" + cli::markup(counter) +
-              "</th><td class=\"n\">0</td><td class=\"n\">" + std::to_string(least) + "</td></tr>\n";
+              "</th><td class=\"n\">0</td><td class=\"n\">" + scaled(least) + "</td></tr>\n";
   }
   std::string states;
   for (const auto state : results.growth.all()) states += cli::markup(sim::name_of(state)) + "\n";

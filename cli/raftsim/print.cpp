@@ -8,6 +8,7 @@
 #include "cli/raftsim/tables.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/hex.hpp"
+#include "sim/scenario/switches.hpp"
 
 namespace raftsim {
 
@@ -29,7 +30,8 @@ std::string coverage_line(const sim::Scenario& scenario, const sim::Coverage& co
   std::string line;
   for (const auto& [counter, value] : coverage) {
     const bool of_interest = scenario.require.contains(counter) || counter == "ops_done" ||
-                             counter == "leader_changes" || counter == "liveness_not_demanded";
+                             counter == "leader_changes" || counter == "liveness_not_demanded" ||
+                             counter.starts_with("with_");
     if (of_interest) line += (line.empty() ? "" : ", ") + counter + " " + sim::short_number(value);
   }
   return line;
@@ -97,6 +99,13 @@ void print_text(const sim::Results& results) {
   for (std::size_t i = 0; i < std::min<std::size_t>(5, idle.size()); ++i)
     print_out("  never applied: %s\n", idle[i].c_str());
   if (idle.size() > 5) print_out("  and %zu more never applied\n", idle.size() - 5);
+  if (!summary.too_rare.empty()) {
+    std::string names;
+    for (const auto& counter : summary.too_rare) names += (names.empty() ? "" : ", ") + counter;
+    print_out("  did not occur, but too rare to require of so few seeds: %s\n", names.c_str());
+  }
+  for (const auto& line : sim::switches_not_applied(scenario))
+    print_out("  switch not applied: %s\n", line.c_str());
   std::fflush(stdout);
 }
 
@@ -150,6 +159,9 @@ void print_json(const sim::Results& results) {
                     {"inconclusive", summary.inconclusive},
                     {"never_struck", summary.idle.value_or(std::vector<std::string>())},
                     {"coverage", summary.coverage}};
+  if (!summary.too_rare.empty()) line["too_rare"] = summary.too_rare;
+  if (const auto lines = sim::switches_not_applied(results.scenario); !lines.empty())
+    line["switches_not_applied"] = lines;
   if (results.not_deterministic) {
     line["not_deterministic"] = *results.not_deterministic;
     complain(results.scenario.file + ": not deterministic: " + *results.not_deterministic);

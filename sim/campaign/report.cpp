@@ -1,6 +1,7 @@
 #include "sim/campaign/report.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace sim {
 
@@ -14,7 +15,50 @@ void intersect(std::optional<std::vector<std::string>>& all, const std::vector<s
   std::erase_if(*all, [&](const std::string& text) { return std::ranges::find(one, text) == one.end(); });
 }
 
+void count_attempts(Summary& summary, const RunResult& outcome) {
+  std::map<std::string, std::uint64_t> now;
+  for (const auto& step : outcome.left_out) now[step] = 0;
+  for (const auto& step : outcome.idle) now[step] = 1;
+  summary.samples_steps |= !outcome.left_out.empty();
+  if (!summary.never_applied) return (void)summary.never_applied.emplace(std::move(now));
+  std::erase_if(*summary.never_applied, [&](const auto& step) { return !now.contains(step.first); });
+  for (auto& [step, attempts] : *summary.never_applied) attempts += now.at(step);
+}
+
+// A step may depend on a rare event, or on another step that a swarm leaves out. It is therefore required
+// only of the scenario's own number of seeds, or of enough seeds to rule out bad luck.
+void require_steps(Summary& summary, const Scenario& scenario) {
+  // The steps of a seed with a violation are unknown, and they may be what caused it.
+  if (scenario.own_seeds == 0 || !summary.never_applied || summary.failures + summary.as_expected > 0) return;
+  constexpr std::uint64_t kEnoughSeeds = 10, kEnoughSwarmSeeds = 50;
+  const bool is_whole = !scenario.swarm && summary.seeds >= scenario.own_seeds;
+  const auto enough = scenario.swarm || summary.samples_steps ? kEnoughSwarmSeeds : kEnoughSeeds;
+  for (const auto& [step, attempts] : *summary.never_applied) {
+    const bool had_its_chance = attempts >= enough || (is_whole && !summary.samples_steps) ||
+                                (is_whole && attempts >= kEnoughSeeds);
+    if (had_its_chance && !step.starts_with("schedule."))
+      summary.inconclusive.push_back(step + " had no effect in any seed");
+  }
+}
+
+// Returns the square root, rounded down.
+std::uint64_t square_root(std::uint64_t number) {
+  std::uint64_t root = 0;
+  for (std::uint64_t bit = std::uint64_t{1} << 31; bit != 0; bit >>= 1) {
+    if ((root | bit) * (root | bit) <= number) root |= bit;
+  }
+  return root;
+}
+
 }  // namespace
+
+// Fewer seeds get their share of the total, minus two standard deviations of a Poisson count with that mean.
+std::uint64_t Summary::scaled(const Scenario& scenario, std::uint64_t total) const {
+  const auto own = scenario.own_seeds;
+  if (seeds >= own) return total;
+  const auto share = total / own * seeds + total % own * seeds / own;
+  return share - std::min(share, square_root(4 * share));
+}
 
 void Summary::add(const Scenario& scenario, const RunResult& outcome) {
   ++seeds;
@@ -24,6 +68,7 @@ void Summary::add(const Scenario& scenario, const RunResult& outcome) {
   for (const auto& [counter, value] : outcome.coverage) count(coverage, counter, value);
   if (!outcome.violation && !outcome.inconclusive) {
     if (!scenario.swarm) intersect(idle, outcome.idle);
+    count_attempts(*this, outcome);
     intersect(unjudged, outcome.unjudged);
   }
   const auto seed = std::to_string(outcome.seed);
@@ -53,13 +98,18 @@ void Summary::add(const Scenario& scenario, const RunResult& outcome) {
 }
 
 void Summary::close(const Scenario& scenario) {
-  for (const auto& [counter, least] : scenario.require) {
+  for (const auto& [counter, total] : scenario.require) {
     const auto at = coverage.find(counter);
     const auto seen = at == coverage.end() ? 0 : at->second;
-    if (seen < least)
-      inconclusive.push_back(counter + " occurred " + std::to_string(seen) + " times, required " +
-                             std::to_string(least));
+    const auto least = scaled(scenario, total);
+    if (seen == 0 && least == 0 && total > 0) too_rare.push_back(counter);
+    if (seen >= least) continue;
+    const auto of_all =
+        " (" + std::to_string(total) + " over " + std::to_string(scenario.own_seeds) + " seeds)";
+    inconclusive.push_back(counter + " occurred " + std::to_string(seen) + " times, required " +
+                           std::to_string(least) + (least == total ? "" : of_all));
   }
+  require_steps(*this, scenario);
   for (const auto& check : unjudged.value_or(std::vector<std::string>()))
     inconclusive.push_back("nothing to check: " + check);
   if (scenario.expect_fail && as_expected == 0)

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -27,12 +28,19 @@ struct Summary {
   // Of the timeline and the schedule: what struck in none of the seeds that passed. Nothing: none passed, or
   // each seed plays a part only.
   std::optional<std::vector<std::string>> idle;
+  // The steps without an effect in any seed that passed, each with the number of seeds that had the step.
+  std::optional<std::map<std::string, std::uint64_t>> never_applied;
+  bool samples_steps = false;  // Some seed left out a step.
+  // The required counters that stayed at 0, which so few seeds excuse.
+  std::vector<std::string> too_rare;
   // Checks that had nothing to judge in any of the seeds that passed; nothing: none passed.
   std::optional<std::vector<std::string>> unjudged;
 
   void add(const Scenario& scenario, const RunResult& outcome);
   // After the last one: was everything met that must have been?
   void close(const Scenario& scenario);
+  // Returns what these seeds must reach of a total that `require` states for the scenario's own seeds.
+  std::uint64_t scaled(const Scenario& scenario, std::uint64_t total) const;
 };
 
 enum class Verdict { pass, violation, inconclusive, not_deterministic };

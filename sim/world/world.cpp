@@ -8,11 +8,11 @@
 #include "core/base/duration.hpp"
 #include "sim/engine/digest.hpp"
 #include "sim/engine/fault_overlaps.hpp"
-#include "sim/scenario/action_names.hpp"
 #include "sim/scenario/swarm.hpp"
 #include "sim/world/checks/final_checks.hpp"
 #include "sim/world/checks/liveness_checks.hpp"
 #include "sim/world/fault_injector.hpp"
+#include "sim/world/faults/step_review.hpp"
 #include "sim/world/record/describe.hpp"
 #include "sim/world/record/run_picture.hpp"
 #include "sim/world/simulated_site.hpp"
@@ -49,7 +49,8 @@ void add_unused_entries(const Schedule& schedule, const Recording& recording, st
 // The event loop of one run. It connects the modules; each of them uses only those declared before it.
 class World {
  public:
-  World(const Scenario& scenario, std::uint64_t seed, const RunOptions& options);
+  // `scenario` is the variant of `written` that this seed runs.
+  World(const Scenario& written, const Scenario& scenario, std::uint64_t seed, const RunOptions& options);
 
   RunResult run();
 
@@ -65,6 +66,7 @@ class World {
   void finish(RunResult& result);
   void fill_in(RunResult& result);
 
+  const Scenario& written_;
   std::uint64_t seed_;
   RunOptions options_;
   Recording own_recording_;
@@ -95,8 +97,9 @@ bool overrides_draws(const Scenario& scenario) {
   return scenario.schedule && !(scenario.schedule->draws.empty() && scenario.schedule->flips.empty());
 }
 
-World::World(const Scenario& scenario, std::uint64_t seed, const RunOptions& options)
-    : seed_(seed),
+World::World(const Scenario& written, const Scenario& scenario, std::uint64_t seed, const RunOptions& options)
+    : written_(written),
+      seed_(seed),
       options_(options),
       recording_(!options.recording && overrides_draws(scenario) ? &own_recording_ : options.recording),
       run_(scenario, seed, recording_, options.trace),
@@ -144,6 +147,7 @@ RunResult World::run() {
 }
 
 void World::start() {
+  for (const auto& name : run_.scenario.switched_on) run_.count("with_" + name);
   cluster_.bootstrap();
   if (run_.scenario.arrangement) deployment_.orders.push_back(*run_.scenario.arrangement);
   deployment_.clients.start();
@@ -264,9 +268,10 @@ void World::finish(RunResult& result) {
   overlaps_.tell(run_.coverage);
   if (options_.state) result.state = describe(view_);
   if (is_complete()) {
-    for (const auto step : faults_.idle())
-      result.idle.push_back(scenario.timeline[step].path + " (" + verb_of(scenario.timeline[step].action) +
-                            ")");
+    auto steps = review_steps(written_, scenario, faults_.idle(), deployment_.surroundings);
+    result.idle = std::move(steps.idle);
+    result.left_out = std::move(steps.left_out);
+    result.unjudged.insert(result.unjudged.end(), steps.unused_names.begin(), steps.unused_names.end());
     if (overrides_draws(scenario)) add_unused_entries(*scenario.schedule, *recording_, result.idle);
     for (auto& line : checks_without_input(scenario.checks, deployment_.store))
       result.unjudged.push_back(std::move(line));
@@ -300,7 +305,7 @@ void summarize(const RunContext& run, RunResult& result) {
 
 RunResult run_seed(const Scenario& scenario, std::uint64_t seed, RunOptions options) {
   try {
-    return World(swarmed(scenario, seed), seed, options).run();
+    return World(scenario, swarmed(scenario, seed), seed, options).run();
   } catch (const std::exception& thrown) {
     // The exception came before or after the event loop, so nothing else is known about this seed.
     RunResult result;

@@ -33,7 +33,10 @@ struct RunResult {
   check::History transactions;
   // The paths of the timeline steps and schedule entries that had no effect. Only a complete run sets it.
   std::vector<std::string> idle;
-  // The checks that had no input. Only a complete run without a violation sets it.
+  // The steps that this seed of a swarm left out, named as in `idle`.
+  std::vector<std::string> left_out;
+  // The checks that had no input, and the steps that refer to an unused name.
+  // Only a complete run without a violation sets it.
   std::vector<std::string> unjudged;
   std::string state;  // a description of the final state, if RunOptions::state is set
   bool picture_cut_short = false;

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 #include <sstream>
+#include <utility>
 
 namespace sim {
 namespace {
@@ -135,6 +136,58 @@ TEST(Results, KnowWhatStruckInNoneOfTheSeedsThatPassed) {
   add(1, {"timeline[0] (crash)", "timeline[2] (pause)"});
   add(2, {"timeline[2] (pause)", "timeline[3] (wipe)"});
   EXPECT_EQ(results.summary.idle, (std::vector<std::string>{"timeline[2] (pause)"}));
+}
+
+// Returns why that many passing seeds with this outcome are inconclusive.
+std::vector<std::string> missing_in(const Scenario& scenario, std::uint64_t seeds, const RunResult& each) {
+  Summary summary;
+  for (std::uint64_t i = 0; i < seeds; ++i) summary.add(scenario, each);
+  summary.close(scenario);
+  return summary.inconclusive;
+}
+
+TEST(Summary, RequiresOfFewerSeedsTheirShareLessAnAllowanceForChance) {
+  auto scenario = story();
+  scenario.own_seeds = 40;
+  scenario.require = {{"pauses", 100}, {"wipes", 2}};
+  RunResult each;
+  each.coverage = {{"pauses", 2}};
+  EXPECT_TRUE(missing_in(scenario, 10, each).empty());
+  EXPECT_EQ(missing_in(scenario, 40, each),
+            (std::vector<std::string>{"pauses occurred 80 times, required 100",
+                                      "wipes occurred 0 times, required 2"}));
+  each.coverage = {{"pauses", 1}};
+  EXPECT_EQ(missing_in(scenario, 10, each),
+            (std::vector<std::string>{"pauses occurred 10 times, required 15 (100 over 40 seeds)"}));
+}
+
+TEST(Summary, IsInconclusiveIfAStepHadNoEffectInEnoughSeeds) {
+  Scenario scenario;
+  scenario.own_seeds = 40;
+  RunResult each;
+  each.idle = {"timeline[2] (pause)", "schedule.flips[0] (there were 0 injection points)"};
+  const std::vector<std::string> named{"timeline[2] (pause) had no effect in any seed"};
+  EXPECT_TRUE(missing_in(scenario, 9, each).empty());
+  EXPECT_EQ(missing_in(scenario, 10, each), named);
+  scenario.own_seeds = 1;
+  EXPECT_EQ(missing_in(scenario, 1, each), named);
+  scenario.swarm = true;
+  EXPECT_TRUE(missing_in(scenario, 49, each).empty());
+  EXPECT_EQ(missing_in(scenario, 50, each), named);
+  each.left_out = std::exchange(each.idle, {});
+  EXPECT_TRUE(missing_in(scenario, 50, each).empty());
+}
+
+TEST(Results, KeepTheSwitchesAndTheSeedsThatRequireIsMeantFor) {
+  auto scenario = story();
+  scenario.with_option = {"groups"};
+  scenario.own_seeds = 40;
+  std::vector<Results> all;
+  ASSERT_TRUE(read_results(file_of({1}, scenario), "a.jsonl", all).ok());
+  EXPECT_EQ(all.front().scenario.with_option, scenario.with_option);
+  EXPECT_EQ(all.front().scenario.own_seeds, 40u);
+  EXPECT_EQ(read_results(file_of({2}), "b.jsonl", all).error(),
+            "b.jsonl:2: cannot merge results of 'story': --with differs between the runs");
 }
 
 TEST(Results, SayWhatIsWrongWithAFile) {

@@ -35,6 +35,7 @@ void Agent::start_protocol(std::optional<Place> server) {
   const Duration ttl(varies ? made_.ttl_ns.sample(random()) : made_.ttl_ns.least());
   config.session_ttl = std::chrono::duration_cast<lock::Millis>(ttl);
   config.who = made_.name;
+  config.tuning = world().client_tuning;
   config.under[base::ClusterId()].sessions = ancestors();
   config.seed = made_.seed + ++protocols_started_;
   if (made_.shows_key) key_ = newest_key();

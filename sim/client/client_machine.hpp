@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/client/client.hpp"
+#include "core/wire/frame.hpp"
 #include "sim/check/history/history.hpp"
 #include "sim/client/availability.hpp"
 #include "sim/client/history_recorder.hpp"
@@ -30,6 +31,11 @@ struct ProgramFailure {
 
 // All clients of a run share this.
 struct Surroundings {
+  // Returns a reader for the frames that servers send.
+  wire::FrameReader frame_reader() const {
+    return wire::FrameReader(wire::kMessageBytesMax, base::kLevelNewest, fragment_bytes);
+  }
+
   Queue& queue;
   Connections& network;
   History& history;
@@ -39,6 +45,10 @@ struct Surroundings {
   std::map<lock::SessionId, Place> sessions;       // the client of every session, open or ended
   std::map<Place, lock::SessionId> open_sessions;  // as their clients know them
   bool winding_down = false;
+  bool has_tight_limits = false;  // The cluster began with other limits than the defaults.
+  bool has_refused = false;       // A client has received a refusal.
+  client::Tuning client_tuning = {};
+  std::size_t fragment_bytes = wire::kPayloadBytesMax;
   Availability availability = {};
   std::optional<ProgramFailure> program_failure = {};  // the first
   // The ancestors of each session, as its client reports them.

@@ -130,6 +130,7 @@ std::unique_ptr<client::Driver> Drivers::attach() {
 
 std::unique_ptr<client::Driver> Drivers::open(client::Config config, Place server, Observer observer) {
   config.endpoints = {agent_.address_of(server)};
+  config.tuning = machine_.world.client_tuning;
   return std::make_unique<Handle<Pinned>>(pinned_.emplace_back(
       std::make_shared<Pinned>(machine_, loop_, std::move(config), std::move(observer))));
 }

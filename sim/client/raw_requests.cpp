@@ -15,7 +15,7 @@ void RawRequests::broadcast(const lock::Request& request) {
   auto& network = machine_.world.network;
   for (Place server = 0; server < machine_.world.servers; ++server) {
     const auto connection = network.connect(machine_.place, server);
-    readers_.try_emplace(connection);
+    readers_.try_emplace(connection, machine_.world.frame_reader());
     network.send(connection, machine_.place, bytes);
   }
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/client/limit_changes.hpp"
 #include "sim/machine/peer_transport.hpp"
 
 namespace sim {
@@ -12,6 +13,18 @@ using CheckVerdict = client::ClusterIdCheck::Verdict;
 
 // This must not exceed the client protocol's connect timeout.
 constexpr Duration kClusterPollTimeout = std::chrono::milliseconds(500);
+
+// The models accept any refusal as an operation without effect, so this checks its reason.
+void check_refusal(const ClientMachine& machine, const lock::Reply& reply) {
+  const auto* refused = base::get_if<lock::Refused>(&reply);
+  if (refused == nullptr) return;
+  machine.world.has_refused = true;
+  if (!is_at_limit(*refused)) return;
+  machine.count("limit_refusals");
+  if (names_lowered_limit(*refused) || machine.world.program_failure) return;
+  const Violation violation{"core_check", "limit_not_reached: " + refused->text()};
+  machine.world.program_failure = {violation, machine.now(), machine.place};
+}
 
 }  // namespace
 
@@ -45,7 +58,7 @@ std::vector<client::Unsayable> ServerLinks::apply(client::Effects& effects) {
   }
   for (const auto& wanted : effects.connects) {
     const auto connection = connect(wanted.endpoint);
-    links_.emplace(connection, Link{wanted, wire::FrameReader()});
+    links_.emplace(connection, Link{wanted, machine_.world.frame_reader()});
     connections_[wanted.link] = connection;
     if (wanted.is_direct) machine_.count("shortcuts");
   }
@@ -92,6 +105,7 @@ void ServerLinks::on_segment(ConnectionNumber connection, const std::string& byt
       close(connection);
       return on_reset(connection);
     }
+    check_refusal(machine_, reply->reply);
     deliver_(
         client::Received{link.wanted.link, reply->call, std::move(reply->reply), std::move(reply->location)});
   }

@@ -7,6 +7,7 @@
 
 #include "core/base/check.hpp"
 #include "sim/invariants/raft_invariants.hpp"
+#include "sim/invariants/log_vector.hpp"
 
 namespace check {
 
@@ -43,8 +44,9 @@ std::optional<Violation> judge(base::NodeId id, Look look) {
   return std::nullopt;
 }
 
-inline raft::Term term_in(const std::vector<raft::Term>& terms, raft::Index index) {
-  return index && index.value <= terms.size() ? terms[index.value - 1] : raft::Term();
+inline raft::Term term_in(const LogVector<raft::Term>& terms, raft::Index index) {
+  const bool is_known = index.value > terms.omitted() && index.value <= terms.size();
+  return is_known ? terms[index.value - 1] : raft::Term();
 }
 
 }  // namespace check

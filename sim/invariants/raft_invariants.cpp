@@ -154,7 +154,7 @@ void RaftInvariants::look_at_election(base::NodeId id, raft::Term term, const Se
 
 // Binds leaders of later terms only: a candidate of an old term may win it late, and can do nothing with it.
 void RaftInvariants::look_at_completeness(base::NodeId id, raft::Term term, const Seen& seen) const {
-  for (std::size_t i = 0; i < committed_.size(); ++i) {
+  for (auto i = committed_.omitted(); i < committed_.size(); ++i) {
     if (committed_[i].known_in >= term) continue;
     const raft::Index index(i + 1);
     if (term_in(seen.terms, index) == committed_[i].term) continue;

@@ -14,6 +14,7 @@
 #include "core/node/node.hpp"
 #include "core/raft/invariants.hpp"
 #include "core/raft/raft.hpp"
+#include "sim/invariants/log_vector.hpp"
 
 namespace check {
 
@@ -65,7 +66,7 @@ class RaftInvariants {
   // A server as last seen.
   struct Seen {
     raft::Vitals vitals;
-    std::vector<raft::Term> terms;  // of its log, from index 1; what a snapshot stands for included
+    LogVector<raft::Term> terms;    // of its log, from index 1; what a snapshot stands for included
     raft::Index snapshot;
     raft::Index commit;  // looked at up to here
     raft::Index applied;
@@ -115,7 +116,7 @@ class RaftInvariants {
   std::map<base::NodeId, Seen> seen_;
   std::map<raft::Term, base::NodeId> leaders_;
   std::map<std::pair<raft::Index, raft::Term>, Truth> entries_;
-  std::vector<Committed> committed_;                                   // from index 1
+  LogVector<Committed> committed_;                                     // from index 1
   std::map<raft::Index, SharedConfiguration> configurations_;          // that are committed
   std::map<std::pair<base::NodeId, raft::Term>, base::NodeId> votes_;  // that others may count on
   std::map<base::NodeId, raft::Term> promised_terms_;

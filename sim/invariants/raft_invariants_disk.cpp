@@ -137,7 +137,10 @@ void RaftInvariants::refounded(const raft::Recovered& survivor) {
 }
 
 void RaftInvariants::begin_behind(const raft::SnapshotMeta& beginning) {
-  committed_.assign(beginning.at.index.value, {beginning.at.term, beginning.at.term});
+  committed_ = {};
+  committed_.omit(beginning.at.index.value - 1);
+  committed_.resize(committed_.omitted());
+  committed_.push_back({beginning.at.term, beginning.at.term});
   configurations_[beginning.at.index] = std::make_shared<raft::Configuration>(beginning.configuration);
 }
 

@@ -11,6 +11,7 @@ namespace check {
 // common position nothing has changed.
 void RaftInvariants::look_at_log(base::NodeId id, const raft::Raft& raft, Seen& seen) {
   const raft::Log& log = raft.log();
+  if (seen.terms.size() == 0) seen.terms.omit(committed_.omitted());
   const bool compacted = log.snapshot().at.index != seen.snapshot || seen.configurations.empty();
   if (compacted) look_at_snapshot(id, raft, seen);
   auto same = std::min(log.last_index(), raft::Index(seen.terms.size()));
@@ -47,7 +48,8 @@ void RaftInvariants::look_at_snapshot(base::NodeId id, const raft::Raft& raft, S
     broken("snapshot_falls",
            server(id) + " went from a snapshot at " + at(seen.snapshot) + " back to " + at(meta.at.index));
   }
-  for (auto index = seen.snapshot.next(); index <= meta.at.index; index = index.next()) {
+  const raft::Index omitted(committed_.omitted());
+  for (auto index = std::max(seen.snapshot, omitted).next(); index <= meta.at.index; index = index.next()) {
     // A step may commit, apply and compact: look_at_commit says whether it may.
     if (index > committed() && index.value <= seen.terms.size()) continue;
     if (index > committed()) {
@@ -144,7 +146,8 @@ void RaftInvariants::look_at_changes(base::NodeId id, const raft::Raft& raft, Se
 
 // Indexes that were looked at in this run can't have changed since: committed_entry_removed.
 void RaftInvariants::look_at_commit(base::NodeId id, const raft::Raft& raft, Seen& seen) {
-  for (auto index = seen.commit.next(); index <= raft.commit(); index = index.next()) {
+  const raft::Index omitted(committed_.omitted());
+  for (auto index = std::max(seen.commit, omitted).next(); index <= raft.commit(); index = index.next()) {
     const auto term = term_in(seen.terms, index);
     if (index.value > committed_.size()) {
       look_at_quorum(id, index);

@@ -30,6 +30,7 @@ class Disk : public host::Disk {
     RandomStream& draws;
     std::function<bool()> may_rot = {};  // unset: always
     std::function<void()> rotted = {};   // is told whenever it does
+    store::Sweep sweep = {};
   };
   // How a server ends.
   enum class End {

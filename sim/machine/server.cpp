@@ -80,7 +80,8 @@ std::optional<store::Failure> Server::start() {
       start_peers(found->raft);
       host_.emplace(config, std::move(found).value(),
                     host::Ports{clock_, *this, *this, *this, *disk_, *this,
-                                loops_.empty() ? nullptr : static_cast<host::Loops*>(this)});
+                                loops_.empty() ? nullptr : static_cast<host::Loops*>(this)},
+                    tuning_);
     }
   }
   return std::nullopt;
@@ -142,7 +143,7 @@ void Server::on_peer_frame(const Event& event) {
   const auto admitted = peer_connections_.find(from);
   if (admitted == peer_connections_.end() || admitted->second != event.connection) return;
   // A damaged frame is dropped, as the real transport would reconnect.
-  wire::FrameReader reader(wire::kMessageBytesMax, config_.newest_level);
+  wire::FrameReader reader(wire::kMessageBytesMax, config_.newest_level, tuning_.fragment_bytes);
   reader.feed(event.bytes);
   const auto frame = reader.next();
   if (!frame.ok() || !frame.value()) return;

@@ -68,6 +68,8 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
   std::vector<host::GroupId> take_stepped() { return std::exchange(stepped_, {}); }
   // `loops` includes the main loop, and applies from the next start.
   void use_loops(std::size_t loops) { loops_.resize(loops - 1); }
+  // The tuning applies from the next start.
+  void tune(const host::Tuning& tuning) { tuning_ = tuning; }
   const node::Config& config() const { return config_; }
   // Sets the cluster id for the next start. The server must be down.
   void set_cluster(base::ClusterId cluster) { config_.cluster = cluster; }
@@ -137,6 +139,7 @@ class Server : host::Wakeups, host::Peers, host::Clients, host::Observer, host::
 
   Place place_;
   node::Config config_;
+  host::Tuning tuning_;
   Queue& queue_;
   Network& network_;
   ServerObserver& observer_;

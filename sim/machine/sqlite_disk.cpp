@@ -58,7 +58,8 @@ store::Options SqliteDisk::options() const {
   return {.reserve_bytes = kReserveBytes,
           .files = files_,
           .newest = newest_,
-          .checkpoint_pages = kCheckpointPages};
+          .checkpoint_pages = kCheckpointPages,
+          .sweep = made_.sweep};
 }
 
 // The sync under way is carried out only now, so that the end can fall between any two of its calls.

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/scenario/tuning_fields.hpp"
+
 namespace real {
 
 namespace {
@@ -39,19 +41,13 @@ void look_at_network(const sim::Scenario& scenario, List& list) {
 }
 
 void look_at_tuning(const sim::Scenario& scenario, List& list) {
-  const raft::Tuning usual;
-  const auto& tuning = scenario.tuning;
-  const auto flagless = [&](const char* key, auto value, auto its_usual) {
-    if (value != its_usual)
-      list.never(std::string("cluster.tuning.") + key, "lockd has no option for this setting");
-  };
-  flagless("append_bytes_max", tuning.append_bytes_max, usual.append_bytes_max);
-  flagless("append_entries_max", tuning.append_entries_max, usual.append_entries_max);
-  flagless("inflight_messages_max", tuning.inflight_messages_max, usual.inflight_messages_max);
-  flagless("inflight_bytes_max", tuning.inflight_bytes_max, usual.inflight_bytes_max);
-  flagless("inflight_pieces_max", tuning.inflight_pieces_max, usual.inflight_pieces_max);
-  flagless("clock_drift_ppm", tuning.clock_drift_ppm, usual.clock_drift_ppm);
-  flagless("piece_bytes", scenario.snapshots.piece_bytes, node::SnapshotPolicy{}.piece_bytes);
+  constexpr std::string_view kWithOption[] = {"heartbeat",      "election_min", "election_max", "snapshot_entries",
+                                              "snapshot_bytes", "keep_entries", "keep_bytes"};
+  for (const auto& changed : sim::changed_tunings(scenario)) {
+    if (std::ranges::count(kWithOption, changed.key) == 0)
+      list.never("cluster." + changed.section + "." + changed.key, "lockd has no option for this setting");
+  }
+  if (scenario.idle > base::Duration(0)) list.never("idle", "real time cannot be skipped");
   const bool usual_priorities = std::ranges::all_of(scenario.priorities, [](auto p) { return p == 1; });
   if (!usual_priorities) list.never("cluster.priorities", "bootstrap servers always have priority 1");
 }

@@ -15,6 +15,7 @@
 #include "sim/scenario/schedule_fields.hpp"
 #include "sim/scenario/switches.hpp"
 #include "sim/scenario/timeline_fields.hpp"
+#include "sim/scenario/tuning_fields.hpp"
 #include "sim/scenario/workload_fields.hpp"
 #include "sim/scenario/world_fields.hpp"
 
@@ -39,42 +40,8 @@ void read_seeds(const Field& field, Scenario& scenario) {
   for (std::int64_t i = 0; i < many; ++i) scenario.seeds.push_back(static_cast<std::uint64_t>(from + i));
 }
 
-void read_snapshots(const Field& field, node::SnapshotPolicy& policy) {
-  const auto number = [&](const char* key, auto& into, std::int64_t least) {
-    if (const auto f = field.find(key))
-      into = static_cast<std::remove_reference_t<decltype(into)>>(f->integer(least, 1 << 30));
-  };
-  number("snapshot_entries", policy.entries, 1);
-  number("snapshot_bytes", policy.bytes, 1);
-  number("keep_entries", policy.keep_entries, 0);
-  number("keep_bytes", policy.keep_bytes, 0);
-  number("piece_bytes", policy.piece_bytes, 1);
-}
-
-void read_tuning(const Field& field, raft::Tuning& tuning) {
-  field.only({"heartbeat", "election_min", "election_max", "append_bytes_max", "append_entries_max",
-              "inflight_messages_max", "inflight_bytes_max", "inflight_pieces_max", "clock_drift_ppm",
-              "snapshot_entries", "snapshot_bytes", "keep_entries", "keep_bytes", "piece_bytes"});
-  if (const auto f = field.find("heartbeat")) tuning.heartbeat = f->duration();
-  if (const auto f = field.find("election_min")) tuning.election_min = f->duration();
-  if (const auto f = field.find("election_max")) tuning.election_max = f->duration();
-  const auto number = [&](const char* key, std::uint32_t& into, std::int64_t greatest) {
-    if (const auto f = field.find(key)) into = static_cast<std::uint32_t>(f->integer(1, greatest));
-  };
-  if (const auto f = field.find("inflight_bytes_max"))
-    tuning.inflight_bytes_max = static_cast<std::uint64_t>(f->integer(1, 1 << 30));
-  number("inflight_pieces_max", tuning.inflight_pieces_max, 1'000);
-  number("clock_drift_ppm", tuning.clock_drift_ppm, 400'000);
-  number("append_bytes_max", tuning.append_bytes_max, 1 << 20);
-  number("append_entries_max", tuning.append_entries_max, 100'000);
-  number("inflight_messages_max", tuning.inflight_messages_max, 1'000);
-  const bool ordered = tuning.heartbeat.count() > 0 && tuning.heartbeat < tuning.election_min &&
-                       tuning.election_min < tuning.election_max;
-  if (!ordered) field.fail("expected 0 < heartbeat < election_min < election_max");
-}
-
 void read_cluster(const Field& field, Scenario& scenario) {
-  field.only({"servers", "joiners", "clients", "priorities", "store", "tuning", "zones", "cpu", "program",
+  field.only({"servers", "joiners", "clients", "priorities", "store", "tuning", "limits", "start", "zones", "cpu", "program",
               "hold_level", "peer_cpu", "peer_cpu_per_kib", "loops", "groups"});
   if (const auto f = field.find("servers")) scenario.servers = static_cast<std::uint32_t>(f->integer(1, 200));
   if (const auto f = field.find("joiners")) scenario.joiners = static_cast<std::uint32_t>(f->integer(0, 9));
@@ -91,14 +58,7 @@ void read_cluster(const Field& field, Scenario& scenario) {
   if (const auto f = field.find("peer_cpu_per_kib")) scenario.cpu.peer_kib = f->duration();
   if (const auto f = field.find("loops")) scenario.loops = static_cast<std::uint32_t>(f->integer(1, 64));
   if (const auto f = field.find("groups")) scenario.arrangement = read_arrangement(*f);
-  if (const auto f = field.find("tuning")) {
-    if (f->is_string()) {
-      scenario.swarm_tuning = f->name("tuning", {"swarm"}) == "swarm";
-    } else {
-      read_tuning(*f, scenario.tuning);
-      read_snapshots(*f, scenario.snapshots);
-    }
-  }
+  read_tunings(field, scenario);
   if (const auto f = field.find("program")) scenario.program.newest = read_level(*f);
   if (const auto f = field.find("hold_level")) f->only_true(), scenario.program.holds_level = true;
   const auto store = field.find("store");
@@ -179,7 +139,7 @@ void read_expect(const Field& field, Scenario& scenario) {
 
 void read_head(const Field& root, Scenario& scenario) {
   root.only({"$schema", "raftsim", "name", "about", "seeds", "schedule", "swarm", "with", "cluster",
-             "network", "disk", "clock", "timeline", "calm", "workload", "checks", "require", "limits",
+             "network", "disk", "clock", "timeline", "idle", "calm", "workload", "checks", "require", "limits",
              "expect"});
   if (const auto f = root.find("$schema")) (void)f->text();
   if (const auto f = root.need("raftsim")) {
@@ -192,6 +152,10 @@ void read_head(const Field& root, Scenario& scenario) {
     if (root.find("seeds")) f->fail("cannot be combined with 'seeds'");
     scenario.schedule = read_schedule(*f);
     scenario.seeds = {scenario.schedule->seed.value_or(0)};
+  }
+  if (const auto f = root.find("idle")) {
+    scenario.idle = f->duration();
+    if (scenario.idle > std::chrono::years(1)) f->fail("expected at most one year");
   }
   if (const auto f = root.find("calm")) scenario.calm = f->duration();
   if (const auto f = root.find("swarm")) {

@@ -9,7 +9,10 @@
 
 #include "core/base/result.hpp"
 #include "core/base/variant.hpp"
+#include "core/client/types.hpp"
+#include "core/host/ports/tuning.hpp"
 #include "core/node/step/types.hpp"
+#include "core/store/store.hpp"
 #include "sim/client/operator_orders.hpp"
 #include "sim/engine/coverage.hpp"
 #include "sim/engine/distribution.hpp"
@@ -142,6 +145,18 @@ struct OwnClock {
 // Names from switch_names() in sim/scenario/switches.hpp. A request may also contain "swarm" or "none".
 using Switches = std::vector<std::string>;
 
+// The last numbers that the cluster has used when the run begins.
+struct StartCounters {
+  std::uint64_t token = 0;
+  std::uint64_t revision = 0;
+  std::uint64_t session = 0;
+  std::uint64_t order = 0;  // of waiters, records and audit entries
+  std::uint64_t log_clock = 0;
+  std::uint64_t term = 0;
+  std::uint64_t index = 0;
+  bool operator==(const StartCounters&) const = default;
+};
+
 struct Scenario {
   std::string file;
   std::string text;  // of the file; empty if no switch can be applied any more
@@ -158,6 +173,12 @@ struct Scenario {
   std::vector<std::uint8_t> priorities;  // of the servers, in order; 1 where none is named
   raft::Tuning tuning;
   node::SnapshotPolicy snapshots{.spare_bytes = 64 << 10};  // on disks as small as the stories
+  node::Tuning node_tuning;
+  host::Tuning host_tuning;
+  client::Tuning client_tuning;
+  store::Sweep sweep;
+  lock::Limits cluster_limits;
+  StartCounters start;
   std::map<std::string, std::vector<Place>> zones;
   ProcessorCosts cpu;
   std::uint32_t loops = 1;           // of each server
@@ -169,6 +190,7 @@ struct Scenario {
   Switches with_option;  // from --with; unless it is empty, it replaces `with` and the draws of `swarm`
   Switches switched_on;  // those that have been applied
   std::optional<std::uint32_t> steps_a_seed;  // at most so many of the timeline, heals apart
+  Duration idle{0};                           // how long all clients are paused after all has healed
   Duration calm{0};                           // how long clients work on after all has healed
   Network::Tuning network;
   std::vector<Network::Override> links;
@@ -201,6 +223,8 @@ struct Scenario {
   // When faults stop and all is healed: at the last `heal` with a time, or early enough to converge within
   // the limit.
   Time timeline_ends() const;
+  // Returns the time that `idle` adds to a run, including a short time in which the clients work again.
+  Duration idle_phase() const { return idle == Duration(0) ? idle : idle + std::chrono::seconds(2); }
   // The longest that a message, or a write to a disk, takes where nothing is wrong.
   Duration longest_trip() const;
   // That a hold may have which outlasts its session, or that its lock delay may take.

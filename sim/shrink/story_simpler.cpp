@@ -190,10 +190,12 @@ std::vector<Story> simpler_worlds(const Story& story) {
   for (const auto* part : {"network", "disk"})
     change([&](ordered_json& doc) { doc[part]["latency"] = "1ms"; });
   // `"swarm"` is a text, and goes as a whole above.
-  if (story.doc.contains("cluster") && story.doc["cluster"].value("tuning", ordered_json()).is_object()) {
-    for (const auto& [key, value] : story.doc["cluster"]["tuning"].items())
-      change([name = key](ordered_json& doc) { doc["cluster"]["tuning"].erase(name); });
+  for (const auto* part : {"tuning", "limits", "start"}) {
+    if (!story.doc.contains("cluster") || !story.doc["cluster"].value(part, ordered_json()).is_object()) continue;
+    for (const auto& [key, value] : story.doc["cluster"][part].items())
+      change([&, name = key](ordered_json& doc) { doc["cluster"][part].erase(name); });
   }
+  change([](ordered_json& doc) { doc.erase("idle"); });
   for (std::size_t i = 0; i < story.doc["checks"].size(); ++i)
     change([i](ordered_json& doc) { doc["checks"].erase(i); });
   for (std::size_t i = 0; i < story.doc["workload"].size(); ++i) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/scenario/swarm.hpp"
+#include "sim/scenario/tuning_fields.hpp"
 #include "sim/shrink/story_text.hpp"
 
 namespace sim {
@@ -68,33 +69,11 @@ void write_rates(ordered_json& doc, const Scenario& variant) {
 }
 
 void write_tuning(ordered_json& doc, const Scenario& variant) {
-  const Scenario defaults;
-  auto tuning = doc["cluster"].value("tuning", ordered_json::object());
-  if (!tuning.is_object()) tuning = ordered_json::object();
-  const auto write = [&](const char* key, auto value, auto usual) {
-    tuning.erase(key);
-    if (value == usual) return;
-    if constexpr (std::is_same_v<decltype(value), Duration>) {
-      tuning[key] = exact(value);
-    } else {
-      tuning[key] = value;
-    }
-  };
-  const auto& own = variant.tuning;
-  const auto& usual = defaults.tuning;
-  write("heartbeat", own.heartbeat, usual.heartbeat);
-  write("election_min", own.election_min, usual.election_min);
-  write("election_max", own.election_max, usual.election_max);
-  write("append_entries_max", own.append_entries_max, usual.append_entries_max);
-  write("append_bytes_max", own.append_bytes_max, usual.append_bytes_max);
-  write("inflight_messages_max", own.inflight_messages_max, usual.inflight_messages_max);
-  write("inflight_bytes_max", own.inflight_bytes_max, usual.inflight_bytes_max);
-  write("inflight_pieces_max", own.inflight_pieces_max, usual.inflight_pieces_max);
-  write("snapshot_entries", variant.snapshots.entries, defaults.snapshots.entries);
-  write("keep_entries", variant.snapshots.keep_entries, defaults.snapshots.keep_entries);
-  write("piece_bytes", variant.snapshots.piece_bytes, defaults.snapshots.piece_bytes);
-  doc["cluster"]["tuning"] = tuning;
-  if (tuning.empty()) doc["cluster"].erase("tuning");
+  auto& cluster = doc["cluster"];
+  for (const char* section : {"tuning", "limits", "start"}) cluster.erase(section);
+  for (const auto& [section, key, value, is_duration] : changed_tunings(variant))
+    cluster[section][key] = is_duration ? ordered_json(exact(Duration(value))) : ordered_json(value);
+  if (variant.idle > Duration(0)) doc["idle"] = exact(variant.idle);
 }
 
 }  // namespace

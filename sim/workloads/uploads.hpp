@@ -19,7 +19,7 @@ class Uploads : public Program {
   // The list of finished objects survives a crash, as if it were stored beside the files.
   Task run(Agent& agent) override {
     forget_records();
-    while (!wanted_.empty()) {
+    while (!wanted_.empty() && !gives_up(agent)) {
       std::swap(wanted_.back(), wanted_[agent.random().below(wanted_.size())]);
       const auto name = wanted_.back();
       bool done = false;
@@ -53,6 +53,11 @@ class Uploads : public Program {
   }
 
  private:
+  // A limit of the cluster may refuse an upload forever.
+  static bool gives_up(Agent& agent) {
+    return agent.winding_down() && agent.world().has_tight_limits && agent.world().has_refused;
+  }
+
   // Sets `done` if any client has uploaded the object.
   virtual Task attempt(Agent& agent, std::string name, bool& done) = 0;
   virtual void forget_records() {}

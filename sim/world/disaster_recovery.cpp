@@ -47,8 +47,8 @@ std::optional<node::Remains> DisasterRecovery::recover_disk(Server& survivor) {
     if (other.get() == &survivor || !deployment_.membership.is_readable(*other)) continue;
     for (auto& [group, log] : other->disk().all_kept()) node::take_newer(*logs, group, std::move(log));
   }
-  const auto remains =
-      node::look_at(survivor.id(), deployment_.network.address_of(survivor.place()), std::move(*logs));
+  const auto remains = node::look_at(survivor.id(), deployment_.network.address_of(survivor.place()),
+                                     std::move(*logs), run_.scenario.cluster_limits);
   if (!remains.ok()) {
     run_.status.fail({"core_check", "lockd recover: " + remains.error()});
     return std::nullopt;
@@ -139,7 +139,8 @@ bool DisasterRecovery::restore() {
   }
   begin_cluster(server, remains);
   server.provision(node::kFirstServer, remains.members,
-                   node::writes_of(backup.value(), remains, recovery_write(remains, "restored")));
+                   node::writes_of(backup.value(), remains, recovery_write(remains, "restored"),
+                                   run_.scenario.node_tuning));
   checks_.raft.on_new_disk(server.place());
   checks_.raft.check_snapshot(server);
   cluster_.start(server);

@@ -105,6 +105,13 @@ void ServerMonitor::collect_counters(const Server& server) {
   add("pieces_resent", counters.pieces_sent_again);
   add("reads_via_followers", counters.reads_forwarded - server.node().counters().clock_readings);
   add("lease_reads", counters.reads_by_lease);
+  for (const auto& [group, replica] : server.replicas()) {
+    const auto& own = replica->node().counters();
+    add("backlogs", own.steps_that_left_a_backlog);
+    add("batches_split", own.batches_split);
+    add("moves_continued", own.moves_continued);
+    add("watches_overrun", own.watches_overrun);
+  }
 }
 
 void ServerMonitor::erased(Place server, host::GroupId group, host::NodeId replica) {
@@ -130,12 +137,26 @@ void ServerMonitor::decided(Place server, const host::Decision& decision) {
            decision.why + ")");
 }
 
+std::string ServerMonitor::join_fragments(const std::string& frames) {
+  run_.count("fragmented_messages");
+  auto reader = deployment_.surroundings.frame_reader();
+  reader.feed(frames);
+  const auto read = reader.next();
+  CHECK(read.ok() && read.value() && reader.buffered() == 0);
+  return wire::encode_frame(read.value()->type, read.value()->payload, read.value()->level);
+}
+
 void ServerMonitor::sent(Place from, host::NodeId to, const std::string& frame) {
   const auto& server = deployment_.servers.at(from);
   const auto type = wire::type_of_frame(frame);
   const auto payload = std::string_view(frame).substr(wire::kHeaderBytes);
-  // A fragmented message is checked when it is received.
-  if (type == wire::FrameType::report || type == wire::FrameType::fragment) return;
+  if (type == wire::FrameType::fragment) {
+    // A message above the size of a real frame is checked only when it is received.
+    const auto whole = join_fragments(frame);
+    if (wire::type_of_frame(whole) != wire::FrameType::fragment) sent(from, to, whole);
+    return;
+  }
+  if (type == wire::FrameType::report) return;
   if (type == wire::FrameType::group) return checks_.raft.on_group_send(server, frame);
   if (type == wire::FrameType::alive) return run_.count("shared_heartbeats");
   // A forwarded request is checked through its reply, in the client's history.
@@ -169,7 +190,8 @@ void ServerMonitor::received_request(Place, ConnectionNumber from, const wire::F
 }
 
 void ServerMonitor::sent_reply(Place at, ConnectionNumber to, const std::string& frame) {
-  if (checks_.access) checks_.access->on_reply(at, to, frame);
+  const auto joined = wire::type_of_frame(frame) == wire::FrameType::fragment ? join_fragments(frame) : "";
+  if (checks_.access) checks_.access->on_reply(at, to, joined.empty() ? frame : joined);
 }
 
 void ServerMonitor::noted(Place server, host::GroupId group, const node::Note& note) {

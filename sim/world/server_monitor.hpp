@@ -40,6 +40,7 @@ class ServerMonitor : public ServerObserver {
                         const lock::Identity& by) override;
   void sent_reply(Place at, ConnectionNumber to, const std::string& frame) override;
 
+  std::string join_fragments(const std::string& frames);
   void on_first_group_note(const Server& server, const node::Note& note);
   void on_other_group_note(Place server, host::GroupId group, const node::Note& note);
   void on_lock_event(Place server, host::GroupId group, const lock::Event& event);

@@ -1,10 +1,12 @@
 #include "sim/world/simulated_cluster.hpp"
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/node/beginning.hpp"
 #include "sim/machine/sqlite_vfs.hpp"
 #include "sim/scenario/drawn_clock.hpp"
 
@@ -49,9 +51,10 @@ void SimulatedCluster::add_machine(Place place) {
   config.raft.seed = stream("elections ").next();
   processors_.emplace_back(run_.queue, run_.coverage, scenario.cpu, stream("cpu "));
   disk_streams_.push_back(&stream("disk "));
-  auto disk = make_disk(scenario.store, {place, run_.queue, run_.coverage, deployment_.disk_faults,
-                                         *disk_streams_.back(), [this, place] { return may_corrupt(place); },
-                                         [this, place] { run_.publish(place, "page_rotten", place); }});
+  auto disk = make_disk(scenario.store,
+                        {place, run_.queue, run_.coverage, deployment_.disk_faults, *disk_streams_.back(),
+                         [this, place] { return may_corrupt(place); },
+                         [this, place] { run_.publish(place, "page_rotten", place); }, scenario.sweep});
   const auto identify = [this](Place caller) {
     return deployment_.is_server(caller) ? lock::Identity{.is_server = true}
                                          : deployment_.clients.identity_of(caller);
@@ -60,6 +63,28 @@ void SimulatedCluster::add_machine(Place place) {
                                                    identify, Clock(run_.queue, clock.offset, clock.drift_ppm),
                                                    std::move(disk), stream("timer ")));
   deployment_.servers.at(place).use_loops(scenario.loops);
+  deployment_.servers.at(place).tune(scenario.host_tuning);
+}
+
+// Returns the snapshot of an empty state with the scenario's counters, and lets the checks begin there.
+raft::Write SimulatedCluster::start_late(const raft::Configuration& configuration) {
+  const auto& last = run_.scenario.start;
+  const raft::Position at{raft::Index(std::max<std::uint64_t>(last.index, 1)),
+                          raft::Term(std::max<std::uint64_t>(last.term, 1))};
+  const raft::SnapshotMeta meta{at, base::LogTime{last.log_clock}, configuration};
+  const lock::Counters counters{lock::SessionId(last.session),
+                                lock::Token(last.token),
+                                lock::Revision(last.revision),
+                                last.order,
+                                last.order,
+                                last.order};
+  const lock::Machine machine(
+      lock::State{{configuration.level, run_.scenario.cluster_limits, meta.stamp, counters}});
+  deployment_.membership.begin_behind(at.index);
+  checks_.begin_with(meta);
+  auto write = node::beginning(machine, meta);
+  write.hard_state = raft::HardState{at.term, std::nullopt};
+  return write;
 }
 
 void SimulatedCluster::bootstrap() {
@@ -67,7 +92,9 @@ void SimulatedCluster::bootstrap() {
   deployment_.membership.commit_configuration(configuration);
   // If all logs were empty, a learner that asks whether it was removed would look like a candidate.
   std::vector<raft::Write> initial_log;
-  if (run_.scenario.servers > lock::kVotersMax) {
+  if (run_.scenario.start != StartCounters()) {
+    initial_log.push_back(start_late(configuration));
+  } else if (run_.scenario.servers > lock::kVotersMax) {
     auto& write = initial_log.emplace_back();
     write.entries.push_back({{raft::Index(1), raft::Term(1)}, {}, configuration});
     write.hard_state = raft::HardState{raft::Term(1), std::nullopt};

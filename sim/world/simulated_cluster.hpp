@@ -51,6 +51,7 @@ class SimulatedCluster {
   };
 
   void add_machine(Place place);
+  raft::Write start_late(const raft::Configuration& configuration);
   bool may_corrupt(Place place) const;
   bool finish_sync(Server& server);
   void on_start_failure(Server& server, const store::Failure& failure);

@@ -56,6 +56,7 @@ class World {
 
  private:
   void start();
+  void end_timeline();
   bool has_next_event();
   void step();
   void add_to_digest(const Event& event);
@@ -115,11 +116,7 @@ World::World(const Scenario& written, const Scenario& scenario, std::uint64_t se
       injector_(run_, deployment_, cluster_, recovery_, monitor_),
       faults_(run_.scenario.timeline, run_.queue, deployment_.network, run_.coverage, injector_,
               run_.streams.stream("faults")),
-      liveness_(run_, deployment_, faults_,
-                [this] {
-                  deployment_.disk_faults.calm();
-                  faults_.finish();
-                }),
+      liveness_(run_, deployment_, faults_, [this] { end_timeline(); }),
       view_{run_.scenario, run_.queue, deployment_, faults_, states_} {
   run_.subscriber = [this](const Happening& event) { faults_.happened(event); };
   draw_sizes(run_.scenario.workload, run_.streams.stream("sizes"));
@@ -159,6 +156,16 @@ void World::start() {
     monitor_.record_messages(*recorder_);
   }
   if (options_.perfetto) picture_ = std::make_unique<RunPicture>(*options_.perfetto, view_);
+}
+
+void World::end_timeline() {
+  // With the default heartbeat this is 75 s, which is longer than the tick interval.
+  constexpr int kIdleHeartbeats = 1'500;
+  deployment_.disk_faults.calm();
+  faults_.finish();
+  const auto& scenario = run_.scenario;
+  if (scenario.idle > Duration(0))
+    faults_.idle_for(scenario.idle, kIdleHeartbeats * scenario.tuning.heartbeat);
 }
 
 bool World::has_next_event() {

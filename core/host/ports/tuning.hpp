@@ -18,6 +18,8 @@ struct Tuning {
   std::uint32_t routing_retries = 12;
   // Later retries of a query for several groups go to all groups, because the directory may lag.
   std::uint32_t directory_retries = 2;
+  // Each move for a client's request can add two ranges to the map. No such move begins above this size.
+  std::uint64_t directory_bytes = 32u << 20;
   // A starting watch has capacity for one Changes from each group, and some more.
   std::size_t buffered_changes = 2'048;
   // These limit a page that is merged from several groups. They equal the defaults of lock::Limits.

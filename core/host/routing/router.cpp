@@ -12,10 +12,12 @@ namespace {
 
 constexpr lock::Millis kKeysMovingRetry{20};
 
-// Each move for a client's request can add two ranges to the map. A snapshot's header holds each range about
-// twice. Below level 3 the header must fit one frame, because a server of 0.2.0 may have to send it.
-std::uint64_t directory_bytes_max(base::Level level) {
-  return level >= base::kLevelThird ? 32u << 20 : 3u << 20;
+// A snapshot's header holds each range about twice. Below level 3 the header must fit one frame, because a
+// server of 0.2.0 may have to send it.
+std::uint64_t directory_bytes_max(const LocalGroups& groups) {
+  const auto bytes = groups.tuning().directory_bytes;
+  return groups.first().machine().level() >= base::kLevelThird ? bytes
+                                                               : std::min<std::uint64_t>(bytes, 3u << 20);
 }
 
 // A watch's positions may be in groups that this server does not know yet.
@@ -132,8 +134,7 @@ void Router::colocate(GroupId group, const lock::Elsewhere& elsewhere) {
     call_.submit(group);
   };
   const auto& groups = call_.groups();
-  if (groups.map().directory.bytes() >= directory_bytes_max(groups.first().machine().level()))
-    return submit_for_refusal();
+  if (groups.map().directory.bytes() >= directory_bytes_max(groups)) return submit_for_refusal();
   const GroupId listed = call_.owner_of(elsewhere.name);
   call_.move({lock::only(elsewhere.name), group, server_identity()},
              {listed == group ? elsewhere.group : listed},

@@ -55,6 +55,7 @@ void BlockingQueries::add(Ticket ticket, const lock::Identity& by, const lock::W
   ++context_.counters().watch_messages;
   if (missed) return context_.respond(ticket, with_positions(context_.config().group, std::move(*missed)));
   ++context_.counters().watch_resets;
+  if (watch.since) ++context_.counters().watches_overrun;
   context_.respond(ticket, reset_of(watch.name, by));
 }
 
@@ -88,6 +89,7 @@ void BlockingQueries::notify_watches() {
       continue;
     }
     ++context_.counters().watch_resets;
+    ++context_.counters().watches_overrun;
     const auto& by = queries_.at(message.ticket).by;
     if (!reset || reset_key != std::pair(message.name, by)) {
       reset = reset_of(message.name, by);

@@ -25,8 +25,11 @@ struct Counters {
   std::uint64_t queries_stale = 0;
   std::uint64_t clock_readings = 0;  // These reads only fetched the leader's log clock.
   std::uint64_t watch_messages = 0;
-  std::uint64_t watch_resets = 0;  // They count as messages too.
-  std::uint64_t waits_ended = 0;   // A change of the record ended them.
+  std::uint64_t watch_resets = 0;     // They count as messages too.
+  std::uint64_t watches_overrun = 0;  // These resets replaced changes that the watch needed.
+  std::uint64_t batches_split = 0;
+  std::uint64_t moves_continued = 0;  // These steps of a move left names for a further step.
+  std::uint64_t waits_ended = 0;      // A change of the record ended them.
   std::uint64_t rate_limited = 0;
   std::uint64_t waiters_withdrawn = 0;
   std::uint64_t snapshots_saved = 0;

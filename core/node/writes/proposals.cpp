@@ -145,6 +145,7 @@ void Proposals::append(std::vector<lock::Command> commands, std::vector<Ticket> 
   std::string encoded = wire::encode(commands, context_.raft().configuration().level);
   const Tuning& tuning = context_.tuning();
   if (encoded.size() > std::min(tuning.batch_bytes, tuning.entry_bytes) && commands.size() > 1) {
+    ++context_.counters().batches_split;
     auto later_commands = split_off(commands);
     auto later_tickets = split_off(tickets);
     append(std::move(commands), std::move(tickets));
@@ -197,6 +198,8 @@ void Proposals::on_applied(raft::Position at, const std::vector<lock::Command>& 
     if (const auto* withdrawal = base::get_if<lock::WithdrawWaiter>(&commands.at(*answer.command)))
       respond_to_queued({withdrawal->session, withdrawal->sequence}, lock::LeadershipLost{});
     if (!ours) continue;
+    if (const auto* moved = base::get_if<lock::NamesMoved>(&answer.reply); moved != nullptr && !moved->all)
+      ++context_.counters().moves_continued;
     const Ticket ticket = proposal.mapped().tickets.at(*answer.command);
     if (lock::is_interim(answer.reply)) {
       const auto& command = base::get<lock::Sequenced>(commands.at(*answer.command));

@@ -28,8 +28,8 @@ bool Convergence::on_phase() {
   if (!std::exchange(healed_, true)) {
     surviving_.tell("end of the timeline: all faults are healed");
     surviving_.heal();
-    if (scenario_.calm > Duration(0))
-      return queue.push(now + scenario_.calm, {.kind = EventKind::phase}), false;
+    if (const auto wait = scenario_.idle_phase() + scenario_.calm; wait > Duration(0))
+      return queue.push(now + wait, {.kind = EventKind::phase}), false;
   }
   if (!since_) {
     surroundings_.winding_down = true;
@@ -42,7 +42,7 @@ bool Convergence::on_phase() {
 }
 
 bool Convergence::is_over(Time now) {
-  const auto within = scenario_.checks.converge_within.value_or(scenario_.sim_limit - *since_);
+  const auto within = scenario_.checks.converge_within.value_or(scenario_.sim_limit + scenario_.idle_phase() - *since_);
   // A server may be in repair when everything heals: what can be demanded only grows.
   if (demanded_.empty()) demand(now);
   if (clients_are_done() && !done_since_) done_since_ = now;

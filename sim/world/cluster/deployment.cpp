@@ -17,6 +17,9 @@ Deployment::Deployment(RunContext& run)
           node_config(run.scenario)),
       pauses(Clients::places_of(run.scenario)),
       membership(servers, pauses, run.scenario.machines()) {
+  surroundings.has_tight_limits = lock::settings_of(run.scenario.cluster_limits) != lock::settings_of({});
+  surroundings.client_tuning = run.scenario.client_tuning;
+  surroundings.fragment_bytes = run.scenario.host_tuning.fragment_bytes;
   surroundings.has_strays = run.scenario.has_strays();
   if (surroundings.has_strays) strays.draw_from(run.streams.stream("strays"));
   surroundings.is_stopped = [this](Place place) { return pauses.is_stopped(place); };
@@ -34,6 +37,8 @@ node::Config node_config(const Scenario& scenario) {
   config.raft.tuning = scenario.tuning;
   config.cluster = base::ClusterId(1);
   config.snapshots = scenario.snapshots;
+  config.tuning = scenario.node_tuning;
+  config.limits = scenario.cluster_limits;
   config.newest_level = scenario.program.newest;
   config.holds_level = scenario.program.holds_level;
   return config;

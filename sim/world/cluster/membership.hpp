@@ -30,6 +30,8 @@ class Membership {
   std::optional<Time> recovered_at() const { return recovered_at_; }
 
   raft::Index commit_next() { return committed_ = committed_.next(); }
+  // The servers start from a snapshot at this index.
+  void begin_behind(raft::Index index) { committed_ = index; }
   // Returns the previous configuration.
   raft::Configuration commit_configuration(const raft::Configuration& configuration);
   // Records the newest configuration in a server's log, whether it is committed or not.

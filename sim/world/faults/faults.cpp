@@ -183,6 +183,23 @@ void Faults::crash_for(Place server, Duration down) {
   queue_.push(queue_.now() + down, {.kind = EventKind::fault_ends, .id = last_fault_});
 }
 
+void Faults::idle_for(Duration length, Duration awake) {
+  ++changes_;
+  count(coverage_, "idle_periods");
+  stage_.tell("all clients are idle for " + base::format_duration(length));
+  const auto pause = [&](Place first, Place end, Duration lasts) {
+    Active active{Pause{}, {}};
+    for (Place place = first; place < end; ++place) {
+      active.targets.push_back(place);
+      stage_.pause(place);
+    }
+    active_.emplace(++last_fault_, std::move(active));
+    queue_.push(queue_.now() + lasts, {.kind = EventKind::fault_ends, .id = last_fault_});
+  };
+  pause(stage_.machines(), stage_.places(), length);
+  if (length > awake) pause(0, stage_.machines(), length - awake);
+}
+
 bool Faults::carry_out(Active& active) {
   const auto& targets = active.targets;
   const auto is_up = [&](Place place) { return stage_.is_up(place); };

@@ -96,6 +96,8 @@ class Faults {
   void record(std::vector<Deed>* deeds) { deeds_ = deeds; }
   // Beside the timeline: a crash of that server, which starts again later.
   void crash_for(Place server, Duration down);
+  // Pauses all clients for `length`. To keep that cheap, the servers run only for the last `awake` of it.
+  void idle_for(Duration length, Duration awake);
   void happened(const Happening& happening);
   // EventKind::timeline and fault_ends.
   void on_timeline(std::uint64_t step);

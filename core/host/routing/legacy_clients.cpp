@@ -37,8 +37,14 @@ struct NameSearch {
 };
 
 void continue_search(RoutedCall& call, NameSearch search) {
-  if (search.next == search.groups.size())
-    return search.is_in_transit ? call.reply(lock::NotLeader{}) : call.submit(search.groups.front());
+  if (search.next == search.groups.size()) {
+    if (search.is_in_transit) return call.reply(lock::NotLeader{});
+    // An earlier attempt of this command may have ended the acquire. Its group then has the stored reply.
+    const auto own = sequenced_in(call.request())->sequence;
+    if (search.query.sequence == own) return call.submit(search.groups.front());
+    search.query.sequence = own;
+    search.next = 0;
+  }
   const GroupId group = search.groups[search.next++];
   call.side_request(group, lock::Query(search.query), server_identity(),
                     [&call, search](const lock::Reply& reply) mutable {

@@ -122,9 +122,13 @@ void RaftInvariants::refounded(const raft::Recovered& survivor) {
   std::erase_if(snapshots_, behind);
   // That of a restored backup stands in no log.
   const auto& snapshot = survivor.snapshot;
-  // A backup may have the format of a lower level than its source. Its state is compared all the same.
+  // A backup may have the format of a lower level than its source. Its bytes and the digest of a stored
+  // refusal then differ, but backed_up() has compared its state.
   const auto* source = configuration_as_of(snapshot.at.index);
-  if (source != nullptr && source->level != snapshot.configuration.level) snapshots_.erase(snapshot.at.index);
+  if (source != nullptr && source->level != snapshot.configuration.level) {
+    snapshots_.erase(snapshot.at.index);
+    digests_.erase(snapshot.at.index);
+  }
   if (snapshot.at.index)
     configurations_[snapshot.at.index] = std::make_shared<raft::Configuration>(snapshot.configuration);
   const auto& end = survivor.entries.empty() ? survivor.snapshot.at : survivor.entries.back().at;

@@ -52,9 +52,9 @@ class Driver {
   std::optional<Instant> hold_deadline(lock::Token token, std::optional<lock::LogTime> ends_by) const {
     return protocol().hold_deadline(token, ends_by);
   }
+  virtual const Client& protocol() const = 0;
 
  private:
-  virtual const Client& protocol() const = 0;
   virtual CallId start(Question question, std::optional<Duration> within, lock::Consistency consistency,
                        Handlers handlers) = 0;
 };

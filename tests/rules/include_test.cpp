@@ -59,6 +59,7 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"core/redis/lua/",
      {"core/redis/protocol/", "core/redis/commands/", "<openssl/evp.h>", "<lua5.1/", "<rapidjson/"}},
     {"core/redis/", {"core/api/", "core/client/"}},
+    {"core/holder/", {"core/api/", "core/client/", "core/schedule/"}},
     {"core/state/types/", {"core/api/"}},
     {"core/wire/", {"core/api/"}},
     {"core/wire/peer/", {"core/api/", "core/raft/", "core/wire/"}},

@@ -5,6 +5,7 @@
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/security.hpp"
 #include "cli/lockctl/cluster/user_cache.hpp"
+#include "core/holder/calls.hpp"
 
 namespace lockctl {
 namespace {
@@ -59,10 +60,12 @@ ClusterClient::~ClusterClient() {
   if (const auto cluster = driver_.cluster()) last_cluster = {endpoints_, cluster};
 }
 
-client::CallId ClusterClient::begin(client::Question question, std::optional<base::Duration> within,
-                                    net::ClientDriver::OnFinished finished,
-                                    net::ClientDriver::OnProgress progress, lock::Consistency consistency,
-                                    net::ClientDriver::OnNoticed noticed) {
+const client::Client& ClusterClient::protocol() const {
+  return static_cast<const client::Driver&>(driver_).protocol();
+}
+
+client::CallId ClusterClient::start(client::Question question, std::optional<base::Duration> within,
+                                    lock::Consistency consistency, Handlers handlers) {
   auto asked = question;
   const auto begun = history_.begin(question);
   const bool stale =
@@ -70,7 +73,7 @@ client::CallId ClusterClient::begin(client::Question question, std::optional<bas
   return driver_.begin(
       std::move(question), within,
       [this, asked = std::move(asked), begun, stale,
-       finished = std::move(finished)](const client::Finished& answer) {
+       finished = std::move(handlers.finished)](const client::Finished& answer) {
         const auto* reply = base::get_if<lock::Reply>(&answer.outcome);
         const auto* granted = reply ? base::get_if<lock::Granted>(reply) : nullptr;
         // Only a leader opens a session.
@@ -82,25 +85,26 @@ client::CallId ClusterClient::begin(client::Question question, std::optional<bas
         }
         finished(answer);
       },
-      std::move(progress), consistency, std::move(noticed));
+      std::move(handlers.progress), consistency, std::move(handlers.noticed));
+}
+
+void ClusterClient::await(const std::function<void(std::function<void()>)>& begin_step) {
+  bool is_done = false;
+  begin_step([&] { is_done = true; });
+  while (!is_done) {
+    if (io_->stopped()) io_->restart();
+    io_->run_one();
+  }
 }
 
 client::Finished ClusterClient::ask(client::Question question, std::optional<base::Duration> within,
                                     lock::Consistency consistency) {
-  std::optional<client::Finished> answer;
-  begin(
-      std::move(question), within, [&](const client::Finished& finished) { answer = finished; }, {},
-      consistency);
-  while (!answer) {
-    if (io_->stopped()) io_->restart();
-    io_->run_one();
-  }
-  return *answer;
+  return await_result<client::Finished>(
+      [&](const OnFinished& done) { begin(std::move(question), within, done, {}, consistency); });
 }
 
 void ClusterClient::close() {
-  using namespace std::chrono_literals;
-  if (driver_.session()) ask(client::CloseSession{}, 500ms);
+  await([this](const holder::Done& done) { holder::close_session(*this, done); });
 }
 
 }  // namespace lockctl

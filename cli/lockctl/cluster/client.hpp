@@ -1,6 +1,7 @@
 // One client of the cluster and the loop it runs on.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -10,6 +11,7 @@
 #include "cli/lockctl/cluster/ancestry.hpp"
 #include "cli/lockctl/cluster/history_recorder.hpp"
 #include "net/client/client_driver.hpp"
+#include "net/client/event_loop.hpp"
 
 namespace boost::asio {
 class io_context;
@@ -29,25 +31,40 @@ struct ClusterMismatch {
 client::Config config_of(const std::vector<std::string>& endpoints, lock::Millis session_ttl,
                          const std::string& doing);
 
-class ClusterClient {
+// As a Driver it records its calls for --history, except stale reads. Those through driver() are not recorded.
+class ClusterClient : public client::Driver {
  public:
   // `doing` goes into what others see as the holder: host, pid, doing. The session enters the holds of what
   // this process runs under (ancestry.hpp), and the detached one whose token is shown.
   ClusterClient(std::vector<std::string> endpoints, lock::Millis session_ttl, const std::string& doing,
                 std::optional<lock::Token> shown = {});
-  ~ClusterClient();
+  ~ClusterClient() override;
 
   boost::asio::io_context& io() { return *io_; }
+  client::EventLoop& loop() { return loop_; }
   net::ClientDriver& driver() { return driver_; }
   const std::vector<std::string>& endpoints() const { return endpoints_; }
   // What this process runs under.
   const client::AncestryMap& ancestry() const { return ancestry_; }
 
-  // As driver().begin(), and recorded for --history; but a stale read promises nothing that could be judged.
-  client::CallId begin(client::Question question, std::optional<base::Duration> within,
-                       net::ClientDriver::OnFinished finished, net::ClientDriver::OnProgress progress = {},
-                       lock::Consistency consistency = lock::Consistency::linearizable,
-                       net::ClientDriver::OnNoticed noticed = {});
+  void give_up(client::CallId call) override { driver_.give_up(call); }
+  void on_lost(OnLost lost) override { driver_.on_lost(std::move(lost)); }
+  const client::Client& protocol() const override;
+
+  // Calls `begin_step` with a callback, and runs the loop until that is called.
+  void await(const std::function<void(std::function<void()>)>& begin_step);
+  // Does the same for a callback that receives a result, and returns the result.
+  template <class Result, class BeginStep>
+  Result await_result(const BeginStep& begin_step) {
+    std::optional<Result> result;
+    await([&](const std::function<void()>& done) {
+      begin_step([&result, done](const Result& its) {
+        result = its;
+        done();
+      });
+    });
+    return std::move(*result);
+  }
   // Runs the loop until the answer is there.
   client::Finished ask(client::Question question, std::optional<base::Duration> within,
                        lock::Consistency consistency = lock::Consistency::linearizable);
@@ -55,7 +72,11 @@ class ClusterClient {
   void close();
 
  private:
+  client::CallId start(client::Question question, std::optional<base::Duration> within,
+                       lock::Consistency consistency, Handlers handlers) override;
+
   std::unique_ptr<boost::asio::io_context> io_;
+  net::EventLoop loop_{*io_};
   std::vector<std::string> endpoints_;
   client::AncestryMap ancestry_;
   std::string leader_;  // empty: none has answered

@@ -2,7 +2,6 @@
 
 #include <cerrno>
 #include <cstring>
-#include <sys/wait.h>
 
 #include "cli/common/exit_code.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
@@ -17,8 +16,8 @@ std::string processes(std::uint64_t count) {
 
 }  // namespace
 
-int exit_code_of_status(int status) {
-  return WIFSIGNALED(status) ? ended_by(WTERMSIG(status)) : WEXITSTATUS(status);
+int exit_code_of(const holder::Exit& exit) {
+  return exit.signal != 0 ? ended_by(exit.signal) : exit.code;
 }
 
 int code_of_exec_error(const std::string& command, int error) {
@@ -27,16 +26,16 @@ int code_of_exec_error(const std::string& command, int error) {
 }
 
 void print_leftovers(bool quiet, const CommandEnd& end, const std::string& lock) {
-  if (end.left_behind > 0) {
-    print_notice(quiet, "terminated " + processes(end.left_behind) + " that the command left running" +
+  if (end.exit.left_behind > 0) {
+    print_notice(quiet, "terminated " + processes(end.exit.left_behind) + " that the command left running" +
                             (end.lost ? "" : " before releasing " + lock));
   }
-  if (end.not_permitted > 0) {
-    print_error("cannot terminate " + processes(end.not_permitted) +
+  if (end.exit.not_permitted > 0) {
+    print_error("cannot terminate " + processes(end.exit.not_permitted) +
                 " of the command: permission denied; still running without the lock");
   }
-  if (end.stuck > 0) {
-    print_error(processes(end.stuck) +
+  if (end.exit.stuck > 0) {
+    print_error(processes(end.exit.stuck) +
                 " of the command did not exit after SIGKILL: blocked on a device or a file server; "
                 "pending I/O may still complete");
   }

@@ -67,21 +67,17 @@ class Loop {
     if (channel_ >= 0) send_packet(channel_, encode(message));
   }
 
-  // The deadline is not extended after the command has exited or got SIGTERM: only the grace period remains.
-  void extend(const cli::KillTimes& times) {
-    if (status_ || (termed_ && times_ && times.kill_at > times_->kill_at)) return;
-    times_ = times;
-    send_to_watchdog();
+  void extend(const holder::KillTimes& times) {
+    if (schedule_.set_times(times)) send_to_watchdog();
   }
 
   void send_to_watchdog() {
-    const GuardState state{times_ ? times_->kill_at : base::Instant(), pid_};
+    const GuardState state{schedule_.kill_at().value_or(base::Instant()), pid_};
     ::send(watchdog_, &state, sizeof state, MSG_NOSIGNAL | MSG_DONTWAIT);
   }
 
   void start_command(const Start& message) {
-    // This process may have been stopped until after the deadline.
-    if (times_ && net::now() >= times_->kill_at) {
+    if (!schedule_.may_start(net::now())) {
       send(OutOfTime{KillStage::kill});
       ::_exit(0);
     }
@@ -131,22 +127,17 @@ class Loop {
     childless_ = childless_ || cli::procfs() < 0;
     if (childless_) return;
     left_behind_ = signal_tree(::getpid(), SIGTERM);
-    const auto grace_ends = net::now() + config_.kill_after;
-    if (!times_ || grace_ends < times_->kill_at)
-      times_ = cli::KillTimes{times_ ? times_->term_at : grace_ends, grace_ends};
-    termed_ = true;
+    schedule_.on_exit(net::now());
   }
 
   void act() {
     if (pid_ == 0) return;
     if (status_ && childless_) finish({});
-    if (!times_) return;
-    const auto now = net::now();
-    if (now >= times_->kill_at) {
+    const auto due = schedule_.take_due(net::now());
+    if (due == KillStage::kill) {
       if (!status_) send(OutOfTime{KillStage::kill});
       kill_all();
-    } else if (now >= times_->term_at && !termed_) {
-      termed_ = true;
+    } else if (due == KillStage::term) {
       send(OutOfTime{KillStage::term});
       signal_tree(::getpid(), SIGTERM);
     }
@@ -158,7 +149,7 @@ class Loop {
     // While the lock is still held, it is not released before these processes are gone.
     if (status_) {
       tree.on_stuck = [this](std::uint64_t processes) {
-        times_.reset();
+        schedule_.clear();
         send_to_watchdog();
         send(Stuck{processes});
       };
@@ -174,8 +165,9 @@ class Loop {
   }
 
   void set_timer() const {
-    if (!times_ || pid_ == 0) return timer_.clear();
-    timer_.set(termed_ ? times_->kill_at : times_->term_at);
+    const auto due = schedule_.next_due();
+    if (!due || pid_ == 0) return timer_.clear();
+    timer_.set(*due);
   }
 
   const GuardConfig& config_;
@@ -185,8 +177,7 @@ class Loop {
   ChildSignals children_;
   DeadlineTimer timer_;
   pid_t pid_ = 0;
-  std::optional<cli::KillTimes> times_;
-  bool termed_ = false;
+  holder::GuardSchedule schedule_{config_.plan.kill_after};
   bool childless_ = true;
   std::optional<int> status_;
   std::uint64_t left_behind_ = 0;
@@ -212,7 +203,7 @@ void isolate() {
   if (guard > 0) {
     ::setsid();
     ::close(pair[0]);
-    run_watchdog({guard, pair[1], channel, config.margin / 8, session});
+    run_watchdog({guard, pair[1], channel, config.plan.watchdog_delay(), session});
   }
   ::close(pair[1]);
   isolate();

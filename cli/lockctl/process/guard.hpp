@@ -18,14 +18,13 @@
 #include <utility>
 #include <vector>
 
-#include "core/base/time.hpp"
+#include "core/holder/kill_plan.hpp"
 
 namespace lockctl::guard {
 
 struct GuardConfig {
   std::vector<std::string> command;
-  base::Duration kill_after;  // what the command leaves behind may take to end itself
-  base::Duration margin;      // between the KILL and the end of the lease
+  holder::KillPlan plan;
 };
 
 class Guard {

@@ -6,9 +6,9 @@
 #include <sys/types.h>
 #include <vector>
 
-#include "cli/common/kill_plan.hpp"
 #include "core/base/result.hpp"
 #include "core/base/variant.hpp"
+#include "core/holder/command.hpp"
 
 namespace lockctl::guard {
 
@@ -19,7 +19,7 @@ struct Start {
 };
 // The lease was extended. Before the first one nothing is killed by time.
 struct Deadline {
-  cli::KillTimes times;
+  holder::KillTimes times;
   bool operator==(const Deadline&) const = default;
 };
 // To the command and what is in its process group, unless it comes from there.
@@ -39,21 +39,10 @@ struct Started {
   pid_t pid = 0;
   bool operator==(const Started&) const = default;
 };
-struct NotStarted {
-  int error = 0;  // an errno
-  bool operator==(const NotStarted&) const = default;
-};
-// The command has ended. What it left behind is killed, but the kernel doesn't end it yet.
-struct Stuck {
-  std::uint64_t processes = 0;
-  bool operator==(const Stuck&) const = default;
-};
-enum class KillStage : std::uint8_t { term, kill };
-// The deadline has come.
-struct OutOfTime {
-  KillStage how = KillStage::term;
-  bool operator==(const OutOfTime&) const = default;
-};
+using holder::KillStage;
+using holder::NotStarted;
+using holder::OutOfTime;
+using holder::Stuck;
 // The command has ended, and with it everything that it had started.
 struct Ended {
   int status = 0;                   // as wait(2) gives it

@@ -1,6 +1,5 @@
 #include "cli/lockctl/process/supervisor.hpp"
 
-#include <algorithm>
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <csignal>
 #include <deque>
@@ -8,6 +7,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "cli/common/exit_code.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/process/guard_protocol.hpp"
 #include "cli/lockctl/process/kill_tree.hpp"
@@ -15,55 +15,70 @@
 #include "core/base/duration.hpp"
 #include "core/base/lifeline.hpp"
 #include "core/base/overload.hpp"
-#include "net/os/clock.hpp"
-#include "net/os/timer.hpp"
+#include "net/client/event_loop.hpp"
 
 namespace lockctl {
-using namespace std::chrono_literals;
+namespace {
 
-struct Supervisor::Impl {
+holder::Exit exit_of(const guard::Ended& ended) {
+  const int signal = WIFSIGNALED(ended.status) ? WTERMSIG(ended.status) : 0;
+  return {signal != 0 ? cli::kSignalBase + signal : WEXITSTATUS(ended.status), signal, ended.left_behind,
+          ended.not_permitted, ended.stuck};
+}
+
+class GuardedCommand : public holder::Command {
  public:
-  Impl(Lease lease, Signals& signals, guard::Guard& guard, const SupervisorConfig& config)
-      : lease_(std::move(lease)),
-        signals_(signals),
-        config_(config),
-        guard_(guard),
-        channel_(lease_.io, guard.channel()),
-        timer_(lease_.io) {
-    signals_.handle([this](const Signal& signal) { forward(signal); }, [this] { warn_not_renewed(); });
-  }
-  ~Impl() { signals_.handle(nullptr); }
+  GuardedCommand(boost::asio::io_context& io, guard::Guard& guard,
+                 const std::vector<std::string>& environment)
+      : guard_(guard), environment_(environment), channel_(io, guard.channel()) {}
+  ~GuardedCommand() override { channel_.release(); }
 
-  CommandEnd run(const std::vector<std::string>& environment) {
-    guard::raise_priority();
-    watch_lease();
-    if (over_ || (end_.lost && !config_.warn_when_lost)) {
-      end_.lost = true;
-      timer_.cancel();
-      channel_.release();
-      lease_.io.poll();
-      return end_;
-    }
+  void start(std::function<void()> on_report) override {
+    on_report_ = std::move(on_report);
     guard_.wake();
-    send(guard::Start{environment});
+    send(guard::Start{environment_});
     listen();
-    while (!over_) lease_.io.run_one();
-    timer_.cancel();
-    channel_.release();
-    lease_.io.poll();
-    return end_;
+  }
+  void set_kill_times(const holder::KillTimes& times) override { send(guard::Deadline{times}); }
+  void kill_now() override { send(guard::KillNow{}); }
+
+  // A stopped guard does not read. Its messages are queued here, so that lease renewal continues.
+  bool flush() override {
+    while (!unsent_.empty() && guard::send_packet(guard_.channel(), unsent_.front()) != guard::Sent::full)
+      unsent_.pop_front();
+    return unsent_.empty();
   }
 
-  void taken(const std::string& why) {
-    if (end_.lost) return;
-    end_.lost = true;
-    report_lost(why);
-    if (config_.warn_when_lost || !sent_deadline_) return;
-    taken_ = true;
-    const auto now = net::now();
-    send(guard::Deadline{
-        {now, std::min(now + config_.plan.kill_after, config_.plan.at(*sent_deadline_).kill_at)}});
+  std::optional<holder::GuardReport> receive() override {
+    using Report = std::optional<holder::GuardReport>;
+    const auto packet = guard::receive_packet(guard_.channel());
+    if (!packet) return std::nullopt;
+    const auto message = guard::decode_from_guard(*packet);
+    if (packet->empty() || !message) return holder::GuardGone{};
+    return base::visit(base::Overload{[&](const guard::Started& started) {
+                                        pid_ = started.pid;
+                                        return receive();
+                                      },
+                                      [](const guard::Ended& ended) { return Report(exit_of(ended)); },
+                                      [](const auto& other) { return Report(other); }},
+                       message.value());
   }
+
+  void terminate_directly() override {
+    guard_.wake();
+    signal_tree(guard_.watchdog(), SIGTERM);
+  }
+  // The descendants of a dead guard have been reparented to this process.
+  holder::Exit kill_directly() override {
+    const auto killed =
+        kill_everything_below_me({.command = pid_, .session = ::getsid(0), .strangers = guard_.strangers()});
+    return exit_of({killed.status, 0, killed.not_permitted, killed.stuck});
+  }
+
+  void forward(const Signal& signal) {
+    if (!has_reached_command(signal)) send(guard::Forward{signal.number, signal.sender});
+  }
+  void stop_listening() { on_report_ = nullptr; }
 
  private:
   void send(const guard::ToGuard& message) {
@@ -71,206 +86,104 @@ struct Supervisor::Impl {
     flush();
   }
 
-  // A stopped guard does not read. Its messages are queued here, so that lease renewal continues.
-  bool flush() {
-    while (!unsent_.empty() && guard::send_packet(guard_.channel(), unsent_.front()) != guard::Sent::full)
-      unsent_.pop_front();
-    return unsent_.empty();
-  }
-
   void listen() {
     channel_.async_wait(boost::asio::posix::stream_descriptor::wait_read,
                         lifeline_.guard([this](const boost::system::error_code& error) {
-                          if (error || over_) return;
-                          receive();
-                          if (!over_) listen();
+                          if (error || !on_report_) return;
+                          on_report_();
+                          listen();
                         }));
-  }
-
-  void receive() {
-    while (!over_) {
-      const auto packet = guard::receive_packet(guard_.channel());
-      if (!packet) return;
-      const auto message = guard::decode_from_guard(*packet);
-      if (packet->empty() || !message) return guard_is_gone();
-      base::visit(base::Overload{[&](const guard::Started& m) { command_ = m.pid; },
-                                 [&](const guard::NotStarted& m) {
-                                   end_.exec_error = m.error;
-                                   over_ = true;
-                                 },
-                                 [&](const guard::Stuck& m) { wait_for_stuck(m.processes); },
-                                 [&](const guard::OutOfTime& m) { out_of_time(m.how); },
-                                 [&](const guard::Ended& m) { ended(m); }},
-                  message.value());
-    }
-  }
-
-  // The kernel has killed the command, and its descendants have been reparented to this process.
-  void guard_is_gone() {
-    if (!end_.lost && sent_deadline_ && net::now() >= config_.plan.at(*sent_deadline_).kill_at)
-      out_of_time(guard::KillStage::kill);
-    if (!end_.lost) print_error("the guard process was killed, so the command was terminated too");
-    const auto killed = kill_everything_below_me(
-        {.command = command_, .session = ::getsid(0), .strangers = guard_.strangers()});
-    end_.status = killed.status;
-    end_.not_permitted = killed.not_permitted;
-    end_.stuck = killed.stuck;
-    over_ = true;
   }
 
   // A terminal's signal reaches the command directly if it is running in this process group. A hang-up,
   // however, goes only to the session leader.
   bool has_reached_command(const Signal& signal) const {
     const bool to_leader = signal.number == SIGHUP && ::getsid(0) == ::getpid();
-    return signal.from_terminal && command_ != 0 && ::getpgid(command_) == ::getpgrp() && !to_leader;
+    return signal.from_terminal && pid_ != 0 && ::getpgid(pid_) == ::getpgrp() && !to_leader;
   }
 
-  void forward(const Signal& signal) {
-    const bool ends = signal.number == SIGINT || signal.number == SIGQUIT || signal.number == SIGTERM ||
-                      signal.number == SIGHUP;
-    end_.interrupted = end_.interrupted || ends;
-    if (!has_reached_command(signal)) send(guard::Forward{signal.number, signal.sender});
-  }
-
-  void warn_not_renewed() const {
-    print_notice(
-        config_.quiet,
-        config_.lock +
-            " is not renewed while the job is stopped; the command will be killed before the lease expires");
-  }
-
-  void out_of_time(guard::KillStage how) {
-    guards_ = true;
-    if (!end_.lost) {
-      end_.over_max = lease_.at_longest && lease_.at_longest();
-      print_error(config_.lock + (end_.over_max
-                                      ? ": " + max_hold_reached() + "; terminating the command"
-                                      : " could not be renewed in time; terminating the command before the " +
-                                            format_rounded(config_.ttl) + " lease expires"),
-                  cli::kLost);
-    }
-    if (how == guard::KillStage::kill)
-      print_notice(config_.quiet, "the command did not exit after SIGTERM; sent SIGKILL");
-    end_.lost = true;
-  }
-
-  // The guard no longer reads messages.
-  void wait_for_stuck(std::uint64_t processes) {
-    waits_for_stuck_ = true;
-    print_notice(config_.quiet,
-                 "still holding " + config_.lock + ": the command has exited, but " +
-                     std::to_string(processes) +
-                     " of its processes did not exit after SIGKILL (blocked on a device or a file server)");
-  }
-
-  std::string max_hold_reached() const {
-    return "--max-hold " + base::format_duration(config_.max_hold) + " reached";
-  }
-
-  void ended(const guard::Ended& m) {
-    end_.status = m.status;
-    end_.left_behind = m.left_behind;
-    end_.not_permitted = m.not_permitted;
-    end_.stuck = m.stuck;
-    over_ = true;
-    // The lease may have been lost since the last check.
-    check_lease();
-  }
-
-  void watch_lease() {
-    check_lease();
-    if (over_) return;
-    timer_.start(until_next_check(), [this] {
-      if (!over_) watch_lease();
-    });
-  }
-
-  void check_lease() {
-    const auto deadline = lease_.deadline();
-    if (!deadline) {
-      lost("the session expired", true);
-      if (sent_deadline_) backstop();
-      return;
-    }
-    if (config_.warn_when_lost) {
-      if (net::now() < *deadline) return;
-      end_.over_max = end_.over_max || (!end_.lost && lease_.at_longest && lease_.at_longest());
-      lost(end_.over_max ? max_hold_reached() : "the lease expired before it could be renewed", false);
-      return;
-    }
-    if (deadline != sent_deadline_ && !taken_ && (waits_for_stuck_ || flush())) {
-      sent_deadline_ = deadline;
-      if (!waits_for_stuck_) send(guard::Deadline{config_.plan.at(*deadline)});
-    }
-    backstop();
-  }
-
-  base::Duration until_next_check() const {
-    const auto pause = std::clamp<base::Duration>(config_.ttl / 20, 5ms, 500ms);
-    return sent_deadline_ ? std::clamp<base::Duration>(next_backstop() - net::now(), 1ms, pause) : pause;
-  }
-
-  base::Instant next_backstop() const {
-    const auto [term_at, kill_at] = config_.plan.at(*sent_deadline_);
-    if (guards_) return kill_at + config_.plan.margin / 4;
-    return termed_ ? kill_at : term_at + config_.plan.kill_after / 4;
-  }
-
-  // Covers for guards that are stopped or starved. If they have not reported in time that they are acting,
-  // this process does their work. If they have, it kills a quarter of the margin after them.
-  void backstop() {
-    receive();
-    while (!over_ && net::now() >= next_backstop()) {
-      if (guards_ || termed_) return guard_is_gone();
-      termed_ = true;
-      guard_.wake();
-      signal_tree(guard_.watchdog(), SIGTERM);
-    }
-  }
-
-  void report_lost(const std::string& why) const {
-    print_error(config_.lock + " was lost: " + why +
-                    (config_.warn_when_lost ? "; the command continues without the lock" : ""),
-                cli::kLost);
-  }
-
-  void lost(const std::string& why, bool expired) {
-    end_.session_expired = end_.session_expired || expired;
-    if (end_.lost) return;
-    end_.lost = true;
-    report_lost(why);
-    if (!config_.warn_when_lost) send(guard::KillNow{});
-  }
-
-  Lease lease_;
-  Signals& signals_;
-  SupervisorConfig config_;
   guard::Guard& guard_;
+  const std::vector<std::string>& environment_;
   boost::asio::posix::stream_descriptor channel_;
-  net::Timer timer_;
+  std::function<void()> on_report_;
   std::deque<std::string> unsent_;
-  std::optional<base::Instant> sent_deadline_;  // the last deadline sent to the guard
-  pid_t command_ = 0;
-  CommandEnd end_;
-  bool guards_ = false;  // the guards have reported that they are ending the command
-  bool termed_ = false;  // this process has sent SIGTERM in their place
-  bool taken_ = false;
-  bool waits_for_stuck_ = false;
-  bool over_ = false;
+  pid_t pid_ = 0;
   base::Lifeline lifeline_;
 };
 
-Supervisor::Supervisor(Lease lease, Signals& signals, guard::Guard& guard, const SupervisorConfig& config)
-    : impl_(std::make_unique<Impl>(std::move(lease), signals, guard, config)) {}
-
-Supervisor::~Supervisor() = default;
-
-CommandEnd Supervisor::run(const std::vector<std::string>& environment) {
-  return impl_->run(environment);
+void print_supervisor_notice(const SupervisorConfig& config, const holder::Notice& notice) {
+  using Kind = holder::Notice::Kind;
+  const auto lost = [&](const std::string& why) {
+    print_error(config.lock + " was lost: " + why +
+                    (config.timing.warn_when_lost ? "; the command continues without the lock" : ""),
+                cli::kLost);
+  };
+  const auto max_hold_reached = "--max-hold " + base::format_duration(config.max_hold) + " reached";
+  switch (notice.kind) {
+    case Kind::taken:
+      return lost(notice.why);
+    case Kind::session_expired:
+      return lost("the session expired");
+    case Kind::lease_expired:
+      return lost("the lease expired before it could be renewed");
+    case Kind::max_hold_reached:
+      return lost(max_hold_reached);
+    case Kind::terminating_for_lease:
+      return print_error(config.lock + " could not be renewed in time; terminating the command before the " +
+                             format_rounded(config.timing.ttl) + " lease expires",
+                         cli::kLost);
+    case Kind::terminating_for_max_hold:
+      return print_error(config.lock + ": " + max_hold_reached + "; terminating the command", cli::kLost);
+    case Kind::killed:
+      return print_notice(config.quiet, "the command did not exit after SIGTERM; sent SIGKILL");
+    case Kind::stuck:
+      return print_notice(
+          config.quiet,
+          "still holding " + config.lock + ": the command has exited, but " +
+              std::to_string(notice.processes) +
+              " of its processes did not exit after SIGKILL (blocked on a device or a file server)");
+    case Kind::guard_killed:
+      return print_error("the guard process was killed, so the command was terminated too");
+  }
 }
 
-void Supervisor::taken(const std::string& why) {
-  impl_->taken(why);
+// Removes the handlers when they go out of scope, also after an exception.
+struct SignalScope {
+  Signals& signals;
+  ~SignalScope() { signals.handle(nullptr); }
+};
+
+}  // namespace
+
+CommandEnd supervise(boost::asio::io_context& io, Signals& signals, guard::Guard& guard, holder::Lease lease,
+                     const SupervisorConfig& config, const std::vector<std::string>& environment) {
+  net::EventLoop loop(io);
+  GuardedCommand command(io, guard, environment);
+  bool interrupted = false;
+  const SignalScope scope{signals};
+  signals.handle(
+      [&](const Signal& signal) {
+        interrupted = interrupted || signal.number == SIGINT || signal.number == SIGQUIT ||
+                      signal.number == SIGTERM || signal.number == SIGHUP;
+        command.forward(signal);
+      },
+      [&] {
+        print_notice(config.quiet, config.lock +
+                                       " is not renewed while the job is stopped; the command will be killed "
+                                       "before the lease expires");
+      });
+  holder::Supervisor supervisor(
+      loop, command, std::move(lease), config.timing,
+      [&](const holder::Notice& notice) { print_supervisor_notice(config, notice); });
+  guard::raise_priority();
+  std::optional<CommandEnd> end;
+  supervisor.start([&](const CommandEnd& its) { end = its; });
+  while (!end) io.run_one();
+  command.stop_listening();
+  // The signal that ended the command may not have been handled yet.
+  io.poll();
+  end->interrupted = interrupted;
+  return *end;
 }
 
 }  // namespace lockctl

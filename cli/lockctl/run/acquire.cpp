@@ -64,14 +64,12 @@ struct Acquire {
   std::optional<int> while_pid;
 };
 
-using namespace std::chrono_literals;
-
 // Acquires the lock and closes the session. A grant remains as a detached hold.
 AcquireResult take(const Global& global, const Acquire& acquire, const std::vector<std::string>& endpoints,
                    base::ClusterId& where, lock::DetachedEntry& entry) {
   ClusterClient cluster(endpoints, kSessionTtl, "acquire " + acquire.lock.name, acquire.lock.shown);
   Signals signals(cluster.io());
-  auto acquired = acquire_lock(cluster, signals, global, acquire.lock, acquire.lock.ttl);
+  auto acquired = acquire_lock(cluster, signals, global, acquire.lock, acquire.lock.ttl).result;
   where = cluster.driver().cluster();
   if (const auto* granted = base::get_if<Granted>(&acquired))
     entry = {cluster.driver().session().value_or(lock::SessionId()), granted->sequence};
@@ -88,8 +86,8 @@ bool may_watch(pid_t process) {
 
 void release_hold(const Acquire& acquire, const DetachedHold& hold) {
   ClusterClient cluster(hold.endpoints, kSessionTtl, "acquire " + acquire.lock.name);
-  release_entry(cluster, hold, 2s);
-  cluster.close();
+  cluster.await(
+      [&](const holder::Done& done) { holder::release_entry(cluster, hold, holder::kCleanupTimeout, done); });
 }
 
 std::string json_of_hold(const Global& global, const LockOptions& held, const Granted& granted) {
@@ -136,9 +134,10 @@ int execute(const Global& global, const Acquire& acquire) {
   // The hold is announced before this process exits, so that the next command finds it.
   const auto announced = announce_hold(owners, {where, granted->token});
   const auto held = held_of(global, acquire.lock, *granted);
-  const DetachedHold hold{
-      endpoints.value(),   global.full_name(held.name), granted->token, held.ttl, watched, announced, own,
-      granted->entries > 1};
+  const DetachedHold hold{{global.full_name(held.name), granted->token, held.ttl, own, granted->entries > 1},
+                          endpoints.value(),
+                          watched,
+                          announced};
   if (watched >= 0 && !start_lease_renewer(hold)) {
     const std::string why = std::strerror(errno);
     release_hold(acquire, hold);

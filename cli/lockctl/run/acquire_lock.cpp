@@ -13,8 +13,6 @@
 namespace lockctl {
 namespace {
 
-using namespace std::chrono_literals;
-
 lock::Acquire request_of(const Global& global, const LockOptions& options,
                          std::optional<lock::Millis> detached) {
   lock::Acquire request = options.request;
@@ -48,22 +46,11 @@ Deadlock deadlock(const Global& global, const LockOptions& options, const lock::
   return out;
 }
 
-// Returns true if only the end of the owner's own hold could free the name.
-bool waits_for_itself(const lock::Refused& refused) {
-  return refused.code == lock::Code::holds_as_lock || refused.code == lock::Code::holds_as_once;
-}
-
-bool is_reachable(ClusterClient& cluster, const Global& global) {
-  const auto within = std::min<base::Duration>(global.timeout, 1s);
-  const auto health = cluster.ask(lock::Query(lock::GetHealth{}), within);
-  return base::holds_alternative<lock::Reply>(health.outcome);
-}
-
 // Describes what blocked the request when it gave up, from the current status of the names if possible.
 // `holder` is the blocker in the last reply, and `known` is the description that follows from that reply.
 std::string blocker_suffix(ClusterClient& cluster, const Global& global, const LockOptions& options,
-                           const QueueWait& waited, const std::string& holder, const std::string& known) {
-  if (global.quiet || waited.signal) return "";
+                           const std::string& holder, const std::string& known) {
+  if (global.quiet) return "";
   const auto blocker = find_blocker(cluster, global, options, holder);
   const auto reason = blocker ? text_of(*blocker) : known;
   return (reason.empty() ? "" : ": " + reason) + "; see `" +
@@ -74,74 +61,63 @@ std::string blocker_suffix(ClusterClient& cluster, const Global& global, const L
                            const QueueWait& waited) {
   if (!waited.queued) return "";
   const auto& holder = waited.queued->holder;
-  return blocker_suffix(cluster, global, options, waited, holder, holder.empty() ? "" : "held by " + holder);
+  return blocker_suffix(cluster, global, options, holder, holder.empty() ? "" : "held by " + holder);
+}
+
+// Returns the rest of the message for a request that did not wait any longer.
+std::string why_not_in_time(const QueueWait& waited, ClusterClient& cluster, const Global& global,
+                            const LockOptions& options) {
+  const auto result = client::interpret_acquire(waited.outcome, waited.queued);
+  if (const auto* held = base::get_if<lock::Held>(&result)) {
+    return blocker_suffix(cluster, global, options, held->holder,
+                          "held for " + format_rounded(held->held_for) + " by " + held->holder);
+  }
+  if (base::holds_alternative<client::Blocked>(result))
+    return blocker_suffix(cluster, global, options, "", client::Blocked::kMessage);
+  if (const auto* superseded = base::get_if<lock::Superseded>(&result)) {
+    return ": a newer request from " + superseded->by + " replaced this one (--queue newest); see `" +
+           status_command(global, options.name) + "`";
+  }
+  const auto* limited = base::get_if<client::RateLimited>(&result);
+  return (options.wait ? " within " + base::format_duration(*options.wait) : " in time") +
+         (waited.reached ? blocker_suffix(cluster, global, options, waited) : ": no server has replied yet") +
+         (limited ? "; " + limited->quota.text() : "");
 }
 
 }  // namespace
 
-AcquireResult classify_wait(const QueueWait& waited, ClusterClient& cluster, const Global& global,
-                            const LockOptions& options, bool leaves_something) {
-  const auto not_reached = [&]() -> AcquireResult {
-    return NotReached{why_not_reached(cluster.endpoints(),
-                                      std::min(global.timeout, options.wait.value_or(global.timeout)))};
-  };
-  const auto not_acquired = [&](const std::string& how) -> AcquireResult {
-    return NotInTime{options.not_acquired() + how};
-  };
-  const auto late = [&](bool reached) {
-    return not_acquired(
-        (options.wait ? " within " + base::format_duration(*options.wait) : " in time") +
-        (reached ? blocker_suffix(cluster, global, options, waited) : ": no server has replied yet"));
-  };
-  // The wait has ended, perhaps after a very short time, so one more request checks whether the cluster is
-  // reachable.
-  const bool wait_expired =
-      options.wait && !waited.silent && (waited.reached || is_reachable(cluster, global));
-  const auto timed_out = [&] {
-    return (waited.reached && !waited.silent) || wait_expired ? late(waited.reached) : not_reached();
-  };
-  using Result = AcquireResult;
-  return base::visit(
-      base::Overload{
-          [](const lock::Granted& g) -> Result {
-            return Granted{g.token, g.ends_by, g.entries, {}, g.names, g.slots};
-          },
-          [&](const lock::Held& held) {
-            return not_acquired(
-                blocker_suffix(cluster, global, options, waited, held.holder,
-                               "held for " + format_rounded(held.held_for) + " by " + held.holder));
-          },
-          [&](client::Blocked) {
-            return not_acquired(
-                blocker_suffix(cluster, global, options, waited, "", client::Blocked::kMessage));
-          },
-          [&](const client::WaitExpired& wait) { return wait.is_confirmed ? late(true) : timed_out(); },
-          [&](const client::RateLimited& limited) {
-            Result result = timed_out();
-            if (auto* timeout = base::get_if<NotInTime>(&result)) timeout->why += "; " + limited.quota.text();
-            return result;
-          },
-          [&](const lock::Superseded& s) {
-            return not_acquired(": a newer request from " + s.by +
-                                " replaced this one (--queue newest); see `" +
-                                status_command(global, options.name) + "`");
-          },
-          [&](const lock::Deadlock& cycle) -> Result { return deadlock(global, options, cycle); },
-          [&](const lock::Refused& refused) -> Result {
-            if (!waits_for_itself(refused)) return refused;
-            return Deadlock{{"deadlock: cannot acquire " + options.title() + ": " + refused.text()}};
-          },
-          [](const lock::SessionExpired&) -> Result { return SessionLost{}; },
-          // A hold that is bound to the session ends with it, so nothing remains.
-          [&](client::Unknown) -> Result {
-            if (wait_expired && (!waited.reached || !leaves_something)) return late(waited.reached);
-            const bool nothing = !waited.reached || (waited.silent && !leaves_something);
-            return nothing ? not_reached() : OutcomeUnknown{};
-          },
-          [](client::UnexpectedReply reply) -> Result {
-            return Refused{std::string("unexpected reply from the server: ") + reply.kind};
-          }},
-      client::interpret_acquire(waited.outcome, waited.queued));
+AcquireResult describe_wait(const QueueWait& waited, ClusterClient& cluster, const Global& global,
+                            const LockOptions& options) {
+  using holder::Verdict;
+  const auto* refused = holder::reply_as<lock::Refused>(waited.outcome);
+  switch (waited.verdict) {
+    case Verdict::granted:
+      return Granted{waited.grant(), waited.sequence};
+    case Verdict::blocked:
+    case Verdict::timed_out:
+      return NotInTime{options.not_acquired() + why_not_in_time(waited, cluster, global, options)};
+    case Verdict::not_reached:
+      return NotReached{why_not_reached(cluster.endpoints(),
+                                        std::min(global.timeout, options.wait.value_or(global.timeout)))};
+    case Verdict::outcome_unknown:
+      return OutcomeUnknown{};
+    case Verdict::session_lost:
+      return SessionLost{};
+    case Verdict::deadlock:
+      if (refused) return Deadlock{{"deadlock: cannot acquire " + options.title() + ": " + refused->text()}};
+      return deadlock(global, options, *holder::reply_as<lock::Deadlock>(waited.outcome));
+    case Verdict::not_held:
+      return Refused{"not held with token " + std::to_string(options.shown->value) + "; see `" +
+                     status_command(global, options.name) + "`"};
+    case Verdict::interrupted:
+      return Interrupted{waited.signal};
+    case Verdict::refused:
+    case Verdict::job_ended:
+      break;
+  }
+  if (refused) return *refused;
+  return Refused{std::string("unexpected reply from the server: ") +
+                 lock::name_of(base::get<lock::Reply>(waited.outcome))};
 }
 
 LockOptions held_of(const Global& global, const LockOptions& requested, const Granted& granted) {
@@ -156,45 +132,26 @@ LockOptions held_of(const Global& global, const LockOptions& requested, const Gr
   return held;
 }
 
-AcquireResult acquire_lock(ClusterClient& cluster, Signals& signals, const Global& global,
-                           const LockOptions& requested, std::optional<lock::Millis> detached) {
+LockAttempt acquire_lock(ClusterClient& cluster, Signals& signals, const Global& global,
+                         const LockOptions& requested, std::optional<lock::Millis> detached) {
   LockOptions options = requested;
   if (!requested.pattern.empty()) {
     auto pool = find_pool(cluster, global, requested);
-    if (const auto* refused = base::get_if<lock::Refused>(&pool)) return *refused;
+    if (const auto* refused = base::get_if<lock::Refused>(&pool)) return {*refused};
     if (const auto* none = base::get_if<NoPool>(&pool))
-      return none->reached ? AcquireResult(Refused{none->why}) : NotReached{none->why};
+      return {none->reached ? AcquireResult(Refused{none->why}) : NotReached{none->why}};
     options = base::get<LockOptions>(std::move(pool));
   }
-  // A caller that gives a token wants exactly that hold, and not a later one.
-  if (options.shown) {
-    const lock::Query check = lock::CheckHold{global.full_name(options.name), *options.shown};
-    const auto stands = cluster.ask(check, global.timeout);
-    const auto* reply = base::get_if<lock::Reply>(&stands.outcome);
-    if (reply && base::holds_alternative<lock::NotHeld>(*reply))
-      return Refused{"not held with token " + std::to_string(options.shown->value) + "; see `" +
-                     status_command(global, options.name) + "`"};
-  }
   const auto waited = wait_in_queue(cluster, signals, global, options, request_of(global, options, detached));
-  auto acquired = classify_wait(waited, cluster, global, options, detached.has_value());
+  auto acquired = describe_wait(waited, cluster, global, options);
   if (auto* granted = base::get_if<Granted>(&acquired)) {
-    granted->sequence = waited.sequence;
     // The request was for all names that match the pattern.
     for (const auto& wanted : options.locks) {
       if (!requested.pattern.empty() && options.any == 0)
         granted->names.push_back(global.full_name(wanted.name));
     }
   }
-  if (!waited.signal) return acquired;
-  // An outer lockctl of the same owner keeps its hold.
-  bool released = !base::holds_alternative<OutcomeUnknown>(acquired);
-  if (base::holds_alternative<Granted>(acquired)) {
-    const auto left = cluster.ask(lock::Operation(lock::Leave{waited.sequence}), 2s);
-    released = base::holds_alternative<lock::Reply>(left.outcome);
-  }
-  // A detached hold outlives the session, so a signal must not hide that one may exist.
-  if (detached && !released) return OutcomeUnknown{};
-  return Interrupted{*waited.signal};
+  return {std::move(acquired), holder::run_end_of(waited)};
 }
 
 int exit_code_of(const AcquireResult& acquired, const Global& global, const LockOptions& options,

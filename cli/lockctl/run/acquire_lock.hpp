@@ -1,7 +1,6 @@
-// Acquires one or several locks and classifies the result.
+// Acquires one or several locks, and describes the result for the user.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -11,17 +10,12 @@
 #include "cli/lockctl/run/lock_options.hpp"
 #include "cli/lockctl/run/queue_wait.hpp"
 #include "core/base/variant.hpp"
+#include "core/holder/election.hpp"
 
 namespace lockctl {
 
-struct Granted {
-  lock::Token token;
-  std::optional<lock::LogTime> ends_by;  // the end of its maximum hold time
-  std::uint32_t entries = 1;             // above 1 if an outer lockctl of the same owner already holds it
-  lock::Sequence sequence = {};          // identifies the request in a Leave, which releases this entry
-  // These are copied from lock::Granted.
-  std::vector<std::string> names = {};
-  std::map<std::string, std::uint32_t> slots = {};
+struct Granted : lock::Granted {
+  lock::Sequence sequence;  // identifies the request in a Leave, which releases this entry
 };
 struct NotInTime {
   std::string why;
@@ -46,17 +40,22 @@ struct Interrupted {
 using AcquireResult = base::Variant<Granted, NotInTime, NotReached, OutcomeUnknown, Refused, lock::Refused,
                                     SessionLost, Deadlock, Interrupted>;
 
+struct LockAttempt {
+  AcquireResult result;
+  holder::RunEnd end = holder::RunEnd::over;  // if the lock was not granted
+};
+
 // `detached` is the TTL of a hold that is independent of the session. A grant that arrives after a signal is
 // released before this returns.
-AcquireResult acquire_lock(ClusterClient& cluster, Signals& signals, const Global& global,
-                           const LockOptions& options, std::optional<lock::Millis> detached);
+LockAttempt acquire_lock(ClusterClient& cluster, Signals& signals, const Global& global,
+                         const LockOptions& options, std::optional<lock::Millis> detached);
 
 // Returns the options with the names that were granted from a pool.
 LockOptions held_of(const Global& global, const LockOptions& requested, const Granted& granted);
 
-// Classifies the result of a wait. Other subcommands that wait use it for results other than a grant.
-AcquireResult classify_wait(const QueueWait& waited, ClusterClient& cluster, const Global& global,
-                            const LockOptions& options, bool leaves_something);
+// Describes the result of a wait. It may query what blocks the request.
+AcquireResult describe_wait(const QueueWait& waited, ClusterClient& cluster, const Global& global,
+                            const LockOptions& options);
 
 // Reports any result other than a grant, and returns the exit code.
 int exit_code_of(const AcquireResult& acquired, const Global& global, const LockOptions& options,

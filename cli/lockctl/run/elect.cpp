@@ -1,5 +1,4 @@
 // lockctl elect: waits for the lock, runs the command while it is held, and starts over when it is lost.
-#include <algorithm>
 #include <thread>
 
 #include "cli/common/exit_code.hpp"
@@ -33,36 +32,17 @@ Exit codes:
 Environment:
   The command gets the same variables as under `lockctl run`.)";
 
-using namespace std::chrono_literals;
-
-// The back-off while no server replies. It doubles with each attempt.
-constexpr base::Duration kPauseMin = 250ms, kPauseMax = 5s;
-
 int elect(const Global& global, const LockedCommand& command) {
   print_name_hints(global, command.lock);
-  auto wait = kPauseMin;
+  holder::Election election(command.lock.wait.has_value());
   for (;;) {
     const auto begun = net::now();
     const auto result = run_locked(global, command);
-    switch (result.end) {
-      case RunEnd::over:
-        return result.code;
-      case RunEnd::lost:
-        print_notice(global.quiet, "waiting to acquire " + command.lock.title() + " again");
-        // A lock that is lost right after the grant may keep failing, so the retry backs off.
-        if (net::now() - begun < kPauseMax) {
-          std::this_thread::sleep_for(wait);
-          wait = std::min(2 * wait, kPauseMax);
-        } else {
-          wait = kPauseMin;
-        }
-        break;
-      case RunEnd::not_reached:
-        if (command.lock.wait) return result.code;
-        std::this_thread::sleep_for(wait);
-        wait = std::min(2 * wait, kPauseMax);
-        break;
-    }
+    const auto pause = election.pause_after(result.end, net::now() - begun);
+    if (!pause) return result.code;
+    if (result.end == RunEnd::lost)
+      print_notice(global.quiet, "waiting to acquire " + command.lock.title() + " again");
+    std::this_thread::sleep_for(*pause);
   }
 }
 

@@ -16,6 +16,7 @@
 #include "cli/lockctl/run/name_hints.hpp"
 #include "cli/lockctl/run/once_runner.hpp"
 #include "cli/lockctl/run/verbs.hpp"
+#include "core/holder/periods.hpp"
 
 namespace lockctl {
 namespace {
@@ -73,8 +74,6 @@ constexpr std::size_t kKeptBytes = 508 * 1024;  // the most output with which a 
 // A job that is requested daily at the same local time must run every day. The margin covers an hour of
 // jitter, an hour of daylight saving time and an hour between the callers of one day.
 constexpr lock::Millis kFresh = 20h;
-// The outcome of a period is kept beyond the next period, so that `status` can show it.
-constexpr lock::Millis kKeptLonger = 1h, kKeptLongest = lock::Limits().record_ttl_max;
 
 lock::Once request_of(const Global& global, const Once& once) {
   return {global.full_name(once.lock.name),
@@ -91,10 +90,6 @@ lock::Once request_of(const Global& global, const Once& once) {
 client::WallSeconds wall_now() {
   return std::chrono::duration_cast<std::chrono::seconds>(std::chrono::system_clock::now().time_since_epoch())
       .count();
-}
-
-bool is_current(const Once& once) {
-  return once.schedule->period_at(wall_now()).begins <= once.period->begins;
 }
 
 // Returns the age of an outcome that existed before this request, as text.
@@ -126,7 +121,7 @@ int replay(ClusterClient& cluster, const Global& global, const Once& once, const
 }
 
 int run_once(const Global& global, const Once& once) {
-  const auto plan = cli::kill_plan(once.lock.ttl, once.kill_after);
+  const auto plan = holder::kill_plan(once.lock.ttl, once.kill_after);
   if (!plan) return fail(plan.failure());
   if (const auto found = check_leftovers_found(once.lock); !found) return fail(found.failure());
   const auto endpoints = find_endpoints(global);
@@ -134,7 +129,7 @@ int run_once(const Global& global, const Once& once) {
   const auto output = OutputCapture::begin(kKeptBytes);
   if (!output) return fail(output.failure());
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
-  const guard::GuardConfig guarded{once.command, plan->kill_after, plan->margin};
+  const guard::GuardConfig guarded{once.command, plan.value()};
   auto guard = guard::start(guarded);
   output.value()->restore();
   if (!guard.started()) return fail(std::string("cannot start the guard process: ") + std::strerror(errno));
@@ -142,17 +137,15 @@ int run_once(const Global& global, const Once& once) {
   ClusterClient cluster(endpoints.value(), once.lock.ttl, "once " + once.lock.public_command);
   Signals signals(cluster.io());
   const auto waited = wait_in_queue(cluster, signals, global, once.lock, request_of(global, once));
-  const auto* reply = base::get_if<lock::Reply>(&waited.outcome);
-  const auto* granted = reply ? base::get_if<lock::Granted>(reply) : nullptr;
-  const auto* ended = reply ? base::get_if<lock::OnceEnded>(reply) : nullptr;
-  if (granted && !waited.signal) {
-    OnceRunner runner(global, once, cluster, {granted->token, granted->attempt, waited.sequence});
-    if (once.period && !once.catch_up && !is_current(once)) return runner.decline();
+  if (waited.verdict == holder::Verdict::granted) {
+    OnceRunner runner(global, once, cluster, waited);
+    if (once.period && holder::is_skipped(*once.schedule, wall_now(), *once.period, once.catch_up))
+      return runner.decline();
     return runner.run(signals, guard, plan.value(), *output.value());
   }
-  if (ended) return replay(cluster, global, once, *ended, waited.queued.has_value());
-  const auto result = waited.signal ? AcquireResult(Interrupted{*waited.signal})
-                                    : classify_wait(waited, cluster, global, once.lock, false);
+  if (const auto* ended = holder::reply_as<lock::OnceEnded>(waited.outcome))
+    return replay(cluster, global, once, *ended, waited.queued.has_value());
+  const auto result = describe_wait(waited, cluster, global, once.lock);
   cluster.close();
   return exit_code_of(result, global, once.lock, /*runs_command=*/true);
 }
@@ -169,34 +162,20 @@ std::optional<lock::Period> last_period(const Global& global, const Once& once) 
   return view && view->record && view->record->once ? view->record->once->period : std::nullopt;
 }
 
-// Returns the missed periods, oldest first, followed by the current one.
-std::vector<lock::Period> wanted_periods(const Global& global, const Once& once) {
-  constexpr std::size_t kMissedMax = 100;
+// Returns the last non-zero exit code, or 0.
+int run_periods(const Global& global, Once once) {
   const auto now = wall_now();
-  const auto current = once.schedule->period_at(now);
   const auto last = last_period(global, once);
-  std::vector<lock::Period> wanted;
-  if (last && last->begins > current.latest) {
+  const auto wanted = holder::wanted_periods(*once.schedule, now, last, once.catch_up);
+  if (wanted.ignores_last) {
     print_error(once.lock.name + ": ignoring a result for the future period " +
                 iso_time(last->begins / 1000, once.zone) +
                 "; check the clocks of the machines that run this job");
-  } else if (last && once.catch_up) {
-    for (auto edge = once.schedule->next(last->begins / 1000); edge && *edge * 1000 < current.begins;
-         edge = once.schedule->next(*edge)) {
-      if (wanted.size() == kMissedMax) wanted.erase(wanted.begin());
-      wanted.push_back(once.schedule->period_from(*edge, now));
-    }
   }
-  wanted.push_back(current);
-  return wanted;
-}
-
-// Returns the last non-zero exit code, or 0.
-int run_periods(const Global& global, Once once) {
   int code = 0;
-  for (const auto& period : wanted_periods(global, once)) {
+  for (const auto& period : wanted.periods) {
     once.period = period;
-    once.keep = std::min(lock::Millis(2 * (period.ends - period.begins)) + kKeptLonger, kKeptLongest);
+    once.keep = holder::keep_of(period);
     if (const int ended = run_once(global, once); ended != 0) code = ended;
   }
   return code;

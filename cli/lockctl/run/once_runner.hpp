@@ -10,6 +10,8 @@
 #include "cli/lockctl/process/supervisor.hpp"
 #include "cli/lockctl/run/command_options.hpp"
 #include "cli/lockctl/run/time_zone.hpp"
+#include "core/holder/acquisition.hpp"
+#include "core/holder/once_run.hpp"
 
 namespace lockctl {
 
@@ -27,32 +29,24 @@ struct Once : LockedCommand {
 
 class OnceRunner {
  public:
-  struct Granted {
-    lock::Token token;
-    std::uint32_t attempt = 0;
-    lock::Sequence sequence;
-  };
-  OnceRunner(const Global& global, const Once& once, ClusterClient& cluster, const Granted& run)
-      : global_(global), once_(once), cluster_(cluster), run_(run) {}
+  // Requires that the run was granted.
+  OnceRunner(const Global& global, const Once& once, ClusterClient& cluster,
+             const holder::Acquired& acquired);
 
   // Releases a run that is no longer wanted. Returns the exit code, as run() does.
   int decline();
-  int run(Signals& signals, guard::Guard& guard, const cli::KillPlan& plan, OutputCapture& output);
+  int run(Signals& signals, guard::Guard& guard, const holder::KillPlan& plan, OutputCapture& output);
 
  private:
-  void drain_output(Signals& signals, OutputCapture& output);
-  int conclude_run(const CommandEnd& end, const OutputCapture& output);
-  void release_run();
-  void end_run();
-  client::Outcome finish(int code, const std::string& output, bool cut);
-  int record(int code, std::string output, bool cut);
-  int report_recorded(int code, const client::Outcome& outcome);
+  bool drain_output(Signals& signals, OutputCapture& output);
+  int report(const holder::JobResult& result, const CommandEnd& end) const;
+  static int report_refusal(const lock::Reply& reply, const std::string& exited);
 
   const Global& global_;
   const Once& once_;
   ClusterClient& cluster_;
-  Granted run_;
-  bool signalled_ = false;  // a terminating signal has arrived
+  lock::Granted granted_;
+  holder::OnceRun run_;
 };
 
 }  // namespace lockctl

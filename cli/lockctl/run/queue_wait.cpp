@@ -1,6 +1,7 @@
 #include "cli/lockctl/run/queue_wait.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "cli/lockctl/cluster/server_timeout.hpp"
 #include "cli/lockctl/output/wait_progress.hpp"
@@ -59,42 +60,29 @@ class BlockerDisplay {
 
 QueueWait wait_in_queue(ClusterClient& cluster, Signals& signals, const Global& global,
                         const LockOptions& options, lock::Operation operation) {
-  std::optional<client::Outcome> outcome;
-  QueueWait waited{client::TimedOut{}, {}, false, false, {}, {}};
   BlockerDisplay display(cluster.io(), global, options);
-  std::optional<client::CallId> call;
-  ServerTimeout server_timeout(cluster, global, global.full_name(options.name), global.timeout, [&] {
-    waited.silent = true;
-    cluster.driver().give_up(*call);
-  });
-  const auto within = options.no_wait ? std::optional(global.timeout) : options.wait;
-  call = cluster.begin(
-      std::move(operation), within,
-      [&](const client::Finished& finished) {
-        outcome = finished.outcome;
-        waited.sequence = finished.sequence;
-      },
-      [&](const lock::Queued& queued) {
-        server_timeout.answered();
-        const bool first = !waited.queued;
-        waited.queued = queued;
-        if (!first || global.quiet) return;
-        if (!within) hint_if_timeout_mistaken(global);
-        server_timeout.check(display.is_urgent(),
-                             [&](const lock::NameView& view) { display.update(view, *waited.queued); });
-      });
+  std::optional<lock::Queued> place;
+  std::optional<holder::Acquisition> acquisition;
+  const auto on_queued = [&](const lock::Queued& queued) {
+    if (std::exchange(place, queued) || global.quiet) return;
+    if (!options.no_wait && !options.wait) hint_if_timeout_mistaken(global);
+    acquisition->watch_status(display.is_urgent(),
+                              [&](const lock::NameView& view) { display.update(view, *place); });
+  };
+  acquisition.emplace(
+      cluster, cluster.driver(), cluster.loop(),
+      holder::Acquisition::Config{global.full_name(options.name), global.timeout, options.wait, options.shown,
+                                  silence_printer(global), on_queued});
+  int first_signal = 0;
   signals.handle([&](const Signal& signal) {
-    if (waited.signal || !signal.ends_process()) return;
-    waited.signal = signal.number;
-    cluster.driver().give_up(*call);
+    if (first_signal != 0 || !signal.ends_process()) return;
+    first_signal = signal.number;
+    acquisition->interrupt();
   });
-  while (!outcome) {
-    cluster.io().run_one();
-    waited.reached = waited.reached || cluster.driver().session().has_value();
-  }
+  const auto acquired = cluster.await_result<holder::Acquired>(
+      [&](const auto& done) { acquisition->start(std::move(operation), done); });
   signals.handle(nullptr);
-  waited.outcome = *outcome;
-  return waited;
+  return {acquired, first_signal};
 }
 
 }  // namespace lockctl

@@ -3,12 +3,11 @@
 
 #include "cli/lockctl/process/supervisor.hpp"
 #include "cli/lockctl/run/command_options.hpp"
+#include "core/holder/election.hpp"
 
 namespace lockctl {
 
-// over: the command has ended or will never start. lost: the lock ended while the command ran. not_reached:
-// no server was available to grant the lock.
-enum class RunEnd { over, lost, not_reached };
+using holder::RunEnd;
 struct RunResult {
   int code;
   RunEnd end = RunEnd::over;

@@ -6,7 +6,6 @@
 #include <sys/prctl.h>
 
 #include "cli/common/exit_code.hpp"
-#include "cli/common/kill_plan.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/security.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
@@ -17,6 +16,7 @@
 #include "cli/lockctl/run/redlock.hpp"
 #include "cli/lockctl/run/run_locked.hpp"
 #include "core/base/duration.hpp"
+#include "core/holder/kill_plan.hpp"
 
 namespace lockctl {
 namespace {
@@ -153,11 +153,11 @@ int run_redlock(const Global& global, const LockedCommand& held) {
   const auto clusters = parse_clusters(global.endpoints, global.origin_of("endpoints").name);
   if (!clusters) return fail(clusters.failure());
   if (const auto opened = open_security(global, clusters->front()); !opened) return fail(opened.failure());
-  const auto plan = cli::kill_plan(held.lock.ttl, held.kill_after);
+  const auto plan = holder::kill_plan(held.lock.ttl, held.kill_after);
   if (!plan) return fail(plan.failure());
   if (const auto found = check_leftovers_found(held.lock); !found) return fail(found.failure());
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
-  auto guard = guard::start({held.command, plan->kill_after, plan->margin});
+  auto guard = guard::start({held.command, plan.value()});
   if (!guard.started()) return fail(std::string("cannot start the guard process: ") + std::strerror(errno));
 
   boost::asio::io_context io(1);
@@ -173,14 +173,11 @@ int run_redlock(const Global& global, const LockedCommand& held) {
     print_error(held.lock.title() + " is held on " + std::to_string(red.granted()) + " of " +
                 std::to_string(red.clusters()) + " clusters; --red provides no fencing token");
   }
-  const SupervisorConfig config{held.lock.title(), held.lock.ttl, plan.value(), held.warn_when_lost,
-                                global.quiet};
-  CommandEnd end;
-  {
-    Supervisor supervisor({io, [&] { return red.deadline(); }}, signals, guard, config);
-    // The token and session of an outer `lockctl run` are removed, since they do not belong to this lock.
-    end = supervisor.run({"LOCKD_LOCK=" + held.lock.title(), "LOCKD_TOKEN", "LOCKD_SESSION"});
-  }
+  const SupervisorConfig config{
+      held.lock.title(), {held.lock.ttl, plan.value(), held.warn_when_lost}, global.quiet};
+  // The token and session of an outer `lockctl run` are removed, since they do not belong to this lock.
+  const auto end = supervise(io, signals, guard, {[&] { return red.deadline(); }}, config,
+                             {"LOCKD_LOCK=" + held.lock.title(), "LOCKD_TOKEN", "LOCKD_SESSION"});
   run.close();
   return code_of(end, global, held);
 }

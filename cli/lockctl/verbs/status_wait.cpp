@@ -36,7 +36,7 @@ int await_outcome(const Global& global, const WaitStatus& wait) {
   ClusterClient cluster(endpoints.value(), kSessionTtl, request.doing);
   std::optional<client::Finished> result;
   std::optional<client::CallId> call;
-  ServerTimeout server_timeout(cluster, global, global.full_name(wait.name), global.timeout, [&] {
+  ServerTimeout server_timeout(cluster, global, global.full_name(wait.name), [&] {
     request.late.clear();
     request.within = global.timeout;
     cluster.driver().give_up(*call);

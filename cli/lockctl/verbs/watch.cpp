@@ -82,7 +82,7 @@ class Watcher {
     ServerTimeout server_timeout(
         cluster_, global_,
         global_.full_name(watch_.name.empty() || watch_.is_prefix || is_of_keys() ? "lockctl" : stem()),
-        global_.timeout, [this] {
+        [this] {
           print_error(why_not_reached(cluster_.endpoints(), global_.timeout));
           end(cli::kNotInTime);
         });

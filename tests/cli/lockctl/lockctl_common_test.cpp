@@ -4,7 +4,7 @@
 #include <unistd.h>
 
 #include "cli/common/held.hpp"
-#include "cli/common/kill_plan.hpp"
+#include "core/holder/kill_plan.hpp"
 #include "cli/common/nearest.hpp"
 #include "cli/common/percentile.hpp"
 #include "cli/common/printable.hpp"
@@ -37,7 +37,7 @@ TEST(Nearest, SaysNothingWhereNothingIsClose) {
 }
 
 TEST(KillPlan, TellsTheCommandToEndBeforeItKillsIt) {
-  const auto plan = cli::kill_plan(15s, std::nullopt);
+  const auto plan = holder::kill_plan(15s, std::nullopt);
   ASSERT_TRUE(plan);
   const base::Instant deadline{100s};
   const auto times = plan->at(deadline);
@@ -46,31 +46,31 @@ TEST(KillPlan, TellsTheCommandToEndBeforeItKillsIt) {
 }
 
 TEST(KillPlan, GivesAThirdOfAShortLeaseToTheCommandsEnd) {
-  const auto plan = cli::kill_plan(3s, std::nullopt);
+  const auto plan = holder::kill_plan(3s, std::nullopt);
   ASSERT_TRUE(plan);
   EXPECT_EQ(plan->kill_after, base::Duration(1s));
 }
 
 TEST(KillPlan, RefusesAKillAfterOfHalfTheLeaseOrMore) {
-  EXPECT_FALSE(cli::kill_plan(10s, 5s));
-  EXPECT_TRUE(cli::kill_plan(10s, 4999ms));
+  EXPECT_FALSE(holder::kill_plan(10s, 5s));
+  EXPECT_TRUE(holder::kill_plan(10s, 4999ms));
 }
 
 TEST(KillPlan, GivesAThirdOfAShortLongestHoldToTheCommandsEnd) {
-  const auto plan = cli::kill_plan(15s, std::nullopt, 2s);
+  const auto plan = holder::kill_plan(15s, std::nullopt, 2s);
   ASSERT_TRUE(plan);
   EXPECT_EQ(plan->kill_after, base::Duration(2s) / 3);
   EXPECT_EQ(plan->margin, base::Duration(200ms));
 }
 
 TEST(KillPlan, RefusesAKillAfterOfHalfTheLongestHoldOrMore) {
-  EXPECT_FALSE(cli::kill_plan(15s, 3s, 6s));
-  EXPECT_TRUE(cli::kill_plan(15s, 2999ms, 6s));
+  EXPECT_FALSE(holder::kill_plan(15s, 3s, 6s));
+  EXPECT_TRUE(holder::kill_plan(15s, 2999ms, 6s));
 }
 
 RC_GTEST_PROP(KillPlan, KillsBeforeTheDeadlineAndAfterTheLeaseBegan, ()) {
   const auto ttl = std::chrono::milliseconds(*rc::gen::inRange<std::int64_t>(100, 86'400'000));
-  const auto plan = cli::kill_plan(ttl, std::nullopt);
+  const auto plan = holder::kill_plan(ttl, std::nullopt);
   RC_ASSERT(plan.ok());
   const auto times = plan->at(base::Instant{ttl});
   RC_ASSERT(times.term_at > base::Instant{});

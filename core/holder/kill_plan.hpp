@@ -7,7 +7,7 @@
 #include "core/base/result.hpp"
 #include "core/base/time.hpp"
 
-namespace cli {
+namespace holder {
 
 struct KillTimes {
   base::Instant term_at;
@@ -23,6 +23,8 @@ struct KillPlan {
 
   // TERM at deadline - kill_after - margin, KILL at deadline - margin.
   KillTimes at(base::Instant deadline) const;
+  // Returns how long after the time for SIGKILL the watchdog acts in place of the guard.
+  base::Duration watchdog_delay() const { return margin / 8; }
 };
 
 // kill_after: the least of 5 s, a third of the lease and a third of the longest hold unless given; half of
@@ -30,4 +32,4 @@ struct KillPlan {
 base::Result<KillPlan> kill_plan(base::Duration ttl, std::optional<base::Duration> kill_after,
                                  std::optional<base::Duration> max_hold = std::nullopt);
 
-}  // namespace cli
+}  // namespace holder

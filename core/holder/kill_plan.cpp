@@ -1,10 +1,10 @@
-#include "cli/common/kill_plan.hpp"
+#include "core/holder/kill_plan.hpp"
 
 #include <algorithm>
 
 #include "core/base/duration.hpp"
 
-namespace cli {
+namespace holder {
 
 using namespace std::chrono_literals;
 
@@ -28,4 +28,4 @@ base::Result<KillPlan> kill_plan(base::Duration ttl, std::optional<base::Duratio
   return KillPlan{wanted, std::max(shortest / 50, least)};
 }
 
-}  // namespace cli
+}  // namespace holder

@@ -1,0 +1,27 @@
+#include "core/holder/election.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace holder {
+
+RunEnd run_end_of(const Acquired& acquired) {
+  return acquired.may_succeed_later() ? RunEnd::not_reached : RunEnd::over;
+}
+
+RunEnd run_end_of(const CommandEnd& end, Release release) {
+  if (end.exec_error != 0) return RunEnd::over;
+  return end.lost || release == Release::not_held ? RunEnd::lost : RunEnd::over;
+}
+
+std::optional<Duration> Election::pause_after(RunEnd end, Duration took) {
+  if (end == RunEnd::over || (end == RunEnd::not_reached && has_timeout_)) return std::nullopt;
+  // A lock that is lost right after the grant may keep failing, so only a longer attempt ends the back-off.
+  if (end == RunEnd::lost && took >= kPauseMax) {
+    pause_ = kPauseMin;
+    return Duration(0);
+  }
+  return std::exchange(pause_, std::min(2 * pause_, kPauseMax));
+}
+
+}  // namespace holder

@@ -1,0 +1,69 @@
+// Ends the run of a `once` job that this client was granted: it stores the outcome, or releases the run.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "core/holder/supervisor.hpp"
+
+namespace holder {
+
+// The standard output of the command.
+struct JobOutput {
+  std::string bytes;
+  bool is_cut = false;   // The command wrote more.
+  bool is_read = false;  // false if an interrupt ended the wait for it
+};
+
+struct JobResult {
+  enum class Kind : std::uint8_t {
+    // No outcome was sent.
+    not_started,
+    lost,
+    interrupted,
+    output_unread,
+    // An outcome was sent.
+    stored,
+    left_for_retry,  // The failure was stored, and the next caller runs the job.
+    too_late,        // The run was lost first.
+    refused,         // This includes a reply of an unexpected type.
+    unknown,
+  };
+  Kind kind;
+  client::Outcome outcome = client::Unknown{};  // of the FinishOnce
+  std::optional<std::size_t> cut_at = {};       // set if only so many bytes of the output were sent
+};
+
+class OnceRun {
+ public:
+  struct Config {
+    std::string name;
+    lock::Token token;
+    lock::Sequence sequence;  // of the Once
+    Duration ttl;
+    Duration timeout;  // for a cluster that does not reply
+  };
+  using OnResult = std::function<void(const JobResult&)>;
+
+  OnceRun(client::Driver& driver, Config config) : driver_(driver), config_(std::move(config)) {}
+
+  Lease lease() const;
+  // The caller calls one of these. They close the session, unless it has expired or no server replies.
+  void decline(Done done);
+  void conclude(const CommandEnd& end, JobOutput output, OnResult done);
+
+ private:
+  void give_back(lock::Operation request, Done done);
+  void shorten_output(Done done);
+  void store(bool may_retry);
+  void report(const client::Outcome& outcome);
+
+  client::Driver& driver_;
+  Config config_;
+  int code_ = 0;
+  JobOutput output_;
+  OnResult done_;
+};
+
+}  // namespace holder

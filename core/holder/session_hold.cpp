@@ -1,0 +1,63 @@
+#include "core/holder/session_hold.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "core/base/level.hpp"
+
+namespace holder {
+
+Lease lease_of(client::Driver& driver, lock::Token token, std::optional<lock::LogTime> ends_by) {
+  const auto deadline = [&driver, token, ends_by] { return driver.hold_deadline(token, ends_by); };
+  return {deadline, [&driver, deadline] { return deadline() < driver.session_deadline(); },
+          [&driver, token](Lease::OnTaken taken) {
+            if (!taken) return driver.on_lost(nullptr);
+            driver.on_lost([token, taken = std::move(taken)](lock::Token lost, const std::string& why) {
+              if (lost == token) taken(why);
+            });
+          }};
+}
+
+KillPlan fit_plan(const Supervisor::Config& config, const client::Driver& driver,
+                  const lock::Granted& granted, Instant now) {
+  const auto ends = driver.hold_deadline(granted.token, granted.ends_by);
+  if (!granted.ends_by || !ends) return config.plan;
+  const auto left = std::max<Duration>(*ends - now, std::chrono::milliseconds(1));
+  const auto shorter = kill_plan(config.ttl, std::nullopt, left);
+  return shorter && shorter->kill_after < config.plan.kill_after ? shorter.value() : config.plan;
+}
+
+void release_hold(client::Driver& driver, lock::Sequence sequence, const CommandEnd& end,
+                  std::function<void(Release)> done) {
+  // A hold that reaches its maximum time is left to expire. A release would end it cleanly, without its lock
+  // delay.
+  if (end.session_expired || end.over_max) return done(Release::done);
+  struct Pending {
+    std::function<void(Release)> done;
+    int calls = 2;
+    Release result = Release::unreachable;
+  };
+  const auto pending = std::make_shared<Pending>(Pending{std::move(done)});
+  const auto on_finished = [pending](const client::Finished& finished) {
+    if (reply_as<lock::NotHeld>(finished.outcome)) pending->result = Release::not_held;
+    if (has_reply(finished.outcome) && pending->result == Release::unreachable)
+      pending->result = Release::done;
+    if (--pending->calls == 0) pending->done(pending->result);
+  };
+  // CloseSession is pipelined after the release, so that both take one round trip.
+  driver.begin(lock::Operation(lock::Leave{sequence}), kCleanupTimeout, on_finished);
+  driver.begin(client::CloseSession{}, kCleanupTimeout, on_finished);
+}
+
+void confirm_break(client::Driver& driver, const std::string& name, lock::Token token, Done done) {
+  driver.begin(lock::Admin(lock::GetMembers{}), kCleanupTimeout,
+               [&driver, name, token, done = std::move(done)](const client::Finished& finished) {
+                 const auto* members = reply_as<lock::Members>(finished.outcome);
+                 if (!members || members->level > base::kLevelFirst) return done();
+                 driver.begin(lock::Operation(lock::Release{name, token}), kCleanupTimeout,
+                              [&driver, done](const client::Finished&) { close_session(driver, done); });
+               });
+}
+
+}  // namespace holder

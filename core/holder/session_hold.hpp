@@ -1,0 +1,33 @@
+// A hold that is bound to the session, as `lockctl run` and `elect` use it: its lease and its release.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "core/holder/supervisor.hpp"
+
+namespace holder {
+
+// The driver must outlive the result.
+Lease lease_of(client::Driver& driver, lock::Token token, std::optional<lock::LogTime> ends_by);
+
+// An outer hold may end before the maximum hold time of this request, so the grace period must fit into the
+// remaining time.
+KillPlan fit_plan(const Supervisor::Config& config, const client::Driver& driver,
+                  const lock::Granted& granted, Instant now);
+
+enum class Release : std::uint8_t {
+  done,         // The hold is released, has ended with its session, or is left to reach its maximum time.
+  unreachable,  // The hold expires with its lease.
+  not_held,     // The hold ended before the command did. The caller must call confirm_break().
+};
+
+// Releases the entry that the request `sequence` acquired, and closes the session.
+void release_hold(client::Driver& driver, lock::Sequence sequence, const CommandEnd& end,
+                  std::function<void(Release)> done);
+
+// At level 1 the end of a broken hold must be confirmed with its token, through a new session. From level 2
+// the Leave confirms it, and a Release would affect the enclosing hold.
+void confirm_break(client::Driver& driver, const std::string& name, lock::Token token, Done done);
+
+}  // namespace holder

@@ -1,0 +1,151 @@
+#include "core/holder/supervisor.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/overload.hpp"
+
+namespace holder {
+
+using namespace std::chrono_literals;
+
+Supervisor::Supervisor(client::EventLoop& loop, Command& command, Lease lease, const Config& config,
+                       OnNotice on_notice)
+    : loop_(loop),
+      command_(command),
+      lease_(std::move(lease)),
+      config_(config),
+      notify_(std::move(on_notice)),
+      timer_(loop.make_timer()) {}
+
+void Supervisor::start(std::function<void(const CommandEnd&)> done) {
+  done_ = std::move(done);
+  if (lease_.on_taken) lease_.on_taken([this](const std::string& why) { on_taken(why); });
+  watch_lease();
+  if (is_over_ || (end_.lost && !config_.warn_when_lost)) {
+    end_.lost = is_over_ = true;
+    return finish_if_over();
+  }
+  command_.start([this] {
+    receive();
+    finish_if_over();
+  });
+}
+
+void Supervisor::finish_if_over() {
+  if (!is_over_ || !done_) return;
+  timer_->cancel();
+  if (lease_.on_taken) lease_.on_taken(nullptr);
+  std::exchange(done_, nullptr)(end_);
+}
+
+// The command gets its grace period, but no more of the lease than it had.
+void Supervisor::on_taken(const std::string& why) {
+  if (std::exchange(end_.lost, true)) return;
+  notify_({Notice::Kind::taken, why});
+  if (config_.warn_when_lost || !sent_deadline_) return;
+  is_taken_ = true;
+  const auto now = loop_.now();
+  const auto latest = config_.plan.at(*sent_deadline_).kill_at;
+  command_.set_kill_times({now, std::min(now + config_.plan.kill_after, latest)});
+}
+
+void Supervisor::lose(Notice::Kind kind) {
+  if (std::exchange(end_.lost, true)) return;
+  notify_({kind});
+  if (!config_.warn_when_lost) command_.kill_now();
+}
+
+void Supervisor::watch_lease() {
+  check_lease();
+  if (is_over_) return;
+  timer_->start(until_next_check(), [this] {
+    watch_lease();
+    finish_if_over();
+  });
+}
+
+void Supervisor::check_lease() {
+  const auto deadline = lease_.deadline();
+  if (!deadline) {
+    end_.session_expired = true;
+    lose(Notice::Kind::session_expired);
+    if (sent_deadline_) backstop();
+    return;
+  }
+  if (config_.warn_when_lost) {
+    if (loop_.now() < *deadline) return;
+    end_.over_max = end_.over_max || (!end_.lost && is_at_max_hold());
+    return lose(end_.over_max ? Notice::Kind::max_hold_reached : Notice::Kind::lease_expired);
+  }
+  if (deadline != sent_deadline_ && !is_taken_ && (waits_for_stuck_ || command_.flush())) {
+    sent_deadline_ = deadline;
+    if (!waits_for_stuck_) command_.set_kill_times(config_.plan.at(*deadline));
+  }
+  backstop();
+}
+
+Duration Supervisor::until_next_check() const {
+  const auto pause = std::clamp<Duration>(config_.ttl / 20, 5ms, 500ms);
+  return sent_deadline_ ? std::clamp<Duration>(next_backstop() - loop_.now(), 1ms, pause) : pause;
+}
+
+Instant Supervisor::next_backstop() const {
+  const auto [term_at, kill_at] = config_.plan.at(*sent_deadline_);
+  if (guard_acts_) return kill_at + config_.plan.margin / 4;
+  return is_terminated_ ? kill_at : term_at + config_.plan.kill_after / 4;
+}
+
+// Covers for a guard that is stopped or starved. If it has not reported in time that it is acting, this
+// object does its work. If it has, this object kills a quarter of the margin after it.
+void Supervisor::backstop() {
+  receive();
+  while (!is_over_ && loop_.now() >= next_backstop()) {
+    if (guard_acts_ || is_terminated_) return kill_without_guard();
+    is_terminated_ = true;
+    command_.terminate_directly();
+  }
+}
+
+void Supervisor::receive() {
+  while (!is_over_) {
+    const auto report = command_.receive();
+    if (!report) return;
+    base::visit(base::Overload{[&](const NotStarted& failure) {
+                                 end_.exec_error = failure.error;
+                                 is_over_ = true;
+                               },
+                               [&](const Stuck& stuck) {
+                                 waits_for_stuck_ = true;
+                                 notify_({Notice::Kind::stuck, {}, stuck.processes});
+                               },
+                               [&](const OutOfTime& late) { on_out_of_time(late.how); },
+                               [&](const Exit& exit) {
+                                 end_.exit = exit;
+                                 is_over_ = true;
+                                 // The lease may have been lost since the last check.
+                                 check_lease();
+                               },
+                               [&](GuardGone) { kill_without_guard(); }},
+                *report);
+  }
+}
+
+void Supervisor::on_out_of_time(KillStage stage) {
+  guard_acts_ = true;
+  if (!std::exchange(end_.lost, true)) {
+    end_.over_max = is_at_max_hold();
+    notify_({end_.over_max ? Notice::Kind::terminating_for_max_hold : Notice::Kind::terminating_for_lease});
+  }
+  if (stage == KillStage::kill) notify_({Notice::Kind::killed});
+}
+
+void Supervisor::kill_without_guard() {
+  if (!end_.lost && sent_deadline_ && loop_.now() >= config_.plan.at(*sent_deadline_).kill_at)
+    on_out_of_time(KillStage::kill);
+  if (!end_.lost) notify_({Notice::Kind::guard_killed});
+  end_.exit = command_.kill_directly();
+  is_over_ = true;
+}
+
+}  // namespace holder

@@ -1,0 +1,61 @@
+#include "core/holder/acquisition.hpp"
+
+#include "core/holder/election.hpp"
+#include "tests/core/holder/fakes.hpp"
+
+namespace holder {
+namespace {
+
+using namespace std::chrono_literals;
+
+struct Acquisitions : testing::Test {
+  void start(const Acquisition::Config& config, std::optional<lock::Millis> detached = {}) {
+    lock::Acquire request;
+    request.locks = {{"a"}};
+    request.detached = detached;
+    acquisition.emplace(driver, driver, loop, config);
+    acquisition->start(request, store_in(acquired));
+  }
+
+  FakeLoop loop;
+  FakeDriver driver;
+  std::optional<Acquisition> acquisition;
+  std::optional<Acquired> acquired;
+};
+
+TEST_F(Acquisitions, AnInterruptWhileTheTokenIsCheckedSendsNoRequest) {
+  start({"a", 10s, {}, lock::Token(5)});
+  acquisition->interrupt();
+  driver.finish<lock::CheckHold>(client::TimedOut{});
+  EXPECT_EQ(driver.find<lock::Acquire>(), nullptr);
+  EXPECT_EQ(acquired.value().verdict, Verdict::interrupted);
+}
+
+TEST_F(Acquisitions, AnInterruptDoesNotHideADetachedHoldThatMayRemain) {
+  start({"a", 10s}, 5s);
+  acquisition->interrupt();
+  driver.reply<lock::Acquire>(lock::Granted{});
+  driver.finish<lock::Leave>(client::Unknown{});
+  EXPECT_EQ(acquired.value().verdict, Verdict::outcome_unknown);
+}
+
+TEST_F(Acquisitions, AnElectionContinuesAfterTheClusterWasSilent) {
+  start({"a", 10s});
+  loop.pass(10s);
+  EXPECT_TRUE(driver.find<lock::Acquire>()->is_given_up);
+  driver.finish<lock::Acquire>(client::TimedOut{});
+  EXPECT_TRUE(Election(false).pause_after(run_end_of(acquired.value()), 10s));
+}
+
+TEST(Elections, BackOffUntilAHoldHasLasted) {
+  Election election(false);
+  EXPECT_EQ(election.pause_after(RunEnd::not_reached, 10s), 250ms);
+  EXPECT_EQ(election.pause_after(RunEnd::lost, 1s), 500ms);
+  EXPECT_EQ(election.pause_after(RunEnd::lost, 5s), 0ms);
+  EXPECT_EQ(election.pause_after(RunEnd::lost, 1s), 250ms);
+  EXPECT_EQ(election.pause_after(RunEnd::over, 1s), std::nullopt);
+  EXPECT_EQ(Election(true).pause_after(RunEnd::not_reached, 1s), std::nullopt);
+}
+
+}  // namespace
+}  // namespace holder

@@ -103,6 +103,8 @@ void Supervisor::backstop() {
   while (!is_over_ && loop_.now() >= next_backstop()) {
     if (guard_acts_ || is_terminated_) return kill_without_guard();
     is_terminated_ = true;
+    // The command may exit before the guard runs again, and the guard then reports an ordinary exit.
+    if (!waits_for_stuck_) announce_termination();
     command_.terminate_directly();
   }
 }
@@ -131,17 +133,21 @@ void Supervisor::receive() {
   }
 }
 
+void Supervisor::announce_termination() {
+  if (std::exchange(end_.lost, true)) return;
+  end_.over_max = is_at_max_hold();
+  notify_({end_.over_max ? Notice::Kind::terminating_for_max_hold : Notice::Kind::terminating_for_lease});
+}
+
 void Supervisor::on_out_of_time(KillStage stage) {
   guard_acts_ = true;
-  if (!std::exchange(end_.lost, true)) {
-    end_.over_max = is_at_max_hold();
-    notify_({end_.over_max ? Notice::Kind::terminating_for_max_hold : Notice::Kind::terminating_for_lease});
-  }
+  announce_termination();
   if (stage == KillStage::kill) notify_({Notice::Kind::killed});
 }
 
 void Supervisor::kill_without_guard() {
-  if (!end_.lost && sent_deadline_ && loop_.now() >= config_.plan.at(*sent_deadline_).kill_at)
+  const bool is_unreported = !end_.lost || (is_terminated_ && !guard_acts_);
+  if (is_unreported && sent_deadline_ && loop_.now() >= config_.plan.at(*sent_deadline_).kill_at)
     on_out_of_time(KillStage::kill);
   if (!end_.lost) notify_({Notice::Kind::guard_killed});
   end_.exit = command_.kill_directly();

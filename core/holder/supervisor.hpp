@@ -74,6 +74,7 @@ class Supervisor {
   Instant next_backstop() const;
   void backstop();
   void receive();
+  void announce_termination();
   void on_out_of_time(KillStage stage);
   void kill_without_guard();
   void finish_if_over();

@@ -1,0 +1,27 @@
+#include "core/holder/supervisor.hpp"
+
+#include "tests/core/holder/fakes.hpp"
+
+namespace holder {
+namespace {
+
+using namespace std::chrono_literals;
+
+TEST(Supervisor, ReportsALossIfItTerminatedTheCommandInPlaceOfAStarvedGuard) {
+  FakeLoop loop;
+  FakeCommand command;
+  const Lease lease{[] { return Instant{15s}; }};
+  Supervisor supervisor(loop, command, lease, {15s, {4s, 1s}}, [](const Notice&) {});
+  std::optional<CommandEnd> end;
+  supervisor.start(store_in(end));
+  EXPECT_EQ(command.times, (KillTimes{{10s}, {14s}}));
+  loop.pass(10'999ms);
+  EXPECT_FALSE(command.is_terminated);
+  loop.pass(1ms);
+  EXPECT_TRUE(command.is_terminated);
+  command.send(Exit{0});
+  EXPECT_TRUE(end.value().lost);
+}
+
+}  // namespace
+}  // namespace holder

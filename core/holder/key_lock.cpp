@@ -75,19 +75,30 @@ void KeyLock::check_wait() {
   done_({KeyResult::Kind::held});
 }
 
+// The waiter can no longer learn when the key is free.
+void KeyLock::fail_wait(const client::Outcome& outcome) {
+  if (!std::exchange(is_waiting_, false)) return;
+  timer_->cancel();
+  done_({KeyResult::Kind::failed, outcome});
+}
+
 // Watches the key to learn when it is free or lost. A server may send outdated changes.
 void KeyLock::watch() {
   if (std::exchange(is_watched_, true)) return;
-  driver_.begin(
-      lock::Query(lock::Watch{lock::scoped(config_.key), {}}), std::nullopt, [](const client::Finished&) {},
-      {}, lock::Consistency::linearizable, lifeline_.guard([this](const lock::Reply& reply) {
-        // A reset means that changes were skipped, so the current state must be read.
-        if (base::holds_alternative<lock::Reset>(reply)) return read_current();
-        if (const auto* changes = base::get_if<lock::Changes>(&reply)) {
-          for (const auto& change : changes->changes) see(change.revision, change.what != "written");
-        }
-        check_wait();
-      }));
+  driver_.begin(lock::Query(lock::Watch{lock::scoped(config_.key), {}}), std::nullopt,
+                lifeline_.guard([this](const client::Finished& refused) {
+                  is_watched_ = false;
+                  fail_wait(refused.outcome);
+                }),
+                {}, lock::Consistency::linearizable, lifeline_.guard([this](const lock::Reply& reply) {
+                  // A reset means that changes were skipped, so the current state must be read.
+                  if (base::holds_alternative<lock::Reset>(reply)) return read_current();
+                  if (const auto* changes = base::get_if<lock::Changes>(&reply)) {
+                    for (const auto& change : changes->changes)
+                      see(change.revision, change.what != "written");
+                  }
+                  check_wait();
+                }));
 }
 
 void KeyLock::read(client::Driver::OnFinished finished) {
@@ -96,12 +107,13 @@ void KeyLock::read(client::Driver::OnFinished finished) {
 }
 
 void KeyLock::read_current() {
-  read([this, held_revision = revision_](const client::Finished& finished) {
+  read([this, known_revision = std::max(revision_, newest_)](const client::Finished& finished) {
     const auto* found = reply_as<lock::Keys>(finished.outcome);
-    if (!found) return;
-    // If the key is absent, the revision that was held at the time of the request has been erased.
+    if (!has_reply(finished.outcome)) return read_current();
+    if (!found) return fail_wait(finished.outcome);
+    // If the key is absent, the newest revision known at the time of the request has been erased.
     const bool is_absent = found->keys.empty();
-    see(is_absent ? held_revision : found->keys.front().revision, is_absent);
+    see(is_absent ? known_revision : found->keys.front().revision, is_absent);
     check_wait();
   });
 }

@@ -56,6 +56,7 @@ class KeyLock {
   void on_written(const client::Outcome& outcome);
   void wait_until_free();
   void check_wait();
+  void fail_wait(const client::Outcome& outcome);
   void watch();
   void read(client::Driver::OnFinished finished);
   void read_current();

@@ -103,6 +103,9 @@ void OnceModel::learn(const Item& item) {
   const Operation& operation = *item.operation;
   const auto* expire = get_if<Expire>(&operation.op);
   if (expire) note(ends_, expire->token, item.start());
+  const auto* broken = get_if<Break>(&operation.op);
+  if (broken && !broken->now && (!operation.ret || outcome<Stood>(operation)->yes))
+    note(breaks_, broken->token, item.start());
   if (const auto token = ended_run(operation)) {
     note(vanishes_, *token, after(item.start(), keep_ms_));
     const bool in_vain =
@@ -257,6 +260,11 @@ void OnceModel::on_token(Attempt& attempt, Token token, bool ends, const Operati
     if (attempt.runs_as(token)) attempt.need_no_run();
     return attempt.done();
   }
+  // A broken run blocks its name until its client confirms the break with a release, or a break is forced.
+  const auto* broken = get_if<Break>(&operation.op);
+  const bool unblocks = holds_alternative<Release>(operation.op) || (broken && broken->now);
+  if (unblocks && attempt.state[0] == token && !runs(attempt.state) && attempt.reached(breaks_))
+    return attempt.done();
   attempt.need_run(token);
   if (ends && attempt.ok) attempt.end_run();
   attempt.done();

@@ -55,6 +55,7 @@ class OnceModel {
   std::vector<Traits> traits_;
   std::map<Token, std::int64_t> ends_;      // from when on its run may be over
   std::map<Token, std::int64_t> vanishes_;  // … and the record that it left gone
+  std::map<Token, std::int64_t> breaks_;    // from when on its run may be broken and its name blocked
   std::optional<std::int64_t> unknown_vanishes_;
   std::uint64_t keep_ms_ = 0;  // the least that anybody asked for
   Numbers tokens_;

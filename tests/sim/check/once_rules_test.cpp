@@ -24,6 +24,26 @@ TEST(OnceRules, OneRunsAtATime) {
   EXPECT_FALSE(Story().then(once(), check::Run{1, 1}).then(once(), check::Run{2, 2}).is_linearizable());
 }
 
+TEST(OnceRules, AReleaseConfirmsTheBreakOfARun) {
+  const auto released_after = [](Op end) {
+    return Story()
+        .then(once(), check::Run{1, 1})
+        .then(std::move(end), Stood{true})
+        .then(Release{1}, Stood{true})
+        .is_linearizable();
+  };
+  EXPECT_TRUE(released_after(Break{1, false}));
+  EXPECT_FALSE(released_after(Break{1, true}));
+  EXPECT_FALSE(released_after(Release{1}));
+}
+
+TEST(OnceRules, OnlyAForcedBreakSucceedsOnABrokenRun) {
+  Story broken;
+  broken.then(once(), check::Run{1, 1}).then(Break{1, false}, Stood{true});
+  EXPECT_TRUE(Story(broken).then(Break{1, true}, Stood{true}).is_linearizable());
+  EXPECT_FALSE(Story(broken).then(Break{1, false}, Stood{true}).is_linearizable());
+}
+
 TEST(OnceRules, AttemptsAndTokensRise) {
   EXPECT_FALSE(Story()
                    .then(once(), check::Run{1, 1})

@@ -33,7 +33,7 @@ void Agent::start_protocol(std::optional<Place> server) {
   wake_at_.reset();
   const bool varies = made_.ttl_ns.least() != made_.ttl_ns.greatest();
   const Duration ttl(varies ? made_.ttl_ns.sample(random()) : made_.ttl_ns.least());
-  config.session_ttl = std::chrono::duration_cast<lock::Millis>(ttl);
+  config.session_ttl = session_ttl_ = std::chrono::duration_cast<lock::Millis>(ttl);
   config.who = made_.name;
   config.tuning = world().client_tuning;
   config.under[base::ClusterId()].sessions = ancestors();
@@ -49,14 +49,24 @@ void Agent::turn_to(std::optional<Place> server) {
 
 void Agent::crash() {
   CHECK(is_up());
+  task_ = Task();
+  waiting_ = {};
+  until_ = {};
+  end_process();
+}
+
+void Agent::replace_process() {
+  end_process();
+  calls_.renumber();
+  start_protocol(std::nullopt);
+}
+
+void Agent::end_process() {
   holds_.on_crash();
   world().open_sessions.erase(place());
   ++machine_.epoch;
-  task_ = Task();
   drivers_.on_crash();
   loop_.clear();
-  waiting_ = {};
-  until_ = {};
   alarm_.reset();
   machine_.protocol.reset();
   wake_timer_.reset();
@@ -121,8 +131,9 @@ client::CallId Agent::begin(client::Question request, std::optional<Duration> ti
   return call;
 }
 
-client::CallId Agent::leave(client::CallId granted) {
-  const auto input = calls_.begin_release(granted);
+client::CallId Agent::leave(client::CallId granted, std::optional<Duration> timeout) {
+  auto input = calls_.begin_release(granted);
+  input.within = timeout;
   step(input);
   return input.call;
 }

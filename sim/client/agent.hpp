@@ -55,10 +55,13 @@ class Agent {
                        lock::Consistency consistency = lock::Consistency::linearizable);
   void give_up(client::CallId call);
   // Releases what that call was granted. Requires that it was granted.
-  client::CallId leave(client::CallId granted);
+  client::CallId leave(client::CallId granted, std::optional<Duration> timeout = {});
   // Restarts the protocol with only that server as its endpoint, or with all of them. Requires that the
   // client has no session and no pending request.
   void turn_to(std::optional<Place> server);
+  // Ends the process without closing its session, and continues the program in a new one.
+  void replace_process();
+  lock::Millis session_ttl() const { return session_ttl_; }
   // From the next connection on, presents the access key with this digest; if it is empty, the certificate.
   void show_key(std::string digest) { key_ = std::move(digest); }
   const std::string& account() const { return made_.account; }
@@ -121,6 +124,7 @@ class Agent {
   void expire_holds() { holds_.expire(); }
 
  private:
+  void end_process();
   void start_protocol(std::optional<Place> server);
   std::string newest_key() const;
   std::vector<lock::SessionId> ancestors() const;
@@ -144,6 +148,7 @@ class Agent {
                   [this](Time at) { machine_.schedule(at, EventKind::client_alarm); }};
   Drivers drivers_{*this, machine_, loop_};
   std::uint64_t protocols_started_ = 0;
+  lock::Millis session_ttl_{0};
   std::string key_;  // replaces the certificate
 
   std::optional<Instant> wake_at_;  // as the protocol has requested it

@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -28,6 +29,8 @@ struct ProgramFailure {
   Time at;
   Place client;
 };
+
+class CommandChecks;
 
 // All clients of a run share this.
 struct Surroundings {
@@ -69,8 +72,11 @@ struct Surroundings {
   // The digests of each account's access keys, including revoked ones, oldest first.
   std::map<std::string, std::vector<std::string>> access_keys = {};
   std::map<std::string, lock::Token> last_tokens = {};  // the last that was granted for each name
-  bool has_strays = false;                              // The endpoints may belong to several clusters.
-  check::History transactions = {};                     // on keys, in the order of their calls
+  std::shared_ptr<CommandChecks> commands = {};         // null until a client runs a command
+  // Returns whether the scenario expects leases on this name to be safe. If it is empty, none are.
+  std::function<bool(const std::string&)> has_safe_leases = {};
+  bool has_strays = false;           // The endpoints may belong to several clusters.
+  check::History transactions = {};  // on keys, in the order of their calls
 };
 
 // The machine of one client, and the instance of the client protocol that runs on it.

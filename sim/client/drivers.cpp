@@ -56,7 +56,7 @@ struct Drivers::Attached : DriverState {
                        lock::Consistency consistency) {
     const auto* operation = base::get_if<lock::Operation>(&question);
     const auto* leave = operation ? base::get_if<lock::Leave>(operation) : nullptr;
-    if (leave) return agent.leave(calls.at(leave->acquire));
+    if (leave) return agent.leave(calls.at(leave->acquire), within);
     return agent.begin(std::move(question), within, consistency);
   }
   void give_up(client::CallId call) { agent.give_up(call); }

@@ -133,7 +133,7 @@ void read_expect(const Field& field, Scenario& scenario) {
     scenario.expect_fail =
         f->name("check", {"raft_invariants", "linearizable", "stale_reads", "fence_monotonic_at_store",
                           "each_once", "converge_within", "progress", "availability_min", "store_recovered",
-                          "core_check", "access"});
+                          "commands", "core_check", "access"});
   }
 }
 
@@ -241,7 +241,7 @@ Duration Scenario::longest_lease() const {
   Duration longest{0};
   for (const auto& load : workload) {
     const auto& its = load.tuning;
-    if (its.program == "detached" || its.program == "tenant" || its.detaches_some)
+    if (its.program == "detached" || its.program == "tenant" || its.program == "run" || its.detaches_some)
       longest = std::max(longest, Duration(its.lease_ns.greatest()));
     if (its.lock_delay_ns) longest = std::max(longest, Duration(its.lock_delay_ns->greatest()));
   }

@@ -69,6 +69,7 @@ std::vector<std::string> keys_of(const std::string& program) {
       {"reenter", {"keys", "hold", "lease", "max_hold", "lock_delay"}},
       {"register", {"keys", "reads", "mix"}},
       {"restrict", {}},
+      {"run", {"keys", "hold", "lease", "max_hold", "lock_delay", "mix"}},
       {"scheduled", {"schedule", "clock_error", "hold"}},
       {"status", {"keys", "reads", "mix"}},
       {"tenant", {"keys", "hold", "lease"}},
@@ -145,7 +146,8 @@ void read_session(const Field& field, const Scenario& scenario, Workload& worklo
         "not supported with 'multi' and 'pools': the checker cannot verify nested holds of several names");
   // A client that stops waiting may have re-acquired the hold of a related session without knowing it. The
   // history would then show a grant of its own.
-  if (workload.tuning.program == "locks" || workload.tuning.program == "detached")
+  if (workload.tuning.program == "locks" || workload.tuning.program == "detached" ||
+      workload.tuning.program == "run")
     return under->fail(
         "the program '" + workload.tuning.program +
         "' can stop waiting, so it cannot be nested; expected reenter, modes, once, register or status");

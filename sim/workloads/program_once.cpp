@@ -1,5 +1,6 @@
-// Jobs that one client runs and all others learn the outcome of: they fail, their runners stop midway or come
-// too late, and what is known of them is forgotten after a while, so that they are run anew.
+// Calls `lockctl once`. Jobs fail, their runners are interrupted or lose the lock, and outcomes expire, so
+// that the jobs run again.
+#include "sim/workloads/lockctl_process.hpp"
 #include "sim/workloads/rounds.hpp"
 #include "sim/workloads/uploads.hpp"
 
@@ -14,6 +15,8 @@ class OnceJobs : public Rounds {
   OnceJobs(const ProgramTuning& tuning, std::uint32_t number) : Rounds(tuning), number_(number) {}
 
  private:
+  using Kind = holder::JobResult::Kind;
+
   // What all callers of a name ask for, but those who contradict.
   static lock::Once job(std::uint64_t key) {
     lock::Once once;
@@ -39,31 +42,36 @@ class OnceJobs : public Rounds {
     once.wait = agent.random().chance(850'000);
     std::optional<Duration> within;
     if (agent.random().chance(200'000)) within = Duration(agent.random().between(1'000'000, 3'000'000'000));
-    const auto call = agent.begin(lock::Operation(once), within);
-    co_await agent.answer(call);
-    const auto granted = agent.reply<lock::Granted>(call);
-    if (!granted) co_return co_await look(agent, once.name);
-    // It works on whatever becomes of its lease, as a command on a stopped machine would.
-    const auto work = Duration(tuning().hold_ns.sample(agent.random()));
-    co_await agent.sleep(work);
-    // A session may outlive its client's belief: a run that was merely dropped would stand for ever.
-    if (agent.random().chance(150'000) && agent.holds().contains(granted->token)) {
-      const auto left = agent.leave(call);
-      co_await agent.answer(left);
-      co_return;
+    if (!once.wait) within.reset();
+    LockctlProcess process(agent, once.name);
+    const Duration work(tuning().hold_ns.sample(agent.random()));
+    if (agent.random().chance(150'000))
+      process.interrupt_after(Duration(agent.random().between(0, work.count())));
+    const lock::Operation request = once;
+    co_await process.acquire(request, within);
+    if (!process.is_granted()) {
+      co_await process.close();
+      co_await look(agent, once.name);
+      co_return co_await process.exit();
     }
     lock::FinishOnce finish;
     finish.name = once.name;
-    finish.token = granted->token;
+    finish.token = process.acquired().grant().token;
     finish.code = agent.random().chance(300'000) ? 1 : 0;
-    finish.output = base::Bytes(std::to_string(number_) + "/" + std::to_string(++last_output_));
-    // Once more in a new session, where the old one is over: that it comes too late is for the servers to
-    // say.
-    for (int session = 0; session < 2; ++session) {
-      const auto finished = agent.begin(lock::Operation(finish));
-      co_await agent.answer(finished);
-      if (!agent.reply<lock::SessionExpired>(finished)) co_return;
-    }
+    const auto output = std::to_string(number_) + "/" + std::to_string(++last_output_);
+    finish.output = base::Bytes(output);
+    process.start_command(process.script(work, static_cast<int>(finish.code)));
+    holder::JobResult result{Kind::unknown};
+    co_await process.conclude_job(output, result);
+    co_await process.exit();
+    if (result.kind == Kind::lost || result.kind == Kind::too_late) co_await finish_late(agent, finish);
+  }
+
+  // Other clients than lockctl may send the outcome of a run that they have lost. The servers must refuse it.
+  static Task finish_late(Agent& agent, lock::FinishOnce finish) {
+    const auto call = agent.begin(lock::Operation(finish));
+    co_await agent.answer(call);
+    co_await close(agent);
   }
 
   Task look(Agent& agent, std::string name) {
@@ -88,18 +96,28 @@ class UploadOnce : public Uploads {
     once.attempts = 100;
     once.on_fail = lock::OnFail::next;
     const auto asked_at = agent.world_now();
-    const auto call = agent.begin(lock::Operation(once));
-    co_await agent.answer(call);
-    if (const auto ended = agent.reply<lock::OnceEnded>(call)) done = ended->state == "done";
-    const auto granted = agent.reply<lock::Granted>(call);
-    if (!granted) co_return;
+    LockctlProcess process(agent, name);
+    const lock::Operation request = once;
+    const std::optional<Duration> no_limit;
+    co_await process.acquire(request, no_limit);
+    if (const auto* ended = holder::reply_as<lock::OnceEnded>(process.acquired().outcome))
+      done = ended->state == "done";
+    if (!process.is_granted()) {
+      co_await process.close();
+      co_return co_await process.exit();
+    }
+    // The command reports success only for a stored object. Its transfer continues after it is killed.
+    auto script = process.script(std::nullopt);
+    script.term_code = 1;
+    process.start_command(script);
     bool stored = false;
-    co_await upload(agent, name, granted->token, asked_at, stored);
-    lock::FinishOnce finish{name, granted->token, stored ? 0 : 1, base::Bytes(name), false};
-    const auto finished = agent.begin(lock::Operation(finish));
-    co_await agent.answer(finished);
-    const auto told = agent.reply<lock::OnceFinished>(finished);
-    done = told && told->state == "done";
+    if (script.can_start && !process.command_has_ended())
+      co_await upload(agent, name, process.acquired().grant().token, asked_at, stored);
+    process.finish_command(stored ? 0 : 1);
+    holder::JobResult result{holder::JobResult::Kind::unknown};
+    co_await process.conclude_job(name, result);
+    done = result.kind == holder::JobResult::Kind::stored && process.command_code() == 0;
+    co_await process.exit();
   }
 };
 

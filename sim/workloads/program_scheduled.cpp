@@ -2,7 +2,8 @@
 // machines, and the job must run only once per period.
 #include <algorithm>
 
-#include "core/schedule/schedule.hpp"
+#include "core/holder/periods.hpp"
+#include "sim/workloads/lockctl_process.hpp"
 #include "sim/workloads/programs.hpp"
 
 namespace sim {
@@ -10,6 +11,7 @@ namespace sim {
 namespace {
 
 constexpr client::WallSeconds kNewYear = 1'767'225'600;  // 2026-01-01, when every run begins
+constexpr const char* kScheduledJob = "scheduled/0";
 constexpr client::WallSeconds kDay = 24 * 3600;
 
 // Returns the offset of Central Europe in 2026. Summer time lasts from 29 March to 25 October, 1:00 UTC.
@@ -39,7 +41,7 @@ class Scheduled : public Program {
         co_await agent.sleep(remaining);
       }
       if (agent.winding_down()) break;
-      co_await run_job(agent);
+      co_await run_periods(agent);
     }
   }
 
@@ -50,33 +52,45 @@ class Scheduled : public Program {
     return kNewYear * kSecond + (agent.world_now() + *error_).count();
   }
 
-  Task run_job(Agent& agent) {
+  Task run_periods(Agent& agent) {
+    const bool catch_up = agent.random().chance(50'000);
     const auto now = wall_ns(agent) / kSecond;
-    lock::Once once;
-    once.name = "scheduled/0";
-    once.period = schedule_.period_at(now);
-    once.keep = lock::Millis(2 * (once.period->ends - once.period->begins));
-    once.on_fail = lock::OnFail::next;
-    const auto call = agent.begin(lock::Operation(once));
-    co_await agent.answer(call);
-    const auto granted = agent.reply<lock::Granted>(call);
-    const bool is_current = schedule_.period_at(wall_ns(agent) / kSecond).begins <= once.period->begins;
-    if (granted && is_current) {
-      const auto work = Duration(tuning_.hold_ns.sample(agent.random()));
-      co_await agent.sleep(work);
-      lock::FinishOnce finish{
-          once.name, granted->token, agent.random().chance(50'000) ? 1 : 0,
-          base::Bytes(std::to_string(number_) + "/" + std::to_string(once.period->begins)), false};
-      const auto finished = agent.begin(lock::Operation(finish));
-      co_await agent.answer(finished);
-      const auto reply = agent.reply<lock::OnceFinished>(finished);
-      if (reply && reply->state == "done") agent.note("periods_run");
-    } else if (granted) {
-      const auto left = agent.leave(call);
-      co_await agent.answer(left);
+    const auto read = agent.begin(lock::Query(lock::GetStatus{kScheduledJob}), std::chrono::seconds(10));
+    co_await agent.answer(read);
+    const auto view = agent.reply<lock::NameView>(read);
+    const auto last = view && view->record && view->record->once ? view->record->once->period : std::nullopt;
+    const auto wanted = holder::wanted_periods(schedule_, now, last, catch_up);
+    for (const auto& period : wanted.periods) {
+      co_await run_job(agent, period, catch_up);
+      if (agent.winding_down()) break;
     }
-    const auto close = agent.begin(client::CloseSession{});
-    co_await agent.answer(close);
+  }
+
+  Task run_job(Agent& agent, lock::Period period, bool catch_up) {
+    lock::Once once;
+    once.name = kScheduledJob;
+    once.period = period;
+    once.keep = holder::keep_of(period);
+    once.on_fail = lock::OnFail::next;
+    LockctlProcess process(agent, once.name);
+    const lock::Operation request = once;
+    const std::optional<Duration> no_limit;
+    co_await process.acquire(request, no_limit);
+    if (!process.is_granted()) {
+      co_await process.close();
+    } else if (holder::is_skipped(schedule_, wall_ns(agent) / kSecond, period, catch_up)) {
+      co_await process.decline_job();
+    } else {
+      const Duration work(tuning_.hold_ns.sample(agent.random()));
+      const int code = agent.random().chance(50'000) ? 1 : 0;
+      process.start_command(process.script(work, code));
+      const auto output = std::to_string(number_) + "/" + std::to_string(period.begins);
+      holder::JobResult result{holder::JobResult::Kind::unknown};
+      co_await process.conclude_job(output, result);
+      if (result.kind == holder::JobResult::Kind::stored && process.command_code() == 0)
+        agent.note("periods_run");
+    }
+    co_await process.exit();
   }
 
   ProgramTuning tuning_;

@@ -32,9 +32,9 @@ class Delayed : public Program {
 
 const std::vector<std::string>& program_names() {
   static const std::vector<std::string> names = {
-      "administrator", "detached", "elect",  "idle",         "intruder", "locks",      "meddle",   "modes",
-      "multi",         "once",     "pairs",  "pools",        "reader",   "reenter",    "register", "restrict",
-      "scheduled",     "status",   "tenant", "transactions", "upload",   "upload_once"};
+      "administrator", "detached",  "elect",  "idle",   "intruder",     "locks",   "meddle",     "modes",
+      "multi",         "once",      "pairs",  "pools",  "reader",       "reenter", "register",   "restrict",
+      "run",           "scheduled", "status", "tenant", "transactions", "upload",  "upload_once"};
   return names;
 }
 
@@ -72,6 +72,7 @@ std::unique_ptr<Program> make_by_name(const ProgramTuning& tuning, std::uint32_t
   if (tuning.program == "reader") return make_reader(tuning);
   if (tuning.program == "register") return make_register(tuning, number);
   if (tuning.program == "restrict") return make_restrict(tuning);
+  if (tuning.program == "run") return make_run(tuning);
   if (tuning.program == "scheduled") return make_scheduled(tuning, number);
   if (tuning.program == "status") return make_status(tuning, number);
   if (tuning.program == "transactions") return make_transactions(tuning, number);

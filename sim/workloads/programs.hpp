@@ -62,6 +62,7 @@ std::unique_ptr<Program> make_pools(const ProgramTuning& tuning);
 std::unique_ptr<Program> make_pairs(const ProgramTuning& tuning, std::uint32_t number);
 std::unique_ptr<Program> make_reenter(const ProgramTuning& tuning);
 std::unique_ptr<Program> make_restrict(const ProgramTuning& tuning);
+std::unique_ptr<Program> make_run(const ProgramTuning& tuning);
 std::unique_ptr<Program> make_scheduled(const ProgramTuning& tuning, std::uint32_t number);
 std::unique_ptr<Program> make_tenant(const ProgramTuning& tuning);
 std::unique_ptr<Program> make_transactions(const ProgramTuning& tuning, std::uint32_t number);

@@ -10,6 +10,7 @@
 #include "sim/engine/fault_overlaps.hpp"
 #include "sim/scenario/swarm.hpp"
 #include "sim/world/checks/final_checks.hpp"
+#include "sim/world/checks/history_checks.hpp"
 #include "sim/world/checks/liveness_checks.hpp"
 #include "sim/world/fault_injector.hpp"
 #include "sim/world/faults/step_review.hpp"
@@ -119,6 +120,9 @@ World::World(const Scenario& written, const Scenario& scenario, std::uint64_t se
       liveness_(run_, deployment_, faults_, [this] { end_timeline(); }),
       view_{run_.scenario, run_.queue, deployment_, faults_, states_} {
   run_.subscriber = [this](const Happening& event) { faults_.happened(event); };
+  deployment_.surroundings.has_safe_leases = [this](const std::string& name) {
+    return is_checked(run_.scenario.checks, name);
+  };
   draw_sizes(run_.scenario.workload, run_.streams.stream("sizes"));
   deployment_.clients.build(run_.streams, deployment_.orders, site_);
 }

@@ -1,0 +1,60 @@
+// Checks what `lockctl run`, `once` and `elect` promise about the commands that they run.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "sim/client/agent.hpp"
+#include "sim/workloads/simulated_command.hpp"
+
+namespace sim {
+
+constexpr const char* kCommandsCheck = "commands";
+
+struct GuardedCommand {
+  std::shared_ptr<SimulatedCommand> processes;
+  std::string name;  // of the lock or key
+  lock::Token token;
+  bool is_shared = false;
+  bool is_key = false;
+  Duration ttl{0};
+  Place place = 0;
+  std::string client;
+  Time started_at{0};
+};
+
+// All clients of a run share one instance.
+class CommandChecks {
+ public:
+  static CommandChecks& of(Surroundings& world);
+  explicit CommandChecks(Surroundings& world) : world_(world) {}
+
+  // No conflicting command may be running. The command counts as running until its processes end, even if its
+  // client crashes.
+  void on_start(Agent& agent, const GuardedCommand& command);
+  // lockctl considers the command ended, and is about to release the lock.
+  void on_end(Agent& agent, const GuardedCommand& command);
+  // A client is about to end the hold without waiting for its holder, which may then overlap with the next.
+  void on_forced_end(const std::string& name, lock::Token token) { forced_.emplace(name, token); }
+  // The servers have confirmed a break.
+  void on_broken(lock::Token token) { broken_at_.try_emplace(token, world_.queue.now()); }
+
+  // Returns the commands that are running.
+  const std::vector<GuardedCommand>& running();
+
+ private:
+  bool has_safe_leases(const std::string& name) const {
+    return world_.has_safe_leases && world_.has_safe_leases(name);
+  }
+
+  Surroundings& world_;
+  std::vector<GuardedCommand> commands_;
+  std::set<std::pair<std::string, lock::Token>> forced_;
+  std::map<lock::Token, Time> broken_at_;
+};
+
+}  // namespace sim

@@ -1,0 +1,123 @@
+// One lockctl process on a client's machine. Its methods are the steps of core/holder, in which it replaces
+// the signals and processes of the real program. It checks the result of each step.
+#pragma once
+
+#include <deque>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "core/holder/election.hpp"
+#include "core/holder/key_lock.hpp"
+#include "core/holder/lease_renewer.hpp"
+#include "core/holder/once_run.hpp"
+#include "sim/client/agent.hpp"
+#include "sim/workloads/command_checks.hpp"
+
+namespace sim {
+
+// Passes calls on and keeps them, so that a check can compare a result with what the servers replied.
+class ObservedDriver : public client::Driver {
+ public:
+  struct Call {
+    client::Question request;
+    std::optional<client::Outcome> outcome = {};
+    Instant ended = {};
+  };
+  explicit ObservedDriver(Agent& agent) : loop_(agent.loop()), driver_(agent.drivers().attach()) {}
+
+  void give_up(client::CallId call) override { driver_->give_up(call); }
+  void on_lost(OnLost lost) override { driver_->on_lost(std::move(lost)); }
+  const client::Client& protocol() const override { return driver_->protocol(); }
+
+  // Returns the last call with this operation, or null.
+  template <class Operation>
+  const Call* last() const {
+    for (auto call = calls_.rbegin(); call != calls_.rend(); ++call) {
+      const auto* operation = base::get_if<lock::Operation>(&call->request);
+      if (operation && base::holds_alternative<Operation>(*operation)) return &*call;
+    }
+    return nullptr;
+  }
+
+ private:
+  client::CallId start(client::Question request, std::optional<Duration> within,
+                       lock::Consistency consistency, Handlers handlers) override;
+
+  client::EventLoop& loop_;
+  std::deque<Call> calls_;
+  std::unique_ptr<client::Driver> driver_;
+};
+
+// A program awaits one step at a time, and exit() last.
+class LockctlProcess {
+ public:
+  // `name` is the lock, job or key.
+  LockctlProcess(Agent& agent, std::string name);
+  ~LockctlProcess();
+
+  // The process gets SIGTERM after this time.
+  void interrupt_after(Duration time);
+  // Returns a script for a command that runs for this long, or until finish_command().
+  CommandScript script(std::optional<Duration> runs_for, int code = 0);
+
+  // Sends an Acquire or a Once.
+  Task acquire(lock::Operation request, std::optional<Duration> wait);
+  const holder::Acquired& acquired() const { return acquired_; }
+  bool is_granted() const { return acquired_.verdict == holder::Verdict::granted; }
+  Task close();
+
+  // The following require a grant.
+  void start_command(const CommandScript& script, bool warn_when_lost = false);
+  bool command_has_ended() const { return end_.has_value(); }
+  void finish_command(int code) { command_.processes->exit(code); }
+  int command_code() const { return command_.processes->code(); }
+  // Returns whether the command was started and was not signaled in order to protect the lock.
+  bool command_ran_to_its_end() const;
+  // These wait for the command first.
+  Task release(holder::RunEnd& end);
+  Task conclude_job(std::string output, holder::JobResult& result);
+  Task decline_job();
+  // Keeps a detached grant while a process lives for this long.
+  Task renew_for(Duration lifetime);
+
+  // Acquires the name as a key, runs the command and releases the key.
+  Task run_with_key(CommandScript script, bool no_wait, std::optional<Duration> wait);
+
+  // Drops the session and the pending requests. The client's next request comes from a new process.
+  Task exit();
+
+ private:
+  void supervise(const CommandScript& script, holder::Lease lease, const holder::Supervisor::Config& config);
+  Task await_command();
+  holder::OnceRun::Config once_config() const;
+  void check_job(const std::string& output, const holder::JobResult& result) const;
+  void check_renewer_works(Instant undisturbed_since, lock::Millis ttl) const;
+  void fail(const char* promise, const std::string& what) const;
+  holder::Done next_step();
+  // Returns a callback that stores the step's result.
+  template <class Result>
+  auto next_step(Result& result) {
+    return [&result, done = next_step()](const Result& its) {
+      result = its;
+      done();
+    };
+  }
+
+  Agent& agent_;
+  ObservedDriver driver_;
+  Duration timeout_;  // as --timeout sets it
+  std::unique_ptr<client::Timer> signal_timer_;
+  std::function<void()> on_signal_;
+  bool is_interrupted_ = false;
+  bool step_is_done_ = false;
+  lock::Operation request_;
+  holder::Acquired acquired_;
+  std::unique_ptr<client::Timer> report_timer_;
+  GuardedCommand command_;
+  bool is_guarded_ = true;  // false with --on-lost warn
+  std::optional<holder::Supervisor> supervisor_;
+  std::optional<holder::CommandEnd> end_;
+};
+
+}  // namespace sim

@@ -1,0 +1,99 @@
+// Each round is one call of `lockctl run`, `run --redis-key` or `acquire --while-pid`, or breaks a hold.
+#include "sim/workloads/lockctl_process.hpp"
+#include "sim/workloads/rounds.hpp"
+
+namespace sim {
+
+namespace {
+
+class RunCommands : public Rounds {
+ public:
+  using Rounds::Rounds;
+
+ private:
+  Task round(Agent& agent) override {
+    auto& random = agent.random();
+    const std::string what = pick(tuning().mix, random);
+    const auto number = random.below(tuning().keys);
+    const auto name = (what == "key" ? "run/key/" : "run/") + std::to_string(number);
+    LockctlProcess process(agent, name);
+    const bool no_wait = random.chance(150'000);
+    std::optional<Duration> wait;
+    if (!no_wait && random.chance(300'000)) wait = Duration(random.between(1'000'000, 3'000'000'000));
+    if (random.chance(100'000)) process.interrupt_after(Duration(random.between(0, 1'000'000'000)));
+    const Duration work(tuning().hold_ns.sample(random));
+    if (what == "break") {
+      co_await break_a_hold(agent, name);
+    } else if (what == "key") {
+      const auto script = process.script(work);
+      co_await process.run_with_key(script, no_wait, wait);
+    } else {
+      const lock::Operation request = request_of(random, name, number, no_wait, what == "while_pid");
+      co_await process.acquire(request, wait);
+      co_await use(agent, process, work, what == "while_pid");
+    }
+    co_await process.exit();
+  }
+
+  // Every second name is sometimes shared.
+  lock::Acquire request_of(RandomStream& random, const std::string& name, std::uint64_t number, bool no_wait,
+                           bool is_detached) const {
+    const auto draw = [&](const Distribution& ns) {
+      return std::chrono::duration_cast<lock::Millis>(Duration(ns.sample(random)));
+    };
+    lock::Acquire request;
+    request.locks = {{name}};
+    if (number % 2 == 1 && random.chance(500'000)) request.locks.front().mode = lock::Shared{};
+    request.wait = !no_wait;
+    if (is_detached) request.detached = draw(tuning().lease_ns);
+    if (tuning().max_hold_ns && random.chance(300'000)) request.max_hold = draw(*tuning().max_hold_ns);
+    if (tuning().lock_delay_ns && random.chance(300'000)) request.lock_delay = draw(*tuning().lock_delay_ns);
+    return request;
+  }
+
+  static Task use(Agent& agent, LockctlProcess& process, Duration work, bool is_detached) {
+    if (!process.is_granted()) co_return co_await process.close();
+    if (is_detached) co_return co_await process.renew_for(work);
+    const bool warn_when_lost = agent.random().chance(50'000);
+    process.start_command(process.script(work), warn_when_lost);
+    auto end = holder::RunEnd::over;
+    co_await process.release(end);
+  }
+
+  // It usually takes the lock or key of a running command, which may belong to another program.
+  static Task break_a_hold(Agent& agent, std::string name) {
+    auto& checks = CommandChecks::of(agent.world());
+    const auto& running = checks.running();
+    if (!running.empty() && agent.random().chance(700'000)) {
+      const auto victim = running[agent.random().below(running.size())];
+      if (victim.is_key) co_return co_await erase_key(agent, victim.name, victim.token);
+      name = victim.name;
+    }
+    const auto look = agent.begin(lock::Query(lock::GetStatus{name}), holder::kCleanupTimeout);
+    co_await agent.answer(look);
+    const auto view = agent.reply<lock::NameView>(look);
+    if (!view || view->holders.empty()) co_return;
+    const lock::Break broken{name, view->holders.front().token, "a test", agent.random().chance(300'000)};
+    if (broken.now) checks.on_forced_end(name, broken.token);
+    const auto call = agent.begin(lock::Operation(broken));
+    co_await agent.answer(call);
+    if (agent.reply<lock::Broken>(call)) checks.on_broken(broken.token);
+    co_await close(agent);
+  }
+
+  static Task erase_key(Agent& agent, std::string key, lock::Token token) {
+    CommandChecks::of(agent.world()).on_forced_end(key, token);
+    lock::Transaction erase{{{key, lock::Revision(token.value)}}, {}, {lock::EraseKey{key}}};
+    const auto call = agent.begin(lock::Operation(erase));
+    co_await agent.answer(call);
+    co_await close(agent);
+  }
+};
+
+}  // namespace
+
+std::unique_ptr<Program> make_run(const ProgramTuning& tuning) {
+  return std::make_unique<RunCommands>(tuning);
+}
+
+}  // namespace sim

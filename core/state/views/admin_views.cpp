@@ -9,9 +9,11 @@ namespace {
 std::vector<std::uint64_t> audit_numbers(const State& state, const GetAudit& query) {
   const std::size_t max = state.head.limits.listed + 1;
   const std::uint64_t end = query.before == 0 ? state.head.last.audit + 1 : query.before;
-  std::uint64_t begin = query.after ? *query.after + 1 : 0;
+  auto after = query.after;
   if (const auto at = query.positions.find(state.shards.group()); at != query.positions.end())
-    begin = at->second + 1;
+    after = at->second;
+  if (after >= state.head.last.audit) return {};
+  const std::uint64_t begin = after ? *after + 1 : 0;
   std::vector<std::uint64_t> numbers;
   if (query.name.empty()) {
     const auto& entries = state.audit.entries();

@@ -72,6 +72,11 @@ TEST_F(AuditOf, IsReadOnPageByPage) {
   EXPECT_THAT(numbers, ElementsAre(6, 5, 4, 3, 2, 1));
 }
 
+TEST_F(AuditOf, HasNothingAfterTheGreatestNumber) {
+  world.take(a, "x");
+  EXPECT_THAT(world.machine.audit({"x", 0, ~std::uint64_t{0}}, world.now).entries, IsEmpty());
+}
+
 TEST_F(AuditOf, ForgetsTheOldestBeyondItsBound) {
   Limits limits;
   limits.audit_entries = 3;

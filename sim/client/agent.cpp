@@ -9,7 +9,7 @@ namespace sim {
 Agent::Agent(Made made, Surroundings& world, Clock clock, std::unique_ptr<Program> program)
     : made_(std::move(made)),
       machine_{world, made_.place, std::move(clock), made_.draws},
-      calls_(machine_, holds_, made_.name, made_.under.has_value()),
+      calls_(machine_, holds_, made_.name),
       links_(machine_, machine_.protocol, [this](const client::Input& input) { step(input); }),
       program_(std::move(program)) {}
 
@@ -17,14 +17,14 @@ void Agent::start() {
   CHECK(!is_up());
   ++machine_.epoch;
   calls_.renumber();
-  start_protocol(std::nullopt);
+  start_protocol(std::nullopt, {ancestors()});
   task_ = program_->run(*this);
   waiting_ = task_.handle();
   begun_ = false;
   resume();
 }
 
-void Agent::start_protocol(std::optional<Place> server) {
+void Agent::start_protocol(std::optional<Place> server, client::Ancestry ancestry) {
   client::Config config;
   for (Place place = 0; place < world().servers; ++place) {
     if (!server || *server == place) config.endpoints.push_back(address_of(place));
@@ -36,7 +36,7 @@ void Agent::start_protocol(std::optional<Place> server) {
   config.session_ttl = session_ttl_ = std::chrono::duration_cast<lock::Millis>(ttl);
   config.who = made_.name;
   config.tuning = world().client_tuning;
-  config.under[base::ClusterId()].sessions = ancestors();
+  config.under[base::ClusterId()] = std::move(ancestry);
   config.seed = made_.seed + ++protocols_started_;
   if (made_.shows_key) key_ = newest_key();
   machine_.protocol.emplace(std::move(config));
@@ -44,7 +44,12 @@ void Agent::start_protocol(std::optional<Place> server) {
 
 void Agent::turn_to(std::optional<Place> server) {
   CHECK(calls_.empty() && !session());
-  start_protocol(server);
+  start_protocol(server, {ancestors()});
+}
+
+void Agent::run_under(client::Ancestry ancestry) {
+  CHECK(calls_.empty() && !session());
+  start_protocol(std::nullopt, std::move(ancestry));
 }
 
 void Agent::crash() {
@@ -58,7 +63,7 @@ void Agent::crash() {
 void Agent::replace_process() {
   end_process();
   calls_.renumber();
-  start_protocol(std::nullopt);
+  start_protocol(std::nullopt, {ancestors()});
 }
 
 void Agent::end_process() {
@@ -124,7 +129,7 @@ client::CallId Agent::begin(client::Question request, std::optional<Duration> ti
                             lock::Consistency consistency) {
   // An open connection keeps its access key, so an idle client restarts when its account has a new one.
   if (made_.shows_key && key_ != newest_key() && calls_.empty() && holds_.empty() && !session())
-    start_protocol(std::nullopt);
+    start_protocol(std::nullopt, machine_.protocol->runs_under());
   auto input = calls_.begin(std::move(request), timeout, consistency);
   const auto call = input.call;
   step(std::move(input));
@@ -132,10 +137,7 @@ client::CallId Agent::begin(client::Question request, std::optional<Duration> ti
 }
 
 client::CallId Agent::leave(client::CallId granted, std::optional<Duration> timeout) {
-  auto input = calls_.begin_release(granted);
-  input.within = timeout;
-  step(input);
-  return input.call;
+  return begin(lock::Operation(lock::Leave{finished(granted)->sequence}), timeout);
 }
 
 void Agent::give_up(client::CallId call) {

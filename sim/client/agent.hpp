@@ -59,6 +59,8 @@ class Agent {
   // Restarts the protocol with only that server as its endpoint, or with all of them. Requires that the
   // client has no session and no pending request.
   void turn_to(std::optional<Place> server);
+  // Like turn_to() with all servers, but the next sessions run under these sessions and detached holds.
+  void run_under(client::Ancestry ancestry);
   // Ends the process without closing its session, and continues the program in a new one.
   void replace_process();
   lock::Millis session_ttl() const { return session_ttl_; }
@@ -125,7 +127,7 @@ class Agent {
 
  private:
   void end_process();
-  void start_protocol(std::optional<Place> server);
+  void start_protocol(std::optional<Place> server, client::Ancestry ancestry);
   std::string newest_key() const;
   std::vector<lock::SessionId> ancestors() const;
   void step(const client::Input& input);

@@ -35,40 +35,27 @@ bool depends_only_on_servers(const PendingCall& call) {
 client::Begin CallTracker::begin(client::Question request, std::optional<Duration> timeout,
                                  lock::Consistency consistency) {
   auto& world = machine_.world;
-  if (base::holds_alternative<client::CloseSession>(request)) holds_.on_close_session();
-  if (const auto* operation = base::get_if<lock::Operation>(&request)) {
-    CHECK(!base::holds_alternative<lock::Leave>(*operation));
-    if (const auto* release = base::get_if<lock::Release>(operation)) world.given_back.insert(release->token);
-    if (const auto* broken = base::get_if<lock::Break>(operation)) world.given_back.insert(broken->token);
-    if (const auto* once = base::get_if<lock::FinishOnce>(operation)) world.given_back.insert(once->token);
-  }
+  const auto* leave = base::get_if<lock::Leave>(base::get_if<lock::Operation>(&request));
+  const auto left = leave ? holds_.granted_call(leave->acquire) : std::nullopt;
+  const auto grant = left ? std::optional(holds_.grant_of(*left)) : std::nullopt;
   last_call_ = last_call_.next();
   const auto now = machine_.now();
   auto& call = pending_[last_call_];
-  call = {request, number_, world.history.begin(number_, request, now, consistency), now};
+  call = {request, number_, world.history.begin(number_, request, now, consistency, grant), now, left};
+  holds_.on_request(call);
   const auto* query = base::get_if<lock::Query>(&request);
   if (const auto* watch = query ? base::get_if<lock::Watch>(query) : nullptr)
-    call.watch = world.watchers.begin(watch->name, watch->since);
+    call.watch = world.watchers.begin(*watch);
   return {last_call_, std::move(request), timeout, consistency};
-}
-
-client::Begin CallTracker::begin_release(client::CallId granted) {
-  auto& world = machine_.world;
-  const auto& grant = holds_.grant_of(granted);
-  const auto& acquire = finished_.at(granted);
-  world.given_back.insert(grant.token);
-  const client::Question request = lock::Operation(lock::Leave{acquire.sequence});
-  const auto now = machine_.now();
-  const auto operation = world.history.begin(number_, request, now, lock::Consistency::linearizable, grant);
-  last_call_ = last_call_.next();
-  pending_[last_call_] = {request, number_, operation, now, grant, acquire.holds_until.has_value()};
-  return {last_call_, request, std::nullopt};
 }
 
 void CallTracker::on_session(lock::SessionId session) {
   auto& world = machine_.world;
   for (auto& [id, call] : pending_) {
-    if (std::exchange(call.has_session, true)) continue;
+    // The operations that follow a close open the next session.
+    if (base::holds_alternative<client::CloseSession>(call.request)) return;
+    if (call.session) continue;
+    call.session = session;
     const bool raised = world.raised && call.begun >= *world.raised;
     world.history.asked_by(call.operation, {session, machine_.protocol->runs_under(),
                                             raised ? std::optional(base::Level(2)) : std::nullopt});
@@ -90,6 +77,13 @@ void CallTracker::on_effects(const client::Effects& effects) {
     const auto* changes = base::get_if<lock::Changes>(&notice.reply);
     if (changes != nullptr && !changes->positions.empty()) machine_.count("changes_of_several_groups");
     watched_through_ = changes ? changes->through : base::get<lock::Reset>(notice.reply).through;
+    auto& watch = base::get<lock::Watch>(base::get<lock::Query>(call->second.request));
+    watch.since = watched_through_;
+    if (!changes) watch.positions = base::get<lock::Reset>(notice.reply).positions;
+    if (changes) {
+      for (const auto& [group, position] : changes->positions) watch.positions[group] = position;
+    }
+    resumed_watches_[watch.name] = watch;
   }
   for (const auto& finished : effects.finished) finish(finished);
 }
@@ -97,18 +91,23 @@ void CallTracker::on_effects(const client::Effects& effects) {
 void CallTracker::finish(const client::Finished& finished) {
   auto& world = machine_.world;
   const auto now = machine_.now();
-  const auto node = pending_.extract(finished.call);
+  auto node = pending_.extract(finished.call);
   CHECK(node);
-  const auto& call = node.mapped();
+  auto& call = node.mapped();
   History::Unwanted unwanted;
   auto recorded = finished;
   if (const auto& undone = finished.undone) {
     const auto granted_at = std::max(machine_.clock.when(undone->granted), call.begun);
     unwanted = {std::min(granted_at, now), world.given_back.contains(undone->token)};
-    // If an unwanted grant re-acquired a hold, the client never learned how many entries that hold had.
-    if (holds_.was_granted(undone->token))
-      recorded = {finished.call, client::Unknown{}, {}, {}, finished.sequence};
   }
+  const auto* answer = base::get_if<lock::Reply>(&finished.outcome);
+  const auto* granted = base::get_if<lock::Granted>(answer);
+  // The history ends a client's part of a hold at once, so each entry needs a client number of its own.
+  if (granted ? granted->entries > 1 : finished.undone && finished.undone->entries > 1)
+    call.client = world.history.renumber(call.operation);
+  // The history does not say which entry a Leave means, so it cannot express that this one was gone already.
+  if (call.left && base::get_if<lock::NotHeld>(answer) && holds_.is_released_twice(*call.left))
+    recorded.outcome = client::Unknown{};
   const bool known = world.history.finish(call.operation, recorded, now, unwanted);
   machine_.count(known ? "ops_done" : "ops_unknown");
   if (const auto* reply = base::get_if<lock::Reply>(&finished.outcome)) {
@@ -144,7 +143,8 @@ void CallTracker::count_reply(const lock::Operation& operation, const lock::Repl
     count_if(granted->entries > 1, "reentries");
     count_if(granted->attempt > 0, "once_runs");
     count_if(granted->attempt > 1, "once_runs_again");
-    count_if(granted->entries > 1 && is_nested_, "nested_reentries");
+    count_if(granted->entries > 1 && machine_.protocol->runs_under() != client::Ancestry{},
+             "nested_reentries");
     count_if(granted->ends_by.has_value(), "max_holds");
     if (const auto* acquire = base::get_if<lock::Acquire>(&operation)) {
       count_if(acquire->detached.has_value(), "detached_grants");

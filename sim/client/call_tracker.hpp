@@ -14,18 +14,16 @@ namespace sim {
 
 class CallTracker {
  public:
-  // `is_nested` means that the client's sessions run under those of another client.
-  CallTracker(ClientMachine& machine, HoldTracker& holds, std::string name, bool is_nested)
-      : machine_(machine), holds_(holds), name_(std::move(name)), is_nested_(is_nested) {}
+  CallTracker(ClientMachine& machine, HoldTracker& holds, std::string name)
+      : machine_(machine), holds_(holds), name_(std::move(name)) {}
 
   // Gives the client a new number in the history.
   void renumber() { number_ = machine_.world.history.new_client(name_); }
   std::uint64_t history_number() const { return number_; }
 
-  // These record a request, and return the input that starts it in the client protocol.
+  // Records a request, and returns the input that starts it in the client protocol.
   client::Begin begin(client::Question request, std::optional<Duration> timeout,
                       lock::Consistency consistency);
-  client::Begin begin_release(client::CallId granted);
   // Records the session of the requests that were begun without one.
   void on_session(lock::SessionId session);
   // Records the queueing, the watch events and the outcomes of one step.
@@ -35,10 +33,13 @@ class CallTracker {
 
   bool empty() const { return pending_.empty(); }
   bool is_pending(client::CallId call) const { return pending_.contains(call); }
+  bool is_queued(client::CallId call) const { return is_pending(call) && pending_.at(call).queued; }
   // Returns null while the request is pending.
   const client::Finished* finished(client::CallId call) const;
   // Returns the position up to which the last watch received events.
   std::optional<std::uint64_t> watched_through() const { return watched_through_; }
+  // Returns, for each name that was watched, the request that continues after the last event.
+  const std::map<std::string, lock::Watch>& resumed_watches() const { return resumed_watches_; }
   // Returns whether a request other than a blocking query is pending.
   bool expects_reply() const;
   // Returns the pending WaitStatus queries, each with its start.
@@ -60,13 +61,13 @@ class CallTracker {
   ClientMachine& machine_;
   HoldTracker& holds_;
   std::string name_;
-  bool is_nested_;
   std::uint64_t number_ = 0;
   client::CallId last_call_;
   std::map<client::CallId, PendingCall> pending_;
   std::map<client::CallId, client::Finished> finished_;
   Duration timed_out_{0};  // spent on requests that timed out since the last reply
   std::optional<std::uint64_t> watched_through_;
+  std::map<std::string, lock::Watch> resumed_watches_;
 };
 
 }  // namespace sim

@@ -12,6 +12,21 @@ namespace sim {
 
 using base::Overload;
 
+namespace {
+
+bool is_modeled(const std::string& name) {
+  return !name.ends_with(History::kUnmodeledSuffix) && lock::check_name(name).ok();
+}
+
+bool is_modeled(const client::Recorded& recorded) {
+  if (recorded.left) return is_modeled(recorded.left->names.front());
+  if (const auto* query = base::get_if<lock::Query>(&recorded.question)) return is_modeled(lock::name_in(*query));
+  const auto* operation = base::get_if<lock::Operation>(&recorded.question);
+  return operation && is_modeled(lock::name_in(*operation));
+}
+
+}  // namespace
+
 std::uint64_t History::new_client(const std::string& name) {
   names_.push_back(name);
   return names_.size();
@@ -23,6 +38,11 @@ OperationNumber History::begin(std::uint64_t client, client::Question question, 
                                           std::nullopt, std::move(left)});
   if (consistency == lock::Consistency::stale) stale_.insert(last_);
   return last_;
+}
+
+std::uint64_t History::renumber(OperationNumber operation) {
+  auto& client = open_.at(operation).client;
+  return client = new_client(std::string(name_of(client)));
 }
 
 void History::asked_by(OperationNumber operation, const client::Asker& asker) {
@@ -53,10 +73,13 @@ bool History::finish(OperationNumber number, const client::Finished& finished, T
                         [&](const lock::Reply& reply) {
                           recorded.end_ns = now.count();
                           recorded.reply = reply;
+                          // A waiter's status read may show another name of its request.
+                          if (const auto* view = base::get_if<lock::NameView>(&reply))
+                            recorded.question = lock::Query(lock::GetStatus{view->name});
                           if (!stale) {
                             if (stood && stood.mapped()) recorded.queued_ns = stood.mapped()->count();
                             add(recorded);
-                          } else if (const auto line = client::history_line(recorded)) {
+                          } else if (const auto line = client::history_line(recorded); line && is_modeled(recorded)) {
                             stale_lines_ += *line + "\n";
                             tell(*line, " (stale)");
                           }
@@ -82,6 +105,7 @@ void History::finish_undone(client::Recorded recorded, const client::Finished& f
     recorded.end_ns = unwanted.granted.count();
     lock::Granted granted{undone.token, {}, true};
     granted.names = undone.names;
+    granted.entries = undone.entries;
     recorded.reply = std::move(granted);
   }
   add(recorded);
@@ -93,12 +117,13 @@ void History::finish_undone(client::Recorded recorded, const client::Finished& f
   const bool ends_alone = acquire && (acquire->max_hold || acquire->detached);
   const bool known_to_stand = timed_out && !ends_alone && !unwanted.may_be_over;
   for (const auto& name : client::names_granted(operation, undone.names))
-    expire(recorded.client, name, undone.token, known_to_stand ? unwanted.granted : Time(recorded.start_ns));
+    expire(recorded.client, name, undone.token, known_to_stand ? unwanted.granted : Time(recorded.start_ns),
+           !timed_out);
 }
 
 void History::expire(std::uint64_t client, const std::string& name, lock::Token token, Time from,
                      bool closed) {
-  add(client::expiry_line(client, name, token, from.count(), closed));
+  if (is_modeled(name)) add(client::expiry_line(client, name, token, from.count(), closed));
 }
 
 void History::expire_at(std::uint64_t client, const std::string& name, lock::Token token, Time deadline) {
@@ -110,7 +135,7 @@ std::string History::text() const {
   std::string text = lines_;
   auto count = line_count_;
   for (const auto& [number, recorded] : open_) {
-    if (stale_.contains(number)) continue;
+    if (stale_.contains(number) || !is_modeled(recorded)) continue;
     for (const auto& line : client::history_lines(recorded, count + 1)) {
       text += line + "\n";
       ++count;
@@ -124,6 +149,7 @@ std::string History::text() const {
 }
 
 void History::add(const client::Recorded& recorded) {
+  if (!is_modeled(recorded)) return;
   for (const auto& line : client::history_lines(recorded, line_count_ + 1)) add(line);
 }
 

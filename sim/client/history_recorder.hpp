@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <tuple>
 #include <vector>
 
@@ -20,6 +21,9 @@ using OperationNumber = std::uint64_t;
 
 class History {
  public:
+  // The history omits invalid names and those that end like this, which malformed requests use.
+  static constexpr std::string_view kUnmodeledSuffix = "/unmodeled";
+
   // Whatever clients learn is told in `trace`, too.
   History(const Queue& queue, Trace& trace) : queue_(queue), trace_(trace) {}
 
@@ -29,6 +33,8 @@ class History {
   OperationNumber begin(std::uint64_t client, client::Question question, Time now,
                         lock::Consistency consistency = lock::Consistency::linearizable,
                         std::optional<client::Grant> left = {});
+  // Gives one open operation a new number of its client, and returns that.
+  std::uint64_t renumber(OperationNumber operation);
   void asked_by(OperationNumber operation, const client::Asker& asker);
   // It stands in a queue.
   void queued(OperationNumber operation, Time now);

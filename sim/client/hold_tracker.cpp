@@ -2,226 +2,237 @@
 
 #include <algorithm>
 
-#include "core/base/check.hpp"
 #include "core/client/fit.hpp"
 
 namespace sim {
 
-std::optional<Instant> HoldTracker::attached_deadline(const Hold& hold) const {
-  if (hold.attached == 0) return std::nullopt;
-  const auto& protocol = machine_.protocol;
-  return hold.ends_by && protocol ? protocol->hold_deadline(hold.token, hold.ends_by) : session_deadline_;
-}
-
-std::optional<Instant> HoldTracker::deadline_of(const Hold& hold) const {
-  return std::max(attached_deadline(hold), hold.detached_until);
+std::optional<Instant> HoldTracker::deadline_of(const Entry& entry) const {
+  if (entry.detached_until) return entry.detached_until;
+  const auto& protocol = *machine_.protocol;
+  if (protocol.session() != entry.session) return std::nullopt;
+  return protocol.hold_deadline(entry.token, entry.ends_by);
 }
 
 std::vector<std::string> HoldTracker::names() const {
-  std::vector<std::string> names;
-  for (const auto& [token, hold] : holds_) names.insert(names.end(), hold.names.begin(), hold.names.end());
-  return names;
+  std::set<std::string> names;
+  for (const auto call : held_) names.insert(entries_.at(call).names.begin(), entries_.at(call).names.end());
+  return {names.begin(), names.end()};
 }
 
 std::string HoldTracker::describe() const {
-  std::string text;
-  for (const auto& [token, hold] : holds_) {
-    for (const auto& name : hold.names)
-      text += (text.empty() ? "" : ", ") + name + " (" + std::to_string(token.value) + ")";
+  std::set<std::pair<lock::Token, std::string>> holds;
+  for (const auto call : held_) {
+    for (const auto& name : entries_.at(call).names) holds.emplace(entries_.at(call).token, name);
   }
+  std::string text;
+  for (const auto& [token, name] : holds)
+    text += (text.empty() ? "" : ", ") + name + " (" + std::to_string(token.value) + ")";
   return text;
 }
 
 std::uint64_t HoldTracker::entries_of(lock::Token token) const {
-  const auto hold = holds_.find(token);
-  return hold == holds_.end() ? 0 : hold->second.attached + hold->second.detached;
+  return static_cast<std::uint64_t>(
+      std::ranges::count_if(held_, [&](client::CallId call) { return entries_.at(call).token == token; }));
 }
 
 std::vector<std::pair<std::string, lock::Token>> HoldTracker::relied_on() const {
   std::vector<std::pair<std::string, lock::Token>> all;
-  for (const auto& [token, hold] : holds_) {
-    const auto deadline = deadline_of(hold);
-    if (!deadline || *deadline <= machine_.clock.now() || machine_.world.given_back.contains(token)) continue;
-    for (const auto& name : hold.names) all.emplace_back(name, token);
+  for (const auto call : held_) {
+    const auto& entry = entries_.at(call);
+    if (deadline_of(entry) <= machine_.clock.now() || machine_.world.given_back.contains(entry.token))
+      continue;
+    for (const auto& name : entry.names) all.emplace_back(name, entry.token);
   }
   return all;
 }
 
 std::optional<Time> HoldTracker::next_expiry() const {
   std::optional<Time> next;
-  for (const auto& [token, hold] : holds_) {
-    if (const auto deadline = deadline_of(hold)) next = std::min(next.value_or(Time::max()), when(*deadline));
+  for (const auto call : held_) {
+    if (const auto deadline = deadline_of(entries_.at(call)))
+      next = std::min(next.value_or(Time::max()), when(*deadline));
   }
   return next;
 }
 
-bool HoldTracker::was_granted(lock::Token token) const {
-  return std::ranges::any_of(grants_, [&](const auto& grant) { return grant.second.token == token; });
+client::Grant HoldTracker::grant_of(client::CallId call) const {
+  return {entries_.at(call).names, entries_.at(call).token};
+}
+
+std::optional<client::CallId> HoldTracker::granted_call(lock::Sequence sequence) const {
+  const auto session = machine_.protocol->session();
+  for (auto at = entries_.rbegin(); at != entries_.rend() && at->second.session == session; ++at) {
+    if (at->second.sequence == sequence) return at->first;
+  }
+  return std::nullopt;
+}
+
+bool HoldTracker::is_released_twice(client::CallId call) const {
+  const auto& entry = entries_.at(call);
+  return entry.leaves > 1 || released_.contains(entry.token);
+}
+
+std::vector<client::CallId> HoldTracker::held_as(const std::string& name, lock::Token token) const {
+  std::vector<client::CallId> calls;
+  bool has_name = false;
+  for (const auto call : held_) {
+    const auto& entry = entries_.at(call);
+    if (entry.token != token) continue;
+    calls.push_back(call);
+    has_name |= std::ranges::count(entry.names, name) > 0;
+  }
+  if (!has_name) calls.clear();
+  return calls;
 }
 
 void HoldTracker::expire() {
-  const auto local_now = machine_.clock.now();
-  if (session_deadline_ && *session_deadline_ <= local_now)
-    lose_all_attached(std::min(when(*session_deadline_), machine_.now()));
-  std::vector<std::pair<lock::Token, Time>> expired;
-  for (const auto& [token, hold] : holds_) {
-    const auto deadline = deadline_of(hold);
-    if (deadline && *deadline <= local_now)
-      expired.emplace_back(token, std::min(when(*deadline), machine_.now()));
+  for (auto at = held_.begin(); at != held_.end();) {
+    const auto call = *at++;
+    const auto deadline = deadline_of(entries_.at(call));
+    if (deadline && *deadline <= machine_.clock.now()) lose(call, std::min(when(*deadline), machine_.now()));
   }
-  for (const auto& [token, from] : expired) lose(token, from);
 }
 
 client::Effects HoldTracker::step(const client::Input& input) {
   expire();
   // A step that loses the session also forgets these deadlines.
-  std::map<lock::Token, Instant> deadlines, attached;
-  for (const auto& [token, hold] : holds_) {
-    if (const auto deadline = deadline_of(hold)) deadlines[token] = *deadline;
-    if (const auto deadline = attached_deadline(hold)) attached[token] = *deadline;
-  }
+  std::vector<std::pair<client::CallId, Instant>> deadlines;
+  deadlines.reserve(held_.size());
+  for (const auto call : held_) deadlines.emplace_back(call, *deadline_of(entries_.at(call)));
   auto effects = machine_.protocol->step(machine_.clock.now(), input);
-  session_deadline_ = machine_.protocol->session_deadline();
-  if (!session_deadline_) {
-    for (const auto& [token, deadline] : attached)
-      lose_attached(token, std::min(machine_.now(), when(deadline)));
-    lose_all_attached(machine_.now());
-    unreleased_.clear();
-  }
-  // The names of a broken hold are not granted again before it would have expired.
   for (const auto& lost : effects.lost) {
-    if (!deadlines.contains(lost.token)) {
-      lost_before_grant_.insert(lost.token);
-      continue;
-    }
-    if (attached.contains(lost.token)) lose_attached(lost.token, when(attached.at(lost.token)));
-    lose(lost.token, when(deadlines.at(lost.token)));
+    if (!contains(lost.token)) lost_before_grant_.insert(lost.token);
   }
+  for (const auto& [call, deadline] : deadlines) {
+    const auto& entry = entries_.at(call);
+    if (!deadline_of(entry)) {
+      lose(call, std::min(machine_.now(), when(deadline)));
+    } else if (std::ranges::count(effects.lost, entry.token, &client::Lost::token) > 0) {
+      // The names of a broken hold are not granted again before it would have expired.
+      lose(call, when(deadline));
+    }
+  }
+  if (!machine_.protocol->session()) unreleased_.clear();
   return effects;
+}
+
+void HoldTracker::on_request(const PendingCall& call) {
+  if (base::holds_alternative<client::CloseSession>(call.request)) on_close_session();
+  const auto* operation = base::get_if<lock::Operation>(&call.request);
+  auto& given_back = machine_.world.given_back;
+  if (const auto* release = base::get_if<lock::Release>(operation)) {
+    given_back.insert(release->token);
+    released_.insert(release->token);
+  }
+  if (const auto* broken = base::get_if<lock::Break>(operation)) given_back.insert(broken->token);
+  if (const auto* finish = base::get_if<lock::FinishOnce>(operation)) given_back.insert(finish->token);
+  if (!call.left) return;
+  auto& entry = entries_.at(*call.left);
+  given_back.insert(entry.token);
+  ++entry.leaves;
 }
 
 void HoldTracker::on_reply(const PendingCall& call, const client::Finished& finished, bool closing) {
   const auto* operation = base::get_if<lock::Operation>(&call.request);
   if (!operation) return;
   const auto& reply = base::get<lock::Reply>(finished.outcome);
-  const bool not_held = base::holds_alternative<lock::NotHeld>(reply);
-  const bool ended = not_held || base::holds_alternative<lock::Released>(reply) ||
-                     base::holds_alternative<lock::OnceFinished>(reply) ||
-                     base::holds_alternative<lock::StaleToken>(reply);
   if (const auto* granted = base::get_if<lock::Granted>(&reply))
-    on_granted(call, finished, *granted, closing);
-  const auto* renew = base::get_if<lock::Renew>(operation);
-  if (renew && !ended) on_renewed(renew->token, finished);
-  if (!ended) return;
-  const auto* release = base::get_if<lock::Release>(operation);
-  const auto token = release         ? release->token
-                     : renew         ? renew->token
-                     : call.released ? call.released->token
-                                     : lock::Token();
-  const auto hold = holds_.find(token);
-  if (not_held && hold != holds_.end()) {
-    // If the hold has both kinds of entries, those of the other kind may remain.
-    if (call.released && hold->second.attached > 0 && hold->second.detached > 0)
-      return release_entry(token, call.releases_detached);
-    // Unless its holder confirmed the break, a broken hold blocked its names until its lease ended.
-    const auto deadline = deadline_of(hold->second);
-    return lose(token, deadline ? when(*deadline) : machine_.now());
+    return on_granted(call, finished, *granted, closing);
+  const bool is_released = base::holds_alternative<lock::Released>(reply);
+  const bool is_over =
+      base::holds_alternative<lock::NotHeld>(reply) || base::holds_alternative<lock::StaleToken>(reply);
+  std::vector<client::CallId> named;
+  if (call.left && held_.contains(*call.left)) named = {*call.left};
+  if (const auto* release = base::get_if<lock::Release>(operation)) {
+    if (is_released) return on_released(call, *release, finished.sequence);
+    // A hold may exist without the one entry that a request names.
+    if (!release->entry) named = held_as(release->name, release->token);
+  } else if (const auto* renew = base::get_if<lock::Renew>(operation)) {
+    if (!is_over) return on_renewed(call, *renew, finished.holds_until);
+    named = held_as(renew->name, renew->token);
+  } else if (const auto* finish = base::get_if<lock::FinishOnce>(operation)) {
+    named = held_as(finish->name, finish->token);
   }
-  if (release) holds_.erase(token);
-  if (const auto* finish = base::get_if<lock::FinishOnce>(operation)) holds_.erase(finish->token);
-  if (base::holds_alternative<lock::Leave>(*operation)) release_entry(token, call.releases_detached);
+  for (const auto one : named) {
+    if (is_over) lose_at_deadline(one);
+    if (is_released || base::holds_alternative<lock::OnceFinished>(reply)) held_.erase(one);
+  }
 }
 
 void HoldTracker::on_granted(const PendingCall& call, const client::Finished& finished,
                              const lock::Granted& granted, bool closing) {
-  const auto names = client::names_granted(base::get<lock::Operation>(call.request), granted.names);
-  grants_[finished.call] = {names, granted.token};
-  for (const auto& name : names) machine_.world.last_tokens[name] = granted.token;
-  const bool is_detached = finished.holds_until.has_value();
-  const Hold entry{names,           {call.client},        is_detached ? 0u : 1u, is_detached ? 1u : 0u,
-                   granted.ends_by, finished.holds_until, granted.token};
-  const auto deadline = deadline_of(entry);
-  const bool is_alive = is_detached || (session_deadline_ && !closing);
+  const auto& operation = base::get<lock::Operation>(call.request);
+  const auto* acquire = base::get_if<lock::Acquire>(&operation);
+  const auto& entry = entries_[finished.call] = {client::names_granted(operation, granted.names),
+                                                 granted.token,
+                                                 call.client,
+                                                 call.session,
+                                                 finished.sequence,
+                                                 machine_.now(),
+                                                 granted.ends_by,
+                                                 finished.holds_until,
+                                                 acquire && acquire->max_hold && granted.entries > 1};
+  for (const auto& name : entry.names) machine_.world.last_tokens[name] = granted.token;
+  held_.insert(finished.call);
+  const bool is_closed = closing && !entry.detached_until;
   // A hold that is over before the client learns of it has ended at some time since its request.
-  if (!is_alive || !deadline || *deadline <= machine_.clock.now() ||
-      lost_before_grant_.contains(granted.token))
-    return record_end(granted.token, entry, call.begun);
-  const auto [found, is_new] = holds_.try_emplace(granted.token, entry);
-  if (is_new) return;
-  auto& hold = found->second;
-  hold.attached += entry.attached;
-  hold.detached += entry.detached;
-  hold.clients.insert(call.client);
-  hold.detached_until = std::max(hold.detached_until, entry.detached_until);
+  if (is_closed || deadline_of(entry) <= machine_.clock.now() || lost_before_grant_.contains(granted.token))
+    lose(finished.call, call.begun, is_closed);
 }
 
 // A late reply to a renewal may carry an earlier deadline than the reply to the next one did.
-void HoldTracker::on_renewed(lock::Token token, const client::Finished& finished) {
-  const auto hold = holds_.find(token);
-  if (hold == holds_.end() || !hold->second.detached_until) return;
-  hold->second.detached_until = std::max(hold->second.detached_until, finished.holds_until);
+void HoldTracker::on_renewed(const PendingCall& call, const lock::Renew& renew,
+                             std::optional<Instant> until) {
+  for (const auto one : held_as(renew.name, renew.token)) {
+    auto& entry = entries_.at(one);
+    if (entry.detached_until && !entry.has_own_maximum && entry.granted <= call.begun)
+      entry.detached_until = std::max(entry.detached_until, until);
+  }
 }
 
-void HoldTracker::release_entry(lock::Token token, bool detached) {
-  const auto found = holds_.find(token);
-  if (found == holds_.end()) return;
-  auto& hold = found->second;
-  auto& entries = detached ? hold.detached : hold.attached;
-  if (entries > 0) --entries;
-  if (hold.detached == 0) hold.detached_until.reset();
-  if (hold.attached + hold.detached == 0) holds_.erase(found);
+// A Release ends the entry that it names, or else all entries of its session. If there are none, the reply
+// does not say which entry it has ended.
+void HoldTracker::on_released(const PendingCall& call, const lock::Release& release,
+                              lock::Sequence sequence) {
+  for (const auto one : held_as(release.name, release.token)) {
+    const auto& entry = entries_.at(one);
+    if (release.entry) {
+      if (*release.entry == lock::DetachedEntry{entry.session, entry.sequence}) held_.erase(one);
+    } else if (entry.session == call.session && entry.granted <= call.begun) {
+      held_.erase(one);
+    } else if (entry.session != call.session || entry.sequence < sequence) {
+      lose_at_deadline(one);
+    }
+  }
 }
 
 void HoldTracker::on_close_session() {
-  for (const auto& [token, holds] : std::exchange(unreleased_, {})) {
-    for (const auto& hold : holds) record_end(token, hold, machine_.now(), true);
+  expire();
+  auto ending = std::exchange(unreleased_, {});
+  for (const auto call : held_) {
+    if (!entries_.at(call).detached_until) ending.insert(call);
   }
-  lose_all_attached(machine_.now(), true);
+  for (const auto call : ending) lose(call, machine_.now(), true);
 }
 
+// No process renews the holds any more.
 void HoldTracker::on_crash() {
-  if (session_deadline_) lose_all_attached(when(*session_deadline_));
-  // The remaining holds are detached, and no process renews them any more.
-  for (const auto& [token, hold] : std::exchange(holds_, {})) {
-    CHECK(hold.detached_until);
-    record_end(token, hold, when(*hold.detached_until));
-  }
-  grants_.clear();
+  while (!held_.empty()) lose_at_deadline(*held_.begin());
+  entries_.clear();
   unreleased_.clear();
-  session_deadline_.reset();
+  released_.clear();
 }
 
-void HoldTracker::lose(lock::Token token, Time from, bool closed) {
-  if (const auto node = holds_.extract(token)) record_end(token, node.mapped(), from, closed);
+void HoldTracker::lose(client::CallId call, Time from, bool closed) {
+  held_.erase(call);
+  const auto& entry = entries_.at(call);
+  if (!closed && !entry.detached_until) unreleased_.insert(call);
+  for (const auto& name : entry.names)
+    machine_.world.history.expire(entry.client, name, entry.token, from, closed);
 }
 
-// Detached entries remain until their own lease ends.
-void HoldTracker::lose_attached(lock::Token token, Time from, bool closed) {
-  const auto found = holds_.find(token);
-  if (found == holds_.end() || found->second.attached == 0) return;
-  if (found->second.detached == 0) return lose(token, from, closed);
-  auto lost = found->second;
-  lost.detached = found->second.attached = 0;
-  lost.detached_until.reset();
-  record_end(token, lost, from, closed);
-}
-
-// A hold whose own deadline is before `from` ends at that deadline.
-void HoldTracker::lose_all_attached(Time from, bool closed) {
-  std::vector<std::pair<lock::Token, Time>> lost;
-  for (const auto& [token, hold] : holds_) {
-    if (hold.attached == 0) continue;
-    const auto deadline = attached_deadline(hold);
-    lost.emplace_back(token, deadline ? std::min(from, when(*deadline)) : from);
-  }
-  for (const auto& [token, end] : lost) lose_attached(token, end, closed);
-}
-
-void HoldTracker::record_end(lock::Token token, const Hold& hold, Time from, bool closed) {
-  if (!closed && hold.attached > 0) unreleased_[token].push_back(hold);
-  for (const auto client : hold.clients) {
-    for (const auto& name : hold.names) machine_.world.history.expire(client, name, token, from, closed);
-  }
+void HoldTracker::lose_at_deadline(client::CallId call) {
+  lose(call, when(*deadline_of(entries_.at(call))));
 }
 
 }  // namespace sim

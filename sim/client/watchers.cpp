@@ -11,12 +11,17 @@ std::string describe(const lock::Change& change) {
   return text + (change.detail.empty() ? "" : " (" + change.detail + ")");
 }
 
+bool is_watched(const std::string& watched, const std::string& name) {
+  return watched.empty() || watched.ends_with('/') ? name.starts_with(watched) : name == watched;
+}
+
 }  // namespace
 
-Watchers::Number Watchers::begin(const std::string& name, std::optional<std::uint64_t> since) {
+Watchers::Number Watchers::begin(const lock::Watch& request) {
   const Number watch = watched_.size();
-  watched_.push_back(name);
-  if (since) open(watch, *since);
+  watched_.push_back(request.name);
+  if (request.since) open(watch, *request.since);
+  for (const auto& [group, position] : request.positions) open(watch, position);
   return watch;
 }
 
@@ -45,6 +50,8 @@ void Watchers::received(Number watch, const lock::Reply& reply) {
   range.through = through;
   for (const auto& change : changes->changes) {
     const auto text = describe(change);
+    if (!error_ && !is_watched(watched_[watch], change.name))
+      error_ = "a watch of '" + watched_[watch] + "' received a change of another name: " + text;
     all_[change.index].emplace(text, change.name);
     range.received.insert(std::to_string(change.index) + " " + text);
   }
@@ -56,7 +63,7 @@ std::optional<std::string> Watchers::missed() const {
     const auto& watched = watched_[range.watch];
     for (auto at = all_.upper_bound(range.after); at != all_.end() && at->first <= range.through; ++at) {
       for (const auto& [text, name] : at->second) {
-        if (!watched.empty() && name != watched) continue;
+        if (!is_watched(watched, name)) continue;
         if (range.received.contains(std::to_string(at->first) + " " + text)) continue;
         return "a watch received the events up to index " + std::to_string(range.through) +
                " but missed index " + std::to_string(at->first) + ": " + text + "; another watch received it";

@@ -16,8 +16,7 @@ class Watchers {
  public:
   using Number = std::size_t;
 
-  // An empty name watches all names. `since` is a `through` that the client has received earlier.
-  Number begin(const std::string& name, std::optional<std::uint64_t> since);
+  Number begin(const lock::Watch& request);
   void received(Number watch, const lock::Reply& reply);
   // Describes the first change that a watch missed.
   std::optional<std::string> missed() const;

@@ -10,8 +10,10 @@ struct Counter {
 };
 
 constexpr Counter kCounters[] = {
+    {"audit_pages_read"},
     {"backlogs"},
     {"backups"},
+    {"backups_read"},
     {"batches_split"},
     {"bounds_moved"},
     {"breaks"},
@@ -61,9 +63,11 @@ constexpr Counter kCounters[] = {
     {"lease_ended_while_held"},
     {"lease_reads"},
     {"limit_refusals"},
+    {"list_pages_read"},
     {"listings"},
     {"liveness_not_demanded"},
     {"lock_granted"},
+    {"malformed_refused"},
     {"mark_refused"},
     {"max_holds"},
     {"members_added"},

@@ -241,7 +241,7 @@ Duration Scenario::longest_lease() const {
   Duration longest{0};
   for (const auto& load : workload) {
     const auto& its = load.tuning;
-    if (its.program == "detached" || its.program == "tenant" || its.program == "run" || its.detaches_some)
+    if (its.program == "detached" || its.program == "general" || its.program == "tenant" || its.program == "run" || its.detaches_some)
       longest = std::max(longest, Duration(its.lease_ns.greatest()));
     if (its.lock_delay_ns) longest = std::max(longest, Duration(its.lock_delay_ns->greatest()));
   }
@@ -259,6 +259,7 @@ void draw_sizes(std::vector<Workload>& workload, RandomStream& random) {
   for (auto& load : workload) {
     load.tuning.keys = static_cast<std::uint32_t>(load.keys.sample(random));
     load.tuning.objects = static_cast<std::uint32_t>(load.objects.sample(random));
+    if (load.tuning.program == "general") load.tuning.variant = random.next();
   }
 }
 

@@ -56,6 +56,7 @@ std::vector<std::string> keys_of(const std::string& program) {
       {"administrator", {"keys"}},
       {"detached", {"keys", "of", "hold", "lease", "max_hold", "mix"}},
       {"elect", {"keys", "hold"}},
+      {"general", {"keys", "reads", "hold", "lease", "max_hold", "lock_delay", "mix"}},
       {"idle", {}},
       {"intruder", {"keys"}},
       {"locks", {"keys", "of", "hold", "mix"}},
@@ -172,6 +173,16 @@ void read_account(const Field& field, Workload& workload) {
                "' requires 'account', because its own rules would lock it out otherwise");
 }
 
+// Short times let a short run see many holds end in every way.
+void set_general_defaults(ProgramTuning& tuning) {
+  tuning.reads.reset();
+  tuning.hold_ns = Distribution::uniform(1'000'000, 300'000'000);
+  tuning.lease_ns = Distribution::uniform(100'000'000, 800'000'000);
+  tuning.max_hold_ns = Distribution::uniform(100'000'000, 500'000'000);
+  tuning.lock_delay_ns = Distribution::uniform(1'000'000, 400'000'000);
+  tuning.pace = Pace(Distribution::uniform(1'000'000, 60'000'000));
+}
+
 }  // namespace
 
 void confine_intruders(const Field& workload, Scenario& scenario) {
@@ -202,6 +213,7 @@ Workload read_workload(const Field& field, const Scenario& scenario) {
   if (std::ranges::find(names, tuning.program) != names.end()) refuse_ignored(field, tuning.program);
   // This is long enough that a paused client resumes while its successor is working.
   if (tuning.program == "upload") tuning.hold_ns = Distribution::uniform(500'000'000, 3'000'000'000);
+  if (tuning.program == "general") set_general_defaults(tuning);
   if (const auto f = field.find("objects")) workload.objects = f->integers(1, 10'000);
   if (const auto f = field.find("keys")) workload.keys = f->integers(1, 10'000);
   tuning.of = own_names(tuning.program);
@@ -223,6 +235,7 @@ Workload read_workload(const Field& field, const Scenario& scenario) {
   if (const auto f = field.find("clock_error")) tuning.clock_error_ns = f->durations(true);
   tuning.mix = usual_mix(tuning.program);
   if (const auto f = field.find("mix")) tuning.mix = read_mix(*f, tuning.program);
+  tuning.has_own_mix = field.find("mix").has_value();
   if (const auto f = field.find("begin")) tuning.begin = f->duration();
   read_tempo(field, tuning);
   read_limits(field, tuning);

@@ -32,15 +32,16 @@ class Delayed : public Program {
 
 const std::vector<std::string>& program_names() {
   static const std::vector<std::string> names = {
-      "administrator", "detached",  "elect",  "idle",   "intruder",     "locks",   "meddle",     "modes",
-      "multi",         "once",      "pairs",  "pools",  "reader",       "reenter", "register",   "restrict",
-      "run",           "scheduled", "status", "tenant", "transactions", "upload",  "upload_once"};
+      "administrator", "detached", "elect",   "general",      "idle",     "intruder",
+      "locks",         "meddle",   "modes",   "multi",        "once",     "pairs",
+      "pools",         "reader",   "reenter", "register",     "restrict", "run",
+      "scheduled",     "status",   "tenant",  "transactions", "upload",   "upload_once"};
   return names;
 }
 
 bool works_in_rounds(const std::string& program) {
-  static const std::vector<std::string> others = {"elect",     "idle",   "pairs",      "reader",
-                                                  "scheduled", "upload", "upload_once"};
+  static const std::vector<std::string> others = {"elect",  "general",   "idle",   "pairs",
+                                                  "reader", "scheduled", "upload", "upload_once"};
   return std::find(others.begin(), others.end(), program) == others.end();
 }
 
@@ -57,6 +58,7 @@ std::unique_ptr<Program> make_by_name(const ProgramTuning& tuning, std::uint32_t
   if (tuning.program == "locks") return make_locks(tuning);
   if (tuning.program == "idle") return std::make_unique<Idle>();
   if (tuning.program == "administrator") return make_administrator(tuning);
+  if (tuning.program == "general") return make_general(tuning, number);
   if (tuning.program == "intruder") return make_intruder(tuning);
   if (tuning.program == "tenant") return make_tenant(tuning);
   if (tuning.program == "detached") return make_detached(tuning);

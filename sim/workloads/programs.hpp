@@ -31,6 +31,8 @@ struct ProgramTuning {
   bool session_a_round = false;  // each round, or step of it, is a process of its own
   Pace pace{Distribution::uniform(1'000'000, 200'000'000)};
   Mix mix;  // of those programs that have one
+  bool has_own_mix = false;   // The scenario has set it.
+  std::uint64_t variant = 0;  // general: drawn once per run; selects the features that the run uses
   Time begin{0};  // nothing is asked before
 
   std::string name_of(std::uint64_t key) const { return of + "/" + std::to_string(key); }
@@ -46,6 +48,7 @@ std::unique_ptr<Program> make_program(const ProgramTuning& tuning, std::uint32_t
 lock::Consistency consistency_of(const ProgramTuning& tuning, RandomStream& random);
 
 std::unique_ptr<Program> make_administrator(const ProgramTuning& tuning);
+std::unique_ptr<Program> make_general(const ProgramTuning& tuning, std::uint32_t number);
 std::unique_ptr<Program> make_intruder(const ProgramTuning& tuning);
 std::unique_ptr<Program> make_locks(const ProgramTuning& tuning);
 std::unique_ptr<Program> make_reader(const ProgramTuning& tuning);

@@ -113,6 +113,7 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"sim/machine/", {"core/", "sim/engine/"}},
     {"sim/client/", {"core/", "sim/check/", "sim/engine/", "sim/machine/"}},
     {"sim/workloads/", {"core/", "sim/check/", "sim/engine/", "sim/client/"}},
+    {"sim/workloads/general/", {"core/", "sim/check/", "sim/engine/", "sim/client/", "sim/workloads/"}},
     {"sim/scenario/", kScenario},
     {"sim/world/faults/", kScenario},
     {"sim/world/cluster/", with(kScenario, {"sim/invariants/", "sim/world/faults/"})},

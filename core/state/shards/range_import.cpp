@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/state/locks/grants.hpp"
+#include "core/state/locks/queueing.hpp"
 #include "core/state/sessions/lifecycle.hpp"
 #include "core/state/views/deadlock.hpp"
 
@@ -88,6 +89,8 @@ void receive(Context& ctx, const RangeExported& message) {
   const Arrivals waiters = waiters_by_arrival(from);
   import_waiters(ctx, from, waiters);
   for (const SessionId id : ended) end_session(ctx, id, EndReason::session_expired);
+  // A change of the rules does not reach a waiter that is in transit.
+  if (!waiters.empty() && ctx.head.level >= base::kLevelThird) refuse_forbidden_waiters(ctx);
   grant_freed(ctx);
   break_deadlocks(ctx, waiters);
 }

@@ -43,5 +43,31 @@ TEST(RangeImport, LeavesAStateThatASnapshotRestoresWhenADetachedHoldOvertakesThe
   importer.check();
 }
 
+TEST(RangeImport, RefusesAWaiterThatLostItsPermissionInTransit) {
+  Machine first;
+  Machine second = add_group(first);
+  const Identity root{"root"}, ci{"ci"};
+  const Allow may_lock{"ci", "n", {Right::lock}};
+  reply_to(first, ChangePolicy{{Allow{"root", "*", {Right::administer}}, may_lock}, root});
+  const auto open = [&](const Identity& by) {
+    return base::get<SessionOpened>(reply_to(first, OpenSession{Millis(10'000), "", {}, {}, {}, by})).session;
+  };
+  const SessionId holder = open(root), waiter = open(ci);
+  const Acquire acquire{{{"n", Exclusive{}}}, true, std::nullopt, ""};
+  reply_to(first, Sequenced{holder, Sequence(1), {}, acquire, root});
+  reply_to(first, Sequenced{waiter, Sequence(1), {}, acquire, ci});
+  reply_to(first, MoveNames{only("n"), second.group(), root});
+  deliver_messages(first, second);
+
+  reply_to(second, MoveNames{only("n"), first.group(), root});
+  reply_to(first, ChangePolicy{{Disallow{may_lock.who, may_lock.names, may_lock.rights}}, root});
+  deliver_messages(second, first);
+
+  const auto reply = reply_to(first, Sequenced{waiter, Sequence(1), {}, acquire, ci});
+  ASSERT_TRUE(base::holds_alternative<Refused>(reply)) << name_of(reply);
+  EXPECT_EQ(base::get<Refused>(reply).code, Code::lacks_right);
+  first.check();
+}
+
 }  // namespace
 }  // namespace lock

@@ -60,6 +60,12 @@ TEST(History, WritesARefusedTryAndACancelledWaitAsNotGranted) {
                 refused));
 }
 
+TEST(History, WritesAWaitThatLostItsPermissionAsNotGranted) {
+  const auto refused = refusal(lock::Code::lacks_right, "ci", "lock", "jobs/42");
+  EXPECT_EQ(line(acquire_operation(), refused), line(acquire_operation(), lock::Cancelled{}));
+  EXPECT_EQ(line(acquire_operation(false), refused), "nothing");
+}
+
 TEST(History, WritesAnUnknownOutcomeWithoutAnEnd) {
   EXPECT_EQ(unknown(lock::Operation(lock::Release{"jobs/42", lock::Token(57)})),
             std::string(kStart) + R"("op": "release", "args": {"token": 57}, "start": 1200, "end": null})");

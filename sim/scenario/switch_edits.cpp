@@ -111,7 +111,7 @@ ordered_json& add_action(SwitchedText& text, const char* action, std::int64_t fr
 }
 
 const char* obstacle_to_sqlite(const Scenario& scenario) {
-  if (scenario.store == StoreKind::sqlite) return "the scenario already uses SQLite";
+  if (scenario.store == StoreKind::sqlite) return kScenarioHasIt;
   return scenario.servers > lock::kVotersMax ? kHasTooManyServers : nullptr;
 }
 
@@ -139,7 +139,7 @@ void add_levels(SwitchedText& text) {
 }
 
 const char* obstacle_to_groups(const Scenario& scenario) {
-  if (scenario.checks.names_move) return "the scenario already has groups";
+  if (scenario.checks.names_move) return kScenarioHasIt;
   return stays_at_first_level(scenario) ? kIsAtFirstLevel : obstacle_to_interruption(scenario);
 }
 
@@ -154,7 +154,7 @@ void add_groups(SwitchedText& text) {
 
 const char* obstacle_to_members(const Scenario& scenario) {
   using enum Order::Kind;
-  if (has_order(scenario, {add, remove, replace, shuffle})) return "the scenario already changes its members";
+  if (has_order(scenario, {add, remove, replace, shuffle})) return kScenarioHasIt;
   if (corrupts_disks(scenario)) return "it could remove the last servers whose disks are not corrupt";
   return obstacle_to_maintenance(scenario);
 }
@@ -169,7 +169,7 @@ void add_members(SwitchedText& text) {
 }
 
 const char* obstacle_to_backups(const Scenario& scenario) {
-  if (has_order(scenario, {Order::Kind::backup})) return "the scenario already takes backups";
+  if (has_order(scenario, {Order::Kind::backup})) return kScenarioHasIt;
   return stays_at_first_level(scenario) ? kIsAtFirstLevel : obstacle_to_operator(scenario);
 }
 
@@ -179,7 +179,7 @@ void add_backups(SwitchedText& text) {
 }
 
 const char* obstacle_to_restores(const Scenario& scenario) {
-  if (replaces_cluster(scenario)) return "the scenario already recovers or restores";
+  if (replaces_cluster(scenario)) return kScenarioHasIt;
   return stays_at_first_level(scenario) ? kIsAtFirstLevel : obstacle_to_maintenance(scenario);
 }
 
@@ -191,7 +191,7 @@ void add_restores(SwitchedText& text) {
 }
 
 const char* obstacle_to_accounts(const Scenario& scenario) {
-  if (scenario.has_accounts()) return "the scenario already has accounts";
+  if (scenario.has_accounts()) return kScenarioHasIt;
   if (scenario.has_strays()) return kHasStrays;
   if (stays_at_first_level(scenario) && !has_upgrade(scenario)) return kIsAtFirstLevel;
   return scenario.clients == kClientsMax ? "it needs one more client than a scenario can have" : nullptr;

@@ -19,6 +19,9 @@ struct SwitchedText {
   std::int64_t second_level_from = 0;
 };
 
+// The obstacle of a switch whose feature is part of the scenario itself.
+inline constexpr const char kScenarioHasIt[] = "the scenario already has it";
+
 struct Switch {
   const char* name;
   std::uint32_t ppm;  // the probability that a swarm draws it

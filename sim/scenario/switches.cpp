@@ -82,7 +82,8 @@ void read_switches(const Field& field, Scenario& scenario) {
   for (const auto& element : field.is_array() ? field.elements() : std::vector{field}) {
     const auto name = element.name("switch", accepted_switch_names());
     for (const auto& one : all_switches()) {
-      if (const char* why = name == one.name ? one.obstacle(scenario) : nullptr)
+      const char* why = name == one.name ? one.obstacle(scenario) : nullptr;
+      if (why != nullptr && why != std::data(kScenarioHasIt))
         element.fail("the switch '" + name + "' cannot apply: " + why);
     }
     scenario.with.push_back(name);

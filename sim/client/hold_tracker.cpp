@@ -190,15 +190,22 @@ void HoldTracker::on_renewed(const PendingCall& call, const lock::Renew& renew,
   }
 }
 
-// A Release ends the entry that it names, or else all entries of its session. If there are none, the reply
-// does not say which entry it has ended.
+// A Release ends the entry that it names, or else all entries of its session if one of them has the name.
+// Otherwise the reply does not say which entry has ended.
 void HoldTracker::on_released(const PendingCall& call, const lock::Release& release,
                               lock::Sequence sequence) {
-  for (const auto one : held_as(release.name, release.token)) {
+  const auto held = held_as(release.name, release.token);
+  const auto is_own = [&](const Entry& entry) {
+    return entry.session == call.session && entry.granted <= call.begun;
+  };
+  const bool ends_own = std::ranges::any_of(held, [&](client::CallId one) {
+    return is_own(entries_.at(one)) && std::ranges::count(entries_.at(one).names, release.name) > 0;
+  });
+  for (const auto one : held) {
     const auto& entry = entries_.at(one);
     if (release.entry) {
       if (*release.entry == lock::DetachedEntry{entry.session, entry.sequence}) held_.erase(one);
-    } else if (entry.session == call.session && entry.granted <= call.begun) {
+    } else if (ends_own && is_own(entry)) {
       held_.erase(one);
     } else if (entry.session != call.session || entry.sequence < sequence) {
       lose_at_deadline(one);

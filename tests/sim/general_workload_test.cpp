@@ -189,7 +189,7 @@ TEST(ReplyChecks, RequireThatAnAuditTrailIsOrderedAndWithinItsRange) {
   EXPECT_FALSE(accepts(lock::Query(lock::GetAudit{}), trail_of({4, 8})));
 }
 
-TEST(ReplyChecks, RequireTheLeaseThatWasRequested) {
+TEST(ReplyChecks, RejectALongerLeaseThanWasRequested) {
   lock::Acquire acquire;
   acquire.locks = {{"a"}};
   acquire.detached = lock::Millis(500);

@@ -46,7 +46,9 @@ Defect check_audit(const lock::GetAudit& request, const lock::AuditTrail& trail)
   if (trail.more && trail.entries.empty()) return "announces more entries but has none to continue after";
   for (std::size_t i = 0; i < trail.entries.size(); ++i) {
     const auto& entry = trail.entries[i];
-    if (!request.name.empty() && entry.name != request.name) return "has an entry of another name";
+    // A server of level 1 omits the name.
+    if (!request.name.empty() && !entry.name.empty() && entry.name != request.name)
+      return "has an entry of another name";
     if (request.before != 0 && entry.number >= request.before) return "has an entry at or above `before`";
     if (request.after && request.positions.empty() && entry.number <= *request.after)
       return "has an entry at or below `after`";
@@ -77,12 +79,13 @@ Defect check_grant(const lock::Acquire& request, const lock::Granted& granted) {
     return "has a lease beyond the maximum hold time";
   // A re-acquisition shares the lease and the maximum hold time of the existing hold.
   if (granted.entries > 1) return nullptr;
+  if (granted.ends_by.has_value() != request.max_hold.has_value()) return "adds or omits a maximum hold time";
+  // A reply from another group than the session's has the time that remains, which may be less.
   const auto start = granted.lease.stamp;
-  if (granted.ends_by != (request.max_hold ? std::optional(start + *request.max_hold) : std::nullopt))
-    return "has another maximum hold time than requested";
-  if (request.detached &&
-      granted.lease.end != start + std::min(*request.detached, request.max_hold.value_or(*request.detached)))
-    return "has another lease than requested";
+  if (request.max_hold && *granted.ends_by > start + *request.max_hold)
+    return "has a longer maximum hold time than requested";
+  if (request.detached && granted.lease.end > start + *request.detached)
+    return "has a longer lease than requested";
   return nullptr;
 }
 

@@ -60,7 +60,7 @@ class Pairing {
              ", which has a pending operation; expected its outcome first";
     }
     const auto value = [&](std::size_t i) { return i < event.values.size() ? event.values[i] : Value(); };
-    const auto text = [&] { return value(0).value_or(""); };
+    const auto text = [&] { return std::string(value(0).value_or("")); };
     Operation operation{event.process, event.key, Read{}, now_, std::nullopt, std::nullopt};
     if (event.f == "write") operation.op = Write{value(0)};
     if (event.f == "get") operation.op = Get{};

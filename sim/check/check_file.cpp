@@ -5,7 +5,11 @@
 #include <tuple>
 
 #include "core/base/overload.hpp"
+#include "sim/check/expiry.hpp"
 #include "sim/check/history/read_text.hpp"
+#include "sim/check/lockctl_gaps.hpp"
+#include "sim/check/models/callers.hpp"
+#include "sim/check/util/timestamps.hpp"
 
 namespace check {
 
@@ -13,6 +17,7 @@ namespace {
 
 void add_counter_example(Report& report, const NotLinearizable& found) {
   report.answer = Answer::violation;
+  report.counterexample = found;
   report.lines.push_back(found.why);
   std::istringstream drawing(found.drawing);
   for (std::string line; std::getline(drawing, line);) report.lines.push_back("  " + line);
@@ -42,20 +47,39 @@ struct Occurs {
   bool superseded = false;
   bool pools = false;
   bool slots = false;
+  bool groups = false;
+  bool refusals = false;
+  bool unknown_grants = false;
+  bool expiries = false;        // the history is longer than the lifetime of some record
+  bool several_groups = false;  // a session belongs to another Raft group than the first
+  bool lockctl = false;
 };
 
 Occurs occurring_in(const History& history) {
+  constexpr int kSessionBits = 52;  // The bits above are the session's group.
   Occurs occurs;
+  auto first_expiry = kNever;
+  auto last_start = kEver;
   for (const auto& operation : history) {
     occurs.queues |= operation.queued.has_value();
-    const auto* acquire = get_if<Acquire>(&operation.op);
+    occurs.groups |= operation.group.has_value();
+    occurs.lockctl |= is_from_lockctl(operation);
+    occurs.several_groups |= operation.asker && operation.asker->session >> kSessionBits != 0;
+    last_start = std::max(last_start, operation.start);
+    if (const auto* set = get_if<StatusSet>(&operation.op))
+      first_expiry = std::min(first_expiry, after(operation.start, set->ttl_ms));
+    const auto* acquire = lock_request(operation);
     if (!acquire) continue;
     const auto* granted = outcome<Granted>(operation);
     const auto* refused = outcome<NotGranted>(operation);
+    occurs.expiries |= holds_alternative<Once>(operation.op);
     occurs.superseded |= refused && refused->superseded;
+    occurs.refusals |= refused && (refused->refused ? !refused->superseded : operation.group && !acquire->wait);
+    occurs.unknown_grants |= !operation.ret;
     occurs.pools |= granted && acquire->any > 0;
     occurs.slots |= granted && granted->slot();
   }
+  occurs.expiries |= first_expiry <= last_start;
   return occurs;
 }
 
@@ -71,14 +95,20 @@ struct Flaw {
 };
 
 // What concerns all names of a lock service together.
-std::optional<Flaw> flaw_of_locks(const History& history, TokenOrder order) {
-  const auto occurs = occurring_in(history);
+std::optional<Flaw> flaw_of_locks(const History& history, const Occurs& occurs, TokenOrder order) {
   using Check = std::optional<NotLinearizable> (*)(const History&);
   if (auto found = check_tokens(history, order)) return Flaw{"tokens", *std::move(found)};
-  const std::tuple<bool, const char*, Check> checks[] = {{occurs.queues, "queues", check_queues},
-                                                         {occurs.superseded, "queues", check_superseded},
-                                                         {occurs.pools, "pools", check_pools},
-                                                         {occurs.slots, "pools", check_slots}};
+  const Check check_lifetimes = [](const History& all) { return check_expiry(all, elapsed_by_expiries(all)); };
+  const bool has_one_clock = order == TokenOrder::of_cluster && !occurs.several_groups;
+  const std::tuple<bool, const char*, Check> checks[] = {
+      {occurs.groups, "requests", check_requests},
+      {occurs.unknown_grants, "requests", check_token_names},
+      {occurs.refusals, "requests", check_refusals},
+      {occurs.queues, "queues", check_queues},
+      {occurs.superseded, "queues", check_superseded},
+      {occurs.pools, "pools", check_pools},
+      {occurs.slots, "pools", check_slots},
+      {occurs.expiries && has_one_clock, "expiry", check_lifetimes}};
   for (const auto& [is_due, name, check] : checks) {
     if (auto found = is_due ? check(history) : std::nullopt) return Flaw{name, *std::move(found)};
   }
@@ -111,7 +141,11 @@ base::Result<Report> check_one_model(const History& history, std::optional<Model
   Report report;
   const bool is_of_keys = *model == Model::txn;
   const char* name = is_of_keys ? "serializable" : "linearizable";
-  if (const auto flaw = *model == Model::lock ? flaw_of_locks(history, order) : std::nullopt) {
+  const bool is_of_locks = *model == Model::lock || *model == Model::once;
+  const auto occurs = is_of_locks ? occurring_in(history) : Occurs{};
+  const auto filled = occurs.lockctl ? std::optional(with_lockctl_gaps_filled(history)) : std::nullopt;
+  const History& complete = filled ? *filled : history;
+  if (const auto flaw = is_of_locks ? flaw_of_locks(complete, occurs, order) : std::nullopt) {
     report.check = flaw->check;
     report.fits_groups = report.check == "tokens" && !check_tokens(history, TokenOrder::of_each_name);
     add_counter_example(report, flaw->found);
@@ -132,7 +166,7 @@ base::Result<Report> check_one_model(const History& history, std::optional<Model
                    report.lines.push_back(undecided.why);
                  },
              },
-             check(history, *model, budget));
+             check(complete, *model, budget));
   return report;
 }
 

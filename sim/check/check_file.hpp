@@ -16,10 +16,12 @@ enum class Answer { pass, violation, undecided };
 
 struct Report {
   Answer answer = Answer::pass;
-  std::string check;  // which failed or gave up: "linearizable", "serializable", "tokens", "queues"; or none
+  // which failed or gave up: "linearizable", "serializable", "tokens", "requests", "queues", "pools", "expiry"
+  std::string check;
   std::vector<std::string> lines;  // for people
   // The tokens are out of order only between names, as they may be in a cluster with several groups.
   bool fits_groups = false;
+  std::optional<NotLinearizable> counterexample = {};
 };
 
 // Tokens and queues first where the model has them, then linearizability. Transactions are judged beside what

@@ -37,6 +37,12 @@ std::optional<NotLinearizable> check_tokens(const History& history,
 std::optional<NotLinearizable> check_queues(const History& history);
 // Whoever is told that a newer request has taken his place has met one for the same names.
 std::optional<NotLinearizable> check_superseded(const History& history);
+// All names of one request have the same outcome and token.
+std::optional<NotLinearizable> check_requests(const History& history);
+// A token is in use only on the names that it was granted for.
+std::optional<NotLinearizable> check_token_names(const History& history);
+// A request for several names is denied, and any request is refused as a deadlock, only if its names were in use.
+std::optional<NotLinearizable> check_refusals(const History& history);
 // Of a pool a request gets as many names as it wants, and none while one before it was free all the time.
 std::optional<NotLinearizable> check_pools(const History& history);
 // No two holders of a counted name have one slot.

@@ -1,114 +1,75 @@
 // Checks that span several names or holders: the names granted from a pool, and the slots of a counted name.
 #include <algorithm>
 #include <map>
-#include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 
-#include "sim/check/history/drawing.hpp"
+#include "sim/check/counterexample.hpp"
 #include "sim/check/linearizability.hpp"
 #include "sim/check/models/callers.hpp"
-#include "sim/check/models/overlap_index.hpp"
+#include "sim/check/occupancy.hpp"
+#include "sim/check/util/timestamps.hpp"
 
 namespace check {
 
 namespace {
 
-NotLinearizable violation(History core, std::string why) {
-  auto drawing = draw(core);
-  auto key = core.front().key;
-  return {std::move(key), std::move(why), std::move(core), std::move(drawing)};
-}
+// Lines of one pool request, by name.
+using PoolLines = std::map<std::string, const Operation*>;
 
-OverlapIndex::RequestId request_id_of(const Operation& operation) {
-  return {operation.client, operation.start};
-}
-
-// The time by which each hold has certainly ended.
-class Ends {
- public:
-  explicit Ends(const History& history) {
-    for (const auto& operation : history) {
-      if (const auto* granted = outcome<Granted>(operation))
-        requests_[granted->token].insert(request_id_of(operation));
-    }
-    for (const auto& operation : history) {
-      const auto* stood = outcome<Stood>(operation);
-      const auto token = token_in<Release, Leave>(operation.op);
-      if (!token || !stood || !stood->yes) continue;
-      const auto known = at_.try_emplace(*token, *operation.end).first;
-      known->second = std::min(known->second, *operation.end);
-    }
-  }
-  // One release ends only a part of a hold that was re-acquired.
-  std::int64_t of(Token token) const {
-    const auto known = at_.find(token);
-    const auto requests = requests_.find(token);
-    const bool entered_once = requests != requests_.end() && requests->second.size() == 1;
-    return known == at_.end() || !entered_once ? kNever : known->second;
-  }
-
- private:
-  std::map<Token, std::set<OverlapIndex::RequestId>> requests_;
-  std::map<Token, std::int64_t> at_;
-};
-
-// Determines whether a name was certainly free, that is, not held, awaited or blocked.
-class FreeNames {
- public:
-  explicit FreeNames(const History& history) {
-    const Ends ends(history);
-    for (const auto& operation : history) {
-      const auto* acquire = get_if<Acquire>(&operation.op);
-      if (holds_alternative<Once>(operation.op) || holds_alternative<Break>(operation.op) ||
-          (acquire && acquire->lock_delay_ms > 0))
-        uncertain_.insert(operation.key);
-      if (!acquire) continue;
-      const auto* granted = outcome<Granted>(operation);
-      const auto until = granted ? ends.of(granted->token) : operation.end.value_or(kNever);
-      users_[operation.key].add(operation.start, until, request_id_of(operation));
-    }
-    for (auto& [key, users] : users_) users.finalize();
-  }
-  bool was_free(const std::string& key, const Operation& during) const {
-    if (uncertain_.contains(key)) return false;
-    const auto users = users_.find(key);
-    return users == users_.end() ||
-           !users->second.has_other(during.start, *during.end, request_id_of(during));
-  }
-
- private:
-  std::set<std::string> uncertain_;
-  std::map<std::string, OverlapIndex> users_;
-};
-
-// The operations of one pool request, by granted name.
-using PoolGrant = std::map<std::string, const Operation*>;
-
-std::optional<NotLinearizable> check_grant(const PoolGrant& grant, const FreeNames& names) {
+// `denied` has the lines of the names that the request waited for and did not get.
+std::optional<NotLinearizable> check_grant(const PoolLines& grant, const PoolLines& denied,
+                                           const Occupancy& occupancy) {
   const Operation& first = *grant.begin()->second;
   const auto& acquire = get<Acquire>(first.op);
   History core;
   for (const auto& [key, operation] : grant) core.push_back(*operation);
-  const auto client = "client " + std::to_string(first.client);
+  const auto client = client_of(first);
   if (grant.size() != acquire.any) {
-    return violation(std::move(core), client + " requested any " + std::to_string(acquire.any) +
-                                          " of a pool but was granted " + std::to_string(grant.size()));
+    return counterexample(std::move(core), client + " requested any " + std::to_string(acquire.any) +
+                                               " of a pool but was granted " + std::to_string(grant.size()));
   }
   for (const auto& [key, operation] : grant) {
     if (std::ranges::find(acquire.of, key) == acquire.of.end())
-      return violation(std::move(core), client + " was granted " + key + ", which is not in its pool");
+      return counterexample(std::move(core), client + " was granted " + key + ", which is not in its pool");
   }
-  if (outcome<Granted>(first)->entries() > 1) return std::nullopt;
+  if (is_reentry(first)) return std::nullopt;
+  const auto was_available = [&](const std::string& name) {
+    const auto line = denied.find(name);
+    // Without a line, the mode that was requested for the name is unknown.
+    if (line == denied.end()) return occupancy.was_available(name, {}, first, nullptr);
+    return occupancy.was_available(name, get<Acquire>(line->second->op), first, line->second);
+  };
   const std::string* passed_over = nullptr;
   for (const auto& name : acquire.of) {
     if (passed_over && grant.contains(name)) {
-      return violation(std::move(core), client + " was granted " + name + ", although " + *passed_over +
-                                            " comes earlier in its pool and was free the whole time");
+      return counterexample(std::move(core), client + " was granted " + name + ", although " + *passed_over +
+                                                 " comes earlier in its pool and was free the whole time");
     }
-    if (!passed_over && !grant.contains(name) && names.was_free(name, first)) passed_over = &name;
+    if (!passed_over && !grant.contains(name) && was_available(name)) passed_over = &name;
   }
   return std::nullopt;
+}
+
+// The grants of one hold, and the operations that may end it or one of its entries.
+struct SlotHold {
+  std::vector<const Operation*> grants;
+  std::vector<const Operation*> endings;
+};
+
+// Returns the earliest time at which the entry may end. The leave or lease of another entry does not end it.
+std::int64_t earliest_end_of(const Operation& grant, const SlotHold& hold) {
+  auto end = kNever;
+  for (const auto* ending : hold.endings) {
+    const auto is_its_caller = [&](const Operation* other) { return other->client == ending->client; };
+    const bool is_of_one_entry =
+        token_in<Leave, Expire>(ending->op) && std::ranges::any_of(hold.grants, is_its_caller);
+    const bool may_be_own = is_its_caller(&grant) || !grant.asker ||
+                            (ending->asker && ending->asker->session == grant.asker->session);
+    if (!is_of_one_entry || may_be_own) end = std::min(end, ending->start);
+  }
+  return end;
 }
 
 // The interval in which a client certainly had a slot.
@@ -121,49 +82,60 @@ struct Use {
 }  // namespace
 
 std::optional<NotLinearizable> check_pools(const History& history) {
-  std::map<std::pair<OverlapIndex::RequestId, Token>, PoolGrant> grants;
+  using Request = std::tuple<std::uint64_t, std::int64_t, std::int64_t, std::vector<std::string>>;
+  // A client may send several requests at once. Their tokens or entry counts differ.
+  std::map<std::tuple<Request, Token, std::uint64_t>, PoolLines> grants;
+  std::map<Request, PoolLines> denied;
   for (const auto& operation : history) {
     const auto* acquire = get_if<Acquire>(&operation.op);
+    if (!acquire || acquire->any == 0 || !operation.ret) continue;
+    const Request request(operation.client, operation.start, *operation.end, acquire->of);
     const auto* granted = outcome<Granted>(operation);
-    if (acquire && granted && acquire->any > 0)
-      grants[{request_id_of(operation), granted->token}].emplace(operation.key, &operation);
+    auto& lines = granted ? grants[{request, granted->token, granted->entries()}] : denied[request];
+    lines.emplace(operation.key, &operation);
   }
   if (grants.empty()) return std::nullopt;
-  const FreeNames names(history);
-  for (const auto& [request, grant] : grants) {
-    if (auto found = check_grant(grant, names)) return found;
+  const Occupancy occupancy(history);
+  for (const auto& [id, grant] : grants) {
+    if (auto found = check_grant(grant, denied[std::get<Request>(id)], occupancy)) return found;
   }
   return std::nullopt;
 }
 
 std::optional<NotLinearizable> check_slots(const History& history) {
-  const bool any = std::ranges::any_of(history, [](const Operation& operation) {
-    const auto* granted = outcome<Granted>(operation);
-    return granted && granted->slot();
-  });
-  if (!any) return std::nullopt;
-  std::map<Token, std::int64_t> may_end;
+  std::map<Token, SlotHold> holds;
   for (const auto& operation : history) {
-    // The holder of a broken hold keeps its slot until it learns of the break.
+    const auto* granted = outcome<Granted>(operation);
+    if (granted && granted->slot()) holds[granted->token].grants.push_back(&operation);
+  }
+  for (const auto& operation : history) {
+    // The holder of a broken hold keeps its slot until it learns of the break. Its leave then fails.
     const auto* broken = get_if<Break>(&operation.op);
-    const auto token = token_in<Release, Leave, Break, Expire>(operation.op);
-    if (!token || (broken && !broken->now)) continue;
-    const auto known = may_end.try_emplace(*token, operation.start).first;
-    known->second = std::min(known->second, operation.start);
+    const auto token = token_in<Release, Leave, Break, Expire, OnceFinish>(operation.op);
+    const auto hold = token ? holds.find(*token) : holds.end();
+    if (hold == holds.end() || (broken && !broken->now)) continue;
+    if (!has_failed(operation) || holds_alternative<Leave>(operation.op))
+      hold->second.endings.push_back(&operation);
   }
   std::map<std::pair<std::string, std::uint64_t>, std::vector<Use>> slots;
   for (const auto& operation : history) {
     const auto* granted = outcome<Granted>(operation);
     if (!granted || !granted->slot()) continue;
     if (*granted->slot() >= get<Acquire>(operation.op).limit) {
-      return violation({operation}, "client " + std::to_string(operation.client) + " has slot " +
-                                        std::to_string(*granted->slot()) + " of " + operation.key +
-                                        ", whose limit is " +
-                                        std::to_string(get<Acquire>(operation.op).limit));
+      return counterexample({operation}, "client " + std::to_string(operation.client) + " has slot " +
+                                             std::to_string(*granted->slot()) + " of " + operation.key +
+                                             ", whose limit is " +
+                                             std::to_string(get<Acquire>(operation.op).limit));
     }
-    const auto end = may_end.find(granted->token);
-    const auto until = end == may_end.end() ? kNever : end->second;
-    slots[{operation.key, *granted->slot()}].push_back({*operation.end, until, &operation});
+    const SlotHold& hold = holds.at(granted->token);
+    const Operation& first =
+        **std::ranges::find_if(hold.grants, [&](const Operation* one) { return one->key == operation.key; });
+    if (outcome<Granted>(first)->slot() != granted->slot()) {
+      return counterexample({first, operation}, "the hold with token " + std::to_string(granted->token) +
+                                                    " has two slots of " + operation.key);
+    }
+    slots[{operation.key, *granted->slot()}].push_back(
+        {*operation.end, earliest_end_of(operation, hold), &operation});
   }
   for (auto& [slot, uses] : slots) {
     std::ranges::sort(uses, {}, &Use::from);
@@ -171,10 +143,11 @@ std::optional<NotLinearizable> check_slots(const History& history) {
     for (const auto& use : uses) {
       if (last && last->until > use.from && use.until > use.from &&
           outcome<Granted>(*last->grant)->token != outcome<Granted>(*use.grant)->token) {
-        return violation({*last->grant, *use.grant},
-                         "slot " + std::to_string(slot.second) + " of " + slot.first + " is held by client " +
-                             std::to_string(last->grant->client) + " and by client " +
-                             std::to_string(use.grant->client) + " at the same time");
+        return counterexample({*last->grant, *use.grant},
+                              "slot " + std::to_string(slot.second) + " of " + slot.first +
+                                  " is held by client " + std::to_string(last->grant->client) +
+                                  " and by client " + std::to_string(use.grant->client) +
+                                  " at the same time");
       }
       if (!last || use.until > last->until) last = &use;
     }

@@ -1,60 +1,79 @@
+// Checks that each superseded request has a newer request that replaced it.
 #include <algorithm>
 #include <map>
 #include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
-#include "sim/check/history/drawing.hpp"
+#include "sim/check/counterexample.hpp"
+#include "sim/check/hold_names.hpp"
 #include "sim/check/linearizability.hpp"
+#include "sim/check/models/callers.hpp"
 #include "sim/check/models/overlap_index.hpp"
 
 namespace check {
 
 namespace {
 
-using Names = std::set<std::string>;
-using Request = std::pair<std::uint64_t, std::uint64_t>;  // client and group
+using RequestNames = std::set<std::string>;
+
+// The waiting `newest` requests for one set of names.
+struct Rivals {
+  OverlapIndex known;
+  std::vector<std::int64_t> unknown;  // the starts of those with an unknown outcome
+  std::vector<const Operation*> superseded;
+};
+
+RequestNames names_in_request(const Operation& line, const Groups& groups) {
+  const Acquire& request = *lock_request(line);
+  if (request.any > 0) return {request.of.begin(), request.of.end()};
+  RequestNames names{line.key};
+  if (!line.group) return names;
+  for (const auto* other : groups.at({line.client, *line.group, line.start})) names.insert(other->key);
+  return names;
+}
+
+NotLinearizable unexplained_replacement(const Operation& line, const char* why) {
+  return counterexample({line}, client_of(line) + " on " + line.key + " was superseded, but " + why);
+}
 
 }  // namespace
 
 std::optional<NotLinearizable> check_superseded(const History& history) {
-  const bool any = std::ranges::any_of(history, [](const Operation& operation) {
-    const auto* refused = outcome<NotGranted>(operation);
-    return refused && refused->superseded;
-  });
-  if (!any) return std::nullopt;
-  std::map<Request, Names> several;
-  for (const auto& operation : history) {
-    if (operation.group) several[{operation.client, *operation.group}].insert(operation.key);
-  }
-  const auto names_of = [&](const Operation& operation) {
-    const auto* acquire = get_if<Acquire>(&operation.op);
-    if (acquire && acquire->any > 0) return Names(acquire->of.begin(), acquire->of.end());
-    return operation.group ? several.at({operation.client, *operation.group}) : Names{operation.key};
+  const auto groups = groups_of(history);
+  const auto id_of = [&](const Operation& line) {
+    return OverlapIndex::RequestId(static_cast<std::uint64_t>(&line - history.data()), 0);
   };
-  std::map<Names, OverlapIndex> newest;
-  for (const auto& operation : history) {
-    const auto* acquire = get_if<Acquire>(&operation.op);
-    if (acquire && acquire->queue == "newest")
-      newest[names_of(operation)].add(operation.start, operation.end.value_or(kNever),
-                                      {operation.client, operation.start});
-  }
-  for (auto& [names, index] : newest) index.finalize();
-  for (const auto& rejected : history) {
-    const auto* not_granted = outcome<NotGranted>(rejected);
-    if (!not_granted || !not_granted->superseded) continue;
-    const auto same = newest.find(names_of(rejected));
-    if (same != newest.end() &&
-        same->second.has_other(rejected.start, *rejected.end, {rejected.client, rejected.start}))
+  std::map<RequestNames, Rivals> all;
+  for (const auto& line : history) {
+    const auto* request = lock_request(line);
+    if (!request) continue;
+    const auto* denied = outcome<NotGranted>(line);
+    const bool superseded = denied && denied->superseded;
+    if (request->queue != "newest" || !request->wait) {
+      if (superseded) return unexplained_replacement(line, "it did not wait with `newest`");
       continue;
-    History core{rejected};
-    auto drawing = draw(core);
-    return NotLinearizable{
-        rejected.key,
-        "client " + std::to_string(rejected.client) + " on " + rejected.key +
-            " was superseded, but no newer request with `newest` for the same names overlapped it",
-        std::move(core), std::move(drawing)};
+    }
+    const auto names = names_in_request(line, groups);
+    // One line stands for the request: that of its first name, or any that a pool has granted.
+    const bool is_first = line.key == *names.begin();
+    Rivals& rivals = all[names];
+    if (is_first && !line.ret) rivals.unknown.push_back(line.start);
+    if (is_first && superseded) rivals.superseded.push_back(&line);
+    if (line.ret && (is_first || !denied)) rivals.known.add(line.start, *line.end, id_of(line));
+  }
+  for (auto& [names, rivals] : all) {
+    rivals.known.finalize();
+    std::ranges::sort(rivals.unknown);
+    std::ranges::stable_sort(rivals.superseded, {}, [](const Operation* line) { return *line->end; });
+    // A request with an unknown outcome may take effect at any later time, but it replaces only one waiter.
+    std::size_t used = 0;
+    for (const auto* line : rivals.superseded) {
+      if (rivals.known.has_other(line->start, *line->end, id_of(*line))) continue;
+      if (used == rivals.unknown.size() || rivals.unknown[used++] > *line->end)
+        return unexplained_replacement(*line,
+                                       "no newer request with `newest` for the same names overlapped it");
+    }
   }
   return std::nullopt;
 }

@@ -5,28 +5,17 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/check/history/drawing.hpp"
+#include "sim/check/counterexample.hpp"
 #include "sim/check/linearizability.hpp"
+#include "sim/check/models/callers.hpp"
+#include "sim/check/util/timestamps.hpp"
 
 namespace check {
 
 namespace {
 
-NotLinearizable complaint(const Operation& first, const Operation& second, std::string why) {
-  History core{first, second};
-  auto drawing = draw(core);
-  return {second.key, std::move(why), std::move(core), std::move(drawing)};
-}
-
 std::string who(const Operation& operation) {
   return "client " + std::to_string(operation.client) + " on " + operation.key;
-}
-
-// Of a grant that is no re-entry.
-std::optional<Token> token_of(const Operation& operation) {
-  if (const auto* run = outcome<Run>(operation)) return run->token;
-  const auto* granted = outcome<Granted>(operation);
-  return granted && granted->entries() == 1 ? std::optional(granted->token) : std::nullopt;
 }
 
 // The parts of one request for several names.
@@ -39,14 +28,22 @@ bool keeps_out(const Acquire& a, const Acquire& b) {
   return a.mode == Mode::counted;
 }
 
-// `late` came when `early` stood in the queue already and must let it go first.
-bool stands_behind(const Operation& late, const Operation& early) {
-  const auto& a = get<Acquire>(early.op);
-  const auto& b = get<Acquire>(late.op);
-  if (b.queue == "barge" || b.queue == "newest" || !keeps_out(a, b)) return false;
+// When a granted request joined the queue and when it was granted, each at the earliest.
+struct Progress {
+  std::int64_t joined;
+  std::int64_t granted;
+};
+
+// Returns whether `late` had to let `early` go first.
+bool stands_behind(const Operation& late, const Progress& progress, const Operation& early) {
+  const auto& a = *lock_request(early);
+  const auto& b = *lock_request(late);
+  // A request barges only on arrival. Once it is queued, it keeps its place.
+  if ((b.queue == "barge" && !late.queued) || !keeps_out(a, b)) return false;
   // Of several names one may be free for whoever needs but that.
-  if (a.mode == Mode::counted && b.mode == Mode::counted && early.group) return false;
-  return *early.queued < late.start && b.level <= a.level;
+  if (a.mode == Mode::counted && b.mode == Mode::counted && early.group && a.limit > 1) return false;
+  if (b.level < a.level) return *early.queued < progress.granted;
+  return *early.queued < progress.joined && b.level == a.level;
 }
 
 struct Grant {
@@ -60,27 +57,53 @@ struct Grant {
 LargeArray<Grant> grants_of(const History& history) {
   LargeArray<Grant> grants;
   for (const auto& operation : history) {
-    if (const auto token = token_of(operation))
+    if (const auto token = new_token(operation))
       grants.push_back({*token, operation.start, *operation.end, &operation});
   }
   if (!std::ranges::is_sorted(grants, {}, &Grant::token)) std::ranges::stable_sort(grants, {}, &Grant::token);
   return grants;
 }
 
-std::optional<NotLinearizable> check_order(const std::vector<Grant>& grants) {
-  auto latest = std::numeric_limits<std::int64_t>::min();
+struct Queue {
+  std::vector<Grant> grants;
+  // The intervals, by their starts, in which some `newest` request that was never granted may have waited.
+  std::map<std::int64_t, std::int64_t> replaceable;
+};
+
+void merge_overlapping(std::map<std::int64_t, std::int64_t>& intervals) {
+  for (auto at = intervals.begin(); at != intervals.end(); ++at) {
+    for (auto next = std::next(at); next != intervals.end() && next->first <= at->second;
+         next = intervals.erase(next))
+      at->second = std::max(at->second, next->second);
+  }
+}
+
+// A `newest` request inherits the place of the waiter that it replaces, which may have inherited it in turn.
+std::int64_t earliest_place(const Operation& request, const Queue& queue) {
+  const auto next = queue.replaceable.upper_bound(request.start);
+  if (lock_request(request)->queue != "newest" || next == queue.replaceable.begin()) return request.start;
+  const auto [from, until] = *std::prev(next);
+  return until >= request.start ? from : request.start;
+}
+
+// `ends`: the earliest time at which each hold may have ended or been downgraded.
+std::optional<NotLinearizable> check_order(const Queue& queue, const std::map<Token, std::int64_t>& ends) {
+  const auto& grants = queue.grants;
+  std::vector<Progress> progress;
   for (std::size_t i = 0; i < grants.size(); ++i) {
     const Operation& early = *grants[i].operation;
-    // Most often nobody before him in the order of tokens came after he stood in line.
-    for (std::size_t j = 0; early.queued && latest > *early.queued && j < i; ++j) {
+    for (auto j = i; early.queued && j-- > 0 && progress[j].granted > *early.queued;) {
       const Operation& late = *grants[j].operation;
-      if (grants[j].token == grants[i].token || !stands_behind(late, early)) continue;
-      return complaint(early, late,
-                       "token " + std::to_string(grants[j].token) + " of " + who(late) +
-                           " is lower than token " + std::to_string(grants[i].token) + " of " + who(early) +
-                           ", which was already in the wait queue");
+      if (grants[j].token == grants[i].token || !stands_behind(late, progress[j], early)) continue;
+      return counterexample({early, late}, "token " + std::to_string(grants[j].token) + " of " + who(late) +
+                                               " is lower than token " + std::to_string(grants[i].token) +
+                                               " of " + who(early) + ", which was already in the wait queue");
     }
-    latest = std::max(latest, early.start);
+    auto granted = i == 0 ? early.start : std::max(early.start, progress.back().granted);
+    const auto end = i == 0 ? ends.end() : ends.find(grants[i - 1].token);
+    if (end != ends.end() && lock_request(*grants[i - 1].operation)->mode == Mode::exclusive)
+      granted = std::max(granted, end->second);
+    progress.push_back({earliest_place(early, queue), granted});
   }
   return std::nullopt;
 }
@@ -94,9 +117,9 @@ std::optional<NotLinearizable> check_tokens(const History& history, TokenOrder o
     const Operation& first = *grants[i - 1].operation;
     const Operation& operation = *grants[i].operation;
     if (are_one_request(first, operation)) continue;
-    return complaint(first, operation,
-                     "token " + std::to_string(grants[i].token) + " was granted twice: to " + who(first) +
-                         " and to " + who(operation));
+    return counterexample({first, operation},
+                          "token " + std::to_string(grants[i].token) + " was granted twice: to " + who(first) +
+                              " and to " + who(operation));
   }
   // From the highest token down: none of those above may have returned before this one was asked for.
   std::map<std::string_view, const Grant*> earliest_of;
@@ -106,10 +129,10 @@ std::optional<NotLinearizable> check_tokens(const History& history, TokenOrder o
                                                     : std::string_view(grant->operation->key)];
     if (earliest && earliest->end < grant->start) {
       const Operation& operation = *grant->operation;
-      return complaint(*earliest->operation, operation,
-                       "token " + std::to_string(grant->token) + " of " + who(operation) +
-                           " was requested after token " + std::to_string(earliest->token) + " of " +
-                           who(*earliest->operation) + " had been granted, so it must be higher");
+      return counterexample({*earliest->operation, operation},
+                            "token " + std::to_string(grant->token) + " of " + who(operation) +
+                                " was requested after token " + std::to_string(earliest->token) + " of " +
+                                who(*earliest->operation) + " had been granted, so it must be higher");
     }
     if (!earliest || grant->end < earliest->end) earliest = &*grant;
   }
@@ -120,12 +143,26 @@ std::optional<NotLinearizable> check_queues(const History& history) {
   const bool any =
       std::ranges::any_of(history, [](const Operation& operation) { return operation.queued.has_value(); });
   if (!any) return std::nullopt;
-  std::map<std::string_view, std::vector<Grant>> keys;
-  for (const auto& grant : grants_of(history)) {
-    if (holds_alternative<Acquire>(grant.operation->op)) keys[grant.operation->key].push_back(grant);
+  std::map<std::string_view, Queue> queues;
+  for (const auto& grant : grants_of(history)) queues[grant.operation->key].grants.push_back(grant);
+  std::map<Token, std::int64_t> ends;
+  for (const auto& operation : history) {
+    // An entry of a re-acquired hold may end without a line that says so.
+    const auto token = is_reentry(operation)
+                           ? granted_token(operation)
+                           : token_in<Release, Leave, Downgrade, Break, Expire, OnceFinish>(operation.op);
+    if (token) {
+      auto& end = ends.try_emplace(*token, kNever).first->second;
+      end = std::min(end, operation.start);
+    }
+    const auto* request = lock_request(operation);
+    if (!request || request->queue != "newest" || granted_token(operation)) continue;
+    auto& until = queues[operation.key].replaceable.try_emplace(operation.start, kEver).first->second;
+    until = std::max(until, operation.end.value_or(kNever));
   }
-  for (const auto& [key, grants] : keys) {
-    if (const auto found = check_order(grants)) return found;
+  for (auto& [key, queue] : queues) {
+    merge_overlapping(queue.replaceable);
+    if (auto found = check_order(queue, ends)) return found;
   }
   return std::nullopt;
 }

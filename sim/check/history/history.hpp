@@ -103,6 +103,7 @@ struct Once {
     bool operator==(const Period&) const = default;
   };
   std::optional<Period> period = {};
+  std::uint64_t fresh_ms = 0;  // An outcome counts only if its run began at most so long ago; 0: no limit.
   bool operator==(const Once&) const = default;
 };
 struct OnceFinish {

@@ -25,7 +25,7 @@ constexpr Model kModelsByNumber[] = {Model::lock, Model::once, Model::register_n
 template <class T, class Plain>
 concept Is = std::same_as<std::remove_const_t<T>, Plain>;
 
-enum Part : std::uint8_t { kEnd = 1, kGroup = 2, kQueued = 4, kAsker = 8 };
+enum Part : std::uint8_t { kEnd = 1, kGroup = 2, kQueued = 4, kAsker = 8, kFresh = 16 };
 
 // Writer and Reader share the field lists in walk(). Tokens and revisions are never 0.
 class Writer {
@@ -392,13 +392,16 @@ void write(Writer& out, const Operation& operation, std::int64_t before) {
   out.name(operation.key);
   out.field(std::uint64_t{operation.op.index()});
   visit([&](const auto& op) { out.field(op); }, operation.op);
+  const auto* once = get_if<Once>(&operation.op);
+  const std::uint64_t fresh_ms = once ? once->fresh_ms : 0;
   const auto parts = (operation.end ? kEnd : 0) | (operation.group ? kGroup : 0) |
-                     (operation.queued ? kQueued : 0) | (operation.asker ? kAsker : 0);
+                     (operation.queued ? kQueued : 0) | (operation.asker ? kAsker : 0) | (fresh_ms > 0 ? kFresh : 0);
   out.field(static_cast<std::uint64_t>(parts));
   out.field(static_cast<std::int64_t>(distance(before, operation.start)));
   if (operation.group) out.field(*operation.group);
   if (operation.queued) out.field(distance(operation.start, *operation.queued));
   if (operation.asker) out.field(*operation.asker);
+  if (fresh_ms > 0) out.field(fresh_ms);
   if (!operation.end) return;
   out.field(distance(operation.start, *operation.end));
   out.field(std::uint64_t{operation.ret->index()});
@@ -422,7 +425,7 @@ bool read(Reader& in, Operation& operation, std::int64_t before, CallerCache& ca
   if (holds_alternative<Txn>(operation.op) && !operation.key.empty()) return false;
   std::uint64_t parts = 0;
   in.field(parts);
-  if (parts > (kEnd | kGroup | kQueued | kAsker)) return false;
+  if (parts > (kEnd | kGroup | kQueued | kAsker | kFresh)) return false;
   std::int64_t difference = 0;
   in.field(difference);
   operation.start =
@@ -442,6 +445,11 @@ bool read(Reader& in, Operation& operation, std::int64_t before, CallerCache& ca
     Asker asker;
     in.field(asker);
     operation.asker = callers.add(operation.client, std::move(asker));
+  }
+  if (parts & kFresh) {
+    auto* once = get_if<Once>(&operation.op);
+    if (!once) return false;
+    in.field(once->fresh_ms);
   }
   if (!(parts & kEnd)) return true;
   in.field(distance);

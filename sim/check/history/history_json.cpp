@@ -7,6 +7,7 @@
 #include <rapidjson/writer.h>
 #include <set>
 
+#include "core/base/hex.hpp"
 #include "core/base/overload.hpp"
 #include "core/json/limits.hpp"
 #include "sim/check/history/caller_cache.hpp"
@@ -219,6 +220,7 @@ Op read_once(Members& args) {
   if (args.has("input")) once.input = args.text("input");
   if (args.has("wait")) once.wait = args.boolean("wait");
   if (args.has("period")) once.period = Once::Period{args.integer("period"), args.integer("latest")};
+  once.fresh_ms = args.maybe_number("fresh_ms").value_or(0);
   return once;
 }
 
@@ -436,6 +438,28 @@ void read_line(const Json& json, Operation& operation, CallerCache& callers, std
   line.finish();
 }
 
+// lockctl 0.1.0 and 0.2.0 write the value of a record or a job as it is, even if it is not UTF-8. This returns
+// the line with that value in today's form.
+std::string with_binary_value_as_text(std::string_view line) {
+  rapidjson::Document json;
+  json.Parse(line.data(), line.size());
+  if (json.HasParseError() || !json.IsObject()) return std::string(line);
+  const auto op = json.FindMember("op");
+  const auto is_op = [&](const char* name) { return op != json.MemberEnd() && op->value == name; };
+  if (!is_op("once") && !is_op("once_finish") && !is_op("status_set") && !is_op("status_get"))
+    return std::string(line);
+  for (auto& part : json.GetObject()) {
+    if (!part.value.IsObject() || !part.value.HasMember("value") || !part.value["value"].IsString()) continue;
+    Json& value = part.value["value"];
+    const auto text = '\0' + base::hex_bytes({value.GetString(), value.GetStringLength()});
+    value.SetString(text.data(), static_cast<rapidjson::SizeType>(text.size()), json.GetAllocator());
+  }
+  rapidjson::StringBuffer out;
+  rapidjson::Writer<rapidjson::StringBuffer> writer(out);
+  json.Accept(writer);
+  return {out.GetString(), out.GetSize()};
+}
+
 }  // namespace
 
 base::Result<History> parse_json(std::string_view text, const std::string& file) {
@@ -465,6 +489,10 @@ base::Result<History> parse_json(std::string_view text, const std::string& file)
     pool.Clear();
     copy = line;
     json.ParseInsitu<rapidjson::kParseValidateEncodingFlag>(copy.data());
+    if (json.GetParseError() == rapidjson::kParseErrorStringInvalidEncoding) {
+      copy = with_binary_value_as_text(line);
+      json.ParseInsitu<rapidjson::kParseValidateEncodingFlag>(copy.data());
+    }
     if (json.HasParseError() || !json.IsObject()) {
       return base::Error{where() +
                          "not a JSON object; expected one operation per line, such as {\"client\": …, "

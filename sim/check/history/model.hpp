@@ -4,8 +4,8 @@
 namespace check {
 
 enum class Model {
-  lock,           // a lock with fencing tokens and its status record, or a Once; one object per key
-  once,           // a Once only
+  lock,           // a lock with fencing tokens, its status record and its job; one object per key
+  once,           // the same, used only as a job
   register_nil,   // a register with compare-and-set, initially nil
   register_zero,  // the same, initially "0"
   kv,             // get, put and append on strings, initially ""

@@ -19,6 +19,8 @@ struct Item {
   // client whose last call has no outcome is not heard of again.
   std::int64_t client_since = std::numeric_limits<std::int64_t>::min();
   std::int64_t client_until = std::numeric_limits<std::int64_t>::max();
+  // The operation was sent for another name of a hold whose entries do not all have the same names.
+  bool indirect = false;
 
   bool is_optional() const { return loose || !operation->end; }
   std::int64_t start() const { return loose ? std::numeric_limits<std::int64_t>::min() : operation->start; }

@@ -18,6 +18,7 @@ struct PlainHold {
   std::uint32_t released = NumberTable::none;
   // The first item that may have ended the hold.
   std::uint32_t may_end = NumberTable::none;
+  std::int64_t last_seen = kEver;  // the start of the last request that found it
 };
 
 // Returns whether the hold is exclusive and has no lock delay.
@@ -31,9 +32,11 @@ std::optional<std::vector<PlainHold>> holds_of(std::span<const Item> items) {
   std::vector<PlainHold> holds;
   for (std::uint32_t i = 0; i < items.size(); ++i) {
     const Operation& operation = *items[i].operation;
+    if (items[i].indirect) return std::nullopt;
     const auto* acquire = get_if<Acquire>(&operation.op);
     if (!acquire) continue;
-    if (!is_plain(*acquire)) return std::nullopt;
+    // lockctl records a successful leave even if the hold has reached its maximum before.
+    if (!is_plain(*acquire) || (acquire->max_hold_ms > 0 && is_from_lockctl(operation))) return std::nullopt;
     const auto* granted = outcome<Granted>(operation);
     const auto* refused = outcome<NotGranted>(operation);
     if (granted && granted->entries() > 1) return std::nullopt;
@@ -57,11 +60,18 @@ class LockAccesses {
     accesses_.values = static_cast<std::uint32_t>(2 * holds_.size() + 1);
     accesses_.all.reserve(items_.size());
     accesses_.items.reserve(items_.size());
+    bool has_unknown_grant = false;
     for (std::uint32_t i = 0; i < items_.size(); ++i) {
-      if (!holds_alternative<Acquire>(items_[i].operation->op) && !add(i)) return std::nullopt;
+      const bool acquires = holds_alternative<Acquire>(items_[i].operation->op);
+      if (!acquires && !add(i)) return std::nullopt;
+      has_unknown_grant |= acquires && !items_[i].operation->ret;
     }
     for (std::uint32_t number = 0; number < holds_.size(); ++number) {
       const PlainHold& hold = holds_[number];
+      // A re-acquisition with an unknown outcome may keep the hold beyond its release.
+      if (has_unknown_grant && hold.released != NumberTable::none &&
+          hold.last_seen >= *items_[hold.released].operation->end)
+        return std::nullopt;
       const auto held = 2 * number + 1;
       accesses_.add(items_, hold.granted, What::swap, held - 1, held);
       const auto end = hold.released == NumberTable::none ? hold.may_end : hold.released;
@@ -90,6 +100,7 @@ class LockAccesses {
       accesses_.add(items_, item, What::refuse, 2 * number + 1, 0);
     } else if (!releases) {
       accesses_.add(items_, item, What::read, 2 * number + 1, 0);
+      hold.last_seen = std::max(hold.last_seen, operation.start);
     } else {
       if (hold.released != NumberTable::none) return false;
       hold.released = item;

@@ -12,6 +12,52 @@ inline std::optional<Token> ended_by(const Operation& operation) {
   return token_in<Release, Leave, Downgrade, Break>(operation.op);
 }
 
+// Returns what an Acquire or a Once requests of the lock, or nullptr for other operations. A run of a job is
+// an exclusive hold.
+inline const Acquire* lock_request(const Operation& operation) {
+  const auto* once = get_if<Once>(&operation.op);
+  if (!once) return get_if<Acquire>(&operation.op);
+  static const Acquire kWaiting{true, std::nullopt};
+  static const Acquire kImmediate{false, std::nullopt};
+  return once->wait ? &kWaiting : &kImmediate;
+}
+
+// Returns the token that an Acquire or a Once was granted.
+inline std::optional<Token> granted_token(const Operation& operation) {
+  if (const auto* granted = outcome<Granted>(operation)) return granted->token;
+  const auto* run = outcome<Run>(operation);
+  return run ? std::optional(run->token) : std::nullopt;
+}
+
+inline bool is_reentry(const Operation& operation) {
+  const auto* granted = outcome<Granted>(operation);
+  return granted && granted->entries() > 1;
+}
+
+// Returns the token of the hold that the operation created.
+inline std::optional<Token> new_token(const Operation& operation) {
+  return is_reentry(operation) ? std::nullopt : granted_token(operation);
+}
+
+// Returns whether the reply says that the hold or the entry did not exist.
+inline bool has_failed(const Operation& operation) {
+  const auto* stood = outcome<Stood>(operation);
+  return stood && !stood->yes;
+}
+
+// Returns whether `lockctl --history` wrote the operation. Every release numbers a client with the time of
+// its creation in microseconds, followed by 22 bits of the process id.
+inline bool is_from_lockctl(const Operation& operation) {
+  constexpr std::int64_t kSlackUs = 1'000'000;
+  const auto created_us = static_cast<std::int64_t>(operation.client >> 22);
+  return created_us >= 1'000 && (!operation.end || created_us <= *operation.end / 1'000 + kSlackUs);
+}
+
+// lockctl 0.1.0 records neither sessions nor the requests that it gave up.
+inline bool is_from_first_lockctl(const Operation& operation) {
+  return !operation.asker && is_from_lockctl(operation);
+}
+
 // In a history without sessions each client is one session, and continues under a new client number after a
 // call with an unknown outcome.
 inline bool is_same_session(const Item& a, const Item& b) {
@@ -29,9 +75,12 @@ inline bool is_own_entry(const Item& caller, const Item& granted) {
   return x && y ? x->session == y->session : caller.operation->client == granted.operation->client;
 }
 
+// Returns whether the caller may run under the session of `above`.
 inline bool runs_under(const Item& caller, const Item& above) {
   const auto& x = caller.operation->asker;
   const auto& y = above.operation->asker;
+  if (is_from_first_lockctl(*caller.operation)) return true;
+  if (x && is_from_first_lockctl(*above.operation)) return !x->under.empty();
   return x && y && std::ranges::find(x->under, y->session) != x->under.end();
 }
 

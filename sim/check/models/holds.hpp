@@ -3,7 +3,6 @@
 
 #include <compare>
 #include <cstdint>
-#include <map>
 #include <vector>
 
 #include "sim/check/history/history.hpp"
@@ -45,22 +44,6 @@ struct Hold {
   auto operator<=>(const Hold&) const = default;
 };
 using Holds = std::vector<Hold>;  // by token
-
-// Gives equal holds one number, from 0 for none on.
-class HoldTable {
- public:
-  HoldTable() { number({}); }
-  std::uint64_t number(const Holds& holds) {
-    const auto [at, fresh] = numbers_.try_emplace(holds, all_.size());
-    if (fresh) all_.push_back(&at->first);
-    return at->second;
-  }
-  const Holds& at(std::uint64_t number) const { return *all_[number]; }
-
- private:
-  std::map<Holds, std::uint64_t> numbers_;
-  std::vector<const Holds*> all_;
-};
 
 // Whether two may hold a name together; how many counted ones may is another question.
 inline bool go_together(Mode held, std::uint64_t held_limit, Mode mode, std::uint64_t limit) {

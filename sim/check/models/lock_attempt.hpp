@@ -18,14 +18,13 @@ struct LockModel::Attempt {
   std::int64_t now;
   std::vector<LockModel::State>& out;
   Holds holds;
+  Job job;
   bool ok = true;
 
   const Item& caller() const { return model.items_[number]; }
   const Operation& operation() const { return *caller().operation; }
   const Item& granted(const Entry& entry) const { return model.items_[entry.item]; }
-  const Acquire& request_of(const Entry& entry) const {
-    return check::get<Acquire>(granted(entry).operation->op);
-  }
+  const Acquire& request_of(const Entry& entry) const { return *lock_request(*granted(entry).operation); }
 
   Hold* find(Token token) {
     const auto at = std::ranges::find(holds, token, &Hold::token);
@@ -100,13 +99,13 @@ struct LockModel::Attempt {
   void update_mode(Hold& hold) const {
     if (hold.life != Life::live || hold.mode == Mode::counted) return;
     hold.mode = Mode::shared;
-    bool first_level = false;
+    bool keeps_mode = false;
     for (const auto& entry : hold.entries) {
       if (entry.gone) continue;
       if (!entry.weakened && request_of(entry).mode == Mode::exclusive) hold.mode = Mode::exclusive;
-      first_level |= may_be_at_first_level(granted(entry));
+      keeps_mode |= may_be_at_first_level(granted(entry)) || granted(entry).indirect;
     }
-    if (!first_level && !hold.some_ended) hold.mode_max = hold.mode;
+    if (!keeps_mode && !hold.some_ended) hold.mode_max = hold.mode;
   }
   // Releases the selected entries, and the hold with the last of them. An entry that another client releases
   // is kept as gone, because its own client may later get a reply that says so.
@@ -187,6 +186,14 @@ struct LockModel::Attempt {
       });
     }
   }
+  // Returns whether the caller may re-acquire the hold. The run of a job is not re-entrant.
+  bool may_enter(const Hold& hold) const {
+    const auto allows_reentry = [&](const Entry& entry) {
+      return !entry.gone && may_reacquire(caller(), granted(entry), hold.token);
+    };
+    return hold.life == Life::live && !is_run(hold.token) &&
+           std::ranges::any_of(hold.entries, allows_reentry);
+  }
   // At level 1 the end of one entry among several causes no lock delay, and a second entry requests none.
   void add_entry(Hold& hold, const Acquire& op) const {
     const bool early = may_be_at_first_level(caller());
@@ -194,7 +201,8 @@ struct LockModel::Attempt {
     for (auto& entry : hold.entries) {
       if (early || may_be_at_first_level(granted(entry))) entry.delay_ms = 0;
     }
-    hold.entries.push_back({number, early || !operation().ret ? 0 : hold.delay_ms});
+    const bool indirect = caller().indirect;
+    hold.entries.push_back({number, early || indirect || !operation().ret ? 0 : hold.delay_ms, indirect});
     hold.entered_again = true;
     hold.may_owe |= op.lock_delay_ms > 0;
     update_mode(hold);
@@ -255,19 +263,69 @@ struct LockModel::Attempt {
     state[0] = token;
   }
 
-  void need_record() { ok &= state[3] != 0; }
-  void need_no_record() {
+  const Once& terms() const { return check::get<Once>(model.items_[job.terms].operation->op); }
+  bool is_run(Token token) const { return job.phase == Job::Phase::running && job.token == token; }
+  // Updates the job's record if this step has ended the hold of its run.
+  void notice_end_of_run() {
+    if (job.phase != Job::Phase::running || live(job.token)) return;
+    job.phase = job.attempt >= terms().attempts ? Job::Phase::lost : Job::Phase::pending;
+    job.revision_known = false;
+    const bool ends_it = ended_by(operation()) == job.token && !has_failed(operation());
+    job.idle_from = ends_it ? caller().start() : model.over_from_[job.runner];
+  }
+  void need_no_run() {
+    if (job.phase == Job::Phase::running) need_not_live(job.token);
+    notice_end_of_run();
+  }
+  void need_no_job() {
+    if (job.phase == Job::Phase::none) return;
+    need_no_run();
+    ok &= after(job.idle_from, terms().keep_ms) <= now;
+    job = {};
+  }
+  // Returns whether the outcome may be too old for the request. Level 1 does not store when a run began, and
+  // uses half of the time since its end.
+  bool may_be_stale(const Once& request) const {
+    if (request.fresh_ms == 0 || !job.has_outcome()) return false;
+    const Item& runner = model.items_[job.runner];
+    return after(runner.start(), request.fresh_ms) <= now ||
+           (may_be_at_first_level(runner) && after(job.idle_from, request.fresh_ms / 2) <= now);
+  }
+  // Requires that the name has no record, or one that the request replaces, and removes it.
+  void displace_record(const Once& request) {
+    need_no_plain_record();
+    need_no_run();
+    if (job.phase != Job::Phase::none && serves(terms(), request) && !may_be_stale(request)) need_no_job();
+    job = {};
+  }
+  // Creates the record of a job that has not run yet, with the options of the item.
+  void create_job(std::uint32_t item) {
+    job = {.phase = Job::Phase::pending, .terms = item, .idle_from = model.items_[item].start()};
+  }
+
+  void need_record() { ok &= state[3] != 0 || job.phase != Job::Phase::none; }
+  void need_no_plain_record() {
     if (state[3] == 0) return;
     ok &= earliest_end(model.items_[state[3] - 1]) <= now;
     state[3] = 0;
   }
+  void need_no_record() {
+    need_no_plain_record();
+    need_no_job();
+  }
   void need_revision(Revision revision) {
     if (revision == 0) return need_no_record();
     need_record();
-    ok &= state[2] == revision;
+    if (job.phase == Job::Phase::none || std::exchange(job.revision_known, true)) {
+      ok &= state[2] == revision;
+    } else {
+      ok &= std::exchange(state[2], revision) < revision;
+    }
   }
   void done() {
     if (!ok) return;
+    notice_end_of_run();
+    state[4] = job.phase == Job::Phase::none ? 0 : model.jobs_.number(job);
     state[1] = model.holds_.number(holds);
     out.push_back(state);
   }

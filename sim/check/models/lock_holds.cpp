@@ -11,16 +11,18 @@ bool covers(const Hold& hold, const Acquire& op) {
   return hold.mode_max == op.mode && (op.mode == Mode::shared || hold.limit == op.limit);
 }
 
-bool has_failed(const Operation& operation) {
-  const auto* stood = outcome<Stood>(operation);
-  return stood && !stood->yes;
-}
-
 }  // namespace
 
 void LockModel::step(const LockModel::State& state, std::uint32_t item, std::int64_t now,
                      std::vector<LockModel::State>& out) const {
-  Attempt attempt{*this, state, item, now, out, holds_.at(state[1])};
+  Attempt attempt{*this, state, item, now, out, holds_.at(state[1]), jobs_.at(state[4])};
+  if (items_[item].indirect) return apply_indirect(attempt);
+  apply(attempt);
+  if (may_block_jobs_ && !job_waiters_.empty())
+    apply_after_waiters({*this, state, item, now, out, holds_.at(state[1]), jobs_.at(state[4])});
+}
+
+void LockModel::apply(Attempt& attempt) const {
   visit(base::Overload{
             [&](const Acquire& o) { acquire(attempt, o); },
             [&](const Release& o) { release(attempt, o); },
@@ -32,9 +34,34 @@ void LockModel::step(const LockModel::State& state, std::uint32_t item, std::int
             [&](const Leave& o) { leave(attempt, o); },
             [&](const Downgrade& o) { downgrade(attempt, o); },
             [&](const Break& o) { break_hold(attempt, o); },
+            [&](const Once& o) { once(attempt, o); },
+            [&](const OnceFinish& o) { finish(attempt, o); },
             [](const auto&) {},
         },
-        items_[item].operation->op);
+        attempt.operation().op);
+}
+
+// An entry for other names of the hold may keep this name too, but does not have to. It is modeled as an
+// entry that may end at any time.
+void LockModel::apply_indirect(Attempt& attempt) const {
+  const Operation& operation = attempt.operation();
+  if (const auto* op = get_if<Acquire>(&operation.op)) {
+    const auto token = granted_token(operation);
+    if (token && !attempt.live(*token)) return attempt.done();
+    for (std::size_t i = 0; i < attempt.holds.size(); ++i) {
+      const Hold& hold = attempt.holds[i];
+      if (token ? hold.token != *token : !attempt.may_enter(hold)) continue;
+      Attempt next = attempt;
+      next.add_entry(next.holds[i], *op);
+      next.done();
+    }
+    return;
+  }
+  const auto* hold = attempt.live(*ended_by(operation));
+  const auto is_indirect = [&](const Entry& entry) { return attempt.granted(entry).indirect; };
+  const bool may_miss_this_name = !hold || std::ranges::any_of(hold->entries, is_indirect);
+  if (may_miss_this_name && !attempt.caller().is_optional()) Attempt(attempt).done();
+  apply(attempt);
 }
 
 void LockModel::acquire(Attempt& attempt, const Acquire& op) const {
@@ -80,11 +107,7 @@ void LockModel::refuse(Attempt& attempt, const Acquire& op) const {
 void LockModel::enter_unknown(Attempt& attempt, const Acquire& op) const {
   for (std::size_t i = 0; i < attempt.holds.size(); ++i) {
     const Hold& hold = attempt.holds[i];
-    const auto allows_reentry = [&](const Entry& entry) {
-      return !entry.gone && may_reacquire(attempt.caller(), attempt.granted(entry), hold.token);
-    };
-    if (hold.life != Life::live || !covers(hold, op) || !std::ranges::any_of(hold.entries, allows_reentry))
-      continue;
+    if (!covers(hold, op) || !attempt.may_enter(hold)) continue;
     Attempt next = attempt;
     next.add_entry(next.holds[i], op);
     next.done();
@@ -108,10 +131,7 @@ void LockModel::enter(Attempt& attempt, const Acquire& op, const Granted& grante
   if (counts && granted.entries() > live_entries + 1) return;
   attempt.end_some(*hold, counts ? live_entries + 1 - granted.entries() : 0, 0, [&](Hold rest) {
     attempt.update_mode(rest);
-    const auto allows_reentry = [&](const Entry& entry) {
-      return !entry.gone && may_reacquire(attempt.caller(), attempt.granted(entry), rest.token);
-    };
-    if (!covers(rest, op) || !std::ranges::any_of(rest.entries, allows_reentry)) return;
+    if (!covers(rest, op) || !attempt.may_enter(rest)) return;
     Attempt next = attempt;
     *next.find(rest.token) = rest;
     next.add_entry(*next.find(rest.token), op);
@@ -151,10 +171,19 @@ void LockModel::failed_release(Attempt& attempt, const Release& op) const {
   attempt.done();
 }
 
+// lockctl records a successful leave for each of its holds when it closes its session. It does not know
+// whether a release, a break or the hold's maximum has ended the entry before.
 void LockModel::leave(Attempt& attempt, const Leave& op) const {
+  const Operation& operation = attempt.operation();
+  Attempt ended_before = attempt;
+  leave_entry(attempt, op, has_failed(operation));
+  if (operation.ret && !has_failed(operation) && is_from_lockctl(operation) && cut_short_.contains(op.token))
+    leave_entry(ended_before, op, true);
+}
+
+void LockModel::leave_entry(Attempt& attempt, const Leave& op, bool failed) const {
   const auto* hold = attempt.find(op.token);
   const bool exists = hold && (hold->life == Life::live || hold->life == Life::broken);
-  const bool failed = has_failed(attempt.operation());
   const bool confirms = hold && hold->life == Life::broken;
   // A caller that leaves a broken hold gets the reply that the hold has ended.
   const bool may_release = !attempt.operation().ret || failed == confirms;
@@ -196,7 +225,7 @@ void LockModel::downgrade(Attempt& attempt, const Downgrade& op) const {
     return attempt.done();
   }
   const auto* hold = attempt.live(op.token);
-  if (!hold || hold->mode == Mode::counted) return;
+  if (!hold || hold->mode == Mode::counted || attempt.is_run(op.token)) return;
   attempt.for_each_expiry(op.token, [&](const Attempt& now) {
     now.for_each_selection(op.token, [&](Attempt next, auto is_selected) {
       Hold& weaker = *next.find(op.token);

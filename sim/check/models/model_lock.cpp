@@ -35,7 +35,7 @@ struct Entered {
 // that one goes on believing in the hold until the last of them is over. A detached one may outlive its
 // session, and its client needn't know who has given it back.
 std::int64_t own_end(const Item& item, std::uint64_t of_session, const Entered& of_client) {
-  const auto& acquire = check::get<Acquire>(item.operation->op);
+  const auto& acquire = *lock_request(*item.operation);
   const bool has_lease_besides = of_client.detached > (acquire.detached_ms ? 1u : 0u);
   auto end = kNever;
   if (acquire.detached_ms && of_client.all > 1) end = after(item.start(), *acquire.detached_ms);
@@ -55,12 +55,17 @@ LockModel::LockModel(std::span<const Item> items) : items_(items.begin(), items.
   // Whose an unknown grant was is told by who gives it back, and by who enters it.
   for (const auto& item : items_) {
     const auto token = ended_by(*item.operation);
-    who_matters_ |= (token && !tokens_.is_given(*token)) || may_share_holds(item);
+    const bool is_of_unknown_grant = token && !tokens_.is_given(*token);
+    who_matters_ |= is_of_unknown_grant || may_share_holds(item);
+    runner_matters_ |= is_of_unknown_grant && item.operation->ret && !has_failed(*item.operation) &&
+                       !holds_alternative<Break>(item.operation->op);
   }
   tokens_.settle();
   revisions_.settle();
   learn_ends();
   learn_requests();
+  learn_writes();
+  learn_jobs();
   for (std::uint32_t i = 0; i < items_.size(); ++i) traits_.push_back(traits_of(i));
 }
 
@@ -71,12 +76,12 @@ void LockModel::learn_ends() {
   std::map<Token, Parts> parts;
   std::map<Token, std::map<std::uint64_t, Entered>> entered;  // by client
   for (const auto& item : items_) {
-    const auto* granted = outcome<Granted>(*item.operation);
-    if (!granted) continue;
-    auto& his = entered[granted->token][item.operation->client];
+    const auto token = granted_token(*item.operation);
+    if (!token) continue;
+    auto& his = entered[*token][item.operation->client];
     ++his.all;
     his.detached += is_detached(item) ? 1 : 0;
-    ++part_of(parts[granted->token], *item.operation);
+    ++part_of(parts[*token], *item.operation);
   }
   Speakers speakers;
   for (const auto& item : items_) {
@@ -86,16 +91,16 @@ void LockModel::learn_ends() {
   closed_from_.assign(items_.size(), kNever);
   for (std::uint32_t i = 0; i < items_.size(); ++i) {
     const Item& item = items_[i];
-    if (!holds_alternative<Acquire>(item.operation->op)) continue;
-    if (item.is_optional()) over_from_[i] = item.start();
-    const auto* granted = outcome<Granted>(*item.operation);
-    if (!granted) continue;
-    over_from_[i] = own_end(item, part_of(parts[granted->token], *item.operation),
-                            entered[granted->token][item.operation->client]);
-    for (const Item* expire : speakers[granted->token]) {
+    if (!lock_request(*item.operation)) continue;
+    if (item.is_optional() || item.indirect) over_from_[i] = item.start();
+    const auto token = granted_token(*item.operation);
+    if (!token || item.indirect) continue;
+    over_from_[i] =
+        own_end(item, part_of(parts[*token], *item.operation), entered[*token][item.operation->client]);
+    for (const Item* expire : speakers[*token]) {
       const auto client = expire->operation->client;
       const bool his = client == item.operation->client && (expire->loose || expire->start() >= item.start());
-      if (!his && entered[granted->token].contains(client)) continue;
+      if (!his && entered[*token].contains(client)) continue;
       over_from_[i] = std::min(over_from_[i], expire->start());
       if (check::get<Expire>(expire->operation->op).closed)
         closed_from_[i] = std::min(closed_from_[i], expire->start());
@@ -111,8 +116,8 @@ void LockModel::learn_requests() {
   std::map<std::pair<Mode, std::int64_t>, OverlapIndex> waiting;
   std::map<std::pair<Mode, std::int64_t>, OverlapIndex> for_another;
   for (const auto& item : items_) {
-    const auto* acquire = get_if<Acquire>(&item.operation->op);
-    if (!acquire || !acquire->wait) continue;
+    const auto* acquire = lock_request(*item.operation);
+    if (!acquire || !acquire->wait || item.indirect) continue;
     const auto until = item.is_optional() ? kNever : *item.operation->end;
     const std::pair kind(acquire->mode, acquire->level);
     waiting[kind].add(item.start(), until, {});
@@ -122,7 +127,7 @@ void LockModel::learn_requests() {
     for (auto& [kind, presence] : *all) presence.finalize();
   }
   for (std::uint32_t i = 0; i < items_.size(); ++i) {
-    const auto* asked = get_if<Acquire>(&items_[i].operation->op);
+    const auto* asked = lock_request(*items_[i].operation);
     if (!asked || asked->wait || !outcome<NotGranted>(*items_[i].operation)) continue;
     constexpr OverlapIndex::RequestId nobody{~std::uint64_t{0}, 0};
     const auto was_there = [&](const auto& one) {
@@ -145,6 +150,7 @@ std::int64_t LockModel::earliest_end(const Item& item) {
 // Collects which tokens and revisions somebody saw in force, or named.
 void LockModel::learn(const Item& item) {
   const Operation& operation = *item.operation;
+  last_time_ = std::max(last_time_, operation.end.value_or(operation.start));
   const auto found_alive = [&](Token token) {
     if (item.is_optional()) return;
     const auto known = alive_.try_emplace(token, item.start()).first;
@@ -189,20 +195,27 @@ void LockModel::learn(const Item& item) {
             [&](const Downgrade& o) { saw_token(o.token, yes); },
             [&](const Break& o) { saw_token(o.token, yes), broken_.insert(o.token); },
             [](const Once&) {},
-            [](const OnceFinish&) {},
+            [&](const OnceFinish& o) { saw_token(o.token, !outcome<StaleToken>(operation)); },
             [](const Txn&) {},
         },
         operation.op);
   if (const auto* granted = outcome<Granted>(operation)) {
     granted->entries() > 1 ? saw_token(granted->token, true) : tokens_.give(granted->token);
     who_matters_ |= granted->entries() > 1;
-    if (operation.group) several_.insert(granted->token);
+    if (operation.group || item.indirect) several_.insert(granted->token);
+    if (check::get<Acquire>(operation.op).max_hold_ms > 0) cut_short_.insert(granted->token);
   }
+  if (const auto token = token_in<Release, Break, OnceFinish>(operation.op); token && !has_failed(operation))
+    cut_short_.insert(*token);
+  if (const auto* run = outcome<Run>(operation)) tokens_.give(run->token);
+  if (const auto* finished = outcome<Finished>(operation)) revisions_.give(finished->revision);
+  if (const auto* received = outcome<JobOutcome>(operation)) revisions_.give(received->revision);
   if (const auto* written = outcome<StatusWritten>(operation)) revisions_.give(written->revision);
   if (const auto* differs = outcome<RevisionDiffers>(operation)) saw_revision(differs->actual, true);
   if (const auto* seen = outcome<StatusSeen>(operation)) {
     for (const auto holder : seen->holders) saw_token(holder, true), found_alive(holder);
     if (seen->record) saw_revision(seen->record->revision, true);
+    if (seen->record && seen->record->token) saw_token(*seen->record->token, true);
     if (seen->record) records_seen_.try_emplace(seen->record->revision, *seen->record);
   }
 }
@@ -214,40 +227,55 @@ Traits LockModel::traits_of(std::uint32_t number) const {
   const bool asks = holds_alternative<Renew>(operation.op) || holds_alternative<CheckHold>(operation.op);
   const auto* cleared = outcome<Cleared>(operation);
   Traits traits;
-  const auto* leave = get_if<Leave>(&operation.op);
-  const bool confirms = leave && broken_.contains(leave->token);
-  traits.reads = asks || holds_alternative<StatusGet>(operation.op) || (stood && !stood->yes && !confirms) ||
-                 (cleared && !cleared->existed) || outcome<NotGranted>(operation) ||
-                 outcome<StaleToken>(operation) || outcome<RevisionDiffers>(operation);
+  const auto left = token_in<Leave, OnceFinish>(operation.op);
+  const bool confirms = left && broken_.contains(*left);
+  const bool finds_no_hold = (stood && !stood->yes) || outcome<StaleToken>(operation);
+  traits.reads = asks || holds_alternative<StatusGet>(operation.op) || (finds_no_hold && !confirms) ||
+                 (cleared && !cleared->existed) || outcome<RevisionDiffers>(operation) ||
+                 (outcome<NotGranted>(operation) && !may_leave_pending(operation)) ||
+                 outcome<JobOutcome>(operation);
   traits.placed = !holds_alternative<Expire>(operation.op) && !says_nothing(operation) &&
                   !(traits.reads && item.is_optional());
-  // Grants that nobody was told of are alike; of all else tokens and revisions make nearly everything
-  // different.
+  // Tokens and revisions make nearly all operations with a known outcome different.
   traits.kind = number;
-  const bool is_unknown = holds_alternative<Acquire>(operation.op) && !operation.ret;
-  for (std::uint32_t i = 0; is_unknown && i < number; ++i) {
-    if (!are_alike(items_[i], item)) continue;
+  for (std::uint32_t i = 0; !operation.ret && traits.placed && i < number; ++i) {
+    if (!are_alike(i, number)) continue;
     traits.kind = i;
     break;
   }
   return traits;
 }
 
-bool LockModel::are_alike(const Item& a, const Item& b) const {
-  const auto* x = get_if<Acquire>(&a.operation->op);
-  const auto& y = check::get<Acquire>(b.operation->op);
-  if (!x || a.operation->ret || x->mode != y.mode || x->limit != y.limit ||
-      x->lock_delay_ms != y.lock_delay_ms || x->detached_ms.has_value() != y.detached_ms.has_value())
-    return false;
-  return !who_matters_ || (a.operation->asker && a.operation->asker == b.operation->asker);
+// Returns whether two operations with unknown outcomes are interchangeable. The search then tries how many of
+// them took effect, and not which.
+bool LockModel::are_alike(std::uint32_t first, std::uint32_t second) const {
+  const Operation& a = *items_[first].operation;
+  const Operation& b = *items_[second].operation;
+  if (a.ret || a.op.index() != b.op.index() || items_[first].indirect || items_[second].indirect) return false;
+  const bool same_caller = a.asker && a.asker == b.asker;
+  if (holds_alternative<StatusClear>(a.op)) return a.op == b.op;
+  if (holds_alternative<Once>(a.op)) return a.op == b.op && (!runner_matters_ || same_caller);
+  if (const auto* x = get_if<StatusSet>(&a.op)) {
+    const auto& y = check::get<StatusSet>(b.op);
+    const auto leaves_no_trace = [&](std::uint32_t item) {
+      return !writes_seen_.contains(item) && earliest_end(items_[item]) > last_time_;
+    };
+    return x->token == y.token && x->if_revision == y.if_revision && leaves_no_trace(first) &&
+           leaves_no_trace(second);
+  }
+  const auto* x = get_if<Acquire>(&a.op);
+  if (!x) return false;
+  const auto& y = check::get<Acquire>(b.op);
+  return x->mode == y.mode && x->limit == y.limit && x->lock_delay_ms == y.lock_delay_ms &&
+         x->detached_ms.has_value() == y.detached_ms.has_value() && (!who_matters_ || same_caller);
 }
 
 // One that was given up, or refused for what it asked. Of several names another one than this may have been
 // taken.
 bool LockModel::says_nothing(const Operation& operation) const {
   const auto* not_granted = outcome<NotGranted>(operation);
-  if (!not_granted) return false;
-  return check::get<Acquire>(operation.op).wait || not_granted->refused || operation.group.has_value();
+  if (!not_granted || may_leave_pending(operation)) return false;
+  return lock_request(operation)->wait || not_granted->refused || operation.group.has_value();
 }
 
 bool LockModel::fits(const Operation& operation) {
@@ -255,9 +283,13 @@ bool LockModel::fits(const Operation& operation) {
   if (holds_alternative<Expire>(operation.op)) return !ret;
   const bool foreign = holds_alternative<Read>(operation.op) || holds_alternative<Write>(operation.op) ||
                        holds_alternative<Cas>(operation.op) || holds_alternative<Get>(operation.op) ||
-                       holds_alternative<Put>(operation.op) || holds_alternative<Append>(operation.op) ||
-                       holds_alternative<Once>(operation.op) || holds_alternative<OnceFinish>(operation.op);
-  if (foreign || !ret) return !foreign;
+                       holds_alternative<Put>(operation.op) || holds_alternative<Append>(operation.op);
+  const auto* once = get_if<Once>(&operation.op);
+  if (foreign || (once && once->attempts == 0)) return false;
+  if (!ret) return true;
+  if (once) return outcome<Run>(operation) || outcome<JobOutcome>(operation) || outcome<NotGranted>(operation);
+  if (holds_alternative<OnceFinish>(operation.op))
+    return outcome<Finished>(operation) || outcome<StaleToken>(operation);
   if (holds_alternative<Acquire>(operation.op))
     return (outcome<Granted>(operation) && outcome<Granted>(operation)->entries() > 0) ||
            outcome<NotGranted>(operation);
@@ -270,6 +302,12 @@ bool LockModel::fits(const Operation& operation) {
            (outcome<StaleToken>(operation) && set->token);
   }
   return outcome<Stood>(operation);
+}
+
+bool LockModel::fits_job(const Operation& operation) {
+  const auto& op = operation.op;
+  return fits(operation) && !holds_alternative<Acquire>(op) && !holds_alternative<Downgrade>(op) &&
+         !holds_alternative<StatusSet>(op) && !holds_alternative<Txn>(op);
 }
 
 }  // namespace check

@@ -1,5 +1,5 @@
 // A lock with fencing tokens (exclusive, shared or counted, entered once or more) and the status record of
-// the same name, as one object.
+// the same name, as one object. A `once` job uses both: each run is a hold, and the record has the outcome.
 //
 // What ends by itself (an entry whose client stopped believing in it, one that nobody was told of, a record
 // past its time) does so only when the search needs it: until then its end could as well come later. Tokens
@@ -16,6 +16,8 @@
 
 #include "sim/check/history/timeline.hpp"
 #include "sim/check/models/holds.hpp"
+#include "sim/check/models/job.hpp"
+#include "sim/check/util/intern_table.hpp"
 #include "sim/check/util/numbers.hpp"
 
 namespace check {
@@ -23,18 +25,22 @@ namespace check {
 class LockModel {
  public:
   // The last token; the holds, by their number in the table; the last revision; the record's writer (its item
-  // + 1, 0: no record).
-  using State = std::array<std::uint64_t, 4>;
+  // + 1, 0: no record, or that of a job); the job, by its number in the table.
+  using State = std::array<std::uint64_t, 5>;
 
   explicit LockModel(std::span<const Item> items);
 
-  State initial() const { return {0, 0, 0, 0}; }
+  State initial() const { return {}; }
   void step(const State& state, std::uint32_t item, std::int64_t now, std::vector<State>& out) const;
+  // Returns whether the item needs an earlier revision than that of `after`.
+  bool rules_out(const State& before, const State& after, std::uint32_t item) const;
 
   std::span<const Traits> traits() const { return traits_; }
 
   static std::vector<bool> useful(std::span<const Item> items);
   static bool fits(const Operation& operation);
+  // Accepts only the operations on a job and on the holds of its runs.
+  static bool fits_job(const Operation& operation);
   // The earliest moment at which the record may be gone, for a clock that runs fast by at most one part in a
   // thousand.
   static std::int64_t earliest_end(const Item& set);
@@ -45,11 +51,15 @@ class LockModel {
   void learn(const Item& item);
   void learn_ends();
   void learn_requests();
+  void learn_writes();
+  void learn_jobs();
   Traits traits_of(std::uint32_t number) const;
   bool says_nothing(const Operation& operation) const;
-  bool are_alike(const Item& a, const Item& b) const;
+  bool are_alike(std::uint32_t first, std::uint32_t second) const;
 
   // lock_holds.cpp
+  void apply(Attempt& attempt) const;
+  void apply_indirect(Attempt& attempt) const;
   void acquire(Attempt& attempt, const Acquire& op) const;
   void refuse(Attempt& attempt, const Acquire& op) const;
   void enter_unknown(Attempt& attempt, const Acquire& op) const;
@@ -57,6 +67,7 @@ class LockModel {
   void release(Attempt& attempt, const Release& op) const;
   void failed_release(Attempt& attempt, const Release& op) const;
   void leave(Attempt& attempt, const Leave& op) const;
+  void leave_entry(Attempt& attempt, const Leave& op, bool failed) const;
   void failed_leave(Attempt& attempt, const Leave& op) const;
   void need_no_part(Attempt& attempt, Token token) const;
   void downgrade(Attempt& attempt, const Downgrade& op) const;
@@ -66,7 +77,17 @@ class LockModel {
   void set(Attempt& attempt, const StatusSet& op) const;
   void clear(Attempt& attempt, const StatusClear& op) const;
   void get(Attempt& attempt) const;
-  std::vector<Revision> possible_revisions(const State& state, const StatusSet& op) const;
+  std::vector<Revision> possible_revisions(const Attempt& attempt, const StatusSet& op) const;
+  // lock_jobs.cpp
+  void apply_after_waiters(const Attempt& attempt) const;
+  void once(Attempt& attempt, const Once& op) const;
+  void run(const Attempt& attempt, const Once& op) const;
+  void receive_outcome(Attempt& attempt, const Once& op, const JobOutcome& received) const;
+  void finish(Attempt& attempt, const OnceFinish& op) const;
+  void get_job(Attempt& attempt, const RecordSeen& seen) const;
+  bool may_leave_pending(const Operation& operation) const;
+  bool has_missed_its_period(const Attempt& attempt, const Once& op, Revision revision) const;
+  bool accepts_options(const Once& terms, const Item& caller) const;
 
   std::vector<Item> items_;
   std::vector<Traits> traits_;
@@ -77,7 +98,8 @@ class LockModel {
   std::vector<Before> before_;
   std::map<Token, std::int64_t> alive_;  // the last call that found it alive
 
-  mutable HoldTable holds_;
+  mutable InternTable<Holds> holds_;
+  mutable InternTable<Job> jobs_;
 
   // Of the whole history of this key.
   std::set<Token> several_;   // holds of several names: their entries are counted over all of these
@@ -86,6 +108,21 @@ class LockModel {
   Numbers tokens_;
   Numbers revisions_;
   std::map<Revision, RecordSeen> records_seen_;
+  std::set<Token> cut_short_;  // holds that a release, a break or a maximum may have ended before a session
+  std::int64_t last_time_ = kEver;
+
+  // Of a write with an unknown outcome whose content a read has seen: the revision that only it can explain,
+  // or 0 if that is not certain.
+  std::map<std::uint32_t, Revision> writes_seen_;
+  // For each time, the lowest revision that an operation needs which starts then or later.
+  std::map<std::int64_t, Revision> lowest_revision_from_;
+
+  bool has_periods_ = false;
+  bool may_block_jobs_ = false;  // A lock or a break may keep a caller waiting while no run is active.
+  bool runner_matters_ = false;  // A known release depends on the session of a run with an unknown outcome.
+  std::vector<std::uint32_t> job_waiters_;       // the Once requests that may wait, by their start
+  std::map<Revision, std::int64_t> written_by_;  // the first reply that showed each revision of a job
+  std::set<Revision> with_output_;               // the revisions that were seen with a value
 };
 
 }  // namespace check

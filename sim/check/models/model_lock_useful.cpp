@@ -128,12 +128,17 @@ bool helps(const Item& item, const Demands& demands, const Unexplained& unexplai
 }  // namespace
 
 std::vector<bool> LockModel::useful(std::span<const Item> items) {
-  std::vector<bool> useful(items.size());
+  // With a job, holds and records depend on each other, so anything may help.
+  const bool has_job = std::ranges::any_of(items, [](const Item& item) {
+    return holds_alternative<Once>(item.operation->op) || holds_alternative<OnceFinish>(item.operation->op);
+  });
+  std::vector<bool> useful(items.size(), has_job);
+  if (has_job) return useful;
   Demands demands;
   demands.families = std::ranges::any_of(items, may_share_holds);
   for (std::size_t i = 0; i < items.size(); ++i) {
     const bool expires = holds_alternative<Expire>(items[i].operation->op);
-    useful[i] = expires || !items[i].is_optional();
+    useful[i] = expires || !items[i].is_optional() || items[i].indirect;
     if (useful[i] && !expires) demands.add(*items[i].operation);
   }
   for (bool grew = true; grew;) {

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/check/models/callers.hpp"
+
 namespace check {
 
 namespace {
@@ -55,7 +57,7 @@ std::int64_t Intervals::first_outside(std::int64_t at, const std::vector<Token>&
 PossibleStates::Ends PossibleStates::ends_of(const History& history) {
   Ends ends;
   for (const auto& operation : history) {
-    if (const auto token = token_in<Release, Leave, Break, Expire>(operation.op))
+    if (const auto token = token_in<Release, Leave, Break, Expire, OnceFinish>(operation.op))
       earlier(ends, *token, operation.start);
   }
   return ends;
@@ -73,15 +75,18 @@ void PossibleStates::learn(const Operation& operation) {
   if (const auto* differs = outcome<RevisionDiffers>(operation)) earlier(revisions_, differs->actual, by);
   if (const auto* seen = outcome<StatusSeen>(operation); seen && seen->record)
     earlier(revisions_, seen->record->revision, by);
-  if (const auto* acquire = get_if<Acquire>(&operation.op)) {
+  if (holds_alternative<Once>(operation.op)) earliest_job_ = std::min(earliest_job_, operation.start);
+  if (holds_alternative<OnceFinish>(operation.op) && !outcome<StaleToken>(operation))
+    finishes_.emplace(get<OnceFinish>(operation.op).token, &operation);
+  if (const auto* finished = outcome<Finished>(operation)) earlier(revisions_, finished->revision, by);
+  if (const auto* acquire = lock_request(operation)) {
     if (!operation.ret) earliest_unknown_grant_ = std::min(earliest_unknown_grant_, operation.start);
-    if (const auto* granted = outcome<Granted>(operation)) {
+    if (const auto token = granted_token(operation)) {
       // A re-acquisition does not reveal when the hold was granted.
-      const auto from = granted->entries() == 1 ? operation.start : kNever;
-      auto& grant = grants_.try_emplace(granted->token, Interval{from, by, 0}).first->second;
+      const auto from = is_reentry(operation) ? kNever : operation.start;
+      auto& grant = grants_.try_emplace(*token, Interval{from, by, 0}).first->second;
       grant = {std::min(grant.from, from), std::min(grant.until, by), 0};
-      if (granted->entries() == 1 && acquire->mode == Mode::exclusive)
-        earlier(exclusive_, granted->token, by);
+      if (!is_reentry(operation) && acquire->mode == Mode::exclusive) earlier(exclusive_, *token, by);
     }
   }
   if (const auto* expire = get_if<Expire>(&operation.op))
@@ -115,11 +120,26 @@ Interval PossibleStates::written(const RecordSeen& seen) const {
   const auto until = first_above(revisions_, seen.revision);
   const auto known = writes_.find(seen.revision);
   if (known != writes_.end()) return {wrote(*known->second, seen) ? known->second->start : kNever, until, 0};
-  auto from = kNever;
+  auto from = job_written_from(seen);
   for (const auto* write : unknown_writes_) {
     if (wrote(*write, seen)) from = std::min(from, write->start);
   }
   return {from, until, 0};
+}
+
+// Returns the earliest time at which a job may have had this record.
+std::int64_t PossibleStates::job_written_from(const RecordSeen& seen) const {
+  if (seen.state == "pending" || seen.state == "running" || seen.state == "lost")
+    return seen.token ? std::max(earliest_job_, held(*seen.token).from) : earliest_job_;
+  auto from = kNever;
+  const auto [first, last] = finishes_.equal_range(seen.token.value_or(0));
+  for (auto at = first; at != last; ++at) {
+    const auto& finish = get<OnceFinish>(at->second->op);
+    const bool matches = seen.state == (finish.code == 0 ? "done" : "failed") && seen.code == finish.code &&
+                         (seen.value == finish.value || seen.value.empty());
+    if (matches) from = std::min(from, at->second->start);
+  }
+  return from;
 }
 
 Interval PossibleStates::held(Token holder) const {

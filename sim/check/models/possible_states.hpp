@@ -55,12 +55,15 @@ class PossibleStates {
     std::int64_t by;        // the time of completion; kNever if unknown
   };
   Interval written(const RecordSeen& seen) const;
+  std::int64_t job_written_from(const RecordSeen& seen) const;
   Interval held(Token holder) const;
 
   std::map<Revision, const Operation*> writes_;   // writes with a known outcome
   std::vector<const Operation*> unknown_writes_;  // writes whose outcome and revision are unknown
   std::map<Token, Interval> grants_;              // from the request to the reply
   std::int64_t earliest_unknown_grant_ = kNever;
+  std::int64_t earliest_job_ = kNever;
+  std::multimap<Token, const Operation*> finishes_;  // the results of runs that may have been stored
   // The time by which a client had observed each. After finalize(), the time for it or any higher one.
   std::map<Revision, std::int64_t> revisions_;
   std::map<Token, std::int64_t> exclusive_;

@@ -5,7 +5,6 @@
 #include "core/base/check.hpp"
 #include "sim/check/models/model_kv.hpp"
 #include "sim/check/models/model_lock.hpp"
-#include "sim/check/models/model_once.hpp"
 #include "sim/check/models/model_register.hpp"
 #include "sim/check/models/model_txn.hpp"
 
@@ -33,10 +32,6 @@ Judged search_with(std::span<const Item> items, const Budget& budget, const Args
   return judged;
 }
 
-bool fits_lock(const Operation& operation) {
-  return LockModel::fits(operation) || OnceModel::fits(operation);
-}
-
 // Handles a name that is used only as a lock or only as a status record.
 std::optional<Accesses> accesses_of_name(std::span<const Item> items) {
   auto accesses = accesses_of_lock(items);
@@ -44,11 +39,11 @@ std::optional<Accesses> accesses_of_name(std::span<const Item> items) {
 }
 
 const ModelKind kModels[] = {
-    {Model::lock, "lock", fits_lock,
+    {Model::lock, "lock", LockModel::fits,
      [](std::span<const Item> items, const Budget& budget) { return search_with<LockModel>(items, budget); },
      accesses_of_name},
-    {Model::once, "once", OnceModel::fits,
-     [](std::span<const Item> items, const Budget& budget) { return search_with<OnceModel>(items, budget); },
+    {Model::once, "once", LockModel::fits_job,
+     [](std::span<const Item> items, const Budget& budget) { return search_with<LockModel>(items, budget); },
      nullptr},
     {Model::register_nil, "register", RegisterModel::fits,
      [](std::span<const Item> items, const Budget& budget) {

@@ -54,7 +54,9 @@ struct Object {
 
   // Of a Once.
   enum class Phase { none, running, pending, ended, lost } phase = Phase::none;
-  bool runner_unknown = false;
+  const Operation* runner = nullptr;
+  std::int64_t idle_from = any_time;
+  std::vector<const Operation*> unknown;  // the requests with unknown outcomes that have taken effect
   std::uint64_t attempt = 0;
   const Once* terms = nullptr;
   const Operation* words = nullptr;

@@ -9,12 +9,8 @@ namespace {
 using Phase = Object::Phase;
 using Objects = std::vector<Object>;
 
-std::uint64_t keep_ms(const History& history) {
-  std::uint64_t least = std::numeric_limits<std::uint64_t>::max();
-  for (const auto& o : history) {
-    if (const auto* once = get_if<Once>(&o.op)) least = std::min(least, once->keep_ms);
-  }
-  return least;
+std::int64_t least_ns(std::uint64_t ms) {
+  return static_cast<std::int64_t>(ms) * 999'000;
 }
 
 bool is_revision(Object& s, Revision revision) {
@@ -24,7 +20,8 @@ bool is_revision(Object& s, Revision revision) {
   return fits;
 }
 
-void end_run(Object& s) {
+void end_run(Object& s, std::int64_t from) {
+  s.idle_from = from;
   s.told = false;
   s.phase = s.attempt >= s.terms->attempts ? Phase::lost : Phase::pending;
 }
@@ -37,18 +34,35 @@ bool is_outdated(const Object& s, const Once& op) {
   return !its || its->begins < op.period->begins || its->begins > op.period->latest;
 }
 
+// Whether the caller and one for a later period may both have waited when the outcome was stored.
 bool is_overtaken(const Object& s, const Operation& o, const Once& op) {
+  auto stored_by = *o.end;
   for (const auto& other : *s.history) {
-    const auto* later = get_if<Once>(&other.op);
-    if (later && later->period && later->period->begins > op.period->begins && other.start < *o.end)
-      return true;
+    const auto* seen = as<StatusSeen>(other);
+    const Revision revision = as<Finished>(other)     ? as<Finished>(other)->revision
+                              : as<JobOutcome>(other) ? as<JobOutcome>(other)->revision
+                              : seen && seen->record  ? seen->record->revision
+                                                      : 0;
+    if (revision == as<JobOutcome>(o)->revision) stored_by = std::min(stored_by, *other.end);
   }
-  return false;
+  return op.wait && o.start <= stored_by && std::ranges::any_of(*s.history, [&](const Operation& other) {
+           const auto* later = get_if<Once>(&other.op);
+           return later && later->wait && later->period && later->period->begins > op.period->begins &&
+                  is_outdated(s, *later) && other.start <= stored_by &&
+                  (!other.end || *other.end >= std::max(o.start, s.idle_from));
+         });
+}
+
+// Equal requests with unknown outcomes are interchangeable, so they take effect in the order of their starts.
+bool is_next_unknown(const Object& s, const Operation& o) {
+  return std::ranges::all_of(*s.history, [&](const Operation& other) {
+    return other.ret || other.op != o.op || other.start >= o.start || std::ranges::count(s.unknown, &other) > 0;
+  });
 }
 
 Objects once(Object s, const Operation& o, const Once& op) {
   if (const auto* refused = as<NotGranted>(o)) {
-    const bool busy = s.phase == Phase::running || s.phase == Phase::pending;
+    const bool busy = s.phase == Phase::running;
     return op.wait || refused->refused || busy ? Objects{s} : Objects{};
   }
   if (const auto* told = as<JobOutcome>(o)) {
@@ -62,7 +76,19 @@ Objects once(Object s, const Operation& o, const Once& op) {
                       told->value == words.value;
     return same ? Objects{s} : Objects{};
   }
+  if (!o.ret && !is_next_unknown(s, o)) return {};
+  if (!o.ret) s.unknown.push_back(&o);
   if (is_outdated(s, op)) s.phase = Phase::none;
+  Objects all;
+  if (!o.ret && op.wait && op.period && s.phase == Phase::none) {
+    Object waits = s;
+    waits.phase = Phase::pending;
+    waits.terms = &op;
+    waits.attempt = 0;
+    waits.idle_from = o.start;
+    waits.told = false;
+    all.push_back(waits);
+  }
   if (s.phase != Phase::none && s.phase != Phase::pending) return {};
   if (s.phase == Phase::none) {
     s.attempt = 0;
@@ -71,10 +97,9 @@ Objects once(Object s, const Operation& o, const Once& op) {
   ++s.attempt;
   s.phase = Phase::running;
   const auto* run = as<Run>(o);
-  s.runner_unknown = !run;
+  s.runner = &o;
   s.told = false;
   if (run && (run->token <= s.token || run->attempt != s.attempt)) return {};
-  Objects all;
   for (Token token = s.token + 1; token <= number_max; ++token) {
     if (run && token != run->token) continue;
     all.push_back(s);
@@ -93,6 +118,7 @@ Objects finish(Object s, const Operation& o, const OnceFinish& op) {
   s.told = false;
   if (finished && !is_revision(s, finished->revision)) return {};
   s.phase = again ? Phase::pending : Phase::ended;
+  s.idle_from = o.start;
   s.words = again ? nullptr : &o;
   return {s};
 }
@@ -103,6 +129,7 @@ Objects look(Object s, const StatusSeen& seen) {
   if (seen.record.has_value() != (s.phase != Phase::none)) return {};
   if (!seen.record) return {s};
   RecordSeen is{"", std::nullopt, "", seen.record->revision, s.token};
+  if (s.attempt == 0) is.token.reset();
   if (runs) is.state = "running";
   if (s.phase == Phase::pending) is.state = "pending", is.code = seen.record->code;
   if (s.phase == Phase::lost) is.state = "lost", is.code = seen.record->code;
@@ -113,6 +140,13 @@ Objects look(Object s, const StatusSeen& seen) {
     is.value = words.value;
   }
   if (is != *seen.record || !is_revision(s, seen.record->revision)) return {};
+  return {s};
+}
+
+Objects clear(Object s, const Operation& o) {
+  if (as<Cleared>(o) && !as<Cleared>(o)->existed) return s.phase == Phase::none ? Objects{s} : Objects{};
+  if (s.phase == Phase::none || s.phase == Phase::running) return {};
+  s.phase = Phase::none;
   return {s};
 }
 
@@ -133,11 +167,10 @@ std::vector<Object> apply_once(Object s, const Operation& o) {
   if (const auto* op = get_if<OnceFinish>(&o.op)) return finish(s, o, *op);
   if (const auto* seen = as<StatusSeen>(o)) return look(s, *seen);
   if (holds_alternative<StatusGet>(o.op)) return {s};
-  const auto* hold = get_if<CheckHold>(&o.op);
-  const auto* leave = get_if<Leave>(&o.op);
-  const bool live = s.phase == Phase::running && s.token == (hold ? hold->token : leave->token);
+  if (holds_alternative<StatusClear>(o.op)) return clear(s, o);
+  const bool live = s.phase == Phase::running && s.token == *token_in<CheckHold, Release>(o.op);
   if ((as<Stood>(o) ? as<Stood>(o)->yes : true) != live) return {};
-  if (live && leave) end_run(s);
+  if (live && holds_alternative<Release>(o.op)) end_run(s, o.start);
   return {s};
 }
 
@@ -145,29 +178,15 @@ std::vector<Ending> drift_once(const Object& s, const History& history) {
   std::vector<Ending> all;
   if (s.phase == Phase::none) return all;
   if (s.phase == Phase::running) {
+    const auto from = s.runner->ret ? over_from(history, s.token) : s.runner->start;
+    if (!from) return all;
     Object over = s;
-    end_run(over);
-    if (s.runner_unknown) all.push_back({over, any_time});
-    if (const auto from = over_from(history, s.token)) all.push_back({over, *from});
-    return all;
+    end_run(over, *from);
+    return {{over, *from}};
   }
   Object gone = s;
   gone.phase = Phase::none;
-  const auto keep_ns = static_cast<std::int64_t>(keep_ms(history)) * 999'000;
-  std::optional<std::int64_t> named;
-  std::optional<std::int64_t> unknown;
-  const auto least = [](std::optional<std::int64_t>& known, std::int64_t start) {
-    known = std::min(known.value_or(start), start);
-  };
-  for (const auto& o : history) {
-    if (const auto* op = get_if<OnceFinish>(&o.op); op && op->token == s.token) least(named, o.start);
-    if (const auto* op = get_if<Leave>(&o.op); op && op->token == s.token) least(named, o.start);
-    if (const auto* op = get_if<Expire>(&o.op); op && op->token == s.token) least(named, o.start);
-    if (holds_alternative<Once>(o.op) && !o.ret) least(unknown, o.start);
-  }
-  const auto from = named ? named : unknown;
-  if (from) all.push_back({gone, *from + keep_ns});
-  return all;
+  return {{gone, s.idle_from + least_ns(s.terms->keep_ms)}};
 }
 
 }  // namespace check::test

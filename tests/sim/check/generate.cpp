@@ -286,7 +286,10 @@ class Source {
     if (broken.now) drop(token);
   }
 
-  void end_run() { phase_ = attempt_ >= terms_.attempts ? "lost" : "pending"; }
+  void end_run() {
+    phase_ = attempt_ >= terms_.attempts ? "lost" : "pending";
+    ++revision_;
+  }
   void ask_once(Operation& o) {
     if (phase_ == "running" && expirable_ && random_.below(3) == 0) end_run();
     if (phase_ != "none" && phase_ != "running" && terms_.keep_ms < 100 && random_.below(6) == 0)
@@ -295,7 +298,12 @@ class Source {
       style_ = random_.below(4);
       terms_ = Once{*style_ == 0 ? 1u : 1'000'000u, 1 + random_.below(2), *style_ < 2, "", true};
     }
-    switch (random_.below(7)) {
+    switch (random_.below(8)) {
+      case 7:
+        o.op = StatusClear{};
+        o.ret = Cleared{phase_ != "none"};
+        phase_ = "none";
+        return;
       case 6:
         return look_at_once(o);
       case 0:
@@ -306,6 +314,7 @@ class Source {
         if (style_ == 3u && random_.below(2) == 0) {
           const auto begins = static_cast<std::int64_t>(random_.below(3));
           op.period = Once::Period{begins, begins + static_cast<std::int64_t>(random_.below(2))};
+          if (random_.below(3) == 0) op.keep_ms = 1;
         }
         o.op = op;
         o.ret = NotGranted{};
@@ -343,7 +352,7 @@ class Source {
         const auto token = some_token();
         const bool live = phase_ == "running" && token == token_;
         const bool leaves = random_.below(2) == 0;
-        o.op = leaves ? Op(Leave{token}) : Op(CheckHold{token});
+        o.op = leaves ? Op(Release{token}) : Op(CheckHold{token});
         o.ret = Stood{live};
         if (live && leaves) end_run();
         return;

@@ -56,6 +56,7 @@ OrderedJson once_json(const Once& op) {
                   {"input", op.input},
                   {"wait", op.wait}};
   if (op.period) out["period"] = op.period->begins, out["latest"] = op.period->latest;
+  if (op.fresh_ms > 0) out["fresh_ms"] = op.fresh_ms;
   return out;
 }
 

@@ -1,0 +1,41 @@
+// The record of a `once` job, as the model of a lock keeps it.
+#pragma once
+
+#include <compare>
+#include <cstdint>
+
+#include "sim/check/history/history.hpp"
+#include "sim/check/util/timestamps.hpp"
+
+namespace check {
+
+struct Job {
+  enum class Phase : std::uint8_t {
+    none,      // The name has no record of a job.
+    pending,   // The next caller runs the job.
+    running,   // The hold `token` runs it.
+    finished,  // The item `finish` has stored the outcome.
+    lost,      // The last attempt has ended without an outcome.
+  };
+
+  Phase phase = Phase::none;
+  std::uint32_t terms = 0;   // the item whose options bind the record
+  std::uint32_t runner = 0;  // the item of the last run
+  std::uint32_t finish = 0;
+  std::uint64_t attempt = 0;
+  Token token = 0;                 // of the last run; 0 before the first
+  std::int64_t idle_from = kEver;  // the earliest time from which the record's retention may count
+  bool revision_known = false;     // If false, its revision is above the last one that the model knows.
+
+  bool has_outcome() const { return phase == Phase::finished || phase == Phase::lost; }
+  auto operator<=>(const Job&) const = default;
+};
+
+// Returns whether a record with these terms serves the request. Otherwise the request replaces it.
+inline bool serves(const Once& terms, const Once& request) {
+  if (!request.period) return true;
+  return terms.period && terms.period->begins >= request.period->begins &&
+         terms.period->begins <= request.period->latest;
+}
+
+}  // namespace check

@@ -1,0 +1,227 @@
+// The preconditions and effects of each operation on the `once` job of a name.
+#include "sim/check/models/lock_attempt.hpp"
+
+namespace check {
+
+namespace {
+
+using Phase = Job::Phase;
+
+const Once& once_of(const Item& item) {
+  return get<Once>(item.operation->op);
+}
+
+bool may_be_open(const Item& item, std::int64_t from, std::int64_t until) {
+  return item.start() <= until && (item.is_optional() || *item.operation->end >= from);
+}
+
+const char* state_after(const OnceFinish& finish) {
+  return finish.code == 0 ? "done" : "failed";
+}
+
+bool depends_on_record(const Operation& operation) {
+  const auto& op = operation.op;
+  return holds_alternative<Once>(op) || holds_alternative<StatusGet>(op) ||
+         holds_alternative<StatusSet>(op) || holds_alternative<StatusClear>(op);
+}
+
+}  // namespace
+
+void LockModel::learn_jobs() {
+  for (std::uint32_t i = 0; i < items_.size(); ++i) {
+    const Operation& operation = *items_[i].operation;
+    const auto saw = [&](Revision revision, const std::string& value) {
+      if (items_[i].loose) return;
+      auto& by = written_by_.try_emplace(revision, kNever).first->second;
+      by = std::min(by, *operation.end);
+      if (!value.empty()) with_output_.insert(revision);
+    };
+    may_block_jobs_ |= holds_alternative<Acquire>(operation.op) || holds_alternative<Break>(operation.op);
+    if (const auto* finished = outcome<Finished>(operation)) saw(finished->revision, "");
+    if (const auto* received = outcome<JobOutcome>(operation)) saw(received->revision, received->value);
+    if (const auto* seen = outcome<StatusSeen>(operation); seen && seen->record)
+      saw(seen->record->revision, seen->record->value);
+    const auto* op = get_if<Once>(&operation.op);
+    if (!op) continue;
+    has_periods_ |= op->period.has_value();
+    const auto* not_granted = outcome<NotGranted>(operation);
+    if (op->wait && !(not_granted && not_granted->refused)) job_waiters_.push_back(i);
+  }
+  std::ranges::stable_sort(job_waiters_, {}, [&](std::uint32_t item) { return items_[item].start(); });
+}
+
+// A caller that waits for the lock creates a pending record first. The model creates it only when an
+// operation depends on the record while that caller may still wait, or when the caller gives up.
+void LockModel::apply_after_waiters(const Attempt& attempt) const {
+  if (!depends_on_record(attempt.operation())) return;
+  std::vector<std::uint32_t> waiters;
+  for (const auto waiter : job_waiters_) {
+    if (items_[waiter].start() > attempt.now) break;
+    if (waiter == attempt.number || !may_be_open(items_[waiter], attempt.caller().start(), attempt.now))
+      continue;
+    const auto is_equal = [&](std::uint32_t other) {
+      return once_of(items_[other]) == once_of(items_[waiter]);
+    };
+    if (std::ranges::none_of(waiters, is_equal)) waiters.push_back(waiter);
+  }
+  for (const auto first : waiters) {
+    Attempt without_record = attempt;
+    without_record.displace_record(once_of(items_[first]));
+    if (!without_record.ok) continue;
+    // Each of the others may have replaced the record of the first in turn.
+    for (const auto last : waiters) {
+      Attempt next = without_record;
+      next.create_job(last);
+      apply(next);
+    }
+    return;
+  }
+}
+
+// Returns whether the request may have created a pending record and then stopped waiting.
+bool LockModel::may_leave_pending(const Operation& operation) const {
+  const auto* op = get_if<Once>(&operation.op);
+  if (!op || !op->wait) return false;
+  // The session of a waiter for the next period may end in the same log entry as the previous run.
+  if (!operation.ret) return may_block_jobs_ || op->period;
+  const auto* not_granted = outcome<NotGranted>(operation);
+  return may_block_jobs_ && not_granted && !not_granted->refused;
+}
+
+void LockModel::once(Attempt& attempt, const Once& op) const {
+  const Operation& operation = attempt.operation();
+  if (const auto* received = outcome<JobOutcome>(operation)) return receive_outcome(attempt, op, *received);
+  if (!outcome<NotGranted>(operation)) {
+    run(attempt, op);
+  } else if (!op.wait) {
+    attempt.need_no_plain_record();
+    const bool has_answer = attempt.job.has_outcome() && serves(attempt.terms(), op);
+    if (has_answer && !attempt.may_be_stale(op)) attempt.need_no_job();
+    return refuse(attempt, *lock_request(operation));
+  } else if (!attempt.caller().is_optional()) {
+    // Until its return, apply_after_waiters() accounts for it.
+    if (attempt.now < *operation.end) return;
+    Attempt(attempt).done();
+  }
+  if (!may_leave_pending(operation)) return;
+  attempt.displace_record(op);
+  attempt.create_job(attempt.number);
+  attempt.done();
+}
+
+// The run is the next attempt of a pending job, or the first of a new one.
+void LockModel::run(const Attempt& attempt, const Once& op) const {
+  const Acquire& request = *lock_request(attempt.operation());
+  const auto* granted = outcome<Run>(attempt.operation());
+  const auto tokens = granted ? std::vector{granted->token} : tokens_.unknown_after(attempt.state[0]);
+  const auto begin = [&](const Attempt& pending) {
+    if (!pending.ok || (granted && granted->attempt != pending.job.attempt + 1)) return;
+    for (const auto token : tokens) {
+      Attempt next = pending;
+      next.ok &= token > next.state[0];
+      next.grant(token, request);
+      next.job = {Phase::running, pending.job.terms, next.number, 0, pending.job.attempt + 1, token};
+      next.done();
+    }
+  };
+  Attempt(attempt).end_conflicting_holds(request, [&](Attempt free) {
+    free.notice_end_of_run();
+    if (free.job.phase == Phase::pending && serves(free.terms(), op) &&
+        accepts_options(free.terms(), free.caller()))
+      begin(free);
+    free.displace_record(op);
+    free.create_job(free.number);
+    begin(free);
+  });
+}
+
+// A caller whose options differ from those of the record is refused. With periods, it may have joined the
+// queue while the record was that of another period.
+bool LockModel::accepts_options(const Once& terms, const Item& caller) const {
+  if (has_periods_) return true;
+  const Once& op = once_of(caller);
+  const bool same_input =
+      op.input.empty() || op.input == terms.input || (terms.input.empty() && may_be_at_first_level(caller));
+  return op.attempts == terms.attempts && op.replay == terms.replay && same_input;
+}
+
+// When a run ends, only the waiters for the newest period stay in the queue. The others receive its outcome.
+// So the caller and a waiter for a later period must both have been waiting when this outcome was stored.
+bool LockModel::has_missed_its_period(const Attempt& attempt, const Once& op, Revision revision) const {
+  const auto written = written_by_.find(revision);
+  const auto until = written == written_by_.end() ? kNever : written->second;
+  const auto from = std::max(attempt.caller().start(), attempt.job.idle_from);
+  if (!op.wait || attempt.caller().start() > until) return false;
+  return std::ranges::any_of(job_waiters_, [&](std::uint32_t waiter) {
+    const Once& later = once_of(items_[waiter]);
+    return later.period && later.period->begins > op.period->begins && !serves(attempt.terms(), later) &&
+           may_be_open(items_[waiter], from, until);
+  });
+}
+
+void LockModel::receive_outcome(Attempt& attempt, const Once& op, const JobOutcome& received) const {
+  attempt.need_no_run();
+  const Job& job = attempt.job;
+  if (job.phase != (received.state == "lost" ? Phase::lost : Phase::finished)) return;
+  attempt.ok &= received.attempt == job.attempt && accepts_options(attempt.terms(), attempt.caller());
+  attempt.ok &= serves(attempt.terms(), op) || has_missed_its_period(attempt, op, received.revision);
+  attempt.need_revision(received.revision);
+  if (job.phase == Phase::finished) {
+    const auto& stored = check::get<OnceFinish>(items_[job.finish].operation->op);
+    attempt.ok &= received.state == state_after(stored) && received.code == stored.code;
+    // An output that the servers have dropped is reported as truncated.
+    attempt.ok &= (received.value == stored.value && received.cut == stored.cut) ||
+                  (received.cut && received.value.empty());
+  }
+  attempt.done();
+}
+
+void LockModel::finish(Attempt& attempt, const OnceFinish& op) const {
+  const Operation& operation = attempt.operation();
+  const auto* finished = outcome<Finished>(operation);
+  // A late result confirms that the runner of a broken hold has stopped.
+  if (const auto* hold = attempt.find(op.token); !finished && hold && hold->life == Life::broken) {
+    Attempt next = attempt;
+    next.release_entries(
+        op.token, [&](const Entry& entry) { return is_same_session(next.caller(), next.granted(entry)); });
+    next.done();
+  }
+  if (outcome<StaleToken>(operation)) {
+    attempt.need_not_live(op.token);
+    return attempt.done();
+  }
+  if (!attempt.is_run(op.token)) return;
+  Job& job = attempt.job;
+  const bool again = op.code != 0 && !attempt.terms().replay && job.attempt < attempt.terms().attempts;
+  attempt.erase(op.token);
+  job.phase = again ? Phase::pending : Phase::finished;
+  job.finish = attempt.number;
+  job.idle_from = attempt.caller().start();
+  job.revision_known = false;
+  if (finished) {
+    attempt.ok &= finished->state == (again ? "pending" : state_after(op));
+    attempt.need_revision(finished->revision);
+  }
+  attempt.done();
+}
+
+void LockModel::get_job(Attempt& attempt, const RecordSeen& seen) const {
+  attempt.notice_end_of_run();
+  const Job& job = attempt.job;
+  attempt.ok &= seen.token.value_or(0) == job.token;
+  attempt.need_revision(seen.revision);
+  if (job.phase == Phase::finished) {
+    const auto& stored = check::get<OnceFinish>(items_[job.finish].operation->op);
+    // If the output did not fit into the store, no client has seen it.
+    const bool was_dropped = seen.value.empty() && !with_output_.contains(seen.revision);
+    attempt.ok &= seen.state == state_after(stored) && seen.code == stored.code &&
+                  (seen.value == stored.value || was_dropped);
+  } else {
+    attempt.ok &= seen.state == (job.phase == Phase::running ? "running"
+                                 : job.phase == Phase::lost  ? "lost"
+                                                             : "pending");
+  }
+  attempt.done();
+}
+
+}  // namespace check

@@ -60,19 +60,16 @@ bool says_nothing_of_the_hold(const Recorded& recorded) {
   return release && release->entry && base::holds_alternative<lock::NotHeld>(*recorded.reply);
 }
 
-// Of a detached request that waited SessionExpired says that it was never granted: until then it stood before
-// others.
+// A request may have stood before others until it was refused: if its account lost the right, or if it was
+// detached and its session expired.
 std::optional<Recorded> ended_in_line(const Recorded& recorded) {
   const auto* operation = base::get_if<lock::Operation>(&recorded.question);
-  const auto* acquire = operation ? base::get_if<lock::Acquire>(operation) : nullptr;
-  const bool expired = recorded.reply && base::holds_alternative<lock::SessionExpired>(*recorded.reply);
-  if (!acquire || !recorded.end_ns) return std::nullopt;
-  // A waiter is refused when its account loses the right to the lock. It, too, was in the queue until then.
-  const auto* refused = recorded.reply ? base::get_if<lock::Refused>(&*recorded.reply) : nullptr;
+  if (!operation || !recorded.reply || !recorded.end_ns) return std::nullopt;
+  const auto* refused = base::get_if<lock::Refused>(&*recorded.reply);
   const bool lost_right = refused && (refused->code == lock::Code::lacks_right ||
                                       refused->code == lock::Code::anonymous_lacks_right);
-  if (!lost_right && !(acquire->detached && expired)) return std::nullopt;
-  return given_up(recorded, *recorded.end_ns);
+  const bool expired = base::holds_alternative<lock::SessionExpired>(*recorded.reply) && !is_bound(*operation);
+  return lost_right || expired ? given_up(recorded, *recorded.end_ns) : std::nullopt;
 }
 
 }  // namespace
@@ -120,7 +117,8 @@ Recorded given_back(const Recorded& taken, const Undone& undone, std::int64_t gr
 std::optional<Recorded> given_up(Recorded waited, std::int64_t end_ns) {
   const auto* operation = base::get_if<lock::Operation>(&waited.question);
   const auto* acquire = operation ? base::get_if<lock::Acquire>(operation) : nullptr;
-  if (!acquire || !acquire->wait) return std::nullopt;
+  const auto* once = operation ? base::get_if<lock::Once>(operation) : nullptr;
+  if (!(acquire && acquire->wait) && !(once && once->wait)) return std::nullopt;
   waited.end_ns = end_ns;
   waited.reply = lock::Held{};
   return waited;

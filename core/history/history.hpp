@@ -26,7 +26,8 @@
 //   check         token -> held
 //   expire        token, [closed: true, with the session that its client closed]; never ends: from `start` on
 //                 the client's part of the hold may be over
-//   once          keep_ms, attempts, on_fail: next | replay, input, wait -> run: true, token, attempt
+//   once          keep_ms, attempts, on_fail: next | replay, input, wait, [period, latest], [fresh_ms]
+//                 -> run: true, token, attempt
 //                 -> run: false, [superseded: true], [deadlock: true]
 //                 -> outcome: done | failed | lost, code, value, attempt, revision, [cut: true]
 //   once_finish   token, code, value, [cut: true] -> finished: true, state: done | failed | pending, revision
@@ -47,8 +48,9 @@
 //   ["w", KEY, VALUE]  write, or erase
 //   ["add", KEY, N]    add to a whole number, to none as to 0; in `ret` N is the sum
 //
-// release, downgrade, break, renew, check and expire are one line, under the name they were asked with, and
-// concern every name of the hold. A leave is a line a name.
+// release, break, renew, check and expire are one line, under the name they were asked with, and concern every
+// name of the hold. A downgrade concerns one name. A leave is a line a name. The `value` of a record or a job
+// that is no UTF-8 is written like that of a key.
 #pragma once
 
 #include <cstdint>
@@ -96,8 +98,8 @@ bool is_unknown(const Recorded& recorded);
 // outcome is unknown: a TimedOut does not tell whether the hold was still there, or broken or over before.
 Recorded given_back(const Recorded& taken, const Undone& undone, std::int64_t granted_ns);
 
-// An Acquire that gave up waiting, and was never granted: until then it stood before others. Nothing: no line
-// is due.
+// An Acquire or a Once that gave up waiting, and was never granted: until then it stood before others.
+// Nothing: no line is due.
 std::optional<Recorded> given_up(Recorded waited, std::int64_t end_ns);
 
 // Without their newlines; none for what constrains no history (TimedOut, refused, NotLeader, CloseSession,

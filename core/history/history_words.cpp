@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/hex.hpp"
 #include "core/base/overload.hpp"
+#include "core/base/utf8.hpp"
 
 namespace client {
 
@@ -15,6 +17,16 @@ using Lines = std::vector<Described>;
 
 std::uint64_t count(lock::Millis ms) {
   return static_cast<std::uint64_t>(ms.count());
+}
+
+// Bytes that are not UTF-8 become U+0000 and their hexadecimal digits.
+std::string as_text(std::string_view value) {
+  for (auto rest = value; !rest.empty();) {
+    const auto length = base::first_code_point(rest).bytes;
+    if (length == 0) return '\0' + base::hex_bytes(value);
+    rest.remove_prefix(length);
+  }
+  return std::string(value);
 }
 
 JsonObject of_token(lock::Token token) {
@@ -72,7 +84,7 @@ Described asked(const lock::SetStatus& s) {
   JsonObject args;
   args.text("state", s.state);
   if (s.code) args.number("code", *s.code);
-  args.text("value", s.value);
+  args.text("value", as_text(s.value));
   if (s.token) args.number("token", s.token->value);
   if (s.if_revision) args.number("if_revision", s.if_revision->value);
   args.number("ttl_ms", count(s.ttl));
@@ -87,18 +99,17 @@ Described asked(const lock::ClearStatus& c) {
 
 Described asked(const lock::Once& o) {
   JsonObject args;
-  // Whoever wants a fresh outcome runs anew as if the former were gone.
-  const auto keep = o.fresh > lock::Millis(0) ? std::min(o.keep, o.fresh) : o.keep;
-  args.number("keep_ms", count(keep)).number("attempts", std::uint64_t{o.attempts});
+  args.number("keep_ms", count(o.keep)).number("attempts", std::uint64_t{o.attempts});
   args.text("on_fail", o.on_fail == lock::OnFail::next ? "next" : "replay");
   args.text("input", o.input).boolean("wait", o.wait);
   if (o.period) args.number("period", o.period->begins).number("latest", o.period->latest);
+  if (o.fresh > lock::Millis(0)) args.number("fresh_ms", count(o.fresh));
   return {o.name, "once", std::move(args)};
 }
 
 Described asked(const lock::FinishOnce& f) {
   auto args = of_token(f.token);
-  args.number("code", f.code).text("value", f.output.view());
+  args.number("code", f.code).text("value", as_text(f.output.view()));
   if (f.cut) args.boolean("cut", true);
   return {f.name, "once_finish", std::move(args)};
 }
@@ -171,7 +182,7 @@ JsonObject seen(const lock::NameView& view) {
   JsonObject ret;
   if (view.record) {
     ret.text("state", view.record->state).number("revision", view.record->revision.value);
-    ret.text("value", view.record->value.view());
+    ret.text("value", as_text(view.record->value.view()));
     if (view.record->code) ret.number("code", *view.record->code);
     if (view.record->token) ret.number("token", view.record->token->value);
   } else {
@@ -191,7 +202,7 @@ JsonObject granted(const std::string& op, const lock::Granted& g) {
 
 JsonObject ended(const lock::OnceEnded& e) {
   JsonObject ret;
-  ret.text("outcome", e.state).number("code", e.code).text("value", e.output.view());
+  ret.text("outcome", e.state).number("code", e.code).text("value", as_text(e.output.view()));
   ret.number("attempt", std::uint64_t{e.attempt}).number("revision", e.revision.value);
   if (e.cut) ret.boolean("cut", true);
   return ret;

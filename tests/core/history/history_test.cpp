@@ -255,6 +255,27 @@ TEST(History, WritesWhatAOnceLedTo) {
   EXPECT_TRUE(is_unknown({3, lock::Operation(once), 1, 2, lock::SessionExpired{}}));
 }
 
+TEST(History, WritesTheRetentionAndTheFreshnessOfAOnceSeparately) {
+  lock::Once once;
+  once.fresh = lock::Millis(5);
+  const auto text = line(lock::Operation(once), lock::Cancelled{});
+  EXPECT_NE(text.find(R"("keep_ms": 86400000)"), text.npos) << text;
+  EXPECT_NE(text.find(R"("fresh_ms": 5)"), text.npos) << text;
+}
+
+TEST(History, WritesAWaiterThatGaveUpOrLostItsRightAsNotGranted) {
+  EXPECT_TRUE(given_up({3, lock::Operation(lock::Once{}), 1, std::nullopt, std::nullopt}, 2));
+  const lock::Refused refused{lock::Code::lacks_right};
+  EXPECT_EQ(line(acquire_operation(), refused), line(acquire_operation(), lock::Cancelled{}));
+  EXPECT_EQ(line(acquire_operation(false), refused), "nothing");
+}
+
+TEST(History, WritesAnOutputThatIsNotUtf8AsHexadecimalDigits) {
+  const lock::Operation finish = lock::FinishOnce{"jobs/42", lock::Token(7), 0, base::Bytes("\xff\n")};
+  const auto text = line(finish, lock::StaleToken{});
+  EXPECT_NE(text.find(R"("value": "\u0000ff0a")"), text.npos) << text;
+}
+
 TEST(History, WritesTheEndOfAOnce) {
   const lock::Operation finish = lock::FinishOnce{"jobs/42", lock::Token(7), -1, base::Bytes("out"), true};
   const std::string begin = kStart + std::string(R"("op": "once_finish", "args": {"token": 7, "code": -1, )"

@@ -41,7 +41,10 @@ std::vector<std::string> check_observations(RunContext& run, Deployment& deploym
   const auto& watchers = deployment.surroundings.watchers;
   // A forced recovery may lose acknowledged writes, so the history is checked only up to it.
   const auto recovered_at = deployment.membership.recovered_at();
-  auto result = check_client_history(checks, deployment.history, recovered_at);
+  const auto elapsed = [&](std::int64_t from, std::int64_t until) {
+    return locks.elapsed_log_time(Time(from), Time(until));
+  };
+  auto result = check_client_history(checks, deployment.history, recovered_at, elapsed);
   if (result.stale_reads != 0) run.count("stale_reads", result.stale_reads);
   if (const auto changes = watchers.changes()) run.count("changes_watched", changes);
   const auto& failure = deployment.surroundings.program_failure;

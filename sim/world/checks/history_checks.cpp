@@ -65,7 +65,7 @@ std::string in_trace_terms(std::string line, const History& seen) {
 }
 
 void check_linearizability(const Checks& checks, const History& seen, check::History history,
-                           HistoryResult& result) {
+                           const check::ElapsedLogTime& elapsed, HistoryResult& result) {
   std::set<std::string> matched;
   std::erase_if(history, [&](const check::Operation& operation) {
     bool checked = false;
@@ -90,6 +90,8 @@ void check_linearizability(const Checks& checks, const History& seen, check::His
     result.violation = Violation{"linearizable", first.value_or(report->check), report->lines};
   if (report->answer == check::Answer::undecided)
     result.inconclusive = first.value_or("the checker could not decide the history");
+  if (const auto late = elapsed && !result.violation ? check::check_expiry(history, elapsed) : std::nullopt)
+    result.violation = Violation{"linearizable", in_trace_terms(late->why, seen), {}};
 }
 
 }  // namespace
@@ -103,7 +105,8 @@ check::TokenOrder token_order(const Checks& checks) {
   return checks.names_move ? check::TokenOrder::of_each_name : check::TokenOrder::of_cluster;
 }
 
-HistoryResult check_client_history(const Checks& checks, const History& seen, std::optional<Time> until) {
+HistoryResult check_client_history(const Checks& checks, const History& seen, std::optional<Time> until,
+                                   const check::ElapsedLogTime& elapsed) {
   HistoryResult result;
   if (!checks.stale_reads && checks.linearizable.empty()) return result;
   auto history = check::parse_json(seen.text(), "history");
@@ -122,7 +125,7 @@ HistoryResult check_client_history(const Checks& checks, const History& seen, st
       result.violation = Violation{"stale_reads", in_trace_terms(*found, seen), {}};
   }
   if (!result.violation && !checks.linearizable.empty())
-    check_linearizability(checks, seen, std::move(history).value(), result);
+    check_linearizability(checks, seen, std::move(history).value(), elapsed, result);
   return result;
 }
 

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/expiry.hpp"
 #include "sim/check/linearizability.hpp"
 #include "sim/client/history_recorder.hpp"
 #include "sim/engine/violation.hpp"
@@ -27,9 +28,10 @@ bool is_checked(const Checks& checks, const std::string& name);
 check::TokenOrder token_order(const Checks& checks);
 
 // Checks stale reads and then linearizability, if the scenario asks for them. With `until`, later requests
-// are left out, and requests with later replies count as open.
+// are left out, and requests with later replies count as open. With `elapsed`, it also checks that records
+// and outcomes expired on time.
 HistoryResult check_client_history(const Checks& checks, const History& history,
-                                   std::optional<Time> until = {});
+                                   std::optional<Time> until = {}, const check::ElapsedLogTime& elapsed = {});
 
 // Checks that all transactions on keys have a single order. Sets `inconclusive` if the checker cannot decide.
 std::optional<Violation> check_transaction_history(const check::History& transactions, const History& history,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/duration.hpp"
 #include "sim/invariants/lines.hpp"
 #include "sim/world/checks/history_checks.hpp"
 
@@ -32,7 +33,41 @@ void LockChecks::check_state(host::GroupId group, const node::Node& node) {
     return run_.status.fail({"core_check", "waits_in_vain: " + *waits + " (state after index " +
                                                std::to_string(checked.value) + ")"});
   }
-  if (!lost_hold_ && !deployment_.membership.recovered_at()) find_lost_hold(node.machine());
+  if (deployment_.membership.recovered_at()) return;
+  const auto& machine = node.machine();
+  if (!lost_hold_) find_lost_hold(machine);
+  if (!machine.placement() && (stamps_.empty() || stamps_.back().second < machine.stamp()))
+    stamps_.emplace_back(run_.queue.now(), machine.stamp());
+  check_record_ages(group, machine);
+}
+
+std::uint64_t LockChecks::elapsed_log_time(Time from, Time until) const {
+  const auto applied_at = &std::pair<Time, lock::LogTime>::first;
+  const auto first = std::ranges::upper_bound(stamps_, from, {}, applied_at);
+  const auto last = std::ranges::lower_bound(stamps_, until, {}, applied_at);
+  if (first == stamps_.begin() || last <= first) return 0;
+  return static_cast<std::uint64_t>(lock::time_between((first - 1)->second, (last - 1)->second).count());
+}
+
+// This does not depend on a client's read, and it follows records from group to group.
+void LockChecks::check_record_ages(host::GroupId group, const lock::Machine& machine) {
+  constexpr lock::Millis kInterval(100);
+  auto& checked_at = ages_checked_at_[group];
+  if (machine.stamp() < checked_at + kInterval) return;
+  checked_at = machine.stamp();
+  const auto& writes = deployment_.surroundings.written;
+  for (const auto& [name, record] : machine.records()) {
+    std::optional<lock::Millis> lifetime;
+    if (record.once && record.state != "running" && record.state != "pending") lifetime = record.once->keep;
+    if (const auto write = writes.find(name);
+        write != writes.end() && write->second.revision == record.revision)
+      lifetime = write->second.ttl;
+    const auto age = lock::time_between(record.written, machine.stamp());
+    if (!lifetime || age <= *lifetime) continue;
+    return run_.status.fail({"core_check", "record_outlived: the record of " + name + " is " +
+                                               base::format_duration(age) + " old, but expires after " +
+                                               base::format_duration(*lifetime)});
+  }
 }
 
 void LockChecks::find_lost_hold(const lock::Machine& machine) {

@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "sim/world/checks/token_history.hpp"
 #include "sim/world/cluster/deployment.hpp"
@@ -22,7 +23,8 @@ class LockChecks {
  public:
   LockChecks(RunContext& run, const Deployment& deployment) : run_(run), deployment_(deployment) {}
 
-  // Checks the wait queues and holds of a group, once for each state. RaftChecks compares the replicas.
+  // Checks the wait queues, holds and records of a group, once for each state. RaftChecks compares the
+  // replicas.
   void check_state(host::GroupId group, const node::Node& node);
   // Checks that no former cluster has issued a newer token. Every replica reports each grant.
   void check_token(const lock::LockGranted& grant);
@@ -33,6 +35,9 @@ class LockChecks {
   void check_listing(const lock::Listing& listing);
   // A new cluster continues from a log or a backup that has tokens up to `last`.
   void on_new_cluster(lock::Token last);
+  // Returns a lower limit on how far the log clock advanced between these times, in milliseconds. It covers
+  // only the time in which the cluster had one group.
+  std::uint64_t elapsed_log_time(Time from, Time until) const;
 
   struct LostHold {
     Violation violation;
@@ -49,10 +54,13 @@ class LockChecks {
   void for_each_hold(Visit visit) const;
   Holds relied_on() const;
   void find_lost_hold(const lock::Machine& machine);
+  void check_record_ages(host::GroupId group, const lock::Machine& machine);
 
   RunContext& run_;
   const Deployment& deployment_;
   std::map<host::GroupId, raft::Index> checked_through_;
+  std::map<host::GroupId, lock::LogTime> ages_checked_at_;
+  std::vector<std::pair<Time, lock::LogTime>> stamps_;  // when each stamp was first applied
   TokenHistory tokens_;
   Holds held_at_listing_;
   std::optional<LostHold> lost_hold_;

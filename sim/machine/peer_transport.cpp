@@ -31,7 +31,8 @@ class PeerTransport::Socket {
  public:
   Socket(PeerTransport& transport, const std::string& address)
       : transport_(transport), network_(transport.network_), to_(address_in(address)) {
-    if (!network_.accepts(transport.place_, to_)) return;
+    // A server dials its own address if a former member had it. lockd then refuses its own hello.
+    if (to_.place == transport.place_ || !network_.accepts(transport.place_, to_)) return;
     number_ = network_.connect(transport.place_, to_.place);
     transport.sockets_[number_] = this;
   }

@@ -44,6 +44,14 @@ const Block* find_broken(const LockTable& locks, const std::string& name, Token 
   return is_broken ? &at->second : nullptr;
 }
 
+// A Release of one detached entry, or of a name that the hold lacks, does not show that its caller has
+// stopped relying on the hold.
+bool gives_up_own_hold(const LockTable& locks, const Release& request) {
+  const auto block = locks.blocks().find(request.token);
+  return !request.entry &&
+         (block == locks.blocks().end() || std::ranges::binary_search(block->second.names, request.name));
+}
+
 // At level 1, any client that knows the token ends the hold with all its entries.
 Outcome release_whole(Context& ctx, const Caller& caller, Token token, const Hold& hold) {
   const auto own = std::ranges::count(hold.entries, caller.id, &HoldEntry::session);
@@ -115,7 +123,8 @@ Outcome break_block(Context& ctx, const Break& request, const std::string& by) {
 
 Outcome execute(Context& ctx, const Caller& caller, const Release& request) {
   if (const auto name = check_name(request.name); !name) return name.failure();
-  forget_taken(caller.session, request.token);
+  if (ctx.head.level < base::kLevelThird || gives_up_own_hold(ctx.locks, request))
+    forget_taken(caller.session, request.token);
   const Hold* hold = ctx.locks.find_hold(request.name, request.token);
   if (hold == nullptr) return release_broken(ctx, caller, request);
   if (!ctx.may_use(hold->by)) return refusal(Code::foreign_token, request.token);

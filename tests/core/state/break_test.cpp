@@ -105,6 +105,14 @@ TEST_F(Breaking, IsToldToTheHolderUntilItLetsGo) {
   EXPECT_THAT(taken(holder), IsEmpty());
 }
 
+TEST_F(Breaking, IsStillReportedAfterAReleaseOfAnotherEntryOrName) {
+  const auto token = world.take(holder, "x");
+  world.ask(admin, Break{"x", token, "stuck"});
+  EXPECT_EQ(world.ask(holder, Release{"x", token, DetachedEntry{next, Sequence(7)}}), Reply(NotHeld{}));
+  EXPECT_EQ(world.ask(holder, Release{"y", token}), Reply(NotHeld{}));
+  EXPECT_THAT(taken(holder), ElementsAre(Taken{token, "broken by admin: stuck"}));
+}
+
 TEST_F(Breaking, IsForgottenByALeaveToo) {
   const auto token = world.take(holder, "x");
   world.ask(admin, Break{"x", token, "stuck"});

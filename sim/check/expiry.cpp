@@ -209,7 +209,9 @@ std::optional<NotLinearizable> check_expiry(const History& history, const Elapse
     if (revision == 0) continue;
     auto [first, ms] = names.at(operation.key).of(revision);
     const auto* once = get_if<Once>(&operation.op);
-    if (once && once->fresh_ms > 0 && once->fresh_ms < ms) ms = once->fresh_ms + 1;
+    // Level 1 ignores `fresh`.
+    const bool knows_fresh = operation.asker && operation.asker->level >= 2;
+    if (once && knows_fresh && once->fresh_ms > 0 && once->fresh_ms < ms) ms = once->fresh_ms + 1;
     if (!first || after(*first->end, ms) > operation.start) continue;
     const auto age = elapsed(*first->end, operation.start);
     if (age < ms) continue;

@@ -120,11 +120,13 @@ std::vector<HoldNames::Copy> HoldNames::copies() const {
     if (const auto omitted = omitted_.find(i); omitted != omitted_.end()) {
       for (const auto name : omitted->second) copies.push_back({i, name, true});
     }
-    const auto token = token_in<Release, Renew, CheckHold, Break, Expire>(line.op);
+    const auto token = token_in<Release, Renew, CheckHold, Break, OnceFinish, Expire>(line.op);
     const auto hold = token ? holds_.find(*token) : holds_.end();
     if (hold == holds_.end() || !hold->second.names.contains(line.key)) continue;
     const bool indirect = hold->second.divided && !holds_alternative<Expire>(line.op);
-    if (indirect && (!ended_by(line) || has_failed(line))) continue;
+    // A late FinishOnce confirms a break for all names.
+    const bool may_end = holds_alternative<OnceFinish>(line.op) || (ended_by(line) && !has_failed(line));
+    if (indirect && !may_end) continue;
     for (const auto name : hold->second.names) {
       if (line.key != name) copies.push_back({i, name, indirect});
     }

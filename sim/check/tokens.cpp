@@ -41,7 +41,9 @@ bool stands_behind(const Operation& late, const Progress& progress, const Operat
   // A request barges only on arrival. Once it is queued, it keeps its place.
   if ((b.queue == "barge" && !late.queued) || !keeps_out(a, b)) return false;
   // Of several names one may be free for whoever needs but that.
-  if (a.mode == Mode::counted && b.mode == Mode::counted && early.group && a.limit > 1) return false;
+  // If there is a slot for both, a request for several names may get its token through another name first.
+  const bool has_other_names = early.group || late.group || b.any > 0;
+  if (a.mode == Mode::counted && b.mode == Mode::counted && has_other_names && a.limit > 1) return false;
   if (b.level < a.level) return *early.queued < progress.granted;
   return *early.queued < progress.joined && b.level == a.level;
 }

@@ -57,6 +57,11 @@ void LockModel::apply_indirect(Attempt& attempt) const {
     }
     return;
   }
+  if (const auto* late = get_if<OnceFinish>(&operation.op)) {
+    if (!attempt.caller().is_optional()) Attempt(attempt).done();
+    if (!attempt.live(late->token)) apply(attempt);
+    return;
+  }
   const auto* hold = attempt.live(*ended_by(operation));
   const auto is_indirect = [&](const Entry& entry) { return attempt.granted(entry).indirect; };
   const bool may_miss_this_name = !hold || std::ranges::any_of(hold->entries, is_indirect);
@@ -185,11 +190,13 @@ void LockModel::leave_entry(Attempt& attempt, const Leave& op, bool failed) cons
   const auto* hold = attempt.find(op.token);
   const bool exists = hold && (hold->life == Life::live || hold->life == Life::broken);
   const bool confirms = hold && hold->life == Life::broken;
-  // A caller that leaves a broken hold gets the reply that the hold has ended.
+  // A caller that leaves a broken hold gets the reply that the hold has ended. That confirms the break, unless
+  // the entry is detached.
   const bool may_release = !attempt.operation().ret || failed == confirms;
   for (std::size_t i = 0; exists && may_release && i < hold->entries.size(); ++i) {
     const Entry entry = hold->entries[i];
     if (entry.gone || !is_same_session(attempt.caller(), attempt.granted(entry))) continue;
+    if (confirms && is_detached(attempt.granted(entry))) continue;
     attempt.for_each_expiry(op.token, [&](Attempt next) {
       next.release_entries(op.token, [&](const Entry& other) { return other == entry; });
       next.done();
@@ -205,8 +212,9 @@ void LockModel::failed_leave(Attempt& attempt, const Leave& op) const {
   const bool exists = hold && (hold->life == Life::live || broken);
   for (std::size_t i = 0; exists && i < hold->entries.size(); ++i) {
     const Entry& entry = hold->entries[i];
-    const bool is_over = broken ? entry.gone : attempt.may_be_over(entry);
-    if (!is_over || !is_same_session(attempt.caller(), attempt.granted(entry))) continue;
+    if (!is_same_session(attempt.caller(), attempt.granted(entry))) continue;
+    if (broken && is_detached(attempt.granted(entry))) Attempt(attempt).done();
+    if (!(broken ? entry.gone : attempt.may_be_over(entry))) continue;
     Attempt next = attempt;
     auto& rest = *next.find(op.token);
     if (!entry.gone) next.end_entry(rest, i);

@@ -36,7 +36,7 @@
 //                 -> set: false, revision
 //                 -> set: false, stale_token: true
 //   status_clear  [if_revision] -> cleared, [revision, where it was another]
-//   status_get    -> state or null, [revision, value, code, token], holders: [tokens],
+//   status_get    -> state or null, [revision, value, code, token, cut: true], holders: [tokens],
 //                 [holder: token or null, where at most one holds], [holder_count, where some are not told]
 //   txn           txn: [STEP, …], on keys of the store; there is no `key`
 //                 -> txn: [STEP, …], the same with what each found or made

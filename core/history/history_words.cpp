@@ -185,6 +185,7 @@ JsonObject seen(const lock::NameView& view) {
     ret.text("value", as_text(view.record->value.view()));
     if (view.record->code) ret.number("code", *view.record->code);
     if (view.record->token) ret.number("token", view.record->token->value);
+    if (view.record->cut) ret.boolean("cut", true);
   } else {
     ret.null("state");
   }

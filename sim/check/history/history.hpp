@@ -203,6 +203,7 @@ struct RecordSeen {
   std::string value;
   Revision revision = 0;
   std::optional<Token> token;  // of its writer
+  bool cut = false;            // The output of a job is truncated or was dropped.
   bool operator==(const RecordSeen&) const = default;
 };
 struct StatusSeen {

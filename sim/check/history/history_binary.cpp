@@ -25,7 +25,7 @@ constexpr Model kModelsByNumber[] = {Model::lock, Model::once, Model::register_n
 template <class T, class Plain>
 concept Is = std::same_as<std::remove_const_t<T>, Plain>;
 
-enum Part : std::uint8_t { kEnd = 1, kGroup = 2, kQueued = 4, kAsker = 8, kFresh = 16 };
+enum Part : std::uint8_t { kEnd = 1, kGroup = 2, kQueued = 4, kAsker = 8, kFresh = 16, kCut = 32 };
 
 // Writer and Reader share the field lists in walk(). Tokens and revisions are never 0.
 class Writer {
@@ -394,8 +394,11 @@ void write(Writer& out, const Operation& operation, std::int64_t before) {
   visit([&](const auto& op) { out.field(op); }, operation.op);
   const auto* once = get_if<Once>(&operation.op);
   const std::uint64_t fresh_ms = once ? once->fresh_ms : 0;
+  const auto* seen = outcome<StatusSeen>(operation);
+  const bool cut = seen && seen->record && seen->record->cut;
   const auto parts = (operation.end ? kEnd : 0) | (operation.group ? kGroup : 0) |
-                     (operation.queued ? kQueued : 0) | (operation.asker ? kAsker : 0) | (fresh_ms > 0 ? kFresh : 0);
+                     (operation.queued ? kQueued : 0) | (operation.asker ? kAsker : 0) |
+                     (fresh_ms > 0 ? kFresh : 0) | (cut ? kCut : 0);
   out.field(static_cast<std::uint64_t>(parts));
   out.field(static_cast<std::int64_t>(distance(before, operation.start)));
   if (operation.group) out.field(*operation.group);
@@ -425,7 +428,7 @@ bool read(Reader& in, Operation& operation, std::int64_t before, CallerCache& ca
   if (holds_alternative<Txn>(operation.op) && !operation.key.empty()) return false;
   std::uint64_t parts = 0;
   in.field(parts);
-  if (parts > (kEnd | kGroup | kQueued | kAsker | kFresh)) return false;
+  if (parts > (kEnd | kGroup | kQueued | kAsker | kFresh | kCut)) return false;
   std::int64_t difference = 0;
   in.field(difference);
   operation.start =
@@ -451,13 +454,18 @@ bool read(Reader& in, Operation& operation, std::int64_t before, CallerCache& ca
     if (!once) return false;
     in.field(once->fresh_ms);
   }
-  if (!(parts & kEnd)) return true;
+  if (!(parts & kEnd)) return !(parts & kCut);
   in.field(distance);
   operation.end = later(operation.start, distance);
   in.field(number);
   if (!operation.end || (operation.queued && *operation.queued > *operation.end) || number >= Ret::size)
     return false;
   read_alternative(in, number, operation.ret.emplace());
+  if (parts & kCut) {
+    auto* seen = get_if<StatusSeen>(&*operation.ret);
+    if (!seen || !seen->record) return false;
+    seen->record->cut = true;
+  }
   return fits(operation.op, *operation.ret);
 }
 

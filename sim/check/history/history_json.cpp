@@ -291,6 +291,7 @@ Ret read_status_seen(Members& ret) {
     if (ret.has("value")) record.value = ret.text("value");
     if (ret.has("code") && !ret.is_null("code")) record.code = ret.integer("code");
     if (ret.has("token") && !ret.is_null("token")) record.token = ret.token("token");
+    record.cut = ret.has("cut") && ret.boolean("cut");
     seen.record = std::move(record);
   }
   // What has no list has told its one holder.

@@ -190,8 +190,8 @@ void LockModel::leave_entry(Attempt& attempt, const Leave& op, bool failed) cons
   const auto* hold = attempt.find(op.token);
   const bool exists = hold && (hold->life == Life::live || hold->life == Life::broken);
   const bool confirms = hold && hold->life == Life::broken;
-  // A caller that leaves a broken hold gets the reply that the hold has ended. That confirms the break, unless
-  // the entry is detached.
+  // A caller that leaves a broken hold gets the reply that the hold has ended. That confirms the break,
+  // unless the entry is detached.
   const bool may_release = !attempt.operation().ret || failed == confirms;
   for (std::size_t i = 0; exists && may_release && i < hold->entries.size(); ++i) {
     const Entry entry = hold->entries[i];

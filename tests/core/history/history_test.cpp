@@ -276,6 +276,14 @@ TEST(History, WritesAnOutputThatIsNotUtf8AsHexadecimalDigits) {
   EXPECT_NE(text.find(R"("value": "\u0000ff0a")"), text.npos) << text;
 }
 
+TEST(History, WritesThatTheOutputInARecordIsTruncated) {
+  lock::NameView view;
+  view.record = record();
+  view.record->cut = true;
+  const auto text = line(lock::Query(lock::GetStatus{"jobs/42"}), view);
+  EXPECT_NE(text.find(R"("cut": true)"), text.npos) << text;
+}
+
 TEST(History, WritesTheEndOfAOnce) {
   const lock::Operation finish = lock::FinishOnce{"jobs/42", lock::Token(7), -1, base::Bytes("out"), true};
   const std::string begin = kStart + std::string(R"("op": "once_finish", "args": {"token": 7, "code": -1, )"

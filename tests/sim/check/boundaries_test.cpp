@@ -196,7 +196,12 @@ constexpr Boundary kJobs[] = {
         1 j once_finish 2 3 token=1 -> finished state=done revision=2
       + 2 j once 4 5 -> outcome=done revision=2 value= cut
       - 2 j once 4 5 -> outcome=done revision=2
-        3 j status_get 6 7 -> state=done code=0 value= revision=2 token=1)"},
+        L3 j status_get 6 7 -> state=done code=0 value= revision=2 token=1)"},
+    {"AMissingOutputIsMarkedAsTruncated", R"(
+        1 j once 0 1 -> run token=1 attempt=1
+        1 j once_finish 2 3 token=1 -> finished state=done revision=2
+      + 3 j status_get 6 7 -> state=done code=0 value= revision=2 token=1 cut
+      - 3 j status_get 6 7 -> state=done code=0 value= revision=2 token=1)"},
     {"AnUnknownCallerUsesOneAttempt", R"(
         9 j once 0 ?
       + 1 j once 2 3 -> run token=5 attempt=2
@@ -528,6 +533,12 @@ TEST(Boundaries, WhatLockctlOmitsExcusesNothingElse) {
 }
 
 constexpr Boundary kHolds[] = {
+    {"OnlyTheLeaveOfAnAttachedEntryConfirmsABreak", R"(
+      + 1 a acquire 0 1 -> granted token=1
+      - 1 a acquire 0 1 detached_ms=1000 -> granted token=1
+        2 a break 2 3 token=1 -> broken
+        1 a leave 4 5 token=1 -> !left
+        3 a acquire 6 7 -> granted token=2)"},
     {"ALeaseExcusesOnlyItsOwnHold", R"(
         1 a acquire 0 1 mode=shared -> granted token=1
         2 a acquire 2 3 mode=shared -> granted token=2

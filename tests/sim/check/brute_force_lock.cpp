@@ -280,7 +280,9 @@ Objects leave(const Object& s, const Operation& o, Token token) {
     if (!is_one(*s.history, o, *part.grant)) continue;
     std::vector<bool> one(holder->parts.size());
     one[i] = true;
-    if (stands(part) && (live ? yes : no)) all.push_back(without(s, o, token, one));
+    // The leave of a detached entry does not confirm a break.
+    const bool stays = !live && is_detached(*part.grant);
+    if (stands(part) && (live ? yes : no)) all.push_back(stays ? s : without(s, o, token, one));
     if (part.gone && stood && no) {
       Object told = s;
       auto& parts = find(told, token, holder->stands)->parts;

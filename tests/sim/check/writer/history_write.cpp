@@ -138,6 +138,7 @@ OrderedJson seen_json(const StatusSeen& seen) {
     out["value"] = seen.record->value;
     out["revision"] = seen.record->revision;
     if (seen.record->token) out["token"] = *seen.record->token;
+    if (seen.record->cut) out["cut"] = true;
   } else {
     out["state"] = nullptr;
   }

@@ -48,6 +48,16 @@ const TransactionBuffer::Known* WriteCache::find(const std::string& key) const {
 
 namespace {
 
+// Returns the first key whose token the reply waits for.
+std::optional<std::string> key_of_pending_token(const Reply& result) {
+  if (const auto* pending = base::get_if<PendingToken>(&result.value)) return pending->key;
+  const auto* array = base::get_if<Array>(&result.value);
+  for (std::size_t i = 0; array && i < array->items.size(); ++i) {
+    if (auto key = key_of_pending_token(array->items[i])) return key;
+  }
+  return std::nullopt;
+}
+
 void fill_in_tokens(Reply& result, const std::vector<TransactionBuffer::Known>& known) {
   if (auto* array = base::get_if<Array>(&result.value)) {
     for (auto& item : array->items) fill_in_tokens(item, known);
@@ -182,6 +192,7 @@ bool Execution::read_assumed() {
 }
 
 void Execution::commit(Reply result) {
+  buffer_.write_last(key_of_pending_token(result));
   auto transaction = buffer_.transaction();
   // Its keys have been read, so only its size can be invalid.
   if (const auto status = lock::check(transaction); !status) return end({Failure{"OOM " + status.error()}});

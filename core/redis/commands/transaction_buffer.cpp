@@ -139,6 +139,11 @@ lock::Transaction TransactionBuffer::transaction() const {
     put.ttl = lock::Millis(1);
     transaction.writes.emplace_back(std::move(put));
   }
+  if (written_last_) {
+    const auto last = database_prefix_ + *written_last_;
+    std::stable_partition(transaction.writes.begin(), transaction.writes.end(),
+                          [&](const lock::KeyWrite& write) { return lock::key_of(write) != last; });
+  }
   return transaction;
 }
 
@@ -156,7 +161,13 @@ std::vector<TransactionBuffer::Known> TransactionBuffer::known_after(const lock:
   }
   auto revision = lock::Revision(committed.revision.value -
                                  std::min(committed.revision.value, std::uint64_t{messages_.size()}));
+  const auto last = std::ranges::find_if(known, [&](const Known& one) { return one.key == written_last_; });
+  if (last != known.end()) {
+    last->revision = committed.revision;
+    revision = revision.previous();
+  }
   for (auto at = known.rbegin(); at != known.rend(); ++at) {
+    if (at->key == written_last_) continue;
     at->revision = revision;
     revision = revision.previous();
   }

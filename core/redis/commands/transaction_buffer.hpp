@@ -101,8 +101,11 @@ class TransactionBuffer {
   std::uint64_t changes() const { return changes_; }
   // Returns true if the result depends on an assumption, or on several reads at different times.
   bool needs_validation() const;
+  // Makes this key the last that the transaction writes, so that the cluster reports its revision.
+  void write_last(std::optional<std::string> key) { written_last_ = std::move(key); }
   lock::Transaction transaction() const;
-  // A key's state after the commit.
+  // A key's state after the commit. With several groups, only the revision of the last write is right. A
+  // transaction that relies on one of the others conflicts.
   struct Known {
     std::string key;
     Value value;
@@ -124,6 +127,7 @@ class TransactionBuffer {
   std::map<std::string, lock::Revision> expected_;  // by full names
   std::vector<std::pair<std::string, std::string>> messages_;
   std::uint64_t changes_ = 0;
+  std::optional<std::string> written_last_;
 };
 
 // A message is a key that expires at once, and subscribers watch it. The key consists of this prefix, the

@@ -49,6 +49,20 @@ TEST(RedisInterpreter, DiscardsTheWritesOfAReadOnlyScript) {
   EXPECT_FALSE(buffer.has_changes());
 }
 
+TEST(RedisTransactionBuffer, WritesTheKeyOfATokenLastAndKnowsItsRevision) {
+  TransactionBuffer buffer("db/");
+  for (const char* key : {"a", "b"}) {
+    buffer.load(key, nullptr);
+    buffer.set(key, std::string("1"), {});
+  }
+  buffer.publish("news", "1");
+  buffer.write_last("a");
+  EXPECT_EQ(lock::key_of(buffer.transaction().writes.back()), "db/a");
+  const auto known = buffer.known_after({lock::Revision(10), 0, {}});
+  EXPECT_EQ(known.at(0).revision, lock::Revision(10));
+  EXPECT_EQ(known.at(1).revision, lock::Revision(8));
+}
+
 TEST(RedisSentinel, ListsTheOtherServersWithThisServersPort) {
   const auto reply = sentinel_reply({"SENTINEL", "SENTINELS"}, {"a", "6379"}, {"a:7101", "b:7101"});
   const auto& others = base::get<Array>(reply.value).items;

@@ -31,6 +31,7 @@ struct ProgramFailure {
 };
 
 class CommandChecks;
+struct RedisRun;
 
 // All clients of a run share this.
 struct Surroundings {
@@ -65,6 +66,7 @@ struct Surroundings {
   std::set<lock::Token> given_back = {};  // A client has requested the end of these holds, or of an entry.
   std::optional<Time> raised = {};        // when the cluster left its first level
   Watchers watchers = {};
+  std::shared_ptr<RedisRun> redis = {};              // null unless a client runs the program `redis`
   std::function<bool(Place)> is_stopped = {};        // empty if no client is ever stopped
   std::vector<std::string> accounts = {};            // of the clients, without duplicates
   std::optional<std::string> account_with_key = {};  // the first whose clients present access keys

@@ -133,7 +133,7 @@ void read_expect(const Field& field, Scenario& scenario) {
     scenario.expect_fail =
         f->name("check", {"raft_invariants", "linearizable", "stale_reads", "fence_monotonic_at_store",
                           "each_once", "converge_within", "progress", "availability_min", "store_recovered",
-                          "commands", "core_check", "access"});
+                          "commands", "core_check", "access", "redis"});
   }
 }
 

@@ -32,16 +32,16 @@ class Delayed : public Program {
 
 const std::vector<std::string>& program_names() {
   static const std::vector<std::string> names = {
-      "administrator", "detached", "elect",   "general",      "idle",     "intruder",
-      "locks",         "meddle",   "modes",   "multi",        "once",     "pairs",
-      "pools",         "reader",   "reenter", "register",     "restrict", "run",
-      "scheduled",     "status",   "tenant",  "transactions", "upload",   "upload_once"};
+      "administrator", "detached",     "elect",    "general",    "idle",  "intruder",  "locks",
+      "meddle",        "modes",        "multi",    "once",       "pairs", "pools",     "reader",
+      "redis",         "reenter",      "register", "restrict",   "run",   "scheduled", "status",
+      "tenant",        "transactions", "upload",   "upload_once"};
   return names;
 }
 
 bool works_in_rounds(const std::string& program) {
-  static const std::vector<std::string> others = {"elect",  "general",   "idle",   "pairs",
-                                                  "reader", "scheduled", "upload", "upload_once"};
+  static const std::vector<std::string> others = {"elect", "general",   "idle",   "pairs",      "reader",
+                                                  "redis", "scheduled", "upload", "upload_once"};
   return std::find(others.begin(), others.end(), program) == others.end();
 }
 
@@ -72,6 +72,7 @@ std::unique_ptr<Program> make_by_name(const ProgramTuning& tuning, std::uint32_t
   if (tuning.program == "reenter") return make_reenter(tuning);
   if (tuning.program == "upload_once") return make_upload_once(tuning);
   if (tuning.program == "reader") return make_reader(tuning);
+  if (tuning.program == "redis") return make_redis(tuning, number);
   if (tuning.program == "register") return make_register(tuning, number);
   if (tuning.program == "restrict") return make_restrict(tuning);
   if (tuning.program == "run") return make_run(tuning);

@@ -28,6 +28,7 @@ struct ProgramTuning {
   bool is_confined = false;                   // intruder: it changes nothing that other clients can observe
   std::string schedule = "2s";                // scheduled: when
   Distribution clock_error_ns = Distribution::uniform(-50'000'000, 50'000'000);  // scheduled: wall clocks
+  std::vector<std::string> demands;  // redis: promises that are checked although lockd does not keep them yet
   bool session_a_round = false;  // each round, or step of it, is a process of its own
   Pace pace{Distribution::uniform(1'000'000, 200'000'000)};
   Mix mix;  // of those programs that have one
@@ -63,6 +64,7 @@ std::unique_ptr<Program> make_once(const ProgramTuning& tuning, std::uint32_t nu
 std::unique_ptr<Program> make_meddle(const ProgramTuning& tuning);
 std::unique_ptr<Program> make_pools(const ProgramTuning& tuning);
 std::unique_ptr<Program> make_pairs(const ProgramTuning& tuning, std::uint32_t number);
+std::unique_ptr<Program> make_redis(const ProgramTuning& tuning, std::uint32_t number);
 std::unique_ptr<Program> make_reenter(const ProgramTuning& tuning);
 std::unique_ptr<Program> make_restrict(const ProgramTuning& tuning);
 std::unique_ptr<Program> make_run(const ProgramTuning& tuning);

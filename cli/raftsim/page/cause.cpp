@@ -26,6 +26,7 @@ const std::map<std::string, const char*>& meanings() {
       {"commands", "lockctl broke a promise about the command that it ran."},
       {"store_recovered", "A server's store lost acknowledged data."},
       {"core_check", "An internal consistency check failed."},
+      {"redis", "A Redis client received a reply or message that Redis would not have sent."},
       {"waits_in_vain", "A waiter was not granted a lock that is available."},
       {"election_safety", "Two servers were leader in the same term."},
       {"one_vote", "A server voted for two candidates in the same term."},

@@ -2,8 +2,11 @@
 
 #include <utility>
 
+#include "sim/check/redis/check.hpp"
+#include "sim/workloads/redis/redis_run.hpp"
 #include "sim/world/checks/convergence.hpp"
 #include "sim/world/checks/history_checks.hpp"
+#include "sim/world/checks/raft_checks.hpp"
 
 namespace sim {
 
@@ -16,6 +19,14 @@ Location locate_contradiction(const Checks& checks, const Deployment& deployment
     if (agent->name() == deployment.history.name_of(reply.client)) location.place = agent->place();
   }
   return location;
+}
+
+void check_redis_clients(RunContext& run, const check::redis::History& history) {
+  auto report = check::redis::check_operations(history, clock_drift_is_bounded(run.scenario));
+  run.count("redis_commands", report.checked);
+  if (report.undecided != 0) run.count("redis_commands_undecided", report.undecided);
+  auto found = report.violation ? std::move(report.violation) : check::redis::check_messages(history);
+  if (found) run.status.fail({"redis", std::move(found->what), std::move(found->lines)}, {});
 }
 
 }  // namespace
@@ -63,6 +74,8 @@ std::vector<std::string> check_observations(RunContext& run, Deployment& deploym
                                                     result.inconclusive);
     if (found) run.status.fail(std::move(*found));
   }
+  const auto& redis = deployment.surroundings.redis;
+  if (redis && !recovered_at && !run.status.failed()) check_redis_clients(run, redis->history);
   if (result.inconclusive) run.status.set_inconclusive(std::move(*result.inconclusive));
   return std::move(result.without_input);
 }

@@ -18,7 +18,8 @@ bool may_select_servers(const Selection& selection, std::uint32_t machines) {
          selection.selector != Selector::holder;
 }
 
-// Returns whether the servers' clocks stay within the drift that leases depend on.
+}  // namespace
+
 bool clock_drift_is_bounded(const Scenario& scenario) {
   const std::int64_t limit = scenario.tuning.clock_drift_ppm;
   const auto is_bounded = [&](const Distribution& drift_ppm) {
@@ -33,8 +34,6 @@ bool clock_drift_is_bounded(const Scenario& scenario) {
   }
   return is_bounded(scenario.drift_ppm);
 }
-
-}  // namespace
 
 RaftChecks::RaftChecks(RunContext& run, const Deployment& deployment)
     : run_(run),

@@ -14,6 +14,9 @@
 
 namespace sim {
 
+// Returns whether the servers' clocks stay within the drift that leases depend on.
+bool clock_drift_is_bounded(const Scenario& scenario);
+
 // Reports violations to the run's status. Unless a comment says otherwise, a check runs only if the scenario
 // has "raft_invariants".
 class RaftChecks {

@@ -1,0 +1,298 @@
+#include "sim/workloads/redis/redis_connection.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/check.hpp"
+#include "core/base/overload.hpp"
+#include "sim/workloads/redis/redis_requests.hpp"
+
+namespace sim {
+namespace {
+
+using ReplyKind = observed::Reply::Kind;
+
+observed::Reply observe(const redis::Reply& reply) {
+  return base::visit(base::Overload{
+                         [](const redis::Nil&) { return observed::Reply(); },
+                         [](const redis::NilArray&) { return observed::Reply(); },
+                         [](const redis::Status& v) {
+                           return observed::Reply{ReplyKind::status, v.text};
+                         },
+                         [](const redis::Failure& v) { return observed::error(v.text); },
+                         [](const std::int64_t& v) { return observed::integer(v); },
+                         [](const std::string& v) { return observed::bulk(v); },
+                         [](const redis::Double& v) { return observed::bulk(redis::text_of(v.value)); },
+                         [](const redis::PendingToken&) { return observed::bulk("a token that is missing"); },
+                         [](const auto& list) {
+                           auto array = observed::array({});
+                           for (const auto& item : list.items) array.items.push_back(observe(item));
+                           return array;
+                         },
+                     },
+                     reply.value);
+}
+
+bool is_refusal(const client::Outcome& outcome) {
+  if (const auto* timed_out = base::get_if<client::TimedOut>(&outcome)) return timed_out->why.has_value();
+  const auto* reply = base::get_if<lock::Reply>(&outcome);
+  return reply && base::holds_alternative<lock::Refused>(*reply);
+}
+
+}  // namespace
+
+void RedisConnection::open() {
+  const auto generation = ++generation_;
+  const auto open_driver = [this, generation](client::Config config, const lock::Identity&) {
+    watches_.clear();
+    return port_.agent.drivers().open(
+        std::move(config), port_.server,
+        [this, generation](const client::Client&, const client::Effects& effects) {
+          if (generation == generation_) on_effects(effects);
+        });
+  };
+  session_ = std::make_shared<redis::Session>(redis::Session::Context{
+      .shared = port_.shared,
+      .remote = name_,
+      .server = {port_.agent.address_of(port_.server), "6379"},
+      .identify = [this](const std::string&) { return port_.agent.identity(); },
+      .open_driver = open_driver,
+      .send =
+          [this, generation](const redis::Reply& reply, int) {
+            if (generation == generation_) on_reply(reply);
+          },
+      .is_connected = [this, generation] { return generation == generation_ && !hung_up_at_; }});
+  CHECK(session_->begin().ok());
+  database_ = 0;
+}
+
+void RedisConnection::close() {
+  ++generation_;
+  is_running_ = false;
+  record_ = {};
+  hang_up_at_.reset();
+  hung_up_at_.reset();
+  subscriber_ = nullptr;
+  has_lost_subscription_ = false;
+  if (const auto session = std::exchange(session_, {})) session->end();
+}
+
+void RedisConnection::fail(const std::string& what) const {
+  port_.agent.fail("redis", name_ + " " + what);
+}
+
+observed::Reply RedisConnection::call(observed::Arguments command) {
+  start(std::move(command));
+  CHECK(!is_running_);
+  return reply_;
+}
+
+void RedisConnection::expect(const observed::Arguments& command, const observed::Reply& expected) {
+  const auto reply = call(command);
+  const bool is_same_error =
+      reply.is(ReplyKind::error) && expected.is(ReplyKind::error) && reply.code() == expected.code();
+  if (is_open() && reply != expected && !is_same_error) {
+    fail("sent " + observed::describe(command) + " and received " + observed::describe(reply) +
+         " instead of " + observed::describe(expected));
+  }
+}
+
+void RedisConnection::select(int database) {
+  if (std::exchange(database_, database) != database)
+    expect({"SELECT", std::to_string(database)}, observed::ok());
+}
+
+void RedisConnection::reset() {
+  expect({"RESET"}, {ReplyKind::status, "RESET"});
+  database_ = 0;
+}
+
+void RedisConnection::start(observed::Arguments command) {
+  CHECK(!is_running_);
+  reply_ = {};
+  has_reply_ = was_refused_ = false;
+  after_hang_up_ = {};
+  if (!is_open()) return void(record_ = {});
+  is_running_ = true;
+  cpu_at_start_ = port_.cpu_clock.used;
+  session_->handle(std::move(command), [this] { on_done(); });
+}
+
+observed::Arguments RedisConnection::command_for(const observed::Call& call) {
+  if (call.kind == observed::Call::Kind::command) return call.steps.front().command;
+  auto command = eval_command(call, port_.agent.random());
+  if (!port_.agent.random().chance(300'000)) return command;
+  const auto digest = this->call({"SCRIPT", "LOAD", command[1]});
+  if (!digest.is(ReplyKind::text)) return command;
+  command[0].insert(std::string_view("EVAL").size(), "SHA");
+  command[1] = digest.text;
+  return command;
+}
+
+void RedisConnection::start(observed::KeySet& key_set, observed::Operation operation) {
+  std::vector<observed::Arguments> commands;
+  for (const auto& one : operation.calls) commands.push_back(command_for(one));
+  if (operation.is_multi) {
+    expect({"MULTI"}, observed::ok());
+    for (const auto& command : commands) expect(command, {ReplyKind::status, "QUEUED"});
+    commands = {{"EXEC"}};
+  }
+  if (is_open()) {
+    operation.client = name_;
+    operation.database = database_;
+    operation.start = history_time();
+    record_ = [this, &recorded = key_set.emplace_back(std::move(operation))] {
+      recorded.end = history_time();
+      recorded.reply = reply_;
+      recorded.outcome = outcome_of(recorded);
+    };
+  }
+  start(std::move(commands.front()));
+}
+
+// An error that says that nothing was written is believed only if it has a cause.
+observed::Operation::Outcome RedisConnection::outcome_of(const observed::Operation& operation) const {
+  using Outcome = observed::Operation::Outcome;
+  if (!reply_.is(ReplyKind::error)) return Outcome::replied;
+  const auto code = reply_.code();
+  if (code == "UNKNOWN") return Outcome::unknown;
+  if (code == "CLUSTERDOWN" || was_refused_) return Outcome::no_effect;
+  const bool may_reach_limit =
+      port_.cpu_clock.used != cpu_at_start_ ||
+      std::ranges::count(operation.calls, observed::Call::Ending::exceeds_limit, &observed::Call::ending) > 0;
+  // Redis has no codes for the errors of scripts, so a user can only read the message.
+  const bool names_limit = code == "OOM" || reply_.text.ends_with("nothing was written");
+  if (!may_reach_limit || !names_limit) return Outcome::replied;
+  port_.agent.note("redis_scripts_stopped");
+  return Outcome::no_effect;
+}
+
+// The keys are read one by one, so each has its own operation.
+void RedisConnection::start_watch(observed::KeySet& key_set, const observed::Arguments& keys,
+                                  std::uint64_t watcher) {
+  record_ = [this, &key_set, keys, watcher, began = history_time()] {
+    if (reply_ != observed::ok()) return;
+    for (const auto& key : keys) {
+      key_set.push_back({{redis_call({"WATCH", key})},
+                         false,
+                         watcher,
+                         name_,
+                         database_,
+                         began,
+                         history_time(),
+                         observed::Operation::Outcome::replied,
+                         reply_});
+    }
+  };
+  auto command = keys;
+  command.insert(command.begin(), "WATCH");
+  start(std::move(command));
+}
+
+void RedisConnection::start_listening(observed::Subscriber& subscriber) {
+  subscriber.client = name_;
+  subscriber.start = history_time();
+  subscriber_ = is_open() ? &subscriber : nullptr;
+  confirmations_ = 0;
+  auto command = subscriber.topics;
+  command.insert(command.begin(), command.front().ends_with('*') ? "PSUBSCRIBE" : "SUBSCRIBE");
+  start(std::move(command));
+}
+
+void RedisConnection::on_effects(const client::Effects& effects) {
+  for (const auto& finished : effects.finished) {
+    if (!is_refusal(finished.outcome)) continue;
+    was_refused_ = true;
+    has_lost_subscription_ |= subscriber_ != nullptr;
+  }
+  for (const auto& noticed : effects.noticed) {
+    const bool is_first = watches_.insert(noticed.call).second;
+    if (is_first || !subscriber_ || !base::holds_alternative<lock::Reset>(noticed.reply)) continue;
+    subscriber_->resets.push_back(history_time());
+    port_.agent.note("redis_subscriptions_reset");
+    wait_for(Duration(0));
+  }
+}
+
+// A subscription that the cluster refuses sends an error at any time, also before the reply to a command.
+void RedisConnection::on_reply(const redis::Reply& sent) {
+  auto reply = observe(sent);
+  if (base::holds_alternative<redis::Push>(sent.value)) {
+    on_push(reply);
+  } else if (is_running_ && (!has_reply_ || has_lost_subscription_)) {
+    reply_ = std::move(reply);
+    has_reply_ = true;
+  } else if (!has_lost_subscription_) {
+    fail("received " + observed::describe(reply) + " without a request");
+  }
+  if (!is_running_) wait_for(Duration(0));
+}
+
+void RedisConnection::on_push(const observed::Reply& push) {
+  if (!subscriber_) return fail("received " + observed::describe(push) + " without a subscription");
+  const auto& items = push.items;
+  const auto& kind = items.at(0).text;
+  if (kind.ends_with("message")) {
+    const auto& channel = items.at(items.size() - 2).text;
+    subscriber_->deliveries.push_back({items[1].text, channel, items.back().text, history_time()});
+    return port_.agent.note("redis_messages");
+  }
+  kind.ends_with("unsubscribe") ? --confirmations_ : ++confirmations_;
+  if (confirmations_ == subscriber_->topics.size() && !has_lost_subscription_)
+    subscriber_->confirmed = history_time();
+  if (!has_lost_subscription_ && items.at(2).text != std::to_string(confirmations_))
+    fail("has " + std::to_string(confirmations_) + " subscriptions but received " + observed::describe(push));
+}
+
+void RedisConnection::on_done() {
+  is_running_ = false;
+  if (hung_up_at_) after_hang_up_ = now() - *hung_up_at_;
+  if (const auto record = std::exchange(record_, {})) record();
+  // The next command must not run inside a callback of the driver.
+  if (waiting_) wait_for(Duration(0));
+}
+
+void RedisConnection::hang_up_after(std::optional<Duration> time) {
+  hang_up_at_ = time ? std::optional(now() + *time) : std::nullopt;
+  if (waiting_) wait_for(Duration(0));
+}
+
+// A port lets a command finish after the end of its input, unless it blocks. It ends the session at once if
+// the client does not read its replies.
+void RedisConnection::hang_up() {
+  port_.agent.note("redis_hang_ups");
+  hang_up_at_.reset();
+  hung_up_at_ = now();
+  if (session_->is_blocked() || port_.agent.random().chance(300'000)) close();
+}
+
+Task RedisConnection::finish() {
+  while (is_running_) {
+    if (!hang_up_at_ || hung_up_at_) {
+      co_await wait();
+    } else if (now() < *hang_up_at_) {
+      const auto left = *hang_up_at_ - now();
+      co_await wait_for(left);
+    } else {
+      hang_up();
+    }
+  }
+  hang_up_at_.reset();
+  if (hung_up_at_) close();
+}
+
+RedisConnection::Wait RedisConnection::wait_for(Duration time) {
+  timer_->start(time, [this] {
+    if (waiting_) std::exchange(waiting_, {}).resume();
+  });
+  return wait();
+}
+
+Task RedisConnection::sleep(Duration time) {
+  for (const auto end = now() + time; now() < end;) {
+    const auto left = end - now();
+    co_await wait_for(left);
+  }
+}
+
+}  // namespace sim

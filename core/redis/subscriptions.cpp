@@ -141,7 +141,8 @@ void Subscriptions::add(const Subscription& subscription, const OnActive& on_act
   const auto confirm = [first](bool is_active) {
     if (const auto callback = std::exchange(*first, {})) callback(is_active);
   };
-  active_[subscription] = client_.begin(
+  const auto call = std::make_shared<client::CallId>();
+  active_[subscription] = *call = client_.begin(
       lock::Query(lock::Watch{watched_prefix(subscription.channel, subscription.is_pattern), {}}),
       std::nullopt,
       [this, subscription, confirm](const client::Finished& finished) {
@@ -155,7 +156,10 @@ void Subscriptions::add(const Subscription& subscription, const OnActive& on_act
         confirm(false);
       },
       {}, lock::Consistency::linearizable,
-      [this, subscription, confirm](const lock::Reply& reply) {
+      [this, subscription, confirm, call](const lock::Reply& reply) {
+        // The watch of a removed subscription can still have events on their way.
+        const auto at = active_.find(subscription);
+        if (at == active_.end() || at->second != *call) return;
         confirm(true);
         const auto* changes = base::get_if<lock::Changes>(&reply);
         if (!changes) return;

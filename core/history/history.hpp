@@ -47,6 +47,7 @@
 //   ["r", KEY]         read; with a VALUE in `args` the txn happens only where that is there
 //   ["w", KEY, VALUE]  write, or erase
 //   ["add", KEY, N]    add to a whole number, to none as to 0; in `ret` N is the sum
+// sim/check/histories.md describes the expiry of a write, and the steps "exists" and "range".
 //
 // release, break, renew, check and expire are one line, under the name they were asked with, and concern every
 // name of the hold. A downgrade concerns one name. A leave is a line a name. The `value` of a record or a job

@@ -9,8 +9,7 @@
 namespace client {
 
 // Returns the lines of a Transaction or a GetKeys, without newlines. Other requests have none, and neither do
-// those that constrain no history. A condition on a revision alone is omitted. Each key that may expire gets
-// a further line, which erases it at an unknown time after its earliest expiry, or never.
+// those that constrain no history. A condition on a revision is recorded as one on the key's existence.
 std::vector<std::string> transaction_lines(const Recorded& recorded);
 
 }  // namespace client

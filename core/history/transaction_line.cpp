@@ -34,8 +34,22 @@ void TransactionLine::require(std::string_view key, Value value) {
   append("r", key, json_of(value), json_of(value));
 }
 
-void TransactionLine::write(std::string_view key, Value value) {
-  append("w", key, json_of(value), json_of(value));
+void TransactionLine::require_existing(std::string_view key) {
+  append("exists", key, "", "");
+}
+
+void TransactionLine::require_no_others(std::string_view first, std::string_view end) {
+  const auto json = json_of(end.empty() ? Value() : end);
+  append("range", first, json, json);
+}
+
+void TransactionLine::write(std::string_view key, Value value, std::optional<std::int64_t> ttl_ms,
+                            bool keeps_expiry) {
+  JsonObject expiry;
+  if (ttl_ms) expiry.number("ttl_ms", *ttl_ms);
+  if (keeps_expiry) expiry.boolean("keep", true);
+  const auto json = json_of(value) + (ttl_ms || keeps_expiry ? ", " + expiry.str() : "");
+  append("w", key, json, json);
 }
 
 void TransactionLine::add(std::string_view key, std::int64_t amount, std::int64_t sum) {
@@ -46,7 +60,7 @@ void TransactionLine::append(const char* kind, std::string_view key, const std::
                              const std::string& result) {
   const auto head = (empty() ? "[" : ", [") + JsonObject::quoted(kind) + ", " + json_of(key);
   requested_ += head + (requested.empty() ? "" : ", " + requested) + "]";
-  results_ += head + ", " + result + "]";
+  results_ += head + (result.empty() ? "" : ", " + result) + "]";
 }
 
 std::string TransactionLine::committed(std::int64_t end_ns) const {

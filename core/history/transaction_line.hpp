@@ -19,7 +19,13 @@ class TransactionLine {
   void read(std::string_view key, Value found);
   // The transaction is applied only if the key has this value.
   void require(std::string_view key, Value value);
-  void write(std::string_view key, Value value);
+  void require_existing(std::string_view key);
+  // No key from `first` to `end`, which is excluded, exists, except those that earlier steps name. An empty
+  // `end` means that the range has none.
+  void require_no_others(std::string_view first, std::string_view end);
+  // The key may vanish from `ttl_ms` after the start on. With `keeps_expiry`, that applies only to a new key.
+  void write(std::string_view key, Value value, std::optional<std::int64_t> ttl_ms = {},
+             bool keeps_expiry = false);
   void add(std::string_view key, std::int64_t amount, std::int64_t sum);
   bool empty() const { return requested_.empty(); }
 
@@ -30,7 +36,7 @@ class TransactionLine {
   std::string unknown() const;
 
  private:
-  // The arguments are JSON. An empty `requested` is omitted.
+  // The arguments are JSON. An empty `requested` or `result` is omitted.
   void append(const char* kind, std::string_view key, const std::string& requested,
               const std::string& result);
   std::string line(std::optional<std::int64_t> end_ns, std::string_view ret) const;

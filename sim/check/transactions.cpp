@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/check/history/key_ranges.hpp"
 #include "sim/check/search/explain.hpp"
 #include "sim/check/search/txn_counterexample.hpp"
 #include "sim/check/util/text_table.hpp"
@@ -68,13 +69,17 @@ Judged check_group(std::span<const Item> items, const Budget& budget) {
 }  // namespace
 
 Verdict check_transactions(const History& transactions, const Budget& budget) {
+  const std::string name = "transactions";
+  if (has_ranges(transactions)) {
+    if (const auto expanded = expand_ranges(transactions)) return check_transactions(*expanded, budget);
+    return Undecided{name, name + ": undecided, because their ranges cover too many keys"};
+  }
   const KeyGroups groups(transactions);
   std::vector<std::optional<Judged>> checked(groups.all().size());
   budget.for_each_key(checked.size(), [&](std::size_t i) {
     checked[i] = check_group(groups.all()[i], budget);
     return base::holds_alternative<Unorderable>(checked[i]->found);
   });
-  const std::string name = "transactions";
   std::optional<Undecided> undecided;
   for (std::size_t i = 0; i < checked.size(); ++i) {
     if (!checked[i]) continue;

@@ -27,6 +27,9 @@ concept Is = std::same_as<std::remove_const_t<T>, Plain>;
 
 enum Part : std::uint8_t { kEnd = 1, kGroup = 2, kQueued = 4, kAsker = 8, kFresh = 16, kCut = 32 };
 
+// These flags share a byte with the kind of a transaction's step.
+constexpr unsigned kHasTtl = 0x80, kKeepsExpiry = 0x40;
+
 // Writer and Reader share the field lists in walk(). Tokens and revisions are never 0.
 class Writer {
  public:
@@ -36,7 +39,10 @@ class Writer {
   void field(std::uint64_t v) { out_.varint(v); }
   void field(std::int64_t v) { out_.svarint(v); }
   void field(Mode v) { out_.u8(static_cast<std::uint8_t>(v)); }
-  void field(MicroOp::What v) { out_.u8(static_cast<std::uint8_t>(v)); }
+  void kind(const MicroOp& v) {
+    out_.u8(static_cast<std::uint8_t>(static_cast<unsigned>(v.what) | (v.ttl_ms ? kHasTtl : 0) |
+                                      (v.keeps_expiry ? kKeepsExpiry : 0)));
+  }
   void field(const Text& v) { out_.text(v); }
   void field(const std::string& v) { out_.text(v); }
   void field(const Value& v) {
@@ -91,10 +97,12 @@ class Reader {
     if (number > static_cast<std::uint8_t>(Mode::counted)) return in_.fail();
     v = static_cast<Mode>(number);
   }
-  void field(MicroOp::What& v) {
-    const auto number = in_.u8();
-    if (number > static_cast<std::uint8_t>(MicroOp::What::add)) return in_.fail();
-    v = static_cast<MicroOp::What>(number);
+  void kind(MicroOp& v) {
+    const unsigned byte = in_.u8(), number = byte & ~(kHasTtl | kKeepsExpiry);
+    if (number > static_cast<unsigned>(MicroOp::What::range)) return in_.fail();
+    v.what = static_cast<MicroOp::What>(number);
+    if ((byte & kHasTtl) != 0) v.ttl_ms = 0;
+    v.keeps_expiry = (byte & kKeepsExpiry) != 0;
   }
   void field(std::string& v) { v = in_.text(); }
   void field(Text& v) { v = borrows_ ? Text::borrowed(in_.text()) : Text(in_.text()); }
@@ -297,9 +305,10 @@ void walk(Codec& codec, Is<Finished> auto& it) {
 }
 template <class Codec>
 void walk(Codec& codec, Is<MicroOp> auto& it) {
-  codec.field(it.what);
+  codec.kind(it);
   codec.field(it.key);
   codec.field(it.value);
+  if (it.ttl_ms) codec.field(*it.ttl_ms);
 }
 template <class Codec, class T>
 void walk(Codec& codec, T& it) requires Is<T, Txn> || Is<T, Committed> {

@@ -102,8 +102,8 @@ class Members {
   // Of a transaction.
   MicroOps micro_ops(const char* key) {
     constexpr auto expected =
-        "an array of [\"r\", KEY], [\"r\", KEY, VALUE], [\"w\", KEY, VALUE] or [\"add\", KEY, NUMBER], where "
-        "VALUE is a string or null";
+        "an array of [\"r\", KEY], [\"r\", KEY, VALUE], [\"w\", KEY, VALUE], [\"w\", KEY, VALUE, EXPIRY], "
+        "[\"add\", KEY, NUMBER], [\"exists\", KEY] or [\"range\", KEY, VALUE], where VALUE is a string or null";
     const Json* found = find(key, expected);
     auto ops = found ? read_micro_ops(*found) : MicroOps();
     if (!ops) mistyped(key, expected);

@@ -13,22 +13,28 @@ namespace check {
 
 // Steps run in order, so each sees the effects of the earlier ones.
 struct MicroOp {
-  enum class What : std::uint8_t { read, write, add };
+  // `exists` finds any value. `range` finds no key from `key` up to `value`, which is excluded, except those
+  // that earlier steps name; if `value` is nil, the range has no end.
+  enum class What : std::uint8_t { read, write, add, exists, range };
 
   What what = What::read;
   Text key;
   // The value that a read finds or a write stores; nil means that the key is absent. For an addition it is
   // the increment in the request and the sum in the outcome. A read without a value accepts any.
   std::optional<Value> value = {};
+  // The written key may vanish from this long after the start of the transaction on. A later write replaces
+  // that expiry, unless it is an addition or has `keeps_expiry`.
+  std::optional<std::uint64_t> ttl_ms = {};
+  bool keeps_expiry = false;  // `ttl_ms` applies only if the write creates the key.
 
   bool operator==(const MicroOp&) const = default;
 };
 using MicroOps = std::vector<MicroOp>;
 
-// Returns "r", "w" or "add".
+// Returns "r", "w", "add", "exists" or "range".
 const char* name_of(MicroOp::What what);
-// Returns whether all writes and additions have values, and all increments are 64-bit integers in the form
-// that std::to_string() writes.
+// Returns whether each step has the fields that its kind needs and no others, and all increments are 64-bit
+// integers in the form that std::to_string() writes.
 bool is_sound(const MicroOps& ops);
 // Returns whether `seen` is a valid outcome of `requested`: it has the same steps and a value for each read,
 // and a read that expected a value has found it.

@@ -26,27 +26,40 @@ void TxnModel::add_steps(const Item& item) {
   }
   const auto& requested = get<Txn>(operation.op).ops;
   const auto* committed = outcome<Committed>(operation);
+  const auto first = static_cast<std::ptrdiff_t>(steps_.size());
   for (std::size_t i = 0; i < requested.size(); ++i) {
-    const auto& [what, key, its] = committed ? committed->ops[i] : requested[i];
+    const auto& [what, key, its, ttl_ms, keeps_expiry] = committed ? committed->ops[i] : requested[i];
     const auto* value = its ? &*its : nullptr;
+    const Value nil;
     if (what == MicroOp::What::read) {
       if (value && !item.loose) add_step(Act::read, key, value);
-    } else if (what == MicroOp::What::write || (committed && item.loose)) {
-      add_step(Act::write, key, value);
-    } else {
-      add_step(Act::add, key, committed ? value : nullptr, *whole_number(**requested[i].value));
+    } else if (what == MicroOp::What::exists) {
+      if (!item.loose) add_step(Act::differ, key, &nil);
+    } else if (what == MicroOp::What::write) {
+      auto& step = add_step(Act::write, key, value);
+      step.keeps_expiry = keeps_expiry;
+      if (!ttl_ms) continue;
+      step.expiry = static_cast<std::uint32_t>(expiries_.size());
+      expiries_.push_back(after(operation.start, *ttl_ms));
+    } else if (what == MicroOp::What::add && committed && item.loose) {
+      add_step(Act::write, key, value).keeps_expiry = true;
+    } else if (what == MicroOp::What::add) {
+      add_step(Act::add, key, committed ? value : nullptr).by = *whole_number(**requested[i].value);
     }
   }
+  // Steps on different keys are independent.
+  const auto own = std::ranges::subrange(steps_.begin() + first, steps_.end());
+  if (!std::ranges::is_sorted(own, {}, &Step::key)) std::ranges::stable_sort(own, {}, &Step::key);
 }
 
-void TxnModel::add_step(Act act, std::string_view key, const Value* value, std::int64_t by) {
+TxnModel::Step& TxnModel::add_step(Act act, std::string_view key, const Value* value) {
   const auto number = key_names_.add(key).first;
   if (number == keys_.size()) keys_.emplace_back();
   keys_[number].is_counted |= act == Act::add;
   keys_[number].is_denied |= act == Act::differ;
   // Number 0 is reserved for nil.
   const auto text = !value ? kAny : *value ? texts_.add(**value).first + 1 : kNil;
-  steps_.push_back({act, number, text, by});
+  return steps_.emplace_back(Step{act, number, text});
 }
 
 std::span<const TxnModel::Step> TxnModel::steps_of(std::size_t item) const {
@@ -70,7 +83,7 @@ TxnModel::Content& TxnModel::content(std::uint32_t key, std::uint32_t value) con
 }
 
 void TxnModel::learn_reads(const Item& item, std::span<Step> steps) {
-  for (auto& [act, key, value, by] : steps) {
+  for (auto& [act, key, value, by, expiry, keeps_expiry] : steps) {
     if (act == Act::write || value == kAny) continue;
     value = number(key, value);
     keys_[key].is_nil_read |= value == kNil;
@@ -82,11 +95,12 @@ void TxnModel::learn_reads(const Item& item, std::span<Step> steps) {
 }
 
 void TxnModel::learn_writes(std::span<Step> steps) {
-  for (auto& [act, key, value, by] : steps) {
+  for (auto& [act, key, value, by, expiry, keeps_expiry] : steps) {
     if (act != Act::write) continue;
     const bool is_named = keys_[key].is_counted || value == kNil || numbers_.contains({key, value});
     value = is_named ? number(key, value) : kUnread;
     ++content(key, value).writes;
+    if (expiry != 0) ++keys_[key].nil.writes;
   }
 }
 
@@ -114,6 +128,8 @@ std::int64_t TxnModel::written_until(std::uint32_t item, const Step& write) cons
 bool TxnModel::may_matter(const Step& step) const {
   const auto& key = keys_[step.key];
   if (step.act != Act::write) return step.act == Act::add;
+  // Even a value that is never read may expire, or pass its expiry on to the next.
+  if (step.expiry != 0 && key.is_nil_read) return true;
   return key.is_counted || key.is_denied || (step.value == kNil ? key.is_nil_read : step.value != kUnread);
 }
 
@@ -156,41 +172,87 @@ std::uint32_t TxnModel::sum(std::uint32_t key, std::uint32_t value, std::int64_t
   return number(key, known + 1);
 }
 
-void TxnModel::step(const State& state, std::uint32_t item, std::int64_t now, std::vector<State>& out) const {
-  auto root = state[0];
-  for (const auto& [act, key, value, by] : steps_of(item)) {
-    const auto before = static_cast<std::uint32_t>(tree_.value(root, key));
-    auto after = value;
-    switch (act) {
+TxnModel::Cell TxnModel::cell(ValueTree::Root root, std::uint32_t key) const {
+  const auto packed = tree_.value(root, key);
+  return {static_cast<std::uint32_t>(packed), static_cast<std::uint32_t>(packed >> 32)};
+}
+
+// Returns nullopt if the steps of one key contradict its state.
+std::optional<TxnModel::Cell> TxnModel::run(std::span<const Step> steps, Cell state) const {
+  for (const auto& step : steps) {
+    switch (step.act) {
       case Act::read:
-        if (before != value) return;
-        continue;
+        if (state.value != step.value) return std::nullopt;
+        break;
       case Act::differ:
-        if (before == value) return;
-        continue;
+        if (state.value == step.value) return std::nullopt;
+        break;
       case Act::write:
+        state = {step.value, step.keeps_expiry && state.value != kNil ? state.expiry : step.expiry};
         break;
       case Act::add:
-        after = sum(key, before, by);
-        if (after == kAny || (value != kAny && value != after)) return;
+        state.value = sum(step.key, state.value, step.by);
+        if (state.value == kAny || (step.value != kAny && step.value != state.value)) return std::nullopt;
         break;
     }
-    if (before == after) continue;
-    if (is_read_after(key, before, now) || is_lost(key, after, now)) return;
-    root = tree_.with(root, key, after);
   }
-  out.push_back({root});
+  return state;
+}
+
+// Unless an expiry leads to another value, the result without it suffices: if that result differs at all, it
+// keeps an expiry that is already due, and so allows all that the other does.
+std::size_t TxnModel::results_of(std::span<const Step> steps, Cell before, std::int64_t now,
+                                 std::array<Cell, 2>& results) const {
+  const auto key = steps.front().key;
+  const auto kept = run(steps, before);
+  const bool may_expire = before.expiry != 0 && expiries_[before.expiry] <= now;
+  auto expired = may_expire ? run(steps, Cell()) : std::nullopt;
+  if (kept && expired && (kept->value == expired->value || expired->value == kNil)) expired.reset();
+  std::size_t count = 0;
+  for (const auto& result : {kept, expired}) {
+    if (!result) continue;
+    const bool changes = result->value != before.value;
+    if (changes && (is_read_after(key, before.value, now) || is_lost(key, result->value, now))) continue;
+    results[count++] = *result;
+  }
+  return count;
+}
+
+// Only an addition with an unknown sum has two results, one of them from an expired key.
+void TxnModel::step(const State& state, std::uint32_t item, std::int64_t now, std::vector<State>& out) const {
+  constexpr std::size_t kStatesMax = 4'096;
+  const auto first = out.size();
+  out.push_back(state);
+  for (auto rest = steps_of(item); !rest.empty();) {
+    const auto key = rest.front().key;
+    const auto other = std::ranges::find_if(rest, [&](const Step& next) { return next.key != key; });
+    const auto before = cell(state[0], key);
+    std::array<Cell, 2> results;
+    const auto count = results_of({rest.begin(), other}, before, now, results);
+    rest = {other, rest.end()};
+    const auto end = out.size();
+    const bool overflows = count * (end - first) > kStatesMax;
+    has_overflowed_ |= overflows;
+    if (count == 0 || overflows) return out.resize(first);
+    const auto with = [&](State from, Cell to) {
+      return to == before ? from : State{tree_.with(from[0], key, to.value | std::uint64_t{to.expiry} << 32)};
+    };
+    for (auto i = first; i < end; ++i) {
+      if (count == 2) out.push_back(with(out[i], results[1]));
+      out[i] = with(out[i], results[0]);
+    }
+  }
 }
 
 bool TxnModel::rules_out(const State& before, const State& after, std::uint32_t item) const {
   if (before == after) return false;
   return std::ranges::any_of(steps_of(item), [&](const Step& step) {
-    const auto old = tree_.value(before[0], step.key), now = tree_.value(after[0], step.key);
+    const auto old = cell(before[0], step.key).value, now = cell(after[0], step.key).value;
     // A sum may recur.
     if (old == now || keys_[step.key].is_counted) return false;
     if (step.act == Act::read) return old == step.value && content(step.key, step.value).writes == 1;
     return step.act == Act::write && now != step.value &&
-           is_read_after(step.key, static_cast<std::uint32_t>(now), written_until(item, step));
+           is_read_after(step.key, now, written_until(item, step));
   });
 }
 

@@ -1,9 +1,13 @@
 // The model of transactions on a key-value store that is initially empty.
+//
+// The state of a key is its value and the time from which that value may expire. An expiry is not an
+// operation: it happens directly before a transaction that needs it.
 #pragma once
 
 #include <array>
 #include <deque>
 #include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -17,7 +21,7 @@ namespace check {
 
 class TxnModel {
  public:
-  using State = std::array<std::uint64_t, 1>;  // the root of the tree of all value numbers
+  using State = std::array<std::uint64_t, 1>;  // the root of the tree of all cells
 
   explicit TxnModel(std::span<const Item> items);
 
@@ -27,7 +31,8 @@ class TxnModel {
   // have written.
   bool rules_out(const State& before, const State& after, std::uint32_t item) const;
   std::span<const Traits> traits() const { return traits_; }
-  std::uint64_t bytes() const { return tree_.bytes(); }
+  // Exceeds every budget once a transaction has had too many possible results.
+  std::uint64_t bytes() const { return has_overflowed_ ? std::uint64_t{1} << 62 : tree_.bytes(); }
 
   // Keeps every item here. compute_traits() excludes those that explain nothing.
   static std::vector<bool> useful(std::span<const Item> items) {
@@ -42,8 +47,15 @@ class TxnModel {
     Act act;
     std::uint32_t key;
     std::uint32_t value;
-    std::int64_t by = 0;  // the increment of an addition, whose `value` is the sum
+    std::int64_t by = 0;       // the increment of an addition, whose `value` is the sum
+    std::uint32_t expiry = 0;  // of a write: an index into expiries_
+    bool keeps_expiry = false;
     auto operator<=>(const Step&) const = default;
+  };
+  struct Cell {
+    std::uint32_t value = 0;
+    std::uint32_t expiry = 0;
+    bool operator==(const Cell&) const = default;
   };
   static constexpr std::uint32_t kNil = 0;
   static constexpr std::uint32_t kUnread = 1;  // any value that is written but never read
@@ -66,7 +78,7 @@ class TxnModel {
   };
 
   void add_steps(const Item& item);
-  void add_step(Act act, std::string_view key, const Value* value, std::int64_t by = 0);
+  Step& add_step(Act act, std::string_view key, const Value* value);
   std::span<Step> steps_of(std::size_t item);
   std::span<const Step> steps_of(std::size_t item) const;
   void learn_reads(const Item& item, std::span<Step> steps);
@@ -81,10 +93,16 @@ class TxnModel {
   bool is_read_after(std::uint32_t key, std::uint32_t value, std::int64_t time) const;
   bool is_lost(std::uint32_t key, std::uint32_t value, std::int64_t now) const;
   std::uint32_t sum(std::uint32_t key, std::uint32_t value, std::int64_t by) const;
+  Cell cell(ValueTree::Root root, std::uint32_t key) const;
+  std::optional<Cell> run(std::span<const Step> steps, Cell state) const;
+  // Returns the number of results that the steps of one key may have, and stores them.
+  std::size_t results_of(std::span<const Step> steps, Cell before, std::int64_t now,
+                         std::array<Cell, 2>& results) const;
 
-  std::vector<Step> steps_;        // the steps of all items, concatenated
+  std::vector<Step> steps_;        // the steps of all items, concatenated; those of one are sorted by key
   std::vector<std::size_t> ends_;  // the end of each item's steps
   std::vector<std::int64_t> returns_;
+  std::vector<std::int64_t> expiries_ = {kNever};
   std::vector<Traits> traits_;
   TextTable key_names_;
   // The search discovers sums and numbers them. The numbers have no other meaning.
@@ -94,6 +112,7 @@ class TxnModel {
   mutable std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t> numbers_;  // by key and text
   mutable std::vector<Content> contents_{2};  // indexed by these numbers
   mutable ValueTree tree_{1};
+  mutable bool has_overflowed_ = false;
 };
 
 }  // namespace check

@@ -21,9 +21,9 @@ std::string line_of(const std::string& steps, const std::string& ret) {
   return R"({"client": 3, "op": "txn", "args": {"txn": [)" + steps +
          R"(]}, "start": 1000000000, "end": 1000000005, "ret": )" + ret + "}";
 }
-std::string open_line_of(const std::string& steps, std::int64_t start = kCalled) {
-  return R"({"client": 3, "op": "txn", "args": {"txn": [)" + steps + R"(]}, "start": )" +
-         std::to_string(start) + R"(, "end": null})";
+std::string open_line_of(const std::string& steps) {
+  return R"({"client": 3, "op": "txn", "args": {"txn": [)" + steps +
+         R"(]}, "start": 1000000000, "end": null})";
 }
 
 lock::PutKey put_key(const char* key, const char* value, std::optional<lock::Millis> ttl = {}) {
@@ -42,11 +42,13 @@ TEST(HistoryOfKeys, RecordsTheConditionsAndWritesOfATransaction) {
   transaction.values = {{"owner", base::Bytes("alice")}, {"there", {}}};
   transaction.keys = {{"new", {}}, {"old", lock::Revision(7)}};
   transaction.writes = {put_key("owner", "bob"), lock::AddToKey{"moves", 2}, lock::EraseKey{"color"}};
-  const std::string begin = R"(["r", "new", null], ["r", "owner", "alice"], ["w", "owner", "bob"], )";
+  const std::string begin = R"(["r", "new", null], ["exists", "old"], ["r", "owner", "alice"], )"
+                            R"(["exists", "there"], ["w", "owner", "bob"], )";
   const std::string end = R"(, ["w", "color", null])";
+  const std::string erased = R"(, ["exists", "color"])" + end;
   EXPECT_THAT(lines_for(lock::Operation(transaction), committed_with(1, {5})),
-              ElementsAre(line_of(begin + R"(["add", "moves", 2])" + end,
-                                  R"({"txn": [)" + begin + R"(["add", "moves", 5])" + end + "]}")));
+              ElementsAre(line_of(begin + R"(["add", "moves", 2])" + erased,
+                                  R"({"txn": [)" + begin + R"(["add", "moves", 5])" + erased + "]}")));
   EXPECT_THAT(unknown_lines_for(lock::Operation(transaction)),
               ElementsAre(open_line_of(begin + R"(["add", "moves", 2])" + end)));
 }
@@ -59,19 +61,23 @@ TEST(HistoryOfKeys, RecordsThatAnErasedKeyDidNotExist) {
                                   R"({"txn": [["r", "a", null], ["w", "a", null]]})")));
 }
 
-TEST(HistoryOfKeys, RecordsAConflictOnlyIfAValueDiffered) {
+TEST(HistoryOfKeys, RecordsWhatAConflictShowsOfItsKey) {
   lock::Transaction transaction;
   transaction.values = {{"a", base::Bytes("7")}};
   transaction.keys = {{"b", {}}, {"c", lock::Revision(7)}};
   transaction.writes = {lock::AddToKey{"n", 1}};
   const lock::Operation operation = transaction;
-  const std::string steps = R"(["r", "b", null], ["r", "a", "7"], ["add", "n", 1])";
+  const std::string steps = R"(["r", "b", null], ["exists", "c"], ["r", "a", "7"], ["add", "n", 1])";
   const lock::Revision other(8);
   EXPECT_THAT(lines_for(operation, lock::Conflict{"a", other}),
-              ElementsAre(line_of(steps, R"({"differs": ["a", "7"]})")));
+              ElementsAre(line_of(steps, R"({"differs": ["a", null]})"),
+                          line_of(steps, R"({"differs": ["a", "7"]})")));
+  EXPECT_THAT(lines_for(operation, lock::Conflict{"a", {}}),
+              ElementsAre(line_of(R"(["r", "a"])", R"({"txn": [["r", "a", null]]})")));
   EXPECT_THAT(lines_for(operation, lock::Conflict{"b", other}),
               ElementsAre(line_of(steps, R"({"differs": ["b", null]})")));
-  EXPECT_THAT(lines_for(operation, lock::Conflict{"c", other}), IsEmpty()) << "only its revision was named";
+  EXPECT_THAT(lines_for(operation, lock::Conflict{"c", other}),
+              ElementsAre(line_of(steps, R"({"differs": ["c", null]})")));
   EXPECT_THAT(lines_for(operation, lock::from_released_text("no number")), IsEmpty());
   transaction.ranges = {{lock::beginning_with("a"), 1, lock::Revision(3)}};
   EXPECT_THAT(lines_for(lock::Operation(transaction), lock::Conflict{"a", other}), IsEmpty())
@@ -83,12 +89,13 @@ TEST(HistoryOfKeys, RecordsTheEarliestExpiryOfAKey) {
   auto bound = put_key("b", "2", lock::Millis(10'000));
   bound.session = lock::SessionId(4);
   transaction.writes = {put_key("a", "1", lock::Millis(10'000)), bound, put_key("c", "3")};
-  const auto lines = lines_for(lock::Operation(transaction), committed_with());
-  ASSERT_EQ(lines.size(), 3u);
-  // The clock that ends it may run fast by one part in a thousand.
-  EXPECT_EQ(lines[1], open_line_of(R"(["w", "a", null])", kCalled + 9'990'000'000));
-  EXPECT_EQ(lines[2], open_line_of(R"(["w", "b", null])")) << "its session may end at any time";
-  EXPECT_EQ(unknown_lines_for(lock::Operation(transaction)).size(), 3u);
+  base::get<lock::PutKey>(transaction.writes.back()).keeps_end = true;
+  // A session may end at any time.
+  const std::string steps = R"(["w", "a", "1", {"ttl_ms": 10000}], ["w", "b", "2", {"ttl_ms": 0}], )"
+                            R"(["w", "c", "3", {"keep": true}])";
+  EXPECT_THAT(lines_for(lock::Operation(transaction), committed_with()),
+              ElementsAre(line_of(steps, R"({"txn": [)" + steps + "]}")));
+  EXPECT_THAT(unknown_lines_for(lock::Operation(transaction)), ElementsAre(open_line_of(steps)));
   EXPECT_THAT(lines_for(lock::Operation(transaction), lock::from_released_text("no")), IsEmpty());
 }
 
@@ -101,12 +108,12 @@ TEST(HistoryOfKeys, RecordsWhatAReaderFound) {
   };
   const lock::Keys found{{view("a", "1"), view("b", "")}, false};
   const auto range = lock::beginning_with("");
-  EXPECT_THAT(
-      lines_for(lock::Query(lock::GetKeys{range}), found),
-      ElementsAre(line_of(R"(["r", "a"], ["r", "b"])", R"({"txn": [["r", "a", "1"], ["r", "b", ""]]})")));
-  EXPECT_THAT(lines_for(lock::Query(lock::GetKeys{range, 0, true}), found), IsEmpty()) << "without values";
-  EXPECT_THAT(lines_for(lock::Query(lock::GetKeys{range}), lock::Keys()), IsEmpty())
-      << "of no key in particular";
+  EXPECT_THAT(lines_for(lock::Query(lock::GetKeys{range}), found),
+              ElementsAre(line_of(R"(["r", "a"], ["r", "b"], ["range", "", null])",
+                                  R"({"txn": [["r", "a", "1"], ["r", "b", ""], ["range", "", null]]})")));
+  const std::string first_two = R"(["exists", "a"], ["exists", "b"], ["range", "", "b"])";
+  EXPECT_THAT(lines_for(lock::Query(lock::GetKeys{range, 2, true}), lock::Keys{found.keys, true}),
+              ElementsAre(line_of(first_two, R"({"txn": [)" + first_two + "]}")));
   EXPECT_THAT(lines_for(lock::Query(lock::GetKeys{lock::only("a")}), lock::Keys()),
               ElementsAre(line_of(R"(["r", "a"])", R"({"txn": [["r", "a", null]]})")));
   EXPECT_THAT(unknown_lines_for(lock::Query(lock::GetKeys{range})), IsEmpty());

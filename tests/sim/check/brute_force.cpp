@@ -30,6 +30,7 @@ std::vector<Object> apply(Object s, const Operation& o, Model model) {
 std::vector<Ending> drift(const Object& s, const History& history, Model model) {
   if (model == Model::lock) return drift_lock(s, history);
   if (model == Model::once) return drift_once(s, history);
+  if (model == Model::txn) return drift_txn(s);
   return {};
 }
 

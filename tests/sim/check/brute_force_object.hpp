@@ -44,6 +44,7 @@ struct Holder {
 struct Object {
   Value value;                        // of a register or a text
   std::map<std::string, Value> keys;  // of a store
+  std::map<std::string, std::int64_t> expiries;  // from when on these keys may vanish
 
   // Of a lock.
   Token token = 0;
@@ -76,5 +77,6 @@ std::vector<Object> apply_txn(Object s, const Operation& o);
 // What may end by itself now, and from when on.
 std::vector<Ending> drift_lock(const Object& s, const History& history);
 std::vector<Ending> drift_once(const Object& s, const History& history);
+std::vector<Ending> drift_txn(const Object& s);
 
 }  // namespace check::test

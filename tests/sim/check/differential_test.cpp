@@ -6,6 +6,7 @@
 #include "brute_force.hpp"
 #include "generate.hpp"
 #include "sim/check/history/history_file.hpp"
+#include "sim/check/history/key_ranges.hpp"
 #include "sim/check/search/judge.hpp"
 #include "tests/sim/check/writer/history_write.hpp"
 
@@ -50,7 +51,9 @@ TEST_P(Differential, AgreesWithEveryOrderTriedOut) {
 TEST_P(Differential, KeepsOnlyWhatCannotBeOrderedInACounterExample) {
   base::Random random(seed() + 1, name_of(GetParam()));
   for (std::uint64_t i = 0; i < cases() / 20; ++i) {
-    const auto history = test::some_history(random, GetParam(), 7);
+    auto history = test::some_history(random, GetParam(), 7);
+    // A counterexample shows the keys that a range stands for.
+    if (GetParam() == Model::txn) history = *expand_ranges(history);
     const auto verdict = check(history, GetParam());
     const auto* found = base::get_if<NotLinearizable>(&verdict);
     if (!found) continue;

@@ -3,7 +3,10 @@
 namespace check::test {
 
 TxnSource::TxnSource(base::Random& random)
-    : random_(random), writes_once_(random.below(2) == 0), keys_(1 + random.below(3)) {}
+    : random_(random),
+      writes_once_(random.below(2) == 0),
+      keys_(1 + random.below(3)),
+      has_ttls_(random.below(2) == 0) {}
 
 Value TxnSource::some_value() {
   if (random_.below(5) == 0) return {};
@@ -20,20 +23,42 @@ MicroOp TxnSource::some_step() {
   op.value = some_value();
   if (writes_once_ && *op.value) op.value = std::to_string(10 + ++written_);
   if (dice == 8) op.value = std::to_string(random_.between(0, 3) - 1);
+  if (!has_ttls_ || op.what != MicroOp::What::write || !*op.value) return op;
+  op.keeps_expiry = random_.below(3) == 0;
+  if (random_.below(2) == 0) op.ttl_ms = random_.below(6);
+  if (op.ttl_ms) ever_had_ttl_.insert(op.key);
   return op;
+}
+
+// The key may have lost its TTL, or the TTL may not be over, so this also produces wrong histories.
+void TxnSource::expire_some() {
+  for (const auto& key : ever_had_ttl_) {
+    if (random_.below(3) == 0) values_[key] = {};
+  }
+}
+
+void TxnSource::add_condition(MicroOps& requested, MicroOps& seen) {
+  const std::string key(1, static_cast<char>('a' + random_.below(keys_)));
+  MicroOp op{MicroOp::What::exists, key};
+  // Only the first key of the range is known to be absent.
+  if (!values_[key]) op = {MicroOp::What::range, key, random_.below(2) == 0 ? Value() : Value("c")};
+  requested.push_back(op);
+  seen.push_back(op);
 }
 
 void TxnSource::ask(Operation& o) {
   o.key = "";
   MicroOps requested, seen;
+  expire_some();
   const auto before = values_;
   for (auto left = 1 + random_.below(4); left > 0; --left) {
+    if (random_.below(12) == 0) add_condition(requested, seen);
     auto op = some_step();
     auto& its = values_[op.key];
     if (op.what == MicroOp::What::write) its = *op.value;
     if (op.what == MicroOp::What::add)
       its = std::to_string(whole_number(its.value_or("0")).value() + whole_number(**op.value).value());
-    seen.push_back({op.what, op.key, its});
+    seen.push_back({op.what, op.key, its, op.ttl_ms, op.keeps_expiry});
     if (op.what == MicroOp::What::read && random_.below(3) == 0) op.value = its;
     requested.push_back(std::move(op));
   }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 
 #include "core/base/random.hpp"
@@ -19,12 +20,16 @@ class TxnSource {
 
  private:
   MicroOp some_step();
+  void expire_some();
+  void add_condition(MicroOps& requested, MicroOps& seen);
   Value some_value();
 
   base::Random& random_;
   bool writes_once_ = false;  // if false, a few values repeat, some of them numbers
   std::uint64_t keys_ = 1;
+  bool has_ttls_ = false;
   std::uint64_t written_ = 0;
+  std::set<std::string> ever_had_ttl_;
   std::map<std::string, Value> values_;
 };
 

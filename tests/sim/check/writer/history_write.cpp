@@ -68,10 +68,14 @@ OrderedJson finish_json(const OnceFinish& op) {
 
 OrderedJson steps_json(const MicroOps& ops) {
   auto list = OrderedJson::array();
-  for (const auto& [what, key, value] : ops) {
+  for (const auto& [what, key, value, ttl_ms, keeps_expiry] : ops) {
     OrderedJson one{name_of(what), std::string(key)};
     if (value && what == MicroOp::What::add) one.push_back(whole_number(**value).value_or(0));
     if (value && what != MicroOp::What::add) one.push_back(value_json(*value));
+    auto expiry = OrderedJson::object();
+    if (ttl_ms) expiry["ttl_ms"] = *ttl_ms;
+    if (keeps_expiry) expiry["keep"] = true;
+    if (!expiry.empty()) one.push_back(std::move(expiry));
     list.push_back(std::move(one));
   }
   return OrderedJson{{"txn", std::move(list)}};

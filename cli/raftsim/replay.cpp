@@ -8,7 +8,6 @@
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/duration.hpp"
 #include "sim/campaign/rerun.hpp"
-#include "sim/client/transaction_history.hpp"
 #include "sim/scenario/switches.hpp"
 
 namespace raftsim {
@@ -79,7 +78,7 @@ int replay(const ReplayAsked& asked) {
   quiet.until = options.until;
   quiet.events = &again;
   (void)sim::run_seed(scenario.value(), seed, quiet);
-  if (history) history->stream() << outcome.history << sim::transaction_lines(outcome.transactions);
+  if (history) history->stream() << outcome.history << outcome.keys.text();
   const bool unknown = outcome.inconclusive || !outcome.unjudged.empty();
   const char* verdict = outcome.violation ? "violation" : unknown ? "inconclusive" : "pass";
   print_out("seed %" PRIu64 ": %s, digest %016" PRIx64 ", %s, %s, %s simulated\n",

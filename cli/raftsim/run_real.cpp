@@ -14,7 +14,6 @@
 #include "cli/raftsim/print.hpp"
 #include "cli/raftsim/verbs.hpp"
 #include "core/base/duration.hpp"
-#include "sim/client/transaction_history.hpp"
 #include "sim/real/lockd_program.hpp"
 #include "sim/real/unsupported.hpp"
 #include "sim/real/world.hpp"
@@ -167,7 +166,7 @@ int run_one(const sim::Scenario& scenario, std::uint64_t seed, const RunAsked& a
   const bool failed = judged.outcome.violation && judged.verdict != sim::Verdict::pass;
   if (failed || (judged.outcome.inconclusive && !interrupted())) {
     std::ofstream(folder.path() + "/history.jsonl")
-        << judged.outcome.history << sim::transaction_lines(judged.outcome.transactions);
+        << judged.outcome.history << judged.outcome.keys.text();
     folder.keep();
     complain("the data directories, server logs and history were kept in " + folder.path());
   }

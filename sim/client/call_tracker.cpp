@@ -43,6 +43,7 @@ client::Begin CallTracker::begin(client::Question request, std::optional<Duratio
   auto& call = pending_[last_call_];
   call = {request, number_, world.history.begin(number_, request, now, consistency, grant), now, left};
   holds_.on_request(call);
+  world.keys.begin(call.operation, number_, request, now, consistency);
   const auto* query = base::get_if<lock::Query>(&request);
   if (const auto* watch = query ? base::get_if<lock::Watch>(query) : nullptr)
     call.watch = world.watchers.begin(*watch);
@@ -73,6 +74,7 @@ void CallTracker::on_effects(const client::Effects& effects) {
   for (const auto& notice : effects.noticed) {
     const auto call = pending_.find(notice.call);
     if (call == pending_.end()) continue;
+    machine_.world.keys.noticed(call->second.operation, notice.reply, machine_.now());
     machine_.world.watchers.received(*call->second.watch, notice.reply);
     const auto* changes = base::get_if<lock::Changes>(&notice.reply);
     if (changes != nullptr && !changes->positions.empty()) machine_.count("changes_of_several_groups");
@@ -108,6 +110,7 @@ void CallTracker::finish(const client::Finished& finished) {
   // The history does not say which entry a Leave means, so it cannot express that this one was gone already.
   if (call.left && base::get_if<lock::NotHeld>(answer) && holds_.is_released_twice(*call.left))
     recorded.outcome = client::Unknown{};
+  world.keys.finish(call.operation, finished, now);
   const bool known = world.history.finish(call.operation, recorded, now, unwanted);
   machine_.count(known ? "ops_done" : "ops_unknown");
   if (const auto* reply = base::get_if<lock::Reply>(&finished.outcome)) {

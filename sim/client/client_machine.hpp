@@ -11,9 +11,9 @@
 
 #include "core/client/client.hpp"
 #include "core/wire/frame.hpp"
-#include "sim/check/history/history.hpp"
 #include "sim/client/availability.hpp"
 #include "sim/client/history_recorder.hpp"
+#include "sim/client/key_history.hpp"
 #include "sim/client/object_store.hpp"
 #include "sim/client/watchers.hpp"
 #include "sim/engine/coverage.hpp"
@@ -77,8 +77,8 @@ struct Surroundings {
   std::shared_ptr<CommandChecks> commands = {};         // null until a client runs a command
   // Returns whether the scenario expects leases on this name to be safe. If it is empty, none are.
   std::function<bool(const std::string&)> has_safe_leases = {};
-  bool has_strays = false;           // The endpoints may belong to several clusters.
-  check::History transactions = {};  // on keys, in the order of their calls
+  bool has_strays = false;  // The endpoints may belong to several clusters.
+  KeyHistory keys = {};
 };
 
 // The machine of one client, and the instance of the client protocol that runs on it.

@@ -54,6 +54,7 @@ constexpr Counter kCounters[] = {
     {"key_expired"},
     {"key_locks"},
     {"key_moves_finished"},
+    {"key_reads_truncated"},
     {"key_rights_refused"},
     {"key_written"},
     {"leader_changes"},

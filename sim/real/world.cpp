@@ -117,7 +117,7 @@ sim::RunResult World::run() {
   sim::summarize(run_, result);
   result.seed = seed_;
   result.history = history_.text();
-  result.transactions = std::move(surroundings_.transactions);
+  result.keys = std::move(surroundings_.keys);
   return result;
 }
 
@@ -207,7 +207,7 @@ void World::finish() {
   if (result.stale_reads != 0) run_.count("stale_reads", result.stale_reads);
   report(std::move(result.violation));
   if (!status.failed())
-    report(sim::check_transaction_history(surroundings_.transactions, history_, result.inconclusive));
+    report(sim::check_transaction_history(surroundings_.keys, history_, result.inconclusive));
   if (result.inconclusive && !status.inconclusive()) status.set_inconclusive(*result.inconclusive);
 }
 

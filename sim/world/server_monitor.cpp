@@ -94,6 +94,7 @@ void ServerMonitor::after_step(Server& server) {
     const auto* replica = server.replica(group);
     if (replica != nullptr && !status.failed()) checks_.locks.check_state(group, replica->node());
   }
+  checks_.keys.after_step(server, stepped);
   checks_.raft.check_rules(server, stepped);
 }
 
@@ -186,6 +187,7 @@ void ServerMonitor::received(Place at, host::NodeId from, const wire::Frame& fra
 
 void ServerMonitor::received_request(Place, ConnectionNumber from, const wire::Frame& frame,
                                      const lock::Identity& by) {
+  checks_.keys.on_request(frame);
   if (checks_.access) checks_.access->on_request(from, frame, by);
 }
 

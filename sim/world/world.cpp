@@ -273,6 +273,7 @@ void World::finish(RunResult& result) {
   for (const auto& server : deployment_.servers) {
     if (server->is_up()) monitor_.collect_counters(*server);
   }
+  if (!run_.status.failed()) checks_.keys.check_replies();
   if (!run_.status.failed())
     result.unjudged = check_observations(run_, deployment_, checks_.locks, picture_ != nullptr);
   if (checks_.access) checks_.access->count_into(run_.coverage);
@@ -295,7 +296,7 @@ void World::finish(RunResult& result) {
 
 void World::fill_in(RunResult& result) {
   result.history = deployment_.history.text();
-  result.transactions = std::move(deployment_.surroundings.transactions);
+  result.keys = std::move(deployment_.surroundings.keys);
   result.seed = seed_;
   digest_.add(result.history);
   result.digest = digest_.value();

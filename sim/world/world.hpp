@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/check/history/history.hpp"
+#include "sim/client/key_history.hpp"
 #include "sim/engine/coverage.hpp"
 #include "sim/engine/random_streams.hpp"
 #include "sim/engine/violation.hpp"
@@ -29,8 +29,7 @@ struct RunResult {
   Coverage coverage;
   std::vector<State> states;  // the abstract states that servers were in, sorted
   std::string history;        // JSON lines
-  // Transactions on keys have their own history, because clients know more of them than their requests say.
-  check::History transactions;
+  KeyHistory keys;
   // The paths of the timeline steps and schedule entries that had no effect. Only a complete run sets it.
   std::vector<std::string> idle;
   // The steps that this seed of a swarm left out, named as in `idle`.

@@ -68,11 +68,7 @@ std::vector<std::string> check_observations(RunContext& run, Deployment& deploym
   } else if (const auto& lost = locks.lost_hold()) {
     run.status.fail(lost->violation, lost->location);
   } else if (!recovered_at) {
-    const auto missed = watchers.missed();
-    auto found = missed ? Violation{"core_check", *missed}
-                        : check_transaction_history(deployment.surroundings.transactions, deployment.history,
-                                                    result.inconclusive);
-    if (found) run.status.fail(std::move(*found));
+    if (const auto missed = watchers.missed()) run.status.fail({"core_check", *missed});
   }
   const auto& redis = deployment.surroundings.redis;
   if (redis && !recovered_at && !run.status.failed()) check_redis_clients(run, redis->history);

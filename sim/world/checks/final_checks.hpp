@@ -12,7 +12,7 @@ namespace sim {
 // Checks availability and the uploads in the object store. Requires a run that reached its end.
 void check_workload(RunContext& run, const Deployment& deployment);
 
-// Checks the history, lost holds, watches and transactions. Returns the history checks that had no input.
+// Checks the history, lost holds and watches. Returns the history checks that had no input.
 // With `locate`, a history that is not linearizable is searched for the first reply that contradicts it.
 std::vector<std::string> check_observations(RunContext& run, Deployment& deployment, const LockChecks& locks,
                                             bool locate);

@@ -129,10 +129,12 @@ HistoryResult check_client_history(const Checks& checks, const History& seen, st
   return result;
 }
 
-std::optional<Violation> check_transaction_history(const check::History& transactions, const History& history,
+std::optional<Violation> check_transaction_history(const KeyHistory& keys, const History& history,
                                                    std::optional<std::string>& inconclusive) {
-  if (transactions.empty()) return std::nullopt;
-  auto report = check::check_history(transactions, check::Model::txn);
+  const auto transactions = check::parse_json(keys.text(), "transactions");
+  CHECK(transactions.ok());
+  if (transactions->empty()) return std::nullopt;
+  auto report = check::check_history(transactions.value(), check::Model::txn);
   CHECK(report.ok());
   for (auto& line : report->lines) line = in_trace_terms(std::move(line), history);
   if (report->answer == check::Answer::undecided) inconclusive = report->lines.front();

@@ -34,7 +34,7 @@ HistoryResult check_client_history(const Checks& checks, const History& history,
                                    std::optional<Time> until = {}, const check::ElapsedLogTime& elapsed = {});
 
 // Checks that all transactions on keys have a single order. Sets `inconclusive` if the checker cannot decide.
-std::optional<Violation> check_transaction_history(const check::History& transactions, const History& history,
+std::optional<Violation> check_transaction_history(const KeyHistory& keys, const History& history,
                                                    std::optional<std::string>& inconclusive);
 
 // Requires a history in which check_client_history() finds a violation. Returns the reply that ends its

@@ -81,6 +81,10 @@ std::vector<std::string> leftovers_in(const Scenario& scenario, const Deployment
     if (!may_remain)
       lines.push_back("session " + std::to_string(id.value) + " is still open although its client is gone");
   }
+  for (const auto& [key, state] : machine.keys()) {
+    if (state.end && state.end->ms <= (machine.stamp() + std::chrono::floor<lock::Millis>(within / 4)).ms)
+      lines.push_back("the key with revision " + std::to_string(state.revision.value) + " has not expired");
+  }
   if (kept) return lines;
   for (const auto& [token, hold] : machine.holds()) {
     const bool detached = std::ranges::all_of(hold.entries, &lock::HoldEntry::detached);

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "sim/world/checks/access_checker.hpp"
+#include "sim/world/checks/key_checks.hpp"
 #include "sim/world/checks/lock_checks.hpp"
 #include "sim/world/checks/raft_checks.hpp"
 
@@ -11,12 +12,13 @@ namespace sim {
 
 struct SafetyChecks {
   SafetyChecks(RunContext& run, const Deployment& deployment)
-      : raft(run, deployment), locks(run, deployment) {
+      : raft(run, deployment), locks(run, deployment), keys(run, deployment) {
     if (run.scenario.has_accounts()) access.emplace(deployment.servers);
   }
 
   RaftChecks raft;
   LockChecks locks;
+  KeyChecks keys;
   std::optional<AccessChecker> access;  // exists if clients have accounts
 };
 

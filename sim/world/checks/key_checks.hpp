@@ -1,0 +1,49 @@
+// The check `serializable`. It replays the committed log of every group against the reference model of keys.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "sim/world/checks/key_replies.hpp"
+#include "sim/world/cluster/deployment.hpp"
+
+namespace sim {
+
+// The replay begins when a server receives the first request for keys, so other runs do not pay for it.
+class KeyChecks {
+ public:
+  KeyChecks(RunContext& run, const Deployment& deployment) : run_(run), deployment_(deployment) {}
+
+  void on_request(const wire::Frame& frame);
+  void after_step(const Server& server, const std::vector<host::GroupId>& stepped);
+  // Checks the clients' replies since the current cluster began. Call it at the end of the run.
+  void check_replies();
+
+ private:
+  struct Group {
+    raft::Index applied;
+    lock::Machine machine;  // after `applied`
+    // The entries that the newest leader has not applied yet. It may compact them in the step that does so.
+    raft::Term term = {};
+    std::map<raft::Index, raft::Entry> pending = {};
+  };
+
+  bool is_active() const { return !run_.status.failed() && period_.until == Time::max(); }
+  void begin_cluster(base::ClusterId cluster);
+  void follow(host::GroupId id, const node::Node& node);
+  void apply(Group& group, const raft::Entry& entry);
+  void apply(Group& group, const raft::Entry& entry, const lock::Command* command);
+  void report(const Group& group, const std::optional<std::string>& error);
+  static void remember_pending(Group& group, const raft::Raft& raft);
+
+  RunContext& run_;
+  const Deployment& deployment_;
+  std::optional<base::ClusterId> cluster_;  // nullopt before the first request for keys
+  KeyPeriod period_;
+  bool has_had_second_release_ = false;  // A server has run version 0.2.0.
+  std::map<host::GroupId, Group> groups_;
+  check::KeyModel model_;
+};
+
+}  // namespace sim

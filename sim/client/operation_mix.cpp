@@ -37,7 +37,7 @@ Mix usual_mix(const std::string& program) {
   if (program == "general") {
     return {{"acquire", 30}, {"release", 5}, {"downgrade", 3}, {"break", 3}, {"renew", 4}, {"write", 8},
             {"clear", 3}, {"once", 14}, {"read", 8}, {"wait", 2}, {"watch", 3}, {"list", 3},
-            {"audit", 2}, {"backup", 1}, {"other", 3}, {"malformed", 3}};
+            {"audit", 2}, {"backup", 1}, {"other", 3}, {"malformed", 3}, {"keys", 8}};
   }
   if (program == "once") return {{"ask", 100}, {"contradict", 0}};
   return {};

@@ -131,7 +131,7 @@ TEST(GeneralWorkload, DrawsEveryRequestTypeAndEveryField) {
   for (int i = 0; i < 10'000; ++i) {
     tuning.variant = random.next();
     const auto& kind = pick(tuning.mix, random);
-    if (kind == "malformed") continue;
+    if (kind == "malformed" || kind == "keys") continue;
     const auto request = Generator(tuning, memory, random, Time(0), "text").draw(kind).request;
     Walk{drawn, false}("", on_the_wire(request));
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/workloads/general/generator.hpp"
+#include "sim/workloads/general/keys.hpp"
 #include "sim/workloads/general/reply_checks.hpp"
 
 namespace sim::general {
@@ -31,7 +32,8 @@ class General : public Program {
       : tuning_(tuning),
         variant_(tuning.variant),
         mix_(tuning.has_own_mix ? tuning.mix : variant_.vary(tuning.mix)),
-        number_(number) {}
+        number_(number),
+        keys_(number) {}
 
   Task run(Agent& agent) override {
     pending_.clear();
@@ -108,8 +110,12 @@ class General : public Program {
     for (auto at = tokens.lower_bound(kNamePrefix); at != tokens.end() && at->first.starts_with(kNamePrefix);
          ++at)
       memory_.see_token(at->first, at->second);
-    auto drawn = generator(agent).draw(kind);
-    co_await send(agent, std::move(drawn));
+    if (kind == "keys") {
+      co_await keys_.send(agent);
+    } else {
+      auto drawn = generator(agent).draw(kind);
+      co_await send(agent, std::move(drawn));
+    }
     // The server keeps an unfinished backup for a minute, and has only a few slots for them.
     while (memory_.next_chunk && !agent.winding_down()) {
       const auto call = begin(agent, {lock::Query(*std::exchange(memory_.next_chunk, {}))}, kRequestTimeout);
@@ -248,6 +254,7 @@ class General : public Program {
   Variant variant_;
   Mix mix_;
   std::uint32_t number_;
+  KeyRequests keys_;
   std::uint64_t requests_ = 0;
   Memory memory_;
   std::vector<Pending> pending_;

@@ -12,7 +12,9 @@ std::string describe(const lock::Change& change) {
 }
 
 bool is_watched(const std::string& watched, const std::string& name) {
-  return watched.empty() || watched.ends_with('/') ? name.starts_with(watched) : name == watched;
+  if (lock::is_scoped(watched) != lock::is_scoped(name)) return false;
+  const bool is_prefix = watched.empty() || watched == lock::kKeyScope || watched.ends_with('/');
+  return is_prefix ? name.starts_with(watched) : name == watched;
 }
 
 }  // namespace

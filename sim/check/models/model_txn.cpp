@@ -4,6 +4,26 @@
 
 namespace check {
 
+namespace {
+
+// If a transaction requires two values of one key, version 0.2.0 reports the first as the one that differed,
+// even if the key has it.
+bool requires_another_value(const Txn& txn, const ValueDiffers& differs) {
+  for (const auto& op : txn.ops) {
+    if (op.key != differs.key || op.what == MicroOp::What::exists) continue;
+    if (op.what != MicroOp::What::read) return false;
+    if (op.value && *op.value && *op.value != differs.value) return true;
+  }
+  return false;
+}
+
+bool is_ambiguous_conflict(const Txn& txn, const ValueDiffers& differs) {
+  const MicroOp named{MicroOp::What::read, differs.key, differs.value};
+  return differs.value && std::ranges::count(txn.ops, named) > 0 && requires_another_value(txn, differs);
+}
+
+}  // namespace
+
 TxnModel::TxnModel(std::span<const Item> items) {
   for (const auto& item : items) {
     add_steps(item);
@@ -21,7 +41,8 @@ TxnModel::TxnModel(std::span<const Item> items) {
 void TxnModel::add_steps(const Item& item) {
   const Operation& operation = *item.operation;
   if (const auto* differs = outcome<ValueDiffers>(operation)) {
-    if (!item.loose) add_step(Act::differ, differs->key, &differs->value);
+    if (!item.loose && !is_ambiguous_conflict(get<Txn>(operation.op), *differs))
+      add_step(Act::differ, differs->key, &differs->value);
     return;
   }
   const auto& requested = get<Txn>(operation.op).ops;

@@ -101,6 +101,15 @@ TEST(Transactions, AreRefusedOnlyWhereSomethingIsAnother) {
   EXPECT_TRUE(is_serializable({write, refused, txn(3, 5, 25, {w("a", "9")})}));
 }
 
+TEST(Transactions, ThatRequireTwoValuesOfAKeyMayBeRefusedForEither) {
+  const auto write = txn(1, 0, 10, {w("a", "7")});
+  const auto refused = [](const char* key) {
+    return Operation{2, "", Txn{{r("a", "7"), r(key, "8")}}, 20, 30, ValueDiffers{"a", "7"}};
+  };
+  EXPECT_TRUE(is_serializable({write, refused("a")}));
+  EXPECT_FALSE(is_serializable({write, refused("b")}));
+}
+
 // Builds a chain over thousands of keys, in which each transaction shares one key with the previous one.
 History chain(std::uint64_t count) {
   History history;

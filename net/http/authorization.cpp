@@ -4,7 +4,7 @@
 #include <boost/asio/ip/address.hpp>
 #include <optional>
 
-#include "net/render/base64.hpp"
+#include "core/render/base64.hpp"
 
 namespace net::http {
 
@@ -43,7 +43,7 @@ base::Result<std::string> access_key_of(std::string_view authorization) {
   const auto rest = trimmed(authorization.substr(space));
   if (equals_ignoring_case(scheme, "bearer") && !rest.empty()) return std::string(rest);
   if (equals_ignoring_case(scheme, "basic")) {
-    const auto pair = from_base64(rest);
+    const auto pair = render::from_base64(rest);
     const auto colon = pair ? pair->find(':') : std::string::npos;
     if (colon != std::string::npos && colon + 1 < pair->size()) return pair->substr(colon + 1);
   }

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "core/base/time.hpp"
-#include "net/http/message.hpp"
+#include "core/http/responder.hpp"
 #include "net/http/request_reader.hpp"
 #include "net/os/timer.hpp"
 #include "net/transport/stream.hpp"
@@ -22,7 +22,7 @@ struct ConnectionLimits {
   std::size_t unsent_bytes_max = 1u << 20;                      // of a stream; one chunk may exceed it
 };
 
-class Connection : public std::enable_shared_from_this<Connection> {
+class Connection : public ::http::Responder, public std::enable_shared_from_this<Connection> {
  public:
   struct Handlers {
     // Receives the next request only after the response to this one.
@@ -34,12 +34,10 @@ class Connection : public std::enable_shared_from_this<Connection> {
   Connection(Socket socket, Protection protection, ConnectionLimits limits);
 
   void start(Handlers handlers);
-  // Responds to the current request, once. Does nothing if the connection is closed.
-  void respond(const Response& response);
-  // Appends to a streamed response. Disconnects a client that does not read it.
-  void push(std::string_view text);
-  // Closes the connection too.
-  void end_stream();
+  void respond(const Response& response) override;
+  // Disconnects a client that does not read the stream.
+  void push(std::string_view text) override;
+  void end_stream() override;
   void close(const std::string& why);
   void abandon();
 

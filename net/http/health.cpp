@@ -1,15 +1,21 @@
 // Routes for Prometheus, supervisors and load balancers, and the list of members.
 #include <nlohmann/json.hpp>
 
-#include "net/http/operations.hpp"
-#include "net/http/responses.hpp"
+#include "core/http/operations.hpp"
+#include "core/http/responses.hpp"
+#include "core/render/reply_json.hpp"
 #include "net/http/routes.hpp"
 #include "net/render/prometheus.hpp"
-#include "net/render/reply_json.hpp"
 
 namespace net::http {
 
 namespace {
+
+using ::http::ErrorCode;
+using ::http::json_response;
+using ::http::kReplyTimeout;
+using ::http::problem_of;
+using ::http::Response;
 
 // The server's own event loop replies without a majority, so a longer delay means that it is stuck.
 constexpr std::chrono::seconds kHealthTimeout{2};
@@ -33,7 +39,7 @@ void respond_with_health(const ExchangePtr& exchange, bool needs_leader) {
                    if (!health)
                      return exchange->respond(
                          problem(ErrorCode::stuck, "the health check timed out; see the server's log"));
-                   auto body = json_of(*health);
+                   auto body = render::json_of(*health);
                    const bool is_ready = health->leader != 0;
                    body["ready"] = is_ready;
                    exchange->respond(json_response(body, needs_leader && !is_ready ? 503 : 200));
@@ -54,7 +60,8 @@ void serve_members(const ExchangePtr& exchange, const std::string&) {
                      const auto* members = base::get_if<lock::Members>(&reply);
                      if (!members) return std::nullopt;
                      auto all = nlohmann::json::array();
-                     for (const auto& member : members->members) all.push_back(json_of(*members, member));
+                     for (const auto& member : members->members)
+                       all.push_back(render::json_of(*members, member));
                      return json_response({{"members", all}});
                    });
 }

@@ -29,12 +29,6 @@ RequestReader::Malformed malformed(const boost::system::error_code& error, const
 
 }  // namespace
 
-const std::string& Request::header(const std::string& name) const {
-  static const std::string none;
-  const auto found = headers.find(name);
-  return found == headers.end() ? none : found->second;
-}
-
 struct RequestReader::Parser {
   explicit Parser(const RequestLimits& limits) {
     http.eager(false);  // the headers are checked before any of the body is read

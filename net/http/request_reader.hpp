@@ -8,9 +8,12 @@
 #include <string_view>
 
 #include "core/base/variant.hpp"
-#include "net/http/message.hpp"
+#include "core/http/message.hpp"
 
 namespace net::http {
+
+using ::http::Request;
+using ::http::Response;
 
 struct RequestLimits {
   std::size_t header_bytes = 32u << 10;

@@ -1,50 +1,29 @@
 #include "net/http/routes.hpp"
 
-#include <algorithm>
-#include <optional>
-#include <vector>
+#include <memory>
+#include <utility>
 
-#include "net/http/responses.hpp"
+#include "net/client/client_driver.hpp"
 
 namespace net::http {
 
-namespace {
-
-// Returns nullopt if the path does not match.
-std::optional<std::string> name_in(std::string_view path, std::string_view pattern) {
-  if (!pattern.ends_with('*')) return path == pattern ? std::optional<std::string>("") : std::nullopt;
-  pattern.remove_suffix(1);
-  if (!path.starts_with(pattern) || path.size() == pattern.size()) return std::nullopt;
-  return std::string(path.substr(pattern.size()));
+const ::http::Routes& all_routes() {
+  static const auto kAll = [] {
+    auto routes = ::http::api_routes();
+    routes.insert(routes.begin(), health_routes());
+    routes.insert(routes.end(), {document_routes(), page_routes()});
+    return routes;
+  }();
+  return kAll;
 }
 
-}  // namespace
-
-std::vector<std::span<const Route>> all_routes() {
-  return {health_routes(), lock_routes(), record_routes(),    key_routes(),      session_routes(),
-          change_routes(), once_routes(), terraform_routes(), document_routes(), page_routes()};
-}
-
-void serve(const ExchangePtr& exchange) {
-  const auto& sent = exchange->request().method;
-  const std::string method = sent == "HEAD" ? "GET" : sent;
-  const auto& path = exchange->target().path;
-  std::string allowed;
-  for (const auto& routes : all_routes()) {
-    for (const auto& route : routes) {
-      const auto name = name_in(path, route.path);
-      if (!name) continue;
-      if (method == route.method) return route.serve(exchange, *name);
-      allowed += (allowed.empty() ? "" : ", ") + std::string(route.method);
-    }
-  }
-  if (allowed.empty())
-    return exchange->respond(
-        problem(ErrorCode::no_such_path, "no route for " + path + "; see /openapi.json"));
-  auto refusal =
-      problem(ErrorCode::wrong_method, "method " + sent + " is not allowed for " + path + "; use " + allowed);
-  refusal.headers.emplace_back("Allow", allowed);
-  exchange->respond(refusal);
+::http::OpenDriver drivers_for(boost::asio::io_context& io, const Admission& admission,
+                               lock::Identity identity) {
+  Security security;
+  security.connect_in_process = [admission, identity = std::move(identity)] { return admission(identity); };
+  return [&io, security = std::move(security)](client::Config config) {
+    return std::make_unique<ClientDriver>(io, std::move(config), security);
+  };
 }
 
 }  // namespace net::http

@@ -1,40 +1,27 @@
-// Maps methods and paths to handlers.
+// The routes that describe this server, and the start of an exchange on a real connection.
 #pragma once
 
-#include <memory>
+#include <boost/asio/io_context.hpp>
 #include <span>
-#include <string>
-#include <vector>
 
-#include "net/http/exchange.hpp"
+#include "core/http/routes.hpp"
+#include "net/tls/security.hpp"
 
 namespace net::http {
 
-using ExchangePtr = std::shared_ptr<Exchange>;
-// `name` is the text that matched the path's `*`.
-using Serve = void (*)(const ExchangePtr& exchange, const std::string& name);
-
-struct Route {
-  const char* method;
-  const char* path;  // a final `*` matches a name, which may contain slashes
-  Serve serve;
-};
+using ::http::ExchangePtr;
+using ::http::Route;
 
 // Each source file defines its own routes.
 std::span<const Route> health_routes();
-std::span<const Route> lock_routes();
-std::span<const Route> record_routes();
-std::span<const Route> key_routes();
-std::span<const Route> session_routes();
-std::span<const Route> change_routes();
-std::span<const Route> once_routes();
-std::span<const Route> terraform_routes();
 std::span<const Route> document_routes();
 std::span<const Route> page_routes();
 
-std::vector<std::span<const Route>> all_routes();
+// Returns these routes and those of core/http.
+const ::http::Routes& all_routes();
 
-// Runs the matching handler, or responds with 404 or 405. HEAD is served as GET.
-void serve(const ExchangePtr& exchange);
+// The drivers reach the server through `admission` with this identity.
+::http::OpenDriver drivers_for(boost::asio::io_context& io, const Admission& admission,
+                               lock::Identity identity);
 
 }  // namespace net::http

@@ -4,15 +4,20 @@
 #include <map>
 #include <utility>
 
+#include "core/http/responses.hpp"
+#include "net/client/event_loop.hpp"
 #include "net/http/authorization.hpp"
-#include "net/http/responses.hpp"
 #include "net/http/routes.hpp"
+#include "net/http/target.hpp"
 #include "net/log/refusal_log.hpp"
 #include "net/server/service_thread.hpp"
 #include "net/transport/caller.hpp"
 #include "net/transport/connection.hpp"
 
 namespace net::http {
+
+using ::http::ErrorCode;
+using ::http::Exchange;
 
 namespace {
 
@@ -55,13 +60,15 @@ struct Service::Impl {
   void closed(Opened::iterator open, const std::string& why);
 
   ServiceThread thread;
+  EventLoop loop{thread.io()};
   const Log& log;
   Security security;
   Admission admission;
   ServiceLimits limits;
   RefusalLog refusals;
   Opened opened;  // the oldest first
-  Exchanges exchanges;
+  // All live exchanges, including those that have responded.
+  std::map<const Exchange*, std::weak_ptr<Exchange>> exchanges;
 };
 
 void Service::Impl::accept(Socket socket) {
@@ -112,12 +119,12 @@ void Service::Impl::serve(Open& open, Request request) {
     return connection->respond(problem(ErrorCode::rejected_credentials, identity.error()));
   }
   const auto exchange = std::make_shared<Exchange>(
-      thread.io(), admission, connection, std::move(request), std::move(target).value(),
-      Caller{std::move(identity).value(), open.remote + " by HTTP"});
+      loop, drivers_for(thread.io(), admission, std::move(identity).value()), connection, std::move(request),
+      std::move(target).value(), open.remote + " by HTTP");
   open.exchange = exchange;
   std::erase_if(exchanges, [](const auto& each) { return each.second.expired(); });
   exchanges.emplace(exchange.get(), exchange);
-  http::serve(exchange);
+  ::http::serve(exchange, all_routes());
 }
 
 void Service::Impl::closed(Opened::iterator open, const std::string& why) {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <vector>
 
+#include "core/http/fields.hpp"
 #include "net/http/authorization.hpp"
-#include "net/http/fields.hpp"
 #include "net/http/request_reader.hpp"
 #include "net/http/target.hpp"
 #include "tests/fuzz/targets.hpp"
@@ -44,7 +44,7 @@ void check_request(const Request& request) {
   const auto target = net::http::parse_target(request.target);
   if (!target) return;
   CHECK(target->path.starts_with('/'));
-  net::http::Fields fields(target.value(), request.body);
+  ::http::Fields fields(target.value(), request.body);
   (void)fields.duration("lease");
   (void)fields.texts("names");
   (void)fields.number("token");

@@ -6,8 +6,11 @@
 #include <nlohmann/json.hpp>
 
 #include "core/json/parse.hpp"
+#include "net/client/event_loop.hpp"
 #include "net/http/authorization.hpp"
+#include "net/http/connection.hpp"
 #include "net/http/routes.hpp"
+#include "net/http/target.hpp"
 #include "tests/fuzz/local_server.hpp"
 #include "tests/fuzz/targets.hpp"
 
@@ -31,14 +34,15 @@ std::string response_to(LocalServer& server, const std::string& text) {
   const auto connection = std::make_shared<http::Connection>(
       net::Socket(server.io(), net::Socket::protocol_type(AF_UNIX, 0), client.other_end()), net::Plain{},
       http::ConnectionLimits{});
+  net::EventLoop loop(server.io());
   std::vector<http::ExchangePtr> exchanges;
   const auto serve = [&](http::Request request) {
     const auto target = http::parse_target(request.target);
     if (!target) return connection->respond({.status = 400, .type = "text/plain"});
-    exchanges.push_back(std::make_shared<http::Exchange>(server.io(), server.admission(), connection,
-                                                         std::move(request), target.value(),
-                                                         http::Caller{{}, "a"}));
-    http::serve(exchanges.back());
+    exchanges.push_back(
+        std::make_shared<::http::Exchange>(loop, http::drivers_for(server.io(), server.admission(), {}),
+                                           connection, std::move(request), target.value(), "a"));
+    ::http::serve(exchanges.back(), http::all_routes());
   };
   connection->start({.request = serve, .closed = {}});
   client.send(text);

@@ -2,9 +2,9 @@
 #include <nlohmann/json.hpp>
 
 #include "core/json/parse.hpp"
+#include "core/render/base64.hpp"
+#include "core/render/transaction_json.hpp"
 #include "net/http/request_reader.hpp"
-#include "net/render/base64.hpp"
-#include "net/render/transaction_json.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace fuzz {
@@ -26,7 +26,7 @@ Inputs json_samples() {
 }
 
 bool transaction(std::string_view bytes) {
-  const auto read = net::read_transaction(std::string(bytes), [](const std::string& key) { return key; });
+  const auto read = render::read_transaction(std::string(bytes), [](const std::string& key) { return key; });
   return read.ok() && lock::check(read.value()).ok();
 }
 
@@ -38,9 +38,9 @@ Inputs transaction_samples() {
 }
 
 bool base64(std::string_view bytes) {
-  CHECK(net::from_base64(net::to_base64(bytes)) == bytes);
-  const auto decoded = net::from_base64(bytes);
-  if (decoded) CHECK(net::to_base64(*decoded).size() == bytes.size());
+  CHECK(render::from_base64(render::to_base64(bytes)) == bytes);
+  const auto decoded = render::from_base64(bytes);
+  if (decoded) CHECK(render::to_base64(*decoded).size() == bytes.size());
   return decoded.has_value();
 }
 

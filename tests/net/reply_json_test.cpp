@@ -1,10 +1,10 @@
 // The JSON follows the field lists, so renaming a field would rename a public key. These tests pin the keys.
-#include "net/render/reply_json.hpp"
+#include "core/render/reply_json.hpp"
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "net/render/key_json.hpp"
+#include "core/render/key_json.hpp"
 
 namespace {
 
@@ -14,15 +14,15 @@ using lock::Token;
 
 TEST(ReplyJson, ShowsUnsetFieldsAsNullOrOmitsThem) {
   lock::NameView view;
-  EXPECT_EQ(net::json_of(view, "a").dump(),
+  EXPECT_EQ(render::json_of(view, "a").dump(),
             R"({"blocked_for_ms":null,"holder":null,"holder_count":0,"holders":[],"name":"a",)"
             R"("record":null,"waiters":0})");
   view.holders.emplace_back();
-  EXPECT_EQ(net::json_of(view, "a")["holder"].dump(),
+  EXPECT_EQ(render::json_of(view, "a")["holder"].dump(),
             R"({"detached":false,"entries":1,"held_for_ms":0,"left_ms":0,"mode":"exclusive","note":"",)"
             R"("token":0,"who":"","with":[]})");
   EXPECT_EQ(
-      net::json_of(lock::Change{}, "a").dump(),
+      render::json_of(lock::Change{}, "a").dump(),
       R"({"code":null,"detail":"","index":0,"name":"a","revision":null,"token":null,"what":"","who":""})");
 }
 
@@ -30,7 +30,7 @@ TEST(ReplyJson, ShowsHoldersAndWaiters) {
   lock::NameView view;
   view.holders = {{Token(7), "w", "n", lock::Counted{3}, true, 2, Millis(4), Millis(5), {"b"}, 0, "ann"}};
   view.line = {{"v", "m", lock::Shared{}}};
-  const auto json = net::json_of(view, "a");
+  const auto json = render::json_of(view, "a");
   EXPECT_EQ(json["holders"].dump(),
             R"([{"account":"ann","detached":true,"entries":2,"held_for_ms":4,"left_ms":5,"limit":3,)"
             R"("mode":"counted","note":"n","slot":0,"token":7,"who":"w","with":["b"]}])");
@@ -44,7 +44,7 @@ TEST(ReplyJson, ShowsTheRecordOfAOnce) {
   record.left = Millis(8);
   record.once = {4, lock::OnFail::next, "i", lock::Period{1, 2, 3, "daily"}, Millis(6)};
   record.late = {{Token(7), -1, "w", Millis(5)}};
-  EXPECT_EQ(net::json_of(record).dump(),
+  EXPECT_EQ(render::json_of(record).dump(),
             R"({"age_ms":0,"attempt":0,"code":null,"cut":false,"index":9,)"
             R"("late":[{"age_ms":5,"code":-1,"token":7,"who":"w"}],"left_ms":8,)"
             R"("once":{"attempts":4,"input":"i","on_fail":"next","period_begins_ms":1,"period_ends_ms":2,)"
@@ -54,11 +54,11 @@ TEST(ReplyJson, ShowsTheRecordOfAOnce) {
 TEST(ReplyJson, ShowsServersAndMembers) {
   lock::Health health;
   health.certificates = {{true, "ca", Millis(5)}};
-  EXPECT_EQ(net::json_of(health).dump(),
+  EXPECT_EQ(render::json_of(health).dump(),
             R"({"certificates":[{"is_authority":true,"left_ms":5,"name":"ca"}],"cluster":"0",)"
             R"("cluster_hex":"0000000000000000","commit":0,)"
             R"("last_index":0,"leader":0,"level":0,"members":[],"node":0,"role":"","term":0,"version":""})");
-  EXPECT_EQ(net::json_of(lock::Members{}, lock::MemberView{}).dump(),
+  EXPECT_EQ(render::json_of(lock::Members{}, lock::MemberView{}).dump(),
             R"({"address":"","changing":false,"commit":0,"heard":true,"id":0,"installing":false,"lag":0,)"
             R"("level":0,"match":0,"newest_level":0,"priority":1,"promote":false,"role":"",)"
             R"("silent_for_ms":0,"term":0,"version":""})");
@@ -66,9 +66,9 @@ TEST(ReplyJson, ShowsServersAndMembers) {
 
 TEST(ReplyJson, ShowsKeysAndCommits) {
   EXPECT_EQ(
-      net::json_of(lock::KeyView{}, "\xFF").dump(),
+      render::json_of(lock::KeyView{}, "\xFF").dump(),
       R"({"created":0,"index":0,"key_base64":"/w==","left_ms":null,"session":null,"value":"","writes":0})");
-  EXPECT_EQ(net::json_of(lock::Committed{}).dump(), R"({"erased":0,"index":null,"sums":[]})");
+  EXPECT_EQ(render::json_of(lock::Committed{}).dump(), R"({"erased":0,"index":null,"sums":[]})");
 }
 
 }  // namespace

@@ -60,6 +60,8 @@ const std::map<std::string, Prefixes> kMayInclude = {
      {"core/redis/protocol/", "core/redis/commands/", "<openssl/evp.h>", "<lua5.1/", "<rapidjson/"}},
     {"core/redis/", {"core/api/", "core/client/"}},
     {"core/holder/", {"core/api/", "core/client/", "core/schedule/"}},
+    {"core/render/", {"core/api/", "core/json/", "<nlohmann/"}},
+    {"core/http/", {"core/api/", "core/json/", "core/client/", "core/schedule/", "core/render/", "<nlohmann/"}},
     {"core/state/types/", {"core/api/"}},
     {"core/wire/", {"core/api/"}},
     {"core/wire/peer/", {"core/api/", "core/raft/", "core/wire/"}},
@@ -95,7 +97,7 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"net/transport/", with(kSockets, {"<openssl/"})},
     {"net/client/", with(kSockets, {"core/client/", "net/transport/"})},
     {"net/log/", {"core/json/", "net/os/", "net/tls/", "<boost/asio"}},
-    {"net/render/", {"core/api/", "core/json/", "<nlohmann/", "<openssl/"}},
+    {"net/render/", {"core/api/"}},
     {"net/peers/", kNetwork},
     {"net/server/", with(kNetwork, {"net/peers/"})},
     {"net/process/", with(kNetwork, {"net/peers/", "net/server/"})},
@@ -115,6 +117,7 @@ const std::map<std::string, Prefixes> kMayInclude = {
     {"sim/client/", {"core/", "sim/check/", "sim/engine/", "sim/machine/"}},
     {"sim/workloads/", {"core/", "sim/check/", "sim/engine/", "sim/client/"}},
     {"sim/workloads/general/", {"core/", "sim/check/", "sim/engine/", "sim/client/", "sim/workloads/"}},
+    {"sim/workloads/http/", {"core/", "sim/engine/", "sim/client/", "sim/workloads/", "<nlohmann/"}},
     {"sim/workloads/redis/", {"core/", "sim/check/redis/", "sim/engine/", "sim/client/", "sim/workloads/"}},
     {"sim/scenario/", kScenario},
     {"sim/world/faults/", kScenario},
@@ -154,7 +157,7 @@ const std::map<std::string, std::vector<std::string>> kAlso = {
     {"cli/common/toml_settings.cpp", {"<toml++/"}},
     {"sim/machine/sqlite_vfs.cpp", {"<sqlite3.h>"}},
     {"net/dns/name_query.cpp", {"<ares.h>"}},
-    {"net/render/base64.cpp", {"<openssl/evp.h>"}},
+    {"core/render/base64.cpp", {"<openssl/evp.h>"}},
 };
 
 const std::vector<std::string> kProductFolders = {"core", "net", "library", "sim", "cli"};

@@ -6,7 +6,7 @@
 #include <sstream>
 
 #include "cli/common/environment.hpp"
-#include "net/render/base64.hpp"
+#include "core/render/base64.hpp"
 
 namespace lockctl {
 namespace {
@@ -68,7 +68,7 @@ std::vector<lock::Location> read_locations(const std::string& folder) {
     std::istringstream fields(line);
     std::string server, first, end;
     std::getline(std::getline(std::getline(fields, server, ','), first, ','), end);
-    const auto from = net::from_base64(first), before = net::from_base64(end);
+    const auto from = render::from_base64(first), before = render::from_base64(end);
     if (from && before && std::ranges::count(line, ',') == 2) locations.push_back({{*from, *before}, server});
   }
   return locations;
@@ -117,7 +117,7 @@ void remember_locations(const std::vector<std::string>& endpoints,
   all.resize(std::min(all.size(), kLocationsMax));
   auto file = make_cached(folder + "/ranges");
   for (const auto& [names, server, version] : all)
-    file << server << ',' << net::to_base64(names.first) << ',' << net::to_base64(names.end) << '\n';
+    file << server << ',' << render::to_base64(names.first) << ',' << render::to_base64(names.end) << '\n';
 }
 
 }  // namespace lockctl

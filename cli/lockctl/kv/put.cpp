@@ -9,8 +9,8 @@
 #include "cli/lockctl/kv/keys.hpp"
 #include "cli/lockctl/kv/verbs.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
-#include "net/render/key_json.hpp"
-#include "net/render/reply_json.hpp"
+#include "core/render/key_json.hpp"
+#include "core/render/reply_json.hpp"
 
 namespace lockctl {
 namespace {
@@ -85,8 +85,8 @@ int report_conflict(const Global& global, const std::string& key, const lock::Co
 }
 
 std::string key_line(const std::string& key, nlohmann::json rest) {
-  net::add_bytes(rest, "key", key);
-  return net::json_line(rest);
+  render::add_bytes(rest, "key", key);
+  return render::json_line(rest);
 }
 
 struct Put {
@@ -157,7 +157,7 @@ int execute(const Global& global, const Remove& what) {
     code = remove_keys(global, what, erased);
   }
   if (code != cli::kYes) return code;
-  if (global.output == Output::json) print(net::json_line({{"erased", erased}}));
+  if (global.output == Output::json) print(render::json_line({{"erased", erased}}));
   if (erased == 0) print_notice(global.quiet, "nothing was deleted: no such key");
   return erased > 0 ? cli::kYes : cli::kNo;
 }

@@ -7,9 +7,9 @@
 #include "cli/lockctl/kv/keys.hpp"
 #include "cli/lockctl/kv/verbs.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
-#include "net/render/key_json.hpp"
-#include "net/render/reply_json.hpp"
-#include "net/render/transaction_json.hpp"
+#include "core/render/key_json.hpp"
+#include "core/render/reply_json.hpp"
+#include "core/render/transaction_json.hpp"
 
 namespace lockctl {
 namespace {
@@ -49,7 +49,7 @@ int execute(const Global& global, const Txn& txn) {
   return transact(
       global, "kv txn", txn.transaction,
       [](const lock::Committed& committed) -> int {
-        print(net::json_line(net::json_of(committed)));
+        print(render::json_line(render::json_of(committed)));
         return cli::kYes;
       },
       [&](const lock::Conflict& conflict) -> int {
@@ -64,8 +64,8 @@ struct TxnFlags {
 
   void declare(Flags& flags) { flags.operand("JSON|@FILE|-", content, "Transaction; - is standard input"); }
   Action read(const Global& global) const {
-    auto transaction = net::read_transaction(read_content("JSON", content),
-                                             [&](const std::string& key) { return read_key(key, global); });
+    auto transaction = render::read_transaction(
+        read_content("JSON", content), [&](const std::string& key) { return read_key(key, global); });
     if (!transaction) {
       const bool is_name = content.find_first_of("{@\n") == std::string::npos && content != "-";
       throw UsageError("invalid transaction: " + transaction.error() +

@@ -2,21 +2,21 @@
 
 #include <nlohmann/json.hpp>
 
-#include "net/render/field_json.hpp"
-#include "net/render/key_json.hpp"
+#include "core/render/field_json.hpp"
+#include "core/render/key_json.hpp"
+#include "core/render/reply_json.hpp"
 #include "net/render/prometheus.hpp"
-#include "net/render/reply_json.hpp"
 
 namespace lockctl {
 
-using net::json_line;
-using net::json_of_fields;
-using net::Show;
 using nlohmann::json;
+using render::json_line;
+using render::json_of_fields;
+using render::Show;
 
 std::string json_of(const lock::Members& members) {
   std::string out;
-  for (const auto& member : members.members) out += json_line(net::json_of(members, member));
+  for (const auto& member : members.members) out += json_line(render::json_of(members, member));
   return out;
 }
 
@@ -38,7 +38,7 @@ std::string json_of(const lock::Metrics& metrics) {
 }
 
 std::string json_of(const lock::NameView& view, const std::string& shown_name) {
-  return json_line(net::json_of(view, shown_name));
+  return json_line(render::json_of(view, shown_name));
 }
 
 std::optional<lock::Refused> refusal_in(const lock::AuditEntry& entry) {
@@ -84,19 +84,19 @@ std::string json_of(const lock::PolicyView& policy) {
 }
 
 std::string json_of(const lock::Change& change, const std::string& shown_name) {
-  return json_line(net::json_of(change, shown_name));
+  return json_line(render::json_of(change, shown_name));
 }
 
 std::string json_of(const lock::KeyView& view, const std::string& shown_key) {
-  return json_line(net::json_of(view, shown_key));
+  return json_line(render::json_of(view, shown_key));
 }
 
 std::string json_of_key(const lock::Change& change, const std::string& shown_key) {
-  return json_line(net::json_of_key(change, shown_key));
+  return json_line(render::json_of_key(change, shown_key));
 }
 
 std::string json_of_reset(std::uint64_t index, const lock::NameView& view, const std::string& shown_name) {
-  return json_line({{"index", index}, {"name", shown_name}, {"view", net::json_of(view, shown_name)}});
+  return json_line({{"index", index}, {"name", shown_name}, {"view", render::json_of(view, shown_name)}});
 }
 
 std::string json_of(const ServerHealth& server) {
@@ -105,7 +105,7 @@ std::string json_of(const ServerHealth& server) {
     out["problem"] = server.problem;
     return json_line(out);
   }
-  out.update(net::json_of(*server.health));
+  out.update(render::json_of(*server.health));
   return json_line(out);
 }
 

@@ -6,7 +6,7 @@
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/verbs/change_members.hpp"
 #include "cli/lockctl/verbs/verbs.hpp"
-#include "net/render/reply_json.hpp"
+#include "core/render/reply_json.hpp"
 
 namespace lockctl {
 
@@ -100,7 +100,7 @@ void print_members(const Global& global, const lock::Members& members) {
   for (const auto& member : members.members) {
     rows.push_back({std::to_string(member.id.value), member.address, member.role,
                     std::to_string(member.priority), std::to_string(member.match),
-                    std::to_string(net::lag_of(members, member)), silence_of(member), flags_of(member),
+                    std::to_string(render::lag_of(members, member)), silence_of(member), flags_of(member),
                     member.version.empty() ? "-" : member.version,
                     member.newest ? std::to_string(member.newest.value) : "-"});
   }

@@ -4,7 +4,7 @@
 #include <thread>
 
 #include "core/client/acquire_result.hpp"
-#include "net/http/responses.hpp"
+#include "core/http/responses.hpp"
 #include "tests/net/http/fixture.hpp"
 
 namespace http_test {
@@ -27,7 +27,7 @@ Headers keyed(const std::string& key, const Servers& servers = server(), int at 
 }
 
 TEST(HttpLocks, ThatAreBlockedWithoutAHolderNameNoHolder) {
-  const auto response = net::http::problem_of(lock::Reply(lock::Held{}));
+  const auto response = http::problem_of(lock::Reply(lock::Held{}));
   EXPECT_EQ(response.status, 409u);
   EXPECT_THAT(response.body, HasSubstr(client::Blocked::kMessage));
 }

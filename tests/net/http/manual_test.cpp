@@ -1,7 +1,7 @@
 // docs/http.md lists the routes and the error codes that the code defines.
 #include <gtest/gtest.h>
 
-#include "net/http/error_codes.hpp"
+#include "core/http/error_codes.hpp"
 #include "net/http/routes.hpp"
 #include "tests/net/http/source_text.hpp"
 
@@ -20,7 +20,7 @@ TEST(HttpManual, ListsExactlyTheRoutes) {
 TEST(HttpManual, ListsExactlyTheErrorCodes) {
   std::ostringstream table;
   table << "| Status | `code` | Meaning |\n|---|---|---|\n";
-  for (const auto& error : net::http::all_errors())
+  for (const auto& error : http::all_errors())
     table << "| " << error.status << " | `" << error.name << "` | " << error.meaning << " |\n";
   EXPECT_EQ(table_under("docs/http.md", "Errors"), table.str());
 }

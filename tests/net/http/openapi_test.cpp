@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 #include <set>
 
-#include "net/http/error_codes.hpp"
+#include "core/http/error_codes.hpp"
 #include "net/http/routes.hpp"
 #include "tests/net/http/fixture.hpp"
 
@@ -93,7 +93,7 @@ TEST(OpenApi, ListsExactlyTheRoutes) {
 
 TEST(OpenApi, ListsExactlyTheErrorCodes) {
   std::set<std::string> defined;
-  for (const auto& error : net::http::all_errors()) defined.insert(error.name);
+  for (const auto& error : http::all_errors()) defined.insert(error.name);
   const Document document;
   const auto& code = document.at({{"$ref", "#/components/schemas/Problem/properties/code"}});
   EXPECT_EQ(code.value("enum", std::set<std::string>()), defined);

@@ -3,9 +3,9 @@
 #include <nlohmann/json.hpp>
 
 #include "core/api/refusal_class.hpp"
-#include "net/http/responses.hpp"
+#include "core/http/responses.hpp"
 
-namespace net::http {
+namespace http {
 namespace {
 
 std::string status_and_codes(const client::Outcome& outcome) {
@@ -38,4 +38,4 @@ TEST(HttpRefusal, DoesNotReportPacingAsAQuota) {
 }
 
 }  // namespace
-}  // namespace net::http
+}  // namespace http

@@ -1,10 +1,8 @@
-#include "net/http/exchange.hpp"
+#include "core/http/exchange.hpp"
 
-#include <boost/asio/post.hpp>
-#include <random>
 #include <utility>
 
-namespace net::http {
+namespace http {
 
 namespace {
 
@@ -15,17 +13,18 @@ constexpr lock::Millis kRequestSessionTtl{15'000};
 
 }  // namespace
 
-Exchange::Exchange(boost::asio::io_context& io, const Admission& admission,
-                   std::shared_ptr<Connection> connection, Request request, Target target, Caller caller)
-    : io_(io), connection_(std::move(connection)), request_(std::move(request)), target_(std::move(target)) {
+Exchange::Exchange(client::EventLoop& loop, OpenDriver open_driver, std::shared_ptr<Responder> connection,
+                   Request request, Target target, std::string who)
+    : loop_(loop),
+      open_driver_(std::move(open_driver)),
+      connection_(std::move(connection)),
+      request_(std::move(request)),
+      target_(std::move(target)) {
   // With an in-process connection, any endpoint name leads to this server.
   config_.endpoints = {"this server"};
   config_.session_ttl = kRequestSessionTtl;
-  config_.who = std::move(caller.who);
-  config_.seed = std::random_device()();
-  security_.connect_in_process = [admission, identity = std::move(caller.identity)] {
-    return admission(identity);
-  };
+  config_.who = std::move(who);
+  config_.seed = loop_.random_seed();
 }
 
 void Exchange::resume(client::Resumed session) {
@@ -33,8 +32,8 @@ void Exchange::resume(client::Resumed session) {
   keeps_session_ = true;
 }
 
-ClientDriver& Exchange::client() {
-  if (!client_) client_ = std::make_unique<ClientDriver>(io_, config_, security_);
+client::Driver& Exchange::client() {
+  if (!client_) client_ = open_driver_(config_);
   return *client_;
 }
 
@@ -57,7 +56,7 @@ void Exchange::undo(lock::Operation operation, base::Duration timeout, Then then
                  });
 }
 
-void Exchange::watch(lock::Watch watch, ClientDriver::OnNoticed on_update, Then then) {
+void Exchange::watch(lock::Watch watch, client::Driver::OnNoticed on_update, Then then) {
   const auto self = shared_from_this();
   pending_call_ = client().begin(
       lock::Query(std::move(watch)), std::nullopt,
@@ -94,10 +93,9 @@ void Exchange::close_session() {
   // The driver cannot be destroyed here, because this may run inside its own callback.
   const auto self = shared_from_this();
   if (keeps_session_ || !client_->session())
-    return boost::asio::post(io_, [self, client = std::move(client_)]() mutable { client.reset(); });
-  client_->begin(client::CloseSession{}, kCloseTimeout, [self](const client::Finished&) {
-    boost::asio::post(self->io_, [self] { self->client_.reset(); });
-  });
+    return loop_.post([self, driver = std::shared_ptr(std::move(client_))]() mutable { driver.reset(); });
+  client_->begin(client::CloseSession{}, kCloseTimeout,
+                 [self](const client::Finished&) { self->loop_.post([self] { self->client_.reset(); }); });
 }
 
-}  // namespace net::http
+}  // namespace http

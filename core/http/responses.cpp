@@ -1,4 +1,4 @@
-#include "net/http/responses.hpp"
+#include "core/http/responses.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -6,15 +6,15 @@
 #include "core/base/overload.hpp"
 #include "core/base/redact.hpp"
 #include "core/client/acquire_result.hpp"
-#include "net/render/key_json.hpp"
-#include "net/render/reply_json.hpp"
+#include "core/render/key_json.hpp"
+#include "core/render/reply_json.hpp"
 
-namespace net::http {
+namespace http {
 
 using nlohmann::json;
 
 Response json_response(const json& body, unsigned status) {
-  return {.status = status, .type = "application/json", .body = json_line(body)};
+  return {.status = status, .type = "application/json", .body = render::json_line(body)};
 }
 
 namespace {
@@ -82,7 +82,7 @@ Response problem_of_reply(const lock::Reply& reply) {
           },
           [](const lock::Conflict& r) {
             json details = {{"index", r.actual.value}};
-            add_bytes(details, "key", r.key);
+            render::add_bytes(details, "key", r.key);
             return problem_with(ErrorCode::conflict, "a condition on a key failed; nothing was written",
                                 std::move(details));
           },
@@ -123,4 +123,4 @@ Response problem_of(const client::Outcome& outcome) {
       outcome);
 }
 
-}  // namespace net::http
+}  // namespace http

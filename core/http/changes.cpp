@@ -3,14 +3,13 @@
 
 #include "core/base/overload.hpp"
 #include "core/base/parse_integer.hpp"
+#include "core/http/operations.hpp"
+#include "core/http/responses.hpp"
 #include "core/json/parse.hpp"
-#include "net/http/operations.hpp"
-#include "net/http/responses.hpp"
-#include "net/os/timer.hpp"
-#include "net/render/key_json.hpp"
-#include "net/render/reply_json.hpp"
+#include "core/render/key_json.hpp"
+#include "core/render/reply_json.hpp"
 
-namespace net::http {
+namespace http {
 
 namespace {
 
@@ -25,7 +24,7 @@ std::string event_of(const char* kind, const json& data, const std::string& id) 
   std::string text;
   if (*kind) text += "event: " + std::string(kind) + "\n";
   if (!id.empty()) text += "id: " + id + "\n";
-  return text + "data: " + json_line(data) + "\n";
+  return text + "data: " + render::json_line(data) + "\n";
 }
 
 std::string events_of(const lock::Changes& changes) {
@@ -34,8 +33,8 @@ std::string events_of(const lock::Changes& changes) {
   for (std::size_t i = 0; i < changes.changes.size(); ++i) {
     const auto& change = changes.changes[i];
     const auto data = lock::is_scoped(change.name)
-                          ? json_of_key(change, change.name.substr(lock::kKeyScope.size()))
-                          : json_of(change, change.name);
+                          ? render::json_of_key(change, change.name.substr(lock::kKeyScope.size()))
+                          : render::json_of(change, change.name);
     text += event_of("", data, i + 1 == changes.changes.size() ? id : "");
   }
   return text.empty() ? "id: " + id + "\n\n" : text;
@@ -43,16 +42,16 @@ std::string events_of(const lock::Changes& changes) {
 
 std::string events_of(const lock::Reset& reset) {
   auto names = json::array();
-  for (const auto& view : reset.names) names.push_back(json_of(view, view.name));
+  for (const auto& view : reset.names) names.push_back(render::json_of(view, view.name));
   json data = {{"index", reset.through}, {"names", names}, {"more", reset.more}};
-  for (const auto& view : reset.keys) data["keys"].push_back(json_of(view, view.key));
+  for (const auto& view : reset.keys) data["keys"].push_back(render::json_of(view, view.key));
   return event_of("reset", data, std::to_string(reset.through));
 }
 
 class EventStream : public std::enable_shared_from_this<EventStream> {
  public:
-  EventStream(ExchangePtr exchange, boost::asio::io_context& io)
-      : exchange_(std::move(exchange)), timer_(io) {}
+  explicit EventStream(ExchangePtr exchange)
+      : exchange_(std::move(exchange)), timer_(exchange_->loop().make_timer()) {}
 
   void begin(lock::Watch watch) {
     const auto self = shared_from_this();
@@ -73,7 +72,7 @@ class EventStream : public std::enable_shared_from_this<EventStream> {
     schedule_heartbeat();
   }
   void finish(const client::Finished& finished) {
-    timer_.cancel();
+    timer_->cancel();
     if (is_begun_ && !exchange_->is_disconnected()) {
       const auto why = bounded_json::parse(problem_of(finished.outcome).body, bounded_json::kOwnValuesMax);
       exchange_->push(event_of("end", why.value(), ""));
@@ -81,14 +80,14 @@ class EventStream : public std::enable_shared_from_this<EventStream> {
     is_begun_ ? exchange_->end_stream() : exchange_->respond(problem_of(finished.outcome));
   }
   void schedule_heartbeat() {
-    timer_.start(kHeartbeatInterval, [this] {
+    timer_->start(kHeartbeatInterval, [this] {
       exchange_->push(":\n\n");
       schedule_heartbeat();
     });
   }
 
   ExchangePtr exchange_;
-  Timer timer_;
+  std::unique_ptr<client::Timer> timer_;
   bool is_begun_ = false;
 };
 
@@ -101,7 +100,7 @@ void follow_changes(const ExchangePtr& exchange, const std::string&) {
     if (!watch.since) fields.refuse("header Last-Event-ID must be the numeric id of an earlier event");
   }
   if (!accept_request(exchange, fields)) return;
-  std::make_shared<EventStream>(exchange, exchange->io())->begin(std::move(watch));
+  std::make_shared<EventStream>(exchange)->begin(std::move(watch));
 }
 
 constexpr Route kChangeRoutes[] = {{"GET", "/v1/changes", follow_changes}};
@@ -112,4 +111,4 @@ std::span<const Route> change_routes() {
   return kChangeRoutes;
 }
 
-}  // namespace net::http
+}  // namespace http

@@ -5,10 +5,10 @@
 #include <string>
 #include <string_view>
 
-namespace net {
+namespace render {
 
 std::string to_base64(std::string_view bytes);
 // Returns nullopt unless the text is padded base64.
 std::optional<std::string> from_base64(std::string_view text);
 
-}  // namespace net
+}  // namespace render

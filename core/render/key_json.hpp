@@ -7,7 +7,7 @@
 
 #include "core/api/reply.hpp"
 
-namespace net {
+namespace render {
 
 // Adds the bytes under `name`, or under `name`_base64 if they are not valid UTF-8.
 void add_bytes(nlohmann::json& out, const std::string& name, std::string_view bytes);
@@ -17,4 +17,4 @@ nlohmann::json json_of(const lock::Committed& committed);
 // Renders a change of a key. The key's value is in `change.detail`.
 nlohmann::json json_of_key(const lock::Change& change, const std::string& shown_key);
 
-}  // namespace net
+}  // namespace render

@@ -1,11 +1,11 @@
 // Routes for locks. A hold has its own lease, which outlives the connection and the session.
 #include <nlohmann/json.hpp>
 
-#include "net/http/operations.hpp"
-#include "net/http/responses.hpp"
-#include "net/render/reply_json.hpp"
+#include "core/http/operations.hpp"
+#include "core/http/responses.hpp"
+#include "core/render/reply_json.hpp"
 
-namespace net::http {
+namespace http {
 
 namespace {
 
@@ -28,11 +28,10 @@ lock::Mode mode_of(Fields& fields) {
   return lock::Exclusive{};
 }
 
-json grant_of(const lock::Granted& granted, const std::vector<std::string>& names,
-              const std::optional<base::Instant>& until) {
+json grant_of(const lock::Granted& granted, const std::vector<std::string>& names, const json& left) {
   json body = {{"token", granted.token.value},
                {"names", granted.names.empty() ? names : granted.names},
-               {"left_ms", left_ms(until)},
+               {"left_ms", left},
                {"entries", granted.entries}};
   if (!granted.slots.empty()) body["slots"] = granted.slots;
   return body;
@@ -49,7 +48,8 @@ void on_acquired(const ExchangePtr& exchange, const std::vector<std::string>& na
   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
   if (const auto* granted = reply ? base::get_if<lock::Granted>(reply) : nullptr) {
     if (exchange->is_disconnected()) return leave(exchange, finished.sequence);
-    return exchange->respond(json_response(grant_of(*granted, names, finished.holds_until)));
+    return exchange->respond(
+        json_response(grant_of(*granted, names, left_ms(exchange, finished.holds_until))));
   }
   exchange->respond(unless_acquired(exchange, finished));
 }
@@ -79,11 +79,12 @@ void renew_lock(const ExchangePtr& exchange, const std::string& name) {
   Fields fields(exchange->target(), exchange->request().body);
   const lock::Renew renewal{name, token_of(fields), fields.duration("lease").value_or(kLockLease)};
   if (!accept_request(exchange, fields)) return;
-  call_and_respond(exchange, lock::Operation(renewal), kReplyTimeout,
-                   [](const lock::Reply& reply, const client::Finished& finished) -> std::optional<Response> {
-                     if (!base::holds_alternative<lock::Renewed>(reply)) return std::nullopt;
-                     return json_response({{"left_ms", left_ms(finished.holds_until)}});
-                   });
+  call_and_respond(
+      exchange, lock::Operation(renewal), kReplyTimeout,
+      [exchange](const lock::Reply& reply, const client::Finished& finished) -> std::optional<Response> {
+        if (!base::holds_alternative<lock::Renewed>(reply)) return std::nullopt;
+        return json_response({{"left_ms", left_ms(exchange, finished.holds_until)}});
+      });
 }
 
 // With a reason, the request breaks another client's hold.
@@ -116,7 +117,7 @@ void read_lock(const ExchangePtr& exchange, const std::string& name) {
       exchange, query, kReplyTimeout,
       [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
         if (const auto* view = base::get_if<lock::NameView>(&reply))
-          return json_response(net::json_of(*view, view->name));
+          return json_response(render::json_of(*view, view->name));
         const auto* hold = base::get_if<lock::HoldStands>(&reply);
         return hold ? std::optional(json_response({{"left_ms", hold->left.count()}})) : std::nullopt;
       });
@@ -131,7 +132,8 @@ void list_locks(const ExchangePtr& exchange, const std::string&) {
                      const auto* listing = base::get_if<lock::Listing>(&reply);
                      if (!listing) return std::nullopt;
                      auto names = json::array();
-                     for (const auto& view : listing->names) names.push_back(net::json_of(view, view.name));
+                     for (const auto& view : listing->names)
+                       names.push_back(render::json_of(view, view.name));
                      return json_response({{"names", names}, {"more", listing->more}});
                    });
 }
@@ -148,4 +150,4 @@ std::span<const Route> lock_routes() {
   return kLockRoutes;
 }
 
-}  // namespace net::http
+}  // namespace http

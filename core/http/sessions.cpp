@@ -3,10 +3,10 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/parse_integer.hpp"
-#include "net/http/operations.hpp"
-#include "net/http/responses.hpp"
+#include "core/http/operations.hpp"
+#include "core/http/responses.hpp"
 
-namespace net::http {
+namespace http {
 
 namespace {
 
@@ -15,7 +15,7 @@ using nlohmann::json;
 constexpr lock::Millis kSessionLease = std::chrono::seconds(60);
 
 json session_left_ms(const ExchangePtr& exchange) {
-  return left_ms(exchange->client().session_deadline());
+  return left_ms(exchange, exchange->client().session_deadline());
 }
 
 void open_session(const ExchangePtr& exchange, const std::string&) {
@@ -80,4 +80,4 @@ std::span<const Route> session_routes() {
   return kSessionRoutes;
 }
 
-}  // namespace net::http
+}  // namespace http

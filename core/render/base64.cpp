@@ -1,9 +1,9 @@
-#include "net/render/base64.hpp"
+#include "core/render/base64.hpp"
 
 #include <limits>
 #include <openssl/evp.h>
 
-namespace net {
+namespace render {
 
 std::string to_base64(std::string_view bytes) {
   // OpenSSL appends a terminating zero.
@@ -28,4 +28,4 @@ std::optional<std::string> from_base64(std::string_view text) {
   return out;
 }
 
-}  // namespace net
+}  // namespace render

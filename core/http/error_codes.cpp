@@ -1,10 +1,10 @@
-#include "net/http/error_codes.hpp"
+#include "core/http/error_codes.hpp"
 
 #include <algorithm>
 
 #include "core/base/check.hpp"
 
-namespace net::http {
+namespace http {
 
 std::span<const ErrorDefinition> all_errors() {
   using enum ErrorCode;
@@ -65,4 +65,4 @@ const ErrorDefinition& definition_of(ErrorCode code) {
   return *found;
 }
 
-}  // namespace net::http
+}  // namespace http

@@ -1,13 +1,13 @@
 // Routes for jobs that run once. The first caller runs the job, and the others receive its outcome. The
 // runner counts as alive for as long as its session.
-#include <ctime>
+#include <chrono>
 #include <nlohmann/json.hpp>
 
+#include "core/http/operations.hpp"
+#include "core/http/responses.hpp"
 #include "core/schedule/schedule.hpp"
-#include "net/http/operations.hpp"
-#include "net/http/responses.hpp"
 
-namespace net::http {
+namespace http {
 
 namespace {
 
@@ -18,20 +18,20 @@ constexpr lock::Millis kRunnersLease = std::chrono::seconds(60);
 constexpr int kKeptForPeriods = 2;
 
 // Periods use UTC, because the server's zone says nothing about the client's.
-void take_period(Fields& fields, lock::Once& request) {
+void take_period(Fields& fields, std::chrono::nanoseconds wall_time, lock::Once& request) {
   const auto every = fields.text("every");
   if (!every) return;
   const auto schedule = client::Schedule::parse(*every, {"UTC", [](client::WallSeconds) { return 0; }});
   if (!schedule) return fields.refuse("invalid field 'every': " + schedule.error());
-  request.period = schedule->period_at(std::time(nullptr));
+  request.period = schedule->period_at(std::chrono::floor<std::chrono::seconds>(wall_time).count());
   const lock::Millis length(request.period->ends - request.period->begins);
   request.keep = std::min(kKeptForPeriods * length, lock::Limits{}.record_ttl_max);
 }
 
-lock::Once once_of(Fields& fields, const std::string& name) {
+lock::Once once_of(Fields& fields, const std::string& name, std::chrono::nanoseconds wall_time) {
   lock::Once request;
   request.name = name;
-  take_period(fields, request);
+  take_period(fields, wall_time, request);
   if (const auto keep = fields.duration("keep")) {
     if (request.period)
       fields.refuse("fields 'keep' and 'every' cannot be combined: the period sets the retention");
@@ -52,7 +52,7 @@ Response run_of(const ExchangePtr& exchange, const lock::Granted& granted) {
                         {"token", granted.token.value},
                         {"attempt", granted.attempt},
                         {"session", exchange->client().session().value_or(lock::SessionId()).value},
-                        {"left_ms", left_ms(exchange->client().session_deadline())}});
+                        {"left_ms", left_ms(exchange, exchange->client().session_deadline())}});
 }
 
 Response outcome_of(const lock::OnceEnded& ended) {
@@ -68,7 +68,7 @@ Response outcome_of(const lock::OnceEnded& ended) {
 
 void start_once(const ExchangePtr& exchange, const std::string& name) {
   Fields fields(exchange->target(), exchange->request().body);
-  auto request = once_of(fields, name);
+  auto request = once_of(fields, name, exchange->loop().wall_time());
   exchange->set_session_ttl(fields.duration("lease").value_or(kRunnersLease));
   const auto wait = wait_of(fields).value_or(lock::Millis(0));
   if (!accept_request(exchange, fields)) return;
@@ -114,4 +114,4 @@ std::span<const Route> once_routes() {
   return kOnceRoutes;
 }
 
-}  // namespace net::http
+}  // namespace http

@@ -6,11 +6,11 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/utc.hpp"
+#include "core/http/operations.hpp"
+#include "core/http/responses.hpp"
 #include "core/json/parse.hpp"
-#include "net/http/operations.hpp"
-#include "net/http/responses.hpp"
 
-namespace net::http {
+namespace http {
 
 namespace {
 
@@ -56,13 +56,12 @@ base::Result<TerraformLock> terraform_lock_of(const std::string& body) {
 }
 
 // Describes the holder of the name in Terraform's format.
-Response locked_by(const lock::NameView& view) {
+Response locked_by(const lock::NameView& view, std::chrono::nanoseconds wall_time) {
   if (view.holders.empty())
     return problem(ErrorCode::held, view.name + " was held when the request arrived; retry");
   const auto& holder = view.holders.front();
   const auto id = id_in(holder.note);
-  const auto begun =
-      std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now() - holder.held_for);
+  const std::chrono::sys_seconds begun(std::chrono::floor<std::chrono::seconds>(wall_time - holder.held_for));
   return json_response({{"ID", id.empty() ? "token " + std::to_string(holder.token.value) : id},
                         {"Operation", ""},
                         {"Info", holder.note},
@@ -114,18 +113,18 @@ void lock_state(const ExchangePtr& exchange, const std::string& name) {
   acquire.wait = false;
   acquire.detached = kTerraformLease;
   acquire.note = note_of(request);
-  exchange->call(
-      lock::Operation(std::move(acquire)), kReplyTimeout,
-      [exchange, name, id = request.id](const client::Finished& finished) {
-        const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-        if (reply && base::holds_alternative<lock::Granted>(*reply))
-          return exchange->respond(json_response(json::object()));
-        if (!reply || !base::holds_alternative<lock::Held>(*reply))
-          return exchange->respond(problem_of(finished.outcome));
-        read_status(exchange, name, [exchange, id](const lock::NameView& view) {
-          exchange->respond(find_holder(view, id) ? json_response(json::object()) : locked_by(view));
-        });
-      });
+  exchange->call(lock::Operation(std::move(acquire)), kReplyTimeout,
+                 [exchange, name, id = request.id](const client::Finished& finished) {
+                   const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+                   if (reply && base::holds_alternative<lock::Granted>(*reply))
+                     return exchange->respond(json_response(json::object()));
+                   if (!reply || !base::holds_alternative<lock::Held>(*reply))
+                     return exchange->respond(problem_of(finished.outcome));
+                   read_status(exchange, name, [exchange, id](const lock::NameView& view) {
+                     exchange->respond(find_holder(view, id) ? json_response(json::object())
+                                                             : locked_by(view, exchange->loop().wall_time()));
+                   });
+                 });
 }
 
 // `terraform force-unlock` sends no info. It breaks any Terraform lock on the name, and the break is
@@ -171,4 +170,4 @@ std::span<const Route> terraform_routes() {
   return kTerraformRoutes;
 }
 
-}  // namespace net::http
+}  // namespace http

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <span>
 
-namespace net::http {
+namespace http {
 
 enum class ErrorCode : std::uint8_t {
   malformed,
@@ -51,4 +51,4 @@ std::span<const ErrorDefinition> all_errors();
 
 const ErrorDefinition& definition_of(ErrorCode code);
 
-}  // namespace net::http
+}  // namespace http

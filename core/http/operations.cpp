@@ -1,14 +1,13 @@
-#include "net/http/operations.hpp"
+#include "core/http/operations.hpp"
 
 #include <nlohmann/json.hpp>
-#include <random>
 
 #include "core/base/parse_integer.hpp"
 #include "core/base/random.hpp"
 #include "core/client/acquire_result.hpp"
-#include "net/http/responses.hpp"
+#include "core/http/responses.hpp"
 
-namespace net::http {
+namespace http {
 
 using nlohmann::json;
 
@@ -19,11 +18,6 @@ lock::Sequence sequence_of(std::string_view key) {
 }
 
 namespace {
-
-std::string random_key() {
-  std::random_device device;
-  return std::to_string(device()) + "-" + std::to_string(device());
-}
 
 Response malformed(const std::string& why) {
   return problem(ErrorCode::malformed, why);
@@ -53,8 +47,8 @@ bool accept_request(const ExchangePtr& exchange, Fields& fields) {
   if (!id) return refuse("header Lockd-Session must be a session id returned by POST /v1/sessions");
   const auto& request = exchange->request();
   // The method and the path count, or a key that is reused for another request would get an unrelated reply.
-  const auto whole =
-      request.method + " " + exchange->target().path + " " + (key.empty() ? random_key() : key);
+  const auto whole = request.method + " " + exchange->target().path + " " +
+                     (key.empty() ? std::to_string(exchange->loop().random_seed()) : key);
   exchange->resume({lock::SessionId(*id), sequence_of(whole)});
   return true;
 }
@@ -88,10 +82,10 @@ void call_and_respond(const ExchangePtr& exchange, client::Question request, bas
                  });
 }
 
-json left_ms(const std::optional<base::Instant>& until) {
+json left_ms(const ExchangePtr& exchange, const std::optional<base::Instant>& until) {
   if (!until) return {};
-  const auto left = std::chrono::floor<lock::Millis>(*until - now());
+  const auto left = std::chrono::floor<lock::Millis>(*until - exchange->loop().now());
   return std::max(left, lock::Millis(0)).count();
 }
 
-}  // namespace net::http
+}  // namespace http

@@ -5,10 +5,10 @@
 #include <string>
 
 #include "core/client/types.hpp"
-#include "net/http/error_codes.hpp"
-#include "net/http/message.hpp"
+#include "core/http/error_codes.hpp"
+#include "core/http/message.hpp"
 
-namespace net::http {
+namespace http {
 
 Response json_response(const nlohmann::json& body, unsigned status = 200);
 
@@ -18,4 +18,4 @@ Response problem(ErrorCode code, const std::string& message);
 // Returns the error response for an outcome other than success. An unknown outcome is 504 with `unknown`.
 Response problem_of(const client::Outcome& outcome);
 
-}  // namespace net::http
+}  // namespace http

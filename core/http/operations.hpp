@@ -7,10 +7,10 @@
 #include <string_view>
 
 #include "core/api/command.hpp"
-#include "net/http/fields.hpp"
-#include "net/http/routes.hpp"
+#include "core/http/fields.hpp"
+#include "core/http/routes.hpp"
 
-namespace net::http {
+namespace http {
 
 // A majority of the servers must reply within this time.
 inline constexpr std::chrono::seconds kReplyTimeout{10};
@@ -41,6 +41,6 @@ void call_and_respond(const ExchangePtr& exchange, client::Question request, bas
                       ResponseBuilder build_response);
 
 // Returns the milliseconds left until the local lease deadline, or null if it is unknown.
-nlohmann::json left_ms(const std::optional<base::Instant>& until);
+nlohmann::json left_ms(const ExchangePtr& exchange, const std::optional<base::Instant>& until);
 
-}  // namespace net::http
+}  // namespace http

@@ -1,8 +1,8 @@
-#include "net/render/field_json.hpp"
+#include "core/render/field_json.hpp"
 
 #include <algorithm>
 
-namespace net {
+namespace render {
 
 JsonRule JsonFields::next_rule() {
   // The list reads "a, b, SINCE(2, c)". An item with an opening parenthesis begins a group and is no field.
@@ -19,4 +19,4 @@ JsonRule JsonFields::next_rule() {
   return rule;
 }
 
-}  // namespace net
+}  // namespace render

@@ -1,11 +1,11 @@
 // Routes for records. A record is the status of a name, and outlives the holds on it.
 #include <nlohmann/json.hpp>
 
-#include "net/http/operations.hpp"
-#include "net/http/responses.hpp"
-#include "net/render/reply_json.hpp"
+#include "core/http/operations.hpp"
+#include "core/http/responses.hpp"
+#include "core/render/reply_json.hpp"
 
-namespace net::http {
+namespace http {
 
 namespace {
 
@@ -15,7 +15,7 @@ std::optional<Response> record_in(const lock::Reply& reply) {
   const auto* view = base::get_if<lock::NameView>(&reply);
   if (!view) return std::nullopt;
   if (!view->record) return problem(ErrorCode::no_record, view->name + " has no status record");
-  return json_response(net::json_of(*view->record));
+  return json_response(render::json_of(*view->record));
 }
 
 // With `wait`, the response comes when the record has an outcome: done, failed or lost.
@@ -81,4 +81,4 @@ std::span<const Route> record_routes() {
   return kRecordRoutes;
 }
 
-}  // namespace net::http
+}  // namespace http

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "core/api/types.hpp"
-#include "net/http/target.hpp"
+#include "core/http/message.hpp"
 
-namespace net::http {
+namespace http {
 
 // Each accessor consumes one field. check() reports the first invalid field, and any field that was not
 // consumed, so a misspelled field is never treated as absent.
@@ -37,4 +37,4 @@ class Fields {
   std::unique_ptr<Impl> impl_;
 };
 
-}  // namespace net::http
+}  // namespace http

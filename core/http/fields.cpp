@@ -1,4 +1,4 @@
-#include "net/http/fields.hpp"
+#include "core/http/fields.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -6,7 +6,7 @@
 #include "core/base/parse_integer.hpp"
 #include "core/json/parse.hpp"
 
-namespace net::http {
+namespace http {
 
 using nlohmann::json;
 
@@ -119,4 +119,4 @@ base::Status Fields::check() {
   return base::Done{};
 }
 
-}  // namespace net::http
+}  // namespace http

@@ -2,33 +2,26 @@
 #pragma once
 
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 
-#include "net/client/client_driver.hpp"
-#include "net/http/connection.hpp"
-#include "net/http/target.hpp"
+#include "core/client/driver.hpp"
+#include "core/client/event_loop.hpp"
+#include "core/http/responder.hpp"
 
-namespace net::http {
+namespace http {
 
-// The sender of a request, as the cluster sees it.
-struct Caller {
-  lock::Identity identity;
-  std::string who;  // the client's address, for display
-};
-
-class Exchange;
-// All live exchanges, including those that have responded.
-using Exchanges = std::map<const Exchange*, std::weak_ptr<Exchange>>;
+// Returns a driver that connects to this server with the identity of the request's sender.
+using OpenDriver = std::function<std::unique_ptr<client::Driver>(client::Config)>;
 
 class Exchange : public std::enable_shared_from_this<Exchange> {
  public:
   using Then = std::function<void(const client::Finished&)>;
 
-  Exchange(boost::asio::io_context& io, const Admission& admission, std::shared_ptr<Connection> connection,
-           Request request, Target target, Caller caller);
+  // `who` is the client's address, for display.
+  Exchange(client::EventLoop& loop, OpenDriver open_driver, std::shared_ptr<Responder> connection,
+           Request request, Target target, std::string who);
   // Stops at once, and no callback runs afterwards. Pending calls own the exchange, so this releases it.
   void abandon() { client_.reset(); }
 
@@ -48,9 +41,9 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   // Like call(), but a disconnect does not cancel it. It undoes a grant to a client that has disconnected.
   void undo(lock::Operation operation, base::Duration timeout, Then then);
   // Watches until the watch is canceled or refused. `on_update` receives the replies meanwhile.
-  void watch(lock::Watch watch, ClientDriver::OnNoticed on_update, Then then);
-  ClientDriver& client();
-  boost::asio::io_context& io() { return io_; }
+  void watch(lock::Watch watch, client::Driver::OnNoticed on_update, Then then);
+  client::Driver& client();
+  client::EventLoop& loop() { return loop_; }
   // Returns the last report from the wait queue.
   const std::optional<lock::Queued>& queued() const { return queued_; }
 
@@ -68,17 +61,17 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
  private:
   void close_session();
 
-  boost::asio::io_context& io_;
-  std::shared_ptr<Connection> connection_;
+  client::EventLoop& loop_;
+  OpenDriver open_driver_;
+  std::shared_ptr<Responder> connection_;
   Request request_;
   Target target_;
   client::Config config_;
-  Security security_;
-  std::unique_ptr<ClientDriver> client_;
+  std::unique_ptr<client::Driver> client_;
   std::optional<client::CallId> pending_call_;
   std::optional<lock::Queued> queued_;
   bool keeps_session_ = false;
   bool is_disconnected_ = false;
 };
 
-}  // namespace net::http
+}  // namespace http

@@ -7,7 +7,7 @@
 
 #include "core/api/reply.hpp"
 
-namespace net {
+namespace render {
 
 // Returns one line with its newline. Control characters are escaped, so it is safe to print on a terminal.
 std::string json_line(const nlohmann::json& value);
@@ -25,4 +25,4 @@ std::uint64_t lag_of(const lock::Members& members, const lock::MemberView& membe
 // Renders one member together with the fields that apply to the whole cluster.
 nlohmann::json json_of(const lock::Members& members, const lock::MemberView& member);
 
-}  // namespace net
+}  // namespace render

@@ -12,11 +12,11 @@
 #include "core/api/transaction.hpp"
 #include "core/base/result.hpp"
 
-namespace net {
+namespace render {
 
 // `key` maps a key as written to the key on the servers. An error is one line that states what is wrong and
 // where.
 base::Result<lock::Transaction> read_transaction(const std::string& text,
                                                  const std::function<std::string(const std::string&)>& key);
 
-}  // namespace net
+}  // namespace render

@@ -1,12 +1,12 @@
-#include "net/render/reply_json.hpp"
+#include "core/render/reply_json.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include "core/base/hex.hpp"
 #include "core/base/utf8.hpp"
-#include "net/render/field_json.hpp"
+#include "core/render/field_json.hpp"
 
-namespace net {
+namespace render {
 
 using nlohmann::json;
 
@@ -89,4 +89,4 @@ json json_of(const lock::Members& members, const lock::MemberView& member) {
   return out;
 }
 
-}  // namespace net
+}  // namespace render

@@ -1,13 +1,13 @@
 // Keys and their values, and transactions on them.
 #include <nlohmann/json.hpp>
 
-#include "net/http/operations.hpp"
-#include "net/http/responses.hpp"
-#include "net/render/base64.hpp"
-#include "net/render/key_json.hpp"
-#include "net/render/transaction_json.hpp"
+#include "core/http/operations.hpp"
+#include "core/http/responses.hpp"
+#include "core/render/base64.hpp"
+#include "core/render/key_json.hpp"
+#include "core/render/transaction_json.hpp"
 
-namespace net::http {
+namespace http {
 
 namespace {
 
@@ -15,7 +15,7 @@ using nlohmann::json;
 
 std::optional<Response> committed(const lock::Reply& reply, const client::Finished&) {
   const auto* done = base::get_if<lock::Committed>(&reply);
-  return done ? std::optional(json_response(json_of(*done))) : std::nullopt;
+  return done ? std::optional(json_response(render::json_of(*done))) : std::nullopt;
 }
 
 void transact(const ExchangePtr& exchange, lock::Transaction transaction) {
@@ -31,7 +31,7 @@ void read_key(const ExchangePtr& exchange, const std::string& key) {
                      if (!found) return std::nullopt;
                      if (found->keys.empty())
                        return problem(ErrorCode::no_key, "key '" + key + "' not found");
-                     return json_response(json_of(found->keys.front(), key));
+                     return json_response(render::json_of(found->keys.front(), key));
                    });
 }
 
@@ -47,7 +47,7 @@ void list_keys(const ExchangePtr& exchange, const std::string&) {
                      const auto* found = base::get_if<lock::Keys>(&reply);
                      if (!found) return std::nullopt;
                      auto keys = json::array();
-                     for (const auto& view : found->keys) keys.push_back(json_of(view, view.key));
+                     for (const auto& view : found->keys) keys.push_back(render::json_of(view, view.key));
                      return json_response({{"keys", keys}, {"more", found->more}});
                    });
 }
@@ -57,7 +57,7 @@ void write_key(const ExchangePtr& exchange, const std::string& key) {
   lock::PutKey put;
   put.key = key;
   const auto value = fields.text("value"), encoded = fields.text("value_base64");
-  const auto bytes = encoded ? from_base64(*encoded) : value;
+  const auto bytes = encoded ? render::from_base64(*encoded) : value;
   if (value.has_value() == encoded.has_value())
     fields.refuse("exactly one of the fields 'value' and 'value_base64' is required");
   if (encoded && !bytes) fields.refuse("field 'value_base64' is not valid base64");
@@ -81,7 +81,8 @@ void erase_key(const ExchangePtr& exchange, const std::string& key) {
 
 void commit(const ExchangePtr& exchange, const std::string&) {
   Fields fields(exchange->target(), "");
-  auto transaction = read_transaction(exchange->request().body, [](const std::string& key) { return key; });
+  auto transaction =
+      render::read_transaction(exchange->request().body, [](const std::string& key) { return key; });
   if (!transaction) fields.refuse("invalid transaction: " + transaction.error());
   if (!accept_request(exchange, fields)) return;
   transact(exchange, std::move(transaction).value());
@@ -99,4 +100,4 @@ std::span<const Route> key_routes() {
   return kKeyRoutes;
 }
 
-}  // namespace net::http
+}  // namespace http

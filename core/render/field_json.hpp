@@ -13,9 +13,9 @@
 #include <type_traits>
 #include <vector>
 
-#include "net/render/reply_json.hpp"
+#include "core/render/reply_json.hpp"
 
-namespace net {
+namespace render {
 
 enum class Show { always, never, unless_default, null_if_default };
 
@@ -110,4 +110,4 @@ nlohmann::json json_of_fields(const T& value, JsonRules rules) {
   return object;
 }
 
-}  // namespace net
+}  // namespace render

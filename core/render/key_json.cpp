@@ -1,12 +1,12 @@
-#include "net/render/key_json.hpp"
+#include "core/render/key_json.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include "core/base/utf8.hpp"
-#include "net/render/base64.hpp"
-#include "net/render/field_json.hpp"
+#include "core/render/base64.hpp"
+#include "core/render/field_json.hpp"
 
-namespace net {
+namespace render {
 namespace {
 
 using nlohmann::json;
@@ -54,4 +54,4 @@ json json_of_key(const lock::Change& change, const std::string& shown_key) {
   return out;
 }
 
-}  // namespace net
+}  // namespace render

@@ -1,13 +1,13 @@
-#include "net/render/transaction_json.hpp"
+#include "core/render/transaction_json.hpp"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "core/base/duration.hpp"
 #include "core/json/parse.hpp"
-#include "net/render/base64.hpp"
+#include "core/render/base64.hpp"
 
-namespace net {
+namespace render {
 namespace {
 
 using nlohmann::json;
@@ -145,4 +145,4 @@ base::Result<lock::Transaction> read_transaction(const std::string& text, const 
   }
 }
 
-}  // namespace net
+}  // namespace render

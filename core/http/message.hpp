@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-namespace net::http {
+namespace http {
 
 struct Request {
   std::string method;                          // any method, such as LOCK
@@ -20,6 +20,12 @@ struct Request {
   const std::string& header(const std::string& name) const;
 };
 
+struct Target {
+  std::string path;                               // decoded; begins with '/'
+  std::map<std::string, std::string> query = {};  // decoded; a name alone has an empty value
+  bool operator==(const Target&) const = default;
+};
+
 struct Response {
   unsigned status = 200;
   std::string type = "application/json";
@@ -29,4 +35,4 @@ struct Response {
   bool is_stream = false;
 };
 
-}  // namespace net::http
+}  // namespace http

@@ -241,7 +241,8 @@ Duration Scenario::longest_lease() const {
   Duration longest{0};
   for (const auto& load : workload) {
     const auto& its = load.tuning;
-    if (its.program == "detached" || its.program == "general" || its.program == "tenant" || its.program == "run" || its.detaches_some)
+    if (its.program == "detached" || its.program == "general" || its.program == "http" ||
+        its.program == "tenant" || its.program == "run" || its.detaches_some)
       longest = std::max(longest, Duration(its.lease_ns.greatest()));
     if (its.lock_delay_ns) longest = std::max(longest, Duration(its.lock_delay_ns->greatest()));
   }

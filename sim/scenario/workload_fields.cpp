@@ -65,6 +65,7 @@ std::vector<std::string> keys_of(const std::string& program) {
       {"detached", {"keys", "of", "hold", "lease", "max_hold", "mix"}},
       {"elect", {"keys", "hold"}},
       {"general", {"keys", "reads", "hold", "lease", "max_hold", "lock_delay", "mix"}},
+      {"http", {"keys", "of", "hold", "lease", "mix"}},
       {"idle", {}},
       {"intruder", {"keys"}},
       {"locks", {"keys", "of", "hold", "mix"}},

@@ -32,16 +32,16 @@ class Delayed : public Program {
 
 const std::vector<std::string>& program_names() {
   static const std::vector<std::string> names = {
-      "administrator", "detached",     "elect",    "general",    "idle",  "intruder",  "locks",
-      "meddle",        "modes",        "multi",    "once",       "pairs", "pools",     "reader",
-      "redis",         "reenter",      "register", "restrict",   "run",   "scheduled", "status",
-      "tenant",        "transactions", "upload",   "upload_once"};
+      "administrator", "detached", "elect",        "general",  "http",       "idle",  "intruder",
+      "locks",         "meddle",   "modes",        "multi",    "once",       "pairs", "pools",
+      "reader",        "redis",    "reenter",      "register", "restrict",   "run",   "scheduled",
+      "status",        "tenant",   "transactions", "upload",   "upload_once"};
   return names;
 }
 
 bool works_in_rounds(const std::string& program) {
-  static const std::vector<std::string> others = {"elect", "general",   "idle",   "pairs",      "reader",
-                                                  "redis", "scheduled", "upload", "upload_once"};
+  static const std::vector<std::string> others = {"elect",  "general", "http",      "idle",   "pairs",
+                                                  "reader", "redis",   "scheduled", "upload", "upload_once"};
   return std::find(others.begin(), others.end(), program) == others.end();
 }
 
@@ -63,6 +63,7 @@ std::unique_ptr<Program> make_by_name(const ProgramTuning& tuning, std::uint32_t
   if (tuning.program == "tenant") return make_tenant(tuning);
   if (tuning.program == "detached") return make_detached(tuning);
   if (tuning.program == "elect") return make_elect(tuning);
+  if (tuning.program == "http") return make_http(tuning, number);
   if (tuning.program == "meddle") return make_meddle(tuning);
   if (tuning.program == "modes") return make_modes(tuning);
   if (tuning.program == "multi") return make_multi(tuning);

@@ -58,6 +58,7 @@ std::unique_ptr<Program> make_register(const ProgramTuning& tuning, std::uint32_
 std::unique_ptr<Program> make_upload(const ProgramTuning& tuning);
 std::unique_ptr<Program> make_detached(const ProgramTuning& tuning);
 std::unique_ptr<Program> make_elect(const ProgramTuning& tuning);
+std::unique_ptr<Program> make_http(const ProgramTuning& tuning, std::uint32_t number);
 std::unique_ptr<Program> make_modes(const ProgramTuning& tuning);
 std::unique_ptr<Program> make_multi(const ProgramTuning& tuning);
 std::unique_ptr<Program> make_once(const ProgramTuning& tuning, std::uint32_t number);

@@ -72,6 +72,9 @@ struct Config {
   // What it runs under in each cluster; that of 0 in whatever cluster is asked, below the others.
   std::map<base::ClusterId, Ancestry> under = {};
   std::optional<Resumed> resumed = {};
+  // A request that is granted while it is being canceled ends as Granted and is not released, because another
+  // client may have taken over the hold. A resumed session always behaves like this.
+  bool keeps_late_grants = false;
   std::uint64_t seed = 0;
   // The bound on a clock's rate error, rho of the lease rule, in parts per million.
   std::uint32_t clock_error_ppm = 500;

@@ -33,6 +33,8 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   // Sets the lease of a session that is opened for this request.
   void set_session_ttl(lock::Millis ttl) { config_.session_ttl = ttl; }
   void keep_session() { keeps_session_ = true; }
+  // Requires that no call was made yet. See client::Config.
+  void keep_late_grants() { config_.keeps_late_grants = true; }
   // Sets the name that is displayed with the holds. It does not change the caller's identity.
   void set_display_name(const std::string& who) { config_.who = who + ", " + config_.who; }
 

@@ -108,6 +108,8 @@ void lock_state(const ExchangePtr& exchange, const std::string& name) {
         problem(ErrorCode::malformed, "the request body must contain Terraform lock info"));
   if (!request.who.empty() && request.who.size() <= kInfoFieldBytesMax)
     exchange->set_display_name(request.who);
+  // A repeated LOCK may have succeeded by finding this request's hold, which must therefore not be undone.
+  exchange->keep_late_grants();
   lock::Acquire acquire;
   acquire.locks = {{name}};
   acquire.wait = false;

@@ -354,6 +354,17 @@ TEST(TakingBack, AOnceWhoseTimeIsOverIsCancelledAndItsRunGivenBack) {
   EXPECT_EQ(s.outcome(call)->undone->token, lock::Token(9));
 }
 
+TEST(TakingBack, KeepsALateGrantIfConfiguredTo) {
+  auto keeping = config();
+  keeping.keeps_late_grants = true;
+  Script s(keeping);
+  const auto call = sent_operation(s, acquire("x"), 1s);
+  s.pass(1s);
+  s.reply(s.newest_operation<lock::Cancel>(), granted(9, true));
+  EXPECT_TRUE(s.replied<lock::Granted>(call));
+  EXPECT_FALSE(s.newest_operation<lock::Leave>());
+}
+
 TEST(TakingBack, AnOutcomeThatWasOnItsWayCountsAsWell) {
   Script s;
   const auto call = sent_operation(s, once("x"), 1s);

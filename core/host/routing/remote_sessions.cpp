@@ -56,6 +56,8 @@ bool RemoteSessions::needs_conversion(GroupId group, const lock::Reply& reply) c
   const auto* acquire = base::get_if<lock::Acquire>(&command->operation);
   const auto* granted = base::get_if<lock::Granted>(&reply);
   if (granted == nullptr) return base::holds_alternative<lock::Renewed>(reply);
+  // The reply to a Cancel does not say whether the hold is detached.
+  if (base::holds_alternative<lock::Cancel>(command->operation)) return true;
   return granted->ends_by || (acquire != nullptr && acquire->detached);
 }
 

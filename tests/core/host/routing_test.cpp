@@ -8,6 +8,21 @@
 namespace host {
 namespace {
 
+TEST_F(RemoteGroup, ConvertsTheLeaseOfAGrantThatACancelReports) {
+  add_group();
+  // The clock of the idle first group falls behind when its leader changes.
+  cluster.run(8s);
+  reply_to(1, lock::Admin(lock::TransferLeadership{NodeId(2), GroupId(0)}));
+  cluster.run(100ms);
+  const auto session = open_near(1, "a");
+  auto acquire = lock_of("z");
+  acquire.detached = lock::Millis(5'000);
+  const auto first = base::get<lock::Granted>(reply_to(1, sequenced(session, 1, acquire)));
+  const lock::Sequenced cancel{session, lock::Sequence(2), {}, lock::Cancel{lock::Sequence(1), "z"}};
+  const auto second = base::get<lock::Granted>(reply_to(1, lock::Command(cancel)));
+  EXPECT_LE(second.lease.end, first.lease.end + lock::Millis(10));
+}
+
 TEST_F(RemoteGroup, IsReachedThroughAServerWithoutAReplicaOfIt) {
   add_group();
   EXPECT_EQ(cluster.at(4).host->replica(GroupId(1)), nullptr);

@@ -123,7 +123,8 @@ std::vector<TuningKey> size_keys() {
       {"delivery_bytes", 1, kLarge, AT(node_tuning.delivery_bytes), {1, 200}},
       {"delivery_timeout", ns(1ms), ns(24h), AT(node_tuning.delivery_timeout), {ns(50ms)}},
       {"move_message_bytes", 1, 8'384'512, AT(node_tuning.move_message_bytes), {2'048}},
-      {"admin_requests", 1, kLarge, AT(node_tuning.admin_requests), {1}},
+      // A removal keeps its place in the queue while other requests move its groups away.
+      {"admin_requests", 1, kLarge, AT(node_tuning.admin_requests), {3}},
       {"backups_at_once", 1, kLarge, AT(node_tuning.backups), {1}},
       {"backup_timeout", ns(1ms), ns(24h), AT(node_tuning.backup_timeout), {ns(500ms)}},
       {"restore_write_bytes", 1, kLarge, AT(node_tuning.restore_write_bytes), {1}},

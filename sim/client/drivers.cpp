@@ -31,8 +31,6 @@ class Drivers::Handle : public client::Driver {
   std::shared_ptr<State> state_;
 };
 
-namespace {
-
 struct DriverState : std::enable_shared_from_this<DriverState> {
   explicit DriverState(EventLoop& its_loop) : loop(its_loop) {}
 
@@ -45,8 +43,6 @@ struct DriverState : std::enable_shared_from_this<DriverState> {
   client::Callbacks callbacks;
   std::map<client::CallId, client::Driver::Handlers> dropped;  // until no callback can be running
 };
-
-}  // namespace
 
 struct Drivers::Attached : DriverState {
   Attached(Agent& its_agent, const ClientMachine& machine, EventLoop& its_loop)

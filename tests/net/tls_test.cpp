@@ -7,6 +7,7 @@
 
 #include "net/client/client_connection.hpp"
 #include "net/client/client_driver.hpp"
+#include "net/client/event_loop.hpp"
 #include "net/server/server.hpp"
 #include "net/tls/credential_source.hpp"
 #include "net/transport/unix_socket.hpp"
@@ -27,31 +28,58 @@ net::Security security_of(const net::CredentialFiles& files, Credentials::Role r
 
 constexpr std::uint64_t kIncarnation = 1234;
 
+// Opens no sockets. The last connection becomes ready when the test calls `ready`.
+struct ManualTransport : peers::Transport {
+  struct Idle : Connection {
+    void send(std::string_view) override {}
+    std::size_t unsent() const override { return 0; }
+    void close(const std::string&) override {}
+  };
+
+  explicit ManualTransport(boost::asio::io_context& io) : event_loop(io) {}
+  client::EventLoop& loop() override { return event_loop; }
+  void log(Severity, const std::string&) override {}
+  bool has_certificate() const override { return true; }
+  base::Result<std::string> parse_address(const std::string& address) const override { return address; }
+  std::unique_ptr<Connection> connect(const std::string&, bool, ConnectionHandlers handlers) override {
+    ready = std::move(handlers.ready);
+    return std::make_unique<Idle>();
+  }
+  std::unique_ptr<ClientConnection> connect_as_client(const std::string&, bool, base::Duration,
+                                                      ClientHandlers) override {
+    return nullptr;
+  }
+  std::unique_ptr<Handle> probe_address(const std::string&, base::Duration,
+                                        std::function<void(bool)>) override {
+    return nullptr;
+  }
+
+  net::EventLoop event_loop;
+  std::function<void(std::optional<lock::Identity>)> ready;
+};
+
 // Only the listening part of a server. It records the identity of each request.
 class GuardedServer {
  public:
   GuardedServer(boost::asio::io_context& io, const net::Security& security, net::ServerLimits limits = {})
       : log_("lockd", net::Verbosity::details, lines.sink()),
         turn_(io),
+        transport_(io),
+        peers_(transport_, {base::ClusterId(7), base::NodeId(1), at()}, nullptr, {}, {}, {}),
         server_(io, turn_, log_, security, limits,
-                {.member =
-                     [](host::NodeId id) {
-                       return raft::Member{id, own_loopback_address() + ":7102", kIncarnation};
-                     },
-                 .is_reached = [this](host::NodeId) { return is_reached; },
-                 .hello =
+                {.hello =
                      [] {
                        return wire::ServerHello{
                            .cluster = base::ClusterId(7), .node = base::NodeId(1), .version = "1"};
                      },
-                 .peer_called = [](host::NodeId, const std::string&, bool) -> base::Status {
-                   return base::Done{};
-                 },
-                 .peer_gone = [](host::NodeId) {},
                  .peer_frame = [](host::NodeId, const wire::Frame&) -> base::Status { return base::Done{}; },
                  .client_frame = [this](host::ConnectionId, const wire::Frame&,
                                         const lock::Identity& by) { callers.push_back(by); },
-                 .client_gone = [](host::ConnectionId) {}}) {
+                 .client_gone = [](host::ConnectionId) {}},
+                peers_) {
+    auto configuration = raft::bootstrap(2, {at(), own_loopback_address() + ":7102"});
+    configuration.members.back().incarnation = kIncarnation;
+    peers_.members(configuration);
     server_.accept_at(net::listen(io, place, false).value());
   }
   void accept_at(net::Acceptor acceptor) { server_.accept_at(std::move(acceptor)); }
@@ -61,11 +89,14 @@ class GuardedServer {
 
   Lines lines;
   std::vector<lock::Identity> callers;
-  bool is_reached = false;  // whether the calling member is connected at its known address
+  // Connects this server to the other member at its listed address.
+  void reach_member() const { transport_.ready(std::nullopt); }
 
  private:
   net::Log log_;
   net::Turn turn_;
+  ManualTransport transport_;
+  peers::Peers peers_;
   net::Server server_;
 };
 
@@ -337,7 +368,7 @@ class PeerHello : public Tls {
   void expect(const CertificateSpec& spec, const std::string& line, std::uint64_t incarnation = 0,
               bool is_reached = false) {
     GuardedServer server(io_, server_security(server_spec_));
-    server.is_reached = is_reached;
+    if (is_reached) server.reach_member();
     boost::asio::ip::tcp::socket socket(io_);
     socket.connect({boost::asio::ip::make_address(server.place.host), server.place.port});
     const auto security = client_security(spec);

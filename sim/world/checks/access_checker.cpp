@@ -56,6 +56,8 @@ const lock::Identity* client_of(const lock::Command& command) {
 std::string deciding_name(const lock::Request& request, const lock::Reply& reply) {
   if (const auto* listing = base::get_if<lock::Listing>(&reply); listing && listing->names.size() == 1)
     return listing->names.front().name;
+  // While a change of the rules spreads, any group that has it may refuse, also one that the name has left.
+  if (base::holds_alternative<lock::Refused>(reply)) return "";
   const auto* query = base::get_if<lock::Query>(&request);
   if (query == nullptr || base::holds_alternative<lock::GetAudit>(*query)) return "";
   const auto* watch = base::get_if<lock::Watch>(query);

@@ -39,7 +39,7 @@ class RunModules : public ::testing::Test {
   DisasterRecovery recovery_{run_, deployment_, checks_, cluster_};
   ClientMachine client_{deployment_.surroundings, 4, Clock(run_.queue, 0s, 0), run_.streams.stream("client")};
   HoldTracker holds_{client_};
-  CallTracker calls_{client_, holds_, "client 1", false};
+  CallTracker calls_{client_, holds_, "client 1"};
 };
 
 TEST_F(RunModules, KeepOnlyTheFirstViolationAndItsLocation) {

@@ -102,7 +102,8 @@ class PeerTransport::ProbeConnection : public Transport::ClientConnection, Socke
 
   // Only a server of version 0.1.0 gets a request.
   void send(const wire::ClientRequest& request) override {
-    write(wire::encode_frame(wire::FrameType::request, wire::encode(request, base::kLevelFirst)));
+    const auto payload = wire::encode(request, base::kLevelFirst);
+    write(wire::encode_frame(wire::FrameType::request, payload, base::kLevelFirst));
   }
 
  private:

@@ -314,6 +314,10 @@ class Filler {
     if (command != nullptr && command->index() > 3) {
       fill(command->emplace<lock::OpenSession>());
     }
+    // Only a group reports its placement.
+    auto* change = base::get_if<lock::ChangeMap>(base::get_if<lock::Admin>(&v.request));
+    if (change != nullptr && base::holds_alternative<lock::ReplicasPlaced>(change->change))
+      fill(change->change.emplace<lock::PlaceReplicas>());
   }
   void fill(lock::Location& v) { (*this)(v.names, v.server, v.version); }
   void fill(wire::ServerReply& v) { (*this)(v.call, v.reply, v.location); }

@@ -7,7 +7,7 @@ namespace {
 
 class NetworkTest : public ::testing::Test {
  protected:
-  Network make(Network::Tuning tuning = {}) { return {queue_, coverage_, tuning, 3, 3, tape_}; }
+  Network make(Network::Tuning tuning = {}) { return {queue_, coverage_, tuning, 3, 2, tape_}; }
   std::vector<std::string> arrivals(Network& network) {
     std::vector<std::string> texts;
     while (!queue_.empty()) {
@@ -110,6 +110,14 @@ TEST_F(NetworkTest, BringsWhatWasSaidBeforeAnEndClosedAndNothingOfACrash) {
     network.mend({{2, 0}});
     EXPECT_EQ(arrivals(network), crashes ? Texts{} : (Texts{"late", "reset"}));
   }
+}
+
+TEST_F(NetworkTest, ReportsTheCrashOfAPeerEvenIfItsResetIsLost) {
+  auto network = make();
+  network.connect(1, 0);
+  network.cut({{1, 0}});
+  network.close_all(1);
+  EXPECT_EQ(arrivals(network), Texts{"reset"});
 }
 
 TEST_F(NetworkTest, BreaksAConnectionAtBothEndsAfterALongPartition) {

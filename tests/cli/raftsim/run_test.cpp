@@ -95,6 +95,9 @@ TEST_F(Runs, InShardsMergeToWhatTheWholeRunSays) {
 }
 
 TEST_F(Runs, ThatMeetTooLittleAreInconclusive) {
+  auto scenario = nlohmann::json::parse(kStory);
+  scenario["require"]["server_crashes"] = 1000;
+  std::ofstream(at("s.json")) << scenario;
   auto one = asked("one");
   one.seeds = "1";
   EXPECT_EQ(run(one), kInconclusive);

@@ -68,7 +68,8 @@ std::optional<Recorded> ended_in_line(const Recorded& recorded) {
   const auto* refused = base::get_if<lock::Refused>(&*recorded.reply);
   const bool lost_right = refused && (refused->code == lock::Code::lacks_right ||
                                       refused->code == lock::Code::anonymous_lacks_right);
-  const bool expired = base::holds_alternative<lock::SessionExpired>(*recorded.reply) && !is_bound(*operation);
+  const bool expired =
+      base::holds_alternative<lock::SessionExpired>(*recorded.reply) && !is_bound(*operation);
   return lost_right || expired ? given_up(recorded, *recorded.end_ns) : std::nullopt;
 }
 

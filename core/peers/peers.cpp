@@ -49,7 +49,8 @@ void Peers::lead_to(host::NodeId peer, Way& way, const std::string& address) {
   way.former.reset();
   way.address = address;
   auto endpoint = transport_.parse_address(address);
-  if (!endpoint) return transport_.log(Severity::error, "server " + std::to_string(peer.value) + ": " + endpoint.error());
+  if (!endpoint)
+    return transport_.log(Severity::error, "server " + std::to_string(peer.value) + ": " + endpoint.error());
   way.link = std::make_unique<PeerLink>(
       transport_,
       PeerLink::Config{.peer = peer,
@@ -83,7 +84,8 @@ void Peers::found_elsewhere(host::NodeId peer, const std::string& address) {
                                         address + "; updating its member address");
     moved_(peer, address);
   };
-  way.former = std::make_unique<AddressProbe>(transport_, transport_.parse_address(way.address).value(), limits_.vacant_for, moved);
+  way.former = std::make_unique<AddressProbe>(transport_, transport_.parse_address(way.address).value(),
+                                              limits_.vacant_for, moved);
 }
 
 bool Peers::is_reached(host::NodeId peer) const {
@@ -116,7 +118,8 @@ base::Status Peers::admit(const wire::PeerHello& hello, const Caller& caller) {
   const auto known_at = member ? member->address : hello.address;
   const bool has_proved = caller.is_tls && proves_identity(member, hello.incarnation);
   auto proved = caller.check_server(known_at);
-  if (proved && has_proved && admission_ && caller.certificate) admission_->proved(hello.from, *caller.certificate);
+  if (proved && has_proved && admission_ && caller.certificate)
+    admission_->proved(hello.from, *caller.certificate);
   // Its certificate may be for the address that it has moved to. A copy of its data directory would present
   // the same proof, so it is admitted only if the member is not connected at its listed address.
   if (!proved && has_proved && !is_reached(hello.from)) proved = caller.check_server(hello.address);
@@ -129,7 +132,8 @@ base::Status Peers::admit(const wire::PeerHello& hello, const Caller& caller) {
   return welcome ? welcome : base::Error{"server " + from + ": " + welcome.error()};
 }
 
-base::Status Peers::check_admitted(host::NodeId peer, const std::optional<lock::Identity>& certificate) const {
+base::Status Peers::check_admitted(host::NodeId peer,
+                                   const std::optional<lock::Identity>& certificate) const {
   if (!admission_ || !certificate) return base::Done{};
   auto admitted = admission_->check(peer, *certificate);
   return admitted ? admitted : base::Error{"server " + std::to_string(peer.value) + ": " + admitted.error()};

@@ -84,7 +84,8 @@ void take_newer(std::map<base::GroupId, raft::Recovered>& mine, base::GroupId gr
 }
 
 base::Result<Remains> look_at(base::NodeId self, const std::string& address,
-                              std::map<base::GroupId, raft::Recovered> recovered, const lock::Limits& limits) {
+                              std::map<base::GroupId, raft::Recovered> recovered,
+                              const lock::Limits& limits) {
   const auto first = recovered.extract(base::GroupId(0));
   CHECK(first);
   auto replayed = replay(std::move(first.mapped()), limits);

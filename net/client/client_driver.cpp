@@ -107,14 +107,15 @@ struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
   bool stopped = false;
 };
 
-client::CallId ClientDriver::Impl::begin(client::Question question, std::optional<Duration> within, Handlers call,
-                                         lock::Consistency consistency) {
+client::CallId ClientDriver::Impl::begin(client::Question question, std::optional<Duration> within,
+                                         Handlers call, lock::Consistency consistency) {
   last_call = last_call.next();
   callbacks.add(last_call, std::move(call));
   auto effects = client.step(now(), client::Begin{last_call, std::move(question), within, consistency});
   auto later = client::Callbacks::extract(effects);
   carry_out(std::move(effects), Leaves::with_what_follows);
-  if (later) boost::asio::post(io, [self = shared_from_this(), due = std::move(*later)] { self->call_back(due); });
+  if (later)
+    boost::asio::post(io, [self = shared_from_this(), due = std::move(*later)] { self->call_back(due); });
   return last_call;
 }
 

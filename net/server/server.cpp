@@ -154,7 +154,8 @@ void Server::recheck_peers() {
   if (!admission_) return;
   for (const auto& [peer, id] : peers_) {
     const auto& caller = callers_.at(id);
-    if (const auto admitted = outgoing_.check_admitted(peer, base::get<Peer>(caller.as).certificate); !admitted)
+    if (const auto admitted = outgoing_.check_admitted(peer, base::get<Peer>(caller.as).certificate);
+        !admitted)
       caller.connection->close(admitted.error());
   }
 }

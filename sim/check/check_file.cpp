@@ -74,7 +74,8 @@ Occurs occurring_in(const History& history) {
     const auto* refused = outcome<NotGranted>(operation);
     occurs.expiries |= holds_alternative<Once>(operation.op);
     occurs.superseded |= refused && refused->superseded;
-    occurs.refusals |= refused && (refused->refused ? !refused->superseded : operation.group && !acquire->wait);
+    occurs.refusals |=
+        refused && (refused->refused ? !refused->superseded : operation.group && !acquire->wait);
     occurs.unknown_grants |= !operation.ret;
     occurs.pools |= granted && acquire->any > 0;
     occurs.slots |= granted && granted->slot();
@@ -98,7 +99,9 @@ struct Flaw {
 std::optional<Flaw> flaw_of_locks(const History& history, const Occurs& occurs, TokenOrder order) {
   using Check = std::optional<NotLinearizable> (*)(const History&);
   if (auto found = check_tokens(history, order)) return Flaw{"tokens", *std::move(found)};
-  const Check check_lifetimes = [](const History& all) { return check_expiry(all, elapsed_by_expiries(all)); };
+  const Check check_lifetimes = [](const History& all) {
+    return check_expiry(all, elapsed_by_expiries(all));
+  };
   const bool has_one_clock = order == TokenOrder::of_cluster && !occurs.several_groups;
   const std::tuple<bool, const char*, Check> checks[] = {
       {occurs.groups, "requests", check_requests},

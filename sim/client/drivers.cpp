@@ -162,7 +162,7 @@ void Drivers::sweep() {
   // Destroying the handlers of one driver may stop another.
   while (std::ranges::any_of(pinned_, is_stopped)) {
     const auto found = std::ranges::find_if(pinned_, is_stopped);
-    const auto driver = *found;
+    const auto driver = std::move(*found);
     pinned_.erase(found);
     driver->links.reset({});
     driver->timer->cancel();

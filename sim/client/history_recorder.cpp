@@ -20,7 +20,8 @@ bool is_modeled(const std::string& name) {
 
 bool is_modeled(const client::Recorded& recorded) {
   if (recorded.left) return is_modeled(recorded.left->names.front());
-  if (const auto* query = base::get_if<lock::Query>(&recorded.question)) return is_modeled(lock::name_in(*query));
+  if (const auto* query = base::get_if<lock::Query>(&recorded.question))
+    return is_modeled(lock::name_in(*query));
   const auto* operation = base::get_if<lock::Operation>(&recorded.question);
   return operation && is_modeled(lock::name_in(*operation));
 }
@@ -79,7 +80,8 @@ bool History::finish(OperationNumber number, const client::Finished& finished, T
                           if (!stale) {
                             if (stood && stood.mapped()) recorded.queued_ns = stood.mapped()->count();
                             add(recorded);
-                          } else if (const auto line = client::history_line(recorded); line && is_modeled(recorded)) {
+                          } else if (const auto line = client::history_line(recorded);
+                                     line && is_modeled(recorded)) {
                             stale_lines_ += *line + "\n";
                             tell(*line, " (stale)");
                           }

@@ -345,7 +345,8 @@ void Network::reset(ConnectionNumber number, Connection& connection, std::uint32
 
 void Network::notice_by_keep_alive(ConnectionNumber number, Place from, Place to) {
   if (from >= servers_ || to >= servers_) return;
-  queue_.push(queue_.now() + kPeerKeepAlive, {.kind = EventKind::reset, .actor = to, .detail = 1, .id = number});
+  queue_.push(queue_.now() + kPeerKeepAlive,
+              {.kind = EventKind::reset, .actor = to, .detail = 1, .id = number});
 }
 
 void Network::refuse(ConnectionNumber number, Place gone) {

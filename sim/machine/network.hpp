@@ -67,7 +67,9 @@ class Network : public Connections, public Links {
   void give_another_address(Place server) { ++moves_[server]; }
   // Where it is now.
   Address now_at(Place server) const;
-  void set_listening(Place server, bool listens) { listens ? void(listening_.insert(server)) : void(listening_.erase(server)); }
+  void set_listening(Place server, bool listens) {
+    listens ? void(listening_.insert(server)) : void(listening_.erase(server));
+  }
   // Returns whether a server listens at the address, and `from` can send to it.
   bool accepts(Place from, const Address& to) const;
   ConnectionNumber connect(Place client, Place server) override;

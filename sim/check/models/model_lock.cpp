@@ -251,7 +251,8 @@ Traits LockModel::traits_of(std::uint32_t number) const {
 bool LockModel::are_alike(std::uint32_t first, std::uint32_t second) const {
   const Operation& a = *items_[first].operation;
   const Operation& b = *items_[second].operation;
-  if (a.ret || a.op.index() != b.op.index() || items_[first].indirect || items_[second].indirect) return false;
+  if (a.ret || a.op.index() != b.op.index() || items_[first].indirect || items_[second].indirect)
+    return false;
   const bool same_caller = a.asker && a.asker == b.asker;
   if (holds_alternative<StatusClear>(a.op)) return a.op == b.op;
   if (holds_alternative<Once>(a.op)) return a.op == b.op && (!runner_matters_ || same_caller);
@@ -287,7 +288,8 @@ bool LockModel::fits(const Operation& operation) {
   const auto* once = get_if<Once>(&operation.op);
   if (foreign || (once && once->attempts == 0)) return false;
   if (!ret) return true;
-  if (once) return outcome<Run>(operation) || outcome<JobOutcome>(operation) || outcome<NotGranted>(operation);
+  if (once)
+    return outcome<Run>(operation) || outcome<JobOutcome>(operation) || outcome<NotGranted>(operation);
   if (holds_alternative<OnceFinish>(operation.op))
     return outcome<Finished>(operation) || outcome<StaleToken>(operation);
   if (holds_alternative<Acquire>(operation.op))

@@ -42,7 +42,8 @@ bool Convergence::on_phase() {
 }
 
 bool Convergence::is_over(Time now) {
-  const auto within = scenario_.checks.converge_within.value_or(scenario_.sim_limit + scenario_.idle_phase() - *since_);
+  const auto within =
+      scenario_.checks.converge_within.value_or(scenario_.sim_limit + scenario_.idle_phase() - *since_);
   // A server may be in repair when everything heals: what can be demanded only grows.
   if (demanded_.empty()) demand(now);
   if (clients_are_done() && !done_since_) done_since_ = now;

@@ -100,7 +100,7 @@ bool is_unknown(const Recorded& recorded);
 Recorded given_back(const Recorded& taken, const Undone& undone, std::int64_t granted_ns);
 
 // An Acquire or a Once that gave up waiting, and was never granted: until then it stood before others.
-// Nothing: no line is due.
+// Returns nullopt if the history needs no line for it.
 std::optional<Recorded> given_up(Recorded waited, std::int64_t end_ns);
 
 // Without their newlines; none for what constrains no history (TimedOut, refused, NotLeader, CloseSession,

@@ -6,7 +6,7 @@ void enqueue(Orders& orders, const Order& order) {
   constexpr std::size_t kPendingMax = 4;
   if (order.kind == Order::Kind::rejoin) {
     orders.push_front(order);
-  } else if (orders.size() < kPendingMax) {
+  } else if (orders.size() < kPendingMax || order.program) {
     orders.push_back(order);
   }
 }

@@ -44,7 +44,7 @@ struct Order {
 };
 using Orders = std::deque<Order>;
 
-// A rejoin goes to the front. Other orders are dropped if the operator has fallen behind.
+// A rejoin goes to the front. Other orders, except upgrades, are dropped if the operator has fallen behind.
 void enqueue(Orders& orders, const Order& order);
 // Orders, before anything else, the newest program for a server that is too old for its cluster.
 void order_upgrade(Orders& orders, Place place);

@@ -35,6 +35,14 @@ void switch_off(Scenario& scenario, base::Random& random) {
   scenario.require_per_seed.clear();
 }
 
+// Tiny snapshot chunks are many, and each lost one stalls the transfer for an election timeout.
+void allow_for_loss(Scenario& scenario) {
+  auto& within = scenario.checks.converge_within;
+  if (!within || scenario.network.loss.greatest() <= 20'000) return;
+  scenario.sim_limit += 4 * *within;
+  *within *= 3;
+}
+
 }  // namespace
 
 std::vector<std::size_t> played_steps(const Scenario& scenario, std::uint64_t seed) {
@@ -72,6 +80,7 @@ Scenario swarmed(Scenario scenario, std::uint64_t seed) {
   if (scenario.swarm) {
     base::Random random(seed, "swarm faults");
     switch_off(scenario, random);
+    allow_for_loss(scenario);
   }
   scenario.swarm = scenario.swarm_tuning = false;
   return scenario;

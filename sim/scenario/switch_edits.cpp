@@ -123,6 +123,9 @@ const char* obstacle_to_levels(const Scenario& scenario) {
   if (scenario.program.newest != base::kLevelNewest || scenario.program.holds_level || has_upgrade(scenario))
     return "the scenario chooses its own versions";
   if (scenario.servers > lock::kVotersMax) return kHasTooManyServers;
+  const auto& moves = scenario.cluster_limits.tuning;
+  if (moves.move_names != lock::Tuning().move_names || moves.move_bytes != lock::Tuning().move_bytes)
+    return "the scenario moves keys in small steps, during which 0.2.0 loses writes";
   if (replaces_cluster(scenario)) return "the scenario recovers or restores, which needs the newest version";
   return obstacle_to_maintenance(scenario);
 }

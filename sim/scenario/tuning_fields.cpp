@@ -53,6 +53,8 @@ struct TuningKey {
   std::int64_t max;
   TuningSlot (*in)(Scenario&);
   std::vector<std::int64_t> choices = {};  // A swarm draws one of these.
+  // Level 2 loses writes during a move of several steps, and does not reply when a move exceeds a limit.
+  bool is_move_limit = false;
 };
 
 struct TuningGroup {
@@ -122,17 +124,17 @@ std::vector<TuningKey> size_keys() {
       {"delivery_messages", 1, kLarge, AT(node_tuning.delivery_messages), {1, 2}},
       {"delivery_bytes", 1, kLarge, AT(node_tuning.delivery_bytes), {1, 200}},
       {"delivery_timeout", ns(1ms), ns(24h), AT(node_tuning.delivery_timeout), {ns(50ms)}},
-      {"move_message_bytes", 1, 8'384'512, AT(node_tuning.move_message_bytes), {2'048}},
+      {"move_message_bytes", 1, 8'384'512, AT(node_tuning.move_message_bytes), {2'048}, true},
       // A removal keeps its place in the queue while other requests move its groups away.
       {"admin_requests", 1, kLarge, AT(node_tuning.admin_requests), {3}},
       {"backups_at_once", 1, kLarge, AT(node_tuning.backups), {1}},
       {"backup_timeout", ns(1ms), ns(24h), AT(node_tuning.backup_timeout), {ns(500ms)}},
       {"restore_write_bytes", 1, kLarge, AT(node_tuning.restore_write_bytes), {1}},
       {"full_disk_silence", ns(1ms), ns(24h), AT(node_tuning.full_disk_silence), {ns(500ms)}},
-      {"move_names", 1, kLarge, AT(cluster_limits.tuning.move_names), {1, 2}},
-      {"move_bytes", 1, kLarge, AT(cluster_limits.tuning.move_bytes), {1, 64}},
+      {"move_names", 1, kLarge, AT(cluster_limits.tuning.move_names), {1, 2}, true},
+      {"move_bytes", 1, kLarge, AT(cluster_limits.tuning.move_bytes), {1, 64}, true},
       {"move_sessions", 1, kLarge, AT(cluster_limits.tuning.move_sessions), {1, 2}},
-      {"tied_names", 1, kLarge, AT(cluster_limits.tuning.tied_names), {1, 2}},
+      {"tied_names", 1, kLarge, AT(cluster_limits.tuning.tied_names), {1, 2}, true},
       {"deadlock_steps", 1, kLarge, AT(cluster_limits.tuning.deadlock_steps)},
       {"deadlock_links", 2, kLarge, AT(cluster_limits.tuning.deadlock_links), {2}},
       {"queue_entries_per_waiter", 1, kLarge, AT(cluster_limits.tuning.queue_entries_per_waiter), {1}},
@@ -145,7 +147,7 @@ std::vector<TuningKey> size_keys() {
       {"fragment_bytes", 1, 8'388'608, AT(host_tuning.fragment_bytes), {24, 200}},
       {"routing_retries", 1, kLarge, AT(host_tuning.routing_retries), {1, 2}},
       {"directory_retries", 0, kLarge, AT(host_tuning.directory_retries), {0}},
-      {"directory_bytes", 1, kLarge, AT(host_tuning.directory_bytes), {100}},
+      {"directory_bytes", 1, kLarge, AT(host_tuning.directory_bytes), {100}, true},
       {"buffered_changes", 1, kLarge, AT(host_tuning.buffered_changes), {1, 2}},
       {"merged_rows", 1, kLarge, AT(host_tuning.merged_rows), {1, 3}},
       {"merged_bytes", 1, kLarge, AT(host_tuning.merged_bytes), {1, 40}},
@@ -292,9 +294,10 @@ void draw_tunings(Scenario& scenario, std::uint64_t seed) {
   base::Random shared(seed, "swarm tuning");
   draw_timeouts(scenario.tuning, shared);
   Scenario defaults;
+  const bool starts_old = scenario.program.newest < base::kLevelThird || scenario.program.holds_level;
   for (const auto& group : tuning_table()) {
     for (const auto& key : group.keys) {
-      if (key.choices.empty()) continue;
+      if (key.choices.empty() || (key.is_move_limit && starts_old)) continue;
       const auto slot = key.in(scenario);
       if (group.one_in == 1) {
         const auto chosen = shared.below(key.choices.size() + 1);

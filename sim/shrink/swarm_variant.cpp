@@ -76,6 +76,14 @@ void write_tuning(ordered_json& doc, const Scenario& variant) {
   if (variant.idle > Duration(0)) doc["idle"] = exact(variant.idle);
 }
 
+void write_time_limits(ordered_json& doc, const Scenario& variant) {
+  if (!variant.checks.converge_within) return;
+  doc["limits"]["sim"] = exact(variant.sim_limit);
+  for (auto& check : doc["checks"]) {
+    if (check.contains("converge_within")) check["converge_within"] = exact(*variant.checks.converge_within);
+  }
+}
+
 }  // namespace
 
 void write_swarm_variant(ordered_json& doc, const Scenario& scenario, std::uint64_t seed) {
@@ -84,7 +92,10 @@ void write_swarm_variant(ordered_json& doc, const Scenario& scenario, std::uint6
   // The default depends on a step that may have been removed.
   doc["cluster"]["program"] = scenario.program.newest.value;
   if (scenario.swarm || scenario.swarm_tuning) write_tuning(doc, variant);
-  if (scenario.swarm) write_rates(doc, variant);
+  if (scenario.swarm) {
+    write_rates(doc, variant);
+    write_time_limits(doc, variant);
+  }
   doc.erase("swarm");
 }
 

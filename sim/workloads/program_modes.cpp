@@ -102,7 +102,7 @@ class Modes : public Rounds {
     for (;;) {
       const auto check = agent.begin(lock::Query(lock::CheckHold{name, token}), std::chrono::seconds(2));
       co_await agent.answer(check);
-      if (agent.reply<lock::NotHeld>(check)) co_return;
+      if (agent.reply<lock::NotHeld>(check) || agent.reply<lock::Refused>(check)) co_return;
       co_await agent.sleep(std::chrono::milliseconds(150));
     }
   }

@@ -38,6 +38,7 @@ struct Hold {
   bool may_owe = false;        // it may have a lock delay
   bool some_ended = false;     // an entry of it by itself
   bool entered_again = false;
+  bool broken_at_first_level = false;  // Any client that knows the token can confirm such a break.
   std::int64_t owed_until = kEver;  // at least, after entries that ended by themselves
   std::vector<Entry> entries;
 

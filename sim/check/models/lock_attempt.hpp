@@ -258,6 +258,7 @@ struct LockModel::Attempt {
                      op.lock_delay_ms > 0,
                      false,
                      false,
+                     false,
                      kEver,
                      {{number, delay_of(op)}}});
     state[0] = token;

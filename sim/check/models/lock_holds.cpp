@@ -156,7 +156,7 @@ void LockModel::release(Attempt& attempt, const Release& op) const {
   });
   const auto* hold = attempt.find(op.token);
   const bool exists = hold && (hold->life == Life::live || hold->life == Life::broken);
-  if (!exists || !may_be_at_first_level(attempt.caller())) return;
+  if (!exists || !(hold->broken_at_first_level || may_be_at_first_level(attempt.caller()))) return;
   attempt.erase(op.token);
   attempt.done();
 }
@@ -262,6 +262,7 @@ void LockModel::break_hold(Attempt& attempt, const Break& op) const {
   } else {
     hold->life = Life::broken;
     if (may_be_at_first_level(attempt.caller())) {
+      hold->broken_at_first_level = true;
       hold->owed_until = kEver;
       for (auto& entry : hold->entries) entry.delay_ms = 0;
     }

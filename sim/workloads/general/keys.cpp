@@ -154,6 +154,7 @@ base::Bytes KeyRequests::draw_value(RandomStream& random) {
 
 lock::Transaction KeyRequests::draw_transaction(Agent& agent) {
   auto& random = agent.random();
+  if (key_percent(random, 12)) return draw_single_condition(random);
   lock::Transaction transaction;
   auto& [keys, ranges, writes, values] = transaction;
   while (keys.size() < 3 && key_percent(random, 25)) keys.push_back(draw_revision_condition(random));
@@ -169,6 +170,16 @@ lock::Transaction KeyRequests::draw_transaction(Agent& agent) {
     }
   }
   if (key_percent(random, 2)) exceed_a_limit(random, transaction);
+  return transaction;
+}
+
+// In a larger transaction, the refusal of one part hides a missing check of another.
+lock::Transaction KeyRequests::draw_single_condition(RandomStream& random) {
+  const auto kind = random.below(3);
+  lock::Transaction transaction;
+  if (kind == 0) transaction.keys.push_back(draw_revision_condition(random));
+  if (kind == 1) transaction.values.push_back(draw_value_condition(random));
+  if (kind == 2) transaction.ranges.push_back(draw_range_condition(random));
   return transaction;
 }
 

@@ -31,6 +31,7 @@ class KeyRequests {
   base::Bytes draw_value(RandomStream& random);
 
   lock::Transaction draw_transaction(Agent& agent);
+  lock::Transaction draw_single_condition(RandomStream& random);
   lock::KeyRead draw_revision_condition(RandomStream& random) const;
   lock::KeyIs draw_value_condition(RandomStream& random);
   lock::RangeRead draw_range_condition(RandomStream& random) const;

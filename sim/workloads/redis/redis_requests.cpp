@@ -42,6 +42,11 @@ constexpr std::string_view kMessageForms = "PUBLISH %c %v";
 constexpr std::string_view kBlockingForms =
     "BLPOP $l|BLPOP $l|BRPOP $l|BLPOP $l $l|BLMOVE $l $l %d %d|BZPOPMIN $z";
 
+// All clients of a contended key set use one of these, so that their commands race for the same keys.
+constexpr std::string_view kContendedForms[] = {
+    "MSET $s %v $s %v|MGET $s $s", "LMOVE $l $l %d %d|RPUSH $l %v|LPOP $l|EXISTS $l $l",
+    "SET $s %v NX|DEL $s|RENAME $s $s|MSETNX $s %v $s %v|MGET $s $s"};
+
 // Each of these reaches another limit.
 constexpr const char* kRunaways[] = {"while true do end", "pcall(function() while true do end end)",
                                      "redis.pcall('SETRANGE', 'redis/absent', 1e6, 'x')", "r[1] = r",
@@ -90,7 +95,12 @@ observed::Arguments RedisRequests::draw(std::string_view forms) {
   return command;
 }
 
+bool RedisRequests::is_contended() const {
+  return number_ % 4 == 1;
+}
+
 observed::Arguments RedisRequests::command() {
+  if (is_contended()) return draw(kContendedForms[number_ / 4 % std::size(kContendedForms)]);
   constexpr std::string_view kFamilies[] = {kStringForms, kStringForms, kSeveralKeyForms, kCounterForms,
                                             kExpiryForms, kListForms,   kCollectionForms, kMessageForms};
   return draw(kFamilies[random_.below(std::size(kFamilies))]);

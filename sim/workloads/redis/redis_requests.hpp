@@ -37,6 +37,8 @@ class RedisRequests {
     return std::to_string(random_.between(low, high));
   }
 
+  // A contended key set receives only a few kinds of commands.
+  bool is_contended() const;
   // Returns a data command that does not block, or PUBLISH.
   observed::Arguments command();
   // The timeout is in seconds.

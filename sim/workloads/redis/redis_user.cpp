@@ -83,7 +83,7 @@ Task RedisUser::round() {
   const auto slot = random_.below(tuning_.keys);
   co_await replace_key_set(slot);
   connection_.select(random_.chance(100'000) ? 1 : 0);
-  const auto roll = random_.below(100);
+  const auto roll = requests_->is_contended() ? 0 : random_.below(100);
   if (roll < 57) {
     if (roll < 30) {
       start(redis_call(requests_->command()));

@@ -570,6 +570,11 @@ constexpr Boundary kHolds[] = {
         1 a acquire 0 1 -> granted token=1
       + 2 a release 2 3 token=1 -> released | level=1
       - 2 a release 2 3 token=1 -> released)"},
+    {"AStrangerConfirmsOnlyABreakOfLevel1", R"(
+        1 a acquire 0 1 -> granted token=1
+      + 3 a break 2 3 token=1 -> broken | level=1
+      - 3 a break 2 3 token=1 -> broken
+        2 a release 4 5 token=1 -> released)"},
     {"OnlyLevel1BlocksReadersAfterTheBreakOfAReader", R"(
         1 a acquire 0 1 mode=shared -> granted token=1
         3 a break 2 3 token=1 -> broken

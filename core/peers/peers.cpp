@@ -37,7 +37,11 @@ void Peers::members(const raft::Configuration& configuration) {
     if (member.id == self_.id) continue;
     auto& way = ways_[member.id];
     way.member = true;
-    if (!way.link || way.address != member.address) lead_to(member.id, way, member.address);
+    if (!way.link || way.address != member.address) {
+      lead_to(member.id, way, member.address);
+      // A server that catches up passes through old addresses, while the member is connected from its new one.
+      if (way.link && way.calls_from) way.link->look_at(*way.calls_from);
+    }
     if (way.link) way.link->prove_by(proof());
   }
   sweep_later();
@@ -153,7 +157,7 @@ base::Status Peers::called(host::NodeId peer, const std::string& address, bool h
     known = ways_.try_emplace(peer).first;
   }
   auto& way = known->second;
-  const bool again = std::exchange(way.calls, true);
+  const bool again = std::exchange(way.calls_from, address).has_value();
   way.has_proved = has_proved;
   if (way.member) {
     if (way.link) way.link->look_at(address), way.link->retry_now();
@@ -172,7 +176,7 @@ base::Status Peers::called(host::NodeId peer, const std::string& address, bool h
 
 void Peers::gone(host::NodeId peer) {
   const auto way = ways_.find(peer);
-  if (way != ways_.end()) way->second.calls = false;
+  if (way != ways_.end()) way->second.calls_from.reset();
 }
 
 void Peers::sweep_later() {
@@ -189,7 +193,7 @@ void Peers::sweep() {
   const auto forgotten = transport_.loop().now() - limits_.guests_kept;
   std::erase_if(ways_, [&](const auto& entry) {
     const auto& [id, way] = entry;
-    if (way.member || way.calls || way.used > forgotten) return false;
+    if (way.member || way.calls_from || way.used > forgotten) return false;
     transport_.log(Severity::detail, "server " + std::to_string(id.value) + " is not a member: disconnected from it");
     announced_(id, std::nullopt);
     return true;

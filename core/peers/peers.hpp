@@ -66,7 +66,7 @@ class Peers final : public host::Peers {
   struct Way {
     std::string address;
     bool member = false;
-    bool calls = false;  // its connection to this server is open
+    std::optional<std::string> calls_from;  // the address in its hello, while its connection is open
     bool has_proved = false;
     base::Instant used;  // of a guest: when something was last sent to it
     std::unique_ptr<PeerLink> link;

@@ -31,7 +31,7 @@ Mix usual_mix(const std::string& program) {
   if (program == "detached")
     return {{"release", 40}, {"lapse", 20}, {"outlast", 30}, {"hang_up", 5}, {"break", 5}};
   if (program == "http") {
-    return {{"lock", 45}, {"write", 10},    {"break", 3}, {"add", 12},
+    return {{"lock", 45}, {"write", 10}, {"break", 3}, {"add", 12}, {"key", 4}, {"clear", 4},
             {"once", 12}, {"terraform", 13}, {"watch", 5}};
   }
   if (program == "reader") return {{"read", 100}, {"wait", 0}, {"watch", 0}, {"watch_one", 0}};

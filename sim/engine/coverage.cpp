@@ -128,6 +128,7 @@ constexpr Counter kCounters[] = {
     {"reads_via_followers"},
     {"reconfigurations"},
     {"recoveries"},
+    {"redis_batches_compared"},
     {"redis_commands"},
     {"redis_commands_undecided"},
     {"redis_hang_ups"},

@@ -28,9 +28,12 @@ struct DiskFaults {
   std::optional<std::uint64_t> full_at;
   // Whether rot stays within what the cluster can mend.
   bool recoverable = true;
+  // The timeline has ended, so not even a schedule's draw makes a call fail.
+  bool is_calm = false;
 
   // Disks fail no more; what has happened has.
   void calm() {
+    is_calm = true;
     read_error = write_error = sync_error = power_cut = rot = 0;
     full_at.reset();
   }

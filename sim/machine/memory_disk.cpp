@@ -68,7 +68,7 @@ void MemoryDisk::rot() {
 }
 
 bool MemoryDisk::strikes(FaultSite site, std::uint32_t ppm, bool always, const char* counter) {
-  const bool drawn = made_.draws.chance(ppm, site);
+  const bool drawn = !made_.faults.is_calm && made_.draws.chance(ppm, site);
   if (!drawn && !always) return false;
   count(made_.coverage, counter);
   return true;

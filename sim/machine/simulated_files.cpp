@@ -42,7 +42,7 @@ Files::Files(const DiskFaults& faults, const DiskTroubles& troubles, Coverage& c
 bool Files::call_begins() {
   if (!on_ || dead_) return false;
   if (spared_) return true;
-  if (draws_.chance(faults_.power_cut, FaultSite::power_cut)) {
+  if (!faults_.is_calm && draws_.chance(faults_.power_cut, FaultSite::power_cut)) {
     count(coverage_, "power_cuts");
     on_ = false;
   }
@@ -52,7 +52,7 @@ bool Files::call_begins() {
 
 bool Files::strikes(FaultSite site, std::uint32_t ppm, bool always, const char* counter) {
   if (spared_) return false;
-  const bool drawn = draws_.chance(ppm, site);
+  const bool drawn = !faults_.is_calm && draws_.chance(ppm, site);
   if (!drawn && !always) return false;
   count(coverage_, counter);
   return true;

@@ -46,6 +46,13 @@ bool corrupts_disks(const Scenario& scenario) {
          });
 }
 
+bool moves_servers(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.timeline, [](const Step& step) {
+    const auto* crash = base::get_if<Crash>(&step.action);
+    return crash != nullptr && crash->elsewhere;
+  });
+}
+
 bool replaces_cluster(const Scenario& scenario) {
   return has_action<Recovery>(scenario) || has_action<Restoration>(scenario);
 }
@@ -132,8 +139,8 @@ const char* obstacle_to_levels(const Scenario& scenario) {
 
 void add_levels(SwitchedText& text) {
   const auto& scenario = text.original;
-  const bool needs_second_level =
-      scenario.checks.names_move || scenario.has_accounts() || has_order(scenario, {Order::Kind::backup});
+  const bool needs_second_level = scenario.checks.names_move || scenario.has_accounts() ||
+                                  moves_servers(scenario) || has_order(scenario, {Order::Kind::backup});
   const bool is_first = !needs_second_level && text.random.below(2) == 0;
   text.doc["cluster"]["program"] = is_first ? 1 : 2;
   add_action(text, "upgrade", 10, 30)["for"] =

@@ -46,7 +46,8 @@ void CommandChecks::on_end(Agent& agent, const GuardedCommand& command) {
   if (command.is_key || broken == broken_at_.end() || processes.depended_on_lockctl()) return;
   if (!has_safe_leases(command.name)) return;
   // Every renewal after the break reports it, so at most one lease remains.
-  if (processes.ended_at() <= std::max(broken->second, command.started_at) + command.ttl) return;
+  const auto lease = std::max(command.ttl, world_.lease_min);
+  if (processes.ended_at() <= std::max(broken->second, command.started_at) + lease) return;
   agent.fail(kCommandsCheck, "command_not_stopped: " + describe_command(command) + " ran until " +
                                  told(processes.ended_at()) + ", although its hold was broken at " +
                                  told(broken->second));

@@ -5,6 +5,7 @@
 
 #include "core/base/check.hpp"
 #include "core/recovery/restore.hpp"
+#include "sim/world/checks/group_checks.hpp"
 
 namespace sim {
 
@@ -18,17 +19,35 @@ base::Result<node::Backup> read_backup(const std::string& file) {
 
 }  // namespace
 
-// Returns what `--yes --grant-after` writes, with the longest lease of the scenario as the grace period.
-raft::Write DisasterRecovery::recovery_write(const node::Remains& remains, std::string note) const {
+lock::Token DisasterRecovery::epoch_above(lock::Token highest) const {
   // This is the wall-clock time at which every run begins.
   constexpr std::chrono::hours kSince2020(24 * 365 * 7);
+  const auto epoch = node::epoch_at(highest, kSince2020 + run_.queue.now());
+  CHECK(epoch.ok());
+  return epoch.value();
+}
+
+void DisasterRecovery::check_counters() {
+  if (!restored_highest_) return;
+  const auto epoch = epoch_above(*restored_highest_).value;
+  for (const auto& [group, node] : newest_nodes(deployment_.servers)) {
+    const auto& last = node->machine().counters();
+    const auto highest = std::max(last.token.value, last.revision.value);
+    if (highest <= epoch) continue;
+    run_.status.fail({"core_check", "counter_ahead: group " + std::to_string(group.value) + " has issued " +
+                                        std::to_string(highest) +
+                                        ", but another restore would continue from " +
+                                        std::to_string(epoch)});
+  }
+}
+
+// Returns what `--yes --grant-after` writes, with the longest lease of the scenario as the grace period.
+raft::Write DisasterRecovery::recovery_write(const node::Remains& remains, std::string note) const {
   auto longest = run_.scenario.longest_lease();
   for (const auto& workload : run_.scenario.workload)
     longest = std::max(longest, Duration(workload.ttl_ns.greatest()));
-  const auto epoch = node::epoch_at(remains.highest, kSince2020 + run_.queue.now());
-  CHECK(epoch.ok());
-  return node::refounding(remains, epoch.value(), std::chrono::duration_cast<lock::Millis>(longest),
-                          std::move(note));
+  return node::refounding(remains, epoch_above(remains.highest),
+                          std::chrono::duration_cast<lock::Millis>(longest), std::move(note));
 }
 
 void DisasterRecovery::stop_all() {
@@ -67,6 +86,7 @@ void DisasterRecovery::begin_cluster(const Server& first, const node::Remains& r
   checks_.locks.on_new_cluster(remains.token);
   if (checks_.access) checks_.access->on_new_cluster();
   backup_must_cover_ = raft::Index(0);
+  restored_highest_.reset();
   deployment_.store.stop_believing_records();
   const base::ClusterId cluster(first.config().cluster.value + 1);
   for (const auto& server : deployment_.servers) {
@@ -129,6 +149,7 @@ bool DisasterRecovery::restore() {
   run_.count("restores");
   if (std::exchange(backup_was_restored_, true)) run_.count("restores_again");
   const auto remains = node::remains_of(backup.value(), deployment_.network.address_of(server.place()));
+  check_counters();
   stop_all();
   raft::Recovered log;
   log.snapshot = {remains.last, remains.stamp, remains.members};
@@ -138,6 +159,7 @@ bool DisasterRecovery::restore() {
     checks_.raft.continue_from(log);
   }
   begin_cluster(server, remains);
+  restored_highest_ = remains.highest;
   server.provision(node::kFirstServer, remains.members,
                    node::writes_of(backup.value(), remains, recovery_write(remains, "restored"),
                                    run_.scenario.node_tuning));

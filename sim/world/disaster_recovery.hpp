@@ -22,8 +22,11 @@ class DisasterRecovery {
   // The backup `file` must contain everything that was committed when begin_backup() was called.
   void begin_backup() { backup_must_cover_ = deployment_.membership.committed(); }
   void end_backup(std::string file);
+  // No counter of a restored cluster may be above the epoch that another restore of its backup would choose.
+  void check_counters();
 
  private:
+  lock::Token epoch_above(lock::Token highest) const;
   raft::Write recovery_write(const node::Remains& remains, std::string note) const;
   // Stops all servers and rewrites the survivor's disk. Returns nullopt if that disk cannot be read.
   std::optional<node::Remains> recover_disk(Server& survivor);
@@ -37,6 +40,7 @@ class DisasterRecovery {
   SimulatedCluster& cluster_;
   std::string backup_;  // the newest file
   bool backup_was_restored_ = false;
+  std::optional<lock::Token> restored_highest_;  // of the backup from which the cluster was restored
   raft::Index backup_must_cover_;
 };
 

@@ -256,6 +256,7 @@ void World::handle_global(const Event& event) {
     case EventKind::start_again:
       return cluster_.repair(event.detail);
     case EventKind::phase:
+      recovery_.check_counters();
       over_ = liveness_.on_phase();
       return;
     default:  // All other events have an actor.

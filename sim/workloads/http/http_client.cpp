@@ -89,6 +89,7 @@ std::shared_ptr<HttpConnection> HttpClient::connect() {
   auto connection = std::make_shared<HttpConnection>();
   const bool stays = server_ && agent_.random().chance(600'000);
   connection->server = stays ? *server_ : static_cast<Place>(agent_.random().below(agent_.world().servers));
+  if (turn_) connection->server = *turn_ % agent_.world().servers;
   return connection;
 }
 
@@ -111,7 +112,7 @@ void HttpClient::send(const HttpCallPtr& call, const std::shared_ptr<HttpConnect
 Task HttpClient::send_copy(HttpCallPtr call, bool may_linger) {
   auto& random = agent_.random();
   const auto connection = connect();
-  const auto mood = random.below(100);
+  const auto mood = turn_ ? 50 : random.below(100);
   connection->hangs_up_at_reply = mood < 6;
   // Some clients give up within a few round trips, and a few outlast the port's own timeouts.
   const Duration timeout = mood < 6    ? 2s
@@ -165,7 +166,8 @@ std::shared_ptr<HttpConnection> HttpClient::follow(const std::string& name,
 }
 
 Task HttpClient::await_service(std::string name) {
-  for (bool is_served = false; !is_served;) {
+  turn_ = server_.value_or(0);
+  for (bool is_served = false; !is_served; ++*turn_) {
     const auto call = std::make_shared<HttpCall>();
     call->method = "GET";
     call->target.path = "/v1/locks/" + name;

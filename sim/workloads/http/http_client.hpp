@@ -61,6 +61,8 @@ class HttpClient {
   Agent& agent_;
   HttpPort port_;
   std::optional<Place> server_;  // that has responded last
+  // await_service() tries the machines in turn, because some have no server, and does not hang up early.
+  std::optional<Place> turn_;
 };
 
 }  // namespace sim

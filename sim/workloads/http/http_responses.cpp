@@ -71,7 +71,7 @@ lock::Reply job_outcome_in(const Body& body) {
 lock::Reply success_in(const client::Question& request, const Body& body) {
   if (base::holds_alternative<lock::Query>(request)) return view_in(body);
   const auto* operation = base::get_if<lock::Operation>(&request);
-  // Requests for sessions and for Terraform have no reply that a history would record.
+  // The other requests have no reply that a history would record.
   if (!operation) return lock::KeptAlive{};
   const lock::Revision index(number_in(body, "index"));
   if (base::holds_alternative<lock::Acquire>(*operation)) return grant_in(body);
@@ -100,10 +100,12 @@ client::Outcome failure_in(const client::Question& request, const HttpResult& re
   if (code == "unknown" || code == "session_expired") return client::Unknown{};
   if (result.is_refusal) return lock::Reply(lock::Refused{});
   if (code == "held" && !is_waiting_request(request)) return lock::Reply(lock::Held{});
-  if (code == "held" || code == "given_up" || code == "unavailable") return client::TimedOut{};
+  if (code == "held" || code == "given_up" || code == "unavailable" || code == "no_outcome")
+    return client::TimedOut{};
   if (code == "deadlock") return lock::Reply(lock::Deadlock{});
   if (code == "superseded") return lock::Reply(lock::Superseded{});
-  if (code == "not_held") return lock::Reply(lock::NotHeld{});
+  if (code == "conflict") return lock::Reply(lock::Conflict{});
+  if (code == "not_held" || code == "no_key" || code == "no_record") return lock::Reply(lock::NotHeld{});
   if (code == "stale_token") return lock::Reply(lock::StaleToken{});
   CHECK(code == "changed");
   return lock::Reply(lock::RevisionMismatch{lock::Revision(number_in(body, "index"))});

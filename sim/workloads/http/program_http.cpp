@@ -1,8 +1,9 @@
-// This client uses the HTTP API: locks, records, transactions, jobs, Terraform's locks and event streams.
-// Half of its writes have an idempotency key.
+// This client uses the HTTP API: locks, records, keys, transactions, jobs, Terraform's locks and event
+// streams. Half of its writes have an idempotency key.
 #include <algorithm>
 
 #include "sim/workloads/http/http_client.hpp"
+#include "sim/workloads/http/http_scripts.hpp"
 #include "sim/workloads/programs.hpp"
 
 namespace sim {
@@ -34,6 +35,7 @@ class HttpProgram : public Program {
 
   RandomStream& random() { return agent_->random(); }
   std::string unique_text() { return own_ + std::to_string(++last_unique_); }
+  std::string own_name() { return tuning_.of + "/" + unique_text() + "."; }
   lock::Millis any_lease() {
     return std::chrono::duration_cast<lock::Millis>(Duration(tuning_.lease_ns.sample(random())));
   }
@@ -90,6 +92,8 @@ class HttpProgram : public Program {
     if (what == "write") co_await write_record(name, no_token);
     if (what == "break") co_await break_hold(name);
     if (what == "add") co_await add();
+    if (what == "key") co_await follow_script(*agent_, *http_, key_script(own_name(), random()));
+    if (what == "clear") co_await follow_script(*agent_, *http_, record_script(own_name()));
     if (what == "once") co_await run_job();
     if (what == "terraform") co_await apply_terraform();
     if (what == "watch") co_await watch(name);
@@ -108,6 +112,10 @@ class HttpProgram : public Program {
     acquire.wait = random().chance(700'000);
     acquire.note = unique_text();
     Query query = {{"lease", in_ms(*acquire.detached)}, {"note", acquire.note}};
+    if (random().chance(200'000)) {
+      acquire.locks.front().mode = lock::Shared{};
+      query["mode"] = "shared";
+    }
     if (acquire.wait) query["wait"] = in_ms(lock::Millis(random().between(1, 1'200)));
     const auto call = write("POST", "/v1/locks/" + name, query, acquire);
     co_await perform(call);

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "core/base/check.hpp"
-#include "core/base/overload.hpp"
 #include "sim/workloads/redis/redis_requests.hpp"
+#include "sim/workloads/redis/resp_client.hpp"
 
 namespace sim {
 namespace {
@@ -13,24 +13,23 @@ namespace {
 using ReplyKind = observed::Reply::Kind;
 
 observed::Reply observe(const redis::Reply& reply) {
-  return base::visit(base::Overload{
-                         [](const redis::Nil&) { return observed::Reply(); },
-                         [](const redis::NilArray&) { return observed::Reply(); },
-                         [](const redis::Status& v) {
-                           return observed::Reply{ReplyKind::status, v.text};
-                         },
-                         [](const redis::Failure& v) { return observed::error(v.text); },
-                         [](const std::int64_t& v) { return observed::integer(v); },
-                         [](const std::string& v) { return observed::bulk(v); },
-                         [](const redis::Double& v) { return observed::bulk(redis::text_of(v.value)); },
-                         [](const redis::PendingToken&) { return observed::bulk("a token that is missing"); },
-                         [](const auto& list) {
-                           auto array = observed::array({});
-                           for (const auto& item : list.items) array.items.push_back(observe(item));
-                           return array;
-                         },
-                     },
-                     reply.value);
+  std::string bytes;
+  redis::write(reply, 2, bytes);
+  std::string_view rest = bytes;
+  auto seen = take_redis_reply(rest);
+  CHECK(rest.empty());
+  return seen;
+}
+
+// The command arrives in two segments.
+redis::Arguments transmit(const observed::Arguments& command, RandomStream& random) {
+  const auto bytes = encode_redis_command(command);
+  const auto first = random.below(bytes.size());
+  redis::CommandReader reader(bytes.size());
+  reader.feed(std::string_view(bytes).substr(0, first));
+  CHECK(base::holds_alternative<redis::CommandReader::Incomplete>(reader.next()));
+  reader.feed(std::string_view(bytes).substr(first));
+  return base::get<redis::Arguments>(reader.next());
 }
 
 bool is_refusal(const client::Outcome& outcome) {
@@ -81,8 +80,8 @@ void RedisConnection::fail(const std::string& what) const {
   port_.agent.fail("redis", name_ + " " + what);
 }
 
-observed::Reply RedisConnection::call(observed::Arguments command) {
-  start(std::move(command));
+observed::Reply RedisConnection::call(const observed::Arguments& command) {
+  start(command);
   CHECK(!is_running_);
   return reply_;
 }
@@ -107,7 +106,7 @@ void RedisConnection::reset() {
   database_ = 0;
 }
 
-void RedisConnection::start(observed::Arguments command) {
+void RedisConnection::start(const observed::Arguments& command) {
   CHECK(!is_running_);
   reply_ = {};
   has_reply_ = was_refused_ = false;
@@ -115,7 +114,7 @@ void RedisConnection::start(observed::Arguments command) {
   if (!is_open()) return void(record_ = {});
   is_running_ = true;
   cpu_at_start_ = port_.cpu_clock.used;
-  session_->handle(std::move(command), [this] { on_done(); });
+  session_->handle(transmit(command, port_.agent.random()), [this] { on_done(); });
 }
 
 observed::Arguments RedisConnection::command_for(const observed::Call& call) {
@@ -147,7 +146,7 @@ void RedisConnection::start(observed::KeySet& key_set, observed::Operation opera
       recorded.outcome = outcome_of(recorded);
     };
   }
-  start(std::move(commands.front()));
+  start(commands.front());
 }
 
 // An error that says that nothing was written is believed only if it has a cause.
@@ -165,6 +164,10 @@ observed::Operation::Outcome RedisConnection::outcome_of(const observed::Operati
   if (!may_reach_limit || !names_limit) return Outcome::replied;
   port_.agent.note("redis_scripts_stopped");
   return Outcome::no_effect;
+}
+
+bool RedisConnection::has_result() const {
+  return is_open() && has_reply_ && outcome_of({}) == observed::Operation::Outcome::replied;
 }
 
 // The keys are read one by one, so each has its own operation.
@@ -186,7 +189,7 @@ void RedisConnection::start_watch(observed::KeySet& key_set, const observed::Arg
   };
   auto command = keys;
   command.insert(command.begin(), "WATCH");
-  start(std::move(command));
+  start(command);
 }
 
 void RedisConnection::start_listening(observed::Subscriber& subscriber) {
@@ -196,7 +199,7 @@ void RedisConnection::start_listening(observed::Subscriber& subscriber) {
   confirmations_ = 0;
   auto command = subscriber.topics;
   command.insert(command.begin(), command.front().ends_with('*') ? "PSUBSCRIBE" : "SUBSCRIBE");
-  start(std::move(command));
+  start(command);
 }
 
 void RedisConnection::on_effects(const client::Effects& effects) {

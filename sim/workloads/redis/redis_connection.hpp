@@ -44,7 +44,7 @@ class RedisConnection {
   void fail(const std::string& what) const;
 
   // These send commands that the port handles without the cluster, and so at once.
-  observed::Reply call(observed::Arguments command);
+  observed::Reply call(const observed::Arguments& command);
   // Of an error, only the code is compared.
   void expect(const observed::Arguments& command, const observed::Reply& expected);
   void select(int database);
@@ -52,7 +52,7 @@ class RedisConnection {
   int database() const { return database_; }
 
   // Sends a command that is not recorded.
-  void start(observed::Arguments command);
+  void start(const observed::Arguments& command);
   // Sends the commands of the operation, and records it.
   void start(observed::KeySet& key_set, observed::Operation operation);
   // Sends WATCH, and records it if it succeeds.
@@ -70,6 +70,8 @@ class RedisConnection {
   // Returns the reply to the last command, also if the client has hung up. Nil if there was none.
   const observed::Reply& reply() const { return reply_; }
   bool has_succeeded() const { return has_reply_ && !reply_.is(observed::Reply::Kind::error); }
+  // Returns true if the reply is that of the command, and not the effect of a fault or a refusal.
+  bool has_result() const;
   bool was_refused() const { return was_refused_; }
   // Returns for how long the last command ran after the client had hung up.
   Duration time_after_hang_up() const { return after_hang_up_; }

@@ -17,9 +17,6 @@ constexpr KindOfKeys kRedisKinds[] = {
     {RedisKind::counter, 2, "GET"},  {RedisKind::reentrant_lock, 1, "HGETALL"},
     {RedisKind::string, 3, "GET"},   {RedisKind::sorted_set, 1, "ZRANGE 0 -1 WITHSCORES"}};
 
-// `$` and the letter of a RedisKind stand for such a key, and `$*` for any key. The other placeholders are
-// `%v` (a unique value), `%m` (one of a few members), `%i` (a small integer), `%t` (a TTL), `%d` (a side of a
-// list) and `%c` (a channel).
 constexpr std::string_view kStringForms =
     "GET $s|GET $k|GET $n|SET $s %v|SET $s %v PX %t|SET $s %v EX 100|SET $s %v NX|SET $s %v XX GET|"
     "SET $s %v KEEPTTL|SET $s %v NX GET|SETNX $s %v|PSETEX $s %t %v|GETSET $s %v|GETDEL $s|GETEX $s PX %t|"

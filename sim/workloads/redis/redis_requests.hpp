@@ -48,10 +48,13 @@ class RedisRequests {
   observed::Operation multi();
   // Returns a MULTI that reads all keys and deletes them.
   observed::Operation final_read() const;
+  observed::Arguments erase_all() const { return final_read().calls.back().steps.front().command; }
+  // Picks one of the forms, which are separated by `|`, and replaces its placeholders. `$` and the letter of
+  // a RedisKind stand for such a key, and `$*` for any key. The others are `%v` (a unique value), `%m` (one
+  // of a few members), `%i` (a small integer), `%t` (a TTL), `%d` (a side of a list) and `%c` (a channel).
+  observed::Arguments draw(std::string_view forms);
 
  private:
-  // Replaces the placeholders in one of the forms, which are separated by `|`.
-  observed::Arguments draw(std::string_view forms);
   std::string fill_in(std::string_view word);
   std::string prefix(RedisKind kind) const;
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/workloads/redis/redis_batch.hpp"
+
 namespace sim {
 namespace {
 
@@ -83,6 +85,11 @@ Task RedisUser::round() {
   const auto slot = random_.below(tuning_.keys);
   co_await replace_key_set(slot);
   connection_.select(random_.chance(100'000) ? 1 : 0);
+  if (random_.chance(30'000)) {
+    const RedisRequests own(port_.run, add_key_set(port_.run), random_);
+    co_return co_await compare_with_multi(port_.agent, connection_, own);
+  }
+  if (random_.chance(10'000)) co_return co_await inspect_server(connection_, *requests_);
   const auto roll = requests_->is_contended() ? 0 : random_.below(100);
   if (roll < 57) {
     if (roll < 30) {

@@ -17,6 +17,7 @@ Deployment::Deployment(RunContext& run)
           node_config(run.scenario)),
       pauses(Clients::places_of(run.scenario)),
       membership(servers, pauses, run.scenario.machines()) {
+  surroundings.lease_min = run.scenario.cluster_limits.ttl_min;
   surroundings.has_tight_limits = lock::settings_of(run.scenario.cluster_limits) != lock::settings_of({});
   surroundings.client_tuning = run.scenario.client_tuning;
   surroundings.fragment_bytes = run.scenario.host_tuning.fragment_bytes;

@@ -51,8 +51,9 @@ class Client {
   // has passed. Nothing before the first of them.
   std::optional<Instant> when(lock::LogTime time) const;
   // Until when a hold bound to the session certainly stands, where it ends by `ends_by` at the latest
-  // (Granted::ends_by). It moves on with every renewal. Nothing without a session.
+  // (Granted::ends_by). It moves on with every renewal, until one reports a loss. Nothing without a session.
   std::optional<Instant> hold_deadline(lock::Token token, std::optional<lock::LogTime> ends_by) const;
+  const Loss* loss_of(lock::Token token) const { return session_.loss_of(token); }
 
  private:
   struct Turn {

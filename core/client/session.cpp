@@ -45,6 +45,11 @@ std::optional<Instant> Session::deadline() const {
   return open ? std::optional(open->deadline) : std::nullopt;
 }
 
+const Loss* Session::loss_of(lock::Token token) const {
+  const auto* open = base::get_if<Open>(&state_);
+  return open && open->losses.contains(token) ? &open->losses.at(token) : nullptr;
+}
+
 bool Session::is_unmeasured() const {
   const auto* open = base::get_if<Open>(&state_);
   return open && open->is_resumed;
@@ -124,6 +129,11 @@ void Session::kept_alive(const lock::KeptAlive& kept, Instant sent) {
   has_several_clocks_ = has_several_clocks_ || !kept.visited.empty();
   note({sent, lease.stamp});
   auto& open = base::get<Open>(state_);
+  // The servers repeat a loss until the client has released the hold.
+  std::erase_if(open.losses, [&](const auto& loss) {
+    return loss.second.deadline < sent && std::ranges::count(kept.taken, loss.first, &lock::Taken::token) == 0;
+  });
+  for (const auto& [token, why] : kept.taken) open.losses.try_emplace(token, Loss{open.deadline, why});
   const auto length = believed(lease, clock_error_ppm_);
   open.deadline = std::max(open.deadline, sent + length);
   if (!std::exchange(open.is_resumed, false)) return;

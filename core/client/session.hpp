@@ -22,6 +22,12 @@ struct Beat {
   std::optional<Instant> awaited;  // the last one was sent then, and is unanswered on this link
 };
 
+// A hold that a renewal has reported as ended. That renewal and later ones do not extend it.
+struct Loss {
+  Instant deadline;
+  std::string why;
+};
+
 class Session {
  public:
   explicit Session(const Config& config);
@@ -31,6 +37,8 @@ class Session {
   bool open() const { return base::holds_alternative<Open>(state_); }
   std::optional<lock::SessionId> id() const;
   std::optional<Instant> deadline() const;
+  // Returns null unless the hold is known to have ended. That may be known before its grant arrives.
+  const Loss* loss_of(lock::Token token) const;
   // It was resumed, and not renewed since.
   bool is_unmeasured() const;
   // As Client::when.
@@ -63,6 +71,7 @@ class Session {
     Instant deadline;
     Beat keep_alive;
     bool is_resumed = false;  // and has not been renewed here
+    std::map<lock::Token, Loss> losses = {};
   };
 
   // When the request left that got this stamp: the log clock had not passed it then.

@@ -10,9 +10,13 @@ namespace holder {
 
 Lease lease_of(client::Driver& driver, lock::Token token, std::optional<lock::LogTime> ends_by) {
   const auto deadline = [&driver, token, ends_by] { return driver.hold_deadline(token, ends_by); };
-  return {deadline, [&driver, deadline] { return deadline() < driver.session_deadline(); },
-          [&driver, token](Lease::OnTaken taken) {
+  const auto is_at_max_hold = [&driver, token, deadline] {
+    return deadline() < driver.hold_deadline(token, std::nullopt);
+  };
+  return {deadline, is_at_max_hold, [&driver, token](Lease::OnTaken taken) {
             if (!taken) return driver.on_lost(nullptr);
+            // A renewal may have overtaken the grant.
+            if (const auto* loss = driver.protocol().loss_of(token)) taken(loss->why);
             driver.on_lost([token, taken = std::move(taken)](lock::Token lost, const std::string& why) {
               if (lost == token) taken(why);
             });

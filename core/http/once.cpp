@@ -52,7 +52,7 @@ Response run_of(const ExchangePtr& exchange, const lock::Granted& granted) {
                         {"token", granted.token.value},
                         {"attempt", granted.attempt},
                         {"session", exchange->client().session().value_or(lock::SessionId()).value},
-                        {"left_ms", left_ms(exchange, exchange->client().session_deadline())}});
+                        {"left_ms", left_ms(exchange, exchange->client().hold_deadline(granted.token, {}))}});
 }
 
 Response outcome_of(const lock::OnceEnded& ended) {

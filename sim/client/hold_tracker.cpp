@@ -100,9 +100,6 @@ client::Effects HoldTracker::step(const client::Input& input) {
   deadlines.reserve(held_.size());
   for (const auto call : held_) deadlines.emplace_back(call, *deadline_of(entries_.at(call)));
   auto effects = machine_.protocol->step(machine_.clock.now(), input);
-  for (const auto& lost : effects.lost) {
-    if (!contains(lost.token)) lost_before_grant_.insert(lost.token);
-  }
   for (const auto& [call, deadline] : deadlines) {
     const auto& entry = entries_.at(call);
     if (!deadline_of(entry)) {
@@ -176,7 +173,7 @@ void HoldTracker::on_granted(const PendingCall& call, const client::Finished& fi
   held_.insert(finished.call);
   const bool is_closed = closing && !entry.detached_until;
   // A hold that is over before the client learns of it has ended at some time since its request.
-  if (is_closed || deadline_of(entry) <= machine_.clock.now() || lost_before_grant_.contains(granted.token))
+  if (is_closed || deadline_of(entry) <= machine_.clock.now() || machine_.protocol->loss_of(granted.token))
     lose(finished.call, call.begun, is_closed);
 }
 

@@ -92,8 +92,7 @@ class HoldTracker {
   std::set<client::CallId> held_;
   // The entries of this session that the client has lost but not released. They end with the session at last.
   std::set<client::CallId> unreleased_;
-  std::set<lock::Token> released_;           // The client has sent a Release for these.
-  std::set<lock::Token> lost_before_grant_;  // The loss was reported before the grant was.
+  std::set<lock::Token> released_;  // The client has sent a Release for these.
 };
 
 }  // namespace sim

@@ -169,7 +169,7 @@ bool Redlock::settled() const {
 std::optional<base::Instant> Redlock::deadline() const {
   std::vector<base::Instant> standing;
   for (const auto& member : members_) {
-    const auto until = member.driver->session_deadline();
+    const auto until = member.driver->hold_deadline(member.token, std::nullopt);
     if (until && member.request == Request::granted && !member.lost) standing.push_back(*until);
   }
   if (standing.size() < majority()) return std::nullopt;

@@ -59,6 +59,18 @@ TEST_F(ClientDeadline, OfAHoldIsTheEarlierOfItsSessionsEndAndItsOwn) {
   EXPECT_GT(s.client.hold_deadline({}, lock::LogTime{400'000}), before);
 }
 
+// The grant of token 9 may still be on its way.
+TEST_F(ClientDeadline, OfAHoldIsNotExtendedOnceARenewalReportsItsLoss) {
+  const auto before = s.client.session_deadline();
+  for (std::uint64_t stamp = 6000; stamp < 30'000; stamp += 5000) {
+    renew(stamp, {{lock::Token(9), "broken"}});
+    EXPECT_EQ(s.client.hold_deadline(lock::Token(9), std::nullopt), before);
+  }
+  EXPECT_GT(s.client.hold_deadline(lock::Token(1), std::nullopt), before);
+  renew(31'000);
+  EXPECT_EQ(s.client.loss_of(lock::Token(9)), nullptr);
+}
+
 TEST_F(ClientDeadline, OfAHoldIsNothingWithoutItsSession) {
   s.pass(5s);
   s.reply(s.newest<lock::KeepAlive>(), lock::SessionExpired{});

@@ -34,6 +34,10 @@ bool RoutedCall::retry() {
 }
 
 void RoutedCall::reply(lock::Reply reply) {
+  // SessionExpired means that this copy had no effect. But the other group may learn of the end of the
+  // session only after it has granted the request, and a detached hold outlives the session.
+  if (may_wait_elsewhere_ && base::holds_alternative<lock::SessionExpired>(reply))
+    reply = lock::LeadershipLost{};
   auto location = location_for(reply);
   if (call_.level == base::kLevelFirst) renumber_for_legacy_watch(reply);
   calls_.reply(call_, std::move(reply), std::move(location));

@@ -38,6 +38,8 @@ class RoutedCall {
 
   // Records which server replied, so that the client can be pointed to it.
   void set_source(const ReplySource& source) { source_ = source; }
+  // Records whether the request may be queued in a group that has not replied to this call.
+  void set_may_wait_elsewhere(bool may_wait) { may_wait_elsewhere_ = may_wait; }
   void reply(lock::Reply reply);
 
  private:
@@ -49,6 +51,7 @@ class RoutedCall {
   CallTable& calls_;
   Call& call_;
   std::uint32_t retries_ = 0;
+  bool may_wait_elsewhere_ = false;
   std::optional<ReplySource> source_;
   std::uint64_t legacy_position_ = 0;  // It is a watch's `since`, and then the last position sent.
 };

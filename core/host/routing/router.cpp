@@ -99,6 +99,7 @@ void Router::on_reply(const ReplySource& source, lock::Reply reply) {
   const bool is_rejected =
       base::holds_alternative<lock::NotLeader>(reply) || base::holds_alternative<lock::Busy>(reply);
   if (is_rejected && call_.retries() > 0) return call_.reply(lock::LeadershipLost{});
+  if (lock::is_interim(reply)) call_.set_may_wait_elsewhere(false);
   sessions_.reply(source.group, std::move(reply));
 }
 
@@ -108,6 +109,8 @@ void Router::follow_redirect(GroupId from, const lock::Elsewhere& elsewhere) {
   const auto& request = call_.request();
   const auto* command = sequenced_in(request);
   if (command != nullptr && elsewhere.group == from) return sessions_.register_and_submit(from);
+  const auto* acquire = command != nullptr ? base::get_if<lock::Acquire>(&command->operation) : nullptr;
+  if (acquire != nullptr && acquire->wait && acquire->detached) call_.set_may_wait_elsewhere(true);
   const auto first = lock::name_in(request);
   if (lock::is_scoped(first) && elsewhere.name != first) {
     // The keys are split between two groups until their move is complete. A watch may have sent changes.

@@ -23,6 +23,26 @@ TEST_F(RemoteGroup, ConvertsTheLeaseOfAGrantThatACancelReports) {
   EXPECT_LE(second.lease.end, first.lease.end + lock::Millis(10));
 }
 
+TEST_F(RemoteGroup, MayHaveGrantedAWaiterWhoseSessionEndedWhileItMoved) {
+  add_group();
+  take("a");
+  const auto session = open_near(1, "a");
+  auto acquire = lock_of("a");
+  acquire.detached = lock::Millis(5'000);
+  const auto call = begin(1, sequenced(session, 1, acquire));
+  cluster.run(50ms);
+  begin(1, lock::Admin(lock::MoveNames{lock::only("a"), GroupId(1)}));
+  cluster.is_lost = [](NodeId, const std::string& frame) {
+    return wire::type_of_frame(frame) == wire::FrameType::group;
+  };
+  cluster.run(50ms);
+  begin(1, lock::Command(lock::CloseSession{session}));
+  cluster.run(50ms);
+  cluster.is_lost = {};
+  cluster.run(1s);
+  EXPECT_EQ(replies_of(1, call).back(), lock::Reply(lock::LeadershipLost{}));
+}
+
 TEST_F(RemoteGroup, IsReachedThroughAServerWithoutAReplicaOfIt) {
   add_group();
   EXPECT_EQ(cluster.at(4).host->replica(GroupId(1)), nullptr);

@@ -72,7 +72,7 @@ Distribution Distribution::lognormal(std::int64_t p50, std::int64_t p99) {
   const auto ratio = (static_cast<std::uint64_t>(p99) / unit << kBits) / median;
   Quantiles quantiles;
   quantiles.edges.resize(2 * kNormal.size() - 1);
-  const auto middle = kNormal.size() - 1;
+  const auto center = kNormal.size() - 1;
   for (std::size_t i = 0; i < kNormal.size(); ++i) {
     const auto exponent =
         static_cast<std::uint64_t>(kNormal[i]) * kOne / static_cast<std::uint64_t>(kNormalP99);
@@ -80,12 +80,19 @@ Distribution Distribution::lognormal(std::int64_t p50, std::int64_t p99) {
     // Divided first: the product may not fit.
     const auto above = median / kOne * factor + (median % kOne) * factor / kOne;
     const auto below = median / factor * kOne + (median % factor) * kOne / factor;
-    quantiles.edges[middle + i] = static_cast<std::int64_t>(above * unit);
-    quantiles.edges[middle - i] = static_cast<std::int64_t>(below * unit);
+    quantiles.edges[center + i] = static_cast<std::int64_t>(above * unit);
+    quantiles.edges[center - i] = static_cast<std::int64_t>(below * unit);
   }
   Distribution made;
   made.shape_ = std::move(quantiles);
   return made;
+}
+
+std::int64_t Distribution::middle() const {
+  if (const auto* quantiles = base::get_if<Quantiles>(&shape_))
+    return quantiles->edges[quantiles->edges.size() / 2];
+  const auto low = static_cast<std::uint64_t>(least());
+  return static_cast<std::int64_t>(low + (static_cast<std::uint64_t>(greatest()) - low) / 2);
 }
 
 std::int64_t Distribution::sample(RandomStream& draws) const {
@@ -93,14 +100,12 @@ std::int64_t Distribution::sample(RandomStream& draws) const {
       Overload{
           [&](const Fixed& f) { return draws.sampled(f.value, f.value, f.value, f.value); },
           [&](const Uniform& u) {
-            const auto half = (static_cast<std::uint64_t>(u.high) - static_cast<std::uint64_t>(u.low)) / 2;
-            const auto middle = static_cast<std::int64_t>(static_cast<std::uint64_t>(u.low) + half);
-            return draws.sampled(u.low, u.high, middle, draws.random().between(u.low, u.high));
+            return draws.sampled(u.low, u.high, middle(), draws.random().between(u.low, u.high));
           },
           [&](const Quantiles& q) {
             const auto k = draws.random().below(q.edges.size() - 1);
             const auto drawn = draws.random().between(q.edges[k], q.edges[k + 1]);
-            return draws.sampled(q.edges.front(), q.edges.back(), q.edges[q.edges.size() / 2], drawn);
+            return draws.sampled(q.edges.front(), q.edges.back(), middle(), drawn);
           },
       },
       shape_);

@@ -22,6 +22,7 @@ class Distribution {
   // One draw, whatever the shape; plain: the middle.
   std::int64_t sample(RandomStream& draws) const;
   std::int64_t least() const;
+  std::int64_t middle() const;
   std::int64_t greatest() const;
 
   bool operator==(const Distribution&) const = default;

@@ -47,14 +47,21 @@ class TuningSlot {
   base::Variant<std::uint64_t*, std::uint32_t*, bool*, Duration*, lock::Millis*> member_;
 };
 
+enum class DrawnIf : std::uint8_t {
+  always,
+  // Level 2 loses writes during a move of several steps, and does not reply when a move exceeds a limit.
+  third_level,
+  // The value limits the entries per round trip, or adds entries. With slow trips the log would fall behind.
+  fast_trips,
+};
+
 struct TuningKey {
   const char* name;
   std::int64_t min;
   std::int64_t max;
   TuningSlot (*in)(Scenario&);
   std::vector<std::int64_t> choices = {};  // A swarm draws one of these.
-  // Level 2 loses writes during a move of several steps, and does not reply when a move exceeds a limit.
-  bool is_move_limit = false;
+  DrawnIf condition = DrawnIf::always;
 };
 
 struct TuningGroup {
@@ -89,9 +96,9 @@ std::vector<TuningKey> raft_keys() {
       {"election_min", 0, kAnyDuration, AT(tuning.election_min)},
       {"election_max", 0, kAnyDuration, AT(tuning.election_max)},
       {"clock_drift_ppm", 1, 400'000, AT(tuning.clock_drift_ppm)},
-      {"append_entries_max", 1, 100'000, AT(tuning.append_entries_max), {1, 3, 16}},
+      {"append_entries_max", 1, 100'000, AT(tuning.append_entries_max), {1, 3, 16}, DrawnIf::fast_trips},
       {"append_bytes_max", 1, 1 << 20, AT(tuning.append_bytes_max), {512, 8'192}},
-      {"inflight_messages_max", 1, 1'000, AT(tuning.inflight_messages_max), {1, 3}},
+      {"inflight_messages_max", 1, 1'000, AT(tuning.inflight_messages_max), {1, 3}, DrawnIf::fast_trips},
       {"inflight_bytes_max", 1, kLarge, AT(tuning.inflight_bytes_max), {2'048, 65'536}},
       {"inflight_pieces_max", 1, 1'000, AT(tuning.inflight_pieces_max), {1, 8}},
       {"snapshot_entries", 1, kLarge, AT(snapshots.entries), {40, 80, 150, 600}},
@@ -115,7 +122,12 @@ std::vector<TuningKey> size_keys() {
       {"entry_bytes", 64, 524'288, AT(node_tuning.entry_bytes), {256, 1'024}},
       {"commands_per_step", 1, kLarge, AT(node_tuning.commands_per_step), {1, 3}},
       {"elements_freed_per_step", 1, kLarge, AT(node_tuning.elements_freed_per_step), {1, 8}},
-      {"tick_interval", ns(1ms), ns(24h), AT(node_tuning.tick_interval), {ns(50ms), ns(500ms)}},
+      {"tick_interval",
+       ns(1ms),
+       ns(24h),
+       AT(node_tuning.tick_interval),
+       {ns(50ms), ns(500ms)},
+       DrawnIf::fast_trips},
       {"clock_reading_age", ns(1ms), ns(24h), AT(node_tuning.clock_reading_age), {ns(100ms)}},
       {"event_buffer", 1, kLarge, AT(node_tuning.events.changes), {1, 8}},
       {"event_buffer_bytes", 1, kLarge, AT(node_tuning.events.bytes), {1, 2'048}},
@@ -123,18 +135,23 @@ std::vector<TuningKey> size_keys() {
       {"watch_message_bytes", 1, kLarge, AT(node_tuning.watch_message_bytes), {1, 200}},
       {"delivery_messages", 1, kLarge, AT(node_tuning.delivery_messages), {1, 2}},
       {"delivery_bytes", 1, kLarge, AT(node_tuning.delivery_bytes), {1, 200}},
-      {"delivery_timeout", ns(1ms), ns(24h), AT(node_tuning.delivery_timeout), {ns(50ms)}},
-      {"move_message_bytes", 1, 8'384'512, AT(node_tuning.move_message_bytes), {2'048}, true},
+      {"delivery_timeout",
+       ns(1ms),
+       ns(24h),
+       AT(node_tuning.delivery_timeout),
+       {ns(200ms)},
+       DrawnIf::fast_trips},
+      {"move_message_bytes", 1, 8'384'512, AT(node_tuning.move_message_bytes), {2'048}, DrawnIf::third_level},
       // A removal keeps its place in the queue while other requests move its groups away.
       {"admin_requests", 1, kLarge, AT(node_tuning.admin_requests), {3}},
       {"backups_at_once", 1, kLarge, AT(node_tuning.backups), {1}},
       {"backup_timeout", ns(1ms), ns(24h), AT(node_tuning.backup_timeout), {ns(500ms)}},
       {"restore_write_bytes", 1, kLarge, AT(node_tuning.restore_write_bytes), {1}},
       {"full_disk_silence", ns(1ms), ns(24h), AT(node_tuning.full_disk_silence), {ns(500ms)}},
-      {"move_names", 1, kLarge, AT(cluster_limits.tuning.move_names), {1, 2}, true},
-      {"move_bytes", 1, kLarge, AT(cluster_limits.tuning.move_bytes), {1, 64}, true},
+      {"move_names", 1, kLarge, AT(cluster_limits.tuning.move_names), {1, 2}, DrawnIf::third_level},
+      {"move_bytes", 1, kLarge, AT(cluster_limits.tuning.move_bytes), {1, 64}, DrawnIf::third_level},
       {"move_sessions", 1, kLarge, AT(cluster_limits.tuning.move_sessions), {1, 2}},
-      {"tied_names", 1, kLarge, AT(cluster_limits.tuning.tied_names), {1, 2}, true},
+      {"tied_names", 1, kLarge, AT(cluster_limits.tuning.tied_names), {1, 2}, DrawnIf::third_level},
       {"deadlock_steps", 1, kLarge, AT(cluster_limits.tuning.deadlock_steps)},
       {"deadlock_links", 2, kLarge, AT(cluster_limits.tuning.deadlock_links), {2}},
       {"queue_entries_per_waiter", 1, kLarge, AT(cluster_limits.tuning.queue_entries_per_waiter), {1}},
@@ -147,7 +164,7 @@ std::vector<TuningKey> size_keys() {
       {"fragment_bytes", 1, 8'388'608, AT(host_tuning.fragment_bytes), {24, 200}},
       {"routing_retries", 1, kLarge, AT(host_tuning.routing_retries), {1, 2}},
       {"directory_retries", 0, kLarge, AT(host_tuning.directory_retries), {0}},
-      {"directory_bytes", 1, kLarge, AT(host_tuning.directory_bytes), {100}, true},
+      {"directory_bytes", 1, kLarge, AT(host_tuning.directory_bytes), {100}, DrawnIf::third_level},
       {"buffered_changes", 1, kLarge, AT(host_tuning.buffered_changes), {1, 2}},
       {"merged_rows", 1, kLarge, AT(host_tuning.merged_rows), {1, 3}},
       {"merged_bytes", 1, kLarge, AT(host_tuning.merged_bytes), {1, 40}},
@@ -254,6 +271,16 @@ void read_tuning_section(const Field& field, std::string_view section, Scenario&
   }
 }
 
+bool is_met(DrawnIf condition, const Scenario& scenario) {
+  if (condition == DrawnIf::third_level)
+    return scenario.program.newest >= base::kLevelThird && !scenario.program.holds_level;
+  if (condition == DrawnIf::always) return true;
+  const auto is_fast = [](const Distribution& latency_ns) { return latency_ns.middle() < ns(10ms); };
+  return is_fast(scenario.network.latency_ns) && is_fast(scenario.disk.latency_ns) &&
+         std::ranges::all_of(scenario.links,
+                             [&](const auto& link) { return is_fast(link.latency_ns.value_or(0)); });
+}
+
 // The timeouts only grow, because shorter ones might never elect a leader at the scenario's latencies.
 void draw_timeouts(raft::Tuning& tuning, base::Random& random) {
   const auto percent = static_cast<std::int64_t>(100 + 50 * random.below(3));
@@ -294,10 +321,9 @@ void draw_tunings(Scenario& scenario, std::uint64_t seed) {
   base::Random shared(seed, "swarm tuning");
   draw_timeouts(scenario.tuning, shared);
   Scenario defaults;
-  const bool starts_old = scenario.program.newest < base::kLevelThird || scenario.program.holds_level;
   for (const auto& group : tuning_table()) {
     for (const auto& key : group.keys) {
-      if (key.choices.empty() || (key.is_move_limit && starts_old)) continue;
+      if (key.choices.empty() || !is_met(key.condition, scenario)) continue;
       const auto slot = key.in(scenario);
       if (group.one_in == 1) {
         const auto chosen = shared.below(key.choices.size() + 1);

@@ -209,9 +209,16 @@ Task RedisUser::watch_and_execute() {
   connection_.start_watch(requests_->key_set(), keys, operation.watcher);
   draw_hang_up();
   co_await connection_.finish();
-  const bool is_watching = connection_.has_succeeded();
+  bool is_watching = connection_.has_succeeded();
   const auto pause = between_ms(0, 80);
   co_await connection_.sleep(pause);
+  // A second WATCH of a key has no effect, so it is not recorded.
+  if (is_watching && random_.chance(300'000)) {
+    keys.insert(keys.begin(), "WATCH");
+    connection_.start(keys);
+    co_await connection_.finish();
+    is_watching = connection_.has_succeeded();
+  }
   if (!is_watching || random_.chance(150'000)) {
     stop_watching();
     operation.watcher = 0;

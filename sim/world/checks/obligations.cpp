@@ -85,6 +85,11 @@ std::vector<std::string> leftovers_in(const Scenario& scenario, const Deployment
     if (state.end && state.end->ms <= (machine.stamp() + std::chrono::floor<lock::Millis>(within / 4)).ms)
       lines.push_back("the key with revision " + std::to_string(state.revision.value) + " has not expired");
   }
+  // Without an entry after its expiry, the next leader's clock would make the key valid again.
+  const auto key_end = machine.policy().next_key_end(machine.stamp());
+  if (key_end && machine.level() >= base::kLevelThird &&
+      *key_end <= machine.stamp() + std::chrono::floor<lock::Millis>(within / 4))
+    lines.push_back("an access key has not expired in group " + std::to_string(machine.group().value));
   if (kept) return lines;
   for (const auto& [token, hold] : machine.holds()) {
     const bool detached = std::ranges::all_of(hold.entries, &lock::HoldEntry::detached);

@@ -1,6 +1,7 @@
 #include "sim/world/checks/progress.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace sim {
 
@@ -47,11 +48,14 @@ std::optional<Violation> Progress::check_servers(Time now, raft::Index committed
       std::ranges::find_if(applied, [&](const auto& server) { return server.second < mark_->committed; });
   if (lagging == applied.end()) {
     mark_ = Mark{now, committed};
+  } else if (std::exchange(mark_->applied, lagging->second) != lagging->second) {
+    // It is catching up. The convergence check verifies that this ends.
+    mark_->since = now;
   } else if (now - mark_->since >= timeout_) {
     return Violation{"progress",
                      lagging->first + " has applied " + std::to_string(lagging->second.value) + " of the " +
-                         std::to_string(mark_->committed.value) + " entries that were committed " +
-                         ms_since(mark_->since, now) + " ago, although it can reach a healthy majority",
+                         std::to_string(mark_->committed.value) + " committed entries and none for " +
+                         ms_since(mark_->since, now) + ", although it can reach a healthy majority",
                      {}};
   }
   return std::nullopt;

@@ -73,6 +73,7 @@ class Progress {
   struct Mark {
     Time since;
     raft::Index committed;
+    raft::Index applied = {};  // by the first server that has not reached it
   };
 
   static Violation unanswered(const Agent& agent, const CallTracker::Unanswered& request, Time now);

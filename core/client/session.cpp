@@ -131,7 +131,8 @@ void Session::kept_alive(const lock::KeptAlive& kept, Instant sent) {
   auto& open = base::get<Open>(state_);
   // The servers repeat a loss until the client has released the hold.
   std::erase_if(open.losses, [&](const auto& loss) {
-    return loss.second.deadline < sent && std::ranges::count(kept.taken, loss.first, &lock::Taken::token) == 0;
+    const auto& [token, known] = loss;
+    return known.deadline < sent && std::ranges::count(kept.taken, token, &lock::Taken::token) == 0;
   });
   for (const auto& [token, why] : kept.taken) open.losses.try_emplace(token, Loss{open.deadline, why});
   const auto length = believed(lease, clock_error_ppm_);

@@ -166,6 +166,7 @@ const char* obstacle_to_members(const Scenario& scenario) {
   using enum Order::Kind;
   if (has_order(scenario, {add, remove, replace, shuffle})) return kScenarioHasIt;
   if (corrupts_disks(scenario)) return "it could remove the last servers whose disks are not corrupt";
+  if (moves_servers(scenario)) return "it could remove the last server whose address the others know";
   return obstacle_to_maintenance(scenario);
 }
 

@@ -64,14 +64,16 @@ void KeyLock::wait_until_free() {
 void KeyLock::check_wait() {
   if (!is_waiting_) return;
   const auto now = loop_.now();
-  if (!is_interrupted_ && !is_free_ && !(until_ && now >= *until_)) {
+  // Without a session, the key can never be acquired. write() reports that.
+  const bool stops_waiting = is_free_ || !driver_.session();
+  if (!is_interrupted_ && !stops_waiting && !(until_ && now >= *until_)) {
     if (until_) timer_->start(*until_ - now, [this] { check_wait(); });
     return;
   }
   is_waiting_ = false;
   timer_->cancel();
   if (is_interrupted_) return done_({KeyResult::Kind::interrupted});
-  if (is_free_) return write();
+  if (stops_waiting) return write();
   done_({KeyResult::Kind::held});
 }
 

@@ -63,12 +63,14 @@ class FakeDriver : public client::Driver {
   const client::Client& protocol() const override { return client_; }
 
   void open_session() {
-    const auto link =
+    link_ =
         client_.step({}, client::Begin{client::CallId(1), client::RenewSession{}, {}}).connects.at(0).link;
-    const auto call = client_.step({}, client::Connected{link}).sends.at(0).call;
+    const auto call = client_.step({}, client::Connected{link_, base::ClusterId(1)}).sends.at(0).call;
     const lock::SessionOpened opened{lock::SessionId(7), {{0}, {15'000}}};
-    client_.step({}, client::Received{link, call, opened});
+    client_.step({}, client::Received{link_, call, opened});
   }
+  // The session is lost, as it is after a restore.
+  void reach_another_cluster() { client_.step({}, client::Connected{link_, base::ClusterId(2)}); }
 
   // Returns the oldest pending call with a request of this type, or null.
   template <class Request>
@@ -120,6 +122,7 @@ class FakeDriver : public client::Driver {
   }
 
   client::Client client_{config()};
+  client::LinkId link_;
   client::CallId last_;
   std::map<client::CallId, Call> calls_;
 };

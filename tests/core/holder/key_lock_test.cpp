@@ -44,6 +44,14 @@ TEST_F(WaitingKeyLock, RepeatsTheReadAfterAResetIfNoServerReplies) {
   EXPECT_NE(driver.find<lock::GetKeys>(), nullptr);
 }
 
+// A restored cluster has older revisions, so the lock would ignore the erasure of the key.
+TEST_F(WaitingKeyLock, StopsWaitingWhenItsSessionIsLost) {
+  driver.reach_another_cluster();
+  reset_watch();
+  driver.reply<lock::GetKeys>(present());
+  EXPECT_TRUE(result && result->kind == KeyResult::Kind::session_lost);
+}
+
 TEST_F(WaitingKeyLock, FailsIfItsWatchIsRefused) {
   driver.reply<lock::Watch>(lock::Refused{});
   EXPECT_TRUE(result && result->kind == KeyResult::Kind::failed);

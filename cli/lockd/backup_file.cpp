@@ -67,9 +67,10 @@ class InputFile {
 
 }  // namespace
 
-base::Variant<node::Backup, Failed> read_backup(const std::string& path, const std::string& piped_command) {
+base::Variant<node::Backup, Failed> read_backup(const std::string& path, const std::string& piped_command,
+                                                node::Spool* spool) {
   InputFile file(path);
-  node::BackupBuilder builder;
+  node::BackupBuilder builder(spool);
   const auto unusable = [&](const std::string& why) { return Failed{path + ": " + why, EX_DATAERR}; };
   for (bool is_first = true;; is_first = false) {
     const auto bytes = file.read();
@@ -79,6 +80,7 @@ base::Variant<node::Backup, Failed> read_backup(const std::string& path, const s
       return unusable(*why);
     if (const auto taken = builder.feed(*bytes); !taken) return unusable(taken.error());
   }
+  if (spool != nullptr && !spool->status()) return Failed{spool->status().error(), EX_IOERR};
   auto backup = builder.finish();
   if (!backup.ok()) return unusable(backup.error());
   return std::move(backup).value();

@@ -33,10 +33,10 @@ int check(int argc, char** argv) {
   app.footer(kCheckFooter);
   app.add_option("FILE", file, "Backup file, or - for standard input")->required();
   if (const auto code = parse(app, argc, argv)) return *code;
-  const auto read = read_backup(file, "lockd check -");
+  const auto read = read_backup(file, "lockd check -", nullptr);
   if (const auto* failure = base::get_if<Failed>(&read)) return fail("check", *failure);
   const auto& backup = base::get<node::Backup>(read);
-  const auto remains = node::remains_of({}, {}, {}, backup.machine);
+  const auto remains = node::remains_of(backup, {});
   std::printf("%sstate      %s\nbackup     intact: %llu bytes of state, format %llu\n",
               describe_backup(backup.head).c_str(), describe_state(remains).c_str(),
               static_cast<unsigned long long>(backup.bytes),

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "cli/common/file_spool.hpp"
 #include "cli/common/shell_word.hpp"
 #include "cli/lockd/backup_file.hpp"
 #include "cli/lockd/recovery_command.hpp"
@@ -58,18 +59,24 @@ std::string note_of(const wire::BackupHead& head) {
          std::to_string(head.source.index) + " is lost";
 }
 
+// Passes each write to its argument, until that returns false.
+using WriteSource = std::function<base::Status(const std::function<bool(raft::Write)>&)>;
+
 // The store is closed afterwards, so that all its data is in the main database file.
 std::optional<store::Failure> make_draft(const std::string& draft, const store::Identity& identity,
-                                         const raft::Configuration& alone,
-                                         const std::vector<raft::Write>& writes) {
+                                         const raft::Configuration& alone, const WriteSource& writes) {
   {
     auto made = store::Store::create(draft, identity, alone);
     if (auto* failure = base::get_if<store::Failure>(&made)) return std::move(*failure);
     auto& store = *base::get<std::unique_ptr<store::Store>>(made);
-    for (const auto& write : writes) {
-      if (auto failure = store.write({&write, 1})) return failure;
-      if (auto failure = store.checkpoint()) return failure;
-    }
+    std::optional<store::Failure> failure;
+    const auto read = writes([&](const raft::Write& write) {
+      failure = store.write({&write, 1});
+      if (!failure) failure = store.checkpoint();
+      return !failure;
+    });
+    if (failure) return failure;
+    if (!read) return store::Failure{store::Fault::disk, read.error()};
   }
   std::error_code absent;
   const auto left = std::filesystem::file_size(store::wal_path(draft), absent);
@@ -79,8 +86,7 @@ std::optional<store::Failure> make_draft(const std::string& draft, const store::
 
 // Afterwards the directory holds either a complete store or none.
 std::optional<store::Failure> make_store(const std::string& directory, const store::Identity& identity,
-                                         const raft::Configuration& alone,
-                                         const std::vector<raft::Write>& writes) {
+                                         const raft::Configuration& alone, const WriteSource& writes) {
   store::OsFiles files;
   if (auto failure = store::make_folder(files, directory)) return failure;
   auto lock = store::lock_folder(files, directory);
@@ -106,7 +112,8 @@ int carry_out(const RestoreArguments& arguments, const std::string& address,
   auto piped_command = "lockd restore - --data " + cli::shell_word(arguments.data) + " --listen " +
                        cli::shell_word(arguments.listen);
   if (requested_grace) piped_command += " --grant-after " + cli::shell_word(arguments.grant_after);
-  const auto read = read_backup(arguments.file, piped_command);
+  cli::FileSpool spool;
+  const auto read = read_backup(arguments.file, piped_command, &spool);
   if (const auto* failure = base::get_if<Failed>(&read)) return fail("restore", *failure);
   const auto& backup = base::get<node::Backup>(read);
   const auto remains = node::remains_of(backup, address);
@@ -114,8 +121,10 @@ int carry_out(const RestoreArguments& arguments, const std::string& address,
   if (const auto* failure = base::get_if<Failed>(&drawn)) return fail("restore", *failure);
   const auto& cluster = base::get<NewCluster>(drawn);
   const auto grant_after = requested_grace.value_or(remains.longest_lease);
-  const auto writes = node::writes_of(
-      backup, remains, node::refounding(remains, cluster.epoch, grant_after, note_of(backup.head)));
+  const auto refounding = node::refounding(remains, cluster.epoch, grant_after, note_of(backup.head));
+  const auto writes = [&](const auto& write) {
+    return node::write_restored(backup, spool, remains, refounding, write);
+  };
   const auto failure =
       make_store(arguments.data, {cluster.id, node::kFirstServer, address}, remains.members, writes);
   if (failure) return fail("restore", failed(*failure));

@@ -118,21 +118,26 @@ struct AddGroup {
   std::uint32_t count = 1;
   std::vector<base::NodeId> servers = {};  // to choose from, rising: the leader says which
   std::string why = {};                    // for the audit trail
+  std::uint64_t request = 0;  // A random number, by which a repetition is recognized; 0: none.
   bool operator==(const AddGroup&) const = default;
   using Replies = OneOf<struct GroupAdded>;
   static constexpr base::Tag kTag{11, "add_group", base::kLevelSecond};
-  FIELDS(by, count, servers, why);
+  FIELDS(by, count, servers, why, IGNORABLE_SINCE(3, request));
 };
-// From now on that group has these names: in the log of the one that has them, a part in each entry. Names
-// that are held or waited for together with one of them go along. Answered NamesMoved once all have left.
+// Moves names to a group, together with the names that are held or waited for with one of them.
+//
+// As a command, it exports one step's worth of the names at once. As an operator's request, it gets
+// NamesMoved when all names have moved; from level 3 it becomes a StartMove.
 struct MoveNames {
   KeyRange names;  // as scoped() writes them
   base::GroupId to;
   Identity by = {};
+  std::vector<std::string> also = {};  // Further single names, as many as fit into the step.
+  bool idle_only = false;              // Of `names.first` and `also`, the names in use stay.
   bool operator==(const MoveNames&) const = default;
   using Replies = OneOf<struct NamesMoved>;
   static constexpr base::Tag kTag{12, "move_names", base::kLevelSecond};
-  FIELDS(names, to, by);
+  FIELDS(names, to, by, SINCE(3, also, idle_only));
 };
 // That group is to be on these servers, in rising order.
 struct PlaceReplicas {
@@ -161,9 +166,12 @@ struct SetPlacementPolicy {
   std::optional<Millis> split_after = {};
   std::optional<Millis> merge_after = {};
   std::optional<Millis> replace_after = {};
+  std::optional<bool> splits_keys = {};
+  std::optional<std::uint32_t> split_size = {};
   bool operator==(const SetPlacementPolicy&) const = default;
   static constexpr base::Tag kTag{3, "set_placement_policy"};
-  FIELDS(is_manual, replicas, groups_max, split_above, merge_below, split_after, merge_after, replace_after);
+  FIELDS(is_manual, replicas, groups_max, split_above, merge_below, split_after, merge_after, replace_after,
+         SINCE(3, splits_keys, split_size));
 };
 // Something is about to be asked of other groups: for the audit trail. Refused where there is no such group.
 struct Announce {
@@ -173,7 +181,29 @@ struct Announce {
   static constexpr base::Tag kTag{4, "announce"};
   FIELDS(group, what);
 };
-using MapChange = base::Variant<PlaceReplicas, ReplicasPlaced, SetPlacementPolicy, Announce>;
+// Records a move in the map, or joins an equal one. The reply is NamesMoved when the move has ended.
+struct StartMove {
+  KeyRange names;
+  base::GroupId to;
+  std::optional<base::GroupId> from = {};  // nullopt: all groups that own some of the names
+  bool operator==(const StartMove&) const = default;
+  static constexpr base::Tag kTag{5, "start_move", base::kLevelThird};
+  FIELDS(names, to, from);
+};
+// The names stay where they are, unless their group has begun to switch them.
+struct AbortMove {
+  std::uint64_t move = 0;
+  bool operator==(const AbortMove&) const = default;
+  static constexpr base::Tag kTag{6, "abort_move", base::kLevelThird};
+  FIELDS(move);
+};
+// Removes all groups but the first, which must own all names. The reply comes when they are gone.
+struct RemoveGroups {
+  bool operator==(const RemoveGroups&) const = default;
+  static constexpr base::Tag kTag{7, "remove_groups", base::kLevelThird};
+};
+using MapChange = base::Variant<PlaceReplicas, ReplicasPlaced, SetPlacementPolicy, Announce, StartMove,
+                                AbortMove, RemoveGroups>;
 // In the log of the first group, as Configure. A retry finds done what was done. Answered MapChanged, or
 // Refused.
 struct ChangeMap {
@@ -181,7 +211,7 @@ struct ChangeMap {
   std::string why = {};  // for the audit trail
   Identity by = {};
   bool operator==(const ChangeMap&) const = default;
-  using Replies = OneOf<struct MapChanged>;
+  using Replies = OneOf<struct MapChanged, struct NamesMoved>;
   static constexpr base::Tag kTag{16, "change_map", base::kLevelSecond};
   FIELDS(change, why, by);
 };

@@ -270,8 +270,8 @@ struct Sequenced {
   Sequence acknowledged;
   Operation operation;
   Identity by = {};
-  // Set by a server that has failed to move the names of an Acquire into one group. The refusal has to come
-  // from the log, because another copy of the request may still be carried out.
+  // Set by a server that cannot bring the names or keys of the request into one group. The refusal has to
+  // come from the log, because another copy of the request may still be carried out.
   bool refuse_if_apart = false;
   bool operator==(const Sequenced&) const = default;
   static constexpr base::Tag kTag{4, "sequenced"};
@@ -340,11 +340,35 @@ struct AcknowledgeMessages {
   FIELDS(to, through);
 };
 
+// Takes the next step of a recorded move, if one is due. The group's leader proposes it.
+struct ContinueMove {
+  std::uint64_t move = 0;
+  std::optional<Refused> failure = {};  // ends the move instead
+  bool operator==(const ContinueMove&) const = default;
+  static constexpr base::Tag kTag{18, "continue_move", base::kLevelThird};
+  FIELDS(move, failure);
+};
+// Makes the numbers of all later audit entries of the group higher than this.
+struct RaiseAuditFloor {
+  std::uint64_t floor = 0;
+  bool operator==(const RaiseAuditFloor&) const = default;
+  static constexpr base::Tag kTag{19, "raise_audit_floor", base::kLevelThird};
+  FIELDS(floor);
+};
+// What the other groups together use of each cluster-wide quota, by its pattern.
+struct SetUsageElsewhere {
+  std::map<std::string, Usage> usage;
+  bool operator==(const SetUsageElsewhere&) const = default;
+  static constexpr base::Tag kTag{20, "set_usage_elsewhere", base::kLevelThird};
+  FIELDS(usage);
+};
+
 // Configure, ChangePolicy, AddGroup, MoveNames and ChangeMap: never asked by a client as a command, but as an
 // operator's request (admin.hpp).
 using Command = base::Variant<OpenSession, KeepAlive, CloseSession, Sequenced, Recover, Configure,
                               ChangePolicy, FullDisks, AddGroup, MoveNames, RegisterSession, ReceiveMessages,
-                              AcknowledgeMessages, ChangeMap, WithdrawWaiter>;
+                              AcknowledgeMessages, ChangeMap, WithdrawWaiter, ContinueMove, RaiseAuditFloor,
+                              SetUsageElsewhere>;
 
 // Who asks, whatever he has written there himself. What groups ask of each other says nothing.
 inline void sign(Command& command, const Identity& by) {
@@ -380,10 +404,11 @@ struct WaitStatus {
 struct List {
   std::string prefix;
   std::string after;  // continue behind this name
+  bool accepts_part = false;  // The reply may omit groups that are unavailable, and then lists them.
   bool operator==(const List&) const = default;
   using Replies = OneOf<struct Listing>;
   static constexpr base::Tag kTag{3, "list"};
-  FIELDS(prefix, after);
+  FIELDS(prefix, after, IGNORABLE_SINCE(3, accepts_part));
 };
 struct CheckHold {
   std::string name;
@@ -406,10 +431,11 @@ struct GetAudit {
   // Instead: only entries with larger numbers, the oldest first.
   std::optional<std::uint64_t> after = {};
   Positions positions = {};  // in place of `after`, for the groups that it has: as AuditTrail has told them
+  bool accepts_part = false;  // as in a List
   bool operator==(const GetAudit&) const = default;
   using Replies = OneOf<struct AuditTrail>;
   static constexpr base::Tag kTag{6, "get_audit"};
-  FIELDS(name, before, SINCE(2, after), IGNORABLE_SINCE(2, positions));
+  FIELDS(name, before, SINCE(2, after), IGNORABLE_SINCE(2, positions), IGNORABLE_SINCE(3, accepts_part));
 };
 // Answered Settings.
 struct GetSettings {
@@ -424,10 +450,12 @@ struct Watch {
   std::string name;                    // ends in '/': every name that begins so; empty: every name
   std::optional<std::uint64_t> since;  // a `through` that was told before
   Positions positions = {};            // in its place, where Reset and Changes have told them
+  // Set by a server that merges the replies of several groups: a group may own only a part of the keys.
+  bool accepts_part = false;
   bool operator==(const Watch&) const = default;
   using Replies = OneOf<struct Changes, struct Reset>;
   static constexpr base::Tag kTag{8, "watch"};
-  FIELDS(name, since, IGNORABLE_SINCE(2, positions));
+  FIELDS(name, since, IGNORABLE_SINCE(2, positions), IGNORABLE_SINCE(3, accepts_part));
 };
 // Who asks, and what the rules say; of others only to whoever administers the cluster. Answered PolicyView.
 struct GetPolicy {
@@ -441,10 +469,11 @@ struct GetBackup {
   std::uint64_t index = 0;  // that the piece before told; 0: of everything that is applied now
   std::string cursor;       // the `next` of the piece before
   base::GroupId group = {};
+  bool reads_level_3 = false;  // The client can read a snapshot of level 3.
   bool operator==(const GetBackup&) const = default;
   using Replies = OneOf<struct BackupPiece>;
   static constexpr base::Tag kTag{10, "get_backup", base::kLevelSecond};
-  FIELDS(index, cursor, group);
+  FIELDS(index, cursor, group, IGNORABLE_SINCE(3, reads_level_3));
 };
 // The Raft groups of the cluster, as the asked server sees them: Groups.
 struct GetGroups {
@@ -482,18 +511,6 @@ constexpr Consistency max_value(Consistency) {
 }
 
 const char* name_of(const Operation& operation);
-// What it is about, as scoped() writes it; none: it doesn't say.
-std::vector<std::string> names_in(const Operation& operation);
-// The first of them, by which its group is found; empty: none.
-std::string name_in(const Operation& operation);
-std::string name_in(const Query& query);
-std::string name_in(const Request& request);
-// The sessions with which a transaction's keys are to end, each once.
-std::vector<SessionId> sessions_in(const Operation& operation);
-// Whether it is about the names that begin so, which several groups may have.
-bool is_of_prefix(const Watch& watch);
-// As scoped() writes them.
-KeyRange watched_names(std::string_view watched);
 
 }  // namespace lock
 

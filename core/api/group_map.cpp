@@ -34,7 +34,8 @@ PlacementPolicy changed_policy(const PlacementPolicy& now, const SetPlacementPol
   return {change.is_manual.value_or(now.is_manual),     change.replicas.value_or(now.replicas),
           change.groups_max.value_or(now.groups_max),   change.split_above.value_or(now.split_above),
           change.merge_below.value_or(now.merge_below), change.split_after.value_or(now.split_after),
-          change.merge_after.value_or(now.merge_after), change.replace_after.value_or(now.replace_after)};
+          change.merge_after.value_or(now.merge_after), change.replace_after.value_or(now.replace_after),
+          change.splits_keys.value_or(now.splits_keys), change.split_size.value_or(now.split_size)};
 }
 
 Checked<> check(const PlacementPolicy& placement_policy) {
@@ -121,6 +122,12 @@ std::map<NodeId, std::size_t> count_replicas(const GroupMap& map, const std::vec
     }
   }
   return counts;
+}
+
+std::string describe_move(const KeyRange& names, std::optional<GroupId> from, GroupId to) {
+  return (names == KeyRange() ? "all names" : "names " + text_of(names)) +
+         (from ? " of group " + std::to_string(from->value) : "") + " go to group " +
+         std::to_string(to.value);
 }
 
 std::string list_of(const std::vector<NodeId>& servers) {

@@ -38,8 +38,9 @@ struct Founding {
   LogTime stamp;
   base::Level level = base::kLevelFirst;
   std::optional<LogTime> grace_until;  // the end of the grace period after a forced recovery
+  std::uint64_t audit = 0;             // Its audit entries have higher numbers.
   bool operator==(const Founding&) const = default;
-  FIELDS(founders, stamp, level, grace_until);
+  FIELDS(founders, stamp, level, grace_until, IGNORABLE_SINCE(3, audit));
 };
 
 // The replicas of any group but the first.
@@ -69,8 +70,11 @@ struct PlacementPolicy {
   Millis split_after{10'000};
   Millis merge_after{600'000};
   Millis replace_after{300'000};  // how long a server may be silent
+  bool splits_keys = false;       // An automatic split may divide the keys.
+  std::uint32_t split_size = 0;   // A group with more names and keys is split; 0: no limit.
   bool operator==(const PlacementPolicy&) const = default;
-  FIELDS(is_manual, replicas, groups_max, split_above, merge_below, split_after, merge_after, replace_after);
+  FIELDS(is_manual, replicas, groups_max, split_above, merge_below, split_after, merge_after, replace_after,
+         IGNORABLE_SINCE(3, splits_keys, split_size));
 };
 PlacementPolicy changed_policy(const PlacementPolicy& now, const SetPlacementPolicy& change);
 // Refuses an invalid policy.
@@ -123,14 +127,39 @@ class Directory {
   std::uint64_t bytes_ = 0;
 };
 
+// A move that the map records until it has ended. The groups that own its names take turns.
+struct RecordedMove {
+  std::uint64_t id = 0;
+  StartMove request;
+  std::vector<GroupId> sources = {};  // The last one is moving its names. Empty: the move is waiting.
+  bool is_aborted = false;
+  bool operator==(const RecordedMove&) const = default;
+  FIELDS(id, request, sources, is_aborted);
+};
+
+// The reply to an AddGroup, kept for its repetitions.
+struct Addition {
+  std::uint64_t request = 0;
+  GroupId last;
+  bool operator==(const Addition&) const = default;
+  FIELDS(request, last);
+};
+
 struct GroupMap {
   std::uint64_t version = 0;           // rises with every change
   std::uint64_t replicas_version = 0;  // as of the last change of `groups`
   std::map<GroupId, Replicas> groups;
   Directory directory;
   PlacementPolicy placement_policy;
+  std::vector<RecordedMove> moves = {};  // oldest first
+  std::uint64_t last_move = 0;
+  // A boundary among the keys was requested. Otherwise keys in two groups are in the middle of a move.
+  bool has_split_keys = false;
+  bool is_removing_groups = false;
+  std::vector<Addition> additions = {};  // the most recent ones
   bool operator==(const GroupMap&) const = default;
-  FIELDS(version, replicas_version, groups, directory, placement_policy);
+  FIELDS(version, replicas_version, groups, directory, placement_policy,
+         IGNORABLE_SINCE(3, moves, last_move, has_split_keys, is_removing_groups, additions));
 };
 
 // The part of the map that a client caches: the server that serves these names without forwarding.
@@ -144,6 +173,8 @@ struct Location {
 
 // Returns how many replicas are wanted on each of these servers.
 std::map<NodeId, std::size_t> count_replicas(const GroupMap& map, const std::vector<NodeId>& servers);
+// Returns the audit text of a move. `from` is nullopt for a move from any group.
+std::string describe_move(const KeyRange& names, std::optional<GroupId> from, GroupId to);
 // Returns a text such as "1, 2, 5".
 std::string list_of(const std::vector<NodeId>& servers);
 

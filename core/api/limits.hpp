@@ -19,6 +19,12 @@ struct Tuning {
   std::size_t move_bytes = 128u << 10;
   std::size_t move_sessions = 1'000;
   std::size_t tied_names = 4'096;  // that must move together
+  std::size_t switch_names = 4'096;  // in the step that switches copied names, which also takes the locks
+  std::size_t copy_passes = 4;       // over the names that keep changing, before they are switched anyway
+  std::size_t unsent_ranges = 65'536;  // With more changed names, a move copies everything again.
+  std::size_t recorded_moves = 2'048;
+  std::size_t unreported_moves = 10'000;  // A group with so many messages for the first takes no more names.
+  std::size_t additions_kept = 16;        // replies to AddGroup
   // The holders and waiters that deadlock searches may visit in one entry, a few milliseconds' worth.
   std::size_t deadlock_steps = 20'000;
   std::size_t deadlock_links = 32;  // A longer cycle is reported with its first and last links.

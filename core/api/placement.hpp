@@ -12,6 +12,7 @@
 
 #include "core/api/group_map.hpp"
 #include "core/api/places.hpp"
+#include "core/api/policy.hpp"
 #include "core/api/positions.hpp"
 #include "core/api/types.hpp"
 #include "core/base/fields.hpp"
@@ -56,14 +57,36 @@ struct SentMessage {
   bool operator==(const SentMessage&) const = default;
 };
 
+// A group's part in a recorded move (state/shards/transfers.hpp).
+struct Transfer {
+  enum class Phase : std::uint8_t { copying = 1, switching, cleaning, receiving };
+  friend constexpr Phase max_value(Phase) { return Phase::receiving; }
+
+  KeyRange names;
+  GroupId next;  // is told when this part has ended: the destination, or the first group
+  Phase phase = Phase::copying;
+  std::optional<Refused> failure = {};
+  bool is_source = false;          // Only the source uses the following members.
+  RangeSet unsent = {};            // The destination has no current copy of these names.
+  std::string cursor = {};         // The current pass over `unsent` continues here.
+  std::uint32_t passes = 0;        // that are complete
+  std::uint64_t copied = 0;        // records and keys
+  std::uint64_t last_message = 0;  // The next step waits until this one is acknowledged.
+  bool operator==(const Transfer&) const = default;
+  FIELDS(names, next, phase, failure, is_source, unsent, cursor, passes, copied, last_message);
+
+  // Returns whether this is a source that has not switched any name yet.
+  bool can_abort() const { return phase == Phase::copying || (phase == Phase::switching && cursor.empty()); }
+};
+
 struct Placement {
   GroupId self;
   GroupId last;   // the newest group; only the first group knows of all
   Places places;  // a name's group, or the group to which it was exported, which knows more
   std::map<GroupId, std::uint64_t> received = {};  // the number of each sender's last message
   std::map<GroupId, Outbox> outboxes = {};
-  // The groups up to this one, except the first, no longer exist: the cluster resumed from one server's
-  // replicas of them and merged those. Their numbers are not reused, because session ids contain them.
+  // The groups up to this one, except the first, no longer exist: they were removed, or merged by a restore
+  // or a recovery. Their numbers are not reused, because session ids contain them.
   GroupId gone = {};
   // This count exceeds that of every group from which names were imported, and rises with each export.
   std::uint64_t moves = 0;
@@ -75,10 +98,18 @@ struct Placement {
   // The group has had a part of the keys since level 2, where another group could write copies of them. A
   // write now could not be ordered against such a copy, so none is applied until the move is complete.
   bool has_torn_keys = false;
+  std::map<std::uint64_t, Transfer> transfers = {};  // by the id of their move
+  // The remote sessions that have expired here and may still live in their owning groups, each with the
+  // groups to which this one has exported it.
+  std::map<SessionId, std::vector<GroupId>> expired_sessions = {};
+  std::map<std::string, Usage> usage_elsewhere = {};  // of the cluster-wide quotas
+  bool is_retired = false;                            // The first group has taken over everything.
   bool operator==(const Placement&) const = default;
   FIELDS(self, last, places, received, outboxes, gone, moves, knows_rules, map,
-         IGNORABLE_SINCE(3, has_dense_lanes, has_torn_keys));
+         IGNORABLE_SINCE(3, has_dense_lanes, has_torn_keys, transfers, expired_sessions, usage_elsewhere,
+                         is_retired));
 
+  bool is_gone(GroupId group) const { return group && group <= gone; }
   // The first group owns the sessions of the groups up to `gone`.
   GroupId owning_group(SessionId id) const {
     return owning_group_of(id) > gone ? owning_group_of(id) : GroupId(0);

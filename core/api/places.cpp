@@ -8,6 +8,11 @@ GroupId Places::at(std::string_view name) const {
   return std::prev(pieces_.upper_bound(name))->second;
 }
 
+KeyRange Places::range_at(std::string_view name) const {
+  const auto next = pieces_.upper_bound(name);
+  return {std::prev(next)->first, next == pieces_.end() ? std::string() : next->first};
+}
+
 void Places::set(const KeyRange& names, GroupId group) {
   if (!names.end.empty()) pieces_.emplace(names.end, at(names.end));
   const auto end = names.end.empty() ? pieces_.end() : pieces_.find(names.end);

@@ -27,6 +27,8 @@ class Places {
   explicit Places(Pieces pieces) : pieces_(std::move(pieces)) {}
 
   GroupId at(std::string_view name) const;
+  // Returns the largest range around the name that belongs to one group.
+  KeyRange range_at(std::string_view name) const;
   void set(const KeyRange& names, GroupId group);
   // Returns the first contiguous part of `names` that the group owns, or nullopt if it owns none.
   std::optional<KeyRange> first_at(GroupId group, const KeyRange& names) const;
@@ -38,6 +40,7 @@ class Places {
   std::set<GroupId> groups_of(const KeyRange& names) const;
 
   const Pieces& pieces() const { return pieces_; }
+  bool is_valid() const { return !pieces_.empty() && pieces_.begin()->first.empty(); }
   bool operator==(const Places&) const = default;
   FIELDS(pieces_);
 
@@ -45,6 +48,26 @@ class Places {
   void join_at(const std::string& first);
 
   Pieces pieces_;
+};
+
+// A set of names, stored as ranges.
+class RangeSet {
+ public:
+  void add(const KeyRange& names) { places_.set(names, GroupId(1)); }
+  void remove(const KeyRange& names) { places_.set(names, GroupId(0)); }
+  // Returns the first contiguous part of `names` that is in the set.
+  std::optional<KeyRange> first_in(const KeyRange& names) const {
+    return places_.first_at(GroupId(1), names);
+  }
+  std::vector<KeyRange> all_in(const KeyRange& names) const { return places_.all_at(GroupId(1), names); }
+  std::size_t ranges() const { return places_.pieces().size() / 2; }
+  bool is_valid() const { return places_.is_valid(); }
+
+  bool operator==(const RangeSet&) const = default;
+  FIELDS(places_);
+
+ private:
+  Places places_;
 };
 
 // Returns the parts of `wanted` that none of `ranges` contains, in order.

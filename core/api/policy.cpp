@@ -75,10 +75,11 @@ std::string describe(const PolicyChange& change) {
           [](const SetQuota& c) {
             const Quota& q = c.quota;
             return "quota of " + c.names + ":" +
-                   (q == Quota() ? " none"
-                                 : bound("locks", q.locks) + bound("waiters", q.waiters) +
-                                       bound("records", q.records) + bound("bytes", q.bytes) +
-                                       bound("requests", q.requests));
+                   (q == Quota()
+                        ? " none"
+                        : bound("locks", q.locks) + bound("waiters", q.waiters) +
+                              bound("records", q.records) + bound("bytes", q.bytes) +
+                              bound("requests", q.requests) + (c.is_cluster_wide ? " cluster-wide" : ""));
           },
       },
       change);
@@ -319,13 +320,16 @@ Checked<> Policy::apply(const RevokeKey& change, LogTime) {
 
 Checked<> Policy::apply(const SetQuota& change, LogTime) {
   if (auto status = check_pattern(change.names); !status) return status;
-  if (change.quota == Quota()) {
+  Quota quota = change.quota;
+  quota.is_cluster_wide = false;
+  if (quota == Quota()) {
     state_.quotas.erase(change.names);
     return base::Done{};
   }
   if (!state_.quotas.contains(change.names) && state_.quotas.size() >= kQuotasMax)
     return refusal(Code::too_many_quotas, kQuotasMax);
-  state_.quotas[change.names] = change.quota;
+  quota.is_cluster_wide = change.is_cluster_wide;
+  state_.quotas[change.names] = quota;
   return base::Done{};
 }
 

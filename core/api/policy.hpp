@@ -47,8 +47,9 @@ struct Quota {
   std::optional<std::uint64_t> records = {};
   std::optional<std::uint64_t> bytes = {};     // names and values of records
   std::optional<std::uint64_t> requests = {};  // per second, at each server
+  bool is_cluster_wide = false;                // The first four count all groups together, not each group.
   bool operator==(const Quota&) const = default;
-  FIELDS(locks, waiters, records, bytes, requests);
+  FIELDS(locks, waiters, records, bytes, requests, IGNORABLE_SINCE(3, is_cluster_wide));
 };
 struct Usage {
   std::uint64_t locks = 0;
@@ -57,6 +58,13 @@ struct Usage {
   std::uint64_t bytes = 0;
   bool operator==(const Usage&) const = default;
   FIELDS(locks, waiters, records, bytes);
+
+  Usage operator+(const Usage& other) const {
+    return {locks + other.locks, waiters + other.waiters, records + other.records, bytes + other.bytes};
+  }
+  Usage operator-(const Usage& part) const {
+    return {locks - part.locks, waiters - part.waiters, records - part.records, bytes - part.bytes};
+  }
 };
 
 // Grants rights to an account, to the members of a `@group`, or to everybody.
@@ -108,10 +116,11 @@ struct RevokeKey {
 };
 struct SetQuota {
   std::string names;
-  Quota quota;  // a quota without any limit removes the quota
+  Quota quota;                   // a quota without any limit removes the quota
+  bool is_cluster_wide = false;  // Replaces the flag in `quota`, which a lower level would drop silently.
   bool operator==(const SetQuota&) const = default;
   static constexpr base::Tag kTag{7, "set_quota"};
-  FIELDS(names, quota);
+  FIELDS(names, quota, SINCE(3, is_cluster_wide));
 };
 using PolicyChange = base::Variant<Allow, Disallow, JoinGroup, LeaveGroup, AddKey, RevokeKey, SetQuota>;
 // Returns the text for the audit trail.

@@ -232,7 +232,7 @@ constexpr Sentence kWording[] = {
      "the reply is too large, because names are spread over too many ranges; "
      "upgrade the client and all servers, or merge ranges with `lockctl groups move`"},
     {Code::bad_range, "invalid range: the end must sort after the first name"},
-    {Code::range_splits_keys, "all keys must stay in one group; move them together as {}"},
+    {Code::range_splits_keys, "below level 3 all keys must stay in one group; move them together as {}"},
     {Code::bad_server_list,
      "a group needs one or more servers, listed in ascending order without duplicates"},
     {Code::bad_server_number, "groups can be placed only on servers 1 to {}"},
@@ -279,6 +279,14 @@ constexpr Sentence kWording[] = {
     {Code::waiter_disconnected,
      "the request was removed from the wait queue while this client was disconnected; "
      "it is not queued again, because it could supersede a newer request"},
+    {Code::keys_in_several_groups,
+     "{} belongs to another group than the transaction's first key; use keys of one range, "
+     "or join the ranges with `lockctl groups move`"},
+    {Code::move_aborted, "move {} was aborted; see `lockctl groups` for where the names are"},
+    {Code::too_many_moves,
+     "too many moves in progress: the limit is {}; wait, or use `lockctl groups abort`"},
+    {Code::groups_not_empty, "the groups cannot be removed, because names are in them or are moving"},
+    {Code::groups_being_removed, "the empty groups are being removed; retry when `lockctl groups` lists one"},
 };
 
 constexpr bool is_indexed_by_code(std::span<const Sentence> sentences) {

@@ -198,4 +198,10 @@
   X(bad_grace_period, invalid)                                           \
   X(recovery_note_too_long, invalid)                                     \
   /* Wait queues. */                                                     \
-  X(waiter_disconnected, interrupted)
+  X(waiter_disconnected, interrupted)                                    \
+  /* Moves and the removal of groups. */                                 \
+  X(keys_in_several_groups, conflict)                                    \
+  X(move_aborted, interrupted)                                           \
+  X(too_many_moves, capacity)                                            \
+  X(groups_not_empty, conflict)                                          \
+  X(groups_being_removed, unavailable)

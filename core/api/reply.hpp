@@ -46,9 +46,10 @@ struct KeptAlive {
   // Other groups that know the session: an end that was told may be counted by the clock of one of them.
   std::vector<base::GroupId> visited = {};
   Sequence acknowledged = {};  // for those groups, where there are any
+  bool is_adopted = false;  // Between servers: the first group has taken the session over from a removed one.
   bool operator==(const KeptAlive&) const = default;
   static constexpr base::Tag kTag{2, "kept_alive"};
-  FIELDS(lease, taken, IGNORABLE_SINCE(2, visited, acknowledged));
+  FIELDS(lease, taken, IGNORABLE_SINCE(2, visited, acknowledged), IGNORABLE_SINCE(3, is_adopted));
 };
 struct SessionClosed {
   bool operator==(const SessionClosed&) const = default;
@@ -284,9 +285,10 @@ struct Listing {
   bool more = false;
   // Between servers, of one group among several: which of the names that were asked for live there.
   std::vector<KeyRange> covers = {};
+  std::vector<base::GroupId> missing = {};  // These groups are unavailable, and their names are omitted.
   bool operator==(const Listing&) const = default;
   static constexpr base::Tag kTag{19, "listing"};
-  FIELDS(names, more, IGNORABLE_SINCE(2, covers));
+  FIELDS(names, more, IGNORABLE_SINCE(2, covers), IGNORABLE_SINCE(3, missing));
 };
 struct AuditEntry {
   std::uint64_t number = 0;  // over all names, rising
@@ -306,9 +308,12 @@ struct AuditTrail {
   std::vector<AuditEntry> entries;  // newest first
   bool more = false;
   Positions positions = {};  // of several groups, with GetAudit::after: the last of these entries of each
+  std::vector<base::GroupId> missing = {};  // as in a Listing
+  // Between servers, from level 3: all later entries of the group have higher numbers.
+  std::optional<std::uint64_t> floor = {};
   bool operator==(const AuditTrail&) const = default;
   static constexpr base::Tag kTag{36, "audit_trail"};
-  FIELDS(entries, more, IGNORABLE_SINCE(2, positions));
+  FIELDS(entries, more, IGNORABLE_SINCE(2, positions), IGNORABLE_SINCE(3, missing, floor));
 };
 struct Settings {
   std::vector<Setting> settings;
@@ -340,9 +345,10 @@ struct PolicyView {
   std::map<std::string, std::vector<std::string>> groups;
   std::vector<Key> keys;
   std::map<std::string, Used> quotas;
+  std::vector<base::GroupId> missing = {};  // These groups are unavailable, and their usage is omitted.
   bool operator==(const PolicyView&) const = default;
   static constexpr base::Tag kTag{41, "policy_view", base::kLevelSecond};
-  FIELDS(account, is_open, is_whole, rules, groups, keys, quotas);
+  FIELDS(account, is_open, is_whole, rules, groups, keys, quotas, IGNORABLE_SINCE(3, missing));
 };
 struct PolicyChanged {
   std::uint64_t last_key = 0;  // the number of the access key that was made last
@@ -474,15 +480,26 @@ struct GroupView {
   bool operator==(const GroupView&) const = default;
   FIELDS(id, leader, names, sessions, locks, records, servers);
 };
+struct MoveView {
+  std::uint64_t id = 0;
+  KeyRange names;
+  std::optional<base::GroupId> from;  // nullopt: the move is waiting for an earlier one
+  base::GroupId to;
+  std::string phase;         // waiting, copying, switching, cleaning or aborting
+  std::uint64_t copied = 0;  // the records and keys that `from` has sent
+  bool operator==(const MoveView&) const = default;
+  FIELDS(id, names, from, to, phase, copied);
+};
 struct Groups {
   std::vector<GroupView> groups;
   // Of the map.
   std::uint64_t version = 0;
   PlacementPolicy placement_policy = {};
   std::map<base::GroupId, std::vector<NodeId>> moving = {};  // groups that are on their way to these servers
+  std::vector<MoveView> moves = {};
   bool operator==(const Groups&) const = default;
   static constexpr base::Tag kTag{53, "groups", base::kLevelSecond};
-  FIELDS(groups, version, placement_policy, moving);
+  FIELDS(groups, version, placement_policy, moving, IGNORABLE_SINCE(3, moves));
 };
 // Told to servers alone: nothing has happened, and that group knows more of the name. The group that was
 // asked itself: it doesn't know the session, whose home has to send it.

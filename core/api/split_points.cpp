@@ -60,12 +60,14 @@ std::vector<std::string> split_points(const std::vector<std::string>& names, std
   return even.size() > found.size() ? even : found;
 }
 
-// All keys stay in one group, because a transaction may use any of them.
-Checked<> check_movable(const KeyRange& names) {
-  if (!names.end.empty() && names.end <= names.first) return refusal(Code::bad_range);
+bool splits_keys(const KeyRange& names) {
   const auto is_among_keys = [](const std::string& end) { return is_scoped(end) && end != kKeyScope; };
-  if (is_among_keys(names.first) || is_among_keys(names.end))
-    return refusal(Code::range_splits_keys, kKeyScope);
+  return is_among_keys(names.first) || is_among_keys(names.end);
+}
+
+Checked<> check_movable(const KeyRange& names, base::Level level) {
+  if (!names.end.empty() && names.end <= names.first) return refusal(Code::bad_range);
+  if (level < base::kLevelThird && splits_keys(names)) return refusal(Code::range_splits_keys, kKeyScope);
   return base::Done{};
 }
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/api/transaction.hpp"
+#include "core/base/level.hpp"
 #include "core/base/result.hpp"
 
 namespace lock {
@@ -16,7 +17,9 @@ namespace lock {
 std::vector<std::string> split_points(const std::vector<std::string>& names, std::size_t parts,
                                       std::size_t leeway_percent);
 
+// Returns whether a bound of the range lies among the keys.
+bool splits_keys(const KeyRange& names);
 // Refuses a range that cannot move to a group on its own.
-Checked<> check_movable(const KeyRange& names);
+Checked<> check_movable(const KeyRange& names, base::Level level);
 
 }  // namespace lock

@@ -92,6 +92,15 @@ class CowMap {
 
   std::size_t size() const { return size_; }
   bool empty() const { return size_ == 0; }
+  // Returns an element near the middle, without counting; end() if the map is empty.
+  const_iterator near_middle() const {
+    if (size_ == 0) return end();
+    std::size_t leaves = 0;
+    for (const auto& branch : root_) leaves += branch.node->items.size();
+    std::size_t branch = 0, leaf = leaves / 2;
+    for (; leaf >= root_[branch].node->items.size(); ++branch) leaf -= root_[branch].node->items.size();
+    return at(branch, leaf, leaves % 2 == 0 ? 0 : root_[branch].node->items[leaf].node->items.size() / 2);
+  }
   const_iterator begin() const { return size_ == 0 ? end() : at(0, 0, 0); }
   const_iterator end() const { return {}; }
 

@@ -3,6 +3,7 @@
 #include <set>
 #include <utility>
 
+#include "core/api/footprint.hpp"
 #include "core/base/check.hpp"
 #include "core/base/overload.hpp"
 #include "core/client/client.hpp"

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include "core/api/footprint.hpp"
+
 namespace client {
 
 Routes::Routes(const Config& config, Duration probe_after)

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/base/overload.hpp"
+#include "core/api/footprint.hpp"
 
 namespace node {
 namespace {
@@ -13,36 +13,17 @@ constexpr base::Duration kBurst = std::chrono::seconds(1);
 
 using NameList = std::vector<std::string>;
 
-// An operation that releases, renews or reports is never limited.
 NameList charged_names(const lock::Operation& operation) {
   NameList names;
-  base::visit(base::Overload{[&](const lock::Acquire& o) {
-                               for (const auto& wanted : o.locks) names.push_back(wanted.name);
-                             },
-                             [&](const lock::Once& o) { names = {o.name}; },
-                             [&](const lock::SetStatus& o) { names = {o.name}; },
-                             [&](const lock::ClearStatus& o) { names = {o.name}; },
-                             [&](const lock::Transaction& o) {
-                               for (const auto& write : o.writes)
-                                 names.push_back(lock::scoped(lock::key_of(write)));
-                             },
-                             [](const auto&) {}},
-              operation);
+  for (auto& use : lock::footprint_of(operation)) {
+    if (use.is_charged) names.push_back(std::move(use.name));
+  }
   return names;
 }
 
 NameList charged_names(const lock::Query& query) {
-  return base::visit(
-      base::Overload{[](const lock::List& q) { return NameList{q.prefix}; },
-                     [](const lock::GetHealth&) { return NameList(); },
-                     [](const lock::GetSettings&) { return NameList(); },
-                     [](const lock::GetPolicy&) { return NameList(); },
-                     [](const lock::GetGroups&) { return NameList(); },
-                     [](const lock::FindRequest&) { return NameList(); },
-                     [](const lock::GetBackup&) { return NameList(); },
-                     [](const lock::GetKeys& q) { return NameList{lock::scoped(q.range.first)}; },
-                     [](const auto& q) { return NameList{q.name}; }},
-      query);
+  const auto use = lock::footprint_of(query);
+  return use && use->is_charged ? NameList{use->name} : NameList();
 }
 
 }  // namespace

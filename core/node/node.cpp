@@ -146,7 +146,7 @@ std::size_t Node::apply(const raft::Entry& entry) {
   }
   if (led_term_ && !result.written_to.empty()) outbox_.on_written(result.written_to);
   blocking_.record(result);
-  proposals_.on_applied(entry.at, commands, result.answers);
+  proposals_.on_applied(entry.at, commands, result);
   for (auto& event : result.events) {
     if (const auto* changed = base::get_if<lock::StatusChanged>(&event))
       blocking_.on_status_changed(changed->name);

@@ -11,6 +11,11 @@
 
 namespace node {
 
+BackupBuilder::BackupBuilder(Spool* spool) : spool_(spool) {
+  snapshot_.divert([this](const std::string&, const lock::RecordState&) { ++backup_.other_records; },
+                   [](const std::string&, const lock::KeyState&) {});
+}
+
 base::Status BackupBuilder::feed(std::string_view bytes) {
   reader_.feed(bytes);
   for (;;) {
@@ -28,7 +33,8 @@ base::Status BackupBuilder::take(wire::BackupReader::Part part) {
                                     },
                                     [&](base::Bytes& chunk) {
                                       backup_.bytes += chunk.size();
-                                      backup_.pieces.push_back(chunk);
+                                      if (spool_ != nullptr)
+                                        backup_.chunks.push_back(spool_->put(chunk.view()));
                                       return snapshot_.feed(chunk.view());
                                     },
                                     [](wire::BackupEnd&) -> base::Status { return base::Done{}; }},
@@ -38,14 +44,18 @@ base::Status BackupBuilder::take(wire::BackupReader::Part part) {
 namespace {
 
 // The source cluster had other groups, which owned no names. The new cluster has only one.
-base::Result<Backup> without_groups(Backup backup) {
+base::Result<Backup> without_groups(Backup backup, Spool& spool) {
+  auto whole = whole_state_of(backup, spool);
+  if (!whole.ok()) return whole.failure();
   std::map<base::GroupId, lock::Machine> first;
-  first.emplace(base::GroupId(0), std::move(backup.machine));
+  first.emplace(base::GroupId(0), std::move(whole).value());
   auto machine = lock::merge_groups(std::move(first));
   if (!machine.ok()) return machine.failure();
   backup.machine = std::move(machine).value();
-  backup.pieces.clear();
-  for (auto& part : beginning(backup.machine, {}).parts) backup.pieces.push_back(std::move(part.bytes));
+  backup.other_records = 0;
+  backup.chunks.clear();
+  for (const auto& part : beginning(backup.machine, {}).parts)
+    backup.chunks.push_back(spool.put(part.bytes.view()));
   return backup;
 }
 
@@ -56,8 +66,17 @@ base::Result<Backup> BackupBuilder::finish() {
   auto machine = snapshot_.finish();
   if (!machine.ok()) return machine.failure();
   backup_.machine = std::move(machine).value();
-  if (backup_.machine.placement() != nullptr) return without_groups(std::move(backup_));
+  if (spool_ != nullptr && backup_.machine.shards().has_other_groups())
+    return without_groups(std::move(backup_), *spool_);
   return std::move(backup_);
+}
+
+base::Result<lock::Machine> whole_state_of(const Backup& backup, Spool& spool) {
+  lock::ImageReader reader{lock::Limits{}};
+  // A reader that rejects a chunk repeats its error in finish().
+  for (const auto number : backup.chunks) (void)reader.feed(spool.get(number)).ok();
+  if (const auto status = spool.status(); !status) return status.failure();
+  return reader.finish();
 }
 
 Remains remains_of(const Backup& backup, const std::string& address) {
@@ -68,30 +87,34 @@ Remains remains_of(const Backup& backup, const std::string& address) {
   // remainder of a cluster, not for a server that was bootstrapped by mistake
   // (core/client/cluster_id_check.hpp).
   members.last_id = base::NodeId(std::max<std::uint64_t>(source.members.size(), 2));
-  return remains_of(kFirstServer, address,
-                    {{raft::Index(source.index), raft::Term(source.term)}, backup.machine.stamp(), members},
-                    backup.machine);
+  auto remains =
+      remains_of(kFirstServer, address,
+                 {{raft::Index(source.index), raft::Term(source.term)}, backup.machine.stamp(), members},
+                 backup.machine);
+  remains.records += backup.other_records;
+  return remains;
 }
 
-std::vector<raft::Write> writes_of(const Backup& backup, const Remains& remains, raft::Write refounding,
-                                   const Tuning& tuning) {
-  CHECK(!backup.pieces.empty());
-  std::vector<raft::Write> writes;
-  std::vector<raft::SnapshotPart> parts;
+base::Status write_restored(const Backup& backup, Spool& spool, const Remains& remains,
+                            raft::Write refounding, const std::function<bool(raft::Write)>& write,
+                            const Tuning& tuning) {
+  CHECK(!backup.chunks.empty());
+  raft::Write batch;
   std::uint64_t bytes = 0;
-  for (std::size_t i = 0; i + 1 < backup.pieces.size(); ++i) {
-    parts.push_back({i, backup.pieces[i], std::nullopt});
-    bytes += backup.pieces[i].size();
-    if (bytes < tuning.restore_write_bytes) continue;
-    writes.emplace_back().parts = std::exchange(parts, {});
-    bytes = 0;
+  for (std::size_t i = 0; i < backup.chunks.size(); ++i) {
+    if (bytes >= tuning.restore_write_bytes) {
+      if (!write(std::exchange(batch, {}))) return base::Done{};
+      bytes = 0;
+    }
+    batch.parts.push_back({i, base::Bytes(spool.get(backup.chunks[i])), std::nullopt});
+    bytes += batch.parts.back().bytes.size();
+    if (auto status = spool.status(); !status) return status;
   }
-  parts.push_back({backup.pieces.size() - 1, backup.pieces.back(),
-                   raft::SnapshotMeta{remains.last, remains.stamp, remains.members}});
-  refounding.parts = std::move(parts);
+  refounding.parts = std::move(batch.parts);
+  refounding.parts.back().completes = raft::SnapshotMeta{remains.last, remains.stamp, remains.members};
   refounding.compact_to = remains.last.index;
-  writes.push_back(std::move(refounding));
-  return writes;
+  write(std::move(refounding));
+  return base::Done{};
 }
 
 }  // namespace node

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,6 +13,7 @@
 #include "core/node/step/tuning.hpp"
 #include "core/raft/types.hpp"
 #include "core/recovery/recovery.hpp"
+#include "core/recovery/spool.hpp"
 #include "core/state/machine.hpp"
 #include "core/state/snapshot/backup.hpp"
 #include "core/state/snapshot/image.hpp"
@@ -20,15 +22,21 @@ namespace node {
 
 struct Backup {
   wire::BackupHead head;
-  std::vector<base::Bytes> pieces;
-  std::uint64_t bytes = 0;  // This is the size of all chunks.
-  lock::Machine machine;    // The chunks encode this state.
+  std::vector<std::size_t> chunks;  // These blocks of the spool encode the state.
+  std::uint64_t bytes = 0;          // This is the size of all chunks.
+  lock::Machine machine;            // It lacks the records and keys on which nothing else depends.
+  std::uint64_t other_records = 0;  // These are the records that it lacks.
 };
 
 // Reads the file in slices of any size, and verifies every checksum and every invariant of the state. It must
 // not be used after an error.
 class BackupBuilder {
  public:
+  // Without a spool, the backup is only verified and has no chunks.
+  explicit BackupBuilder(Spool* spool);
+  BackupBuilder(const BackupBuilder&) = delete;
+  BackupBuilder& operator=(const BackupBuilder&) = delete;
+
   base::Status feed(std::string_view bytes);
   // Call this once, at the end of the file.
   base::Result<Backup> finish();
@@ -36,10 +44,14 @@ class BackupBuilder {
  private:
   base::Status take(wire::BackupReader::Part part);
 
+  Spool* spool_;
   wire::BackupReader reader_;
   lock::ImageReader snapshot_{lock::Limits{}};
   Backup backup_;
 };
+
+// Reads the whole state into memory.
+base::Result<lock::Machine> whole_state_of(const Backup& backup, Spool& spool);
 
 // This is the id of the first server of the new cluster.
 constexpr base::NodeId kFirstServer{1};
@@ -47,9 +59,11 @@ constexpr base::NodeId kFirstServer{1};
 // Returns the state of that server as the backup alone defines it.
 Remains remains_of(const Backup& backup, const std::string& address);
 
-// Returns the writes, in order, for a store that was created with `remains.members`. The last chunk, which
-// completes the snapshot, shares a write with the entries that found the new cluster (refounding()).
-std::vector<raft::Write> writes_of(const Backup& backup, const Remains& remains, raft::Write refounding,
-                                   const Tuning& tuning = {});
+// Passes the writes for a store that was created with `remains.members` to `write`, in order, until that
+// returns false. The last chunk, which completes the snapshot, shares a write with the entries that found the
+// new cluster (refounding()).
+base::Status write_restored(const Backup& backup, Spool& spool, const Remains& remains,
+                            raft::Write refounding, const std::function<bool(raft::Write)>& write,
+                            const Tuning& tuning = {});
 
 }  // namespace node

@@ -11,7 +11,8 @@ namespace redis {
 
 Reply failure_of(const client::Outcome& outcome) {
   const auto of_refusal = [](const lock::Refused& refused) -> Reply {
-    return {Failure{lock::class_of(refused).redis_error + (" " + refused.text())}};
+    const bool is_apart = refused.code == lock::Code::keys_in_several_groups;
+    return {Failure{(is_apart ? "CROSSSLOT" : lock::class_of(refused).redis_error) + (" " + refused.text())}};
   };
   return base::visit(
       base::Overload{

@@ -12,7 +12,9 @@
 #include "core/state/shards/delivery.hpp"
 #include "core/state/shards/map_changes.hpp"
 #include "core/state/shards/range_export.hpp"
+#include "core/state/shards/retirement.hpp"
 #include "core/state/shards/rules_broadcast.hpp"
+#include "core/state/shards/transfers.hpp"
 #include "core/state/views/admin_views.hpp"
 #include "core/state/views/name_views.hpp"
 #include "core/state/views/obstacles.hpp"
@@ -27,7 +29,7 @@ void expire(Context& ctx) {
     if (next == nullptr || next->first.end > ctx.head.stamp) break;
     const auto [expiry, name] = *next;
     if (expiry.kind == Expiry::Kind::session) {
-      end_session(ctx, SessionId(expiry.id), EndReason::session_expired);
+      expire_session(ctx, SessionId(expiry.id));
     } else if (expiry.kind == Expiry::Kind::record) {
       remove_record(ctx, name);
     } else if (expiry.kind == Expiry::Kind::key) {
@@ -43,6 +45,22 @@ void expire(Context& ctx) {
     }
   }
   grant_freed(ctx);
+}
+
+template <class AnyCommand>
+Reply execute_command(Context& ctx, const AnyCommand& command) {
+  constexpr bool carries_messages =
+      std::is_same_v<AnyCommand, ReceiveMessages> || std::is_same_v<AnyCommand, AcknowledgeMessages>;
+  const Placement* placement = ctx.shards.placement();
+  if (!carries_messages && placement != nullptr && placement->is_retired) return redirect_to_first(ctx);
+  return lock::apply(ctx, command);
+}
+
+void convert_to_client_clocks(const SessionTable& sessions, std::vector<Answer>& answers) {
+  for (Answer& answer : answers) {
+    const Session* session = owning_group_of(answer.session) ? sessions.find(answer.session) : nullptr;
+    if (session != nullptr && session->client_clock) shift_times(answer.reply, *session->client_clock);
+  }
 }
 
 std::optional<LogTime> earlier(std::optional<LogTime> a, std::optional<LogTime> b) {
@@ -62,6 +80,7 @@ Machine::~Machine() = default;
 Machine Machine::founded(GroupId group, const Placement& first, const Limits& limits) {
   const Founding& founding = first.map.groups.at(group).founding;
   State state{{founding.level, limits, founding.stamp}};
+  state.head.last.audit = founding.audit;
   state.head.last.session = before_first_session_of(group);
   if (founding.grace_until) state.head.grant_nothing_before(*founding.grace_until);
   state.shards = ShardState(Placement{group, group, Places(GroupId(0)), {}, {}, first.gone});
@@ -86,13 +105,15 @@ Applied Machine::apply(LogTime stamp, const std::vector<Command>& commands) {
         [&](const auto& command) {
           if constexpr (requires { command.session, command.by; }) answer.session = command.session;
           if constexpr (requires { command.sequence; }) answer.sequence = command.sequence;
-          answer.reply = lock::apply(ctx, command);
+          answer.reply = execute_command(ctx, command);
         },
         commands[place]);
     CHECK(ctx.freed.empty());
     answer.posted = ctx.sent;
+    answer.awaited = std::exchange(ctx.awaited, 0);
     ctx.out.answers.push_back(std::move(answer));
   }
+  if (!group()) convert_to_client_clocks(state_.sessions, ctx.out.answers);
   return std::move(ctx.out);
 }
 
@@ -110,10 +131,14 @@ std::vector<GroupId> Machine::raise(base::Level level) {
   ctx.head.level = level;
   // What level 2 wrote into a group that owns no keys was never readable, and must not replace the owner's
   // keys when they move here.
-  if (ctx.shards.owned(key_scope()).empty()) ctx.keys.clear();
+  if (ctx.shards.owned(key_scope()).empty()) ctx.keys.erase_range({}, ctx.keys.rows().size());
   if (ctx.shards.owns_part_of_the_keys()) ctx.shards.edit().has_torn_keys = true;
   // Level 2 did not tell the other groups that an access key had expired.
-  broadcast_rules(ctx);
+  broadcast_rules(ctx, false);
+  // Level 2 did not make sure that a renewal reached every group, so each remote session gets a full lease.
+  for (const auto& [id, session] : SessionTable::Rows(ctx.sessions.rows())) {
+    if (ctx.shards.is_remote(id) && !session.is_inactive) ctx.sessions.expire_from(id, stamp() + session.ttl);
+  }
   return std::move(ctx.out.written_to);
 }
 
@@ -179,6 +204,10 @@ RequestFound Machine::find_request(const FindRequest& query) const {
 
 std::shared_ptr<const GroupMessage> Machine::preview(const MoveNames& request) const {
   return preview_move(state_, request);
+}
+
+std::shared_ptr<const GroupMessage> Machine::preview(const ContinueMove& request) const {
+  return preview_switch(state_, request);
 }
 
 std::optional<LogTime> Machine::next_expiry() const {

@@ -67,6 +67,7 @@ class Machine {
   RequestFound find_request(const FindRequest& query) const;
   // The message that the move would send if it were applied now; null if it would send none.
   std::shared_ptr<const GroupMessage> preview(const MoveNames& request) const;
+  std::shared_ptr<const GroupMessage> preview(const ContinueMove& request) const;
 
   // When the earliest lease, hold, block, record or rest ends.
   std::optional<LogTime> next_expiry() const;

@@ -22,6 +22,7 @@ Task GroupOperator::carry_out(Agent& agent, const Order& order, Time until) {
   if (order.kind == Order::Kind::place) return move_replica(agent);
   if (order.kind == Order::Kind::arrange) return arrange(agent, order);
   if (order.kind == Order::Kind::list) return list(agent);
+  if (groups_.size() >= order.groups && agent.random().chance(80'000)) return return_to_one_group(agent);
   return move_names(agent, order, until);
 }
 
@@ -29,26 +30,63 @@ Task GroupOperator::carry_out(Agent& agent, const Order& order, Time until) {
 Task GroupOperator::move_names(Agent& agent, const Order& order, Time until) {
   lock::Reply reply;
   lock::MoveNames move;
-  move.to = base::GroupId(agent.random().below(last_ + 1));
-  if (last_ + 1 < order.groups) {
-    const client::Question add = lock::Admin(lock::AddGroup{});
+  move.to = one_of(agent, groups_);
+  if (groups_.size() < order.groups) {
+    const client::Question add = lock::Admin(lock::AddGroup{.request = agent.random().next()});
     co_await retry_request(agent, site_, add, until, reply);
     const auto* added = base::get_if<lock::GroupAdded>(&reply);
     if (added == nullptr) co_return;
-    move.to = added->group;
-    last_ = std::max(last_, added->group.value);
+    move.to = groups_.emplace_back(added->group);
   }
-  if (const auto names = site_.names(); !names.empty()) {
+  auto names = site_.names();
+  for (auto& key : order.splits_keys ? site_.keys() : std::vector<std::string>())
+    names.push_back(std::move(key));
+  if (!names.empty()) {
     move.names.first = one_of(agent, names);
     if (const auto& end = one_of(agent, names); end > move.names.first) move.names.end = end;
   }
   site_.log("the operator moves the range ['" + move.names.first + "', '" + move.names.end + "') to group " +
             std::to_string(move.to.value));
   const client::Question request = lock::Admin(std::move(move));
+  if (agent.random().chance(150'000)) {
+    const auto call = agent.begin(request, std::chrono::milliseconds(1 + agent.random().below(20)));
+    co_await agent.answer(call);
+    co_await abort_moves(agent);
+    co_return;
+  }
   co_await send_request(agent, site_, request, reply);
   if (base::holds_alternative<lock::NamesMoved>(reply)) count(coverage_, "names_moved");
   // A new cluster, with a single group, may have begun.
-  if (base::holds_alternative<lock::Refused>(reply)) last_ = 0;
+  const auto* refused = base::get_if<lock::Refused>(&reply);
+  if (refused != nullptr && refused->code == lock::Code::no_such_group) groups_.resize(1);
+}
+
+Task GroupOperator::abort_moves(Agent& agent) {
+  lock::Reply reply;
+  const client::Question get_groups = lock::Query(lock::GetGroups{});
+  co_await send_request(agent, site_, get_groups, reply);
+  const auto* now = base::get_if<lock::Groups>(&reply);
+  if (now == nullptr || now->moves.empty()) co_return;
+  const auto move = now->moves.back().id;
+  site_.log("the operator aborts move " + std::to_string(move));
+  const client::Question request = lock::Admin(lock::ChangeMap{lock::AbortMove{move}});
+  co_await send_request(agent, site_, request, reply);
+  if (base::holds_alternative<lock::MapChanged>(reply)) count(coverage_, "moves_aborted");
+}
+
+// Acts like `lockctl groups spread 1`.
+Task GroupOperator::return_to_one_group(Agent& agent) {
+  lock::Reply reply;
+  site_.log("the operator moves all names to group 0");
+  const client::Question move = lock::Admin(lock::MoveNames{{}, base::GroupId(0)});
+  co_await send_request(agent, site_, move, reply);
+  if (!base::holds_alternative<lock::NamesMoved>(reply)) co_return;
+  site_.log("the operator removes the empty groups");
+  const client::Question removal = lock::Admin(lock::ChangeMap{lock::RemoveGroups{}});
+  co_await send_request(agent, site_, removal, reply);
+  if (!base::holds_alternative<lock::MapChanged>(reply)) co_return;
+  count(coverage_, "groups_removed");
+  groups_.resize(1);
 }
 
 // The group may still be moving, and the target server may be down.
@@ -92,16 +130,15 @@ Task GroupOperator::arrange(Agent& agent, const Order& order) {
   const std::uint64_t first = order.steer.replicas && order.groups > 1 ? 1 : 0;
   const client::Question get_groups = lock::Query(lock::GetGroups{});
   // A request whose reply was lost may have added the groups.
-  while (last_ + 1 < first + order.groups && !agent.winding_down()) {
-    const client::Question add =
-        lock::Admin(lock::AddGroup{.count = static_cast<std::uint32_t>(first + order.groups - 1 - last_)});
+  while (groups_.size() < first + order.groups && !agent.winding_down()) {
+    const client::Question add = lock::Admin(
+        lock::AddGroup{.count = static_cast<std::uint32_t>(first + order.groups - groups_.size())});
     co_await send_request(agent, site_, add, reply);
-    if (const auto* added = base::get_if<lock::GroupAdded>(&reply)) {
-      last_ = added->group.value;
-      continue;
-    }
     co_await retry_until_done(agent, get_groups, reply);
-    if (const auto* now = base::get_if<lock::Groups>(&reply)) last_ = now->groups.back().id.value;
+    const auto* now = base::get_if<lock::Groups>(&reply);
+    if (now == nullptr) continue;
+    groups_.clear();
+    for (const auto& view : now->groups) groups_.push_back(view.id);
   }
   std::vector<lock::MoveNames> moves;
   for (std::size_t part = 0; part < begins.size() && order.groups > 1; ++part)

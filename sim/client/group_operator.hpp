@@ -15,6 +15,8 @@ class GroupOperator {
 
  private:
   Task move_names(Agent& agent, const Order& order, Time until);
+  Task abort_moves(Agent& agent);
+  Task return_to_one_group(Agent& agent);
   Task move_replica(Agent& agent);
   Task arrange(Agent& agent, const Order& order);
   // Retries until the request succeeds or the run winds down.
@@ -25,7 +27,7 @@ class GroupOperator {
 
   Site& site_;
   Coverage& coverage_;
-  std::uint64_t last_ = 0;  // the highest group that is known to exist
+  std::vector<base::GroupId> groups_{base::GroupId(0)};  // These are believed to exist.
 };
 
 }  // namespace sim

@@ -137,8 +137,10 @@ class Operator : public Program {
     co_await retry_request(agent, request, reply);
     const auto* added = base::get_if<lock::MemberAdded>(&reply);
     if (!added) co_return;
-    id = added->id;
     incarnations_.erase(*place);
+    // The reply may have been in flight when a restore or a recovery replaced the cluster.
+    if (!site_.is_current(added->cluster)) co_return;
+    id = added->id;
     site_.move_in(*place, id, request.incarnation);
   }
 
@@ -263,16 +265,15 @@ class Operator : public Program {
         written += writer.piece(piece->bytes.view());
       }
     } else {
-      node::BackupParts parts(*piece);
+      node::MemorySpool spool;
+      node::BackupParts parts(*piece, spool);
       while (const auto question = parts.next()) {
         co_await fetch(agent, *question, piece);
         if (!piece) co_return;
         parts.take(*piece);
       }
       if (parts.have_names_moved()) co_return;
-      const auto pieces = parts.finish();
-      CHECK(pieces.ok());
-      for (const auto& bytes : pieces.value()) written += writer.piece(bytes.view());
+      CHECK(parts.finish([&](std::string_view chunk) { written += writer.piece(chunk); }).ok());
     }
     file = written + writer.end();
   }

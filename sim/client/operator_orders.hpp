@@ -41,6 +41,7 @@ struct Order {
   Duration down{std::chrono::milliseconds(300)};  // rolling: the downtime of each
   std::optional<InstalledProgram> program = {};   // rolling: the program to install
   lock::SetPlacementPolicy steer = {};            // arrange
+  bool splits_keys = false;                       // move: a range may end among the keys
 };
 using Orders = std::deque<Order>;
 
@@ -78,6 +79,9 @@ class Site {
   virtual void end_backup(std::string file) = 0;
   // Returns the names that are held or waited for, and the beginning of the keys if there are any, sorted.
   virtual std::vector<std::string> names() const = 0;
+  virtual bool is_current(base::ClusterId) const { return true; }
+  // Returns the keys that exist, as lock::scoped() writes them.
+  virtual std::vector<std::string> keys() const { return {}; }
   // Returns the names that the clients' programs acquire.
   virtual std::vector<std::string> names_of_programs() const = 0;
   // The operator calls these when it requests a listing of all names, and when it has the reply.

@@ -39,6 +39,11 @@ bool has_key(const std::vector<lock::KeyRange>& scoped_ranges, const std::string
   return std::ranges::any_of(scoped_ranges, [&](const auto& range) { return is_within(range, name); });
 }
 
+// A move leaves copies of keys in its source and its destination, where no request can reach them.
+bool is_copy(const lock::Machine& machine, const std::string& key) {
+  return machine.shards().has_transfers() && machine.shards().other_owner(lock::scoped(key));
+}
+
 const lock::Reply& reply_to_command(const lock::Applied& applied) {
   return std::ranges::find_if(applied.answers, [](const auto& answer) { return answer.command.has_value(); })
       ->reply;
@@ -52,6 +57,7 @@ void KeyModel::adopt(KeyPast::Time now, std::uint64_t index, const lock::Machine
   past_.reply_limits.emplace(machine.limits().listed, machine.limits().listed_bytes);
   Effect effect;
   for (const auto& [key, state] : machine.keys()) {
+    if (is_copy(machine, key)) continue;
     const auto& [value, revision, created, writes, end, session] = state;
     set(group, key, KeyRow{value, revision, created, writes, end, session, group, machine.stamp()}, effect);
   }
@@ -64,6 +70,14 @@ std::optional<std::string> KeyModel::follow(const Step& step) {
   if (stamps.empty() || stamps.back().second != step.after.stamp())
     stamps.emplace_back(step.now, step.after.stamp());
   past_.reply_limits.emplace(step.after.limits().listed, step.after.limits().listed_bytes);
+
+  if (step.after.map().has_split_keys && !past_.boundaries) past_.boundaries.emplace();
+  for (const auto& range : step.applied.left) {
+    for (const auto& bound : {range.first, range.end}) {
+      if (past_.boundaries && lock::is_scoped(bound))
+        past_.boundaries->insert(bound.substr(lock::kKeyScope.size()));
+    }
+  }
 
   auto actual = key_changes_in(step.applied);
   Effect effect;
@@ -81,7 +95,9 @@ std::optional<std::string> KeyModel::follow(const Step& step) {
   }
   auto moved = step.applied.left;
   moved.insert(moved.end(), step.applied.came.begin(), step.applied.came.end());
-  if (step.after.keys().size() != groups_[group].size()) return compare_all(step.after);
+  if (step.after.keys().size() != groups_[group].size()) {
+    if (auto error = compare_all(step.after)) return error;
+  }
   if (effect.writes.empty() && moved.empty()) return std::nullopt;
   for (auto& change : actual) change.index = lock::position_in(group, step.index);
   record(step.now, group, {step.index, 0, std::move(actual), std::move(moved)}, std::move(effect.writes));
@@ -106,7 +122,13 @@ void KeyModel::move(const Step& step, Effect& effect) {
     if (row.end) row.end = lock::LogTime{now.ms + (row.end->ms - row.stamp.ms)};
     row.group = group;
     row.stamp = now;
-    set(group, at->first, std::move(row), effect);
+    // The TTL of a key that was copied in advance has run by this group's clock since then, and may be over.
+    const auto copy = step.after.keys().find(at->first);
+    const bool may_be_copied = row.end && step.after.shards().has_transfers();
+    const bool is_present = copy != step.after.keys().end();
+    if (may_be_copied && is_present && copy->second.end) row.end = copy->second.end;
+    set(group, at->first, may_be_copied && !is_present ? std::nullopt : std::optional(std::move(row)),
+        effect);
     in_transit_.erase(at);
   }
 }
@@ -130,7 +152,7 @@ std::optional<std::string> KeyModel::expire(const Step& step, Effect& effect) {
     const auto& [key, row] = *next++;
     const bool is_due = row.end && *row.end <= step.after.stamp();
     if (!is_due && !ended.contains(row.session)) continue;
-    if (!is_due && open_sessions_.contains(row.session)) {
+    if (!is_due && open_sessions_.contains(row.session) && !step.after.shards().has_expired(row.session)) {
       return "the key " + key_text({view_of(key, row, step.after.stamp())}) +
              " is erased although its session is open in its own group";
     }
@@ -203,6 +225,12 @@ KeyContext KeyModel::context_of(const Step& step, const lock::Sequenced& request
   const auto& rows = groups_.at(machine.group());
   std::uint64_t bytes = machine.state().records.bytes();
   for (const auto& [key, row] : rows) bytes += key.size() + row.value.size();
+  std::uint64_t count = machine.records().size() + rows.size();
+  for (const auto& [key, state] : machine.keys()) {
+    if (!machine.shards().has_transfers()) break;
+    count += is_copy(machine, key) ? 1 : 0;
+    bytes += is_copy(machine, key) ? key.size() + state.value.size() : 0;
+  }
   const auto free_of = [](std::uint64_t limit, std::uint64_t used) {
     return static_cast<std::int64_t>(std::min<std::uint64_t>(limit, std::uint64_t{1} << 62)) -
            static_cast<std::int64_t>(used);
@@ -213,8 +241,7 @@ KeyContext KeyModel::context_of(const Step& step, const lock::Sequenced& request
     const auto owner = session->second.by.view();
     return owner.empty() || owner == machine.sessions().at(request.session).by.view();
   };
-  return {machine.group(), machine.stamp(),
-          free_of(machine.limits().records, machine.records().size() + rows.size()),
+  return {machine.group(), machine.stamp(), free_of(machine.limits().records, count),
           free_of(machine.limits().record_bytes, bytes), may_bind};
 }
 
@@ -271,7 +298,7 @@ std::optional<std::string> KeyModel::compare_all(const lock::Machine& machine) c
     if (auto error = compare(machine, key)) return error;
   }
   for (const auto& [key, state] : machine.keys()) {
-    if (!rows.contains(key)) return compare(machine, key);
+    if (!rows.contains(key) && !is_copy(machine, key)) return compare(machine, key);
   }
   return std::nullopt;
 }

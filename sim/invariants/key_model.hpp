@@ -42,6 +42,8 @@ struct KeyPast {
   std::map<std::string, std::vector<std::pair<Version, std::optional<KeyRow>>>> rows;
   std::map<base::GroupId, Log> logs;
   std::map<std::pair<lock::Sequence, lock::SessionId>, Execution> executions;
+  // If a split of the keys was ever requested: the keys at which a moved range has begun or ended.
+  std::optional<std::set<std::string>> boundaries;
   // Every pair of limits on the rows and the bytes of a reply that a group has had.
   std::set<std::pair<std::size_t, std::size_t>> reply_limits;
 };

@@ -95,7 +95,8 @@ void PermissionRules::follow(const lock::PolicyChange& change, lock::LogTime now
                   },
                   [&](const lock::SetQuota& c) {
                     quotas_.erase(c.names);
-                    if (c.quota != lock::Quota()) quotas_.emplace(c.names, c.quota);
+                    if (c.quota != lock::Quota())
+                      quotas_.emplace(c.names, c.quota).first->second.is_cluster_wide = c.is_cluster_wide;
                   },
               },
               change);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/api/footprint.hpp"
 #include "core/base/overload.hpp"
 
 namespace check {
@@ -261,7 +262,8 @@ std::optional<std::string> Permissions::check_applied(lock::LogTime now, const l
   const auto* sequenced = command ? base::get_if<lock::Sequenced>(command) : nullptr;
   if (sequenced && reply) wrong = check_reentry(*sequenced, *reply);
   // Quotas limit neither the names that a group imports nor the record of a recovery.
-  const bool is_exempt = !applied.came.empty() || base::get_if<lock::Recover>(command) != nullptr;
+  const bool is_exempt = base::get_if<lock::ReceiveMessages>(command) != nullptr ||
+                         base::get_if<lock::Recover>(command) != nullptr;
   return wrong || is_exempt ? wrong : check_usage(before, after);
 }
 

@@ -107,7 +107,11 @@ lock::Usage added_usage(const lock::Operation& operation, const std::string& pat
 
 bool Permissions::is_over_quota(const lock::Operation& operation, const lock::Machine& before) const {
   return std::ranges::any_of(rules_->quotas(), [&](const auto& quota) {
-    const auto used = count_under(quota.first, before);
+    auto used = count_under(quota.first, before);
+    if (quota.second.is_cluster_wide && before.shards().has_other_groups()) {
+      const auto& elsewhere = before.placement()->usage_elsewhere;
+      if (elsewhere.contains(quota.first)) used = used + elsewhere.at(quota.first);
+    }
     const auto more = added_usage(operation, quota.first, before);
     return std::ranges::any_of(kMeasures, [&](const Measure& measure) {
       const auto limit = quota.second.*measure.limit;

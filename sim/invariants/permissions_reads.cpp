@@ -1,6 +1,7 @@
 // Checks that the replies to read-only requests reveal only what the caller may see.
 #include <algorithm>
 
+#include "core/api/footprint.hpp"
 #include "core/base/overload.hpp"
 #include "sim/invariants/permissions.hpp"
 

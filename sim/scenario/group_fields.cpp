@@ -6,7 +6,7 @@ namespace sim {
 
 Order read_arrangement(const Field& field) {
   field.only({"spread", "replicas", "max", "split_above", "split_after", "merge_below", "merge_after",
-              "replace_after", "manual"});
+              "replace_after", "manual", "split_keys", "split_size"});
   const auto number = [&](const char* key, std::int64_t least, std::int64_t most) {
     const auto f = field.find(key);
     return f ? std::optional(static_cast<std::uint32_t>(f->integer(least, most))) : std::nullopt;
@@ -15,7 +15,7 @@ Order read_arrangement(const Field& field) {
     const auto f = field.find(key);
     return f ? std::optional(std::chrono::ceil<lock::Millis>(f->duration())) : std::nullopt;
   };
-  const auto manual = field.find("manual");
+  const auto manual = field.find("manual"), split_keys = field.find("split_keys");
   constexpr std::int64_t kMost = lock::kGroups - 1, kRateMax = 1'000'000'000;
   Order order;
   order.kind = Order::Kind::arrange;
@@ -27,7 +27,9 @@ Order read_arrangement(const Field& field) {
                  number("merge_below", 0, kRateMax),
                  time("split_after"),
                  time("merge_after"),
-                 time("replace_after")};
+                 time("replace_after"),
+                 split_keys ? std::optional(split_keys->truth()) : std::nullopt,
+                 number("split_size", 2, kRateMax)};
   if (const auto sound = lock::check(lock::changed_policy({}, order.steer)); !sound)
     field.fail(sound.error());
   return order;

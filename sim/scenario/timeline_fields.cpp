@@ -220,7 +220,8 @@ Action read_order(const Field& field, const std::string& name, std::vector<std::
   if (name == "move_replica") return order.kind = Order::Kind::place, order;
   if (name == "list_names") return order.kind = Order::Kind::list, order;
   if (name == "move_names") {
-    keys.emplace_back("groups");
+    keys.insert(keys.end(), {"groups", "split_keys"});
+    if (const auto f = field.find("split_keys")) order.splits_keys = f->truth();
     if (const auto f = field.find("groups"))
       order.groups = static_cast<std::uint32_t>(f->integer(2, lock::kGroups));
     return order.kind = Order::Kind::move, order;

@@ -102,6 +102,7 @@ class Restrict : public Rounds {
     if (random.chance(400'000)) set.quota.records = random.below(5);
     if (random.chance(400'000)) set.quota.bytes = random.below(120);
     if (random.chance(200'000)) set.quota.requests = 20 + random.below(100);
+    set.is_cluster_wide = random.chance(300'000);
     undo_.emplace_back(lock::SetQuota{set.names, {}});
     changes.emplace_back(std::move(set));
   }

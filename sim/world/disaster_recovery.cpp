@@ -11,8 +11,8 @@ namespace sim {
 
 namespace {
 
-base::Result<node::Backup> read_backup(const std::string& file) {
-  node::BackupBuilder builder;
+base::Result<node::Backup> read_backup(const std::string& file, node::Spool& spool) {
+  node::BackupBuilder builder(&spool);
   if (const auto read = builder.feed(file); !read) return read.failure();
   return builder.finish();
 }
@@ -118,7 +118,8 @@ bool DisasterRecovery::recover() {
 
 void DisasterRecovery::end_backup(std::string file) {
   const auto fail = [&](const std::string& what) { run_.status.fail({"core_check", what}); };
-  const auto backup = read_backup(file);
+  node::MemorySpool spool;
+  const auto backup = read_backup(file, spool);
   if (!backup.ok()) return fail("backup_unreadable: " + backup.error());
   // Its last chunk was in flight when the cluster was replaced.
   if (backup->head.source.cluster != deployment_.servers.at(0).config().cluster.value) return;
@@ -130,7 +131,8 @@ void DisasterRecovery::end_backup(std::string file) {
                 std::to_string(backup_must_cover_.value) + " was committed when it was requested");
   }
   // A backup that was merged from several groups has a state that no server ever had.
-  if (backup->machine.placement() == nullptr && checks_.raft.contradicts(index, backup->machine)) {
+  if (backup->machine.placement() == nullptr &&
+      checks_.raft.contradicts(index, node::whole_state_of(backup.value(), spool).value())) {
     return fail("backup_state: a backup that ends with entry " + entry +
                 " differs from the state of the servers at that entry");
   }
@@ -142,7 +144,8 @@ bool DisasterRecovery::restore() {
   auto places = deployment_.membership.inhabited();
   std::erase_if(places, [this](Place place) { return deployment_.pauses.is_dead(place); });
   if (backup_.empty() || places.empty()) return false;
-  const auto backup = read_backup(backup_);
+  node::MemorySpool spool;
+  const auto backup = read_backup(backup_, spool);
   CHECK(backup.ok());
   auto& server = deployment_.servers.at(places[run_.streams.stream("membership").below(places.size())]);
   run_.log(server_name(server.place()) + " restores the backup as a new cluster");
@@ -160,9 +163,15 @@ bool DisasterRecovery::restore() {
   }
   begin_cluster(server, remains);
   restored_highest_ = remains.highest;
-  server.provision(node::kFirstServer, remains.members,
-                   node::writes_of(backup.value(), remains, recovery_write(remains, "restored"),
-                                   run_.scenario.node_tuning));
+  std::vector<raft::Write> writes;
+  const auto keep = [&](raft::Write write) {
+    writes.push_back(std::move(write));
+    return true;
+  };
+  CHECK(node::write_restored(backup.value(), spool, remains, recovery_write(remains, "restored"), keep,
+                             run_.scenario.node_tuning)
+            .ok());
+  server.provision(node::kFirstServer, remains.members, writes);
   checks_.raft.on_new_disk(server.place());
   checks_.raft.check_snapshot(server);
   cluster_.start(server);

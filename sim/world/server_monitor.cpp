@@ -127,9 +127,10 @@ void ServerMonitor::decided(Place server, const host::Decision& decision) {
                [](const lock::ReplicasPlaced&) { return ""; }, [](const lock::AddGroup&) { return ""; },
                [](const lock::TransferLeadership&) { return "leaders_spread"; },
                [](const lock::ChangeMembers&) { return "votes_replaced"; },
+               [&](const lock::StartMove&) { return decision.is_merge ? "groups_merged" : "groups_split"; },
                [&](const lock::MoveNames& move) -> const char* {
                  if (move.names == lock::key_scope()) return "key_moves_finished";
-                 return move.names.first.empty() && decision.group ? "groups_merged" : "groups_split";
+                 return decision.is_merge ? "groups_merged" : "groups_split";
                }},
       decision.action);
   if (*counter == '\0') return;

@@ -19,9 +19,18 @@ std::vector<std::string> SimulatedSite::names() const {
   std::set<std::string> names;
   for (const auto& [group, node] : newest_nodes(deployment_.servers)) {
     for (const auto& [name, lock] : node->machine().locks()) names.insert(name);
+    for (const auto& [name, record] : node->machine().records()) names.insert(name);
     if (!node->machine().keys().empty()) names.emplace(lock::kKeyScope);
   }
   return {names.begin(), names.end()};
+}
+
+std::vector<std::string> SimulatedSite::keys() const {
+  std::set<std::string> keys;
+  for (const auto& [group, node] : newest_nodes(deployment_.servers)) {
+    for (const auto& [key, state] : node->machine().keys()) keys.insert(lock::scoped(key));
+  }
+  return {keys.begin(), keys.end()};
 }
 
 }  // namespace sim

@@ -37,6 +37,10 @@ class SimulatedSite : public Site {
   void begin_backup() override { recovery_.begin_backup(); }
   void end_backup(std::string file) override { recovery_.end_backup(std::move(file)); }
   std::vector<std::string> names() const override;
+  std::vector<std::string> keys() const override;
+  bool is_current(base::ClusterId cluster) const override {
+    return cluster == deployment_.servers.at(0).config().cluster;
+  }
   std::vector<std::string> names_of_programs() const override { return run_.scenario.names(); }
   void begin_listing() override { checks_.begin_listing(); }
   void end_listing(const lock::Listing& listing) override { checks_.check_listing(listing); }

@@ -4,7 +4,7 @@
 #include "cli/common/table.hpp"
 #include "cli/lockctl/access/change_policy.hpp"
 #include "cli/lockctl/access/verbs.hpp"
-#include "cli/lockctl/cluster/one_shot.hpp"
+#include "cli/lockctl/cluster/partial_replies.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
 
@@ -68,7 +68,8 @@ void print_policy(const lock::PolicyView& policy) {
   }
   for (const auto& [names, entry] : policy.quotas) {
     const auto& [quota, usage] = entry;
-    quotas.push_back({names, usage_text(quota.locks, usage.locks), usage_text(quota.waiters, usage.waiters),
+    quotas.push_back({names + (quota.is_cluster_wide ? " (cluster-wide)" : ""),
+                      usage_text(quota.locks, usage.locks), usage_text(quota.waiters, usage.waiters),
                       usage_text(quota.records, usage.records), usage_text(quota.bytes, usage.bytes),
                       quota.requests ? std::to_string(*quota.requests) + "/s" : "-"});
   }
@@ -81,13 +82,15 @@ void print_policy(const lock::PolicyView& policy) {
 }
 
 int print_access(const Global& global) {
-  return request_once(global, {"access", lock::Query(lock::GetPolicy{})},
-                      [&](const lock::Reply& reply) -> int {
-                        const auto* policy = base::get_if<lock::PolicyView>(&reply);
-                        if (!policy) return unexpected(reply);
-                        global.output == Output::json ? void(print(json_of(*policy))) : print_policy(*policy);
-                        return cli::kYes;
-                      });
+  PartialReplies replies;
+  const int code = replies.request(
+      global, {"access", lock::Query(lock::GetPolicy{})}, [&](const lock::Reply& reply) -> int {
+        const auto* policy = base::get_if<lock::PolicyView>(&reply);
+        if (!policy) return unexpected(reply);
+        global.output == Output::json ? void(print(json_of(*policy))) : print_policy(*policy);
+        return cli::kYes;
+      });
+  return replies.finish(code, "quota usage figures", code);
 }
 
 struct AccessFlags {

@@ -12,6 +12,9 @@ The given limits replace the pattern's previous quota. A request that would exce
 refused with an error that names it; existing locks and records are kept. `lockctl access` shows
 the current usage.
 
+With several Raft groups, a quota applies to each group. With --cluster-wide, the first four limits
+count all groups together; they can be exceeded by what other groups admit within 3 seconds.
+
 Limits:
   locks=N     Names that are held or waited for
   waiters=N   Entries in their wait queues
@@ -53,17 +56,19 @@ void read_limit(lock::Quota& quota, const std::string& argument) {
 struct QuotaFlags {
   std::string names;
   std::vector<std::string> limits;
+  bool is_cluster_wide = false;
 
   void declare(Flags& flags) {
     flags.operand("NAMES", names, "Name pattern: team-a/ for all names under it, '*' for every name");
     flags.optional_operand("LIMIT=N", limits, "Limits to set; omit them to remove the quota");
+    flags.toggle("--cluster-wide", is_cluster_wide, "Count the usage of all Raft groups together");
   }
   Action read(const Global& global) const {
     lock::Quota quota;
     for (const auto& argument : limits) read_limit(quota, argument);
     const auto pattern = read_pattern(names, global);
     const auto done = (limits.empty() ? "removed the quota of " : "set the quota of ") + pattern;
-    return action_for(global, PolicyRequest{{lock::SetQuota{pattern, quota}}, done});
+    return action_for(global, PolicyRequest{{lock::SetQuota{pattern, quota, is_cluster_wide}}, done});
   }
 };
 

@@ -1,9 +1,11 @@
 #include "cli/lockctl/groups/change_groups.hpp"
 
 #include <algorithm>
+#include <random>
 #include <thread>
 
 #include "cli/common/exit_code.hpp"
+#include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
@@ -14,6 +16,7 @@ namespace lockctl {
 namespace {
 
 constexpr std::size_t kLeewayPercent = 25;
+constexpr int kAttemptsMax = 5;
 constexpr std::chrono::milliseconds kPollInterval{100};
 
 std::string group_named(base::GroupId group) {
@@ -28,6 +31,49 @@ int send_admin(const Global& global, const lock::Admin& request, Within within, 
     if (done != nullptr) *done = base::get<Done>(reply);
     return cli::kYes;
   });
+}
+
+// The servers recognize a repetition by the random number.
+lock::AddGroup request_for_groups(std::uint32_t count) {
+  std::random_device random;
+  return {.count = count, .request = std::uniform_int_distribution<std::uint64_t>(1)(random)};
+}
+
+// Returns the moves in progress, or none if the servers do not reply.
+std::vector<lock::MoveView> moves_in_progress(const Global& global, ClusterClient& cluster) {
+  const auto outcome = cluster.ask(lock::Query(lock::GetGroups{}), global.timeout).outcome;
+  const auto* groups = base::get_if<lock::Groups>(base::get_if<lock::Reply>(&outcome));
+  return groups != nullptr ? groups->moves : std::vector<lock::MoveView>();
+}
+
+// A request for several names may take names out of the first group again while the others are moving.
+int return_to_one_group(const Global& global, Within within) {
+  for (int attempt = 1;; ++attempt) {
+    if (const int code = move_names(global, {{}, base::GroupId(0)}, within); code != cli::kYes) return code;
+    lock::Groups now;
+    if (const int code = list_groups(global, now); code != cli::kYes) return code;
+    const auto is_down = [](const lock::GroupView& view) { return view.leader.empty(); };
+    const auto down = std::ranges::find_if(now.groups, is_down);
+    std::string kept = down == now.groups.end() ? "" : group_named(down->id) + " has no leader";
+    if (now.groups.size() > 1 && kept.empty()) {
+      const auto endpoints = find_endpoints(global);
+      if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
+      ClusterClient cluster(endpoints.value(), kSessionTtl, "groups");
+      const OneShot removal{"groups", lock::Admin(lock::ChangeMap{lock::RemoveGroups{}}), within};
+      const auto outcome = cluster.ask(removal.question, within.value_or(global.timeout)).outcome;
+      const auto* refused = base::get_if<lock::Refused>(base::get_if<lock::Reply>(&outcome));
+      if (refused != nullptr && refused->code == lock::Code::groups_not_empty && attempt < kAttemptsMax)
+        continue;
+      const auto accept = [](const lock::Reply&) { return cli::kYes; };
+      if (const int code = refused ? cli::kYes : conclude(global, removal, cluster, outcome, accept);
+          code != cli::kYes)
+        return code;
+      if (refused != nullptr) kept = refused->text();
+    }
+    print_notice(global.quiet,
+                 "moved all names to one group" + (kept.empty() ? "" : "; the empty groups stay: " + kept));
+    return cli::kYes;
+  }
 }
 
 int move_ranges(const Global& global, const std::vector<lock::KeyRange>& ranges, base::GroupId to,
@@ -66,7 +112,7 @@ int list_groups(const Global& global, lock::Groups& groups, lock::Consistency co
 
 int add_groups(const Global& global, std::uint32_t count, Within within) {
   lock::GroupAdded added;
-  if (const int code = send_admin(global, lock::AddGroup{.count = count}, within, &added); code != cli::kYes)
+  if (const int code = send_admin(global, request_for_groups(count), within, &added); code != cli::kYes)
     return code;
   const auto last = added.group.value, first = last + 1 - count;
   for (auto group = first; group <= last && global.output == Output::json; ++group)
@@ -77,15 +123,62 @@ int add_groups(const Global& global, std::uint32_t count, Within within) {
   return cli::kYes;
 }
 
+int add_groups_up_to(const Global& global, std::uint32_t total, Within within) {
+  lock::Groups now;
+  if (const int code = list_groups(global, now); code != cli::kYes) return code;
+  const auto present = static_cast<std::uint32_t>(now.groups.size());
+  if (present < total) return add_groups(global, total - present, within);
+  print_notice(global.quiet, "the cluster has " + std::to_string(present) + " groups already");
+  return cli::kYes;
+}
+
+// A repeated request joins the move that the first one has started.
 int move_names(const Global& global, const lock::MoveNames& move, Within within) {
-  return send_admin<lock::NamesMoved>(global, move, within);
+  const auto endpoints = find_endpoints(global);
+  if (!endpoints) return fail(endpoints.failure(), cli::kUsage);
+  ClusterClient cluster(endpoints.value(), kSessionTtl, "groups");
+  const OneShot request{"groups", lock::Admin(move), within, lock::Consistency::linearizable, cli::kNo};
+  for (std::vector<lock::MoveView> before;;) {
+    const auto outcome = cluster.ask(request.question, within.value_or(global.timeout)).outcome;
+    auto now = base::holds_alternative<client::Unknown>(outcome) ? moves_in_progress(global, cluster)
+                                                                 : std::vector<lock::MoveView>();
+    const auto own = std::ranges::find_if(now, [&](const lock::MoveView& view) {
+      return view.names == move.names && view.to == move.to && view.phase != "aborting";
+    });
+    if (own == now.end()) {
+      return conclude(global, request, cluster, outcome, [](const lock::Reply& reply) {
+        return base::holds_alternative<lock::NamesMoved>(reply) ? cli::kYes : unexpected(reply);
+      });
+    }
+    if (now == before) {
+      const auto id = std::to_string(own->id);
+      return fail("move " + id +
+                      " makes no progress; it continues when its groups have leaders, unless you " +
+                      "run `lockctl groups abort " + id + "`",
+                  cli::kUnknownOutcome);
+    }
+    before = std::move(now);
+  }
+}
+
+int abort_move(const Global& global, std::uint64_t move, Within within) {
+  lock::Groups now;
+  if (const int code = list_groups(global, now); code != cli::kYes) return code;
+  const auto name = "move " + std::to_string(move);
+  if (std::ranges::count(now.moves, move, &lock::MoveView::id) == 0)
+    return fail(name + " is not in progress; see `lockctl groups moves`", cli::kNo);
+  const int code = send_admin<lock::MapChanged>(global, lock::ChangeMap{lock::AbortMove{move}}, within);
+  if (code == cli::kYes)
+    print_notice(global.quiet, "aborted " + name + "; names that were switched already stay moved");
+  return code;
 }
 
 int spread_names(const Global& global, std::uint32_t parts, Within within) {
+  if (parts == 1) return return_to_one_group(global, within);
   lock::Groups now;
   if (const int code = list_groups(global, now); code != cli::kYes) return code;
   // The first group is replicated on every server, so it gets no names if the others have fewer replicas.
-  const std::size_t spared = now.placement_policy.replicas != 0 && parts > 1 ? 1 : 0;
+  const std::size_t spared = now.placement_policy.replicas != 0 ? 1 : 0;
   std::vector<std::string> names;
   if (const int code = list_names(global, names); code != cli::kYes) return code;
   auto begins = lock::split_points(names, parts, kLeewayPercent);
@@ -105,8 +198,7 @@ int spread_names(const Global& global, std::uint32_t parts, Within within) {
     const lock::MoveNames move{{begins[part], begins[part + 1]}, now.groups.at(spared + part).id};
     if (const int code = move_names(global, move, within); code != cli::kYes) return code;
   }
-  print_notice(global.quiet, parts == 1 ? "moved all names to one group"
-                                        : "spread the names over " + std::to_string(parts) + " groups");
+  print_notice(global.quiet, "spread the names over " + std::to_string(parts) + " groups");
   return cli::kYes;
 }
 
@@ -127,7 +219,7 @@ int split_group(const Global& global, const std::string& name, Within within) {
   const auto empty = std::ranges::find_if(
       now.groups, [](const auto& view) { return view.id && view.names.empty() && !view.leader.empty(); });
   lock::GroupAdded to{empty == now.groups.end() ? base::GroupId() : empty->id};
-  if (const int code = to.group ? cli::kYes : send_admin(global, lock::AddGroup{}, within, &to);
+  if (const int code = to.group ? cli::kYes : send_admin(global, request_for_groups(1), within, &to);
       code != cli::kYes)
     return code;
   if (const int code = move_ranges(global, ranges, to.group, within); code != cli::kYes) return code;

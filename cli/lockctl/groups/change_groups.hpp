@@ -26,7 +26,11 @@ int list_groups(const Global& global, lock::Groups& groups,
                 lock::Consistency consistency = lock::Consistency::linearizable);
 
 int add_groups(const Global& global, std::uint32_t count, Within within);
+// Adds the groups that the cluster lacks to have `total`.
+int add_groups_up_to(const Global& global, std::uint32_t total, Within within);
+// Waits as long as the move makes progress.
 int move_names(const Global& global, const lock::MoveNames& move, Within within);
+int abort_move(const Global& global, std::uint64_t move, Within within);
 // Spreads the names evenly over `parts` groups, and adds groups as needed.
 int spread_names(const Global& global, std::uint32_t parts, Within within);
 // Moves the names from `name` on out of their group into an empty group, which is added if there is none.

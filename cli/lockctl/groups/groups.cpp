@@ -44,6 +44,7 @@ Examples:
 
 constexpr const char* kGroupsSpreadHelp = R"(
 This adds groups as needed and gives each about the same number of the names that are in use.
+With 1, it moves all names to the first group and removes the others.
 
 Examples:
   # Shard the names over 8 groups
@@ -54,10 +55,14 @@ Examples:
 
 constexpr const char* kGroupsSplitHelp = R"(
 The names from NAME on move from their group to an empty group, which is added if there is none.
+After a split at a key, a transaction with keys on both sides of it is refused.
 
 Examples:
   # Split the group that owns the name m
   lockctl groups split m
+
+  # Split the keys at orders/
+  lockctl groups split kv:orders/
 
 JSON output:
   One object: group (the group that received the names).)";
@@ -71,17 +76,21 @@ Examples:
 
 constexpr const char* kGroupsAddHelp = R"(
 A new group owns no names until `lockctl groups move` assigns some. Repeating this command adds more
-groups, so check `lockctl groups` after exit code 120. The other subcommands are safe to repeat.
+groups unless you pass --total. The other subcommands are safe to repeat.
 
 Examples:
   # Add one group
   lockctl groups add
 
+  # Make sure that the cluster has 4 groups
+  lockctl groups add --total 4
+
 JSON output:
   One object per new group: group.)";
 
 constexpr const char* kGroupsMoveHelp = R"(
-The move also applies to names that are created later. All keys of `lockctl kv` stay in one group.
+The move also applies to names that are created later. It continues if this command ends;
+see `lockctl groups moves`. A prefix among the keys splits them, as `lockctl groups split` does.
 
 Examples:
   # Move the names that start with builds/ to group 2
@@ -89,6 +98,25 @@ Examples:
 
   # Move the key-value store to group 2
   lockctl groups move kv: 2)";
+
+constexpr const char* kGroupsMovesHelp = R"(
+A move waits for earlier moves of the same names. Its source then copies the records and keys while
+it keeps serving them, switches the names to the destination, and cleans up.
+
+Examples:
+  # Show the moves in progress
+  lockctl groups moves
+
+JSON output:
+  One object per move: move (its id), names (first, end), from (null while it waits for an earlier
+  move), to, phase (waiting, copying, switching, cleaning or aborting), copied (records and keys).)";
+
+constexpr const char* kGroupsAbortHelp = R"(
+The names stay in their group, unless that has begun to switch them.
+
+Examples:
+  # Abort the move with id 7
+  lockctl groups abort 7)";
 
 constexpr const char* kGroupsPlaceHelp = R"(
 By default every group is on all voting servers; change that with `lockctl groups set --replicas`.
@@ -124,6 +152,28 @@ std::vector<std::string> row_of(const lock::GroupView& group, const lock::Groups
           names.empty() ? "-" : names};
 }
 
+std::string table_of(const std::vector<lock::MoveView>& moves) {
+  std::vector<std::vector<std::string>> rows;
+  for (const auto& [id, names, from, to, phase, copied] : moves) {
+    rows.push_back({std::to_string(id), from ? std::to_string(from->value) : "-", std::to_string(to.value),
+                    phase, std::to_string(copied), lock::text_of(names)});
+  }
+  return cli::table({"MOVE", "FROM", "TO", "PHASE", "COPIED", "NAMES"}, rows);
+}
+
+int list_moves(const Global& global) {
+  lock::Groups all;
+  if (const int code = list_groups(global, all); code != cli::kYes) return code;
+  if (all.moves.empty()) {
+    print_notice(global.quiet, "no move is in progress");
+  } else if (global.output == Output::json) {
+    for (const auto& move : all.moves) print(json_of(move));
+  } else {
+    print(table_of(all.moves));
+  }
+  return cli::kYes;
+}
+
 struct ListGroups {
   lock::Consistency consistency;
 };
@@ -138,6 +188,7 @@ int execute(const Global& global, const ListGroups& list) {
   }
   if (global.output != Output::json)
     print(cli::table({"GROUP", "LEADER", "SERVERS", "SESSIONS", "LOCKS", "RECORDS", "NAMES"}, rows));
+  if (global.output != Output::json && !all.moves.empty()) print("\n" + table_of(all.moves));
   return cli::kYes;
 }
 
@@ -175,14 +226,20 @@ struct WaitFlag {
 };
 
 struct AddFlags : WaitFlag {
-  std::string count;
+  std::string count, total;
 
   void declare(Flags& flags) {
     flags.optional_operand("COUNT", count, "Number of groups to add (default: 1)");
+    flags.value("--total", total, "N", "Add only as many as the cluster lacks to have N groups");
     declare_wait(flags);
   }
   Action read(const Global& global) const {
     const auto timeout = read_wait();
+    if (!total.empty()) {
+      if (!count.empty()) throw UsageError("--total cannot be used with COUNT");
+      const auto wanted = read_number<std::uint32_t>("--total", total, 1, kGroupsMax);
+      return [global, wanted, timeout] { return add_groups_up_to(global, wanted, timeout); };
+    }
     const auto number = count.empty() ? 1 : read_number<std::uint32_t>("COUNT", count, 1, kGroupsMax - 1);
     return [global, number, timeout] { return add_groups(global, number, timeout); };
   }
@@ -206,6 +263,26 @@ struct MoveFlags : WaitFlag {
         print_notice(global.quiet, "moved the names to group " + std::to_string(move.to.value));
       return code;
     };
+  }
+};
+
+struct MovesFlags {
+  void declare(Flags&) {}
+  Action read(const Global& global) const {
+    return [global] { return list_moves(global); };
+  }
+};
+
+struct AbortFlags : WaitFlag {
+  std::string move;
+
+  void declare(Flags& flags) {
+    flags.operand("MOVE", move, "Move id, as listed by `lockctl groups moves`");
+    declare_wait(flags);
+  }
+  Action read(const Global& global) const {
+    const auto id = read_number<std::uint64_t>("MOVE", move);
+    return [global, id, timeout = read_wait()] { return abort_move(global, id, timeout); };
   }
 };
 
@@ -308,13 +385,19 @@ Verb groups_verb() {
           .help = std::string(kGroupsHelp) + "\n" + kConsistencyHelp,
           .declare = declare<GroupsFlags>,
           .below = {
-              groups_list_verb(), groups_set_verb(),
+              groups_list_verb(),
+              groups_set_verb(),
               change_verb<SpreadFlags>("spread", "Spread the names evenly over a number of groups",
                                        kGroupsSpreadHelp),
               change_verb<SplitFlags>("split", "Split a group in two at a name", kGroupsSplitHelp),
               change_verb<MergeFlags>("merge", "Merge a group into another", kGroupsMergeHelp),
               change_verb<AddFlags>("add", "Add empty groups", kGroupsAddHelp),
               change_verb<MoveFlags>("move", "Move the names with a prefix to a group", kGroupsMoveHelp),
+              {.name = "moves",
+               .about = "List the moves in progress",
+               .help = kGroupsMovesHelp,
+               .declare = declare<MovesFlags>},
+              change_verb<AbortFlags>("abort", "Abort a move", kGroupsAbortHelp),
               change_verb<PlaceFlags>("place", "Move a group's replicas to other servers", kGroupsPlaceHelp),
               change_verb<LeadFlags>("lead", "Transfer the leadership of a group", kGroupsLeadHelp)}};
 }

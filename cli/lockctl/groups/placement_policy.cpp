@@ -33,7 +33,8 @@ Examples:
 
 JSON output:
   One object: manual, replicas (0 means all), max, split_above, split_after_ms, merge_below,
-  merge_after_ms, replace_after_ms, version (of the group map).)";
+  merge_after_ms, replace_after_ms, split_keys, split_size (0 means none), version (of the group
+  map).)";
 
 void print_placement_policy(const Global& global, const lock::Groups& all) {
   const auto& policy = all.placement_policy;
@@ -47,6 +48,8 @@ void print_placement_policy(const Global& global, const lock::Groups& all) {
                        {"merge_below", std::uint64_t{policy.merge_below}},
                        {"merge_after_ms", ms(policy.merge_after)},
                        {"replace_after_ms", ms(policy.replace_after)},
+                       {"split_keys", policy.splits_keys},
+                       {"split_size", std::uint64_t{policy.split_size}},
                        {"version", all.version}}));
     return;
   }
@@ -56,6 +59,8 @@ void print_placement_policy(const Global& global, const lock::Groups& all) {
                     {"max", std::to_string(policy.groups_max)},
                     {"split-above", std::to_string(policy.split_above)},
                     {"split-after", base::format_duration(policy.split_after)},
+                    {"split-size", policy.split_size == 0 ? "none" : std::to_string(policy.split_size)},
+                    {"split-keys", policy.splits_keys ? "yes" : "no"},
                     {"merge-below", std::to_string(policy.merge_below)},
                     {"merge-after", base::format_duration(policy.merge_after)},
                     {"replace-after", base::format_duration(policy.replace_after)}}));
@@ -79,6 +84,7 @@ int set_placement_policy(const Global& global, const lock::SetPlacementPolicy& c
 struct PlacementFlags {
   bool manual = false, automatic = false;
   std::string replicas, max, split_above, split_after, merge_below, merge_after, replace_after;
+  std::string split_size, split_keys;
 
   void declare(Flags& flags) {
     flags.toggle("--manual", manual, "Turn automatic sharding and rebalancing off");
@@ -89,6 +95,9 @@ struct PlacementFlags {
                 "Split a group above this many requests per second (default: 10000)");
     flags.value("--split-after", split_after, "DURATION",
                 "Time above that rate before a split (default: 10s)");
+    flags.value("--split-size", split_size, "N",
+                "Split a group with more names and keys than this, or none (default: none)");
+    flags.value("--split-keys", split_keys, "yes|no", "Let a split divide the keys (default: no)");
     flags.value("--merge-below", merge_below, "RATE",
                 "Merge groups below this many requests per second (default: 100)");
     flags.value("--merge-after", merge_after, "DURATION",
@@ -113,6 +122,8 @@ struct PlacementFlags {
         throw UsageError(std::string(flag) + ": must be at least 1s, not " + text);
       return duration ? std::optional(std::chrono::ceil<lock::Millis>(*duration)) : std::nullopt;
     };
+    if (!split_keys.empty() && split_keys != "yes" && split_keys != "no")
+      throw UsageError("--split-keys: must be yes or no, not '" + split_keys + "'");
     constexpr std::uint64_t kRateMax = 1'000'000'000;
     const lock::SetPlacementPolicy change{
         manual || automatic ? std::optional(manual) : std::nullopt,
@@ -122,7 +133,9 @@ struct PlacementFlags {
         number("--merge-below", merge_below, 0, kRateMax),
         time("--split-after", split_after),
         time("--merge-after", merge_after),
-        time("--replace-after", replace_after)};
+        time("--replace-after", replace_after),
+        split_keys.empty() ? std::nullopt : std::optional(split_keys == "yes"),
+        split_size == "none" ? 0 : number("--split-size", split_size, 2, kRateMax)};
     return [global, change] { return set_placement_policy(global, change); };
   }
 };

@@ -26,6 +26,10 @@ std::string json_of(const lock::GroupView& group) {
       group, {{"id", Show::always, "group"}, {"sessions", count}, {"locks", count}, {"records", count}}));
 }
 
+std::string json_of(const lock::MoveView& move) {
+  return json_line(json_of_fields(move, {{"id", Show::always, "move"}}));
+}
+
 std::string json_of(const lock::Metrics& metrics) {
   std::string out;
   for (const auto& metric : metrics.metrics) {

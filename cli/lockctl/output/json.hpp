@@ -37,6 +37,7 @@ std::string json_of(const ServerHealth& server);
 // One line a member.
 std::string json_of(const lock::Members& members);
 std::string json_of(const lock::GroupView& group);
+std::string json_of(const lock::MoveView& move);
 // One line a metric.
 std::string json_of(const lock::Metrics& metrics);
 

@@ -6,7 +6,7 @@
 #include "cli/common/table.hpp"
 #include "cli/lockctl/args/lock_flags.hpp"
 #include "cli/lockctl/args/values.hpp"
-#include "cli/lockctl/cluster/one_shot.hpp"
+#include "cli/lockctl/cluster/partial_replies.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/output/view_text.hpp"
@@ -20,8 +20,8 @@ Show the audit trail, newest first: grants, releases, expiries and breaks, with 
 ACCOUNT column is the authenticated account that made the request. The servers keep the most recent
 entries of all names together (audit_entries in `lockctl limits`).
 
---all and --prefix need the permission to see every name. With several Raft groups, entry numbers
-increase only within a group, so --after can skip or repeat an entry.
+--all and --prefix need the permission to see every name. While a Raft group is unavailable,
+--follow fails instead of skipping that group's entries.
 
 Examples:
   # Show the history of a lock
@@ -40,8 +40,9 @@ Examples:
   lockctl audit --follow --after 4711 -o json
 
 Exit codes:
-  0  There is at least one entry
-  1  There are no entries
+  0    There is at least one entry
+  1    There are no entries
+  124  Timeout, or the output lacks the entries of a Raft group that is unavailable
 
 JSON output:
   One line for each entry: number, name, what, token, who, why, refusal, account, age_ms)";
@@ -93,25 +94,28 @@ lock::GetAudit query_of(const Global& global, const Audit& audit) {
 using OnEntry = std::function<void(const lock::AuditEntry&)>;
 
 // Fetches one page. If another follows, it sets `more` and advances `query` to it.
-int fetch_page(const Global& global, lock::GetAudit& query, const OnEntry& on_entry, bool& more) {
-  return request_once(global, {"audit " + query.name, lock::Query(query)},
-                      [&](const lock::Reply& reply) -> int {
-                        const auto* trail = base::get_if<lock::AuditTrail>(&reply);
-                        if (!trail) return unexpected(reply);
-                        for (const auto& entry : trail->entries) on_entry(entry);
-                        more = trail->more && !trail->entries.empty();
-                        for (const auto& [group, position] : trail->positions)
-                          query.positions[group] = position;
-                        if (trail->entries.empty() || !trail->positions.empty()) return cli::kYes;
-                        (query.after ? *query.after : query.before) = trail->entries.back().number;
-                        query.positions.clear();
-                        return cli::kYes;
-                      });
+int fetch_page(const Global& global, PartialReplies& replies, lock::GetAudit& query, const OnEntry& on_entry,
+               bool& more) {
+  return replies.request(global, {"audit " + query.name, lock::Query(query)},
+                         [&](const lock::Reply& reply) -> int {
+                           const auto* trail = base::get_if<lock::AuditTrail>(&reply);
+                           if (!trail) return unexpected(reply);
+                           for (const auto& entry : trail->entries) on_entry(entry);
+                           more = trail->more && !trail->entries.empty();
+                           for (const auto& [group, position] : trail->positions)
+                             query.positions[group] = position;
+                           if (trail->entries.empty() || !trail->positions.empty()) return cli::kYes;
+                           (query.after ? *query.after : query.before) = trail->entries.back().number;
+                           query.positions.clear();
+                           return cli::kYes;
+                         });
 }
 
 int list_audit(const Global& global, const Audit& audit) {
   std::vector<std::vector<std::string>> rows;
   auto query = query_of(global, audit);
+  query.accepts_part = true;
+  PartialReplies replies;
   std::uint64_t count = 0;
   for (bool more = true; more;) {
     const auto on_entry = [&](const lock::AuditEntry& entry) {
@@ -123,19 +127,20 @@ int list_audit(const Global& global, const Audit& audit) {
         rows.push_back(row_of(global, entry, audit));
       }
     };
-    const int code = fetch_page(global, query, on_entry, more);
+    const int code = fetch_page(global, replies, query, on_entry, more);
     if (code != cli::kYes) return code;
   }
   if (!rows.empty()) print(cli::table(columns_of(audit), rows));
   if (count == 0)
     print_notice(global.quiet, "no audit entries" + (audit.name.empty() ? "" : " for " + audit.name));
-  return count > 0 ? cli::kYes : cli::kNo;
+  return replies.finish(count > 0 ? cli::kYes : cli::kNo, "entries");
 }
 
 // Runs until the process is ended or the reader of the output is gone.
 int follow_audit(const Global& global, const Audit& audit) {
   auto query = query_of(global, audit);
   query.after = audit.after;
+  PartialReplies replies;
   for (bool read = true; read;) {
     bool more = false;
     const auto on_entry = [&](const lock::AuditEntry& entry) {
@@ -144,7 +149,7 @@ int follow_audit(const Global& global, const Audit& audit) {
                        ? json_of(entry, shown_name(global, entry, audit))
                        : line_for_stdout(cli::join(row_of(global, entry, audit), "  ")));
     };
-    const int code = fetch_page(global, query, on_entry, more);
+    const int code = fetch_page(global, replies, query, on_entry, more);
     if (code != cli::kYes) return code;
     if (!more) std::this_thread::sleep_for(kFollowEvery);
   }

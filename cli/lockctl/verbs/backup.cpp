@@ -5,6 +5,7 @@
 #include <csignal>
 
 #include "cli/common/exit_code.hpp"
+#include "cli/common/file_spool.hpp"
 #include "cli/lockctl/cluster/endpoints.hpp"
 #include "cli/lockctl/cluster/one_shot.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
@@ -25,7 +26,8 @@ of access keys.
 
 A file appears under its name only when it is complete, and only its owner can read it. A named
 pipe, a device or an open descriptor such as /dev/fd/3 is written to and never replaced. A block
-device needs --replace.
+device needs --replace. With several Raft groups, the backup passes through a file in $TMPDIR or
+/var/tmp.
 
 Examples:
   # Write a backup file and verify it
@@ -70,10 +72,11 @@ class BackupTransfer {
   // Returns the exit code.
   int copy_to(BackupFile& file) {
     for (int attempt = 0; attempt < kAttemptsMax; ++attempt) {
-      if (const int code = fetch({}); code != cli::kYes) return code;
+      if (const int code = fetch({0, {}, {}, true}); code != cli::kYes) return code;
       source_ = chunk_.source;
       if (chunk_.others.empty()) return copy_one_group(file);
-      node::BackupParts parts(chunk_);
+      cli::FileSpool spool;
+      node::BackupParts parts(chunk_, spool);
       const int code = collect(parts);
       if (code == cli::kYes && !parts.have_names_moved()) return write_all(parts, file);
       if (code != cli::kYes && code != kRestart) return code;
@@ -116,13 +119,13 @@ class BackupTransfer {
   }
 
   int write_all(node::BackupParts& parts, BackupFile& file) {
-    const auto chunks = parts.finish();
-    if (!chunks.ok()) return fail(chunks.failure());
-    for (const auto& chunk : chunks.value()) {
-      if (const int code = write(file, chunk.view(), &chunk == &chunks->back()); code != cli::kYes)
-        return code;
-    }
-    return cli::kYes;
+    int code = cli::kYes;
+    const auto merged = parts.finish([&](std::string_view chunk) {
+      if (code == cli::kYes) code = write(file, chunk, false);
+    });
+    if (code != cli::kYes) return code;
+    const auto ended = merged ? file.write(writer_.end()) : merged;
+    return ended ? cli::kYes : fail(ended.failure());
   }
 
   int fetch(const lock::GetBackup& wanted, bool may_restart = false) {

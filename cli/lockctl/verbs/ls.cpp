@@ -2,7 +2,7 @@
 #include "cli/common/exit_code.hpp"
 #include "cli/common/table.hpp"
 #include "cli/lockctl/args/lock_flags.hpp"
-#include "cli/lockctl/cluster/one_shot.hpp"
+#include "cli/lockctl/cluster/partial_replies.hpp"
 #include "cli/lockctl/output/diagnostics.hpp"
 #include "cli/lockctl/output/json.hpp"
 #include "cli/lockctl/output/view_text.hpp"
@@ -22,8 +22,9 @@ Examples:
   lockctl ls --late
 
 Exit codes:
-  0  Success, also if the list is empty
-  1  --late: at least one job is late
+  0    Success, also if the list is empty
+  1    --late: at least one job is late
+  124  Timeout, or the list lacks the names of a Raft group that is unavailable
 
 JSON output:
   One line for each name, with the fields of `lockctl status`)";
@@ -58,10 +59,11 @@ int execute(const Global& global, const List& list) {
   std::vector<std::vector<std::string>> rows;
   std::string after;
   bool more = true, any = false;
+  PartialReplies replies;
   while (more) {
-    const lock::Query query = lock::List{global.full_name(list.prefix), after};
+    const lock::Query query = lock::List{global.full_name(list.prefix), after, true};
     const int code =
-        request_once(global, {"ls", query, {}, list.consistency}, [&](const lock::Reply& reply) -> int {
+        replies.request(global, {"ls", query, {}, list.consistency}, [&](const lock::Reply& reply) -> int {
           const auto* page = base::get_if<lock::Listing>(&reply);
           if (!page) return unexpected(reply);
           if (after.empty() && page->names.empty()) print_wildcard_hint(global.quiet, list.prefix);
@@ -80,7 +82,7 @@ int execute(const Global& global, const List& list) {
   if (global.output != Output::json && !rows.empty()) {
     print(cli::table({"NAME", "MODE", "TOKEN", "HELD FOR", "WAITING", "STATE", "CODE", "BY"}, rows));
   }
-  return list.late && any ? cli::kNo : cli::kYes;
+  return replies.finish(list.late && any ? cli::kNo : cli::kYes, "names");
 }
 
 struct ListFlags {

@@ -16,7 +16,8 @@ constexpr const char* kSnapshotHelp = R"(
 Make a server save a snapshot of its state and compact its log. Servers do this automatically as
 their logs grow; a manual snapshot is useful before a backup or an upgrade. The snapshot stays in
 the data directory. To save the state to a file, as `etcdctl snapshot save` does, use
-`lockctl backup`.
+`lockctl backup`. With several Raft groups, each of the server's replicas takes one; the index is
+that of the first group, and the size is their sum.
 
 Examples:
   # Take a snapshot on one server

@@ -45,6 +45,11 @@ void PlacementDriver::run(Instant now) {
   if (!leader_state_ || !first.raft().commit_is_current() || first.applied() < first.raft().commit()) return;
   const Planner::Cluster cluster{groups_.map(), first.raft().configuration(), first.candidates(now)};
   for (const auto& decision : leader_state_->planner.decide(now, cluster)) execute(decision);
+  for (auto& [group, update] : leader_state_->planner.usage_updates(now, groups_.map())) {
+    if (!groups_.map().groups.empty())
+      dispatcher_.request(group, lock::Command(std::move(update)), server_identity(),
+                          [](const lock::Reply&) {});
+  }
   resolve_deadlocks(now);
 }
 
@@ -69,15 +74,16 @@ void PlacementDriver::report(Instant now) {
   if (!leader || report.groups.empty()) return;
   if (leader == groups_.self()) return on_report(now, *leader, std::move(report));
   const auto level = groups_.relay_level_of(*leader);
-  auto payload = wire::encode(report);
+  auto payload = wire::encode(report, level);
   // The rows of the groups always fit.
-  if (payload.size() > wire::message_bytes_max(level)) payload = wire::encode(wire::Report{report.groups});
+  if (payload.size() > wire::message_bytes_max(level))
+    payload = wire::encode(wire::Report{report.groups}, level);
   ports_.peers.send(
       *leader, wire::encode_frame(wire::FrameType::report, payload, level, groups_.tuning().fragment_bytes));
 }
 
 base::Status PlacementDriver::report_frame(NodeId from, const wire::Frame& frame) {
-  auto report = wire::decode_report(frame.payload);
+  auto report = wire::decode_report(frame.payload, frame.level);
   if (!report.ok()) return report.failure();
   if (!leader_state_ || groups_.first().raft().configuration().find(from) == nullptr) return base::Done{};
   const auto now = ports_.clock.now();
@@ -99,6 +105,10 @@ void PlacementDriver::on_report(Instant now, NodeId from, wire::Report report) {
 }
 
 void PlacementDriver::execute(const Decision& decision) {
+  // Like the moves that it undoes, this is routine and gets no audit entry.
+  if (const auto* move = base::get_if<lock::MoveNames>(&decision.action); move != nullptr && move->idle_only)
+    return move_names(dispatcher_, {move->names, move->to, server_identity(), move->also, true},
+                      {decision.group}, MoveSources::listed_only, [](const lock::Reply&) {});
   const Then done = [this, decision, weak_state = std::weak_ptr(leader_state_)](const lock::Reply& reply) {
     const auto now = ports_.clock.now();
     if (const auto state = weak_state.lock()) state->planner.on_finished(now, decision);
@@ -125,6 +135,7 @@ void PlacementDriver::execute(const Decision& decision) {
   base::visit(base::Overload{
                   [&](const lock::PlaceReplicas& place) { change_map(place, done); },
                   [&](const lock::ReplicasPlaced& placed) { change_map(placed, done); },
+                  [&](const lock::StartMove& move) { change_map(move, done); },
                   [&](const lock::AddGroup&) {
                     dispatcher_.request(GroupId(0), lock::Admin(lock::AddGroup{.why = decision.why}),
                                         server_identity(), done);
@@ -155,14 +166,21 @@ void PlacementDriver::resolve_deadlocks(Instant now) {
   wire::Waits all;
   for (const auto& [server, entry] : leader_state_->waiting)
     add_waits(all, entry.waits, groups_.tuning().reported_waits);
-  const auto names = names_in_cycles(std::move(all));
-  if (names.empty()) return;
   const auto& directory = groups_.map().directory;
-  const GroupId target = directory.at(names.front());
-  for (const auto& name : names) {
-    if (directory.at(name) == target) continue;
-    move_names(dispatcher_, {lock::only(name), target, server_identity()}, {directory.at(name)},
-               MoveSources::follow_exports, [](const lock::Reply&) {});
+  const auto earlier = std::exchange(leader_state_->deadlocks, {});
+  for (const auto& names : find_deadlocks(all)) {
+    // Reports of different moments can show a cycle that never existed. The next reports do not repeat it.
+    Instant found = now;
+    for (const auto& [known, since] : earlier) {
+      if (std::ranges::find_first_of(names, known) != names.end()) found = std::min(found, since);
+    }
+    leader_state_->deadlocks.emplace(names, found);
+    const GroupId target = directory.at(names.front());
+    for (const auto& name : names) {
+      if (now - found < kReportInterval || directory.at(name) == target) continue;
+      move_names(dispatcher_, {lock::only(name), target, server_identity()}, {directory.at(name)},
+                 MoveSources::follow_exports, [](const lock::Reply&) {});
+    }
   }
 }
 

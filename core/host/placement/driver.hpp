@@ -30,6 +30,7 @@ class PlacementDriver {
       wire::Waits waits;
     };
     std::map<NodeId, Waiting> waiting = {};
+    std::map<std::vector<std::string>, Instant> deadlocks = {};  // with the time when each was first found
     // The last decisions were based on these.
     raft::Index members = {};
     bool drains = false;

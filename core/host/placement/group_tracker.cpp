@@ -10,6 +10,13 @@ constexpr base::Duration kReportLifetime = std::chrono::seconds(3);
 // Reports and the directory reflect a move of names after this long.
 constexpr base::Duration kMoveSettleTime = std::chrono::seconds(2);
 
+// Returns the group to which the decision moves names.
+std::optional<GroupId> destination_of(const Decision& decision) {
+  if (const auto* move = base::get_if<lock::StartMove>(&decision.action)) return move->to;
+  const auto* move = base::get_if<lock::MoveNames>(&decision.action);
+  return move != nullptr ? std::optional(move->to) : std::nullopt;
+}
+
 }  // namespace
 
 void GroupTracker::on_report(Instant now, NodeId from, const wire::Report& report,
@@ -32,24 +39,27 @@ void GroupTracker::on_decided(Instant now, const Decision& decision) {
   const auto until = now + decision_timeout_;
   const bool adds_group = base::holds_alternative<lock::AddGroup>(decision.action);
   (adds_group ? adding_until_ : states_[decision.group].busy_until) = until;
-  if (const auto* move = base::get_if<lock::MoveNames>(&decision.action))
-    states_[move->to].busy_until = until;
+  if (const auto to = destination_of(decision)) states_[*to].busy_until = until;
 }
 
 void GroupTracker::on_finished(Instant now, const Decision& decision) {
   if (base::holds_alternative<lock::AddGroup>(decision.action)) return adding_until_.reset();
-  const auto* move = base::get_if<lock::MoveNames>(&decision.action);
-  if (move == nullptr) return states_[decision.group].busy_until.reset();
-  for (const GroupId group : {decision.group, move->to}) {
+  const auto to = destination_of(decision);
+  if (!to) return states_[decision.group].busy_until.reset();
+  for (const GroupId group : {decision.group, *to}) {
     State& state = states_[group];
     state.busy_until = now + kMoveSettleTime;
     state.hot_since = state.cold_since = std::nullopt;
   }
 }
 
-bool GroupTracker::is_ready(Instant now, GroupId group) {
+bool GroupTracker::has_leader(Instant now, GroupId group) {
   const auto& reported = states_[group].reported;
-  return reported && now - *reported < kReportLifetime && !is_busy(now, group);
+  return reported && now - *reported < kReportLifetime;
+}
+
+bool GroupTracker::is_ready(Instant now, GroupId group) {
+  return has_leader(now, group) && !is_busy(now, group);
 }
 
 }  // namespace host

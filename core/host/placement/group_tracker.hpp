@@ -17,10 +17,11 @@ using base::NodeId;
 
 struct Decision {
   using Action = base::Variant<lock::PlaceReplicas, lock::ReplicasPlaced, lock::TransferLeadership,
-                               lock::MoveNames, lock::AddGroup, lock::ChangeMembers>;
+                               lock::MoveNames, lock::StartMove, lock::AddGroup, lock::ChangeMembers>;
   GroupId group;  // The action changes this group, or moves names out of it.
   Action action;
   std::string why;
+  bool is_merge = false;
 };
 
 class GroupTracker {
@@ -44,6 +45,7 @@ class GroupTracker {
   State& operator[](GroupId group) { return states_[group]; }
   const std::map<GroupId, State>& all() const { return states_; }
   bool is_busy(Instant now, GroupId group) { return states_[group].busy_until > now; }
+  bool has_leader(Instant now, GroupId group);
   // Returns true if the group has a leader and is not busy.
   bool is_ready(Instant now, GroupId group);
   bool is_adding_group(Instant now) const { return adding_until_ > now; }

@@ -10,11 +10,30 @@ std::vector<Decision> Planner::decide(Instant now, const Cluster& cluster) {
   for (const auto& [server, silent_for] : cluster.candidates) round.silence[server] = silent_for;
   replicas_.repair(round);
   ranges_.finish_key_move(round);
+  borrowed_.give_back(round);
   if (!cluster.map.placement_policy.is_manual) {
     RangePlanner::split_and_merge(round);
     replicas_.balance(round);
   }
   return std::move(round.decisions);
+}
+
+// A group that is down counts with its last report to this leader.
+std::map<GroupId, lock::SetUsageElsewhere> Planner::usage_updates(Instant now, const lock::GroupMap& map) {
+  const auto exists = [&](GroupId group) { return !group || map.groups.contains(group); };
+  std::map<std::string, lock::Usage> total;
+  for (const auto& [group, state] : groups_.all()) {
+    if (!exists(group)) continue;
+    for (const auto& [pattern, usage] : state.report.usage) total[pattern] = total[pattern] + usage;
+  }
+  std::map<GroupId, lock::SetUsageElsewhere> updates;
+  for (const auto& [group, state] : groups_.all()) {
+    if (!exists(group) || !groups_.has_leader(now, group)) continue;
+    lock::SetUsageElsewhere update;
+    for (const auto& [pattern, usage] : state.report.usage) update.usage[pattern] = total[pattern] - usage;
+    if (update.usage != state.report.usage_elsewhere) updates.emplace(group, std::move(update));
+  }
+  return updates;
 }
 
 }  // namespace host

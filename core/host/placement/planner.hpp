@@ -5,6 +5,7 @@
 
 #include <vector>
 
+#include "core/host/placement/borrowed_names.hpp"
 #include "core/host/placement/range_planner.hpp"
 #include "core/host/placement/replica_planner.hpp"
 #include "core/node/node.hpp"
@@ -26,6 +27,8 @@ class Planner {
   }
   // The groups of a decision get no further one until on_finished() or a timeout.
   std::vector<Decision> decide(Instant now, const Cluster& cluster);
+  // Returns the groups whose idea of the cluster-wide quotas is out of date, each with its update.
+  std::map<GroupId, lock::SetUsageElsewhere> usage_updates(Instant now, const lock::GroupMap& map);
   // The decision has succeeded or failed.
   void on_finished(Instant now, const Decision& decision) { groups_.on_finished(now, decision); }
 
@@ -34,6 +37,7 @@ class Planner {
   GroupTracker groups_;
   ReplicaPlanner replicas_;
   RangePlanner ranges_;
+  BorrowedNames borrowed_;
 };
 
 }  // namespace host

@@ -20,6 +20,10 @@ struct Tuning {
   std::uint32_t directory_retries = 2;
   // Each move for a client's request can add two ranges to the map. No such move begins above this size.
   std::uint64_t directory_bytes = 32u << 20;
+  // The names that such moves have separated from their range return after one to two times this long, if
+  // they are idle then, and at most so many in that time.
+  base::Duration return_names_after = std::chrono::seconds(10);
+  std::size_t returned_names = 32'768;
   // A starting watch has capacity for one Changes from each group, and some more.
   std::size_t buffered_changes = 2'048;
   // These limit a page that is merged from several groups. They equal the defaults of lock::Limits.

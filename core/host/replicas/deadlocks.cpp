@@ -1,27 +1,172 @@
 #include "core/host/replicas/deadlocks.hpp"
 
 #include <algorithm>
+#include <array>
 #include <map>
+#include <tuple>
+
+#include "core/api/modes.hpp"
 
 namespace host {
 namespace {
 
 using lock::SessionId;
+using Wait = wire::Waits::Wait;
 
-// A party is a set of sessions that only end together, so all of them wait if one does.
-class Parties {
+// Collects the edges of one wait queue. Of the earlier waiters, only those at the front count: a later one
+// gets there unless these are stuck.
+class QueueEdges {
  public:
-  SessionId of(SessionId id) {
-    for (auto at = parent_.find(id); at != parent_.end(); at = parent_.find(id)) id = at->second;
-    return id;
+  QueueEdges(const lock::Machine& machine, wire::Waits& found, std::size_t waits_max)
+      : machine_(machine), found_(found), waits_max_(waits_max) {}
+
+  void add(const std::string& name, const lock::LockState& lock, const lock::WaitQueue::Waiter& waiter) {
+    const auto& request = machine_.state().sessions.request_of(waiter);
+    const auto spare = request.any == 0 ? 0 : static_cast<std::uint32_t>(request.locks.size()) - request.any;
+    const auto* counted = base::get_if<lock::Counted>(&waiter.mode);
+    const auto add_edge = [&](SessionId on, bool takes_permit) {
+      if (found_.waits.size() >= waits_max_) return;
+      found_.waits.push_back(
+          {waiter.owner, on, name, waiter.sequence, takes_permit ? counted->limit : 0, spare});
+      note_party(on);
+    };
+    note_party(waiter.owner);
+    for (const auto& holding : lock.holders) {
+      const bool conflicts = !lock::go_together(holding.mode, waiter.mode);
+      if ((!conflicts && counted == nullptr) || found_.waits.size() >= waits_max_) break;
+      const auto& hold = machine_.holds().at(holding.token);
+      if (hold.detached_end) found_.owners.emplace(holding.token, hold.entries.front().session);
+      // A hold takes one permit, however many entries it has.
+      for (std::size_t i = 0; i < (conflicts ? hold.entries.size() : 1); ++i)
+        add_edge(hold.entries[i].session, !conflicts);
+    }
+    for (const auto* first : first_of_mode_) {
+      if (first != nullptr && !lock::go_together(first->mode, waiter.mode)) add_edge(first->owner, false);
+    }
+    if (counted == nullptr) return;
+    for (const auto* earlier : counted_) add_edge(earlier->owner, true);
   }
-  void join(SessionId a, SessionId b) {
-    const auto [least, other] = std::minmax({of(a), of(b)});
-    if (least != other) parent_[other] = least;
+
+  // Call it for every waiter in order, after add().
+  void pass(const lock::LockState& lock, const lock::WaitQueue::Waiter& waiter) {
+    auto& first = first_of_mode_.at(waiter.mode.index());
+    if (first == nullptr) first = &waiter;
+    const auto* counted = base::get_if<lock::Counted>(&waiter.mode);
+    if (counted != nullptr && lock.holders.size() + counted_.size() < counted->limit)
+      counted_.push_back(&waiter);
   }
 
  private:
-  std::map<SessionId, SessionId> parent_;
+  void note_party(SessionId id) {
+    const auto* session = machine_.state().sessions.find(id);
+    if (session != nullptr && (!session->ancestors.empty() || !session->shown.empty()))
+      found_.parties[id] = {session->ancestors, session->shown};
+  }
+
+  const lock::Machine& machine_;
+  wire::Waits& found_;
+  std::size_t waits_max_;
+  std::array<const lock::WaitQueue::Waiter*, 3> first_of_mode_ = {};
+  std::vector<const lock::WaitQueue::Waiter*> counted_;  // These have permits reserved.
+};
+
+// A node is stuck if at least `needed` of the nodes on which it depends are. The nodes are sessions, their
+// requests, and the names of each request.
+class StuckGraph {
+ public:
+  explicit StuckGraph(const wire::Waits& all) {
+    for (const Wait& wait : all.waits) {
+      const auto request = node({wait.from, wait.request, {}, Kind::request}, wait.spare + 1);
+      const auto name = node({wait.from, wait.request, wait.name, Kind::name}, 1);
+      const auto blockers =
+          wait.permits == 0 ? name : node({wait.from, wait.request, wait.name, Kind::permits}, wait.permits);
+      link(session(wait.from), request);
+      link(request, name);
+      if (blockers != name) link(name, blockers);
+      // One session may hold several permits, so this edge may repeat.
+      const auto on = session(wait.on);
+      nodes_[blockers].depends_on.push_back(on);
+    }
+    // A command ends only after the commands that it has started.
+    for (const auto& [id, party] : all.parties) {
+      for (const SessionId ancestor : party.ancestors) link(session(ancestor), session(id));
+      for (const lock::Token token : party.shown) {
+        if (const auto owner = all.owners.find(token); owner != all.owners.end())
+          link(session(owner->second), session(id));
+      }
+    }
+    for (std::size_t i = 0; i < nodes_.size(); ++i) {
+      for (const auto on : nodes_[i].depends_on) nodes_[on].dependents.push_back(i);
+    }
+  }
+
+  // Removes the nodes that can continue, and then those that only wait behind a deadlock.
+  std::vector<std::vector<std::string>> deadlocks() {
+    prune(&Node::depends_on, &Node::dependents, [](const Node& node) { return node.needed; });
+    prune(&Node::dependents, &Node::depends_on, [](const Node&) { return std::size_t{1}; });
+    std::vector<std::vector<std::string>> all;
+    for (std::size_t i = 0; i < nodes_.size(); ++i) {
+      if (auto names = take_component(i); names.size() > 1) all.emplace_back(names.begin(), names.end());
+    }
+    return all;
+  }
+
+ private:
+  enum class Kind : std::uint8_t { session, request, name, permits };
+  using Key = std::tuple<SessionId, lock::Sequence, std::string_view, Kind>;
+  using Edges = std::vector<std::size_t>;
+  struct Node {
+    std::string_view name;
+    std::size_t needed = 1;
+    Edges depends_on = {}, dependents = {};
+    bool is_removed = false;
+  };
+
+  std::size_t node(const Key& key, std::size_t needed) {
+    const auto [at, is_new] = index_.try_emplace(key, nodes_.size());
+    if (is_new) nodes_.push_back({std::get<std::string_view>(key), needed});
+    return at->second;
+  }
+  std::size_t session(SessionId id) { return node({id, {}, {}, Kind::session}, 1); }
+  void link(std::size_t from, std::size_t on) {
+    if (links_.emplace(from, on).second) nodes_[from].depends_on.push_back(on);
+  }
+
+  // Repeatedly removes the nodes that have fewer `counted` edges to remaining nodes than they need.
+  void prune(Edges Node::*counted, Edges Node::*inverse, auto needed_by) {
+    std::vector<std::size_t> left(nodes_.size()), removed;
+    for (std::size_t i = 0; i < nodes_.size(); ++i) {
+      for (const auto other : nodes_[i].*counted) left[i] += nodes_[other].is_removed ? 0 : 1;
+    }
+    const auto remove_if_short = [&](std::size_t i) {
+      if (left[i] < needed_by(nodes_[i]) && !std::exchange(nodes_[i].is_removed, true)) removed.push_back(i);
+    };
+    for (std::size_t i = 0; i < nodes_.size(); ++i) remove_if_short(i);
+    for (std::size_t next = 0; next < removed.size(); ++next) {
+      for (const auto other : nodes_[removed[next]].*inverse) {
+        --left[other];
+        remove_if_short(other);
+      }
+    }
+  }
+
+  // Removes the nodes that are connected with this one, and returns their names.
+  std::set<std::string_view> take_component(std::size_t first) {
+    std::set<std::string_view> names;
+    for (std::vector open{first}; !open.empty();) {
+      Node& node = nodes_[open.back()];
+      open.pop_back();
+      if (std::exchange(node.is_removed, true)) continue;
+      if (!node.name.empty()) names.insert(node.name);
+      open.insert(open.end(), node.depends_on.begin(), node.depends_on.end());
+      open.insert(open.end(), node.dependents.begin(), node.dependents.end());
+    }
+    return names;
+  }
+
+  std::map<Key, std::size_t> index_;
+  std::set<std::pair<std::size_t, std::size_t>> links_;
+  std::vector<Node> nodes_;
 };
 
 }  // namespace
@@ -29,26 +174,13 @@ class Parties {
 wire::Waits waits_in(const lock::Machine& machine, Waiters& before, std::size_t waits_max) {
   Waiters now;
   wire::Waits found;
-  const auto note_party = [&](SessionId id) {
-    const auto session = machine.sessions().find(id);
-    if (session == machine.sessions().end()) return;
-    const lock::Session& entry = session->second;
-    if (!entry.ancestors.empty() || !entry.shown.empty()) found.parties[id] = {entry.ancestors, entry.shown};
-  };
   for (const auto& [name, lock] : machine.locks()) {
-    const SessionId* ahead = nullptr;
+    QueueEdges edges(machine, found, waits_max);
     for (const auto& waiter : lock.queue) {
       now.emplace(waiter.session, waiter.sequence);
-      if (before.contains({waiter.session, waiter.sequence}) && found.waits.size() < waits_max) {
-        note_party(waiter.owner);
-        for (const auto& holding : lock.holders) {
-          if (found.waits.size() >= waits_max) break;
-          found.waits.push_back({waiter.owner, holding.owner, name});
-          if (found.owners.emplace(holding.token, holding.owner).second) note_party(holding.owner);
-        }
-        if (ahead != nullptr) found.waits.push_back({waiter.owner, *ahead, name});
-      }
-      ahead = &waiter.owner;
+      if (before.contains({waiter.session, waiter.sequence}) && found.waits.size() < waits_max)
+        edges.add(name, lock, waiter);
+      edges.pass(lock, waiter);
     }
   }
   before = std::move(now);
@@ -62,53 +194,8 @@ void add_waits(wire::Waits& all, const wire::Waits& more, std::size_t waits_max)
   all.owners.insert(more.owners.begin(), more.owners.end());
 }
 
-std::vector<std::string> names_in_cycles(wire::Waits all) {
-  auto& waits = all.waits;
-  Parties parties;
-  for (const auto& [id, party] : all.parties) {
-    for (const SessionId above : party.ancestors) parties.join(id, above);
-    for (const lock::Token token : party.shown) {
-      if (const auto owner = all.owners.find(token); owner != all.owners.end())
-        parties.join(id, owner->second);
-    }
-  }
-  // A party that waits for none, or for which none waits, is in no cycle. Such parties are removed
-  // repeatedly.
-  struct Party {
-    std::vector<std::size_t> waits, awaited;
-    std::size_t waits_left = 0, awaited_left = 0;
-  };
-  std::map<SessionId, Party> left;
-  for (std::size_t i = 0; i < waits.size(); ++i) {
-    waits[i].from = parties.of(waits[i].from);
-    waits[i].on = parties.of(waits[i].on);
-    left[waits[i].from].waits.push_back(i);
-    left[waits[i].on].awaited.push_back(i);
-  }
-  std::vector<SessionId> removable;
-  for (auto& [id, party] : left) {
-    party.waits_left = party.waits.size();
-    party.awaited_left = party.awaited.size();
-    if (party.waits.empty() || party.awaited.empty()) removable.push_back(id);
-  }
-  std::vector<bool> is_removed(waits.size());
-  while (!removable.empty()) {
-    const Party party = std::move(left.at(removable.back()));
-    removable.pop_back();
-    const auto drop = [&](std::size_t wait, SessionId other, std::size_t Party::*count) {
-      if (is_removed[wait]) return;
-      is_removed[wait] = true;
-      Party& entry = left.at(other);
-      if (entry.*count > 0 && --(entry.*count) == 0) removable.push_back(other);
-    };
-    for (const auto wait : party.waits) drop(wait, waits[wait].on, &Party::awaited_left);
-    for (const auto wait : party.awaited) drop(wait, waits[wait].from, &Party::waits_left);
-  }
-  std::set<std::string> names;
-  for (std::size_t i = 0; i < waits.size(); ++i) {
-    if (!is_removed[i]) names.insert(waits[i].name);
-  }
-  return {names.begin(), names.end()};
+std::vector<std::vector<std::string>> find_deadlocks(const wire::Waits& all) {
+  return StuckGraph(all).deadlocks();
 }
 
 }  // namespace host

@@ -22,7 +22,7 @@ wire::Waits waits_in(const lock::Machine& machine, Waiters& before,
 // Adds nothing once `all` has reached a limit.
 void add_waits(wire::Waits& all, const wire::Waits& more, std::size_t waits_max = Tuning{}.reported_waits);
 
-// Returns the names that may be part of a cycle. Once they are in one group, that group decides.
-std::vector<std::string> names_in_cycles(wire::Waits all);
+// Returns the names of each deadlock, sorted. Once they are in one group, that group decides.
+std::vector<std::vector<std::string>> find_deadlocks(const wire::Waits& all);
 
 }  // namespace host

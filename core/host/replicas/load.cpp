@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/api/footprint.hpp"
 #include "core/api/split_points.hpp"
 
 namespace host {
@@ -22,9 +23,7 @@ void Load::count(const lock::Request& request) {
                               base::get_if<lock::Sequenced>(base::get_if<lock::Command>(&request)) != nullptr;
   if (!is_about_names || requests_++ % stride_ != 0) return;
   auto name = lock::name_in(request);
-  // All keys stay together.
-  if (lock::is_scoped(name)) name = lock::kKeyScope;
-  if (lock::check_name(name) || name == lock::kKeyScope) sample_.push_back(std::move(name));
+  if (lock::is_scoped(name) || lock::check_name(name)) sample_.push_back(std::move(name));
   if (sample_.size() < samples_max_) return;
   for (std::size_t i = 1; i < samples_max_ / kStrideFactor; ++i)
     sample_[i] = std::move(sample_[i * kStrideFactor]);
@@ -35,7 +34,10 @@ void Load::count(const lock::Request& request) {
 const Load::Measurement& Load::measure(base::Instant now) {
   const auto passed = std::chrono::duration_cast<std::chrono::milliseconds>(now - since_);
   if (passed < kIntervalMin) return last_;
-  last_ = {requests_ * 1'000 / static_cast<std::uint64_t>(passed.count()), find_split_point()};
+  last_.rate = requests_ * 1'000 / static_cast<std::uint64_t>(passed.count());
+  last_.key_split_point = find_split_point();
+  std::ranges::replace_if(sample_, lock::is_scoped, lock::kKeyScope);
+  last_.split_point = find_split_point();
   since_ = now;
   requests_ = 0;
   stride_ = 1;

@@ -14,8 +14,9 @@ namespace host {
 class Load {
  public:
   struct Measurement {
-    std::uint64_t rate = 0;   // The unit is requests per second.
-    std::string split_point;  // See wire::GroupReport.
+    std::uint64_t rate = 0;            // The unit is requests per second.
+    std::string split_point;           // See wire::GroupReport.
+    std::string key_split_point = {};  // It may lie among the keys.
   };
 
   explicit Load(base::Instant now, std::size_t samples_max = Tuning{}.load_samples)

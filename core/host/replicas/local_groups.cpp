@@ -71,7 +71,7 @@ std::vector<NodeId> LocalGroups::other_servers_of(GroupId group) const {
 }
 
 base::Level LocalGroups::relay_level_of(NodeId server) const {
-  return std::max(level_of(server), wire::kRelaysSince);
+  return std::max({level_of(server), wire::kRelaysSince, first().machine().level()});
 }
 
 base::Level LocalGroups::level_of(NodeId server) const {

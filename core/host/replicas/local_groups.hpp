@@ -74,7 +74,7 @@ class LocalGroups {
   std::vector<NodeId> other_servers_of(GroupId group) const;
   // Returns the highest level that both servers know, or 0 if that server is not connected.
   base::Level level_of(NodeId server) const;
-  // Returns at least the level that introduced relays and reports, which any server that uses them knows.
+  // Returns at least the cluster's level, and the level that introduced relays and reports.
   base::Level relay_level_of(NodeId server) const;
   // Returns an empty string if the server is not a member.
   std::string address_of(NodeId server) const;

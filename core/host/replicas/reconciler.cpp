@@ -23,9 +23,24 @@ void Reconciler::run() {
                           groups_.membership_changes());
   if (reconciled_ == target || !has_current_map()) return;
   replay_end_.reset();
-  bool all = true;
+  bool all = erase_removed_groups();
   for (const auto& [group, replicas] : map.groups) all = reconcile(group, replicas) && all;
   if (all) reconciled_ = target;
+}
+
+// Returns true if no replica of a removed group is left.
+bool Reconciler::erase_removed_groups() {
+  const auto* placement = groups_.first().machine().placement();
+  bool all = true;
+  for (GroupId group(1); placement != nullptr && group <= placement->gone; group = group.next()) {
+    const Replica* replica = groups_.find(group);
+    if (groups_.is_bootstrapping(group) || (replica != nullptr && replica->is_stepping())) {
+      all = false;
+    } else if (replica != nullptr) {
+      groups_.erase(group);
+    }
+  }
+  return all;
 }
 
 // Returns true if the group's local replica matches the map now.

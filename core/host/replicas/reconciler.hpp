@@ -19,6 +19,7 @@ class Reconciler {
 
  private:
   bool has_current_map() const;
+  bool erase_removed_groups();
   bool reconcile(GroupId group, const lock::Replicas& replicas);
   void bootstrap(GroupId group, NodeId id, const lock::Founding& founding);
 

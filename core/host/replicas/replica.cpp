@@ -15,6 +15,25 @@ namespace {
 constexpr base::Duration kWaitScanInterval = std::chrono::milliseconds(500);
 // A command takes about this much of a log entry.
 constexpr std::size_t kCommandBytes = 64;
+// A replica that is stepping on another loop reports a summary of this age.
+constexpr base::Duration kSummaryInterval = std::chrono::milliseconds(250);
+
+// Returns the parts of a report that come from the state machine.
+wire::GroupReport summary_of(const lock::Machine& machine) {
+  const auto& records = machine.records();
+  const auto& keys = machine.keys();
+  wire::GroupReport summary{.group = {}, .names = machine.locks().size() + records.size() + keys.size()};
+  if (keys.size() > records.size()) summary.middle = lock::scoped(keys.near_middle()->first);
+  if (keys.size() <= records.size() && !records.empty()) summary.middle = records.near_middle()->first;
+  if (machine.placement() == nullptr) return summary;
+  summary.usage_elsewhere = machine.placement()->usage_elsewhere;
+  std::size_t index = 0;
+  for (const auto& [pattern, quota] : machine.policy().state().quotas) {
+    if (quota.is_cluster_wide) summary.usage[pattern] = machine.state().usage(index);
+    ++index;
+  }
+  return summary;
+}
 
 }  // namespace
 
@@ -111,8 +130,11 @@ void Replica::update_status() {
              raft.configuration().voters(),
              node_.placed()};
   const auto& machine = node_.machine();
-  names_ = machine.locks().size() + machine.records().size() + machine.keys().size();
-  if (!status_.is_leader || machine.placement() == nullptr || machine.state().locks.waiters() == 0) {
+  if (status_.is_leader && now_ >= next_summary_) {
+    summary_ = summary_of(machine);
+    next_summary_ = now_ + kSummaryInterval;
+  }
+  if (!status_.is_leader || !machine.shards().has_other_groups() || machine.state().locks.waiters() == 0) {
     waiters_.clear();
     waits_ = {};
   } else if (now_ >= next_wait_scan_) {
@@ -123,8 +145,14 @@ void Replica::update_status() {
 }
 
 void Replica::add_to(wire::Report& report, Instant now) {
-  const auto& [rate, split_point] = load_.measure(now);
-  report.groups.push_back({group_, status_.placed, rate, names_, split_point});
+  const auto& [rate, split_point, key_split_point] = load_.measure(now);
+  if (!is_stepping_) summary_ = summary_of(node_.machine());
+  auto& row = report.groups.emplace_back(summary_);
+  row.group = group_;
+  row.placed = status_.placed;
+  row.rate = rate;
+  row.split_point = split_point;
+  row.key_split_point = key_split_point;
   add_waits(report.waits, waits_, tuning_.reported_waits);
 }
 

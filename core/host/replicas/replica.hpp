@@ -94,7 +94,8 @@ class Replica {
   Status status_;
   std::vector<NodeId> peers_;
   Load load_;
-  std::uint64_t names_ = 0;
+  wire::GroupReport summary_;
+  Instant next_summary_;
   Instant next_wait_scan_;
   Waiters waiters_;  // These were waiting at the last scan.
   wire::Waits waits_;

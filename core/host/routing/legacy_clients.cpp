@@ -52,7 +52,8 @@ void continue_search(RoutedCall& call, NameSearch search) {
                       if (found == nullptr) return call.reply(lock::NotLeader{});
                       if (!found->name.empty()) return submit_named(call, found->name);
                       for (const GroupId other : found->visited) {
-                        if (std::ranges::count(search.groups, other) == 0) search.groups.push_back(other);
+                        if (std::ranges::count(search.groups, other) == 0 && !call.is_removed(other))
+                          search.groups.push_back(other);
                       }
                       search.is_in_transit |= found->is_in_transit;
                       continue_search(call, std::move(search));

@@ -9,6 +9,10 @@ std::size_t size_of(const lock::NameView& view) {
   return view.name.size() + (view.record ? view.record->value.size() : 0);
 }
 
+std::size_t size_of(const lock::KeyView& view) {
+  return view.key.size() + view.value.size();
+}
+
 std::size_t size_of(const lock::AuditEntry& entry) {
   return entry.name.size() + entry.who.size() + entry.why.size() + entry.by.size();
 }
@@ -28,31 +32,54 @@ bool truncate(std::vector<Element>& elements, const Tuning& tuning, const IsPast
   return is_truncated;
 }
 
-template <class Names>
-Names merge_names(const GroupReplies& replies, const Tuning& tuning) {
-  Names all;
+// Merges the sorted `rows` of all replies into `all`.
+template <class Part, class Row>
+void merge_rows(const GroupReplies& replies, std::vector<Row> Part::*rows, std::string Row::*name,
+                const Tuning& tuning, Part& all) {
+  auto& merged = all.*rows;
   std::optional<std::string> end;
   for (const auto& [group, reply] : replies) {
-    const auto& part = base::get<Names>(reply);
-    all.names.insert(all.names.end(), part.names.begin(), part.names.end());
-    if (part.more && (!end || part.names.back().name < *end)) end = part.names.back().name;
+    const auto& part = base::get<Part>(reply);
+    const auto& its = part.*rows;
+    merged.insert(merged.end(), its.begin(), its.end());
+    if (part.more && !its.empty() && (!end || its.back().*name < *end)) end = its.back().*name;
   }
-  std::ranges::stable_sort(all.names, {}, &lock::NameView::name);
+  std::ranges::stable_sort(merged, {}, name);
   // A moving name may be listed by the group that it left and by the group that it reached.
-  const auto is_same = [](const auto& one, const auto& other) { return one.name == other.name; };
-  all.names.erase(std::unique(all.names.begin(), all.names.end(), is_same), all.names.end());
-  all.more = truncate(all.names, tuning, [&](const auto& view) { return end && view.name > *end; }) || end;
-  return all;
+  const auto is_same = [&](const Row& one, const Row& other) { return one.*name == other.*name; };
+  merged.erase(std::unique(merged.begin(), merged.end(), is_same), merged.end());
+  if (truncate(merged, tuning, [&](const Row& row) { return end && row.*name > *end; }) || end)
+    all.more = true;
+}
+
+// The first group's rows come first. The rows of the groups that take part add their progress.
+std::vector<lock::MoveView> merge_moves(const GroupReplies& replies, std::vector<lock::MoveView> moves) {
+  std::erase_if(moves,
+                [](const lock::MoveView& row) { return row.phase != "waiting" && row.phase != "aborting"; });
+  for (const auto& [group, reply] : replies) {
+    for (const auto& row : base::get<lock::Groups>(reply).moves) {
+      const auto move = std::ranges::find(moves, row.id, &lock::MoveView::id);
+      if (move == moves.end() || row.phase == "waiting") continue;
+      if (move->phase != "aborting") move->phase = row.phase;
+      move->copied = std::max(move->copied, row.copied);
+    }
+  }
+  return moves;
 }
 
 }  // namespace
 
 lock::Listing merge_listings(const GroupReplies& replies, const Tuning& tuning) {
-  return merge_names<lock::Listing>(replies, tuning);
+  lock::Listing all;
+  merge_rows(replies, &lock::Listing::names, &lock::NameView::name, tuning, all);
+  return all;
 }
 
 lock::Reset merge_resets(const GroupReplies& replies, const Tuning& tuning) {
-  return merge_names<lock::Reset>(replies, tuning);
+  lock::Reset all;
+  merge_rows(replies, &lock::Reset::names, &lock::NameView::name, tuning, all);
+  merge_rows(replies, &lock::Reset::keys, &lock::KeyView::key, tuning, all);
+  return all;
 }
 
 lock::AuditTrail merge_audit_trails(const GroupReplies& replies, bool oldest_first, const Tuning& tuning) {
@@ -87,6 +114,7 @@ lock::Groups merge_group_views(const GroupReplies& replies) {
   }
   std::ranges::sort(views, {}, &lock::GroupView::id);
   all.groups = std::move(views);
+  all.moves = merge_moves(replies, std::move(all.moves));
   return all;
 }
 
@@ -98,8 +126,12 @@ lock::PolicyView merge_policies(const GroupReplies& replies) {
   for (const auto& [group, reply] : replies) {
     for (const auto& [names, quota] : base::get<lock::PolicyView>(reply).quotas) {
       const auto at = policy.quotas.find(names);
-      if (at == policy.quotas.end()) continue;
+      if (!group || at == policy.quotas.end()) continue;
       auto& most = at->second.usage;
+      if (at->second.quota.is_cluster_wide) {
+        most = most + quota.usage;
+        continue;
+      }
       most = {std::max(most.locks, quota.usage.locks), std::max(most.waiters, quota.usage.waiters),
               std::max(most.records, quota.usage.records), std::max(most.bytes, quota.usage.bytes)};
     }

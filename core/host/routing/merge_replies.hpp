@@ -20,7 +20,8 @@ lock::AuditTrail merge_audit_trails(const GroupReplies& replies, bool oldest_fir
                                     const Tuning& tuning = {});
 
 lock::Groups merge_group_views(const GroupReplies& replies);
-// Returns the first group's policy. A quota applies to each group separately, so its usage is the highest.
+// Returns the first group's policy. The usage of a quota is the sum if it is cluster-wide, or else the
+// highest.
 lock::PolicyView merge_policies(const GroupReplies& replies);
 
 }  // namespace host

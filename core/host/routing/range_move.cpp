@@ -42,9 +42,7 @@ void move_names(Dispatcher& dispatcher, lock::MoveNames move, const std::set<Gro
 }
 
 lock::Announce announcement_of(const lock::MoveNames& move, std::optional<GroupId> from) {
-  const auto names = move.names == lock::KeyRange() ? "all names" : "names " + lock::text_of(move.names);
-  return {move.to, names + (from ? " of group " + std::to_string(from->value) : "") + " go to group " +
-                       std::to_string(move.to.value)};
+  return {move.to, lock::describe_move(move.names, from, move.to)};
 }
 
 lock::Announce announcement_of(const lock::TransferLeadership& transfer) {

@@ -1,4 +1,5 @@
-// Moves a range of names to one group from all groups that own a part of it.
+// Moves names to one group at once, without a record in the map. This serves requests that need a few names
+// together, and all moves below level 3.
 #pragma once
 
 #include <optional>

@@ -42,17 +42,18 @@ void RemoteSessions::reply(GroupId group, lock::Reply reply) {
   if (needs_conversion(group, reply)) return convert_lease(group, std::move(reply));
   const auto* kept = base::get_if<lock::KeptAlive>(&reply);
   if (kept == nullptr || kept->visited.empty()) return call_.reply(std::move(reply));
-  // A group that ends a session's holds relies on the client to learn of that from its next renewal, before
-  // the locks are granted again. So a renewal must reach every group in which the session is registered.
+  // Each group ends the session by its own clock, and reports broken holds to the next renewal. So a renewal
+  // must reach every group in which the session is registered.
   renewal_ = *kept;
-  renewed_in_ = {call_.owner_of(session_in(call_.request()))};
+  renewed_in_ = {group};
   renew_in(kept->visited);
+  if (pending_renewals_ == 0) call_.reply(std::move(renewal_));
 }
 
 // A client measures the end of a hold by the clock of its session's owning group.
 bool RemoteSessions::needs_conversion(GroupId group, const lock::Reply& reply) const {
   const auto* command = sequenced_in(call_.request());
-  if (command == nullptr || call_.owner_of(command->session) == group) return false;
+  if (command == nullptr || owner_ == group) return false;
   const auto* acquire = base::get_if<lock::Acquire>(&command->operation);
   const auto* granted = base::get_if<lock::Granted>(&reply);
   if (granted == nullptr) return base::holds_alternative<lock::Renewed>(reply);
@@ -63,8 +64,7 @@ bool RemoteSessions::needs_conversion(GroupId group, const lock::Reply& reply) c
 
 // The owning group's clock is read first, so the remaining time is never overstated.
 void RemoteSessions::convert_lease(GroupId group, lock::Reply reply) {
-  const GroupId owner = call_.owner_of(session_in(call_.request()));
-  read_clock(owner, [this, group, reply = std::move(reply)](lock::LogTime owner_now) {
+  read_clock(owner_, [this, group, reply = std::move(reply)](lock::LogTime owner_now) {
     read_clock(group, [this, owner_now, converted = reply](lock::LogTime group_now) mutable {
       const auto convert = [&](lock::LogTime end) { return owner_now + lock::time_between(group_now, end); };
       auto* grant = base::get_if<lock::Granted>(&converted);
@@ -79,18 +79,24 @@ void RemoteSessions::convert_lease(GroupId group, lock::Reply reply) {
 // The reply to a renewal carries the group's time.
 void RemoteSessions::read_clock(GroupId group, std::function<void(lock::LogTime)> then) {
   const lock::Command renewal = lock::KeepAlive{session_in(call_.request())};
-  call_.side_request(group, renewal, call_.by(), [this, then = std::move(then)](const lock::Reply& reply) {
-    if (const auto* kept = base::get_if<lock::KeptAlive>(&reply)) return then(kept->lease.stamp);
-    // The request was applied, even if the session has ended since. The client retries to get the result.
-    call_.reply(lock::LeadershipLost{});
-  });
+  call_.side_request(group, renewal, call_.by(),
+                     [this, group, then = std::move(then)](const lock::Reply& reply) {
+                       // If the first group has adopted the session during this call, its replies have
+                       // changed their clock.
+                       const auto* kept = base::get_if<lock::KeptAlive>(&reply);
+                       if (kept != nullptr && (!kept->is_adopted || group == owner_))
+                         return then(kept->lease.stamp);
+                       // The request was applied, even if the session has ended since. The client retries to
+                       // get the result.
+                       call_.reply(lock::LeadershipLost{});
+                     });
 }
 
 void RemoteSessions::renew_in(const std::vector<GroupId>& groups) {
   auto renewal = base::get<lock::KeepAlive>(base::get<lock::Command>(call_.request()));
   renewal.acknowledged = std::max(renewal.acknowledged, renewal_.acknowledged);
   for (const GroupId group : groups) {
-    if (!renewed_in_.insert(group).second) continue;
+    if (call_.is_removed(group) || !renewed_in_.insert(group).second) continue;
     ++pending_renewals_;
     call_.side_request(group, lock::Command(renewal), call_.by(),
                        [this](const lock::Reply& reply) { on_renewed(reply); });
@@ -103,8 +109,9 @@ void RemoteSessions::on_renewed(const lock::Reply& reply) {
     renewal_.lease.end = std::min(renewal_.lease.end, renewal_.lease.stamp + left);
     renewal_.taken.insert(renewal_.taken.end(), kept->taken.begin(), kept->taken.end());
     renew_in(kept->visited);
-  } else if (!base::holds_alternative<lock::SessionExpired>(reply)) {
-    // The state of the session's holds in that group is unknown.
+  } else if (!base::holds_alternative<lock::Elsewhere>(reply)) {
+    // That group has not extended its lease, and may end the session's holds. If the session has ended there,
+    // the retry learns that from the owning group. Only a group that is being removed replies with Elsewhere.
     return call_.reply(lock::LeadershipLost{});
   }
   if (--pending_renewals_ == 0) call_.reply(std::move(renewal_));

@@ -12,7 +12,9 @@ namespace host {
 
 class RemoteSessions {
  public:
-  explicit RemoteSessions(RoutedCall& call) : call_(call) {}
+  explicit RemoteSessions(RoutedCall& call) : call_(call) { find_owner(); }
+  // Call it again if the map may have changed before the request is first submitted.
+  void find_owner() { owner_ = call_.owner_of(session_in(call_.request())); }
 
   // Registers with `group` the caller's session and every session to which the request attaches a key, and
   // then submits the request there.
@@ -29,6 +31,7 @@ class RemoteSessions {
   void on_renewed(const lock::Reply& reply);
 
   RoutedCall& call_;
+  GroupId owner_;  // The client measures by its clock. The group may be removed during the call.
   std::vector<lock::SessionId> unregistered_;  // The last one is registered first.
   lock::KeptAlive renewal_;                    // It combines the groups' replies to a KeepAlive.
   std::set<GroupId> renewed_in_;

@@ -17,6 +17,11 @@ GroupId RoutedCall::owner_of(lock::SessionId session) const {
   return groups_.knows(owner) ? owner : GroupId(0);
 }
 
+bool RoutedCall::is_removed(GroupId group) const {
+  const auto* placement = groups_.first().machine().placement();
+  return placement != nullptr && placement->is_gone(group);
+}
+
 void RoutedCall::side_request(GroupId group, lock::Request request, const lock::Identity& by, Then then) {
   dispatcher_.request(group, std::move(request), by, CallTable::while_open(call_, std::move(then)));
 }

@@ -22,6 +22,8 @@ class RoutedCall {
   GroupId owner_of(const std::string& name) const { return groups_.map().directory.at(name); }
   // Returns the first group if the session's group no longer exists or never did.
   GroupId owner_of(lock::SessionId session) const;
+  bool is_removed(GroupId group) const;
+  base::Level level() const { return groups_.first().machine().level(); }
 
   // The replies go to the call's handler.
   void submit(GroupId group, bool may_forward = true) { calls_.submit(call_, group, message(), may_forward); }

@@ -4,21 +4,13 @@
 #include <utility>
 
 #include "core/api/split_points.hpp"
+#include "core/host/routing/colocation.hpp"
 #include "core/host/routing/legacy_clients.hpp"
+#include "core/host/routing/local_snapshots.hpp"
 #include "core/host/routing/range_move.hpp"
 
 namespace host {
 namespace {
-
-constexpr lock::Millis kKeysMovingRetry{20};
-
-// A snapshot's header holds each range about twice. Below level 3 the header must fit one frame, because a
-// server of 0.2.0 may have to send it.
-std::uint64_t directory_bytes_max(const LocalGroups& groups) {
-  const auto bytes = groups.tuning().directory_bytes;
-  return groups.first().machine().level() >= base::kLevelThird ? bytes
-                                                               : std::min<std::uint64_t>(bytes, 3u << 20);
-}
 
 // A watch's positions may be in groups that this server does not know yet.
 bool has_unknown_position(const LocalGroups& groups, const lock::Request& request) {
@@ -41,11 +33,19 @@ void Router::start() {
 
 void Router::route() {
   auto& request = call_.request();
+  sessions_.find_owner();
+  // A server of 0.2.0 may have to take the request.
+  if (const auto needed =
+          base::holds_alternative<lock::Admin>(request) ? wire::level_needed(request) : base::Level();
+      needed > std::max(call_.level(), base::kLevelSecond))
+    return call_.reply(refusal(lock::Code::cluster_level_too_low, needed, call_.level()));
   if (is_group_operation(request)) return run_group_operation();
   const bool cannot_resume = has_unknown_position(call_.groups(), request);
   if (cannot_resume) drop_watch_position(request);
   if (!call_.groups().has_several()) return call_.submit(GroupId(0), call_.message().pass_on);
-  if (spans_groups(request)) {
+  if (base::get_if<lock::TakeSnapshot>(base::get_if<lock::Admin>(&request)))
+    return take_local_snapshots(call_);
+  if (spans_groups(call_.groups().map(), request)) {
     scatter_gather_.emplace(call_);
     return cannot_resume ? scatter_gather_->restart() : scatter_gather_->start();
   }
@@ -70,7 +70,9 @@ void Router::run_group_operation() {
   const auto& admin = base::get<lock::Admin>(call_.request());
   const auto* move = base::get_if<lock::MoveNames>(&admin);
   const auto* transfer = base::get_if<lock::TransferLeadership>(&admin);
-  if (const auto movable = move != nullptr ? lock::check_movable(move->names) : base::Done{}; !movable)
+  if (move != nullptr && call_.level() >= base::kLevelThird) return call_.submit(GroupId(0));
+  if (const auto movable = move != nullptr ? lock::check_movable(move->names, call_.level()) : base::Done{};
+      !movable)
     return call_.reply(movable.failure());
   const auto on_announced = [this, move, transfer](lock::Reply reply) {
     if (!base::holds_alternative<lock::MapChanged>(reply)) return call_.reply(std::move(reply));
@@ -86,7 +88,7 @@ void Router::run_group_operation() {
 void Router::on_reply(const ReplySource& source, lock::Reply reply) {
   if (scatter_gather_) return scatter_gather_->on_reply(source.group, std::move(reply));
   // This server learned of other groups while the query was outstanding, so the reply may be partial.
-  if (call_.groups().has_several() && spans_groups(call_.request()) &&
+  if (call_.groups().has_several() && spans_groups(call_.groups().map(), call_.request()) &&
       !base::holds_alternative<lock::Changes>(reply)) {
     drop_watch_position(call_.request());
     return scatter_gather_.emplace(call_).restart();
@@ -99,6 +101,7 @@ void Router::on_reply(const ReplySource& source, lock::Reply reply) {
   const bool is_rejected =
       base::holds_alternative<lock::NotLeader>(reply) || base::holds_alternative<lock::Busy>(reply);
   if (is_rejected && call_.retries() > 0) return call_.reply(lock::LeadershipLost{});
+  if (auto* page = base::get_if<lock::Keys>(&reply); page != nullptr && !split_keys_.complete(*page)) return;
   if (lock::is_interim(reply)) call_.set_may_wait_elsewhere(false);
   sessions_.reply(source.group, std::move(reply));
 }
@@ -112,38 +115,16 @@ void Router::follow_redirect(GroupId from, const lock::Elsewhere& elsewhere) {
   const auto* acquire = command != nullptr ? base::get_if<lock::Acquire>(&command->operation) : nullptr;
   if (acquire != nullptr && acquire->wait && acquire->detached) call_.set_may_wait_elsewhere(true);
   const auto first = lock::name_in(request);
-  if (lock::is_scoped(first) && elsewhere.name != first) {
-    // The keys are split between two groups until their move is complete. A watch may have sent changes.
-    const auto* query = base::get_if<lock::Query>(&request);
-    if (query != nullptr && lock::stands(*query)) return call_.reply(lock::LeadershipLost{});
-    return call_.reply(lock::Busy{kKeysMovingRetry, refusal(lock::Code::keys_are_moving)});
+  if (!elsewhere.name.empty() && elsewhere.name != first) {
+    if (lock::is_scoped(first)) return split_keys_.on_missing(from, elsewhere);
+    if (acquire != nullptr && std::ranges::count(acquire->locks, elsewhere.name, &lock::Wanted::name) != 0)
+      return colocate(call_, from, elsewhere);
   }
-  if (command != nullptr && elsewhere.name != first &&
-      std::ranges::count(lock::names_in(command->operation), elsewhere.name) != 0)
-    return colocate(from, elsewhere);
   // A group that has never owned the name points to the first group, from which the request would follow
   // every move of the name. If the directory names another group, the name is in transit to that one.
   const GroupId listed = call_.owner_of(elsewhere.name);
   const bool is_in_transit = !elsewhere.group && !elsewhere.name.empty() && listed && listed != from;
-  call_.submit(is_in_transit ? listed : elsewhere.group);
-}
-
-// Moves another name of the request to `group`, which owns the request's first name.
-void Router::colocate(GroupId group, const lock::Elsewhere& elsewhere) {
-  // The flag had no effect, so the group runs level 2.
-  if (sequenced_in(call_.request())->refuse_if_apart) return call_.reply(lock::LeadershipLost{});
-  const auto submit_for_refusal = [this, group] {
-    base::get<lock::Sequenced>(base::get<lock::Command>(call_.request())).refuse_if_apart = true;
-    call_.submit(group);
-  };
-  const auto& groups = call_.groups();
-  if (groups.map().directory.bytes() >= directory_bytes_max(groups)) return submit_for_refusal();
-  const GroupId listed = call_.owner_of(elsewhere.name);
-  call_.move({lock::only(elsewhere.name), group, server_identity()},
-             {listed == group ? elsewhere.group : listed},
-             [this, group, submit_for_refusal](const lock::Reply& reply) {
-               base::holds_alternative<lock::Refused>(reply) ? submit_for_refusal() : call_.submit(group);
-             });
+  call_.submit(is_in_transit || call_.is_removed(elsewhere.group) ? listed : elsewhere.group);
 }
 
 }  // namespace host

@@ -6,13 +6,14 @@
 
 #include "core/host/routing/remote_sessions.hpp"
 #include "core/host/routing/scatter_gather.hpp"
+#include "core/host/routing/split_keys.hpp"
 
 namespace host {
 
 class Router final : public CallHandler {
  public:
   Router(const LocalGroups& groups, Dispatcher& dispatcher, CallTable& calls, Call& call)
-      : call_(groups, dispatcher, calls, call), sessions_(call_) {}
+      : call_(groups, dispatcher, calls, call), sessions_(call_), split_keys_(call_) {}
 
   // Submits the request. A router that takes over a direct call begins with on_reply() instead.
   void start();
@@ -23,10 +24,10 @@ class Router final : public CallHandler {
   GroupId choose_group() const;
   void run_group_operation();
   void follow_redirect(GroupId from, const lock::Elsewhere& elsewhere);
-  void colocate(GroupId group, const lock::Elsewhere& elsewhere);
 
   RoutedCall call_;
   RemoteSessions sessions_;
+  SplitKeys split_keys_;
   std::optional<ScatterGather> scatter_gather_;
 };
 

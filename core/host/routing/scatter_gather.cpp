@@ -22,6 +22,12 @@ std::vector<lock::KeyRange> covered_by(const GroupReplies& replies) {
   return all;
 }
 
+bool accepts_part(const lock::Query& query) {
+  const auto* list = base::get_if<lock::List>(&query);
+  const auto* audit = base::get_if<lock::GetAudit>(&query);
+  return (list != nullptr && list->accepts_part) || (audit != nullptr && audit->accepts_part);
+}
+
 bool is_mergeable(const lock::Reply& reply) {
   return base::holds_alternative<lock::Listing>(reply) || base::holds_alternative<lock::AuditTrail>(reply) ||
          base::holds_alternative<lock::Groups>(reply) || base::holds_alternative<lock::Reset>(reply) ||
@@ -30,13 +36,15 @@ bool is_mergeable(const lock::Reply& reply) {
 
 }  // namespace
 
-bool spans_groups(const lock::Request& request) {
+bool spans_groups(const lock::GroupMap& map, const lock::Request& request) {
   const auto* query = base::get_if<lock::Query>(&request);
   if (query == nullptr) return false;
   const auto* watch = watch_in(request);
-  return (watch != nullptr && lock::is_of_prefix(*watch)) || base::holds_alternative<lock::List>(*query) ||
-         base::holds_alternative<lock::GetAudit>(*query) ||
-         base::holds_alternative<lock::GetGroups>(*query) || base::holds_alternative<lock::GetPolicy>(*query);
+  if (watch != nullptr && lock::is_scoped(watch->name))
+    return map.has_split_keys && lock::is_watched_prefix(watch->name);
+  const auto use = lock::footprint_of(*query);
+  return (use && !use->needs_owner) || base::holds_alternative<lock::GetGroups>(*query) ||
+         base::holds_alternative<lock::GetPolicy>(*query);
 }
 
 void drop_watch_position(lock::Request& request) {
@@ -91,7 +99,7 @@ void ScatterGather::submit_to(GroupId group) {
     call_.submit(group, {call_.message().call, call_.message().consistency, std::move(part)});
   };
   if (const auto* watch = watch_in(call_.request()))
-    return submit(lock::Watch{watch->name, watch->since, own(watch->positions)});
+    return submit(lock::Watch{watch->name, watch->since, own(watch->positions), true});
   if (const auto* audit = base::get_if<lock::GetAudit>(&query()))
     return submit(lock::GetAudit{audit->name, audit->before, audit->after, own(audit->positions)});
   call_.submit(group);
@@ -101,9 +109,15 @@ void ScatterGather::on_reply(GroupId group, lock::Reply reply) {
   if (auto* changes = base::get_if<lock::Changes>(&reply)) return on_changes(group, std::move(*changes));
   const bool is_unreachable =
       base::holds_alternative<lock::NotLeader>(reply) || base::holds_alternative<lock::LeadershipLost>(reply);
-  if (is_unreachable && group) {
-    if (base::holds_alternative<lock::GetGroups>(query())) reply = view_from_map(call_.groups().map(), group);
-    if (base::holds_alternative<lock::GetPolicy>(query())) reply = lock::PolicyView{};
+  if (is_unreachable && group && base::holds_alternative<lock::GetGroups>(query())) {
+    if (!call_.groups().map().groups.contains(group)) return restart();
+    reply = view_from_map(call_.groups().map(), group);
+  } else if (is_unreachable &&
+             (accepts_part(query()) || (group && base::holds_alternative<lock::GetPolicy>(query())))) {
+    attempt_.awaited.erase(group);
+    if (!call_.is_removed(group)) attempt_.missing.insert(group);
+    if (attempt_.awaited.empty()) attempt_.replies.empty() ? call_.reply(std::move(reply)) : finish();
+    return;
   }
   if (!is_mergeable(reply)) return call_.reply(std::move(reply));
   // If one group cannot continue a watch, all groups begin again.
@@ -135,21 +149,70 @@ void ScatterGather::flush_changes() {
   }
 }
 
-// No name may be missing from the reply because it was in transit.
+// No name may be omitted from the reply because it was in transit.
+void ScatterGather::finish_listing(const lock::List& list) {
+  auto covered = covered_by<lock::Listing>(attempt_.replies);
+  if (!attempt_.missing.empty()) {
+    for (auto& range : call_.groups().map().directory.ranges()) {
+      if (attempt_.missing.contains(range.group)) covered.push_back(std::move(range.names));
+    }
+  }
+  if (const auto rest = lock::gaps(lock::beginning_with(list.prefix), covered); !rest.empty()) {
+    if (call_.retry()) scatter(rest);
+    return;
+  }
+  auto listing = merge_listings(attempt_.replies, call_.groups().tuning());
+  listing.missing = {attempt_.missing.begin(), attempt_.missing.end()};
+  call_.reply(std::move(listing));
+}
+
+// A client resumes after the highest number that it has seen, so no group may issue a lower one later. The
+// entries of a single name have rising numbers anyway.
+void ScatterGather::finish_audit(const lock::GetAudit& audit) {
+  auto trail = merge_audit_trails(attempt_.replies, audit.after.has_value(), call_.groups().tuning());
+  trail.more = trail.more || (has_later_entries_ && audit.after && !trail.entries.empty());
+  trail.missing = {attempt_.missing.begin(), attempt_.missing.end()};
+  if (!audit.name.empty() || trail.entries.empty()) return call_.reply(std::move(trail));
+  const auto highest = std::max(trail.entries.front().number, trail.entries.back().number);
+  std::vector<GroupId> behind;
+  for (const auto& [group, reply] : attempt_.replies) {
+    if (base::get<lock::AuditTrail>(reply).floor.value_or(highest) < highest) behind.push_back(group);
+  }
+  // With floors, one number is enough to resume. It also stays valid when a group is removed.
+  const auto has_floor = [](const auto& one) {
+    return base::get<lock::AuditTrail>(one.second).floor.has_value();
+  };
+  if (std::ranges::all_of(attempt_.replies, has_floor)) trail.positions.clear();
+  if (behind.empty()) return call_.reply(std::move(trail));
+  has_later_entries_ = trail.more;
+  base::get<lock::GetAudit>(base::get<lock::Query>(call_.request())).before = highest + 1;
+  raise_audit_floors(behind, highest);
+}
+
+// The groups are read again afterwards, because they may have added entries below the floor.
+void ScatterGather::raise_audit_floors(const std::vector<GroupId>& groups, std::uint64_t floor) {
+  attempt_.awaited = {groups.begin(), groups.end()};
+  for (const GroupId group : groups) {
+    call_.side_request(group, lock::Command(lock::RaiseAuditFloor{floor}), server_identity(),
+                       [this, group](const lock::Reply&) {
+                         attempt_.awaited.erase(group);
+                         if (attempt_.awaited.empty()) restart();
+                       });
+  }
+}
+
 void ScatterGather::finish() {
   auto& replies = attempt_.replies;
   const Tuning& tuning = call_.groups().tuning();
-  if (const auto* list = base::get_if<lock::List>(&query())) {
-    const auto missing = lock::gaps(lock::beginning_with(list->prefix), covered_by<lock::Listing>(replies));
-    if (missing.empty()) return call_.reply(merge_listings(replies, tuning));
-    if (call_.retry()) scatter(missing);
-    return;
-  }
+  if (const auto* list = base::get_if<lock::List>(&query())) return finish_listing(*list);
   if (attempt_.groups_in_map != call_.groups().map().groups.size()) return restart();
   if (base::holds_alternative<lock::GetGroups>(query())) return call_.reply(merge_group_views(replies));
-  if (base::holds_alternative<lock::GetPolicy>(query())) return call_.reply(merge_policies(replies));
-  if (const auto* audit = base::get_if<lock::GetAudit>(&query()))
-    return call_.reply(merge_audit_trails(replies, audit->after.has_value(), tuning));
+  if (base::holds_alternative<lock::GetPolicy>(query())) {
+    auto policy = merge_policies(replies);
+    policy.missing = {attempt_.missing.begin(), attempt_.missing.end()};
+    return call_.reply(std::move(policy));
+  }
+  if (const auto* audit = base::get_if<lock::GetAudit>(&query())) return finish_audit(*audit);
   const auto watched = lock::watched_names(base::get<lock::Watch>(query()).name);
   if (!lock::is_partition(watched, covered_by<lock::Reset>(replies))) return restart();
   auto reset = merge_resets(std::exchange(replies, {}), tuning);

@@ -11,7 +11,7 @@
 namespace host {
 
 // Returns true if the request may concern names of several groups.
-bool spans_groups(const lock::Request& request);
+bool spans_groups(const lock::GroupMap& map, const lock::Request& request);
 // Makes a watch begin with a Reset. It leaves other requests unchanged.
 void drop_watch_position(lock::Request& request);
 
@@ -30,6 +30,7 @@ class ScatterGather {
     std::size_t groups_in_map = 0;
     std::set<GroupId> awaited = {};
     GroupReplies replies = {};
+    std::set<GroupId> missing = {};  // These are unavailable, and the client accepts a reply without them.
     // Only a watch uses the following members.
     lock::Positions positions = {};  // The client has received the changes up to these.
     bool is_resumed = false;         // The watch continues from the client's positions, without a Reset.
@@ -43,9 +44,13 @@ class ScatterGather {
   void on_changes(GroupId group, lock::Changes changes);
   void flush_changes();
   void finish();
+  void finish_listing(const lock::List& list);
+  void finish_audit(const lock::GetAudit& audit);
+  void raise_audit_floors(const std::vector<GroupId>& groups, std::uint64_t floor);
 
   RoutedCall& call_;
   Attempt attempt_;
+  bool has_later_entries_ = false;  // An audit query was shortened to end before them.
 };
 
 }  // namespace host

@@ -85,8 +85,11 @@ void AdminQueue::serve(const MetricSource& metrics) {
   // A request stays in the queue while it is handled, because candidates() reads all of them.
   for (std::size_t waiting = 0; waiting < queue_.size();) {
     auto& pending = queue_[waiting];
-    auto reply = waiting < context_.tuning().admin_requests ? advance(pending, metrics)
-                                                            : refusal(lock::Code::too_many_admin_requests);
+    // The requests that fill the queue may be waiting for the planner's changes of the map.
+    const bool is_exempt = is_one_of<lock::ChangeMap>(pending.request) && pending.by.name == lock::kLocalRoot;
+    auto reply = waiting < context_.tuning().admin_requests || is_exempt
+                     ? advance(pending, metrics)
+                     : refusal(lock::Code::too_many_admin_requests);
     if (reply) context_.respond(pending.ticket, std::move(*reply));
     if (reply || pending.is_proposed) {
       queue_.erase(queue_.begin() + static_cast<std::ptrdiff_t>(waiting));
@@ -300,6 +303,11 @@ AdminQueue::Outcome AdminQueue::handle(Pending& pending, const lock::AddGroup& r
   for (const auto& candidate : all) command.servers.push_back(candidate.server);
   proposals_.set_barrier();
   return propose(pending, std::move(command));
+}
+
+// Below level 3, the server that has received the request drives the move (host/routing/range_move.hpp).
+AdminQueue::Outcome AdminQueue::handle(Pending& pending, const lock::MoveNames& request) {
+  return propose(pending, lock::ChangeMap{lock::StartMove{request.names, request.to}});
 }
 
 AdminQueue::Outcome AdminQueue::handle(Pending& pending, const lock::ChangeMap& request) {

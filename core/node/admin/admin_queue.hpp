@@ -66,6 +66,7 @@ class AdminQueue {
   Outcome handle(Pending& pending, const lock::RaiseLevel& request);
   Outcome handle(Pending& pending, const lock::AddGroup& request);
   Outcome handle(Pending& pending, const lock::ChangeMap& request);
+  Outcome handle(Pending& pending, const lock::MoveNames& request);
   Outcome handle(Pending& pending, const std::convertible_to<lock::Command> auto& request) {
     return propose(pending, request);
   }

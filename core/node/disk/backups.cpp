@@ -6,8 +6,14 @@
 namespace node {
 namespace {
 
-// The lockctl of 0.2.0 reads what it stores, and a backup needs nothing that level 3 adds to the state.
-constexpr base::Level kBackupLevelMax = base::kLevelSecond;
+// A backup stays readable for 0.2.0 unless it has a setting that level 2 would lose.
+base::Level level_of_backup(const lock::Machine& machine, const lock::GetBackup& query) {
+  const auto& placement_policy = machine.map().placement_policy;
+  const auto is_cluster_wide = [](const auto& entry) { return entry.second.is_cluster_wide; };
+  const bool needs_level_3 = placement_policy.splits_keys || placement_policy.split_size != 0 ||
+                             std::ranges::any_of(machine.policy().state().quotas, is_cluster_wide);
+  return needs_level_3 && query.reads_level_3 ? base::kLevelThird : base::kLevelSecond;
+}
 
 }  // namespace
 
@@ -21,7 +27,9 @@ lock::Reply Backups::read(const lock::GetBackup& query) {
     if (query.index != 0) return refusal(lock::Code::no_such_backup, index);
     if (backups_.size() >= context_.tuning().backups && !evict_one())
       return refusal(lock::Code::too_many_backups, context_.tuning().backups);
-    backups_.emplace(index, Frozen{log.meta_at(applied), lock::Image(machine, kBackupLevelMax), {}});
+    backups_.emplace(
+        index,
+        Frozen{log.meta_at(applied), lock::Image::of_backup(machine, level_of_backup(machine, query)), {}});
   }
   auto& backup = backups_.at(index);
   backup.last_read = context_.now();

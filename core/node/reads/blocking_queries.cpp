@@ -20,6 +20,27 @@ std::optional<std::uint64_t> resume_index(const lock::Watch& watch, const lock::
   return lock::index_at(*position);
 }
 
+// Lists the first owned range that has keys.
+lock::Reset reset_of_keys(const Context& context, const std::string& name, std::uint64_t through) {
+  const auto& machine = context.machine();
+  lock::Reset reset{through, {}};
+  const auto ranges = machine.shards().owned(lock::watched_names(name));
+  for (const auto& [first, end] : ranges) {
+    if (!reset.keys.empty()) {
+      reset.more = true;
+      break;
+    }
+    const auto unscoped = [](const std::string& bound) {
+      return lock::is_scoped(bound) ? bound.substr(lock::kKeyScope.size()) : std::string();
+    };
+    auto found = machine.keys({{unscoped(first), unscoped(end)}}, context.read_time());
+    reset.keys = std::move(found.keys);
+    reset.more = found.more;
+  }
+  if (machine.shards().has_other_groups()) reset.covers = ranges;
+  return reset;
+}
+
 lock::Changes with_positions(base::GroupId group, lock::Changes changes) {
   if (!group) return changes;
   changes.through = lock::position_in(group, changes.through);
@@ -51,7 +72,7 @@ void BlockingQueries::add(Ticket ticket, const lock::Identity& by, const lock::W
   if (const auto valid = Watches::check(watch); !valid) return context_.respond(ticket, valid.failure());
   if (context_.take_abandoned(ticket)) return;
   auto missed = watches_.stand(ticket, {watch.name, resume_index(watch, context_.machine())}, is_confirmed);
-  queries_.emplace(ticket, Blocked{by, lock::Watch{watch.name, {}}});
+  queries_.emplace(ticket, Blocked{by, lock::Watch{watch.name, {}, {}, watch.accepts_part}});
   ++context_.counters().watch_messages;
   if (missed) return context_.respond(ticket, with_positions(context_.config().group, std::move(*missed)));
   ++context_.counters().watch_resets;
@@ -101,10 +122,7 @@ void BlockingQueries::notify_watches() {
 
 lock::Reset BlockingQueries::reset_of(const std::string& name, const lock::Identity& by) const {
   const auto through = lock::position_in(context_.config().group, context_.applied().value);
-  if (lock::is_scoped(name)) {
-    auto found = context_.machine().keys({lock::watched_keys(name)}, context_.read_time());
-    return {through, {}, found.more, std::move(found.keys)};
-  }
+  if (lock::is_scoped(name)) return reset_of_keys(context_, name, through);
   if (!name.empty() && name.back() != '/') return {through, {status_of(context_, by, {name})}, false};
   auto listing = listing_of(context_, by, name, "");
   lock::Reset reset{through, std::move(listing.names), listing.more};

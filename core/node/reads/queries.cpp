@@ -3,24 +3,36 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/base/overload.hpp"
+#include "core/api/footprint.hpp"
 #include "core/node/reads/watch.hpp"
 
 namespace node {
+namespace {
+
+// The first group lists the recorded moves. Each source adds rows with its progress, which a server merges.
+std::vector<lock::MoveView> moves_of(const lock::Machine& machine) {
+  std::vector<lock::MoveView> moves;
+  for (const auto& [id, request, sources, is_aborted] : machine.map().moves) {
+    const auto from = sources.empty() ? std::nullopt : std::optional(sources.back());
+    moves.push_back({id, request.names, from, request.to, is_aborted ? "aborting" : "waiting"});
+  }
+  if (!machine.shards().has_transfers()) return moves;
+  for (const auto& [id, transfer] : machine.placement()->transfers) {
+    using enum lock::Transfer::Phase;
+    if (transfer.phase == receiving) continue;
+    const char* phase = transfer.can_abort()          ? "copying"
+                        : transfer.phase == switching ? "switching"
+                                                      : "cleaning";
+    moves.push_back({id, {}, {}, {}, phase, transfer.copied});
+  }
+  return moves;
+}
+
+}  // namespace
 
 std::optional<lock::Elsewhere> find_unowned(const lock::Machine& machine, const lock::Query& query) {
-  if (machine.placement() == nullptr) return std::nullopt;
-  using Names = std::optional<lock::KeyRange>;
-  const auto names = base::visit(
-      base::Overload{
-          [](const lock::GetStatus& q) { return Names(lock::only(q.name)); },
-          [](const lock::WaitStatus& q) { return Names(lock::only(q.name)); },
-          [](const lock::CheckHold& q) { return Names(lock::only(q.name)); },
-          [](const lock::GetKeys& q) { return Names(lock::scoped(q.range)); },
-          [](const lock::Watch& q) { return lock::is_of_prefix(q) ? Names() : lock::watched_names(q.name); },
-          [](const auto&) { return Names(); }},
-      query);
-  return names ? machine.shards().find_unowned(*names) : std::nullopt;
+  const auto use = machine.shards().has_other_groups() ? lock::footprint_of(query) : std::nullopt;
+  return use && use->needs_owner ? machine.shards().find_unowned(use->names()) : std::nullopt;
 }
 
 std::optional<lock::Refused> check_query(const Context& context, const lock::Identity& by,
@@ -32,33 +44,15 @@ std::optional<lock::Refused> check_query(const Context& context, const lock::Ide
   const auto now = context.read_time();
   if (auto refused = machine.access().refuse_unknown(by, now); refused || machine.policy().is_open())
     return refused;
-  const auto see = [&](const std::string& names) {
-    return machine.access().refuse(by, lock::Right::see, names, now);
-  };
-  using Refusal = std::optional<lock::Refused>;
-  return base::visit(
-      base::Overload{[&](const lock::GetStatus& q) { return see(q.name); },
-                     [&](const lock::WaitStatus& q) { return see(q.name); },
-                     [&](const lock::CheckHold& q) { return see(q.name); },
-                     [&](const lock::GetAudit& q) { return see(q.name.empty() ? "*" : q.name); },
-                     [&](const lock::Watch& q) {
-                       if (!Watches::check(q)) return Refusal();  // BlockingQueries refuses the invalid name.
-                       if (lock::is_scoped(q.name)) return see(lock::pattern_of(lock::watched_keys(q.name)));
-                       return see(q.name.empty() || q.name.back() == '/' ? q.name + "*" : q.name);
-                     },
-                     [](const lock::List&) { return Refusal(); },
-                     [&](const lock::GetSettings&) { return machine.access().refuse_any(by, now); },
-                     [](const lock::GetPolicy&) { return Refusal(); },
-                     [&](const lock::GetGroups&) { return machine.access().refuse_any(by, now); },
-                     [&](const lock::GetBackup&) {
-                       return machine.access().refuse(by, lock::Right::administer, "*", now);
-                     },
-                     [&](const lock::FindRequest&) {
-                       return machine.access().refuse(by, lock::Right::administer, "*", now);
-                     },
-                     [&](const lock::GetKeys& q) { return see(lock::pattern_of(q.range)); },
-                     [](const lock::GetHealth&) { return Refusal(); }},
-      query);
+  // BlockingQueries refuses an invalid name.
+  if (const auto* watch = base::get_if<lock::Watch>(&query); watch && !Watches::check(*watch))
+    return std::nullopt;
+  if (const auto use = lock::footprint_of(query))
+    return use->right ? machine.access().refuse(by, *use->right, use->rule_pattern(), now) : std::nullopt;
+  if (base::holds_alternative<lock::GetPolicy>(query)) return std::nullopt;
+  if (base::holds_alternative<lock::GetSettings>(query) || base::holds_alternative<lock::GetGroups>(query))
+    return machine.access().refuse_any(by, now);
+  return machine.access().refuse(by, lock::Right::administer, "*", now);
 }
 
 lock::NameView status_of(const Context& context, const lock::Identity& by, const lock::GetStatus& query) {
@@ -101,6 +95,7 @@ lock::Groups groups_of(const Context& context) {
   for (const auto& [other, replicas] : map.groups) {
     if (!replicas.is_placed) groups.moving[other] = replicas.servers();
   }
+  groups.moves = moves_of(machine);
   return groups;
 }
 

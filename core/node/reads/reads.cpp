@@ -92,8 +92,12 @@ void Reads::serve(const Read& read, bool is_confirmed) {
     return reply(refusal(lock::Code::cluster_level_too_low, *needed, machine.level()));
   }
   const auto& query = base::get<lock::Query>(read.query);
-  if (auto elsewhere = find_unowned(machine, query)) return reply(std::move(*elsewhere));
-  if (auto refused = check_query(context_, read.by, query)) return reply(std::move(*refused));
+  // The owner of the first name checks the rights for the whole range, before a server divides it.
+  auto elsewhere = find_unowned(machine, query);
+  if (!elsewhere || elsewhere->name != lock::name_in(query)) {
+    if (auto refused = check_query(context_, read.by, query)) return reply(std::move(*refused));
+  }
+  if (elsewhere) return reply(std::move(*elsewhere));
   const auto now = context_.read_time();
   base::visit(
       base::Overload{[&](const lock::GetStatus& q) { reply(status_of(context_, read.by, q)); },

@@ -5,18 +5,9 @@
 #include "core/wire/codec.hpp"
 
 namespace node {
-namespace {
 
-const lock::Transaction* transaction_in(const lock::Command& command) {
-  const auto* request = base::get_if<lock::Sequenced>(&command);
-  return request == nullptr ? nullptr : base::get_if<lock::Transaction>(&request->operation);
-}
-
-}  // namespace
-
-std::optional<lock::Refused> refuse_oversized(const lock::Machine& applied, const lock::MoveNames& move,
+std::optional<lock::Refused> refuse_oversized(const std::shared_ptr<const lock::GroupMessage>& message,
                                               std::size_t bytes_max) {
-  const auto message = applied.preview(move);
   const std::size_t bytes = message ? wire::encoded_size(message) : 0;
   if (bytes <= bytes_max) return std::nullopt;
   return refusal(lock::Code::move_too_large, bytes >> 10, bytes_max >> 10);
@@ -33,8 +24,8 @@ std::optional<lock::MessagesReceived> reply_to_repeat(const lock::Machine& appli
 }
 
 std::optional<lock::Reply> guard_level_2(const lock::Machine& applied, const lock::Command& command) {
-  if (const auto* transaction = transaction_in(command))
-    return applied.shards().find_unowned(*transaction, applied.level());
+  if (is_transaction(command))
+    return applied.shards().find_unowned(base::get<lock::Sequenced>(command).operation, applied.level());
   const auto* move = base::get_if<lock::MoveNames>(&command);
   if (move == nullptr || move->to == applied.group()) return std::nullopt;
   const auto is_moved = [&](const lock::KeyRange& keys) { return lock::overlap(keys, move->names); };
@@ -43,7 +34,8 @@ std::optional<lock::Reply> guard_level_2(const lock::Machine& applied, const loc
 }
 
 bool is_transaction(const lock::Command& command) {
-  return transaction_in(command) != nullptr;
+  const auto* request = base::get_if<lock::Sequenced>(&command);
+  return request != nullptr && base::holds_alternative<lock::Transaction>(request->operation);
 }
 
 }  // namespace node

@@ -8,8 +8,8 @@
 
 namespace node {
 
-// Returns a refusal if the next step of the move would carry more than `bytes_max`.
-std::optional<lock::Refused> refuse_oversized(const lock::Machine& applied, const lock::MoveNames& move,
+// Returns a refusal if the previewed step of a move, which may be null, would carry more than `bytes_max`.
+std::optional<lock::Refused> refuse_oversized(const std::shared_ptr<const lock::GroupMessage>& message,
                                               std::size_t bytes_max);
 
 // Returns the reply if all these messages were applied before. They may be large, and need no second entry.

@@ -19,6 +19,10 @@ bool is_a(const lock::Command& command) {
   return base::holds_alternative<T>(command);
 }
 
+bool is_move(const lock::Command& command) {
+  return is_a<lock::MoveNames>(command) || is_a<lock::ContinueMove>(command);
+}
+
 // Removes the second half of `list` and returns it.
 template <class T>
 std::vector<T> split_off(std::vector<T>& list) {
@@ -32,7 +36,7 @@ std::vector<T> split_off(std::vector<T>& list) {
 
 void Proposals::add(Ticket ticket, const lock::Identity& by, lock::Command command) {
   lock::sign(command, by);
-  batch_.has_shard_commands |= is_a<lock::MoveNames>(command) || is_a<lock::ReceiveMessages>(command);
+  batch_.has_shard_commands |= is_move(command) || is_a<lock::ReceiveMessages>(command);
   batch_.commands.push_back(std::move(command));
   batch_.tickets.push_back(ticket);
 }
@@ -46,6 +50,7 @@ void Proposals::propose() {
   // The batch waits for the end of a leadership transfer.
   if (!raft.takes_proposals()) return;
   withdraw_disconnected();
+  if (auto step = moves_.take_due()) add({}, {}, std::move(*step));
   if (!must_wait()) append_batch();
   const auto tick = next_tick();
   if (tick && raft.log_time() >= *tick) raft.propose(context_.now(), raft::Noop{});
@@ -81,7 +86,7 @@ bool Proposals::must_wait() const {
   if (guards_level_2() && log.term_at(applied) != raft.term() && has(is_transaction)) return true;
   if (!batch_.has_shard_commands) return false;
   // A move is previewed on the state that it will meet.
-  if (has(is_a<lock::MoveNames>)) return true;
+  if (has(is_move)) return true;
   // Messages of other groups may be copies of a large entry.
   for (auto at = applied.next(); at <= log.last_index(); at = at.next()) {
     const auto* command = base::get_if<raft::Command>(&log.at(at).payload);
@@ -96,8 +101,8 @@ void Proposals::append_batch() {
   const bool is_sharded = has_shard_commands || context_.machine().placement() != nullptr;
   std::size_t kept = 0;
   for (std::size_t i = 0; i < commands.size(); ++i) {
-    const bool is_move = has_shard_commands && is_a<lock::MoveNames>(commands[i]);
-    if (is_move && kept > 0 && is_a<lock::MoveNames>(commands[0])) {
+    const bool goes_first = has_shard_commands && is_move(commands[i]);
+    if (goes_first && kept > 0 && is_move(commands[0])) {
       batch_.commands.push_back(std::move(commands[i]));
       batch_.tickets.push_back(tickets[i]);
       batch_.has_shard_commands = true;
@@ -105,7 +110,7 @@ void Proposals::append_batch() {
       const auto keep = [&](auto& list) {
         if (kept != i) list[kept] = std::move(list[i]);
         const auto at = list.begin() + static_cast<std::ptrdiff_t>(kept);
-        if (is_move) std::rotate(list.begin(), at, at + 1);
+        if (goes_first) std::rotate(list.begin(), at, at + 1);
       };
       keep(commands);
       keep(tickets);
@@ -118,7 +123,7 @@ void Proposals::append_batch() {
   if (!barrier_) barrier_ = context_.raft().log().last_index();
 }
 
-bool Proposals::admit(Ticket ticket, const lock::Command& command, bool is_sharded) {
+bool Proposals::admit(Ticket ticket, lock::Command& command, bool is_sharded) {
   const auto level = context_.raft().configuration().level;
   if (const auto needed = level < context_.config().newest_level ? wire::level_needed(command) : level;
       needed > level) {
@@ -133,7 +138,9 @@ bool Proposals::admit(Ticket ticket, const lock::Command& command, bool is_shard
   if (const auto* request = base::get_if<lock::Sequenced>(&command); request != nullptr && !reply)
     reply = pacer_.admit(context_.now(), machine, *request);
   if (const auto* move = base::get_if<lock::MoveNames>(&command); move != nullptr && !reply)
-    reply = refuse_oversized(machine, *move, context_.tuning().move_message_bytes);
+    reply = refuse_oversized(machine.preview(*move), context_.tuning().move_message_bytes);
+  if (auto* step = base::get_if<lock::ContinueMove>(&command))
+    step->failure = refuse_oversized(machine.preview(*step), context_.tuning().move_message_bytes);
   if (const auto* messages = base::get_if<lock::ReceiveMessages>(&command))
     reply = reply_to_repeat(machine, *messages);
   if (!reply) return true;
@@ -186,10 +193,10 @@ bool Proposals::is_before_barrier() const {
 }
 
 void Proposals::on_applied(raft::Position at, const std::vector<lock::Command>& commands,
-                           std::vector<lock::Answer>& answers) {
+                           lock::Applied& result) {
   const auto proposal = appended_.extract(at.index);
   const bool ours = proposal && proposal.mapped().term == at.term;
-  for (auto& answer : answers) {
+  for (auto& answer : result.answers) {
     if (!answer.command) {
       respond_to_queued({answer.session, answer.sequence}, answer.reply);
       continue;
@@ -198,6 +205,8 @@ void Proposals::on_applied(raft::Position at, const std::vector<lock::Command>& 
     if (const auto* withdrawal = base::get_if<lock::WithdrawWaiter>(&commands.at(*answer.command)))
       respond_to_queued({withdrawal->session, withdrawal->sequence}, lock::LeadershipLost{});
     if (!ours) continue;
+    if (const auto* step = base::get_if<lock::ContinueMove>(&commands.at(*answer.command)))
+      moves_.on_step_applied(*step);
     if (const auto* moved = base::get_if<lock::NamesMoved>(&answer.reply); moved != nullptr && !moved->all)
       ++context_.counters().moves_continued;
     const Ticket ticket = proposal.mapped().tickets.at(*answer.command);
@@ -212,12 +221,15 @@ void Proposals::on_applied(raft::Position at, const std::vector<lock::Command>& 
       queued_[request].push_back(ticket);
       request_of_[ticket] = request;
     }
-    if (answer.posted.empty()) {
+    if (answer.awaited != 0) {
+      moves_.await(ticket, answer.awaited);
+    } else if (answer.posted.empty()) {
       context_.respond(ticket, std::move(answer.reply));
     } else {
       outbox_.respond_after_delivery(ticket, answer);
     }
   }
+  moves_.on_finished(result.finished);
   if (!proposal || ours) return;
   // Another leader's entry replaced the proposal and was committed, all within one step.
   for (const Ticket ticket : proposal.mapped().tickets) context_.respond(ticket, lock::LeadershipLost{});
@@ -259,12 +271,13 @@ void Proposals::on_stepped_down() {
     for (const Ticket ticket : proposal.tickets) context_.respond(ticket, lock::LeadershipLost{});
   }
   disconnected_ = {};
+  moves_.on_stepped_down();
   while (!queued_.empty()) respond_to_queued(queued_.begin()->first, lock::LeadershipLost{});
 }
 
 bool Proposals::remove(Ticket ticket) {
   const auto request = request_of_.extract(ticket);
-  if (!request) return false;
+  if (!request) return moves_.remove(ticket);
   const auto queued = queued_.find(request.mapped());
   std::erase(queued->second, ticket);
   if (queued->second.empty()) {

@@ -12,6 +12,7 @@
 #include "core/node/step/context.hpp"
 #include "core/node/writes/disconnected_waiters.hpp"
 #include "core/node/writes/epoch.hpp"
+#include "core/node/writes/move_steps.hpp"
 #include "core/node/writes/shard_outbox.hpp"
 
 namespace node {
@@ -33,15 +34,14 @@ class Proposals {
   bool is_before_barrier() const;
 
   // Replies to the commands of the entry at `at`, and to the queued acquires that it has ended.
-  void on_applied(raft::Position at, const std::vector<lock::Command>& commands,
-                  std::vector<lock::Answer>& answers);
+  void on_applied(raft::Position at, const std::vector<lock::Command>& commands, lock::Applied& result);
   void on_session_ended(lock::SessionId session);
   // Redirects the queued acquires that have moved to another group with `names`.
   void on_names_exported(const lock::KeyRange& names);
   void on_names_imported() { pacer_.restart(context_.now()); }
   void on_elected();
   void on_stepped_down();
-  // Forgets the ticket of a queued acquire. Returns false if the ticket is not one.
+  // Forgets a ticket that waits for a lock or a move. Returns false if the ticket is not one.
   bool remove(Ticket ticket);
 
   bool is_idle() const { return appended_.empty() && batch_.commands.empty(); }
@@ -55,7 +55,7 @@ class Proposals {
   struct Batch {
     std::vector<lock::Command> commands;
     std::vector<Ticket> tickets;
-    bool has_shard_commands = false;  // A MoveNames or a ReceiveMessages is among the commands.
+    bool has_shard_commands = false;  // A move or a ReceiveMessages is among the commands.
   };
   struct Appended {
     raft::Term term;
@@ -67,7 +67,7 @@ class Proposals {
   bool guards_level_2() const;
   void append_batch();
   // Returns false if the command must not be appended. It then gets its reply now, or after a read.
-  bool admit(Ticket ticket, const lock::Command& command, bool is_sharded);
+  bool admit(Ticket ticket, lock::Command& command, bool is_sharded);
   void append(std::vector<lock::Command> commands, std::vector<Ticket> tickets);
   std::optional<base::LogTime> next_tick() const;
   void respond_to_queued(RequestId request, const lock::Reply& reply);
@@ -76,6 +76,7 @@ class Proposals {
   Reads& reads_;
   ShardOutbox& outbox_;
   CounterPacer pacer_;
+  MoveSteps moves_{context_};
   Batch batch_;
   std::optional<raft::Index> barrier_ = raft::Index(0);  // It is nullopt until the batch is appended.
   std::map<raft::Index, Appended> appended_;

@@ -17,6 +17,13 @@ bool exports_names(const lock::GroupMessage& message) {
   return exported != nullptr && !exported->names.empty();
 }
 
+// The state machine replaces rules that wait behind others (state/shards/rules_broadcast.cpp).
+bool may_be_replaced(const lock::Machine& machine, const lock::Outbox& outbox, std::size_t at) {
+  const auto first = outbox.waiting.begin();
+  return machine.level() >= base::kLevelThird && lock::carries_rules(outbox.waiting[at]) &&
+         std::any_of(first, first + static_cast<std::ptrdiff_t>(at), lock::carries_rules);
+}
+
 // No message has the number 0, so the receiver only replies how many it has. 0.2.0 needs one in the list.
 lock::ReceiveMessages probe(base::GroupId from) {
   return {
@@ -71,6 +78,7 @@ void ShardOutbox::send() {
     lock::ReceiveMessages request{placement.self, destination.delivered + 1, {}};
     std::size_t bytes = 0;
     for (auto at = destination.delivered - acknowledged; at < outbox.waiting.size(); ++at) {
+      if (may_be_replaced(context_.machine(), outbox, at)) break;
       bytes += wire::encoded_size(outbox.waiting[at]);
       if (bytes > context_.tuning().delivery_bytes && !request.messages.empty()) break;
       request.messages.push_back(outbox.waiting[at]);
@@ -79,6 +87,7 @@ void ShardOutbox::send() {
           exports_names(*outbox.waiting[at]))
         break;
     }
+    if (request.messages.empty()) continue;
     // Sending a large message can cost this server its leadership, so it is never sent a second time
     // unless the receiver says that it lacks it.
     const bool is_current = std::exchange(destination.is_current, false);

@@ -1,6 +1,7 @@
 #include "core/state/auth/authorization.hpp"
 
-#include "core/base/overload.hpp"
+#include <algorithm>
+#include <utility>
 
 namespace lock {
 namespace {
@@ -26,50 +27,19 @@ std::uint64_t before_recent_entries(const Audit& audit, std::uint64_t last) {
   return low;
 }
 
-struct MissingRight {
-  Right right;
-  std::string names;
-};
-
-// A condition needs the right to see, because a conflict reveals what was written.
-std::optional<MissingRight> find_missing_right(const Context& ctx, const Transaction& transaction) {
-  std::optional<MissingRight> missing;
-  const auto need = [&](Right right, std::string names) {
-    if (!missing && !ctx.policy().allows(ctx.account.view(), right, names))
-      missing = {right, std::move(names)};
-  };
-  for (const KeyRead& read : transaction.keys) need(Right::see, scoped(read.key));
-  for (const KeyIs& wanted : transaction.values) need(Right::see, scoped(wanted.key));
-  for (const RangeRead& read : transaction.ranges) need(Right::see, pattern_of(read.range));
-  for (const KeyWrite& write : transaction.writes) need(Right::write, scoped(key_of(write)));
-  return missing;
-}
-
-std::optional<MissingRight> find_missing_right(const Context& ctx, const Operation& operation) {
-  using Missing = std::optional<MissingRight>;
-  const auto need_all = [&](Right right, const std::vector<Wanted>& locks) -> Missing {
-    const auto* name = ctx.state.access.find_forbidden(ctx.account.view(), right, locks);
-    return name == nullptr ? Missing() : MissingRight{right, *name};
-  };
-  const auto need = [&](Right right, const std::string& name) {
-    return need_all(right, {{name, Exclusive{}}});
-  };
-  // There is no default case, so that a new operation does not compile until it is listed.
-  return base::visit(base::Overload{
-                         [&](const Acquire& o) { return need_all(Right::lock, o.locks); },
-                         [&](const Once& o) { return need(Right::lock, o.name); },
-                         [&](const SetStatus& o) { return need(Right::write, o.name); },
-                         [&](const ClearStatus& o) { return need(Right::write, o.name); },
-                         [&](const Break& o) { return need(Right::break_holds, o.name); },
-                         [&](const Transaction& o) { return find_missing_right(ctx, o); },
-                         [](const Release&) { return Missing(); },
-                         [](const Renew&) { return Missing(); },
-                         [](const Cancel&) { return Missing(); },
-                         [](const Leave&) { return Missing(); },
-                         [](const Downgrade&) { return Missing(); },
-                         [](const FinishOnce&) { return Missing(); },
-                     },
-                     operation);
+// An invalid lock name is refused later, with its own error.
+std::optional<Use> find_missing_right(const Context& ctx, const Operation& operation) {
+  auto uses = footprint_of(operation);
+  // This order decides which right a refusal names, and is frozen.
+  std::ranges::stable_sort(uses, {},
+                           [](const Use& use) { return std::pair(use.right, use.range.has_value()); });
+  const bool has_keys = base::holds_alternative<Transaction>(operation);
+  for (Use& use : uses) {
+    if (use.right && !ctx.policy().allows(ctx.account.view(), *use.right, use.rule_pattern()) &&
+        (has_keys || check_name(use.name)))
+      return std::move(use);
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -123,10 +93,11 @@ std::optional<Refused> authorize(Context& ctx, const Caller& caller, const Opera
   if (ctx.policy().is_open()) return std::nullopt;
   const auto missing = find_missing_right(ctx, operation);
   if (!missing) return std::nullopt;
-  Refused refused = lacks_right(ctx.account.view(), missing->right, missing->names);
+  const std::string& names = missing->rule_pattern();
+  Refused refused = lacks_right(ctx.account.view(), *missing->right, names);
   // A key may contain bytes that no audit entry's name can have.
-  const bool is_valid = !base::holds_alternative<Transaction>(operation) || check_pattern(missing->names);
-  audit_refusal(ctx, is_valid ? missing->names : scoped("*"), caller.session.who, refused);
+  const bool is_valid = !base::holds_alternative<Transaction>(operation) || check_pattern(names);
+  audit_refusal(ctx, is_valid ? names : scoped("*"), caller.session.who, refused);
   return refused;
 }
 

@@ -9,7 +9,12 @@ namespace {
 std::optional<Refused> check_quotas(const State& state, auto check) {
   std::size_t index = 0;
   for (const auto& [pattern, quota] : state.access.policy().state().quotas) {
-    if (auto refused = check(pattern, quota, state.usage(index++))) return refused;
+    Usage used = state.usage(index++);
+    if (quota.is_cluster_wide && state.shards.has_other_groups()) {
+      const auto& elsewhere = state.shards.placement()->usage_elsewhere;
+      if (const auto at = elsewhere.find(pattern); at != elsewhere.end()) used = used + at->second;
+    }
+    if (auto refused = check(pattern, quota, used)) return refused;
   }
   return std::nullopt;
 }

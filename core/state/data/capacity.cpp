@@ -25,6 +25,7 @@ std::optional<std::vector<std::string>> plan_eviction(const State& state, const 
       if (fits()) break;
       const LockState* lock = state.locks.find(candidate);
       if (candidate == name || (lock != nullptr && !lock->holders.empty())) continue;
+      if (state.shards.is_receiving(candidate)) continue;
       --count;
       bytes -= candidate.size() + state.records.find(candidate)->value.size();
       evicted.push_back(candidate);

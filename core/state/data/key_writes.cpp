@@ -67,6 +67,7 @@ std::optional<Refused> refuse_too_many(const State& state, const std::vector<Key
 }
 
 Revision write_key(Context& ctx, const Caller& caller, const std::string& key, KeyState state) {
+  ctx.will_change_key(key);
   const Revision revision = ctx.next_revision();
   state.revision = revision;
   if (!state.created) {
@@ -114,6 +115,8 @@ Outcome execute(Context& ctx, const Caller& caller, const Transaction& request) 
 void remove_key(Context& ctx, const std::string& key, KeyErased::Reason reason, SessionId session,
                 const base::Bytes& who) {
   const KeyState state = ctx.keys.take(key);
+  if (ctx.shards.has_other_groups() && ctx.is_copy(scoped(key))) return;
+  ctx.will_change_key(key);
   const AuditWhat what = reason == KeyErased::Reason::erased    ? AuditWhat::erased
                          : reason == KeyErased::Reason::expired ? AuditWhat::expired
                                                                 : AuditWhat::closed;

@@ -82,6 +82,7 @@ Revision write_status(Context& ctx, const SetStatus& request, const base::Bytes&
 }
 
 Revision write_record(Context& ctx, const std::string& name, RecordState record, SessionId session) {
+  ctx.will_change_record(name);
   const Revision revision = ctx.next_revision();
   record.revision = revision;
   record.written = ctx.head.stamp;
@@ -94,6 +95,8 @@ Revision write_record(Context& ctx, const std::string& name, RecordState record,
 
 void remove_record(Context& ctx, const std::string& name, SessionId session, const base::Bytes& who) {
   const Revision revision = ctx.records.take(name).revision;
+  if (ctx.is_copy(name)) return;
+  ctx.will_change_record(name);
   ctx.out.events.push_back(StatusChanged{name, {}, revision, std::nullopt, session, who, std::nullopt});
 }
 

@@ -11,10 +11,17 @@
 namespace lock {
 namespace {
 
-Waiting to_waiting(const Acquire& request) {
+// Of a pool, only the names before the first one of another group count.
+Waiting to_waiting(const Acquire& request, const ShardState& shards) {
   Waiting waiting{request.locks, {}, request.detached, request.note, request.max_hold, request.lock_delay};
   waiting.any = request.any;
-  if (waiting.any == 0) std::ranges::sort(waiting.locks, {}, &Wanted::name);
+  auto& locks = waiting.locks;
+  if (waiting.any == 0) {
+    std::ranges::sort(locks, {}, &Wanted::name);
+  } else {
+    const auto is_unowned = [&](const Wanted& wanted) { return shards.other_owner(wanted.name).has_value(); };
+    locks.erase(std::ranges::find_if(locks, is_unowned), locks.end());
+  }
   if (const auto* priority = base::get_if<Priority>(&request.queueing)) waiting.place.level = priority->level;
   waiting.newest = base::holds_alternative<Newest>(request.queueing);
   return waiting;
@@ -43,6 +50,14 @@ std::optional<Refused> refuse_repeated_name(const std::vector<Wanted>& locks) {
   return refusal(Code::name_given_twice, *repeated);
 }
 
+// Returns false only if the caller certainly holds nothing in another group, and waits for nothing.
+bool may_have_names_elsewhere(const Context& ctx, const Caller& caller) {
+  const Session& session = caller.session;
+  return ctx.shards.is_remote(caller.id) || !session.ancestors.empty() || !session.shown.empty() ||
+         !session.waiting.empty() || ctx.sessions.has_family(caller.id) ||
+         !std::ranges::all_of(session.registrations, &SessionRegistration::is_inactive);
+}
+
 // This is the common case, which needs no further check.
 bool is_uncontended(const Context& ctx, const Waiting& request) {
   const auto is_in_use = [&](const Wanted& wanted) { return ctx.locks.find(wanted.name) != nullptr; };
@@ -69,10 +84,24 @@ std::optional<Refused> refuse_malformed(const Acquire& request, const Limits& li
   return std::nullopt;
 }
 
+bool needs_all_names(const Context& ctx, const Caller& caller, const Acquire& request) {
+  if (refuse_malformed(request, ctx.head.limits)) return false;
+  // A caller that holds a name of the pool re-acquires it, wherever the name is in the list.
+  if (request.any == 0 || ctx.head.level < base::kLevelThird || may_have_names_elsewhere(ctx, caller))
+    return true;
+  const auto is_held = [&](const Wanted& wanted) {
+    return find_reentrant(ctx, caller, wanted.name) != nullptr;
+  };
+  if (std::ranges::any_of(request.locks, is_held)) return true;
+  Waiting owned = to_waiting(request, ctx.shards);
+  owned.place.arrival = ctx.head.last.arrival + 1;
+  return ctx.head.grace_period || !is_grantable(ctx.locks, owned, owned.place);
+}
+
 std::optional<Outcome> execute(Context& ctx, const Caller& caller, const Acquire& request) {
   if (auto refused = refuse_malformed(request, ctx.head.limits)) return std::move(*refused);
   if (auto refused = refuse_repeated_name(request.locks)) return std::move(*refused);
-  Waiting waiting = to_waiting(request);
+  Waiting waiting = to_waiting(request, ctx.shards);
   if (auto refused = refuse_locks_over_quota(ctx.state, waiting)) return std::move(*refused);
   if (is_uncontended(ctx, waiting)) return grant(ctx, caller, std::move(waiting), false);
   if (auto outcome = reenter(ctx, caller, waiting)) return outcome;

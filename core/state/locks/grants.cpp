@@ -117,6 +117,7 @@ Granted grant(Context& ctx, const Caller& caller, Waiting request, bool has_wait
   granted.waited = has_waited;
   if (hold.once) granted.attempt = begin_run(ctx, caller, hold.locks.front().name, token, request.terms);
   for (const Wanted& lock : hold.locks) {
+    CHECK(!ctx.is_copy(lock.name));
     ctx.out.events.push_back(LockGranted{lock.name, token, caller.id, hold.who, granted.attempt});
     ctx.audit({lock.name, AuditWhat::granted, token, hold.who, hold.note, now, hold.by});
   }

@@ -3,13 +3,14 @@
 #include <algorithm>
 
 #include "core/state/locks/hold_endings.hpp"
+#include "core/state/locks/reentry.hpp"
 
 namespace lock {
 namespace {
 
 // Returns the entry that a Release or a Downgrade of `name` means: the one that it names, else one of the
 // caller's session, else a detached one, else one of the nearest ancestor. Of several, the latest counts.
-const HoldEntry* find_entry(const Caller& caller, const std::vector<HoldEntry>& entries,
+const HoldEntry* find_entry(const Context& ctx, const Caller& caller, const std::vector<HoldEntry>& entries,
                             const std::string& name, const std::optional<DetachedEntry>& named = {}) {
   const auto latest = [&](auto matches) {
     const auto found = std::find_if(entries.rbegin(), entries.rend(), matches);
@@ -29,11 +30,9 @@ const HoldEntry* find_entry(const Caller& caller, const std::vector<HoldEntry>& 
   if (const HoldEntry* own = of_session(caller.id)) return own;
   if (const HoldEntry* detached = latest([&](const HoldEntry& one) { return one.detached && has_name(one); }))
     return detached;
-  const auto& ancestors = caller.session.ancestors;
-  for (auto ancestor = ancestors.rbegin(); ancestor != ancestors.rend(); ++ancestor) {
-    if (const HoldEntry* inherited = of_session(*ancestor)) return inherited;
-  }
-  return nullptr;
+  const SessionId ancestor =
+      nearest_ancestor(ctx, caller.session, [&](SessionId id) { return of_session(id) != nullptr; });
+  return ancestor ? of_session(ancestor) : nullptr;
 }
 
 // Returns the block that a Break of this hold has left, or null.
@@ -64,7 +63,7 @@ Outcome release_whole(Context& ctx, const Caller& caller, Token token, const Hol
 
 // Only one entry ends, because a script that locks for itself may run under another that holds the lock.
 Outcome release_entry(Context& ctx, const Caller& caller, const Release& request, const Hold& hold) {
-  const HoldEntry* found = find_entry(caller, hold.entries, request.name, request.entry);
+  const HoldEntry* found = find_entry(ctx, caller, hold.entries, request.name, request.entry);
   if (found == nullptr && request.entry) return NotHeld{};
   if (found == nullptr) return refusal(Code::release_of_attached, hold.who.view());
   const HoldEntry entry = *found;
@@ -92,7 +91,7 @@ Outcome release_broken(Context& ctx, const Caller& caller, const Release& reques
     lift_block(ctx, request.token, block->owed_until);
     return Released{};
   }
-  const HoldEntry* entry = find_entry(caller, block->entries, request.name, request.entry);
+  const HoldEntry* entry = find_entry(ctx, caller, block->entries, request.name, request.entry);
   if (entry == nullptr) return NotHeld{};
   confirm_release(ctx, request.token, entry->session,
                   entry->session == caller.id ? std::nullopt : std::optional(entry->acquire));
@@ -165,7 +164,7 @@ Outcome execute(Context& ctx, const Caller& caller, const Downgrade& request) {
     if (base::holds_alternative<Exclusive>(mode)) weaken(ctx, request.token, request.name, Shared{});
     return Downgraded{};
   }
-  const HoldEntry* found = find_entry(caller, held->entries, request.name);
+  const HoldEntry* found = find_entry(ctx, caller, held->entries, request.name);
   if (found == nullptr) return refusal(Code::downgrade_of_attached, held->who.view());
   const HoldEntry meant = *found;
   Hold& hold = ctx.locks.edit_hold(request.token);

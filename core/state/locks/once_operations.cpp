@@ -79,6 +79,7 @@ std::optional<Outcome> answer_from_record(Context& ctx, const Once& request) {
 // The runner has lost its hold. Its result is only noted, and only if it may run the Once at all.
 Outcome finish_late(Context& ctx, const Caller& caller, const FinishOnce& request) {
   if (ctx.records.find(request.name) && ctx.policy().allows(ctx.account.view(), Right::lock, request.name)) {
+    ctx.will_change_record(request.name);
     ctx.records.update(request.name, [&](RecordState& record) {
       record.late.push_back({request.token, request.code, caller.session.who, ctx.head.stamp});
       if (record.late.size() > ctx.head.limits.tuning.late_results) record.late.erase(record.late.begin());

@@ -122,6 +122,7 @@ void update_pending_expiry(Context& ctx, const std::string& name) {
   if (found == nullptr || found->state != "pending" || !found->once) return;
   const bool is_waited_for = ctx.locks.has_once_waiters(name);
   if (is_waited_for != found->end.has_value()) return;
+  ctx.will_change_record(name);
   ctx.records.update(name, [&](RecordState& record) {
     record.end = is_waited_for ? std::nullopt : std::optional(ctx.head.stamp + record.once->keep);
   });

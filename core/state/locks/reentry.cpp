@@ -88,17 +88,30 @@ std::optional<Outcome> reenter_names(Context& ctx, const Caller& caller, const W
 
 }  // namespace
 
+// A session has a higher id than its ancestors only if one group has opened them all.
+SessionId nearest_ancestor(const Context& ctx, const Session& session,
+                           const std::function<bool(SessionId)>& qualifies) {
+  SessionId nearest;
+  for (auto id = session.ancestors.rbegin(); id != session.ancestors.rend(); ++id) {
+    const Session* other = ctx.head.level >= base::kLevelThird ? ctx.sessions.find(*id) : nullptr;
+    const bool is_nearer = !nearest || (other && std::ranges::binary_search(other->ancestors, nearest));
+    if (is_nearer && qualifies(*id)) nearest = *id;
+  }
+  return nearest;
+}
+
 const Holding* find_reentrant(const Context& ctx, const Caller& caller, const std::string& name) {
   const LockState* lock = ctx.locks.find(name);
   if (lock == nullptr || lock->holders.empty()) return nullptr;
   const Session& session = caller.session;
   if (ctx.head.is_first_level()) return lock->holding_of(session.owner);
   if (const Holding* own = holding_of_session(ctx, caller.id, *lock)) return own;
-  for (auto ancestor = session.ancestors.rbegin(); ancestor != session.ancestors.rend(); ++ancestor) {
-    const Holding* holding = holding_of_session(ctx, *ancestor, *lock);
+  const SessionId ancestor = nearest_ancestor(ctx, session, [&](SessionId id) {
+    const Holding* holding = holding_of_session(ctx, id, *lock);
     // The ancestor may have been anonymous when this session was opened under it.
-    if (holding != nullptr && ctx.may_use(ctx.locks.holds().at(holding->token).by)) return holding;
-  }
+    return holding != nullptr && ctx.may_use(ctx.locks.holds().at(holding->token).by);
+  });
+  if (ancestor) return holding_of_session(ctx, ancestor, *lock);
   for (const Token token : session.shown) {
     const Holding* holding = lock->find(token);
     if (holding == nullptr) continue;

@@ -1,6 +1,8 @@
 // Re-acquisition: a request for names that its session, or a session that it runs under, already holds.
 #pragma once
 
+#include <functional>
+
 #include "core/state/parts/context.hpp"
 
 namespace lock {
@@ -10,5 +12,9 @@ namespace lock {
 const Holding* find_reentrant(const Context& ctx, const Caller& caller, const std::string& name);
 // Returns nullopt if the caller may enter no hold of any of the names.
 std::optional<Outcome> reenter(Context& ctx, const Caller& caller, const Waiting& request);
+
+// Returns the nearest of the session's ancestors for which `qualifies` is true, or 0.
+SessionId nearest_ancestor(const Context& ctx, const Session& session,
+                           const std::function<bool(SessionId)>& qualifies);
 
 }  // namespace lock

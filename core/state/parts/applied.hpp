@@ -1,6 +1,7 @@
 // The output of applying one log entry.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -18,8 +19,11 @@ struct Answer {
   Sequence sequence;
   Reply reply;
   std::vector<SentMessage> posted = {};  // The reply must wait until these messages have been delivered.
+  std::uint64_t awaited = 0;             // If not 0, the reply is that of this entry of Applied::finished.
   bool operator==(const Answer&) const = default;
 };
+
+inline constexpr std::uint64_t kRemovalOfGroups = ~std::uint64_t{0};
 
 struct Applied {
   std::vector<Answer> answers;
@@ -28,6 +32,8 @@ struct Applied {
   std::vector<KeyRange> left = {};       // The exported ranges.
   std::vector<KeyRange> came = {};       // The imported ranges.
   std::vector<GroupId> written_to = {};  // The groups whose outboxes have new messages.
+  // The replies to the moves that have ended, by their ids, and to kRemovalOfGroups.
+  std::map<std::uint64_t, Reply> finished = {};
   bool operator==(const Applied&) const = default;
 };
 

@@ -57,11 +57,25 @@ const char* name_of(AuditWhat what) {
 void Audit::add(std::uint64_t number, AuditRecord record, std::size_t max) {
   // Two at most: a bound that was lowered by very much is reached by and by.
   for (int i = 0; i < 2 && !entries_.empty() && entries_.size() >= max; ++i) entries_.erase(entries_.begin());
-  if (max == 0) return;
+  if (max > 0) append(number, std::make_shared<const AuditRecord>(std::move(record)));
+}
+
+void Audit::append(std::uint64_t number, std::shared_ptr<const AuditRecord> record) {
   if (newest_.empty()) newest_.resize(kBuckets);
-  auto& newest = newest_[bucket_of(record.name)];
-  entries_.try_emplace(number, Entry{std::make_shared<const AuditRecord>(std::move(record)), newest});
+  auto& newest = newest_[bucket_of(record->name)];
+  entries_.try_emplace(number, Entry{std::move(record), newest});
   newest = number;
+}
+
+void Audit::merge(std::map<std::uint64_t, AuditRecord> records, std::size_t max) {
+  if (records.empty()) return;
+  std::map<std::uint64_t, std::shared_ptr<const AuditRecord>> all;
+  for (const auto& [number, entry] : entries_) all.emplace_hint(all.end(), number, entry.record);
+  for (auto& [number, record] : records)
+    all.emplace(number, std::make_shared<const AuditRecord>(std::move(record)));
+  while (all.size() > max) all.erase(all.begin());
+  *this = {};
+  for (auto& [number, record] : all) append(number, std::move(record));
 }
 
 std::uint64_t Audit::last_before(const std::string& name, std::uint64_t number) const {

@@ -2,61 +2,21 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "core/api/types.hpp"
-#include "core/base/bytes.hpp"
 #include "core/base/cow_map.hpp"
-#include "core/base/fields.hpp"
+#include "core/state/types/audit_record.hpp"
 
 namespace lock {
 
 class Hasher;
 struct Validator;
 
-enum class AuditWhat : std::uint8_t {
-  granted = 1,
-  reentered,
-  downgraded,
-  released,
-  closed,
-  expired,
-  over_max,
-  broken,
-  superseded,
-  // From the second level on.
-  refused,
-  policy,
-  limits,
-  // Of keys; what they hold meanwhile is not told.
-  created,
-  erased,
-  // Raft groups were added, placed, split or merged.
-  groups
-};
-constexpr AuditWhat max_value(AuditWhat) {
-  return AuditWhat::groups;
-}
 const char* name_of(AuditWhat what);
-
-struct AuditRecord {
-  std::string name;  // empty: it is about the cluster
-  AuditWhat what = AuditWhat::granted;
-  Token token;  // of a key the revision that created it
-  base::Bytes who;
-  std::string why;
-  LogTime at;
-  base::Bytes by = {};  // the account whose request did it
-  Refused refusal = {};  // takes the place of `why` in an entry of a refusal
-  FIELDS(
-      name, what, token, who, [&] { what == AuditWhat::refused ? archive(refusal) : archive(why); }, at,
-      SINCE(2, by));
-};
-inline std::string why_of(const AuditRecord& record) {
-  return record.what == AuditWhat::refused ? released_text(record.refusal) : record.why;
-}
 
 // Entries have rising numbers; the oldest go. An entry knows the one before it whose name falls into the same
 // bucket, so that neither a new one nor the loss of an old one costs a search by name.
@@ -70,6 +30,8 @@ class Audit {
 
   // Keeps `max` entries; where there are more, fewer with every new one.
   void add(std::uint64_t number, AuditRecord record, std::size_t max);
+  // Inserts the entries of another group by their numbers, and keeps the newest `max`.
+  void merge(std::map<std::uint64_t, AuditRecord> records, std::size_t max);
   // The newest of that name whose number is below `number`; 0: none.
   std::uint64_t last_before(const std::string& name, std::uint64_t number) const;
   // The one of that name before entry `number`, which is there; 0: none.
@@ -86,6 +48,7 @@ class Audit {
   bool shed(std::size_t& budget) { return entries_.shed(budget); }
 
  private:
+  void append(std::uint64_t number, std::shared_ptr<const AuditRecord> record);
   std::uint64_t find_from(const std::string& name, std::uint64_t at, std::uint64_t end) const;
 
   Entries entries_;

@@ -6,6 +6,15 @@
 
 namespace lock {
 
+void Context::will_change_record(const std::string& name) {
+  CHECK(!is_copy(name));
+  if (shards.has_transfers()) shards.mark_unsent(only(name), head.limits.tuning.unsent_ranges);
+}
+
+void Context::will_change_key(const std::string& key) {
+  if (shards.has_other_groups()) will_change_record(scoped(key));
+}
+
 Token Context::next_token() {
   head.last.token = Token(lane_of(shards.placement(), head.level).next_after(head.last.token.value));
   CHECK(head.last.token < kTokenEnd);
@@ -36,6 +45,7 @@ void Context::send(GroupId to, GroupMessage message) {
 }
 
 void Context::send(GroupId to, std::shared_ptr<const GroupMessage> message) {
+  if (shards.placement()->is_gone(to)) return;
   sent.push_back(shards.send(to, std::move(message)));
   out.written_to.push_back(to);
 }

@@ -31,6 +31,14 @@ struct Context {
   // Returns whether the current account may use a session or a token that belongs to `owner`.
   bool may_use(const base::Bytes& owner) const { return owner.size() == 0 || owner == account; }
 
+  // Returns whether the row of this name is only a copy, because another group owns the name.
+  bool is_copy(std::string_view name) const {
+    return head.level >= base::kLevelThird && shards.other_owner(name);
+  }
+  // These must precede every change of a record or a key, so that a move copies the change.
+  void will_change_record(const std::string& name);
+  void will_change_key(const std::string& key);
+
   Token next_token();
   Revision next_revision();
 
@@ -62,6 +70,8 @@ struct Context {
   base::Bytes account;
   // The messages on which the reply to the current command depends.
   std::vector<SentMessage> sent;
+  // If not 0, the reply to the current command is that of this entry of Applied::finished.
+  std::uint64_t awaited = 0;
   // Names that may have become available. grant_freed() empties it before a command ends.
   std::vector<std::string> freed;
   // The holders and waiters that deadlock searches may still visit in this entry.

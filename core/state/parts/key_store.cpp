@@ -1,5 +1,7 @@
 #include "core/state/parts/key_store.hpp"
 
+#include <algorithm>
+
 #include "core/state/types/hasher.hpp"
 
 namespace lock {
@@ -113,10 +115,6 @@ KeyState KeyStore::take(const std::string& key) {
   return state;
 }
 
-void KeyStore::clear() {
-  while (!rows_.empty()) take(std::string(rows_.begin()->first));
-}
-
 UsageCounter KeyStore::counted(const QuotaPatterns& patterns) const {
   return {patterns, rows_, kKeyScope, [](Usage& usage, const std::string& key, const KeyState& state) {
             ++usage.records;
@@ -124,13 +122,45 @@ UsageCounter KeyStore::counted(const QuotaPatterns& patterns) const {
           }};
 }
 
-void KeyStore::export_range(const KeyRange& names, const SessionTable& sessions, ExportedState& to) {
-  for (auto at = first_from(names.first); at != rows_.end() && contains(names, scoped(at->first));
-       at = first_from(names.first)) {
-    const std::string key = at->first;
-    if (at->second.session) sessions.export_session(at->second.session, true, to);
-    to.keys.emplace(key, take(key));
+std::vector<std::string> KeyStore::bound_in(const KeyRange& names) const {
+  std::vector<std::string> bound;
+  if (!overlap(names, key_scope())) return bound;
+  for (const auto& [binding, unused] : by_session_) {
+    if (auto name = scoped(binding.second); contains(names, name)) bound.push_back(std::move(name));
   }
+  std::ranges::sort(bound);
+  return bound;
+}
+
+void KeyStore::export_names(const Selection& selection, const SessionTable& sessions, ExportedState& to) {
+  auto ranges = gaps(selection.range, selection.copied);
+  if (!selection.copied.empty()) {
+    for (const auto& name : bound_in(selection.range)) ranges.push_back(only(name));
+  }
+  for (const KeyRange& names : ranges) {
+    for (auto at = first_from(names.first); at != rows_.end() && contains(names, scoped(at->first));
+         at = first_from(names.first)) {
+      const std::string key = at->first;
+      if (at->second.session) sessions.export_session(at->second.session, true, to);
+      to.keys.emplace(key, take(key));
+    }
+  }
+}
+
+void KeyStore::copy_range(const KeyRange& names, ExportedState& to) const {
+  for (auto at = first_from(names.first); at != rows_.end() && contains(names, scoped(at->first)); ++at) {
+    if (!at->second.session) to.keys.emplace(*at);
+  }
+}
+
+std::size_t KeyStore::erase_range(const KeyRange& names, std::size_t max) {
+  std::size_t erased = 0;
+  for (; erased < max; ++erased) {
+    const auto at = first_from(names.first);
+    if (at == rows_.end() || !contains(names, scoped(at->first))) break;
+    take(std::string(at->first));
+  }
+  return erased;
 }
 
 // At level 2 a transaction could write a key in a group that did not own it, so both groups may have it. The

@@ -31,9 +31,15 @@ class KeyStore {
   void put(const std::string& key, KeyState state);
   KeyState take(const std::string& key);
   void count_usage(const QuotaPatterns& patterns) { usage_ = counted(patterns); }
-  void clear();
 
-  void export_range(const KeyRange& names, const SessionTable& sessions, ExportedState& to);
+  // Returns the scoped names of the keys in the range that end with a session, in order.
+  std::vector<std::string> bound_in(const KeyRange& names) const;
+  // The keys in `selection.copied` stay here as copies, unless they end with a session.
+  void export_names(const Selection& selection, const SessionTable& sessions, ExportedState& to);
+  // Exports copies of the keys that do not end with a session.
+  void copy_range(const KeyRange& names, ExportedState& to) const;
+  // Erases up to `max` keys, and returns their number.
+  std::size_t erase_range(const KeyRange& names, std::size_t max);
   void import_range(const ExportedState& from, const ClockShift& shift);
 
   Invalid restore(const std::string& key, KeyState state, const SessionTable& sessions, Validator& validator);

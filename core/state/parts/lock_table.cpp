@@ -239,8 +239,10 @@ void LockTable::select_tied(Selection& selection, const SessionTable& sessions, 
   };
   std::set<Token> seen;
   while (!open.empty() && selection.tied.size() <= tied_max) {
-    const LockState& lock = names_.at(open.back());
+    const LockState* found = find(open.back());
     open.pop_back();
+    if (found == nullptr) continue;
+    const LockState& lock = *found;
     for (const Holding& holding : lock.holders) {
       if (!seen.insert(holding.token).second) continue;
       for (const Wanted& wanted : holds_.at(holding.token).locks) tie(wanted.name);
@@ -256,6 +258,7 @@ void LockTable::select_tied(Selection& selection, const SessionTable& sessions, 
 
 void LockTable::export_names(const Selection& selection, SessionTable& sessions, ExportedState& to) {
   for (const auto& name : selection.names_for(names_)) {
+    if (!names_.contains(name)) continue;
     const LockState lock = names_.at(name);
     for (const auto& waiter : lock.queue) {
       auto request = sessions.edit(waiter.session).waiting.extract(waiter.sequence);

@@ -59,6 +59,11 @@ Invalid validate_record(const std::string& name, const RecordState& record, cons
 
 }  // namespace
 
+void shift_times(RecordState& record, const ClockShift& shift) {
+  shift(record.written, record.end, record.begun);
+  for (LateState& late : record.late) shift(late.at);
+}
+
 const RecordState* RecordStore::find(const std::string& name) const {
   const auto at = rows_.find(name);
   return at == rows_.end() ? nullptr : &at->second;
@@ -99,20 +104,39 @@ UsageCounter RecordStore::counted(const QuotaPatterns& patterns) const {
           }};
 }
 
-void RecordStore::export_names(const Selection& selection, ExportedState& to) {
-  for (const auto& name : selection.names_for(rows_)) {
+void RecordStore::export_names(const Selection& selection, const LockTable& locks, ExportedState& to) {
+  auto names = selection.names_for(locks.names());
+  for (const KeyRange& range : gaps(selection.range, selection.copied)) {
+    for (auto at = rows_.lower_bound(range.first); at != rows_.end() && contains(range, at->first); ++at)
+      names.push_back(at->first);
+  }
+  for (const auto& name : names) {
     if (rows_.contains(name)) to.records.emplace(name, take(name));
   }
+}
+
+void RecordStore::copy_range(const KeyRange& names, ExportedState& to) const {
+  for (auto at = rows_.lower_bound(names.first); at != rows_.end() && contains(names, at->first); ++at) {
+    if (at->second.end) to.records.emplace(*at);
+  }
+}
+
+std::size_t RecordStore::erase_range(const KeyRange& names, std::size_t max) {
+  std::size_t erased = 0;
+  for (; erased < max; ++erased) {
+    const auto at = rows_.lower_bound(names.first);
+    if (at == rows_.end() || !contains(names, at->first)) break;
+    take(std::string(at->first));
+  }
+  return erased;
 }
 
 void RecordStore::import_names(const ExportedState& from, const ClockShift& shift,
                                std::uint64_t& last_touch) {
   for (const auto& [name, exported] : from.records) {
     RecordState record = exported;
-    shift(record.written, record.end, record.begun);
-    for (LateState& late : record.late) shift(late.at);
+    shift_times(record, shift);
     record.touched = ++last_touch;
-    CHECK(!rows_.contains(name));
     put(name, std::move(record));
   }
 }

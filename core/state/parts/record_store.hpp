@@ -8,6 +8,8 @@
 
 namespace lock {
 
+void shift_times(RecordState& record, const ClockShift& shift);
+
 class RecordStore {
  public:
   using Rows = base::CowMap<std::string, RecordState, 16>;
@@ -34,7 +36,12 @@ class RecordStore {
   }
   void count_usage(const QuotaPatterns& patterns) { usage_ = counted(patterns); }
 
-  void export_names(const Selection& selection, ExportedState& to);
+  // The records in `selection.copied` stay here as copies, unless their names have locks.
+  void export_names(const Selection& selection, const LockTable& locks, ExportedState& to);
+  // Exports copies of the records that do not depend on a lock.
+  void copy_range(const KeyRange& names, ExportedState& to) const;
+  // Erases up to `max` records, and returns their number.
+  std::size_t erase_range(const KeyRange& names, std::size_t max);
   // Imported records count as just used.
   void import_names(const ExportedState& from, const ClockShift& shift, std::uint64_t& last_touch);
 

@@ -40,14 +40,8 @@ Session identity_of(const Session& session) {
   copy.shown = session.shown;
   copy.by = session.by;
   copy.is_inactive = true;
+  copy.used = session.used;
   return copy;
-}
-
-Outcome shifted(Outcome outcome, const ClockShift& shift) {
-  if (auto* renewed = base::get_if<Renewed>(&outcome)) shift(renewed->lease.stamp, renewed->lease.end);
-  if (auto* granted = base::get_if<Granted>(&outcome))
-    shift(granted->lease.stamp, granted->lease.end, granted->ends_by);
-  return outcome;
 }
 
 bool has_issued_numbers(const Outcome& outcome, const Validator& validator) {
@@ -77,10 +71,15 @@ SessionRegistration& registration_at(Session& session, GroupId group) {
   return at != all.end() && at->to == group ? *at : *all.insert(at, {group, Sequence(), true});
 }
 
-bool has_newer_mark(const Session& session, GroupId group) {
+bool needs_mark(const Session& session, const Selection& selection, GroupId group) {
   const auto& all = session.registrations;
   const auto at = std::ranges::lower_bound(all, group, {}, &SessionRegistration::to);
-  return session.acknowledged > (at != all.end() && at->to == group ? at->acknowledged : Sequence());
+  if (session.acknowledged <= (at != all.end() && at->to == group ? at->acknowledged : Sequence()))
+    return false;
+  const auto& used = session.used;
+  if (used.overlaps(selection.range)) return true;
+  const auto tied = used.range ? selection.tied.lower_bound(used.range->first) : selection.tied.end();
+  return tied != selection.tied.end() && contains(*used.range, *tied);
 }
 
 const Session* SessionTable::find(SessionId id) const {
@@ -143,6 +142,12 @@ void SessionTable::set_end(SessionId id, Session& session, LogTime end) {
   session.end = end;
 }
 
+void SessionTable::expire_from(SessionId id, LogTime end) {
+  Session& session = rows_.edit(id);
+  set_end(id, session, std::max(session.end, end));
+  if (!expiries_.contains(expiry_of(id, session))) expiries_.add(expiry_of(id, session));
+}
+
 void SessionTable::count_hold(const Hold& hold, int change) {
   if (hold.acquirer == hold.owner) return;
   auto at = families_.try_emplace(hold.owner).first;
@@ -177,7 +182,7 @@ Session& SessionTable::export_session(SessionId id, bool is_active, ExportedStat
 
 void SessionTable::export_replies(const Selection& selection, GroupId group, ExportedState& to) const {
   for (const auto& [id, session] : rows_) {
-    if (has_newer_mark(session, group)) export_session(id, false, to);
+    if (needs_mark(session, selection, group)) export_session(id, false, to);
     for (const auto& [sequence, outcome] : session.outcomes) {
       const auto about = session.about.find(sequence);
       const bool stays =
@@ -196,6 +201,7 @@ void SessionTable::export_replies(const Selection& selection, GroupId group, Exp
 Session& SessionTable::import_session(SessionId id, const Session& exported, const ClockShift& shift) {
   if (!rows_.contains(id)) add(id, identity_of(exported), false);
   Session& session = rows_.edit(id);
+  session.used.add(exported.used);
   if (session.is_inactive) {
     LogTime end = exported.end;
     shift(end);
@@ -214,7 +220,8 @@ void SessionTable::import_replies(SessionId id, const Session& exported, const C
     // If the reply's name arrives with it, a reply that is stored here dates from before that name left.
     const auto about = exported.about.find(sequence);
     if (about != exported.about.end() && !about->second.empty()) session.outcomes.erase(sequence);
-    session.outcomes.emplace(sequence, shifted(outcome, shift));
+    if (const auto [at, is_new] = session.outcomes.emplace(sequence, outcome); is_new)
+      shift_times(at->second, shift);
   }
   for (const auto& [sequence, name] : exported.about) {
     if (session.outcomes.contains(sequence)) session.about.emplace(sequence, name);
@@ -247,7 +254,8 @@ Invalid SessionTable::validate(SessionId id, const Session& session, Validator& 
       (!ancestors.front() || (ancestors.back() >= id && !has_groups) || !is_strictly_ascending(ancestors)))
     return "a session has an invalid ancestor";
   if (!validator.is_duration(session.ttl, widest.ttl_max)) return "a session's time to live is out of range";
-  if ((session.end <= stamp && !validator.shards.is_remote(id)) || session.end > stamp + session.ttl)
+  const bool expires = expires_here(id, session, validator.shards, validator.head.level);
+  if ((session.end <= stamp && expires) || session.end > stamp + session.ttl)
     return "a session's expiry is out of range";
   if (!validator.fits(session.who.size())) return "a client's description is too long";
   // A Cancel that takes the last place stores two replies. An import adds the replies of another group.
@@ -271,7 +279,8 @@ Invalid SessionTable::validate(SessionId id, const Session& session, Validator& 
 
 Invalid SessionTable::restore(SessionId id, Session session, Validator& validator) {
   if (const Invalid invalid = validate(id, session, validator)) return invalid;
-  add(id, std::move(session), !validator.shards.is_remote(id));
+  const bool expires = expires_here(id, session, validator.shards, validator.head.level);
+  add(id, std::move(session), expires);
   return nullptr;
 }
 
@@ -284,7 +293,7 @@ void SessionTable::check(Validator& validator) const {
   for (const auto& [key, session] : rows_) {
     const SessionId id = key;
     check_valid(validate(id, session, validator));
-    const bool expires = !validator.shards.is_remote(id);
+    const bool expires = expires_here(id, session, validator.shards, validator.head.level);
     CHECK(expiries_.contains(expiry_of(id, session)) == expires);
     expiring += expires ? 1 : 0;
     for_each_parent(id, session, [&](SessionId parent) {

@@ -13,16 +13,23 @@
 
 namespace lock {
 
-// Returns when the session's lease ends. A remote session lasts until its owning group reports its end.
+// Returns when the session's lease ends. Below level 3, a remote session lasts until its owning group reports
+// its end.
 inline LogTime lease_end(const Session& session, LogTime stamp) {
   return std::max(session.end, stamp + Millis(1));
 }
 
+// Returns whether this group ends the session when its lease ends.
+inline bool expires_here(SessionId id, const Session& session, const ShardState& shards, base::Level level) {
+  return !shards.is_remote(id) || (level >= base::kLevelThird && !session.is_inactive);
+}
+
 // Adds an inactive registration if the session has none at that group.
 SessionRegistration& registration_at(Session& session, GroupId group);
-// Returns whether the session has acknowledged more requests than that group knows of. A group recognises a
-// late copy of a request by the acknowledged mark, so the mark must arrive before any name does.
-bool has_newer_mark(const Session& session, GroupId group);
+// Returns whether the session has acknowledged requests for the selected names that the group may not know
+// of. A group recognizes a late copy of a request by the acknowledged mark, so the mark must arrive before
+// the name.
+bool needs_mark(const Session& session, const Selection& selection, GroupId group);
 
 class SessionTable {
  public:
@@ -54,6 +61,8 @@ class SessionTable {
   Session* edit_if_present(SessionId id);
   // `session` is the result of edit(id).
   void set_end(SessionId id, Session& session, LogTime end);
+  // The session expires in this group from now on, but not before `end`.
+  void expire_from(SessionId id, LogTime end);
   // `change` is 1 for a new hold and -1 for one that has ended.
   void count_hold(const Hold& hold, int change);
   // From level 2, a session that acted for an owner runs under it instead. Returns those sessions.

@@ -1,5 +1,7 @@
 #include "core/state/parts/shard_state.hpp"
 
+#include <algorithm>
+
 #include "core/base/check.hpp"
 #include "core/state/types/hasher.hpp"
 
@@ -41,16 +43,14 @@ std::optional<Elsewhere> ShardState::find_unowned(const KeyRange& names) const {
   return Elsewhere{placement_->places.at(*name), std::move(*name)};
 }
 
-std::optional<Elsewhere> ShardState::find_unowned(const Transaction& transaction, base::Level level) const {
-  if (!placement_ || !find_unowned(key_scope())) return std::nullopt;
-  for (const auto& name : names_in(transaction)) {
-    if (auto unowned = find_unowned(only(name))) return unowned;
+std::optional<Elsewhere> ShardState::find_unowned(const Operation& operation, base::Level level) const {
+  if (!has_other_groups()) return std::nullopt;
+  for (const Use& use : footprint_of(operation)) {
+    if (auto unowned = find_unowned(use.names())) return unowned;
   }
-  for (const RangeRead& read : transaction.ranges) {
-    if (auto unowned = find_unowned(scoped(read.range))) return unowned;
-  }
+  const auto* transaction = base::get_if<Transaction>(&operation);
   const bool is_torn = level < base::kLevelThird || placement_->has_torn_keys;
-  return is_torn && !transaction.writes.empty() ? find_unowned(key_scope()) : std::nullopt;
+  return is_torn && transaction && !transaction->writes.empty() ? find_unowned(key_scope()) : std::nullopt;
 }
 
 std::vector<KeyRange> ShardState::owned(const KeyRange& names) const {
@@ -65,6 +65,37 @@ void ShardState::set_owner(const std::vector<KeyRange>& ranges, GroupId owner) {
   Placement& placement = edit();
   for (const KeyRange& names : ranges) placement.places.set(names, owner);
   placement.has_torn_keys = placement.has_torn_keys && owns_part_of_the_keys();
+}
+
+bool ShardState::is_receiving(std::string_view name) const {
+  return has_transfers() && other_owner(name) &&
+         std::ranges::any_of(placement_->transfers, [&](const auto& entry) {
+           return entry.second.phase == Transfer::Phase::receiving && contains(entry.second.names, name);
+         });
+}
+
+void ShardState::mark_unsent(const KeyRange& names, std::size_t ranges_max) {
+  if (!has_transfers()) return;
+  for (auto& [id, transfer] : edit().transfers) {
+    if (transfer.phase > Transfer::Phase::switching || !overlap(transfer.names, names)) continue;
+    transfer.unsent.add(transfer.unsent.ranges() < ranges_max ? names : KeyRange());
+  }
+}
+
+// One message of a move is in transit at a time, so nothing is switched while the destination is down.
+bool ShardState::is_due(const Transfer& transfer) const {
+  if (transfer.phase == Transfer::Phase::receiving) return false;
+  const auto outbox = placement_->outboxes.find(transfer.next);
+  return outbox == placement_->outboxes.end() ||
+         outbox->second.last - outbox->second.waiting.size() >= transfer.last_message;
+}
+
+std::optional<std::uint64_t> ShardState::due_move() const {
+  if (!placement_) return std::nullopt;
+  for (const auto& [id, transfer] : placement_->transfers) {
+    if (is_due(transfer)) return id;
+  }
+  return std::nullopt;
 }
 
 SentMessage ShardState::send(GroupId to, std::shared_ptr<const GroupMessage> message) {
@@ -94,7 +125,10 @@ void ShardState::digest(Hasher& hasher) const {
 const char* ShardState::validate() const {
   if (!placement_) return nullptr;
   const auto covers_all = [](const auto& ranges) { return !ranges.empty() && ranges.begin()->first.empty(); };
-  if (!covers_all(placement_->places.pieces())) return "a name belongs to no group";
+  if (!placement_->places.is_valid()) return "a name belongs to no group";
+  for (const auto& [id, transfer] : placement_->transfers) {
+    if (!transfer.unsent.is_valid()) return "a move has an invalid set of names";
+  }
   for (const auto& [to, outbox] : placement_->outboxes) {
     if (outbox.waiting.size() > outbox.last) return "an outbox has more messages than were sent";
   }

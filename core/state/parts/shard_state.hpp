@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/api/footprint.hpp"
 #include "core/api/placement.hpp"
 #include "core/api/reply.hpp"
 #include "core/state/parts/numbering.hpp"
@@ -36,16 +37,30 @@ class ShardState {
   // `last` is the last session that this group opened. The sessions of other groups cannot be verified.
   bool may_have_issued(SessionId id, SessionId last) const;
 
+  // Returns whether the cluster has other groups at present.
+  bool has_other_groups() const { return placement_ && placement_->last > placement_->gone; }
+  // Returns whether the remote session has expired in this group.
+  bool has_expired(SessionId id) const { return placement_ && placement_->expired_sessions.contains(id); }
+
   // Returns the group that is last known to own the name, or nullopt if this group owns it.
   std::optional<GroupId> other_owner(std::string_view name) const;
   // Returns the first name of the range that another group owns.
   std::optional<Elsewhere> find_unowned(const KeyRange& names) const;
-  // The same for all that the transaction reads or writes. While the keys are torn
-  // (Placement::has_torn_keys), a write needs all keys.
-  std::optional<Elsewhere> find_unowned(const Transaction& transaction, base::Level level) const;
+  // The same for the operation's footprint. While the keys are torn (Placement::has_torn_keys), a write of a
+  // key needs all keys.
+  std::optional<Elsewhere> find_unowned(const Operation& operation, base::Level level) const;
   std::vector<KeyRange> owned(const KeyRange& names) const;
   bool owns_part_of_the_keys() const;
   void set_owner(const std::vector<KeyRange>& ranges, GroupId owner);
+
+  // Returns whether a recorded move copies the name into this group.
+  bool is_receiving(std::string_view name) const;
+  // The moves that are copying these names have to send them again.
+  void mark_unsent(const KeyRange& names, std::size_t ranges_max);
+  bool has_transfers() const { return placement_ && !placement_->transfers.empty(); }
+  // Returns a move whose next step is due.
+  std::optional<std::uint64_t> due_move() const;
+  bool is_due(const Transfer& transfer) const;
 
   SentMessage send(GroupId to, std::shared_ptr<const GroupMessage> message);
   // Returns the newest message to the group if the group has not acknowledged it.

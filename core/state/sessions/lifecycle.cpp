@@ -58,13 +58,19 @@ Session describe_session(const Context& ctx, SessionId id, const OpenSession& re
   if (request.ttl >= defaults.ttl_min) session.ttl = std::max(request.ttl, ctx.head.limits.ttl_min);
   if (request.who.size() <= defaults.text_bytes && request.who.size() > ctx.head.limits.text_bytes)
     session.who = base::Bytes(std::string(truncated(request.who, ctx.head.limits.text_bytes)));
+  session.used.is_known = ctx.head.level >= base::kLevelThird && ctx.shards.has_other_groups();
   session.ancestors = ancestors_for(ctx, request);
   session.shown = request.shown;
   // A token that has not been issued yet may become another account's.
-  if (ctx.shards.placement() == nullptr)
+  if (ctx.head.level >= base::kLevelThird ? !ctx.shards.has_other_groups()
+                                          : ctx.shards.placement() == nullptr)
     std::erase_if(session.shown, [&](Token token) { return token > ctx.head.last.token; });
   sort_unique(session.shown);
   return session;
+}
+
+void report_expiry(Context& ctx, SessionId id) {
+  ctx.send(ctx.shards.placement()->owning_group(id), GroupMessage{RemoteSessionEnded{id, true}});
 }
 
 }  // namespace
@@ -88,6 +94,8 @@ Reply apply(Context& ctx, const OpenSession& request) {
 }
 
 Reply apply(Context& ctx, const KeepAlive& request) {
+  // The owning group ignores the first report if it still runs level 2.
+  if (ctx.shards.has_expired(request.session)) report_expiry(ctx, request.session);
   Session* session = ctx.sessions.edit_if_present(request.session);
   if (session == nullptr || !authenticate(ctx, request.session, *session, request.by))
     return SessionExpired{};
@@ -98,6 +106,8 @@ Reply apply(Context& ctx, const KeepAlive& request) {
   ctx.sessions.set_end(request.session, *session, end);
   KeptAlive kept{Lease{ctx.head.stamp, end}};
   if (!session->registrations.empty()) kept.acknowledged = session->acknowledged;
+  if (const auto& shift = session->client_clock) (*shift)(kept.lease.stamp, kept.lease.end);
+  kept.is_adopted = session->client_clock.has_value();
   for (const SessionRegistration& registration : session->registrations) {
     if (registration.is_inactive) continue;
     kept.visited.push_back(registration.to);
@@ -153,6 +163,19 @@ void end_session(Context& ctx, SessionId id, EndReason reason) {
       continue_hold(ctx, token, !has_expired);
     }
   }
+}
+
+// The client cannot rely on the session any more, because each renewal that it knows of was applied here. The
+// group remembers the session until its owning group has ended it, so that no import revives it: a later
+// renewal would then succeed although the holds are gone.
+void expire_session(Context& ctx, SessionId id) {
+  if (ctx.shards.is_remote(id)) {
+    auto& groups = ctx.shards.edit().expired_sessions[id];
+    for (const auto& registration : std::exchange(ctx.sessions.edit(id).registrations, {}))
+      groups.push_back(registration.to);
+    report_expiry(ctx, id);
+  }
+  end_session(ctx, id, EndReason::session_expired);
 }
 
 void acknowledge(Context& ctx, SessionId id, Session& session, Sequence mark) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/overload.hpp"
 #include "core/state/auth/authorization.hpp"
 #include "core/state/data/capacity.hpp"
 #include "core/state/data/key_writes.hpp"
@@ -23,29 +24,20 @@ Refused too_many_replies(const Context& ctx) {
 
 // Returns the owner of the operation's first name if that is another group.
 std::optional<Elsewhere> find_other_owner(const ShardState& shards, const Operation& operation) {
-  if (shards.placement() == nullptr) return std::nullopt;
+  if (!shards.has_other_groups()) return std::nullopt;
   auto name = name_in(operation);
   const auto owner = name.empty() ? std::nullopt : shards.other_owner(name);
   return owner ? std::optional(Elsewhere{*owner, std::move(name)}) : std::nullopt;
 }
 
 // Returns what must come to this group first: a further name or key, or the session of a key.
-std::optional<Elsewhere> find_missing(const Context& ctx, const Operation& operation) {
+std::optional<Elsewhere> find_missing(const Context& ctx, const Caller& caller, const Operation& operation) {
   if (ctx.shards.placement() == nullptr) return std::nullopt;
-  if (const auto* acquire = base::get_if<Acquire>(&operation)) {
-    for (const Wanted& wanted : acquire->locks) {
-      const auto owner = ctx.shards.other_owner(wanted.name);
-      if (!owner) continue;
-      // A malformed request is refused without a move.
-      if (refuse_malformed(*acquire, ctx.head.limits)) break;
-      return Elsewhere{*owner, wanted.name};
-    }
-    return std::nullopt;
-  }
   // Level 2 checks only the first key; its leader proposes no transaction that needs more.
-  const auto* transaction = base::get_if<Transaction>(&operation);
-  if (transaction != nullptr && ctx.head.level >= base::kLevelThird) {
-    if (auto unowned = ctx.shards.find_unowned(*transaction, ctx.head.level)) return unowned;
+  const auto* acquire = base::get_if<Acquire>(&operation);
+  if (acquire != nullptr || ctx.head.level >= base::kLevelThird) {
+    auto unowned = ctx.shards.find_unowned(operation, ctx.head.level);
+    if (unowned && (acquire == nullptr || needs_all_names(ctx, caller, *acquire))) return unowned;
   }
   for (const SessionId id : sessions_in(operation)) {
     if (!ctx.shards.is_remote(id) || id >= kSessionOfNoGroup) continue;
@@ -53,6 +45,38 @@ std::optional<Elsewhere> find_missing(const Context& ctx, const Operation& opera
     if (session == nullptr || session->is_inactive) return Elsewhere{ctx.shards.group()};
   }
   return std::nullopt;
+}
+
+// Returns the refusal of a request for which `missing` will not come to this group.
+std::optional<Outcome> refuse_apart(const Context& ctx, const Sequenced& request, const Elsewhere& missing) {
+  if (missing.name.empty()) return std::nullopt;
+  if (!base::holds_alternative<Acquire>(request.operation)) {
+    if (!request.refuse_if_apart) return std::nullopt;
+    return refusal(Code::keys_in_several_groups, missing.name);
+  }
+  // Each move adds a report for the first group, which may be down.
+  const auto& outboxes = ctx.shards.placement()->outboxes;
+  const auto reports = outboxes.find(GroupId(0));
+  const bool has_backlog = ctx.head.level >= base::kLevelThird && reports != outboxes.end() &&
+                           reports->second.waiting.size() >= ctx.head.limits.tuning.unreported_moves;
+  if (!request.refuse_if_apart && !has_backlog) return std::nullopt;
+  return refusal(Code::name_not_movable, missing.name);
+}
+
+// A request writes no key that it has not declared. A record may also change because the request has evicted
+// it, or has freed a name that a Once waits for; Context checks that the group owns those.
+void check_footprint(const Context& ctx, const Sequenced& request, std::size_t first_event) {
+  const auto declared = footprint_of(request.operation);
+  const auto is_declared = [&](const std::string& name, Right right) {
+    return std::ranges::any_of(declared,
+                               [&](const Use& use) { return use.name == name && use.right == right; });
+  };
+  for (std::size_t i = first_event; i < ctx.out.events.size(); ++i) {
+    base::visit(base::Overload{[&](const KeyWritten& e) { CHECK(is_declared(e.name, Right::write)); },
+                               [&](const KeyErased& e) { CHECK(is_declared(e.name, Right::write)); },
+                               [](const auto&) {}},
+                ctx.out.events[i]);
+  }
 }
 
 std::optional<Outcome> refuse_operation(Context& ctx, const Caller& caller, const Operation& operation) {
@@ -88,7 +112,8 @@ Reply apply(Context& ctx, const Sequenced& request) {
   Session* found = ctx.sessions.edit_if_present(request.session);
   if (found == nullptr) {
     if (auto elsewhere = find_other_owner(ctx.shards, request.operation)) return std::move(*elsewhere);
-    if (ctx.shards.is_remote(request.session)) return Elsewhere{ctx.shards.group()};
+    if (ctx.shards.is_remote(request.session) && !ctx.shards.has_expired(request.session))
+      return Elsewhere{ctx.shards.group()};
     return SessionExpired{};
   }
   Session& session = *found;
@@ -101,6 +126,10 @@ Reply apply(Context& ctx, const Sequenced& request) {
     return queued(ctx.state, waiting->second, ctx.head.stamp);
   if (auto elsewhere = find_other_owner(ctx.shards, request.operation)) return std::move(*elsewhere);
   if (session.is_inactive) return Elsewhere{ctx.shards.group()};
+  if (session.used.is_known) {
+    const auto name = name_in(request.operation);
+    session.used.add(name.empty() ? KeyRange() : only(name));
+  }
   // This refusal cannot be stored, yet a duplicate of the request must never be executed later. So every new
   // request up to this number stays refused.
   if (request.sequence > session.overflowed &&
@@ -111,19 +140,22 @@ Reply apply(Context& ctx, const Sequenced& request) {
   const Caller caller{request.session, session, request.sequence};
   auto outcome = refuse_operation(ctx, caller, request.operation);
   // No name moves and no session is registered for a request that is refused.
-  if (auto missing = outcome ? std::nullopt : find_missing(ctx, request.operation)) {
-    if (!request.refuse_if_apart || !base::holds_alternative<Acquire>(request.operation))
-      return std::move(*missing);
-    outcome = refusal(Code::name_not_movable, missing->name);
+  if (auto missing = outcome ? std::nullopt : find_missing(ctx, caller, request.operation)) {
+    outcome = refuse_apart(ctx, request, *missing);
+    if (!outcome) return std::move(*missing);
   }
   if (!outcome) {
+    const std::size_t events = ctx.out.events.size();
     outcome = base::visit(
         [&](const auto& operation) -> std::optional<Outcome> { return execute(ctx, caller, operation); },
         request.operation);
+    if (ctx.head.level >= base::kLevelThird && ctx.shards.has_other_groups())
+      check_footprint(ctx, request, events);
     grant_freed(ctx);
   }
   if (!outcome) return queued(ctx.state, session.waiting.at(request.sequence), ctx.head.stamp);
-  if (ctx.shards.placement() != nullptr) session.about[request.sequence] = name_in(request.operation);
+  if (ctx.head.level >= base::kLevelThird ? ctx.shards.has_other_groups() : ctx.shards.placement() != nullptr)
+    session.about[request.sequence] = name_in(request.operation);
   return ctx.store(session, request.sequence, std::move(*outcome));
 }
 

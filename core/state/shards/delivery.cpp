@@ -1,20 +1,31 @@
 #include "core/state/shards/delivery.hpp"
 
+#include <algorithm>
+
 #include "core/state/locks/grants.hpp"
 #include "core/state/sessions/lifecycle.hpp"
 #include "core/state/shards/range_import.hpp"
+#include "core/state/shards/recorded_moves.hpp"
+#include "core/state/shards/retirement.hpp"
 #include "core/state/shards/rules_broadcast.hpp"
+#include "core/state/shards/transfers.hpp"
 
 namespace lock {
 
 static void receive(Context& ctx, const RemoteSessionEnded& message) {
-  if (ctx.sessions.find(message.session) == nullptr || !ctx.shards.is_remote(message.session)) return;
+  if (ctx.shards.has_expired(message.session)) {
+    const auto expired = ctx.shards.edit().expired_sessions.extract(message.session);
+    for (const GroupId group : expired.mapped()) ctx.send(group, GroupMessage{message});
+  }
+  if (ctx.sessions.find(message.session) == nullptr) return;
+  if (!ctx.shards.is_remote(message.session) && ctx.head.level < base::kLevelThird) return;
   end_session(ctx, message.session, message.expired ? EndReason::session_expired : EndReason::session_closed);
   grant_freed(ctx);
 }
 
 // If the session has ended, the sender learns that and informs the other group.
 static void receive(Context& ctx, const RemoteSessionMoved& message) {
+  if (ctx.shards.placement()->is_gone(message.to)) return;
   if (Session* session = ctx.sessions.edit_if_present(message.session))
     registration_at(*session, message.to).is_inactive = false;
 }
@@ -29,6 +40,8 @@ Reply apply(Context& ctx, const ReceiveMessages& request) {
     auto& received = ctx.shards.edit().received[request.from];
     if (number++ != received + 1) continue;
     ++received;
+    // The group has handed everything over, and its remaining messages concern nothing.
+    if (ctx.shards.placement()->is_gone(request.from)) continue;
     base::visit([&](const auto& content) { receive(ctx, content); }, message->what);
   }
   // The reply does not wait for the messages that these have caused.
@@ -39,6 +52,16 @@ Reply apply(Context& ctx, const ReceiveMessages& request) {
 Reply apply(Context& ctx, const AcknowledgeMessages& request) {
   ctx.shards.acknowledge(request.to, request.through);
   return MessagesReceived{request.through};
+}
+
+Reply apply(Context& ctx, const RaiseAuditFloor& request) {
+  ctx.head.last.audit = std::max(ctx.head.last.audit, request.floor);
+  return MapChanged{};
+}
+
+Reply apply(Context& ctx, const SetUsageElsewhere& request) {
+  if (ctx.shards.has_other_groups()) ctx.shards.edit().usage_elsewhere = request.usage;
+  return MapChanged{};
 }
 
 }  // namespace lock

@@ -6,6 +6,8 @@
 
 #include "core/base/duration.hpp"
 #include "core/state/auth/authorization.hpp"
+#include "core/state/shards/recorded_moves.hpp"
+#include "core/state/shards/retirement.hpp"
 #include "core/state/shards/rules_broadcast.hpp"
 
 namespace lock {
@@ -66,14 +68,16 @@ std::string describe_policy(const PlacementPolicy& policy) {
          " split-after=" + base::format_duration(policy.split_after) +
          " merge-below=" + std::to_string(policy.merge_below) +
          " merge-after=" + base::format_duration(policy.merge_after) +
-         " replace-after=" + base::format_duration(policy.replace_after);
+         " replace-after=" + base::format_duration(policy.replace_after) +
+         (policy.splits_keys ? " split-keys" : "") +
+         (policy.split_size == 0 ? "" : " split-size=" + std::to_string(policy.split_size));
 }
 
 // Each of these returns the text of the audit entry, or an empty text if there is none.
-Checked<std::string> change_map(ShardState& shards, const PlaceReplicas& change) {
-  const auto at = shards.map().groups.find(change.group);
+Checked<std::string> change_map(Context& ctx, const PlaceReplicas& change) {
+  const auto at = ctx.shards.map().groups.find(change.group);
   if (!change.group) return refusal(Code::first_group_is_fixed);
-  if (at == shards.map().groups.end()) return refusal(Code::no_such_group, change.group);
+  if (at == ctx.shards.map().groups.end()) return refusal(Code::no_such_group, change.group);
   if (const auto refused = refuse_servers(change.servers)) return *refused;
   if (change.servers.size() > kVotersMax) return refusal(Code::too_many_replicas, kVotersMax);
   Replicas replicas = at->second;
@@ -94,18 +98,18 @@ Checked<std::string> change_map(ShardState& shards, const PlaceReplicas& change)
   std::ranges::set_difference(replicas.wanted, wanted, std::back_inserter(replicas.leaving));
   replicas.wanted = std::move(wanted);
   replicas.is_placed = false;
-  GroupMap& map = shards.edit_map();
+  GroupMap& map = ctx.shards.edit_map();
   map.replicas_version = replicas.version = map.version;
   map.groups[change.group] = std::move(replicas);
   return "group " + std::to_string(change.group.value) + " goes from servers " + list_of(before) + " to " +
          list_of(change.servers);
 }
 
-Checked<std::string> change_map(ShardState& shards, const ReplicasPlaced& change) {
-  const auto at = shards.map().groups.find(change.group);
-  if (at == shards.map().groups.end() || at->second.is_placed || at->second.version != change.version)
+Checked<std::string> change_map(Context& ctx, const ReplicasPlaced& change) {
+  const auto at = ctx.shards.map().groups.find(change.group);
+  if (at == ctx.shards.map().groups.end() || at->second.is_placed || at->second.version != change.version)
     return std::string();
-  GroupMap& map = shards.edit_map();
+  GroupMap& map = ctx.shards.edit_map();
   map.replicas_version = map.version;
   Replicas& replicas = map.groups.at(change.group);
   replicas.leaving.clear();
@@ -113,16 +117,16 @@ Checked<std::string> change_map(ShardState& shards, const ReplicasPlaced& change
   return std::string();
 }
 
-Checked<std::string> change_map(ShardState& shards, const SetPlacementPolicy& change) {
-  const PlacementPolicy policy = changed_policy(shards.map().placement_policy, change);
+Checked<std::string> change_map(Context& ctx, const SetPlacementPolicy& change) {
+  const PlacementPolicy policy = changed_policy(ctx.shards.map().placement_policy, change);
   if (const auto valid = check(policy); !valid) return valid.failure();
-  if (policy == shards.map().placement_policy) return std::string();
-  shards.edit_map().placement_policy = policy;
+  if (policy == ctx.shards.map().placement_policy) return std::string();
+  ctx.shards.edit_map().placement_policy = policy;
   return describe_policy(policy);
 }
 
-Checked<std::string> change_map(ShardState& shards, const Announce& change) {
-  if (change.group && !shards.map().groups.contains(change.group))
+Checked<std::string> change_map(Context& ctx, const Announce& change) {
+  if (change.group && !ctx.shards.map().groups.contains(change.group))
     return refusal(Code::no_such_group, change.group);
   if (change.what.size() > kReasonBytesMax * 2) return refusal(Code::announcement_too_long);
   return change.what;
@@ -133,6 +137,11 @@ Checked<std::string> change_map(ShardState& shards, const Announce& change) {
 Reply apply(Context& ctx, const AddGroup& request) {
   if (auto refused = refuse_map_change(ctx, request.by, request.why)) return std::move(*refused);
   if (auto refused = refuse_servers(request.servers)) return std::move(*refused);
+  const auto& additions = ctx.shards.map().additions;
+  if (const auto at = std::ranges::find(additions, request.request, &Addition::request);
+      at != additions.end())
+    return GroupAdded{at->last};
+  if (ctx.shards.map().is_removing_groups) return refusal(Code::groups_being_removed);
   const GroupId first = ctx.shards.placement() != nullptr ? ctx.shards.placement()->last.next() : GroupId(1);
   if (request.count == 0 || first.value + request.count > kGroups)
     return refusal(Code::too_many_groups, kGroups, kGroups - first.value);
@@ -141,6 +150,9 @@ Reply apply(Context& ctx, const AddGroup& request) {
   map.replicas_version = map.version;
   if (map.groups.empty()) ctx.shards.edit().has_dense_lanes = ctx.head.level >= base::kLevelThird;
   ctx.shards.edit().last = last;
+  if (request.request != 0) map.additions.push_back({request.request, last});
+  if (map.additions.size() > ctx.head.limits.tuning.additions_kept)
+    map.additions.erase(map.additions.begin());
   auto counts = count_replicas(map, request.servers);
   const std::size_t size = map.placement_policy.replicas == 0 ? kVotersMax : map.placement_policy.replicas;
   const auto& grace = ctx.head.grace_period;
@@ -148,7 +160,8 @@ Reply apply(Context& ctx, const AddGroup& request) {
   for (GroupId added = first; added <= last; added = added.next()) {
     const auto servers = choose_servers(counts, size, added);
     const Founding founding{servers, ctx.head.stamp, ctx.head.level,
-                            grace ? std::optional(grace->until) : std::nullopt};
+                            grace ? std::optional(grace->until) : std::nullopt,
+                            ctx.head.level >= base::kLevelThird ? ctx.head.last.audit : 0};
     map.groups[added] = {servers, {}, servers.back(), map.version, true, founding};
     // The reply waits for this message, so the group exists when the client learns of it.
     ctx.send(added, rules);
@@ -160,8 +173,7 @@ Reply apply(Context& ctx, const AddGroup& request) {
 
 Reply apply(Context& ctx, const ChangeMap& request) {
   if (auto refused = refuse_map_change(ctx, request.by, request.why)) return std::move(*refused);
-  const auto done =
-      base::visit([&](const auto& change) { return change_map(ctx.shards, change); }, request.change);
+  const auto done = base::visit([&](const auto& change) { return change_map(ctx, change); }, request.change);
   if (!done) return done.failure();
   if (!done->empty()) audit_map_change(ctx, done.value(), request.why);
   return MapChanged{};

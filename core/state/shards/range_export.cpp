@@ -1,5 +1,6 @@
 #include "core/state/shards/range_export.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/api/split_points.hpp"
@@ -9,10 +10,6 @@ namespace lock {
 namespace {
 
 constexpr std::size_t kWaiterBytes = 256;  // an estimate
-
-RangeExported begin_export(const Header& head) {
-  return {{}, {head.stamp, head.last.token, head.last.revision, {}, {}, {}, {}, {}}};
-}
 
 // Registers the exported sessions at the other group and sends the message.
 void send_export(Context& ctx, GroupId to, RangeExported message) {
@@ -32,11 +29,11 @@ void send_export(Context& ctx, GroupId to, RangeExported message) {
   ctx.send(to, GroupMessage{std::move(message)});
 }
 
-// If more sessions have newer marks than one message takes, sends a batch of them and returns true.
-bool send_marks_first(Context& ctx, GroupId to) {
-  RangeExported message = begin_export(ctx.head);
+// If more sessions need their marks than one message takes, sends a batch of them and returns true.
+bool send_marks_first(Context& ctx, const Selection& selection, GroupId to) {
+  RangeExported message{{}, begin_export(ctx.head)};
   for (const auto& [id, session] : ctx.sessions.rows()) {
-    if (!has_newer_mark(session, to)) continue;
+    if (!needs_mark(session, selection, to)) continue;
     if (message.part.sessions.size() == ctx.head.limits.tuning.move_sessions) {
       send_export(ctx, to, std::move(message));
       return true;
@@ -46,16 +43,82 @@ bool send_marks_first(Context& ctx, GroupId to) {
   return false;
 }
 
-// Returns as much of the start of the range as one message takes.
-KeyRange first_batch(const State& state, KeyRange names) {
-  const Tuning& tuning = state.head.limits.tuning;
+void export_selection(Context& ctx, const Selection& selection, GroupId to) {
+  const bool had_torn_keys = ctx.shards.placement()->has_torn_keys;
+  RangeExported message{{selection.range}, begin_export(ctx.head), 0, selection.copied};
+  for (const auto& name : selection.tied) message.names.push_back(only(name));
+  ctx.shards.set_owner(message.names, to);
+  ctx.records.export_names(selection, ctx.locks, message.part);
+  ctx.locks.export_names(selection, ctx.sessions, message.part);
+  // At level 2 a transaction could write keys that had already left. Those follow with the last range of
+  // keys.
+  const bool takes_all_keys = had_torn_keys && ctx.shards.owned(key_scope()).empty();
+  ctx.keys.export_names(takes_all_keys ? Selection() : selection, ctx.sessions, message.part);
+  ctx.sessions.export_replies(selection, to, message.part);
+  message.part.audit = ctx.head.last.audit;
+  message.moves = ++ctx.shards.edit().moves;
+  ctx.out.left.insert(ctx.out.left.end(), message.names.begin(), message.names.end());
+  send_export(ctx, to, std::move(message));
+}
+
+// Returns those of the request's single names that move in this step.
+std::vector<std::string> choose_single_names(const Context& ctx, const MoveNames& request) {
+  std::vector<std::string> chosen;
+  StepBudget budget{ctx.head.limits.tuning.move_names, ctx.head.limits.tuning.move_bytes};
+  const auto consider = [&](const std::string& name) {
+    if (budget.is_spent() || !check_name(name) || ctx.shards.other_owner(name)) return;
+    if (request.idle_only && ctx.locks.find(name) != nullptr) return;
+    budget.charge(bytes_of(ctx.state, name));
+    chosen.push_back(name);
+  };
+  consider(request.names.first);
+  for (const auto& name : request.also) consider(name);
+  return chosen;
+}
+
+Reply move_single_names(Context& ctx, const MoveNames& request) {
+  const auto names = choose_single_names(ctx, request);
+  if (names.empty()) return NamesMoved{};
+  Selection selection{only(names.front()), {names.begin(), names.end()}};
+  selection.tied.erase(names.front());
+  const auto is_exported = export_names(ctx, std::move(selection), request.to);
+  if (!is_exported) return is_exported.failure();
+  if (!is_exported.value() || !request.idle_only) return NamesMoved{is_exported.value()};
+  // The names return to the owner of the range around them, so this group needs no entry for them.
+  Places& places = ctx.shards.edit().places;
+  for (const auto& name : names) {
+    const GroupId around = places.at(only(name).end);
+    if (around != ctx.shards.group()) places.set(only(name), around);
+  }
+  return NamesMoved{};
+}
+
+}  // namespace
+
+void StepBudget::charge(std::size_t bytes_of_name) {
+  names -= std::min<std::size_t>(names, 1);
+  bytes -= std::min(bytes, bytes_of_name);
+}
+
+std::size_t bytes_of(const State& state, const std::string& name) {
+  if (is_scoped(name)) {
+    const KeyState* key = state.keys.find(name.substr(kKeyScope.size()));
+    return key == nullptr ? 0 : key->value.size();
+  }
+  const LockState* lock = state.locks.find(name);
+  const RecordState* record = state.records.find(name);
+  return (lock == nullptr ? 0 : kWaiterBytes * lock->queue.size()) +
+         (record == nullptr ? 0 : record->value.size());
+}
+
+KeyRange first_batch(const State& state, KeyRange names, StepBudget& budget) {
   const auto& locks = state.locks.names();
   const auto& records = state.records.rows();
   const auto& keys = state.keys.rows();
   auto lock = locks.lower_bound(names.first);
   auto record = records.lower_bound(names.first);
   auto key = state.keys.first_from(names.first);
-  for (std::size_t count = 0, bytes = 0;; ++count) {
+  for (;;) {
     std::optional<std::string> next;
     const auto consider = [&](const std::string& name) {
       if (contains(names, name) && (!next || name < *next)) next = name;
@@ -64,56 +127,51 @@ KeyRange first_batch(const State& state, KeyRange names) {
     if (record != records.end()) consider(record->first);
     if (key != keys.end()) consider(scoped(key->first));
     if (!next) return names;
-    if (count >= tuning.move_names || bytes >= tuning.move_bytes) return {names.first, std::move(*next)};
-    if (lock != locks.end() && lock->first == *next) bytes += kWaiterBytes * (lock++)->second.queue.size();
-    if (record != records.end() && record->first == *next) bytes += (record++)->second.value.size();
-    if (key != keys.end() && scoped(key->first) == *next) bytes += (key++)->second.value.size();
+    if (budget.is_spent()) return {names.first, std::move(*next)};
+    budget.charge(bytes_of(state, *next));
+    if (lock != locks.end() && lock->first == *next) ++lock;
+    if (record != records.end() && record->first == *next) ++record;
+    if (key != keys.end() && scoped(key->first) == *next) ++key;
   }
 }
 
-void export_selection(Context& ctx, const Selection& selection, GroupId to) {
-  RangeExported message = begin_export(ctx.head);
-  message.names = {selection.range};
-  for (const auto& name : selection.tied) message.names.push_back(only(name));
-  ctx.shards.set_owner(message.names, to);
-  ctx.locks.export_names(selection, ctx.sessions, message.part);
-  ctx.records.export_names(selection, message.part);
-  // At level 2 a transaction could write keys that had already left. Those follow with the last range of
-  // keys.
-  const bool takes_all_keys = ctx.head.level >= base::kLevelThird && overlap(selection.range, key_scope()) &&
-                              ctx.shards.owned(key_scope()).empty();
-  ctx.keys.export_range(takes_all_keys ? KeyRange() : selection.range, ctx.sessions, message.part);
-  ctx.sessions.export_replies(selection, to, message.part);
-  message.part.audit = ctx.head.last.audit;
-  message.moves = ++ctx.shards.edit().moves;
-  ctx.out.left.insert(ctx.out.left.end(), message.names.begin(), message.names.end());
-  send_export(ctx, to, std::move(message));
+ExportedState begin_export(const Header& head) {
+  return {head.stamp, head.last.token, head.last.revision, {}, {}, {}, {}, {}};
 }
 
-}  // namespace
+Checked<bool> export_names(Context& ctx, Selection selection, GroupId to) {
+  const std::size_t tied_max = ctx.head.limits.tuning.tied_names, requested = selection.tied.size();
+  ctx.locks.select_tied(selection, ctx.sessions, requested + tied_max);
+  if (send_marks_first(ctx, selection, to)) return false;
+  if (selection.tied.size() > requested + tied_max)
+    return refusal(Code::too_many_tied_names, tied_max, selection.range.first);
+  export_selection(ctx, selection, to);
+  return true;
+}
 
 Reply apply(Context& ctx, const MoveNames& request) {
   if (auto refused = authorize_operator(ctx, request.by)) return std::move(*refused);
-  if (const auto movable = check_movable(request.names); !movable) return movable.failure();
+  if (const auto movable = check_movable(request.names, ctx.head.level); !movable) return movable.failure();
   const Placement* placement = ctx.shards.placement();
   const GroupId self = ctx.shards.group();
   // Only the first group knows all groups; a request to another one has been checked there.
   const GroupId last = self ? GroupId(kGroups - 1) : placement != nullptr ? placement->last : GroupId(0);
-  if (request.to > last || (request.to && placement != nullptr && request.to <= placement->gone))
+  if (request.to > last || (placement != nullptr && placement->is_gone(request.to)))
     return refusal(Code::no_such_group, request.to);
   NamesMoved moved;
   if (placement == nullptr) return moved;
+  if (placement->map.is_removing_groups) return refusal(Code::groups_being_removed);
+  if (request.to != self && (request.idle_only || !request.also.empty()))
+    return move_single_names(ctx, request);
   for (const GroupId other : placement->places.groups_of(request.names)) {
     if (other != self && other != request.to) moved.elsewhere.push_back(other);
   }
   const auto owned = request.to != self ? placement->places.first_at(self, request.names) : std::nullopt;
   if (!owned) return moved;
-  if (send_marks_first(ctx, request.to)) return NamesMoved{false};
-  Selection selection{first_batch(ctx.state, *owned)};
-  const std::size_t tied_max = ctx.head.limits.tuning.tied_names;
-  ctx.locks.select_tied(selection, ctx.sessions, tied_max);
-  if (selection.tied.size() > tied_max) return refusal(Code::too_many_tied_names, tied_max, owned->first);
-  export_selection(ctx, selection, request.to);
+  StepBudget budget{ctx.head.limits.tuning.move_names, ctx.head.limits.tuning.move_bytes};
+  const auto is_exported = export_names(ctx, {first_batch(ctx.state, *owned, budget)}, request.to);
+  if (!is_exported) return is_exported.failure();
+  if (!is_exported.value()) return NamesMoved{false};
   moved.all = !ctx.shards.placement()->places.first_at(self, request.names);
   return moved;
 }
@@ -121,15 +179,16 @@ Reply apply(Context& ctx, const MoveNames& request) {
 Reply apply(Context& ctx, const RegisterSession& request) {
   Session* session = ctx.sessions.edit_if_present(request.session);
   if (session == nullptr) return SessionExpired{};
-  if (request.to == ctx.shards.group()) return SessionRegistered{};
+  const Placement* placement = ctx.shards.placement();
+  if (request.to == ctx.shards.group() || placement->is_gone(request.to)) return SessionRegistered{};
   if (registration_at(*session, request.to).is_inactive) {
-    RangeExported message = begin_export(ctx.head);
+    RangeExported message{{}, begin_export(ctx.head)};
     ctx.sessions.export_session(request.session, true, message.part);
     send_export(ctx, request.to, std::move(message));
     return SessionRegistered{};
   }
   // An earlier registration may still be in transit.
-  const auto& outboxes = ctx.shards.placement()->outboxes;
+  const auto& outboxes = placement->outboxes;
   if (const auto at = outboxes.find(request.to); at != outboxes.end())
     ctx.sent.push_back({request.to, at->second.last});
   return SessionRegistered{};
@@ -139,11 +198,12 @@ Reply apply(Context& ctx, const RegisterSession& request) {
 // large.
 std::shared_ptr<const GroupMessage> preview_move(const State& state, const MoveNames& request) {
   const Placement* placement = state.shards.placement();
-  const auto range =
-      placement != nullptr ? placement->places.first_at(placement->self, request.names) : std::nullopt;
-  if (!range) return nullptr;
+  if (placement == nullptr) return nullptr;
   Placement reduced{placement->self, placement->last, Places(kNoGroup), {}, {}, placement->gone};
-  reduced.places.set(*range, reduced.self);
+  reduced.has_torn_keys = placement->has_torn_keys;
+  if (const auto range = placement->places.first_at(reduced.self, request.names))
+    reduced.places.set(*range, reduced.self);
+  for (const auto& name : request.also) reduced.places.set(only(name), placement->places.at(name));
   for (const KeyRange& keys : state.shards.owned(key_scope())) reduced.places.set(keys, reduced.self);
   State copy = state;
   copy.shards = ShardState(std::move(reduced));

@@ -55,22 +55,46 @@ void break_deadlocks(Context& ctx, const Arrivals& waiters) {
   grant_freed(ctx);
 }
 
+// Reports the whole ranges around the new names. That replaces the earlier reports about them, so the
+// directory does not grow with the number of moves.
+RangeImported report_around(Placement& placement, const std::vector<KeyRange>& names) {
+  RangeSet around;
+  for (const KeyRange& range : names) around.add(placement.places.range_at(range.first));
+  return {around.all_in({}), placement.self, ++placement.moves};
+}
+
 void take_ownership(Context& ctx, const RangeExported& message) {
   const GroupId self = ctx.shards.group();
+  const bool is_third_level = ctx.head.level >= base::kLevelThird;
+  for (const KeyRange& names : message.names) {
+    if (!ctx.shards.has_transfers()) break;
+    for (const KeyRange& outdated : gaps(names, message.copied)) erase_copies(ctx, outdated);
+    ctx.shards.mark_unsent(names, ctx.head.limits.tuning.unsent_ranges);
+  }
   ctx.shards.set_owner(message.names, self);
   ctx.out.came.insert(ctx.out.came.end(), message.names.begin(), message.names.end());
-  std::uint64_t& moves = ctx.shards.edit().moves;
-  moves = std::max(moves, message.moves);
-  RangeImported report{message.names, self, message.moves};
+  Placement& placement = ctx.shards.edit();
+  placement.moves = std::max(placement.moves, message.moves);
+  auto report = is_third_level ? report_around(placement, message.names)
+                               : RangeImported{message.names, self, message.moves};
   if (!self) return receive(ctx, report);
   ctx.send(GroupId(0), GroupMessage{std::move(report)});
 }
 
 }  // namespace
 
+// While the keys are torn, a key that the group does not own is a write of level 2, not a copy.
+std::size_t erase_copies(Context& ctx, const KeyRange& names, std::size_t max) {
+  const std::size_t erased = ctx.records.erase_range(names, max);
+  return ctx.shards.placement()->has_torn_keys ? erased : erased + ctx.keys.erase_range(names, max - erased);
+}
+
 void receive(Context& ctx, const RangeExported& message) {
   if (!message.names.empty()) take_ownership(ctx, message);
-  const ExportedState& from = message.part;
+  import_state(ctx, message.part);
+}
+
+void import_state(Context& ctx, const ExportedState& from) {
   const ClockShift shift{from.stamp, ctx.head.stamp};
   Counters& last = ctx.head.last;
   last.token = std::max(last.token, from.token);
@@ -79,9 +103,14 @@ void receive(Context& ctx, const RangeExported& message) {
   // A session of this group that is missing here has ended while its holds were in transit.
   std::vector<SessionId> ended;
   for (const auto& [id, exported] : from.sessions) {
-    if (!ctx.shards.is_remote(id) && ctx.sessions.find(id) == nullptr) ended.push_back(id);
+    const bool is_remote = ctx.shards.is_remote(id);
+    if (is_remote ? ctx.shards.has_expired(id) : ctx.sessions.find(id) == nullptr) ended.push_back(id);
     acknowledge(ctx, id, ctx.sessions.import_session(id, exported, shift), exported.acknowledged);
     ctx.sessions.import_replies(id, exported, shift, ctx.head.limits.tuning.lost_holds);
+    if (!is_remote || exported.is_inactive || ctx.head.level < base::kLevelThird) continue;
+    LogTime end = lease_end(exported, from.stamp);
+    shift(end);
+    ctx.sessions.expire_from(id, end);
   }
   ctx.locks.import_names(from, shift, ctx.sessions);
   ctx.records.import_names(from, shift, last.touch);

@@ -1,5 +1,6 @@
 #include "core/state/shards/rules_broadcast.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/state/locks/queueing.hpp"
@@ -12,11 +13,28 @@ std::shared_ptr<const GroupMessage> rules_message(const State& state) {
                                 state.access.policy().state(), state.shards.placement()->last}});
 }
 
-void broadcast_rules(Context& ctx) {
+// Only the newest rules matter. A second RulesChanged is not sent before the first is acknowledged
+// (node/writes/shard_outbox.hpp), so it can be replaced.
+static bool replace_unsent_rules(Context& ctx, GroupId to, const std::shared_ptr<const GroupMessage>& rules) {
+  Outbox& outbox = ctx.shards.edit().outboxes[to];
+  auto& waiting = outbox.waiting;
+  const auto newest = std::find_if(waiting.rbegin(), waiting.rend(), carries_rules);
+  if (newest == waiting.rend() || std::none_of(std::next(newest), waiting.rend(), carries_rules))
+    return false;
+  *newest = rules;
+  ctx.sent.push_back({to, outbox.last - static_cast<std::uint64_t>(newest - waiting.rbegin())});
+  ctx.out.written_to.push_back(to);
+  return true;
+}
+
+void broadcast_rules(Context& ctx, bool may_replace) {
   if (ctx.shards.placement() == nullptr || ctx.shards.group()) return;
   const auto rules = rules_message(ctx.state);
   const GroupId last = ctx.shards.placement()->last;
-  for (GroupId to = ctx.shards.placement()->gone.next(); to <= last; to = to.next()) ctx.send(to, rules);
+  for (GroupId to = ctx.shards.placement()->gone.next(); to <= last; to = to.next()) {
+    if (!may_replace || ctx.head.level < base::kLevelThird || !replace_unsent_rules(ctx, to, rules))
+      ctx.send(to, rules);
+  }
 }
 
 void receive(Context& ctx, const RulesChanged& message) {

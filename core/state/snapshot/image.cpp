@@ -54,9 +54,9 @@ class Packer {
   }
 
   // Whether all from `at` on are in; else `next` is set.
-  bool add_all(Kind kind, const auto& map, auto at) {
+  bool add_all(Kind kind, const auto& map, auto at, const auto& omits) {
     for (; at != map.end(); ++at) {
-      if (add(kind, at->first, image_of(at->second))) continue;
+      if (omits(at->first) || add(kind, at->first, image_of(at->second))) continue;
       next = static_cast<char>(kind);
       wire::Writer writer(next, level_);
       writer(at->first);
@@ -96,18 +96,46 @@ std::optional<typename Map::const_iterator> place_of(const Map& map, Kind kind, 
 
 }  // namespace
 
+Image Image::of_backup(Machine frozen, base::Level level_max) {
+  Image image(std::move(frozen));
+  image.level_ = std::min(image.level_, level_max);
+  image.is_backup_ = true;
+  return image;
+}
+
+bool Image::omits(std::string_view name) const {
+  const ShardState& shards = machine_.shards();
+  return is_backup_ && shards.has_transfers() && shards.other_owner(name) &&
+         !(is_scoped(name) && shards.placement()->has_torn_keys);
+}
+
+Rebuild::Head Image::head() const {
+  auto head = head_of(machine_);
+  if (!is_backup_ || !head.placement) return head;
+  for (auto& [to, outbox] : head.placement->outboxes) outbox.waiting = {};
+  if (std::exchange(head.placement->transfers, {}).empty()) return head;
+  for (const auto& [name, record] : machine_.records()) head.records -= omits(name) ? 1 : 0;
+  for (const auto& [key, state] : machine_.keys()) head.keys -= omits(scoped(key)) ? 1 : 0;
+  return head;
+}
+
 ImagePiece Image::piece(const std::string& from, std::size_t bytes_max) const {
   const auto first = from.empty() ? Kind::head : static_cast<Kind>(from.front());
   if (first > Kind::key || (!from.empty() && first <= Kind::head)) return {};
   Packer packer(level_, bytes_max);
-  if (from.empty()) packer.add(Kind::head, format_of(level_), head_of(machine_));
+  if (from.empty()) packer.add(Kind::head, format_of(level_), head());
   bool is_known = true;
   // Whether the piece may go on with the next kind.
   const auto add = [&](Kind kind, const auto& map) {
     if (kind < first) return true;
     const auto at = place_of(map, kind, from);
     is_known = is_known && at.has_value();
-    return is_known && packer.add_all(kind, map, *at);
+    const auto is_omitted = [&](const auto& key) {
+      if constexpr (std::is_same_v<decltype(key), const std::string&>)
+        return is_backup_ && (kind == Kind::key ? omits(scoped(key)) : omits(key));
+      return false;
+    };
+    return is_known && packer.add_all(kind, map, *at, is_omitted);
   };
   const bool all = add(Kind::session, machine_.sessions()) && add(Kind::hold, machine_.holds()) &&
                    add(Kind::block, machine_.blocks()) && add(Kind::record, machine_.records()) &&
@@ -115,6 +143,28 @@ ImagePiece Image::piece(const std::string& from, std::size_t bytes_max) const {
   if (!is_known) return {};
   CHECK(all == packer.next.empty());
   return {std::move(packer.bytes), std::move(packer.next)};
+}
+
+void write_image(const Machine& machine, const StreamedRows& rows, std::size_t bytes_max,
+                 const std::function<void(std::string_view piece)>& emit) {
+  Packer packer(machine.level(), bytes_max);
+  const auto sink_of = [&](Kind kind) {
+    return [&, kind](const auto& key, const auto& element) {
+      while (!packer.add(kind, key, element)) emit(std::exchange(packer.bytes, {}));
+    };
+  };
+  auto head = head_of(machine);
+  head.records = rows.records;
+  head.keys = rows.keys;
+  head.counters.touch = rows.last_touch;
+  sink_of(Kind::head)(format_of(machine.level()), head);
+  for (const auto& [id, session] : machine.sessions()) sink_of(Kind::session)(id, session);
+  for (const auto& [token, hold] : machine.holds()) sink_of(Kind::hold)(token, hold);
+  for (const auto& [token, block] : machine.blocks()) sink_of(Kind::block)(token, block);
+  rows.for_each_record(sink_of(Kind::record));
+  for (const auto& [number, entry] : machine.audit().entries()) sink_of(Kind::audit)(number, *entry.record);
+  rows.for_each_key(sink_of(Kind::key));
+  emit(packer.bytes);
 }
 
 base::Status ImageReader::feed(std::string_view piece) {
@@ -161,7 +211,15 @@ base::Status ImageReader::take_element(std::uint8_t tag, wire::Reader& reader) {
   const auto read = [&](auto key, auto element) -> base::Status {
     reader(key, element);
     if (const char* flaw = reader.flaw_so_far()) return refusal(flaw);
-    return rebuild_.add(key, std::move(element));
+    auto status = rebuild_.add(key, std::move(element));
+    if constexpr (std::is_same_v<decltype(element), RecordState>) {
+      if (const auto row = status && record_sink_ ? rebuild_.take_independent_record(key) : std::nullopt)
+        record_sink_(key, *row);
+    } else if constexpr (std::is_same_v<decltype(element), KeyState>) {
+      if (const auto row = status && key_sink_ ? rebuild_.take_independent_key(key) : std::nullopt)
+        key_sink_(key, *row);
+    }
+    return status;
   };
   switch (static_cast<Kind>(tag)) {
     case Kind::head:

@@ -19,6 +19,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -42,9 +43,10 @@ struct ImagePiece {
 class Image {
  public:
   // Takes a copy of the machine, which costs next to nothing and goes on being changed.
-  // It is written in the format of the machine's level, or of `level_max` if that is lower.
-  explicit Image(Machine frozen, base::Level level_max = base::kLevelNewest)
-      : machine_(std::move(frozen)), level_(std::min(machine_.level(), level_max)) {}
+  explicit Image(Machine frozen) : machine_(std::move(frozen)), level_(machine_.level()) {}
+  // A backup has neither the messages for other groups nor the copies of moves. It is written in the format of
+  // `level_max` if the machine's level is higher.
+  static Image of_backup(Machine frozen, base::Level level_max);
 
   // Whole elements, as many as fit into `bytes_max` and at least one. `from` is empty, or the `next` of the
   // piece before; anything else gives a piece that no reader takes. The same state gives the same pieces on
@@ -56,9 +58,30 @@ class Image {
   bool shed(std::size_t elements) { return machine_.shed(elements); }
 
  private:
+  // Returns whether a backup omits the record or the key with this name.
+  bool omits(std::string_view name) const;
+  Rebuild::Head head() const;
+
   Machine machine_;
   base::Level level_;
+  bool is_backup_ = false;
 };
+
+// Receives rows in the order of their names.
+template <class Row>
+using RowSink = std::function<void(const std::string& name, const Row& row)>;
+
+// All records and keys of a state that is too large for memory. Each function calls its sink with every row.
+struct StreamedRows {
+  std::uint64_t records = 0;
+  std::uint64_t keys = 0;
+  std::uint64_t last_touch = 0;  // as Counters::touch
+  std::function<void(const RowSink<RecordState>&)> for_each_record;
+  std::function<void(const RowSink<KeyState>&)> for_each_key;
+};
+// Calls `emit` with each piece of the image of `machine`, which has `rows` in place of its own.
+void write_image(const Machine& machine, const StreamedRows& rows, std::size_t bytes_max,
+                 const std::function<void(std::string_view piece)>& emit);
 
 // Takes pieces in their order, from a stranger: accepts only what an Image gives, whatever its bytes_max.
 class ImageReader {
@@ -68,6 +91,12 @@ class ImageReader {
   explicit ImageReader(Limits limits, base::Level newest = base::kLevelNewest)
       : newest_(newest), rebuild_(limits) {}
 
+  // The records and keys on which nothing else depends are validated and passed to these sinks. The machine
+  // will lack them.
+  void divert(RowSink<RecordState> records, RowSink<KeyState> keys) {
+    record_sink_ = std::move(records);
+    key_sink_ = std::move(keys);
+  }
   // Costs as much as the piece is long. After an error every feed and finish() says it again.
   base::Status feed(std::string_view piece);
   // Nothing may be missing. Costs nothing to speak of.
@@ -83,6 +112,8 @@ class ImageReader {
   base::Level newest_;
   base::Level level_ = base::kLevelFirst;  // of the image, once its head is read
   Rebuild rebuild_;
+  RowSink<RecordState> record_sink_;
+  RowSink<KeyState> key_sink_;
   bool begun_ = false;
   std::optional<base::Error> error_;
 };

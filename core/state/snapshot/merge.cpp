@@ -22,6 +22,8 @@ class Merger {
   // Each machine gets a grace period, because a grant made here would be in no log and yet reach its client.
   explicit Merger(std::map<GroupId, Machine> machines)
       : machines_(std::move(machines)), had_grace_period_(first().rest().has_value()) {
+    // A server erases a removed group some time after the map has changed.
+    std::erase_if(machines_, [&](const auto& entry) { return first().placement()->is_gone(entry.first); });
     for (auto& [group, machine] : machines_) {
       machine.rest_until(machine.stamp() + kOneTick);
       // Level 2 would not export the keys that were written ahead of their move.
@@ -57,7 +59,7 @@ class Merger {
 
   base::Status move_all_to_first() {
     for (const auto& [group, machine] : machines_) {
-      if (!group) continue;
+      if (!group || machine.placement()->is_retired) continue;
       for (bool all = false; !all;) {
         const auto reply = apply_to(group, MoveNames{kAllNames, GroupId(0), {std::string(kLocalRoot)}});
         const auto* moved = base::get_if<NamesMoved>(&reply);
@@ -81,12 +83,16 @@ class Merger {
   // A session ends if its owning group has ended it, or if it may have had holds in a lost group. Its client
   // learns that with the next renewal.
   bool has_ended(SessionId id) const {
+    for (const auto& [group, machine] : machines_) {
+      if (machine.shards().has_expired(id)) return true;
+    }
     const auto home = machines_.find(first().placement()->owning_group(id));
     if (home == machines_.end()) return true;
     const auto session = home->second.sessions().find(id);
     if (session == home->second.sessions().end()) return id <= home->second.counters().session;
     return std::ranges::any_of(session->second.registrations, [&](const SessionRegistration& registration) {
-      return !registration.is_inactive && !machines_.contains(registration.to);
+      return !registration.is_inactive && !machines_.contains(registration.to) &&
+             !first().placement()->is_gone(registration.to);
     });
   }
   // The constructor's grace period is kept if there are waiters, so that they are served when it ends.
@@ -207,13 +213,30 @@ void restore_grant_replies(Session& session, LogTime stamp) {
 
 // Returns the first group as the only one. It remembers the ids of the others, so that none is reused.
 base::Result<Machine> as_one_group(const Merger& merger) {
-  const Machine& machine = merger.first();
+  // The names of a lost group are lost, even if a move has left copies of some.
+  State state = merger.first().state();
+  for (const KeyRange& lost : gaps(kAllNames, state.shards.owned(kAllNames))) {
+    if (!state.shards.has_transfers()) break;
+    state.records.erase_range(lost, state.records.rows().size());
+    state.keys.erase_range(lost, state.keys.rows().size());
+  }
+  const Machine machine(std::move(state));
   const Trail audit = merger.trail();
   auto counters = merger.counters();
   GroupId last = machine.placement()->last;
-  for (const auto& [id, session] : machine.sessions()) {
+  // A lagging log may not have opened a session that the other groups know of.
+  const auto count_session = [&](SessionId id) {
     last = std::max(last, owning_group_of(id));
     if (!owning_group_of(id)) counters.session = std::max(counters.session, id);
+  };
+  for (const auto& [id, session] : machine.sessions()) count_session(id);
+  for (const auto& [token, hold] : machine.holds()) {
+    count_session(hold.owner);
+    count_session(hold.acquirer);
+    for (const HoldEntry& entry : hold.entries) count_session(entry.session);
+  }
+  for (const auto& [token, block] : machine.blocks()) {
+    for (const HoldEntry& entry : block.entries) count_session(entry.session);
   }
   Placement placement{GroupId(0), last, Places(), {}, {}, last};
   placement.map.placement_policy = machine.map().placement_policy;
@@ -235,6 +258,7 @@ base::Result<Machine> as_one_group(const Merger& merger) {
     restore_grant_replies(session, machine.stamp());
     session.entries = {};
     session.registrations = {};
+    session.used = {};
     if (status) status = rebuild.add(id, std::move(session));
   }
   for (const auto& [token, its] : machine.holds()) {

@@ -91,6 +91,16 @@ base::Status Rebuild::add(const std::string& key, KeyState state) {
   return verdict(state_.keys.restore(key, std::move(state), state_.sessions, validator_));
 }
 
+std::optional<RecordState> Rebuild::take_independent_record(const std::string& name) {
+  if (!state_.records.find(name)->end || state_.shards.other_owner(name)) return std::nullopt;
+  return state_.records.take(name);
+}
+
+std::optional<KeyState> Rebuild::take_independent_key(const std::string& key) {
+  if (state_.keys.find(key)->session || state_.shards.other_owner(scoped(key))) return std::nullopt;
+  return state_.keys.take(key);
+}
+
 base::Result<Machine> Rebuild::finish() {
   if (missing_ != decltype(missing_){}) return verdict("it is truncated").failure();
   if (onces_without_record_ > 0) return verdict("a once has no record").failure();

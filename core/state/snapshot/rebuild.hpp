@@ -54,6 +54,9 @@ class Rebuild {
   base::Status add(const std::string& name, RecordState record);
   base::Status add(std::uint64_t number, AuditRecord record);
   base::Status add(const std::string& key, KeyState state);
+  // These take back what was just added, if no lock and no session depends on it.
+  std::optional<RecordState> take_independent_record(const std::string& name);
+  std::optional<KeyState> take_independent_key(const std::string& key);
   // Only when everything announced is there. Costs nothing to speak of.
   base::Result<Machine> finish();
   // As Machine::shed, of what has been gathered.

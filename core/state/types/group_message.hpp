@@ -9,6 +9,7 @@
 #include "core/api/policy.hpp"
 #include "core/base/fields.hpp"
 #include "core/base/variant.hpp"
+#include "core/state/types/audit_record.hpp"
 #include "core/state/types/lock_state.hpp"
 #include "core/state/types/session.hpp"
 
@@ -34,9 +35,57 @@ struct ExportedState {
 struct RangeExported {
   std::vector<KeyRange> names;
   ExportedState part;
-  std::uint64_t moves = 0;  // the sender's Placement::moves
+  std::uint64_t moves = 0;            // the sender's Placement::moves
+  std::vector<KeyRange> copied = {};  // The receiver's copies of these names are current.
   static constexpr base::Tag kTag{1, "range_exported"};
-  FIELDS(names, part, moves);
+  FIELDS(names, part, moves, SINCE(3, copied));
+};
+// These are the messages of a recorded move, in their order (state/shards/transfers.hpp).
+struct MoveStarted {
+  std::uint64_t move = 0;
+  KeyRange names;
+  GroupId to;
+  static constexpr base::Tag kTag{6, "move_started", base::kLevelThird};
+  FIELDS(move, names, to);
+};
+struct RangeCopied {
+  std::uint64_t move = 0;
+  KeyRange names;                // of the whole move
+  std::vector<KeyRange> ranges;  // The records and keys of `part` replace all copies in these ranges.
+  ExportedState part;
+  static constexpr base::Tag kTag{7, "range_copied", base::kLevelThird};
+  FIELDS(move, names, ranges, part);
+};
+struct MoveAborted {
+  std::uint64_t move = 0;
+  static constexpr base::Tag kTag{8, "move_aborted", base::kLevelThird};
+  FIELDS(move);
+};
+// The source sends nothing more.
+struct CopiesEnded {
+  std::uint64_t move = 0;
+  std::optional<Refused> failure;
+  static constexpr base::Tag kTag{9, "copies_ended", base::kLevelThird};
+  FIELDS(move, failure);
+};
+// Reports to the first group that one source's part of the move has ended.
+struct MoveEnded {
+  std::uint64_t move = 0;
+  std::optional<Refused> failure;
+  static constexpr base::Tag kTag{10, "move_ended", base::kLevelThird};
+  FIELDS(move, failure);
+};
+// These remove an empty group (state/shards/retirement.hpp).
+struct RetireGroup {
+  static constexpr base::Tag kTag{11, "retire_group", base::kLevelThird};
+};
+struct GroupRetired {
+  GroupId group;
+  ExportedState part;  // sessions and counters
+  std::map<std::uint64_t, AuditRecord> audit;
+  bool is_last = false;  // Otherwise more sessions or audit entries follow.
+  static constexpr base::Tag kTag{12, "group_retired", base::kLevelThird};
+  FIELDS(group, part, audit, is_last);
 };
 // Reports an import to the first group, for its directory.
 struct RangeImported {
@@ -46,7 +95,8 @@ struct RangeImported {
   static constexpr base::Tag kTag{5, "range_imported"};
   FIELDS(names, at, moves);
 };
-// A session that is registered with the receiver has ended.
+// A session that is registered with the receiver has ended. Its owning group receives this if the session has
+// expired in another group.
 struct RemoteSessionEnded {
   SessionId session;
   bool expired = false;
@@ -71,8 +121,14 @@ struct RulesChanged {
 };
 
 struct GroupMessage {
-  base::Variant<RangeExported, RemoteSessionEnded, RemoteSessionMoved, RulesChanged, RangeImported> what;
+  base::Variant<RangeExported, RemoteSessionEnded, RemoteSessionMoved, RulesChanged, RangeImported,
+                MoveStarted, RangeCopied, MoveAborted, CopiesEnded, MoveEnded, RetireGroup, GroupRetired>
+      what;
   FIELDS(what);
 };
+
+inline bool carries_rules(const std::shared_ptr<const GroupMessage>& message) {
+  return base::holds_alternative<RulesChanged>(message->what);
+}
 
 }  // namespace lock

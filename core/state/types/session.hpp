@@ -12,6 +12,7 @@
 #include "core/base/cow_map.hpp"
 #include "core/base/fields.hpp"
 #include "core/base/variant.hpp"
+#include "core/state/types/clock_shift.hpp"
 #include "core/state/types/lock_state.hpp"
 
 namespace lock {
@@ -46,6 +47,19 @@ struct SessionRegistration {
   FIELDS(to, acknowledged, is_inactive);
 };
 
+// The smallest range that contains the first name of every request of a session in one group. A late copy of
+// a request can only be for one of these names, so other names move without the session.
+struct UsedNames {
+  bool is_known = false;  // Otherwise the session may have used any name.
+  std::optional<KeyRange> range = {};
+  bool operator==(const UsedNames&) const = default;
+  FIELDS(is_known, range);
+
+  void add(const KeyRange& names);
+  void add(const UsedNames& other);
+  bool overlaps(const KeyRange& names) const { return !is_known || (range && overlap(*range, names)); }
+};
+
 struct Session {
   Millis ttl{0};
   base::Bytes who;                   // shared with its holds and the records it writes
@@ -71,13 +85,25 @@ struct Session {
   // A guest that is here only so that late copies of its requests are known. It has nothing here and isn't
   // renewed here; before it asks for anything, its home wakes it.
   bool is_inactive = false;
+  UsedNames used = {};
+  // Set if the group that opened the session was removed. Its client still measures by that group's clock, so
+  // this converts the times in its replies.
+  std::optional<ClockShift> client_clock = {};
   // `entries` is left out: it is rebuilt from the holds.
   FIELDS(ttl, who, owner, end, acknowledged, overflowed, outcomes, waiting, taken,
-         SINCE(2, ancestors, shown, by), SPARSE_SINCE(2, registrations, about, is_inactive));
+         SINCE(2, ancestors, shown, by), SPARSE_SINCE(2, registrations, about, is_inactive),
+         IGNORABLE_SINCE(3, used, client_clock));
 
   // As base::CowMap::shed: a session may hold very much.
   bool shed(std::size_t& budget) { return entries.shed(budget); }
 };
+
+// Converts the times in an Outcome or a Reply.
+void shift_times(auto& reply, const ClockShift& shift) {
+  if (auto* renewed = base::get_if<Renewed>(&reply)) shift(renewed->lease.stamp, renewed->lease.end);
+  if (auto* granted = base::get_if<Granted>(&reply))
+    shift(granted->lease.stamp, granted->lease.end, granted->ends_by);
+}
 
 // The session knows that it hasn't got it any more.
 inline void forget_taken(Session& session, Token token) {

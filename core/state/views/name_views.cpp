@@ -118,7 +118,7 @@ class Page {
   Page(const State& state, LogTime now) : state_(state), now_(now) {}
 
   void add(const std::string& name, const LockState* lock, const RecordState* record) {
-    if (lock == nullptr && record == nullptr) return;
+    if ((lock == nullptr && record == nullptr) || state_.shards.other_owner(name)) return;
     NameView row = view_row(state_, name, lock, record, now_);
     bytes_ += size_of(row);
     const Limits& limits = state_.head.limits;
@@ -134,6 +134,7 @@ class Page {
     auto lock = after < prefix ? locks.lower_bound(prefix) : locks.upper_bound(after);
     auto record = after < prefix ? records.lower_bound(prefix) : records.upper_bound(after);
     while (!listing.more) {
+      record = skip_copies(record);
       const bool has_lock = lock != locks.end() && lock->first.starts_with(prefix);
       const bool has_record = record != records.end() && record->first.starts_with(prefix);
       if (!has_lock && !has_record) return;
@@ -148,6 +149,15 @@ class Page {
   Listing listing;
 
  private:
+  RecordStore::Rows::const_iterator skip_copies(RecordStore::Rows::const_iterator at) const {
+    const auto& records = state_.records.rows();
+    while (at != records.end() && state_.shards.other_owner(at->first)) {
+      const auto end = state_.shards.placement()->places.range_at(at->first).end;
+      at = end.empty() ? records.end() : records.lower_bound(end);
+    }
+    return at;
+  }
+
   const State& state_;
   LogTime now_;
   std::size_t bytes_ = 0;

@@ -4,11 +4,11 @@
 
 namespace wire {
 
-std::string encode(const Report& m) {
-  return write(m);
+std::string encode(const Report& m, base::Level level) {
+  return write(m, level);
 }
-base::Result<Report> decode_report(std::string_view bytes) {
-  return read<Report>(bytes, "a load report", base::kLevelNewest);
+base::Result<Report> decode_report(std::string_view bytes, base::Level level) {
+  return read<Report>(bytes, "a load report", level);
 }
 
 std::string encode(const RelayMessage& m) {

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/api/policy.hpp"
 #include "core/api/types.hpp"
 #include "core/base/fields.hpp"
 #include "core/base/id.hpp"
@@ -21,8 +22,14 @@ struct GroupReport {
   std::uint64_t rate = 0;        // requests per second
   std::uint64_t names = 0;       // locks, records and keys
   std::string split_point = {};  // about half of the requests go to names from here on; empty: no such name
+  std::string key_split_point = {};  // the same if the keys may be divided
+  std::string middle = {};           // about half of its records and keys have names from here on
+  // For each cluster-wide quota: what the group uses, and what it believes that the others use.
+  std::map<std::string, lock::Usage> usage = {};
+  std::map<std::string, lock::Usage> usage_elsewhere = {};
   bool operator==(const GroupReport&) const = default;
-  FIELDS(group, placed, rate, names, split_point);
+  FIELDS(group, placed, rate, names, split_point,
+         IGNORABLE_SINCE(3, key_split_point, middle, usage, usage_elsewhere));
 };
 
 // The wait-for edges between sessions that have been waiting for some time.
@@ -31,8 +38,12 @@ struct Waits {
     lock::SessionId from;
     lock::SessionId on;
     std::string name;
+    lock::Sequence request = {};
+    std::uint32_t permits =
+        0;  // If not 0, the name is lost only when so many of its edges lead to stuck sessions.
+    std::uint32_t spare = 0;  // The request is stuck only when it has lost more names than this.
     bool operator==(const Wait&) const = default;
-    FIELDS(from, on, name);
+    FIELDS(from, on, name, IGNORABLE_SINCE(3, request, permits, spare));
   };
   // The sessions and detached holds under which a session runs.
   struct Party {
@@ -43,7 +54,7 @@ struct Waits {
   };
   std::vector<Wait> waits;
   std::map<lock::SessionId, Party> parties;
-  std::map<lock::Token, lock::SessionId> owners;  // of the holds that block a waiter
+  std::map<lock::Token, lock::SessionId> owners;  // of the detached holds that block a waiter
   bool operator==(const Waits&) const = default;
 };
 
@@ -54,7 +65,7 @@ struct Report {
   FIELDS(groups, waits.waits, waits.parties, waits.owners);
 };
 
-std::string encode(const Report& m);
-base::Result<Report> decode_report(std::string_view bytes);
+std::string encode(const Report& m, base::Level level = base::kLevelNewest);
+base::Result<Report> decode_report(std::string_view bytes, base::Level level = base::kLevelNewest);
 
 }  // namespace wire

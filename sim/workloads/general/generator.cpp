@@ -279,7 +279,8 @@ void Generator::fill(lock::WaitStatus& request) {
 }
 
 void Generator::fill(lock::List& request) {
-  auto& [prefix, after] = request;
+  auto& [prefix, after, accepts_part] = request;
+  accepts_part = percent(30);
   if (memory_.next_page && percent(80)) return void(request = *memory_.next_page);
   prefix = percent(20) ? draw_name(Use::any) : draw_prefix();
   if (percent(40)) after = draw_name(Use::any);
@@ -293,7 +294,8 @@ void Generator::fill(lock::CheckHold& request) {
 }
 
 void Generator::fill(lock::GetAudit& request) {
-  auto& [name, before, after, positions] = request;
+  auto& [name, before, after, positions, accepts_part] = request;
+  accepts_part = percent(30);
   if (memory_.next_audit && percent(50)) return void(request = *memory_.next_audit);
   const auto number = [&] {
     return percent(Feature::extremes, 15) ? std::numeric_limits<std::uint64_t>::max() : random_.below(200);
@@ -305,7 +307,8 @@ void Generator::fill(lock::GetAudit& request) {
 }
 
 void Generator::fill(lock::Watch& request) {
-  auto& [name, since, positions] = request;
+  // Only a server sets `accepts_part`.
+  [[maybe_unused]] auto& [name, since, positions, accepts_part] = request;
   name = percent(60) ? draw_prefix() : draw_name(Use::any);
   const auto& known = memory_.next_watches;
   if (!known.empty() && percent(60)) {
@@ -319,7 +322,8 @@ void Generator::fill(lock::Watch& request) {
 }
 
 void Generator::fill(lock::GetBackup& request) {
-  auto& [index, cursor, group] = request;
+  auto& [index, cursor, group, reads_level_3] = request;
+  reads_level_3 = percent(50);
   group = base::GroupId(random_.below(memory_.other_groups + 1));
   if (!percent(Feature::extremes, 30)) return;
   if (percent(50)) return void(group = kAbsentGroup);

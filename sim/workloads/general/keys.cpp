@@ -90,8 +90,8 @@ Task KeyRequests::watch(Agent& agent) {
   auto& random = agent.random();
   lock::Watch query;
   {
-    // Only a watch of lock names in several groups is given `positions`.
-    [[maybe_unused]] auto& [name, since, positions] = query;
+    // Only a watch of lock names in several groups is given `positions`. Only a server sets `accepts_part`.
+    [[maybe_unused]] auto& [name, since, positions, accepts_part] = query;
     const std::string keys[] = {prefix_, prefix_, draw_key(random), draw_key(random), prefix_ + "0/", ""};
     name = lock::scoped(key_choice(random, keys));
     if (key_percent(random, 50)) since = agent.calls().watched_through().value_or(0);

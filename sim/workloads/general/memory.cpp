@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/api/footprint.hpp"
 #include "core/client/fit.hpp"
 
 namespace sim::general {

@@ -230,8 +230,8 @@ class General : public Program {
     agent.note("list_pages_read");
     const auto& list = base::get<lock::List>(base::get<lock::Query>(pending.drawn.request));
     std::map<std::string, lock::NameView> views;
-    // Access rules hide names from a listing.
-    const bool is_complete = agent.world().accounts.empty();
+    // Access rules hide names from a listing, and so does a group that is down.
+    const bool is_complete = agent.world().accounts.empty() && listing.missing.empty();
     for (std::uint64_t i = 0; is_complete && i < std::min<std::uint64_t>(tuning_.keys, kAbsencesChecked);
          ++i) {
       for (const auto& name : {lock_name(i), job_name(i)}) {

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include "core/api/footprint.hpp"
+
 namespace sim::general {
 
 namespace {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/api/footprint.hpp"
 #include "core/base/overload.hpp"
 #include "core/wire/codec.hpp"
 
@@ -59,9 +60,7 @@ std::string deciding_name(const lock::Request& request, const lock::Reply& reply
   // While a change of the rules spreads, any group that has it may refuse, also one that the name has left.
   if (base::holds_alternative<lock::Refused>(reply)) return "";
   const auto* query = base::get_if<lock::Query>(&request);
-  if (query == nullptr || base::holds_alternative<lock::GetAudit>(*query)) return "";
-  const auto* watch = base::get_if<lock::Watch>(query);
-  return watch != nullptr && lock::is_of_prefix(*watch) ? "" : lock::name_in(*query);
+  return query == nullptr ? "" : lock::name_in(*query);
 }
 
 }  // namespace
@@ -231,7 +230,9 @@ void AccessChecker::check_propagation(const Call& call, const lock::ChangePolicy
   const auto& indexes = policy_changes_[encode_signed(call.by, change)];
   const auto applied = std::ranges::upper_bound(indexes, call.first_group_at_arrival);
   if (applied == indexes.end()) return;
+  const auto* first = logs_.begin()->second.machine().placement();
   for (const auto& [group, log] : logs_) {
+    if (first != nullptr && first->is_gone(group)) continue;
     if (log.rules_index() && *log.rules_index() < *applied)
       fail("the change of the rules in entry " + std::to_string(applied->value) +
            " was confirmed before group " + std::to_string(group.value) + " had applied it");

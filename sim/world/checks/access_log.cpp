@@ -126,7 +126,15 @@ void AccessLog::prepare_for(const lock::ReceiveMessages& delivery, const Context
 
 void AccessLog::note_sent_rules(const std::vector<base::GroupId>& groups, const SentRules& sent) {
   if (machine_.group()) return;
-  for (const auto to : groups) sent_rules_[to].emplace(machine_.placement()->outboxes.at(to).last, sent);
+  for (const auto to : groups) {
+    const auto& [last, waiting] = machine_.placement()->outboxes.at(to);
+    sent_rules_[to].emplace(last, sent);
+    // Newer rules may have taken the place of the newest ones that were waiting.
+    const auto newest = std::find_if(waiting.rbegin(), waiting.rend(), lock::carries_rules);
+    if (newest != waiting.rend() && sent.rules &&
+        std::any_of(std::next(newest), waiting.rend(), lock::carries_rules))
+      sent_rules_[to][last - static_cast<std::uint64_t>(newest - waiting.rbegin())] = sent;
+  }
 }
 
 void AccessLog::mark_seen(raft::Index from, raft::Index to, AccessTick now) {

@@ -42,6 +42,7 @@ class AccessLog {
   void follow(const node::Node& node, const Context& context);
   void mark_seen(raft::Index from, raft::Index to, AccessTick now);
 
+  const lock::Machine& machine() const { return machine_; }
   raft::Index first() const { return first_; }
   raft::Index last() const { return raft::Index(first_.value + versions_.size() - 1); }
   const Version& at(raft::Index index) const { return versions_.at(index.value - first_.value); }

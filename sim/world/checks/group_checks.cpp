@@ -33,6 +33,7 @@ std::optional<Violation> GroupChecks::sent(const Server& from, std::string_view 
   const auto message = wire::decode_message(bytes, level);
   CHECK(message.ok());
   Rules& checks = rules_of(group);
+  if (checks.is_removed) return std::nullopt;
   if (const auto found = checks.invariants.sent(sender, receiver, message.value()))
     return in_group(group, found);
   if (sees_inputs_) checks.rules.sent(sender, receiver, message.value());
@@ -50,7 +51,7 @@ std::optional<Violation> GroupChecks::sent(const Server& from, std::string_view 
 // Frames that the server drops are ignored here too.
 void GroupChecks::received(const Server& at, const wire::Frame& frame) {
   const auto inner = wire::out_of_group(frame.payload);
-  if (!sees_inputs_ || !inner.ok()) return;
+  if (!sees_inputs_ || !inner.ok() || rules_of(inner->group).is_removed) return;
   const auto* replica = at.replica(inner->group);
   const auto message = wire::decode_message(inner->message, frame.level);
   if (replica == nullptr || replica->id() != inner->to || !message.ok()) return;
@@ -63,7 +64,7 @@ void GroupChecks::received(const Server& at, const wire::Frame& frame) {
 
 std::optional<Violation> GroupChecks::stepped(const Server& server, host::GroupId group) {
   const auto* replica = server.replica(group);
-  if (replica == nullptr) return std::nullopt;
+  if (replica == nullptr || rules_of(group).is_removed) return std::nullopt;
   const auto& node = replica->node();
   const auto& raft = node.raft();
   Rules& checks = rules_of(group);
@@ -85,7 +86,9 @@ std::optional<Violation> GroupChecks::stepped(const Server& server, host::GroupI
 
 std::optional<Violation> GroupChecks::erased(const Server& server, host::GroupId group,
                                              host::NodeId replica) {
-  if (rules_of(group).members.find(replica) == nullptr) return std::nullopt;
+  const auto* placement = server.node().machine().placement();
+  if (placement != nullptr && placement->is_gone(group)) rules_of(group).is_removed = true;
+  if (rules_of(group).is_removed || rules_of(group).members.find(replica) == nullptr) return std::nullopt;
   return in_group(group, {{"member_erased", "server " + std::to_string(server.place() + 1) +
                                                 " erases its replica while it is still a member"}});
 }
@@ -132,12 +135,29 @@ std::vector<std::string> owed_by_groups(const Servers& servers, const raft::Conf
         lines.push_back(where + " has " + std::to_string(owed) + " unanswered requests");
     }
   }
+  if (!map.moves.empty()) lines.push_back("move " + std::to_string(map.moves.front().id) + " has not ended");
+  if (map.is_removing_groups) lines.emplace_back("the removal of the groups has not ended");
   if (map.groups.empty() || !lines.empty()) return lines;
   std::map<host::GroupId, std::vector<lock::KeyRange>> listed;
   for (auto& range : map.directory.ranges()) listed[range.group].push_back(std::move(range.names));
   for (const auto& [group, node] : nodes) {
     const auto* placement = node->machine().placement();
     if (placement == nullptr) return {group_named(group) + " has no state on any server"};
+    if (group && !map.groups.contains(group)) continue;
+    const auto& machine = node->machine();
+    const auto is_record_copy = [&](const auto& row) {
+      return machine.shards().other_owner(row.first).has_value();
+    };
+    const auto is_key_copy = [&](const auto& row) {
+      return machine.shards().other_owner(lock::scoped(row.first)).has_value();
+    };
+    if (!placement->transfers.empty() ||
+        std::any_of(machine.records().begin(), machine.records().end(), is_record_copy) ||
+        std::any_of(machine.keys().begin(), machine.keys().end(), is_key_copy))
+      lines.push_back(group_named(group) + " still has copies of a move");
+    for (const auto& [id, groups] : placement->expired_sessions)
+      lines.push_back(group_named(group) + " still remembers the expired session " +
+                      std::to_string(id.value));
     for (const auto& [to, outbox] : placement->outboxes) {
       if (!outbox.waiting.empty())
         lines.push_back(group_named(group) + " has undelivered messages for " + group_named(to));

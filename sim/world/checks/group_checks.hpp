@@ -37,6 +37,8 @@ class GroupChecks {
     std::set<std::pair<host::NodeId, std::uint32_t>> started = {};  // replica and server epoch
     raft::Index committed = {};
     raft::Configuration members = {};  // at `committed`
+    // Servers erase the replicas of a removed group at any moment, so their last steps may go unobserved.
+    bool is_removed = false;
   };
   Rules& rules_of(host::GroupId group);
 

@@ -73,6 +73,28 @@ bool is_reply_for(const KeyPast& past, const lock::GetKeys& query, const std::ve
   });
 }
 
+// After a split, each range of a reply may show the state at another moment between the two times.
+bool is_reply_by_ranges(const KeyPast& past, lock::GetKeys query, const lock::Keys& found, Time from,
+                        Time until) {
+  if (found.more && found.keys.empty()) return false;
+  const std::string end = found.more ? found.keys.back().key + '\0' : query.range.end;
+  std::size_t matched = 0;
+  for (bool is_last = false; !is_last; query.range.first = query.range.end) {
+    const auto next = past.boundaries->upper_bound(query.range.first);
+    is_last = next == past.boundaries->end() || (!end.empty() && *next >= end);
+    query.range.end = is_last ? end : *next;
+    std::vector<lock::KeyView> part;
+    for (; matched < found.keys.size() && check::is_within(query.range, found.keys[matched].key); ++matched)
+      part.push_back(found.keys[matched]);
+    auto version = version_before(past, from);
+    for (; !std::ranges::equal(part, views_in(past, query, version, from, part.size() + 1), is_same_view);
+         ++version) {
+      if (version >= version_before(past, until)) return false;
+    }
+  }
+  return matched == found.keys.size();
+}
+
 KeyError check_key_read(const KeyPast& past, const KeyPeriod& period, const KeyCall& call,
                         const lock::GetKeys& query) {
   const auto& reply = *call.recorded.reply;
@@ -93,6 +115,8 @@ KeyError check_key_read(const KeyPast& past, const KeyPeriod& period, const KeyC
     if (is_reply_for(past, query, views_in(past, query, version, fresh_at, most), *found))
       return std::nullopt;
   }
+  if (past.boundaries && is_reply_by_ranges(past, query, *found, fresh_at, Time(*call.recorded.end_ns + 1)))
+    return std::nullopt;
   return what() + " with limit " + std::to_string(query.limit) + ", which matches no state " +
          (is_stale ? "before its reply" : "during the request") + "; the last was " +
          key_text(views_in(past, query, newest, fresh_at, most));
@@ -171,13 +195,14 @@ std::span<const KeyPast::Entry> entries_through(const KeyPast& past, std::uint64
   return {entries.begin(), std::ranges::partition_point(entries, is_included)};
 }
 
-KeyError check_key_reset(const KeyPast& past, const lock::KeyRange& keys, const lock::Reset& reset) {
+KeyError check_key_reset(const KeyPast& past, const lock::KeyRange& keys, const lock::Reset& reset, Time at) {
   const auto entries = entries_through(past, reset.through);
   const lock::GetKeys query{keys};
   const auto version = entries.empty() ? 0 : entries.back().version;
   const auto views = views_in(past, query, version, Time(0), reset.keys.size() + 1);
   const lock::Keys found{reset.keys, reset.more};
   if (reset.names.empty() && is_reply_for(past, query, views, found)) return std::nullopt;
+  if (past.boundaries && is_reply_by_ranges(past, query, found, Time(0), at + Time(1))) return std::nullopt;
   return "is reset to " + key_text(lock::Reply(found)) + " at position " + std::to_string(reset.through) +
          "; expected " + key_text(views);
 }
@@ -208,15 +233,24 @@ KeyError check_key_watch(const KeyPast& past, const KeyPeriod& period, const Key
                          const lock::Watch& watch) {
   const auto key = watch.name.substr(lock::kKeyScope.size());
   const auto keys = key.empty() || key.back() == '/' ? lock::beginning_with(key) : lock::only(key);
-  auto since = watch.since;
+  lock::Positions positions;
+  if (watch.since) positions[lock::group_at(*watch.since)] = *watch.since;
   for (const auto& [at, notice] : call.notices) {
     if (at >= period.until || !begins_empty(period)) break;
-    const auto* reset = base::get_if<lock::Reset>(&notice);
-    const auto* changes = base::get_if<lock::Changes>(&notice);
-    const auto error =
-        reset ? check_key_reset(past, keys, *reset) : check_key_changes(past, keys, since, *changes);
+    KeyError error;
+    if (const auto* reset = base::get_if<lock::Reset>(&notice)) {
+      error = check_key_reset(past, keys, *reset, at);
+      positions = reset->positions;
+      positions.emplace(lock::group_at(reset->through), reset->through);
+    } else {
+      // In a watch of several groups, each message has the changes of one.
+      auto changes = base::get<lock::Changes>(notice);
+      if (!changes.positions.empty()) changes.through = changes.positions.begin()->second;
+      const auto since = positions.extract(lock::group_at(changes.through));
+      error = check_key_changes(past, keys, since ? std::optional(since.mapped()) : std::nullopt, changes);
+      positions[lock::group_at(changes.through)] = changes.through;
+    }
     if (error) return "a watch of " + key_text(keys) + " " + *error;
-    since = reset ? reset->through : changes->through;
   }
   return std::nullopt;
 }

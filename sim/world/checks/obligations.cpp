@@ -117,7 +117,11 @@ std::vector<std::string> leftovers_in(const Scenario& scenario, const Deployment
 }  // namespace
 
 std::vector<std::string> leftovers(const Scenario& scenario, const Deployment& deployment) {
-  for (const auto& [group, node] : newest_nodes(deployment.servers)) {
+  const auto nodes = newest_nodes(deployment.servers);
+  for (const auto& [group, node] : nodes) {
+    // A server that is cut off for good keeps its replica of a group that the others have removed.
+    const auto* placement = nodes.begin()->second->machine().placement();
+    if (placement != nullptr && placement->is_gone(group)) continue;
     auto lines = leftovers_in(scenario, deployment, node->machine());
     if (!lines.empty()) return lines;
   }

@@ -73,7 +73,7 @@ TEST_F(LockctlGroups, AreOneUntilNamesAreSpreadAndOneAgain) {
   does({"groups", "spread", "1"});
   there = groups();
   EXPECT_EQ(there[0]["records"], 6);
-  EXPECT_EQ(there[2]["names"], json::array());
+  EXPECT_EQ(there.size(), 1u);
   does({"release", "b/x", "--token", token});
 }
 

@@ -29,7 +29,8 @@ struct DeadlocksAcrossGroups : testing::Test {
   std::vector<std::string> found() {
     auto all = waits_in(one.machine, before_in_one);
     add_waits(all, waits_in(two.machine, before_in_two));
-    return names_in_cycles(std::move(all));
+    const auto deadlocks = find_deadlocks(all);
+    return deadlocks.empty() ? std::vector<std::string>() : deadlocks.front();
   }
 };
 
@@ -54,6 +55,34 @@ TEST_F(DeadlocksAcrossGroups, IncludeTheWaitsOfChildSessions) {
   two.ask(child, acquire_of("b"));
   found();
   EXPECT_THAT(found(), ElementsAre("a", "b"));
+}
+
+TEST_F(DeadlocksAcrossGroups, AreNotFoundWhileAPermitMayBeReleased) {
+  lock::Acquire permit;
+  permit.locks.push_back({"a", lock::Counted{2}});
+  one.ask(SessionId(1), permit);
+  one.ask(SessionId(3), permit);
+  two.take(SessionId(2), "b");
+  one.ask(SessionId(2), permit);
+  two.ask(SessionId(1), acquire_of("b"));
+  found();
+  EXPECT_THAT(found(), IsEmpty());
+  two.ask(SessionId(3), acquire_of("b"));
+  found();
+  EXPECT_THAT(found(), ElementsAre("a", "b"));
+}
+
+TEST_F(DeadlocksAcrossGroups, AreNotFoundWhileAnotherNameOfAPoolMayBeReleased) {
+  auto pool = acquire_of("a");
+  pool.locks.push_back({"c", {}});
+  pool.any = 1;
+  one.take(SessionId(1), "a");
+  one.take(SessionId(3), "c");
+  two.take(SessionId(2), "b");
+  one.ask(SessionId(2), pool);
+  two.ask(SessionId(1), acquire_of("b"));
+  found();
+  EXPECT_THAT(found(), IsEmpty());
 }
 
 TEST_F(DeadlocksAcrossGroups, AreNotFoundIfASessionCanContinue) {

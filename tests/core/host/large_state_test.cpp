@@ -78,11 +78,10 @@ TEST_F(LargeState, ALargerMoveIsRefusedAndTheNamesStay) {
   EXPECT_EQ(machine(1, 1).records().size(), 18u);
 }
 
-TEST_F(LargeState, IsRefusedInALaterStepOfAMoveAndOfTwoMovesAtOnce) {
+TEST_F(LargeState, IsRefusedAtTheSwitchOfAMoveThatTwoRequestsWaitFor) {
   ASSERT_THAT(put_keys(session, sequence, 600), is_a<lock::Committed>());
   ASSERT_THAT(reply_to(1, lock::Admin(lock::MoveNames{{"k", ""}, GroupId(1)})), is_a<lock::NamesMoved>());
   tie_records_to_z(9'000'000);
-  // The second step begins among the keys.
   const lock::Admin move = lock::MoveNames{{}, GroupId(0)};
   const auto one = begin(1, move), other = begin(1, move);
   cluster.run(500ms);
@@ -90,7 +89,8 @@ TEST_F(LargeState, IsRefusedInALaterStepOfAMoveAndOfTwoMovesAtOnce) {
     EXPECT_THAT(replies_of(1, call), testing::ElementsAre(is_refused_with("the limit is")));
   cluster.run(4s);
   EXPECT_EQ(machine(1, 1).records().size(), 18u);
-  EXPECT_EQ(machine(1, 0).keys().size(), 600u);
+  EXPECT_EQ(machine(1, 1).keys().size(), 600u);
+  EXPECT_TRUE(machine(1, 0).keys().empty());
 }
 
 // 0.2.0 left such messages behind: it applied the move, and aborted when it sent the names.
@@ -128,7 +128,7 @@ TEST_F(LargeState, MessagesToAGroupThatWasAwayArriveWhateverTheirSum) {
     changes.push_back(lock::JoinGroup{"team", std::string(120, 'x') + std::to_string(i)});
   ASSERT_THAT(reply_to(1, lock::Admin(lock::ChangePolicy{changes})), is_a<lock::PolicyChanged>());
   const auto before = machine(1, 1).placement()->received.at(GroupId(0));
-  // 64 changes in one entry post 64 copies of the rules.
+  // Of 64 changes in one entry, only the first and the last are sent.
   for (int i = 0; i < 64; ++i) begin(1, lock::Admin(lock::Configure{}));
   std::size_t largest = 0;
   cluster.is_lost = [&](NodeId, const std::string& frame) {
@@ -136,7 +136,7 @@ TEST_F(LargeState, MessagesToAGroupThatWasAwayArriveWhateverTheirSum) {
   };
   cluster.run(1s);
   cluster.is_lost = {};
-  EXPECT_EQ(machine(2, 1).placement()->received.at(GroupId(0)), before + 64);
+  EXPECT_EQ(machine(2, 1).placement()->received.at(GroupId(0)), before + 2);
   EXPECT_LE(largest, wire::kPayloadBytesMax);
 }
 

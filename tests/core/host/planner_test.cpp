@@ -58,6 +58,7 @@ class Planning : public testing::Test {
             [&](const lock::ReplicasPlaced&) { return group + " is placed"; },
             [](const lock::TransferLeadership& transfer) { return announcement_of(transfer).what; },
             [&](const lock::MoveNames& move) { return announcement_of(move, decision.group).what; },
+            [](const lock::StartMove& move) { return lock::describe_move(move.names, move.from, move.to); },
             [](const lock::AddGroup&) { return std::string("one more"); },
             [](const lock::ChangeMembers& change) {
               return lock::list_of(change.promote) + " for " + lock::list_of(change.demote);

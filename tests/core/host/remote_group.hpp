@@ -59,8 +59,8 @@ struct RemoteGroup : testing::Test {
     for (int i = 0; i < 500 && replies_of(server, call).empty(); ++i) cluster.run(10ms);
     return replies_of(server, call).at(0);
   }
-  lock::SessionId open_near(std::uint64_t server, const std::string& name) {
-    const lock::OpenSession open{.ttl = lock::Millis(60'000), .who = "test", .near = name};
+  lock::SessionId open_near(std::uint64_t server, const std::string& name, lock::Millis ttl = 60s) {
+    const lock::OpenSession open{.ttl = ttl, .who = "test", .near = name};
     return base::get<lock::SessionOpened>(reply_to(server, lock::Command(open))).session;
   }
   // Forwards the command to server 1 as a peer would, because clients may not send most commands.
@@ -78,6 +78,34 @@ struct RemoteGroup : testing::Test {
   void isolate(std::uint64_t server) {
     for (std::uint64_t other = 1; other <= 5; ++other) cluster.cut.insert({{server, other}, {other, server}});
   }
+  // Group 1 loses its majority. The first group keeps it.
+  void stop_group() {
+    isolate(2);
+    isolate(3);
+    cluster.run(2s);
+  }
+  void heal() {
+    cluster.cut.clear();
+    cluster.run(5s);
+  }
+  // Sends the request again while the reply asks for that, as a client does.
+  template <class Reply>
+  Reply expect(const lock::Request& request) {
+    auto reply = reply_to(1, request);
+    for (int i = 0; i < 20 && (base::holds_alternative<lock::LeadershipLost>(reply) ||
+                               base::holds_alternative<lock::NotLeader>(reply));
+         ++i) {
+      cluster.run(100ms);
+      reply = reply_to(1, request);
+    }
+    const auto* refused = base::get_if<lock::Refused>(&reply);
+    EXPECT_TRUE(base::holds_alternative<Reply>(reply)) << (refused ? refused->text() : lock::name_of(reply));
+    return base::holds_alternative<Reply>(reply) ? base::get<Reply>(reply) : Reply();
+  }
+  void move(lock::KeyRange names, std::uint64_t to) {
+    expect<lock::NamesMoved>(lock::Admin(lock::MoveNames{std::move(names), GroupId(to)}));
+  }
+  GroupId owner_of(const std::string& name) { return machine(1, 0).map().directory.at(name); }
   // Returns the first failure, or the last reply.
   lock::Reply put_keys(lock::SessionId session, std::uint64_t& sequence, int count) {
     lock::Reply reply = lock::Committed{};

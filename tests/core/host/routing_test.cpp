@@ -31,11 +31,10 @@ TEST_F(RemoteGroup, MayHaveGrantedAWaiterWhoseSessionEndedWhileItMoved) {
   acquire.detached = lock::Millis(5'000);
   const auto call = begin(1, sequenced(session, 1, acquire));
   cluster.run(50ms);
-  begin(1, lock::Admin(lock::MoveNames{lock::only("a"), GroupId(1)}));
   cluster.is_lost = [](NodeId, const std::string& frame) {
     return wire::type_of_frame(frame) == wire::FrameType::group;
   };
-  cluster.run(50ms);
+  propose(GroupId(0), lock::MoveNames{lock::only("a"), GroupId(1)});
   begin(1, lock::Command(lock::CloseSession{session}));
   cluster.run(50ms);
   cluster.is_lost = {};
@@ -150,8 +149,7 @@ TEST_F(RemoteGroup, HasNoNameMissingFromAListingDuringAMove) {
   reply_to(1, sequenced(open_near(1, "a"), 1, lock_of("a")));
   reply_to(1, lock::Admin(lock::TransferLeadership{NodeId(2), GroupId(1)}));
   cluster.cut_for_relays = {{1, 2}};
-  begin(1, lock::Admin(lock::MoveNames{lock::only("a"), GroupId(1)}));
-  cluster.run(100ms);
+  propose(GroupId(0), lock::MoveNames{lock::only("a"), GroupId(1)});
   EXPECT_EQ(reply_to(4, lock::Query(lock::List{})), lock::Reply(lock::LeadershipLost{}));
   cluster.cut_for_relays.clear();
   cluster.run(2s);
@@ -239,7 +237,11 @@ TEST_F(RemoteGroup, NumbersTheAuditEntriesOfANameAboveThoseItHadBefore) {
                                    Field(&lock::AuditEntry::what, "granted")));
 }
 
-TEST_F(RemoteGroup, GivesAReaderOfTheAuditTrailAPositionInEachGroup) {
+struct RemoteGroupOfLevel2 : RemoteGroup {
+  RemoteGroupOfLevel2() : RemoteGroup({}, base::kLevelSecond) {}
+};
+
+TEST_F(RemoteGroupOfLevel2, GivesAReaderOfTheAuditTrailAPositionInEachGroup) {
   add_group();
   take("n");
   take("a");
@@ -296,7 +298,7 @@ TEST_F(RemoteGroup, GetsNoAuditEntryForNamesThatCannotMove) {
   };
   const auto before = entries();
   EXPECT_TRUE(base::holds_alternative<lock::Refused>(
-      reply_to(1, lock::Admin(lock::MoveNames{{"kv:a", ""}, GroupId(1)}))));
+      reply_to(1, lock::Admin(lock::MoveNames{{"b", "a"}, GroupId(1)}))));
   EXPECT_EQ(entries(), before);
 }
 

@@ -74,22 +74,25 @@ class TestCluster {
 
   TestServer& at(std::uint64_t id) { return *servers.at(id - 1); }
 
-  void settle() {
-    for (bool idle = false; !idle;) {
-      idle = true;
-      for (auto& [from, to, bytes] : std::exchange(sent, {})) {
-        idle = false;
-        wire::FrameReader reader;
-        reader.feed(bytes);
-        EXPECT_LE(wire::level_of_frame(bytes), at(to.value).newest_level);
-        EXPECT_TRUE(at(to.value).host->peer_frame(from, reader.next().value().value()).ok());
-      }
-      for (auto& server : servers) {
-        if (!server->wants_run && server->wake_at > now) continue;
-        idle = false;
-        server->run();
-      }
+  // Delivers the messages that were sent, and runs each server once. Returns false if there was nothing to
+  // do.
+  bool step() {
+    bool has_worked = !sent.empty();
+    for (auto& [from, to, bytes] : std::exchange(sent, {})) {
+      wire::FrameReader reader;
+      reader.feed(bytes);
+      EXPECT_LE(wire::level_of_frame(bytes), at(to.value).newest_level);
+      EXPECT_TRUE(at(to.value).host->peer_frame(from, reader.next().value().value()).ok());
     }
+    for (auto& server : servers) {
+      if (!server->wants_run && server->wake_at > now) continue;
+      has_worked = true;
+      server->run();
+    }
+    return has_worked;
+  }
+  void settle() {
+    while (step()) continue;
   }
   void run(base::Duration length) {
     for (const auto end = now + length; now < end; now = now + 10ms) settle();
@@ -141,7 +144,7 @@ inline TestServer::TestServer(TestCluster& owner, std::uint64_t number) : cluste
   newest_level = config.newest_level;
   raft::Recovered recovered;
   recovered.snapshot.configuration = raft::bootstrap(cluster.addresses.size(), cluster.addresses);
-  host.emplace(config, node::recovered(recovered, {}).value(),
+  host.emplace(config, node::recovered(recovered, config.limits).value(),
                Ports{*this, *this, *this, *this, *this, *this});
 }
 inline Instant TestServer::now() const {

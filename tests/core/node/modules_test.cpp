@@ -42,7 +42,7 @@ class NodeModule : public testing::Test {
       if (const auto* command = base::get_if<raft::Command>(&entry.payload))
         commands = wire::decode_commands(command->bytes.view(), base::kLevelNewest).value();
       auto applied = context.apply(entry, commands);
-      proposals.on_applied(entry.at, commands, applied.answers);
+      proposals.on_applied(entry.at, commands, applied);
     }
   }
 

@@ -38,22 +38,27 @@ class BackupOfGroups : public testing::Test {
   }
   // Returns nullopt if the backup has to start again.
   static std::optional<lock::Machine> backup_of(const lock::Machine& first, const lock::Machine& other) {
-    BackupParts parts(piece_of(first));
+    MemorySpool spool;
+    BackupParts parts(piece_of(first), spool);
     while (const auto question = parts.next())
       parts.take(piece_of(question->group ? other : first, question->cursor));
     if (parts.have_names_moved()) return std::nullopt;
     lock::ImageReader reader{lock::Limits{}};
-    const auto chunks = parts.finish();
-    if (!chunks.ok()) {
-      ADD_FAILURE() << chunks.error();
-      return std::nullopt;
-    }
-    for (const auto& chunk : chunks.value()) EXPECT_TRUE(reader.feed(chunk.view()));
+    EXPECT_TRUE(parts.finish([&](std::string_view chunk) { EXPECT_TRUE(reader.feed(chunk)); }));
     return reader.finish().value();
   }
 
   lock::Machine first_, other_;
 };
+
+TEST_F(BackupOfGroups, KeepsTheRemainingTtlOfARecordWhoseGroupHasAnotherClock) {
+  other_.apply(other_.stamp() + lock::Millis(50), {});
+  const auto all = backup_of(first_, other_);
+  ASSERT_TRUE(all);
+  all->check();
+  const auto& name = other_.records().begin()->first;
+  EXPECT_EQ(all->view(name, all->stamp()).record->left, other_.view(name, other_.stamp()).record->left);
+}
 
 TEST_F(BackupOfGroups, IsOneMachineWithAllNames) {
   const auto all = backup_of(first_, other_);

@@ -42,14 +42,13 @@ TEST(Restore, BeginsWithOneGroup) {
   auto file = writer.begin({});
   for (const auto& part : beginning(machine, {}, 1'000).parts) file += writer.piece(part.bytes.view());
   file += writer.end();
-  BackupBuilder builder;
+  MemorySpool spool;
+  BackupBuilder builder(&spool);
   ASSERT_TRUE(builder.feed(file));
   const auto backup = builder.finish();
   ASSERT_TRUE(backup.ok()) << backup.error();
   EXPECT_EQ(backup->machine.placement()->gone, base::GroupId(1));
-  lock::ImageReader reader{lock::Limits{}};
-  for (const auto& chunk : backup->pieces) EXPECT_TRUE(reader.feed(chunk.view()));
-  const auto restored = reader.finish();
+  const auto restored = whole_state_of(backup.value(), spool);
   ASSERT_TRUE(restored.ok());
   EXPECT_EQ(restored->digest(), backup->machine.digest());
 }

@@ -53,6 +53,7 @@ class Groups {
       auto reply = apply(group, {command});
       const auto* elsewhere = base::get_if<Elsewhere>(&reply);
       deliver();
+      if (base::holds_alternative<KeptAlive>(reply)) renew_everywhere(base::get<KeepAlive>(command));
       if (elsewhere == nullptr) return reply;
       const auto& asked = base::get<Sequenced>(command);
       if (elsewhere->group == group) {
@@ -139,6 +140,11 @@ class Groups {
       }
     }
     return reply;
+  }
+
+  void renew_everywhere(const KeepAlive& renewal) {
+    for (std::size_t group = 0; group < machines_.size(); ++group) apply(GroupId(group), {renewal});
+    deliver();
   }
 
   void deliver() {
@@ -244,7 +250,9 @@ struct Comparison {
   }
 
   void compare(const Reply& one, const Reply& other) {
-    if (one.index() != other.index()) RC_FAIL(std::string(name_of(one)) + " became " + name_of(other));
+    const auto* refused = base::get_if<Refused>(&one);
+    if (one.index() != other.index())
+      RC_FAIL((refused ? refused->text() : name_of(one)) + " became " + name_of(other));
     base::visit(
         base::Overload{
             [&](const SessionOpened& v) {
@@ -266,6 +274,11 @@ struct Comparison {
         one);
   }
 };
+
+// A request that its client gives up during a move gets no reply, and needs none.
+bool is_cancelled(const Answer& answer) {
+  return base::holds_alternative<Cancelled>(answer.reply);
+}
 
 struct Move {
   int name = 0;
@@ -295,6 +308,20 @@ void go_on_as_one(const std::vector<std::map<GroupId, Machine>>& past) {
       if (!state.once) RC_ASSERT(united->records().at(record).value == state.value);
     }
   }
+}
+
+TEST(Groups, AreMergedWithADetachedHoldOfASessionThatTheFirstLogLacks) {
+  Groups groups(1);
+  groups.move({}, GroupId(1));
+  const Machine lagging = groups.all().at(GroupId(0));
+  const auto session = base::get<SessionOpened>(groups.ask(OpenSession{Millis(1'000), ""})).session;
+  groups.ask(Sequenced{session, Sequence(1), {}, Acquire{{{"a"}}, true, Millis(5'000), ""}});
+  groups.ask(CloseSession{session});
+  auto machines = groups.all();
+  machines.at(GroupId(0)) = lagging;
+  const auto merged = merge_groups(machines);
+  ASSERT_TRUE(merged.ok()) << merged.error();
+  EXPECT_EQ(merged->holds().size(), 1u);
 }
 
 RC_GTEST_PROP(Groups, NobodyNoticesWhereANameIs, ()) {
@@ -354,8 +381,9 @@ RC_GTEST_PROP(Groups, NobodyNoticesWhereANameIs, ()) {
     if (is_over) return;
     std::vector<const Answer*> late;
     for (const Answer& answer : chapter.applied.answers) {
-      if (!answer.command) late.push_back(&answer);
+      if (!answer.command && !is_cancelled(answer)) late.push_back(&answer);
     }
+    std::erase_if(both.groups.late, is_cancelled);
     if (late.size() != both.groups.late.size() && both.groups.any_blocked(chapter.stamp)) {
       is_over = true;
       return;

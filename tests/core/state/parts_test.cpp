@@ -99,9 +99,9 @@ TEST_F(Parts, LeaveNoIndexEntryAfterAnExportAndShiftTimesOnImport) {
   state.locks.select_tied(selection, state.sessions, 10);
   EXPECT_TRUE(selection.has("a"));
   ExportedState exported;
+  state.records.export_names(selection, state.locks, exported);
   state.locks.export_names(selection, state.sessions, exported);
-  state.records.export_names(selection, exported);
-  state.keys.export_range(key_scope(), state.sessions, exported);
+  state.keys.export_names({key_scope()}, state.sessions, exported);
   EXPECT_EQ(state.digest(), other.digest());
   EXPECT_EQ(state.usage(0), Usage());
   state.check();

@@ -133,7 +133,8 @@ TEST(WireTags, OfRequestsAreForEver) {
   EXPECT_EQ(encode(request(Admin(MoveNames{}))).at(3), 12);
   EXPECT_EQ(encode(request(Admin(ChangeMap{}))).at(3), 16);
   const auto map = [&](MapChange c) { return request(Admin(ChangeMap{std::move(c)})); };
-  expect_tags<MapChange, PlaceReplicas, ReplicasPlaced, SetPlacementPolicy, Announce>(4, map);
+  expect_tags<MapChange, PlaceReplicas, ReplicasPlaced, SetPlacementPolicy, Announce, StartMove, AbortMove,
+              RemoveGroups>(4, map);
   const auto policy = [&](PolicyChange c) { return request(Admin(ChangePolicy{{std::move(c)}, {}})); };
   expect_tags<PolicyChange, Allow, Disallow, JoinGroup, LeaveGroup, AddKey, RevokeKey, SetQuota>(5, policy);
   const auto operation = [&](Operation o) {

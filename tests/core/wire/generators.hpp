@@ -142,6 +142,12 @@ class Filler {
             v.replace_after);
   }
   void fill(lock::Announce& v) { (*this)(v.group, v.what); }
+  void fill(lock::StartMove& v) { (*this)(v.names, v.to, v.from); }
+  void fill(lock::AbortMove& v) { fill(v.move); }
+  void fill(lock::RemoveGroups&) {}
+  void fill(lock::ContinueMove& v) { (*this)(v.move, v.failure); }
+  void fill(lock::RaiseAuditFloor& v) { fill(v.floor); }
+  void fill(lock::SetUsageElsewhere& v) { fill(v.usage); }
   void fill(lock::ChangeMap& v) { (*this)(v.change, v.why, v.by); }
   void fill(lock::MapChanged&) {}
   void fill(lock::FindRequest& v) { (*this)(v.session, v.sequence); }

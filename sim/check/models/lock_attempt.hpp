@@ -154,8 +154,10 @@ struct LockModel::Attempt {
     for (const auto& entry : at->entries) {
       const auto is_selected = [entry](const Entry& other) { return other == entry; };
       if (!entry.gone && is_detached(granted(entry))) then(*this, is_selected);
-      if (!entry.gone && !own_entries_live && runs_under(caller(), granted(entry)))
-        then(without, is_selected);
+      if (entry.gone || !runs_under(caller(), granted(entry))) continue;
+      if (!own_entries_live) then(without, is_selected);
+      // The request gave another name of the hold, which the caller's own entries may lack.
+      if (has_own && caller().indirect) then(*this, is_selected);
     }
   }
   // Calls `then` for every way in which `count` entries of the hold can have expired.

@@ -291,6 +291,13 @@ constexpr Boundary kSeveralNames[] = {
       + 9 b acquire 0 ? | group=1
         1 a break 2 3 token=1 -> broken
         2 b acquire 4 5 !wait -> !granted)"},
+    {"AReleaseEndsAnAncestorsEntryOnlyUnderANameThatTheCallersEntryLacks", R"(
+        1 a acquire 0 1 -> granted token=1 | group=1 under=[]
+        1 b acquire 0 1 -> granted token=1 | group=1 under=[]
+        2 b acquire 2 3 -> granted token=1 entries=2 | under=[1]
+      + 2 a release 4 5 token=1 -> released | under=[1]
+      - 2 b release 4 5 token=1 -> released | under=[1]
+        2 b leave 6 7 token=1 -> left | under=[1])"},
 };
 
 TEST(Boundaries, ARequestForSeveralNamesIsAtomic) {

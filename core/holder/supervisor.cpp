@@ -78,7 +78,9 @@ void Supervisor::check_lease() {
     end_.over_max = end_.over_max || (!end_.lost && is_at_max_hold());
     return lose(end_.over_max ? Notice::Kind::max_hold_reached : Notice::Kind::lease_expired);
   }
-  if (deadline != sent_deadline_ && !is_taken_ && (waits_for_stuck_ || command_.flush())) {
+  // A renewal does not postpone the kill after SIGTERM. The guard knows only of the signals that it has sent.
+  const bool is_too_late = is_taken_ || (is_terminated_ && !waits_for_stuck_ && deadline > sent_deadline_);
+  if (deadline != sent_deadline_ && !is_too_late && (waits_for_stuck_ || command_.flush())) {
     sent_deadline_ = deadline;
     if (!waits_for_stuck_) command_.set_kill_times(config_.plan.at(*deadline));
   }

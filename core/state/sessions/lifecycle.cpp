@@ -108,6 +108,9 @@ Reply apply(Context& ctx, const KeepAlive& request) {
   if (!session->registrations.empty()) kept.acknowledged = session->acknowledged;
   if (const auto& shift = session->client_clock) (*shift)(kept.lease.stamp, kept.lease.end);
   kept.is_adopted = session->client_clock.has_value();
+  // The continued clock stood still during the takeover, but that of the holds did not. This entry tells the
+  // client not to recompute the end of a hold from the new stamp.
+  if (kept.is_adopted) kept.visited.emplace_back(0);
   for (const SessionRegistration& registration : session->registrations) {
     if (registration.is_inactive) continue;
     kept.visited.push_back(registration.to);

@@ -90,6 +90,13 @@ TEST_F(GroupRemoval, ContinuesTheClockThatASessionKnows) {
   EXPECT_LT(expect<lock::KeptAlive>(renewal()).lease.stamp, before + 1s);
 }
 
+TEST_F(GroupRemoval, TellsTheClientThatItsHoldsHaveAnotherClock) {
+  session = open_near(1, "z");
+  ASSERT_TRUE(expect<lock::KeptAlive>(renewal()).visited.empty());
+  remove_groups();
+  EXPECT_FALSE(expect<lock::KeptAlive>(renewal()).visited.empty());
+}
+
 TEST_F(GroupRemoval, KeepsTheAuditTrail) {
   expect<lock::Granted>(sequenced(session, 2, lock_of("z")));
   remove_groups();

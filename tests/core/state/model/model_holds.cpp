@@ -167,9 +167,10 @@ void Model::go_on(Token token, bool clean) {
 
 Reply Model::release(SessionId id, const Release& request) {
   const std::string who = clients_.at(id).who;
-  std::erase_if(clients_.at(id).taken, [&](const auto& t) { return std::get<0>(t) == request.token; });
-  Grant* hold = live(request.name, request.token);
   const auto ban = bans_.find(request.token);
+  if (!request.entry && (ban == bans_.end() || find(ban->second.locks, request.name) != nullptr))
+    std::erase_if(clients_.at(id).taken, [&](const auto& t) { return std::get<0>(t) == request.token; });
+  Grant* hold = live(request.name, request.token);
   const bool is_broken =
       ban != bans_.end() && ban->second.confirmable && find(ban->second.locks, request.name) != nullptr;
   if (hold == nullptr && !is_broken) return NotHeld{};

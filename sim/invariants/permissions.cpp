@@ -61,6 +61,11 @@ std::optional<std::string> Permissions::check_reply(const lock::Command& command
                                     : lock::SessionId();
   // Any caller may learn that a session does not exist.
   if (session && !before.sessions().contains(session)) return std::nullopt;
+  // The first group takes over the sessions of a removed group without a move.
+  if (session && !sessions_.contains(session) && lock::owning_group_of(session) != before.group()) {
+    sessions_[session] = before.sessions().at(session).by.view();
+    adopted_sessions_.insert(session);
+  }
   const auto denial = denial_for(command, before);
   if (sequenced && !denial.is_of_session && is_retry(*sequenced, before)) return std::nullopt;
   if (!denial.why.empty()) return check_denied(denial, command, reply);

@@ -36,9 +36,11 @@ struct OpenSession {
   Identity by = {};
   // A name that it is about to ask for: where a cluster has several groups, the session is that group's.
   std::string near = {};
+  // The client wants to release a hold, so it may use the sessions that are kept in reserve for that.
+  bool is_for_release = false;
   bool operator==(const OpenSession&) const = default;
   static constexpr base::Tag kTag{1, "open_session"};
-  FIELDS(ttl, who, parent, IGNORABLE_SINCE(2, ancestors, shown, by, near));
+  FIELDS(ttl, who, parent, IGNORABLE_SINCE(2, ancestors, shown, by, near), IGNORABLE_SINCE(3, is_for_release));
 };
 // Extends the session, and with it every hold bound to it, to the entry's stamp plus its ttl.
 struct KeepAlive {

@@ -128,6 +128,12 @@ std::optional<std::string> Policy::account_of(const Identity& identity, LogTime 
   return key->second.account;
 }
 
+std::optional<Refused> Policy::refuse_unknown(const Identity& by, LogTime now) const {
+  if (!account_of(by, now)) return refusal(Code::unknown_access_key);
+  if (by.is_unauthenticated && is_open()) return refusal(Code::identity_required);
+  return std::nullopt;
+}
+
 template <class Predicate>
 bool Policy::any_rule_of(std::string_view account, Predicate predicate) const {
   const auto look = [&](const std::string& who) {
@@ -163,13 +169,19 @@ std::optional<Allow> Policy::rule_for(std::string_view account, Right right, std
   return found;
 }
 
-std::vector<std::string> Policy::seen_by(std::string_view account) const {
-  if (is_open() || account == kLocalRoot) return {"*"};
-  std::vector<std::string> patterns;
-  any_rule_of(account, [&](const auto&, const std::string& pattern, Rights) {
-    patterns.push_back(pattern);
+std::map<std::string, Rights> Policy::rights_of(std::string_view account) const {
+  if (is_open() || account == kLocalRoot) return {{"*", {Right::administer}}};
+  std::map<std::string, Rights> all;
+  any_rule_of(account, [&](const auto&, const std::string& pattern, Rights rights) {
+    all[pattern].add(rights);
     return false;
   });
+  return all;
+}
+
+std::vector<std::string> Policy::seen_by(std::string_view account) const {
+  std::vector<std::string> patterns;
+  for (const auto& [pattern, rights] : rights_of(account)) patterns.push_back(pattern);
   // The order is by prefix, and the widest pattern comes first among equals. So a pattern precedes those that
   // it covers, and it also covers everything in between.
   const auto begins = [](std::string_view pattern) {

@@ -157,6 +157,9 @@ class Policy {
 
   // Returns nullopt if the presented access key is unknown or has expired.
   std::optional<std::string> account_of(const Identity& identity, LogTime now) const;
+  // Refuses a client whose access key is invalid, or that has to identify itself and has not. A client with
+  // an invalid key is never treated as anonymous.
+  std::optional<Refused> refuse_unknown(const Identity& by, LogTime now) const;
   // Returns whether an access key expired after `since` and no later than `now`.
   bool has_key_ended(LogTime since, LogTime now) const;
   // Returns when the next access key expires after `now`.
@@ -166,6 +169,8 @@ class Policy {
   bool allows_anything(std::string_view account) const;
   // Returns the rule that allows it, or nullopt. Requires a policy that has rules.
   std::optional<Allow> rule_for(std::string_view account, Right right, std::string_view names) const;
+  // Returns the account's rights by pattern, including those of its groups and of everybody.
+  std::map<std::string, Rights> rights_of(std::string_view account) const;
   // Returns the patterns that the account may see, sorted by prefix. None of them covers another.
   std::vector<std::string> seen_by(std::string_view account) const;
   std::vector<std::string> groups_of(std::string_view account) const;

@@ -287,6 +287,14 @@ constexpr Sentence kWording[] = {
      "too many moves in progress: the limit is {}; wait, or use `lockctl groups abort`"},
     {Code::groups_not_empty, "the groups cannot be removed, because names are in them or are moving"},
     {Code::groups_being_removed, "the empty groups are being removed; retry when `lockctl groups` lists one"},
+    {Code::credentials_refused, "the server refused this client: {}"},
+    {Code::no_key_rights, "permission denied: scripts need a permission on some key; see `lockctl access`"},
+    {Code::rules_unavailable, "cannot check the access rules: no majority of the servers replied; retry"},
+    {Code::too_many_connections,
+     "too many connections: {} are open, {} of them by this account; retry later or use another server"},
+    {Code::session_share_used,
+     "too many sessions: this account has {}, and the rest of {} is reserved for other accounts; "
+     "retry later or raise the limit with `lockctl limits sessions=N`"},
 };
 
 constexpr bool is_indexed_by_code(std::span<const Sentence> sentences) {

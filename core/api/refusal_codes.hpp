@@ -204,4 +204,10 @@
   X(move_aborted, interrupted)                                           \
   X(too_many_moves, capacity)                                            \
   X(groups_not_empty, conflict)                                          \
-  X(groups_being_removed, unavailable)
+  X(groups_being_removed, unavailable)                                   \
+  /* Admission at a port, and the shares of accounts. */                 \
+  X(credentials_refused, unauthenticated)                                \
+  X(no_key_rights, forbidden)                                            \
+  X(rules_unavailable, unavailable)                                      \
+  X(too_many_connections, capacity)                                      \
+  X(session_share_used, capacity)

@@ -71,8 +71,11 @@ void Client::ask_session(Turn& turn) {
     const auto above = runs_under();
     const auto parent = above.sessions.empty() ? lock::SessionId() : above.sessions.back();
     lock::OpenSession open{config_.session_ttl, config_.who, parent, above.sessions, above.tokens};
-    if (!waiting_.empty())
-      open.near = lock::name_in(base::get<lock::Operation>(calls_.at(waiting_.front()).question));
+    if (!waiting_.empty()) {
+      const auto& first = base::get<lock::Operation>(calls_.at(waiting_.front()).question);
+      open.near = lock::name_in(first);
+      open.is_for_release = base::holds_alternative<lock::Release>(first);
+    }
     send(turn, ForOpening{turn.now}, lock::Command(std::move(open)));
   }
   if (!session_.open()) return;

@@ -34,7 +34,7 @@ std::optional<lock::Reply> Admission::admit(const Submitted& submitted) {
   // This uses the committed stamp, because the next leader's clock may lag. An earlier copy of a refused
   // request may have opened a session, which then expires unused.
   if (command && base::holds_alternative<lock::OpenSession>(*command) && context_.is_current())
-    return machine.access().refuse_any(submitted.by, machine.stamp());
+    return machine.access().refuse_session(submitted.by, machine.stamp(), machine.level());
   if (machine.policy().state().quotas.empty()) return std::nullopt;
   NameList names;
   if (const auto* query = base::get_if<lock::Query>(&submitted.request)) names = charged_names(*query);

@@ -1,5 +1,5 @@
 // Rejects requests on arrival, before they cost a log entry or a read. It enforces the quotas of requests per
-// second, which each server counts for itself, and keeps clients without any right out of the log.
+// second, which each server counts for itself, and keeps anonymous clients without rights out of the log.
 #pragma once
 
 #include <map>

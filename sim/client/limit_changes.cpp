@@ -12,6 +12,7 @@ std::map<std::size_t, std::size_t> default_limits_in(const lock::Refused& refuse
   using enum lock::Code;
   constexpr lock::Limits kDefaults;
   if (refused.code == too_many_sessions) return {{0, kDefaults.sessions}};
+  if (refused.code == session_share_used) return {{1, kDefaults.sessions}};
   if (refused.code == too_many_locks) return {{0, kDefaults.locks}};
   if (refused.code == too_many_waiters) return {{0, kDefaults.waiters}};
   if (refused.code == wait_queue_full) return {{0, kDefaults.waiters_per_lock}};

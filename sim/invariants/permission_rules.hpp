@@ -35,6 +35,9 @@ class PermissionRules {
   // `names` is a name or a pattern.
   bool may(const std::string& account, lock::Right right, const std::string& names) const;
   bool may_anything(const std::string& account) const;
+  bool may_open_session(const std::string& account, base::Level level) const {
+    return may_anything(account) || (!account.empty() && level >= base::kLevelThird);
+  }
   bool may_see(const std::string& account, const std::string& names) const {
     return may(account, lock::Right::see, names);
   }

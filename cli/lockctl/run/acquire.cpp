@@ -64,10 +64,15 @@ struct Acquire {
   std::optional<int> while_pid;
 };
 
+// A client that may see one name of the hold must not learn another from the holder's description.
+std::string description_of(const Acquire& acquire) {
+  return acquire.lock.locks.size() == 1 ? "acquire " + acquire.lock.name : "acquire";
+}
+
 // Acquires the lock and closes the session. A grant remains as a detached hold.
 AcquireResult take(const Global& global, const Acquire& acquire, const std::vector<std::string>& endpoints,
                    base::ClusterId& where, lock::DetachedEntry& entry) {
-  ClusterClient cluster(endpoints, kSessionTtl, "acquire " + acquire.lock.name, acquire.lock.shown);
+  ClusterClient cluster(endpoints, kSessionTtl, description_of(acquire), acquire.lock.shown);
   Signals signals(cluster.io());
   auto acquired = acquire_lock(cluster, signals, global, acquire.lock, acquire.lock.ttl).result;
   where = cluster.driver().cluster();
@@ -85,7 +90,7 @@ bool may_watch(pid_t process) {
 }
 
 void release_hold(const Acquire& acquire, const DetachedHold& hold) {
-  ClusterClient cluster(hold.endpoints, kSessionTtl, "acquire " + acquire.lock.name);
+  ClusterClient cluster(hold.endpoints, kSessionTtl, description_of(acquire));
   cluster.await(
       [&](const holder::Done& done) { holder::release_entry(cluster, hold, holder::kCleanupTimeout, done); });
 }

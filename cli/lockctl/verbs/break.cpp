@@ -52,7 +52,7 @@ int execute(const Global& global, const Break& broken) {
   const lock::Operation operation =
       lock::Break{global.full_name(broken.name), broken.token, broken.reason, broken.now};
   return request_once(
-      global, {"break " + broken.name, operation, {}, lock::Consistency::linearizable, cli::kNo},
+      global, {"break", operation, {}, lock::Consistency::linearizable, cli::kNo},
       [&](const lock::Reply& reply) -> int {
         if (base::holds_alternative<lock::NotHeld>(reply)) {
           return print_not_held(global, broken, broken.title() + ": the hold has already ended");

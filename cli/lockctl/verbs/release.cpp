@@ -35,7 +35,7 @@ struct Release : Hold {};
 
 int execute(const Global& global, const Release& release) {
   const lock::Operation operation = lock::Release{global.full_name(release.name), release.token};
-  return request_once(global, {"release " + release.name, operation}, [&](const lock::Reply& reply) -> int {
+  return request_once(global, {"release", operation}, [&](const lock::Reply& reply) -> int {
     if (base::holds_alternative<lock::NotHeld>(reply)) {
       return print_not_held(
           global, release,

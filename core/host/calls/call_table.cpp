@@ -1,7 +1,10 @@
 #include "core/host/calls/call_table.hpp"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
+#include "core/api/privileges.hpp"
 #include "core/host/calls/reply_encoding.hpp"
 
 namespace host {
@@ -12,6 +15,29 @@ lock::Reply downgrade(const lock::Reply& reply) {
   // A client of level 1 backs off before it tries another server.
   if (base::holds_alternative<lock::Busy>(reply)) return lock::NotLeader{};
   return refusal(lock::Code::client_too_old);
+}
+
+// The limits of a range are names, so a caller gets only the parts that it may see.
+void hide_ranges(const lock::Machine& machine, const Call& call, lock::Reply& reply,
+                 std::optional<lock::Location>& location) {
+  if (machine.policy().is_open()) return;
+  const auto caller =
+      lock::Privileges::of(machine.policy(), call.by, machine.stamp(), lock::Need::nothing).value();
+  if (auto* groups = base::get_if<lock::Groups>(&reply)) {
+    for (auto& group : groups->groups) {
+      for (const auto& range : std::exchange(group.names, {}))
+        std::ranges::move(caller.visible_parts(range), std::back_inserter(group.names));
+    }
+    std::erase_if(groups->moves, [&](const lock::MoveView& move) {
+      return caller.visible_parts(move.names) != std::vector{move.names};
+    });
+  }
+  if (!location) return;
+  const auto name = lock::name_in(call.request.request);
+  auto parts = caller.visible_parts(location->names);
+  const auto own = std::ranges::find_if(parts, [&](const auto& part) { return lock::contains(part, name); });
+  if (own == parts.end()) return location.reset();
+  location->names = std::move(*own);
 }
 
 }  // namespace
@@ -72,6 +98,10 @@ void CallTable::reply(Call& call, lock::Reply reply, std::optional<lock::Locatio
   }
   if (auto* health = base::get_if<lock::Health>(&reply))
     health->certificates = ports_.observer.certificates();
+  if (const auto* refused = base::get_if<lock::Refused>(&reply))
+    ports_.clients.refused(call.connection, *refused);
+  if (location || base::holds_alternative<lock::Groups>(reply))
+    hide_ranges(groups_.first().machine(), call, reply, location);
   if (call.level < groups_.config().newest_level && wire::level_needed(reply) > call.level)
     reply = downgrade(reply);
   const auto payload = encode_reply({call.request.call, std::move(reply), std::move(location)}, call.level);

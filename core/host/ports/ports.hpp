@@ -52,6 +52,8 @@ class Clients {
   virtual void send(ConnectionId to, std::string frame) = 0;
   // Its bytes can't be ours; `why` is for the log.
   virtual void close(ConnectionId connection, const std::string& why) = 0;
+  // Reports a refusal that is about to be sent, for the log.
+  virtual void refused(ConnectionId, const lock::Refused&) {}
 };
 
 class Disk {

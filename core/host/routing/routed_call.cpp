@@ -48,8 +48,7 @@ void RoutedCall::reply(lock::Reply reply) {
   calls_.reply(call_, std::move(reply), std::move(location));
 }
 
-// The reply to a forwarded request names the server that produced it. The limits of a range are names, so a
-// location needs the same right as `lockctl groups`.
+// The reply to a forwarded request names the server that produced it.
 std::optional<lock::Location> RoutedCall::location_for(const lock::Reply& reply) const {
   const bool is_failure = base::holds_alternative<lock::NotLeader>(reply) ||
                           base::holds_alternative<lock::LeadershipLost>(reply) ||
@@ -57,9 +56,8 @@ std::optional<lock::Location> RoutedCall::location_for(const lock::Reply& reply)
                           base::holds_alternative<lock::Refused>(reply);
   if (!source_ || source_->server == groups_.self() || is_failure || !groups_.has_several())
     return std::nullopt;
-  const auto& machine = groups_.first().machine();
   const auto name = lock::name_in(request());
-  if (name.empty() || machine.access().refuse_any(by(), machine.stamp())) return std::nullopt;
+  if (name.empty()) return std::nullopt;
   auto range = groups_.map().directory.range_at(name);
   auto address = groups_.address_of(source_->server);
   if (range.group != source_->group || address.empty()) return std::nullopt;

@@ -42,7 +42,7 @@ std::optional<lock::Refused> check_query(const Context& context, const lock::Ide
   if (const auto status = keys ? lock::check(keys->range) : base::Done{}; !status) return status.failure();
   const auto& machine = context.machine();
   const auto now = context.read_time();
-  if (auto refused = machine.access().refuse_unknown(by, now); refused || machine.policy().is_open())
+  if (auto refused = machine.policy().refuse_unknown(by, now); refused || machine.policy().is_open())
     return refused;
   // BlockingQueries refuses an invalid name.
   if (const auto* watch = base::get_if<lock::Watch>(&query); watch && !Watches::check(*watch))

@@ -52,7 +52,7 @@ bool authenticate(Context& ctx, SessionId id, Session& session, const Identity& 
     const auto account = ctx.policy().account_of(by, ctx.head.stamp);
     if (!account || (session.by.size() != 0 && session.by.view() != *account)) return false;
     if (session.by.size() == 0) {
-      session.by = base::Bytes(*account);
+      ctx.sessions.set_account(session, base::Bytes(*account));
       for (const auto& [acquire, token] : session.entries) {
         Hold& hold = ctx.locks.edit_hold(token);
         if (hold.acquirer == id && hold.by.size() == 0) hold.by = session.by;
@@ -65,7 +65,8 @@ bool authenticate(Context& ctx, SessionId id, Session& session, const Identity& 
 
 std::optional<Refused> authorize(Context& ctx, const OpenSession& request) {
   if (ctx.head.is_first_level()) return std::nullopt;
-  if (auto refused = ctx.state.access.refuse_any(request.by, ctx.head.stamp)) return refused;
+  if (auto refused = ctx.state.access.refuse_session(request.by, ctx.head.stamp, ctx.head.level))
+    return refused;
   if (const auto account = *ctx.policy().account_of(request.by, ctx.head.stamp); !account.empty())
     ctx.account = base::Bytes(account);
   auto parents = request.ancestors;
@@ -77,7 +78,7 @@ std::optional<Refused> authorize(Context& ctx, const OpenSession& request) {
   for (const Token token : request.shown) {
     const auto at = ctx.locks.holds().find(token);
     if (at != ctx.locks.holds().end() && !ctx.may_use(at->second.by))
-      return refusal(Code::foreign_token, token);
+      return refuse_foreign_token(ctx, at->second.locks.front().name, base::Bytes(), token);
   }
   return std::nullopt;
 }
@@ -98,6 +99,12 @@ std::optional<Refused> authorize(Context& ctx, const Caller& caller, const Opera
   // A key may contain bytes that no audit entry's name can have.
   const bool is_valid = !base::holds_alternative<Transaction>(operation) || check_pattern(names);
   audit_refusal(ctx, is_valid ? names : scoped("*"), caller.session.who, refused);
+  return refused;
+}
+
+Refused refuse_foreign_token(Context& ctx, const std::string& name, const base::Bytes& who, Token token) {
+  Refused refused = refusal(Code::foreign_token, token);
+  if (ctx.head.level >= base::kLevelThird) audit_refusal(ctx, name, who, refused);
   return refused;
 }
 

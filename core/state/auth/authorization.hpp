@@ -15,6 +15,8 @@ std::optional<Refused> authorize_operator(Context& ctx, const Identity& by);
 // An operation on the caller's own hold or request needs no right, so that a client can always release.
 std::optional<Refused> authorize(Context& ctx, const Caller& caller, const Operation& operation);
 
+// Refuses the use of another account's token on the name. From level 3 the refusal is audited.
+Refused refuse_foreign_token(Context& ctx, const std::string& name, const base::Bytes& who, Token token);
 // Records a refusal in the audit trail, unless that would let one account displace the other entries.
 void audit_refusal(Context& ctx, const std::string& name, const base::Bytes& who, Refused refused);
 

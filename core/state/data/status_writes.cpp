@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "core/state/auth/authorization.hpp"
 #include "core/state/auth/quota_checks.hpp"
 #include "core/state/data/capacity.hpp"
 
@@ -32,7 +33,8 @@ Outcome execute(Context& ctx, const Caller& caller, const SetStatus& request) {
     ctx.out.events.push_back(StaleTokenRefused{request.name, *request.token, caller.id});
     return StaleToken{};
   }
-  if (hold != nullptr && !ctx.may_use(hold->by)) return refusal(Code::foreign_token, *request.token);
+  if (hold != nullptr && !ctx.may_use(hold->by))
+    return refuse_foreign_token(ctx, request.name, caller.session.who, *request.token);
   const RecordState* old = ctx.records.find(request.name);
   if (old != nullptr && old->once) {
     return is_finished(old->state) ? refusal(Code::record_of_finished_once, request.name)

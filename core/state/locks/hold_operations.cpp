@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/state/auth/authorization.hpp"
 #include "core/state/locks/hold_endings.hpp"
 #include "core/state/locks/reentry.hpp"
 
@@ -86,7 +87,8 @@ Outcome release_entry(Context& ctx, const Caller& caller, const Release& request
 Outcome release_broken(Context& ctx, const Caller& caller, const Release& request) {
   const Block* block = find_broken(ctx.locks, request.name, request.token);
   if (block == nullptr) return NotHeld{};
-  if (!ctx.may_use(block->by)) return refusal(Code::foreign_token, request.token);
+  if (!ctx.may_use(block->by))
+    return refuse_foreign_token(ctx, request.name, caller.session.who, request.token);
   if (block->entries.empty()) {
     lift_block(ctx, request.token, block->owed_until);
     return Released{};
@@ -126,7 +128,8 @@ Outcome execute(Context& ctx, const Caller& caller, const Release& request) {
     forget_taken(caller.session, request.token);
   const Hold* hold = ctx.locks.find_hold(request.name, request.token);
   if (hold == nullptr) return release_broken(ctx, caller, request);
-  if (!ctx.may_use(hold->by)) return refusal(Code::foreign_token, request.token);
+  if (!ctx.may_use(hold->by))
+    return refuse_foreign_token(ctx, request.name, caller.session.who, request.token);
   return ctx.head.is_first_level() ? release_whole(ctx, caller, request.token, *hold)
                                    : release_entry(ctx, caller, request, *hold);
 }
@@ -155,7 +158,8 @@ Outcome execute(Context& ctx, const Caller& caller, const Downgrade& request) {
   if (const auto name = check_name(request.name); !name) return name.failure();
   const Hold* held = ctx.locks.find_hold(request.name, request.token);
   if (held == nullptr) return NotHeld{};
-  if (!ctx.may_use(held->by)) return refusal(Code::foreign_token, request.token);
+  if (!ctx.may_use(held->by))
+    return refuse_foreign_token(ctx, request.name, caller.session.who, request.token);
   if (held->once) return refusal(Code::downgrade_of_once);
   const Mode mode = std::ranges::find(held->locks, request.name, &Wanted::name)->mode;
   if (base::holds_alternative<Counted>(mode)) return refusal(Code::downgrade_of_counted);
@@ -195,14 +199,15 @@ Outcome execute(Context& ctx, const Caller& caller, const Break& request) {
   return Broken{request.now ? Millis(0) : time_between(ctx.head.stamp, latest)};
 }
 
-Outcome execute(Context& ctx, const Caller&, const Renew& request) {
+Outcome execute(Context& ctx, const Caller& caller, const Renew& request) {
   const Limits& limits = ctx.head.limits;
   if (const auto name = check_name(request.name); !name) return name.failure();
   if (request.ttl < limits.ttl_min || request.ttl > limits.ttl_max)
     return refusal(Code::bad_lease, limits.ttl_min, limits.ttl_max);
   const Hold* held = ctx.locks.find_hold(request.name, request.token);
   if (held == nullptr) return NotHeld{};
-  if (!ctx.may_use(held->by)) return refusal(Code::foreign_token, request.token);
+  if (!ctx.may_use(held->by))
+    return refuse_foreign_token(ctx, request.name, caller.session.who, request.token);
   if (!held->detached_end) return refusal(Code::renewal_of_attached);
   ctx.locks.extend_lease(request.token, ctx.head.stamp + request.ttl);
   Hold& hold = ctx.locks.edit_hold(request.token);

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/base/duration.hpp"
+#include "core/state/auth/authorization.hpp"
 #include "core/state/auth/quota_checks.hpp"
 #include "core/state/data/capacity.hpp"
 #include "core/state/data/status_writes.hpp"
@@ -116,7 +117,8 @@ Outcome execute(Context& ctx, const Caller& caller, const FinishOnce& request) {
     return refusal(Code::output_too_long, ctx.head.limits.value_bytes, request.output.size());
   const Hold* hold = ctx.locks.find_hold(request.name, request.token);
   if (hold == nullptr) return finish_late(ctx, caller, request);
-  if (!ctx.may_use(hold->by)) return refusal(Code::foreign_token, request.token);
+  if (!ctx.may_use(hold->by))
+    return refuse_foreign_token(ctx, request.name, caller.session.who, request.token);
   if (!hold->once) return refusal(Code::token_not_of_once);
   RecordState record = ctx.records.rows().at(request.name);
   record.writer = hold->who;

@@ -7,22 +7,22 @@ Refused lacks_right(std::string_view account, Right right, std::string_view name
                          : refusal(Code::lacks_right, account, name_of(right), names);
 }
 
-std::optional<Refused> AccessControl::refuse_unknown(const Identity& by, LogTime now) const {
-  if (!policy_->account_of(by, now)) return refusal(Code::unknown_access_key);
-  if (by.is_unauthenticated && policy_->is_open()) return refusal(Code::identity_required);
-  return std::nullopt;
-}
-
 std::optional<Refused> AccessControl::refuse_any(const Identity& by, LogTime now) const {
-  if (auto refused = refuse_unknown(by, now)) return refused;
+  if (auto refused = policy_->refuse_unknown(by, now)) return refused;
   const auto account = *policy_->account_of(by, now);
   if (policy_->allows_anything(account)) return std::nullopt;
   return account.empty() ? refusal(Code::anonymous_has_no_rights) : refusal(Code::has_no_rights, account);
 }
 
+std::optional<Refused> AccessControl::refuse_session(const Identity& by, LogTime now,
+                                                     base::Level level) const {
+  const bool has_account = !policy_->account_of(by, now).value_or("").empty();
+  return has_account && level >= base::kLevelThird ? policy_->refuse_unknown(by, now) : refuse_any(by, now);
+}
+
 std::optional<Refused> AccessControl::refuse(const Identity& by, Right right, std::string_view names,
                                              LogTime now) const {
-  if (auto refused = refuse_unknown(by, now)) return refused;
+  if (auto refused = policy_->refuse_unknown(by, now)) return refused;
   const auto account = *policy_->account_of(by, now);
   if (policy_->allows(account, right, names)) return std::nullopt;
   return lacks_right(account, right, names);

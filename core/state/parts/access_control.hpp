@@ -16,14 +16,16 @@ Refused lacks_right(std::string_view account, Right right, std::string_view name
 class AccessControl {
  public:
   const Policy& policy() const { return *policy_; }
+  // The policy is immutable, so other threads may read it.
+  const std::shared_ptr<const Policy>& shared_policy() const { return policy_; }
   void set_policy(Policy policy) { policy_ = std::make_shared<const Policy>(std::move(policy)); }
 
-  // Refuses a client whose access key is invalid, or that has to identify itself and has not. A client with
-  // an invalid key is never treated as anonymous.
-  std::optional<Refused> refuse_unknown(const Identity& by, LogTime now) const;
-  // Also refuses a client that has no right at all.
+  // Each of these three also refuses what Policy::refuse_unknown() does.
+  // Refuses a client that has no right at all.
   std::optional<Refused> refuse_any(const Identity& by, LogTime now) const;
-  // Also refuses a client that lacks this right on a name or a pattern.
+  // Refuses a client that may not open a session. From level 3 every account may, to release its holds.
+  std::optional<Refused> refuse_session(const Identity& by, LogTime now, base::Level level) const;
+  // Refuses a client that lacks this right on a name or a pattern.
   std::optional<Refused> refuse(const Identity& by, Right right, std::string_view names, LogTime now) const;
 
   // Returns the first name on which the account lacks the right, or null. It skips malformed names, which are

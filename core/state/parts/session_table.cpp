@@ -100,6 +100,22 @@ const std::vector<SessionId>* SessionTable::showing(Token token) const {
   return at == showing_.end() ? nullptr : &at->second;
 }
 
+std::size_t SessionTable::count_of(std::string_view account) const {
+  const auto at = counts_.find(std::string(account));
+  return at == counts_.end() ? 0 : at->second;
+}
+
+void SessionTable::count(const Session& session, int change) {
+  auto at = counts_.try_emplace(std::string(session.by.view())).first;
+  if ((counts_.edit(at) += static_cast<std::size_t>(change)) == 0) counts_.erase(at);
+}
+
+void SessionTable::set_account(Session& session, base::Bytes account) {
+  count(session, -1);
+  session.by = std::move(account);
+  count(session, 1);
+}
+
 Session* SessionTable::edit_if_present(SessionId id) {
   auto at = rows_.find(id);
   return at == rows_.end() ? nullptr : &rows_.edit(at);
@@ -114,6 +130,7 @@ void SessionTable::add(SessionId id, Session session, bool expires) {
     auto at = showing_.try_emplace(token).first;
     insert_sorted(showing_.edit(at), id);
   }
+  count(session, 1);
   if (expires) expiries_.add(expiry_of(id, session));
   auto [row, is_new] = rows_.try_emplace(id);
   CHECK(is_new);
@@ -123,6 +140,7 @@ void SessionTable::add(SessionId id, Session session, bool expires) {
 Session SessionTable::take(SessionId id) {
   Session session = std::move(rows_.edit(id));
   rows_.erase(id);
+  count(session, -1);
   if (expiries_.contains(expiry_of(id, session))) expiries_.remove(expiry_of(id, session));
   for_each_parent(id, session, [&](SessionId parent) {
     Family& family = families_.edit(parent);
@@ -290,6 +308,7 @@ void SessionTable::digest(Hasher& hasher) const {
 
 void SessionTable::check(Validator& validator) const {
   std::size_t expiring = 0, memberships = 0, shown = 0;
+  std::map<std::string_view, std::size_t> counts;
   for (const auto& [key, session] : rows_) {
     const SessionId id = key;
     check_valid(validate(id, session, validator));
@@ -303,7 +322,10 @@ void SessionTable::check(Validator& validator) const {
     for (const Token token : session.shown) CHECK(std::ranges::binary_search(showing_.at(token), id));
     shown += session.shown.size();
     session.entries.check();
+    ++counts[session.by.view()];
   }
+  CHECK(counts.size() == counts_.size());
+  for (const auto& [account, sessions] : counts) CHECK(count_of(account) == sessions);
   for (const auto& [owner, family] : families_) {
     CHECK(family.holds > 0 || !family.sessions.empty());
     memberships -= family.sessions.size();
@@ -316,7 +338,8 @@ void SessionTable::check(Validator& validator) const {
 }
 
 bool SessionTable::shed(std::size_t& budget) {
-  return rows_.shed(budget) && expiries_.shed(budget) && families_.shed(budget) && showing_.shed(budget);
+  return rows_.shed(budget) && expiries_.shed(budget) && families_.shed(budget) && showing_.shed(budget) &&
+         counts_.shed(budget);
 }
 
 }  // namespace lock

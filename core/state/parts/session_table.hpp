@@ -51,16 +51,19 @@ class SessionTable {
   bool any_in_family(SessionId owner, See see) const;
   // Returns the sessions that show the token, or null.
   const std::vector<SessionId>* showing(Token token) const;
+  // The account of anonymous clients is empty.
+  std::size_t count_of(std::string_view account) const;
 
   // `expires` is false for a session whose end another group decides.
   void add(SessionId id, Session session, bool expires);
   Session take(SessionId id);
   // The reference is valid until a session is added or taken. The caller must not change `end`, `owner`,
-  // `ancestors` or `shown`, which are indexed.
+  // `ancestors`, `by` or `shown`, which are indexed.
   Session& edit(SessionId id) { return rows_.edit(id); }
   Session* edit_if_present(SessionId id);
   // `session` is the result of edit(id).
   void set_end(SessionId id, Session& session, LogTime end);
+  void set_account(Session& session, base::Bytes account);
   // The session expires in this group from now on, but not before `end`.
   void expire_from(SessionId id, LogTime end);
   // `change` is 1 for a new hold and -1 for one that has ended.
@@ -84,11 +87,13 @@ class SessionTable {
 
  private:
   Invalid validate(SessionId id, const Session& session, Validator& validator) const;
+  void count(const Session& session, int change);
 
   Rows rows_;
   ExpiryQueue expiries_;
   base::CowMap<SessionId, Family> families_;
   base::CowMap<Token, std::vector<SessionId>> showing_;
+  base::CowMap<std::string, std::size_t> counts_;  // by account
 };
 
 template <class See>

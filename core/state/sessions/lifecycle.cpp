@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/api/privileges.hpp"
 #include "core/state/auth/authorization.hpp"
 #include "core/state/data/key_writes.hpp"
 #include "core/state/locks/grants.hpp"
@@ -69,6 +70,23 @@ Session describe_session(const Context& ctx, SessionId id, const OpenSession& re
   return session;
 }
 
+std::optional<Refused> refuse_over_limit(const Context& ctx, const OpenSession& request) {
+  const std::size_t limit = ctx.head.limits.sessions;
+  Share share{limit, ctx.sessions.rows().size(), ctx.sessions.count_of(ctx.account.view())};
+  if (ctx.head.level < base::kLevelThird)
+    return share.has_room(false) ? std::nullopt : std::optional(refusal(Code::too_many_sessions, limit));
+  const std::size_t spare = share.spare();
+  // An account that cannot change anything needs sessions only to release what it acquired earlier.
+  if (share.own >= spare && !Privileges(ctx.policy(), std::string(ctx.account.view())).may_change_anything())
+    return refusal(Code::session_share_used, share.own, limit);
+  if (request.is_for_release) share.total -= std::min(share.total, spare);
+  const std::size_t open = ctx.sessions.rows().size();
+  const bool fits_snapshot = open < limit || open < widest_limits(ctx.head.limits).sessions;
+  if (share.has_room(!ctx.policy().is_open()) && fits_snapshot) return std::nullopt;
+  return open >= limit ? refusal(Code::too_many_sessions, limit)
+                       : refusal(Code::session_share_used, share.own, limit);
+}
+
 void report_expiry(Context& ctx, SessionId id) {
   ctx.send(ctx.shards.placement()->owning_group(id), GroupMessage{RemoteSessionEnded{id, true}});
 }
@@ -83,7 +101,7 @@ Reply apply(Context& ctx, const OpenSession& request) {
   if (session.ttl < limits.ttl_min || session.ttl > limits.ttl_max)
     return refusal(Code::bad_session_ttl, limits.ttl_min, limits.ttl_max);
   if (session.who.size() > limits.text_bytes) return refusal(Code::description_too_long, limits.text_bytes);
-  if (ctx.sessions.rows().size() >= limits.sessions) return refusal(Code::too_many_sessions, limits.sessions);
+  if (auto refused = refuse_over_limit(ctx, request)) return std::move(*refused);
   if (session.ancestors.size() > limits.tuning.ancestors || request.shown.size() > limits.tuning.ancestors)
     return refusal(Code::too_many_ancestors, limits.tuning.ancestors);
   ctx.head.last.session = id;

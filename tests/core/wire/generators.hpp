@@ -113,7 +113,9 @@ class Filler {
   void fill(raft::ReadIndex& v) { (*this)(v.term, v.read); }
   void fill(raft::ReadIndexAnswer& v) { (*this)(v.term, v.read, v.index, v.time); }
 
-  void fill(lock::OpenSession& v) { (*this)(v.ttl, v.who, v.parent, v.ancestors, v.shown, v.by, v.near); }
+  void fill(lock::OpenSession& v) {
+    (*this)(v.ttl, v.who, v.parent, v.ancestors, v.shown, v.by, v.near, v.is_for_release);
+  }
   void fill(lock::Identity& v) { (*this)(v.name, v.key, v.is_unauthenticated); }
   void fill(lock::KeepAlive& v) { (*this)(v.session, v.by, v.acknowledged); }
   void fill(lock::CloseSession& v) { (*this)(v.session, v.by); }

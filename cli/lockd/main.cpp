@@ -115,14 +115,15 @@ struct Services {
 
 net::StartServices extra_services(const lockd::Options& options, const net::Security& security) {
   if (!options.http && !options.redis) return {};
-  return [http = options.http, redis = options.redis, origins = options.origins, security](
+  const auto& url = options.http_public_url;
+  return [http = options.http, url, redis = options.redis, origins = options.origins, security](
              const net::Log& log, const net::Admission& admission,
              std::size_t connections) -> base::Result<std::shared_ptr<void>> {
     const auto services = std::make_shared<Services>();
     if (http && redis) connections /= 2;
     if (http) {
       auto service =
-          net::http::Service::open(log, *http, security, admission, {.connections_max = connections});
+          net::http::Service::open(log, *http, security, admission, {.connections_max = connections}, url);
       if (!service) return base::Error{origins.message("http", service.error())};
       services->http = std::move(service).value();
     }

@@ -42,6 +42,7 @@ struct Words {
   std::string listen;
   std::string socket;
   std::string http;
+  std::string http_public_url;
   std::string redis;
   net::CredentialFiles credentials;
   std::string advertise;
@@ -107,6 +108,8 @@ void describe_common(CLI::App& app, Words& words) {
       ->group(section.heading);
   section.value("--http", words.http, "HOST:PORT",
                 "Also serve the HTTP API, /metrics and /health; secured like --listen");
+  section.value("--http-public-url", words.http_public_url, "URL",
+                "URL of --http at a reverse proxy or in a browser; may have a path prefix");
   section.value("--redis", words.redis, "HOST:PORT",
                 "Also serve the Redis protocol, with the keys of `lockctl kv`; secured like --listen");
   section.value("--socket", words.socket, "PATH",
@@ -466,6 +469,12 @@ base::Variant<Options, Answer, UsageError> read(const Words& words) {
     auto http = net::parse_endpoint(words.http);
     if (!http) return usage(words, "http", http.error());
     options.http = http.value();
+  }
+  if (!words.http_public_url.empty()) {
+    if (!options.http) return usage(words, "http-public-url", "requires --http");
+    auto url = net::http::parse_public_url(words.http_public_url);
+    if (!url) return usage(words, "http-public-url", url.error());
+    options.http_public_url = url.value();
   }
   if (!words.redis.empty()) {
     auto redis = net::parse_endpoint(words.redis);

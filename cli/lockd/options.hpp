@@ -10,6 +10,7 @@
 #include "core/base/variant.hpp"
 #include "core/node/step/types.hpp"
 #include "net/dns/endpoint.hpp"
+#include "net/http/public_url.hpp"
 #include "net/log/log_format.hpp"
 #include "net/tls/credentials.hpp"
 
@@ -37,6 +38,7 @@ struct Options {
   std::optional<net::Endpoint> advertise;           // of a server that has moved
   std::string socket;                               // the path of a Unix socket beside it; empty: none
   std::optional<net::Endpoint> http;                // nothing: no HTTP
+  net::http::PublicUrl http_public_url;             // empty without a reverse proxy
   std::optional<net::Endpoint> redis;               // nothing: no Redis protocol
   bool no_port = false;                             // and nothing but that
   std::optional<net::CredentialFiles> credentials;  // nothing: no TLS

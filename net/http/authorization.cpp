@@ -27,11 +27,23 @@ std::string_view host_of(std::string_view authority) {
   return authority.substr(0, authority.rfind(':'));
 }
 
-bool is_name_of_loopback(std::string_view host) {
-  if (equals_ignoring_case(host, "localhost")) return true;
+// Another site cannot make an address or localhost resolve to a server of its choice.
+bool is_own_host(std::string_view host, const Site& site) {
+  for (const std::string_view own : {std::string_view("localhost"), std::string_view(site.listen_host),
+                                     std::string_view(site.public_url.host)}) {
+    if (equals_ignoring_case(host, own)) return true;
+  }
   boost::system::error_code is_name;
-  const auto address = boost::asio::ip::make_address(std::string(host), is_name);
-  return !is_name && address.is_loopback();
+  boost::asio::ip::make_address(std::string(host), is_name);
+  return !is_name;
+}
+
+// A same-origin GET has no Origin, and no Sec-Fetch headers over plaintext. A page cannot remove
+// Accept-Language or Connection from it. Node's fetch() sends both too, but adds Sec-Fetch-Mode.
+bool is_from_a_browser(const ::http::Request& request) {
+  return !request.header("origin").empty() ||
+         (request.headers.contains("accept-language") && !request.headers.contains("sec-fetch-mode") &&
+          equals_ignoring_case(request.header("connection"), "keep-alive"));
 }
 
 }  // namespace
@@ -50,16 +62,26 @@ base::Result<std::string> access_key_of(std::string_view authorization) {
   return base::Error{"invalid Authorization header; send the access key as 'Authorization: Bearer KEY'"};
 }
 
-base::Status check_origin(std::string_view origin, std::string_view host, bool is_loopback) {
+base::Status check_origin(const ::http::Request& request, bool is_tls, const Site& site) {
+  constexpr const char* kAdvice = "; if this is the server's own URL, set lockd --http-public-url";
+  const std::string_view origin = request.header("origin");
+  const auto& host = request.header("host");
+  const auto& fetch_site = request.header("sec-fetch-site");
   if (!origin.empty()) {
+    // A proxy may have replaced the host.
+    if (equals_ignoring_case(origin, site.public_url.origin)) return base::Done{};
     const auto scheme = origin.find("://");
-    const auto origin_host = scheme == std::string_view::npos ? origin : origin.substr(scheme + 3);
-    if (!equals_ignoring_case(origin_host, host))
-      return base::Error{"cross-origin request from " + std::string(origin) + " is not allowed"};
+    if (scheme == std::string_view::npos || !equals_ignoring_case(origin.substr(scheme + 3), host))
+      return base::Error{"cross-origin request from " + std::string(origin) + " is not allowed" + kAdvice};
   }
-  if (is_loopback && !host.empty() && !is_name_of_loopback(host_of(host)))
-    return base::Error{"host " + std::string(host) +
-                       " is not allowed on a loopback port; use 127.0.0.1 or localhost"};
+  // An image or a script is requested without Origin. A link that the user follows is allowed.
+  if ((fetch_site == "cross-site" || fetch_site == "same-site") &&
+      request.header("sec-fetch-dest") != "document")
+    return base::Error{"cross-origin request is not allowed"};
+  // Browsers send Sec-Fetch-Site only to localhost and over TLS, where a certificate has proved the name.
+  const bool is_name_proved = is_tls || !fetch_site.empty();
+  if (!is_name_proved && is_from_a_browser(request) && !is_own_host(host_of(host), site))
+    return base::Error{"browsers may not use the host name " + host + " without TLS" + kAdvice};
   return base::Done{};
 }
 

@@ -5,6 +5,8 @@
 #include <string_view>
 
 #include "core/base/result.hpp"
+#include "core/http/message.hpp"
+#include "net/http/public_url.hpp"
 
 namespace net::http {
 
@@ -13,8 +15,14 @@ namespace net::http {
 // so that its sender is not treated as anonymous.
 base::Result<std::string> access_key_of(std::string_view authorization);
 
-// Fails if a web page may have sent the request without its user's knowledge: the origin differs from the
-// host, or the request reached a loopback port under a foreign name (DNS rebinding).
-base::Status check_origin(std::string_view origin, std::string_view host, bool is_loopback);
+// The names under which a browser may reach this server, besides IP addresses and localhost.
+struct Site {
+  std::string listen_host = {};
+  PublicUrl public_url = {};
+};
+
+// Fails if a page of another site may have sent the request: it is cross-origin, or a browser sent it in
+// plaintext to a host name that is not this server's (DNS rebinding). Other clients may use any host name.
+base::Status check_origin(const ::http::Request& request, bool is_tls, const Site& site);
 
 }  // namespace net::http

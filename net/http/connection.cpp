@@ -89,8 +89,19 @@ void Connection::dispatch() {
   has_request_ = true;
   is_head_ = request.method == "HEAD";
   keeps_alive_ = request.keeps_alive;
+  if (limits_.interim_interval && !is_head_) schedule_interim(interim_response_for(request));
   const auto handler = handlers_.request;
   handler(std::move(request));
+}
+
+// nginx relays everything after an interim response unparsed, until the connection closes. It uses HTTP/1.0,
+// so the version is ignored here, against RFC 9110 §15.2.
+void Connection::schedule_interim(std::string_view text) {
+  deadline_.start(*limits_.interim_interval, [this, text] {
+    keeps_alive_ = false;
+    write(text);
+    schedule_interim(text);
+  });
 }
 
 void Connection::refuse(const RequestReader::Malformed& malformed) {
@@ -101,7 +112,8 @@ void Connection::refuse(const RequestReader::Malformed& malformed) {
 
 void Connection::respond(const Response& response) {
   if (!is_open_ || !has_request_) return;
-  closes_after_flush_ = !keeps_alive_ && !response.is_stream;
+  deadline_.cancel();
+  closes_after_flush_ = response.is_stream ? is_head_ : !keeps_alive_;
   write(text_of(response, keeps_alive_, !is_head_));
   // A stream ends with its connection.
   if (response.is_stream || closes_after_flush_) return;
@@ -115,13 +127,14 @@ void Connection::respond(const Response& response) {
 }
 
 void Connection::push(std::string_view text) {
+  if (closes_after_flush_) return;
   if (queued_.size() + writing_.size() > limits_.unsent_bytes_max)
     return close("the client is not reading the event stream");
   write(text);
 }
 
 void Connection::end_stream() {
-  if (!is_open_) return;
+  if (!is_open_ || closes_after_flush_) return;
   closes_after_flush_ = true;
   if (writing_.empty()) on_written({});
 }

@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "core/base/time.hpp"
@@ -20,7 +21,12 @@ struct ConnectionLimits {
   base::Duration idle_timeout = std::chrono::seconds(75);       // between two requests
   base::Duration write_timeout = std::chrono::seconds(30);      // for one write
   std::size_t unsent_bytes_max = 1u << 20;                      // of a stream; one chunk may exceed it
+  // A request that awaits its response gets an interim response this often, or none.
+  std::optional<base::Duration> interim_interval = {};
 };
+
+// HAProxy, as Debian configures it, gives up on a silent server after 50 s, and nginx after 60 s.
+inline constexpr std::chrono::seconds kInterimIntervalForProxies{45};
 
 class Connection : public ::http::Responder, public std::enable_shared_from_this<Connection> {
  public:
@@ -52,6 +58,7 @@ class Connection : public ::http::Responder, public std::enable_shared_from_this
   void read();
   void on_read(const boost::system::error_code& error, std::size_t bytes);
   void dispatch();
+  void schedule_interim(std::string_view text);
   void refuse(const RequestReader::Malformed& malformed);
   void write(std::string_view text);
   void flush();

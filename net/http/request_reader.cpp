@@ -2,9 +2,13 @@
 
 #include <algorithm>
 #include <boost/asio/buffer.hpp>
+#include <boost/beast/http/empty_body.hpp>
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/status.hpp>
-#include <boost/beast/http/string_body.hpp>
+#include <ctime>
+#include <utility>
+
+#include "net/http/target.hpp"
 
 namespace net::http {
 
@@ -19,34 +23,67 @@ std::string lower(std::string_view text) {
   return out;
 }
 
-RequestReader::Malformed malformed(const boost::system::error_code& error, const RequestLimits& limits) {
-  if (error == beast::error::header_limit)
-    return {431, "request headers too large: the limit is " + std::to_string(limits.header_bytes) + " bytes"};
-  if (error == beast::error::body_limit)
-    return {413, "request body too large: the limit is " + std::to_string(limits.body_bytes) + " bytes"};
-  return {400, "invalid HTTP request: " + error.message()};
+using Malformed = RequestReader::Malformed;
+using Head = beast::request<beast::empty_body>;
+
+Malformed invalid(const std::string& why) {
+  return {400, "invalid HTTP request: " + why};
+}
+
+Malformed too_large(unsigned status, const std::string& what, std::size_t limit) {
+  return {status, what + " too large: the limit is " + std::to_string(limit) + " bytes"};
+}
+
+Request request_of(const Head& head) {
+  Request request{.method = std::string(head.method_string()),
+                  .target = std::string(head.target()),
+                  .headers = {},
+                  .body = {},
+                  .keeps_alive = head.keep_alive()};
+  for (const auto& field : head) {
+    auto& value = request.headers[lower(field.name_string())];
+    value += (value.empty() ? "" : ", ") + std::string(field.value());
+  }
+  return request;
+}
+
+// RFC 9112 §6.1 and §6.3. If a proxy could see another end of the body, the rest would run as a request.
+std::optional<Malformed> check_transfer_coding(const Head& head, const Request& request, bool is_chunked) {
+  if (!request.headers.contains("transfer-encoding")) return std::nullopt;
+  if (head.version() < 11) return invalid("Transfer-Encoding requires HTTP/1.1");
+  if (request.headers.contains("content-length"))
+    return invalid("Transfer-Encoding and Content-Length cannot be combined");
+  if (!is_chunked) return invalid("the last transfer coding must be chunked");
+  if (lower(request.header("transfer-encoding")) != "chunked")
+    return Malformed{501, "unsupported transfer coding; use chunked alone"};
+  return std::nullopt;
+}
+
+// RFC 9112 §3.2 and §3.2.2.
+std::optional<Malformed> resolve_host(const Head& head, Request& request) {
+  const auto hosts = head.count(beast::field::host);
+  if (hosts > 1 || (hosts == 0 && head.version() >= 11))
+    return invalid("exactly one Host header is required");
+  if (!is_valid_host(request.header("host"))) return invalid("the Host header must be HOST or HOST:PORT");
+  if (auto absolute = split_absolute_target(request.target)) {
+    if (absolute->authority.empty() || !is_valid_host(absolute->authority))
+      return invalid("the target's authority must be HOST or HOST:PORT");
+    request.headers["host"] = std::move(absolute->authority);
+    request.target = std::move(absolute->path_and_query);
+  }
+  return std::nullopt;
+}
+
+// RFC 9110 §5.6.7. The names of days and months are English, because lockd does not set a locale.
+std::string current_date() {
+  const auto now = std::time(nullptr);
+  std::tm utc{};
+  ::gmtime_r(&now, &utc);
+  char text[40];
+  return {text, std::strftime(text, sizeof text, "%a, %d %b %Y %H:%M:%S GMT", &utc)};
 }
 
 }  // namespace
-
-struct RequestReader::Parser {
-  explicit Parser(const RequestLimits& limits) {
-    http.eager(false);  // the headers are checked before any of the body is read
-    http.header_limit(static_cast<std::uint32_t>(limits.header_bytes) + 4);
-    http.body_limit(limits.body_bytes);
-  }
-
-  beast::request_parser<beast::string_body> http;
-};
-
-RequestReader::RequestReader(RequestLimits limits)
-    : limits_(limits), parser_(std::make_unique<Parser>(limits)) {}
-
-bool RequestReader::has_begun() const {
-  return parser_->http.is_header_done() || !input_.empty();
-}
-
-RequestReader::~RequestReader() = default;
 
 // The parser receives the headers whole. Otherwise its result would depend on how the bytes arrive.
 std::optional<RequestReader::Next> RequestReader::await_headers() {
@@ -55,69 +92,88 @@ std::optional<RequestReader::Next> RequestReader::await_headers() {
   while (input_.compare(blank, 2, "\r\n") == 0) blank += 2;
   input_.erase(0, blank);
   if (input_ == "\r") return Incomplete{};
-  // A client of the native protocol would wait for a reply while this reader waits for a line end.
-  for (auto at = searched_; at < input_.size() && !has_request_line_; ++at) {
-    has_request_line_ = input_[at] == '\r' || input_[at] == '\n';
-    if (!has_request_line_ && static_cast<unsigned char>(input_[at]) < ' ')
-      return Malformed{400, "invalid HTTP request"};
+  // Both errors are reported at once, because the client waits for a reply and sends no CRLF.
+  for (; searched_ < std::min(input_.size(), limits_.header_bytes); ++searched_) {
+    const char c = input_[searched_];
+    const auto seen = std::string_view(input_).substr(0, searched_ + 1);
+    if (c == '\n' && !seen.ends_with("\r\n")) return invalid("lines must end with CRLF");
+    if (seen.ends_with("\r\n\r\n")) {
+      searched_ = 0;
+      has_request_line_ = false;
+      return std::nullopt;
+    }
+    has_request_line_ = has_request_line_ || c == '\r';
+    if (!has_request_line_ && static_cast<unsigned char>(c) < ' ')
+      return invalid("the request line contains a control character");
   }
-  // The empty line may have begun in the bytes that were searched before.
-  const auto end = input_.find("\r\n\r\n", searched_ - std::min<std::size_t>(searched_, 3));
-  const bool is_whole = end != std::string::npos;
-  if ((is_whole ? end + 4 : input_.size()) > limits_.header_bytes)
-    return malformed(beast::error::header_limit, limits_);
-  searched_ = is_whole ? 0 : input_.size();
-  if (is_whole) has_request_line_ = false;
-  return is_whole ? std::nullopt : std::optional<Next>(Incomplete{});
+  if (input_.size() <= limits_.header_bytes) return Incomplete{};
+  return has_request_line_ ? too_large(431, "request headers", limits_.header_bytes)
+                           : too_large(414, "request target", limits_.header_bytes);
 }
 
-std::optional<RequestReader::Malformed> RequestReader::parse() {
+std::optional<Malformed> RequestReader::parse_headers() {
+  beast::request_parser<beast::empty_body> parser;
+  parser.eager(false);  // Beast stops after the headers
+  parser.header_limit(static_cast<std::uint32_t>(limits_.header_bytes) + 4);
+  parser.body_limit(limits_.body_bytes);
   boost::system::error_code error;
-  const auto taken = parser_->http.put(boost::asio::buffer(input_), error);
-  input_.erase(0, taken);
-  if (error && error != beast::error::need_more) return malformed(error, limits_);
-  return taken > 0 ? std::nullopt : std::optional(Malformed{400, "invalid HTTP request"});
-}
-
-std::optional<RequestReader::Malformed> RequestReader::check_headers() const {
-  const auto count = std::distance(parser_->http.get().begin(), parser_->http.get().end());
-  if (static_cast<std::size_t>(count) > limits_.headers)
+  input_.erase(0, parser.put(boost::asio::buffer(input_), error));
+  if (error == beast::error::body_limit) return too_large(413, "request body", limits_.body_bytes);
+  if (error) return invalid(error.message());
+  const auto& head = parser.get();
+  if (static_cast<std::size_t>(std::distance(head.begin(), head.end())) > limits_.headers)
     return Malformed{
         431, "too many request headers: the limit is " + std::to_string(limits_.headers) + " headers"};
-  // Beast 1.81 ends the process on some chunked bodies that are split at the wrong byte.
-  if (parser_->http.chunked())
-    return Malformed{411, "chunked request bodies are not supported; send a Content-Length header"};
+  Pending pending{.request = request_of(head), .content_length = parser.content_length().value_or(0)};
+  if (auto refused = check_transfer_coding(head, pending.request, parser.chunked())) return refused;
+  if (auto refused = resolve_host(head, pending.request)) return refused;
+  if (parser.chunked()) pending.chunks.emplace(limits_.body_bytes, limits_.header_bytes);
+  pending.expects_continue =
+      head.version() >= 11 && lower(pending.request.header("expect")) == "100-continue";
+  pending_ = std::move(pending);
   return std::nullopt;
 }
 
-RequestReader::Next RequestReader::next() {
-  auto& http = parser_->http;
-  const bool begins = !http.is_header_done();
-  if (begins) {
-    if (auto result = await_headers()) return std::move(*result);
-    if (auto refused = parse()) return std::move(*refused);
-    if (auto refused = check_headers()) return std::move(*refused);
+RequestReader::Next RequestReader::read_body() {
+  using Progress = ChunkedBody::Progress;
+  auto& body = pending_->request.body;
+  std::string_view rest = input_;
+  auto progress = Progress::incomplete;
+  if (pending_->chunks) {
+    progress = pending_->chunks->decode(rest, body);
+  } else {
+    const auto part = rest.substr(0, pending_->content_length - body.size());
+    body += part;
+    rest.remove_prefix(part.size());
+    if (body.size() == pending_->content_length) progress = Progress::complete;
   }
-  while (!http.is_done() && !input_.empty()) {
-    if (auto refused = parse()) return std::move(*refused);
-  }
-  if (http.is_done()) return take();
-  return Incomplete{begins && lower(http.get()[beast::field::expect]) == "100-continue"};
+  input_.erase(0, input_.size() - rest.size());
+  if (progress == Progress::incomplete) return Incomplete{};
+  auto request = std::move(pending_->request);
+  pending_.reset();
+  if (progress == Progress::complete) return request;
+  if (progress == Progress::body_too_large) return too_large(413, "request body", limits_.body_bytes);
+  if (progress == Progress::metadata_too_large)
+    return too_large(431, "chunk extensions and trailers", limits_.header_bytes);
+  return invalid("bad chunk");
 }
 
-Request RequestReader::take() {
-  const auto& message = parser_->http.get();
-  Request request{.method = std::string(message.method_string()),
-                  .target = std::string(message.target()),
-                  .headers = {},
-                  .body = message.body(),
-                  .keeps_alive = message.keep_alive()};
-  for (const auto& field : message) {
-    auto& value = request.headers[lower(field.name_string())];
-    value += (value.empty() ? "" : ", ") + std::string(field.value());
-  }
-  parser_ = std::make_unique<Parser>(limits_);
-  return request;
+RequestReader::Next RequestReader::next() {
+  if (pending_) return read_body();
+  if (auto result = await_headers()) return std::move(*result);
+  if (auto refused = parse_headers()) return std::move(*refused);
+  auto result = read_body();
+  if (!pending_) return result;
+  const auto& [method, target, headers, body, keeps_alive] = pending_->request;
+  return Incomplete{pending_->expects_continue, Request{method, target, headers, {}, keeps_alive}};
+}
+
+// Python's http.client takes 102 for the final response, and Node's fetch() fails on 100. Only fetch() and
+// browsers send Sec-Fetch-Mode. nginx would buffer what follows the first interim response.
+std::string_view interim_response_for(const Request& request) {
+  return request.headers.contains("sec-fetch-mode")
+             ? "HTTP/1.1 102 Processing\r\nX-Accel-Buffering: no\r\n\r\n"
+             : "HTTP/1.1 100 Continue\r\nX-Accel-Buffering: no\r\n\r\n";
 }
 
 std::string text_of(const Response& response, bool keeps_alive, bool has_body) {
@@ -128,13 +184,17 @@ std::string text_of(const Response& response, bool keeps_alive, bool has_body) {
     if (value.find_first_of("\r\n") != std::string_view::npos) return;
     text.append(name).append(": ").append(value).append("\r\n");
   };
+  add("Date", current_date());
   if (!response.type.empty()) add("Content-Type", response.type);
   if (!response.is_stream && response.status != 204)
     add("Content-Length", std::to_string(response.body.size()));
   for (const auto& [name, value] : response.headers) add(name, value);
   add("Cache-Control", "no-store");
   add("X-Content-Type-Options", "nosniff");
-  if (!keeps_alive || response.is_stream) add("Connection", "close");
+  // Without this header, nginx holds events back until its buffer is full.
+  if (response.is_stream) add("X-Accel-Buffering", "no");
+  // An HTTP/1.0 client assumes `close` (RFC 9112 §9.3).
+  add("Connection", keeps_alive && !response.is_stream ? "keep-alive" : "close");
   text += "\r\n";
   return has_body ? text + response.body : text;
 }

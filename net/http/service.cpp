@@ -40,18 +40,18 @@ struct Service::Impl {
   struct Open {
     std::shared_ptr<Connection> connection;
     std::string remote;
-    bool is_loopback = false;
     bool is_over_limit = false;  // it gets only an error
     std::weak_ptr<Exchange> exchange = {};
   };
   using Opened = std::list<Open>;
 
   Impl(const Log& server_log, Security server_security, Admission server_admission,
-       ServiceLimits service_limits)
+       ServiceLimits service_limits, Site own_site)
       : log(server_log),
         security(std::move(server_security)),
         admission(std::move(server_admission)),
         limits(service_limits),
+        site(std::move(own_site)),
         refusals(thread.io(), server_log) {}
 
   void accept(Socket socket);
@@ -65,6 +65,7 @@ struct Service::Impl {
   Security security;
   Admission admission;
   ServiceLimits limits;
+  Site site;
   RefusalLog refusals;
   Opened opened;  // the oldest first
   // All live exchanges, including those that have responded.
@@ -74,7 +75,6 @@ struct Service::Impl {
 void Service::Impl::accept(Socket socket) {
   boost::system::error_code endpoint_error;
   const auto remote = socket.remote_endpoint(endpoint_error);
-  const auto local = endpoint_error ? remote : socket.local_endpoint(endpoint_error);
   if (endpoint_error) return;
   set_no_delay(socket);
   const bool has_capacity = opened.size() < limits.connections_max || evict_idle();
@@ -82,10 +82,9 @@ void Service::Impl::accept(Socket socket) {
   if (!has_capacity && opened.size() >= limits.connections_max + limits.connections_max / 8 + 8) return;
   const auto connection =
       std::make_shared<Connection>(std::move(socket), protection_of(security), limits.connection);
-  const auto open = opened.insert(opened.end(), {.connection = connection,
-                                                 .remote = address_of(remote).to_string(),
-                                                 .is_loopback = address_of(local).is_loopback(),
-                                                 .is_over_limit = !has_capacity});
+  const auto open = opened.insert(
+      opened.end(),
+      {.connection = connection, .remote = address_of(remote).to_string(), .is_over_limit = !has_capacity});
   connection->start({.request = [this, open](Request request) { serve(*open, std::move(request)); },
                      .closed = [this, open](const std::string& why) { closed(open, why); }});
 }
@@ -106,10 +105,9 @@ void Service::Impl::serve(Open& open, Request request) {
         problem(ErrorCode::no_room, "too many connections; retry later or use another server"));
   if (security.credentials && !security.plain_too && !stream.is_tls())
     return connection->respond(problem(ErrorCode::plain_http, "this port requires TLS; use https://"));
-  auto target = parse_target(request.target);
+  auto target = parse_target(request.target, site.public_url.prefix);
   if (!target) return connection->respond(problem(ErrorCode::malformed, target.error()));
-  const bool is_open_to_pages = open.is_loopback && !stream.is_tls();
-  if (auto own = check_origin(request.header("origin"), request.header("host"), is_open_to_pages); !own)
+  if (auto own = check_origin(request, stream.is_tls(), site); !own)
     return connection->respond(problem(ErrorCode::foreign_page, own.error()));
   const auto key = access_key_of(request.header("authorization"));
   if (!key) return connection->respond(problem(ErrorCode::unknown_caller, key.error()));
@@ -136,8 +134,10 @@ void Service::Impl::closed(Opened::iterator open, const std::string& why) {
 
 base::Result<std::unique_ptr<Service>> Service::open(const Log& log, const Endpoint& endpoint,
                                                      const Security& security, Admission admission,
-                                                     ServiceLimits limits) {
-  auto impl = std::make_unique<Impl>(log, security, std::move(admission), limits);
+                                                     ServiceLimits limits, const PublicUrl& public_url) {
+  if (!public_url.origin.empty()) limits.connection.interim_interval = kInterimIntervalForProxies;
+  auto impl =
+      std::make_unique<Impl>(log, security, std::move(admission), limits, Site{endpoint.host, public_url});
   const auto started =
       impl->thread.start(log, "HTTP", endpoint, security,
                          [service = impl.get()](Socket socket) { service->accept(std::move(socket)); });

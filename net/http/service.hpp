@@ -6,6 +6,7 @@
 #include "core/base/result.hpp"
 #include "net/dns/endpoint.hpp"
 #include "net/http/connection.hpp"
+#include "net/http/public_url.hpp"
 #include "net/log/log.hpp"
 #include "net/tls/security.hpp"
 
@@ -24,7 +25,8 @@ class Service {
   // of them and the log outlive this object.
   static base::Result<std::unique_ptr<Service>> open(const Log& log, const Endpoint& endpoint,
                                                      const Security& security, Admission admission,
-                                                     ServiceLimits limits = {});
+                                                     ServiceLimits limits = {},
+                                                     const PublicUrl& public_url = {});
   // Ends every connection, and waits for its thread.
   ~Service();
   Service(const Service&) = delete;

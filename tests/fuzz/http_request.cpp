@@ -40,7 +40,7 @@ void check_request(const Request& request) {
   const auto text = net::http::text_of({.type = request.header("accept"), .body = "x"}, true);
   CHECK(text.find("\r\n\r\n") == text.size() - 5);
   (void)net::http::access_key_of(request.header("authorization"));
-  (void)net::http::check_origin(request.header("origin"), request.header("host"), true);
+  (void)net::http::check_origin(request, false, {});
   const auto target = net::http::parse_target(request.target);
   if (!target) return;
   CHECK(target->path.starts_with('/'));

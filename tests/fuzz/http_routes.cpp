@@ -1,7 +1,7 @@
 // Requests to every HTTP route, served as lockd serves them, and the header values that have a syntax.
 //
 // An input of http_routes is requests with a form feed between them. Each is `METHOD TARGET`, header lines,
-// an empty line and the body. The version and Content-Length are added, so that a mutated body is read.
+// an empty line and the body. The version, Host and Content-Length are added, so that any body is read.
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
@@ -24,7 +24,7 @@ std::string http_text(const std::string& request) {
   const auto body = end == request.npos ? "" : request.substr(end + 2);
   std::string text;
   for (const auto& line : split(request.substr(0, end), '\n'))
-    text += line + (text.empty() ? " HTTP/1.1\r\n" : "\r\n");
+    text += line + (text.empty() ? " HTTP/1.1\r\nHost: localhost\r\n" : "\r\n");
   return text + "Content-Length: " + std::to_string(body.size()) + "\r\n\r\n" + body;
 }
 
@@ -144,7 +144,7 @@ std::vector<Limit> route_limits() {
   const http::RequestLimits limits;
   return {
       {"header bytes", limits.header_bytes, with_head_of},
-      {"headers", limits.headers, [](std::size_t n) { return "GET /health" + repeat("\nX: x", n - 1); }},
+      {"headers", limits.headers, [](std::size_t n) { return "GET /health" + repeat("\nX: x", n - 2); }},
       {"body bytes", limits.body_bytes,
        [](std::size_t n) { return "PUT /v1/keys/k\n\n" + padded(R"({"value":"v")", ' ', "}", n); }},
       {"depth", bounded_json::kDepthMax,
@@ -171,8 +171,10 @@ bool http_target(std::string_view bytes) {
 // The first line is Authorization or Origin, and the last line is Host.
 bool http_credentials(std::string_view bytes) {
   const auto lines = split(bytes, '\n');
-  const bool is_own = http::check_origin(lines.front(), lines.back(), true).ok();
-  if (is_own) CHECK(http::check_origin(lines.front(), lines.back(), false).ok());
+  http::Request request;
+  request.headers = {{"origin", lines.front()}, {"host", lines.back()}};
+  const bool is_own = http::check_origin(request, false, {}).ok();
+  if (is_own) CHECK(http::check_origin(request, true, {}).ok());
   return http::access_key_of(lines.front()).ok() || is_own;
 }
 

@@ -1,0 +1,55 @@
+#include "net/http/public_url.hpp"
+
+#include <boost/url/parse.hpp>
+#include <boost/url/url.hpp>
+
+#include "net/http/routes.hpp"
+
+namespace net::http {
+
+namespace {
+
+std::string_view first_segment(std::string_view path) {
+  return path.substr(0, path.find('/', 1));
+}
+
+// A proxy may or may not remove the prefix, so a path must show whether it still has one.
+bool collides_with_a_route(std::string_view prefix) {
+  for (const auto& routes : all_routes()) {
+    for (const auto& route : routes) {
+      if (first_segment(route.path) == first_segment(prefix)) return true;
+    }
+  }
+  return false;
+}
+
+}  // namespace
+
+base::Result<PublicUrl> parse_public_url(std::string_view text) {
+  namespace urls = boost::urls;
+  const auto invalid = [&](const std::string& why) {
+    return base::Error{"invalid URL '" + std::string(text) + "': " + why};
+  };
+  const auto parsed = urls::parse_uri(text);
+  const bool is_tls = parsed && parsed->scheme_id() == urls::scheme::https;
+  if (!parsed || (!is_tls && parsed->scheme_id() != urls::scheme::http) || parsed->encoded_host().empty() ||
+      (parsed->has_port() && parsed->port_number() == 0))
+    return invalid("expected http[s]://HOST[:PORT][/PREFIX], such as https://ops.example/lockd");
+  // The text is not quoted, because it may contain a password.
+  if (parsed->has_userinfo() || parsed->has_query() || parsed->has_fragment())
+    return base::Error{"the URL must not have a user name, a query or a fragment"};
+  urls::url url(*parsed);
+  url.normalize();
+  PublicUrl result{.origin = (is_tls ? "https://" : "http://") + url.host(),
+                   .host = url.host_address(),
+                   .prefix = url.path()};
+  if (url.has_port() && url.port_number() != (is_tls ? 443 : 80))
+    result.origin += ":" + std::to_string(url.port_number());
+  while (result.prefix.ends_with('/')) result.prefix.pop_back();
+  if (collides_with_a_route(result.prefix))
+    return invalid("the API itself uses the path " + std::string(first_segment(result.prefix)) +
+                   "; choose another prefix");
+  return result;
+}
+
+}  // namespace net::http

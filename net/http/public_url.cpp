@@ -3,6 +3,7 @@
 #include <boost/url/parse.hpp>
 #include <boost/url/url.hpp>
 
+#include "core/base/parse_integer.hpp"
 #include "net/http/routes.hpp"
 
 namespace net::http {
@@ -33,7 +34,8 @@ base::Result<PublicUrl> parse_public_url(std::string_view text) {
   const auto parsed = urls::parse_uri(text);
   const bool is_tls = parsed && parsed->scheme_id() == urls::scheme::https;
   if (!parsed || (!is_tls && parsed->scheme_id() != urls::scheme::http) || parsed->encoded_host().empty() ||
-      (parsed->has_port() && parsed->port_number() == 0))
+      (parsed->has_port() &&
+       base::parse_integer<std::uint16_t>(std::string(parsed->port())).value_or(0) == 0))
     return invalid("expected http[s]://HOST[:PORT][/PREFIX], such as https://ops.example/lockd");
   // The text is not quoted, because it may contain a password.
   if (parsed->has_userinfo() || parsed->has_query() || parsed->has_fragment())

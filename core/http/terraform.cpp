@@ -2,9 +2,11 @@
 // and a conflict is 423 with the holder's info
 // (https://developer.hashicorp.com/terraform/language/backend/http). Terraform identifies a lock by its own
 // id, which the hold's note stores.
+#include <algorithm>
 #include <chrono>
 #include <nlohmann/json.hpp>
 
+#include "core/api/refusal_class.hpp"
 #include "core/base/utc.hpp"
 #include "core/http/operations.hpp"
 #include "core/http/responses.hpp"
@@ -24,19 +26,30 @@ struct TerraformLock {
   std::string id;
   std::string operation;
   std::string who;
+  bool is_forced = false;  // of an UNLOCK
 };
 
+constexpr std::string_view kNotePrefix = "terraform ";
+
 std::string note_of(const TerraformLock& lock) {
-  return "terraform " + lock.operation + " " + lock.id;
+  return std::string(kNotePrefix) + lock.operation + " " + lock.id;
 }
 
 std::string id_in(const std::string& note) {
-  return note.starts_with("terraform ") ? note.substr(note.rfind(' ') + 1) : "";
+  return note.starts_with(kNotePrefix) ? note.substr(note.rfind(' ') + 1) : "";
 }
 
-// Returns empty info for an empty body.
+// An operation may contain spaces, as in "migration source state".
+std::string operation_in(const std::string& note) {
+  const auto end = note.rfind(' ');
+  if (!note.starts_with(kNotePrefix) || end < kNotePrefix.size()) return "";
+  return note.substr(kNotePrefix.size(), end - kNotePrefix.size());
+}
+
+// For `force-unlock`, Terraform sends an empty body, and OpenTofu an id with empty strings in the other
+// fields.
 base::Result<TerraformLock> terraform_lock_of(const std::string& body) {
-  if (body.empty()) return TerraformLock{};
+  if (body.empty()) return TerraformLock{.id = {}, .operation = {}, .who = {}, .is_forced = true};
   const auto parsed = bounded_json::parse(body, bounded_json::kRequestValuesMax);
   if (!parsed) return base::Error{"invalid Terraform lock info: " + parsed.error()};
   const auto& info = parsed.value();
@@ -45,25 +58,30 @@ base::Result<TerraformLock> terraform_lock_of(const std::string& body) {
     return found != info.end() && found->is_string() ? found->get<std::string>() : std::string();
   };
   TerraformLock lock{field("ID"), field("Operation"), field("Who")};
-  const auto is_valid = [](const std::string& text) {
-    return text.size() <= kInfoFieldBytesMax && text.find(' ') == std::string::npos;
-  };
-  if (lock.id.empty() || !is_valid(lock.id) || !is_valid(lock.operation))
+  if (lock.id.empty() || lock.id.find(' ') != std::string::npos ||
+      std::max(lock.id.size(), lock.operation.size()) > kInfoFieldBytesMax)
     return base::Error{
-        "invalid Terraform lock info: 'ID' is required, and 'ID' and 'Operation' must each have at most " +
-        std::to_string(kInfoFieldBytesMax) + " bytes and no spaces"};
+        "invalid Terraform lock info: 'ID' is required and must have no spaces, and 'ID' and "
+        "'Operation' must each have at most " +
+        std::to_string(kInfoFieldBytesMax) + " bytes"};
+  lock.is_forced = info.contains("Operation") && lock.operation.empty() && lock.who.empty();
   return lock;
 }
 
 // Describes the holder of the name in Terraform's format.
 Response locked_by(const lock::NameView& view, std::chrono::nanoseconds wall_time) {
+  // The lock has been released meanwhile, or is blocked. OpenTofu's -lock-timeout retries only if there is an
+  // id.
   if (view.holders.empty())
-    return problem(ErrorCode::held, view.name + " was held when the request arrived; retry");
+    return json_response({{"ID", "unknown"},
+                          {"Info", "the lock was not free when the request arrived; retry"},
+                          {"Path", view.name}},
+                         423);
   const auto& holder = view.holders.front();
   const auto id = id_in(holder.note);
   const std::chrono::sys_seconds begun(std::chrono::floor<std::chrono::seconds>(wall_time - holder.held_for));
   return json_response({{"ID", id.empty() ? "token " + std::to_string(holder.token.value) : id},
-                        {"Operation", ""},
+                        {"Operation", operation_in(holder.note)},
                         {"Info", holder.note},
                         {"Who", holder.who},
                         {"Version", ""},
@@ -129,26 +147,51 @@ void lock_state(const ExchangePtr& exchange, const std::string& name) {
                  });
 }
 
-// `terraform force-unlock` sends no info. It breaks any Terraform lock on the name, and the break is
-// recorded.
+bool has_ended(const client::Outcome& outcome) {
+  const auto* reply = base::get_if<lock::Reply>(&outcome);
+  return reply &&
+         (base::holds_alternative<lock::Released>(*reply) || base::holds_alternative<lock::Broken>(*reply));
+}
+
+bool is_forbidden(const client::Outcome& outcome) {
+  const auto* reply = base::get_if<lock::Reply>(&outcome);
+  const auto* refused = reply ? base::get_if<lock::Refused>(reply) : nullptr;
+  return refused && lock::class_of(*refused).kind == lock::RefusalKind::forbidden;
+}
+
+void respond_to_unlock(const ExchangePtr& exchange, const client::Outcome& outcome) {
+  exchange->respond(has_ended(outcome) ? json_response(json::object()) : problem_of(outcome));
+}
+
+// An account without the permission to break can still end its own lock, if it has sent the lock's id.
+void force_unlock(const ExchangePtr& exchange, const lock::Release& release, bool has_id) {
+  exchange->call(lock::Operation(lock::Break{release.name, release.token, "terraform force-unlock", true}),
+                 kReplyTimeout, [exchange, release, has_id](const client::Finished& broken) {
+                   if (!has_id || !is_forbidden(broken.outcome))
+                     return respond_to_unlock(exchange, broken.outcome);
+                   exchange->call(lock::Operation(release), kReplyTimeout,
+                                  [exchange, refusal = broken.outcome](const client::Finished& released) {
+                                    respond_to_unlock(exchange, is_forbidden(released.outcome)
+                                                                    ? refusal
+                                                                    : released.outcome);
+                                  });
+                 });
+}
+
+// Without an id, the request ends any Terraform lock on the name.
 void unlock_state(const ExchangePtr& exchange, const std::string& name) {
   TerraformLock held;
   if (!take_terraform_lock(exchange, held)) return;
-  read_status(exchange, name, [exchange, name, id = held.id](const lock::NameView& view) {
-    const bool is_forced = id.empty();
-    const auto* holder = is_forced && !view.holders.empty()
-                             ? find_holder(view, id_in(view.holders.front().note))
-                             : find_holder(view, id);
+  read_status(exchange, name, [exchange, name, held](const lock::NameView& view) {
+    const bool has_id = !held.id.empty();
+    const auto* holder =
+        find_holder(view, has_id || view.holders.empty() ? held.id : id_in(view.holders.front().note));
     if (!holder) return exchange->respond(problem_of(lock::Reply(lock::NotHeld{})));
-    const auto operation =
-        is_forced ? lock::Operation(lock::Break{name, holder->token, "terraform force-unlock", true})
-                  : lock::Operation(lock::Release{name, holder->token});
-    call_and_respond(exchange, operation, kReplyTimeout,
-                     [](const lock::Reply& reply, const client::Finished&) -> std::optional<Response> {
-                       const bool has_ended = base::holds_alternative<lock::Released>(reply) ||
-                                              base::holds_alternative<lock::Broken>(reply);
-                       return has_ended ? std::optional(json_response(json::object())) : std::nullopt;
-                     });
+    const lock::Release release{name, holder->token};
+    if (held.is_forced) return force_unlock(exchange, release, has_id);
+    exchange->call(lock::Operation(release), kReplyTimeout, [exchange](const client::Finished& released) {
+      respond_to_unlock(exchange, released.outcome);
+    });
   });
 }
 

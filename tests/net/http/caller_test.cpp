@@ -100,6 +100,22 @@ TEST_F(Callers, AreAuthorizedByTheirOwnIdentityAtEveryServer) {
   }
 }
 
+TEST_F(Callers, ForceAnOpenTofuLockOpenIfTheyMayBreakItOrOwnIt) {
+  change(
+      {lock::Allow{"alice", "*", {lock::Right::administer}}, lock::Allow{"bob", "*", {lock::Right::lock}}});
+  const auto send = [&](const char* account, const std::string& method, const std::string& operation) {
+    const nlohmann::json info = {{"ID", "1"}, {"Operation", operation}, {"Who", ""}};
+    return call(0, as(account) + " -o /dev/null -w '%{http_code}' -X " + method + " -d '" + info.dump() + "'",
+                "/v1/terraform/site");
+  };
+  for (const char* account : {"alice", "bob"}) {
+    EXPECT_EQ(send("bob", "LOCK", "apply"), "200");
+    EXPECT_EQ(send(account, "UNLOCK", ""), "200") << account;
+  }
+  EXPECT_EQ(send("alice", "LOCK", "apply"), "200");
+  EXPECT_EQ(send("bob", "UNLOCK", ""), "403");
+}
+
 TEST_F(Callers, WithoutTlsGetAnErrorThatNamesHttps) {
   const auto response = servers_->call("GET", "/health");
   EXPECT_EQ(response.status, 400u);

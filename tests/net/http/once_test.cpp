@@ -68,6 +68,7 @@ TEST(Terraform, ReceivesTheHolderOfTheLock) {
   const auto locked = server().call("LOCK", path, kOther);
   EXPECT_EQ(locked.status, 423u);
   EXPECT_EQ(locked.json()["ID"], "11-22");
+  EXPECT_EQ(locked.json()["Operation"], "OperationTypeApply");
   EXPECT_THAT(locked.json()["Who"], HasSubstr("ann@laptop"));
   EXPECT_EQ(server().call("UNLOCK", path, kOther).status, 404u);
   EXPECT_EQ(server().call("UNLOCK", path, kInfo).status, 200u);

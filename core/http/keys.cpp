@@ -19,6 +19,9 @@ std::optional<Response> committed(const lock::Reply& reply, const client::Finish
 }
 
 void transact(const ExchangePtr& exchange, lock::Transaction transaction) {
+  // A transaction that exceeds a frame never reaches the server, which would name the limit on values.
+  if (const auto checked = lock::check(transaction); !checked)
+    return exchange->respond(problem_of(lock::Reply(checked.failure())));
   call_and_respond(exchange, lock::Operation(std::move(transaction)), kReplyTimeout, committed);
 }
 

@@ -36,6 +36,7 @@ void serve(const ExchangePtr& exchange, const Routes& table) {
       if (!name) continue;
       if (method == route.method) return route.serve(exchange, *name);
       allowed += (allowed.empty() ? "" : ", ") + std::string(route.method);
+      if (std::string_view(route.method) == "GET") allowed += ", HEAD";
     }
   }
   if (allowed.empty())

@@ -58,7 +58,7 @@ TEST(Requests, ForAnUnknownPathOrMethodGetAnError) {
   EXPECT_EQ(missing.code(), "no_such_path");
   const auto invalid = server().call("POST", "/metrics");
   EXPECT_EQ(invalid.status, 405u);
-  EXPECT_EQ(invalid.headers.at("allow"), "GET");
+  EXPECT_EQ(invalid.headers.at("allow"), "GET, HEAD");
 }
 
 TEST(Requests, WithHeadGetOnlyTheHeaders) {

@@ -129,6 +129,7 @@ TEST_F(Responses, MatchTheOpenApiDocument) {
   expect(422, "POST", locks + "{name}", locks + lock, R"({"limit": 3})");
   expect(200, "POST", "/v1/locks", "/v1/locks", R"({"limit": 2, "names": [")" + lock + R"("]})");
   expect(409, "POST", "/v1/locks", "/v1/locks", R"({"limit": 2, "names": [")" + lock + R"("]})");
+  EXPECT_FALSE(document_.at({{"$ref", "#/components/schemas/Problem"}}).value("additionalProperties", true));
   expect(200, "GET", locks + "{name}", locks + lock + token(held));
   expect(200, "PUT", locks + "{name}", locks + lock + token(held));
   expect(200, "PUT", records + "{name}", records + lock + token(held), R"({"state": "done", "value": "x"})");

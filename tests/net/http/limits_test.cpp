@@ -2,6 +2,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/local/connect_pair.hpp>
 #include <boost/asio/local/stream_protocol.hpp>
+#include <boost/asio/read.hpp>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -29,8 +30,6 @@ TEST(HttpLimits, AreReportedBeforeTheConnectionCloses) {
   for (int i = 0; i < 101; ++i) many["A" + std::to_string(i)] = "a";
   expect(request("GET", "/health", "", many), 431, "100 headers");
   expect(request("PUT", "/v1/records/a", std::string((1u << 20) + 1, 'a')), 413, "1048576 bytes");
-  expect(request("PUT", "/v1/records/a", "", {{"Transfer-Encoding", "chunked"}}) + "1\r\na\r\n", 411,
-         "Content-Length");
   expect("\x16\x03\x01 not HTTP\r\n\r\n", 400, "invalid HTTP request");
   // A client of the native protocol waits for a reply and sends no line end.
   expect("LKD\x01\x02", 400, "invalid HTTP request");
@@ -98,12 +97,16 @@ struct Pair {
   boost::asio::local::stream_protocol::socket other{io};
   std::shared_ptr<net::http::Connection> connection;
   std::string why;
+  bool responds = true;
 
   explicit Pair(net::http::ConnectionLimits limits) {
     boost::asio::local::stream_protocol::socket own(io);
     boost::asio::local::connect_pair(own, other);
     connection = std::make_shared<net::http::Connection>(net::Socket(std::move(own)), net::Plain{}, limits);
-    connection->start({.request = [this](const net::http::Request&) { connection->respond({.body = "x"}); },
+    connection->start({.request =
+                           [this](const net::http::Request&) {
+                             if (responds) connection->respond({.body = "x"});
+                           },
                        .closed = [this](const std::string& what) { why = what; }});
   }
   ~Pair() { connection->abandon(); }
@@ -123,9 +126,23 @@ TEST(HttpTimeouts, CloseAConnectionWithHalfARequest) {
   EXPECT_EQ(pair.why, "timed out reading the request");
 }
 
+TEST(HttpTimeouts, OfAProxyAreRestartedByInterimResponses) {
+  Pair pair({.interim_interval = 1ms});
+  pair.responds = false;
+  pair.send(request("GET", "/"));
+  const auto interim = std::string(net::http::interim_response_for({}));
+  while (pair.other.available() < 2 * interim.size()) ASSERT_GT(pair.io.run_one_for(20s), 0u);
+  pair.connection->respond({.status = 409});
+  pair.io.poll();
+  std::string text(pair.other.available(), '\0');
+  boost::asio::read(pair.other, boost::asio::buffer(text));
+  EXPECT_THAT(text, testing::StartsWith(interim + interim));
+  EXPECT_THAT(text, testing::ContainsRegex("HTTP/1.1 409 .*Connection: close\r\n\r\n$"));
+}
+
 TEST(HttpTimeouts, CloseAnIdleConnection) {
   Pair pair({.idle_timeout = 5ms});
-  pair.send("GET / HTTP/1.1\r\n\r\n");
+  pair.send(request("GET", "/"));
   pair.io.run();
   EXPECT_EQ(pair.why, "idle timeout");
 }

@@ -28,7 +28,8 @@ TEST(Page, LoadsAndRunsOnlyItsOwnContent) {
 
 TEST(Page, ShowsHoldersAndWaitersAndBreaksAHold) {
   if (Browser::program().empty()) GTEST_SKIP() << "Chromium is not installed";
-  const Servers servers;
+  Servers servers(1, 1, {"--http-public-url", "http://ops.example/lockd"});
+  servers.leader();
   const std::string name = "<img/onerror>";
   const std::string path = "/v1/locks/%3Cimg%2Fonerror%3E";
   const auto held = servers.call("POST", path, R"({"lease": "10m", "note": "<img src=x onerror=alert(1)>"})");
@@ -38,7 +39,7 @@ TEST(Page, ShowsHoldersAndWaitersAndBreaksAHold) {
   std::jthread waiter([&] { next = servers.call("POST", path, R"({"wait": "1m", "note": "the next"})"); });
 
   Browser browser("http://" + testing_net::own_loopback_address() + ":" +
-                  std::to_string(servers.http_port()) + "/");
+                  std::to_string(servers.http_port()) + "/lockd");
   const std::string first = "document.querySelector('#locks > li')";
   EXPECT_TRUE(browser.becomes_true(first + "?.textContent.includes('1 waiter')"));
   EXPECT_TRUE(browser.becomes_true(first + "?.textContent.includes(': the next')"));
@@ -48,6 +49,10 @@ TEST(Page, ShowsHoldersAndWaitersAndBreaksAHold) {
   EXPECT_EQ(browser.evaluate("document.querySelectorAll('img').length"), 0);
   EXPECT_TRUE(browser.becomes_true("document.querySelector('#state').textContent == 'The server is up'"));
   EXPECT_TRUE(browser.becomes_true("document.querySelectorAll('#events > li').length >= 2"));
+
+  EXPECT_EQ(
+      browser.evaluate("performance.getEntriesByType('resource').every((r) => r.name.includes('/lockd/'))"),
+      true);
 
   const auto search = [&](const std::string& text) {
     browser.evaluate("document.querySelector('#search').value = '" + text + "'");

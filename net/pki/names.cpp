@@ -15,6 +15,12 @@ std::string without_zone(const std::string& host) {
   return host.substr(0, host.find('%'));
 }
 
+std::string bare_host(const std::string& host) {
+  auto bare = without_zone(host);
+  if (bare.ends_with('.')) bare.pop_back();
+  return bare;
+}
+
 base::Status check_client_name(std::string_view name) {
   const auto invalid = [&](const std::string& why) {
     return base::Error{"invalid client name '" + std::string(name) + "': " + why};

@@ -13,6 +13,8 @@ bool is_address(const std::string& host);
 // Removes the zone from an address such as `fe80::1%eth0`. A zone is local to one machine, so certificates do
 // not contain it (RFC 4007 §11).
 std::string without_zone(const std::string& host);
+// Also removes the trailing dot of an absolute DNS name, which names the same host.
+std::string bare_host(const std::string& host);
 
 constexpr std::size_t kCommonNameMax = 64;  // RFC 5280, appendix A.1, ub-common-name
 

@@ -7,6 +7,8 @@
 namespace pki {
 namespace {
 
+constexpr std::string_view kCrlBegin = "-----BEGIN X509 CRL";
+
 BioHandle reader_of(const std::string& text) {
   return BioHandle(BIO_new_mem_buf(text.data(), static_cast<int>(text.size())));
 }
@@ -55,6 +57,8 @@ std::string without_certificate(const PemFile& file) {
     return " contains a private key, not a certificate";
   if (file.text.find("CERTIFICATE REQUEST-----") != std::string::npos)
     return " contains a certificate signing request (CSR), not a certificate; have your CA sign it";
+  if (file.text.find(kCrlBegin) != std::string::npos)
+    return " contains only a certificate revocation list (CRL); append it to the CA certificate";
   return " contains no PEM certificate (-----BEGIN CERTIFICATE-----); "
          "convert DER with `openssl x509 -inform DER`";
 }
@@ -87,6 +91,26 @@ base::Result<std::vector<X509Handle>> parse_certificates(const PemFile& file, OS
   return certificates;
 }
 
+base::Result<std::vector<CrlHandle>> parse_crls(const PemFile& file, OSSL_LIB_CTX* library) {
+  std::vector<CrlHandle> crls;
+  if (file.text.find(kCrlBegin) == std::string::npos) return crls;
+  const auto reader = reader_of(file.text);
+  ERR_clear_error();
+  for (;;) {
+    auto* crl = X509_CRL_new_ex(library, nullptr);
+    const bool is_read = PEM_read_bio_X509_CRL(reader.get(), &crl, refuse_passphrase, nullptr) != nullptr;
+    CrlHandle owned(crl);
+    if (!is_read) break;
+    crls.push_back(std::move(owned));
+  }
+  // OpenSSL skips a block whose first line is indented or joined to another line.
+  std::size_t blocks = 0;
+  for (std::size_t at = 0; (at = file.text.find(kCrlBegin, at)) != std::string::npos; ++at) ++blocks;
+  ERR_clear_error();
+  if (crls.size() == blocks) return crls;
+  return base::Error{file.path + ": a certificate revocation list (CRL) is corrupt; copy the file again"};
+}
+
 base::Result<KeyHandle> parse_key(const PemFile& file, OSSL_LIB_CTX* library) {
   const auto reader = reader_of(file.text);
   ERR_clear_error();
@@ -108,6 +132,12 @@ base::Result<KeyHandle> parse_key(const PemFile& file, OSSL_LIB_CTX* library) {
 std::string pem_of(X509& certificate) {
   const BioHandle memory(BIO_new(BIO_s_mem()));
   CHECK(PEM_write_bio_X509(memory.get(), &certificate) == 1);
+  return written(memory);
+}
+
+std::string pem_of(X509_CRL& crl) {
+  const BioHandle memory(BIO_new(BIO_s_mem()));
+  CHECK(PEM_write_bio_X509_CRL(memory.get(), &crl) == 1);
   return written(memory);
 }
 

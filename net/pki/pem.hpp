@@ -15,10 +15,13 @@ namespace pki {
 // hold other text between certificates.
 base::Result<std::vector<X509Handle>> parse_certificates(const PemFile& file,
                                                          OSSL_LIB_CTX* library = nullptr);
+// The file may hold no CRL.
+base::Result<std::vector<CrlHandle>> parse_crls(const PemFile& file, OSSL_LIB_CTX* library = nullptr);
 // Never prompts for a passphrase.
 base::Result<KeyHandle> parse_key(const PemFile& file, OSSL_LIB_CTX* library = nullptr);
 
 std::string pem_of(X509& certificate);
+std::string pem_of(X509_CRL& crl);
 std::string pem_of(EVP_PKEY& key);
 
 // Returns the contents of a memory BIO.

@@ -15,6 +15,8 @@ namespace pki {
 namespace {
 
 constexpr std::size_t kShownNameBytesMax = 256;
+// RFC 9525 §6.3: a wildcard is a whole label.
+constexpr unsigned kHostFlags = X509_CHECK_FLAG_NEVER_CHECK_SUBJECT | X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS;
 
 // A malformed time, which a foreign certificate may have, becomes 1970 and therefore lies in the past.
 Time time_of(const ASN1_TIME* time) {
@@ -121,6 +123,20 @@ Period period_of(const X509& certificate) {
   return {time_of(X509_get0_notBefore(&certificate)), time_of(X509_get0_notAfter(&certificate))};
 }
 
+bool have_same_name_and_key(const X509& a, const X509& b) {
+  return ASN1_STRING_cmp(X509_get0_pubkey_bitstr(&a), X509_get0_pubkey_bitstr(&b)) == 0 &&
+         X509_subject_name_cmp(&a, &b) == 0;
+}
+
+X509* find_issuer(X509& certificate, const std::vector<std::shared_ptr<X509>>& cas) {
+  std::vector<X509*> fitting;
+  for (const auto& ca : cas)
+    if (X509_check_issued(ca.get(), &certificate) == X509_V_OK) fitting.push_back(ca.get());
+  for (auto* ca : fitting)
+    if (fitting.size() == 1 || X509_verify(&certificate, X509_get0_pubkey(ca)) == 1) return ca;
+  return nullptr;
+}
+
 base::Result<std::string> name_of(const X509& certificate) {
   auto name = unchecked_name_of(certificate);
   if (name.empty()) return base::Error{"its certificate has no common name or SAN"};
@@ -136,12 +152,18 @@ base::Result<std::string> name_of(const X509& certificate) {
 
 bool is_for_servers(const X509& certificate) {
   const auto given = purposes(certificate);
-  return given && (*given & XKU_SSL_SERVER) != 0;
+  const bool is_denied = X509_get0_reject_objects(const_cast<X509*>(&certificate)) != nullptr;
+  return given && (*given & XKU_SSL_SERVER) != 0 && !is_denied;
+}
+
+// The mark is one of OpenSSL's local trust settings, which are not part of the signed certificate.
+void deny_servers(X509& certificate) {
+  CHECK(X509_add1_reject_object(&certificate, OBJ_nid2obj(NID_server_auth)) == 1);
 }
 
 bool is_for_clients(const X509& certificate) {
   const auto given = purposes(certificate);
-  return !given || (*given & (XKU_SSL_CLIENT | XKU_ANYEKU)) != 0;
+  return !given || (*given & XKU_SSL_CLIENT) != 0;
 }
 
 bool is_server_certificate(const X509& certificate) {
@@ -155,11 +177,26 @@ bool is_server_certificate(const X509& certificate) {
 }
 
 bool is_valid_for(const X509& certificate, const std::string& known_as) {
-  const auto host = without_zone(known_as);
+  const auto host = bare_host(known_as);
   auto* mutable_certificate = const_cast<X509*>(&certificate);
   if (is_address(host)) return X509_check_ip_asc(mutable_certificate, host.c_str(), 0) == 1;
-  return X509_check_host(mutable_certificate, host.data(), host.size(), X509_CHECK_FLAG_NEVER_CHECK_SUBJECT,
-                         nullptr) == 1;
+  const auto has = [&](const std::string& name) {
+    return X509_check_host(mutable_certificate, name.data(), name.size(), kHostFlags, nullptr) == 1;
+  };
+  // To OpenSSL, a leading dot stands for every subdomain.
+  return !host.empty() && !host.starts_with('.') && (has(host) || has(host + "."));
+}
+
+void expect_host(X509_VERIFY_PARAM& parameters, const std::string& known_as) {
+  const auto host = bare_host(known_as), absolute = host + ".";
+  // If setting the host failed silently, every host would be accepted.
+  if (is_address(host)) {
+    CHECK(X509_VERIFY_PARAM_set1_ip_asc(&parameters, host.c_str()) == 1);
+    return;
+  }
+  X509_VERIFY_PARAM_set_hostflags(&parameters, kHostFlags);
+  CHECK(X509_VERIFY_PARAM_set1_host(&parameters, host.data(), host.size()) == 1);
+  CHECK(X509_VERIFY_PARAM_add1_host(&parameters, absolute.data(), absolute.size()) == 1);
 }
 
 }  // namespace pki

@@ -28,7 +28,7 @@ CredentialWatch::CredentialWatch(boost::asio::io_context& io, const Log& log,
 
 void CredentialWatch::log_warning() const {
   const auto current = source_->current();
-  if (const auto& warning = current->warning(); !warning.empty()) log_.error(warning);
+  for (const auto& warning : current->warnings()) log_.error(warning);
 }
 
 void CredentialWatch::schedule_refresh() {

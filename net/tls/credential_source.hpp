@@ -3,42 +3,64 @@
 
 #include <array>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
-#include <utility>
 
 #include "net/tls/credentials.hpp"
 
 namespace net {
 
-class CredentialSource {
+// All methods are thread-safe.
+class CredentialSource : public std::enable_shared_from_this<CredentialSource> {
  public:
-  // Fails with the error of Credentials::load().
+  // Reads no file before load().
+  CredentialSource(CredentialFiles files, Credentials::Role role) : files_(std::move(files)), role_(role) {}
+  // Returns a source after its first load().
   static base::Result<std::shared_ptr<CredentialSource>> open(CredentialFiles files, Credentials::Role role);
 
-  // A connection keeps the credentials that it started with. This is the only thread-safe method.
-  std::shared_ptr<const Credentials> current() const;
-  // Reloads changed files. Returns nullopt if no file has changed or an update may be incomplete. Returns an
-  // error, once, if the files are unusable; the previous credentials then stay in use.
+  // Loads the files, changed or not. After an error of Credentials::load(), the previous credentials stay in
+  // use, but obey the CRLs in the new CA file.
+  base::Status load();
+  // Loads the files unless they are in use already. Returns nullopt if they are, or if an update may be
+  // incomplete. Returns each error once, although every call tries again.
   std::optional<base::Status> refresh();
-  // The new files take effect at the next refresh().
+  // The new files take effect at the next load() or refresh().
   void follow(CredentialFiles files);
+  // See Credentials::usable_from().
+  std::optional<pki::Time> usable_from();
+
+  // Requires that a load() has succeeded.
+  std::shared_ptr<const Credentials> current() const;
+  // The same, but a client's source refreshes itself first. A server refreshes its source, and logs the result.
+  std::shared_ptr<const Credentials> latest();
 
  private:
-  // The inode, size and modification time in nanoseconds of each file.
-  using Stamp = std::array<std::array<std::int64_t, 3>, 3>;
+  // The inode, size, and modification and change times in nanoseconds of each file.
+  using Stamp = std::array<std::array<std::int64_t, 4>, 3>;
+  struct Failure {
+    Stamp stamp;
+    std::string why;
+    bool is_reported = false;
+  };
 
-  CredentialSource(CredentialFiles files, Credentials::Role role) : files_(std::move(files)), role_(role) {}
   Stamp stamp() const;
+  CredentialFiles readable_files();
+  base::Status load(const Stamp& found);
+  void publish(const std::shared_ptr<Credentials>& credentials);
 
+  std::mutex loading_;  // guards all members down to `failure_`
   CredentialFiles files_;
-  Credentials::Role role_;
+  const Credentials::Role role_;
+  std::map<std::string, std::string> piped_;     // the text of each file that can be read only once
+  std::shared_ptr<const Credentials> accepted_;  // from the last files that were usable
+  std::optional<Stamp> loaded_;                  // of the files, if they are in use
+  std::optional<Failure> failure_;               // of the last attempt
+
   mutable std::mutex mutex_;  // guards `current_`
   std::shared_ptr<const Credentials> current_;
-  std::optional<Stamp> loaded_;    // of the files that were last loaded or rejected
-  std::optional<Stamp> unusable_;  // of files that failed once and may be half-written
 };
 
 }  // namespace net

@@ -1,16 +1,20 @@
 #include "net/tls/credentials.hpp"
 
+#include <algorithm>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
+#include <set>
 #include <sys/stat.h>
 
 #include "core/base/check.hpp"
 #include "net/pki/names.hpp"
 #include "net/pki/pem.hpp"
 #include "net/pki/x509.hpp"
+#include "net/tls/credential_source.hpp"
 #include "net/tls/secret_file.hpp"
 #include "net/tls/tls_library.hpp"
+#include "net/tls/trust.hpp"
 
 namespace net {
 
@@ -61,10 +65,16 @@ base::Result<pki::KeyHandle> read_key(const PemSetting& setting) {
   return pki::parse_key(file.value(), tls_library());
 }
 
-base::Status check_time(const std::string& path, const X509& certificate) {
+base::Result<Trust> read_trust(const PemSetting& setting) {
+  const auto file = read_pem(setting);
+  if (!file) return file.failure();
+  return Trust::parse(file.value());
+}
+
+base::Status check_time(const std::string& path, const X509& certificate, pki::Time now) {
   const auto [begins, ends] = pki::period_of(certificate);
-  if (ends <= pki::wall_now()) return base::Error{path + ": the certificate has expired; renew it"};
-  if (begins > pki::wall_now())
+  if (ends <= now) return base::Error{path + ": the certificate has expired; renew it"};
+  if (begins > now)
     return base::Error{path + ": the certificate is not valid yet; check the system clock"};
   return base::Done{};
 }
@@ -75,25 +85,41 @@ Expiry expiry_of(const X509& certificate, bool is_authority) {
 }
 
 // Checks that other processes with the same CAs would accept this certificate.
-base::Status check_chain(const PemSettings& files, SSL_CTX* context) {
-  const std::unique_ptr<X509_STORE_CTX, pki::FreeWith<X509_STORE_CTX_free>> check(
-      X509_STORE_CTX_new_ex(tls_library(), nullptr));
+base::Status check_chain(const PemSettings& files, SSL_CTX* context, const Trust& trust, pki::Time now) {
+  const pki::CheckHandle check(X509_STORE_CTX_new_ex(tls_library(), nullptr));
   STACK_OF(X509)* chain = nullptr;
   SSL_CTX_get0_chain_certs(context, &chain);
-  X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(context), SSL_CTX_get0_certificate(context), chain);
-  X509_VERIFY_PARAM_set_flags(X509_STORE_CTX_get0_param(check.get()), X509_V_FLAG_PARTIAL_CHAIN);
-  if (X509_verify_cert(check.get()) == 1) return base::Done{};
+  CHECK(check &&
+        X509_STORE_CTX_init(check.get(), trust.store.get(), SSL_CTX_get0_certificate(context), chain) == 1);
+  X509_STORE_CTX_set_time(check.get(), 0, now.time_since_epoch().count());
+  const int verdict = trust.verify(*check, Trust::Peer::server);
   ERR_clear_error();
-  return base::Error{files.certificate.name + ": the certificate is not signed by a CA in " +
-                     files.authorities.name + " (" +
-                     X509_verify_cert_error_string(X509_STORE_CTX_get_error(check.get())) + ")"};
+  const auto invalid = [&](const std::string& why) { return base::Error{files.certificate.name + ": " + why}; };
+  switch (verdict) {
+    case X509_V_OK:
+      return base::Done{};
+    case X509_V_ERR_CERT_REVOKED:
+      return invalid("the certificate or its CA is revoked in " + files.authorities.name +
+                     "; issue a new certificate and key");
+    case X509_V_ERR_CERT_NOT_YET_VALID:
+      return invalid("a CA certificate in its chain is not valid yet; check the system clock");
+    case X509_V_ERR_CERT_HAS_EXPIRED:
+      return invalid("a CA certificate in its chain has expired; renew that");
+    case X509_V_ERR_INVALID_PURPOSE:
+      return invalid(
+          "its key usage, or a CA in its chain, does not allow TLS servers; check it with `openssl verify "
+          "-purpose sslserver`");
+    default:
+      return invalid("the certificate is not signed by a CA in " + files.authorities.name + " (" +
+                     X509_verify_cert_error_string(verdict) + ")");
+  }
 }
 
-base::Status use_certificate(const PemSettings& files, SSL_CTX* context, std::vector<Expiry>& expiries) {
+base::Status use_certificate(const PemSettings& files, SSL_CTX* context, pki::Time now) {
   auto chain = read_certificates(files.certificate);
   if (!chain) return chain.failure();
   const auto& own = *chain->front();
-  if (auto valid = check_time(files.certificate.name, own); !valid) return valid;
+  if (auto valid = check_time(files.certificate.name, own, now); !valid) return valid;
   const auto key = read_key(files.key);
   if (!key) return key.failure();
   if (X509_check_private_key(&own, key->get()) != 1) {
@@ -108,21 +134,20 @@ base::Status use_certificate(const PemSettings& files, SSL_CTX* context, std::ve
   if (!is_accepted)
     return base::Error{files.certificate.name +
                        ": the key is too weak for TLS 1.3; issue a new certificate and key"};
-  expiries.push_back(expiry_of(own, false));
   return base::Done{};
 }
 
-base::Status use_cas(const PemSetting& setting, SSL_CTX* context, std::vector<Expiry>& expiries) {
-  const auto authorities = read_certificates(setting);
-  if (!authorities) return authorities.failure();
-  bool is_any_valid = false;
-  for (const auto& ca : authorities.value()) {
-    is_any_valid = is_any_valid || check_time(setting.name, *ca).ok();
-    X509_STORE_add_cert(SSL_CTX_get_cert_store(context), ca.get());
-    expiries.push_back(expiry_of(*ca, true));
-  }
-  if (!is_any_valid) return check_time(setting.name, *authorities->front());
-  return base::Done{};
+base::Status check_any_valid(const std::string& path, const Trust& trust, pki::Time now) {
+  if (std::ranges::any_of(trust.cas, [&](const auto& ca) { return check_time(path, *ca, now).ok(); }))
+    return base::Done{};
+  return check_time(path, *trust.cas.front(), now);
+}
+
+int verify_peer(X509_STORE_CTX* check, void*) {
+  const auto* ssl =
+      static_cast<const SSL*>(X509_STORE_CTX_get_ex_data(check, SSL_get_ex_data_X509_STORE_CTX_idx()));
+  const auto& trust = static_cast<const Credentials*>(SSL_get_app_data(ssl))->trust();
+  return trust.verify(*check, SSL_is_server(ssl) ? Trust::Peer::caller : Trust::Peer::server) == X509_V_OK;
 }
 
 SSL_CTX* new_context() {
@@ -144,7 +169,7 @@ SSL_CTX* new_context() {
   SSL_CTX_set_max_cert_list(context, kChainBytesMax);
   SSL_CTX_set_verify_depth(context, kChainDepthMax);
   SSL_CTX_set_verify(context, SSL_VERIFY_PEER, nullptr);
-  X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context), X509_V_FLAG_PARTIAL_CHAIN);
+  SSL_CTX_set_cert_verify_callback(context, verify_peer, nullptr);
   return context;
 }
 
@@ -167,49 +192,89 @@ std::string warning_of_readers(const std::string& key) {
 void SslDeleter::operator()(SSL* ssl) const {
   SSL_free(ssl);
 }
-void SslDeleter::operator()(SSL_CTX* context) const {
-  SSL_CTX_free(context);
-}
 
-base::Result<std::shared_ptr<const Credentials>> Credentials::load(const CredentialFiles& given, Role role) {
+base::Result<std::shared_ptr<Credentials>> Credentials::load(const CredentialFiles& given, Role role,
+                                                             pki::Time now) {
   const auto files = settings_in(given);
-  const std::shared_ptr<Credentials> credentials(new Credentials);
-  credentials->context_.reset(new_context());
+  std::shared_ptr<Credentials> credentials(new Credentials);
+  credentials->context_.reset(new_context(), SSL_CTX_free);
   auto* context = credentials->context_.get();
   if (!given.certificate.empty()) {
-    if (auto used = use_certificate(files, context, credentials->expiries_); !used) return used.failure();
+    if (auto used = use_certificate(files, context, now); !used) return used.failure();
+    credentials->expiries_.push_back(expiry_of(*credentials->certificate(), false));
   }
-  if (auto used = use_cas(files.authorities, context, credentials->expiries_); !used) return used.failure();
+  auto read = read_trust(files.authorities);
+  if (!read) return read.failure();
+  credentials->trust_ = std::make_shared<const Trust>(std::move(read).value());
+  const auto& trust = credentials->trust();
+  if (auto valid = check_any_valid(files.authorities.name, trust, now); !valid) return valid.failure();
+  SSL_CTX_set1_cert_store(context, trust.store.get());
+  for (const auto& ca : trust.cas) credentials->expiries_.push_back(expiry_of(*ca, true));
   if (role == Role::server) {
     if (!pki::is_for_servers(*SSL_CTX_get0_certificate(context)))
       return base::Error{files.certificate.name +
                          ": not a server certificate: it lacks the extended key usage serverAuth"};
-    if (auto verified = check_chain(files, context); !verified) return verified.failure();
+    if (auto verified = check_chain(files, context, trust, now); !verified) return verified.failure();
   }
-  credentials->warning_ = warning_of_readers(given.key);
-  return std::shared_ptr<const Credentials>(credentials);
+  if (auto warning = warning_of_readers(given.key); !warning.empty())
+    credentials->warnings_.push_back(std::move(warning));
+  for (const auto& ca : trust.revocations.outdated(now)) {
+    credentials->warnings_.push_back(files.authorities.name + ": the CRL of " + ca +
+                                     " is outdated; it stays in force, but replace it with a current one");
+  }
+  return credentials;
+}
+
+std::optional<pki::Time> Credentials::usable_from(const CredentialFiles& given, Role role) {
+  const auto files = settings_in(given);
+  std::set<pki::Time> starts;
+  for (const auto* setting : {&files.certificate, &files.authorities}) {
+    const auto certificates = read_certificates(*setting);
+    if (!certificates) return std::nullopt;
+    for (const auto& each : certificates.value()) starts.insert(pki::period_of(*each).not_before);
+  }
+  for (auto start = starts.upper_bound(pki::wall_now()); start != starts.end(); ++start)
+    if (load(given, role, *start)) return *start;
+  return std::nullopt;
+}
+
+std::shared_ptr<Credentials> Credentials::with_revocations_of(const CredentialFiles& given) const {
+  const auto other = read_trust(settings_in(given).authorities);
+  if (!other || other->revocations.empty()) return nullptr;
+  auto trust = *trust_;
+  trust.revocations.add(other->revocations);
+  auto copy = std::make_shared<Credentials>(*this);
+  copy->trust_ = std::make_shared<const Trust>(std::move(trust));
+  return copy;
+}
+
+std::shared_ptr<const Credentials> Credentials::latest() const {
+  const auto source = source_.lock();
+  return source ? source->latest() : shared_from_this();
+}
+
+const X509* Credentials::certificate() const {
+  return SSL_CTX_get0_certificate(context_.get());
+}
+
+SslPtr Credentials::new_ssl() const {
+  SslPtr ssl(SSL_new(context_.get()));
+  CHECK(ssl != nullptr && SSL_set_app_data(ssl.get(), const_cast<Credentials*>(this)) == 1);
+  return ssl;
 }
 
 SslPtr Credentials::connect(const std::string& known_as) const {
-  const auto host = pki::without_zone(known_as);
-  SslPtr ssl(SSL_new(context_.get()));
-  CHECK(ssl != nullptr);
-  auto* expected = SSL_get0_param(ssl.get());
-  // If setting the host failed silently, every host would be accepted.
-  if (pki::is_address(host)) {
-    CHECK(X509_VERIFY_PARAM_set1_ip_asc(expected, host.c_str()) == 1);
-  } else {
-    X509_VERIFY_PARAM_set_hostflags(expected, X509_CHECK_FLAG_NEVER_CHECK_SUBJECT);
-    CHECK(X509_VERIFY_PARAM_set1_host(expected, host.data(), host.size()) == 1);
+  auto ssl = new_ssl();
+  pki::expect_host(*SSL_get0_param(ssl.get()), known_as);
+  // RFC 6066 §3: the server name is no address and has no trailing dot.
+  if (const auto host = pki::bare_host(known_as); !pki::is_address(host))
     SSL_set_tlsext_host_name(ssl.get(), host.c_str());
-  }
   return ssl;
 }
 
 SslPtr Credentials::accept() const {
-  SslPtr ssl(SSL_new(context_.get()));
-  CHECK(ssl != nullptr);
-  // A peer dials with a server certificate. The usage is checked later, according to the hello.
+  auto ssl = new_ssl();
+  // A peer dials with a server certificate, so Trust::verify() accepts either purpose.
   SSL_set_purpose(ssl.get(), X509_PURPOSE_ANY);
   return ssl;
 }

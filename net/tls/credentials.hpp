@@ -3,6 +3,7 @@
 
 #include <memory>
 #include <openssl/types.h>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -46,34 +47,52 @@ struct Expiry {
 
 struct SslDeleter {
   void operator()(SSL* ssl) const;
-  void operator()(SSL_CTX* context) const;
 };
 using SslPtr = std::unique_ptr<SSL, SslDeleter>;
 
+class CredentialSource;
+struct Trust;
+
 // Credentials are immutable. Changed files produce a new object (credential_source.hpp).
-class Credentials {
+class Credentials : public std::enable_shared_from_this<Credentials> {
  public:
   // A client needs no certificate. A server needs a server certificate that one of the CAs has signed.
   enum class Role { client, server };
 
   // An error names the file and the remedy.
-  static base::Result<std::shared_ptr<const Credentials>> load(const CredentialFiles& given, Role role);
+  static base::Result<std::shared_ptr<Credentials>> load(const CredentialFiles& given, Role role,
+                                                         pki::Time now = pki::wall_now());
+  // Returns the future time at which a certificate starts to be valid and load() succeeds, if there is one.
+  static std::optional<pki::Time> usable_from(const CredentialFiles& given, Role role);
+  // Returns a copy that also obeys the CRLs in the CA file of `given`, or nullptr if that has none.
+  std::shared_ptr<Credentials> with_revocations_of(const CredentialFiles& given) const;
+
+  // Returns the current credentials of the source that has loaded these, or these if there is none.
+  std::shared_ptr<const Credentials> latest() const;
 
   // These create the state of one connection, which uses TLS 1.3 only. The server must prove to be `host`.
-  // The client's certificate is optional, but must be valid if it is sent.
+  // The client's certificate is optional, but must be valid if it is sent. This object must outlive the
+  // handshake.
   SslPtr connect(const std::string& host) const;
   SslPtr accept() const;
 
+  const Trust& trust() const { return *trust_; }
+  // Returns nullptr for a client without a certificate.
+  const X509* certificate() const;
   const std::vector<Expiry>& expiries() const { return expiries_; }
-  // Returns "" if there is no warning.
-  const std::string& warning() const { return warning_; }
+  const std::vector<std::string>& warnings() const { return warnings_; }
 
  private:
-  Credentials() = default;
+  friend CredentialSource;
 
-  std::unique_ptr<SSL_CTX, SslDeleter> context_;
+  Credentials() = default;
+  SslPtr new_ssl() const;
+
+  std::shared_ptr<SSL_CTX> context_;
+  std::shared_ptr<const Trust> trust_;
   std::vector<Expiry> expiries_;
-  std::string warning_;
+  std::vector<std::string> warnings_;
+  std::weak_ptr<CredentialSource> source_;
 };
 
 }  // namespace net

@@ -63,6 +63,8 @@ int TlsSession::send(BIO* bio, const char* from, int size) {
   const auto sent =
       ::send(self.socket_.native_handle(), from, static_cast<std::size_t>(size), MSG_DONTWAIT | MSG_NOSIGNAL);
   if (sent >= 0) return static_cast<int>(sent);
+  // A server that refuses the certificate sends an alert and closes. The client's read finds that reason.
+  if ((errno == EPIPE || errno == ECONNRESET) && SSL_is_server(self.ssl()) == 0) return size;
   if (errno == EAGAIN || errno == EINTR) {
     BIO_set_retry_write(bio);
   } else {
@@ -109,6 +111,15 @@ TlsSession::Outcome TlsSession::write(boost::asio::const_buffer from) {
   // The peer has sent an incomplete handshake message, which no correct peer does.
   if (written.need == Need::input) return {.error = boost::asio::error::connection_aborted};
   return written;
+}
+
+TlsSession::Need TlsSession::close_output() {
+  if (is_output_closed_ || SSL_is_init_finished(ssl_.get()) == 0 || send_error_) return Need::nothing;
+  ERR_clear_error();
+  const int result = SSL_shutdown(ssl_.get());
+  is_output_closed_ = result >= 0 || SSL_get_error(ssl_.get(), result) != SSL_ERROR_WANT_WRITE;
+  ERR_clear_error();
+  return is_output_closed_ ? Need::nothing : Need::output;
 }
 
 bool TlsSession::has_input() const {

@@ -39,6 +39,8 @@ class TlsSession {
   Outcome read(boost::asio::mutable_buffer into);
   // Writes the whole buffer.
   Outcome write(boost::asio::const_buffer from);
+  // Sends close_notify (RFC 8446 §6.1), unless it has been sent or the session is incomplete or has failed.
+  Need close_output();
 
   // Returns whether received input is still unread. If so, waiting for the socket could block forever.
   bool has_input() const;
@@ -59,6 +61,7 @@ class TlsSession {
   std::string input_buffer_;
   std::string_view input_;
   boost::system::error_code send_error_;
+  bool is_output_closed_ = false;
   SslPtr ssl_;
 };
 

@@ -26,9 +26,6 @@ constexpr std::size_t kOutputBytesKept = 256u << 10;
 // As much as most clients ever need at once.
 constexpr std::size_t kHeldAlways = 64u << 10;
 
-// The wall clock may be set, and the timer's stands still while the machine is suspended.
-constexpr std::chrono::minutes kExpiryLookEvery{10};
-
 constexpr std::string_view kNoHttpHere =
     "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n\r\n"
     "This port is for lockctl. For HTTP, use the address of lockd --http.\n";
@@ -109,19 +106,10 @@ void Connection::on_handshake(const std::optional<HandshakeFailure>& failure) {
 
 void Connection::begin() {
   ready_ = true;
-  if (const auto ends = stream_.trusted_until()) end_with_certificate(*ends);
+  stream_.on_distrust([this](const std::string& why) { close(why); });
   if (handlers_.ready) handlers_.ready();
   flush();
   if (open_) read();
-}
-
-void Connection::end_with_certificate(pki::Time ends) {
-  // In seconds: some certificates end in the year 9999, which is no number of nanoseconds.
-  const auto left = ends - pki::wall_now();
-  if (left <= left.zero()) return close("the certificate that authenticated this connection has expired");
-  if (!expiry_) expiry_ = std::make_unique<Timer>(stream_.executor());
-  expiry_->start(std::min<std::chrono::seconds>(left, kExpiryLookEvery),
-                 [this, ends] { end_with_certificate(ends); });
 }
 
 void Connection::read() {
@@ -133,7 +121,9 @@ void Connection::read() {
 
 void Connection::on_read(const boost::system::error_code& error, std::size_t bytes) {
   if (!open_) return;
-  if (error) return end(Ended::by_them, stream_.explain(error));
+  if (error)
+    return end(is_certificate_refusal(error) ? Ended::certificate_refused : Ended::by_them,
+               stream_.explain(error));
   if (traffic_) traffic_->bytes_in += bytes;
   reader_.feed(std::string_view(input_).substr(0, bytes));
   hand_over_frames();
@@ -204,7 +194,6 @@ void Connection::end(Ended ended, std::string why) {
   open_ = false;
   count_held(0);
   traffic_ = nullptr;
-  expiry_.reset();
   stream_.use_slices(nullptr);
   stream_.close();
   queued_.clear();

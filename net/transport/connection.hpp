@@ -11,7 +11,6 @@
 #include <utility>
 
 #include "core/wire/frame.hpp"
-#include "net/os/timer.hpp"
 #include "net/transport/stream.hpp"
 #include "net/transport/traffic.hpp"
 #include "net/transport/turn.hpp"
@@ -21,8 +20,9 @@ namespace net {
 class Connection : public std::enable_shared_from_this<Connection> {
  public:
   // Who ended it: this side, for a reason, or the other side or the network. `no_tls`: this side has dialled
-  // with TLS, and the other one speaks none.
-  enum class Ended { by_us, by_them, no_tls };
+  // with TLS, and the other one speaks none. `certificate_refused`: the other side has refused this side's
+  // certificate after this side's handshake.
+  enum class Ended { by_us, by_them, no_tls, certificate_refused };
 
   struct Handlers {
     std::function<void(const wire::Frame&)> frame;
@@ -68,7 +68,6 @@ class Connection : public std::enable_shared_from_this<Connection> {
  private:
   void on_handshake(const std::optional<HandshakeFailure>& failure);
   void begin();
-  void end_with_certificate(pki::Time ends);
   void read();
   void on_read(const boost::system::error_code& error, std::size_t bytes);
   void hand_over_frames();
@@ -90,7 +89,6 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::size_t held_ = 0;  // as counted there
   bool open_ = true;
   bool ready_ = false;
-  std::unique_ptr<Timer> expiry_;  // of what the other end has proved itself by
   std::optional<std::string> closes_when_sent_;
 };
 

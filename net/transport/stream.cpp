@@ -7,7 +7,8 @@
 #include <poll.h>
 #include <sys/socket.h>
 
-#include "net/pki/x509.hpp"
+#include "net/tls/trust.hpp"
+#include "net/transport/trust_watch.hpp"
 
 namespace net {
 
@@ -19,8 +20,6 @@ constexpr char kHandshakeRecord = 0x16;
 constexpr std::string_view kAlertRecord("\x15\x03\x03", 3);
 constexpr std::string_view kProtocolVersionAlert("\x15\x03\x03\x00\x02\x02\x46", 7);
 
-constexpr const char* kNotForServers = "its certificate is not a server certificate";
-
 bool is_ssl(const boost::system::error_code& error) {
   return error.category() == boost::asio::error::get_ssl_category();
 }
@@ -30,18 +29,33 @@ bool has_hung_up(int socket) {
   return ::poll(&state, 1, 0) > 0;
 }
 
-// Describes an alert from the peer, which is usually about this end's certificate.
-std::string describe_alert(const boost::system::error_code& error) {
+// Returns why the peer has refused this end's certificate, or nullptr if the error is another one.
+const char* reason_of_refusal(const boost::system::error_code& error) {
+  if (!is_ssl(error)) return nullptr;
   switch (ERR_GET_REASON(static_cast<unsigned long>(error.value()))) {
     case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED:
-      return "the remote end rejected the local certificate: it has expired";
+      return "it has expired";
     case SSL_R_TLSV1_ALERT_UNKNOWN_CA:
-      return "the remote end rejected the local certificate: unknown CA";
-    case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE:
-    case SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN:
-    case SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE:
+      return "unknown CA";
     case SSL_R_SSLV3_ALERT_CERTIFICATE_REVOKED:
-      return "the remote end rejected the local certificate";
+      return "it has been revoked";
+    case SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE:
+      return "its key usage, or a CA in its chain, does not allow this use";
+    case SSL_R_TLSV1_ALERT_DECRYPT_ERROR:
+      return "its signature is invalid, or is that of another CA with the same name";
+    case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE:
+      return "it is not valid yet, too weak or for another host";
+    case SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN:
+      return "its chain is invalid; check it with `openssl verify`";
+    default:
+      return nullptr;
+  }
+}
+
+std::string describe_alert(const boost::system::error_code& error) {
+  if (const auto* reason = reason_of_refusal(error))
+    return std::string("the remote end rejected the local certificate: ") + reason;
+  switch (ERR_GET_REASON(static_cast<unsigned long>(error.value()))) {
     case SSL_R_TLSV1_ALERT_PROTOCOL_VERSION:
     case SSL_R_UNSUPPORTED_PROTOCOL:
       return "it does not support TLS 1.3";
@@ -65,7 +79,10 @@ std::string describe_verify_error(long verdict, const std::string& host) {
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
       return "its certificate is not valid for " + host;
     case X509_V_ERR_INVALID_PURPOSE:
-      return kNotForServers;
+      return host.empty() ? "its key usage, or a CA in its chain, does not allow a client certificate"
+                          : "its certificate is not a server certificate";
+    case X509_V_ERR_CERT_REVOKED:
+      return "its certificate or a CA certificate in its chain has been revoked";
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
@@ -78,7 +95,30 @@ std::string describe_verify_error(long verdict, const std::string& host) {
   }
 }
 
+std::string describe_distrust(int verdict) {
+  const std::string subject = "the certificate that authenticated this connection ";
+  if (verdict == X509_V_ERR_CERT_HAS_EXPIRED) return subject + "has expired";
+  if (verdict == X509_V_ERR_CERT_REVOKED) return subject + "has been revoked";
+  return subject + "is no longer signed by a trusted CA (" + X509_verify_cert_error_string(verdict) + ")";
+}
+
 }  // namespace
+
+struct Stream::Peer {
+  Peer(Stream& stream, std::shared_ptr<const Credentials> credentials)
+      : chain(*stream.tls_->ssl()),
+        entry(stream.executor(), std::move(credentials), chain, [&stream](int verdict) {
+          if (const auto distrusted = std::exchange(stream.distrusted_, {}))
+            distrusted(describe_distrust(verdict));
+        }) {}
+
+  VerifiedChain chain;
+  TrustWatch::Entry entry;
+};
+
+bool is_certificate_refusal(const boost::system::error_code& error) {
+  return reason_of_refusal(error) != nullptr;
+}
 
 bool is_tls_alert(std::string_view bytes) {
   return bytes.starts_with(kAlertRecord);
@@ -86,6 +126,8 @@ bool is_tls_alert(std::string_view bytes) {
 
 Stream::Stream(Socket socket, Protection protection)
     : socket_(std::move(socket)), protection_(std::move(protection)) {}
+
+Stream::~Stream() = default;
 
 void Stream::handshake(OnHandshake done) {
   if (base::holds_alternative<TlsServer>(protection_)) return detect_protocol(done);
@@ -102,9 +144,11 @@ void Stream::detect_protocol(const OnHandshake& done) {
     // that still wait.
     if (got <= 0 || (first == kHandshakeRecord && has_hung_up(socket_.native_handle())))
       return done(HandshakeFailure{HandshakeFailure::Kind::closed, kClosedByThem});
-    const auto& dialled = base::get<TlsServer>(protection_);
-    if (first == kHandshakeRecord)
+    auto& dialled = base::get<TlsServer>(protection_);
+    if (first == kHandshakeRecord) {
+      dialled.credentials = dialled.credentials->latest();
       return begin_tls(dialled.credentials->accept(), TlsSession::Side::server, done);
+    }
     if (dialled.accepts_plaintext) return done(std::nullopt);
     [[maybe_unused]] const auto sent = ::send(socket_.native_handle(), kProtocolVersionAlert.data(),
                                               kProtocolVersionAlert.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
@@ -123,10 +167,12 @@ void Stream::begin_tls(SslPtr ssl, TlsSession::Side side, OnHandshake done) {
 
 void Stream::on_tls(const boost::system::error_code& error, const OnHandshake& done) {
   if (error) return done(failure(error));
-  const bool is_client = base::holds_alternative<TlsClient>(protection_);
-  if (is_client && !pki::is_for_servers(*certificate()))
-    return done(HandshakeFailure{HandshakeFailure::Kind::refused, kNotForServers});
-  if (is_client) keep_buffers();
+  const auto* client = base::get_if<TlsClient>(&protection_);
+  if (client) keep_buffers();
+  if (certificate() && socket_.is_open()) {
+    const auto& credentials = client ? client->credentials : base::get<TlsServer>(protection_).credentials;
+    peer_ = std::make_unique<Peer>(*this, credentials);
+  }
   done(std::nullopt);
 }
 
@@ -154,11 +200,18 @@ void Stream::keep_buffers() {
 }
 
 void Stream::end_output() {
+  if (tls_ && socket_.is_open() && tls_->close_output() == TlsSession::Need::output) {
+    return socket_.async_wait(Socket::wait_write, lifeline_.guard([this](const boost::system::error_code& error) {
+      if (!error) end_output();
+    }));
+  }
   boost::system::error_code ignored;
   socket_.shutdown(Socket::shutdown_send, ignored);
 }
 
 void Stream::close() {
+  peer_.reset();
+  if (tls_ && socket_.is_open()) tls_->close_output();
   boost::system::error_code ignored;
   socket_.close(ignored);
 }
@@ -168,13 +221,7 @@ const X509* Stream::certificate() const {
 }
 
 std::optional<pki::Time> Stream::trusted_until() const {
-  const auto* chain = tls_ ? SSL_get0_verified_chain(tls_->ssl()) : nullptr;
-  std::optional<pki::Time> until;
-  for (int i = 0; chain && i < sk_X509_num(chain); ++i) {
-    const auto ends = pki::period_of(*sk_X509_value(chain, i)).not_after;
-    until = std::min(until.value_or(ends), ends);
-  }
-  return until;
+  return peer_ ? std::optional(peer_->chain.until()) : std::nullopt;
 }
 
 }  // namespace net

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <utility>
 
+#include "core/base/lifeline.hpp"
 #include "net/os/time_slices.hpp"
 #include "net/tls/credentials.hpp"
 #include "net/tls/protection.hpp"
@@ -29,11 +30,19 @@ class Stream {
   using OnHandshake = std::function<void(const std::optional<HandshakeFailure>&)>;
 
   Stream(Socket socket, Protection protection);
+  ~Stream();
 
   // Unless the protection is Plain, the handshake precedes all reads and writes. `done` must keep this object
   // alive.
   bool needs_handshake() const { return !base::holds_alternative<Plain>(protection_); }
   void handshake(OnHandshake done);
+
+  // Sets the callback for when the peer's certificate stops being trusted: one in its chain has expired or is
+  // revoked, or its CA is removed. The event loop calls it at most once, never from within a call of this object
+  // and never after close(). It may be set before or after the handshake, and must close the stream.
+  void on_distrust(std::function<void(const std::string& why)> distrusted) {
+    distrusted_ = std::move(distrusted);
+  }
 
   // Read completions run in these time slices, or immediately if `slices` is null.
   void use_slices(TimeSlices* slices) { slices_ = slices; }
@@ -50,8 +59,9 @@ class Stream {
   }
   // Describes the error of a read or write for the log.
   std::string explain(const boost::system::error_code& error) const;
-  // Shuts down the sending side, so that the peer reads end of file.
+  // Shuts down the sending side, so that the peer reads end of file. Requires that no write is in progress.
   void end_output();
+  // Never blocks: with TLS, close_notify is sent only if the socket has space for it.
   void close();
   // Keeps OpenSSL's two 16 KiB buffers between records. Allocating them for each record costs a busy server a
   // tenth of its time.
@@ -66,6 +76,8 @@ class Stream {
   std::optional<pki::Time> trusted_until() const;
 
  private:
+  struct Peer;
+
   void detect_protocol(const OnHandshake& done);
   void begin_tls(SslPtr ssl, TlsSession::Side side, OnHandshake done);
   void on_tls(const boost::system::error_code& error, const OnHandshake& done);
@@ -120,8 +132,15 @@ class Stream {
   Socket socket_;
   Protection protection_;
   std::unique_ptr<TlsSession> tls_;
+  std::unique_ptr<Peer> peer_;  // from the handshake until close(), if the peer has sent a certificate
+  std::function<void(const std::string& why)> distrusted_;
   TimeSlices* slices_ = nullptr;
+  base::Lifeline lifeline_;
 };
+
+// Returns whether the error of a read is the peer's refusal of this end's certificate. In TLS 1.3, a client
+// receives that after its handshake has succeeded.
+bool is_certificate_refusal(const boost::system::error_code& error);
 
 // Returns whether the reply on a plaintext connection comes from a server that requires TLS.
 bool is_tls_alert(std::string_view bytes);

@@ -108,10 +108,10 @@ TEST_F(CredentialFiles, WithoutATrustedCaAreRefused) {
 }
 
 TEST_F(CredentialFiles, WhoseKeyOthersCanReadAreWarnedOf) {
-  EXPECT_EQ(Credentials::load(good_, Credentials::Role::server).value()->warning(), "");
+  EXPECT_TRUE(Credentials::load(good_, Credentials::Role::server).value()->warnings().empty());
   std::filesystem::permissions(good_.key, std::filesystem::perms::others_read,
                                std::filesystem::perm_options::add);
-  EXPECT_SAYS(Credentials::load(good_, Credentials::Role::server).value()->warning(), "chmod 600");
+  EXPECT_SAYS(Credentials::load(good_, Credentials::Role::server).value()->warnings().at(0), "chmod 600");
 }
 
 // A zone is local to one machine, so no certificate contains it.

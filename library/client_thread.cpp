@@ -167,6 +167,8 @@ Outcome ClientThread::outcome_of(const Request& request, const client::Finished&
 NotAcquired ClientThread::timed_out(const Request& request, const std::optional<lock::Held>& held) const {
   const auto within = " within " + format_millis(net::now() - request.started);
   if (!has_live_session() && !mismatch_.empty()) return {Reason::refused, request.name + ": " + mismatch_};
+  if (const auto& refusal = driver_->certificate_refusal(); !has_live_session() && !refusal.empty())
+    return {Reason::refused, request.name + ": " + refusal};
   if (!has_live_session()) return {Reason::no_answer, request.name + ": no server replied" + within};
   const auto holder = held && !held->holder.empty() ? ": held by " + held->holder : "";
   return {Reason::held, request.name + " was not acquired" + within + holder};

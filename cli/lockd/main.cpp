@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "cli/common/inherited.hpp"
+#include "cli/lockd/certificate.hpp"
 #include "cli/lockd/failed.hpp"
 #include "cli/lockd/join.hpp"
 #include "cli/lockd/open_store.hpp"
@@ -50,12 +51,14 @@ std::optional<Failed> check_bootstrap(const lockd::Options& options) {
   return std::nullopt;
 }
 
-base::Variant<net::Security, Failed> open_security(const lockd::Options& options) {
+base::Variant<net::Security, Failed> open_security(const net::Log& log, const lockd::Options& options) {
   net::Security security{.plain_too = options.insecure};
   if (!options.credentials) return security;
-  auto source = net::CredentialSource::open(*options.credentials, net::Credentials::Role::server);
-  if (!source) return Failed{source.error(), EX_CONFIG};
-  security.credentials = std::move(source).value();
+  security.credentials =
+      std::make_shared<net::CredentialSource>(*options.credentials, net::Credentials::Role::server);
+  if (const auto loaded = lockd::load_when_valid(log, *security.credentials); !loaded)
+    return Failed{loaded.error(), EX_CONFIG};
+  if (auto failure = lockd::check_member_host(options, *security.credentials->current())) return *failure;
   return security;
 }
 
@@ -138,7 +141,7 @@ net::StartServices extra_services(const lockd::Options& options, const net::Secu
 
 std::optional<Failed> serve(const net::Log& start, const lockd::Options& options,
                             const lockd::Reload::Read& read) {
-  const auto opened = open_security(options);
+  const auto opened = open_security(start, options);
   if (const auto* failure = base::get_if<Failed>(&opened)) return *failure;
   const auto& security = base::get<net::Security>(opened);
   auto prepared = prepare(start, options, security);

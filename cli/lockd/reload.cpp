@@ -44,6 +44,7 @@ bool Reload::apply(const std::string& name, const Options& wanted) {
 }
 
 void Reload::operator()() {
+  if (credentials_) credentials_->request_reload();
   const auto read = read_();
   const auto* wanted = base::get_if<Options>(&read);
   if (!wanted) {

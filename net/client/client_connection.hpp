@@ -23,6 +23,7 @@ class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
     // A program listens there, but it uses another protocol, or its TLS settings do not match this client's.
     bool is_incompatible = false;
     const char* advice = "";  // completes `why` for a user of lockctl
+    bool is_certificate_refused = false;
   };
 
   struct Handlers {

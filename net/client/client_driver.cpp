@@ -104,6 +104,7 @@ struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
   OnIncompatible incompatible;  // null once it was called or a server has replied
   std::map<std::string, ClientConnection::Failure> failures;  // by endpoint, while `incompatible` is set
   std::unique_ptr<ClusterPoll> poll;  // while a cluster-id check is pending
+  std::string certificate_refusal;
   bool stopped = false;
 };
 
@@ -169,6 +170,7 @@ void ClientDriver::Impl::connect(const client::Connect& wanted) {
     if (!self) return;
     *is_greeted = true;
     self->incompatible = nullptr;
+    self->certificate_refusal.clear();
     self->patience = self->connect_timeout;
     self->greeted(wanted, hello);
   };
@@ -225,6 +227,7 @@ void ClientDriver::Impl::end_poll(client::LinkId link) {
 }
 
 void ClientDriver::Impl::note_failure(const std::string& endpoint, const ClientConnection::Failure& failure) {
+  if (failure.is_certificate_refused) certificate_refusal = endpoint + ": " + failure.why;
   if (!incompatible) return;
   failures[endpoint] = failure;
   if (!std::ranges::all_of(endpoints, [&](const std::string& one) { return failures.contains(one); })) return;
@@ -285,6 +288,10 @@ void ClientDriver::on_mismatch(OnMismatch mixture) {
 
 void ClientDriver::on_incompatible(OnIncompatible incompatible) {
   impl_->incompatible = std::move(incompatible);
+}
+
+const std::string& ClientDriver::certificate_refusal() const {
+  return impl_->certificate_refusal;
 }
 
 void ClientDriver::give_up(client::CallId call) {

@@ -37,6 +37,9 @@ class ClientDriver : public client::Driver {
   // another protocol or other TLS settings. It is called at most once and must not use the driver, which
   // keeps retrying.
   void on_incompatible(OnIncompatible incompatible);
+  // Returns the endpoint and reason if a server has refused this client's certificate and none has replied
+  // since, and "" otherwise.
+  const std::string& certificate_refusal() const;
   void give_up(client::CallId call) override;
 
  private:

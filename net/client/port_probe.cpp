@@ -48,6 +48,7 @@ class PortProbe {
             [this](Connection::Ended ended, const std::string& why) {
               // The server refuses this client's certificate only after the handshake.
               if (ended != Connection::Ended::by_them || why != kClosedByThem) result_.problem = why;
+              result_.is_certificate_refused = ended == Connection::Ended::certificate_refused;
               finish();
             },
     });

@@ -12,6 +12,7 @@ namespace net {
 struct PortProbeResult {
   std::string problem;   // a short reason why the probe failed; empty if a server listens
   bool is_full = false;  // the server has reached its limit of clients
+  bool is_certificate_refused = false;
 };
 
 // Connects to all endpoints in parallel, as a client does. The results are in the order of the endpoints.

@@ -1,6 +1,7 @@
 #include "net/peers/join.hpp"
 
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
 #include <functional>
 #include <random>
 #include <utility>
@@ -44,6 +45,7 @@ class Progress {
 struct Inquired {
   std::optional<lock::Reply> reply;  // nothing: none in time, or none that is known
   std::string mixture;               // why nobody was asked; empty: somebody was
+  std::string certificate_refusal;
 };
 Inquired ask(const std::vector<std::string>& endpoints, const Security& security, client::Question question,
              base::Duration within, const std::function<void()>& tick) {
@@ -54,12 +56,18 @@ Inquired ask(const std::vector<std::string>& endpoints, const Security& security
     asked.mixture = why;
     io.stop();
   });
+  driver.on_incompatible([&](const std::string&, const std::string&) {
+    boost::asio::post(io, [&] {
+      if (!driver.certificate_refusal().empty()) io.stop();
+    });
+  });
   const Progress progress(io, tick);
   driver.begin(std::move(question), within, [&](const client::Finished& finished) {
     if (const auto* answered = base::get_if<lock::Reply>(&finished.outcome)) asked.reply = *answered;
     io.stop();
   });
   io.run();
+  asked.certificate_refusal = driver.certificate_refusal();
   return asked;
 }
 
@@ -74,12 +82,13 @@ std::string in_one_line(const std::vector<std::string>& endpoints) {
 JoinAnswer ask_to_join(const Log& log, const std::vector<std::string>& endpoints, const Security& security,
                        const lock::AddMember& request, base::Duration within) {
   const auto until = now() + within;
-  const auto [reply, mixture] = ask(endpoints, security, lock::Admin(request), within, [&] {
+  const auto [reply, mixture, refusal] = ask(endpoints, security, lock::Admin(request), within, [&] {
     const auto left = std::chrono::round<std::chrono::seconds>(std::max(until - now(), base::Duration()));
     log.event("waiting to join: no reply from a leader at " + in_one_line(endpoints) +
               "; retrying for another " + base::format_duration(left));
   });
   if (!mixture.empty()) return JoinMixture{mixture};
+  if (!reply && !refusal.empty()) return JoinRefused{refusal};
   if (!reply) return NoAnswer{};
   if (const auto* added = base::get_if<lock::MemberAdded>(&*reply)) return *added;
   if (const auto* refused = base::get_if<lock::Refused>(&*reply)) return JoinRefused{refused->text()};

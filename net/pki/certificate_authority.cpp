@@ -66,6 +66,9 @@ base::Result<CertificateAuthority> CertificateAuthority::open(const PemFile& cer
   }
   if (X509_check_ca(own->get()) == 0)
     return base::Error{certificates.path + " is not a CA certificate and cannot sign others"};
+  auto revocations = Revocations::parse(certificates, ca.trusted_);
+  if (!revocations) return revocations.failure();
+  ca.revocations_ = std::move(revocations).value();
   ca.certificate_ = *own;
   ca.file_ = certificates;
   ca.now_ = now;
@@ -108,14 +111,39 @@ Credentials CertificateAuthority::issue_client(const std::string& name, days lif
   return {pem_of(*certificate), pem_of(*key)};
 }
 
+base::Status CertificateAuthority::check_issued(X509& certificate, const std::string& path) const {
+  const bool ours =
+      std::ranges::any_of(trusted_, [&](const auto& issuer) { return is_issued_by(certificate, *issuer); });
+  if (!ours) return base::Error{path + " was not signed by the CA in " + file_.path};
+  if (X509_check_ca(&certificate) != 0) return base::Error{path + " is a CA certificate"};
+  return base::Done{};
+}
+
+bool CertificateAuthority::is_revoked(const PemFile& file) const {
+  return revocations_.contains(file, trusted_);
+}
+
+base::Result<std::string> CertificateAuthority::revoke(const std::vector<PemFile>& files) const {
+  SharedCertificates added;
+  for (const auto& file : files) {
+    auto certificates = parse_certificates(file);
+    if (!certificates) return certificates.failure();
+    added.emplace_back(std::move(certificates->front()));
+    if (const auto issued = check_issued(*added.back(), file.path); !issued) return issued.failure();
+  }
+  std::string text;
+  for (const auto& one : trusted_) text += pem_of(*one);
+  text += revocations_.sign(*certificate_, *key_, added, now_) + revocations_.others_than(*certificate_);
+  if (text.size() <= kPemBytesMax) return text;
+  return base::Error{file_.path + " would exceed 1 MiB, the limit for a PEM file; create a new CA"};
+}
+
 base::Result<std::string> CertificateAuthority::renew(const PemFile& file, days lifetime) const {
   const auto certificates = parse_certificates(file);
   if (!certificates) return certificates.failure();
   auto& certificate = *certificates.value().front();
-  const bool ours =
-      std::ranges::any_of(trusted_, [&](const auto& issuer) { return is_issued_by(certificate, *issuer); });
-  if (!ours) return base::Error{file.path + " was not signed by the CA in " + file_.path};
-  if (X509_check_ca(&certificate) != 0) return base::Error{file.path + " is a CA certificate"};
+  if (const auto issued = check_issued(certificate, file.path); !issued) return issued.failure();
+  if (is_revoked(file)) return base::Error{file.path + " is revoked; issue a new certificate and key"};
   return pem_of(*reissue(certificate, period(lifetime), {certificate_.get(), key_.get()}));
 }
 
@@ -124,16 +152,14 @@ base::Result<std::string> CertificateAuthority::renew_itself(days lifetime) cons
     return base::Error{"the CA in " + file_.path + " is an intermediate CA; only its issuer, " +
                        shown_name(X509_get_issuer_name(certificate_.get())) + ", can renew it"};
   }
+  const auto renewed = reissue(*certificate_, period_from(now_, lifetime), {nullptr, key_.get()});
   std::string text;
-  for (const auto& one : trusted_) {
-    text += one == certificate_ ? pem_of(*reissue(*one, period_from(now_, lifetime), {nullptr, key_.get()}))
-                                : pem_of(*one);
-  }
-  return text;
+  for (const auto& one : trusted_) text += pem_of(one == certificate_ ? *renewed : *one);
+  return text + revocations_.sign(*renewed, *key_, {}, now_) + revocations_.others_than(*renewed);
 }
 
 std::string CertificateAuthority::certificate() const {
-  return pem_of(*certificate_);
+  return pem_of(*certificate_) + revocations_.sign(*certificate_, *key_, {}, now_);
 }
 
 }  // namespace pki

@@ -7,6 +7,7 @@
 
 #include "net/pki/pem_file.hpp"
 #include "net/pki/period.hpp"
+#include "net/pki/revocation.hpp"
 
 struct evp_pkey_st;
 struct x509_st;
@@ -45,17 +46,24 @@ class CertificateAuthority {
   // Returns all of `certificates`, with a new lifetime for this CA's own. Certificates that it has issued
   // stay valid. Fails unless the CA is self-signed.
   base::Result<std::string> renew_itself(days lifetime) const;
-  // Returns only this CA's certificate.
+  // Returns all of `certificates`, with these files' certificates and keys added to this CA's CRL.
+  base::Result<std::string> revoke(const std::vector<PemFile>& files) const;
+  // Returns whether a CRL lists the file's first certificate or its key.
+  bool is_revoked(const PemFile& file) const;
+  // Returns only this CA's certificate, and its CRL with all revoked keys.
   std::string certificate() const;
 
  private:
   CertificateAuthority() = default;
   Period period(days lifetime) const;
 
+  base::Status check_issued(X509& certificate, const std::string& path) const;
+
   PemFile file_;
   std::vector<std::shared_ptr<x509_st>> trusted_;
   std::shared_ptr<x509_st> certificate_;  // an element of `trusted_`
   std::shared_ptr<evp_pkey_st> key_;
+  Revocations revocations_;
   Time now_;
 };
 

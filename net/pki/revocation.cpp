@@ -122,6 +122,20 @@ bool Revocations::contains(X509& certificate, const X509* issuer) const {
   });
 }
 
+bool Revocations::contains(const PemFile& file, const SharedCertificates& cas) const {
+  const auto certificates = parse_certificates(file);
+  return certificates && contains(*certificates->front(), find_issuer(*certificates->front(), cas));
+}
+
+bool is_revoked_in(const PemFile& cas, const PemFile& file) {
+  auto parsed = parse_certificates(cas);
+  if (!parsed) return false;
+  SharedCertificates trusted;
+  for (auto& ca : parsed.value()) trusted.emplace_back(std::move(ca));
+  const auto revocations = Revocations::parse(cas, trusted);
+  return revocations && revocations->contains(file, trusted);
+}
+
 std::vector<std::string> Revocations::outdated(Time now) const {
   std::vector<std::string> names;
   for (const auto& list : lists_) {

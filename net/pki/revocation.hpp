@@ -29,6 +29,8 @@ class Revocations {
 
   // `issuer` distinguishes CAs that have the same name. It is null if it is unknown.
   bool contains(X509& certificate, const X509* issuer) const;
+  // The same for the first certificate in `file`, whose issuer may be among `cas`.
+  bool contains(const PemFile& file, const SharedCertificates& cas) const;
   // Returns the names of the CAs whose CRLs should have been replaced before `now`.
   std::vector<std::string> outdated(Time now) const;
 
@@ -48,5 +50,8 @@ class Revocations {
 
   std::vector<List> lists_;
 };
+
+// Returns whether a CRL in `cas` lists the first certificate in `file`. Returns false for unusable files.
+bool is_revoked_in(const PemFile& cas, const PemFile& file);
 
 }  // namespace pki

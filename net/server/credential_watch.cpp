@@ -43,7 +43,7 @@ void CredentialWatch::refresh() {
   if (!changed) return;
   if (!*changed)
     return log_.error("cannot reload the certificates, keeping the previous ones: " + changed->error());
-  log_.event("reloaded the certificates; new connections use them");
+  log_.event("reloaded the certificates");
   log_warning();
 }
 

@@ -31,6 +31,12 @@ void CredentialSource::follow(CredentialFiles files) {
   loaded_.reset();
 }
 
+void CredentialSource::request_reload() {
+  const std::lock_guard lock(loading_);
+  loaded_.reset();
+  if (failure_) failure_->is_reported = false;
+}
+
 std::optional<pki::Time> CredentialSource::usable_from() {
   const std::lock_guard lock(loading_);
   return Credentials::usable_from(readable_files(), role_);

@@ -29,6 +29,8 @@ class CredentialSource : public std::enable_shared_from_this<CredentialSource> {
   std::optional<base::Status> refresh();
   // The new files take effect at the next load() or refresh().
   void follow(CredentialFiles files);
+  // Makes the next refresh() load the files, changed or not, and report the result.
+  void request_reload();
   // See Credentials::usable_from().
   std::optional<pki::Time> usable_from();
 

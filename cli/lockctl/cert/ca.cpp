@@ -125,11 +125,12 @@ int replace_ca(const Global& global, const CaOptions& options) {
 }
 
 // Fails if a certificate in the directory was signed by another CA, and would no longer be trusted.
-base::Status check_all_signed_by(const CertDirectory& directory, const std::string& ca) {
+base::Status check_all_signed_by(const CertDirectory& directory, const pki::CertificateAuthority& ca,
+                                 const std::string& name) {
   for (const auto& path : directory.issued()) {
     const auto file = pki::read_pem_file(path);
     const auto issued = file ? pki::describe(file.value()) : file.failure();
-    if (!issued || issued->front().issuer == ca) continue;
+    if (!issued || issued->front().issuer == name || ca.is_revoked(file.value())) continue;
     return base::Error{
         path + " is still signed by " + issued->front().issuer +
         "; run `lockctl cert renew` and copy the certificates first, or use --force to stop trusting it"};
@@ -143,7 +144,7 @@ int forget_old_cas(const Global& global, const CaOptions& options) {
   const auto path = options.directory.ca_certificate();
   const auto own = ca->certificate();
   const auto name = pki::describe({path, own}).value().front().name;
-  const auto checked = check_all_signed_by(options.directory, name);
+  const auto checked = check_all_signed_by(options.directory, ca.value(), name);
   if (!checked && !options.force) return fail(checked.failure());
   const auto code = write_ca(global, options, {{path, own}}, own,
                              "# Copy " + cli::shell_word(path) + " to every machine.\n");

@@ -9,6 +9,7 @@ Verb cert_ca_verb();
 Verb cert_server_verb();
 Verb cert_client_verb();
 Verb cert_renew_verb();
+Verb cert_revoke_verb();
 Verb cert_show_verb();
 
 }  // namespace lockctl

@@ -26,7 +26,7 @@ Examples:
 
 Exit codes:
   0  All certificates are valid
-  1  A certificate has expired, is not yet valid, or does not match its key)";
+  1  A certificate has expired, is not yet valid, is revoked, or does not match its key)";
 
 struct ShownCertificate {
   std::string file;
@@ -78,7 +78,9 @@ void print_certificates(const Global& global, const std::vector<ShownCertificate
   if (global.output == Output::text) print(cli::table({"FILE", "USE", "FOR", "UNTIL", "BY"}, rows));
 }
 
-int show_certificates(const Global& global, const std::vector<std::string>& paths) {
+int show_certificates(const Global& global, const CertDirectory& directory,
+                      const std::vector<std::string>& paths) {
+  const auto cas = pki::read_pem_file(directory.ca_certificate());
   const auto now = pki::wall_now();
   std::vector<ShownCertificate> all;
   bool all_usable = true;
@@ -88,6 +90,10 @@ int show_certificates(const Global& global, const std::vector<std::string>& path
     const auto certificates = pki::describe(file.value());
     if (!certificates) return fail(certificates.failure());
     for (const auto& one : certificates.value()) all.push_back({path, one});
+    if (cas && pki::is_revoked_in(cas.value(), file.value())) {
+      print_error(path + " is revoked in " + cas->path + "; delete it, or issue a new certificate and key");
+      all_usable = false;
+    }
     const auto key = key_beside(path);
     if (!key.empty()) all_usable &= check_key(global, file.value(), key);
   }
@@ -112,7 +118,7 @@ struct ShowFlags {
       if (files.empty() && file_exists(directory.ca_certificate()))
         paths.insert(paths.begin(), directory.ca_certificate());
       if (paths.empty()) return fail("no certificates found; specify a FILE or --dir DIR");
-      return show_certificates(global, paths);
+      return show_certificates(global, directory, paths);
     };
   }
 };

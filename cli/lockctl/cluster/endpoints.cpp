@@ -83,9 +83,10 @@ void report_incompatible(const std::string& endpoint, const std::string& why) {
 std::string why_not_reached(const std::vector<std::string>& endpoints, base::Duration tried_for) {
   const auto probes = net::probe_ports(endpoints, security(), kProbeTimeout);
   std::vector<std::string> tried;
-  bool any_listens = false;
+  bool any_listens = false, any_refuses = false;
   for (std::size_t i = 0; i < endpoints.size(); ++i) {
-    const auto& [problem, is_full] = probes[i];
+    const auto& [problem, is_full, refuses] = probes[i];
+    any_refuses = any_refuses || refuses;
     any_listens = any_listens || problem.empty();
     tried.push_back(endpoints[i] + " (" +
                     (!problem.empty() ? problem
@@ -93,6 +94,7 @@ std::string why_not_reached(const std::vector<std::string>& endpoints, base::Dur
                                       : "listening") +
                     ")");
   }
+  if (any_refuses && !any_listens) return "the client certificate was refused: tried " + cli::join(tried, ", ");
   return std::string(any_listens ? "the cluster did not reply" : "no server was reached") + " within " +
          base::format_duration(tried_for) + ": tried " + cli::join(tried, ", ") +
          (any_listens ? "; run `lockctl health` to see whether a majority is up" : "");

@@ -19,7 +19,7 @@ std::span<const ErrorDefinition> all_errors() {
       {forbidden, 403, "forbidden",
        "The account lacks a permission, or the token or session is another account's"},
       {foreign_page, 403, "foreign_page",
-       "The request is cross-origin, or names a foreign host on a loopback port"},
+       "The request is cross-origin, or a browser used a foreign host name without TLS"},
       {no_such_path, 404, "no_such_path", "No route has this path"},
       {not_held, 404, "not_held", "The lock is not held with this token"},
       {no_record, 404, "no_record", "The name has no status record"},

@@ -36,7 +36,7 @@ Reply apply(Context& ctx, const Configure& request) {
 }
 
 Reply apply(Context& ctx, const ChangePolicy& request) {
-  if (auto refused = ctx.state.access.refuse_unknown(request.by, ctx.head.stamp)) return std::move(*refused);
+  if (auto refused = ctx.policy().refuse_unknown(request.by, ctx.head.stamp)) return std::move(*refused);
   const auto account = *ctx.policy().account_of(request.by, ctx.head.stamp);
   ctx.account = base::Bytes(account);
   for (const PolicyChange& change : request.changes) {

@@ -18,8 +18,9 @@ const Paths kNotDrawn = {
     // The client protocol fills these in, from the ancestry that the workload draws and from its own state.
     "command.open_session.ttl", "command.open_session.who", "command.open_session.parent",
     "command.open_session.ancestors", "command.open_session.shown", "command.open_session.near",
-    "command.keep_alive.session", "command.keep_alive.acknowledged", "command.close_session.session",
-    "command.sequenced.session", "command.sequenced.sequence", "command.sequenced.acknowledged",
+    "command.open_session.is_for_release", "command.keep_alive.session", "command.keep_alive.acknowledged",
+    "command.close_session.session", "command.sequenced.session", "command.sequenced.sequence",
+    "command.sequenced.acknowledged",
     // Requests for keys have a generator of their own.
     "command.sequenced.operation.transaction", "query.get_keys",
     // Only servers set or send these.

@@ -182,6 +182,47 @@ TEST_F(Access, AnAccountThatLosesARightCanStillRelease) {
   EXPECT_THAT(ask(session, finish("job", Token(token.value + 1))), is<OnceFinished>());
 }
 
+TEST_F(Access, AnAccountWithoutAnyRightOpensASessionToRelease) {
+  administered_by_root();
+  allow("ci", {Right::lock}, "a");
+  auto request = try_for("a");
+  request.detached = Millis(5'000);
+  const auto token = base::get<Granted>(ask(open("ci"), request)).token;
+  ASSERT_THAT(change("root", {Disallow{"ci", "a", {Right::lock}}}), is<PolicyChanged>());
+  EXPECT_THAT(ask(open("ci"), Release{"a", token}), is<Released>());
+  EXPECT_EQ(open_as({}), Reply(refusal(Code::anonymous_has_no_rights)));
+}
+
+TEST_F(Access, NoAccountTakesAllSessionsAndEachCanStillRelease) {
+  administered_by_root();
+  allow("greedy", {Right::lock}, "a");
+  allow("modest", {Right::lock}, "b");
+  allow("*", {Right::see}, "public");
+  ASSERT_THAT(world.apply(Configure{{{"sessions", 40}}, {"root"}}), is<Settings>());
+  const auto open_all = [&](const std::string& account, bool is_for_release) {
+    const OpenSession request{
+        .ttl = Millis(10'000), .who = "", .by = {account}, .is_for_release = is_for_release};
+    int opened = 0;
+    while (opened < 100 && base::holds_alternative<SessionOpened>(world.apply(request))) ++opened;
+    return opened;
+  };
+  EXPECT_EQ(open_all("", false), 2);
+  EXPECT_EQ(open_all("", true), 0);
+  EXPECT_EQ(open_all("greedy", false), 34);
+  EXPECT_EQ(open_as({"greedy"}), Reply(refusal(Code::session_share_used, 34, 40)));
+  EXPECT_EQ(open_all("greedy", true), 2);
+  EXPECT_EQ(open_all("modest", false), 1);
+}
+
+TEST_F(Access, WithoutRulesOneAccountTakesAllSessionsAndCanStillRelease) {
+  ASSERT_THAT(world.apply(Configure{{{"sessions", 3}}, {"root"}}), is<Settings>());
+  for (int i = 0; i < 3; ++i) open("ci");
+  EXPECT_EQ(open_as({"ci"}), Reply(refusal(Code::too_many_sessions, 3)));
+  const OpenSession release{.ttl = Millis(10'000), .who = "", .by = {"ci"}, .is_for_release = true};
+  EXPECT_THAT(world.apply(release), is<SessionOpened>());
+  EXPECT_THAT(world.apply(release), is<Refused>());
+}
+
 TEST_F(Access, AnAccountThatLosesARightStopsWaiting) {
   administered_by_root();
   allow("ci", {Right::lock}, "*");

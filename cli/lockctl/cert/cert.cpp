@@ -41,12 +41,11 @@ Exit codes:
 }  // namespace
 
 Verb cert_verb() {
-  return {
-      .name = "cert",
-      .about = "Create a CA and issue TLS certificates for servers and clients",
-      .help = kCertHelp,
-      .below = {cert_ca_verb(), cert_server_verb(), cert_client_verb(), cert_renew_verb(),
-                cert_revoke_verb(), cert_show_verb()}};
+  return {.name = "cert",
+          .about = "Create a CA and issue TLS certificates for servers and clients",
+          .help = kCertHelp,
+          .below = {cert_ca_verb(), cert_server_verb(), cert_client_verb(), cert_renew_verb(),
+                    cert_revoke_verb(), cert_show_verb()}};
 }
 
 }  // namespace lockctl

@@ -94,7 +94,8 @@ std::string why_not_reached(const std::vector<std::string>& endpoints, base::Dur
                                       : "listening") +
                     ")");
   }
-  if (any_refuses && !any_listens) return "the client certificate was refused: tried " + cli::join(tried, ", ");
+  if (any_refuses && !any_listens)
+    return "the client certificate was refused: tried " + cli::join(tried, ", ");
   return std::string(any_listens ? "the cluster did not reply" : "no server was reached") + " within " +
          base::format_duration(tried_for) + ": tried " + cli::join(tried, ", ") +
          (any_listens ? "; run `lockctl health` to see whether a majority is up" : "");

@@ -120,18 +120,18 @@ net::StartServices extra_services(const lockd::Options& options, const net::Secu
   if (!options.http && !options.redis) return {};
   const auto& url = options.http_public_url;
   return [http = options.http, url, redis = options.redis, origins = options.origins, security](
-             const net::Log& log, const net::Admission& admission,
+             const net::Log& log, const net::ServerAccess& server,
              std::size_t connections) -> base::Result<std::shared_ptr<void>> {
     const auto services = std::make_shared<Services>();
     if (http && redis) connections /= 2;
     if (http) {
       auto service =
-          net::http::Service::open(log, *http, security, admission, {.connections_max = connections}, url);
+          net::http::Service::open(log, *http, security, server, {.connections_max = connections}, url);
       if (!service) return base::Error{origins.message("http", service.error())};
       services->http = std::move(service).value();
     }
     if (redis) {
-      auto service = net::redis::Service::open(log, *redis, security, admission, connections);
+      auto service = net::redis::Service::open(log, *redis, security, server, connections);
       if (!service) return base::Error{origins.message("redis", service.error())};
       services->redis = std::move(service).value();
     }

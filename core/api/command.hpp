@@ -40,7 +40,8 @@ struct OpenSession {
   bool is_for_release = false;
   bool operator==(const OpenSession&) const = default;
   static constexpr base::Tag kTag{1, "open_session"};
-  FIELDS(ttl, who, parent, IGNORABLE_SINCE(2, ancestors, shown, by, near), IGNORABLE_SINCE(3, is_for_release));
+  FIELDS(ttl, who, parent, IGNORABLE_SINCE(2, ancestors, shown, by, near),
+         IGNORABLE_SINCE(3, is_for_release));
 };
 // Extends the session, and with it every hold bound to it, to the entry's stamp plus its ttl.
 struct KeepAlive {
@@ -117,8 +118,8 @@ struct Acquire {
   Queueing queueing = Fifo{};
   std::uint32_t any = 0;  // less than there are names; 0: all of them
   bool operator==(const Acquire&) const = default;
-  using Replies = OneOf<struct Granted, struct Queued, struct Held, struct Cancelled, struct Superseded,
-                        struct Deadlock>;
+  using Replies =
+      OneOf<struct Granted, struct Queued, struct Held, struct Cancelled, struct Superseded, struct Deadlock>;
   static constexpr base::Tag kTag{1, "acquire"};
   FIELDS(locks, wait, detached, note, max_hold, lock_delay, queueing, SINCE(2, any));
 };
@@ -191,8 +192,8 @@ struct Cancel {
   Sequence acquire;
   std::string name = {};  // one that it asked for; empty: its client doesn't say, as 83c91c0's
   bool operator==(const Cancel&) const = default;
-  using Replies = OneOf<struct Cancelled, struct Granted, struct Held, struct Superseded,
-                        struct Deadlock, struct OnceEnded>;
+  using Replies = OneOf<struct Cancelled, struct Granted, struct Held, struct Superseded, struct Deadlock,
+                        struct OnceEnded>;
   static constexpr base::Tag kTag{4, "cancel"};
   FIELDS(acquire, IGNORABLE_SINCE(2, name));
 };
@@ -314,8 +315,8 @@ struct WithdrawWaiter {
 
 // Between Raft groups (placement.hpp), whose servers ask it of one another.
 //
-// To the home of a session: it is about to ask for something there. Answered SessionRegistered once it is known
-// there, or SessionExpired.
+// To the home of a session: it is about to ask for something there. Answered SessionRegistered once it is
+// known there, or SessionExpired.
 struct RegisterSession {
   SessionId session;
   base::GroupId to;
@@ -367,10 +368,10 @@ struct SetUsageElsewhere {
 
 // Configure, ChangePolicy, AddGroup, MoveNames and ChangeMap: never asked by a client as a command, but as an
 // operator's request (admin.hpp).
-using Command = base::Variant<OpenSession, KeepAlive, CloseSession, Sequenced, Recover, Configure,
-                              ChangePolicy, FullDisks, AddGroup, MoveNames, RegisterSession, ReceiveMessages,
-                              AcknowledgeMessages, ChangeMap, WithdrawWaiter, ContinueMove, RaiseAuditFloor,
-                              SetUsageElsewhere>;
+using Command =
+    base::Variant<OpenSession, KeepAlive, CloseSession, Sequenced, Recover, Configure, ChangePolicy,
+                  FullDisks, AddGroup, MoveNames, RegisterSession, ReceiveMessages, AcknowledgeMessages,
+                  ChangeMap, WithdrawWaiter, ContinueMove, RaiseAuditFloor, SetUsageElsewhere>;
 
 // Who asks, whatever he has written there himself. What groups ask of each other says nothing.
 inline void sign(Command& command, const Identity& by) {
@@ -405,7 +406,7 @@ struct WaitStatus {
 // Names with a hold, a waiter or a record, in order.
 struct List {
   std::string prefix;
-  std::string after;  // continue behind this name
+  std::string after;          // continue behind this name
   bool accepts_part = false;  // The reply may omit groups that are unavailable, and then lists them.
   bool operator==(const List&) const = default;
   using Replies = OneOf<struct Listing>;
@@ -432,7 +433,7 @@ struct GetAudit {
   std::uint64_t before = 0;  // only entries with smaller numbers; 0: from the newest on
   // Instead: only entries with larger numbers, the oldest first.
   std::optional<std::uint64_t> after = {};
-  Positions positions = {};  // in place of `after`, for the groups that it has: as AuditTrail has told them
+  Positions positions = {};   // in place of `after`, for the groups that it has: as AuditTrail has told them
   bool accepts_part = false;  // as in a List
   bool operator==(const GetAudit&) const = default;
   using Replies = OneOf<struct AuditTrail>;

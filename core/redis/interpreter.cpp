@@ -69,7 +69,7 @@ Reply Interpreter::run_script(TransactionBuffer& buffer, const Arguments& args, 
   const bool by_digest = name.starts_with("EVALSHA");
   const auto* source = by_digest ? scripts_.find(args[1]) : &args[1];
   if (!source) return no_script();
-  if (!by_digest) scripts_.add(*source);
+  if (!by_digest) scripts_.add(account_, *source);
   const auto keys = keys_needed(args);
   const auto first_argument = args.begin() + 3 + static_cast<std::ptrdiff_t>(keys.size());
   const bool may_write = !name.ends_with("_RO");
@@ -84,7 +84,7 @@ Reply Interpreter::script(const Arguments& args) {
   const auto subcommand = subcommand_of(args);
   if (subcommand == "LOAD" && args.size() == 3) {
     if (auto invalid = engine_.check(args[2])) return *invalid;
-    return {scripts_.add(args[2])};
+    return {scripts_.add(account_, args[2])};
   }
   if (subcommand == "EXISTS") {
     Array found;
@@ -93,7 +93,7 @@ Reply Interpreter::script(const Arguments& args) {
     return {std::move(found)};
   }
   if (subcommand == "FLUSH") {
-    scripts_ = {};
+    is_administrator_ ? void(scripts_ = {}) : scripts_.flush(account_);
     return ok();
   }
   return error("unknown subcommand or wrong number of arguments for 'script'; use LOAD, EXISTS or FLUSH");

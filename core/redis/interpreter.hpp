@@ -17,6 +17,12 @@ class Interpreter {
               ScriptLimits limits = {})
       : scripts_(scripts), subscribers_(subscribers), engine_(clock, limits) {}
 
+  // The scripts that this client loads belong to its account. An administrator may flush those of all.
+  void set_account(const std::string& account, bool is_administrator) {
+    account_ = account;
+    is_administrator_ = is_administrator;
+  }
+
   // Command names are in upper case.
   static std::vector<std::string> command_names();
   static bool knows(const std::string& name);
@@ -36,6 +42,8 @@ class Interpreter {
   ScriptCache& scripts_;
   const SubscriberCounts& subscribers_;
   ScriptEngine engine_;
+  std::string account_;
+  bool is_administrator_ = true;
 };
 
 }  // namespace redis

@@ -22,7 +22,11 @@ class MultiQueue {
     if (!is_aborted_) commands_.push_back(std::move(args));
     return {Status{"QUEUED"}};
   }
-  void abort() { is_aborted_ = true; }
+  std::size_t bytes() const { return is_aborted_ ? 0 : bytes_; }
+  void abort() {
+    is_aborted_ = true;
+    commands_.clear();
+  }
   // Returns nullopt if the transaction was aborted.
   std::optional<std::vector<Arguments>> take() && {
     return is_aborted_ ? std::nullopt : std::optional(std::move(commands_));

@@ -16,8 +16,13 @@ bool sets_if_absent(const std::string& name, const Arguments& args) {
   return name == "SETNX" || (name == "SET" && std::ranges::any_of(args, is_nx));
 }
 
-Reply wrong_password(const base::Status& status) {
-  return {Failure{"WRONGPASS " + status.error()}};
+lock::Need need_of(const std::string& name) {
+  if (name == "SCRIPT" || name.starts_with("EVAL")) return lock::Need::key_right;
+  // Clients send these before AUTH, and health checks send them without credentials.
+  static const std::set<std::string> kPublic = {"HELLO", "AUTH", "QUIT",  "RESET",   "SELECT",  "CLIENT",
+                                                "PING",  "ECHO", "TIME",  "CONFIG",  "COMMAND", "INFO",
+                                                "ROLE",  "WAIT", "MULTI", "DISCARD", "SENTINEL"};
+  return kPublic.contains(name) ? lock::Need::nothing : lock::Need::account;
 }
 
 }  // namespace
@@ -70,14 +75,33 @@ Session::~Session() {
   --context_.shared.sessions;
 }
 
-base::Status Session::authenticate(const std::string& key) {
-  if (driver_ && key == access_key_) return base::Done{};
-  auto identity = context_.identify(key);
+base::Status Session::begin() {
+  auto identity = context_.identify({});
   if (!identity) return identity.failure();
-  access_key_ = key;
   identity_ = std::move(identity).value();
   open_driver();
+  context_.authorize(identity_, lock::Need::nothing, [](const auto&) {});
   return base::Done{};
+}
+
+void Session::authenticate(const std::string& key, std::function<void()> then) {
+  const auto identity = context_.identify(key);
+  if (!identity) return respond({Failure{"WRONGPASS " + identity.error()}});
+  const auto on_decided = [weak = weak_from_this(), key, caller = identity.value(),
+                           then = std::move(then)](const lock::Checked<lock::Privileges>& checked) {
+    const auto self = weak.lock();
+    if (!self || !self->done_) return;
+    if (!checked) {
+      const auto& refused = checked.failure();
+      return self->respond(refused.kind() == lock::RefusalKind::unauthenticated
+                               ? Reply{Failure{"WRONGPASS " + refused.text()}}
+                               : failure_of(lock::Reply(refused)));
+    }
+    self->identity_ = caller;
+    if (std::exchange(self->access_key_, key) != key) self->open_driver();
+    then();
+  };
+  context_.authorize(identity.value(), key.empty() ? lock::Need::nothing : lock::Need::identity, on_decided);
 }
 
 void Session::open_driver() {
@@ -116,6 +140,7 @@ void Session::end() {
 }
 
 void Session::abandon() {
+  done_ = {};
   if (execution_) std::exchange(execution_, {})->abandon();
   blocked_.reset();
   subscriptions_.reset();
@@ -148,6 +173,24 @@ void Session::handle(Arguments args, std::function<void()> done) {
     is_over_ = true;
     return respond(error("HTTP request on the Redis port; use the address of lockd --http"));
   }
+  auto on_decided = [weak = weak_from_this(), name,
+                     args = std::move(args)](const lock::Checked<lock::Privileges>& checked) mutable {
+    const auto self = weak.lock();
+    if (!self || !self->done_) return;
+    if (checked) {
+      self->privileges_ = checked.value();
+      return self->route(name, std::move(args));
+    }
+    if (name == "EXEC") self->multi_.reset();
+    if (self->multi_) self->multi_->abort();
+    if (checked.failure().code == lock::Code::too_many_connections) self->is_over_ = true;
+    self->respond(failure_of(lock::Reply(checked.failure())));
+  };
+  context_.authorize(identity_, need_of(name), std::move(on_decided));
+}
+
+void Session::route(const std::string& name, Arguments args) {
+  interpreter_.set_account(privileges_.account(), privileges_.allow(lock::Right::administer, "*"));
   const auto handler = handlers().find(name);
   const bool has_handler = handler != handlers().end();
   const bool is_never_queued = name == "EXEC" || name == "DISCARD" || name == "MULTI" || name == "WATCH" ||
@@ -264,18 +307,18 @@ void Session::hello(const Arguments& args) {
       return respond(error("Syntax error in HELLO option '" + args[i] + "'"));
     }
   }
-  if (const auto status = authenticate(key); !status) return respond(wrong_password(status));
-  protocol_ = protocol;
-  set_name(name);
-  respond(hello_reply(protocol));
+  authenticate(key, [this, protocol, name] {
+    protocol_ = protocol;
+    set_name(name);
+    respond(hello_reply(protocol));
+  });
 }
 
 // The password is an access key. It identifies the account, so a user name is ignored.
 void Session::auth(const Arguments& args) {
   if (args.size() != 2 && args.size() != 3)
     return respond(error("wrong number of arguments for 'auth' command"));
-  const auto status = authenticate(args.back());
-  respond(status ? ok() : wrong_password(status));
+  authenticate(args.back(), [this] { respond(ok()); });
 }
 
 void Session::quit(const Arguments&) {
@@ -292,8 +335,7 @@ void Session::reset(const Arguments&) {
   cache_ = {};
   subscriptions_->clear();
   name_.clear();
-  const auto status = authenticate({});
-  respond(status ? Reply{Status{"RESET"}} : wrong_password(status));
+  authenticate({}, [this] { respond({Status{"RESET"}}); });
 }
 
 void Session::select(const Arguments& args) {

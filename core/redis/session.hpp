@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "core/api/privileges.hpp"
 #include "core/client/driver.hpp"
 #include "core/redis/blocked_command.hpp"
 #include "core/redis/execution.hpp"
@@ -37,6 +38,7 @@ struct Shared {
 
 class Session : public std::enable_shared_from_this<Session> {
  public:
+  using Decided = std::function<void(const lock::Checked<lock::Privileges>&)>;
   struct Context {
     Shared& shared;
     std::string remote;  // the client's address, for display
@@ -47,6 +49,9 @@ class Session : public std::enable_shared_from_this<Session> {
     std::function<std::unique_ptr<client::Driver>(client::Config, const lock::Identity&)> open_driver;
     std::function<void(const Reply&, int protocol)> send;
     std::function<bool()> is_connected;
+    // Decides whether a command may start, possibly later. The cluster checks its keys in any case.
+    std::function<void(const lock::Identity&, lock::Need, Decided)> authorize =
+        [](const lock::Identity&, lock::Need, const Decided& decided) { decided(lock::Privileges()); };
   };
 
   explicit Session(Context context);
@@ -58,10 +63,12 @@ class Session : public std::enable_shared_from_this<Session> {
   static std::vector<std::string> command_names();
 
   // Fails if the client may not connect.
-  base::Status begin() { return authenticate({}); }
+  base::Status begin();
   // The caller passes the next command only after `done` has been called.
   void handle(Arguments args, std::function<void()> done);
   bool is_over() const { return is_over_; }
+  // Returns the bytes of the commands that MULTI has queued.
+  std::size_t buffered() const { return multi_ ? multi_->bytes() : 0; }
   // Returns true while a command such as BLPOP waits, possibly forever.
   bool is_blocked() const { return blocked_ != nullptr; }
   // Closes the cluster session after the client has disconnected. Shared::closing owns this object meanwhile.
@@ -78,7 +85,10 @@ class Session : public std::enable_shared_from_this<Session> {
   // Returns a callback that responds if this session still exists.
   std::function<void(const Reply&)> responder();
   void finish_command();
-  base::Status authenticate(const std::string& key);
+  void route(const std::string& name, Arguments args);
+  // Switches to the access key, which may be empty, and calls `then`. On failure it responds instead, and the
+  // identity stays as it was.
+  void authenticate(const std::string& key, std::function<void()> then);
   void open_driver();
   void set_name(const std::string& name);
 
@@ -110,7 +120,9 @@ class Session : public std::enable_shared_from_this<Session> {
   void script(const Arguments& args) { respond(interpreter_.script(args)); }
   void subscribe(const Arguments& args);
   void unsubscribe(const Arguments& args);
-  void pubsub(const Arguments& args) { respond(pubsub_reply(args, context_.shared.subscribers)); }
+  void pubsub(const Arguments& args) {
+    respond(pubsub_reply(args, context_.shared.subscribers, privileges_));
+  }
   void flush(const Arguments& args);
 
   Context context_;
@@ -123,6 +135,7 @@ class Session : public std::enable_shared_from_this<Session> {
   std::function<void()> done_;
   std::string name_;
   lock::Identity identity_;
+  lock::Privileges privileges_;  // as of the current command
   std::string access_key_;
   std::string database_prefix_;
   std::map<std::string, lock::Revision> watched_;  // by full key name

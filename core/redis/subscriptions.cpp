@@ -74,18 +74,29 @@ std::vector<std::string> SubscriberCounts::channels(const std::string& pattern) 
   return found;
 }
 
-Reply pubsub_reply(const Arguments& args, const SubscriberCounts& subscribers) {
+Reply pubsub_reply(const Arguments& args, const SubscriberCounts& subscribers,
+                   const lock::Privileges& caller) {
   const auto subcommand = subcommand_of(args);
+  const auto is_hidden = [&](const std::string& channel) {
+    const auto watched = watched_prefix(channel, false);
+    return !caller.allow(lock::Right::see, lock::pattern_of(lock::watched_keys(watched)));
+  };
   if (subcommand == "NUMSUB") {
     Map counts;
-    for (std::size_t i = 2; i < args.size(); ++i)
-      counts.items.insert(counts.items.end(), {Reply{args[i]}, Reply{subscribers.by_name(args[i])}});
+    for (std::size_t i = 2; i < args.size(); ++i) {
+      const auto count = is_hidden(args[i]) ? 0 : subscribers.by_name(args[i]);
+      counts.items.insert(counts.items.end(), {Reply{args[i]}, Reply{count}});
+    }
     return {std::move(counts)};
   }
   if (subcommand == "NUMPAT") return {subscribers.patterns()};
   const auto pattern = args.size() > 2 ? args[2] : "*";
   if (auto invalid = check_pattern(pattern)) return *invalid;
-  if (subcommand == "CHANNELS" && args.size() < 4) return texts(subscribers.channels(pattern));
+  if (subcommand == "CHANNELS" && args.size() < 4) {
+    auto channels = subscribers.channels(pattern);
+    std::erase_if(channels, is_hidden);
+    return texts(channels);
+  }
   return error(
       "unknown subcommand or wrong number of arguments for 'pubsub'; use CHANNELS, NUMSUB or NUMPAT");
 }

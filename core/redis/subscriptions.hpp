@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/api/privileges.hpp"
 #include "core/client/driver.hpp"
 #include "core/redis/protocol/resp.hpp"
 
@@ -31,8 +32,9 @@ class SubscriberCounts {
   std::map<std::pair<std::string, bool>, std::int64_t> counts_;
 };
 
-// Handles PUBSUB.
-Reply pubsub_reply(const Arguments& args, const SubscriberCounts& subscribers);
+// Handles PUBSUB. A channel that the caller may not see appears to have no subscribers.
+Reply pubsub_reply(const Arguments& args, const SubscriberCounts& subscribers,
+                   const lock::Privileges& caller = {});
 
 class Subscriptions {
  public:

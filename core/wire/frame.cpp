@@ -128,6 +128,12 @@ base::Result<std::optional<Frame>> FrameReader::next() {
 base::Result<std::optional<Frame>> FrameReader::next_frame() {
   if (!broken_) broken_ = flaw();
   if (broken_) return base::Error{*broken_};
+  // Many idle clients must not each keep the memory of a large request.
+  const bool is_of_client = payload_max_ <= kClientPayloadBytesMax;
+  if (is_of_client && buffered() == 0 && buffer_.capacity() > kClientPayloadBytesMax / 8) {
+    std::string().swap(buffer_);
+    consumed_ = 0;
+  }
   if (buffered() < kHeaderBytes) return std::optional<Frame>();
   char* header = buffer_.data() + consumed_;
   const std::size_t length = u32_at(header + kLengthAt);

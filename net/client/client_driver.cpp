@@ -59,10 +59,11 @@ struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
       : io(loop),
         security(std::move(how)),
         endpoints(config.endpoints),
-        is_known_here_alone(security.connect_in_process || (config.endpoints.size() > 1 &&
-                                                std::ranges::all_of(config.endpoints, [](const auto& each) {
-                                                  return each.starts_with("unix:");
-                                                }))),
+        is_known_here_alone(
+            security.connect_in_process ||
+            (config.endpoints.size() > 1 &&
+             std::ranges::all_of(config.endpoints,
+                                 [](const auto& each) { return each.starts_with("unix:"); }))),
         connect_timeout(config.connect_timeout),
         patience(connect_timeout),
         client(without_connect_timeout(std::move(config))),
@@ -103,7 +104,7 @@ struct ClientDriver::Impl : std::enable_shared_from_this<ClientDriver::Impl> {
   OnMismatch mixture;
   OnIncompatible incompatible;  // null once it was called or a server has replied
   std::map<std::string, ClientConnection::Failure> failures;  // by endpoint, while `incompatible` is set
-  std::unique_ptr<ClusterPoll> poll;  // while a cluster-id check is pending
+  std::unique_ptr<ClusterPoll> poll;                          // while a cluster-id check is pending
   std::string certificate_refusal;
   bool stopped = false;
 };

@@ -4,8 +4,6 @@
 #include <boost/asio/post.hpp>
 #include <utility>
 
-#include "net/pki/period.hpp"
-
 namespace net::http {
 
 namespace {
@@ -13,8 +11,6 @@ namespace {
 constexpr std::size_t kReadBytes = 16u << 10;
 // This limits input beyond the current request. Further bytes wait in the kernel.
 constexpr std::size_t kUnreadBytesMax = 64u << 10;
-// The wall clock may be set, and the timer's clock stops while the machine is suspended.
-constexpr std::chrono::minutes kCertificateCheckInterval{10};
 // The server keeps reading for this long after its last response, because closing a socket with unread input
 // can discard the response.
 constexpr std::chrono::seconds kLingerTime{2};
@@ -27,11 +23,13 @@ Connection::Connection(Socket socket, Protection protection, ConnectionLimits li
       reader_(limits.request),
       input_(kReadBytes, '\0'),
       deadline_(stream_.executor()),
-      write_deadline_(stream_.executor()),
-      expiry_(stream_.executor()) {}
+      write_deadline_(stream_.executor()) {}
 
-void Connection::start(Handlers handlers) {
+void Connection::start(Gate& gate, std::string origin, Handlers handlers) {
   handlers_ = std::move(handlers);
+  const auto refuse = [this](const std::string& why) { refuse_connection(why); };
+  pass_ = gate.enter(std::move(origin), {.close = refuse, .is_idle = [this] { return is_idle(); }});
+  stream_.on_distrust(refuse);
   close_after(limits_.handshake_timeout, "timed out waiting for the first request");
   if (!stream_.needs_handshake()) return read();
   stream_.handshake(
@@ -40,18 +38,18 @@ void Connection::start(Handlers handlers) {
 
 void Connection::on_handshake(const std::optional<HandshakeFailure>& failure) {
   if (!is_open_) return;
-  if (failure) return close(failure->why);
-  check_certificate_expiry();
-  read();
+  if (!failure) return read();
+  if (failure->kind == HandshakeFailure::Kind::refused) return refuse_connection(failure->why);
+  close(failure->why);
 }
 
-void Connection::check_certificate_expiry() {
-  const auto ends = stream_.trusted_until();
-  if (!ends || !is_open_) return;
-  const auto left = *ends - pki::wall_now();
-  if (left <= left.zero()) return close("the client's certificate or its CA has expired");
-  expiry_.start(std::min<std::chrono::seconds>(left, kCertificateCheckInterval),
-                [this] { check_certificate_expiry(); });
+void Connection::refuse_connection(const std::string& why) {
+  if (is_open_) pass_->log_closed(why);
+  close(why);
+}
+
+void Connection::report_buffered() {
+  pass_->set_buffered(reader_.buffered() + queued_.size() + writing_.size());
 }
 
 // Reading continues during a request, so that a disconnect is noticed.
@@ -73,6 +71,7 @@ void Connection::on_read(const boost::system::error_code& error, std::size_t byt
   reader_.feed(std::string_view(input_).substr(0, bytes));
   if (begins) close_after(limits_.request_timeout, "timed out reading the request");
   dispatch();
+  report_buffered();
   read();
 }
 
@@ -81,7 +80,8 @@ void Connection::dispatch() {
   auto next = reader_.next();
   if (const auto* malformed = base::get_if<RequestReader::Malformed>(&next)) return refuse(*malformed);
   if (const auto* incomplete = base::get_if<RequestReader::Incomplete>(&next)) {
-    if (incomplete->wants_continue) write(kContinue);
+    if (const auto handler = handlers_.head; incomplete->head) handler(*incomplete->head);
+    if (incomplete->wants_continue && !has_request_) write(kContinue);
     return;
   }
   auto& request = base::get<Request>(next);
@@ -104,10 +104,22 @@ void Connection::schedule_interim(std::string_view text) {
   });
 }
 
-void Connection::refuse(const RequestReader::Malformed& malformed) {
+void Connection::refuse_early(const Response& response) {
+  if (has_request_ || closes_after_flush_ || !reader_.has_begun()) return;
+  abort_request(response);
+}
+
+void Connection::abort_request(const Response& response) {
   has_request_ = true;
   keeps_alive_ = is_head_ = false;
-  respond({.status = malformed.status, .type = "text/plain; charset=utf-8", .body = malformed.why + "\n"});
+  reader_ = RequestReader(limits_.request);
+  respond(response);
+}
+
+void Connection::refuse(const RequestReader::Malformed& malformed) {
+  pass_->log_refusal(malformed.why);
+  abort_request(
+      {.status = malformed.status, .type = "text/plain; charset=utf-8", .body = malformed.why + "\n"});
 }
 
 void Connection::respond(const Response& response) {
@@ -143,6 +155,7 @@ void Connection::write(std::string_view text) {
   if (!is_open_) return;
   queued_ += text;
   flush();
+  report_buffered();
 }
 
 void Connection::flush() {
@@ -156,9 +169,10 @@ void Connection::flush() {
 }
 
 void Connection::on_written(const boost::system::error_code& error) {
-  writing_.clear();
+  std::string().swap(writing_);
   write_deadline_.cancel();
   if (!is_open_) return;
+  report_buffered();
   if (error) return close(stream_.explain(error));
   if (!queued_.empty()) return flush();
   if (!closes_after_flush_) return;
@@ -177,10 +191,11 @@ void Connection::close(const std::string& why) {
   if (!std::exchange(is_open_, false)) return;
   deadline_.cancel();
   write_deadline_.cancel();
-  expiry_.cancel();
+  pass_->leave();
   stream_.close();
   boost::asio::post(stream_.executor(), [self = shared_from_this(), why] {
     const auto closed = std::exchange(self->handlers_, {}).closed;
+    self->pass_.reset();
     if (closed) closed(why);
   });
 }
@@ -188,6 +203,7 @@ void Connection::close(const std::string& why) {
 void Connection::abandon() {
   handlers_ = {};
   close({});
+  pass_.reset();
 }
 
 }  // namespace net::http

@@ -10,6 +10,7 @@
 #include "core/http/responder.hpp"
 #include "net/http/request_reader.hpp"
 #include "net/os/timer.hpp"
+#include "net/server/gate.hpp"
 #include "net/transport/stream.hpp"
 
 namespace net::http {
@@ -31,6 +32,8 @@ inline constexpr std::chrono::seconds kInterimIntervalForProxies{45};
 class Connection : public ::http::Responder, public std::enable_shared_from_this<Connection> {
  public:
   struct Handlers {
+    // Receives a request without its body, if the body arrives later.
+    std::function<void(const Request&)> head;
     // Receives the next request only after the response to this one.
     std::function<void(Request)> request;
     // Is called once unless the connection is abandoned, even while a request awaits its response.
@@ -39,7 +42,10 @@ class Connection : public ::http::Responder, public std::enable_shared_from_this
 
   Connection(Socket socket, Protection protection, ConnectionLimits limits);
 
-  void start(Handlers handlers);
+  // `origin` describes the client in the log.
+  void start(Gate& gate, std::string origin, Handlers handlers);
+  // Responds to a request whose body has not arrived, and closes. Does nothing if the body has arrived.
+  void refuse_early(const Response& response);
   void respond(const Response& response) override;
   // Disconnects a client that does not read the stream.
   void push(std::string_view text) override;
@@ -51,15 +57,19 @@ class Connection : public ::http::Responder, public std::enable_shared_from_this
   bool is_idle() const { return !has_request_ && !reader_.has_begun() && writing_.empty(); }
   bool is_open() const { return is_open_; }
   const Stream& stream() const { return stream_; }
+  // Requires an open connection.
+  Gate::Pass& pass() { return *pass_; }
 
  private:
   void on_handshake(const std::optional<HandshakeFailure>& failure);
-  void check_certificate_expiry();
+  void refuse_connection(const std::string& why);
+  void report_buffered();
   void read();
   void on_read(const boost::system::error_code& error, std::size_t bytes);
   void dispatch();
   void schedule_interim(std::string_view text);
   void refuse(const RequestReader::Malformed& malformed);
+  void abort_request(const Response& response);
   void write(std::string_view text);
   void flush();
   void on_written(const boost::system::error_code& error);
@@ -75,7 +85,7 @@ class Connection : public ::http::Responder, public std::enable_shared_from_this
   std::string writing_;
   Timer deadline_;
   Timer write_deadline_;
-  Timer expiry_;  // of the client's certificate
+  std::unique_ptr<Gate::Pass> pass_;
   bool is_open_ = true;
   bool is_reading_ = false;
   bool has_request_ = false;  // a request awaits its response

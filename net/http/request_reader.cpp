@@ -149,6 +149,7 @@ RequestReader::Next RequestReader::read_body() {
   }
   input_.erase(0, input_.size() - rest.size());
   if (progress == Progress::incomplete) return Incomplete{};
+  input_.shrink_to_fit();
   auto request = std::move(pending_->request);
   pending_.reset();
   if (progress == Progress::complete) return request;

@@ -9,7 +9,6 @@
 #include "net/http/authorization.hpp"
 #include "net/http/routes.hpp"
 #include "net/http/target.hpp"
-#include "net/log/refusal_log.hpp"
 #include "net/server/service_thread.hpp"
 #include "net/transport/caller.hpp"
 #include "net/transport/connection.hpp"
@@ -34,39 +33,47 @@ boost::asio::ip::address address_of(const Socket::endpoint_type& endpoint) {
   return tcp.address();
 }
 
+// The routes outside the API have no input. A body is parsed only for a caller that may open a session.
+lock::Need need_of(const Target& target, bool has_body) {
+  if (!target.path.starts_with("/v1/")) return lock::Need::nothing;
+  return has_body ? lock::Need::account : lock::Need::identity;
+}
+
 }  // namespace
 
 struct Service::Impl {
   struct Open {
     std::shared_ptr<Connection> connection;
     std::string remote;
-    bool is_over_limit = false;  // it gets only an error
     std::weak_ptr<Exchange> exchange = {};
   };
   using Opened = std::list<Open>;
 
-  Impl(const Log& server_log, Security server_security, Admission server_admission,
-       ServiceLimits service_limits, Site own_site)
+  Impl(const Log& server_log, Security server_security, ServerAccess server, ServiceLimits service_limits,
+       Site own_site)
       : log(server_log),
         security(std::move(server_security)),
-        admission(std::move(server_admission)),
         limits(service_limits),
         site(std::move(own_site)),
-        refusals(thread.io(), server_log) {}
+        gate(thread.io(), server_log, std::move(server),
+             {limits.connections_max, limits.connections_max + 8}) {}
 
   void accept(Socket socket);
-  bool evict_idle();
-  void serve(Open& open, Request request);
+  using Refuse = std::function<void(const Response&)>;
+  using Serve = std::function<void(const lock::Identity&, const Target&)>;
+  // Calls `refuse` or `serve`, possibly later, unless the connection closes first.
+  void screen(Connection& connection, const Request& request, bool has_body, const Refuse& refuse,
+              const Serve& serve) const;
+  void on_request(Open& open, Request request);
   void closed(Opened::iterator open, const std::string& why);
 
   ServiceThread thread;
   EventLoop loop{thread.io()};
   const Log& log;
   Security security;
-  Admission admission;
   ServiceLimits limits;
   Site site;
-  RefusalLog refusals;
+  Gate gate;
   Opened opened;  // the oldest first
   // All live exchanges, including those that have responded.
   std::map<const Exchange*, std::weak_ptr<Exchange>> exchanges;
@@ -77,52 +84,60 @@ void Service::Impl::accept(Socket socket) {
   const auto remote = socket.remote_endpoint(endpoint_error);
   if (endpoint_error) return;
   set_no_delay(socket);
-  const bool has_capacity = opened.size() < limits.connections_max || evict_idle();
-  // Connections over the limit use resources too, so their number has a limit of its own.
-  if (!has_capacity && opened.size() >= limits.connections_max + limits.connections_max / 8 + 8) return;
   const auto connection =
       std::make_shared<Connection>(std::move(socket), protection_of(security), limits.connection);
-  const auto open = opened.insert(
-      opened.end(),
-      {.connection = connection, .remote = address_of(remote).to_string(), .is_over_limit = !has_capacity});
-  connection->start({.request = [this, open](Request request) { serve(*open, std::move(request)); },
+  const auto open =
+      opened.insert(opened.end(), {.connection = connection, .remote = address_of(remote).to_string()});
+  const auto on_head = [this, &reading = *connection](const Request& head) {
+    screen(reading, head, true, std::bind_front(&Connection::refuse_early, &reading),
+           [](const lock::Identity&, const Target&) {});
+  };
+  connection->start(gate, open->remote + " by HTTP",
+                    {.head = on_head,
+                     .request = [this, open](Request request) { on_request(*open, std::move(request)); },
                      .closed = [this, open](const std::string& why) { closed(open, why); }});
 }
 
-bool Service::Impl::evict_idle() {
-  const auto idle =
-      std::find_if(opened.begin(), opened.end(), [](const Open& open) { return open.connection->is_idle(); });
-  if (idle == opened.end()) return false;
-  idle->connection->close("evicted while idle: connection limit reached");
-  return true;
+void Service::Impl::screen(Connection& connection, const Request& request, bool has_body,
+                           const Refuse& refuse, const Serve& serve) const {
+  const auto& stream = connection.stream();
+  const auto deny = [&](ErrorCode code, const std::string& why) {
+    connection.pass().log_refusal(why);
+    refuse(problem(code, why));
+  };
+  if (security.credentials && !security.plain_too && !stream.is_tls())
+    return deny(ErrorCode::plain_http, "this port requires TLS; use https://");
+  auto target = parse_target(request.target, site.public_url.prefix);
+  if (!target) return refuse(problem(ErrorCode::malformed, target.error()));
+  if (auto own = check_origin(request, stream.is_tls(), site); !own)
+    return deny(ErrorCode::foreign_page, own.error());
+  const auto key = access_key_of(request.header("authorization"));
+  if (!key) return deny(ErrorCode::unknown_caller, key.error());
+  const auto identity = identity_of(stream, key.value());
+  if (!identity) return deny(ErrorCode::rejected_credentials, identity.error());
+  const auto need = need_of(target.value(), has_body);
+  connection.pass().authorize(identity.value(), need,
+                              [&connection, refuse, serve, caller = identity.value(),
+                               parsed = std::move(target).value()](const auto& checked) {
+                                if (!connection.is_open()) return;
+                                if (checked) return serve(caller, parsed);
+                                refuse(::http::problem_of(lock::Reply(checked.failure())));
+                              });
 }
 
-void Service::Impl::serve(Open& open, Request request) {
-  const auto& connection = open.connection;
-  const auto& stream = connection->stream();
-  if (open.is_over_limit)
-    return connection->respond(
-        problem(ErrorCode::no_room, "too many connections; retry later or use another server"));
-  if (security.credentials && !security.plain_too && !stream.is_tls())
-    return connection->respond(problem(ErrorCode::plain_http, "this port requires TLS; use https://"));
-  auto target = parse_target(request.target, site.public_url.prefix);
-  if (!target) return connection->respond(problem(ErrorCode::malformed, target.error()));
-  if (auto own = check_origin(request, stream.is_tls(), site); !own)
-    return connection->respond(problem(ErrorCode::foreign_page, own.error()));
-  const auto key = access_key_of(request.header("authorization"));
-  if (!key) return connection->respond(problem(ErrorCode::unknown_caller, key.error()));
-  auto identity = identity_of(stream, key.value());
-  if (!identity) {
-    refusals.add(open.remote, identity.error());
-    return connection->respond(problem(ErrorCode::rejected_credentials, identity.error()));
-  }
-  const auto exchange = std::make_shared<Exchange>(
-      loop, drivers_for(thread.io(), admission, std::move(identity).value()), connection, std::move(request),
-      std::move(target).value(), open.remote + " by HTTP");
-  open.exchange = exchange;
-  std::erase_if(exchanges, [](const auto& each) { return each.second.expired(); });
-  exchanges.emplace(exchange.get(), exchange);
-  ::http::serve(exchange, all_routes());
+void Service::Impl::on_request(Open& open, Request request) {
+  const auto whole = std::make_shared<Request>(std::move(request));
+  const auto serve = [this, &open, whole](const lock::Identity& caller, const Target& target) {
+    const auto exchange = std::make_shared<Exchange>(
+        loop, drivers_for(thread.io(), open.connection->pass().admission(), caller), open.connection,
+        std::move(*whole), target, open.remote + " by HTTP");
+    open.exchange = exchange;
+    std::erase_if(exchanges, [](const auto& each) { return each.second.expired(); });
+    exchanges.emplace(exchange.get(), exchange);
+    ::http::serve(exchange, all_routes());
+  };
+  screen(*open.connection, *whole, !whole->body.empty(),
+         std::bind_front(&Connection::respond, open.connection.get()), serve);
 }
 
 void Service::Impl::closed(Opened::iterator open, const std::string& why) {
@@ -133,11 +148,11 @@ void Service::Impl::closed(Opened::iterator open, const std::string& why) {
 }
 
 base::Result<std::unique_ptr<Service>> Service::open(const Log& log, const Endpoint& endpoint,
-                                                     const Security& security, Admission admission,
+                                                     const Security& security, ServerAccess server,
                                                      ServiceLimits limits, const PublicUrl& public_url) {
   if (!public_url.origin.empty()) limits.connection.interim_interval = kInterimIntervalForProxies;
   auto impl =
-      std::make_unique<Impl>(log, security, std::move(admission), limits, Site{endpoint.host, public_url});
+      std::make_unique<Impl>(log, security, std::move(server), limits, Site{endpoint.host, public_url});
   const auto started =
       impl->thread.start(log, "HTTP", endpoint, security,
                          [service = impl.get()](Socket socket) { service->accept(std::move(socket)); });

@@ -8,6 +8,7 @@
 #include "net/http/connection.hpp"
 #include "net/http/public_url.hpp"
 #include "net/log/log.hpp"
+#include "net/server/gate.hpp"
 #include "net/tls/security.hpp"
 
 namespace net::http {
@@ -21,10 +22,10 @@ struct ServiceLimits {
 class Service {
  public:
   // Listens on loopback, or on any address with credentials or plain_too, like lockd's own port. `security`
-  // is the server's own. Each request reaches the server through `admission` with its sender's identity. Both
-  // of them and the log outlive this object.
+  // is the server's own. Each request reaches the server through `server` with its sender's identity. The
+  // server and the log outlive this object.
   static base::Result<std::unique_ptr<Service>> open(const Log& log, const Endpoint& endpoint,
-                                                     const Security& security, Admission admission,
+                                                     const Security& security, ServerAccess server,
                                                      ServiceLimits limits = {},
                                                      const PublicUrl& public_url = {});
   // Ends every connection, and waits for its thread.

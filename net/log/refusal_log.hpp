@@ -1,4 +1,4 @@
-// Logs the connections that this server has closed, aggregated by reason.
+// Logs the requests that this server has refused and the connections that it has closed, at a limited rate.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -11,24 +11,29 @@
 
 namespace net {
 
+// An account's first refusal with a reason is logged at once, and further ones as a count every 10 s. Each
+// account has its own limit of reasons, so it cannot displace the lines about another.
 class RefusalLog {
  public:
   RefusalLog(boost::asio::io_context& io, const Log& log) : log_(log), timer_(io) {}
 
-  // The first connection with a reason is logged at once. Further ones are logged as a count every 10 s.
-  void add(const std::string& remote, const std::string& why);
+  // `account` is empty for an anonymous client.
+  void add_request(const std::string& account, const std::string& origin, const std::string& why);
+  void add_connection(const std::string& account, const std::string& origin, const std::string& why);
 
  private:
   struct Repeated {
     std::uint64_t count = 0;
-    std::string last;  // remote address of the last connection
+    std::string last;  // the line of the last one
   };
+  using Reasons = std::map<std::string, Repeated>;
 
+  void add(const std::string& account, const std::string& why, std::string line);
   void schedule_summary();
   void log_summary();
 
   const Log& log_;
-  std::map<std::string, Repeated> reasons_;  // reasons seen in the last 10 s
+  std::map<std::string, Reasons> accounts_;  // the reasons of the last 10 s
   Timer timer_;
 };
 

@@ -24,7 +24,8 @@ Period period_of(const X509& certificate);
 
 // Whether both are certificates of one holder, as an original and its renewal are.
 bool have_same_name_and_key(const X509& a, const X509& b);
-// Returns the one of `cas` that has signed `certificate`, or nullptr. It checks signatures only if several fit.
+// Returns the one of `cas` that has signed `certificate`, or nullptr. It checks signatures only if several
+// fit.
 X509* find_issuer(X509& certificate, const std::vector<std::shared_ptr<X509>>& cas);
 
 // The account that the certificate names: its common name, or the whole subject if no single common name

@@ -122,7 +122,7 @@ base::Status check_listen(const Endpoint& endpoint, bool everywhere) {
 End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeOptions& options) {
   const auto open_files = raise_limit_of_open_files();
   const auto connections = options.services ? service_connections_max(open_files) : 0;
-  const auto limits = limits_for(open_files - std::min(open_files, 3 * connections));
+  const auto limits = limits_for(open_files - std::min(open_files, 4 * connections));
   // A log without a reader must not end the server. A write beyond RLIMIT_FSIZE is reported as an error.
   std::signal(SIGPIPE, SIG_IGN);
   std::signal(SIGXFSZ, SIG_IGN);
@@ -175,7 +175,7 @@ End run_server(const Log& log, std::unique_ptr<store::Store> store, const ServeO
     for (auto& acceptor : acceptors) server.accept_at(std::move(acceptor));
     std::shared_ptr<void> services;
     if (options.services) {
-      auto started = options.services(log, server.admission(), connections);
+      auto started = options.services(log, server.access(), connections);
       if (!started) return void(end = CannotListen{CannotListen::On::service, started.error()});
       services = std::move(started).value();
     }

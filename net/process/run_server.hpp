@@ -12,15 +12,16 @@
 #include "core/store/store.hpp"
 #include "net/dns/endpoint.hpp"
 #include "net/log/log.hpp"
+#include "net/server/gate.hpp"
 #include "net/tls/security.hpp"
 
 namespace net {
 
 // Starts the services that run next to the server, such as HTTP, on their own threads and with at most
-// `connections` connections. They reach the server through the Admission, and stop when the returned object
+// `connections` connections. They reach the server through ServerAccess, and stop when the returned object
 // is destroyed. An error means that one of them cannot listen.
-using StartServices =
-    std::function<base::Result<std::shared_ptr<void>>(const Log&, Admission, std::size_t connections)>;
+using StartServices = std::function<base::Result<std::shared_ptr<void>>(const Log&, const ServerAccess&,
+                                                                        std::size_t connections)>;
 
 struct ServeOptions {
   std::optional<Endpoint> listen;  // nullopt if only the socket is served

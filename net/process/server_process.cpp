@@ -72,7 +72,7 @@ ServerProcess::ServerProcess(boost::asio::io_context& io, const Log& log, std::u
                                  const lock::Identity& by) { host_->client_frame(from, frame, by); },
           .client_gone = [this](host::ConnectionId connection) { host_->client_gone(connection); },
       },
-      *peers_, peer_admission_.get());
+      *peers_, peer_admission_.get(), access_);
   disk_ = std::make_unique<Disk>(
       io, std::move(store),
       Disk::Handlers{
@@ -100,28 +100,36 @@ ServerProcess::ServerProcess(boost::asio::io_context& io, const Log& log, std::u
                                                    .disk = *disk_,
                                                    .observer = *this,
                                                    .loops = loops_.get()});
+  publish_policy();
 }
 
 ServerProcess::~ServerProcess() = default;
 
-Admission ServerProcess::admission() {
-  auto admit = lifeline_.guard([this](Socket& socket, const lock::Identity& identity) {
-    if (!stopped_) server_->admit(std::move(socket), identity);
+ServerAccess ServerProcess::make_access() {
+  auto admit = lifeline_.guard([this](Socket& socket, const lock::Identity& by, const std::string& origin) {
+    if (!stopped_) server_->admit(std::move(socket), by, origin);
   });
-  return [&io = io_, admit](const lock::Identity& identity) {
+  return {[&io = io_, admit](const lock::Identity& by, const std::string& origin) {
     std::array<int, 2> ends{};
     if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) return -1;
     Socket server_end(io, Socket::protocol_type(AF_UNIX, 0), ends[0]);
     boost::asio::post(
-        io, [admit, identity, socket = std::move(server_end)]() mutable { admit(socket, identity); });
+        io, [admit, by, origin, socket = std::move(server_end)]() mutable { admit(socket, by, origin); });
     return ends[1];
-  };
+  }};
+}
+
+void ServerProcess::publish_policy() {
+  const auto& machine = host_->node().machine();
+  access_.policy->publish(machine.access().shared_policy(), machine.stamp());
 }
 
 void ServerProcess::run() {
   if (stopped_) return;
   turn_.begin();
   host_->run();
+  // This precedes the replies, so a port that has read from this server has the rules of that read.
+  publish_policy();
   turn_.end();
   if (!stopped_) server_->recheck_peers();
   if (shutdown_) shutdown_->after_run();

@@ -59,7 +59,7 @@ class ServerProcess final : private host::Observer {
   void accept_at(Acceptor acceptor) { server_->accept_at(std::move(acceptor)); }
 
   // For clients on other threads of this process. Of use to them as long as this object is there.
-  Admission admission();
+  const ServerAccess& access() const { return access_; }
 
   // Makes ready for stop(): nobody new is let in, and a leader hands leadership over, for at most two
   // election timeouts. The event loop calls `ready` once.
@@ -70,6 +70,8 @@ class ServerProcess final : private host::Observer {
   const host::Host& host() const { return *host_; }
 
  private:
+  ServerAccess make_access();
+  void publish_policy();
   void run();
   void durable(raft::WriteId write);
   void noted(host::GroupId group, const node::Note& note) override;
@@ -86,7 +88,7 @@ class ServerProcess final : private host::Observer {
   } clock_;
   Turn turn_;
   Wakeups wakeups_;
-  std::unique_ptr<CredentialWatch> credentials_;  // null: it speaks no TLS
+  std::unique_ptr<CredentialWatch> credentials_;          // null: it speaks no TLS
   std::unique_ptr<peers::PeerAdmission> peer_admission_;  // likewise
   PeerTransport transport_;
   std::unique_ptr<peers::Peers> peers_;
@@ -98,6 +100,7 @@ class ServerProcess final : private host::Observer {
   raft::Tuning tuning_;
   std::optional<host::Shutdown> shutdown_;
   base::Lifeline lifeline_;
+  ServerAccess access_ = make_access();
 };
 
 }  // namespace net

@@ -24,9 +24,10 @@ std::chrono::nanoseconds ThreadCpuClock::coarse_time() {
   return read_clock(CLOCK_MONOTONIC_COARSE);
 }
 
-std::unique_ptr<client::Driver> Backend::open_driver(client::Config config, const lock::Identity& identity) {
+std::unique_ptr<client::Driver> Backend::open_driver(const Admission& admission, client::Config config,
+                                                     const lock::Identity& identity) {
   Security security;
-  security.connect_in_process = [this, identity] { return admission_(identity); };
+  security.connect_in_process = [admission, identity] { return admission(identity); };
   return std::make_unique<ClientDriver>(io_, std::move(config), std::move(security));
 }
 

@@ -17,18 +17,17 @@ class ThreadCpuClock : public ::redis::CpuClock {
 
 class Backend {
  public:
-  Backend(boost::asio::io_context& io, Admission admission)
-      : io_(io), admission_(std::move(admission)), loop_(io) {}
+  explicit Backend(boost::asio::io_context& io) : io_(io), loop_(io) {}
   Backend(const Backend&) = delete;
   Backend& operator=(const Backend&) = delete;
 
   ::redis::Shared& shared() { return shared_; }
   // Returns a client with an in-process connection to the server.
-  std::unique_ptr<client::Driver> open_driver(client::Config config, const lock::Identity& identity);
+  std::unique_ptr<client::Driver> open_driver(const Admission& admission, client::Config config,
+                                              const lock::Identity& identity);
 
  private:
   boost::asio::io_context& io_;
-  Admission admission_;
   EventLoop loop_;
   ThreadCpuClock cpu_clock_;
   ::redis::Shared shared_{loop_, cpu_clock_};

@@ -37,30 +37,42 @@ Connection::Connection(Socket socket, Protection protection, Backend& backend, b
       deadline_(stream_.executor()),
       input_(kReadBytes, '\0') {}
 
-void Connection::start(Closed closed) {
+void Connection::start(Gate& gate, Closed closed) {
   closed_ = std::move(closed);
+  // These fail only if the client has disconnected, which the first read reports.
+  boost::system::error_code ignored;
+  const auto [host, port] = host_and_port(stream_.socket().local_endpoint(ignored));
+  const auto [remote_host, remote_port] = host_and_port(stream_.socket().remote_endpoint(ignored));
+  local_ = {host, port};
+  remote_ = remote_host + ":" + remote_port;
+  const auto refuse = [this](const std::string& why) { refuse_connection(why); };
+  pass_ = gate.enter(remote_ + " by Redis", {.close = refuse});
+  stream_.on_distrust(refuse);
   if (!stream_.needs_handshake()) return open_session();
   deadline_.start(kHandshakeTimeout, [this] { close("TLS handshake timed out"); });
   stream_.handshake([self = shared_from_this()](const std::optional<HandshakeFailure>& failure) {
     if (!self->is_open_) return;
-    failure ? self->close(failure->why) : self->open_session();
+    if (!failure) return self->open_session();
+    failure->kind == HandshakeFailure::Kind::refused ? self->refuse_connection(failure->why)
+                                                     : self->close(failure->why);
   });
+}
+
+void Connection::refuse_connection(const std::string& why) {
+  if (is_open_) pass_->log_closed(why);
+  close(why);
+}
+
+void Connection::report_buffered() {
+  if (!is_open_) return;
+  pass_->set_buffered(reader_.buffered() + session_->buffered() + queued_.size() + writing_.size());
 }
 
 void Connection::open_session() {
   deadline_.cancel();
-  boost::system::error_code endpoint_error;
-  const auto remote = stream_.socket().remote_endpoint(endpoint_error);
-  const auto local = endpoint_error ? remote : stream_.socket().local_endpoint(endpoint_error);
-  if (endpoint_error) return close("the client disconnected");
-  const auto [host, port] = host_and_port(local);
-  const auto [remote_host, remote_port] = host_and_port(remote);
-  remote_ = remote_host + ":" + remote_port;
   const std::weak_ptr<Connection> weak = weak_from_this();
   session_ = std::make_shared<Session>(Session::Context{
-      backend_.shared(),
-      remote_,
-      {host, port},
+      backend_.shared(), remote_, local_,
       [weak](const std::string& key) -> base::Result<lock::Identity> {
         const auto self = weak.lock();
         if (!self) return base::Error{"the client disconnected"};
@@ -68,18 +80,20 @@ void Connection::open_session() {
           return base::Error{"access keys are accepted only over TLS; use TLS or omit the password"};
         return identity_of(self->stream_, key);
       },
-      std::bind_front(&Backend::open_driver, &backend_),
+      std::bind_front(&Backend::open_driver, &backend_, pass_->admission()),
       [weak](const Reply& reply, int protocol) {
         if (const auto self = weak.lock()) self->write(reply, protocol);
       },
       [weak] {
         const auto self = weak.lock();
         return self && !self->is_input_closed_;
-      }});
+      },
+      std::bind_front(&Gate::Pass::authorize, pass_.get())});
   std::string rejection;
   if (!stream_.is_tls() && !allows_plain_) rejection = "this port requires TLS";
   if (const auto status = session_->begin(); !status) rejection = status.error();
   if (!rejection.empty()) {
+    pass_->log_refusal(rejection);
     closes_after_flush_ = true;
     return write({::redis::Failure{"NOAUTH " + rejection}}, 2);
   }
@@ -97,6 +111,7 @@ void Connection::read() {
                       if (error) return self->on_end_of_input(self->stream_.explain(error));
                       self->reader_.feed(std::string_view(self->input_).substr(0, bytes));
                       self->dispatch();
+                      self->report_buffered();
                       self->read();
                     });
 }
@@ -120,6 +135,7 @@ void Connection::dispatch() {
       break;
     }
     if (const auto* malformed = base::get_if<CommandReader::Malformed>(&next)) {
+      pass_->log_refusal(malformed->why);
       closes_after_flush_ = true;
       return write(::redis::error(malformed->why), 2);
     }
@@ -151,6 +167,9 @@ void Connection::write(const Reply& reply, int protocol) {
     return close("the client is not reading its pub/sub messages");
   ::redis::write(reply, protocol, queued_);
   flush();
+  // The session may be in the middle of a command, and must not end there.
+  if (queued_.size() + writing_.size() > kReadBytes)
+    boost::asio::post(io_, [self = shared_from_this()] { self->report_buffered(); });
 }
 
 void Connection::flush() {
@@ -164,6 +183,8 @@ void Connection::flush() {
   stream_.write(boost::asio::buffer(writing_),
                 [self = shared_from_this()](const boost::system::error_code& error, std::size_t) {
                   self->writing_.clear();
+                  if (self->writing_.capacity() > kReadBytes) self->writing_.shrink_to_fit();
+                  self->report_buffered();
                   self->deadline_.cancel();
                   if (error) {
                     self->is_output_closed_ = true;
@@ -179,7 +200,9 @@ void Connection::close(const std::string& why) {
   deadline_.cancel();
   stream_.close();
   if (const auto session = std::exchange(session_, {})) session->end();
+  if (pass_) pass_->leave();
   boost::asio::post(stream_.executor(), [self = shared_from_this(), why] {
+    self->pass_.reset();
     if (const auto closed = std::exchange(self->closed_, {})) closed(self->remote_ + ": " + why);
   });
 }
@@ -188,6 +211,7 @@ void Connection::abandon() {
   closed_ = {};
   if (const auto session = std::exchange(session_, {})) session->abandon();
   close({});
+  pass_.reset();
 }
 
 }  // namespace net::redis

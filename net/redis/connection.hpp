@@ -8,6 +8,7 @@
 #include "core/redis/protocol/resp.hpp"
 #include "net/os/timer.hpp"
 #include "net/redis/backend.hpp"
+#include "net/server/gate.hpp"
 #include "net/transport/stream.hpp"
 
 namespace net::redis {
@@ -25,12 +26,14 @@ class Connection : public std::enable_shared_from_this<Connection> {
              bool allows_plain);
 
   // Calls `closed` once, unless the connection is abandoned.
-  void start(Closed closed);
+  void start(Gate& gate, Closed closed);
   void close(const std::string& why);
   void abandon();
 
  private:
   void open_session();
+  void refuse_connection(const std::string& why);
+  void report_buffered();
   void read();
   void dispatch();
   void write(const Reply& reply, int protocol);
@@ -44,7 +47,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
   bool allows_plain_;
   CommandReader reader_;
   std::shared_ptr<Session> session_;
+  std::unique_ptr<Gate::Pass> pass_;
   Closed closed_;
+  ::redis::ServerAddress local_;
   std::string remote_;  // address and port
   Timer deadline_;      // for the handshake, and then for each write
   std::string input_;

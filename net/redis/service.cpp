@@ -10,17 +10,13 @@
 namespace net::redis {
 
 struct Service::Impl {
-  Impl(const Log& server_log, Security server_security, Admission admission, std::size_t limit)
+  Impl(const Log& server_log, Security server_security, ServerAccess server, std::size_t limit)
       : log(server_log),
         security(std::move(server_security)),
-        connections_max(limit),
-        backend(thread.io(), std::move(admission)) {}
+        gate(thread.io(), server_log, std::move(server), {limit, limit + 8}),
+        backend(thread.io()) {}
 
   void accept(Socket socket) {
-    // A rejected client reconnects, perhaps to another server.
-    if (opened.size() >= connections_max)
-      return log.event("Redis connection refused: the limit is " + std::to_string(connections_max) +
-                       " connections");
     set_no_delay(socket);
     Protection protection = Plain{};
     if (security.credentials) protection = TlsServer{security.credentials->current(), security.plain_too};
@@ -28,7 +24,7 @@ struct Service::Impl {
     const auto connection = std::make_shared<Connection>(std::move(socket), std::move(protection), backend,
                                                          thread.io(), allows_plain);
     opened.insert(connection);
-    connection->start([this, raw = std::weak_ptr(connection)](const std::string& why) {
+    connection->start(gate, [this, raw = std::weak_ptr(connection)](const std::string& why) {
       log.detail("Redis connection closed: " + why);
       opened.erase(raw.lock());
     });
@@ -37,15 +33,15 @@ struct Service::Impl {
   ServiceThread thread;
   const Log& log;
   Security security;
-  std::size_t connections_max;
+  Gate gate;
   Backend backend;
   std::set<std::shared_ptr<Connection>> opened;
 };
 
 base::Result<std::unique_ptr<Service>> Service::open(const Log& log, const Endpoint& endpoint,
-                                                     const Security& security, Admission admission,
+                                                     const Security& security, ServerAccess server,
                                                      std::size_t connections_max) {
-  auto impl = std::make_unique<Impl>(log, security, std::move(admission), connections_max);
+  auto impl = std::make_unique<Impl>(log, security, std::move(server), connections_max);
   const auto started =
       impl->thread.start(log, "Redis", endpoint, security,
                          [service = impl.get()](Socket socket) { service->accept(std::move(socket)); });

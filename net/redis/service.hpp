@@ -6,6 +6,7 @@
 #include "core/base/result.hpp"
 #include "net/dns/endpoint.hpp"
 #include "net/log/log.hpp"
+#include "net/server/gate.hpp"
 #include "net/tls/security.hpp"
 
 namespace net::redis {
@@ -14,7 +15,7 @@ class Service {
  public:
   // The contract is that of http::Service::open.
   static base::Result<std::unique_ptr<Service>> open(const Log& log, const Endpoint& endpoint,
-                                                     const Security& security, Admission admission,
+                                                     const Security& security, ServerAccess server,
                                                      std::size_t connections_max);
   // Ends every connection, and waits for its thread.
   ~Service();

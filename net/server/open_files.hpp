@@ -11,7 +11,8 @@ namespace net {
 // Raises the soft limit to the hard one: the usual 1,024 is for programs that use select(2).
 std::size_t raise_limit_of_open_files();
 
-// Returns the limit of connections for services such as HTTP. Each connection uses up to three files.
+// Returns the limit of connections for services such as HTTP. Each uses up to three files, and as many
+// pending connections use one each.
 std::size_t service_connections_max(std::size_t open_files);
 
 // Returns the highest limits that fit in `open_files`, but no more than the defaults.

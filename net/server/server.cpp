@@ -33,19 +33,18 @@ bool is_asked_in_passing(const wire::Frame& frame) {
 
 Server::Server(boost::asio::io_context& io, Turn& turn, const Log& log, Security security,
                ServerLimits limits, Handlers handlers, peers::Peers& peers,
-               const peers::PeerAdmission* admission)
+               const peers::PeerAdmission* admission, ServerAccess access)
     : io_(io),
       turn_(turn),
       log_(log),
-      refusals_(io, log),
+      gate_(io, log, std::move(access),
+            {limits.clients_max, limits.strangers_max, limits.clients_held_bytes_max}),
       security_(std::move(security)),
       limits_(limits),
       handlers_(std::move(handlers)),
       outgoing_(peers),
       admission_(admission),
-      slices_(io) {
-  counters_.clients.held_max = limits_.clients_held_bytes_max;
-}
+      slices_(io) {}
 
 Server::~Server() {
   for (auto& [id, caller] : callers_) caller.connection->abandon();
@@ -53,25 +52,18 @@ Server::~Server() {
 
 void Server::accept_at(Acceptor acceptor) {
   listeners_.push_back(std::make_unique<Listener>(io_, log_, std::move(acceptor),
-                                          [this](Socket socket) { welcome(std::move(socket)); }));
+                                                  [this](Socket socket) { welcome(std::move(socket)); }));
 }
 
-void Server::admit(Socket socket, lock::Identity identity) {
-  welcome(std::move(socket), std::move(identity));
+void Server::admit(Socket socket, lock::Identity identity, const std::string& origin) {
+  welcome(std::move(socket), std::move(identity), origin);
 }
 
 void Server::stop_accepting() {
   for (const auto& door : listeners_) door->close();
 }
 
-// Whoever means it says hello within milliseconds: where too many don't, the oldest of them makes room.
-void Server::welcome(Socket socket, std::optional<lock::Identity> known_as) {
-  if (strangers_.size() >= limits_.strangers_max) {
-    const auto oldest = *strangers_.begin();
-    strangers_.erase(oldest);
-    close(oldest,
-          "too many connections without a hello (limit: " + std::to_string(limits_.strangers_max) + ")");
-  }
+void Server::welcome(Socket socket, std::optional<lock::Identity> known_as, const std::string& origin) {
   set_no_delay(socket);
   set_keep_alive(socket, kClientSilentSecondsMax, kAskedEverySeconds);
   const auto id = last_id_ = last_id_.next();
@@ -82,31 +74,38 @@ void Server::welcome(Socket socket, std::optional<lock::Identity> known_as) {
   ++counters_.accepted;
   auto patience = std::make_unique<Timer>(io_);
   patience->start(limits_.hello_within, [connection] { connection->close("timed out waiting for a hello"); });
-  callers_.emplace(id, Caller{connection, Stranger{std::move(patience), std::move(known_as)}});
-  strangers_.insert(id);
+  auto pass = gate_.enter(origin.empty() ? connection->remote() : origin,
+                          {.close = [connection](const std::string& why) { connection->close(why); }});
+  auto& counted = *pass;
+  callers_.emplace(id,
+                   Caller{connection, std::move(pass), Stranger{std::move(patience), std::move(known_as)}});
   connection->start({
       .frame = [this, id](const wire::Frame& frame) { on_frame(id, frame); },
       .ready = {},
       .closed = [this, id](Connection::Ended ended, const std::string& why) { on_closed(id, ended, why); },
+      .buffered = [&counted](std::size_t bytes) { counted.set_buffered(bytes); },
   });
 }
 
 void Server::on_frame(host::ConnectionId id, const wire::Frame& frame) {
   auto& caller = callers_.at(id);
   base::visit(base::Overload{
-                 [&](const Stranger&) { on_hello(caller, id, frame); },
-                 [&](const Peer& peer) {
-                   if (frame.type != wire::FrameType::peer && frame.type != wire::FrameType::relay &&
-                       frame.type != wire::FrameType::group && frame.type != wire::FrameType::alive &&
-                       frame.type != wire::FrameType::report)
-                     return caller.connection->close("unexpected frame type from a peer");
-                   const auto connection = caller.connection;
-                   if (auto status = handlers_.peer_frame(peer.id, frame); !status)
-                     connection->close(status.error());
-                 },
-                 [&](const Client&) { on_request(caller, id, frame); },
-             },
-             caller.as);
+                  [&](const Stranger& stranger) {
+                    stranger.refusal ? refuse_request(caller, frame, *stranger.refusal)
+                                     : on_hello(caller, id, frame);
+                  },
+                  [&](const Peer& peer) {
+                    if (frame.type != wire::FrameType::peer && frame.type != wire::FrameType::relay &&
+                        frame.type != wire::FrameType::group && frame.type != wire::FrameType::alive &&
+                        frame.type != wire::FrameType::report)
+                      return caller.connection->close("unexpected frame type from a peer");
+                    const auto connection = caller.connection;
+                    if (auto status = handlers_.peer_frame(peer.id, frame); !status)
+                      connection->close(status.error());
+                  },
+                  [&](const Client&) { on_request(caller, id, frame); },
+              },
+              caller.as);
 }
 
 void Server::on_hello(Caller& caller, host::ConnectionId id, const wire::Frame& frame) {
@@ -137,7 +136,7 @@ void Server::on_peer_hello(Caller& caller, host::ConnectionId id, const wire::Fr
   if (const auto admitted = outgoing_.admit(decoded.value(), proof); !admitted)
     return caller.connection->close(admitted.error());
   const auto peer = decoded->from;
-  strangers_.erase(id);
+  caller.pass->leave();
   // It dialled again: what may still come on the former connection is older than what comes now.
   if (const auto former = peers_.find(peer); former != peers_.end())
     close(former->second, "replaced by a new connection from the same server");
@@ -166,16 +165,27 @@ void Server::on_client_hello(Caller& caller, host::ConnectionId id, const wire::
   const auto& known_as = base::get<Stranger>(caller.as).known_as;
   auto identity = known_as ? base::Result<lock::Identity>(*known_as)
                            : identity_of(caller.connection->stream(), said->access_key);
-  if (!identity) return caller.connection->close(identity.error());
+  if (!identity && !caller.connection->stream().is_tls()) return caller.connection->close(identity.error());
   auto hello = handlers_.hello();
-  hello.is_full = clients_ >= limits_.clients_max;
+  hello.is_full = identity && !caller.pass->admit(identity.value());
   caller.connection->send(wire::encode_frame(wire::FrameType::server_hello, wire::encode(hello)));
-  strangers_.erase(id);
-  hello.is_full ? let_visit(id) : void(++clients_);
-  caller.as = Client{std::move(identity).value(), hello.is_full};
   caller.connection->limit_payload(limits_.client_payload_bytes_max);
-  if (clients_ <= kClientsWithBuffersMax) caller.connection->keep_buffers();
+  // A closed connection would look like an outage, so the client gets the reason as a reply.
+  if (!identity) {
+    base::get<Stranger>(caller.as).refusal = refusal(lock::Code::credentials_refused, identity.error());
+    return caller.pass->log_refusal(identity.error());
+  }
+  if (hello.is_full) let_visit(id);
+  caller.as = Client{std::move(identity).value(), hello.is_full};
+  if (gate_.admitted() <= kClientsWithBuffersMax) caller.connection->keep_buffers();
   caller.connection->count_in(counters_.clients);
+}
+
+void Server::refuse_request(Caller& caller, const wire::Frame& frame, const lock::Refused& refusal) {
+  const auto request = wire::decode_request(frame.payload, frame.level);
+  if (!request) return caller.connection->close(request.error());
+  const auto reply = wire::encode(wire::ServerReply{request->call, refusal}, frame.level);
+  caller.connection->send(wire::encode_frame(wire::FrameType::reply, reply, frame.level));
 }
 
 // A full server stays one that can be asked about: by operators, and by other servers, who want to know what
@@ -212,7 +222,7 @@ bool Server::may_join(const Caller& caller, const wire::Frame& request) const {
 }
 
 std::string Server::full_of_clients() const {
-  return "too many clients (" + std::to_string(clients_) + " connected)";
+  return "too many clients (" + std::to_string(gate_.admitted()) + " connected)";
 }
 
 void Server::on_closed(host::ConnectionId id, Connection::Ended ended, const std::string& why) {
@@ -221,24 +231,24 @@ void Server::on_closed(host::ConnectionId id, Connection::Ended ended, const std
   // Whoever leaves by himself is no event; a peer that does is missed by the connection to it.
   if (ended == Connection::Ended::by_us) {
     ++counters_.refused;
-    refusals_.add(remote, why);
+    caller.mapped().pass->log_closed(why);
   } else {
     log_.detail("connection from " + remote + " ended: " + why);
   }
   base::visit(base::Overload{
-                 [&](const Stranger&) { strangers_.erase(id); },
-                 [&](const Peer& peer) {
-                   const auto newest = peers_.find(peer.id);
-                   if (newest == peers_.end() || newest->second != id) return;
-                   peers_.erase(newest);
-                   outgoing_.gone(peer.id);
-                 },
-                 [&](const Client& client) {
-                   client.is_visitor ? void(visitors_.erase(id)) : void(--clients_);
-                   handlers_.client_gone(id);
-                 },
-             },
-             caller.mapped().as);
+                  [](const Stranger&) {},
+                  [&](const Peer& peer) {
+                    const auto newest = peers_.find(peer.id);
+                    if (newest == peers_.end() || newest->second != id) return;
+                    peers_.erase(newest);
+                    outgoing_.gone(peer.id);
+                  },
+                  [&](const Client&) {
+                    visitors_.erase(id);
+                    handlers_.client_gone(id);
+                  },
+              },
+              caller.mapped().as);
 }
 
 void Server::send(host::ConnectionId to, std::string frame) {
@@ -255,16 +265,24 @@ void Server::close(host::ConnectionId id, const std::string& why) {
   if (caller != callers_.end()) caller->second.connection->close(why);
 }
 
+void Server::refused(host::ConnectionId id, const lock::Refused& refusal) {
+  using enum lock::RefusalKind;
+  const auto kind = refusal.kind();
+  const bool is_logged = kind == unauthenticated || kind == forbidden || kind == quota || kind == capacity;
+  const auto caller = callers_.find(id);
+  if (is_logged && caller != callers_.end()) caller->second.pass->log_refusal(refusal.text());
+}
+
 std::vector<lock::Metric> Server::metrics() const {
   std::uint64_t unsent = 0;
   for (const auto& [id, caller] : callers_) unsent += caller.connection->unsent();
   return {
-      gauge("lockd_connections_clients", "Open client connections", clients_),
+      gauge("lockd_connections_clients", "Open client connections", gate_.admitted()),
       gauge("lockd_connections_visitors", "Short-lived client connections admitted above the client limit",
             visitors_.size()),
       gauge("lockd_connections_peers", "Open incoming connections from other servers", peers_.size()),
       gauge("lockd_connections_strangers", "Connections that have not completed the handshake",
-            strangers_.size()),
+            gate_.pending() - std::min(gate_.pending(), visitors_.size())),
       gauge("lockd_client_unsent_bytes", "Bytes queued for sending to clients", unsent),
       counter("lockd_connections_accepted_total", "Connections accepted", counters_.accepted),
       counter("lockd_connections_ended_total", "Connections closed by this server", counters_.refused),

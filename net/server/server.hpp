@@ -18,8 +18,8 @@
 #include "core/peers/peers.hpp"
 #include "core/wire/peer/codec.hpp"
 #include "net/log/log.hpp"
-#include "net/log/refusal_log.hpp"
 #include "net/os/timer.hpp"
+#include "net/server/gate.hpp"
 #include "net/server/listener.hpp"
 #include "net/tls/security.hpp"
 #include "net/transport/connection.hpp"
@@ -51,19 +51,21 @@ class Server final : public host::Clients {
     std::function<void(host::ConnectionId)> client_gone;
   };
 
-  // `security` may change: connections keep what they began with. `peers` and `admission` outlive this object.
-  // Without `admission`, no access rules apply to peers.
+  // `security` may change: connections keep what they began with. `peers` and `admission` outlive this
+  // object. Without `admission`, no access rules apply to peers.
   Server(boost::asio::io_context& io, Turn& turn, const Log& log, Security security, ServerLimits limits,
-         Handlers handlers, peers::Peers& peers, const peers::PeerAdmission* admission = nullptr);
+         Handlers handlers, peers::Peers& peers, const peers::PeerAdmission* admission = nullptr,
+         ServerAccess access = {});
   ~Server() override;
 
   void send(host::ConnectionId to, std::string frame) override;
   void close(host::ConnectionId connection, const std::string& why) override;
+  void refused(host::ConnectionId connection, const lock::Refused& refusal) override;
 
   // Lets callers in there, too.
   void accept_at(Acceptor acceptor);
   // A client of which this process has made sure itself who it is.
-  void admit(Socket socket, lock::Identity identity);
+  void admit(Socket socket, lock::Identity identity, const std::string& origin);
   // Nobody is let in any more; who is there is served on.
   void stop_accepting();
   // Closes the peer connections that a change of rules or members no longer allows.
@@ -75,6 +77,7 @@ class Server final : public host::Clients {
   struct Stranger {
     std::unique_ptr<Timer> patience;
     std::optional<lock::Identity> known_as = {};  // of whom admit() has told
+    std::optional<lock::Refused> refusal = {};    // the reply to its requests, if its certificate is unusable
   };
   struct Peer {
     host::NodeId id;
@@ -86,15 +89,17 @@ class Server final : public host::Clients {
   };
   struct Caller {
     std::shared_ptr<Connection> connection;
+    std::unique_ptr<Gate::Pass> pass;
     base::Variant<Stranger, Peer, Client> as = Stranger{};
   };
 
-  void welcome(Socket socket, std::optional<lock::Identity> known_as = {});
+  void welcome(Socket socket, std::optional<lock::Identity> known_as = {}, const std::string& origin = {});
   void on_frame(host::ConnectionId id, const wire::Frame& frame);
   void on_closed(host::ConnectionId id, Connection::Ended ended, const std::string& why);
   void on_hello(Caller& caller, host::ConnectionId id, const wire::Frame& frame);
   void on_peer_hello(Caller& caller, host::ConnectionId id, const wire::Frame& frame);
   void on_client_hello(Caller& caller, host::ConnectionId id, const wire::Frame& frame);
+  void refuse_request(Caller& caller, const wire::Frame& frame, const lock::Refused& refusal);
   void let_visit(host::ConnectionId id);
   std::string full_of_clients() const;
   void on_request(Caller& caller, host::ConnectionId id, const wire::Frame& frame);
@@ -103,7 +108,7 @@ class Server final : public host::Clients {
   boost::asio::io_context& io_;
   Turn& turn_;
   const Log& log_;
-  RefusalLog refusals_;
+  Gate gate_;
   std::vector<std::unique_ptr<Listener>> listeners_;
   Security security_;
   ServerLimits limits_;
@@ -116,9 +121,7 @@ class Server final : public host::Clients {
   // decide anything.
   std::unordered_map<host::ConnectionId, Caller> callers_;
   std::map<host::NodeId, host::ConnectionId> peers_;  // the newest connection of each
-  std::size_t clients_ = 0;
-  std::set<host::ConnectionId> strangers_;  // the oldest first
-  std::set<host::ConnectionId> visitors_;   // the same
+  std::set<host::ConnectionId> visitors_;             // the oldest first
   struct Counters {
     std::uint64_t accepted = 0;
     std::uint64_t refused = 0;  // ended by this side

@@ -36,7 +36,8 @@ class CredentialSource : public std::enable_shared_from_this<CredentialSource> {
 
   // Requires that a load() has succeeded.
   std::shared_ptr<const Credentials> current() const;
-  // The same, but a client's source refreshes itself first. A server refreshes its source, and logs the result.
+  // The same, but a client's source refreshes itself first. A server refreshes its source, and logs the
+  // result.
   std::shared_ptr<const Credentials> latest();
 
  private:

@@ -74,8 +74,7 @@ base::Result<Trust> read_trust(const PemSetting& setting) {
 base::Status check_time(const std::string& path, const X509& certificate, pki::Time now) {
   const auto [begins, ends] = pki::period_of(certificate);
   if (ends <= now) return base::Error{path + ": the certificate has expired; renew it"};
-  if (begins > now)
-    return base::Error{path + ": the certificate is not valid yet; check the system clock"};
+  if (begins > now) return base::Error{path + ": the certificate is not valid yet; check the system clock"};
   return base::Done{};
 }
 
@@ -94,7 +93,9 @@ base::Status check_chain(const PemSettings& files, SSL_CTX* context, const Trust
   X509_STORE_CTX_set_time(check.get(), 0, now.time_since_epoch().count());
   const int verdict = trust.verify(*check, Trust::Peer::server);
   ERR_clear_error();
-  const auto invalid = [&](const std::string& why) { return base::Error{files.certificate.name + ": " + why}; };
+  const auto invalid = [&](const std::string& why) {
+    return base::Error{files.certificate.name + ": " + why};
+  };
   switch (verdict) {
     case X509_V_OK:
       return base::Done{};

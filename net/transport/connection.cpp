@@ -20,11 +20,9 @@ namespace {
 // A client's requests are small and its connections many; who fills the buffer gets a larger one.
 constexpr std::size_t kInputBytesMin = 4u << 10;
 constexpr std::size_t kInputBytesMax = 256u << 10;
+constexpr std::size_t kClientInputBytesMax = 32u << 10;
 // What an outburst has allocated is given back.
 constexpr std::size_t kOutputBytesKept = 256u << 10;
-
-// As much as most clients ever need at once.
-constexpr std::size_t kHeldAlways = 64u << 10;
 
 constexpr std::string_view kNoHttpHere =
     "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n\r\n"
@@ -66,25 +64,11 @@ Connection::Connection(Socket socket, Protection protection, Turn& turn, std::si
       turn_(turn),
       remote_(remote_of(stream_.socket())),
       reader_(payload_max),
+      payload_max_(payload_max),
       input_(kInputBytesMin, '\0') {}
 
-void Connection::count_in(Traffic& traffic) {
-  const auto held = held_;
-  count_held(0);
-  traffic_ = &traffic;
-  count_held(held);
-}
-
-void Connection::count_held(std::size_t bytes) {
-  if (traffic_) traffic_->held += bytes - held_;
-  held_ = bytes;
-}
-
-void Connection::follow_held() {
-  count_held(reader_.buffered() + unsent());
-  if (traffic_ && traffic_->held > traffic_->held_max && held_ > kHeldAlways)
-    close("buffer limit exceeded: all connections use " + std::to_string(traffic_->held >> 20) +
-          " MiB, this one " + std::to_string(held_ >> 10) + " KiB");
+void Connection::report_buffered() {
+  if (handlers_.buffered) handlers_.buffered(reader_.buffered() + unsent());
 }
 
 void Connection::start(Handlers handlers) {
@@ -127,9 +111,11 @@ void Connection::on_read(const boost::system::error_code& error, std::size_t byt
   if (traffic_) traffic_->bytes_in += bytes;
   reader_.feed(std::string_view(input_).substr(0, bytes));
   hand_over_frames();
-  if (open_) follow_held();
+  if (open_) report_buffered();
   if (!open_) return;
-  if (bytes == input_.size() && bytes < kInputBytesMax) input_.assign(bytes * 2, '\0');
+  // A client may leave its connection open for ever, so its buffer stays small.
+  const auto input_max = payload_max_ > wire::kClientPayloadBytesMax ? kInputBytesMax : kClientInputBytesMax;
+  if (bytes == input_.size() && bytes < input_max) input_.assign(bytes * 2, '\0');
   read();
 }
 
@@ -166,7 +152,7 @@ void Connection::send(std::string_view frame) {
   if (queued_.empty() && writing_.empty()) turn_.has_output(shared_from_this());
   queued_ += frame;
   if (traffic_) ++traffic_->frames_out;
-  follow_held();
+  report_buffered();
 }
 
 void Connection::flush() {
@@ -183,7 +169,7 @@ void Connection::on_written(const boost::system::error_code& error) {
   writing_.clear();
   if (writing_.capacity() > kOutputBytesKept) writing_.shrink_to_fit();
   if (!open_) return;
-  follow_held();
+  report_buffered();
   if (error) return end(Ended::by_them, stream_.explain(error));
   if (closes_when_sent_ && queued_.empty()) return end(Ended::by_us, *closes_when_sent_);
   flush();
@@ -192,7 +178,6 @@ void Connection::on_written(const boost::system::error_code& error) {
 void Connection::end(Ended ended, std::string why) {
   if (!open_) return;
   open_ = false;
-  count_held(0);
   traffic_ = nullptr;
   stream_.use_slices(nullptr);
   stream_.close();

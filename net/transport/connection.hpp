@@ -30,15 +30,20 @@ class Connection : public std::enable_shared_from_this<Connection> {
     std::function<void()> ready = {};
     // Exactly once, unless abandoned; never from within a call of this object. `why` is for the log.
     std::function<void(Ended, const std::string& why)> closed;
+    // Receives the bytes of incomplete and unsent frames, and may close the connection. May be empty.
+    std::function<void(std::size_t)> buffered = {};
   };
 
   Connection(Socket socket, Protection protection, Turn& turn, std::size_t payload_max);
 
   void start(Handlers handlers);
   // From the next frame on.
-  void limit_payload(std::size_t payload_max) { reader_.limit_payload(payload_max); }
+  void limit_payload(std::size_t payload_max) {
+    reader_.limit_payload(payload_max);
+    payload_max_ = payload_max;
+  }
   // From now until its end, which `traffic` outlives.
-  void count_in(Traffic& traffic);
+  void count_in(Traffic& traffic) { traffic_ = &traffic; }
 
   // After the end of the connection: dropped.
   void send(std::string_view frame);
@@ -74,19 +79,18 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void refuse(const std::string& why);
   void on_written(const boost::system::error_code& error);
   void end(Ended ended, std::string why);
-  void count_held(std::size_t bytes);
-  void follow_held();
+  void report_buffered();
 
   Stream stream_;
   Turn& turn_;
   std::string remote_;
   wire::FrameReader reader_;
+  std::size_t payload_max_;
   std::string input_;
   std::string queued_;
   std::string writing_;
   Handlers handlers_;
   Traffic* traffic_ = nullptr;
-  std::size_t held_ = 0;  // as counted there
   bool open_ = true;
   bool ready_ = false;
   std::optional<std::string> closes_when_sent_;

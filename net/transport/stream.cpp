@@ -201,9 +201,10 @@ void Stream::keep_buffers() {
 
 void Stream::end_output() {
   if (tls_ && socket_.is_open() && tls_->close_output() == TlsSession::Need::output) {
-    return socket_.async_wait(Socket::wait_write, lifeline_.guard([this](const boost::system::error_code& error) {
-      if (!error) end_output();
-    }));
+    return socket_.async_wait(Socket::wait_write,
+                              lifeline_.guard([this](const boost::system::error_code& error) {
+                                if (!error) end_output();
+                              }));
   }
   boost::system::error_code ignored;
   socket_.shutdown(Socket::shutdown_send, ignored);
@@ -218,10 +219,6 @@ void Stream::close() {
 
 const X509* Stream::certificate() const {
   return tls_ ? SSL_get0_peer_certificate(tls_->ssl()) : nullptr;
-}
-
-std::optional<pki::Time> Stream::trusted_until() const {
-  return peer_ ? std::optional(peer_->chain.until()) : std::nullopt;
 }
 
 }  // namespace net

@@ -38,8 +38,8 @@ class Stream {
   void handshake(OnHandshake done);
 
   // Sets the callback for when the peer's certificate stops being trusted: one in its chain has expired or is
-  // revoked, or its CA is removed. The event loop calls it at most once, never from within a call of this object
-  // and never after close(). It may be set before or after the handshake, and must close the stream.
+  // revoked, or its CA is removed. The event loop calls it at most once, never from within a call of this
+  // object and never after close(). It may be set before or after the handshake, and must close the stream.
   void on_distrust(std::function<void(const std::string& why)> distrusted) {
     distrusted_ = std::move(distrusted);
   }
@@ -72,8 +72,6 @@ class Stream {
   bool is_tls() const { return tls_ != nullptr; }
   // Returns the peer's verified certificate, or nullptr if it has sent none.
   const X509* certificate() const;
-  // Returns the earliest expiry in the peer's certificate chain.
-  std::optional<pki::Time> trusted_until() const;
 
  private:
   struct Peer;

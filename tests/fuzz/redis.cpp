@@ -157,21 +157,21 @@ Inputs redis_command_samples() {
 // The input is inline commands. The client hangs up after the last one, or at one that blocks.
 bool redis_session(std::string_view bytes) {
   LocalServer server;
-  net::redis::Backend backend(server.io(), server.admission());
+  net::redis::Backend backend(server.io());
   bool is_accepted = true;
-  const auto session = std::make_shared<redis::Session>(
-      redis::Session::Context{.shared = backend.shared(),
-                              .remote = "a",
-                              .server = {"host", "1"},
-                              .identify = [](const std::string&) { return lock::Identity{}; },
-                              .open_driver = std::bind_front(&net::redis::Backend::open_driver, &backend),
-                              .send =
-                                  [&](const redis::Reply& reply, int protocol) {
-                                    std::string written;
-                                    redis::write(reply, protocol, written);
-                                    is_accepted &= !reply.is_failure();
-                                  },
-                              .is_connected = [] { return true; }});
+  const auto session = std::make_shared<redis::Session>(redis::Session::Context{
+      .shared = backend.shared(),
+      .remote = "a",
+      .server = {"host", "1"},
+      .identify = [](const std::string&) { return lock::Identity{}; },
+      .open_driver = std::bind_front(&net::redis::Backend::open_driver, &backend, server.admission()),
+      .send =
+          [&](const redis::Reply& reply, int protocol) {
+            std::string written;
+            redis::write(reply, protocol, written);
+            is_accepted &= !reply.is_failure();
+          },
+      .is_connected = [] { return true; }});
   CHECK(session->begin().ok());
   bool is_done = true;
   for (auto& args : read_resp(bytes, bytes.size()).commands) {

@@ -1,26 +1,49 @@
 #include "core/redis/lua/script_cache.hpp"
 
+#include <algorithm>
+
 #include "core/redis/lua/script.hpp"
 
 namespace redis {
 
-std::string ScriptCache::add(const std::string& source) {
+std::string ScriptCache::add(const std::string& account, const std::string& source) {
   auto digest = digest_of_script(source);
-  if (!sources_.emplace(digest, source).second) return digest;
-  order_.push_back(digest);
-  bytes_ += source.size();
-  while (bytes_ > kBytesMax && order_.size() > 1) {
-    const auto oldest = sources_.find(order_.front());
-    bytes_ -= oldest->second.size();
-    sources_.erase(oldest);
-    order_.pop_front();
+  if (const auto known = scripts_.find(digest); known != scripts_.end()) {
+    if (known->second.accounts.contains(account)) return digest;
+  } else {
+    while (bytes_ + source.size() > kBytesMax && !accounts_.empty())
+      evict_oldest(std::ranges::max_element(accounts_, {}, [](const auto& one) { return one.second.bytes; }));
+    scripts_.emplace(digest, Script{source});
+    bytes_ += source.size();
   }
+  scripts_.at(digest).accounts.insert(account);
+  auto& loaded = accounts_[account];
+  loaded.digests.push_back(digest);
+  loaded.bytes += source.size();
   return digest;
 }
 
 const std::string* ScriptCache::find(const std::string& digest) const {
-  const auto at = sources_.find(digest);
-  return at == sources_.end() ? nullptr : &at->second;
+  const auto at = scripts_.find(digest);
+  return at == scripts_.end() ? nullptr : &at->second.source;
+}
+
+void ScriptCache::flush(const std::string& account) {
+  while (accounts_.contains(account)) evict_oldest(accounts_.find(account));
+}
+
+void ScriptCache::evict_oldest(Accounts::iterator account) {
+  auto& loaded = account->second;
+  const auto script = scripts_.find(loaded.digests.front());
+  const auto size = script->second.source.size();
+  script->second.accounts.erase(account->first);
+  if (script->second.accounts.empty()) {
+    bytes_ -= size;
+    scripts_.erase(script);
+  }
+  loaded.bytes -= size;
+  loaded.digests.pop_front();
+  if (loaded.digests.empty()) accounts_.erase(account);
 }
 
 }  // namespace redis

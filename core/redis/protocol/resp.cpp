@@ -181,6 +181,11 @@ CommandReader::Next CommandReader::incomplete() const {
 CommandReader::Next CommandReader::complete(Arguments args) {
   if (parsed_ - taken_ > bytes_max_) return too_long(bytes_max_);
   taken_ = parsed_;
+  // Many idle clients must not each keep the memory of a large command.
+  if (unread() == 0 && input_.capacity() > bytes_max_ / 16) {
+    std::string().swap(input_);
+    taken_ = parsed_ = 0;
+  }
   return args;
 }
 

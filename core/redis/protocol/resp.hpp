@@ -117,6 +117,10 @@ class CommandReader {
   // Nothing can be read after Malformed. An empty line is a command without arguments.
   base::Variant<Arguments, Incomplete, Malformed> next();
   std::size_t unread() const { return input_.size() - taken_; }
+  // Also counts the arguments that have been copied out of an incomplete command.
+  std::size_t buffered() const {
+    return unread() + parsed_ - taken_ + arguments_.size() * sizeof(std::string);
+  }
 
  private:
   using Next = base::Variant<Arguments, Incomplete, Malformed>;

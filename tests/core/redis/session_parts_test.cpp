@@ -19,11 +19,23 @@ TEST(RedisMultiQueue, AbortsAtOneCommandOverItsLimit) {
 
 TEST(RedisScriptCache, EvictsTheOldestScriptWhenItIsFull) {
   ScriptCache cache;
-  const auto first = cache.add(std::string(4u << 20, 'a')), second = cache.add(std::string(4u << 20, 'b'));
+  const auto first = cache.add("ci", std::string(4u << 20, 'a')),
+             second = cache.add("ci", std::string(4u << 20, 'b'));
   EXPECT_NE(cache.find(first), nullptr);
-  cache.add("c");
+  cache.add("ci", "c");
   EXPECT_EQ(cache.find(first), nullptr);
   EXPECT_NE(cache.find(second), nullptr);
+}
+
+TEST(RedisScriptCache, EvictsAndFlushesOnlyTheScriptsOfOneAccount) {
+  ScriptCache cache;
+  const auto small = cache.add("app", "return 1");
+  for (const char filler : {'a', 'b', 'c'}) cache.add("ci", std::string(4u << 20, filler));
+  cache.add("ci", "return 1");
+  const auto own = cache.add("ci", "return 2");
+  cache.flush("ci");
+  EXPECT_NE(cache.find(small), nullptr);
+  EXPECT_EQ(cache.find(own), nullptr);
 }
 
 TEST(RedisInterpreter, KnowsAScriptByItsDigestUntilTheCacheIsFlushed) {

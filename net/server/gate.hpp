@@ -1,0 +1,138 @@
+// Admits the connections and requests of one port. The native port with its Unix socket, HTTP and Redis each
+// have a Gate, which checks callers against the access rules, divides connections and buffers among accounts,
+// closes the connections of revoked access keys and logs refusals. See README.md in this directory.
+#pragma once
+
+#include <boost/asio/io_context.hpp>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "core/api/privileges.hpp"
+#include "core/base/lifeline.hpp"
+#include "core/client/driver.hpp"
+#include "net/log/refusal_log.hpp"
+#include "net/server/policy_feed.hpp"
+#include "net/tls/security.hpp"
+
+namespace net {
+
+// How a port reaches its server from any thread.
+struct ServerAccess {
+  // Opens an in-process connection. `origin` describes the real client in the log.
+  std::function<int(const lock::Identity&, const std::string& origin)> connect = {};
+  std::shared_ptr<PolicyFeed> policy = std::make_shared<PolicyFeed>();
+};
+
+struct GateLimits {
+  std::size_t admitted_max = 0;
+  std::size_t pending_max = 0;  // Beyond this many, the oldest pending connection is closed.
+  std::size_t buffered_bytes_max = 256u << 20;
+};
+
+class Gate {
+ public:
+  class Pass;
+  struct Handlers {
+    std::function<void(const std::string& why)> close;  // must not destroy the Pass at once
+    // Returns whether the connection may be closed to admit another one. May be empty.
+    std::function<bool()> is_idle = {};
+  };
+
+  // The gate must outlive its passes.
+  Gate(boost::asio::io_context& io, const Log& log, ServerAccess server, GateLimits limits);
+  ~Gate();
+  Gate(const Gate&) = delete;
+  Gate& operator=(const Gate&) = delete;
+
+  // Registers a new connection as pending. `origin` describes it in the log.
+  std::unique_ptr<Pass> enter(std::string origin, Handlers handlers);
+
+  std::size_t admitted() const { return admitted_; }
+  std::size_t pending() const { return pending_.size(); }
+
+ private:
+  struct Usage {
+    std::size_t connections = 0;
+    std::size_t bytes = 0;
+  };
+  using Accounts = std::map<std::string, Usage>;
+
+  bool has_room(const lock::Privileges& caller, const Pass* without) const;
+  bool make_room(const lock::Privileges& caller);
+  void recheck_keys();
+  // Calls `then` when this server has applied every change of the rules that was committed before, or with
+  // false if no majority replies.
+  void await_current_rules(std::function<void(bool is_current)> then);
+  void read_rules();
+
+  boost::asio::io_context& io_;
+  ServerAccess server_;
+  GateLimits limits_;
+  RefusalLog refusals_;
+  std::uint64_t last_number_ = 0;
+  std::map<std::uint64_t, Pass*> passes_, pending_;  // the oldest first
+  Accounts accounts_;                                // of the admitted connections
+  Usage pending_usage_;
+  std::size_t admitted_ = 0, bytes_ = 0;
+  Timer recheck_;
+  bool is_recheck_due_ = false;
+  std::unique_ptr<client::Driver> reader_;  // while a read is in progress
+  std::vector<std::function<void(bool)>> awaiting_;
+  base::Lifeline lifeline_;
+};
+
+// The state of one connection at the gate.
+class Gate::Pass {
+ public:
+  using Decided = std::function<void(const lock::Checked<lock::Privileges>&)>;
+
+  Pass(Gate& gate, std::string origin, Handlers handlers);
+  ~Pass() { leave(); }
+  Pass(const Pass&) = delete;
+  Pass& operator=(const Pass&) = delete;
+
+  // Counts the connection for the caller's account. Returns false if the account has used its share; the
+  // connection is then pending.
+  bool admit(const lock::Identity& caller);
+  // Decides whether a request may be worked on, logs a refusal, and admits the connection. `decided` may run
+  // at once, and never runs after the pass was destroyed.
+  void authorize(const lock::Identity& caller, lock::Need need, Decided decided);
+  // Stops counting the connection, which is closing or has limits of its own.
+  void leave();
+  // Reports the connection's incomplete requests and unsent replies, and closes it if they exceed its share.
+  void set_buffered(std::size_t bytes);
+
+  // Opens in-process connections in this client's name.
+  Admission admission() const;
+  void log_refusal(const std::string& why);
+  void log_closed(const std::string& why);
+
+ private:
+  friend class Gate;
+
+  lock::Checked<lock::Privileges> check(const lock::Identity& caller, lock::Need need) const;
+  void conclude(const lock::Identity& caller, lock::Need need, lock::Checked<lock::Privileges> checked,
+                const Decided& decided);
+  bool admit(const lock::Identity& caller, const lock::Privileges& privileges);
+  bool is_admitted() const { return usage_ != nullptr && usage_ != &gate_.pending_usage_; }
+  // Moves the connection and its bytes to other counters, or to none.
+  void count_in(Usage* usage);
+  void close(const std::string& why);
+
+  Gate& gate_;
+  std::uint64_t number_;
+  std::string origin_;
+  Handlers handlers_;
+  lock::Identity caller_;
+  std::string account_;  // empty while the caller is anonymous or its access key is unknown
+  bool has_rules_ = true, has_rights_ = false;
+  Usage* usage_ = nullptr;  // null after leave()
+  std::size_t bytes_ = 0;
+  base::Lifeline lifeline_;
+};
+
+}  // namespace net

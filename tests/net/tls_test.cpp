@@ -331,7 +331,7 @@ TEST_F(Tls, AServerWithoutItIsFoundOutAndSpokenWithPlainlyOnlyWhereThatIsAllowed
   EXPECT_EQ(caller(server, server.at(), security), lock::Identity{});
 }
 
-TEST_F(Tls, ChangedFilesCountForNewConnectionsAndCutNoOldOne) {
+TEST_F(Tls, ChangedFilesCountForNewAndOpenConnections) {
   const auto security = server_security(server_spec_);
   GuardedServer server(io_, security);
   const auto old = call(server.at(), client_security(kAlice));
@@ -339,9 +339,8 @@ TEST_F(Tls, ChangedFilesCountForNewConnectionsAndCutNoOldOne) {
   write_files(folder_ / "server", next.issue(server_spec_), next.certificate());
   ASSERT_TRUE(security.credentials->refresh()->ok());
   EXPECT_EQ(refusal(server.at(), client_security(kAlice)), "its certificate is signed by an unknown CA");
-  (void)old->connection->send({.call = 1, .request = lock::Query(lock::GetHealth{})});
-  EXPECT_TRUE(run_until([&] { return server.callers.size() == 1; }));
-  EXPECT_FALSE(old->ended);
+  EXPECT_TRUE(run_until([&] { return old->ended.has_value(); }));
+  EXPECT_EQ(server.lines.count("is no longer signed by a trusted CA"), 1u);
 }
 
 TEST_F(Tls, AConnectionEndsWithTheCertificateThatItWasAcceptedBy) {

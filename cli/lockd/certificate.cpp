@@ -17,18 +17,21 @@ base::Status load_when_valid(const net::Log& log, net::CredentialSource& source)
   }
 }
 
+base::Status check_host(const net::Credentials& credentials, const std::string& host) {
+  if (pki::is_valid_for(*credentials.certificate(), host)) return base::Done{};
+  return base::Error{"the certificate is not valid for " + host +
+                     ", this server's address; issue one with `lockctl cert server " + host + "`"};
+}
+
 std::optional<Failed> check_member_host(const Options& options, const net::Credentials& credentials) {
-  if (options.no_port) return std::nullopt;
-  auto address = options.advertise;
-  if (!store::Store::exists(options.data)) {
-    if (options.join) address = options.join->address;
-    if (const auto& bootstrap = options.bootstrap; bootstrap && bootstrap->members.size() > 1)
-      address = bootstrap->members.at(bootstrap->self.value - 1);
-  }
-  if (!address || pki::is_valid_for(*credentials.certificate(), address->host)) return std::nullopt;
-  return Failed{"the certificate is not valid for " + address->host +
-                    ", this server's address; issue one with `lockctl cert server " + address->host + "`",
-                EX_CONFIG, "cert"};
+  if (options.no_port || store::Store::exists(options.data)) return std::nullopt;
+  std::optional<net::Endpoint> address;
+  if (options.join) address = options.join->address;
+  if (const auto& bootstrap = options.bootstrap; bootstrap && bootstrap->members.size() > 1)
+    address = options.advertise.value_or(bootstrap->members.at(bootstrap->self.value - 1));
+  if (!address) return std::nullopt;
+  const auto checked = check_host(credentials, address->host);
+  return checked ? std::nullopt : std::optional(Failed{checked.error(), EX_CONFIG, "cert"});
 }
 
 }  // namespace lockd

@@ -13,8 +13,11 @@ namespace lockd {
 // Waits while the only fault of the files is that a certificate is not valid yet.
 base::Status load_when_valid(const net::Log& log, net::CredentialSource& source);
 
-// Fails if this server is about to become a member at a host that its certificate does not name. The only
-// server of a new cluster is exempt, because clients may reach it under any name.
+// Fails unless the certificate names `host`, this server's address.
+base::Status check_host(const net::Credentials& credentials, const std::string& host);
+
+// Fails if this server is about to become a member at a host that its certificate does not name. A restarted
+// server and the only server of a new cluster are exempt, because clients may reach them under other names.
 std::optional<Failed> check_member_host(const Options& options, const net::Credentials& credentials);
 
 }  // namespace lockd

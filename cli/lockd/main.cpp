@@ -172,6 +172,11 @@ std::optional<Failed> serve(const net::Log& start, const lockd::Options& options
         each ? net::check_allowed(*each, options.serves_everywhere()) : base::Status(base::Done{});
     if (!allowed) return Failed{allowed.error(), EX_USAGE, setting};
   }
+  if (security.credentials && place) {
+    const auto host = reached_at(options, self.value()).host;
+    const auto named = lockd::check_host(*security.credentials->current(), host);
+    if (!named) log.error(named.error());
+  }
   const auto failure = run(log, options, std::move(store), serving);
   if (failure) log.error(line_of(options, *failure));
   // Said already, with the server's name.

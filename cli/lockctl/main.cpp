@@ -37,6 +37,8 @@ int carry_out(int argc, char** argv) {
         lockctl::read_command_line(lockctl::all_verbs(), argc, argv));
   } catch (const lockctl::ClusterMismatch& mixture) {
     return lockctl::fail(mixture.why, cli::kMixture);
+  } catch (const lockctl::CertificateRefused& refused) {
+    return lockctl::fail(refused.why);
   } catch (const std::exception& bug) {
     return lockctl::fail(std::string("internal error (please report this bug): ") + bug.what());
   }

@@ -16,6 +16,7 @@ struct Known {
   base::ClusterId cluster;
 };
 Known last_cluster;
+bool has_had_reply = false;  // by any ClusterClient of this process
 
 client::Config nested_config_of(const std::vector<std::string>& endpoints, lock::Millis session_ttl,
                                 const std::string& doing, const client::AncestryMap& under,
@@ -48,7 +49,15 @@ ClusterClient::ClusterClient(std::vector<std::string> endpoints, lock::Millis se
       ancestry_(ancestry_of_this_process(endpoints_)),
       driver_(*io_, nested_config_of(endpoints_, session_ttl, doing, ancestry_, shown), security()) {
   driver_.on_mismatch(throw_mismatch);
-  driver_.on_incompatible(report_incompatible);
+  driver_.on_incompatible([this](const std::string& endpoint, const std::string& why) {
+    // A process that has used the cluster may have work to finish, so it keeps retrying.
+    if (!has_had_reply && !driver_.certificate_refusal().empty()) {
+      if (auto refusal = confirm_certificate_refusal(endpoints_))
+        throw CertificateRefused{std::move(*refusal)};
+      return;
+    }
+    report_incompatible(endpoint, why);
+  });
   locations_ = driver_.locations();
 }
 
@@ -76,6 +85,7 @@ client::CallId ClusterClient::start(client::Question question, std::optional<bas
        finished = std::move(handlers.finished)](const client::Finished& answer) {
         const auto* reply = base::get_if<lock::Reply>(&answer.outcome);
         const auto* granted = reply ? base::get_if<lock::Granted>(reply) : nullptr;
+        if (reply) has_had_reply = true;
         // Only a leader opens a session.
         if (reply && driver_.session()) leader_ = driver_.endpoint();
         if (const auto session = driver_.session()) history_.set_asker({*session, driver_.runs_under()});

@@ -24,6 +24,10 @@ namespace lockctl {
 struct ClusterMismatch {
   std::string why;
 };
+// Thrown if every reachable server refuses the client's certificate before any has replied.
+struct CertificateRefused {
+  std::string why;
+};
 // For ClientDriver::on_mismatch.
 [[noreturn]] void throw_mismatch(const std::string& why);
 
@@ -31,7 +35,8 @@ struct ClusterMismatch {
 client::Config config_of(const std::vector<std::string>& endpoints, lock::Millis session_ttl,
                          const std::string& doing);
 
-// As a Driver it records its calls for --history, except stale reads. Those through driver() are not recorded.
+// As a Driver it records its calls for --history, except stale reads. Those through driver() are not
+// recorded.
 class ClusterClient : public client::Driver {
  public:
   // `doing` goes into what others see as the holder: host, pid, doing. The session enters the holds of what
@@ -79,7 +84,7 @@ class ClusterClient : public client::Driver {
   net::EventLoop loop_{*io_};
   std::vector<std::string> endpoints_;
   client::AncestryMap ancestry_;
-  std::string leader_;  // empty: none has answered
+  std::string leader_;                     // empty: none has answered
   std::vector<lock::Location> locations_;  // that it began with
   net::ClientDriver driver_;
   HistoryRecorder history_;

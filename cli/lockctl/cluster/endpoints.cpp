@@ -1,6 +1,7 @@
 #include "cli/lockctl/cluster/endpoints.hpp"
 
 #include <algorithm>
+#include <thread>
 #include <utility>
 
 #include "cli/common/join.hpp"
@@ -18,6 +19,10 @@ constexpr base::Duration kProbeTimeout = std::chrono::milliseconds(300);
 
 // With a timeout this short, the final error gives the same reason soon enough.
 constexpr base::Duration kShortTimeout = std::chrono::seconds(2);
+
+// Together these exceed the second that a server takes to load a new CA file.
+constexpr int kRefusalProbes = 3;
+constexpr base::Duration kRefusalProbeInterval = std::chrono::milliseconds(400);
 
 // Whether report_incompatible() prints. find_endpoints() sets it.
 bool reports_incompatible = false;
@@ -37,6 +42,33 @@ base::Error no_cluster(const Global& global) {
           "; pass --endpoints HOST[:PORT],..., set LOCKD_ENDPOINTS, set endpoints in "
           "~/.config/lockd/lockctl.toml or /etc/lockd/lockctl.toml, "
           "or start a local cluster with `lockctl dev up`"};
+}
+
+struct Probed {
+  std::string tried;  // each endpoint with its result
+  bool any_listens = false;
+  bool any_refuses = false;
+
+  bool is_refusal() const { return any_refuses && !any_listens; }
+  std::string refusal() const { return "the client certificate was refused: tried " + tried; }
+};
+
+Probed probe(const std::vector<std::string>& endpoints) {
+  const auto probes = net::probe_ports(endpoints, security(), kProbeTimeout);
+  Probed probed;
+  std::vector<std::string> tried;
+  for (std::size_t i = 0; i < endpoints.size(); ++i) {
+    const auto& [problem, is_full, refuses] = probes[i];
+    probed.any_refuses = probed.any_refuses || refuses;
+    probed.any_listens = probed.any_listens || problem.empty();
+    tried.push_back(endpoints[i] + " (" +
+                    (!problem.empty() ? problem
+                     : is_full        ? "too many clients"
+                                      : "listening") +
+                    ")");
+  }
+  probed.tried = cli::join(tried, ", ");
+  return probed;
 }
 
 }  // namespace
@@ -80,25 +112,21 @@ void report_incompatible(const std::string& endpoint, const std::string& why) {
                "cannot use " + endpoint + " (" + why + "); still trying");
 }
 
-std::string why_not_reached(const std::vector<std::string>& endpoints, base::Duration tried_for) {
-  const auto probes = net::probe_ports(endpoints, security(), kProbeTimeout);
-  std::vector<std::string> tried;
-  bool any_listens = false, any_refuses = false;
-  for (std::size_t i = 0; i < endpoints.size(); ++i) {
-    const auto& [problem, is_full, refuses] = probes[i];
-    any_refuses = any_refuses || refuses;
-    any_listens = any_listens || problem.empty();
-    tried.push_back(endpoints[i] + " (" +
-                    (!problem.empty() ? problem
-                     : is_full        ? "too many clients"
-                                      : "listening") +
-                    ")");
+std::optional<std::string> confirm_certificate_refusal(const std::vector<std::string>& endpoints) {
+  for (int left = kRefusalProbes;;) {
+    std::this_thread::sleep_for(kRefusalProbeInterval);
+    const auto probed = probe(endpoints);
+    if (!probed.is_refusal()) return std::nullopt;
+    if (--left == 0) return probed.refusal();
   }
-  if (any_refuses && !any_listens)
-    return "the client certificate was refused: tried " + cli::join(tried, ", ");
-  return std::string(any_listens ? "the cluster did not reply" : "no server was reached") + " within " +
-         base::format_duration(tried_for) + ": tried " + cli::join(tried, ", ") +
-         (any_listens ? "; run `lockctl health` to see whether a majority is up" : "");
+}
+
+std::string why_not_reached(const std::vector<std::string>& endpoints, base::Duration tried_for) {
+  const auto probed = probe(endpoints);
+  if (probed.is_refusal()) return probed.refusal();
+  return std::string(probed.any_listens ? "the cluster did not reply" : "no server was reached") +
+         " within " + base::format_duration(tried_for) + ": tried " + probed.tried +
+         (probed.any_listens ? "; run `lockctl health` to see whether a majority is up" : "");
 }
 
 }  // namespace lockctl

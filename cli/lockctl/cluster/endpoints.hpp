@@ -26,4 +26,8 @@ void report_incompatible(const std::string& endpoint, const std::string& why);
 // 300 ms in all).
 std::string why_not_reached(const std::vector<std::string>& endpoints, base::Duration tried_for);
 
+// Returns the message if every reachable server keeps refusing the client's certificate. It blocks for about
+// a second, so that servers can load a CA file that was just copied to them.
+std::optional<std::string> confirm_certificate_refusal(const std::vector<std::string>& endpoints);
+
 }  // namespace lockctl

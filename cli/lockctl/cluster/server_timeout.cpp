@@ -6,8 +6,10 @@
 
 namespace lockctl {
 
-holder::SilenceTimer::OnSilence silence_printer(const Global& global) {
-  return [quiet = global.quiet](base::Duration silence) {
+holder::SilenceTimer::OnSilence silence_printer(ClusterClient& cluster, const Global& global) {
+  return [&driver = cluster.driver(), quiet = global.quiet](base::Duration silence) {
+    if (const auto& refusal = driver.certificate_refusal(); !refusal.empty())
+      return print_notice(quiet, "cannot use " + refusal + "; still trying");
     print_notice(quiet, "no server has replied for " +
                             format_rounded(std::chrono::floor<std::chrono::seconds>(silence)) +
                             "; still trying");
@@ -17,6 +19,6 @@ holder::SilenceTimer::OnSilence silence_printer(const Global& global) {
 ServerTimeout::ServerTimeout(ClusterClient& cluster, const Global& global, const std::string& name,
                              holder::Done on_timeout)
     : SilenceTimer(cluster.driver(), cluster.loop(),
-                   {name, global.timeout, std::move(on_timeout), silence_printer(global)}) {}
+                   {name, global.timeout, std::move(on_timeout), silence_printer(cluster, global)}) {}
 
 }  // namespace lockctl

@@ -8,7 +8,7 @@
 
 namespace lockctl {
 
-holder::SilenceTimer::OnSilence silence_printer(const Global& global);
+holder::SilenceTimer::OnSilence silence_printer(ClusterClient& cluster, const Global& global);
 
 class ServerTimeout : public holder::SilenceTimer {
  public:

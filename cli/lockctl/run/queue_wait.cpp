@@ -72,7 +72,7 @@ QueueWait wait_in_queue(ClusterClient& cluster, Signals& signals, const Global& 
   acquisition.emplace(
       cluster, cluster.driver(), cluster.loop(),
       holder::Acquisition::Config{global.full_name(options.name), global.timeout, options.wait, options.shown,
-                                  silence_printer(global), on_queued});
+                                  silence_printer(cluster, global), on_queued});
   int first_signal = 0;
   signals.handle([&](const Signal& signal) {
     if (first_signal != 0 || !signal.ends_process()) return;

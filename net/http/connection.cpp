@@ -80,7 +80,7 @@ void Connection::dispatch() {
   auto next = reader_.next();
   if (const auto* malformed = base::get_if<RequestReader::Malformed>(&next)) return refuse(*malformed);
   if (const auto* incomplete = base::get_if<RequestReader::Incomplete>(&next)) {
-    if (const auto handler = handlers_.head; incomplete->head) handler(*incomplete->head);
+    if (const auto handler = handlers_.head; handler && incomplete->head) handler(*incomplete->head);
     if (incomplete->wants_continue && !has_request_) write(kContinue);
     return;
   }

@@ -32,8 +32,8 @@ inline constexpr std::chrono::seconds kInterimIntervalForProxies{45};
 class Connection : public ::http::Responder, public std::enable_shared_from_this<Connection> {
  public:
   struct Handlers {
-    // Receives a request without its body, if the body arrives later.
-    std::function<void(const Request&)> head;
+    // Receives a request without its body, if the body arrives later. May be empty.
+    std::function<void(const Request&)> head = {};
     // Receives the next request only after the response to this one.
     std::function<void(Request)> request;
     // Is called once unless the connection is abandoned, even while a request awaits its response.

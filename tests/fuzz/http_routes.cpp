@@ -44,7 +44,9 @@ std::string response_to(LocalServer& server, const std::string& text) {
                                            connection, std::move(request), target.value(), "a"));
     ::http::serve(exchanges.back(), http::all_routes());
   };
-  connection->start({.request = serve, .closed = {}});
+  const net::Log log("lockd", net::Verbosity::errors);
+  net::Gate gate(server.io(), log, {}, {1, 1});
+  connection->start(gate, "a", {.request = serve, .closed = {}});
   client.send(text);
   std::string response;
   do server.settle();

@@ -85,7 +85,7 @@ TEST(HelloTimeout, SparesAClientWhoseHelloWasAcceptedInTheSameTurn) {
   PeerTransport transport(io, turn, log, {});
   peers::Peers peers(transport, {}, nullptr, {}, {}, {});
   Server server(io, turn, log, {}, {.hello_within = 0s}, std::move(handlers), peers);
-  server.admit(Socket(io, Socket::protocol_type(AF_UNIX, 0), ends[0]), {});
+  server.admit(Socket(io, Socket::protocol_type(AF_UNIX, 0), ends[0]), {}, "a client");
   io.poll();
   EXPECT_TRUE(greeted);
   EXPECT_FALSE(closed);

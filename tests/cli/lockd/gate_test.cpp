@@ -201,7 +201,7 @@ TEST_F(OpenConnections, CloseWhenTheirAccessKeyIsRevoked) {
   connect(true);
   ASSERT_TRUE(alice_runs({"access", "revoke", "1"}));
   EXPECT_TRUE(logs(1, "by Redis: its access key was revoked"));
-  for (const auto& watcher : watchers_) watcher->wait();
+  for (const auto& watcher : watchers_) EXPECT_LT(watcher->wait().code, 128);
 }
 
 TEST_F(OpenConnections, CloseWhenTheirCaIsRemoved) {
@@ -211,8 +211,7 @@ TEST_F(OpenConnections, CloseWhenTheirCaIsRemoved) {
                            replacement.certificate());
   EXPECT_TRUE(logs(1, "closed connection from team at "));
   // lockctl would retry for ever.
-  watchers_[1]->wait();
-  watchers_[2]->wait();
+  for (const std::size_t port : {1u, 2u}) EXPECT_LT(watchers_[port]->wait().code, 128);
 }
 
 TEST_F(OpenConnections, ShowTheirChannelsOnlyToAccountsThatMaySeeThem) {

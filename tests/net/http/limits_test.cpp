@@ -95,6 +95,8 @@ TEST(HttpLimits, AllowPipelinedRequests) {
 struct Pair {
   boost::asio::io_context io{1};
   boost::asio::local::stream_protocol::socket other{io};
+  net::Log log{"lockd", net::Verbosity::errors};
+  net::Gate gate{io, log, {}, {1, 1}};
   std::shared_ptr<net::http::Connection> connection;
   std::string why;
   bool responds = true;
@@ -103,7 +105,8 @@ struct Pair {
     boost::asio::local::stream_protocol::socket own(io);
     boost::asio::local::connect_pair(own, other);
     connection = std::make_shared<net::http::Connection>(net::Socket(std::move(own)), net::Plain{}, limits);
-    connection->start({.request =
+    connection->start(gate, "a client",
+                      {.request =
                            [this](const net::http::Request&) {
                              if (responds) connection->respond({.body = "x"});
                            },

@@ -134,10 +134,39 @@ TEST_F(AccessVerb, KnowsTheUserOfASocket) {
 TEST_F(AccessVerb, ReportsWhichCertificateIsRefused) {
   ASSERT_EQ(shell("lockctl cert ca --dir other && lockctl cert client ci --dir other").code, 0);
   const auto end =
-      shell("lockctl --timeout 1s status a",
+      shell("lockctl --timeout 1m status a",
             {{"LOCKD_CERT", "other/ci.crt"}, {"LOCKD_KEY", "other/ci.key"}, {"LOCKD_CA", "ca.crt"}});
-  EXPECT_EQ(end.code, 124);
+  EXPECT_EQ(end.code, 125);
   EXPECT_THAT(end.err, HasSubstr("the remote end rejected the local certificate: unknown CA"));
+}
+
+TEST_F(AccessVerb, ReportsARevokedCertificate) {
+  ASSERT_EQ(shell("lockctl cert client gone && lockctl cert revoke gone.crt").code, 0);
+  ASSERT_TRUE(server_->says("reloaded the certificates")) << server_->output();
+  const auto end = as("gone", "--timeout 1m status a");
+  EXPECT_EQ(end.code, 125);
+  EXPECT_THAT(end.err, HasSubstr("the remote end rejected the local certificate: it has been revoked"));
+}
+
+TEST_F(AccessVerb, AServerDoesNotBecomeAMemberWithTheCertificateOfAnotherHost) {
+  const auto other = testing_net::own_loopback_address(1);
+  const auto lockd = "lockd --data elsewhere --listen " + other + ":7101 --ca ca.crt --cert " + host_ +
+                     ".crt --key " + host_ + ".key ";
+  for (const auto& how : {"--join " + host_ + ":7101", "--bootstrap " + other + ":7101," + other + ":7102"}) {
+    const auto end = shell(lockd + how);
+    EXPECT_EQ(end.code, 78) << how;
+    EXPECT_THAT(end.err, HasSubstr("the certificate is not valid for " + other));
+  }
+}
+
+TEST_F(AccessVerb, ALoneServerLogsThatItsCertificateIsForAnotherHost) {
+  const auto other = testing_net::own_loopback_address(1);
+  const auto own = (place_ / host_).string();
+  lockd_test::Program lone({"--data", (place_ / "lone").string(), "--bootstrap", other + ":7101", "--id", "1",
+                            "--cert", own + ".crt", "--key", own + ".key", "--ca",
+                            (place_ / "ca.crt").string()});
+  EXPECT_TRUE(lone.says("the certificate is not valid for " + other)) << lone.output();
+  EXPECT_TRUE(lone.says("leader of term")) << lone.output();
 }
 
 TEST_F(AccessVerb, EnforcesAQuota) {

@@ -154,6 +154,19 @@ TEST_F(Cert, ReplacesTheCaInThreeSteps) {
   done("lockctl cert show");
 }
 
+TEST_F(Cert, RevokesACertificateForGood) {
+  done("lockctl cert ca; lockctl cert client a; lockctl cert client b");
+  EXPECT_THAT(refused("lockctl cert revoke", 2), HasSubstr("FILE is required"));
+  EXPECT_THAT(refused("lockctl cert revoke ca.crt"), HasSubstr("is a CA certificate"));
+  done("lockctl cert revoke a.crt");
+  for (const std::string step : {"show b.crt", "ca --renew", "ca --replace", "renew", "ca --forget-old"}) {
+    done("lockctl cert " + step);
+    EXPECT_THAT(refused("lockctl cert show a.crt", 1), HasSubstr("a.crt is revoked")) << step;
+    refused("lockctl cert renew a.crt");
+  }
+  done("lockctl cert client a --force && lockctl cert show");
+}
+
 TEST_F(Cert, RenewsAnExpiredCa) {
   write_ca(pki::days(11), pki::days(10));
   EXPECT_THAT(refused("lockctl cert server a"),
@@ -211,7 +224,7 @@ TEST_F(Cert, ReportsEachErrorInOneLine) {
   EXPECT_THAT(refused("lockctl cert client a --days 0", 2),
               HasSubstr("--days: 0 is out of range; use 1 to 36500"));
   EXPECT_THAT(refused("lockctl cert ca --renew --replace", 2), HasSubstr("cannot be used together"));
-  EXPECT_THAT(refused("lockctl cert", 2), HasSubstr("missing subcommand (ca, server, client, renew, show)"));
+  EXPECT_THAT(refused("lockctl cert", 2), HasSubstr("missing subcommand (ca, server, client, renew, revoke, show)"));
   EXPECT_THAT(refused("lockctl cert show ca.key"), HasSubstr("ca.key contains a private key"));
   EXPECT_THAT(refused("lockctl cert ca --dir /proc/none"), HasSubstr("cannot create directory /proc/none"));
 }

@@ -2,6 +2,8 @@
 #include <gmock/gmock.h>
 #include <sysexits.h>
 
+#include "net/peers/join.hpp"
+#include "net/tls/credential_source.hpp"
 #include "tests/cli/certified_cluster.hpp"
 
 namespace certified {
@@ -72,7 +74,15 @@ TEST_F(CertificateRoles, AServerCertificateAddsNoMemberAtAnotherHost) {
   ASSERT_TRUE(start_alone());
   ASSERT_TRUE(add_first_rule());
   issue("other", {.name = "other", .alternatives = "DNS:other", .usage = "serverAuth,clientAuth"});
-  expect_join_is_refused("other");
+  // lockd refuses to start with this certificate, so the test sends the request itself.
+  const auto source = net::CredentialSource::open({file("other.crt"), file("other.key"), file("other.ca")},
+                                                  net::Credentials::Role::server);
+  const net::Log log("test", net::Verbosity::details, [](const net::LogLine&) {});
+  const auto answer = net::ask_to_join(log, {address(1)}, {.credentials = source.value()},
+                                       {.address = address(2), .incarnation = 1}, std::chrono::seconds(20));
+  const auto* refused = base::get_if<net::JoinRefused>(&answer);
+  ASSERT_TRUE(refused);
+  EXPECT_THAT(refused->why, testing::HasSubstr("does not have the administer permission"));
 }
 
 TEST_F(CertificateRoles, AClientInAMembersPlaceIsRefusedAndIsSentNothing) {

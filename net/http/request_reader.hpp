@@ -20,8 +20,9 @@ struct RequestLimits {
   std::size_t header_bytes = 32u << 10;  // also limits the chunk extensions and trailers of a request
   std::size_t headers = 100;
   // The largest value or transaction fits in base64, or with a two-character JSON escape for every byte.
-  std::size_t body_bytes = 2 * lock::kTransactionBytesMax + (4u << 10);
+  std::size_t body_bytes = 1u << 20;
 };
+static_assert(RequestLimits().body_bytes == 2 * lock::kTransactionBytesMax + (4u << 10));
 
 class RequestReader {
  public:

@@ -420,8 +420,8 @@ TEST_F(Tls, HalfOpenHandshakesAreEvictedForARealClient) {
   }
   EXPECT_EQ(caller(server, server.at(), client_security(kAlice)).name, "alice");
   // All evicted connections share one log line.
-  EXPECT_TRUE(run_until([&] { return server.lines.count("too many connections without a hello") >= 1; }));
-  EXPECT_EQ(server.lines.count("too many connections without a hello"), 1u);
+  EXPECT_TRUE(run_until([&] { return server.lines.count("connections that are not admitted") >= 1; }));
+  EXPECT_EQ(server.lines.count("connections that are not admitted"), 1u);
 }
 
 // Three servers that authenticate each other only by their certificates.

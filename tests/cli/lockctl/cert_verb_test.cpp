@@ -224,7 +224,8 @@ TEST_F(Cert, ReportsEachErrorInOneLine) {
   EXPECT_THAT(refused("lockctl cert client a --days 0", 2),
               HasSubstr("--days: 0 is out of range; use 1 to 36500"));
   EXPECT_THAT(refused("lockctl cert ca --renew --replace", 2), HasSubstr("cannot be used together"));
-  EXPECT_THAT(refused("lockctl cert", 2), HasSubstr("missing subcommand (ca, server, client, renew, revoke, show)"));
+  EXPECT_THAT(refused("lockctl cert", 2),
+              HasSubstr("missing subcommand (ca, server, client, renew, revoke, show)"));
   EXPECT_THAT(refused("lockctl cert show ca.key"), HasSubstr("ca.key contains a private key"));
   EXPECT_THAT(refused("lockctl cert ca --dir /proc/none"), HasSubstr("cannot create directory /proc/none"));
 }

@@ -85,11 +85,11 @@ const std::vector<Row>& operations() {
       {to_team, "downgrade NAME --token TOKEN", ""},
       {to_team, "check NAME --token TOKEN", "GET /v1/locks/NAME?token=TOKEN"},
       {to_team, "break NAME --token TOKEN --reason test", "DELETE /v1/locks/NAME?token=TOKEN&reason=test"},
-      {to_team, "status NAME", "GET /v1/locks/NAME"},
+      {to_team, "status team/secret", "GET /v1/locks/NAME"},
       {to_team, "status team/record --set done", R"(PUT /v1/records/team/record -d '{"state":"done"}')"},
       {to_team, "status team/record --wait", "GET /v1/records/team/record"},
       {to_team, "status team/record --clear", "DELETE /v1/records/team/record"},
-      {to_team, "audit NAME", ""},
+      {to_team, "audit team/secret", ""},
       {to_team, "", R"(LOCK /v1/terraform/NAME-2 -d '{"ID":"1"}')"},
       {to_team, "kv put team/key 1", "PUT /v1/keys/team/key?value=1", "SET team/key 1"},
       {to_team, "kv get team/secret", "GET /v1/keys/team/secret", "GET team/secret"},
@@ -113,7 +113,7 @@ const std::vector<Row>& operations() {
       {to_administrators, "backup /dev/null", ""},
       {to_all, "ls", "GET /v1/locks"},
       {to_all, "access", ""},
-      {to_all, "health", "GET /health", "PING"},
+      {to_all, "", "GET /health", "PING"},
   };
   return kRows;
 }
@@ -174,24 +174,28 @@ INSTANTIATE_TEST_SUITE_P(Ports, Operations, testing::Combine(testing::Range(0, 4
 // Each of these is a client that stays connected, and the first text that it prints.
 struct Watcher {
   Port port;
-  const char *request, *greeting, *origin;
+  const char *request, *greeting;
 };
-constexpr Watcher kWatchers[] = {{Port::native, "kv watch team/", "team/key", ""},
-                                 {Port::http, "GET /v1/changes?name=team/", "reset", " by HTTP"},
-                                 {Port::redis, "SUBSCRIBE team", "subscribe", " by Redis"}};
+constexpr Watcher kWatchers[] = {{Port::native, "kv watch team/", "team/key"},
+                                 {Port::http, "GET /v1/changes?name=team/", "reset"},
+                                 {Port::redis, "SUBSCRIBE team", "subscribe"}};
 
 class OpenConnections : public EveryPort {
  protected:
   void connect(bool by_key) {
     ASSERT_EQ(as("team", {"kv", "put", "team/key", "1"}).code, 0);
-    for (const auto& [port, request, greeting, origin] : kWatchers) {
+    for (const auto& [port, request, greeting] : kWatchers) {
       const auto output = file("watcher" + std::to_string(watchers_.size()));
       watchers_.push_back(std::make_unique<world::Running>(
           Arguments{"/bin/sh", "-c", "exec env " + client(port, "team", request, by_key) + " >" + output},
           world::Environment{{"LOCKD_ENDPOINTS", address(1)}}, folder_));
-      const auto wait = "until grep -qs " + std::string(greeting) + " " + output + "; do sleep 0.02; done";
-      ASSERT_EQ(run({"timeout", "20", "/bin/sh", "-c", wait}).code, 0) << request;
+      await_text(output, greeting);
     }
+  }
+
+  void await_text(const std::string& path, const std::string& text) const {
+    const auto wait = "until grep -qs " + text + " " + path + "; do sleep 0.02; done";
+    EXPECT_EQ(run({"timeout", "20", "/bin/sh", "-c", wait}).code, 0) << text;
   }
 
   std::vector<std::unique_ptr<world::Running>> watchers_;
@@ -199,6 +203,12 @@ class OpenConnections : public EveryPort {
 
 TEST_F(OpenConnections, CloseWhenTheirAccessKeyIsRevoked) {
   connect(true);
+  // The watchers end when their requests are refused. This client has no request that could be.
+  const world::Running idle(
+      {"/bin/sh", "-c",
+       "exec env " + client(Port::redis, "team", "-r -1 -i 0.02 PING", true) + " >" + file("idle")},
+      {}, folder_);
+  await_text(file("idle"), "PONG");
   ASSERT_TRUE(alice_runs({"access", "revoke", "1"}));
   EXPECT_TRUE(logs(1, "by Redis: its access key was revoked"));
   for (const auto& watcher : watchers_) EXPECT_LT(watcher->wait().code, 128);
@@ -231,7 +241,7 @@ TEST_F(EveryPort, RefusesAWrongAccessKey) {
 
 TEST_F(EveryPort, ReportsAnUnusableCertificate) {
   issue("mail", {.name = "mail", .alternatives = "", .usage = "emailProtection"});
-  for (const auto& [port, request, greeting, origin] : kWatchers)
+  for (const auto& [port, request, greeting] : kWatchers)
     EXPECT_THAT(ask(port, "mail", port == Port::redis ? "PING" : request),
                 HasSubstr("its certificate is valid for"));
 }

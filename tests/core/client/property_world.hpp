@@ -213,6 +213,7 @@ class World {
   }
 
   void check_given_back(lock::Sequence acquire) const {
+    if (!client_.session()) return;  // Its holds have ended with it.
     const auto session = machine_.sessions().find(*client_.session());
     RC_ASSERT(session == machine_.sessions().end() || !session->second.entries.contains(acquire));
   }

@@ -133,7 +133,7 @@ TEST_F(Access, WithoutARuleEverythingIsAllowedAndWithOneNothingElse) {
   administered_by_root();
   EXPECT_THAT(ask(alices, write("x", "done")),
               refused_because("alice does not have the write permission on x"));
-  EXPECT_THAT(open_as({"alice", {}}), refused_because("alice has no permissions"));
+  EXPECT_THAT(ask(open("alice"), try_for("x")), refused_because("alice does not have the lock permission"));
   EXPECT_THAT(open_as({}), refused_because("anonymous clients"));
 }
 

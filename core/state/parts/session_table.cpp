@@ -107,7 +107,9 @@ std::size_t SessionTable::count_of(std::string_view account) const {
 
 void SessionTable::count(const Session& session, int change) {
   auto at = counts_.try_emplace(std::string(session.by.view())).first;
-  if ((counts_.edit(at) += static_cast<std::size_t>(change)) == 0) counts_.erase(at);
+  std::size_t& sessions = counts_.edit(at);
+  sessions += static_cast<std::size_t>(change);
+  if (sessions == 0) counts_.erase(at);
 }
 
 void SessionTable::set_account(Session& session, base::Bytes account) {

@@ -193,7 +193,7 @@ refused "a client without a certificate is refused" "authentication required" \
   on $ci lockctl --timeout 2s --ca aside/lockd/ca.crt run deploy -- true
 mv "$directory/$ci/aside" "$directory/$ci/.config"
 succeeds "alice adds the first rule" on $alice lockctl access allow alice to administer
-refused "ci is denied" "ci has no permissions" on $ci lockctl run deploy -- true
+refused "ci is denied" "ci does not have the lock permission" on $ci lockctl run deploy -- true
 succeeds "alice adds a rule for ci" on $alice lockctl access allow ci to lock
 
 say "Renew certificates"

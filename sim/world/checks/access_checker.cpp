@@ -12,6 +12,8 @@ namespace {
 
 std::string encode_signed(const lock::Identity& by, lock::Command command) {
   lock::sign(command, by);
+  // A log below level 3 omits this field.
+  if (auto* open = base::get_if<lock::OpenSession>(&command)) open->is_for_release = false;
   return wire::encode(std::vector{std::move(command)});
 }
 

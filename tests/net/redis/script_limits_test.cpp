@@ -71,7 +71,13 @@ TEST_F(RedisLimits, WriteNothingHoweverTheScriptTriesToCatchThem) {
         std::string("function() ") + (source[0] == '(' ? "return " : "") + source + " end";
     for (const char* call : {"f()", "pcall(f)", "xpcall(f, function() return 1 end)"}) {
       SCOPED_TRACE(function + " " + call);
-      EXPECT_THAT(write_then("local f = " + function + " " + call + " return 1"), HasSubstr(limit));
+      const auto reply = write_then("local f = " + function + " " + call + " return 1");
+#ifdef __OPTIMIZE__
+      EXPECT_THAT(reply, HasSubstr(limit));
+#else
+      // An unoptimised build on a slow machine can reach the limit of CPU time first.
+      EXPECT_THAT(reply, testing::AnyOf(HasSubstr(limit), HasSubstr("ms of CPU time")));
+#endif
       EXPECT_FALSE(was_written());
     }
   }

@@ -455,11 +455,17 @@ struct Watch {
   Positions positions = {};            // in its place, where Reset and Changes have told them
   // Set by a server that merges the replies of several groups: a group may own only a part of the keys.
   bool accepts_part = false;
+  // Of keys: the only values in the replies are those of messages, and a backlog arrives in parts.
+  bool for_pub_sub = false;
   bool operator==(const Watch&) const = default;
   using Replies = OneOf<struct Changes, struct Reset>;
   static constexpr base::Tag kTag{8, "watch"};
-  FIELDS(name, since, IGNORABLE_SINCE(2, positions), IGNORABLE_SINCE(3, accepts_part));
+  FIELDS(name, since, IGNORABLE_SINCE(2, positions), IGNORABLE_SINCE(3, accepts_part, for_pub_sub));
 };
+// Returns the watch without a position, so that it begins with a Reset.
+inline Watch from_start(const Watch& watch) {
+  return {.name = watch.name, .since = {}, .for_pub_sub = watch.for_pub_sub};
+}
 // Who asks, and what the rules say; of others only to whoever administers the cluster. Answered PolicyView.
 struct GetPolicy {
   bool operator==(const GetPolicy&) const = default;

@@ -74,6 +74,7 @@ struct KeyWritten {
   Revision revision;
   SessionId session;
   base::Bytes who;
+  std::string events = {};  // as in PutKey
   bool operator==(const KeyWritten&) const = default;
   static constexpr base::Tag kTag{.name = "key_written"};
 };
@@ -84,6 +85,7 @@ struct KeyErased {
   Revision revision;  // that it had
   SessionId session;
   base::Bytes who;
+  std::string events = {};  // as in PutKey
   bool operator==(const KeyErased&) const = default;
   static constexpr base::Tag kTag{.name = "key_erased"};
 };

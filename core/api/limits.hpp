@@ -33,6 +33,7 @@ struct Tuning {
   std::size_t ancestors = 64;     // of a session, and also the tokens that it presents
   std::size_t lost_holds = 64;    // that a session is notified of
   std::size_t late_results = 4;   // of a once, kept with its record
+  std::size_t erased_keys = 4'096;  // that are remembered for conditions on absent keys
   std::size_t holders_shown = 16;
   std::size_t waiters_shown = 8;
   std::size_t waiter_names_shown = 16;

@@ -295,6 +295,8 @@ constexpr Sentence kWording[] = {
     {Code::session_share_used,
      "too many sessions: this account has {}, and the rest of {} is reserved for other accounts; "
      "retry later or raise the limit with `lockctl limits sessions=N`"},
+    {Code::keys_are_reserved, "a key is reserved for a transaction that has conflicted repeatedly; retry"},
+    {Code::range_splits_messages, "pub/sub messages must stay in one group; move them together as {}"},
 };
 
 constexpr bool is_indexed_by_code(std::span<const Sentence> sentences) {

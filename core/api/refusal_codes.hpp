@@ -210,4 +210,7 @@
   X(no_key_rights, forbidden)                                            \
   X(rules_unavailable, unavailable)                                      \
   X(too_many_connections, capacity)                                      \
-  X(session_share_used, capacity)
+  X(session_share_used, capacity)                                        \
+  /* Keys. */                                                            \
+  X(keys_are_reserved, unavailable)                                      \
+  X(range_splits_messages, invalid)

@@ -362,13 +362,14 @@ struct Change {
   std::string name;
   // As in AuditEntry; status: its record was written; cleared: it went. Of a key: written, erased, expired.
   std::string what;
-  Token token;       // 0: none
+  Token token;  // 0: none
   std::string who;
   std::string detail;  // of a record its state, of an end its reason, of a key its value
   std::optional<std::int64_t> code;
-  Revision revision;  // of a record or a key
+  Revision revision;        // of a record or a key
+  std::string events = {};  // as in PutKey
   bool operator==(const Change&) const = default;
-  FIELDS(index, name, what, token, who, detail, code, revision);
+  FIELDS(index, name, what, token, who, detail, code, revision, IGNORABLE_SINCE(3, events));
 };
 // Every change of the watched names up to log index `through` and behind the last message's.
 struct Changes {
@@ -383,8 +384,8 @@ struct Changes {
 struct Reset {
   std::uint64_t through = 0;
   std::vector<NameView> names;
-  bool more = false;  // there are more names than fit; List tells them
-  std::vector<KeyView> keys = {};  // in their place, of a watch of keys
+  bool more = false;                  // there are more names than fit; List tells them
+  std::vector<KeyView> keys = {};     // in their place, of a watch of keys
   std::vector<KeyRange> covers = {};  // as of a Listing
   Positions positions = {};           // of a watch in several groups: of each of them
   bool operator==(const Reset&) const = default;
@@ -442,10 +443,11 @@ struct Health {
   base::Level level;                 // the cluster's as this server has applied it; 0: it is of 83c91c0
   std::vector<CertificateExpiry> certificates = {};  // none: it speaks no TLS
   std::uint32_t other_groups = 0;                    // beside the first, which the fields above describe
+  std::string redis_address = {};                    // empty: the server has no Redis port
   bool operator==(const Health&) const = default;
   static constexpr base::Tag kTag{21, "health"};
   FIELDS(node, cluster, version, role, term, leader, commit, last_index, members,
-         IGNORABLE_SINCE(2, level, certificates, other_groups));
+         IGNORABLE_SINCE(2, level, certificates, other_groups), IGNORABLE_SINCE(3, redis_address));
 };
 
 // This server does not lead and has not proposed the request: nothing has happened, ask there.
@@ -471,11 +473,11 @@ struct LeadershipLost {
 
 struct GroupView {
   base::GroupId id;
-  std::string leader;           // its address; empty: none is known
-  std::vector<KeyRange> names;  // in their order
-  std::uint64_t sessions = 0;   // that live there
-  std::uint64_t locks = 0;      // names that are held or waited for
-  std::uint64_t records = 0;    // and keys
+  std::string leader;                // its address; empty: none is known
+  std::vector<KeyRange> names;       // in their order
+  std::uint64_t sessions = 0;        // that live there
+  std::uint64_t locks = 0;           // names that are held or waited for
+  std::uint64_t records = 0;         // and keys
   std::vector<NodeId> servers = {};  // that vote in it, rising
   bool operator==(const GroupView&) const = default;
   FIELDS(id, leader, names, sessions, locks, records, servers);

@@ -65,9 +65,16 @@ bool splits_keys(const KeyRange& names) {
   return is_among_keys(names.first) || is_among_keys(names.end);
 }
 
+bool splits_messages(const std::string& split_point) {
+  const auto messages = scoped(kMessageKeys);
+  return split_point.starts_with(messages) && split_point != messages;
+}
+
 Checked<> check_movable(const KeyRange& names, base::Level level) {
   if (!names.end.empty() && names.end <= names.first) return refusal(Code::bad_range);
   if (level < base::kLevelThird && splits_keys(names)) return refusal(Code::range_splits_keys, kKeyScope);
+  if (splits_messages(names.first) || splits_messages(names.end))
+    return refusal(Code::range_splits_messages, scoped(kMessageKeys));
   return base::Done{};
 }
 

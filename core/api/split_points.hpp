@@ -19,6 +19,7 @@ std::vector<std::string> split_points(const std::vector<std::string>& names, std
 
 // Returns whether a bound of the range lies among the keys.
 bool splits_keys(const KeyRange& names);
+bool splits_messages(const std::string& split_point);
 // Refuses a range that cannot move to a group on its own.
 Checked<> check_movable(const KeyRange& names, base::Level level);
 

@@ -102,7 +102,8 @@ Checked<> check(const Transaction& transaction) {
     if (put != nullptr && put->value.size() > kValueBytesMax) {
       return refusal(Code::key_value_too_long, kValueBytesMax, put->value.size());
     }
-    bytes += key.size() + (put == nullptr ? 0 : put->value.size());
+    bytes += key.size() + (put == nullptr ? 0 : put->value.size() + put->events.size());
+    if (const auto* erase = base::get_if<EraseKey>(&write)) bytes += erase->events.size();
   }
   const auto parts = transaction.keys.size() + transaction.values.size() + transaction.ranges.size() +
                      transaction.writes.size();

@@ -33,6 +33,10 @@ inline constexpr std::string_view kKeyScope = "kv:";
 std::string scoped(std::string_view key);
 bool is_scoped(std::string_view name);
 
+// A pub/sub message is a key with this prefix that expires at once. These keys stay in one group, whose log
+// orders the messages.
+inline constexpr std::string_view kMessageKeys = "__message__/";
+
 // The half-open range from `first` to `end`. An empty `end` means that it has no upper bound.
 struct KeyRange {
   std::string first;
@@ -59,8 +63,10 @@ KeyRange watched_keys(std::string_view name);
 struct KeyRead {
   std::string key;
   Revision revision;  // 0: the key did not exist
+  // A Keys::revision. The condition also fails if the key may have been created and erased since then.
+  std::optional<Revision> absent_since = {};
   bool operator==(const KeyRead&) const = default;
-  FIELDS(key, revision);
+  FIELDS(key, revision, IGNORABLE_SINCE(3, absent_since));
 };
 struct KeyIs {
   std::string key;
@@ -83,15 +89,18 @@ struct PutKey {
   std::optional<Millis> ttl;  // nullopt: the key stays until it is erased
   SessionId session;          // the key is erased when this session ends; 0: no session
   bool keeps_end = false;     // an existing key keeps its expiry; `ttl` and `session` are for a new key
+  std::string events = {};    // the names of Redis keyspace events, separated by spaces
   bool operator==(const PutKey&) const = default;
   static constexpr base::Tag kTag{1, "put_key"};
-  FIELDS(key, value, ttl, session, keeps_end);
+  FIELDS(key, value, ttl, session, keeps_end, IGNORABLE_SINCE(3, events));
 };
 struct EraseKey {
   std::string key;
+  // As in PutKey. With events, an absent key counts as created and erased again.
+  std::string events = {};
   bool operator==(const EraseKey&) const = default;
   static constexpr base::Tag kTag{2, "erase_key"};
-  FIELDS(key);
+  FIELDS(key, IGNORABLE_SINCE(3, events));
 };
 // Adds to a decimal integer. A missing key counts as 0. The key keeps its expiry.
 struct AddToKey {
@@ -110,10 +119,13 @@ struct Transaction {
   std::vector<RangeRead> ranges;
   std::vector<KeyWrite> writes;  // each key once
   std::vector<KeyIs> values = {};
+  // After a conflict, the leader postpones other sessions' writes to `keys` for up to this long, or until the
+  // next transaction of this session.
+  Millis reserve_for{0};
   bool operator==(const Transaction&) const = default;
   using Replies = OneOf<struct Committed, struct Conflict>;
   static constexpr base::Tag kTag{12, "transaction", base::kLevelSecond};
-  FIELDS(keys, ranges, writes, values);
+  FIELDS(keys, ranges, writes, values, IGNORABLE_SINCE(3, reserve_for));
 };
 // Checks the transaction's limits, except the configurable limit on a single value.
 Checked<> check(const Transaction& transaction);
@@ -121,9 +133,10 @@ struct Committed {
   Revision revision;               // of the last key that was written; 0: none was
   std::uint64_t erased = 0;        // keys that existed
   std::vector<std::int64_t> sums;  // the result of each AddToKey, in order
+  std::uint64_t skipped = 0;       // the unused numbers between the revisions of two consecutive writes
   bool operator==(const Committed&) const = default;
   static constexpr base::Tag kTag{45, "committed", base::kLevelSecond};
-  FIELDS(revision, erased, sums);
+  FIELDS(revision, erased, sums, IGNORABLE_SINCE(3, skipped));
 };
 // A condition of the transaction does not hold.
 struct Conflict {
@@ -139,10 +152,12 @@ struct GetKeys {
   KeyRange range;
   std::uint32_t limit = 0;  // 0: as many as fit into a reply
   bool without_values = false;
+  // Further keys to read at the same moment. The reply says how many of them it covers.
+  std::vector<std::string> also = {};
   bool operator==(const GetKeys&) const = default;
   using Replies = OneOf<struct Keys>;
   static constexpr base::Tag kTag{11, "get_keys", base::kLevelSecond};
-  FIELDS(range, limit, without_values);
+  FIELDS(range, limit, without_values, IGNORABLE_SINCE(3, also));
 };
 struct KeyView {
   std::string key;
@@ -158,9 +173,13 @@ struct KeyView {
 struct Keys {
   std::vector<KeyView> keys;
   bool more = false;
+  // Covers this many of the first keys of GetKeys::also. The next one did not fit, belongs to another group,
+  // or would be refused.
+  std::uint32_t also_read = 0;
+  std::optional<Revision> revision = {};  // the group's latest; nullopt below level 3
   bool operator==(const Keys&) const = default;
   static constexpr base::Tag kTag{47, "keys", base::kLevelSecond};
-  FIELDS(keys, more);
+  FIELDS(keys, more, IGNORABLE_SINCE(3, also_read, revision));
 };
 
 }  // namespace lock

@@ -119,7 +119,7 @@ void Client::connected(Turn& turn, const Connected& connected) {
   if (session_.open()) session_gone(turn, false);
   for (auto& [id, call] : calls_) {
     auto* query = base::get_if<lock::Query>(&call.question);
-    if (auto* watch = query ? base::get_if<lock::Watch>(query) : nullptr) *watch = {watch->name, {}};
+    if (auto* watch = query ? base::get_if<lock::Watch>(query) : nullptr) *watch = lock::from_start(*watch);
   }
 }
 

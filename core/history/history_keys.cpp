@@ -14,7 +14,7 @@ void add_conditions(TransactionLine& line, const lock::Transaction& transaction)
   for (const auto& read : transaction.ranges) {
     if (read.keys == 0) line.require_no_others(read.range.first, read.range.end);
   }
-  for (const auto& [key, revision] : transaction.keys)
+  for (const auto& [key, revision, absent_since] : transaction.keys)
     revision ? line.require_existing(key) : line.require(key, std::nullopt);
   for (const auto& [key, value] : transaction.values)
     value ? line.require(key, value->view()) : line.require_existing(key);
@@ -49,8 +49,8 @@ void add_writes(TransactionLine& line, const lock::Transaction& transaction,
 // Returns the value that the key of a conflict certainly did not have, if its conditions name exactly one.
 std::optional<std::string_view> refuted_value(const lock::Transaction& transaction,
                                               const lock::Conflict& conflict) {
-  for (const auto& [key, revision] : transaction.keys) {
-    if (key == conflict.key && revision != conflict.actual) return std::nullopt;
+  for (const auto& [key, revision, absent_since] : transaction.keys) {
+    if (key == conflict.key && (revision != conflict.actual || absent_since)) return std::nullopt;
   }
   std::optional<std::string_view> named;
   for (const auto& [key, value] : transaction.values) {

@@ -23,7 +23,13 @@ NameList charged_names(const lock::Operation& operation) {
 
 NameList charged_names(const lock::Query& query) {
   const auto use = lock::footprint_of(query);
-  return use && use->is_charged ? NameList{use->name} : NameList();
+  auto names = use && use->is_charged ? NameList{use->name} : NameList();
+  if (const auto* keys = base::get_if<lock::GetKeys>(&query)) {
+    for (const auto& key : keys->also) {
+      if (names.size() <= lock::kTransactionPartsMax) names.push_back(lock::scoped(key));
+    }
+  }
+  return names;
 }
 
 }  // namespace

@@ -92,6 +92,7 @@ class Machine {
   const LockTable::Blocks& blocks() const { return state_.locks.blocks(); }
   const RecordStore::Rows& records() const { return state_.records.rows(); }
   const KeyStore::Rows& keys() const { return state_.keys.rows(); }
+  const ErasedKeys& erased_keys() const { return state_.keys.erased(); }
   const Audit& audit() const { return state_.audit; }
   const Policy& policy() const { return state_.access.policy(); }
   // Nothing: it is the only group of its cluster.

@@ -33,7 +33,7 @@ void add_implied_values(client::Recorded& recorded, const ValuesByRevision& valu
   auto* operation = base::get_if<lock::Operation>(&recorded.question);
   if (!operation || (recorded.reply && base::holds_alternative<lock::Conflict>(*recorded.reply))) return;
   auto& transaction = base::get<lock::Transaction>(*operation);
-  for (const auto& [key, revision] : transaction.keys) {
+  for (const auto& [key, revision, absent_since] : transaction.keys) {
     const auto known = values.find({key, revision});
     if (known != values.end()) transaction.values.push_back({key, known->second});
   }

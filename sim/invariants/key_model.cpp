@@ -7,8 +7,8 @@ namespace check {
 namespace {
 
 lock::Change key_change(const std::string& name, const char* what, lock::Revision revision,
-                        std::string_view who = {}, std::string_view value = {}) {
-  return {0, name, what, {}, std::string(who), std::string(value), {}, revision};
+                        std::string_view who = {}, std::string_view value = {}, std::string events = {}) {
+  return {0, name, what, {}, std::string(who), std::string(value), {}, revision, std::move(events)};
 }
 
 // Returns the events of keys as a watch reports them, without an index.
@@ -17,10 +17,11 @@ std::vector<lock::Change> key_changes_in(const lock::Applied& applied) {
   for (const auto& event : applied.events) {
     if (const auto* written = base::get_if<lock::KeyWritten>(&event)) {
       changes.push_back(key_change(written->name, "written", written->revision, written->who.view(),
-                                   written->value.view()));
+                                   written->value.view(), written->events));
     } else if (const auto* erased = base::get_if<lock::KeyErased>(&event)) {
       const char* what = erased->reason == lock::KeyErased::Reason::erased ? "erased" : "expired";
-      changes.push_back(key_change(erased->name, what, erased->revision, erased->who.view()));
+      changes.push_back(
+          key_change(erased->name, what, erased->revision, erased->who.view(), {}, erased->events));
     }
   }
   return changes;
@@ -183,15 +184,29 @@ std::optional<std::string> KeyModel::execute(const Step& step, const lock::Seque
     return "runs in a group that does not own all of its keys";
   const auto& rows = groups_[group];
   auto prediction = predict(rows, transaction, context_of(step, request));
-  const auto error = assign_revisions(actual, group, prediction);
+  const auto transients = std::min(prediction.transient.size(), actual.size());
+  const auto* committed = base::get_if<lock::Committed>(&reply);
+  if (auto* expected = base::get_if<lock::Committed>(&prediction.reply); expected && committed)
+    expected->skipped = committed->skipped;
+  const auto error = assign_revisions(
+      {actual.begin() + static_cast<std::ptrdiff_t>(transients), actual.end()}, step.after, prediction);
   if (!is_same_outcome(reply, prediction.reply))
     return "returns " + key_text(reply) + "; expected " + key_text(prediction.reply);
   if (error) return error;
   const auto who = step.after.sessions().at(request.session).who.view();
+  const auto events = [&](const std::string& key) {
+    return events_of(*std::ranges::find(transaction.writes, key, lock::key_of));
+  };
+  for (std::size_t i = 0; i < prediction.transient.size(); ++i) {
+    const auto& key = prediction.transient[i];
+    if (i < transients) highest_[key] = actual[i].revision;
+    effect.changes.push_back(key_change(lock::scoped(key), "erased", highest_[key], who, {}, events(key)));
+    set(group, key, std::nullopt, effect);
+  }
   for (auto& [key, row] : prediction.writes) {
     effect.changes.push_back(
-        row ? key_change(lock::scoped(key), "written", row->revision, who, row->value.view())
-            : key_change(lock::scoped(key), "erased", rows.at(key).revision, who));
+        row ? key_change(lock::scoped(key), "written", row->revision, who, row->value.view(), events(key))
+            : key_change(lock::scoped(key), "erased", rows.at(key).revision, who, {}, events(key)));
     set(group, key, std::move(row), effect);
   }
   return std::nullopt;
@@ -241,15 +256,26 @@ KeyContext KeyModel::context_of(const Step& step, const lock::Sequenced& request
     const auto owner = session->second.by.view();
     return owner.empty() || owner == machine.sessions().at(request.session).by.view();
   };
-  return {machine.group(), machine.stamp(), free_of(machine.limits().records, count),
-          free_of(machine.limits().record_bytes, bytes), may_bind};
+  // The servers may have forgotten what was erased, and then report a conflict to be safe.
+  const auto was_written_after = [this, &step](const std::string& key, lock::Revision revision) {
+    const auto highest = highest_.find(key);
+    const auto* conflict = base::get_if<lock::Conflict>(&reply_to_command(step.applied));
+    return (highest != highest_.end() && highest->second > revision) || (conflict && conflict->key == key);
+  };
+  return {machine.group(),
+          machine.stamp(),
+          free_of(machine.limits().records, count),
+          free_of(machine.limits().record_bytes, bytes),
+          may_bind,
+          was_written_after};
 }
 
 // Status records share the counter of revisions, so the model takes each revision from the event. It must be
 // higher than all that the key, and any key in the group, has had.
 std::optional<std::string> KeyModel::assign_revisions(const std::vector<lock::Change>& actual,
-                                                      base::GroupId group, KeyPrediction& prediction) {
-  auto last = highest_in_group_[group];
+                                                      const lock::Machine& machine,
+                                                      KeyPrediction& prediction) {
+  auto last = highest_in_group_[machine.group()];
   std::optional<std::string> error;
   for (std::size_t i = 0; i < std::min(prediction.writes.size(), actual.size()); ++i) {
     auto& [key, row] = prediction.writes[i];
@@ -257,9 +283,13 @@ std::optional<std::string> KeyModel::assign_revisions(const std::vector<lock::Ch
     last = std::max(last, highest_[key]);
     if (actual[i].revision <= last && !error)
       error = "causes " + key_text({actual[i]}) + " after revision " + std::to_string(last.value);
+    auto& committed = base::get<lock::Committed>(prediction.reply);
+    if (committed.revision && machine.level() >= base::kLevelThird &&
+        actual[i].revision.value != committed.revision.value + committed.skipped + 1)
+      error = "causes " + key_text({actual[i]}) + ", which its reply does not imply";
     last = row->revision = actual[i].revision;
     if (row->writes == 1) row->created = last;
-    base::get<lock::Committed>(prediction.reply).revision = last;
+    committed.revision = last;
   }
   return error;
 }

@@ -81,8 +81,8 @@ class KeyModel {
                                      const std::vector<lock::Change>& actual, Effect& effect);
   bool owns_keys_of(const lock::Machine& machine, const lock::Transaction& transaction) const;
   KeyContext context_of(const Step& step, const lock::Sequenced& request) const;
-  std::optional<std::string> assign_revisions(const std::vector<lock::Change>& actual, base::GroupId group,
-                                              KeyPrediction& prediction);
+  std::optional<std::string> assign_revisions(const std::vector<lock::Change>& actual,
+                                              const lock::Machine& machine, KeyPrediction& prediction);
   void set(base::GroupId group, const std::string& key, std::optional<KeyRow> row, Effect& effect);
   void record(KeyPast::Time now, base::GroupId group, KeyPast::Entry entry, Writes writes);
   std::optional<std::string> compare(const lock::Machine& machine, const std::string& key) const;

@@ -24,12 +24,14 @@ const KeyRow* find_row(const KeyRows& rows, const std::string& key) {
   return at == rows.end() ? nullptr : &at->second;
 }
 
-std::optional<lock::Conflict> first_conflict(const KeyRows& rows, const lock::Transaction& transaction) {
+std::optional<lock::Conflict> first_conflict(const KeyRows& rows, const lock::Transaction& transaction,
+                                             const KeyContext& context) {
   const auto revision_of = [&](const std::string& key) {
     return rows.contains(key) ? rows.at(key).revision : lock::Revision();
   };
-  for (const auto& [key, revision] : transaction.keys) {
-    if (revision_of(key) != revision) return lock::Conflict{key, revision_of(key)};
+  for (const auto& [key, revision, absent_since] : transaction.keys) {
+    if (revision_of(key) != revision || (absent_since && context.was_written_after(key, *absent_since)))
+      return lock::Conflict{key, revision_of(key)};
   }
   for (const auto& [key, value] : transaction.values) {
     const auto* row = find_row(rows, key);
@@ -49,7 +51,7 @@ std::optional<lock::Conflict> first_conflict(const KeyRows& rows, const lock::Tr
 }
 
 std::optional<Code> apply_put(const lock::PutKey& put, const KeyContext& context, KeyRow& row) {
-  const auto& [key, value, ttl, session, keeps_end] = put;
+  const auto& [key, value, ttl, session, keeps_end, events] = put;
   row.value = value;
   if (keeps_end && row.writes > 0) return std::nullopt;
   if (ttl && (ttl->count() < 1 || *ttl > lock::kKeyTtlMax)) return Code::bad_key_ttl;
@@ -105,6 +107,12 @@ std::string expiry_text(std::optional<lock::Millis> ttl, lock::SessionId session
 
 }  // namespace
 
+std::string events_of(const lock::KeyWrite& write) {
+  return base::visit(base::Overload{[](const lock::AddToKey&) { return std::string(); },
+                                    [](const auto& other) { return other.events; }},
+                     write);
+}
+
 bool is_within(const lock::KeyRange& range, std::string_view key) {
   return range.first <= key && (range.end.empty() || range.end > key);
 }
@@ -115,7 +123,7 @@ std::optional<Code> validation_error(const lock::KeyRange& range) {
 }
 
 std::optional<Code> validation_error(const lock::Transaction& transaction) {
-  const auto& [keys, ranges, writes, values] = transaction;
+  const auto& [keys, ranges, writes, values, reserve_for] = transaction;
   std::size_t bytes = 0;
   for (const auto& read : keys) {
     if (!has_valid_size(read.key)) return Code::bad_key_size;
@@ -139,7 +147,7 @@ std::optional<Code> validation_error(const lock::Transaction& transaction) {
     if (!has_valid_size(key)) return Code::bad_key_size;
     if (!written.insert(key).second) return Code::key_written_twice;
     if (put && put->value.size() > kKeyValueBytesMax) return Code::key_value_too_long;
-    bytes += key.size() + (put ? put->value.size() : 0);
+    bytes += key.size() + (put ? put->value.size() : 0) + events_of(write).size();
   }
   const auto parts = keys.size() + values.size() + ranges.size() + writes.size();
   if (writes.size() > lock::kTransactionPartsMax || parts > 2 * lock::kTransactionPartsMax ||
@@ -160,7 +168,7 @@ bool is_predictable(Code code) {
 
 KeyPrediction predict(const KeyRows& rows, const lock::Transaction& transaction, const KeyContext& context) {
   if (const auto error = validation_error(transaction)) return {lock::Refused{*error}};
-  if (const auto conflict = first_conflict(rows, transaction)) return {*conflict};
+  if (const auto conflict = first_conflict(rows, transaction, context)) return {*conflict};
   KeyPrediction prediction;
   lock::Committed committed;
   for (const auto& write : transaction.writes) {
@@ -178,6 +186,7 @@ KeyPrediction predict(const KeyRows& rows, const lock::Transaction& transaction,
                     write);
     if (error) return {lock::Refused{*error}};
     if (row) row->writes += 1, row->group = context.group, row->stamp = context.stamp;
+    if (!row && !old && !events_of(write).empty()) prediction.transient.push_back(key);
     if (row || old) prediction.writes.emplace_back(key, std::move(row));
   }
   if (!fits_in_store(rows, prediction, context)) return {lock::Refused{Code::records_and_keys_full}};
@@ -206,7 +215,7 @@ std::string key_text(const lock::KeyRange& range) {
 
 std::string key_text(const lock::Transaction& transaction) {
   std::vector<std::string> conditions, writes;
-  for (const auto& [key, revision] : transaction.keys)
+  for (const auto& [key, revision, absent_since] : transaction.keys)
     conditions.push_back(short_bytes(key) + " revision=" + std::to_string(revision.value));
   for (const auto& [key, value] : transaction.values)
     conditions.push_back(short_bytes(key) + (value ? "=" + short_bytes(value->view()) : " exists"));

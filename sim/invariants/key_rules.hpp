@@ -25,6 +25,7 @@ struct KeyRow {
 };
 using KeyRows = std::map<std::string, KeyRow>;
 
+std::string events_of(const lock::KeyWrite& write);
 bool is_within(const lock::KeyRange& range, std::string_view key);
 
 // Each returns the refusal that the request gets in any state.
@@ -42,6 +43,7 @@ struct KeyContext {
   std::int64_t free_keys = 0;
   std::int64_t free_bytes = 0;
   std::function<bool(lock::SessionId)> may_bind;
+  std::function<bool(const std::string& key, lock::Revision)> was_written_after = {};
 };
 
 struct KeyPrediction {
@@ -49,6 +51,7 @@ struct KeyPrediction {
   lock::Reply reply;
   // The keys after the transaction, in the order of its writes and without new revisions; nullopt: erased.
   std::vector<std::pair<std::string, std::optional<KeyRow>>> writes = {};
+  std::vector<std::string> transient = {};  // absent keys that are reported as erased, before the writes
 };
 KeyPrediction predict(const KeyRows& rows, const lock::Transaction& transaction, const KeyContext& context);
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "core/api/split_points.hpp"
 #include "core/base/duration.hpp"
 
 namespace host {
@@ -45,7 +46,8 @@ std::optional<WantedSplit> wanted_split(const Round& round, GroupId group, const
   const auto& policy = round.map.placement_policy;
   const auto& report = state.report;
   const auto& by_load = policy.splits_keys ? report.key_split_point : report.split_point;
-  if (state.hot_since && round.now - *state.hot_since >= policy.split_after && !by_load.empty()) {
+  if (state.hot_since && round.now - *state.hot_since >= policy.split_after && !by_load.empty() &&
+      !lock::splits_messages(by_load)) {
     return WantedSplit{group, by_load,
                        group_named(group) + " has " + std::to_string(report.rate) +
                            " requests per second, and has had more than " +
@@ -53,7 +55,7 @@ std::optional<WantedSplit> wanted_split(const Round& round, GroupId group, const
                            base::format_duration(policy.split_after)};
   }
   if (policy.split_size == 0 || report.names <= policy.split_size || report.middle.empty() ||
-      (lock::is_scoped(report.middle) && !policy.splits_keys) ||
+      (lock::is_scoped(report.middle) && !policy.splits_keys) || lock::splits_messages(report.middle) ||
       round.map.directory.at(report.middle) != group)
     return std::nullopt;
   return WantedSplit{group, report.middle,

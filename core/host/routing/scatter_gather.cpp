@@ -48,7 +48,7 @@ bool spans_groups(const lock::GroupMap& map, const lock::Request& request) {
 }
 
 void drop_watch_position(lock::Request& request) {
-  if (const auto* watch = watch_in(request)) request = lock::Query(lock::Watch{watch->name, {}});
+  if (const auto* watch = watch_in(request)) request = lock::Query(lock::from_start(*watch));
 }
 
 void ScatterGather::start() {
@@ -99,7 +99,7 @@ void ScatterGather::submit_to(GroupId group) {
     call_.submit(group, {call_.message().call, call_.message().consistency, std::move(part)});
   };
   if (const auto* watch = watch_in(call_.request()))
-    return submit(lock::Watch{watch->name, watch->since, own(watch->positions), true});
+    return submit(lock::Watch{watch->name, watch->since, own(watch->positions), true, watch->for_pub_sub});
   if (const auto* audit = base::get_if<lock::GetAudit>(&query()))
     return submit(lock::GetAudit{audit->name, audit->before, audit->after, own(audit->positions)});
   call_.submit(group);

@@ -1,5 +1,6 @@
 #include "core/node/reads/blocking_queries.hpp"
 
+#include <tuple>
 #include <utility>
 
 #include "core/node/reads/queries.hpp"
@@ -21,12 +22,12 @@ std::optional<std::uint64_t> resume_index(const lock::Watch& watch, const lock::
 }
 
 // Lists the first owned range that has keys.
-lock::Reset reset_of_keys(const Context& context, const std::string& name, std::uint64_t through) {
+lock::Reset reset_of_keys(const Context& context, const lock::Watch& watch, std::uint64_t through) {
   const auto& machine = context.machine();
   lock::Reset reset{through, {}};
-  const auto ranges = machine.shards().owned(lock::watched_names(name));
+  const auto ranges = machine.shards().owned(lock::watched_names(watch.name));
   for (const auto& [first, end] : ranges) {
-    if (!reset.keys.empty()) {
+    if (!reset.keys.empty() || watch.for_pub_sub) {
       reset.more = true;
       break;
     }
@@ -71,13 +72,15 @@ void BlockingQueries::add(Ticket ticket, const lock::Identity& by, const lock::W
   if (context_.is_halted()) return context_.redirect(ticket);
   if (const auto valid = Watches::check(watch); !valid) return context_.respond(ticket, valid.failure());
   if (context_.take_abandoned(ticket)) return;
-  auto missed = watches_.stand(ticket, {watch.name, resume_index(watch, context_.machine())}, is_confirmed);
-  queries_.emplace(ticket, Blocked{by, lock::Watch{watch.name, {}, {}, watch.accepts_part}});
+  const lock::Watch own{
+      watch.name, resume_index(watch, context_.machine()), {}, watch.accepts_part, watch.for_pub_sub};
+  auto missed = watches_.stand(ticket, own, is_confirmed);
+  queries_.emplace(ticket, Blocked{by, own});
   ++context_.counters().watch_messages;
   if (missed) return context_.respond(ticket, with_positions(context_.config().group, std::move(*missed)));
   ++context_.counters().watch_resets;
   if (watch.since) ++context_.counters().watches_overrun;
-  context_.respond(ticket, reset_of(watch.name, by));
+  context_.respond(ticket, reset_of(watch, by));
 }
 
 bool BlockingQueries::remove(Ticket ticket) {
@@ -102,27 +105,30 @@ void BlockingQueries::record(const lock::Applied& applied) {
 void BlockingQueries::notify_watches() {
   // Consecutive watches of one name and one client identity share a Reset.
   std::optional<lock::Reset> reset;
-  std::pair<std::string, lock::Identity> reset_key;
+  std::tuple<std::string, bool, lock::Identity> reset_key;
   for (auto& message : watches_.tell()) {
     ++context_.counters().watch_messages;
     if (message.changes) {
       context_.respond(message.ticket, with_positions(context_.config().group, std::move(*message.changes)));
+      if (message.is_partial && remove(message.ticket)) context_.redirect(message.ticket);
       continue;
     }
     ++context_.counters().watch_resets;
     ++context_.counters().watches_overrun;
-    const auto& by = queries_.at(message.ticket).by;
-    if (!reset || reset_key != std::pair(message.name, by)) {
-      reset = reset_of(message.name, by);
-      reset_key = {message.name, by};
+    const auto& [by, query] = queries_.at(message.ticket);
+    const auto& watch = base::get<lock::Watch>(query);
+    if (!reset || reset_key != std::tie(watch.name, watch.for_pub_sub, by)) {
+      reset = reset_of(watch, by);
+      reset_key = {watch.name, watch.for_pub_sub, by};
     }
     context_.respond(message.ticket, *reset);
   }
 }
 
-lock::Reset BlockingQueries::reset_of(const std::string& name, const lock::Identity& by) const {
+lock::Reset BlockingQueries::reset_of(const lock::Watch& watch, const lock::Identity& by) const {
+  const std::string& name = watch.name;
   const auto through = lock::position_in(context_.config().group, context_.applied().value);
-  if (lock::is_scoped(name)) return reset_of_keys(context_, name, through);
+  if (lock::is_scoped(name)) return reset_of_keys(context_, watch, through);
   if (!name.empty() && name.back() != '/') return {through, {status_of(context_, by, {name})}, false};
   auto listing = listing_of(context_, by, name, "");
   lock::Reset reset{through, std::move(listing.names), listing.more};

@@ -44,7 +44,7 @@ class BlockingQueries {
 
   // Ends each query for which `reply_to` returns a reply.
   void end_if(const auto& reply_to);
-  lock::Reset reset_of(const std::string& name, const lock::Identity& by) const;
+  lock::Reset reset_of(const lock::Watch& watch, const lock::Identity& by) const;
 
   Context& context_;
   std::map<Ticket, Blocked> queries_;

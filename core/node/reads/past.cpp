@@ -16,8 +16,9 @@ std::size_t size_of(const lock::Event& event) {
   const auto* name = name_in(event);
   const auto* status = base::get_if<lock::StatusChanged>(&event);
   const auto* key = base::get_if<lock::KeyWritten>(&event);
+  const auto* erased = base::get_if<lock::KeyErased>(&event);
   return kHappenedOverhead + (name ? name->size() : 0) + (status ? status->state.size() : 0) +
-         (key ? key->value.size() : 0);
+         (key ? key->value.size() + key->events.size() : 0) + (erased ? erased->events.size() : 0);
 }
 
 }  // namespace
@@ -25,76 +26,79 @@ std::size_t size_of(const lock::Event& event) {
 const std::string* name_in(const lock::Event& event) {
   using Name = const std::string*;
   return base::visit(base::Overload{
-                        [](const lock::LockGranted& e) -> Name { return &e.name; },
-                        [](const lock::HoldEnded& e) -> Name { return &e.name; },
-                        [](const lock::HoldDowngraded& e) -> Name { return &e.name; },
-                        [](const lock::RequestSuperseded& e) -> Name { return &e.name; },
-                        [](const lock::StatusChanged& e) -> Name { return &e.name; },
-                        [](const lock::StaleTokenRefused&) -> Name { return nullptr; },
-                        [](const lock::SessionEnded&) -> Name { return nullptr; },
-                        [](const lock::KeyWritten& e) -> Name { return &e.name; },
-                        [](const lock::KeyErased& e) -> Name { return &e.name; },
-                    },
-                    event);
+                         [](const lock::LockGranted& e) -> Name { return &e.name; },
+                         [](const lock::HoldEnded& e) -> Name { return &e.name; },
+                         [](const lock::HoldDowngraded& e) -> Name { return &e.name; },
+                         [](const lock::RequestSuperseded& e) -> Name { return &e.name; },
+                         [](const lock::StatusChanged& e) -> Name { return &e.name; },
+                         [](const lock::StaleTokenRefused&) -> Name { return nullptr; },
+                         [](const lock::SessionEnded&) -> Name { return nullptr; },
+                         [](const lock::KeyWritten& e) -> Name { return &e.name; },
+                         [](const lock::KeyErased& e) -> Name { return &e.name; },
+                     },
+                     event);
 }
 
-lock::Change to_change(std::uint64_t index, const lock::Event& event) {
+lock::Change to_change(std::uint64_t index, const lock::Event& event, bool with_values) {
   lock::Change change;
   change.index = index;
   base::visit(base::Overload{
-                 [&](const lock::LockGranted& e) {
-                   change.name = e.name;
-                   change.what = "granted";
-                   change.token = e.token;
-                   change.who = e.who.view();
-                   if (e.attempt > 0) change.detail = "attempt " + std::to_string(e.attempt);
-                 },
-                 [&](const lock::HoldEnded& e) {
-                   const auto why = lock::text_of(e.reason);
-                   change.name = e.name;
-                   change.what = why.change;
-                   change.token = e.token;
-                   change.who = e.who.view();
-                   change.detail = why.detail;
-                 },
-                 [&](const lock::HoldDowngraded& e) {
-                   change.name = e.name;
-                   change.what = "downgraded";
-                   change.token = e.token;
-                   change.who = e.who.view();
-                 },
-                 [&](const lock::RequestSuperseded& e) {
-                   change.name = e.name;
-                   change.what = "superseded";
-                   change.who = e.who.view();
-                   change.detail = "by " + e.by;
-                 },
-                 [&](const lock::StatusChanged& e) {
-                   change.name = e.name;
-                   change.what = e.state.empty() ? "cleared" : "status";
-                   change.token = e.token.value_or(lock::Token());
-                   change.who = e.who.view();
-                   change.detail = e.state;
-                   change.code = e.code;
-                   change.revision = e.revision;
-                 },
-                 [](const lock::StaleTokenRefused&) { CHECK(false); },
-                 [](const lock::SessionEnded&) { CHECK(false); },
-                 [&](const lock::KeyWritten& e) {
-                   change.name = e.name;
-                   change.what = "written";
-                   change.who = e.who.view();
-                   change.detail = e.value.view();
-                   change.revision = e.revision;
-                 },
-                 [&](const lock::KeyErased& e) {
-                   change.name = e.name;
-                   change.what = e.reason == lock::KeyErased::Reason::erased ? "erased" : "expired";
-                   change.who = e.who.view();
-                   change.revision = e.revision;
-                 },
-             },
-             event);
+                  [&](const lock::LockGranted& e) {
+                    change.name = e.name;
+                    change.what = "granted";
+                    change.token = e.token;
+                    change.who = e.who.view();
+                    if (e.attempt > 0) change.detail = "attempt " + std::to_string(e.attempt);
+                  },
+                  [&](const lock::HoldEnded& e) {
+                    const auto why = lock::text_of(e.reason);
+                    change.name = e.name;
+                    change.what = why.change;
+                    change.token = e.token;
+                    change.who = e.who.view();
+                    change.detail = why.detail;
+                  },
+                  [&](const lock::HoldDowngraded& e) {
+                    change.name = e.name;
+                    change.what = "downgraded";
+                    change.token = e.token;
+                    change.who = e.who.view();
+                  },
+                  [&](const lock::RequestSuperseded& e) {
+                    change.name = e.name;
+                    change.what = "superseded";
+                    change.who = e.who.view();
+                    change.detail = "by " + e.by;
+                  },
+                  [&](const lock::StatusChanged& e) {
+                    change.name = e.name;
+                    change.what = e.state.empty() ? "cleared" : "status";
+                    change.token = e.token.value_or(lock::Token());
+                    change.who = e.who.view();
+                    change.detail = e.state;
+                    change.code = e.code;
+                    change.revision = e.revision;
+                  },
+                  [](const lock::StaleTokenRefused&) { CHECK(false); },
+                  [](const lock::SessionEnded&) { CHECK(false); },
+                  [&](const lock::KeyWritten& e) {
+                    change.name = e.name;
+                    change.what = "written";
+                    change.who = e.who.view();
+                    if (with_values || e.name.substr(lock::kKeyScope.size()).starts_with(lock::kMessageKeys))
+                      change.detail = e.value.view();
+                    change.revision = e.revision;
+                    change.events = e.events;
+                  },
+                  [&](const lock::KeyErased& e) {
+                    change.name = e.name;
+                    change.what = e.reason == lock::KeyErased::Reason::erased ? "erased" : "expired";
+                    change.events = e.events;
+                    change.who = e.who.view();
+                    change.revision = e.revision;
+                  },
+              },
+              event);
   return change;
 }
 

@@ -62,7 +62,7 @@ class Past {
 
 // Nothing where it changes no name.
 const std::string* name_in(const lock::Event& event);
-// Only of one that changes a name.
-lock::Change to_change(std::uint64_t index, const lock::Event& event);
+// Only of one that changes a name. The value of a pub/sub message is always included.
+lock::Change to_change(std::uint64_t index, const lock::Event& event, bool with_values = true);
 
 }  // namespace node

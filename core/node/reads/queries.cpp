@@ -75,6 +75,27 @@ lock::Listing listing_of(const Context& context, const lock::Identity& by, const
   return listing;
 }
 
+lock::Keys keys_of(const Context& context, const lock::Identity& by, const lock::GetKeys& query) {
+  const auto& machine = context.machine();
+  auto found = machine.keys(query, context.read_time());
+  if (machine.level() >= base::kLevelThird) found.revision = machine.counters().revision;
+  std::size_t bytes = 0;
+  for (const auto& view : found.keys) bytes += view.key.size() + view.value.size();
+  for (const auto& key : query.also) {
+    const lock::GetKeys one{lock::only(key), 0, query.without_values};
+    if (found.more || found.also_read == lock::kTransactionPartsMax || check_query(context, by, one) ||
+        find_unowned(machine, one))
+      break;
+    for (auto& view : machine.keys(one, context.read_time()).keys) {
+      bytes += view.key.size() + view.value.size();
+      if (bytes > machine.limits().listed_bytes) return found;
+      found.keys.push_back(std::move(view));
+    }
+    ++found.also_read;
+  }
+  return found;
+}
+
 lock::Groups groups_of(const Context& context) {
   const auto group = context.config().group;
   const auto& raft = context.raft();

@@ -17,6 +17,7 @@ std::optional<lock::Refused> check_query(const Context& context, const lock::Ide
 lock::NameView status_of(const Context& context, const lock::Identity& by, const lock::GetStatus& query);
 lock::Listing listing_of(const Context& context, const lock::Identity& by, const std::string& prefix,
                          const std::string& after);
+lock::Keys keys_of(const Context& context, const lock::Identity& by, const lock::GetKeys& query);
 lock::Groups groups_of(const Context& context);
 lock::Health health_of(const Context& context);
 

@@ -114,7 +114,7 @@ void Reads::serve(const Read& read, bool is_confirmed) {
                      [&](const lock::FindRequest& q) { reply(machine.find_request(q)); },
                      [&](const lock::GetBackup& q) { reply(backups_.read(q)); },
                      [&](const lock::Watch& q) { blocking_.add(read.ticket, read.by, q, is_confirmed); },
-                     [&](const lock::GetKeys& q) { reply(machine.keys(q, now)); },
+                     [&](const lock::GetKeys& q) { reply(keys_of(context_, read.by, q)); },
                      [&](const lock::GetHealth&) { reply(health_of(context_)); }},
       query);
 }

@@ -12,7 +12,8 @@ namespace {
 constexpr std::size_t kChangeOverhead = 48;
 
 std::size_t size_of(const lock::Change& change) {
-  return kChangeOverhead + change.name.size() + change.what.size() + change.who.size() + change.detail.size();
+  return kChangeOverhead + change.name.size() + change.what.size() + change.who.size() +
+         change.detail.size() + change.events.size();
 }
 
 bool covers(std::string_view watched, std::string_view name) {
@@ -35,7 +36,7 @@ lock::Checked<> Watches::check(const lock::Watch& watch) {
 }
 
 void Watches::begin(std::uint64_t index) {
-  CHECK(standing_.empty());
+  CHECK(size() == 0);
   past_.begin(index);
   told_ = index;
 }
@@ -45,6 +46,13 @@ std::optional<lock::Changes> Watches::stand(Ticket ticket, const lock::Watch& wa
   // another cluster, or by this one before a forced recovery.
   const bool is_of_another = has_all && watch.since > past_.through();
   const auto told = is_of_another ? past_.through() : std::max(past_.through(), watch.since.value_or(0));
+  if (watch.for_pub_sub) {
+    // The next tell() sends the backlog.
+    const bool resumes = watch.since && !is_of_another && has_all_since(watch.name, *watch.since);
+    const auto from = resumes ? *watch.since : past_.through();
+    feeds_.emplace(ticket, Feed{watch, from, from});
+    return resumes ? std::optional(lock::Changes{from, {}}) : std::nullopt;
+  }
   const bool stands = standing_[watch.name].emplace(ticket, told).second;
   CHECK(stands);
   ++size_;
@@ -52,6 +60,7 @@ std::optional<lock::Changes> Watches::stand(Ticket ticket, const lock::Watch& wa
 }
 
 void Watches::leave(Ticket ticket, const std::string& name) {
+  if (feeds_.erase(ticket) != 0) return;
   const auto at = standing_.find(name);
   CHECK(at != standing_.end() && at->second.erase(ticket) == 1);
   --size_;
@@ -63,12 +72,43 @@ std::vector<Ticket> Watches::bounce() {
   for (const auto& [name, standing] : std::exchange(standing_, {})) {
     for (const auto& [ticket, told] : standing) tickets.push_back(ticket);
   }
+  for (const auto& [ticket, feed] : std::exchange(feeds_, {})) tickets.push_back(ticket);
   size_ = 0;
   return tickets;
 }
 
+bool Watches::has_all_since(std::string_view watched, std::uint64_t since) const {
+  return past_.reaches(since) && !past_.has_moved(lock::watched_names(watched), since);
+}
+
+std::optional<Watches::Told> Watches::next_message(Ticket ticket, Feed& feed) const {
+  if (feed.scanned >= past_.through()) return std::nullopt;
+  const auto since = std::exchange(feed.scanned, past_.through());
+  Told told{ticket, feed.watch.name, lock::Changes{past_.through(), {}}};
+  auto& [through, changes, positions] = *told.changes;
+  const bool has_all = has_all_since(told.name, since);
+  std::size_t bytes = 0;
+  for (auto at = past_.behind(since); has_all && at != past_.end() && !told.is_partial; ++at) {
+    if (!covers(told.name, *name_in(at->event))) continue;
+    auto change = to_change(at->index, at->event, false);
+    bytes += size_of(change);
+    // A position cannot lie inside an entry.
+    told.is_partial = bytes > message_bytes_ && !changes.empty() && changes.back().index < at->index;
+    told.is_partial ? void(through = at->index - 1) : changes.push_back(std::move(change));
+  }
+  // A server that merges several groups might never get all their first parts together.
+  if (!has_all || (told.is_partial && feed.watch.accepts_part)) {
+    feed.sent = past_.through();
+    return Told{ticket, feed.watch.name, std::nullopt};
+  }
+  // An empty message keeps the client's position within the event buffer.
+  if (changes.empty() && past_.reaches(feed.sent)) return std::nullopt;
+  feed.sent = through;
+  return told;
+}
+
 std::optional<lock::Changes> Watches::missed(std::string_view watched, std::uint64_t since) const {
-  if (!past_.reaches(since) || past_.has_moved(lock::watched_names(watched), since)) return std::nullopt;
+  if (!has_all_since(watched, since)) return std::nullopt;
   lock::Changes missed{std::max(past_.through(), since), {}};
   std::size_t bytes = 0;
   for (auto at = past_.behind(since); at != past_.end(); ++at) {
@@ -115,6 +155,9 @@ std::map<std::string_view, Watches::Gathered> Watches::gather(std::uint64_t sinc
 std::vector<Watches::Told> Watches::tell() {
   std::vector<Told> out;
   const auto from = std::exchange(told_, past_.through());
+  for (auto& [ticket, feed] : feeds_) {
+    if (auto told = next_message(ticket, feed)) out.push_back(std::move(*told));
+  }
   if (standing_.empty()) return out;
   for (const auto& [name, gathered] : gather(from)) {
     // Whoever stood before shares one message; whoever came since has been told the beginning already.

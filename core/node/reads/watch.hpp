@@ -23,6 +23,7 @@ class Watches {
     Ticket ticket;
     std::string name;                      // as it was asked for
     std::optional<lock::Changes> changes;  // nothing: a Reset
+    bool is_partial = false;               // The watch has to be requested again for the rest.
   };
 
   // `message_bytes`: of one Changes, about.
@@ -50,7 +51,7 @@ class Watches {
   // watch.
   std::vector<Told> tell();
 
-  std::size_t size() const { return size_; }
+  std::size_t size() const { return size_ + feeds_.size(); }
   const Past& past() const { return past_; }
 
  private:
@@ -67,9 +68,19 @@ class Watches {
   };
   std::map<std::string_view, Gathered> gather(std::uint64_t since) const;
 
+  // A watch for pub/sub has messages of its own.
+  struct Feed {
+    lock::Watch watch;
+    std::uint64_t scanned = 0;
+    std::uint64_t sent = 0;  // the position from which the client would resume
+  };
+  bool has_all_since(std::string_view watched, std::uint64_t since) const;
+  std::optional<Told> next_message(Ticket ticket, Feed& feed) const;
+
   Past past_;
   std::size_t message_bytes_;
   ByName standing_;  // names and beginnings; no name ends in a slash, so they don't meet
+  std::map<Ticket, Feed> feeds_;
   std::size_t size_ = 0;
   std::uint64_t told_ = 0;  // everybody has been told of everything up to here
 };

@@ -41,6 +41,10 @@ struct Tuning {
   // A step of a move that would send more is refused. The rest of a frame is for headers.
   std::size_t move_message_bytes = (8u << 20) - 4'096;
 
+  // These limit the transactions for which the leader postpones other writes, and the time for each.
+  std::size_t key_reservations = 256;
+  std::chrono::milliseconds key_reservation_max{1'000};
+
   std::size_t admin_requests = 256;
   // Each backup in progress keeps a second copy of whatever changes while it is read.
   std::size_t backups = 4;

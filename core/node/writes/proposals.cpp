@@ -132,11 +132,15 @@ bool Proposals::admit(Ticket ticket, lock::Command& command, bool is_sharded) {
     reads_.add(lock::Consistency::linearizable, {ticket, {}, needed});
     return false;
   }
+  const auto* request = base::get_if<lock::Sequenced>(&command);
+  if (auto busy = request != nullptr ? reservations_.admit(*request) : std::nullopt) {
+    context_.respond(ticket, std::move(*busy));
+    return false;
+  }
   if (!is_sharded) return true;
   const auto& machine = context_.machine();
   auto reply = guards_level_2() ? guard_level_2(machine, command) : std::nullopt;
-  if (const auto* request = base::get_if<lock::Sequenced>(&command); request != nullptr && !reply)
-    reply = pacer_.admit(context_.now(), machine, *request);
+  if (request != nullptr && !reply) reply = pacer_.admit(context_.now(), machine, *request);
   if (const auto* move = base::get_if<lock::MoveNames>(&command); move != nullptr && !reply)
     reply = refuse_oversized(machine.preview(*move), context_.tuning().move_message_bytes);
   if (auto* step = base::get_if<lock::ContinueMove>(&command))
@@ -205,6 +209,8 @@ void Proposals::on_applied(raft::Position at, const std::vector<lock::Command>& 
     if (const auto* withdrawal = base::get_if<lock::WithdrawWaiter>(&commands.at(*answer.command)))
       respond_to_queued({withdrawal->session, withdrawal->sequence}, lock::LeadershipLost{});
     if (!ours) continue;
+    if (const auto* request = base::get_if<lock::Sequenced>(&commands.at(*answer.command)))
+      reservations_.on_applied(*request, answer.reply);
     if (const auto* step = base::get_if<lock::ContinueMove>(&commands.at(*answer.command)))
       moves_.on_step_applied(*step);
     if (const auto* moved = base::get_if<lock::NamesMoved>(&answer.reply); moved != nullptr && !moved->all)
@@ -271,6 +277,7 @@ void Proposals::on_stepped_down() {
     for (const Ticket ticket : proposal.tickets) context_.respond(ticket, lock::LeadershipLost{});
   }
   disconnected_ = {};
+  reservations_.clear();
   moves_.on_stepped_down();
   while (!queued_.empty()) respond_to_queued(queued_.begin()->first, lock::LeadershipLost{});
 }

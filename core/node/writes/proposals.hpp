@@ -12,6 +12,7 @@
 #include "core/node/step/context.hpp"
 #include "core/node/writes/disconnected_waiters.hpp"
 #include "core/node/writes/epoch.hpp"
+#include "core/node/writes/key_reservations.hpp"
 #include "core/node/writes/move_steps.hpp"
 #include "core/node/writes/shard_outbox.hpp"
 
@@ -77,6 +78,7 @@ class Proposals {
   ShardOutbox& outbox_;
   CounterPacer pacer_;
   MoveSteps moves_{context_};
+  KeyReservations reservations_{context_};
   Batch batch_;
   std::optional<raft::Index> barrier_ = raft::Index(0);  // It is nullopt until the batch is appended.
   std::map<raft::Index, Appended> appended_;

@@ -5,6 +5,7 @@
 
 #include "core/state/auth/quota_checks.hpp"
 #include "core/state/data/capacity.hpp"
+#include "core/state/parts/numbering.hpp"
 
 namespace lock {
 namespace {
@@ -66,7 +67,31 @@ std::optional<Refused> refuse_too_many(const State& state, const std::vector<Key
   return refuse_keys_over_quota(state, writes);
 }
 
-Revision write_key(Context& ctx, const Caller& caller, const std::string& key, KeyState state) {
+std::string events_of(const KeyWrite& write) {
+  if (const auto* put = base::get_if<PutKey>(&write)) return put->events;
+  const auto* erase = base::get_if<EraseKey>(&write);
+  return erase == nullptr ? std::string() : erase->events;
+}
+
+void remember_erased(Context& ctx, const std::string& key, Revision last_write) {
+  if (ctx.head.level >= base::kLevelThird && !key.starts_with(kMessageKeys))
+    ctx.keys.erased().add(key, last_write, ctx.head.limits.tuning.erased_keys);
+}
+
+// Reports the keys that the caller has created and erased again within the transaction.
+void report_transient_keys(Context& ctx, const Caller& caller, const Transaction& request) {
+  for (const KeyWrite& write : request.writes) {
+    const auto* erase = base::get_if<EraseKey>(&write);
+    if (erase == nullptr || erase->events.empty() || ctx.keys.find(erase->key) != nullptr) continue;
+    const Revision revision = ctx.next_revision();
+    remember_erased(ctx, erase->key, revision);
+    ctx.out.events.push_back(KeyErased{scoped(erase->key), KeyErased::Reason::erased, revision, caller.id,
+                                       caller.session.who, erase->events});
+  }
+}
+
+Revision write_key(Context& ctx, const Caller& caller, const KeyWrite& write, KeyState state) {
+  const std::string& key = key_of(write);
   ctx.will_change_key(key);
   const Revision revision = ctx.next_revision();
   state.revision = revision;
@@ -74,7 +99,8 @@ Revision write_key(Context& ctx, const Caller& caller, const std::string& key, K
     state.created = revision;
     ctx.audit(scoped(key), AuditWhat::created, Token(revision.value), caller.session.who);
   }
-  ctx.out.events.push_back(KeyWritten{scoped(key), state.value, revision, caller.id, caller.session.who});
+  ctx.out.events.push_back(
+      KeyWritten{scoped(key), state.value, revision, caller.id, caller.session.who, events_of(write)});
   ctx.keys.put(key, std::move(state));
   return revision;
 }
@@ -86,7 +112,7 @@ Outcome execute(Context& ctx, const Caller& caller, const Transaction& request) 
   if (auto conflict = ctx.keys.find_conflict(request)) return std::move(*conflict);
   Committed committed;
   std::vector<KeyGrowth> writes;
-  std::vector<std::optional<KeyState>> results;  // One per write; nullopt erases the key.
+  std::vector<std::pair<const KeyWrite*, std::optional<KeyState>>> results;  // nullopt erases the key
   for (const KeyWrite& write : request.writes) {
     const KeyState* old = ctx.keys.find(key_of(write));
     std::optional<KeyState> result;
@@ -99,29 +125,35 @@ Outcome execute(Context& ctx, const Caller& caller, const Transaction& request) 
       result = std::move(state.value());
     }
     writes.push_back(growth_of(key_of(write), old, result ? &*result : nullptr));
-    results.push_back(std::move(result));
+    results.emplace_back(&write, std::move(result));
   }
   if (auto refused = refuse_too_many(ctx.state, writes)) return std::move(*refused);
-  for (std::size_t i = 0; i < writes.size(); ++i) {
-    if (results[i]) {
-      committed.revision = write_key(ctx, caller, *writes[i].key, std::move(*results[i]));
+  if (ctx.head.level >= base::kLevelThird) {
+    report_transient_keys(ctx, caller, request);
+    committed.skipped = lane_of(ctx.shards.placement(), ctx.head.level).stride - 1;
+  }
+  for (auto& [write, state] : results) {
+    if (state) {
+      committed.revision = write_key(ctx, caller, *write, std::move(*state));
     } else {
-      remove_key(ctx, *writes[i].key, KeyErased::Reason::erased, caller.id, caller.session.who);
+      remove_key(ctx, key_of(*write), KeyErased::Reason::erased, caller.id, caller.session.who,
+                 events_of(*write));
     }
   }
   return committed;
 }
 
 void remove_key(Context& ctx, const std::string& key, KeyErased::Reason reason, SessionId session,
-                const base::Bytes& who) {
+                const base::Bytes& who, std::string events) {
   const KeyState state = ctx.keys.take(key);
   if (ctx.shards.has_other_groups() && ctx.is_copy(scoped(key))) return;
   ctx.will_change_key(key);
+  remember_erased(ctx, key, state.revision);
   const AuditWhat what = reason == KeyErased::Reason::erased    ? AuditWhat::erased
                          : reason == KeyErased::Reason::expired ? AuditWhat::expired
                                                                 : AuditWhat::closed;
   ctx.audit(scoped(key), what, Token(state.created.value), who);
-  ctx.out.events.push_back(KeyErased{scoped(key), reason, state.revision, session, who});
+  ctx.out.events.push_back(KeyErased{scoped(key), reason, state.revision, session, who, std::move(events)});
 }
 
 }  // namespace lock

@@ -8,6 +8,6 @@ namespace lock {
 // The transaction is well-formed.
 Outcome execute(Context& ctx, const Caller& caller, const Transaction& request);
 void remove_key(Context& ctx, const std::string& key, KeyErased::Reason reason, SessionId session = {},
-                const base::Bytes& who = {});
+                const base::Bytes& who = {}, std::string events = {});
 
 }  // namespace lock

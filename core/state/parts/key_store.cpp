@@ -44,7 +44,8 @@ std::optional<Conflict> KeyStore::find_conflict(const Transaction& transaction) 
   for (const KeyRead& read : transaction.keys) {
     const KeyState* state = find(read.key);
     const Revision actual = state == nullptr ? Revision() : state->revision;
-    if (actual != read.revision) return Conflict{read.key, actual};
+    if (actual != read.revision || (read.absent_since && erased_.may_have(read.key, *read.absent_since)))
+      return Conflict{read.key, actual};
   }
   for (const KeyIs& wanted : transaction.values) {
     const KeyState* state = find(wanted.key);
@@ -185,6 +186,7 @@ Invalid KeyStore::restore(const std::string& key, KeyState state, const SessionT
 void KeyStore::digest(Hasher& hasher) const {
   // The digest of level 1 has no place for keys.
   if (!rows_.empty()) hasher(rows_);
+  for (const auto& [revision, hash] : erased_.rows()) hasher(revision, hash);
 }
 
 void KeyStore::check(const SessionTable& sessions, Validator& validator) const {

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "core/state/parts/erased_keys.hpp"
 #include "core/state/parts/session_table.hpp"
 #include "core/state/parts/usage_counter.hpp"
 
@@ -17,6 +18,8 @@ class KeyStore {
   const Rows& rows() const { return rows_; }
   const ExpiryQueue& expiries() const { return expiries_; }
   const UsageCounter& usage() const { return usage_; }
+  const ErasedKeys& erased() const { return erased_; }
+  ErasedKeys& erased() { return erased_; }
   // The size of all keys and values.
   std::uint64_t bytes() const { return bytes_; }
   const KeyState* find(const std::string& key) const;
@@ -56,6 +59,7 @@ class KeyStore {
   base::CowMap<std::pair<SessionId, std::string>, bool> by_session_;
   ExpiryQueue expiries_;
   UsageCounter usage_;
+  ErasedKeys erased_;  // empty below level 3
   std::uint64_t bytes_ = 0;
 };
 

@@ -92,6 +92,9 @@ std::size_t erase_copies(Context& ctx, const KeyRange& names, std::size_t max) {
 void receive(Context& ctx, const RangeExported& message) {
   if (!message.names.empty()) take_ownership(ctx, message);
   import_state(ctx, message.part);
+  const auto has_keys = [](const KeyRange& names) { return overlap(names, key_scope()); };
+  if (ctx.head.level >= base::kLevelThird && std::ranges::any_of(message.names, has_keys))
+    ctx.keys.erased().forget_through(ctx.head.last.revision);
 }
 
 void import_state(Context& ctx, const ExportedState& from) {

@@ -34,7 +34,8 @@ Rebuild::Head head_of(const Machine& machine) {
           machine.policy().state(),
           machine.full_disks(),
           machine.keys().size(),
-          machine.placement() == nullptr ? std::nullopt : std::optional(*machine.placement())};
+          machine.placement() == nullptr ? std::nullopt : std::optional(*machine.placement()),
+          machine.erased_keys().rows()};
 }
 
 // Puts elements into a piece until one is too many, and knows where that one stands.

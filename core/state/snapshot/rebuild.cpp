@@ -26,7 +26,8 @@ base::Status Rebuild::begin(const Head& head) {
     return verdict("the list of limits is incomplete or out of order");
   const Limits& widest = validator_.widest;
   if (head.sessions > widest.sessions || head.records > widest.records + 1 ||
-      head.audits > widest.audit_entries || head.keys > widest.records)
+      head.audits > widest.audit_entries || head.keys > widest.records ||
+      head.erased_keys.size() > Tuning{}.erased_keys)
     return verdict("the state exceeds the largest possible limits");
   if (const char* flaw = Policy::validation_error(head.policy, head.stamp)) return verdict(flaw);
   if (head.rest && (head.rest->since > head.stamp || head.rest->until <= head.stamp ||
@@ -35,6 +36,7 @@ base::Status Rebuild::begin(const Head& head) {
   state_.head = {head.level, limits, head.stamp, last, head.rest, head.full_disks};
   state_.set_policy(Policy(head.policy));
   if (head.placement) state_.shards = ShardState(*head.placement);
+  state_.keys.erased().restore(head.erased_keys);
   validator_ = Validator(state_.head, state_.shards);
   missing_ = {head.sessions, head.holds, head.blocks, head.records, head.audits, head.keys};
   return verdict(state_.shards.validate());

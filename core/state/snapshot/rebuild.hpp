@@ -38,8 +38,9 @@ class Rebuild {
     std::vector<base::NodeId> full_disks = {};
     std::uint64_t keys = 0;
     std::optional<Placement> placement = {};
+    ErasedKeys::Rows erased_keys = {};
     FIELDS(stamp, counters, rest, settings, sessions, holds, blocks, records, audits,
-           SINCE(2, policy, full_disks, keys, placement));
+           SINCE(2, policy, full_disks, keys, placement), IGNORABLE_SINCE(3, erased_keys));
   };
 
   // The bounds that no setting moves are taken from `limits`.

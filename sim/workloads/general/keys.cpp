@@ -64,7 +64,8 @@ Task KeyRequests::read(Agent& agent) {
   auto& random = agent.random();
   lock::GetKeys query;
   {
-    auto& [range, limit, without_values] = query;
+    // The program `redis` uses `also`.
+    [[maybe_unused]] auto& [range, limit, without_values, also] = query;
     range = draw_range(random);
     constexpr std::uint32_t kLimits[] = {1, 2, 3, 5, std::numeric_limits<std::uint32_t>::max()};
     if (key_percent(random, 25)) limit = key_choice(random, kLimits);
@@ -74,6 +75,7 @@ Task KeyRequests::read(Agent& agent) {
   co_await agent.answer(call);
   const auto found = agent.reply<lock::Keys>(call);
   if (!found) co_return;
+  last_revision_ = found->revision;
   if (found->more) agent.note("key_reads_truncated");
   if (!found->more) std::erase_if(seen_, [&](const auto& key) { return contains(query.range, key.first); });
   for (const auto& view : found->keys) seen_[view.key] = view;
@@ -90,8 +92,8 @@ Task KeyRequests::watch(Agent& agent) {
   auto& random = agent.random();
   lock::Watch query;
   {
-    // Only a watch of lock names in several groups is given `positions`. Only a server sets `accepts_part`.
-    [[maybe_unused]] auto& [name, since, positions, accepts_part] = query;
+    // Only a watch of lock names in several groups is given `positions`. Only a server sets the last two.
+    [[maybe_unused]] auto& [name, since, positions, accepts_part, for_pub_sub] = query;
     const std::string keys[] = {prefix_, prefix_, draw_key(random), draw_key(random), prefix_ + "0/", ""};
     name = lock::scoped(key_choice(random, keys));
     if (key_percent(random, 50)) since = agent.calls().watched_through().value_or(0);
@@ -156,7 +158,8 @@ lock::Transaction KeyRequests::draw_transaction(Agent& agent) {
   auto& random = agent.random();
   if (key_percent(random, 12)) return draw_single_condition(random);
   lock::Transaction transaction;
-  auto& [keys, ranges, writes, values] = transaction;
+  auto& [keys, ranges, writes, values, reserve_for] = transaction;
+  if (key_percent(random, 10)) reserve_for = lock::Millis(random.between(1, 40));
   while (keys.size() < 3 && key_percent(random, 25)) keys.push_back(draw_revision_condition(random));
   while (values.size() < 3 && key_percent(random, 15)) values.push_back(draw_value_condition(random));
   while (ranges.size() < 2 && key_percent(random, 15)) ranges.push_back(draw_range_condition(random));
@@ -185,7 +188,7 @@ lock::Transaction KeyRequests::draw_single_condition(RandomStream& random) {
 
 lock::KeyRead KeyRequests::draw_revision_condition(RandomStream& random) const {
   lock::KeyRead condition;
-  auto& [key, revision] = condition;
+  auto& [key, revision, absent_since] = condition;
   key = draw_key(random);
   const auto seen = seen_.find(key);
   if (seen != seen_.end()) revision = seen->second.revision;
@@ -194,6 +197,7 @@ lock::KeyRead KeyRequests::draw_revision_condition(RandomStream& random) const {
         {}, revision.next(), seen != seen_.end() ? seen->second.created : revision};
     revision = key_choice(random, others);
   }
+  if (!revision && key_percent(random, 50)) absent_since = last_revision_;
   return condition;
 }
 
@@ -234,15 +238,17 @@ lock::KeyWrite KeyRequests::draw_write(Agent& agent, const std::string& key) {
 
 void KeyRequests::draw_fields(Agent& agent, lock::PutKey& put) {
   auto& random = agent.random();
-  [[maybe_unused]] auto& [key, value, ttl, session, keeps_end] = put;
+  [[maybe_unused]] auto& [key, value, ttl, session, keeps_end, events] = put;
+  if (key_percent(random, 10)) events = "set expire";
   value = draw_value(random);
   if (key_percent(random, 40)) ttl = draw_key_ttl(random);
   if (key_percent(random, 20)) session = draw_key_session(agent);
   keeps_end = key_percent(random, 25);
 }
 
-void KeyRequests::draw_fields(Agent&, lock::EraseKey& erase) {
-  [[maybe_unused]] auto& [key] = erase;
+void KeyRequests::draw_fields(Agent& agent, lock::EraseKey& erase) {
+  [[maybe_unused]] auto& [key, events] = erase;
+  if (key_percent(agent.random(), 20)) events = "lpop del";
 }
 
 void KeyRequests::draw_fields(Agent& agent, lock::AddToKey& add) {

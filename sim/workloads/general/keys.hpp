@@ -47,6 +47,7 @@ class KeyRequests {
   std::uint32_t keys_;
   std::uint64_t written_ = 0;
   std::map<std::string, lock::KeyView> seen_;  // as the client last read them; conditions are based on these
+  std::optional<lock::Revision> last_revision_;  // as the last read has reported it
 };
 
 }  // namespace sim

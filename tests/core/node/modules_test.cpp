@@ -70,6 +70,44 @@ class NodeModule : public testing::Test {
   node::Proposals proposals{context, reads, outbox};
 };
 
+class ReservedKeys : public NodeModule {
+ protected:
+  ReservedKeys() {
+    for (const std::uint64_t ticket : {101, 102}) send(ticket, open_session());
+  }
+  void send(std::uint64_t ticket, lock::Command command) {
+    proposals.add(Ticket(ticket), {}, std::move(command));
+    proposals.propose();
+    commit();
+  }
+  void send(std::uint64_t ticket, std::uint64_t session, lock::Transaction transaction) {
+    send(ticket,
+         lock::Sequenced{lock::SessionId(session), lock::Sequence(ticket), {}, std::move(transaction)});
+  }
+  // Session 1 expects this revision of the key.
+  void reserve(std::uint64_t ticket, std::uint64_t revision) {
+    send(ticket, 1, {{{"k", lock::Revision(revision)}}, {}, {}, {}, std::chrono::hours(1)});
+  }
+  void write(std::uint64_t ticket, const char* key) { send(ticket, 2, {{}, {}, {lock::AddToKey{key}}}); }
+};
+
+TEST_F(ReservedKeys, AreNotWrittenByOthersUntilTheSessionTriesAgain) {
+  reserve(1, 7);
+  write(2, "k");
+  write(3, "other");
+  EXPECT_TRUE(got<lock::Conflict>(1) && got<lock::Busy>(2) && got<lock::Committed>(3));
+  reserve(4, 0);
+  write(5, "k");
+  EXPECT_TRUE(got<lock::Committed>(4) && got<lock::Committed>(5));
+}
+
+TEST_F(ReservedKeys, AreFreeAfterTheLongestReservation) {
+  reserve(1, 7);
+  context.begin_step(context.now() + context.tuning().key_reservation_max);
+  write(2, "k");
+  EXPECT_TRUE(got<lock::Committed>(2));
+}
+
 TEST_F(NodeModule, ContextDropsTheReplyToAnAbandonedTicketAndForgetsIt) {
   context.abandon(Ticket(1));
   context.redirect(Ticket(1));

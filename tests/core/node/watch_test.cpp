@@ -364,5 +364,34 @@ TEST_F(NodeWatch, AllThatWaitForAStatusAreToldTheSame) {
   }
 }
 
+TEST(PubSubWatch, GetsABacklogInPartsAndOnlyTheValuesOfMessages) {
+  node::Watches watches({}, 300);
+  watches.begin(0);
+  const base::Bytes value(std::string(200, 'v'));
+  std::uint64_t index = 0;
+  for (const char* key : {"kv:k", "kv:__message__/a/0", "kv:__message__/b/0"})
+    watches.happened(++index, {lock::KeyWritten{key, value, {}, {}, {}}});
+  std::vector<std::size_t> sizes;
+  std::uint64_t since = 0, parts = 0;
+  for (bool is_partial = true; is_partial; ++parts) {
+    ASSERT_TRUE(watches.stand(Ticket(1), {.name = "kv:", .since = since, .for_pub_sub = true}));
+    const auto told = watches.tell().at(0);
+    for (const auto& change : told.changes.value().changes) sizes.push_back(change.detail.size());
+    since = told.changes->through;
+    is_partial = told.is_partial;
+    watches.leave(Ticket(1), "kv:");
+  }
+  EXPECT_THAT(sizes, ElementsAre(0, 200, 200));
+  EXPECT_GT(parts, 1u);
+}
+
+TEST_F(WatchTest, KeepsThePositionOfAQuietPubSubWatchWithinTheBuffer) {
+  watches.stand(Ticket(1), {.name = "kv:", .since = {}, .for_pub_sub = true});
+  for (int i = 0; i < 6; ++i) happens({lock::LockGranted{"a", {}, {}, {}}});
+  EXPECT_THAT(tell(), IsEmpty());
+  happens({lock::LockGranted{"a", {}, {}, {}}});
+  EXPECT_THAT(tell(), ElementsAre("1:"));
+}
+
 }  // namespace
 }  // namespace node_test

@@ -72,6 +72,30 @@ TEST_F(KeysTest, AreWrittenWhereWhatIsToBeThereIsThere) {
   EXPECT_EQ(where_it_is("nobody", {}), Reply(Conflict{"nobody", Revision(0)}));
 }
 
+TEST_F(KeysTest, ConflictIfAnAbsentKeyWasCreatedAndErasedMeanwhile) {
+  const auto unless_written = [&](const std::string& key, Revision since) {
+    return ask({{{key, Revision(), since}}, {}, {}});
+  };
+  ask(writing({put("a", "1")}));
+  ask(writing({EraseKey{"a"}}));
+  EXPECT_EQ(unless_written("a", Revision(0)), Reply(Conflict{"a", Revision()}));
+  EXPECT_THAT(unless_written("a", Revision(1)), is<Committed>());
+  EXPECT_THAT(unless_written("b", Revision(0)), is<Committed>());
+  ask(writing({EraseKey{"b", "set del"}}));
+  EXPECT_THAT(unless_written("b", Revision(1)), is<Conflict>());
+}
+
+TEST(ErasedKeysTest, CannotRuleOutAnyKeyBeyondTheirLimit) {
+  ErasedKeys erased;
+  for (std::uint64_t i = 1; i <= 3; ++i) erased.add("k" + std::to_string(i), Revision(i), 3);
+  EXPECT_FALSE(erased.may_have("other", Revision(0)));
+  erased.add("k4", Revision(4), 3);
+  EXPECT_EQ(erased.rows().size(), 3u);
+  EXPECT_TRUE(erased.may_have("k1", Revision(0)));
+  EXPECT_TRUE(erased.may_have("k2", Revision(1)));
+  EXPECT_FALSE(erased.may_have("other", Revision(2)));
+}
+
 TEST_F(KeysTest, ARangeIsAsItWasReadOnlyWhereNothingInItChanged) {
   ask(writing({put("a/1", "x"), put("a/2", "x"), put("b", "x")}));
   const auto range = beginning_with("a/");

@@ -26,9 +26,12 @@ BlockedCommand::BlockedCommand(client::EventLoop& loop, client::Driver& client, 
       queues_(queues),
       callbacks_(std::move(callbacks)),
       timeout_(timeout),
-      timer_(loop.make_timer()) {}
+      timer_(loop.make_timer()) {
+  ++queues_.commands;
+}
 
 BlockedCommand::~BlockedCommand() {
+  --queues_.commands;
   for (const auto watch : watches_) client_.give_up(watch);
   for (const auto& key : keys_) {
     BlockedCommand* next = queues_.leave(key, this);

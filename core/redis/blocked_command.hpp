@@ -26,6 +26,8 @@ class BlockedQueues {
   // Returns the new head, or nullptr if the head is unchanged or the queue is empty.
   BlockedCommand* leave(const std::string& key, BlockedCommand* command);
 
+  std::size_t commands = 0;
+
  private:
   std::map<std::string, std::deque<BlockedCommand*>> queues_;
 };

@@ -3,36 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/api/refusal_class.hpp"
-#include "core/base/overload.hpp"
 #include "core/redis/commands/databases.hpp"
+#include "core/redis/key_reads.hpp"
 
 namespace redis {
-
-Reply failure_of(const client::Outcome& outcome) {
-  const auto of_refusal = [](const lock::Refused& refused) -> Reply {
-    const bool is_apart = refused.code == lock::Code::keys_in_several_groups;
-    return {Failure{(is_apart ? "CROSSSLOT" : lock::class_of(refused).redis_error) + (" " + refused.text())}};
-  };
-  return base::visit(
-      base::Overload{
-          [&](const lock::Reply& reply) -> Reply {
-            if (const auto* refused = base::get_if<lock::Refused>(&reply)) return of_refusal(*refused);
-            return error(std::string("unexpected reply from the cluster: ") + lock::name_of(reply));
-          },
-          [&](const client::TimedOut& timed_out) -> Reply {
-            if (timed_out.why) return of_refusal(*timed_out.why);
-            return {
-                Failure{"CLUSTERDOWN timed out waiting for a majority of the servers; nothing was written"}};
-          },
-          [](const client::Unknown&) -> Reply {
-            return {
-                Failure{"UNKNOWN timed out waiting for a majority of the servers; "
-                        "the command may or may not have been applied"}};
-          },
-      },
-      outcome);
-}
 
 void WriteCache::remember(TransactionBuffer::Known known) {
   const auto* text = base::get_if<std::string>(&known.value);
@@ -48,6 +22,16 @@ const TransactionBuffer::Known* WriteCache::find(const std::string& key) const {
 }
 
 namespace {
+
+// After this many conflicts a command reserves its keys. The time doubles with each further conflict, until
+// it is enough for the command to read and run.
+constexpr int kConflictsBeforeReserving = 2;
+constexpr lock::Millis kFirstReservation{50};
+
+lock::Millis reservation_after(int conflicts) {
+  if (conflicts < kConflictsBeforeReserving) return lock::Millis(0);
+  return kFirstReservation * (1 << std::min(conflicts - kConflictsBeforeReserving, 8));
+}
 
 // Returns the first key whose token the reply waits for.
 std::optional<std::string> key_of_pending_token(const Reply& result) {
@@ -72,44 +56,38 @@ void fill_in_tokens(Reply& result, const std::vector<TransactionBuffer::Known>& 
 
 }  // namespace
 
-Execution::Execution(client::EventLoop& loop, CpuClock& cpu_clock, client::Driver& client, WriteCache& cache,
-                     RetryQueues& retry_queues, Request request, Done done)
-    : loop_(loop),
-      cpu_clock_(cpu_clock),
-      client_(&client),
+Execution::Execution(Shared& shared, std::shared_ptr<CommandCalls> calls, WriteCache& cache, Request request,
+                     Done done)
+    : shared_(shared),
+      calls_(std::move(calls)),
       cache_(cache),
-      retry_queues_(retry_queues),
       request_(std::move(request)),
       done_(std::move(done)),
       buffer_(request_.database_prefix) {}
 
 void Execution::begin_attempt() {
-  const auto since = loop_.wall_time();
-  timing_.now_ms = std::chrono::duration_cast<std::chrono::milliseconds>(since).count();
-  for (const auto& [name, revision] : request_.watched) buffer_.expect(name, revision);
+  timing_.now_ms = std::chrono::duration_cast<std::chrono::milliseconds>(shared_.loop.wall_time()).count();
+  timing_.seed = ++shared_.last_seed;
+  reads_ = 0;
+  for (const auto& [name, condition] : request_.watched) buffer_.expect(condition);
 }
 
 void Execution::begin() {
   begin_attempt();
-  std::vector<std::string> keys;
+  const auto is_known = [&](const auto& key) { return cache_.find(key) || key == request_.assumed_absent; };
+  // One query reads all keys, so the cache helps only if it has all. A conflict on a watched key must not be
+  // due to an outdated assumption.
+  if (!request_.watched.empty() || !std::ranges::all_of(request_.keys, is_known)) return read(request_.keys);
   for (const auto& key : request_.keys) {
     const auto* known = cache_.find(key);
-    if (known) {
-      buffer_.assume(key, known->value, known->revision);
-    } else if (key == request_.assumed_absent) {
-      buffer_.assume(key, std::nullopt, lock::Revision());
-    } else {
-      keys.push_back(key);
-    }
+    known ? buffer_.assume(key, known->value, known->revision) : buffer_.assume(key, std::nullopt, {});
   }
-  read(std::move(keys));
+  run();
 }
 
 void Execution::abandon() {
-  client_ = nullptr;
   done_ = {};
-  // Otherwise it leaves when it reaches the head of the queue.
-  if (is_queue_head_) leave_queue();
+  leave_queue();
 }
 
 void Execution::read(std::vector<std::string> keys) {
@@ -122,54 +100,49 @@ void Execution::read(std::vector<std::string> keys) {
     return end(error("the key prefix " + std::string(kDatabasePrefix) +
                      " is reserved for other databases; use SELECT"));
   if (buffer_.names().size() + keys.size() > lock::kTransactionPartsMax) return end(transaction_too_large());
-  unread_ = keys.size();
-  for (const auto& key : keys) {
-    buffer_.load(key, nullptr);
-    client_->begin(lock::Query(lock::GetKeys{lock::only(request_.database_prefix + key)}), kReplyTimeout,
-                   [self = shared_from_this(), key](const client::Finished& finished) {
-                     const auto* found = reply_as<lock::Keys>(finished);
-                     if (!found) self->failure_ = failure_of(finished.outcome);
-                     if (found && !found->keys.empty()) self->buffer_.load(key, &found->keys.front());
-                     if (--self->unread_ > 0 || !self->client_) return;
-                     self->failure_ ? self->end(*self->failure_) : self->run();
-                   });
-  }
+  for (auto& key : keys) key.insert(0, request_.database_prefix);
+  read_keys(calls_, keys, false, [self = shared_from_this()](const KeysRead& read) {
+    if (read.failure) return self->end(*read.failure);
+    self->reads_ += read.is_snapshot ? 1 : 2;
+    for (const auto& [name, key] : read.keys)
+      self->buffer_.load(name.substr(self->request_.database_prefix.size()), key.view ? &*key.view : nullptr);
+    self->run();
+  });
 }
 
 void Execution::list(const std::string& prefix, const std::string& from, TransactionBuffer::Listing listing) {
   auto range = lock::beginning_with(request_.database_prefix + prefix);
   if (!from.empty()) range.first = from;
-  client_->begin(lock::Query(lock::GetKeys{std::move(range), 0, true}), kReplyTimeout,
-                 [self = shared_from_this(), prefix,
-                  listing = std::move(listing)](const client::Finished& finished) mutable {
-                   if (!self->client_) return;
-                   const auto* page = reply_as<lock::Keys>(finished);
-                   if (!page) return self->end(failure_of(finished.outcome));
-                   for (const auto& view : page->keys) {
-                     listing.names.push_back(view.key.substr(self->request_.database_prefix.size()));
-                     listing.newest = std::max(listing.newest, view.revision);
-                   }
-                   if (page->more)
-                     return self->list(prefix, page->keys.back().key + '\0', std::move(listing));
-                   self->buffer_.load(prefix, std::move(listing));
-                   self->run();
-                 });
+  calls_->begin(lock::Query(lock::GetKeys{std::move(range), 0, true}),
+                [self = shared_from_this(), prefix,
+                 listing = std::move(listing)](const client::Finished& finished) mutable {
+                  const auto* page = reply_as<lock::Keys>(finished);
+                  if (!page) return self->end(failure_of(finished.outcome));
+                  for (const auto& view : page->keys) {
+                    listing.names.push_back(view.key.substr(self->request_.database_prefix.size()));
+                    listing.newest = std::max(listing.newest, view.revision);
+                  }
+                  if (page->more) return self->list(prefix, page->keys.back().key + '\0', std::move(listing));
+                  ++self->reads_;
+                  self->buffer_.load(prefix, std::move(listing));
+                  self->run();
+                });
 }
 
 void Execution::run() {
   // All scripts of a command share this limit, however often they restart to read a key.
   constexpr std::chrono::milliseconds kCpuTimeMax{500};
   const auto before = buffer_.saved();
-  const auto begun = cpu_clock_.thread_time();
+  const auto begun = shared_.cpu_clock.thread_time();
   timing_.cpu_deadline = begun + kCpuTimeMax - cpu_used_;
   const auto discard_run = [&] {
-    cpu_used_ += cpu_clock_.thread_time() - begun;
+    cpu_used_ += shared_.cpu_clock.thread_time() - begun;
     buffer_.restore(before);
   };
   try {
-    auto result = request_.run(buffer_, timing_);
+    auto result = request_.run(buffer_, Timing(timing_));
     if (buffer_.has_changes()) return commit(std::move(result));
-    if (!buffer_.needs_validation()) return end(std::move(result));
+    if (reads_ <= 1 && !buffer_.needs_validation()) return end(std::move(result));
     // Nothing is written that would show whether the assumptions hold.
     if (!read_assumed()) commit(std::move(result));
   } catch (const LimitExceeded& exceeded) {
@@ -180,7 +153,9 @@ void Execution::run() {
     discard_run();
     if (missing.is_prefix) return list(missing.key, {}, {});
     buffer_.forget(missing.key);
-    read({missing.key});
+    auto keys = missing.others;
+    keys.push_back(missing.key);
+    read(std::move(keys));
   }
 }
 
@@ -197,23 +172,32 @@ void Execution::commit(Reply result) {
   auto transaction = buffer_.transaction();
   // Its keys have been read, so only its size can be invalid.
   if (const auto status = lock::check(transaction); !status) return end({Failure{"OOM " + status.error()}});
-  client_->begin(lock::Operation(std::move(transaction)), kReplyTimeout,
-                 [self = shared_from_this(), result = std::move(result)](const client::Finished& finished) {
-                   if (self->client_) self->committed(finished, result);
-                 });
+  transaction.reserve_for = reservation_after(conflicts_);
+  reserved_.reset();
+  calls_->begin(lock::Operation(std::move(transaction)),
+                [self = shared_from_this(), result = std::move(result)](const client::Finished& finished) {
+                  self->committed(finished, result);
+                });
 }
 
 void Execution::committed(const client::Finished& finished, Reply result) {
   if (const auto* conflict = reply_as<lock::Conflict>(finished)) {
+    if (conflicts_++ >= kConflictsBeforeReserving && !conflict->key.empty()) reserved_ = conflict->key;
     const auto watched = request_.watched.find(conflict->key);
-    if (watched != request_.watched.end() && watched->second != conflict->actual) return end({NilArray{}});
+    if (watched != request_.watched.end() &&
+        (!conflict->actual || watched->second.revision != conflict->actual))
+      return end({NilArray{}});
     return retry_after_conflict(conflict->key);
   }
   // Nothing was applied, and the next attempt opens a new session.
   if (reply_as<lock::SessionExpired>(finished)) return commit(std::move(result));
   for (const auto& key : buffer_.names()) cache_.forget(key);
   const auto* committed = reply_as<lock::Committed>(finished);
-  if (!committed) return end(failure_of(finished.outcome));
+  if (!committed) {
+    const bool only_reads =
+        !buffer_.has_changes() && base::holds_alternative<client::Unknown>(finished.outcome);
+    return end(failure_of(only_reads ? client::TimedOut{} : finished.outcome));
+  }
   const auto known = buffer_.known_after(*committed);
   fill_in_tokens(result, known);
   for (const auto& one : known) cache_.remember(one);
@@ -225,24 +209,35 @@ void Execution::retry_after_conflict(const std::string& key) {
   auto keys = buffer_.names();
   for (const auto& name : keys) cache_.forget(name);
   buffer_.clear();
+  ++shared_.counters.retries;
   const auto retry = [self = shared_from_this(), keys = std::move(keys)] {
     self->is_queue_head_ = true;
-    if (!self->client_) return self->leave_queue();
+    if (!self->done_) return self->leave_queue();
+    self->calls_->on_deadline({});
     self->begin_attempt();
     self->read(keys);
   };
   if (queued_at_) return retry();
   queued_at_ = key;
-  retry_queues_.enter(key, retry);
+  calls_->on_deadline([weak = weak_from_this()] {
+    if (const auto self = weak.lock())
+      self->end(
+          {Failure{"CLUSTERDOWN timed out waiting for other commands on the key; nothing was written"}});
+  });
+  shared_.retry_queues.enter(key, retry);
 }
 
 void Execution::end(Reply result) {
+  // Any transaction of the session ends its reservation.
+  if (reserved_) calls_->send_and_forget(lock::Operation(lock::Transaction{{{*reserved_, {}}}, {}, {}}));
+  const auto done = std::exchange(done_, {});
   leave_queue();
-  if (const auto done = std::exchange(done_, {})) done(std::move(result));
+  if (done) done(std::move(result));
 }
 
+// A command that is not the head of its queue leaves when it gets there.
 void Execution::leave_queue() {
-  if (queued_at_) retry_queues_.leave(*std::exchange(queued_at_, {}));
+  if (queued_at_ && is_queue_head_) shared_.retry_queues.leave(*std::exchange(queued_at_, {}));
 }
 
 }  // namespace redis

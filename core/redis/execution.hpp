@@ -9,25 +9,12 @@
 #include <string>
 #include <vector>
 
-#include "core/client/driver.hpp"
-#include "core/client/event_loop.hpp"
+#include "core/redis/command_calls.hpp"
 #include "core/redis/commands/commands.hpp"
 #include "core/redis/commands/transaction_buffer.hpp"
-#include "core/redis/lua/cpu_clock.hpp"
-#include "core/redis/protocol/resp.hpp"
-#include "core/redis/retry_queues.hpp"
+#include "core/redis/shared.hpp"
 
 namespace redis {
-
-// A majority of the servers must reply within this time.
-inline constexpr std::chrono::seconds kReplyTimeout{10};
-
-// Returns the cluster's reply if it has this type, and otherwise nullptr.
-template <class Type>
-const Type* reply_as(const client::Finished& finished) {
-  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-  return reply ? base::get_if<Type>(reply) : nullptr;
-}
 
 // The values that a client wrote last. They are usually still current, so the next write need not read them.
 class WriteCache {
@@ -48,13 +35,13 @@ class Execution : public std::enable_shared_from_this<Execution> {
     std::string assumed_absent = {};     // one of `keys` that probably does not exist, or empty
     std::function<Reply(TransactionBuffer&, const Timing&)> run = {};
     std::string database_prefix = {};
-    // Keys of any database by full name. If one has another revision now, the reply is NilArray.
-    std::map<std::string, lock::Revision> watched = {};
+    // Conditions on keys of any database, by full name. If one fails, the reply is NilArray.
+    std::map<std::string, lock::KeyRead> watched = {};
   };
   using Done = std::function<void(Reply)>;
 
-  Execution(client::EventLoop& loop, CpuClock& cpu_clock, client::Driver& client, WriteCache& cache,
-            RetryQueues& retry_queues, Request request, Done done);
+  Execution(Shared& shared, std::shared_ptr<CommandCalls> calls, WriteCache& cache, Request request,
+            Done done);
   void begin();
   // The client has disconnected. No callback runs, and the next command in the retry queue proceeds.
   void abandon();
@@ -73,23 +60,19 @@ class Execution : public std::enable_shared_from_this<Execution> {
   void end(Reply result);
   void leave_queue();
 
-  client::EventLoop& loop_;
-  CpuClock& cpu_clock_;
-  client::Driver* client_;
+  Shared& shared_;
+  std::shared_ptr<CommandCalls> calls_;
   WriteCache& cache_;
-  RetryQueues& retry_queues_;
   Request request_;
   Done done_;
   TransactionBuffer buffer_;
-  std::size_t unread_ = 0;
-  std::optional<std::string> queued_at_;
   Timing timing_;
   std::chrono::nanoseconds cpu_used_{};  // by runs that had to start again
+  std::size_t reads_ = 0;                // the moments at which this attempt has read
+  int conflicts_ = 0;
+  std::optional<std::string> queued_at_;
   bool is_queue_head_ = false;
-  std::optional<Reply> failure_;
+  std::optional<std::string> reserved_;  // one of the keys that the leader has reserved for this command
 };
-
-// Returns the error reply for a request that the cluster did not apply.
-Reply failure_of(const client::Outcome& outcome);
 
 }  // namespace redis

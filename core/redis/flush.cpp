@@ -1,7 +1,6 @@
 #include "core/redis/flush.hpp"
 
 #include "core/redis/commands/databases.hpp"
-#include "core/redis/execution.hpp"
 
 namespace redis {
 namespace {
@@ -14,17 +13,23 @@ Reply unfinished(const client::Outcome& outcome) {
       Failure{"UNKNOWN timed out waiting for a majority of the servers; some keys may have been deleted"}};
 }
 
-void erase_page(client::Driver& driver, const lock::Keys& page, const std::vector<lock::KeyRange>& ranges,
-                const std::function<void(const Reply&)>& done) {
+// The range shrinks with each page, so that concurrent writes cannot keep the command from ending.
+void erase_page(const std::shared_ptr<CommandCalls>& calls, const lock::Keys& page,
+                std::vector<lock::KeyRange> ranges, const std::function<void(const Reply&)>& done) {
   lock::Transaction transaction;
   for (const auto& view : page.keys) transaction.writes.emplace_back(lock::EraseKey{view.key});
-  const auto on_finished = [&driver, ranges, done](const client::Finished& finished) {
+  auto on_finished = [calls, ranges = std::move(ranges), done, more = page.more,
+                      next = page.keys.back().key + '\0'](const client::Finished& finished) mutable {
+    if (reply_as<lock::Committed>(finished)) {
+      more ? void(ranges.front().first = next) : void(ranges.erase(ranges.begin()));
+      calls->extend();
+    } else if (!reply_as<lock::SessionExpired>(finished)) {
+      return done(unfinished(finished.outcome));
+    }
     // After an expired session nothing was erased, and the next transaction opens a new session.
-    if (reply_as<lock::Committed>(finished) || reply_as<lock::SessionExpired>(finished))
-      return erase_ranges(driver, ranges, done);
-    done(unfinished(finished.outcome));
+    erase_ranges(calls, std::move(ranges), done);
   };
-  driver.begin(lock::Operation(std::move(transaction)), kReplyTimeout, on_finished);
+  calls->begin(lock::Operation(std::move(transaction)), std::move(on_finished));
 }
 
 }  // namespace
@@ -35,16 +40,16 @@ std::vector<lock::KeyRange> ranges_of_database(const std::string& database_prefi
   return {lock::KeyRange{{}, others.first}, lock::KeyRange{others.end, {}}};
 }
 
-void erase_ranges(client::Driver& driver, std::vector<lock::KeyRange> ranges,
+void erase_ranges(const std::shared_ptr<CommandCalls>& calls, std::vector<lock::KeyRange> ranges,
                   const std::function<void(const Reply&)>& done) {
   if (ranges.empty()) return done(ok());
   const lock::GetKeys query{ranges.front(), lock::kTransactionPartsMax, true};
-  driver.begin(lock::Query(query), kReplyTimeout,
-               [&driver, ranges = std::move(ranges), done](const client::Finished& finished) {
+  calls->begin(lock::Query(query),
+               [calls, ranges = std::move(ranges), done](const client::Finished& finished) {
                  const auto* page = reply_as<lock::Keys>(finished);
                  if (!page) return done(unfinished(finished.outcome));
-                 if (!page->keys.empty()) return erase_page(driver, *page, ranges, done);
-                 erase_ranges(driver, {ranges.begin() + 1, ranges.end()}, done);
+                 if (!page->keys.empty()) return erase_page(calls, *page, ranges, done);
+                 erase_ranges(calls, {ranges.begin() + 1, ranges.end()}, done);
                });
 }
 

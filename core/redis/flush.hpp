@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "core/client/driver.hpp"
+#include "core/redis/command_calls.hpp"
 #include "core/redis/protocol/resp.hpp"
 
 namespace redis {
@@ -14,7 +14,7 @@ namespace redis {
 std::vector<lock::KeyRange> ranges_of_database(const std::string& database_prefix);
 
 // Erases all keys of the ranges. Calls `done` once, unless `driver` is destroyed first.
-void erase_ranges(client::Driver& driver, std::vector<lock::KeyRange> ranges,
+void erase_ranges(const std::shared_ptr<CommandCalls>& calls, std::vector<lock::KeyRange> ranges,
                   const std::function<void(const Reply&)>& done);
 
 }  // namespace redis

@@ -7,7 +7,7 @@
 
 #include "core/redis/lua/script.hpp"
 #include "core/redis/lua/script_cache.hpp"
-#include "core/redis/subscriptions.hpp"
+#include "core/redis/subscribers.hpp"
 
 namespace redis {
 

@@ -61,19 +61,19 @@ Reply config_reply(const Arguments& args) {
   return {std::move(found)};
 }
 
-Reply info_reply(std::size_t clients) {
+Reply info_reply(std::size_t clients, std::size_t blocked_clients, bool) {
   return {"# Server\r\nredis_version:" + std::string(kVersion) +
           "\r\nredis_mode:standalone\r\narch_bits:64\r\nlockd_version:" LOCKD_VERSION
           "\r\n\r\n"
           "# Clients\r\nconnected_clients:" +
-          std::to_string(clients) +
+          std::to_string(clients) + "\r\nblocked_clients:" + std::to_string(blocked_clients) +
           "\r\n\r\n# Memory\r\nmaxmemory:0\r\nmaxmemory_policy:noeviction\r\n\r\n"
           "# Persistence\r\nloading:0\r\n\r\n"
           "# Replication\r\nrole:master\r\nconnected_slaves:0\r\n\r\n"
           "# Cluster\r\ncluster_enabled:0\r\n\r\n# Keyspace\r\n"};
 }
 
-Reply role_reply() {
+Reply role_reply(bool) {
   return {Array{{{"master"}, {std::int64_t{0}}, {Array{}}}}};
 }
 

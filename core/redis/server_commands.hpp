@@ -17,8 +17,8 @@ struct ServerAddress {
 Reply hello_reply(int protocol);
 Reply command_reply(const Arguments& args, std::size_t commands);
 Reply config_reply(const Arguments& args);
-Reply info_reply(std::size_t clients);
-Reply role_reply();
+Reply info_reply(std::size_t clients, std::size_t blocked_clients, bool is_healthy);
+Reply role_reply(bool is_healthy);
 // `members` are the addresses of the cluster's servers. Only SENTINEL SENTINELS needs them.
 Reply sentinel_reply(const Arguments& args, const ServerAddress& server,
                      const std::vector<std::string>& members);

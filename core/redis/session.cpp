@@ -5,6 +5,7 @@
 
 #include "core/redis/commands/databases.hpp"
 #include "core/redis/flush.hpp"
+#include "core/redis/key_reads.hpp"
 
 namespace redis {
 namespace {
@@ -66,8 +67,22 @@ std::vector<std::string> Session::command_names() {
 
 Session::Session(Context context)
     : context_(std::move(context)),
+      id_(++context_.shared.last_client_id),
       interpreter_(context_.shared.scripts, context_.shared.subscribers, context_.shared.cpu_clock,
-                   context_.shared.script_limits) {
+                   context_.shared.script_limits),
+      subscriptions_(
+          context_.shared,
+          {.id = id_,
+           .send = [this](const Reply& reply) { context_.send(reply, protocol_); },
+           .may_see = [this](const std::string& names) { return context_.may_see(identity_, names); },
+           .disconnect =
+               [this](const Reply& error) {
+                 const auto self = shared_from_this();
+                 is_over_ = true;
+                 // The client would take it for the reply to a command that may be applied.
+                 if (!done_) context_.send(error, protocol_);
+                 context_.disconnect();
+               }}) {
   ++context_.shared.sessions;
 }
 
@@ -110,23 +125,41 @@ void Session::open_driver() {
   config.session_ttl = kSessionTtl;
   config.who = (name_.empty() ? "" : name_ + " at ") + context_.remote + " by Redis";
   config.seed = context_.shared.loop.random_seed();
-  subscriptions_.reset();
   cache_ = {};
   driver_ = context_.open_driver(std::move(config), identity_);
-  subscriptions_ = std::make_unique<Subscriptions>(
-      *driver_, context_.shared.subscribers, [this](const Reply& reply) { context_.send(reply, protocol_); });
+}
+
+std::shared_ptr<CommandCalls> Session::start_calls() {
+  calls_ = std::make_shared<CommandCalls>(context_.shared.loop, *driver_, [this] {
+    has_hung_up_ = has_hung_up_ || !context_.is_connected();
+    return !has_hung_up_;
+  });
+  if (has_hung_up_) calls_->on_hang_up();
+  return calls_;
+}
+
+void Session::hang_up() {
+  has_hung_up_ = true;
+  if (calls_) calls_->on_hang_up();
+}
+
+void Session::stop_command() {
+  done_ = {};
+  if (calls_) std::exchange(calls_, {})->abandon();
+  if (execution_) std::exchange(execution_, {})->abandon();
+  blocked_.reset();
+  subscriptions_.clear();
 }
 
 // The name is displayed with the client's holds, unless its cluster session was opened earlier.
 void Session::set_name(const std::string& name) {
-  if (std::exchange(name_, name) != name && !driver_->session() && subscriptions_->empty()) open_driver();
+  if (std::exchange(name_, name) != name && !driver_->session()) open_driver();
 }
 
 void Session::end() {
-  if (execution_) std::exchange(execution_, {})->abandon();
-  blocked_.reset();
-  done_ = {};
-  if (!driver_) return;
+  if (done_) ++context_.shared.counters.cancelled;
+  stop_command();
+  if (!driver_ || context_.shared.closing.contains(shared_from_this())) return;
   // The driver cannot be destroyed inside one of its own callbacks.
   context_.shared.closing.insert(shared_from_this());
   const auto destroy_later = [&loop = context_.shared.loop, weak = weak_from_this()] {
@@ -140,15 +173,16 @@ void Session::end() {
 }
 
 void Session::abandon() {
-  done_ = {};
-  if (execution_) std::exchange(execution_, {})->abandon();
-  blocked_.reset();
-  subscriptions_.reset();
+  stop_command();
   driver_.reset();
   context_.shared.closing.erase(shared_from_this());
 }
 
 void Session::respond(const Reply& reply) {
+  auto& counters = context_.shared.counters;
+  if (reply.is_failure()) ++counters.errors;
+  if (reply.is_failure() && calls_ && calls_->is_expired())
+    ++(has_hung_up_ ? counters.cancelled : counters.timeouts);
   if (are_replies_on_ && replies_to_skip_ == 0) context_.send(reply, protocol_);
   finish_command();
 }
@@ -160,6 +194,7 @@ std::function<void(const Reply&)> Session::responder() {
 }
 
 void Session::finish_command() {
+  if (calls_) std::exchange(calls_, {})->abandon();
   if (replies_to_skip_ > 0) --replies_to_skip_;
   if (const auto done = std::exchange(done_, {})) done();
 }
@@ -168,11 +203,17 @@ void Session::handle(Arguments args, std::function<void()> done) {
   done_ = std::move(done);
   if (args.empty()) return finish_command();
   const auto name = to_upper(args.front());
+  ++context_.shared.counters.commands;
+  if (name.starts_with("EVAL")) ++context_.shared.counters.scripts;
   // A web page can send an HTTP request to this port, and its lines would run as commands.
   if (name == "POST" || name == "HOST:") {
     is_over_ = true;
     return respond(error("HTTP request on the Redis port; use the address of lockd --http"));
   }
+  const bool is_for_sentinel =
+      name.ends_with("SUBSCRIBE") && std::all_of(args.begin() + 1, args.end(), [&](const auto& channel) {
+        return is_sentinel_channel({name.starts_with('P'), channel});
+      });
   auto on_decided = [weak = weak_from_this(), name,
                      args = std::move(args)](const lock::Checked<lock::Privileges>& checked) mutable {
     const auto self = weak.lock();
@@ -181,12 +222,20 @@ void Session::handle(Arguments args, std::function<void()> done) {
       self->privileges_ = checked.value();
       return self->route(name, std::move(args));
     }
-    if (name == "EXEC") self->multi_.reset();
-    if (self->multi_) self->multi_->abort();
     if (checked.failure().code == lock::Code::too_many_connections) self->is_over_ = true;
-    self->respond(failure_of(lock::Reply(checked.failure())));
+    self->refuse(name, failure_of(lock::Reply(checked.failure())));
   };
-  context_.authorize(identity_, need_of(name), std::move(on_decided));
+  if (const auto refusal = context_.shared.sentinel.refusal(name)) return refuse(name, *refusal);
+  context_.authorize(identity_, is_for_sentinel ? lock::Need::nothing : need_of(name), std::move(on_decided));
+}
+
+void Session::refuse(const std::string& name, const Reply& error) {
+  if (name == "EXEC") {
+    multi_.reset();
+    watched_.clear();
+  }
+  if (multi_) multi_->abort();
+  respond(error);
 }
 
 void Session::route(const std::string& name, Arguments args) {
@@ -215,14 +264,15 @@ Execution::Request Session::request_for(Arguments args) {
 }
 
 void Session::execute(Execution::Request request, Execution::Done done) {
-  execution_ = std::make_shared<Execution>(context_.shared.loop, context_.shared.cpu_clock, *driver_, cache_,
-                                           context_.shared.retry_queues, std::move(request), std::move(done));
-  execution_->begin();
+  // The copy keeps the execution alive if the session ends during this call.
+  const auto execution = execution_ = std::make_shared<Execution>(context_.shared, start_calls(), cache_,
+                                                                  std::move(request), std::move(done));
+  execution->begin();
 }
 
 void Session::run_now(Arguments args) {
   const auto name = to_upper(args.front());
-  if (protocol_ == 2 && !subscriptions_->empty()) {
+  if (protocol_ == 2 && !subscriptions_.empty()) {
     if (name == "PING") return respond({Array{{{"pong"}, {args.size() > 1 ? args[1] : ""}}}});
     return respond(
         error("Can't execute '" + args.front() +
@@ -259,7 +309,9 @@ void Session::on_blocking_result(const Arguments& args, std::chrono::millisecond
                                  const Reply& reply) {
   const bool found_nothing = reply == Reply{Nil{}} || reply == Reply{NilArray{}};
   // The copy keeps the command alive if it times out during this call.
-  if (const auto blocked = blocked_; blocked && found_nothing) return blocked->found_nothing();
+  // A key that was given another type meanwhile does not end the wait.
+  if (const auto blocked = blocked_; blocked && (found_nothing || reply == wrong_type()))
+    return blocked->found_nothing();
   const auto weak = weak_from_this();
   const auto unblock = [weak](const Reply& result) {
     const auto self = weak.lock();
@@ -267,7 +319,7 @@ void Session::on_blocking_result(const Arguments& args, std::chrono::millisecond
     self->blocked_.reset();
     self->respond(result);
   };
-  if (!found_nothing || !context_.is_connected()) return unblock(reply);
+  if (!found_nothing || has_hung_up_) return unblock(reply);
   const auto retry = [weak, args, timeout] {
     if (const auto self = weak.lock()) self->run_blocking(args, timeout);
   };
@@ -279,14 +331,6 @@ void Session::on_blocking_result(const Arguments& args, std::chrono::millisecond
   auto keys = Interpreter::keys_needed(args);
   for (auto& key : keys) key.insert(0, database_prefix_);
   blocked_->begin(keys);
-}
-
-void Session::respond_with_members(const std::function<Reply(const std::vector<std::string>&)>& build) {
-  driver_->begin(lock::Query(lock::GetHealth{}), kReplyTimeout,
-                 [done = responder(), build](const client::Finished& finished) {
-                   const auto* health = reply_as<lock::Health>(finished);
-                   done(health ? build(health->members) : failure_of(finished.outcome));
-                 });
 }
 
 void Session::hello(const Arguments& args) {
@@ -333,7 +377,7 @@ void Session::reset(const Arguments&) {
   are_replies_on_ = true;
   database_prefix_.clear();
   cache_ = {};
-  subscriptions_->clear();
+  subscriptions_.clear();
   name_.clear();
   authenticate({}, [this] { respond({Status{"RESET"}}); });
 }
@@ -362,21 +406,21 @@ void Session::client(const Arguments& args) {
     return respond(ok());
   }
   if (subcommand == "GETNAME") return respond(name_.empty() ? Reply{Nil{}} : Reply{name_});
-  if (subcommand == "ID") return respond({std::int64_t{1}});
+  if (subcommand == "ID") return respond({id_});
   if (subcommand == "SETINFO" || subcommand == "NO-EVICT" || subcommand == "NO-TOUCH") return respond(ok());
   respond(unknown_subcommand(args));
 }
 
-// Every acknowledged write is on the disks of a majority, so at least this many other servers have it.
-void Session::wait(const Arguments&) {
-  respond_with_members(
-      [](const auto& members) { return Reply{static_cast<std::int64_t>(members.size() / 2)}; });
+void Session::info(const Arguments&) {
+  const auto& shared = context_.shared;
+  respond(info_reply(shared.sessions, shared.blocked_queues.commands, shared.sentinel.is_healthy()));
 }
 
-void Session::sentinel(const Arguments& args) {
-  if (subcommand_of(args) != "SENTINELS") return respond(sentinel_reply(args, context_.server, {}));
-  respond_with_members([args, server = context_.server](const auto& members) {
-    return sentinel_reply(args, server, members);
+// Every acknowledged write is on the disks of a majority, so at least this many other servers have it.
+void Session::wait(const Arguments&) {
+  start_calls()->begin(lock::Query(lock::GetHealth{}), [this](const client::Finished& finished) {
+    const auto* health = reply_as<lock::Health>(finished);
+    respond(health ? Reply{std::int64_t{std::ssize(health->members) / 2}} : failure_of(finished.outcome));
   });
 }
 
@@ -415,22 +459,13 @@ void Session::watch(const Arguments& args) {
   if (multi_) return respond(error("WATCH inside MULTI is not allowed"));
   if (args.size() < 2) return respond(error("wrong number of arguments for 'watch' command"));
   if (args.size() > lock::kTransactionPartsMax) return respond(transaction_too_large());
-  const auto unread = std::make_shared<std::size_t>(args.size() - 1);
-  const auto result = std::make_shared<Reply>(ok());
-  for (std::size_t i = 1; i < args.size(); ++i) {
-    const auto key = database_prefix_ + args[i];
-    const auto on_read = [weak = weak_from_this(), key, unread, result](const client::Finished& finished) {
-      const auto self = weak.lock();
-      if (!self) return;
-      if (const auto* found = reply_as<lock::Keys>(finished)) {
-        self->watched_.emplace(key, found->keys.empty() ? lock::Revision() : found->keys.front().revision);
-      } else {
-        *result = failure_of(finished.outcome);
-      }
-      if (--*unread == 0) self->respond(*result);
-    };
-    driver_->begin(lock::Query(lock::GetKeys{lock::only(key), 0, true}), kReplyTimeout, on_read);
-  }
+  Arguments keys(args.begin() + 1, args.end());
+  for (auto& key : keys) key.insert(0, database_prefix_);
+  read_keys(start_calls(), keys, true, [this](const KeysRead& read) {
+    if (read.failure) return respond(*read.failure);
+    for (const auto& [name, key] : read.keys) watched_.emplace(name, key.condition);
+    respond(ok());
+  });
 }
 
 void Session::unwatch(const Arguments&) {
@@ -439,19 +474,22 @@ void Session::unwatch(const Arguments&) {
 }
 
 void Session::subscribe(const Arguments& args) {
-  subscriptions_->subscribe(
-      args, [this](const std::optional<Reply>& failure) { failure ? respond(*failure) : finish_command(); });
+  if (args.size() < 2) return respond(error("wrong number of arguments for 'subscribe' command"));
+  subscriptions_.subscribe(args, start_calls(), [this](const std::optional<Reply>& failure) {
+    failure ? respond(*failure) : finish_command();
+  });
 }
 
 void Session::unsubscribe(const Arguments& args) {
-  subscriptions_->unsubscribe(args);
+  subscriptions_.unsubscribe(args);
   finish_command();
 }
 
 void Session::flush(const Arguments& args) {
   cache_ = {};
   const bool erases_all = to_upper(args.front()) == "FLUSHALL";
-  erase_ranges(*driver_, erases_all ? std::vector{lock::KeyRange{}} : ranges_of_database(database_prefix_),
+  erase_ranges(start_calls(),
+               erases_all ? std::vector{lock::KeyRange{}} : ranges_of_database(database_prefix_),
                responder());
 }
 

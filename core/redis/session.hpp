@@ -21,21 +21,6 @@
 
 namespace redis {
 
-class Session;
-
-// The state that all Redis clients of a server share.
-struct Shared {
-  client::EventLoop& loop;
-  CpuClock& cpu_clock;
-  ScriptLimits script_limits = {};
-  RetryQueues retry_queues = {};
-  ScriptCache scripts = {};
-  BlockedQueues blocked_queues = {};
-  std::size_t sessions = 0;
-  SubscriberCounts subscribers = {};
-  std::set<std::shared_ptr<Session>> closing = {};
-};
-
 class Session : public std::enable_shared_from_this<Session> {
  public:
   using Decided = std::function<void(const lock::Checked<lock::Privileges>&)>;
@@ -48,7 +33,13 @@ class Session : public std::enable_shared_from_this<Session> {
     // Returns a client of this server that has the identity.
     std::function<std::unique_ptr<client::Driver>(client::Config, const lock::Identity&)> open_driver;
     std::function<void(const Reply&, int protocol)> send;
+    // Returns false if the client has hung up, even if hang_up() has not been called yet.
     std::function<bool()> is_connected;
+    // Closes the connection after what has been sent. It calls end() now or later.
+    std::function<void()> disconnect = [] {};
+    // Returns whether the access rules that this server has applied let the caller see these names.
+    std::function<bool(const lock::Identity&, const std::string& names)> may_see =
+        [](const lock::Identity&, const std::string&) { return true; };
     // Decides whether a command may start, possibly later. The cluster checks its keys in any case.
     std::function<void(const lock::Identity&, lock::Need, Decided)> authorize =
         [](const lock::Identity&, lock::Need, const Decided& decided) { decided(lock::Privileges()); };
@@ -71,6 +62,8 @@ class Session : public std::enable_shared_from_this<Session> {
   std::size_t buffered() const { return multi_ ? multi_->bytes() : 0; }
   // Returns true while a command such as BLPOP waits, possibly forever.
   bool is_blocked() const { return blocked_ != nullptr; }
+  // The client sends nothing more. From now on, a command that takes longer than kHangUpGrace is stopped.
+  void hang_up();
   // Closes the cluster session after the client has disconnected. Shared::closing owns this object meanwhile.
   void end();
   // Stops at once. No callback runs afterwards.
@@ -85,11 +78,16 @@ class Session : public std::enable_shared_from_this<Session> {
   // Returns a callback that responds if this session still exists.
   std::function<void(const Reply&)> responder();
   void finish_command();
+  // Responds with the error, and aborts the transaction if there is one.
+  void refuse(const std::string& name, const Reply& error);
   void route(const std::string& name, Arguments args);
   // Switches to the access key, which may be empty, and calls `then`. On failure it responds instead, and the
   // identity stays as it was.
   void authenticate(const std::string& key, std::function<void()> then);
   void open_driver();
+  // Starts the deadline of the current command.
+  std::shared_ptr<CommandCalls> start_calls();
+  void stop_command();
   void set_name(const std::string& name);
 
   Execution::Request request_for(Arguments args);
@@ -98,7 +96,6 @@ class Session : public std::enable_shared_from_this<Session> {
   // Runs at the start, and again whenever one of the command's keys may have changed.
   void run_blocking(const Arguments& args, std::chrono::milliseconds timeout);
   void on_blocking_result(const Arguments& args, std::chrono::milliseconds timeout, const Reply& reply);
-  void respond_with_members(const std::function<Reply(const std::vector<std::string>&)>& build);
 
   void hello(const Arguments& args);
   void auth(const Arguments& args);
@@ -108,10 +105,10 @@ class Session : public std::enable_shared_from_this<Session> {
   void client(const Arguments& args);
   void command(const Arguments& args) { respond(command_reply(args, command_names().size())); }
   void config(const Arguments& args) { respond(config_reply(args)); }
-  void info(const Arguments&) { respond(info_reply(context_.shared.sessions)); }
-  void role(const Arguments&) { respond(role_reply()); }
+  void info(const Arguments& args);
+  void role(const Arguments&) { respond(role_reply(context_.shared.sentinel.is_healthy())); }
   void wait(const Arguments& args);
-  void sentinel(const Arguments& args);
+  void sentinel(const Arguments& args) { respond(context_.shared.sentinel.reply(args, context_.server)); }
   void multi(const Arguments& args);
   void exec(const Arguments& args);
   void discard(const Arguments& args);
@@ -120,15 +117,15 @@ class Session : public std::enable_shared_from_this<Session> {
   void script(const Arguments& args) { respond(interpreter_.script(args)); }
   void subscribe(const Arguments& args);
   void unsubscribe(const Arguments& args);
-  void pubsub(const Arguments& args) {
-    respond(pubsub_reply(args, context_.shared.subscribers, privileges_));
-  }
+  void pubsub(const Arguments& args) { respond(context_.shared.subscribers.pubsub(args, privileges_)); }
   void flush(const Arguments& args);
 
   Context context_;
+  std::int64_t id_;
   Interpreter interpreter_;
   std::unique_ptr<client::Driver> driver_;
-  std::unique_ptr<Subscriptions> subscriptions_;
+  std::shared_ptr<CommandCalls> calls_;
+  Subscriptions subscriptions_;
   std::shared_ptr<Execution> execution_;
   std::shared_ptr<BlockedCommand> blocked_;
   WriteCache cache_;
@@ -138,12 +135,13 @@ class Session : public std::enable_shared_from_this<Session> {
   lock::Privileges privileges_;  // as of the current command
   std::string access_key_;
   std::string database_prefix_;
-  std::map<std::string, lock::Revision> watched_;  // by full key name
+  std::map<std::string, lock::KeyRead> watched_;  // by full key name
   std::optional<MultiQueue> multi_;
   bool last_lock_was_free_ = true;  // the next SET NX then assumes that its key is absent
   bool are_replies_on_ = true;
   int replies_to_skip_ = 0;  // counts the current command too
   int protocol_ = 2;
+  bool has_hung_up_ = false;
   bool is_over_ = false;
 };
 

@@ -1,213 +1,133 @@
 #include "core/redis/subscriptions.hpp"
 
-#include <algorithm>
-#include <memory>
 #include <utility>
 
+#include "core/api/footprint.hpp"
 #include "core/redis/commands/commands.hpp"
-#include "core/redis/commands/databases.hpp"
-#include "core/redis/execution.hpp"
-#include "core/redis/protocol/pattern.hpp"
 
 namespace redis {
 namespace {
 
 constexpr std::size_t kSubscriptionsMax = 1'000;  // of one client
 
-// The database number and kAfterDatabase follow these prefixes.
-constexpr std::string_view kKeySpace = "__keyspace@", kKeyEvent = "__keyevent@", kAfterDatabase = "__:";
-
-// Returns what a subscription must watch: one key, one channel, or all of them.
-std::string watched_prefix(const std::string& channel, bool is_pattern) {
-  const auto scope = std::string(lock::kKeyScope);
-  if (channel.starts_with("__key")) {
-    const auto end = channel.find(kAfterDatabase);
-    const bool is_one =
-        !is_pattern && channel.starts_with(kKeySpace) && end != std::string::npos && !channel.ends_with('/');
-    if (!is_one) return scope;
-    const auto number =
-        integer_of(std::string_view(channel).substr(kKeySpace.size(), end - kKeySpace.size()));
-    return scope + prefix_of_database(static_cast<int>(number.value_or(0))) +
-           channel.substr(end + kAfterDatabase.size());
-  }
-  return scope + std::string(kMessagePrefix) + (is_pattern ? "" : channel + "/");
-}
-
-const char* event_of(const lock::Change& change) {
-  return change.what == "written" ? "set" : change.what == "erased" ? "del" : "expired";
-}
-
 Reply too_many_subscriptions() {
   return error("too many subscriptions: the limit is " + std::to_string(kSubscriptionsMax) + " per client");
 }
 
+// The feed may lag, and must not deliver what was published before the subscription.
+bool is_after(const lock::Change& change, const lock::Positions& start, bool is_in_scope) {
+  const auto at = start.find(lock::group_at(change.index));
+  return at == start.end() ? !is_in_scope : change.index > at->second;
+}
+
 }  // namespace
 
-void SubscriberCounts::remove(const std::string& channel, bool is_pattern) {
-  const auto at = counts_.find({channel, is_pattern});
-  if (--at->second == 0) counts_.erase(at);
+void Subscriptions::subscribe(const Arguments& args, std::shared_ptr<CommandCalls> calls, Done done) {
+  if (args.size() > kSubscriptionsMax + 1) return done(too_many_subscriptions());
+  request_ = Request{args, std::move(calls), std::move(done)};
+  subscribe_next();
 }
 
-std::int64_t SubscriberCounts::of(const std::string& channel) const {
-  std::int64_t count = 0;
-  for (const auto& [subscription, subscribers] : counts_) {
-    const auto& [name, is_pattern] = subscription;
-    if (is_pattern ? matches(name, channel) : name == channel) count += subscribers;
-  }
-  return count;
+Topic Subscriptions::requested() const {
+  return {to_upper(request_->args.front()) == "PSUBSCRIBE", request_->args[request_->at]};
 }
 
-std::int64_t SubscriberCounts::by_name(const std::string& channel) const {
-  const auto at = counts_.find({channel, false});
-  return at == counts_.end() ? 0 : at->second;
-}
-
-std::int64_t SubscriberCounts::patterns() const {
-  return std::ranges::count_if(counts_, [](const auto& one) { return one.first.second; });
-}
-
-std::vector<std::string> SubscriberCounts::channels(const std::string& pattern) const {
-  std::vector<std::string> found;
-  for (const auto& [subscription, subscribers] : counts_) {
-    if (!subscription.second && matches(pattern, subscription.first)) found.push_back(subscription.first);
-  }
-  return found;
-}
-
-Reply pubsub_reply(const Arguments& args, const SubscriberCounts& subscribers,
-                   const lock::Privileges& caller) {
-  const auto subcommand = subcommand_of(args);
-  const auto is_hidden = [&](const std::string& channel) {
-    const auto watched = watched_prefix(channel, false);
-    return !caller.allow(lock::Right::see, lock::pattern_of(lock::watched_keys(watched)));
-  };
-  if (subcommand == "NUMSUB") {
-    Map counts;
-    for (std::size_t i = 2; i < args.size(); ++i) {
-      const auto count = is_hidden(args[i]) ? 0 : subscribers.by_name(args[i]);
-      counts.items.insert(counts.items.end(), {Reply{args[i]}, Reply{count}});
+void Subscriptions::subscribe_next() {
+  while (request_ && request_->at < request_->args.size()) {
+    const auto topic = requested();
+    if (!topics_.contains(topic)) {
+      if (topics_.size() >= kSubscriptionsMax) return end_request(too_many_subscriptions());
+      if (const auto invalid = check_pattern(topic.name)) return end_request(invalid);
+      if (topics_.empty()) ++shared_.counters.subscribers;
+      topics_[topic].rights = lock::pattern_of(lock::watched_keys(scope_of(topic)));
+      shared_.subscribers.add(topic, client_.id, *this);
+      if (!is_sentinel_channel(topic)) {
+        request_->calls->on_deadline([this] { end_request(failure_of(client::TimedOut{})); });
+        return shared_.feed.await(client_.id, [this] { find_start(); });
+      }
+      topics_[topic].start.emplace();
     }
-    return {std::move(counts)};
+    confirm();
   }
-  if (subcommand == "NUMPAT") return {subscribers.patterns()};
-  const auto pattern = args.size() > 2 ? args[2] : "*";
-  if (auto invalid = check_pattern(pattern)) return *invalid;
-  if (subcommand == "CHANNELS" && args.size() < 4) {
-    auto channels = subscribers.channels(pattern);
-    std::erase_if(channels, is_hidden);
-    return texts(channels);
-  }
-  return error(
-      "unknown subcommand or wrong number of arguments for 'pubsub'; use CHANNELS, NUMSUB or NUMPAT");
+  if (request_) end_request(std::nullopt);
 }
 
-Subscriptions::~Subscriptions() {
-  for (const auto& [subscription, call] : active_)
-    subscribers_.remove(subscription.channel, subscription.is_pattern);
-}
-
-void Subscriptions::subscribe(const Arguments& args, const Done& done) {
-  if (args.size() < 2) return done(error("wrong number of arguments for 'subscribe' command"));
-  if (args.size() > kSubscriptionsMax) return done(too_many_subscriptions());
-  subscribe_from(std::make_shared<const Arguments>(args), 1, done);
-}
-
-// Subscribes to one channel at a time, and confirms each when it is active.
-void Subscriptions::subscribe_from(const std::shared_ptr<const Arguments>& args, std::size_t at,
-                                   const Done& done) {
-  if (at == args->size()) return done(std::nullopt);
-  if (active_.size() >= kSubscriptionsMax) return done(too_many_subscriptions());
-  if (const auto invalid = check_pattern((*args)[at])) return done(invalid);
-  const bool is_pattern = to_upper(args->front()) == "PSUBSCRIBE";
-  add({(*args)[at], is_pattern}, [this, args, at, is_pattern, done](bool is_active) {
-    if (is_active) send_({Push{{{is_pattern ? "psubscribe" : "subscribe"}, {(*args)[at]}, {size()}}}});
-    subscribe_from(args, at + 1, done);
+// A watch in the client's own name checks its permission, and its first reply has the current positions.
+void Subscriptions::find_start() {
+  const auto topic = requested();
+  request_->calls->on_deadline({});
+  const lock::Watch watch{.name = scope_of(topic), .since = {}, .for_pub_sub = true};
+  request_->calls->begin(lock::Query(watch), [this, topic](const client::Finished& finished) {
+    const auto* reset = reply_as<lock::Reset>(finished);
+    if (!reset) return end_request(failure_of(finished.outcome));
+    const lock::Positions of_one_group{{lock::group_at(reset->through), reset->through}};
+    topics_.at(topic).start = reset->positions.empty() ? of_one_group : reset->positions;
+    confirm();
+    subscribe_next();
   });
+}
+
+void Subscriptions::confirm() {
+  const auto [is_pattern, name] = requested();
+  ++request_->at;
+  client_.send({Push{{{is_pattern ? "psubscribe" : "subscribe"}, {name}, {size()}}}});
+}
+
+void Subscriptions::end_request(const std::optional<Reply>& failure) {
+  shared_.feed.cancel(client_.id);
+  if (const auto at = failure ? topics_.find(requested()) : topics_.end(); at != topics_.end())
+    remove(Topic(at->first));
+  std::exchange(request_, {})->done(failure);
 }
 
 void Subscriptions::unsubscribe(const Arguments& args) {
   const bool is_pattern = to_upper(args.front()) == "PUNSUBSCRIBE";
-  Arguments channels(args.begin() + 1, args.end());
-  if (channels.empty()) {
-    for (const auto& [subscription, call] : active_) {
-      if (subscription.is_pattern == is_pattern) channels.push_back(subscription.channel);
+  Arguments names(args.begin() + 1, args.end());
+  if (names.empty()) {
+    for (const auto& [topic, subscription] : topics_) {
+      if (topic.is_pattern == is_pattern) names.push_back(topic.name);
     }
   }
   const std::string kind = is_pattern ? "punsubscribe" : "unsubscribe";
-  for (const auto& channel : channels) {
-    remove({channel, is_pattern});
-    send_({Push{{{kind}, {channel}, {size()}}}});
+  for (const auto& name : names) {
+    remove({is_pattern, name});
+    client_.send({Push{{{kind}, {name}, {size()}}}});
   }
-  if (channels.empty()) send_({Push{{{kind}, {Nil{}}, {std::int64_t{0}}}}});
+  if (names.empty()) client_.send({Push{{{kind}, {Nil{}}, {size()}}}});
 }
 
 void Subscriptions::clear() {
-  while (!active_.empty()) remove(Subscription(active_.begin()->first));
+  shared_.feed.cancel(client_.id);
+  if (request_) std::exchange(request_, {})->calls->abandon();
+  while (!topics_.empty()) remove(Topic(topics_.begin()->first));
 }
 
-void Subscriptions::add(const Subscription& subscription, const OnActive& on_active) {
-  if (active_.contains(subscription)) return on_active(true);
-  subscribers_.add(subscription.channel, subscription.is_pattern);
-  const auto first = std::make_shared<OnActive>(on_active);
-  const auto confirm = [first](bool is_active) {
-    if (const auto callback = std::exchange(*first, {})) callback(is_active);
-  };
-  const auto call = std::make_shared<client::CallId>();
-  active_[subscription] = *call = client_.begin(
-      lock::Query(lock::Watch{watched_prefix(subscription.channel, subscription.is_pattern), {}}),
-      std::nullopt,
-      [this, subscription, confirm](const client::Finished& finished) {
-        const auto at = active_.find(subscription);
-        // The subscription was removed, and may have been added again since.
-        if (at == active_.end() || at->second != finished.call) return confirm(false);
-        active_.erase(at);
-        subscribers_.remove(subscription.channel, subscription.is_pattern);
-        const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
-        if (reply && base::holds_alternative<lock::Refused>(*reply)) send_(failure_of(finished.outcome));
-        confirm(false);
-      },
-      {}, lock::Consistency::linearizable,
-      [this, subscription, confirm, call](const lock::Reply& reply) {
-        // The watch of a removed subscription can still have events on their way.
-        const auto at = active_.find(subscription);
-        if (at == active_.end() || at->second != *call) return;
-        confirm(true);
-        const auto* changes = base::get_if<lock::Changes>(&reply);
-        if (!changes) return;
-        for (const auto& change : changes->changes) on_change(subscription, change);
-      });
+void Subscriptions::remove(const Topic& topic) {
+  if (topics_.erase(topic) == 0) return;
+  shared_.subscribers.remove(topic, client_.id);
+  if (topics_.empty()) --shared_.counters.subscribers;
 }
 
-void Subscriptions::remove(const Subscription& subscription) {
-  const auto node = active_.extract(subscription);
-  if (!node) return;
-  subscribers_.remove(subscription.channel, subscription.is_pattern);
-  client_.give_up(node.mapped());
-}
-
-void Subscriptions::on_change(const Subscription& subscription, const lock::Change& change) {
-  const auto key = change.name.substr(lock::kKeyScope.size());
-  if (const auto channel = channel_of(key)) {
-    if (change.what == "written") send(subscription, *channel, change.detail);
-    return;
+void Subscriptions::on_message(const Topic& topic, const Message& message) {
+  const auto& [rights, start] = topics_.at(topic);
+  if (!start) return;
+  if (const auto* change = message.change) {
+    // A pattern such as `*` also matches the events of keys, which the client may not be permitted to see.
+    const bool is_in_scope = lock::contains(lock::watched_names(scope_of(topic)), change->name);
+    if (!is_after(*change, *start, is_in_scope) || (!is_in_scope && !client_.may_see(change->name))) return;
+    if (is_in_scope && !client_.may_see(rights))
+      return on_gap({Failure{"NOPERM the permission for a subscription was revoked"}});
   }
-  const auto place = split_database(key);
-  const auto database = std::to_string(place.database) + std::string(kAfterDatabase);
-  send(subscription, std::string(kKeySpace) + database + place.key, event_of(change));
-  send(subscription, std::string(kKeyEvent) + database + event_of(change), place.key);
+  Push push{{{"message"}, {message.channel}, {message.payload}}};
+  if (topic.is_pattern) push.items = {{"pmessage"}, {topic.name}, {message.channel}, {message.payload}};
+  ++shared_.counters.messages;
+  client_.send({std::move(push)});
 }
 
-void Subscriptions::send(const Subscription& subscription, const std::string& channel,
-                         const std::string& message) {
-  if (subscription.is_pattern ? !matches(subscription.channel, channel) : subscription.channel != channel)
-    return;
-  Push push;
-  if (subscription.is_pattern) {
-    push.items = {{"pmessage"}, {subscription.channel}, {channel}, {message}};
-  } else {
-    push.items = {{"message"}, {channel}, {message}};
-  }
-  send_({std::move(push)});
+void Subscriptions::on_gap(const Reply& error) {
+  ++shared_.counters.subscribers_disconnected;
+  clear();
+  client_.disconnect(error);
 }
 
 }  // namespace redis

@@ -24,6 +24,13 @@ std::chrono::nanoseconds ThreadCpuClock::coarse_time() {
   return read_clock(CLOCK_MONOTONIC_COARSE);
 }
 
+Backend::Backend(boost::asio::io_context& io, Admission server)
+    : io_(io),
+      loop_(io),
+      shared_{loop_, cpu_clock_, [this, server = std::move(server)](client::Config config) {
+                return open_driver(server, std::move(config), {std::string(lock::kLocalRoot)});
+              }} {}
+
 std::unique_ptr<client::Driver> Backend::open_driver(const Admission& admission, client::Config config,
                                                      const lock::Identity& identity) {
   Security security;

@@ -17,7 +17,8 @@ class ThreadCpuClock : public ::redis::CpuClock {
 
 class Backend {
  public:
-  explicit Backend(boost::asio::io_context& io) : io_(io), loop_(io) {}
+  // `server` opens the connections that the port needs in its own name.
+  Backend(boost::asio::io_context& io, Admission server);
   Backend(const Backend&) = delete;
   Backend& operator=(const Backend&) = delete;
 
@@ -30,7 +31,7 @@ class Backend {
   boost::asio::io_context& io_;
   EventLoop loop_;
   ThreadCpuClock cpu_clock_;
-  ::redis::Shared shared_{loop_, cpu_clock_};
+  ::redis::Shared shared_;
 };
 
 }  // namespace net::redis

@@ -3,6 +3,8 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
 #include <cstring>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <utility>
 
 #include "core/redis/protocol/limits.hpp"
@@ -86,8 +88,12 @@ void Connection::open_session() {
       },
       [weak] {
         const auto self = weak.lock();
-        return self && !self->is_input_closed_;
+        return self && self->is_open_ && !self->peer_state().has_hung_up;
       },
+      [weak] {
+        if (const auto self = weak.lock()) self->disconnect();
+      },
+      std::bind_front(&Gate::Pass::may_see, pass_.get()),
       std::bind_front(&Gate::Pass::authorize, pass_.get())});
   std::string rejection;
   if (!stream_.is_tls() && !allows_plain_) rejection = "this port requires TLS";
@@ -98,6 +104,29 @@ void Connection::open_session() {
     return write({::redis::Failure{"NOAUTH " + rejection}}, 2);
   }
   read();
+}
+
+Connection::PeerState Connection::peer_state() {
+  tcp_info info{};
+  socklen_t size = sizeof(info);
+  if (::getsockopt(stream_.native_handle(), IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return {};
+  return {info.tcpi_state != TCP_ESTABLISHED, std::chrono::milliseconds(info.tcpi_last_data_recv)};
+}
+
+// A client that gives up on a paused server, or on a slow command, leaves its further commands behind.
+bool Connection::is_input_outdated() {
+  const auto now = std::chrono::steady_clock::now();
+  if (now - std::exchange(last_start_, now) < ::redis::kHangUpGrace) return false;
+  const auto [has_hung_up, silence] = peer_state();
+  return has_hung_up && silence >= ::redis::kHangUpGrace;
+}
+
+void Connection::disconnect() {
+  if (!is_open_) return;
+  session_->end();
+  has_command_ = false;
+  closes_after_flush_ = true;
+  flush();
 }
 
 // Reading continues during a command, so that a disconnect is noticed.
@@ -121,6 +150,7 @@ void Connection::on_end_of_input(const std::string& why) {
   is_input_closed_ = true;
   // A blocked command may never finish, and no client waits for it now.
   if (!session_ || session_->is_blocked()) return close(why);
+  session_->hang_up();
   dispatch();
 }
 
@@ -139,6 +169,10 @@ void Connection::dispatch() {
       closes_after_flush_ = true;
       return write(::redis::error(malformed->why), 2);
     }
+    if (is_input_outdated()) {
+      ++backend_.shared().counters.cancelled;
+      return close("the client hung up before its command could start");
+    }
     has_command_ = true;
     // The connection may close during the command, which resets session_.
     const auto session = session_;
@@ -146,6 +180,7 @@ void Connection::dispatch() {
     session->handle(std::move(base::get<::redis::Arguments>(next)),
                     [self = shared_from_this(), is_synchronous] {
                       self->has_command_ = false;
+                      if (self->session_ && self->session_->is_over()) self->closes_after_flush_ = true;
                       if (*is_synchronous) return;
                       // The next command may replace the driver, so it must not run inside this callback of
                       // the driver.
@@ -155,7 +190,6 @@ void Connection::dispatch() {
                       });
                     });
     *is_synchronous = false;
-    if (session->is_over()) closes_after_flush_ = true;
   }
   flush();
 }

@@ -1,6 +1,7 @@
 // One connection that speaks the protocol of Redis.
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <string>
@@ -31,7 +32,16 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void abandon();
 
  private:
+  struct PeerState {
+    bool has_hung_up = false;
+    std::chrono::milliseconds silence{0};  // since its last data arrived
+  };
+
   void open_session();
+  PeerState peer_state();
+  bool is_input_outdated();
+  // Ends the session, and closes the connection when its output has been sent.
+  void disconnect();
   void refuse_connection(const std::string& why);
   void report_buffered();
   void read();
@@ -50,8 +60,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::unique_ptr<Gate::Pass> pass_;
   Closed closed_;
   ::redis::ServerAddress local_;
-  std::string remote_;  // address and port
-  Timer deadline_;      // for the handshake, and then for each write
+  std::string remote_;                                // address and port
+  Timer deadline_;                                    // for the handshake, and then for each write
+  std::chrono::steady_clock::time_point last_start_;  // of a command
   std::string input_;
   std::string queued_;
   std::string writing_;

@@ -10,11 +10,12 @@
 namespace net::redis {
 
 struct Service::Impl {
-  Impl(const Log& server_log, Security server_security, ServerAccess server, std::size_t limit)
+  Impl(const Log& server_log, Security server_security, const ServerAccess& server, std::size_t limit)
       : log(server_log),
         security(std::move(server_security)),
-        gate(thread.io(), server_log, std::move(server), {limit, limit + 8}),
-        backend(thread.io()) {}
+        gate(thread.io(), server_log, server, {limit, limit + 8}),
+        backend(thread.io(),
+                [server](const lock::Identity& by) { return server.connect(by, "the Redis port"); }) {}
 
   void accept(Socket socket) {
     set_no_delay(socket);

@@ -132,6 +132,12 @@ void Gate::Pass::count_in(Usage* usage) {
   is_admitted() ? void(++gate_.admitted_) : void(gate_.pending_.emplace(number_, this));
 }
 
+bool Gate::Pass::may_see(const lock::Identity& caller, const std::string& names) const {
+  const auto [policy, time] = gate_.server_.policy->current();
+  const auto account = policy->account_of(caller, time);
+  return account && policy->allows(*account, lock::Right::see, names);
+}
+
 void Gate::Pass::leave() {
   count_in(nullptr);
   gate_.passes_.erase(number_);

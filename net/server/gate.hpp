@@ -101,6 +101,8 @@ class Gate::Pass {
   // Decides whether a request may be worked on, logs a refusal, and admits the connection. `decided` may run
   // at once, and never runs after the pass was destroyed.
   void authorize(const lock::Identity& caller, lock::Need need, Decided decided);
+  // Decides by the rules that this server has applied.
+  bool may_see(const lock::Identity& caller, const std::string& names) const;
   // Stops counting the connection, which is closing or has limits of its own.
   void leave();
   // Reports the connection's incomplete requests and unsent replies, and closes it if they exceed its share.

@@ -68,6 +68,7 @@ class Stream {
   void keep_buffers();
 
   const Socket& socket() const { return socket_; }
+  int native_handle() { return socket_.native_handle(); }
   Socket::executor_type executor() { return socket_.get_executor(); }
   bool is_tls() const { return tls_ != nullptr; }
   // Returns the peer's verified certificate, or nullptr if it has sent none.

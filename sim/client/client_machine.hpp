@@ -50,8 +50,9 @@ struct Surroundings {
   std::map<Place, lock::SessionId> open_sessions;  // as their clients know them
   bool winding_down = false;
   bool has_tight_limits = false;  // The cluster began with other limits than the defaults.
-  Duration lease_min{0};          // The servers extend the lease of a session to this.
-  bool has_refused = false;       // A client has received a refusal.
+  bool begins_below_level_3 = false;
+  Duration lease_min{0};     // The servers extend the lease of a session to this.
+  bool has_refused = false;  // A client has received a refusal.
   client::Tuning client_tuning = {};
   std::size_t fragment_bytes = wire::kPayloadBytesMax;
   Availability availability = {};

@@ -4,7 +4,6 @@
 #include <map>
 
 #include "core/schedule/schedule.hpp"
-#include "sim/check/redis/history.hpp"
 
 namespace sim {
 
@@ -43,13 +42,6 @@ Mix read_mix(const Field& field, const std::string& program) {
   return mix;
 }
 
-std::vector<std::string> read_demands(const Field& field) {
-  std::vector<std::string> known, demands;
-  for (const auto& [name, member] : check::redis::kDemandNames) known.emplace_back(name);
-  for (const auto& demand : field.elements()) demands.push_back(demand.name("demand", known));
-  return demands;
-}
-
 void read_tempo(const Field& field, ProgramTuning& tuning) {
   const auto pause = field.find("pause");
   const auto rate = field.find("rate");
@@ -76,7 +68,7 @@ std::vector<std::string> keys_of(const std::string& program) {
       {"pairs", {"keys"}},
       {"pools", {"keys", "of", "hold"}},
       {"reader", {"keys", "of", "reads", "mix"}},
-      {"redis", {"keys", "demands"}},
+      {"redis", {"keys"}},
       {"reenter", {"keys", "hold", "lease", "max_hold", "lock_delay"}},
       {"register", {"keys", "reads", "mix"}},
       {"restrict", {}},
@@ -105,7 +97,7 @@ std::string own_names(const std::string& program) {
 void refuse_ignored(const Field& field, const std::string& program) {
   const auto known = keys_of(program);
   for (const char* key : {"objects", "keys", "of", "reads", "hold", "lease", "max_hold", "lock_delay",
-                          "schedule", "clock_error", "pause", "rate", "mix", "demands"}) {
+                          "schedule", "clock_error", "pause", "rate", "mix"}) {
     const auto ignored = field.find(key);
     if (!ignored || std::ranges::find(known, key) != known.end()) continue;
     std::string list;
@@ -214,10 +206,9 @@ void confine_intruders(const Field& workload, Scenario& scenario) {
 Workload read_workload(const Field& field, const Scenario& scenario) {
   Workload workload;
   auto& tuning = workload.tuning;
-  field.only({"clients",     "program", "objects", "keys",     "of",         "reads",
-              "ttl",         "hold",    "lease",   "max_hold", "lock_delay", "schedule",
-              "clock_error", "session", "under",   "account",  "access_key", "pause",
-              "rate",        "mix",     "begin",   "demands"});
+  field.only({"clients", "program", "objects",    "keys",       "of",       "reads",       "ttl",
+              "hold",    "lease",   "max_hold",   "lock_delay", "schedule", "clock_error", "session",
+              "under",   "account", "access_key", "pause",      "rate",     "mix",         "begin"});
   if (const auto f = field.find("clients")) read_clients(*f, scenario, workload);
   if (const auto f = field.need("program")) tuning.program = f->name("program", program_names());
   const auto& names = program_names();
@@ -248,7 +239,6 @@ Workload read_workload(const Field& field, const Scenario& scenario) {
   if (const auto f = field.find("mix")) tuning.mix = read_mix(*f, tuning.program);
   tuning.has_own_mix = field.find("mix").has_value();
   if (const auto f = field.find("begin")) tuning.begin = f->duration();
-  if (const auto f = field.find("demands")) tuning.demands = read_demands(*f);
   read_tempo(field, tuning);
   read_limits(field, tuning);
   read_session(field, scenario, workload);

@@ -28,13 +28,12 @@ struct ProgramTuning {
   bool is_confined = false;                   // intruder: it changes nothing that other clients can observe
   std::string schedule = "2s";                // scheduled: when
   Distribution clock_error_ns = Distribution::uniform(-50'000'000, 50'000'000);  // scheduled: wall clocks
-  std::vector<std::string> demands;  // redis: promises that are checked although lockd does not keep them yet
   bool session_a_round = false;  // each round, or step of it, is a process of its own
   Pace pace{Distribution::uniform(1'000'000, 200'000'000)};
-  Mix mix;  // of those programs that have one
+  Mix mix;                    // of those programs that have one
   bool has_own_mix = false;   // The scenario has set it.
   std::uint64_t variant = 0;  // general: drawn once per run; selects the features that the run uses
-  Time begin{0};  // nothing is asked before
+  Time begin{0};              // nothing is asked before
 
   std::string name_of(std::uint64_t key) const { return of + "/" + std::to_string(key); }
 };

@@ -157,7 +157,7 @@ Inputs redis_command_samples() {
 // The input is inline commands. The client hangs up after the last one, or at one that blocks.
 bool redis_session(std::string_view bytes) {
   LocalServer server;
-  net::redis::Backend backend(server.io());
+  net::redis::Backend backend(server.io(), server.admission());
   bool is_accepted = true;
   const auto session = std::make_shared<redis::Session>(redis::Session::Context{
       .shared = backend.shared(),

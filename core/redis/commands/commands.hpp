@@ -16,6 +16,7 @@ struct Timing {
   std::int64_t now_ms = 0;  // since 1970
   // The CpuClock::thread_time() by which all scripts of the command have to end.
   std::chrono::nanoseconds cpu_deadline = std::chrono::nanoseconds::max();
+  std::uint64_t seed = 0;  // for random choices; consecutive runs have consecutive seeds
 };
 
 struct Command {

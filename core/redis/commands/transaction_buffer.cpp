@@ -7,6 +7,25 @@
 
 namespace redis {
 
+namespace {
+
+// Keeps the last events, which show the key's final state.
+std::string join_events(const std::vector<const char*>& events) {
+  std::string joined;
+  for (auto i = events.size() - std::min(events.size(), kEventsPerKeyMax); i < events.size(); ++i)
+    joined.append(joined.empty() ? "" : " ").append(events[i]);
+  return joined;
+}
+
+void remove_events(lock::Transaction& transaction) {
+  for (auto& write : transaction.writes) {
+    if (auto* put = base::get_if<lock::PutKey>(&write)) put->events.clear();
+    if (auto* erase = base::get_if<lock::EraseKey>(&write)) erase->events.clear();
+  }
+}
+
+}  // namespace
+
 Reply transaction_too_large() {
   return {Failure{"OOM transaction too large: the limit is " + std::to_string(lock::kTransactionPartsMax) +
                   " keys and " + std::to_string(lock::kTransactionBytesMax / 1'024) + " KiB"}};
@@ -14,7 +33,7 @@ Reply transaction_too_large() {
 
 void TransactionBuffer::load(const std::string& key, const lock::KeyView* view) {
   Key entry;
-  if (view) entry = {decode(view->value.view()), view->left, view->created, view->revision};
+  if (view) entry = {decode(view->value.view()), view->left, view->created, {}, view->revision};
   keys_[key] = std::move(entry);
 }
 
@@ -75,18 +94,16 @@ void TransactionBuffer::change(const std::string& key, Value value) {
   check_size(value);
   if (is_empty(value)) return erase(key);
   Key& entry = at(key);
-  ++changes_;
+  entry.changed_at = ++changes_;
   entry.value = std::move(value);
-  entry.has_changed = true;
 }
 
 void TransactionBuffer::set(const std::string& key, Value value, std::optional<lock::Millis> ttl) {
   check_size(value);
   Key& entry = at(key);
-  ++changes_;
+  entry.changed_at = ++changes_;
   entry.value = std::move(value);
   entry.left = ttl;
-  entry.has_changed = true;
   entry.keeps_expiry = false;
 }
 
@@ -96,80 +113,86 @@ void TransactionBuffer::erase(const std::string& key) {
   if (!entry.value) return;
   entry.value.reset();
   entry.left.reset();
-  entry.has_changed = true;
+  entry.changed_at = changes_;
   entry.keeps_expiry = false;
 }
 
 bool TransactionBuffer::has_changes() const {
   return !messages_.empty() ||
-         std::ranges::any_of(keys_, [](const auto& key) { return key.second.has_changed; });
+         std::ranges::any_of(keys_, [](const auto& key) { return key.second.changed_at != 0; });
 }
 
 bool TransactionBuffer::needs_validation() const {
-  return !expected_.empty() || keys_.size() + listings_.size() > 1 ||
+  return !expected_.empty() ||
          std::ranges::any_of(keys_, [](const auto& key) { return key.second.is_assumed; });
 }
 
+std::vector<const std::pair<const std::string, TransactionBuffer::Key>*> TransactionBuffer::changed_keys()
+    const {
+  std::vector<const std::pair<const std::string, Key>*> changed;
+  for (const auto& key : keys_) {
+    if (key.second.changed_at != 0) changed.push_back(&key);
+  }
+  std::ranges::sort(changed, {}, [&](const auto* key) {
+    return std::pair(key->first == written_last_, key->second.changed_at);
+  });
+  return changed;
+}
+
 lock::Transaction TransactionBuffer::transaction() const {
-  lock::Transaction transaction;
-  for (const auto& [name, revision] : expected_) transaction.keys.push_back({name, revision});
+  lock::Transaction transaction{.keys = expected_, .ranges = {}, .writes = {}};
   for (const auto& [prefix, listing] : listings_)
     transaction.ranges.push_back(
         {lock::beginning_with(database_prefix_ + prefix), listing.names.size(), listing.newest});
-  for (const auto& [name, key] : keys_) {
-    const auto full = database_prefix_ + name;
-    transaction.keys.push_back({full, key.revision});
-    if (!key.has_changed) continue;
+  for (const auto& [name, key] : keys_) transaction.keys.push_back({database_prefix_ + name, key.revision});
+  auto& writes = transaction.writes;
+  for (const auto* changed : changed_keys()) {
+    const auto& [name, key] = *changed;
     if (!key.value) {
-      if (key.revision) transaction.writes.emplace_back(lock::EraseKey{full});
+      writes.emplace_back(lock::EraseKey{database_prefix_ + name, join_events(key.events)});
       continue;
     }
-    lock::PutKey put;
-    put.key = full;
-    put.value = base::Bytes(encode(*key.value));
-    if (key.left) put.ttl = std::min(*key.left, lock::kKeyTtlMax);
-    put.keeps_end = key.keeps_expiry;
-    transaction.writes.emplace_back(std::move(put));
+    const auto ttl = key.left ? std::optional(std::min(*key.left, lock::kKeyTtlMax)) : std::nullopt;
+    writes.emplace_back(lock::PutKey{database_prefix_ + name,
+                                     base::Bytes(encode(*key.value)),
+                                     ttl,
+                                     {},
+                                     key.keeps_expiry,
+                                     join_events(key.events)});
   }
-  std::size_t number = 0;
-  for (const auto& [channel, message] : messages_) {
-    lock::PutKey put;
-    put.key = std::string(kMessagePrefix) + channel + "/" + std::to_string(number++);
-    put.value = base::Bytes(message);
-    put.ttl = lock::Millis(1);
-    transaction.writes.emplace_back(std::move(put));
+  const std::ptrdiff_t last = is_last_key_put() ? 1 : 0;
+  for (std::size_t number = 0; number < messages_.size(); ++number) {
+    const auto& [channel, message] = messages_[number];
+    const auto key = std::string(lock::kMessageKeys) + channel + "/" + std::to_string(number);
+    writes.insert(writes.end() - last, lock::PutKey{key, base::Bytes(message), lock::Millis(1), {}});
   }
-  if (written_last_) {
-    const auto last = database_prefix_ + *written_last_;
-    std::stable_partition(transaction.writes.begin(), transaction.writes.end(),
-                          [&](const lock::KeyWrite& write) { return lock::key_of(write) != last; });
-  }
+  // Subscribers then see `set` or `del` for each key.
+  if (!lock::check(transaction)) remove_events(transaction);
   return transaction;
 }
 
+bool TransactionBuffer::is_last_key_put() const {
+  const auto key = written_last_ ? keys_.find(*written_last_) : keys_.end();
+  return key != keys_.end() && key->second.changed_at != 0 && key->second.value;
+}
+
 std::optional<std::string> channel_of(std::string_view key) {
-  if (!key.starts_with(kMessagePrefix)) return std::nullopt;
-  key.remove_prefix(kMessagePrefix.size());
+  if (!key.starts_with(lock::kMessageKeys)) return std::nullopt;
+  key.remove_prefix(lock::kMessageKeys.size());
   return std::string(key.substr(0, key.rfind('/')));
 }
 
-// The last write has the committed revision, and each earlier write has the revision before.
+// The last write has the committed revision, and each earlier write has the group's revision before.
 std::vector<TransactionBuffer::Known> TransactionBuffer::known_after(const lock::Committed& committed) const {
   std::vector<Known> known;
-  for (const auto& [name, key] : keys_) {
-    if (key.has_changed && key.value) known.push_back({name, *key.value, {}});
+  for (const auto* changed : changed_keys()) {
+    if (changed->second.value) known.push_back({changed->first, *changed->second.value, {}});
   }
-  auto revision = lock::Revision(committed.revision.value -
-                                 std::min(committed.revision.value, std::uint64_t{messages_.size()}));
-  const auto last = std::ranges::find_if(known, [&](const Known& one) { return one.key == written_last_; });
-  if (last != known.end()) {
-    last->revision = committed.revision;
-    revision = revision.previous();
-  }
-  for (auto at = known.rbegin(); at != known.rend(); ++at) {
-    if (at->key == written_last_) continue;
-    at->revision = revision;
-    revision = revision.previous();
+  for (std::size_t i = 0; i < known.size(); ++i) {
+    const bool is_last = known[i].key == written_last_;
+    const auto later_writes = is_last ? 0 : known.size() - 1 - i + messages_.size();
+    const auto distance = std::min(committed.revision.value, later_writes * (committed.skipped + 1));
+    known[i].revision = lock::Revision(committed.revision.value - distance);
   }
   return known;
 }

@@ -18,6 +18,9 @@ namespace redis {
 // The limit on the reply of one command, script or MULTI.
 inline constexpr std::size_t kReplyBytesMax = 8u << 20;
 
+// The keyspace events that one script or MULTI reports for one key.
+inline constexpr std::size_t kEventsPerKeyMax = 256;
+
 // Thrown at a limit that lockd has and Redis does not. It ends the whole command, script or MULTI: the client
 // receives `reply`, and nothing is written. An error that Redis has too is an ordinary Reply.
 struct LimitExceeded {
@@ -32,16 +35,18 @@ class TransactionBuffer {
   // Thrown on access to a key that has not been read. The caller reads it and runs the command again.
   struct Missing {
     std::string key;
-    bool is_prefix = false;  // the names of all keys with this prefix are needed
+    bool is_prefix = false;                // the names of all keys with this prefix are needed
+    std::vector<std::string> others = {};  // further keys to read with `key`
   };
   struct Key {
     std::optional<Value> value;  // nullopt if the key is absent
     std::optional<lock::Millis> left = {};
     lock::Revision created = {};
+    std::vector<const char*> events = {};  // the keyspace events of the changes
     // Only the buffer uses the remaining members.
     lock::Revision revision = {};
-    bool is_assumed = false;  // it was not read, so the transaction must validate it
-    bool has_changed = false;
+    bool is_assumed = false;       // it was not read, so the transaction must validate it
+    std::uint64_t changed_at = 0;  // changes() after the last change; 0: the key is unchanged
     bool keeps_expiry = true;
   };
 
@@ -78,6 +83,8 @@ class TransactionBuffer {
   void set(const std::string& key, Value value, std::optional<lock::Millis> ttl);
   void erase(const std::string& key);
 
+  // Adds a keyspace event to a change of the key. `event` is a string literal.
+  void notify(const std::string& key, const char* event) { at(key).events.push_back(event); }
   // Subscribers receive the message when the transaction commits.
   void publish(const std::string& channel, const std::string& message);
 
@@ -93,19 +100,19 @@ class TransactionBuffer {
     messages_ = std::move(saved.messages);
     changes_ = saved.changes;
   }
-  // The transaction commits only if this key, of any database, still has the revision.
-  void expect(const std::string& full_name, lock::Revision revision) { expected_[full_name] = revision; }
+  // Adds a condition on a key of any database, by its full name.
+  void expect(lock::KeyRead condition) { expected_.push_back(std::move(condition)); }
 
   bool has_changes() const;
   // Counts the attempted writes.
   std::uint64_t changes() const { return changes_; }
-  // Returns true if the result depends on an assumption, or on several reads at different times.
+  // Returns true if the result depends on an assumption or a condition.
   bool needs_validation() const;
   // Makes this key the last that the transaction writes, so that the cluster reports its revision.
   void write_last(std::optional<std::string> key) { written_last_ = std::move(key); }
   lock::Transaction transaction() const;
-  // A key's state after the commit. With several groups, only the revision of the last write is right. A
-  // transaction that relies on one of the others conflicts.
+  // A key's state after the commit. With several groups below level 3, only the revision of the last write is
+  // right. A transaction that relies on one of the others conflicts.
   struct Known {
     std::string key;
     Value value;
@@ -119,21 +126,22 @@ class TransactionBuffer {
 
  private:
   Key& at(const std::string& key);
+  // Returns the changed keys in the order of the transaction's writes.
+  std::vector<const std::pair<const std::string, Key>*> changed_keys() const;
+  bool is_last_key_put() const;
   static void check_size(const Value& value);
 
   std::string database_prefix_;
   std::map<std::string, Key> keys_;
   std::map<std::string, Listing> listings_;
-  std::map<std::string, lock::Revision> expected_;  // by full names
+  std::vector<lock::KeyRead> expected_;
   std::vector<std::pair<std::string, std::string>> messages_;
   std::uint64_t changes_ = 0;
   std::optional<std::string> written_last_;
 };
 
-// A message is a key that expires at once, and subscribers watch it. The key consists of this prefix, the
-// channel, a slash and a number.
-inline constexpr std::string_view kMessagePrefix = "__message__/";
-// Returns nullopt if the key is not a message.
+// The key of a message consists of lock::kMessageKeys, the channel, a slash and a number. Returns nullopt for
+// other keys.
 std::optional<std::string> channel_of(std::string_view key);
 
 }  // namespace redis

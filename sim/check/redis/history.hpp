@@ -5,7 +5,6 @@
 #include <deque>
 #include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 namespace check::redis {
@@ -91,32 +90,12 @@ struct Subscriber {
   std::int64_t start = 0;
   std::optional<std::int64_t> confirmed = {};
   std::vector<Delivery> deliveries = {};
-  // When a server reported that it no longer has the events that one of the subscriptions needs.
-  std::vector<std::int64_t> resets = {};
 };
-
-// The promises that lockd does not keep yet. scenarios/programs.md describes them.
-struct Demands {
-  bool no_gaps = false;
-  bool order_across_channels = false;
-  bool watch_of_absent_keys = false;
-  bool event_names = false;
-  bool several_tokens = false;
-  bool no_work_after_hang_up = false;
-};
-
-inline constexpr std::pair<const char*, bool Demands::*> kDemandNames[] = {
-    {"no_gaps", &Demands::no_gaps},
-    {"order_across_channels", &Demands::order_across_channels},
-    {"watch_of_absent_keys", &Demands::watch_of_absent_keys},
-    {"event_names", &Demands::event_names},
-    {"several_tokens", &Demands::several_tokens},
-    {"no_work_after_hang_up", &Demands::no_work_after_hang_up}};
 
 struct History {
   std::deque<KeySet> key_sets;
   std::deque<Subscriber> subscribers;
-  Demands demands;
+  bool is_below_level_3 = false;  // at some time
 };
 
 std::string describe(const Arguments& command);

@@ -53,23 +53,25 @@ bool precedes(const Message& one, const Message& other) {
 
 // Returns a message that the subscriber should have received before this delivery.
 const Messages::value_type* skipped_by(const Subscriber::Delivery& delivery, const Subscriber& subscriber,
-                                       const Messages& messages, const std::set<std::string>& received,
-                                       const Demands& demands) {
+                                       const Messages& messages,
+                                       const std::map<std::string, std::set<std::string>>& received) {
   if (!subscriber.confirmed) return nullptr;
   for (const auto& one : messages) {
     const auto& message = one.second;
-    const auto start = message.operation->start;
-    if (!message.is_certain || start <= *subscriber.confirmed || !covers(delivery.topic, message.channel) ||
-        !precedes(message, messages.at(delivery.payload)) || received.contains(one.first))
+    if (!message.is_certain || message.operation->start <= *subscriber.confirmed ||
+        !precedes(message, messages.at(delivery.payload)))
       continue;
-    const auto explains = [&](std::int64_t reset) { return reset >= start && reset <= delivery.at; };
-    if (demands.no_gaps || std::ranges::none_of(subscriber.resets, explains)) return &one;
+    const auto is_missing = [&](const std::string& topic) {
+      const auto payloads = received.find(topic);
+      return covers(topic, message.channel) &&
+             (payloads == received.end() || !payloads->second.contains(one.first));
+    };
+    if (std::ranges::any_of(subscriber.topics, is_missing)) return &one;
   }
   return nullptr;
 }
 
-std::optional<Finding> check_subscriber(const Subscriber& subscriber, const Messages& messages,
-                                        const Demands& demands) {
+std::optional<Finding> check_subscriber(const Subscriber& subscriber, const Messages& messages) {
   std::map<std::string, std::set<std::string>> received;  // by topic
   for (auto at = subscriber.deliveries.begin(); at != subscriber.deliveries.end(); ++at) {
     const auto wrong = [&](const std::string& what, const Message* cause = nullptr) {
@@ -88,11 +90,10 @@ std::optional<Finding> check_subscriber(const Subscriber& subscriber, const Mess
       return wrong(", which is older than the subscription", &message);
     if (!received[at->topic].insert(at->payload).second) return wrong(" twice", &message);
     for (auto earlier = subscriber.deliveries.begin(); earlier != at; ++earlier) {
-      const bool is_ordered = earlier->topic == at->topic || demands.order_across_channels;
-      if (is_ordered && precedes(message, messages.at(earlier->payload)))
+      if (precedes(message, messages.at(earlier->payload)))
         return wrong(" after the later message " + earlier->payload, &message);
     }
-    if (const auto* skipped = skipped_by(*at, subscriber, messages, received[at->topic], demands))
+    if (const auto* skipped = skipped_by(*at, subscriber, messages, received))
       return wrong(" but not the earlier message " + skipped->first, &skipped->second);
   }
   return std::nullopt;
@@ -106,7 +107,7 @@ std::optional<Finding> check_messages(const History& history) {
     for (const auto& operation : key_set) add_messages(operation, messages);
   }
   for (const auto& subscriber : history.subscribers) {
-    if (auto found = check_subscriber(subscriber, messages, history.demands)) return found;
+    if (auto found = check_subscriber(subscriber, messages)) return found;
   }
   return std::nullopt;
 }

@@ -83,7 +83,8 @@ Model::Abort Model::end_watches(std::uint64_t watcher, const Rules& rules) {
     const auto& [owner, watch] = one;
     if (owner.first != watcher) return false;
     const bool is_excused = !rules.watches_absent_keys && watch.was_absent && !keys_.contains(owner.second);
-    abort.is_allowed |= watch.was_written;
+    // The cluster remembers only the keys that were erased last, and none across a move.
+    abort.is_allowed |= watch.was_written || watch.was_absent;
     abort.is_required |= watch.has_changed && !is_excused;
     return true;
   });

@@ -117,7 +117,7 @@ Finding OrderSearch::explain() const {
 Report check_operations(const History& history, bool clocks_are_bounded) {
   Report report;
   for (const auto& key_set : history.key_sets) {
-    OrderSearch search(key_set, {clocks_are_bounded, history.demands.watch_of_absent_keys});
+    OrderSearch search(key_set, {clocks_are_bounded, !history.is_below_level_3});
     if (search.extend(Model())) {
       report.checked += search.replied();
     } else if (search.has_given_up()) {

@@ -307,8 +307,8 @@ void Generator::fill(lock::GetAudit& request) {
 }
 
 void Generator::fill(lock::Watch& request) {
-  // Only a server sets `accepts_part`.
-  [[maybe_unused]] auto& [name, since, positions, accepts_part] = request;
+  // Only a server sets the last two.
+  [[maybe_unused]] auto& [name, since, positions, accepts_part, for_pub_sub] = request;
   name = percent(60) ? draw_prefix() : draw_name(Use::any);
   const auto& known = memory_.next_watches;
   if (!known.empty() && percent(60)) {

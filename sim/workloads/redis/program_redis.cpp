@@ -11,11 +11,9 @@ namespace {
 constexpr std::uint32_t kUsersPerPort = 4;
 constexpr std::chrono::milliseconds kPortPeriod{100};
 
-RedisRun& join_redis_run(Surroundings& world, const std::vector<std::string>& demanded) {
+RedisRun& join_redis_run(Surroundings& world) {
   if (!world.redis) world.redis = std::make_shared<RedisRun>();
-  auto& demands = world.redis->history.demands;
-  for (const auto& [name, demand] : observed::kDemandNames)
-    demands.*demand |= std::ranges::count(demanded, name) > 0;
+  world.redis->history.is_below_level_3 = world.begins_below_level_3;
   return *world.redis;
 }
 
@@ -23,7 +21,7 @@ RedisRun& join_redis_run(Surroundings& world, const std::vector<std::string>& de
 class RedisProcess {
  public:
   RedisProcess(Agent& agent, const ProgramTuning& tuning, std::uint32_t number)
-      : port_{agent, (number - 1) % agent.world().servers, join_redis_run(agent.world(), tuning.demands)},
+      : port_{agent, (number - 1) % agent.world().servers, join_redis_run(agent.world())},
         feeder_(port_, tuning, agent.name() + ".0") {
     // All clients use the databases 0 and 1.
     const auto own_database = number + 1 < redis::kDatabases ? std::optional<int>(number + 1) : std::nullopt;

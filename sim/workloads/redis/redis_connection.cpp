@@ -43,7 +43,6 @@ bool is_refusal(const client::Outcome& outcome) {
 void RedisConnection::open() {
   const auto generation = ++generation_;
   const auto open_driver = [this, generation](client::Config config, const lock::Identity&) {
-    watches_.clear();
     return port_.agent.drivers().open(
         std::move(config), port_.server,
         [this, generation](const client::Client&, const client::Effects& effects) {
@@ -60,7 +59,8 @@ void RedisConnection::open() {
           [this, generation](const redis::Reply& reply, int) {
             if (generation == generation_) on_reply(reply);
           },
-      .is_connected = [this, generation] { return generation == generation_ && !hung_up_at_; }});
+      .is_connected = [this, generation] { return generation == generation_ && !hung_up_at_; },
+      .disconnect = [this] { on_disconnected(); }});
   CHECK(session_->begin().ok());
   database_ = 0;
 }
@@ -72,8 +72,14 @@ void RedisConnection::close() {
   hang_up_at_.reset();
   hung_up_at_.reset();
   subscriber_ = nullptr;
-  has_lost_subscription_ = false;
   if (const auto session = std::exchange(session_, {})) session->end();
+}
+
+void RedisConnection::on_disconnected() {
+  if (!subscriber_) fail("was disconnected without a subscription");
+  port_.agent.note("redis_subscribers_disconnected");
+  close();
+  wait_for(Duration(0));
 }
 
 void RedisConnection::fail(const std::string& what) const {
@@ -206,26 +212,17 @@ void RedisConnection::on_effects(const client::Effects& effects) {
   for (const auto& finished : effects.finished) {
     if (!is_refusal(finished.outcome)) continue;
     was_refused_ = true;
-    has_lost_subscription_ |= subscriber_ != nullptr;
-  }
-  for (const auto& noticed : effects.noticed) {
-    const bool is_first = watches_.insert(noticed.call).second;
-    if (is_first || !subscriber_ || !base::holds_alternative<lock::Reset>(noticed.reply)) continue;
-    subscriber_->resets.push_back(history_time());
-    port_.agent.note("redis_subscriptions_reset");
-    wait_for(Duration(0));
   }
 }
 
-// A subscription that the cluster refuses sends an error at any time, also before the reply to a command.
 void RedisConnection::on_reply(const redis::Reply& sent) {
   auto reply = observe(sent);
   if (base::holds_alternative<redis::Push>(sent.value)) {
     on_push(reply);
-  } else if (is_running_ && (!has_reply_ || has_lost_subscription_)) {
+  } else if (is_running_ && !has_reply_) {
     reply_ = std::move(reply);
     has_reply_ = true;
-  } else if (!has_lost_subscription_) {
+  } else if (!session_->is_over()) {
     fail("received " + observed::describe(reply) + " without a request");
   }
   if (!is_running_) wait_for(Duration(0));
@@ -241,9 +238,8 @@ void RedisConnection::on_push(const observed::Reply& push) {
     return port_.agent.note("redis_messages");
   }
   kind.ends_with("unsubscribe") ? --confirmations_ : ++confirmations_;
-  if (confirmations_ == subscriber_->topics.size() && !has_lost_subscription_)
-    subscriber_->confirmed = history_time();
-  if (!has_lost_subscription_ && items.at(2).text != std::to_string(confirmations_))
+  if (confirmations_ == subscriber_->topics.size()) subscriber_->confirmed = history_time();
+  if (items.at(2).text != std::to_string(confirmations_))
     fail("has " + std::to_string(confirmations_) + " subscriptions but received " + observed::describe(push));
 }
 
@@ -266,7 +262,7 @@ void RedisConnection::hang_up() {
   port_.agent.note("redis_hang_ups");
   hang_up_at_.reset();
   hung_up_at_ = now();
-  if (session_->is_blocked() || port_.agent.random().chance(300'000)) close();
+  session_->is_blocked() || port_.agent.random().chance(300'000) ? close() : session_->hang_up();
 }
 
 Task RedisConnection::finish() {

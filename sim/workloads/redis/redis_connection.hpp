@@ -25,7 +25,11 @@ struct RedisPort {
   Place server;
   RedisRun& run;
   SimulatedCpuClock cpu_clock = {};
-  redis::Shared shared{agent.loop(), cpu_clock, {.instructions = 2'000}};
+  redis::Shared shared{
+      agent.loop(),
+      cpu_clock,
+      [this](client::Config config) { return agent.drivers().open(std::move(config), server); },
+      {.instructions = 2'000}};
 };
 
 // Only one coroutine uses a connection. On a closed connection, commands are not sent and get no reply.
@@ -60,8 +64,8 @@ class RedisConnection {
   // Sends SUBSCRIBE or PSUBSCRIBE. The subscriber receives all messages until stop_listening() or close().
   void start_listening(observed::Subscriber& subscriber);
   void stop_listening() { subscriber_ = nullptr; }
-  // Returns true if all subscriptions are confirmed, and the cluster has refused nothing since.
-  bool is_listening() const { return subscriber_ && subscriber_->confirmed && !has_lost_subscription_; }
+  // Returns true if all subscriptions are confirmed.
+  bool is_listening() const { return subscriber_ && subscriber_->confirmed; }
 
   // The client hangs up if the next or current command has no reply after this time.
   void hang_up_after(std::optional<Duration> time);
@@ -97,6 +101,7 @@ class RedisConnection {
   void on_done();
   observed::Operation::Outcome outcome_of(const observed::Operation& operation) const;
   void hang_up();
+  void on_disconnected();
 
   RedisPort& port_;
   std::string name_;
@@ -118,8 +123,6 @@ class RedisConnection {
 
   observed::Subscriber* subscriber_ = nullptr;
   std::size_t confirmations_ = 0;
-  bool has_lost_subscription_ = false;
-  std::set<client::CallId> watches_;  // those that a server has confirmed
 };
 
 }  // namespace sim

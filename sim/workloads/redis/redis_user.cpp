@@ -126,7 +126,7 @@ void RedisUser::start_acquiring(const std::string& key, const std::string& owner
   auto other = requests_->command();
   if (style == 2) return start(redis_script({{set, observed::ok()}, {std::move(other)}}));
   std::vector calls{redis_call(std::move(other)), redis_call(set), redis_call({"LOCKD.TOKEN", key, owner})};
-  if (port_.run.history.demands.several_tokens) {
+  if (!port_.run.history.is_below_level_3 && random_.chance(500'000)) {
     const auto second = requests_->key(RedisKind::lock);
     calls.insert(calls.begin(), {redis_call({"SET", second, owner, "NX", "PX", ttl}),
                                  redis_call({"LOCKD.TOKEN", second, owner})});
@@ -143,8 +143,7 @@ Task RedisUser::hold_lock() {
   co_await connection_.finish();
   const bool is_late =
       connection_.reply() == observed::ok() && connection_.time_after_hang_up() > std::chrono::seconds(2);
-  if (is_late && port_.run.history.demands.no_work_after_hang_up)
-    connection_.fail("acquired the lock " + key + " more than 2s after it had hung up");
+  if (is_late) connection_.fail("acquired the lock " + key + " more than 2s after it had hung up");
   if (!connection_.has_succeeded() || connection_.reply() == observed::Reply()) co_return;
   for (auto left = random_.between(0, 2); left > 0; --left) {
     const auto hold = between_ms(1, 60);
@@ -283,10 +282,6 @@ Task RedisUser::feed(RedisUser& other) {
   if (connection_.was_refused() && other.blocked_pop_) other.connection_.hang_up_after(Duration(0));
 }
 
-bool RedisUser::expects_messages(const observed::Subscriber& subscriber) const {
-  return connection_.is_listening() && subscriber.resets.empty();
-}
-
 void RedisUser::unsubscribe(const observed::Subscriber& subscriber) {
   const auto how = random_.below(4);
   if (how == 0 || !connection_.is_listening()) return connection_.close();
@@ -323,7 +318,7 @@ Task RedisUser::listen() {
     co_await connection_.finish();
     if (connection_.reply() == observed::integer(0) && connection_.is_listening())
       connection_.fail("is subscribed to " + topic + ", but PUBLISH counted no subscriber");
-    while (connection_.has_succeeded() && expects_messages(subscriber) &&
+    while (connection_.has_succeeded() && connection_.is_listening() &&
            std::ranges::count(subscriber.deliveries, last, &observed::Subscriber::Delivery::payload) == 0)
       co_await connection_.wait();
   }
@@ -338,7 +333,7 @@ RedisUser::Events RedisUser::draw_events() {
   Events events{key, topics[random_.below(topics.size())]};
   events.commands = {{"SET", key, "1"}, {"DEL", key}, {"SET", key, "2", "PX", "20"}};
   events.names = {"set", "del", "set", "expired"};
-  if (port_.run.history.demands.event_names) {
+  if (!port_.run.history.is_below_level_3) {
     events.commands.front() = {"RPUSH", key, "1"};
     events.names = {"rpush", "del", "set", "expire", "expired"};
   }
@@ -359,7 +354,7 @@ Task RedisUser::listen_to_events() {
     co_await connection_.finish();
     has_written &= connection_.has_succeeded();
   }
-  while (has_written && expects_messages(subscriber)) {
+  while (has_written && connection_.is_listening()) {
     const auto received = events_of(subscriber, events.key);
     if (received == events.names) break;
     if (std::ranges::mismatch(received, events.names).in1 != received.end()) {

@@ -65,7 +65,6 @@ class RedisUser {
   Task listen_to_events();
   Events draw_events();
   void unsubscribe(const observed::Subscriber& subscriber);
-  bool expects_messages(const observed::Subscriber& subscriber) const;
   Task flush();
 
   RedisPort& port_;

@@ -1,7 +1,7 @@
 // The errors that Redis clients receive when the cluster refuses a request.
 #include <gtest/gtest.h>
 
-#include "core/redis/execution.hpp"
+#include "core/redis/command_calls.hpp"
 
 namespace redis {
 namespace {

@@ -71,8 +71,8 @@ TEST(RedisTransactionBuffer, WritesTheKeyOfATokenLastAndKnowsItsRevision) {
   buffer.write_last("a");
   EXPECT_EQ(lock::key_of(buffer.transaction().writes.back()), "db/a");
   const auto known = buffer.known_after({lock::Revision(10), 0, {}});
-  EXPECT_EQ(known.at(0).revision, lock::Revision(10));
-  EXPECT_EQ(known.at(1).revision, lock::Revision(8));
+  EXPECT_EQ(known.at(1).revision, lock::Revision(10));
+  EXPECT_EQ(known.at(0).revision, lock::Revision(8));
 }
 
 TEST(RedisSentinel, ListsTheOtherServersWithThisServersPort) {

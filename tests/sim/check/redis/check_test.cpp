@@ -27,8 +27,8 @@ Operation watched(Operation operation, bool is_multi) {
   return operation;
 }
 
-bool passes(const KeySet& operations, Demands demands = {}, bool clocks_are_bounded = true) {
-  const auto report = check_operations({{operations}, {}, demands}, clocks_are_bounded);
+bool passes(const KeySet& operations, bool is_below_level_3 = false, bool clocks_are_bounded = true) {
+  const auto report = check_operations({{operations}, {}, is_below_level_3}, clocks_are_bounded);
   EXPECT_EQ(report.undecided, 0u);
   return !report.violation;
 }
@@ -42,7 +42,7 @@ TEST(RedisCheck, AllowsASecondHolderOnlyAfterTheTtl) {
   const auto first = at(0, acquire("a"), ok());
   EXPECT_TRUE(passes({first, at(100, acquire("b"), ok())}));
   EXPECT_FALSE(passes({first, at(80, acquire("b"), ok())}));
-  EXPECT_TRUE(passes({first, at(80, acquire("b"), ok())}, {}, false));
+  EXPECT_TRUE(passes({first, at(80, acquire("b"), ok())}, false, false));
 }
 
 TEST(RedisCheck, DoesNotLetAnEarlierTtlExcuseTheLossOfALaterValue) {
@@ -81,13 +81,13 @@ TEST(RedisCheck, RequiresExecToFailExactlyAfterAWrite) {
   const auto aborted = watched(at(20, {"INCR", "n"}, {}), true);
   const auto write = at(10, {"SET", "k", "a"}, ok());
   EXPECT_TRUE(passes({watch, executed}));
-  EXPECT_FALSE(passes({watch, aborted}));
+  EXPECT_FALSE(passes({at(0, {"SET", "k", "b"}, ok()), watch, aborted}));
   EXPECT_TRUE(passes({watch, write, aborted}));
   EXPECT_FALSE(passes({watch, write, executed}));
 
   const auto erase = at(15, kDel, integer(1));
-  EXPECT_TRUE(passes({watch, write, erase, executed}));
-  EXPECT_FALSE(passes({watch, write, erase, executed}, {.watch_of_absent_keys = true}));
+  EXPECT_TRUE(passes({watch, write, erase, executed}, true));
+  EXPECT_FALSE(passes({watch, write, erase, executed}));
   EXPECT_FALSE(passes({at(0, {"SET", "k", "b"}, ok()), watch, write, erase, executed}));
 }
 
@@ -102,36 +102,37 @@ TEST(RedisCheck, RequiresATokenToStayAndThenToRise) {
 }
 
 // The messages a, b and c are published at 10, 20 and 30 ms, and all arrive at 40 ms.
-bool delivers(const Arguments& payloads, std::vector<std::int64_t> resets = {}, Demands demands = {},
-              Outcome of_b = Outcome::replied) {
-  Subscriber subscriber{"c2", {"news"}, 0, kMs, {}, std::move(resets)};
+bool delivers(const Arguments& payloads, Outcome of_b = Outcome::replied) {
+  Subscriber subscriber{"c2", {"news"}, 0, kMs, {}};
   for (const auto& payload : payloads) subscriber.deliveries.push_back({"news", "news", payload, 40 * kMs});
   const KeySet published = {at(10, {"PUBLISH", "news", "a"}, integer(1)),
                             at(20, {"PUBLISH", "news", "b"}, integer(1), of_b),
                             at(30, {"PUBLISH", "news", "c"}, integer(1))};
-  return !check_messages({{published}, {subscriber}, demands});
+  return !check_messages({{published}, {subscriber}});
 }
 
 TEST(RedisMessageCheck, FindsDuplicatesDisorderAndGaps) {
   EXPECT_TRUE(delivers({"a", "b", "c"}));
   EXPECT_TRUE(delivers({"a"}));
   EXPECT_FALSE(delivers({"a", "b", "b", "c"}));
-  EXPECT_FALSE(delivers({"a", "c", "b"}, {25 * kMs}));
+  EXPECT_FALSE(delivers({"a", "c", "b"}));
   EXPECT_FALSE(delivers({"a", "c"}));
   EXPECT_FALSE(delivers({"x"}));
 }
 
-TEST(RedisMessageCheck, ExcusesAGapOnlyByAResetBetweenTheMessageAndTheNextDelivery) {
-  EXPECT_TRUE(delivers({"a", "c"}, {25 * kMs}));
-  EXPECT_FALSE(delivers({"a", "c"}, {19 * kMs}));
-  EXPECT_FALSE(delivers({"a", "c"}, {41 * kMs}));
-  EXPECT_FALSE(delivers({"a", "c"}, {25 * kMs}, {.no_gaps = true}));
+TEST(RedisMessageCheck, FindsAGapOnAnotherChannel) {
+  Subscriber subscriber{"c2", {"news", "sport"}, 0, kMs, {{"sport", "sport", "b", 40 * kMs}}};
+  const KeySet published = {at(10, {"PUBLISH", "news", "a"}, integer(1)),
+                            at(20, {"PUBLISH", "sport", "b"}, integer(1))};
+  EXPECT_TRUE(check_messages({{published}, {subscriber}}));
+  subscriber.deliveries.insert(subscriber.deliveries.begin(), {"news", "news", "a", 39 * kMs});
+  EXPECT_FALSE(check_messages({{published}, {subscriber}}));
 }
 
 TEST(RedisMessageCheck, AcceptsAMessageWithAnUnknownOutcomeButNotARefusedOne) {
-  EXPECT_TRUE(delivers({"a", "c"}, {}, {}, Outcome::unknown));
-  EXPECT_TRUE(delivers({"a", "c", "b"}, {}, {}, Outcome::unknown));
-  EXPECT_FALSE(delivers({"a", "b", "c"}, {}, {}, Outcome::no_effect));
+  EXPECT_TRUE(delivers({"a", "c"}, Outcome::unknown));
+  EXPECT_TRUE(delivers({"a", "c", "b"}, Outcome::unknown));
+  EXPECT_FALSE(delivers({"a", "b", "c"}, Outcome::no_effect));
 }
 
 }  // namespace

@@ -1,0 +1,23 @@
+// The measurements of a Redis port. Its sessions write them, and any thread may read them.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+
+namespace redis {
+
+struct Counters {
+  using Count = std::atomic<std::uint64_t>;
+
+  Count commands = 0;
+  Count errors = 0;                    // replies
+  Count scripts = 0;                   // EVAL and its variants
+  Count retries = 0;                   // after a conflict
+  Count timeouts = 0;                  // commands that reached their deadline
+  Count cancelled = 0;                 // commands that were stopped because their client had disconnected
+  Count subscribers = 0;               // the clients that have a subscription now
+  Count messages = 0;                  // deliveries to subscribers
+  Count subscribers_disconnected = 0;  // because they would have missed a message
+};
+
+}  // namespace redis

@@ -1,0 +1,185 @@
+// One session on a cluster whose replies the test gives.
+#include "core/redis/session.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/core/holder/fakes.hpp"
+#include "tests/core/redis/process_cpu_clock.hpp"
+
+namespace redis {
+namespace {
+
+using namespace std::chrono_literals;
+using holder::FakeDriver;
+using testing::ElementsAre;
+using testing::IsEmpty;
+using testing::StartsWith;
+
+class RedisSession : public testing::Test {
+ protected:
+  RedisSession() { EXPECT_TRUE(session->begin().ok()); }
+  ~RedisSession() override { session->abandon(); }
+
+  static std::unique_ptr<client::Driver> open(FakeDriver*& driver) {
+    auto opened = std::make_unique<FakeDriver>();
+    driver = opened.get();
+    return opened;
+  }
+  void send(Arguments args) {
+    session->handle(std::move(args), [] {});
+  }
+  // Returns what the client has received since the last call, with spaces for line ends.
+  std::vector<std::string> received() { return std::exchange(output, {}); }
+
+  // The subscription begins after this log index.
+  void subscribe(const Arguments& args, std::uint64_t index = 10) {
+    const bool is_first = feed == nullptr;
+    send(args);
+    if (is_first) from_feed(lock::Reset{1, {}});
+    own->find<lock::Watch>()->handlers.noticed(lock::Reset{index, {}});
+    own->finish<lock::Watch>(client::TimedOut{});
+    EXPECT_EQ(received().size(), 1u);
+  }
+  void from_feed(const lock::Reply& reply) { feed->find<lock::Watch>()->handlers.noticed(reply); }
+  void write(std::uint64_t index, const std::string& key, const std::string& events = {}) {
+    from_feed(lock::Changes{index, {{index, lock::scoped(key), "written", {}, {}, "m", {}, {}, events}}});
+  }
+  static lock::Keys found(const std::string& key, std::uint32_t also_read) {
+    return {{{key, base::Bytes("1"), lock::Revision(3), lock::Revision(3), 1, {}, {}}}, false, also_read};
+  }
+
+  holder::FakeLoop loop;
+  ProcessCpuClock cpu_clock;
+  FakeDriver *own = nullptr, *feed = nullptr;
+  std::vector<std::string> output;
+  std::string hidden;  // the names that the client may not see
+  bool is_connected = true, was_disconnected = false;
+  Shared shared{loop, cpu_clock, [this](const client::Config&) { return open(feed); }};
+  std::shared_ptr<Session> session = std::make_shared<Session>(Session::Context{
+      .shared = shared,
+      .remote = "client",
+      .server = {"host", "1"},
+      .identify = [](const std::string&) { return lock::Identity{}; },
+      .open_driver = [this](const client::Config&, const lock::Identity&) { return open(own); },
+      .send =
+          [this](const Reply& reply, int protocol) {
+            auto& text = output.emplace_back();
+            redis::write(reply, protocol, text);
+            std::erase(text, '\r');
+            std::ranges::replace(text, '\n', ' ');
+          },
+      .is_connected = [this] { return is_connected; },
+      .disconnect = [this] { was_disconnected = true; },
+      .may_see = [this](const lock::Identity&, const std::string& names) { return names != hidden; }});
+};
+
+TEST_F(RedisSession, ReadsSeveralKeysWithOneQuery) {
+  send({"MGET", "a", "b"});
+  EXPECT_THAT(own->reply<lock::GetKeys>(found("b", 1)).also, ElementsAre("b"));
+  EXPECT_THAT(received(), ElementsAre("*2 $-1 $1 1 "));
+}
+
+TEST_F(RedisSession, ValidatesKeysThatTheClusterHasReadOneByOne) {
+  send({"MGET", "a", "b"});
+  own->reply<lock::GetKeys>(found("a", 0));
+  own->reply<lock::GetKeys>(found("b", 0));
+  EXPECT_THAT(received(), IsEmpty());
+  EXPECT_EQ(own->finish<lock::Transaction>(client::Unknown{}).keys.size(), 2u);
+  EXPECT_THAT(received(), ElementsAre(StartsWith("-CLUSTERDOWN")));
+}
+
+TEST_F(RedisSession, HasOneDeadlineForAllRetries) {
+  send({"INCR", "a"});
+  for (auto left = kCommandTimeout; left > 0s; left -= 2s) {
+    own->reply<lock::GetKeys>(found("a", 0));
+    loop.pass(2s);
+    own->reply<lock::Transaction>(lock::Conflict{"a", {}});
+  }
+  loop.pass(0s);
+  EXPECT_EQ(own->find<lock::GetKeys>(), nullptr);
+  EXPECT_THAT(received(), ElementsAre(StartsWith("-CLUSTERDOWN")));
+  EXPECT_EQ(shared.counters.timeouts, 1u);
+}
+
+TEST_F(RedisSession, ReservesItsKeysAfterRepeatedConflictsAndFreesThemIfItWritesNothing) {
+  send({"SET", "a", "2", "XX"});
+  std::vector<lock::Millis> reservations;
+  for (int i = 0; i < 4; ++i) {
+    own->reply<lock::GetKeys>(found("a", 0));
+    reservations.push_back(own->reply<lock::Transaction>(lock::Conflict{"a", {}}).reserve_for);
+  }
+  EXPECT_THAT(reservations, ElementsAre(0ms, 0ms, 50ms, 100ms));
+  own->reply<lock::GetKeys>(lock::Keys{});
+  EXPECT_THAT(received(), ElementsAre("$-1 "));
+  EXPECT_EQ(own->reply<lock::Transaction>(lock::Committed{}).reserve_for, 0ms);
+}
+
+TEST_F(RedisSession, StopsACommandSoonAfterItsClientHasHungUp) {
+  send({"SET", "lock", "me", "NX"});
+  session->hang_up();
+  loop.pass(kHangUpGrace - 1ms);
+  EXPECT_FALSE(own->find<lock::Transaction>()->is_given_up);
+  loop.pass(1ms);
+  EXPECT_TRUE(own->find<lock::Transaction>()->is_given_up);
+}
+
+TEST_F(RedisSession, WritesNothingAfterAPauseInWhichItsClientHasHungUp) {
+  send({"INCR", "a"});
+  loop.pass(kHangUpGrace);
+  is_connected = false;
+  own->reply<lock::GetKeys>(found("a", 0));
+  EXPECT_EQ(own->find<lock::Transaction>(), nullptr);
+}
+
+TEST_F(RedisSession, DeliversOnlyWhatIsPublishedDuringTheSubscription) {
+  subscribe({"SUBSCRIBE", "news"}, 10);
+  write(10, "__message__/news/0");
+  EXPECT_THAT(received(), IsEmpty());
+  write(11, "__message__/news/0");
+  EXPECT_THAT(received(), ElementsAre("*3 $7 message $4 news $1 m "));
+  send({"UNSUBSCRIBE"});
+  write(12, "__message__/news/0");
+  EXPECT_EQ(received().size(), 1u);
+}
+
+TEST_F(RedisSession, IsDisconnectedWhenEventsAreLost) {
+  subscribe({"SUBSCRIBE", "news"});
+  from_feed(lock::Reset{20, {}});
+  write(21, "__message__/news/0");
+  EXPECT_THAT(received(), ElementsAre(StartsWith("-ERR this server has missed")));
+  EXPECT_TRUE(was_disconnected);
+}
+
+TEST_F(RedisSession, IsDisconnectedWhenItsPermissionIsRevoked) {
+  subscribe({"SUBSCRIBE", "news"});
+  hidden = "kv:__message__/news/*";
+  write(11, "__message__/news/0");
+  EXPECT_THAT(received(), ElementsAre(StartsWith("-NOPERM")));
+  EXPECT_TRUE(was_disconnected);
+}
+
+TEST_F(RedisSession, ReceivesTheEventsOfTheKeysThatItMaySeeByAnyPattern) {
+  subscribe({"PSUBSCRIBE", "*:[ab]"});
+  hidden = "kv:a";
+  write(11, "a");
+  write(12, "b", "lpush expire");
+  EXPECT_THAT(received(), ElementsAre(testing::EndsWith(" lpush "), testing::EndsWith(" expire ")));
+}
+
+TEST_F(RedisSession, SubscribesToSentinelChannelsWithoutTheCluster) {
+  send({"SUBSCRIBE", "+switch-master"});
+  shared.subscribers.announce("+switch-master", "m");
+  EXPECT_EQ(received().size(), 2u);
+  EXPECT_EQ(feed, nullptr);
+}
+
+TEST_F(RedisSession, GivesUpOnASubscriptionThatTheClusterDoesNotConfirm) {
+  send({"SUBSCRIBE", "news"});
+  loop.pass(kCommandTimeout);
+  EXPECT_THAT(received(), ElementsAre(StartsWith("-CLUSTERDOWN")));
+  EXPECT_EQ(shared.counters.subscribers, 0u);
+}
+
+}  // namespace
+}  // namespace redis

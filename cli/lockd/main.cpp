@@ -116,10 +116,21 @@ struct Services {
   std::unique_ptr<net::redis::Service> redis;
 };
 
-net::StartServices extra_services(const lockd::Options& options, const net::Security& security) {
+std::optional<net::redis::Service::Config> redis_config(const lockd::Options& options,
+                                                        const net::Endpoint& member) {
+  if (!options.redis) return std::nullopt;
+  return net::redis::Service::Config{.listen = *options.redis,
+                                     .advertise = options.redis_advertise,
+                                     .member_address = reached_at(options, member),
+                                     .election_max = options.tuning.election_max};
+}
+
+net::StartServices extra_services(const lockd::Options& options, const net::Security& security,
+                                  const net::Endpoint& member) {
   if (!options.http && !options.redis) return {};
   const auto& url = options.http_public_url;
-  return [http = options.http, url, redis = options.redis, origins = options.origins, security](
+  const auto redis = redis_config(options, member);
+  return [http = options.http, url, redis, origins = options.origins, security](
              const net::Log& log, const net::ServerAccess& server,
              std::size_t connections) -> base::Result<std::shared_ptr<void>> {
     const auto services = std::make_shared<Services>();
@@ -163,7 +174,7 @@ std::optional<Failed> serve(const net::Log& start, const lockd::Options& options
                                   .holds_level = options.holds_level,
                                   .data = options.data,
                                   .reload = lockd::Reload(read, options, log, security.credentials),
-                                  .services = extra_services(options, security),
+                                  .services = extra_services(options, security, self.value()),
                                   .loops = options.loops};
   const std::pair<std::string, std::optional<net::Endpoint>> ports[] = {
       {options.listen_setting(), place}, {"http", options.http}, {"redis", options.redis}};

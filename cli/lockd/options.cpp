@@ -44,6 +44,7 @@ struct Words {
   std::string http;
   std::string http_public_url;
   std::string redis;
+  std::string redis_advertise;
   net::CredentialFiles credentials;
   std::string advertise;
   std::vector<std::string> bootstrap;
@@ -112,6 +113,8 @@ void describe_common(CLI::App& app, Words& words) {
                 "URL of --http at a reverse proxy or in a browser; may have a path prefix");
   section.value("--redis", words.redis, "HOST:PORT",
                 "Also serve the Redis protocol, with the keys of `lockctl kv`; secured like --listen");
+  section.value("--redis-advertise", words.redis_advertise, "HOST:PORT",
+                "Address of --redis that Sentinel clients are given, if a proxy or NAT changes it");
   section.value("--socket", words.socket, "PATH",
                 "Also serve local clients on this Unix socket, and identify them by their Unix user");
 }
@@ -480,6 +483,15 @@ base::Variant<Options, Answer, UsageError> read(const Words& words) {
     auto redis = net::parse_endpoint(words.redis);
     if (!redis) return usage(words, "redis", redis.error());
     options.redis = redis.value();
+  }
+  if (!words.redis_advertise.empty()) {
+    if (!options.redis) return usage(words, "redis-advertise", "requires --redis");
+    auto advertise = net::parse_endpoint(words.redis_advertise);
+    if (!advertise) return usage(words, "redis-advertise", advertise.error());
+    if (is_everywhere(advertise.value()))
+      return usage(words, "redis-advertise",
+                   "clients cannot connect to the wildcard address " + words.redis_advertise);
+    options.redis_advertise = advertise.value();
   }
   if (!words.advertise.empty()) {
     auto advertise = net::parse_endpoint(words.advertise);

@@ -40,6 +40,7 @@ struct Options {
   std::optional<net::Endpoint> http;                // nothing: no HTTP
   net::http::PublicUrl http_public_url;             // empty without a reverse proxy
   std::optional<net::Endpoint> redis;               // nothing: no Redis protocol
+  std::optional<net::Endpoint> redis_advertise;     // where Redis clients reach it, if not at `redis`
   bool no_port = false;                             // and nothing but that
   std::optional<net::CredentialFiles> credentials;  // nothing: no TLS
   std::optional<Bootstrap> bootstrap;

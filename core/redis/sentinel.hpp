@@ -1,21 +1,63 @@
-// Handles SENTINEL.
+// Replies to SENTINEL, and refuses commands while the server is unhealthy. A Monitor supplies the facts.
+// Without one, the server is healthy and names itself as the master.
 #pragma once
 
+#include <cstdint>
+#include <deque>
+#include <functional>
 #include <optional>
 #include <string>
+#include <vector>
 
+#include "core/redis/protocol/resp.hpp"
 #include "core/redis/server_commands.hpp"
 
 namespace redis {
 
 class Sentinel {
  public:
-  Reply reply(const Arguments& args, const ServerAddress& server) const {
-    return sentinel_reply(args, server, {});
-  }
-  bool is_healthy() const { return true; }
-  // Returns nullopt if the command may run. Its name is in upper case.
-  std::optional<Reply> refusal(const std::string&) const { return std::nullopt; }
+  struct Master {
+    std::uint64_t id = 0;
+    ServerAddress address = {};
+    bool is_where_reached = false;  // each client gets the address at which it has reached this server
+  };
+  // Another server with a Redis port.
+  struct Peer {
+    std::uint64_t id = 0;
+    ServerAddress address = {};
+    bool is_up = false;
+    bool is_address_guessed = false;  // it is then listed only as a sentinel
+  };
+  struct View {
+    std::uint64_t id = 0;  // of this server
+    ServerAddress address = {};
+    bool is_healthy = true;
+    std::optional<Master> master = {};  // the last one that was known
+    bool is_master_known = true;
+    std::vector<Peer> peers = {};
+    // Returns true if the master may have changed unnoticed, as it may during a pause of the process.
+    std::function<bool()> is_stale = [] { return false; };
+  };
+
+  // `reached` is the address at which the client has reached this server.
+  Reply reply(const Arguments& args, const ServerAddress& reached);
+  // Returns nullopt if the command may run. `name` is in upper case.
+  std::optional<Reply> refusal(const std::string& name) const;
+  bool is_healthy() const { return view_.is_healthy; }
+
+  const View& view() const { return view_; }
+  // Returns the messages to publish on +switch-master.
+  std::vector<std::string> update(View view);
+
+ private:
+  bool knows_master() const { return view_.is_master_known && !view_.is_stale(); }
+  void remember(const std::string& name);
+  Reply describe_master(const std::string& name, const ServerAddress& master) const;
+  std::vector<Peer> replicas() const;
+
+  View view_;
+  std::deque<std::string> names_;   // the master names that clients have used, the most recent last
+  bool owes_announcement_ = false;  // a client has been told that there is no master
 };
 
 }  // namespace redis

@@ -15,6 +15,21 @@ constexpr const char* kVersion = "7.0.0";
 
 }  // namespace
 
+std::string to_string(const ServerAddress& address) {
+  const bool is_ipv6 = address.host.find(':') != std::string::npos;
+  return (is_ipv6 ? "[" + address.host + "]" : address.host) + ":" + address.port;
+}
+
+std::optional<ServerAddress> parse_address(const std::string& text) {
+  const auto colon = text.rfind(':');
+  if (colon == std::string::npos) return std::nullopt;
+  ServerAddress address{text.substr(0, colon), text.substr(colon + 1)};
+  auto& host = address.host;
+  if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
+  if (host.empty() || host.find(' ') != std::string::npos || !integer_of(address.port)) return std::nullopt;
+  return address;
+}
+
 Reply hello_reply(int protocol) {
   return {Map{{{"server"},
                {"redis"},
@@ -45,7 +60,7 @@ Reply config_reply(const Arguments& args) {
                                                                {"databases", std::to_string(kDatabases)},
                                                                {"maxmemory", "0"},
                                                                {"maxmemory-policy", "noeviction"},
-                                                               {"notify-keyspace-events", "AKE"},
+                                                               {"notify-keyspace-events", "g$lshzxKE"},
                                                                {"save", ""}};
   const auto subcommand = args.size() > 2 ? subcommand_of(args) : "";
   if (subcommand == "SET" && args.size() == 4 && args[2] == "notify-keyspace-events") return ok();
@@ -61,47 +76,22 @@ Reply config_reply(const Arguments& args) {
   return {std::move(found)};
 }
 
-Reply info_reply(std::size_t clients, std::size_t blocked_clients, bool) {
+Reply info_reply(std::size_t clients, std::size_t blocked_clients, bool is_healthy) {
   return {"# Server\r\nredis_version:" + std::string(kVersion) +
           "\r\nredis_mode:standalone\r\narch_bits:64\r\nlockd_version:" LOCKD_VERSION
           "\r\n\r\n"
           "# Clients\r\nconnected_clients:" +
           std::to_string(clients) + "\r\nblocked_clients:" + std::to_string(blocked_clients) +
           "\r\n\r\n# Memory\r\nmaxmemory:0\r\nmaxmemory_policy:noeviction\r\n\r\n"
-          "# Persistence\r\nloading:0\r\n\r\n"
-          "# Replication\r\nrole:master\r\nconnected_slaves:0\r\n\r\n"
+          "# Persistence\r\nloading:0\r\n\r\n# Replication\r\n" +
+          (is_healthy ? "role:master" : "role:slave\r\nmaster_link_status:down") +
+          "\r\nconnected_slaves:0\r\n\r\n"
           "# Cluster\r\ncluster_enabled:0\r\n\r\n# Keyspace\r\n"};
 }
 
-Reply role_reply(bool) {
-  return {Array{{{"master"}, {std::int64_t{0}}, {Array{}}}}};
-}
-
-// Every server reaches the whole cluster, and the one that replies is alive, so it names itself as the
-// master. The other servers are assumed to use the same port.
-Reply sentinel_reply(const Arguments& args, const ServerAddress& server,
-                     const std::vector<std::string>& members) {
-  const auto describe = [&](const std::string& name, const std::string& host, const char* flags) {
-    Map fields;
-    for (const auto& text : Arguments{"name", name, "ip", host, "port", server.port, "runid", name, "flags",
-                                      flags, "num-other-sentinels", "0", "num-slaves", "0", "quorum", "1"})
-      fields.items.push_back({text});
-    return Reply{std::move(fields)};
-  };
-  const auto master = [&](const std::string& name) { return describe(name, server.host, "master"); };
-  const auto subcommand = subcommand_of(args);
-  if (subcommand == "GET-MASTER-ADDR-BY-NAME") return texts({server.host, server.port});
-  // Some clients search this list for their configured master, which must then have one of these names.
-  if (subcommand == "MASTERS") return {Array{{master("lockd"), master("mymaster")}}};
-  if (subcommand == "MASTER" && args.size() == 3) return master(args[2]);
-  if (subcommand == "SLAVES" || subcommand == "REPLICAS") return {Array{}};
-  if (subcommand != "SENTINELS") return unknown_subcommand(args);
-  Array others;
-  for (const auto& member : members) {
-    const auto host = member.substr(0, member.rfind(':'));
-    if (host != server.host) others.items.push_back(describe(member, host, "sentinel"));
-  }
-  return {std::move(others)};
+Reply role_reply(bool is_healthy) {
+  if (is_healthy) return {Array{{{"master"}, {std::int64_t{0}}, {Array{}}}}};
+  return {Array{{{"slave"}, {"?"}, {std::int64_t{0}}, {"connect"}, {std::int64_t{-1}}}}};
 }
 
 }  // namespace redis

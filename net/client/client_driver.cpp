@@ -193,7 +193,7 @@ void ClientDriver::Impl::connect(const client::Connect& wanted) {
     self->lose(wanted.link);
   };
   // What is wrong with changed files is no reason to end: the former ones stay in use.
-  if (security.credentials) (void)security.credentials->refresh();
+  if (security.credentials) (void)security.credentials->latest();
   const auto connection =
       std::make_shared<ClientConnection>(io, turn, security, patience, std::move(handlers));
   connections.emplace(link, connection);

@@ -124,12 +124,20 @@ void ServerProcess::publish_policy() {
   access_.policy->publish(machine.access().shared_policy(), machine.stamp());
 }
 
+void ServerProcess::publish_leader() {
+  const auto& changed = access_.redis->leader_changed;
+  if (!changed) return;
+  const auto leader = host_->node().raft().leader();
+  if (std::exchange(published_leader_, leader) != leader) changed();
+}
+
 void ServerProcess::run() {
   if (stopped_) return;
   turn_.begin();
   host_->run();
   // This precedes the replies, so a port that has read from this server has the rules of that read.
   publish_policy();
+  publish_leader();
   turn_.end();
   if (!stopped_) server_->recheck_peers();
   if (shutdown_) shutdown_->after_run();
@@ -186,6 +194,7 @@ std::vector<lock::Metric> ServerProcess::metrics() const {
   append(all, transport_.metrics(peers_->counters()));
   append(all, disk_->metrics());
   if (credentials_) append(all, credentials_->metrics());
+  if (access_.redis->metrics) append(all, access_.redis->metrics());
   return all;
 }
 

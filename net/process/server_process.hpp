@@ -72,12 +72,14 @@ class ServerProcess final : private host::Observer {
  private:
   ServerAccess make_access();
   void publish_policy();
+  void publish_leader();
   void run();
   void durable(raft::WriteId write);
   void noted(host::GroupId group, const node::Note& note) override;
   void erased(host::GroupId group, host::NodeId replica) override;
   std::vector<lock::Metric> metrics() const override;
   std::vector<lock::CertificateExpiry> certificates() const override;
+  std::string redis_address() const override { return access_.redis->address; }
 
   boost::asio::io_context& io_;
   const Log& log_;
@@ -98,6 +100,7 @@ class ServerProcess final : private host::Observer {
   std::unique_ptr<Loops> loops_;  // null: it has one. They end before the host, whose groups they step
 
   raft::Tuning tuning_;
+  std::optional<host::NodeId> published_leader_;
   std::optional<host::Shutdown> shutdown_;
   base::Lifeline lifeline_;
   ServerAccess access_ = make_access();

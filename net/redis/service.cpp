@@ -1,18 +1,39 @@
 #include "net/redis/service.hpp"
 
+#include <algorithm>
+#include <boost/asio/post.hpp>
 #include <set>
 #include <utility>
 
+#include "core/redis/monitor.hpp"
+#include "net/client/client_driver.hpp"
 #include "net/redis/connection.hpp"
 #include "net/server/service_thread.hpp"
 #include "net/transport/connection.hpp"
 
 namespace net::redis {
+namespace {
+
+using ::redis::Monitor;
+
+Monitor::Config monitor_config(const Service::Config& config) {
+  const auto& [host, port] = config.advertise ? *config.advertise : config.listen;
+  const bool is_wildcard = host == "0.0.0.0" || host == "::";
+  Monitor::Config monitor{.address = {is_wildcard ? config.member_address.host : host, std::to_string(port)},
+                          .member_address = to_string(config.member_address),
+                          .is_address_guessed = is_wildcard};
+  // An ordinary election must not close the clients' connections.
+  monitor.tuning.unhealthy_after = std::max(monitor.tuning.unhealthy_after, 2 * config.election_max);
+  return monitor;
+}
+
+}  // namespace
 
 struct Service::Impl {
   Impl(const Log& server_log, Security server_security, const ServerAccess& server, std::size_t limit)
       : log(server_log),
         security(std::move(server_security)),
+        hooks(server.redis),
         gate(thread.io(), server_log, server, {limit, limit + 8}),
         backend(thread.io(),
                 [server](const lock::Identity& by) { return server.connect(by, "the Redis port"); }) {}
@@ -31,28 +52,59 @@ struct Service::Impl {
     });
   }
 
+  // An in-process connection is never replaced for its silence, because each attempt would leave a socket in
+  // the queue of a stalled server.
+  std::unique_ptr<client::Driver> open_own_driver(client::Config config) {
+    config.connect_timeout = config.first_reply_timeout = config.reply_timeout = std::chrono::hours(1);
+    return backend.shared().open_feed(std::move(config));
+  }
+
+  void start_monitor(const Monitor::Config& config) {
+    const auto open_driver = [this, self = config.member_address](client::Config client) {
+      if (client.endpoints.front() == self) return open_own_driver(std::move(client));
+      return std::unique_ptr<client::Driver>(
+          std::make_unique<ClientDriver>(thread.io(), std::move(client), security));
+    };
+    const auto close_clients = [this] {
+      for (const auto& connection : opened) connection->close("this server has no leader");
+    };
+    monitor.emplace(
+        backend.shared(), config,
+        Monitor::Ports{open_driver, close_clients, [this](const std::string& line) { log.event(line); }});
+  }
+
   ServiceThread thread;
   const Log& log;
   Security security;
+  std::shared_ptr<RedisHooks> hooks;
   Gate gate;
   Backend backend;
   std::set<std::shared_ptr<Connection>> opened;
+  std::optional<Monitor> monitor;
 };
 
-base::Result<std::unique_ptr<Service>> Service::open(const Log& log, const Endpoint& endpoint,
-                                                     const Security& security, ServerAccess server,
+base::Result<std::unique_ptr<Service>> Service::open(const Log& log, const Config& config,
+                                                     const Security& security, const ServerAccess& server,
                                                      std::size_t connections_max) {
-  auto impl = std::make_unique<Impl>(log, security, std::move(server), connections_max);
+  auto impl = std::make_unique<Impl>(log, security, server, connections_max);
+  const auto monitor = monitor_config(config);
+  impl->start_monitor(monitor);
   const auto started =
-      impl->thread.start(log, "Redis", endpoint, security,
+      impl->thread.start(log, "Redis", config.listen, security,
                          [service = impl.get()](Socket socket) { service->accept(std::move(socket)); });
   if (!started) return started.failure();
+  auto& hooks = *impl->hooks;
+  hooks.address = to_string(monitor.address);
+  hooks.leader_changed = [service = impl.get()] {
+    boost::asio::post(service->thread.io(), [service] { service->monitor->poll_now(); });
+  };
   return std::unique_ptr<Service>(new Service(std::move(impl)));
 }
 
 Service::Service(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 
 Service::~Service() {
+  *impl_->hooks = {};
   impl_->thread.stop();
   for (const auto& connection : std::exchange(impl_->opened, {})) connection->abandon();
   while (!impl_->backend.shared().closing.empty()) {

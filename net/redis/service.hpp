@@ -2,8 +2,10 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 
 #include "core/base/result.hpp"
+#include "core/base/time.hpp"
 #include "net/dns/endpoint.hpp"
 #include "net/log/log.hpp"
 #include "net/server/gate.hpp"
@@ -13,9 +15,17 @@ namespace net::redis {
 
 class Service {
  public:
+  struct Config {
+    Endpoint listen;
+    // Where clients reach the port. The default is `listen`, with the member's host in place of a wildcard.
+    std::optional<Endpoint> advertise;
+    Endpoint member_address;
+    base::Duration election_max;  // the longest election timeout
+  };
+
   // The contract is that of http::Service::open.
-  static base::Result<std::unique_ptr<Service>> open(const Log& log, const Endpoint& endpoint,
-                                                     const Security& security, ServerAccess server,
+  static base::Result<std::unique_ptr<Service>> open(const Log& log, const Config& config,
+                                                     const Security& security, const ServerAccess& server,
                                                      std::size_t connections_max);
   // Ends every connection, and waits for its thread.
   ~Service();

@@ -16,6 +16,7 @@
 #include "core/client/driver.hpp"
 #include "net/log/refusal_log.hpp"
 #include "net/server/policy_feed.hpp"
+#include "net/server/redis_hooks.hpp"
 #include "net/tls/security.hpp"
 
 namespace net {
@@ -25,6 +26,7 @@ struct ServerAccess {
   // Opens an in-process connection. `origin` describes the real client in the log.
   std::function<int(const lock::Identity&, const std::string& origin)> connect = {};
   std::shared_ptr<PolicyFeed> policy = std::make_shared<PolicyFeed>();
+  std::shared_ptr<RedisHooks> redis = std::make_shared<RedisHooks>();
 };
 
 struct GateLimits {

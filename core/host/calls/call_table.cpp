@@ -96,8 +96,10 @@ void CallTable::reply(Call& call, lock::Reply reply, std::optional<lock::Locatio
     cancel_requests(call);
     calls_.at(call.connection).erase(call.request.call);
   }
-  if (auto* health = base::get_if<lock::Health>(&reply))
+  if (auto* health = base::get_if<lock::Health>(&reply)) {
     health->certificates = ports_.observer.certificates();
+    health->redis_address = ports_.observer.redis_address();
+  }
   if (const auto* refused = base::get_if<lock::Refused>(&reply))
     ports_.clients.refused(call.connection, *refused);
   if (location || base::holds_alternative<lock::Groups>(reply))

@@ -93,6 +93,8 @@ class Observer {
   virtual std::vector<lock::Metric> metrics() const { return {}; }
   // What the ports prove themselves by, told with the node's health.
   virtual std::vector<lock::CertificateExpiry> certificates() const { return {}; }
+  // Returns the address at which Redis clients reach this server, or "" if it has no Redis port.
+  virtual std::string redis_address() const { return {}; }
 };
 
 struct Ports {

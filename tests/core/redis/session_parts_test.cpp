@@ -75,14 +75,5 @@ TEST(RedisTransactionBuffer, WritesTheKeyOfATokenLastAndKnowsItsRevision) {
   EXPECT_EQ(known.at(0).revision, lock::Revision(8));
 }
 
-TEST(RedisSentinel, ListsTheOtherServersWithThisServersPort) {
-  const auto reply = sentinel_reply({"SENTINEL", "SENTINELS"}, {"a", "6379"}, {"a:7101", "b:7101"});
-  const auto& others = base::get<Array>(reply.value).items;
-  ASSERT_EQ(others.size(), 1u);
-  const auto& fields = base::get<Map>(others[0].value).items;
-  EXPECT_EQ(fields.at(3), Reply{"b"});
-  EXPECT_EQ(fields.at(5), Reply{"6379"});
-}
-
 }  // namespace
 }  // namespace redis

@@ -1,0 +1,182 @@
+#include "core/redis/monitor.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/redis/shared.hpp"
+
+namespace redis {
+namespace {
+
+bool is_loopback(const std::string& host) {
+  return host.starts_with("127.") || host == "::1" || host == "localhost";
+}
+
+// Version 0.2.0 may serve Redis clients, but cannot report where.
+bool has_unreported_port(const lock::Health& health) {
+  return health.version.starts_with("0.2.");
+}
+
+}  // namespace
+
+Monitor::Monitor(Shared& shared, Config config, Ports ports)
+    : shared_(shared),
+      config_(std::move(config)),
+      ports_(std::move(ports)),
+      last_tick_(shared.loop.now()),
+      timer_(shared.loop.make_timer()) {
+  self_.driver = open_driver(config_.member_address);
+  publish();
+  poll(self_);
+  timer_->start(config_.tuning.tick, [this] { tick(); });
+}
+
+Monitor::~Monitor() {
+  shared_.sentinel.update({});
+}
+
+std::unique_ptr<client::Driver> Monitor::open_driver(const std::string& member) {
+  client::Config config;
+  config.endpoints = {member};
+  config.seed = shared_.loop.random_seed();
+  config.first_reply_timeout = config.reply_timeout;
+  config.backoff_max = config_.tuning.tick;
+  return ports_.open_driver(std::move(config));
+}
+
+void Monitor::poll_now() {
+  self_.polls_again = self_.is_pending;
+  poll(self_);
+}
+
+bool Monitor::is_tick_late() const {
+  return !peers_.empty() && shared_.loop.now() - last_tick_ > config_.tuning.no_master_after;
+}
+
+void Monitor::tick() {
+  was_tick_late_ = is_tick_late();
+  last_tick_ = shared_.loop.now();
+  const auto& tuning = config_.tuning;
+  timer_->start(tuning.tick, [this] { tick(); });
+  if (self_.is_failing()) self_.failed_for += tuning.tick;
+  for (auto& [member, peer] : peers_) {
+    // During an election no server has a leader, which says nothing about any one of them.
+    if (peer.is_pending || (!peer.has_leader() && self_.has_leader())) peer.failed_for += tuning.tick;
+    peer.idle_for += tuning.tick;
+    if (!peer.has_leader() || peer.idle_for >= tuning.peer_interval) poll(peer);
+  }
+  poll(self_);
+  publish();
+}
+
+// The call has no deadline. The driver reconnects and repeats it until the server replies.
+void Monitor::poll(Probe& probe) {
+  if (std::exchange(probe.is_pending, true)) return;
+  probe.idle_for = {};
+  probe.driver->begin(lock::Query(lock::GetHealth{}), std::nullopt,
+                      [this, &probe](const client::Finished& finished) { on_reply(probe, finished); });
+}
+
+void Monitor::on_reply(Probe& probe, const client::Finished& finished) {
+  probe.is_pending = false;
+  const auto* reply = base::get_if<lock::Reply>(&finished.outcome);
+  const auto* health = reply ? base::get_if<lock::Health>(reply) : nullptr;
+  const bool is_self = &probe == &self_;
+  if (health && (is_self || health->cluster == self_.health->cluster)) {
+    const bool is_new_leader =
+        health->leader != 0 && (!probe.health || probe.health->leader != health->leader);
+    probe.health = *health;
+    if (probe.has_leader()) probe.failed_for = {};
+    if (is_self) follow_members();
+    if (is_self && is_new_leader) {
+      for (auto& [member, peer] : peers_) poll(peer);
+    }
+  } else if (!is_self) {
+    probe.health.reset();
+  } else if (probe.health) {
+    probe.health->leader = 0;
+  }
+  if (std::exchange(probe.polls_again, false)) poll(probe);
+  publish();
+}
+
+void Monitor::follow_members() {
+  const auto& members = self_.health->members;
+  std::erase_if(peers_, [&](const auto& peer) { return std::ranges::count(members, peer.first) == 0; });
+  for (const auto& member : members) {
+    if (member == config_.member_address || peers_.contains(member)) continue;
+    poll(peers_.emplace(member, Probe{.driver = open_driver(member)}).first->second);
+  }
+}
+
+std::optional<ServerAddress> Monitor::address_of(const Probe& peer) const {
+  auto address = parse_address(peer.health->redis_address);
+  if (address && is_loopback(address->host) && !is_loopback(config_.address.host)) return std::nullopt;
+  return address;
+}
+
+std::vector<Sentinel::Peer> Monitor::list_peers() const {
+  std::vector<Sentinel::Peer> peers;
+  for (const auto& [member, peer] : peers_) {
+    // A server that has moved finds itself among the members under its other address.
+    if (!peer.health || peer.health->node == self_.health->node) continue;
+    if (const auto address = address_of(peer)) {
+      peers.push_back({peer.health->node, *address, is_up(peer)});
+    } else if (const auto at = parse_address(member); at && has_unreported_port(*peer.health)) {
+      if (at->host != config_.address.host)
+        peers.push_back({peer.health->node, {at->host, config_.address.port}, is_up(peer), true});
+    }
+  }
+  std::ranges::sort(peers, {}, &Sentinel::Peer::id);
+  return peers;
+}
+
+std::optional<Sentinel::Master> Monitor::choose_master(const std::vector<Sentinel::Peer>& peers) const {
+  if (!self_.has_leader()) return std::nullopt;
+  const auto& own = *self_.health;
+  const Sentinel::Master self{own.node, config_.address,
+                              config_.is_address_guessed && own.members.size() == 1};
+  if (own.leader == own.node) return self;
+  const auto leader = std::ranges::find(peers, own.leader, &Sentinel::Peer::id);
+  if (leader != peers.end() && !leader->is_address_guessed)
+    return Sentinel::Master{leader->id, leader->address};
+  const auto is_awaited = [&](const auto& peer) { return !peer.second.health && is_up(peer.second); };
+  if (std::ranges::any_of(peers_, is_awaited)) return std::nullopt;
+  for (const auto& peer : peers) {
+    if (peer.id < own.node && peer.is_up && !peer.is_address_guessed)
+      return Sentinel::Master{peer.id, peer.address};
+  }
+  return self;
+}
+
+void Monitor::publish() {
+  auto& sentinel = shared_.sentinel;
+  const bool was_healthy = sentinel.is_healthy();
+  const auto former = sentinel.view().master;
+  Sentinel::View view{.id = self_.health ? self_.health->node : 0,
+                      .address = config_.address,
+                      .is_healthy = self_.failed_for < config_.tuning.unhealthy_after,
+                      .peers = list_peers(),
+                      .is_stale = [this] { return is_tick_late(); }};
+  // A server that resumes needs a moment to learn of a new leader. The only member has no rival.
+  const bool is_alone = self_.health && peers_.empty();
+  const bool is_current =
+      !was_tick_late_ && !is_tick_late() && self_.failed_for < config_.tuning.no_master_after;
+  const bool has_master = is_alone ? view.is_healthy : is_current;
+  const auto chosen = has_master ? choose_master(view.peers) : std::nullopt;
+  view.master = chosen ? chosen : former;
+  view.is_master_known = chosen || (has_master && former && sentinel.view().is_master_known);
+  const auto messages = sentinel.update(std::move(view));
+
+  if (sentinel.is_healthy() != was_healthy) {
+    ports_.log(was_healthy
+                   ? "the Redis port is closing its connections: this server has no leader or is stalled"
+                   : "the Redis port is serving again");
+  }
+  if (chosen && (!former || former->address != chosen->address))
+    ports_.log("the Redis master is " + to_string(chosen->address));
+  for (const auto& message : messages) shared_.subscribers.announce("+switch-master", message);
+  if (was_healthy && !sentinel.is_healthy()) ports_.close_clients();
+}
+
+}  // namespace redis

@@ -1,0 +1,19 @@
+// Connects a server to its Redis port, for what the client protocol does not carry.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "core/api/admin.hpp"
+
+namespace net {
+
+// Only the server's thread uses it. The port fills it when it opens, and resets it when it closes.
+struct RedisHooks {
+  std::string address = {};  // reported as lock::Health::redis_address
+  std::function<std::vector<lock::Metric>()> metrics = {};
+  std::function<void()> leader_changed = {};  // of the first group
+};
+
+}  // namespace net

@@ -1,4 +1,4 @@
-// The measurements of a Redis port. Its sessions write them, and any thread may read them.
+// The measurements of a Redis port. Its thread writes them, and any thread may read them.
 #pragma once
 
 #include <atomic>
@@ -18,6 +18,14 @@ struct Counters {
   Count subscribers = 0;               // the clients that have a subscription now
   Count messages = 0;                  // deliveries to subscribers
   Count subscribers_disconnected = 0;  // because they would have missed a message
+
+  Count connections = 0;  // open now
+  Count accepted = 0;
+
+  Count is_healthy = 1;
+  Count outages = 0;
+  Count is_master = 0;
+  Count master_changes = 0;
 };
 
 }  // namespace redis

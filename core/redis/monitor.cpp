@@ -175,6 +175,12 @@ void Monitor::publish() {
   }
   if (chosen && (!former || former->address != chosen->address))
     ports_.log("the Redis master is " + to_string(chosen->address));
+  auto& counters = shared_.counters;
+  counters.is_healthy = sentinel.is_healthy() ? 1 : 0;
+  counters.is_master =
+      sentinel.view().is_master_known && sentinel.view().master->id == sentinel.view().id ? 1 : 0;
+  if (was_healthy && !sentinel.is_healthy()) ++counters.outages;
+  if (chosen && former && former->address != chosen->address) ++counters.master_changes;
   for (const auto& message : messages) shared_.subscribers.announce("+switch-master", message);
   if (was_healthy && !sentinel.is_healthy()) ports_.close_clients();
 }

@@ -8,6 +8,7 @@
 #include "core/redis/monitor.hpp"
 #include "net/client/client_driver.hpp"
 #include "net/redis/connection.hpp"
+#include "net/redis/metrics.hpp"
 #include "net/server/service_thread.hpp"
 #include "net/transport/connection.hpp"
 
@@ -46,9 +47,12 @@ struct Service::Impl {
     const auto connection = std::make_shared<Connection>(std::move(socket), std::move(protection), backend,
                                                          thread.io(), allows_plain);
     opened.insert(connection);
+    ++backend.shared().counters.accepted;
+    backend.shared().counters.connections = opened.size();
     connection->start(gate, [this, raw = std::weak_ptr(connection)](const std::string& why) {
       log.detail("Redis connection closed: " + why);
       opened.erase(raw.lock());
+      backend.shared().counters.connections = opened.size();
     });
   }
 
@@ -95,6 +99,7 @@ base::Result<std::unique_ptr<Service>> Service::open(const Log& log, const Confi
   if (!started) return started.failure();
   auto& hooks = *impl->hooks;
   hooks.address = to_string(monitor.address);
+  hooks.metrics = [&counters = impl->backend.shared().counters] { return metrics_of(counters); };
   hooks.leader_changed = [service = impl.get()] {
     boost::asio::post(service->thread.io(), [service] { service->monitor->poll_now(); });
   };

@@ -6,7 +6,8 @@ export HOME=$PWD TZ=UTC LC_ALL=C
 # eventually COMMAND...: repeats the command until it succeeds. The test's timeout limits the wait.
 eventually() { until "$@" >/dev/null 2>&1; do sleep 0.02; done; }
 
-# Starts, or restarts, a cluster of one server with TLS on $port. lockctl then has the account "admin".
+# Starts, or restarts, a cluster of one server with TLS on $port and $redis_port. lockctl then has the
+# account "admin".
 start_server() {
   local bootstrap=()
   if [ ! -d data ]; then
@@ -15,7 +16,7 @@ start_server() {
     lockctl cert server --dir certs 127.0.0.1
     lockctl cert client --dir certs admin
   fi >/dev/null 2>>lockctl.log
-  lockd --data data --listen "127.0.0.1:$port" "${bootstrap[@]}" --loops 1 \
+  lockd --data data --listen "127.0.0.1:$port" "${bootstrap[@]}" --loops 1 --redis "127.0.0.1:$redis_port" \
     --cert certs/127.0.0.1.crt --key certs/127.0.0.1.key --ca certs/ca.crt >>server.log 2>&1 &
   server=$!
   export LOCKD_ENDPOINTS=127.0.0.1:$port LOCKD_CA=certs/ca.crt LOCKD_CERT=certs/admin.crt LOCKD_KEY=certs/admin.key

@@ -31,8 +31,9 @@ std::string output_of(const std::string& script) {
 }
 
 std::string output_with_server(const std::string& script) {
-  const auto port = lockctl::free_ports(1).value().front();
-  return output_of("port=" + std::to_string(port) + "\nstart_server\n" + script);
+  const auto ports = lockctl::free_ports(2).value();
+  return output_of("port=" + std::to_string(ports[0]) + "\nredis_port=" + std::to_string(ports[1]) +
+                   "\nstart_server\n" + script);
 }
 
 Help help_of(const std::string& command) {

@@ -58,6 +58,8 @@ TEST(RedisSentinelService, AllServersNameTheLeaderAndAnnounceTheNextWhenItIsPaus
   new_master.resize(new_master.size() - 2);
   EXPECT_NE(new_master, old_master);
   EXPECT_TRUE(comes_to_reply(servers.redis_port((leader + 2) % 3), kGetMaster, new_master));
+  EXPECT_THAT(servers.call("GET", "/metrics", "", {}, (leader + 1) % 3).body,
+              testing::ContainsRegex("lockd_redis_master_changes_total [1-9]"));
   servers.program(leader).signal(SIGCONT);
   EXPECT_TRUE(comes_to_reply(servers.redis_port(leader), kGetMaster, new_master));
 }
@@ -77,11 +79,27 @@ TEST(RedisSentinelService, AServerWithoutALeaderClosesItsClientsAndRecovers) {
   EXPECT_THAT(call(port, "INFO replication"), HasSubstr("role:slave"));
   EXPECT_THAT(call(port, "SENTINEL MASTERS"), HasSubstr("s_down"));
   EXPECT_EQ(call(port, kGetMaster), " ");
+  const auto metrics = servers.call("GET", "/metrics").body;
+  EXPECT_THAT(metrics, HasSubstr("\nlockd_redis_healthy 0\n"));
+  EXPECT_THAT(metrics, HasSubstr("\nlockd_redis_outages_total 1\n"));
 
   servers.start(1);
   EXPECT_TRUE(comes_to_reply(port, "PING", "PONG"));
   EXPECT_THAT(call(port, "INFO replication"), HasSubstr("role:master"));
   EXPECT_EQ(call(port, "GET a"), "1 ");
+}
+
+TEST(RedisMetrics, CountTheWorkOfThePort) {
+  Servers servers;
+  ASSERT_TRUE(comes_to_reply(servers.redis_port(), kGetMaster, address_of(servers, 0)));
+  Wire client(servers.redis_port());
+  client.send("EVAL return 0\r\nSUBSCRIBE news\r\n");
+  client.read_until(":1\r\n");
+  const auto metrics = servers.call("GET", "/metrics").body;
+  for (const std::string line : {"scripts_total 1", "subscribers 1", "healthy 1", "is_master 1"})
+    EXPECT_THAT(metrics, HasSubstr("\nlockd_redis_" + line + "\n"));
+  EXPECT_THAT(metrics, testing::ContainsRegex("lockd_redis_commands_total [1-9]"));
+  EXPECT_THAT(metrics, testing::ContainsRegex("lockd_redis_connections [1-9]"));
 }
 
 TEST(RedisSentinelService, NamesTheAdvertisedAddress) {

@@ -18,8 +18,10 @@ struct Ban {
 const std::vector<Ban> kBans = {
     {R"(\b(steady_clock|system_clock|high_resolution_clock|clock_gettime|gettimeofday)\b)",
      "time arrives as data"},
-    {R"(\bstd::(this_thread|thread|jthread|mutex|atomic|condition_variable|async)\b)",
+    {R"(\bstd::(this_thread|thread|jthread|mutex|condition_variable|async)\b)",
      "nothing runs beside the step"},
+    // Another thread reads these measurements, and no decision depends on them.
+    {R"(\bstd::atomic\b)", "nothing runs beside the step", {"core/redis/counters.hpp"}},
     {R"(\b(random_device|mt19937|default_random_engine|drand48)\b)",
      "base::Random is the one source of chance"},
     {R"(\bstd::\w+_distribution\b)", "differs between standard libraries"},

@@ -57,7 +57,8 @@ TEST(ReplyJson, ShowsServersAndMembers) {
   EXPECT_EQ(render::json_of(health).dump(),
             R"({"certificates":[{"is_authority":true,"left_ms":5,"name":"ca"}],"cluster":"0",)"
             R"("cluster_hex":"0000000000000000","commit":0,)"
-            R"("last_index":0,"leader":0,"level":0,"members":[],"node":0,"role":"","term":0,"version":""})");
+            R"("last_index":0,"leader":0,"level":0,"members":[],"node":0,"redis_address":"","role":"",)"
+            R"("term":0,"version":""})");
   EXPECT_EQ(render::json_of(lock::Members{}, lock::MemberView{}).dump(),
             R"({"address":"","changing":false,"commit":0,"heard":true,"id":0,"installing":false,"lag":0,)"
             R"("level":0,"match":0,"newest_level":0,"priority":1,"promote":false,"role":"",)"

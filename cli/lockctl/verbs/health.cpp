@@ -35,7 +35,7 @@ JSON output:
   One line for each server: endpoint, reachable, and either problem or these fields: node, cluster
   (the id in decimal), cluster_hex (the id as in logs), version, role, term, leader (0: unknown),
   commit, last_index, members, level (the cluster's feature level), certificates (name,
-  is_authority and left_ms of each one that the server uses))";
+  is_authority and left_ms of each one that the server uses), redis_address (empty without --redis))";
 
 // A follower learns within this time whether its leader still leads.
 constexpr std::chrono::seconds kIndirectLeaderTimeout{1};

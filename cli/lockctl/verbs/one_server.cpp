@@ -32,9 +32,7 @@ base::Result<std::string> pick_server(const Global& global, const std::string& s
   const auto endpoints = find_endpoints(there);
   if (!endpoints) return endpoints.failure();
   const auto within = std::min<base::Duration>(global.timeout, 2s);
-  const auto servers =
-      server.empty() ? health_of_cluster(endpoints.value(), within) : health_of(endpoints.value(), within);
-  for (const auto& one : servers) {
+  for (const auto& one : health_of(endpoints.value(), within)) {
     if (one.health) return one.endpoint;
   }
   return base::Error{why_not_reached(endpoints.value(), within)};

@@ -239,6 +239,20 @@ TEST_F(EveryPort, RefusesAWrongAccessKey) {
   EXPECT_THAT(ask(Port::http, "team", "POST /v1/locks/team/a -d '[not JSON'", true), HasSubstr("status 401"));
 }
 
+TEST_F(EveryPort, ServesMetricsOverTheSocketWithoutAnAttemptAtThePort) {
+  EXPECT_THAT(ask(Port::socket, "team", "metrics"), HasSubstr("\nlockd_connections_ended_total 0\n"));
+}
+
+TEST_F(EveryPort, LetsServersLearnEachOthersRedisAddressDespiteTheRules) {
+  start(2, Arguments{"--data", file("data2"), "--listen", address(4), "--redis", address(5), "--join",
+                     address(1)} +
+               flags_of("server"));
+  ASSERT_TRUE(logs(2, "the Redis master is " + address(3)));
+  const auto sentinels = client(Port::redis, "", "SENTINEL SENTINELS mymaster");
+  const auto wait = "until " + sentinels + " | grep -q " + address(5) + "; do sleep 0.02; done";
+  EXPECT_EQ(run({"timeout", "20", "/bin/sh", "-c", wait}).code, 0);
+}
+
 TEST_F(EveryPort, ReportsAnUnusableCertificate) {
   issue("mail", {.name = "mail", .alternatives = "", .usage = "emailProtection"});
   for (const auto& [port, request, greeting] : kWatchers)
@@ -259,6 +273,16 @@ TEST_F(EveryPort, KeepsOtherNamesOutOfTheDescriptionOfAHolder) {
   const auto said = ask(Port::native, "other", "status other/shared");
   EXPECT_THAT(said, HasSubstr("acquire"));
   EXPECT_THAT(said, Not(HasSubstr("secret")));
+}
+
+using RedisMonitor = CertifiedCluster;
+
+TEST_F(RedisMonitor, LeavesTheReloadOfCertificatesToTheServerWhileItRedialsAMember) {
+  start(1, place_of(1) + flags_of("server") +
+               Arguments{"--bootstrap", address(1) + "," + address(2), "--redis", address(3)});
+  ASSERT_TRUE(logs(1, "is unreachable"));
+  issue("server", with_both_usages(host_));
+  EXPECT_TRUE(logs(1, "reloaded the certificates"));
 }
 
 }  // namespace
